@@ -3,7 +3,8 @@
 // run.
 
 import { signedFor } from './authors.ts'
-import { scheduleDigest } from './event-digests.ts'
+import { noteReunion, scheduleDigest } from './event-digests.ts'
+import type { Millis } from './io.ts'
 import { addObstacle, removeObstacle } from './obstacles.ts'
 import type { Parts } from './parts.ts'
 import type { Member } from './swim/member.ts'
@@ -17,18 +18,18 @@ const FIRST_TRY_SHARE = 0.04
  */
 const TRIES_MAX = 6
 
-/** Handles a member that has joined. `isBack`: it had failed, or we were cut off from it. */
+/** Handles a member that has joined. `goneSinceMs`: it had failed, or we were cut off from it. */
 export function memberJoined(
   parts: Parts,
   member: Member,
-  { isBack }: { readonly isBack: boolean },
+  { goneSinceMs }: { readonly goneSinceMs: Millis | undefined },
 ): void {
   const { events, members, now, config } = parts
   if (member === members.self) return
   events.memberSinceMs ??= now
-  if (isBack) {
+  if (goneSinceMs !== undefined) {
     member.metMs = events.memberSinceMs
-    events.reunitedMs = now
+    noteReunion(parts, goneSinceMs)
     scheduleDigest(parts)
   }
   if (config.strict || !member.hearsay || hasOtherMembers(parts, member)) return

@@ -4,6 +4,7 @@
 
 import { signedFor } from './authors.ts'
 import type { EventFeed } from './events/event-feed.ts'
+import type { Millis } from './io.ts'
 import { log, notify, type Parts } from './parts.ts'
 import { doDigestsSuffice } from './rumors.ts'
 import type { Member } from './swim/member.ts'
@@ -31,6 +32,8 @@ const JOIN_SLACK_MS = 1000
 const CONCERN_MS_MAX = 600_000
 /** Older events of an author that we have just met do not concern us. */
 const FIRST_CONTACT_MS = 30_000
+/** A failure may be noticed so much later than the member stopped to receive events. */
+const NOTICED_MS = 60_000
 /** Members that receive one digest. */
 const COPIES = 3
 /** The largest digest, which leaves room for the other messages of its packet. */
@@ -58,10 +61,25 @@ export function compareEvents(parts: Parts): void {
   scheduleDigest(parts)
 }
 
-function isActive({ events, now }: Parts, feed: EventFeed): boolean {
+function isActive(parts: Parts, feed: EventFeed): boolean {
+  const { events, now } = parts
+  // After a partition, digests also name events that are too old to be sent.
+  if (isReunited(parts) && feed.lastMs >= events.apartSinceMs) return true
   if (now - feed.lastMs > CONCERN_MS_MAX) return false
   const newsMs = Math.max(feed.lastMs, events.reunitedMs)
   return now - newsMs < RECENT_MS || feed.isIncomplete
+}
+
+function isReunited({ events, now }: Parts): boolean {
+  return now - events.reunitedMs < RECENT_MS
+}
+
+/** Notes that a member is back that had been gone since then. */
+export function noteReunion(parts: Parts, goneSinceMs: Millis): void {
+  const { events, now } = parts
+  const sinceMs = goneSinceMs - NOTICED_MS
+  events.apartSinceMs = isReunited(parts) ? Math.min(events.apartSinceMs, sinceMs) : sinceMs
+  events.reunitedMs = now
 }
 
 function sendDigest(parts: Parts, feeds: readonly EventFeed[]): void {
@@ -111,9 +129,10 @@ export function takeDigest(parts: Parts, { items }: EventDigest, member: Member)
     const feed = events.feeds.of(item, now)
     const withinMs = concernMs(parts, feed)
     if (item.ageMs > withinMs) {
+      const mayConcern = isFromLongPartition(parts, item.ageMs)
       // If the author is about to return, its events may concern us then.
-      if (members.find(item.author)?.isGone !== false) continue
-      feed.beginAt(item.last + 1, now - withinMs)
+      if (!mayConcern && members.find(item.author)?.isGone !== false) continue
+      skip(parts, feed, { first: item.last + 1, beforeMs: now - withinMs, mayConcern })
     }
     feed.expect(item.last, { heardMs: now - item.ageMs, nowMs: now })
     if (feed.isIncomplete && feed.mayAsk(now)) lacking.push(feed)
@@ -182,8 +201,38 @@ function concernMs({ events, members, now }: Parts, { author, sinceMs }: EventFe
 
 function giveUpLost(parts: Parts, feed: EventFeed): void {
   if (!feed.isIncomplete || parts.now - feed.movedMs < GIVE_UP_MS) return
-  const missed = feed.giveUp()
-  const { author } = feed
+  reportMissed(parts, feed, feed.giveUp())
+}
+
+/** Skips the events before `first`, which another member found too old to send. */
+export function skipOldEvents(parts: Parts, feed: EventFeed, first: number): void {
+  // Their age is unknown. After a long partition they may be from that time.
+  const mayConcern = isFromLongPartition(parts, CONCERN_MS_MAX)
+  skip(parts, feed, { first, beforeMs: parts.now, mayConcern })
+}
+
+/** Whether an event is too old to be sent, and from a partition that has just ended for us. */
+function isFromLongPartition(parts: Parts, ageMs: Millis): boolean {
+  const { events, now } = parts
+  const sinceMs = Math.max(events.apartSinceMs, events.memberSinceMs ?? now)
+  return isReunited(parts) && ageMs >= CONCERN_MS_MAX && ageMs <= now - sinceMs
+}
+
+interface Skipped {
+  readonly first: number
+  readonly beforeMs: Millis
+  /** The last skipped event may be from a time when this node was a member. */
+  readonly mayConcern: boolean
+}
+
+function skip(parts: Parts, feed: EventFeed, { first, beforeMs, mayConcern }: Skipped): void {
+  const atLeast = mayConcern && feed.lacks(first - 1) ? 1 : 0
+  const missed = Math.max(atLeast, feed.beginAt(first, beforeMs))
+  if (missed > 0) reportMissed(parts, feed, missed)
+}
+
+/** Reports events that can no longer be fetched. */
+function reportMissed(parts: Parts, { author }: EventFeed, missed: number): void {
   parts.counters.add('events_missed_total', missed)
   const text = 'missed events that no member holds any more'
   log(parts, 'warn', 'events-missed', text, { author, missed })

@@ -1,6 +1,6 @@
 // Sends missing events to members that ask for them, and takes the events that we have asked for.
 
-import { askForRest, eventRoom, sendEvents, takeDigest } from './event-digests.ts'
+import { askForRest, eventRoom, sendEvents, skipOldEvents, takeDigest } from './event-digests.ts'
 import { drop, type Parts } from './parts.ts'
 import type { Member } from './swim/member.ts'
 import { takeEvent } from './user-events.ts'
@@ -95,8 +95,11 @@ function packetsOf(
 // ---- taking -----------------------------------------------------------------------------
 
 function takeRepair(parts: Parts, repair: EventRepair, member: Member): void {
-  const { events, now } = parts
-  for (const start of repair.starts) events.feeds.find(start)?.beginAt(start.first, now)
+  const { events } = parts
+  for (const start of repair.starts) {
+    const feed = events.feeds.find(start)
+    if (feed !== undefined) skipOldEvents(parts, feed, start.first)
+  }
   let last: EventOrigin | undefined
   for (const { ageMs, bytes } of repair.events) {
     const event = decodeSerfMessage(bytes)

@@ -67,6 +67,10 @@ export class LostMembers {
     return this.#lostByName.has(name)
   }
 
+  find(name: string): Failed | undefined {
+    return this.#lostByName.get(name)
+  }
+
   /** Remembers a member that has failed. */
   add({ name, address, aliveSinceMs, sinceMs, isUnseen }: Failed): void {
     if (this.#lostByName.get(name)?.sinceMs === sinceMs) return

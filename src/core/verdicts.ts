@@ -97,6 +97,8 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
     addEvidence(parts, member, { kind: 'refuted', incarnation: member.incarnation })
   }
   if (before === 'unknown' || before === 'dead' || before === 'left') {
+    const gone = parts.departed.find(member.name) ?? parts.departed.lost.find(member.name)
+    const goneSinceMs = gone?.sinceMs ?? (verdict.returned ? verdict.beforeMs : undefined)
     const rejoin = parts.departed.remove(member.name) || verdict.returned
     if (rejoin) {
       const { incarnation } = member
@@ -105,7 +107,7 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
     }
     emitChange(parts, 'join', member, { rejoin })
     expectSyncWith(parts, member)
-    memberJoined(parts, member, { isBack: rejoin })
+    memberJoined(parts, member, { goneSinceMs })
   } else if (verdict.changed || before === 'suspect' || verdict.movedFrom !== undefined) {
     emitChange(parts, 'update', member)
   }

@@ -38,6 +38,8 @@ export class EventFeed {
   /** The last number that the next digest announces. */
   #announced = 0
   #movedMs = 0
+  /** The first event that we received ourselves. */
+  #firstHad = Number.POSITIVE_INFINITY
   /** The last event that is no longer held: its number, and when it was received. */
   #dropped = { seq: 0, heardMs: 0 }
 
@@ -75,9 +77,15 @@ export class EventFeed {
     return this.#had.has(seq)
   }
 
+  /** Whether an event is missing that has not been given up or skipped. */
+  lacks(seq: number): boolean {
+    return seq >= this.#first && !this.has(seq)
+  }
+
   /** Records an event that some member first received at `heardMs`; false if we had it before. */
   take(seq: number, times: { readonly heardMs: number; readonly nowMs: number }): boolean {
     if (!this.#had.add(seq)) return false
+    this.#firstHad = Math.min(this.#firstHad, seq)
     this.#movedMs = times.nowMs
     this.expect(seq, times)
     return true
@@ -120,17 +128,20 @@ export class EventFeed {
   }
 
   /**
-   * Skips the events before `first`: they were received before `beforeMs`, when they did not
-   * concern us yet.
+   * Skips the events before `first`, which others received before `beforeMs`. Returns how many we
+   * have missed after the first one that we received. Earlier ones may be from before we joined.
    */
-  beginAt(first: number, beforeMs: number): void {
+  beginAt(first: number, beforeMs: number): number {
+    const from = Math.max(this.#first, this.#firstHad)
+    const missed = countOf(this.#had.missing({ from, to: first - 1 }, RANGES_ASKED_MAX))
     this.#first = Math.max(this.#first, first)
     if (first - 1 > this.#dropped.seq) this.#dropped = { seq: first - 1, heardMs: beforeMs }
+    return missed
   }
 
   /** Gives up all events that are missing now, and returns their number. */
   giveUp(): number {
-    const missed = this.missing().reduce((sum, { from, to }) => sum + to - from + 1, 0)
+    const missed = countOf(this.missing())
     this.#first = this.#last + 1
     return missed
   }
@@ -186,4 +197,8 @@ export class EventFeed {
     }
     return first
   }
+}
+
+function countOf(ranges: readonly NumberRange[]): number {
+  return ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0)
 }

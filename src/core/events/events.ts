@@ -43,6 +43,8 @@ export class EventLog {
   reach = { revision: -1, isFull: false }
   /** When a failed member last returned. It, or we, may have missed many events. */
   reunitedMs = Number.NEGATIVE_INFINITY
+  /** Since when that member had failed. */
+  apartSinceMs = Number.POSITIVE_INFINITY
   readonly #holdingsByTime = new Map<bigint, Holding[]>()
   readonly #own = new HeldEvents(EVENTS_HELD_MAX, BYTES_HELD_MAX)
   readonly #others = new HeldEvents(EVENTS_HELD_MAX, BYTES_HELD_MAX)

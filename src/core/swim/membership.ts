@@ -66,6 +66,8 @@ export type Verdict =
       readonly kind: 'alive'
       readonly member: Member
       readonly before: MemberStatus | 'unknown'
+      /** When that status began. */
+      readonly beforeMs: number
       /** Its meta has changed. */
       readonly changed: boolean
       /** The previous address, if the name has moved. */
@@ -155,9 +157,17 @@ export class Membership {
     self.incarnation = Math.min(self.incarnation + 1, INCARNATION_CEILING)
     self.meta = meta
     self.hearsayVersion = this.#rules.hearsayVersion(meta)
-    const returned = self.known
+    const { known: returned, sinceMs: beforeMs } = self
     this.#enter(self, 'alive', nowMs)
-    return { kind: 'alive', member: self, before, changed, movedFrom: undefined, returned }
+    return {
+      kind: 'alive',
+      member: self,
+      before,
+      beforeMs,
+      changed,
+      movedFrom: undefined,
+      returned,
+    }
   }
 
   /** Judges an alive message. */
@@ -368,9 +378,9 @@ export class Membership {
       this.#members.moved(member, member.address.key)
     }
     member.suspicion = undefined
-    const returned = member.known
+    const { known: returned, sinceMs: beforeMs } = member
     this.#enter(member, 'alive', nowMs)
-    return { kind: 'alive', member, before, changed, movedFrom, returned }
+    return { kind: 'alive', member, before, beforeMs, changed, movedFrom, returned }
   }
 
   #confirm(member: Member, suspicion: Suspicion, accusation: Accusation): Verdict {
