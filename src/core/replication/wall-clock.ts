@@ -26,6 +26,9 @@ export function setWall(parts: StateParts, offsetMs: Millis): void {
 export function notePeerClock(parts: StateParts, name: string, theirMs: Millis): boolean {
   const { state, now } = parts
   state.peerClocks.note(name, theirMs - (now + state.machineOffsetMs))
+  // Otherwise many short runs on one machine with a wrong clock would outvote all living members.
+  const { living, missing } = state.counted
+  state.peerClocks.forgetFormer((one) => living.has(one) || missing.includes(one), othersOf(parts))
   return correct(parts)
 }
 

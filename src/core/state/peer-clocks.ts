@@ -20,6 +20,14 @@ export class PeerClocks {
     }
   }
 
+  /** Forgets the clocks of former members, the oldest first, as long as enough clocks are left. */
+  forgetFormer(isMember: (name: string) => boolean, others: number): void {
+    for (const name of this.#aheadByName.keys()) {
+      if (this.#aheadByName.size > neededOf(others) && !isMember(name))
+        this.#aheadByName.delete(name)
+    }
+  }
+
   /** Adapts the differences after this node's clock was set back. */
   shift(byMs: Millis): void {
     for (const [name, aheadMs] of this.#aheadByName) this.#aheadByName.set(name, aheadMs + byMs)
@@ -27,7 +35,7 @@ export class PeerClocks {
 
   /** Whether enough members have sent their time. */
   isEnough(others: number): boolean {
-    return this.#aheadByName.size >= Math.max(2, Math.min(ENOUGH, Math.ceil(others / 2)))
+    return this.#aheadByName.size >= neededOf(others)
   }
 
   /** The correction of this node's clock; 0 if it is right, or if too few others are known. */
@@ -39,4 +47,8 @@ export class PeerClocks {
     const medianMs = Math.abs(low) < Math.abs(high) ? low : high
     return Math.abs(medianMs) > DRIFT_MAX_MS / 2 ? Math.round(medianMs) : 0
   }
+}
+
+function neededOf(others: number): number {
+  return Math.max(2, Math.min(ENOUGH, Math.ceil(others / 2)))
 }
