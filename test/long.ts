@@ -9,6 +9,7 @@ export const LONG: readonly string[] = [
   'test/sim/second-opinion.test.ts',
   'test/storms/proof.test.ts',
   'test/stories/apart-for-days.test.ts',
+  'test/stories/event-missed-in-a-long-partition.test.ts',
   'test/stories/healed-among-the-dead.test.ts',
   'test/stories/long-partition-heals.test.ts',
   'test/stories/one-forged-packet.test.ts',
@@ -20,6 +21,7 @@ export const LONG: readonly string[] = [
   'test/stories/state/nothing-twice.test.ts',
   'test/stories/state/pressure.test.ts',
   'test/stories/state/quiet.test.ts',
+  'test/stories/state/short-lived.test.ts',
   'test/stories/state/skew.test.ts',
 ]
 

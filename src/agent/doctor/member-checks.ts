@@ -223,7 +223,7 @@ function releases({ self, members }: AgentFacts): readonly Finding[] {
   })
   if (earlier.length === 0) return []
   const names = listed(earlier.map((one) => visible(one.name)))
-  const message = `an earlier release runs on ${names}, so no member can forget deleted keys yet`
+  const message = `an earlier release runs on ${names}, so members cannot free all memory of deleted keys yet`
   return [note('release', message, 'normal during an upgrade; complete it')]
 }
 

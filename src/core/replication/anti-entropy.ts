@@ -34,6 +34,7 @@ import { encodeDelta, type FeedRecord, RECORD_BYTES } from '../wire/state-parts.
 import { acknowledgementOf, isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { noteEqualRange, noteRecords } from './agreeing.ts'
 import { applyDelta } from './deltas.ts'
+import { withEmptyDay } from './empty-feeds.ts'
 import { replaceFormerFeed } from './generations.ts'
 import { measureStability } from './lag.ts'
 import { noteGeneration } from './leases.ts'
@@ -340,14 +341,14 @@ function addWants({ parts, wants, items }: Gathering, member: Member): void {
 
 /** Adds the deltas that fit, small ones first. The other member fetches the rest. */
 function addDeltas(gathering: Gathering): void {
-  const { parts, lacking, items } = gathering
+  const { parts, member, lacking, items } = gathering
   const room = deltaRoom(parts)
   let left = PACKETS_MAX * room
   const bySize = [...lacking].sort(([one], [other]) => one.replica.bytes - other.replica.bytes)
   for (const [feed, base] of bySize) {
     const options = { nowMs: parts.now, bytesMax: Math.min(room, left), entriesMax: ENTRIES_MAX }
     const piece = feed.replica.deltaAbove(base, options)
-    const bytes = piece && deltaItem(encodeDelta(deltaOf(feed, piece)))
+    const bytes = piece && deltaItem(encodeDelta(withEmptyDay(parts, deltaOf(feed, piece), member)))
     if (bytes === undefined || bytes.length > payloadRoom(parts) - SYNC_HEAD_BYTES) {
       gathering.pullMask |= sixteenthBit(feed.place)
       continue

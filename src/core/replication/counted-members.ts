@@ -75,11 +75,14 @@ function seeksOthers({ state, seeds, members }: StateParts): boolean {
   return seeds.wereSought || (seeds.areConfigured && !isLoneSeed)
 }
 
-/** The members of earlier releases that are here: nothing may be forgotten until they are replaced. */
-export function earlierReleases({ members }: StateParts): readonly string[] {
+/** The living members below a version; by default those that keep all from forgetting tombstones. */
+export function earlierReleases(
+  { members }: StateParts,
+  version = FORGETTING_VERSION,
+): readonly string[] {
   const names: string[] = []
   for (const { name, hearsay, isGone, hearsayVersion } of members.rows) {
-    if (hearsay && !isGone && hearsayVersion < FORGETTING_VERSION) names.push(name)
+    if (hearsay && !isGone && hearsayVersion < version) names.push(name)
   }
   return names
 }

@@ -8,6 +8,7 @@ import { deletionsIn, slotPlace } from '../state/lattices/index.ts'
 import type { Admission, Shortage } from '../state/store.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { countDelay } from './delays.ts'
+import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { makeRoom } from './forgetting.ts'
 import { replaceFormerFeed } from './generations.ts'
 import { react } from './reactions.ts'
@@ -34,6 +35,7 @@ export function applyChecked(
     replaceFormerFeed(parts, { ...delta, base: delta.upTo })
     return false
   }
+  if (isExpiredFeed(parts, delta)) return false
   const admission = admit(parts, withDeletions(parts, sound(parts, delta)))
   if (admission.kind === 'outdated') {
     drop(parts, 'state_outdated')
@@ -43,6 +45,7 @@ export function applyChecked(
     logShortage(parts, delta.name, admission.what)
     return false
   }
+  noteEmptyDay(parts, delta)
   if (!admission.isNews) return false
   if (latest !== undefined) {
     parts.state.clock.observe(latest)

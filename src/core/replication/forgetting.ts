@@ -3,7 +3,7 @@
 // Members that lack what was forgotten get everything at once (whole-exchange.ts).
 
 import type { KeptRecord } from '../disk/records.ts'
-import { log, notify, wallMs } from '../parts.ts'
+import { log, wallMs } from '../parts.ts'
 import { DRIFT_MAX_MS } from '../state/clock.ts'
 import { NO_VALUE } from '../state/entry.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
@@ -11,10 +11,11 @@ import { deletionsIn } from '../state/lattices/index.ts'
 import { isLedgerKey } from '../state/ledger.ts'
 import type { SlotRow } from '../state/slots.ts'
 import type { Feed } from '../state/store.ts'
-import { DELETED_KEYS_PRESSING, STREAMS_HELD_MAX } from '../wire/state-limits.ts'
-import { agree, isPresent } from './agreeing.ts'
+import { DELETED_KEYS_PRESSING } from '../wire/state-limits.ts'
+import { agree } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
 import { writeAhead } from './disk-records.ts'
+import { expireEmptyFeeds } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
 import { keepMs } from './member-changes.ts'
 import { isSharing } from './partners.ts'
@@ -29,11 +30,6 @@ const SLICE = 500
 const PRESSED_MS = 60_000
 /** How long forgotten slots stay on disk. */
 const ON_DISK_MS = 600_000
-/**
- * How long an empty feed or a gap stays. A member that returns later may bring deleted keys back, and
- * its writes that belong into a gap are refused.
- */
-const FEED_KEPT_MS = 30 * 24 * 3_600_000
 
 /** Forgets the next slice; true once nothing more can be forgotten now. */
 export function forgetSome(parts: StateParts): boolean {
@@ -56,6 +52,7 @@ export function forgetSome(parts: StateParts): boolean {
     if (row !== undefined) tend(parts, row, changedMs)
   }
   tendFeeds(parts, untilMs)
+  expireEmptyFeeds(parts)
   clearDisk(parts)
   return true
 }
@@ -206,20 +203,15 @@ function deletionOf(key: string, { generation, version }: KeptWrite): readonly K
   ]
 }
 
-/** Drops entries of earlier releases, and feeds that have long been empty. */
+/** Drops entries of earlier releases, and the own keys of members that have long been unknown. */
 function tendFeeds(parts: StateParts, untilMs: number): void {
   const { state, now } = parts
-  const isCrowded = state.store.size > 0.9 * STREAMS_HELD_MAX
   for (const feed of [...state.store.feeds]) {
-    const { name, channel, changedMs, replica } = feed
+    const { name, channel, changedMs } = feed
     const isLost = channel === OWN_CHANNEL && !isKnown(parts, name)
     if (isLost && now - changedMs >= keepMs(parts)) dropOwnKeys(parts, name)
     if (channel !== SHARED_CHANNEL || changedMs > untilMs || feed === state.shared?.feed) continue
     if (state.legacyFeeds.delete(feed.key)) cleanLegacy(parts, feed)
-    if (isPresent(parts, feed)) continue
-    const isOld = now - changedMs > FEED_KEPT_MS
-    if (isOld) state.store.update(feed, () => replica.closeGaps())
-    if (replica.size === 0 && (isOld || isCrowded)) dropFeed(parts, feed)
   }
 }
 
@@ -228,11 +220,6 @@ function cleanLegacy(parts: StateParts, feed: Feed): void {
     if (isLedgerKey(key)) forgetSlots(parts, key, [feed])
   }
   parts.state.store.update(feed, (replica) => replica.collect(replica.base))
-}
-
-function dropFeed(parts: StateParts, { key, name: node, generation }: Feed): void {
-  parts.state.store.drop(key)
-  if (parts.config.trace) notify(parts, { kind: 'dropped', node, generation })
 }
 
 // ---- reading --------------------------------------------------------------------------------

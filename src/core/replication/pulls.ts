@@ -28,6 +28,7 @@ import {
 import { type Delta, encodeDelta, type FeedRecord } from '../wire/state-parts.ts'
 import { acknowledgementOf, isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { NO_RANGE } from './deltas.ts'
+import { withEmptyDay } from './empty-feeds.ts'
 import { isSharing } from './partners.ts'
 import { applyFetched } from './slicing.ts'
 import type { StateParts } from './state-parts.ts'
@@ -153,7 +154,8 @@ export function answerPull(parts: StateParts, payload: Uint8Array): PullAnswer |
   }
   const piece = pieceFor(parts, pull)
   const acknowledged = acknowledgementOf(parts, member.name)
-  const chunk = encodeChunk({ ...piece, acknowledged }, piece.segments.map(encodeDelta))
+  const deltas = piece.segments.map((delta) => encodeDelta(withEmptyDay(parts, delta, member)))
+  const chunk = encodeChunk({ ...piece, acknowledged }, deltas)
   parts.state.catchUp.charge(parts.now, chunk.length)
   parts.counters.add('state_chunks_sent_total')
   parts.counters.add('state_chunk_bytes_sent_total', chunk.length)

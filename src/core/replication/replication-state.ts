@@ -177,6 +177,8 @@ export interface ReplicationState {
   isBehind: boolean
   /** When this node last forgot a slot. */
   forgotMs: Millis
+  /** Until then, feeds that are empty since this day or longer are dropped for lack of room. */
+  droppedEarly: { readonly day: number; readonly untilMs: Millis }
   /** Whether the log says that members of an earlier release keep this one from forgetting. */
   hasLoggedMixed: boolean
   /** How often everything may be fetched because checksums differ. */
@@ -262,6 +264,7 @@ export function makeReplicationState(): ReplicationState {
     agreedMs: Number.NEGATIVE_INFINITY,
     isBehind: false,
     forgotMs: Number.NEGATIVE_INFINITY,
+    droppedEarly: { day: 0, untilMs: Number.NEGATIVE_INFINITY },
     hasLoggedMixed: false,
     repairs: new Budget(3, 1 / 60),
     legacyFeeds: new Set(),

@@ -6,10 +6,12 @@ import { notify } from '../parts.ts'
 import { Staged, type StagedFeed } from '../state/staged.ts'
 import type { Feed } from '../state/store.ts'
 import type { Member } from '../swim/member.ts'
+import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { forgetSlots } from './forgetting.ts'
 import { startPull } from './pulls.ts'
 import { traceReplica } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
+import { expectSync } from './tasks.ts'
 
 /** All sixteenths of the space. */
 const EVERYTHING = 0xffff
@@ -25,6 +27,7 @@ export function exchangeWhole(
     if (!merge(parts, staged)) return
     parts.counters.add('state_whole_streams_taken_total', [...staged.feeds].length)
     parts.state.isBehind = false
+    expectSync(parts)
     then()
   }
   startPull(parts, member, { mask: EVERYTHING, spreads: false, staged, finished })
@@ -33,7 +36,7 @@ export function exchangeWhole(
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */
 function merge(parts: StateParts, staged: Staged): boolean {
   const { store, shared } = parts.state
-  const feeds = [...staged.feeds]
+  const feeds = [...staged.feeds].filter((feed) => !isExpiredFeed(parts, feed))
   if (!feeds.every((feed) => isHere(store.find(feed.key), feed))) return false
   const needless = new Map<string, Feed[]>()
   for (const feed of feeds) {
@@ -47,6 +50,7 @@ function merge(parts: StateParts, staged: Staged): boolean {
   }
   const dropped = [...needless.values()].filter((held) => held.some((one) => one === shared?.feed))
   for (const [key, held] of needless) forgetSlots(parts, key, held)
+  for (const feed of feeds) noteEmptyDay(parts, feed)
   if (dropped.length > 0) {
     const kept = shared?.feed.replica.size ?? 0
     notify(parts, { kind: 'resync', kept, dropped: dropped.length })

@@ -10,6 +10,9 @@ import { Islands } from './islands.ts'
 import { VersionOrder } from './version-order.ts'
 
 const ISLANDS_MAX = 64
+/** Replicas without entries share these two, which always stay empty. */
+const NO_ENTRIES = new Map<string, Entry>()
+const NO_ORDER = new VersionOrder()
 
 /** The result of applying a delta. */
 export interface Taken {
@@ -29,8 +32,8 @@ export interface DeltaOptions {
 export type Piece = Pick<Delta, 'above' | 'upTo' | 'gcFloor' | 'whole' | 'islands' | 'entries'>
 
 export class Replica {
-  readonly #entryByKey = new Map<string, Entry>()
-  readonly #order = new VersionOrder()
+  #entryByKey = NO_ENTRIES
+  #order = NO_ORDER
   readonly #islands = new Islands()
   /** Ranges that may be recorded now: fewer if the store has nearly too many. */
   #islandsMax = ISLANDS_MAX
@@ -176,6 +179,10 @@ export class Replica {
     const { kind, value } = entry
     const sizeBytes = sizeOf(entry)
     const put = { key, version, kind, value, expiresMs, sizeBytes, isCurrent: true }
+    if (this.#entryByKey === NO_ENTRIES) {
+      this.#entryByKey = new Map()
+      this.#order = new VersionOrder()
+    }
     this.#entryByKey.set(key, put)
     this.#order.add(put)
     this.#bytes += sizeBytes
@@ -264,6 +271,13 @@ export class Replica {
   /** Stops waiting for missing versions, which no member has any more. */
   closeGaps(): void {
     this.#cover([{ above: 0, upTo: this.islands.at(-1)?.upTo ?? 0 }])
+  }
+
+  /** Frees the indexes of a replica without entries. They are a third of its memory. */
+  shrink(): void {
+    if (this.size > 0) return
+    this.#entryByKey = NO_ENTRIES
+    this.#order = NO_ORDER
   }
 
   // ---- making deltas ------------------------------------------------------------------

@@ -10,6 +10,7 @@ export interface StagedFeed extends FeedId {
   upTo: number
   gcFloor: number
   islands: readonly VersionRange[]
+  emptyDay?: number | undefined
   readonly versionByKey: Map<string, number>
 }
 
@@ -31,7 +32,7 @@ export class Staged {
   note(delta: Delta): void {
     const { name, generation, channel, upTo, gcFloor, islands, entries } = delta
     const key = feedKeyOf(delta)
-    const feed = this.#feedByKey.get(key) ?? {
+    const feed: StagedFeed = this.#feedByKey.get(key) ?? {
       ...{ name, generation, channel, key, upTo, gcFloor, islands },
       versionByKey: new Map<string, number>(),
     }
@@ -39,6 +40,7 @@ export class Staged {
     feed.upTo = Math.max(feed.upTo, upTo)
     feed.gcFloor = Math.max(feed.gcFloor, gcFloor)
     feed.islands = islands
+    feed.emptyDay = delta.emptyDay
     for (const entry of entries) feed.versionByKey.set(entry.key, entry.version)
   }
 }

@@ -38,6 +38,8 @@ export interface Feed extends FeedId {
   changedMs: number
   /** Until then, this node asks for no more of it, because there was no room. */
   fullUntilMs: number
+  /** Since this day, counted from 1970, it has no entries and its writer is gone. */
+  emptyDay: number | undefined
 }
 
 /** A changed feed, with the keys that have changed in it. */
@@ -107,6 +109,10 @@ export class Store {
     return this.#keys > CROWDED * keysMax || this.#bytes > CROWDED * bytesMax
   }
 
+  get hasManyFeeds(): boolean {
+    return this.size > CROWDED * this.#limits.feedsMax
+  }
+
   /** In the order of their places. */
   get feeds(): readonly Feed[] {
     return this.#byPlace
@@ -145,6 +151,7 @@ export class Store {
       replica: new Replica(),
       changedMs: nowMs,
       fullUntilMs: Number.NEGATIVE_INFINITY,
+      emptyDay: undefined,
     }
     this.#feedByKey.set(key, feed)
     this.#byPlace.splice(this.#indexOf(feed.place), 0, feed)
@@ -237,14 +244,16 @@ export class Store {
   }
 
   /** Runs a change of a replica, and updates the totals of the store. */
-  update<T>({ key, replica }: Feed, change: (replica: Replica) => T): T {
+  update<T>(feed: Feed, change: (replica: Replica) => T): T {
+    const { key, replica } = feed
     assert(this.#feedByKey.get(key)?.replica === replica, 'a feed that changes is in the store')
-    const { size, bytes } = replica
+    const { size, bytes, base } = replica
     const islands = replica.islands.length
     const result = change(replica)
     this.#keys += replica.size - size
     this.#bytes += replica.bytes - bytes
     this.#islands += replica.islands.length - islands
+    if (replica.size > 0 || replica.base > base) feed.emptyDay = undefined
     return result
   }
 

@@ -60,6 +60,8 @@ export interface Delta extends VersionRange {
   readonly islands: readonly VersionRange[]
   /** In ascending order of versions. */
   readonly entries: readonly StateEntry[]
+  /** Since this day, counted from 1970, the feed has no entries and its writer is gone. */
+  readonly emptyDay?: number | undefined
 }
 
 /** How far a member holds a feed. */
@@ -80,15 +82,18 @@ export interface FeedRecord {
 const KIND_NUMBER = { set: 0, deleted: 1, expired: 2 } as const
 const KINDS: readonly EntryKind[] = ['set', 'deleted', 'expired']
 const HAS_TTL = 4
+const IS_WHOLE = 1
+const HAS_EMPTY_DAY = 2
 
 /** Encodes one delta; several may follow each other. */
 export function encodeDelta(delta: Delta): Uint8Array {
   const writer = borrowWriter()
-  const { above, upTo, islands, entries } = delta
+  const { above, upTo, islands, entries, emptyDay } = delta
   writeName(writer, delta.name)
   writeVarint(writer, delta.generation)
   writeVarint(writer, delta.channel)
-  writer.u8(delta.whole ? 1 : 0)
+  writer.u8((delta.whole ? IS_WHOLE : 0) + (emptyDay === undefined ? 0 : HAS_EMPTY_DAY))
+  if (emptyDay !== undefined) writeVarint(writer, emptyDay)
   writeVarint(writer, delta.gcFloor)
   writeVarint(writer, above)
   writeVarint(writer, upTo - above)
@@ -142,7 +147,9 @@ export function readDelta(reader: ByteReader): Delta {
   const name = readName(reader)
   const generation = readVarint(reader)
   const channel = readVarint(reader)
-  const whole = reader.u8() === 1
+  const flags = reader.u8()
+  const whole = (flags & IS_WHOLE) !== 0
+  const emptyDay = (flags & HAS_EMPTY_DAY) === 0 ? undefined : readVarint(reader)
   const gcFloor = readVarint(reader)
   const above = readVarint(reader)
   const upTo = above + readSpan(reader)
@@ -150,7 +157,10 @@ export function readDelta(reader: ByteReader): Delta {
   const entries = readEntries(reader, above, entryBytesMax(channel))
   const isValid = whole ? above === 0 && gcFloor <= upTo : gcFloor <= above
   if (!isValid || !Number.isSafeInteger(upTo)) reader.fail('form')
-  return { name, generation, channel, whole, gcFloor, above, upTo, islands, entries }
+  const delta = { name, generation, channel, whole, gcFloor, above, upTo, islands, entries }
+  if (emptyDay === undefined) return delta
+  if (entries.length > 0) reader.fail('form')
+  return { ...delta, emptyDay }
 }
 
 function readSpan(reader: ByteReader): number {

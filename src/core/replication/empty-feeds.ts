@@ -1,0 +1,100 @@
+// Ends the feeds of process runs that are over. A feed without slots still records that its writes are
+// deleted, for members that return with them. It stays for 30 days. Members count these in calendar
+// days and pass the first one on, so they all drop a feed at the same time, however new they are.
+
+import { log, notify, wallMs } from '../parts.ts'
+import { type FeedId, feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
+import type { Feed } from '../state/store.ts'
+import type { Member } from '../swim/member.ts'
+import type { Delta } from '../wire/state-parts.ts'
+import { isPresent } from './agreeing.ts'
+import { earlierReleases } from './counted-members.ts'
+import type { StateParts } from './state-parts.ts'
+
+const DAY_MS = 24 * 3_600_000
+/**
+ * How long an empty feed or a gap stays. A member that returns later may bring deleted keys back, and
+ * its writes that belong into a gap are refused.
+ */
+const KEPT_DAYS = 30
+/** Above so many feeds of shared keys, the oldest empty ones go early. Own keys need the other room. */
+const SHARED_FEEDS_MAX = 15_000
+/** Time for the other members to drop the same feeds early. */
+const EARLY_MS = 600_000
+/** The version of hearsay's messages from which a delta may say since when its feed is empty. */
+const EMPTY_DAY_VERSION = 5
+
+/** A feed as another member holds it. */
+type OtherCopy = FeedId & Pick<Delta, 'emptyDay' | 'upTo'>
+
+/** Notes which feeds have become empty, and drops those that have been for long enough. */
+export function expireEmptyFeeds(parts: StateParts): void {
+  const { state, now } = parts
+  const feeds = state.store.feeds.filter(({ channel }) => channel === SHARED_CHANNEL)
+  let oldest = Number.POSITIVE_INFINITY
+  for (const feed of feeds) {
+    updateEmptyDay(parts, feed)
+    oldest = Math.min(oldest, feed.emptyDay ?? oldest)
+  }
+  if (oldest === Number.POSITIVE_INFINITY) return
+  if (feeds.length > SHARED_FEEDS_MAX || state.store.hasManyFeeds) {
+    state.droppedEarly = { day: oldest, untilMs: now + EARLY_MS }
+  }
+  if (!isExpired(parts, oldest)) return
+  logEarlierReleases(parts)
+  for (const feed of feeds) if (isExpired(parts, feed.emptyDay)) dropFeed(parts, feed)
+}
+
+function logEarlierReleases(parts: StateParts): void {
+  const members = earlierReleases(parts, EMPTY_DAY_VERSION).slice(0, 10).join(', ')
+  const text = 'feeds of former members are kept in memory until all members run this release'
+  if (members !== '') log(parts, 'info', 'state-mixed', text, { members })
+}
+
+function updateEmptyDay(parts: StateParts, feed: Feed): void {
+  const { state, now } = parts
+  const { replica, changedMs } = feed
+  const isOver = feed !== state.shared?.feed && !isPresent(parts, feed)
+  const isOld = changedMs <= state.agreedMs && now - changedMs > KEPT_DAYS * DAY_MS
+  if (isOver && isOld) state.store.update(feed, () => replica.closeGaps())
+  feed.emptyDay = isOver && replica.size === 0 ? (feed.emptyDay ?? today(parts)) : undefined
+  if (isOver) replica.shrink()
+}
+
+function dropFeed(parts: StateParts, { key, name: node, generation }: Feed): void {
+  parts.state.store.drop(key)
+  if (parts.config.trace) notify(parts, { kind: 'dropped', node, generation })
+}
+
+/** Adds to a delta for a member since when its feed is empty, if the member can read that. */
+export function withEmptyDay({ state }: StateParts, delta: Delta, to: Member): Delta {
+  if (delta.entries.length > 0 || to.hearsayVersion < EMPTY_DAY_VERSION) return delta
+  const emptyDay = state.store.find(feedKeyOf(delta))?.emptyDay
+  return emptyDay === undefined ? delta : { ...delta, emptyDay }
+}
+
+/** Whether another member sends an empty feed that this node has dropped, or would drop at once. */
+export function isExpiredFeed(parts: StateParts, theirs: OtherCopy): boolean {
+  if (!isExpired(parts, theirs.emptyDay)) return false
+  return parts.state.store.find(feedKeyOf(theirs)) === undefined
+}
+
+/** Takes over since when a feed is empty at another member, if this node holds the same of it. */
+export function noteEmptyDay(parts: StateParts, theirs: OtherCopy): void {
+  const { emptyDay, upTo } = theirs
+  // An expired day may come from a wrong clock.
+  if (emptyDay === undefined || isExpired(parts, emptyDay)) return
+  const feed = parts.state.store.find(feedKeyOf(theirs))
+  if (feed?.replica.size !== 0 || feed.replica.base !== upTo) return
+  feed.emptyDay = Math.min(emptyDay, feed.emptyDay ?? today(parts))
+}
+
+function isExpired(parts: StateParts, day: number | undefined): boolean {
+  if (day === undefined) return false
+  const early = parts.state.droppedEarly
+  return today(parts) - day > KEPT_DAYS || (parts.now < early.untilMs && day <= early.day)
+}
+
+function today(parts: StateParts): number {
+  return Math.max(0, Math.floor(wallMs(parts) / DAY_MS))
+}
