@@ -8,7 +8,7 @@ const REPLICA = 'state/replica.ts'
 
 export const stateMutants: readonly Mutant[] = [
   {
-    name: 'islands-unshipped',
+    name: 'above-gaps-unsent',
     defect: 'gives nothing of what it holds above a gap',
     aim: 'lost',
     patches: [
@@ -61,7 +61,7 @@ export const stateMutants: readonly Mutant[] = [
     seed: 17,
   },
   {
-    name: 'segment-from-nothing',
+    name: 'delta-from-nothing',
     defect: 'claims that a delta with news is a whole feed',
     aim: 'lost',
     patches: [
@@ -100,15 +100,15 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/generations.ts',
-        find: 'const former = state.keeping?.formerKeys(at) ?? []',
-        replace: 'const former = state.keeping?.formerKeys(at).slice(1e9) ?? []',
+        find: 'const former = state.disk?.formerKeys(at) ?? []',
+        replace: 'const former = state.disk?.formerKeys(at).slice(1e9) ?? []',
       },
     ],
     seed: 2,
   },
   {
-    name: 'adopted-counted-twice',
-    defect: 'counts what it has adopted as its own as well',
+    name: 'others-counted-twice',
+    defect: 'counts rows of other writers as its own as well',
     aim: 'I7',
     by: 'storms of state',
     patches: [
@@ -143,8 +143,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/catching-up.ts',
-        find: 'const isEqual = equalMask === EVERYTHING',
-        replace: 'const isEqual = equalMask <= EVERYTHING',
+        find: 'const isEqual = equalMask === ALL_SIXTEENTHS',
+        replace: 'const isEqual = equalMask <= ALL_SIXTEENTHS',
       },
     ],
     seed: 8,
@@ -164,15 +164,15 @@ export const stateMutants: readonly Mutant[] = [
     seed: 22,
   },
   {
-    name: 'graves-for-ever',
+    name: 'tombstones-for-ever',
     defect: 'never forgets what is deleted',
     aim: 'I9',
     by: 'storms of state',
     patches: [
       {
         file: 'state/own-feed.ts',
-        find: 'return replica.collect(floor)',
-        replace: 'return floor < 0 && replica.collect(floor)',
+        find: 'return replica.collect(gcVersion)',
+        replace: 'return gcVersion < 0 && replica.collect(gcVersion)',
       },
     ],
     seed: 3,
@@ -191,7 +191,7 @@ export const stateMutants: readonly Mutant[] = [
     seed: 2,
   },
   {
-    name: 'life-once-more',
+    name: 'generation-reused',
     defect: 'gives a run the generation of the one before',
     aim: 'regression',
     patches: [
@@ -403,6 +403,19 @@ export const stateMutants: readonly Mutant[] = [
       },
     ],
     seed: 12,
+  },
+  {
+    name: 'empty-feeds-dropped',
+    defect: 'drops an empty feed at once, and so the record that its writes are deleted',
+    aim: 'resurrection',
+    patches: [
+      {
+        file: 'replication/empty-feeds.ts',
+        find: 'today(parts) - day > KEPT_DAYS',
+        replace: 'today(parts) >= day',
+      },
+    ],
+    seed: 1,
   },
   {
     name: 'disk-forgets-first',

@@ -50,12 +50,9 @@ export interface Laggard {
   readonly writes: number
 }
 
-/** The progress of the proof that tombstones may be collected. */
+/** The progress of the agreement after which tombstones are forgotten. */
 export interface SweepView {
-  /**
-   * 1: all members must confirm that they hold our writes. 2: all members must be seen to hold all
-   * writes.
-   */
+  /** 1: it has not begun. 2: this node waits until it has seen all members hold all writes. */
   readonly phase: 1 | 2
   /** Members that it waits for, including gone ones that are not evicted. */
   readonly waitingFor: readonly string[]

@@ -2,8 +2,8 @@
 
 import type { OwnStream, SharedItem, StateItem, StateReads, StateStats } from './io.ts'
 import { type Parts, wallMs } from './parts.ts'
-import { sweepViewOf } from './replication/agreeing.ts'
-import { unheardBy } from './replication/clock-ahead.ts'
+import { agreementViewOf } from './replication/agreeing.ts'
+import { rejectedBy } from './replication/clock-ahead.ts'
 import { slotViews } from './replication/explaining.ts'
 import { tombstonesOf } from './replication/forgetting.ts'
 import { laggardsOf } from './replication/lag.ts'
@@ -30,7 +30,7 @@ export function readsOf(parts: Parts): StateReads {
     map: (lattice, map, prefix) => sharedItemsOf(parts, slots.of({ lattice, map }), prefix),
     spaces: () => spacesOf(parts),
     laggards: () => laggardsOf(parts),
-    sweep: () => sweepViewOf(parts),
+    sweep: () => agreementViewOf(parts),
     slots: (place) => slotViews(parts, place),
     stats: () => statsOf(parts),
   }
@@ -75,13 +75,13 @@ function sharedItemsOf(
 function statsOf(parts: Parts): StateStats {
   const { store, rumors, owned, shared, slots, leases, clock, stability, ahead } = parts.state
   const { missing, missingCount } = parts.state.counted
-  let graves = 0
-  for (const { replica } of store.feeds) graves += replica.tombstones
+  let ownTombstones = 0
+  for (const { replica } of store.feeds) ownTombstones += replica.tombstones
   return {
     streams: store.size,
     keys: store.keys,
     bytes: store.bytes,
-    graves,
+    graves: ownTombstones,
     islands: store.islands,
     rumors: rumors.size,
     rumorBytes: rumors.bytes,
@@ -89,14 +89,14 @@ function statsOf(parts: Parts): StateStats {
     clockAheadMs: Math.max(0, clock.last.ms - wallMs(parts)),
     laggards: laggardsOf(parts).length,
     stabilityLagMs: stability.lagMs(parts.now),
-    unheardBy: unheardBy(parts),
-    own: ownStreamOf(owned),
-    shared: ownStreamOf(shared),
+    unheardBy: rejectedBy(parts),
+    own: ownFeedOf(owned),
+    shared: ownFeedOf(shared),
     sharedKeys: slots.size,
     leases: leases.size,
     leasesHidden: leases.hidden,
     tombstones: tombstonesOf(parts),
-    sweepWaitsFor: sweepViewOf(parts)?.waitingFor.length ?? 0,
+    sweepWaitsFor: agreementViewOf(parts)?.waitingFor.length ?? 0,
     waitingFor: missing.slice(0, NAMED_MAX),
     gone: missingCount,
     adoptionsStuck: 0,
@@ -104,7 +104,7 @@ function statsOf(parts: Parts): StateStats {
   }
 }
 
-function ownStreamOf(owned: OwnFeed | undefined): OwnStream | undefined {
+function ownFeedOf(owned: OwnFeed | undefined): OwnStream | undefined {
   if (owned === undefined) return undefined
   const { generation, replica } = owned.feed
   return { generation, version: replica.base, gcFloor: replica.gcFloor }

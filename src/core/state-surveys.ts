@@ -2,7 +2,6 @@
 
 import type { SpaceView } from './io.ts'
 import { type Parts, wallMs } from './parts.ts'
-import { SHARED_CHANNEL } from './state/feed-id.ts'
 import type { SlotRow } from './state/slots.ts'
 
 type Counted = { -readonly [Name in keyof SpaceView]: SpaceView[Name] }
@@ -11,7 +10,9 @@ type Counted = { -readonly [Name in keyof SpaceView]: SpaceView[Name] }
 export function spacesOf(parts: Parts): readonly SpaceView[] {
   const countedByName = new Map<string, Counted>()
   let last: Counted | undefined
-  for (const { lattice, map, slotKey, joined } of rowsOf(parts)) {
+  for (const row of parts.state.slots.rows) {
+    if (!isRead(parts, row)) continue
+    const { lattice, map, slotKey, joined } = row
     // Keys of one map often follow each other.
     if (last?.map !== map || last.lattice !== lattice) {
       const name = `${lattice} ${map}`
@@ -22,19 +23,6 @@ export function spacesOf(parts: Parts): readonly SpaceView[] {
     last.sizeBytes += slotKey.length + (joined?.length ?? 0)
   }
   return [...countedByName.values()]
-}
-
-/** The keys that readers see. A key is in several feeds if several members have written to it. */
-function* rowsOf(parts: Parts): Generator<SlotRow> {
-  const { store, slots } = parts.state
-  for (const { key: feed, channel, replica } of store.feeds) {
-    if (channel !== SHARED_CHANNEL) continue
-    for (const { key } of replica.entries) {
-      const row = slots.find(key)
-      const isFirst = row?.bytesByFeed.keys().next().value === feed
-      if (row !== undefined && isFirst && isRead(parts, row)) yield row
-    }
-  }
 }
 
 function isRead(parts: Parts, { lattice, map, slotKey, joined }: SlotRow): boolean {

@@ -10,12 +10,12 @@ import {
   type DiskRecord,
   encodeRecord,
   type KeptEntry,
+  type KeptFeedId,
   type KeptRecord,
-  type KeptStreamId,
 } from './records.ts'
 
 /** A feed of an earlier process run, complete up to `base`. */
-export interface KeptStream extends KeptStreamId {
+export interface KeptStream extends KeptFeedId {
   readonly base: number
   readonly gcFloor: number
   /** Ascending by version. */
@@ -34,7 +34,7 @@ export interface Kept {
   readonly streams: readonly KeptStream[]
 }
 
-interface DiskFeed extends KeptStreamId {
+interface DiskFeed extends KeptFeedId {
   base: number
   gcFloor: number
   readonly entryByKey: Map<string, KeptEntry>
@@ -45,7 +45,7 @@ export class Book {
   readonly owner: DiskOwner
   #generation: number
   #ceilingMs: number
-  #company = 0
+  #clusterSize = 0
   readonly #feedById = new Map<string, DiskFeed>()
 
   constructor(owner: DiskOwner, { generation, ceilingMs }: Pick<Kept, 'generation' | 'ceilingMs'>) {
@@ -89,13 +89,13 @@ export class Book {
         this.#generation = Math.max(this.#generation, record.generation)
         break
       case 'company':
-        this.#company = record.members
+        this.#clusterSize = record.members
     }
   }
 
   /** Starts a process run with a new generation. */
   beginLife(wallMs: number): Kept {
-    const [company, streams] = [this.#company, this.streams]
+    const [company, streams] = [this.#clusterSize, this.streams]
     const before = { ceilingMs: this.#ceilingMs, company, streams }
     const now = Math.max(0, Math.floor(wallMs))
     this.#generation = Math.max(this.#generation + 1, now)
@@ -106,7 +106,8 @@ export class Book {
   /** Writes a new file, without overwritten and expired entries. */
   file(wallMs: number): Uint8Array {
     const parts = [this.#head()]
-    if (this.#company > 0) parts.push(encodeRecord({ record: 'company', members: this.#company }))
+    if (this.#clusterSize > 0)
+      parts.push(encodeRecord({ record: 'company', members: this.#clusterSize }))
     for (const feed of this.#feedById.values()) {
       dropExpired(feed, wallMs)
       const { channel, generation, base, gcFloor } = feed
@@ -126,7 +127,7 @@ export class Book {
   }
 
   /** Finds or adds a feed. */
-  #feed({ channel, generation }: KeptStreamId): DiskFeed {
+  #feed({ channel, generation }: KeptFeedId): DiskFeed {
     const id = idOf({ channel, generation })
     const feed = this.#feedById.get(id) ?? {
       ...{ channel, generation, base: 0, gcFloor: 0 },
@@ -156,7 +157,7 @@ export function isCeilingNear(
   return ceilingMs < wallMs + AHEAD_MS / 2 || ceilingMs <= clockMs
 }
 
-function idOf({ channel, generation }: KeptStreamId): string {
+function idOf({ channel, generation }: KeptFeedId): string {
   return `${channel} ${generation}`
 }
 

@@ -40,22 +40,22 @@ export interface KeptEntry {
 }
 
 /** Identifies a feed of this node: each process run writes one for each channel. */
-export interface KeptStreamId {
+export interface KeptFeedId {
   readonly channel: number
   readonly generation: number
 }
 
 /** The records that the core gives to its host, which stores them in this order. */
 export type KeptRecord =
-  | (KeptStreamId & KeptEntry & { readonly record: 'entry' })
+  | (KeptFeedId & KeptEntry & { readonly record: 'entry' })
   /** How far a feed is written, and its GC version. */
-  | (KeptStreamId & {
+  | (KeptFeedId & {
       readonly record: 'reach'
       readonly base: number
       readonly gcFloor: number
     })
   /** A feed of an earlier process run is not needed any more. */
-  | (KeptStreamId & { readonly record: 'done' })
+  | (KeptFeedId & { readonly record: 'done' })
   /** This node may use stamps up to this limit. */
   | { readonly record: 'clock'; readonly ceilingMs: number }
   /** The cluster size, this node included. */
@@ -110,7 +110,7 @@ function writePayload(writer: ByteWriter, record: DiskRecord): void {
   }
 }
 
-function writeEntry(writer: ByteWriter, entry: KeptStreamId & KeptEntry): void {
+function writeEntry(writer: ByteWriter, entry: KeptFeedId & KeptEntry): void {
   const { channel, generation, version, kind, key, value, endsMs } = entry
   writeNumbers(writer, channel, generation, version)
   writer.u8(KIND_NUMBER[kind] + (endsMs === undefined ? 0 : HAS_END))
@@ -143,18 +143,18 @@ const READERS: Readonly<Record<number, (reader: ByteReader) => DiskRecord>> = {
   }),
   [TYPES.entry]: readEntry,
   [TYPES.reach]: readReach,
-  [TYPES.done]: (reader) => ({ record: 'done', ...readStreamId(reader) }),
+  [TYPES.done]: (reader) => ({ record: 'done', ...readFeedId(reader) }),
   [TYPES.clock]: (reader) => ({ record: 'clock', ceilingMs: readTime(reader) }),
   [TYPES.life]: (reader) => ({ record: 'life', generation: readTime(reader) }),
   [TYPES.company]: (reader) => ({ record: 'company', members: readVarint(reader) }),
 }
 
-function readStreamId(reader: ByteReader): KeptStreamId {
+function readFeedId(reader: ByteReader): KeptFeedId {
   return { channel: readVarint(reader), generation: readTime(reader) }
 }
 
 function readReach(reader: ByteReader): DiskRecord {
-  const id = readStreamId(reader)
+  const id = readFeedId(reader)
   const [base, gcFloor] = [readVarint(reader), readVarint(reader)]
   if (gcFloor > base) reader.fail('form')
   return { record: 'reach', ...id, base, gcFloor }
@@ -168,7 +168,7 @@ function readTime(reader: ByteReader): number {
 }
 
 function readEntry(reader: ByteReader): DiskRecord {
-  const id = readStreamId(reader)
+  const id = readFeedId(reader)
   const version = readVarint(reader)
   const flags = reader.u8()
   const kind = KINDS[flags & 3]

@@ -93,7 +93,7 @@ function holdsAll(
 }
 
 /** How far the members have come to agree; undefined while there is nothing to forget. */
-export function sweepViewOf(parts: StateParts): SweepView | undefined {
+export function agreementViewOf(parts: StateParts): SweepView | undefined {
   const { agreement, counted, slots } = parts.state
   if (slots.unsettled.size === 0) return undefined
   const waitingFor = [...counted.missing, ...(agreement?.waitingFor(holdingOf(parts)) ?? [])]

@@ -3,9 +3,9 @@
 // and send each other the missing deltas, in packets or over a TCP stream. Neither keeps anything between
 // two messages of a comparison.
 
-import type { Millis } from '../io.ts'
 import { drop } from '../parts.ts'
 import {
+  ALL_SIXTEENTHS,
   baseOf,
   compare,
   feedsIn,
@@ -36,13 +36,11 @@ import { noteEqualRange, noteRecords } from './agreeing.ts'
 import { applyDelta } from './deltas.ts'
 import { withEmptyDay } from './empty-feeds.ts'
 import { replaceFormerFeed } from './generations.ts'
-import { measureStability } from './lag.ts'
 import { noteGeneration } from './leases.ts'
-import { isSharing, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { deltaRoom, payloadRoom, sendState } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
-import { expectTask } from './tasks.ts'
+import { hurry } from './sync-schedule.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
 /** Up to so many feeds are listed at once: a checksum would take as many bytes. */
@@ -52,30 +50,7 @@ const RECORDS_IN_RANGE = 32
 const PACKETS_MAX = 8
 /** After so many messages, the next comparison continues. */
 const HOPS_MAX = 6
-/** After a difference, the next comparison comes after this part of the interval. */
-const HURRY = 0.25
-/** While the event loop is late, the interval is so many times longer. */
-const OVERLOADED = 4
-/** Time between comparisons with several newcomers. */
-const NEXT_NEWCOMER_MS = 5
-
-// ---- when and with whom ---------------------------------------------------------------------
-
-/** Compares with the next partner, and sets the time of the next comparison. Returns the partner. */
-export function syncTick(parts: StateParts): Member | undefined {
-  const { state, config, random, now } = parts
-  const every = config.stateSyncIntervalMs
-  if (state.store.size === 0 || every === 0) return undefined
-  const partner = isSharing(parts) ? nextPartner(parts) : undefined
-  const isOverloaded = state.overload.isOn(now)
-  const isUrgent = state.newcomers.size > 0 && !isOverloaded
-  const interval = isOverloaded ? every * OVERLOADED : every
-  const wait = isUrgent ? NEXT_NEWCOMER_MS : interval * (0.9 + 0.2 * random.fraction())
-  expectTask(parts, 'sync', now + wait)
-  measureStability(parts)
-  if (partner !== undefined) compareWith(parts, partner)
-  return partner
-}
+// ---- beginning --------- ---------------------------------------------------------------------
 
 /** Begins a comparison. Returns its salt, which the answer repeats. */
 export function compareWith(parts: StateParts, member: Member): number {
@@ -99,26 +74,6 @@ export function askForAcknowledgement(parts: StateParts, member: Member): number
 }
 
 const NO_MASKS = { equalMask: 0, pullMask: 0 }
-
-/** Newcomers first, then each member once in a shuffled order. */
-function nextPartner(parts: StateParts): Member | undefined {
-  const { state, members } = parts
-  const isPartner = partnerTest(parts)
-  for (const name of state.newcomers) {
-    state.newcomers.delete(name)
-    const member = members.find(name)
-    if (member !== undefined && isPartner(member)) return member
-  }
-  for (let round = 0; round < 2; round++) {
-    for (let name = state.partners.pop(); name !== undefined; name = state.partners.pop()) {
-      const member = members.find(name)
-      if (member !== undefined && isPartner(member)) return member
-    }
-    state.partners = [...members.rows].filter(isPartner).map(({ name }) => name)
-    parts.random.shuffle(state.partners)
-  }
-  return undefined
-}
 
 function opening(parts: StateParts, salt: number): Exclude<SyncItem, { kind: 'segment' }> {
   const { store } = parts.state
@@ -196,8 +151,6 @@ export function receiveSync(parts: StateParts, sync: StateSync, member: Member):
   const { pullMask: lacked } = gathering
   answer(parts, member, { hops: hops + 1, salt, items, equalMask, pullMask: lacked })
 }
-
-const ALL_SIXTEENTHS = 0xffff
 
 /** Notes for the agreement where the other member holds the same. */
 function noteEqual(
@@ -392,11 +345,4 @@ function answer(parts: StateParts, member: Member, { items, ...head }: Answer): 
     sendState(parts, member, payload)
     packets++
   } while (at < items.length && packets < PACKETS_MAX)
-}
-
-/** Compares again soon, because there was a difference. */
-function hurry(parts: StateParts): void {
-  const every: Millis = parts.config.stateSyncIntervalMs
-  if (every === 0 || parts.state.overload.isOn(parts.now)) return
-  expectTask(parts, 'sync', parts.now + every * HURRY * (0.9 + 0.2 * parts.random.fraction()))
 }

@@ -3,19 +3,18 @@
 
 import type { Command, CommandId } from '../io.ts'
 import { notify } from '../parts.ts'
+import { ALL_SIXTEENTHS } from '../state/digest.ts'
 import type { Asked, FetchWait } from '../state/waits.ts'
 import type { Member } from '../swim/member.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
-import { partnerTest } from './partners.ts'
+import { partnerNames, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { membersNeeded } from './quorum.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
-/** All sixteenths of the space. */
-const EVERYTHING = 0xffff
 /** After so many comparisons, everything is fetched. */
 const COMPARISONS = 3
 /** Time until the next comparison after an answer with news. */
@@ -31,7 +30,7 @@ export function fetchState(
 ): void {
   // A majority includes this node; a number of peers does not.
   const needed = peers === 'majority' ? membersNeeded(parts, peers) - 1 : peers
-  const partners = [...parts.members.rows].filter(partnerTest(parts))
+  const partners = partnerNames(parts)
   parts.random.shuffle(partners)
   const wait: FetchWait = {
     needed,
@@ -42,7 +41,7 @@ export function fetchState(
       notify(parts, { kind: 'done', id, outcome: { kind: 'synced', ...result } }),
   }
   parts.state.waits.fetches.add(wait)
-  for (const { name } of partners.slice(0, Math.ceil(needed * SPARE))) {
+  for (const name of partners.slice(0, Math.ceil(needed * SPARE))) {
     wait.asked.set(name, { tries: 0, salt: 0, againMs: parts.now })
   }
   fetchTick(parts)
@@ -101,7 +100,7 @@ function pullAll(parts: StateParts, member: Member, { wait, name, asked }: Quest
     // comparison decides.
     asked.tries = 0
   }
-  startPull(parts, member, { mask: EVERYTHING, spreads: false, unknownOwners: true, finished })
+  startPull(parts, member, { mask: ALL_SIXTEENTHS, spreads: false, unknownOwners: true, finished })
 }
 
 function caughtUp(parts: StateParts, wait: FetchWait, name: string): void {
@@ -119,7 +118,7 @@ export function noteAnswer(
   name: string,
 ): void {
   if (hops !== 1) return
-  const isEqual = equalMask === EVERYTHING
+  const isEqual = equalMask === ALL_SIXTEENTHS
   for (const wait of parts.state.waits.fetches) {
     const asked = wait.asked.get(name)
     if (asked === undefined || asked.salt !== salt || asked.tries === 0) continue

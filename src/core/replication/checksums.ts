@@ -7,7 +7,7 @@ import { contextSumOf } from '../state/digest.ts'
 import type { Member } from '../swim/member.ts'
 import type { StateContent } from '../wire/state-content.ts'
 import { encodeContent } from '../wire/state-messages.ts'
-import { unheardBy } from './clock-ahead.ts'
+import { rejectedBy } from './clock-ahead.ts'
 import { FORGETTING_VERSION } from './counted-members.ts'
 import { retryAllEarlyFeeds } from './early-feeds.ts'
 import { partnerTest } from './partners.ts'
@@ -70,7 +70,7 @@ function leaseSumOf({ state: { leases }, now }: StateParts): number | undefined 
 
 /** Whether enough members have sent their time, and most of them accept our stamps. */
 function isClockTrusted(parts: StateParts): boolean {
-  return isClockChecked(parts) && unheardBy(parts) === 0
+  return isClockChecked(parts) && rejectedBy(parts) === 0
 }
 
 /**

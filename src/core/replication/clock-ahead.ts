@@ -6,16 +6,16 @@ import type { Acks, Millis, Outcome } from '../io.ts'
 import { log } from '../parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Acknowledgement } from '../wire/acknowledgement.ts'
-import { partnerTest } from './partners.ts'
+import { partnerNames } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 
-const WORD_MS = 120_000
+const REPORT_MS = 120_000
 /** In large clusters, two members compare less often than every two minutes. */
-const WORD_ROUNDS = 3
+const REPORT_ROUNDS = 3
 
 /** Reports of refusals count if they are not older than this. */
 export function answersSinceMs({ config, members, now }: StateParts): Millis {
-  return now - Math.max(WORD_MS, WORD_ROUNDS * config.stateSyncIntervalMs * members.size)
+  return now - Math.max(REPORT_MS, REPORT_ROUNDS * config.stateSyncIntervalMs * members.size)
 }
 
 /** Notes whether a member refuses our writes because of their stamps. */
@@ -33,7 +33,7 @@ export function noteAhead(parts: StateParts, name: string, aheadMs: Acknowledgem
     if (report !== undefined && isOurs) ours.aheadBy.note(name, report.ms, parts.now)
     else ours.aheadBy.forget(name)
   }
-  const members = unheardBy(parts)
+  const members = rejectedBy(parts)
   if (members === 0) return
   const text =
     'most members reject the writes of this node, because its clock is ahead: synchronize it'
@@ -41,7 +41,7 @@ export function noteAhead(parts: StateParts, name: string, aheadMs: Acknowledgem
 }
 
 /** The number of members that refuse our writes because of our clock; 0 unless they are most. */
-export function unheardBy(parts: StateParts): number {
+export function rejectedBy(parts: StateParts): number {
   const { owned, shared } = parts.state
   return Math.max(refusing(parts, owned).length, refusing(parts, shared).length)
 }
@@ -70,8 +70,8 @@ export function refusedProblem(
 function refusing(parts: StateParts, owned: OwnFeed | undefined): readonly Millis[] {
   if (owned === undefined || owned.aheadBy.size === 0) return []
   const sinceMs = answersSinceMs(parts)
-  const partners = [...parts.members.rows].filter(partnerTest(parts))
-  const refusals = partners.flatMap(({ name }) => owned.aheadBy.of(name, sinceMs) ?? [])
+  const partners = partnerNames(parts)
+  const refusals = partners.flatMap((name) => owned.aheadBy.of(name, sinceMs) ?? [])
   const isMost =
     refusals.length * 2 > partners.length && (refusals.length >= 2 || partners.length === 1)
   return isMost ? refusals.sort((one, other) => one - other) : []

@@ -2,13 +2,13 @@
 // records come before all messages of the same step, so other members never hold what the disk lacks.
 
 import type { Kept, KeptStream } from '../disk/book.ts'
-import type { KeptRecord, KeptStreamId } from '../disk/records.ts'
-import { Keeping } from '../keeping.ts'
+import type { KeptFeedId, KeptRecord } from '../disk/records.ts'
 import { log, wallMs } from '../parts.ts'
 import { COUNTER_MAX } from '../state/clock.ts'
 import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Delta } from '../wire/state-parts.ts'
+import { DiskProgress } from './disk-progress.ts'
 import { openOwned, openShared } from './generations.ts'
 import { isSharing } from './partners.ts'
 import { react } from './reactions.ts'
@@ -17,7 +17,7 @@ import type { StateParts } from './state-parts.ts'
 
 /** Takes what the host has read from disk, before the start. */
 export function restore(parts: StateParts, kept: Kept): void {
-  parts.state.keeping = new Keeping(kept)
+  parts.state.disk = new DiskProgress(kept)
   // The first stamp of this run must be above all stamps of earlier runs.
   parts.state.clock.observe({ ms: kept.ceilingMs, counter: COUNTER_MAX })
   parts.state.counted.raise(kept.company)
@@ -25,14 +25,14 @@ export function restore(parts: StateParts, kept: Kept): void {
 
 /** Restores the feeds of earlier runs, at the start. */
 export function restoreOwnFeeds(parts: StateParts): void {
-  const { keeping } = parts.state
-  if (keeping === undefined || !isSharing(parts)) return
-  keeping.isRevived = true
-  if (isFutureGeneration(parts, keeping.generation)) logFutureGeneration(parts, keeping.generation)
-  const keys = keeping.formerKeys(wallMs(parts)).length
+  const { disk } = parts.state
+  if (disk === undefined || !isSharing(parts)) return
+  disk.isRestored = true
+  if (isFutureGeneration(parts, disk.generation)) logFutureGeneration(parts, disk.generation)
+  const keys = disk.formerKeys(wallMs(parts)).length
   // This also writes the own keys of earlier runs again.
   if (keys > 0) openOwned(parts)
-  const feeds = keeping.former(SHARED_CHANNEL)
+  const feeds = disk.former(SHARED_CHANNEL)
   for (const feed of feeds) restoreShared(parts, feed)
   // Its first version tells the others that the leases of the former run have ended.
   if (feeds.length > 0) openShared(parts)
@@ -67,7 +67,7 @@ function restoreShared(parts: StateParts, kept: KeptStream): void {
   }
   const admission = state.store.admit(delta, now)
   if (admission.kind !== 'taken') {
-    state.keeping?.forgo(kept)
+    state.disk?.forgo(kept)
     return log(
       parts,
       'warn',
@@ -81,9 +81,9 @@ function restoreShared(parts: StateParts, kept: KeptStream): void {
 
 /** Records the size of the cluster. */
 export function keepClusterSize(parts: StateParts): void {
-  const { keeping, counted } = parts.state
-  if (keeping === undefined) return
-  writeAhead(parts, keeping.newsOfCompany(counted.size, parts.now, 0))
+  const { disk, counted } = parts.state
+  if (disk === undefined) return
+  writeAhead(parts, disk.newsOfClusterSize(counted.size))
 }
 
 /**
@@ -91,20 +91,20 @@ export function keepClusterSize(parts: StateParts): void {
  * between would have neither value, although it claims to hold all versions up to there.
  */
 export function writeBefore(parts: StateParts, { feed }: OwnFeed, keys: readonly string[]): void {
-  const { keeping } = parts.state
-  if (keeping !== undefined && keys.some((key) => keeping.lacks(feed, key))) writeOwnFeeds(parts)
+  const { disk } = parts.state
+  if (disk !== undefined && keys.some((key) => disk.lacks(feed, key))) writeOwnFeeds(parts)
 }
 
 /** Makes the records for all changes of the feeds of this node. */
 export function writeOwnFeeds(parts: StateParts): void {
-  const { keeping, owned, shared } = parts.state
-  if (keeping === undefined) return
+  const { disk, owned, shared } = parts.state
+  if (disk === undefined) return
   const records: KeptRecord[] = []
-  if (owned !== undefined) records.push(...keeping.newsOf(owned.feed, parts.wallOffsetMs))
-  const slots = shared === undefined ? [] : keeping.newsOf(shared.feed, parts.wallOffsetMs)
-  if (slots.length > 0) records.push(...clockNews(parts, keeping), ...slots)
-  if (keeping.isRevived && keeping.hasFormer) {
-    records.push(...keeping.release((feed) => isOver(parts, feed)))
+  if (owned !== undefined) records.push(...disk.newsOf(owned.feed, parts.wallOffsetMs))
+  const slots = shared === undefined ? [] : disk.newsOf(shared.feed, parts.wallOffsetMs)
+  if (slots.length > 0) records.push(...clockNews(parts, disk), ...slots)
+  if (disk.isRestored && disk.hasFormer) {
+    records.push(...disk.release((feed) => isOver(parts, feed)))
   }
   writeAhead(parts, records)
 }
@@ -116,13 +116,13 @@ export function writeAhead({ effects }: StateParts, records: readonly KeptRecord
   effects.splice(at < 0 ? effects.length : at, 0, { kind: 'keep', records })
 }
 
-function clockNews(parts: StateParts, keeping: Keeping): readonly KeptRecord[] {
+function clockNews(parts: StateParts, disk: DiskProgress): readonly KeptRecord[] {
   const clockMs = parts.state.clock.last.ms
-  return keeping.newsOfClock({ wallMs: wallMs(parts), clockMs })
+  return disk.newsOfClock({ wallMs: wallMs(parts), clockMs })
 }
 
 /** Whether a feed on disk is needed no more: own keys once this run has them, shared ones once they are dropped. */
-function isOver({ state, config }: StateParts, { channel, generation }: KeptStreamId): boolean {
+function isOver({ state, config }: StateParts, { channel, generation }: KeptFeedId): boolean {
   if (channel === OWN_CHANNEL) {
     return state.owned !== undefined && generation < state.owned.feed.generation
   }

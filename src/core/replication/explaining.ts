@@ -6,7 +6,7 @@ import { wallMs } from '../parts.ts'
 import { leaseHolder, type SlotPlace, slotKey } from '../state/lattices/index.ts'
 import type { SlotRow } from '../state/slots.ts'
 import type { Feed } from '../state/store.ts'
-import { partnerTest } from './partners.ts'
+import { partnerNames } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 
 /** The slots of a key, by member and generation; empty if there are none. */
@@ -42,7 +42,7 @@ function viewOf(parts: StateParts, row: SlotRow, { feed, bytes }: Slot): SlotVie
     value: lattices.of(row.lattice, row.map).read(bytes, wallMs(parts)),
     hidden: hiddenOf(parts, row, bytes),
     coveredBy: coveringOf(parts, row, { feed, bytes }),
-    unheard: isOurs ? unheardOf(parts, feed, version) : [],
+    unheard: isOurs ? membersLacking(parts, feed, version) : [],
   }
 }
 
@@ -66,9 +66,13 @@ function coveringOf(parts: StateParts, row: SlotRow, { feed, bytes }: Slot): rea
   })
 }
 
-function unheardOf(parts: StateParts, { generation }: Feed, version: number): readonly string[] {
+function membersLacking(
+  parts: StateParts,
+  { generation }: Feed,
+  version: number,
+): readonly string[] {
   const { sharedAcknowledged, counted } = parts.state
-  const present = [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)
+  const present = partnerNames(parts)
   return [...present, ...counted.missing].filter(
     (name) => sharedAcknowledged.of(name, generation) < version,
   )

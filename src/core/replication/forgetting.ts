@@ -101,7 +101,7 @@ function tend(parts: StateParts, row: SlotRow, changedMs: number): void {
 /** Above a gap, the order of writes is not known. */
 function canForget({ state }: StateParts, feed: Feed, key: string): boolean {
   const version = feed.replica.find(key)?.version ?? 0
-  const isOnDisk = state.keeping === undefined || !state.keeping.lacks(feed, key)
+  const isOnDisk = state.disk === undefined || !state.disk.lacks(feed, key)
   return version <= feed.replica.base && (feed !== state.shared?.feed || isOnDisk)
 }
 
@@ -162,7 +162,7 @@ export function forgetSlots(parts: StateParts, key: string, feeds: readonly Feed
  * could restore a deleted key, or no disk could have a value that is still read.
  */
 function noteOnDisk({ state, now }: StateParts, key: string, write: KeptWrite): void {
-  if (state.keeping === undefined) return
+  if (state.disk === undefined) return
   const before = state.forgottenOnDisk.get(key)
   const row = state.slots.find(key)
   const deletions = row?.joined && deletionsIn(row.lattice, row.joined)
@@ -178,7 +178,7 @@ export function eraseSlot(parts: StateParts, key: string, feed: Feed): void {
   const { generation, replica } = feed
   const version = replica.find(key)?.version ?? 0
   forgetSlots(parts, key, [feed])
-  if (parts.state.keeping !== undefined) writeAhead(parts, deletionOf(key, { generation, version }))
+  if (parts.state.disk !== undefined) writeAhead(parts, deletionOf(key, { generation, version }))
 }
 
 /** Deletes from disk what all members have forgotten. */

@@ -29,7 +29,7 @@ export function openShared(parts: StateParts): OwnFeed {
 
 /** The generation of feeds that are opened now. */
 function firstGeneration(parts: StateParts): number {
-  return parts.state.keeping?.generation ?? Math.max(1, Math.floor(wallMs(parts)))
+  return parts.state.disk?.generation ?? Math.max(1, Math.floor(wallMs(parts)))
 }
 
 /** Begins a new feed of own keys with the present keys. */
@@ -83,7 +83,7 @@ function keysToCarry(parts: StateParts): readonly Write[] {
   const before = state.store.find(config.name)
   if (before === undefined) {
     const at = wallMs(parts)
-    const former = state.keeping?.formerKeys(at) ?? []
+    const former = state.disk?.formerKeys(at) ?? []
     return former.map(({ key, value, endsMs }) => ({
       ...{ key, value },
       ttlMs: endsMs === undefined ? undefined : endsMs - at,
@@ -112,26 +112,26 @@ export function replaceFormerFeed(
   if (isOurs || !isSharing(parts)) return
   if (isFutureGeneration(parts, generation)) return drop(parts, 'state_generation')
   state.renewing.add(channel)
-  if (state.keeping?.isAskedAbove(generation) === true) return
+  if (state.disk?.isAskedAbove(generation) === true) return
   if (!state.claims.spend(parts.now)) return drop(parts, 'state_reclaim')
   requestGeneration(parts, generation)
 }
 
 /** Begins a generation above this one: at once, or once the host has it on disk. */
 function requestGeneration(parts: StateParts, above: number): void {
-  const { keeping } = parts.state
+  const { disk } = parts.state
   const generation = Math.max(1, Math.floor(wallMs(parts)), above + 1)
-  if (keeping === undefined) return generationBegun(parts, generation)
+  if (disk === undefined) return generationBegun(parts, generation)
   // The generation on disk may be above it already, and not yet used for this feed.
-  if (keeping.generation > above) return generationBegun(parts, keeping.generation)
-  keeping.asked = generation
+  if (disk.generation > above) return generationBegun(parts, disk.generation)
+  disk.asked = generation
   parts.effects.unshift({ kind: 'keep', records: [{ record: 'life', generation }] })
 }
 
 /** A new generation may begin: replaces the feeds that asked for it. */
 export function generationBegun(parts: StateParts, generation: number): void {
   const { state } = parts
-  if (state.keeping !== undefined) state.keeping.generation = generation
+  if (state.disk !== undefined) state.disk.generation = generation
   if (!isSharing(parts)) return
   for (const channel of state.renewing) renew(parts, channel, generation)
   state.renewing.clear()

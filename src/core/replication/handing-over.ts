@@ -1,7 +1,7 @@
 // Before this node leaves, waits until a few other members hold all its writes.
 
 import type { Millis } from '../io.ts'
-import { isSharing, partnerTest } from './partners.ts'
+import { isSharing, partnerNames, partnerTest } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -37,10 +37,9 @@ export function handoverTick(parts: StateParts): void {
 }
 
 function isSafe(parts: StateParts): boolean {
-  const { state, members, config } = parts
+  const { state, config } = parts
   if (!isSharing(parts) || config.stateSyncIntervalMs === 0) return true
-  const isPartner = partnerTest(parts)
-  const others = [...members.rows].filter(isPartner)
+  const others = partnerNames(parts)
   const needed = Math.min(HOLDERS_MAX, others.length)
   const feeds = [
     { owned: state.owned, known: state.acknowledged },
@@ -49,7 +48,7 @@ function isSafe(parts: StateParts): boolean {
   return feeds.every(({ owned, known }) => {
     if (owned === undefined) return true
     const { generation, replica } = owned.feed
-    const holds = others.filter(({ name }) => known.of(name, generation) >= replica.base)
+    const holds = others.filter((name) => known.of(name, generation) >= replica.base)
     return holds.length >= needed
   })
 }

@@ -4,7 +4,7 @@ import { drop, log } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
 import type { DropReason } from '../wire/limits.ts'
 import { decodeStateMessage } from '../wire/state-messages.ts'
-import { receiveSync, syncTick } from './anti-entropy.ts'
+import { compareWith, receiveSync } from './anti-entropy.ts'
 import { beatTick, receiveBeats } from './beats.ts'
 import { fetchTick, noteAnswer } from './catching-up.ts'
 import { checkClock, receiveContent, sendContent } from './checksums.ts'
@@ -20,6 +20,7 @@ import type { StateTask } from './replication-state.ts'
 import { passToNeighbour } from './ring.ts'
 import { receiveRumor, spreadAgain, spreadNews } from './rumors.ts'
 import type { StateParts } from './state-parts.ts'
+import { syncTick } from './sync-schedule.ts'
 import { endOverload, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
 /** Time between two slices of a large number of tombstones. */
@@ -31,8 +32,11 @@ export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void
   'pass-on': passToNeighbour,
   sync: (parts) => {
     const partner = syncTick(parts)
-    if (partner !== undefined) sendContent(parts, partner)
-    if (partner !== undefined) checkClock(parts)
+    if (partner !== undefined) {
+      compareWith(parts, partner)
+      sendContent(parts, partner)
+      checkClock(parts)
+    }
     beatTick(parts)
   },
   expire: expireKeys,

@@ -4,7 +4,7 @@
 import type { Laggard } from '../io.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Writings } from '../state/stability.ts'
-import { partnerTest } from './partners.ts'
+import { partnerNames } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 
 const NO_WRITING = { generation: 0, base: 0 }
@@ -29,13 +29,13 @@ function* membersWithout(
   parts: StateParts,
   [own = NO_WRITING, shared = NO_WRITING]: Writings,
 ): Generator<Laggard> {
-  const { state, members } = parts
+  const { state } = parts
   // Members do not acknowledge a feed of an earlier generation any more.
   const baseOf = ({ generation, base }: typeof own, owned: OwnFeed | undefined) =>
     owned?.feed.generation === generation ? base : 0
   const ownBase = baseOf(own, state.owned)
   const sharedBase = baseOf(shared, state.shared)
-  const present = [...members.rows].filter(partnerTest(parts)).map(({ name }) => name)
+  const present = partnerNames(parts)
   for (const name of [...present, ...state.counted.missing]) {
     const ownWrites = ownBase - state.acknowledged.of(name, own.generation)
     const sharedWrites = sharedBase - state.sharedAcknowledged.of(name, shared.generation)

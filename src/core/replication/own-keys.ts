@@ -14,7 +14,7 @@ import { refusedProblem } from './clock-ahead.ts'
 import { updateCounted } from './counted-members.ts'
 import { openOwned } from './generations.ts'
 import { COLLECT_EVERY_MS, deleteEntry, type OwnWrite, writeEntry } from './own-writes.ts'
-import { isSharing, partnerTest } from './partners.ts'
+import { isSharing, partnerNames } from './partners.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { endSlots, react } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
@@ -81,11 +81,10 @@ export function sharingProblem(parts: StateParts): Outcome | undefined {
  */
 export function collectTombstones(parts: StateParts, waited = waitedFor(parts)): void {
   const { state, now } = parts
-  const { owned, store, keeping } = state
+  const { owned, store, disk } = state
   if (owned === undefined || owned.feed.replica.tombstones === 0) return
   // Without the tombstone on disk, a restart would restore the deleted key.
-  if (keeping?.hasAllOf(owned.feed) === false)
-    return expectTask(parts, 'collect', now + KEPT_SOON_MS)
+  if (disk?.hasAllOf(owned.feed) === false) return expectTask(parts, 'collect', now + KEPT_SOON_MS)
   const hasNews = store.update(owned.feed, () => owned.collect(waited, state.acknowledged))
   if (hasNews) {
     owned.feed.changedMs = now
@@ -101,7 +100,7 @@ function waitedFor(parts: StateParts): readonly string[] {
   updateCounted(parts)
   const { owned, counted, store } = parts.state
   if (store.isCrowded) return []
-  const present = [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)
+  const present = partnerNames(parts)
   const isPressed = (owned?.feed.replica.tombstones ?? 0) >= DELETED_KEYS_PRESSING
   return isPressed ? present : [...present, ...counted.missing]
 }

@@ -15,7 +15,7 @@ import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** More writes at once do not fit into a packet. */
-const TOLD_AT_ONCE_MAX = 64
+const SENT_AT_ONCE_MAX = 64
 /** How often tombstones of own keys are checked. */
 export const COLLECT_EVERY_MS = 30_000
 
@@ -51,7 +51,7 @@ export function writeEntries(
     writes.map(({ key }) => key),
   )
   const isLarge =
-    writes.length > TOLD_AT_ONCE_MAX ||
+    writes.length > SENT_AT_ONCE_MAX ||
     writes.some(({ value }) => value.length > PACKET_VALUE_BYTES_MAX)
   const addedBytes = sizes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   sealUnlessFits(parts, owned, isLarge ? Number.POSITIVE_INFINITY : addedBytes)

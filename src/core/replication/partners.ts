@@ -13,3 +13,8 @@ export function isSharing(parts: StateParts): boolean {
 export function partnerTest(parts: StateParts): (member: Member) => boolean {
   return (member) => member.hearsay && !member.isGone && member !== parts.members.self
 }
+
+/** The names of the members that can receive replicated state now. */
+export function partnerNames(parts: StateParts): string[] {
+  return [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)
+}

@@ -84,14 +84,14 @@ export function receivePart(
   if (isForUs(parts, chunk.acknowledged)) noteAcknowledgement(parts, name, chunk.acknowledged)
   const pull = pulls.of(name)
   const spreads = pull?.spreads === true
-  const segments = completeDeltas(parts, name, chunk).map((delta) => {
+  const deltas = completeDeltas(parts, name, chunk).map((delta) => {
     if (pull?.staged === undefined || delta.channel === OWN_CHANNEL) return delta
     pull.staged.note(delta)
     return { ...delta, ...NO_RANGE }
   })
   const unknownOwners = pull?.unknownOwners === true
   applyFetched(parts, {
-    segments,
+    deltas,
     spreads,
     unknownOwners,
     finished: () => goOn(parts, name, chunk),

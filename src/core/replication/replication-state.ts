@@ -4,7 +4,6 @@
 import { Timers } from '../base/timers.ts'
 import { Budget } from '../counters.ts'
 import type { Millis } from '../io.ts'
-import type { Keeping } from '../keeping.ts'
 import type { Agreement } from '../state/agreement.ts'
 import { AnsweredPulls } from '../state/answered-pulls.ts'
 import { Beats } from '../state/beats.ts'
@@ -35,6 +34,7 @@ import {
   STREAMS_HELD_MAX,
 } from '../wire/state-limits.ts'
 import type { Delta } from '../wire/state-parts.ts'
+import type { DiskProgress } from './disk-progress.ts'
 
 /** The timers of replicated state; handlers.ts connects them to code. */
 export type StateTask =
@@ -81,7 +81,7 @@ export interface Handover {
 
 /** One fetched part that is being applied. */
 export interface FetchedPart {
-  readonly segments: readonly Delta[]
+  readonly deltas: readonly Delta[]
   /** Its deltas are passed on as rumors. */
   readonly spreads: boolean
   /** Accepts own keys of unknown members as well. */
@@ -137,7 +137,7 @@ export interface ReplicationState {
     }
   >
   /** What is on disk, with the option `dataDir`. */
-  keeping: Keeping | undefined
+  disk: DiskProgress | undefined
   /** The feed of shared keys of this run, once there is one. */
   shared: OwnFeed | undefined
   /** The version up to which members of an earlier release have taken it over. */
@@ -240,7 +240,7 @@ export function makeReplicationState(): ReplicationState {
     owned: undefined,
     renewing: new Set(),
     forgottenOnDisk: new Map(),
-    keeping: undefined,
+    disk: undefined,
     shared: undefined,
     ended: Number.POSITIVE_INFINITY,
     lattices,

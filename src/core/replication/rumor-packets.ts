@@ -12,12 +12,12 @@ import { AUTHOR_BYTES } from '../wire/authors.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { encodeRumor } from '../wire/state-messages.ts'
 import {
+  DELTA_OVERHEAD_BYTES,
   type Delta,
   ENTRY_OVERHEAD_BYTES,
   encodeDelta,
   type FeedRecord,
   RECORD_BYTES,
-  SEGMENT_OVERHEAD_BYTES,
 } from '../wire/state-parts.ts'
 import { partnerTest } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
@@ -50,7 +50,7 @@ export function payloadRoom({ outbox }: StateParts): number {
 /** Room for the entries of one delta. */
 export function deltaRoom(parts: StateParts): number {
   const { name } = parts.config
-  return payloadRoom(parts) - RUMOR_HEAD_BYTES - SEGMENT_OVERHEAD_BYTES - name.length
+  return payloadRoom(parts) - RUMOR_HEAD_BYTES - DELTA_OVERHEAD_BYTES - name.length
 }
 
 /** Sends a message of state in a packet of its own. */
@@ -100,8 +100,8 @@ export function sendRumors(
       chosen.push(item)
     }
     if (chosen.length + named.length === 0) return
-    const segments = chosen.map((item) => bytesNow(item, parts.now))
-    const payload = encodeRumor(segments, named, toAll)
+    const deltas = chosen.map((item) => bytesNow(item, parts.now))
+    const payload = encodeRumor(deltas, named, toAll)
     if (!parts.state.egress.spend(parts.now, payload.length)) {
       return parts.counters.add('state_rumors_rationed_total', chosen.length)
     }
@@ -118,7 +118,7 @@ export function sendRumors(
 
 /** An upper bound of the encoded size. */
 function sizeAtMost({ name, entries, islands }: Delta): number {
-  let size = SEGMENT_OVERHEAD_BYTES + name.length + islands.length * ISLAND_BYTES
+  let size = DELTA_OVERHEAD_BYTES + name.length + islands.length * ISLAND_BYTES
   for (const { key, value } of entries) {
     size += ENTRY_OVERHEAD_BYTES + key.length * UTF8_BYTES_MAX + value.length
   }

@@ -20,7 +20,7 @@ const DELTA_COST = 2
 /** Applies a fetched part: some of it at once, the rest in the next steps. */
 export function applyFetched(
   parts: StateParts,
-  fetched: Pick<FetchedPart, 'segments' | 'spreads' | 'unknownOwners' | 'finished'>,
+  fetched: Pick<FetchedPart, 'deltas' | 'spreads' | 'unknownOwners' | 'finished'>,
 ): void {
   parts.state.fetchedParts.push({ ...fetched, at: 0, slicing: undefined })
   continueApplying(parts)
@@ -33,7 +33,7 @@ export function continueApplying(parts: StateParts): void {
   while (left > 0) {
     const [first] = fetchedParts
     if (first === undefined) return
-    const delta = first.segments[first.at]
+    const delta = first.deltas[first.at]
     if (delta !== undefined) left -= applyNext(parts, first, delta)
     else {
       fetchedParts.shift()

@@ -10,7 +10,7 @@ import type { Feed } from '../state/store.ts'
 import { eraseSlot } from './forgetting.ts'
 import { openShared } from './generations.ts'
 import { writeEntry } from './own-writes.ts'
-import { isSharing, partnerTest } from './partners.ts'
+import { isSharing, partnerNames } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectExpiry } from './tasks.ts'
 
@@ -38,7 +38,7 @@ export function isClockChecked(parts: StateParts): boolean {
 }
 
 function othersOf(parts: StateParts): number {
-  return [...parts.members.rows].filter(partnerTest(parts)).length
+  return partnerNames(parts).length
 }
 
 function correct(parts: StateParts): boolean {

@@ -3,6 +3,7 @@
 // holds, each key in one step. From then on it has seen what the other has seen.
 
 import { notify } from '../parts.ts'
+import { ALL_SIXTEENTHS } from '../state/digest.ts'
 import { Staged, type StagedFeed } from '../state/staged.ts'
 import type { Feed } from '../state/store.ts'
 import type { Member } from '../swim/member.ts'
@@ -12,9 +13,6 @@ import { startPull } from './pulls.ts'
 import { traceReplica } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
-
-/** All sixteenths of the space. */
-const EVERYTHING = 0xffff
 
 /** Fetches everything from a member, unless enough is being fetched. */
 export function exchangeWhole(
@@ -30,7 +28,7 @@ export function exchangeWhole(
     expectSync(parts)
     then()
   }
-  startPull(parts, member, { mask: EVERYTHING, spreads: false, staged, finished })
+  startPull(parts, member, { mask: ALL_SIXTEENTHS, spreads: false, staged, finished })
 }
 
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */

@@ -5,8 +5,7 @@
 
 import type { Reach } from '../wire/acknowledgement.ts'
 import type { PlaceRange } from '../wire/state-messages.ts'
-
-const ALL_SIXTEENTHS = 0xffff
+import { ALL_SIXTEENTHS } from './digest.ts'
 
 interface Progress {
   /** The confirmed 256ths of the space: for each sixteenth a mask of its sixteenths. */

@@ -10,6 +10,8 @@ import { firstNotBefore } from './search.ts'
 import type { Feed, Store } from './store.ts'
 
 export const WHOLE_SPACE: PlaceRange = { depth: 0, prefix: 0 }
+/** The mask of all sixteen parts of a range. */
+export const ALL_SIXTEENTHS = 0xffff
 const TWO_32 = 4_294_967_296
 
 /** One of the sixteen parts of a range. */

@@ -3,8 +3,7 @@
 
 import { equalBytes } from '../base/bytes.ts'
 import type { Delta } from '../wire/state-parts.ts'
-import type { Entry, KeyChange } from './entry.ts'
-import { wireEntry } from './entry.ts'
+import { type Entry, type KeyChange, NO_VALUE, wireEntry } from './entry.ts'
 import type { HeldVersions } from './held-versions.ts'
 import { RecentValues } from './recent-values.ts'
 import type { Piece } from './replica.ts'
@@ -52,7 +51,7 @@ export class OwnFeed {
   delete(key: string, nowMs: number): readonly KeyChange[] {
     const { replica } = this.feed
     if (replica.find(key)?.kind !== 'set') return []
-    return replica.write({ key, kind: 'deleted', value: NOTHING, ttlMs: undefined }, nowMs)
+    return replica.write({ key, kind: 'deleted', value: NO_VALUE, ttlMs: undefined }, nowMs)
   }
 
   /**
@@ -78,13 +77,11 @@ export class OwnFeed {
   collect(members: Iterable<string>, known: HeldVersions): boolean {
     const { replica, generation } = this.feed
     if (replica.tombstones === 0) return false
-    let floor = replica.base
-    for (const name of members) floor = Math.min(floor, known.of(name, generation))
-    return replica.collect(floor)
+    let gcVersion = replica.base
+    for (const name of members) gcVersion = Math.min(gcVersion, known.of(name, generation))
+    return replica.collect(gcVersion)
   }
 }
-
-const NOTHING = new Uint8Array(0)
 
 /** Adds the identity of its feed to a delta. */
 export function deltaOf({ name, generation, channel }: Feed, piece: Piece): Delta {

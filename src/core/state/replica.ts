@@ -1,12 +1,12 @@
 // One feed as this node holds it. Up to version `base` it is complete: each key has its latest
-// entry at or below that. Above `base` there may be ranges after a gap (islands.ts). Deltas may
+// entry at or below that. Above `base` there may be ranges after a gap. Deltas may
 // arrive in any order, and repeatedly: the result is the same. The store decides which deltas are
 // applied.
 
 import { utf8Length } from '../base/text.ts'
 import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
 import { type Entry, type KeyChange, NO_VALUE, wireEntry } from './entry.ts'
-import { Islands } from './islands.ts'
+import { RangesAboveGaps } from './ranges-above-gaps.ts'
 import { VersionOrder } from './version-order.ts'
 
 const ISLANDS_MAX = 64
@@ -34,14 +34,14 @@ export type Piece = Pick<Delta, 'above' | 'upTo' | 'gcFloor' | 'whole' | 'island
 export class Replica {
   #entryByKey = NO_ENTRIES
   #order = NO_ORDER
-  readonly #islands = new Islands()
+  readonly #aboveGaps = new RangesAboveGaps()
   /** Ranges that may be recorded now: fewer if the store has nearly too many. */
-  #islandsMax = ISLANDS_MAX
+  #rangesMax = ISLANDS_MAX
   #base = 0
   #gcFloor = 0
   #bytes = 0
   #tombstones = 0
-  #fringe: number | undefined = 0
+  #gapChecksum: number | undefined = 0
 
   get base(): number {
     return this.#base
@@ -53,7 +53,7 @@ export class Replica {
   }
 
   get islands(): readonly VersionRange[] {
-    return this.#islands.ranges
+    return this.#aboveGaps.ranges
   }
 
   /** Keys, including tombstones. */
@@ -81,8 +81,8 @@ export class Replica {
 
   /** A checksum of the keys and versions above the base; 0 if there are none. */
   get fringe(): number {
-    this.#fringe ??= fringeOf(this.#order.above(this.#base))
-    return this.#fringe
+    this.#gapChecksum ??= checksumOf(this.#order.above(this.#base))
+    return this.#gapChecksum
   }
 
   /** The entries above a version, ascending. */
@@ -113,13 +113,13 @@ export class Replica {
   }
 
   /** Applies a delta of this feed. */
-  take(piece: Piece, nowMs: number, islandsMax = ISLANDS_MAX): Taken {
+  take(piece: Piece, nowMs: number, rangesMax = ISLANDS_MAX): Taken {
     const changes: KeyChange[] = []
-    this.#islandsMax = Math.min(ISLANDS_MAX, islandsMax)
+    this.#rangesMax = Math.min(ISLANDS_MAX, rangesMax)
     const news = piece.whole
       ? this.#takeWhole(piece, nowMs, changes)
       : this.#takeRange(piece, nowMs, changes)
-    const raised = this.#raiseFloor(piece.gcFloor)
+    const raised = this.#raiseGcVersion(piece.gcFloor)
     return { isNews: news || raised, changes }
   }
 
@@ -160,13 +160,13 @@ export class Replica {
     for (const { above, upTo } of ranges) {
       if (upTo <= above || upTo <= this.#base) continue
       if (above > this.#base) {
-        news = this.#islands.add({ above, upTo }, this.#islandsMax) || news
+        news = this.#aboveGaps.add({ above, upTo }, this.#rangesMax) || news
         continue
       }
-      this.#base = this.#islands.extend(upTo)
+      this.#base = this.#aboveGaps.extend(upTo)
       news = true
     }
-    if (news) this.#fringe = undefined
+    if (news) this.#gapChecksum = undefined
     return news
   }
 
@@ -187,7 +187,7 @@ export class Replica {
     this.#order.add(put)
     this.#bytes += sizeBytes
     if (kind !== 'set') this.#tombstones++
-    this.#fringe = undefined
+    this.#gapChecksum = undefined
     if (kind === 'set') changes.push({ kind, key, version, value })
     else if (held?.kind === 'set') {
       changes.push({ kind: kind === 'deleted' ? 'delete' : 'expire', key, version, value })
@@ -200,16 +200,16 @@ export class Replica {
     this.#order.retire(entry)
     this.#bytes -= entry.sizeBytes
     if (entry.kind !== 'set') this.#tombstones--
-    this.#fringe = undefined
+    this.#gapChecksum = undefined
   }
 
   /** Raises the GC version, and forgets the tombstones up to it. */
-  #raiseFloor(floor: number): boolean {
-    if (floor <= this.#gcFloor || floor > this.#base) return false
-    this.#gcFloor = floor
+  #raiseGcVersion(gcVersion: number): boolean {
+    if (gcVersion <= this.#gcFloor || gcVersion > this.#base) return false
+    this.#gcFloor = gcVersion
     if (this.#tombstones === 0) return true
     for (const entry of [...this.#entryByKey.values()]) {
-      if (entry.version <= floor && entry.kind !== 'set') this.#forget(entry)
+      if (entry.version <= gcVersion && entry.kind !== 'set') this.#forget(entry)
     }
     return true
   }
@@ -238,13 +238,13 @@ export class Replica {
     const version = this.#base + 1
     if (entry !== undefined) this.#put({ ...entry, version }, nowMs, changes)
     this.#base = version
-    this.#fringe = undefined
+    this.#gapChecksum = undefined
     return changes
   }
 
-  /** Forgets the tombstones up to `floor`. Returns whether the GC version rose. */
-  collect(floor: number): boolean {
-    return this.#raiseFloor(Math.min(floor, this.#base))
+  /** Forgets the tombstones up to `gcVersion`. Returns whether the GC version rose. */
+  collect(gcVersion: number): boolean {
+    return this.#raiseGcVersion(Math.min(gcVersion, this.#base))
   }
 
   // ---- forgetting slots of shared keys, on any member ---------------------------------
@@ -258,14 +258,14 @@ export class Replica {
     const entry = this.#entryByKey.get(key)
     if (entry === undefined || entry.version > this.#base) return undefined
     this.#forget(entry)
-    this.#raiseFloor(entry.version)
+    this.#raiseGcVersion(entry.version)
     return entry
   }
 
   /** Records, after a whole exchange, that this node has seen everything the other member has. */
   catchUp({ upTo, gcFloor, islands }: Pick<Piece, 'upTo' | 'gcFloor' | 'islands'>): void {
     this.#cover([{ above: 0, upTo }, ...islands])
-    this.#raiseFloor(gcFloor)
+    this.#raiseGcVersion(gcFloor)
   }
 
   /** Stops waiting for missing versions, which no member has any more. */
@@ -294,7 +294,7 @@ export class Replica {
       entries.push(wireEntry(entry, nowMs))
     }
     const upTo = Math.max(above, this.#base)
-    const islands = this.#islands.ranges.filter((range) => range.upTo > upTo)
+    const islands = this.#aboveGaps.ranges.filter((range) => range.upTo > upTo)
     return { above, upTo, gcFloor: this.#gcFloor, whole, islands, entries }
   }
 
@@ -334,7 +334,7 @@ function sizeOf({ key, value }: Pick<StateEntry, 'key' | 'value'>): number {
 }
 
 /** The order of entries does not matter: members may have received them in different orders. */
-function fringeOf(entries: Iterable<Entry>): number {
+function checksumOf(entries: Iterable<Entry>): number {
   let sum = 0
   for (const { key, version } of entries) {
     let hash = (version ^ Math.floor(version / 4_294_967_296)) | 0

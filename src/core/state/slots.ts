@@ -50,6 +50,10 @@ export class Slots {
     return this.#rowBySlotKey.get(key)
   }
 
+  get rows(): Iterable<SlotRow> {
+    return this.#rowBySlotKey.values()
+  }
+
   /** The rows of a map, in no particular order. */
   of(space: Space): Iterable<SlotRow> {
     return this.#rowsBySpace.get(spaceOf(space))?.values() ?? []

@@ -17,7 +17,7 @@ export interface StoreLimits {
   readonly feedsMax: number
   readonly keysMax: number
   readonly bytesMax: number
-  /** Ranges above a gap (islands.ts). The store does not record more of them. */
+  /** Ranges above a gap. The store does not record more of them. */
   readonly islandsMax: number
 }
 
@@ -80,7 +80,7 @@ export class Store {
   readonly #unwanted = new Map<string, { readonly place: Place; readonly untilMs: number }>()
   #keys = 0
   #bytes = 0
-  #islands = 0
+  #aboveGaps = 0
 
   constructor(limits: StoreLimits) {
     this.#limits = limits
@@ -99,9 +99,9 @@ export class Store {
     return this.#bytes
   }
 
-  /** Ranges above a gap (islands.ts), of all feeds. */
+  /** Ranges above a gap, of all feeds. */
   get islands(): number {
-    return this.#islands
+    return this.#aboveGaps
   }
 
   get isCrowded(): boolean {
@@ -238,7 +238,7 @@ export class Store {
     }
     this.#keys -= feed.replica.size
     this.#bytes -= feed.replica.bytes
-    this.#islands -= feed.replica.islands.length
+    this.#aboveGaps -= feed.replica.islands.length
     for (const { key } of feed.replica.entries) this.#expiries.clear(expiryKey(feedKey, key))
     return lostOf(feed, undefined)
   }
@@ -252,7 +252,7 @@ export class Store {
     const result = change(replica)
     this.#keys += replica.size - size
     this.#bytes += replica.bytes - bytes
-    this.#islands += replica.islands.length - islands
+    this.#aboveGaps += replica.islands.length - islands
     if (replica.size > 0 || replica.base > base) feed.emptyDay = undefined
     return result
   }
@@ -323,9 +323,9 @@ export class Store {
   }
 
   #take(feed: Feed, piece: Piece, nowMs: number): Extract<Admission, { kind: 'taken' }> {
-    const islandsLeft = this.#limits.islandsMax - this.#islands
+    const rangesLeft = this.#limits.islandsMax - this.#aboveGaps
     const { isNews, changes }: Taken = this.update(feed, (replica) =>
-      replica.take(piece, nowMs, replica.islands.length + islandsLeft),
+      replica.take(piece, nowMs, replica.islands.length + rangesLeft),
     )
     if (isNews) feed.changedMs = nowMs
     feed.fullUntilMs = Number.NEGATIVE_INFINITY

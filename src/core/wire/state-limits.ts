@@ -16,7 +16,7 @@ export const PACKET_VALUE_BYTES_MAX = 900
 
 /** Most keys of one owner, including tombstones. */
 export const STREAM_KEYS_MAX = 10_000
-/** Most tombstones of one owner: beyond it, the owner can delete no more keys. */
+/** Most tombstones of one owner: at this number it forgets them without waiting. */
 export const DELETED_KEYS_MAX = 8000
 /** From this number of tombstones on, the owner no longer waits for failed members. */
 export const DELETED_KEYS_PRESSING = 6000

@@ -110,13 +110,13 @@ function encode(type: number, write: (writer: ByteWriter) => void): Uint8Array {
 
 /** Encodes a rumor from encoded deltas. */
 export function encodeRumor(
-  segments: readonly Uint8Array[],
+  deltas: readonly Uint8Array[],
   haves: readonly FeedRecord[],
   toAll = false,
 ): Uint8Array {
   return encode(TYPE.rumor, (writer) => {
     writer.u8(toAll ? 1 : 0)
-    writeDeltas(writer, segments)
+    writeDeltas(writer, deltas)
     writeRecords(writer, haves)
   })
 }
@@ -182,9 +182,9 @@ export function encodePull(pull: Omit<StatePull, 'kind'>): Uint8Array {
 /** Encodes a part of the requested state from encoded deltas. */
 export function encodeChunk(
   head: Omit<StateChunk, 'kind' | 'segments'>,
-  segments: readonly Uint8Array[],
+  deltas: readonly Uint8Array[],
 ): Uint8Array {
-  return encode(TYPE.chunk, (writer) => writeChunk(writer, head, segments))
+  return encode(TYPE.chunk, (writer) => writeChunk(writer, head, deltas))
 }
 
 // ---- reading ----------------------------------------------------------------------------

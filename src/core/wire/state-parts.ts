@@ -116,7 +116,7 @@ export function encodeDelta(delta: Delta): Uint8Array {
 /** About the most bytes of an entry besides its key and value. */
 export const ENTRY_OVERHEAD_BYTES = 20
 /** About the most bytes of a delta besides its name, islands and entries. */
-export const SEGMENT_OVERHEAD_BYTES = 40
+export const DELTA_OVERHEAD_BYTES = 40
 
 function writeEntry(writer: ByteWriter, entry: StateEntry, lastVersion: number): void {
   const { key, version, kind, value, ttlMs } = entry
@@ -153,7 +153,7 @@ export function readDelta(reader: ByteReader): Delta {
   const gcFloor = readVarint(reader)
   const above = readVarint(reader)
   const upTo = above + readSpan(reader)
-  const islands = readIslands(reader, upTo)
+  const islands = readRangesAboveGaps(reader, upTo)
   const entries = readEntries(reader, above, entryBytesMax(channel))
   const isValid = whole ? above === 0 && gcFloor <= upTo : gcFloor <= above
   if (!isValid || !Number.isSafeInteger(upTo)) reader.fail('form')
@@ -169,7 +169,7 @@ function readSpan(reader: ByteReader): number {
   return span
 }
 
-function readIslands(reader: ByteReader, from: number): readonly VersionRange[] {
+function readRangesAboveGaps(reader: ByteReader, from: number): readonly VersionRange[] {
   const count = readVarint(reader)
   if (count > ISLANDS_MAX) reader.fail('form')
   const islands: VersionRange[] = []
@@ -216,7 +216,7 @@ function readEntry(reader: ByteReader, lastVersion: number, valueBytesMax: numbe
 
 // ---- records ----------------------------------------------------------------------------
 
-const HAS_FRINGE = 1
+const HAS_GAP_CHECKSUM = 1
 const IS_FULL = 2
 
 /** Writes records, their number first. */
@@ -227,7 +227,7 @@ export function writeRecords(writer: ByteWriter, records: readonly FeedRecord[])
     writeVarint(writer, generation)
     writeVarint(writer, base)
     writeVarint(writer, base - gcFloor)
-    writer.u8((fringe === 0 ? 0 : HAS_FRINGE) + (isFull ? IS_FULL : 0))
+    writer.u8((fringe === 0 ? 0 : HAS_GAP_CHECKSUM) + (isFull ? IS_FULL : 0))
     if (fringe !== 0) writer.u32(fringe)
   }
 }
@@ -246,7 +246,7 @@ export function readRecords(reader: ByteReader): readonly FeedRecord[] {
     const base = readVarint(reader)
     const gcFloor = base - readVarint(reader)
     const flags = reader.u8()
-    const fringe = (flags & HAS_FRINGE) === 0 ? 0 : reader.u32()
+    const fringe = (flags & HAS_GAP_CHECKSUM) === 0 ? 0 : reader.u32()
     if (gcFloor < 0 || flags > 3) reader.fail('form')
     records.push({ place, generation, base, gcFloor, fringe, isFull: (flags & IS_FULL) !== 0 })
   }

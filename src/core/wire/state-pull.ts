@@ -74,11 +74,11 @@ export function writePull(
 export function writeChunk(
   writer: ByteWriter,
   { acknowledged, more, isCut, goesOn }: Omit<StateChunk, 'kind' | 'segments'>,
-  segments: readonly Uint8Array[],
+  deltas: readonly Uint8Array[],
 ): void {
   writer.u8((more ? 1 : 0) + (isCut ? 2 : 0) + (goesOn ? 4 : 0))
   writeAcknowledgement(writer, acknowledged)
-  writeDeltas(writer, segments)
+  writeDeltas(writer, deltas)
 }
 
 /** Reads the content of the request. */

@@ -1,10 +1,10 @@
-// Islands: complete ranges of versions that this node holds above a gap in a feed, because an
+// The complete ranges of versions that this node holds above a gap in a feed, because an
 // earlier delta has not arrived. They are sorted and do not touch. Their number is limited: a range
-// beyond it is not recorded, so anti-entropy fetches it again. Statistics use the same word.
+// beyond it is not recorded, so anti-entropy fetches it again. Public fields call them `islands`.
 
 import type { VersionRange } from '../wire/state-parts.ts'
 
-export class Islands {
+export class RangesAboveGaps {
   #ranges: VersionRange[] = []
 
   get ranges(): readonly VersionRange[] {

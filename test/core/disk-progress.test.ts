@@ -14,7 +14,7 @@ import {
   makeConfig,
   Random,
 } from '../../src/core/index.ts'
-import { Keeping } from '../../src/core/keeping.ts'
+import { DiskProgress } from '../../src/core/replication/disk-progress.ts'
 import { slotKey } from '../../src/core/state/lattices/index.ts'
 
 const WALL_MS = 1_700_000_000_000
@@ -129,31 +129,10 @@ describe('the state restored from disk', () => {
   })
 })
 
-describe('the remembered cluster size', () => {
-  const keeping = () => new Keeping({ generation: 1, ceilingMs: 0, company: 5, streams: [] })
-
-  test('is used for majorities: two of five members are none, three are one', () => {
-    expect([2, 3].map((living) => keeping().isMajority(living))).toEqual([false, true])
-    const fresh = new Keeping({ generation: 1, ceilingMs: 0, company: 0, streams: [] })
-    expect(fresh.isMajority(1)).toBe(true)
-  })
-
-  test('rises at once, and falls only after a delay', () => {
-    const told = keeping()
-    const steps: readonly (readonly [number, number])[] = [
-      [7, 0],
-      [7, 1],
-      [6, 2],
-      [7, 50],
-      [6, 60],
-      [5, 159],
-      [5, 160],
-    ]
-    const kept = steps.map(([members, now]) => told.newsOfCompany(members, now, 100))
-    expect(kept.map(([record]) => record?.record === 'company' && record.members)).toEqual([
-      ...[7, false, false, false, false, false, 5],
-    ])
-  })
+test('the cluster size is recorded whenever it changes', () => {
+  const disk = new DiskProgress({ generation: 1, ceilingMs: 0, company: 5, streams: [] })
+  const records = [5, 7, 7, 6].flatMap((members) => disk.newsOfClusterSize(members))
+  expect(records).toEqual([7, 6].map((members) => ({ record: 'company', members })))
 })
 
 test('a generation on disk that is days in the future causes a warning with a hint', () => {

@@ -2,25 +2,23 @@
 // that writes to a feed does not handle disks. Also holds the feeds of earlier process runs until
 // they are restored.
 
-import { ceilingAbove, isCeilingNear, type Kept, type KeptStream } from './disk/book.ts'
-import type { KeptEntry, KeptRecord, KeptStreamId } from './disk/records.ts'
-import type { Entry } from './state/entry.ts'
-import { OWN_CHANNEL } from './state/feed-id.ts'
-import type { Feed } from './state/store.ts'
+import { ceilingAbove, isCeilingNear, type Kept, type KeptStream } from '../disk/book.ts'
+import type { KeptEntry, KeptFeedId, KeptRecord } from '../disk/records.ts'
+import type { Entry } from '../state/entry.ts'
+import { OWN_CHANNEL } from '../state/feed-id.ts'
+import type { Feed } from '../state/store.ts'
 
 /** How far a feed is on disk. */
 type OnDisk = Omit<KeptStream, 'channel' | 'entries'>
 
-export class Keeping {
+export class DiskProgress {
   /** The generation of the present run; already on disk. */
   generation: number
   /** The highest generation that the core has given to the host. */
   asked: number
   /** Whether the state of earlier runs has been restored. */
-  isRevived = false
+  isRestored = false
   #clusterSize: number
-  /** Since when the cluster size is below the recorded one. */
-  #fewerMs = Number.POSITIVE_INFINITY
   #ceilingMs: number
   #formerFeeds: readonly KeptStream[]
   readonly #onDiskByChannel = new Map<number, OnDisk>()
@@ -69,7 +67,7 @@ export class Keeping {
   }
 
   /** Drops feeds of earlier runs that are no longer needed. */
-  release(isOver: (feed: KeptStreamId) => boolean): readonly KeptRecord[] {
+  release(isOver: (feed: KeptFeedId) => boolean): readonly KeptRecord[] {
     const over = this.#formerFeeds.filter(isOver)
     this.#formerFeeds = this.#formerFeeds.filter((feed) => !isOver(feed))
     return over.map(({ channel, generation }) => ({ record: 'done', channel, generation }))
@@ -82,21 +80,10 @@ export class Keeping {
     return [{ record: 'clock', ceilingMs: this.#ceilingMs }]
   }
 
-  /**
-   * Whether this many members are a majority of the last known cluster size. Without that size, a
-   * node that has just started would take a small part of the cluster for all of it.
-   */
-  isMajority(living: number): boolean {
-    return 2 * living > this.#clusterSize
-  }
-
-  /** The record of a new cluster size: at once if it is higher, after `afterMs` if it is lower. */
-  newsOfCompany(members: number, nowMs: number, afterMs: number): readonly KeptRecord[] {
-    const isFewer = members < this.#clusterSize
-    this.#fewerMs = isFewer ? Math.min(this.#fewerMs, nowMs) : Number.POSITIVE_INFINITY
-    if (members === this.#clusterSize || (isFewer && nowMs - this.#fewerMs < afterMs)) return []
+  /** The record of the cluster size, if it has changed. */
+  newsOfClusterSize(members: number): readonly KeptRecord[] {
+    if (members === this.#clusterSize) return []
     this.#clusterSize = members
-    this.#fewerMs = Number.POSITIVE_INFINITY
     return [{ record: 'company', members }]
   }
 

@@ -1,0 +1,57 @@
+// Decides when this node compares its state (anti-entropy.ts), and with which member.
+
+import type { Millis } from '../io.ts'
+import type { Member } from '../swim/member.ts'
+import { measureStability } from './lag.ts'
+import { isSharing, partnerNames, partnerTest } from './partners.ts'
+import type { StateParts } from './state-parts.ts'
+import { expectTask } from './tasks.ts'
+
+/** After a difference, the next comparison comes after this part of the interval. */
+const HURRY = 0.25
+/** While the event loop is late, the interval is so many times longer. */
+const OVERLOADED = 4
+/** Time between comparisons with several newcomers. */
+const NEXT_NEWCOMER_MS = 5
+
+/** Returns the member to compare with now, and sets the time of the next comparison. */
+export function syncTick(parts: StateParts): Member | undefined {
+  const { state, config, random, now } = parts
+  const every = config.stateSyncIntervalMs
+  if (state.store.size === 0 || every === 0) return undefined
+  const partner = isSharing(parts) ? nextPartner(parts) : undefined
+  const isOverloaded = state.overload.isOn(now)
+  const isUrgent = state.newcomers.size > 0 && !isOverloaded
+  const interval = isOverloaded ? every * OVERLOADED : every
+  const wait = isUrgent ? NEXT_NEWCOMER_MS : interval * (0.9 + 0.2 * random.fraction())
+  expectTask(parts, 'sync', now + wait)
+  measureStability(parts)
+  return partner
+}
+
+/** Newcomers first, then each member once in a shuffled order. */
+function nextPartner(parts: StateParts): Member | undefined {
+  const { state, members } = parts
+  const isPartner = partnerTest(parts)
+  for (const name of state.newcomers) {
+    state.newcomers.delete(name)
+    const member = members.find(name)
+    if (member !== undefined && isPartner(member)) return member
+  }
+  for (let round = 0; round < 2; round++) {
+    for (let name = state.partners.pop(); name !== undefined; name = state.partners.pop()) {
+      const member = members.find(name)
+      if (member !== undefined && isPartner(member)) return member
+    }
+    state.partners = partnerNames(parts)
+    parts.random.shuffle(state.partners)
+  }
+  return undefined
+}
+
+/** Compares again soon, because there was a difference. */
+export function hurry(parts: StateParts): void {
+  const every: Millis = parts.config.stateSyncIntervalMs
+  if (every === 0 || parts.state.overload.isOn(parts.now)) return
+  expectTask(parts, 'sync', parts.now + every * HURRY * (0.9 + 0.2 * parts.random.fraction()))
+}
