@@ -50,7 +50,8 @@ export type OnceResult<T> =
  */
 export interface NodeOnce {
   /**
-   * Runs a job if no other member has taken the key. If this process fails during the run, the key is free again. A job that
+   * Runs a job if no other member has taken the key. In a partition each side runs it, or with `quorum: 'majority'` only
+   * the side with more than half of the members. If this process fails during the run, the key is free again. A job that
    * throws has run: the call rejects, and the key stays taken. Rejects with `HEARSAY_TIMEOUT` if this node has not joined
    * within `timeoutMs` (10 seconds).
    * @example
