@@ -3,9 +3,9 @@
 // some are gone by now. It starts over with the slots that are left when one is forgotten. The checkers of I4 and
 // I5 use it.
 
-import { type Millis, type Notice, slotKey } from '../../core/index.ts'
+import { equalBytes, type Millis, type Notice, slotKey } from '../../core/index.ts'
 import type { Observation } from '../observation.ts'
-import { isLease, isSlot, joinOf, readOf, textOf } from '../slot-text.ts'
+import { isLease, isSlot, joinOf, textOf } from '../slot-text.ts'
 import { PerObserver } from './per-observer.ts'
 
 type SlotsNotice = Extract<Notice, { kind: 'slots' }>
@@ -109,9 +109,9 @@ export class SlotMemory {
       if ((notes.forgotten.get(place) ?? 0) >= version) notes.returned = textOf(key)
       const before = held.get(key)
       held.set(key, value)
-      // A member whose clock was far ahead stamps its writes anew.
+      // A member whose clock was far ahead stamps its writes anew, deletions as well.
       const isAnew =
-        before !== undefined && readOf(key, joinOf(key, [before, value])) !== readOf(key, value)
+        before !== undefined && !equalBytes(joinOf(key, [before, value]) ?? value, value)
       const all =
         isAnew && key.startsWith('r')
           ? [...heldByFeed.values()].map((slots) => slots.get(key))
