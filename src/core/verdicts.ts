@@ -9,6 +9,7 @@ import type { Evidence, MemberView, Status } from './io.ts'
 import { noteNameIsOurs, takeNamesakeLeave, takeNamesakeReport } from './namesakes.ts'
 import { addObstacle } from './obstacles.ts'
 import { drop, log, notify, type Parts } from './parts.ts'
+import { wakeFeeds } from './replication/dormant-feeds.ts'
 import { updateLeases } from './replication/leases.ts'
 import { expectSyncWith } from './replication/tasks.ts'
 import { dropOwnKeys } from './replication/unknown-members.ts'
@@ -106,6 +107,7 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
       addEvidence(parts, member, { kind: 'joined', incarnation, address }, { by: member.name })
     }
     emitChange(parts, 'join', member, { rejoin })
+    if (goneSinceMs !== undefined) wakeFeeds(parts, goneSinceMs)
     expectSyncWith(parts, member)
     memberJoined(parts, member, { goneSinceMs })
   } else if (verdict.changed || before === 'suspect' || verdict.movedFrom !== undefined) {

@@ -34,6 +34,7 @@ import { encodeDelta, type FeedRecord, RECORD_BYTES } from '../wire/state-parts.
 import { acknowledgementOf, isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { noteEqualRange, noteRecords } from './agreeing.ts'
 import { applyDelta } from './deltas.ts'
+import { comparedFeeds, type Scope, saltFor } from './dormant-feeds.ts'
 import { withEmptyDay } from './empty-feeds.ts'
 import { replaceFormerFeed } from './generations.ts'
 import { noteGeneration } from './leases.ts'
@@ -53,10 +54,10 @@ const HOPS_MAX = 6
 // ---- beginning --------- ---------------------------------------------------------------------
 
 /** Begins a comparison. Returns its salt, which the answer repeats. */
-export function compareWith(parts: StateParts, member: Member): number {
+export function compareWith(parts: StateParts, member: Member, scope: Scope = 'active'): number {
   parts.counters.add('state_syncs_total')
-  const salt = parts.random.bits()
-  const item = opening(parts, salt)
+  const salt = saltFor(parts, scope)
+  const item = opening(parts, comparedFeeds(parts, member, salt), salt)
   const { agreement } = parts.state
   parts.state.opening = agreement && { salt, name: member.name, agreement }
   answer(parts, member, { ...NO_MASKS, hops: 0, salt, items: [encodeItem(item)] })
@@ -75,13 +76,21 @@ export function askForAcknowledgement(parts: StateParts, member: Member): number
 
 const NO_MASKS = { equalMask: 0, pullMask: 0 }
 
-function opening(parts: StateParts, salt: number): Exclude<SyncItem, { kind: 'segment' }> {
+function opening(
+  parts: StateParts,
+  feeds: readonly Feed[],
+  salt: number,
+): Exclude<SyncItem, { kind: 'segment' }> {
   const { store } = parts.state
   const range = WHOLE_SPACE
-  if (store.size > NAMED_AT_ONCE) {
-    return { kind: 'fingerprints', range, parts: fingerprintsOf(store, range, salt) }
+  if (feeds.length > NAMED_AT_ONCE) {
+    return { kind: 'fingerprints', range, parts: fingerprintsOf({ feeds }, range, salt) }
   }
-  return { kind: 'records', range, records: recordsIn(store, range, parts.now, recordsMax(parts)) }
+  return {
+    kind: 'records',
+    range,
+    records: recordsIn(store, range, parts.now, recordsMax(parts), feeds),
+  }
 }
 
 // ---- answering ------------------------------------------------------------------------------
@@ -91,6 +100,8 @@ interface Gathering {
   readonly parts: StateParts
   readonly member: Member
   readonly salt: number
+  /** The feeds that this comparison covers. */
+  readonly feeds: readonly Feed[]
   readonly items: Uint8Array[]
   readonly wants: FeedRecord[]
   /** Feeds that the other member lacks, and the version it has. */
@@ -126,6 +137,7 @@ export function receiveSync(parts: StateParts, sync: StateSync, member: Member):
     parts,
     member,
     salt,
+    feeds: comparedFeeds(parts, member, salt),
     items: [],
     wants: [],
     lacking: new Map(),
@@ -191,8 +203,7 @@ function considerFingerprints(
   gathering: Gathering,
   { range, parts: theirs }: Extract<SyncItem, { kind: 'fingerprints' }>,
 ): void {
-  const { store } = gathering.parts.state
-  const ours = fingerprintsOf(store, range, gathering.salt)
+  const ours = fingerprintsOf(gathering, range, gathering.salt)
   if (range.depth === 0) gathering.isWhole = true
   for (let index = 0; index < 16; index++) {
     const [our, their] = [ours[index], theirs[index]]
@@ -206,7 +217,7 @@ function considerFingerprints(
     else if ((their?.count ?? 0) <= recordsMax(gathering.parts)) {
       gathering.items.push(encodeItem({ kind: 'ask', range: part }))
     } else if (part.depth < 7) {
-      const fingerprints = fingerprintsOf(store, part, gathering.salt)
+      const fingerprints = fingerprintsOf(gathering, part, gathering.salt)
       gathering.items.push(encodeItem({ kind: 'fingerprints', range: part, parts: fingerprints }))
     }
   }
@@ -220,7 +231,7 @@ function recordsMax(parts: StateParts): number {
 
 function addRecords(gathering: Gathering, range: PlaceRange): void {
   const { state, now } = gathering.parts
-  const records = recordsIn(state.store, range, now, recordsMax(gathering.parts))
+  const records = recordsIn(state.store, range, now, recordsMax(gathering.parts), gathering.feeds)
   gathering.items.push(encodeItem({ kind: 'records', range, records }))
 }
 
@@ -241,7 +252,7 @@ function considerRecords(
     named.add(feed)
     considerRecord(gathering, feed, record)
   }
-  for (const feed of feedsIn(store, range)) {
+  for (const feed of feedsIn(gathering, range)) {
     if (named.has(feed)) continue
     gathering.differMask |= sixteenthBit(feed.place)
     gathering.lacking.set(feed, 0)

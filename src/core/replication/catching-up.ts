@@ -84,7 +84,7 @@ function ask(parts: StateParts, { wait, name, asked }: Question): void {
   if (member === undefined || !partnerTest(parts)(member)) return
   if (asked.tries < COMPARISONS) {
     asked.tries++
-    asked.salt = compareWith(parts, member)
+    asked.salt = compareWith(parts, member, 'all')
     return
   }
   pullAll(parts, member, { wait, name, asked })

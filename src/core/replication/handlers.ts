@@ -9,6 +9,7 @@ import { beatTick, receiveBeats } from './beats.ts'
 import { fetchTick, noteAnswer } from './catching-up.ts'
 import { checkClock, receiveContent, sendContent } from './checksums.ts'
 import { informNewcomers, receiveMissing, updateCounted } from './counted-members.ts'
+import { updateDormant } from './dormant-feeds.ts'
 import { retryEarlyFeeds } from './early-feeds.ts'
 import { forgetSome } from './forgetting.ts'
 import { handoverTick } from './handing-over.ts'
@@ -48,6 +49,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void
     updateCounted(parts)
     informNewcomers(parts)
     const isDone = forgetSome(parts)
+    updateDormant(parts)
     if (parts.state.store.size === 0) return
     expectTask(parts, 'forget', parts.now + (isDone ? FORGET_EVERY_MS : NEXT_SLICE_MS))
   },

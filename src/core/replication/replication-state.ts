@@ -23,7 +23,7 @@ import { RecentValues } from '../state/recent-values.ts'
 import { RumorPool } from '../state/rumor-pool.ts'
 import { Slots } from '../state/slots.ts'
 import { Stability } from '../state/stability.ts'
-import { Store } from '../state/store.ts'
+import { type Feed, Store } from '../state/store.ts'
 import { Waits } from '../state/waits.ts'
 import {
   ISLANDS_HELD_MAX,
@@ -179,6 +179,8 @@ export interface ReplicationState {
   forgotMs: Millis
   /** Until then, feeds that are empty since this day or longer are dropped for lack of room. */
   droppedEarly: { readonly day: number; readonly untilMs: Millis }
+  /** When a member last returned that may lack a feed of own keys. */
+  readonly wokenMs: WeakMap<Feed, Millis>
   /** Whether the log says that members of an earlier release keep this one from forgetting. */
   hasLoggedMixed: boolean
   /** How often everything may be fetched because checksums differ. */
@@ -265,6 +267,7 @@ export function makeReplicationState(): ReplicationState {
     isBehind: false,
     forgotMs: Number.NEGATIVE_INFINITY,
     droppedEarly: { day: 0, untilMs: Number.NEGATIVE_INFINITY },
+    wokenMs: new WeakMap(),
     hasLoggedMixed: false,
     repairs: new Budget(3, 1 / 60),
     legacyFeeds: new Set(),

@@ -47,8 +47,9 @@ export function recordsIn(
   range: PlaceRange,
   nowMs: number,
   countMax: number,
+  feeds: readonly Feed[] = store.feeds,
 ): readonly FeedRecord[] {
-  const held = feedsIn(store, range).map((feed) => recordOf(feed, nowMs))
+  const held = feedsIn({ feeds }, range).map((feed) => recordOf(feed, nowMs))
   const refused = store
     .unwanted(nowMs)
     .filter((place) => isIn(place, range) && store.at(place) === undefined)
@@ -61,7 +62,10 @@ export function isIn({ high }: Place, { depth, prefix }: PlaceRange): boolean {
 }
 
 /** The feeds of a range, in the order of their places. */
-export function feedsIn({ feeds }: Store, { depth, prefix }: PlaceRange): readonly Feed[] {
+export function feedsIn(
+  { feeds }: Pick<Store, 'feeds'>,
+  { depth, prefix }: PlaceRange,
+): readonly Feed[] {
   if (depth === 0) return feeds
   const from = firstAt(feeds, prefix)
   const to = firstAt(feeds, prefix + 2 ** (32 - 4 * depth))
@@ -74,7 +78,7 @@ function firstAt(feeds: readonly Feed[], high: number): number {
 
 /** Fingerprints of the sixteen parts of a range; undefined for a part without feeds. */
 export function fingerprintsOf(
-  store: Store,
+  store: Pick<Store, 'feeds'>,
   range: PlaceRange,
   salt: number,
 ): readonly (Fingerprint | undefined)[] {

@@ -69,6 +69,9 @@ export class Store {
   /** Feeds of shared keys by member, ascending by generation. */
   readonly #sharedFeedsByName = new Map<string, readonly Feed[]>()
   readonly #byPlace: Feed[] = []
+  #dormant: ReadonlySet<Feed> = new Set()
+  /** The other feeds by place; undefined after a change. */
+  #active: readonly Feed[] | undefined
   readonly #expiries = new Timers<{
     readonly feed: string
     readonly key: string
@@ -118,6 +121,19 @@ export class Store {
     return this.#byPlace
   }
 
+  /** The feeds that are not dormant, in the order of their places. */
+  get activeFeeds(): readonly Feed[] {
+    if (this.#dormant.size === 0) return this.#byPlace
+    this.#active ??= this.#byPlace.filter((feed) => !this.#dormant.has(feed))
+    return this.#active
+  }
+
+  /** Names the feeds that routine comparisons leave out. */
+  setDormant(feeds: readonly Feed[]): void {
+    this.#dormant = new Set(feeds)
+    this.#active = undefined
+  }
+
   /** When the next key expires; Infinity if none does. */
   get nextExpiryMs(): number {
     return this.#expiries.next
@@ -155,6 +171,7 @@ export class Store {
     }
     this.#feedByKey.set(key, feed)
     this.#byPlace.splice(this.#indexOf(feed.place), 0, feed)
+    this.#active = undefined
     if (channel === SHARED_CHANNEL) this.#noteSharedFeeds(name, [...this.feedsOf(name), feed])
     return feed
   }
@@ -232,6 +249,7 @@ export class Store {
     if (feed === undefined) return []
     this.#feedByKey.delete(feedKey)
     this.#byPlace.splice(this.#indexOf(feed.place), 1)
+    this.#active = undefined
     if (feed.channel === SHARED_CHANNEL) {
       const others = this.feedsOf(feed.name).filter((other) => other !== feed)
       this.#noteSharedFeeds(feed.name, others)

@@ -134,6 +134,14 @@ describe('bytes', () => {
     expect(decodeStateMessage(sync)).toEqual({ kind: 'sync', ...head, items: all })
   })
 
+  test('of a delta that says since when its feed is empty', () => {
+    const empty = { ...delta, islands: [], entries: [], emptyDay: 20_000 }
+    expect(hexOf(encodeDelta(empty))).toBe('0161ac020002a09c010205040000')
+    const read = (one: Delta) => decodeStateMessage(encodeRumor([encodeDelta(one)], [], false))
+    expect(read(empty)).toMatchObject({ segments: [empty] })
+    expect(read({ ...delta, emptyDay: 20_000 })).toBe('msgpack')
+  })
+
   test('of a pull and its answer', () => {
     const { place } = record
     const resume = { place, generation: 300, gcFloor: 2, above: 5, after: 8 }

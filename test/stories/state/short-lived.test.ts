@@ -2,6 +2,7 @@
 // only records that its writes are deleted. It stays for 30 days, and then goes on all members.
 
 import { expect } from 'vitest'
+import { encodeDelta, encodeMessage, encodeRumor } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds, story } from '../story.ts'
 
@@ -106,4 +107,80 @@ story('a restart from disk does not renew the empty feeds of earlier runs', ({ s
   cluster.run(minutes(2))
   // The feeds of the two living writers, and of the runs that ended on days 60 and 80.
   expect(feeds(cluster)).toEqual([4, 4, 4])
+})
+
+/** Sends b a thousand feeds that are empty since a day. */
+function sendEmptyFeeds(cluster: Cluster, daysAgo: number): void {
+  const emptyDay = Math.floor(cluster.wallMs / DAY_MS) - daysAgo
+  const empty = {
+    channel: 1,
+    gcFloor: 0,
+    whole: false,
+    above: 0,
+    upTo: 1,
+    islands: [],
+    entries: [],
+  }
+  for (let packet = 0; packet < 25; packet++) {
+    const deltas = Array.from({ length: 40 }, (_, at) =>
+      encodeDelta({ ...empty, name: `w${daysAgo}-${packet}`, generation: at + 1, emptyDay }),
+    )
+    const bytes = encodeMessage({ kind: 'user', payload: encodeRumor(deltas, [], false) })
+    cluster.network.deliver({ from: cluster.address('a'), to: cluster.address('b'), bytes })
+  }
+  cluster.run(seconds(2))
+}
+
+story('above 15,000 feeds, all members drop those that are empty the longest', ({ start }) => {
+  const cluster = start({ members: 2, seed: 565 })
+  for (let daysAgo = 20; daysAgo > 5; daysAgo--) sendEmptyFeeds(cluster, daysAgo)
+  cluster.run(seconds(20))
+  expect(feeds(cluster)).toEqual([15_000, 15_000])
+  cluster.share('a', 'kv', 'x', '1')
+  cluster.run(seconds(20))
+  expect(feeds(cluster)).toEqual([14_001, 14_001])
+})
+
+/** Three members after thirty processes with an own key have left, and one that joins later. */
+function joinLate(cluster: Cluster): void {
+  cluster.share('a', 'kv', 'x', '1')
+  for (let at = 0; at < 30; at++) {
+    add(cluster, `w${at}`, 0)
+    cluster.set(`w${at}`, 'role', 'worker')
+    stop(cluster, `w${at}`)
+  }
+  cluster.run(minutes(12))
+  add(cluster, 'late', 0)
+}
+
+story('own keys of members that a newcomer never knew cause no differences', ({ start }) => {
+  const cluster = start({ members: 3, seed: 566 })
+  joinLate(cluster)
+  cluster.unshare('a', 'kv', 'x')
+  cluster.run(minutes(2))
+  expect(cluster.stats('late').sharedKeys).toBe(0)
+  const differences = () =>
+    cluster.living().map((id) => cluster.counter(id, 'state_streams_differing_total'))
+  const before = differences()
+  cluster.run(minutes(2))
+  expect(differences()).toEqual(before)
+  expect(cluster.held('a', 'w0')).toEqual(['role=worker'])
+  // Catching up with a majority still brings them.
+  cluster.command('late', { kind: 'state-sync', peers: 'majority', timeoutMs: 5000 })
+  cluster.run(seconds(5))
+  expect(cluster.held('late', 'w0')).toEqual(['role=worker'])
+})
+
+story('the last own keys of a member that died in a long partition reach all', ({ start }) => {
+  const cluster = start({ members: 5, seed: 567 })
+  cluster.set('a', 'role', 'old')
+  cluster.run(seconds(2))
+  cluster.partition(['a', 'b', 'c'], ['d', 'e'])
+  cluster.set('a', 'role', 'new')
+  cluster.run(seconds(2))
+  cluster.crash('a')
+  cluster.run(minutes(15))
+  cluster.heal()
+  cluster.run(minutes(2))
+  for (const id of cluster.living()) expect(cluster.held(id, 'a')).toEqual(['role=new'])
 })

@@ -1,0 +1,54 @@
+// Leaves the own keys of members that are long gone out of routine comparisons. Members keep these keys
+// for a day, but a newer member never knew their owners and refuses them. Without this, it would differ
+// from the older members in every comparison of that day.
+
+import type { Millis } from '../io.ts'
+import { OWN_CHANNEL } from '../state/feed-id.ts'
+import type { Feed } from '../state/store.ts'
+import type { Member } from '../swim/member.ts'
+import type { StateParts } from './state-parts.ts'
+
+/** Time for the last writes of a member to reach all others. */
+const DORMANT_AFTER_MS = 600_000
+/** The version of hearsay's messages from which an odd salt leaves out dormant feeds. */
+const DORMANT_VERSION = 5
+
+/** Whether a comparison includes dormant feeds. */
+export type Scope = 'active' | 'all'
+
+/** A random salt whose lowest bit tells the other member the scope. */
+export function saltFor({ random }: StateParts, scope: Scope): number {
+  const bits = random.bits()
+  return (scope === 'active' ? bits | 1 : bits & ~1) >>> 0
+}
+
+/** The feeds that a comparison with this salt covers. */
+export function comparedFeeds(
+  { state }: StateParts,
+  member: Member,
+  salt: number,
+): readonly Feed[] {
+  const isActive = salt % 2 === 1 && member.hearsayVersion >= DORMANT_VERSION
+  return isActive ? state.store.activeFeeds : state.store.feeds
+}
+
+/** Decides anew which feeds are dormant. */
+export function updateDormant(parts: StateParts): void {
+  const { store } = parts.state
+  store.setDormant(store.feeds.filter((feed) => isDormant(parts, feed)))
+}
+
+function isDormant({ state, members, departed, now }: StateParts, feed: Feed): boolean {
+  const { channel, name, changedMs } = feed
+  if (channel !== OWN_CHANNEL || members.find(name) !== undefined) return false
+  const goneMs = departed.find(name)?.sinceMs ?? changedMs
+  return now - Math.max(changedMs, goneMs, state.wokenMs.get(feed) ?? goneMs) > DORMANT_AFTER_MS
+}
+
+/** Compares the feeds again that a returned member may have missed. One side that names them suffices. */
+export function wakeFeeds({ state, now }: StateParts, goneSinceMs: Millis): void {
+  for (const feed of state.store.feeds) {
+    const mayLack = feed.channel === OWN_CHANNEL && feed.changedMs > goneSinceMs - DORMANT_AFTER_MS
+    if (mayLack) state.wokenMs.set(feed, now)
+  }
+}
