@@ -7,7 +7,7 @@ import type { MemberView, Millis } from './io.ts'
 import { LostMembers } from './lost.ts'
 
 const DEPARTED_MAX = 10_000
-const KEPT_MS = 24 * 3_600_000
+export const DEPARTED_KEPT_MS = 24 * 3_600_000
 /** The most names with earlier addresses, and the most addresses for each name. */
 const MOVED_MAX = 1000
 const FORMER_MAX = 4
@@ -70,7 +70,7 @@ export class Departed {
     this.#formerByName.delete(name)
     this.#formerByName.set(
       name,
-      [{ address: from, untilMs: now + KEPT_MS }, ...others].slice(0, FORMER_MAX),
+      [{ address: from, untilMs: now + DEPARTED_KEPT_MS }, ...others].slice(0, FORMER_MAX),
     )
     const oldest = this.#formerByName.keys().next()
     if (this.#formerByName.size > MOVED_MAX && oldest.done !== true) {
@@ -98,7 +98,9 @@ export class Departed {
       if (kept.length === 0) this.#formerByName.delete(name)
       else if (kept.length < former.length) this.#formerByName.set(name, kept)
     }
-    const expired = [...this.#viewByName.values()].filter((view) => now - view.sinceMs > KEPT_MS)
+    const expired = [...this.#viewByName.values()].filter(
+      (view) => now - view.sinceMs > DEPARTED_KEPT_MS,
+    )
     for (const view of expired) this.#viewByName.delete(view.name)
     return expired
   }

@@ -49,7 +49,7 @@ export function forgetSome(parts: StateParts): boolean {
     if (left-- === 0) return false
     state.slots.settle(key)
     const row = state.slots.find(key)
-    if (row !== undefined) tend(parts, row, changedMs)
+    if (row !== undefined) tend(parts, row)
   }
   tendFeeds(parts, untilMs)
   expireEmptyFeeds(parts)
@@ -71,7 +71,7 @@ export function makeRoom(parts: StateParts): void {
   if (earlierReleases(parts).length > 0) return
   for (const key of [...parts.state.slots.unsettled.keys()]) {
     const row = parts.state.slots.find(key)
-    if (row !== undefined) tend(parts, row, Number.POSITIVE_INFINITY)
+    if (row !== undefined) tend(parts, row)
   }
 }
 
@@ -82,10 +82,9 @@ function horizonMs(parts: StateParts): number {
   return isPressed ? Math.max(now - PRESSED_MS, state.agreedMs) : state.agreedMs
 }
 
-function tend(parts: StateParts, row: SlotRow, changedMs: number): void {
+function tend(parts: StateParts, row: SlotRow): void {
   const { store, slots } = parts.state
-  const isOld = parts.now - changedMs >= keepMs(parts)
-  const needless = isOver(parts, row, isOld) ? [...row.bytesByFeed.keys()] : coveredIn(parts, row)
+  const needless = isOver(parts, row) ? [...row.bytesByFeed.keys()] : coveredIn(parts, row)
   if (needless.length === 0) {
     if (row.joined !== undefined && isEnding(parts, row.joined, row)) {
       slots.unsettle(row.slotKey, parts.now)
@@ -106,7 +105,7 @@ function canForget({ state }: StateParts, feed: Feed, key: string): boolean {
 }
 
 /** Whether no member will read this key again. */
-function isOver(parts: StateParts, row: SlotRow, isOld: boolean): boolean {
+function isOver(parts: StateParts, row: SlotRow): boolean {
   const { lattice, map, joined, bytesByFeed } = row
   const { lattices, shared, receivedStampMs } = parts.state
   if (joined === undefined) return true
@@ -114,7 +113,7 @@ function isOver(parts: StateParts, row: SlotRow, isOld: boolean): boolean {
   // Our clock may be ahead. What others wrote expires when others have reached that time as well.
   const isOurs = bytesByFeed.size === 1 && bytesByFeed.has(shared?.feed.key ?? '')
   const pastMs = (isOurs ? wallMs(parts) : Math.min(wallMs(parts), receivedStampMs)) - DRIFT_MAX_MS
-  return rules.isTombstone(joined, Math.max(0, pastMs)) || isEndedLease(parts, row, isOld)
+  return rules.isTombstone(joined, Math.max(0, pastMs)) || isEndedLease(parts, row)
 }
 
 /** Whether the key has just expired. */

@@ -2,6 +2,7 @@
 // Each node decides by its own member table. It hides the leases of a member some time after a failure, and
 // at once after a leave or a restart. When a member returns, it must first confirm that it is the same run.
 
+import { DEPARTED_KEPT_MS } from '../departed.ts'
 import { notify, wallMs } from '../parts.ts'
 import { leaseHolder, slotPlace, withoutLease } from '../state/lattices/index.ts'
 import type { Hidden, LeaseRun } from '../state/leases.ts'
@@ -9,7 +10,7 @@ import type { SlotRow } from '../state/slots.ts'
 import type { Feed } from '../state/store.ts'
 import type { SharedChange } from '../state-io.ts'
 import type { StateSync } from '../wire/state-messages.ts'
-import { noteMemberChange } from './member-changes.ts'
+import { keepMs, noteMemberChange } from './member-changes.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -49,10 +50,16 @@ export function noteGeneration(
   }
 }
 
-/** Whether a key is a lease that will never be shown again. `isOld`: unchanged for `stateEvictAfterMs`. */
-export function isEndedLease({ state }: StateParts, { slotKey }: SlotRow, isOld: boolean): boolean {
-  const hidden = state.leases.hiddenOf(slotKey)
-  return hidden === 'restarted' || hidden === 'left' || (isOld && hidden === 'unknown')
+/** Whether a key is a lease that will never be shown again. */
+export function isEndedLease(parts: StateParts, { slotKey }: SlotRow): boolean {
+  const run = parts.state.leases.runOf(slotKey)
+  if (run?.hidden === 'unknown') return parts.now >= keptUntilMs(parts, run)
+  return run?.hidden === 'restarted' || run?.hidden === 'left'
+}
+
+/** An unknown member may be one that others remember as failed, and that returns. */
+function keptUntilMs(parts: StateParts, { hiddenMs }: LeaseRun): number {
+  return hiddenMs + Math.max(keepMs(parts), DEPARTED_KEPT_MS)
 }
 
 /** The value of a slot after its run has ended: a lease becomes a deletion. */
@@ -70,7 +77,12 @@ function whyHidden(parts: StateParts, run: LeaseRun): Hidden | undefined {
   if (isRunOver(parts, run)) return 'restarted'
   if (name === config.name) return undefined
   const row = members.find(name) ?? departed.find(name)
-  if (row === undefined) return 'unknown'
+  if (hidden === undefined) run.hiddenMs = now
+  if (row === undefined) {
+    const untilMs = keptUntilMs(parts, run)
+    if (now < untilMs && Number.isFinite(untilMs)) state.leases.due.set(name, untilMs, name)
+    return 'unknown'
+  }
   if (row.status === 'left') return 'left'
   if (row.status === 'dead') {
     const untilMs = row.sinceMs + config.stateDeadVisibleMs

@@ -17,6 +17,8 @@ export type Hidden = 'failed' | 'left' | 'unknown' | 'returned' | 'restarted'
 export interface LeaseRun extends Actor {
   readonly slotKeys: ReadonlySet<string>
   hidden: Hidden | undefined
+  /** Since when they are hidden, if they are. */
+  hiddenMs: number
   /** While `returned`: the salt of the question whether this run goes on. */
   askedSalt: number | undefined
 }
@@ -67,6 +69,10 @@ export class Leases {
     return this.#find(name, generation)
   }
 
+  runOf(slotKey: string): LeaseRun | undefined {
+    return this.#runBySlot.get(slotKey)
+  }
+
   /** Why a lease is hidden; undefined if readers see it. */
   hiddenOf(slotKey: string): Hidden | undefined {
     return this.#runBySlot.get(slotKey)?.hidden
@@ -81,7 +87,7 @@ export class Leases {
     this.changedMs = nowMs
     if (before !== undefined) this.#unbind(slotKey, before)
     if (writer === undefined) return undefined
-    const run = after ?? this.#add(writer)
+    const run = after ?? this.#add(writer, nowMs)
     run.slotKeys.add(slotKey)
     run.sum = (run.sum + placeOf(slotKey).low) >>> 0
     this.#runBySlot.set(slotKey, run)
@@ -92,9 +98,17 @@ export class Leases {
     return this.#runsByName.get(name)?.find((run) => run.generation === generation)
   }
 
-  #add({ name, generation }: Actor): Run {
+  #add({ name, generation }: Actor, hiddenMs: number): Run {
     const slotKeys = new Set<string>()
-    const run = { name, generation, slotKeys, sum: 0, hidden: undefined, askedSalt: undefined }
+    const run = {
+      name,
+      generation,
+      slotKeys,
+      sum: 0,
+      hidden: undefined,
+      hiddenMs,
+      askedSalt: undefined,
+    }
     this.#runsByName.set(name, [...(this.#runsByName.get(name) ?? []), run])
     return run
   }

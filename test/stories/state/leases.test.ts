@@ -245,3 +245,44 @@ story('a forged leave hides leases until the member refutes it', ({ start }) => 
   expect(readers(cluster, ['leader=1'])).toHaveLength(4)
   expect(told(cluster, 'b')).toEqual(['set leader', 'expire leader', 'set leader'])
 })
+
+/** Slow timers, so that a day takes few steps. */
+const SLOW = {
+  probeIntervalMs: minutes(1),
+  gossipIntervalMs: seconds(10),
+  pushPullIntervalMs: minutes(5),
+  stateSyncIntervalMs: minutes(1),
+}
+
+story(
+  'leases are forgotten after a day, and their member gets `resync` if it returns',
+  ({ start }) => {
+    const cluster = start({ members: 3, seed: 620, options: SLOW, doubted: false })
+    lease(cluster, 'a', 'leader')
+    cluster.run(minutes(2))
+    cluster.partition(['a'])
+    const leases = () => cluster.living().map((id) => cluster.stats(id).leases)
+    cluster.run(minutes(23 * 60))
+    expect(leases()).toEqual([1, 1, 1])
+    cluster.run(minutes(3 * 60))
+    expect(leases()).toEqual([1, 0, 0])
+    cluster.heal()
+    cluster.run(minutes(90))
+    expect(leases()).toEqual([0, 0, 0])
+    expect(cluster.notices('a', 'resync')).toMatchObject([{ dropped: 1 }])
+  },
+)
+
+story('a new member forgets leases of members that it never knew after a day', ({ start }) => {
+  const cluster = start({ members: 3, seed: 621, options: SLOW, doubted: false })
+  lease(cluster, 'a', 'leader')
+  cluster.run(minutes(2))
+  cluster.crash('a', 'silent')
+  cluster.run(minutes(60))
+  cluster.start('new')
+  cluster.join('new', 'b')
+  cluster.run(minutes(10))
+  expect(cluster.stats('new').leases).toBe(1)
+  cluster.run(minutes(25 * 60))
+  expect(cluster.living().map((id) => cluster.stats(id).leases)).toEqual([0, 0, 0])
+})
