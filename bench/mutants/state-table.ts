@@ -116,7 +116,7 @@ export const stateMutants: readonly Mutant[] = [
         file: 'state/lattices/counter.ts',
         find: 'const { up, down } = rowOf(tableOf(joined), actor)',
         replace:
-          'let { up, down } = rowOf(tableOf(joined), actor)\n  for (const row of tableOf(own)) if (row.name !== actor.name || row.generation !== actor.generation) up += row.up',
+          'let { up, down } = rowOf(tableOf(joined), actor)\n  for (const row of tableOf(joined)) if (row.name !== actor.name || row.generation !== actor.generation) up += row.up',
       },
     ],
     seed: 34,
@@ -265,10 +265,10 @@ export const stateMutants: readonly Mutant[] = [
       {
         file: 'replication/leases.ts',
         find: "show(parts, run, run.generation === generation ? undefined : 'restarted')",
-        replace: "show(parts, run, run.generation === 0 ? undefined : 'restarted')",
+        replace: "show(parts, run, run.generation === generation ? 'returned' : 'restarted')",
       },
     ],
-    seed: 34,
+    seed: 49,
   },
   {
     name: 'forgotten-by-one',
@@ -415,7 +415,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'today(parts) >= day',
       },
     ],
-    seed: 1,
+    seed: 165,
   },
   {
     name: 'disk-forgets-first',
