@@ -50,5 +50,13 @@ test('a sender that begins to await each message soon gets its receipts at once 
   waits(pace, 10_000, false)
   const waited = waits(pace, 10_000, true)
   expect(waiting(waited)).toBeLessThan(10)
-  expect(Math.max(...waited)).toBeLessThanOrEqual(10)
+  expect(Math.max(...waited)).toBeLessThanOrEqual(20)
+})
+
+test('a steady sender that pauses for a few milliseconds still gets its receipts together', () => {
+  const pace = new ReceiptPace()
+  waits(pace, 1000, false)
+  pace.arrived(3000)
+  pace.due(3008, 2990)
+  expect(pace.arrived(3009)).toBeGreaterThan(0)
 })

@@ -98,16 +98,17 @@ export class LinkFrames {
     return first >= SEALED_BIT ? this.#beginSealed(from, length) : this.#beginPlain(from, length)
   }
 
-  /** Copies a short rest, so that it does not keep a large array in memory. */
+  /** Copies a short rest, since the caller may use its array again. */
   #keepRest(): undefined {
-    this.#bytes = copyBytes(this.#bytes, this.#at)
+    this.#bytes = this.#at === this.#bytes.length ? EMPTY : copyBytes(this.#bytes, this.#at)
     this.#at = 0
   }
 
   #readLength(first: number): number {
-    const at = this.#at
-    const [second = 0, third = 0, fourth = 0] = this.#bytes.subarray(at + 1, at + LINK_LENGTH_BYTES)
-    return (first << 24) | (second << 16) | (third << 8) | fourth
+    let length = first
+    for (let i = 1; i < LINK_LENGTH_BYTES; i++)
+      length = (length << 8) | (this.#bytes[this.#at + i] ?? 0)
+    return length
   }
 
   #beginPlain(from: number, length: number): LinkPiece | DropReason | undefined {

@@ -51,7 +51,8 @@ export class Incoming {
   #readLength(bytes: Uint8Array, at: number): number {
     let length = 0
     for (let i = 0; i < MESSAGE_LENGTH_BYTES; i++) {
-      length = length * 256 + (this.#head[i] ?? bytes[at + i - this.#head.length] ?? 0)
+      const byte = i < this.#head.length ? this.#head[i] : bytes[at + i - this.#head.length]
+      length = length * 256 + (byte ?? 0)
     }
     return length
   }

@@ -10,6 +10,7 @@ import {
 } from '../../core/wire/index.ts'
 import { Incoming } from './incoming.ts'
 import type { Outgoing } from './outgoing.ts'
+import { Slab } from './slab.ts'
 
 /** The most bytes that are written but not received yet. They may fill the buffers of a slow peer. */
 const UNDER_WAY_BYTES_MAX = 16 * 1_048_576
@@ -47,6 +48,7 @@ export class Line {
   readonly stream: StreamId
   readonly #frames: LinkFrames
   readonly #incoming = new Incoming()
+  readonly #slab = new Slab()
   #number: number
   #writtenBytes = 0
   #confirmedBytes = 0
@@ -94,12 +96,15 @@ export class Line {
     const headBytes = HEAD_BYTES + NUMBER_BYTES * Math.min(refused.length, REFUSALS_PER_FRAME)
     const most = Math.min(room, LINK_FRAME_BYTES_MAX - headBytes)
     // Much of one message is written without a copy, unless it is encrypted.
-    const isLarge = most > 0 && !this.#frames.isSealing && queue.isNextLarge
-    const copiedBytes = isLarge ? queue.headBytesLeft : queue.unwrittenBytes(Math.max(0, most))
+    const { isSealing } = this.#frames
+    const isLarge = most > 0 && !isSealing && queue.isNextLarge
+    const copiedBytes = isLarge
+      ? queue.headBytesLeft
+      : queue.unwrittenBytes(Math.max(0, most), isSealing)
     const isNews = this.owesReceipt || refused.length > 0 || always
     if (copiedBytes === 0 && !isLarge && !isNews) return undefined
     const told = refused.splice(0, REFUSALS_PER_FRAME)
-    const frame = new Uint8Array(LINK_LENGTH_BYTES + headBytes + copiedBytes)
+    const frame = this.#slab.take(LINK_LENGTH_BYTES + headBytes + copiedBytes)
     // Messages behind the last refusal that fits are confirmed by the next frame.
     const confirmed = refused.length > 0 ? (told.at(-1) ?? taken) : taken
     let at = writeNumber(frame, LINK_LENGTH_BYTES, confirmed)

@@ -73,11 +73,13 @@ export class Outgoing {
     return true
   }
 
-  /** About how many bytes are left to write; exact up to `atMost`. */
-  unwrittenBytes(atMost: number): number {
+  /** The bytes left to write, up to `atMost`. Unless `withLarge`, only those before the next large message. */
+  unwrittenBytes(atMost: number, withLarge = true): number {
     let bytes = -this.#offset
     for (let i = this.#next; i < this.#items.length && bytes < atMost; i++) {
-      bytes += MESSAGE_LENGTH_BYTES + sizeOf(this.#items[i]?.parcel ?? NOTHING)
+      const parcel = this.#items[i]?.parcel ?? NOTHING
+      if (!withLarge && i > this.#next && parcel.body.length > 0) break
+      bytes += MESSAGE_LENGTH_BYTES + sizeOf(parcel)
     }
     return Math.min(bytes, atMost)
   }

@@ -8,8 +8,9 @@ import type { Millis } from '../../core/index.ts'
 const STEP_MS = 5
 /** Receipts are at most this far apart while messages arrive. */
 const APART_MS = 40
-/** A sender that was silent for so long before the receipt was due waits for it. */
-const SILENT_MS = 2.5
+/** After so many such decisions in a row the sender counts as steady, and they come less often. */
+const STEADY_STEPS = 20
+const STEADY_STEP_MS = 20
 /** Messages that are confirmed at once before the next trial. They double with each failed one. */
 const PROMPT_MIN = 64
 const PROMPT_MAX = 4096
@@ -18,21 +19,29 @@ export class ReceiptPace {
   #promptLeft = PROMPT_MIN
   #prompt = PROMPT_MIN
   #lastMs: Millis = 0
+  #steps = 0
+
+  get #stepMs(): Millis {
+    return this.#steps < STEADY_STEPS ? STEP_MS : STEADY_STEP_MS
+  }
 
   /** A message has arrived: how long its receipt may wait. */
   arrived(nowMs: Millis): Millis {
     this.#lastMs = nowMs
-    if (this.#promptLeft === 0) return STEP_MS
+    if (this.#promptLeft === 0) return this.#stepMs
     this.#promptLeft--
     return 0
   }
 
   /** A receipt was held back until now: how much longer it may wait. The last one was sent at `toldMs`. */
   due(nowMs: Millis, toldMs: Millis): Millis {
-    if (nowMs - this.#lastMs < SILENT_MS) {
+    // A sender that was silent for half a step waits for the receipt.
+    if (nowMs - this.#lastMs < this.#stepMs / 2) {
+      this.#steps++
       this.#prompt = PROMPT_MIN
-      return nowMs - toldMs < APART_MS ? STEP_MS : 0
+      return Math.max(0, Math.min(this.#stepMs, toldMs + APART_MS - nowMs))
     }
+    this.#steps = 0
     this.#promptLeft = this.#prompt
     this.#prompt = Math.min(2 * this.#prompt, PROMPT_MAX)
     return 0
