@@ -28,6 +28,8 @@ export interface Transport {
   write(stream: StreamId, bytes: Uint8Array): void
   /** The stream stays open for long, so it no longer counts among accepted streams. */
   keep?(stream: StreamId): void
+  /** From now on, received bytes of the stream need to be valid only until the listener returns. */
+  lend?(stream: StreamId): void
   /** Flushes, then ends; nothing more is reported about the stream. */
   close(stream: StreamId): void
   /** Closes everything at once; resolves when no handle is left. May be called again. */

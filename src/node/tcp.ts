@@ -8,6 +8,7 @@ import type { TransportListener } from '../host/index.ts'
 import { parseIp } from './address-text.ts'
 import { nodeNet } from './builtins.ts'
 import type { FileWatch } from './files.ts'
+import { dial, readAccepted } from './socket-reading.ts'
 
 /** Inbound streams at a time, in all and from one address; the newest is refused. */
 const ACCEPTED_MAX = 128
@@ -25,7 +26,7 @@ export interface TcpOptions {
 
 /** Listens in one address family; rejects with the system's error. Port 0 means any free one. */
 export function bindTcp(host: string, port: number): Promise<net.Server> {
-  const server = nodeNet().createServer({ noDelay: true })
+  const server = nodeNet().createServer({ noDelay: true, pauseOnConnect: true })
   return new Promise((resolve, reject) => {
     server.once('error', reject)
     server.listen({ host, port, exclusive: true, ipv6Only: host.includes(':') }, () => {
@@ -41,6 +42,8 @@ interface Link {
   /** The remote IP of an accepted stream that counts; undefined for a dialled or kept one. */
   acceptedFrom: string | undefined
   timer: NodeJS.Timeout | undefined
+  /** The listener needs no copy of received bytes. */
+  isLending?: boolean
 }
 
 export class Tcp {
@@ -81,7 +84,7 @@ export class Tcp {
   open(stream: StreamId, to: Address): void {
     if (this.#closing !== undefined) return
     this.#dialled++
-    const socket = nodeNet().connect({ host: to.host, port: to.port, noDelay: true })
+    const socket = dial(to.host, to.port, (bytes) => this.#read(link, bytes))
     const link = this.#attach({ stream, socket, acceptedFrom: undefined, timer: undefined })
     link.timer = setTimeout(() => this.#end(link, 'timeout'), this.#dialTimeoutMs)
     socket.once('connect', () => {
@@ -103,6 +106,11 @@ export class Tcp {
     if (link?.acceptedFrom === undefined) return
     this.#count(link.acceptedFrom, -1)
     link.acceptedFrom = undefined
+  }
+
+  lend(stream: StreamId): void {
+    const link = this.#linkByStream.get(stream)
+    if (link !== undefined) link.isLending = true
   }
 
   close(stream: StreamId): void {
@@ -150,7 +158,13 @@ export class Tcp {
     this.#count(peer.host, 1)
     const stream = this.#nextAccepted
     this.#nextAccepted += 2
-    this.#attach({ stream, socket, acceptedFrom: peer.host, timer: undefined })
+    const reading = readAccepted(socket, (bytes) => this.#read(link, bytes))
+    const link = this.#attach({
+      stream,
+      socket: reading,
+      acceptedFrom: peer.host,
+      timer: undefined,
+    })
     this.#listener({ kind: 'opened', stream, peer })
   }
 
@@ -170,11 +184,6 @@ export class Tcp {
     const { stream, socket } = link
     this.#links.add(link)
     this.#linkByStream.set(stream, link)
-    socket.on('data', (chunk: Uint8Array) => {
-      if (!this.#isLive(link)) return
-      const bytes = new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)
-      this.#listener?.({ kind: 'received', stream, bytes })
-    })
     socket.once('end', () => this.#report(link, 'end'))
     socket.on('error', (error) => {
       this.#files?.failed(error)
@@ -182,6 +191,12 @@ export class Tcp {
     })
     socket.once('close', () => this.#gone(link))
     return link
+  }
+
+  #read(link: Link, read: Uint8Array): void {
+    if (!this.#isLive(link)) return
+    const bytes = link.isLending === true ? read : read.slice()
+    this.#listener?.({ kind: 'received', stream: link.stream, bytes })
   }
 
   #isLive(link: Link): boolean {

@@ -254,6 +254,10 @@ class NodeTransport implements BoundTransport {
     this.#tcp.keep(stream)
   }
 
+  lend(stream: StreamId): void {
+    this.#tcp.lend(stream)
+  }
+
   write(stream: StreamId, bytes: Uint8Array): void {
     this.#tcp.write(stream, bytes)
   }

@@ -201,6 +201,7 @@ export class Link {
   #begin({ line, greeting }: Agreed): void {
     this.#dropLine()
     this.#line = line
+    this.#parts.transport.lend?.(line.stream)
     this.#dials = 0
     this.#waitingSinceMs = undefined
     if (greeting.session !== this.#theirSession) {
@@ -243,8 +244,10 @@ export class Link {
    * answers, or a little later.
    */
   #planReceipt(line: Line): void {
-    const nowMs = this.#parts.clock.now()
-    const delayMs = line.owesMuch ? 0 : this.#receiptPace.arrived(nowMs)
+    // One turn of the event loop may read megabytes, and the sender would stand still meanwhile.
+    if (line.owesMuch) return this.#planFlush()
+    const nowMs = line.heardMs
+    const delayMs = this.#receiptPace.arrived(nowMs)
     if (nowMs + delayMs >= this.#receiptAtMs) return
     this.#receiptAtMs = nowMs + delayMs
     if (delayMs > 0) return this.#receiptAlarm.set(this.#receiptAtMs)
