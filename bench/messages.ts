@@ -167,10 +167,10 @@ async function standStill(): Promise<boolean> {
   const { sender, receivers } = group
   const work: Work = { sizeBytes: 10_000, count: 1000, rate: 0, batch: 100 }
   await sender.ask({ kind: 'send', work })
-  const before = await sender.ask<Usage>({ kind: 'usage' })
+  const before = await sender.ask<Usage>({ kind: 'usage', collects: true })
   receivers[0]?.child.kill('SIGSTOP')
   await sender.ask({ kind: 'send', work: { ...work, count: 60_000, rate: 30_000 } })
-  const after = await sender.ask<Usage>({ kind: 'usage' })
+  const after = await sender.ask<Usage>({ kind: 'usage', collects: true })
   group.stop()
   const grownMib = (after.heldBytes - before.heldBytes) / MEBIBYTE
   const held = grownMib <= HELD_MIB_MAX

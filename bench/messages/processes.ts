@@ -15,7 +15,7 @@ process.on('exit', () => {
 
 export interface Usage {
   readonly cpuUs: number
-  /** Memory after a garbage collection. */
+  /** Memory; after a garbage collection if the order asks for one. */
   readonly heldBytes: number
 }
 

@@ -1,8 +1,6 @@
 // One process of the comparison: a sender or a receiver, over hearsay or over Redis. It obeys
-// commands of messages.ts, and answers each with one object.
-
-import { createNode } from 'hearsay'
-import { Redis } from 'ioredis'
+// commands of messages.ts, and answers each with one object. It loads only the package that it uses:
+// large messages cause many garbage collections, which take longer with more code in memory.
 
 export type Medium = 'redis' | 'hearsay' | 'hearsay with key'
 
@@ -28,7 +26,7 @@ export type Order =
   | { readonly kind: 'listen' }
   | { readonly kind: 'send'; readonly work: Work }
   | { readonly kind: 'report'; readonly count: number }
-  | { readonly kind: 'usage' }
+  | { readonly kind: 'usage'; readonly collects?: true }
 
 /** Sends a message to all others, and receives theirs. */
 interface Line {
@@ -41,6 +39,7 @@ const KEY = new Uint8Array(32).fill(7)
 const TOPIC = 'bench'
 
 async function redisLine({ redisPort }: Start): Promise<Line> {
+  const { Redis } = await import('ioredis')
   const options = { port: redisPort, host: '127.0.0.1', enableAutoPipelining: true }
   const publisher = new Redis(options)
   const subscriber = new Redis(options)
@@ -56,6 +55,7 @@ async function redisLine({ redisPort }: Start): Promise<Line> {
 }
 
 async function hearsayLine({ medium, name, join, members }: Start): Promise<Line> {
+  const { createNode } = await import('hearsay')
   const node = await createNode({
     name,
     bind: '127.0.0.1:0',
@@ -153,7 +153,7 @@ async function obey(order: Order): Promise<object> {
   if (order.kind === 'report') return await report(order.count)
   const { user, system } = process.cpuUsage()
   // The memory of arrays is released a moment after the collection that finds them.
-  for (let turn = 0; turn < 3; turn++) {
+  for (let turn = 0; 'collects' in order && turn < 3; turn++) {
     global.gc?.()
     await new Promise((resolve) => setTimeout(resolve, 100))
   }
