@@ -15,7 +15,7 @@ import { react } from './reactions.ts'
 import { type Checked, checkSlots, isFutureGeneration, noteEarly } from './slot-checks.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
-import { isKnown } from './unknown-members.ts'
+import { isUnknownOwner } from './unknown-members.ts'
 
 /** Applies a delta; true if it contained news. */
 export function applyDelta(parts: StateParts, delta: Delta, unknownOwners = false): boolean {
@@ -126,8 +126,7 @@ export function checkFeed(
     return undefined
   }
   if (channel !== OWN_CHANNEL) return 'state_channel'
-  const isHeld = parts.state.store.find(name) !== undefined
-  if (unknownOwners || isHeld || isKnown(parts, name)) return undefined
+  if (unknownOwners || !isUnknownOwner(parts, name)) return undefined
   parts.state.store.refuse(name, parts.now)
   return 'state_owner'
 }

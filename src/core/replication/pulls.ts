@@ -7,10 +7,18 @@ import { EMPTY } from '../base/bytes.ts'
 import { openPull } from '../dialling.ts'
 import type { Purpose } from '../exchanges.ts'
 import { drop } from '../parts.ts'
-import { baseOf, compare, recordOf, recordsIn, sixteenthBit, WHOLE_SPACE } from '../state/digest.ts'
+import {
+  baseOf,
+  compare,
+  noRecord,
+  recordOf,
+  recordsIn,
+  sixteenthBit,
+  WHOLE_SPACE,
+} from '../state/digest.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import { deltaOf } from '../state/own-feed.ts'
-import { comparePlaces } from '../state/place.ts'
+import { comparePlaces, placeOf } from '../state/place.ts'
 import { PIECES_MAX, type Pull } from '../state/pulls.ts'
 import type { Feed } from '../state/store.ts'
 import type { Member } from '../swim/member.ts'
@@ -32,6 +40,7 @@ import { withEmptyDay } from './empty-feeds.ts'
 import { isSharing } from './partners.ts'
 import { applyFetched } from './slicing.ts'
 import type { StateParts } from './state-parts.ts'
+import { isUnknownOwner } from './unknown-members.ts'
 
 // ---- asking ---------------------------------------------------------------------------------
 
@@ -44,9 +53,9 @@ function askForPiece(parts: StateParts, member: Member, pull: Pull): void {
   const { pulls, overload } = parts.state
   // The parts that have arrived are kept, and a later fetch continues there.
   if (!isSharing(parts) || overload.isOn(parts.now) || !pulls.begin(member.name, pull)) return
-  const { staged } = pull
-  const records =
-    staged === undefined ? heldIn(parts, pull) : [...ownKeys(parts), ...staged.records]
+  const { staged, refused = [] } = pull
+  const held = staged === undefined ? heldIn(parts, pull) : [...ownKeys(parts), ...staged.records]
+  const records = [...held, ...refused].slice(0, STREAMS_HELD_MAX)
   const resume = pulls.resume(member.name, parts.now)
   const payload = encodePull({ name: parts.config.name, mask: pull.mask, records, resume })
   parts.counters.add('state_pulls_total')
@@ -106,8 +115,17 @@ function goOn(parts: StateParts, name: string, { more, segments }: StateChunk): 
   if (!more) return pull.finished?.()
   if (segments.length === 0) return
   const piecesLeft = pull.piecesLeft - 1
+  const refused = [...(pull.refused ?? []), ...refusedIn(parts, pull, segments)]
   if (member?.isGone === false && piecesLeft > 0)
-    askForPiece(parts, member, { ...pull, piecesLeft })
+    askForPiece(parts, member, { ...pull, piecesLeft, refused })
+}
+
+/** Records that decline the own keys of unknown members. Without them, each part would be the same. */
+function refusedIn(parts: StateParts, pull: Pull, deltas: readonly Delta[]): readonly FeedRecord[] {
+  if (pull.unknownOwners === true) return []
+  return deltas
+    .filter(({ name, channel }) => channel === OWN_CHANNEL && isUnknownOwner(parts, name))
+    .map(({ name }) => noRecord(placeOf(name), true))
 }
 
 /** The deltas that are complete with this part. The others wait for the next one. */

@@ -2,12 +2,14 @@
 // parts, and is kept here until it is complete, because a delta is applied in full or not at all.
 
 import type { Resume } from '../wire/state-messages.ts'
-import type { Delta, StateEntry } from '../wire/state-parts.ts'
+import type { Delta, FeedRecord, StateEntry } from '../wire/state-parts.ts'
 import { feedKeyOf } from './feed-id.ts'
 import { placeOf } from './place.ts'
 import type { Staged } from './staged.ts'
 
 export interface Pull {
+  /** Feeds of earlier parts that this node does not want. */
+  readonly refused?: readonly FeedRecord[]
   /** The requested sixteenths of the space. */
   readonly mask: number
   /** Pass on what arrives to other members. */

@@ -184,3 +184,24 @@ story('the last own keys of a member that died in a long partition reach all', (
   cluster.run(minutes(2))
   for (const id of cluster.living()) expect(cluster.held(id, 'a')).toEqual(['role=new'])
 })
+
+story(
+  'a newcomer fetches all values past more unknown own keys than one part holds',
+  ({ start }) => {
+    const cluster = start({ members: 2, seed: 568 })
+    cluster.share('a', 'kv', 'large', 'x'.repeat(20_000))
+    cluster.share('a', 'kv', 'deleted', 'x')
+    cluster.unshare('a', 'kv', 'deleted')
+    for (const id of ['w1', 'w2', 'w3']) {
+      add(cluster, id, 0)
+      for (let at = 0; at < 500; at++) cluster.set(id, `k${at}`, '1')
+      stop(cluster, id)
+    }
+    cluster.run(minutes(12))
+    cluster.start('late')
+    cluster.join('late', 'a')
+    cluster.run(seconds(2))
+    expect(cluster.counter('late', 'state_pulls_total')).toBeLessThan(12)
+    expect(cluster.shared('late', 'kv')).toHaveLength(1)
+  },
+)
