@@ -1,7 +1,7 @@
 // The cost and speed of replicated state: a single core, clusters in virtual time, and real nodes
 // on loopback, one of them compared with memberlist in Go if that can be built.
 //
-//   npm run bench:state -- [--rounds 5] [--only core|virtual|nodes] [--quick]
+//   npm run bench:state -- [--rounds 5] [--only core|virtual|nodes|names] [--quick]
 //
 // Prints one JSON line for each measurement, with medians of the rounds. Status 0 only if all
 // limits hold. Takes about two minutes. With `--quick`, as in `npm run bench`, it takes one minute:
@@ -10,12 +10,13 @@
 import { measureComparing, measureMemory, measurePieces, measureTaking } from './state/one-core.ts'
 import { measureCatchingUp, measureSeenByAll } from './state/real-nodes.ts'
 import { allHeld } from './state/report.ts'
+import { measureShortLived } from './state/short-lived.ts'
 import { measureResting, measureSpreading, measureUpdates } from './state/virtual.ts'
 import { choiceWord, wholeWord } from './support/lines.ts'
 import { expectWords } from './support/words.ts'
 
 expectWords(
-  'npm run bench:state -- [--rounds 5] [--only core|virtual|nodes] [--quick]',
+  'npm run bench:state -- [--rounds 5] [--only core|virtual|nodes|names] [--quick]',
   {
     rounds: { type: 'string' },
     only: { type: 'string' },
@@ -25,7 +26,7 @@ expectWords(
 )
 const isQuick = process.argv.includes('--quick')
 const rounds = wholeWord('rounds', isQuick ? 1 : 5)
-const only = choiceWord('only', ['core', 'virtual', 'nodes'])
+const only = choiceWord('only', ['core', 'virtual', 'nodes', 'names'])
 const isWanted = (part: string) => only === undefined || only === part
 
 if (isWanted('core')) {
@@ -45,4 +46,6 @@ if (isWanted('nodes')) {
   await measureCatchingUp(rounds)
   await measureSeenByAll(isQuick ? 3 : 10)
 }
+// Takes minutes, so only on request.
+if (only === 'names') await measureShortLived()
 process.exit(allHeld() ? 0 : 1)
