@@ -15,7 +15,7 @@ import type {
   SlotPlace,
   SlotValue,
 } from './state/lattices/index.ts'
-import type { Shortage } from './state/store.ts'
+import type { Shortage } from './state/room.ts'
 import type { SharedChange, StateReads } from './state-io.ts'
 import type { Greeting } from './wire/link-messages.ts'
 import type { WireSettings } from './wire/settings.ts'

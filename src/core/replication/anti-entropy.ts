@@ -51,7 +51,8 @@ const RECORDS_IN_RANGE = 32
 const PACKETS_MAX = 8
 /** After so many messages, the next comparison continues. */
 const HOPS_MAX = 6
-// ---- beginning --------- ---------------------------------------------------------------------
+
+// ---- beginning -------------------------------------------------------------------------------
 
 /** Begins a comparison. Returns its salt, which the answer repeats. */
 export function compareWith(parts: StateParts, member: Member, scope: Scope = 'active'): number {

@@ -5,22 +5,30 @@ import { drop, log } from '../parts.ts'
 import type { Stamp } from '../state/clock.ts'
 import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { deletionsIn, slotPlace } from '../state/lattices/index.ts'
-import type { Admission, Shortage } from '../state/store.ts'
+import type { RoomFor, Shortage } from '../state/room.ts'
+import type { Admission } from '../state/store.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { countDelay } from './delays.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { makeRoom } from './forgetting.ts'
 import { replaceFormerFeed } from './generations.ts'
 import { react } from './reactions.ts'
+import type { Acceptance } from './replication-state.ts'
 import { type Checked, checkSlots, isFutureGeneration, noteEarly } from './slot-checks.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 import { isUnknownOwner } from './unknown-members.ts'
 
+const IN_PACKET: Acceptance = { unknownOwners: false, roomFor: 'delta' }
+
 /** Applies a delta; true if it contained news. */
-export function applyDelta(parts: StateParts, delta: Delta, unknownOwners = false): boolean {
+export function applyDelta(
+  parts: StateParts,
+  delta: Delta,
+  { unknownOwners, roomFor } = IN_PACKET,
+): boolean {
   const { refusal, latest } = checkDelta(parts, delta, unknownOwners)
-  if (refusal === undefined) return applyChecked(parts, delta, { latest, isPart: false })
+  if (refusal === undefined) return applyChecked(parts, delta, { latest, roomFor, isPart: false })
   drop(parts, refusal)
   return false
 }
@@ -29,14 +37,14 @@ export function applyDelta(parts: StateParts, delta: Delta, unknownOwners = fals
 export function applyChecked(
   parts: StateParts,
   delta: Delta,
-  { latest, isPart }: { readonly latest: Stamp | undefined; readonly isPart: boolean },
+  { latest, roomFor, isPart }: { latest: Stamp | undefined; roomFor: RoomFor; isPart: boolean },
 ): boolean {
   if (isOurs(parts, delta)) {
     replaceFormerFeed(parts, { ...delta, base: delta.upTo })
     return false
   }
   if (isExpiredFeed(parts, delta)) return false
-  const admission = admit(parts, withDeletions(parts, sound(parts, delta)))
+  const admission = admit(parts, withDeletions(parts, sound(parts, delta)), roomFor)
   if (admission.kind === 'outdated') {
     drop(parts, 'state_outdated')
     return false
@@ -61,11 +69,11 @@ export function applyChecked(
   return true
 }
 
-/** Stores a delta. Forgets tombstones first if there is no room for it. */
-function admit(parts: StateParts, delta: Delta): Admission {
+/** Stores a delta. Forgets tombstones first if it would leave no room for writes. */
+function admit(parts: StateParts, delta: Delta, roomFor: RoomFor): Admission {
   const { store } = parts.state
-  if (store.lacksRoomFor(delta)) makeRoom(parts)
-  return store.admit(delta, parts.now)
+  if (store.lacksRoomFor(delta, 'write')) makeRoom(parts)
+  return store.admit(delta, parts.now, roomFor)
 }
 
 /**

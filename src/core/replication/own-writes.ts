@@ -5,7 +5,7 @@ import { utf8Length } from '../base/text.ts'
 import type { Millis } from '../io.ts'
 import { log } from '../parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
-import type { Shortage } from '../state/store.ts'
+import type { RoomFor, Shortage } from '../state/room.ts'
 import { OWN_BYTES_WARNED, PACKET_VALUE_BYTES_MAX } from '../wire/state-limits.ts'
 import { ENTRY_OVERHEAD_BYTES } from '../wire/state-parts.ts'
 import { writeBefore } from './disk-records.ts'
@@ -40,10 +40,11 @@ export function writeEntries(
   parts: StateParts,
   owned: OwnFeed,
   writes: readonly OwnWrite[],
+  roomFor: RoomFor = 'write',
 ): Shortage | undefined {
   const { store } = parts.state
   const sizes = writes.map(({ key, value }) => ({ key, sizeBytes: utf8Length(key) + value.length }))
-  const what = store.shortageOf(owned.feed, sizes)
+  const what = store.shortageOf(owned.feed, sizes, roomFor)
   if (what !== undefined) return what
   writeBefore(
     parts,

@@ -103,6 +103,7 @@ export function receivePart(
     deltas,
     spreads,
     unknownOwners,
+    roomFor: pull?.staged === undefined ? 'delta' : 'exchange',
     finished: () => goOn(parts, name, chunk),
   })
 }

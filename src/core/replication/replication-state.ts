@@ -20,6 +20,7 @@ import { PeerClocks } from '../state/peer-clocks.ts'
 import { Pulls } from '../state/pulls.ts'
 import { RecentMaximum } from '../state/recent-maximum.ts'
 import { RecentValues } from '../state/recent-values.ts'
+import type { RoomFor } from '../state/room.ts'
 import { RumorPool } from '../state/rumor-pool.ts'
 import { Slots } from '../state/slots.ts'
 import { Stability } from '../state/stability.ts'
@@ -79,13 +80,18 @@ export interface Handover {
   readonly then: () => void
 }
 
+/** The conditions under which a delta is accepted. */
+export interface Acceptance {
+  /** Accepts own keys of unknown members as well. */
+  readonly unknownOwners: boolean
+  readonly roomFor: RoomFor
+}
+
 /** One fetched part that is being applied. */
-export interface FetchedPart {
+export interface FetchedPart extends Acceptance {
   readonly deltas: readonly Delta[]
   /** Its deltas are passed on as rumors. */
   readonly spreads: boolean
-  /** Accepts own keys of unknown members as well. */
-  readonly unknownOwners: boolean
   /** Called once all of it is applied. */
   readonly finished: () => void
   /** The index of the next delta, and the progress if it is large. */

@@ -23,7 +23,7 @@ import { makeRoom } from './forgetting.ts'
 import { openShared } from './generations.ts'
 import { withoutEndedLease } from './leases.ts'
 import { sharingProblem } from './own-keys.ts'
-import { writeEntry } from './own-writes.ts'
+import { writeEntries } from './own-writes.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { reportRows } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
@@ -67,10 +67,12 @@ function writeSlot(
 ): Outcome | undefined {
   if (applied.kind !== 'slot') return applied
   const write = { key: slotKey(place), value: applied.bytes }
-  let what = writeEntry(parts, shared, write)
+  const isDeletion = parts.state.lattices.of(place.lattice, place.map).isTombstone(write.value, 0)
+  const roomFor = isDeletion ? 'deletion' : 'write'
+  let what = writeEntries(parts, shared, [write], roomFor)
   if (what !== undefined) {
     makeRoom(parts)
-    what = writeEntry(parts, shared, write)
+    what = writeEntries(parts, shared, [write], roomFor)
   }
   return what === undefined ? undefined : { kind: 'no-room', what }
 }

@@ -20,7 +20,7 @@ const DELTA_COST = 2
 /** Applies a fetched part: some of it at once, the rest in the next steps. */
 export function applyFetched(
   parts: StateParts,
-  fetched: Pick<FetchedPart, 'deltas' | 'spreads' | 'unknownOwners' | 'finished'>,
+  fetched: Omit<FetchedPart, 'at' | 'slicing'>,
 ): void {
   parts.state.fetchedParts.push({ ...fetched, at: 0, slicing: undefined })
   continueApplying(parts)
@@ -51,7 +51,7 @@ function applyNext(parts: StateParts, part: FetchedPart, delta: Delta): number {
     part.slicing = { checked: 0, applied: 0, latest: undefined }
     return DELTA_COST
   }
-  finishDelta(parts, part, delta, applyDelta(parts, delta, part.unknownOwners))
+  finishDelta(parts, part, delta, applyDelta(parts, delta, part))
   return DELTA_COST + delta.entries.length
 }
 
@@ -90,16 +90,17 @@ function applySlice(parts: StateParts, part: FetchedPart, { delta, slicing }: Sl
     finishDelta(parts, part, delta, false)
     return DELTA_COST
   }
+  const { roomFor } = part
   // Without room for all of it, none of it is applied.
-  const isFull = slicing.applied === 0 && parts.state.store.lacksRoomFor(delta)
+  const isFull = slicing.applied === 0 && parts.state.store.lacksRoomFor(delta, roomFor)
   if (!isFull && slice.length > 0) {
     slicing.applied += slice.length
     const slicePart = { ...delta, ...NO_RANGE, entries: slice }
-    applyChecked(parts, slicePart, { latest: undefined, isPart: true })
+    applyChecked(parts, slicePart, { latest: undefined, roomFor, isPart: true })
     return slice.length
   }
   const { latest } = slicing
-  finishDelta(parts, part, delta, applyChecked(parts, delta, { latest, isPart: false }))
+  finishDelta(parts, part, delta, applyChecked(parts, delta, { latest, roomFor, isPart: false }))
   return ENTRIES_A_STEP
 }
 

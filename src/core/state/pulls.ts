@@ -24,7 +24,7 @@ export interface Pull {
   readonly staged?: Staged | undefined
 }
 
-/** Twice the pieces of the largest store: no member can keep this node asking for ever. */
+/** Twice the pieces of a full store: no member can keep this node asking for ever. */
 export const PIECES_MAX = 512
 
 interface IncompleteDelta {
@@ -40,8 +40,8 @@ interface IncompleteDelta {
 const PULLS_MAX = 2
 /** An incomplete delta can be continued for this long. */
 const STAGED_MS = 300_000
-/** More than the largest valid feed. */
-const STAGED_BYTES_MAX = 12 * 1_048_576
+/** More than the largest feed that a member may hold (room.ts). */
+const STAGED_BYTES_MAX = 25 * 1_048_576
 
 export class Pulls {
   readonly #pullByName = new Map<string, Pull>()

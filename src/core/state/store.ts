@@ -9,17 +9,14 @@ import type { KeyChange } from './entry.ts'
 import { type FeedId, feedKeyOf, SHARED_CHANNEL } from './feed-id.ts'
 import { comparePlaces, placeOf } from './place.ts'
 import { type Piece, Replica, type Taken } from './replica.ts'
+import {
+  type Amount,
+  exceededLimit,
+  type RoomFor,
+  type Shortage,
+  type StoreLimits,
+} from './room.ts'
 import { firstNotBefore } from './search.ts'
-
-export interface StoreLimits {
-  readonly feedKeysMax: number
-  readonly feedBytesMax: number
-  readonly feedsMax: number
-  readonly keysMax: number
-  readonly bytesMax: number
-  /** Ranges above a gap. The store does not record more of them. */
-  readonly islandsMax: number
-}
 
 /** Other members do not send a feed that had no room here for this long. */
 const REFUSED_MS = 60_000
@@ -59,9 +56,6 @@ export interface KeySize {
   readonly key: string
   readonly sizeBytes: number
 }
-
-/** The limit that a delta would exceed. */
-export type Shortage = 'stream-keys' | 'stream-bytes' | 'streams' | 'keys' | 'bytes'
 
 export class Store {
   readonly #limits: StoreLimits
@@ -177,13 +171,13 @@ export class Store {
   }
 
   /** Applies a delta, if it is not outdated and there is room. */
-  admit(delta: Delta, nowMs: number): Admission {
+  admit(delta: Delta, nowMs: number, roomFor: RoomFor = 'write'): Admission {
     const { generation } = delta
     const key = feedKeyOf(delta)
     const held = this.#feedByKey.get(key)
     if (held !== undefined && held.generation > generation) return { kind: 'outdated' }
     const current = held?.generation === generation ? held : undefined
-    const what = this.#shortage(delta, held, current)
+    const what = this.#shortage(delta, held, roomFor)
     if (what !== undefined) {
       this.refuse(key, nowMs)
       this.#shortUntilMs = nowMs + REFUSED_MS
@@ -201,10 +195,10 @@ export class Store {
     return nowMs < this.#shortUntilMs
   }
 
-  /** Whether there is no room for a delta of the generation that is held, or of a new feed. */
-  lacksRoomFor(delta: Delta): boolean {
+  /** Whether there is no room for a delta. */
+  lacksRoomFor(delta: Delta, roomFor: RoomFor): boolean {
     const held = this.#feedByKey.get(feedKeyOf(delta))
-    return this.#shortage(delta, held, held) !== undefined
+    return this.#shortage(delta, held, roomFor) !== undefined
   }
 
   /** Asks other members not to send this feed for a while. */
@@ -306,14 +300,14 @@ export class Store {
   }
 
   /** The limit that writing these keys, each once, to a feed would exceed. */
-  shortageOf(feed: Feed, keys: readonly KeySize[]): Shortage | undefined {
+  shortageOf(feed: Feed, keys: readonly KeySize[], roomFor: RoomFor): Shortage | undefined {
     let { size, bytes } = feed.replica
     for (const { key, sizeBytes } of keys) {
       const held = feed.replica.find(key)
       if (held === undefined) size++
       bytes += sizeBytes - (held?.sizeBytes ?? 0)
     }
-    return this.#excess(feed, { size, bytes })
+    return this.#excess(feed, { size, bytes }, roomFor)
   }
 
   #noteSharedFeeds(name: string, feeds: readonly Feed[]): void {
@@ -322,22 +316,17 @@ export class Store {
     else this.#sharedFeedsByName.set(name, sorted)
   }
 
-  #shortage(delta: Delta, held: Feed | undefined, current: Feed | undefined): Shortage | undefined {
+  #shortage(delta: Delta, held: Feed | undefined, roomFor: RoomFor): Shortage | undefined {
     if (held === undefined && this.size >= this.#limits.feedsMax) return 'streams'
-    return this.#excess(held, (current?.replica ?? EMPTY_REPLICA).forecast(delta))
+    const replica = held?.generation === delta.generation ? held.replica : EMPTY_REPLICA
+    return this.#excess(held, replica.forecast(delta), roomFor)
   }
 
   /** The limit that is exceeded once `held` has this size. */
-  #excess(
-    held: Feed | undefined,
-    { size, bytes }: { readonly size: number; readonly bytes: number },
-  ): Shortage | undefined {
-    const { feedKeysMax, feedBytesMax, keysMax, bytesMax } = this.#limits
-    if (size > feedKeysMax) return 'stream-keys'
-    if (bytes > feedBytesMax) return 'stream-bytes'
-    if (this.#keys - (held?.replica.size ?? 0) + size > keysMax) return 'keys'
-    if (this.#bytes - (held?.replica.bytes ?? 0) + bytes > bytesMax) return 'bytes'
-    return undefined
+  #excess(held: Feed | undefined, after: Amount, roomFor: RoomFor): Shortage | undefined {
+    const before = held?.replica ?? EMPTY_REPLICA
+    const total = { size: this.#keys, bytes: this.#bytes }
+    return exceededLimit(this.#limits, { before, after, total }, roomFor)
   }
 
   #take(feed: Feed, piece: Piece, nowMs: number): Extract<Admission, { kind: 'taken' }> {

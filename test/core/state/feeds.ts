@@ -1,6 +1,7 @@
 // Small deltas and stores for the tests of replicated state.
 
-import { Store, type StoreLimits } from '../../../src/core/state/store.ts'
+import type { StoreLimits } from '../../../src/core/state/room.ts'
+import { Store } from '../../../src/core/state/store.ts'
 import type { Delta } from '../../../src/core/wire/state-parts.ts'
 
 const LIMITS: StoreLimits = {

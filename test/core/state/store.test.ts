@@ -2,7 +2,8 @@
 
 import { describe, expect, test } from 'vitest'
 import { placeOf } from '../../../src/core/state/place.ts'
-import { Store, type StoreLimits } from '../../../src/core/state/store.ts'
+import type { StoreLimits } from '../../../src/core/state/room.ts'
+import { Store } from '../../../src/core/state/store.ts'
 import type { Delta, StateEntry } from '../../../src/core/wire/state-parts.ts'
 
 const LIMITS: StoreLimits = {

@@ -1,0 +1,53 @@
+// The limits of the store, and how far each kind of change may exceed them. Only new writes stop at
+// the limits. Changes that make room often need some first: a new value arrives before the old one
+// can go, and a deletion is an entry as well.
+
+export interface StoreLimits {
+  readonly feedKeysMax: number
+  readonly feedBytesMax: number
+  readonly feedsMax: number
+  readonly keysMax: number
+  readonly bytesMax: number
+  /** Ranges above a gap. The store does not record more of them. */
+  readonly islandsMax: number
+}
+
+/** Factors for the limits of one feed, and of all feeds together. */
+const FACTORS = {
+  write: { feed: 1, total: 1 },
+  deletion: { feed: 1, total: Number.POSITIVE_INFINITY },
+  delta: { feed: 2, total: 2 },
+  // A whole exchange must be possible after deltas have taken all their room.
+  exchange: { feed: 3, total: 3 },
+}
+
+/** The kind of change that needs room. */
+export type RoomFor = keyof typeof FACTORS
+
+/** The limit that a change would exceed. */
+export type Shortage = 'stream-keys' | 'stream-bytes' | 'streams' | 'keys' | 'bytes'
+
+/** A number of keys, and their bytes with their values. */
+export interface Amount {
+  readonly size: number
+  readonly bytes: number
+}
+
+/** A feed before and after a change, and all feeds before it. */
+type Growth = Readonly<Record<'before' | 'after' | 'total', Amount>>
+
+/** The limit that a change exceeds. A change that adds nothing exceeds none. */
+export function exceededLimit(
+  limits: StoreLimits,
+  { before, after, total }: Growth,
+  roomFor: RoomFor,
+): Shortage | undefined {
+  const factor = FACTORS[roomFor]
+  const keys = after.size - before.size
+  const bytes = after.bytes - before.bytes
+  if (keys > 0 && after.size > factor.feed * limits.feedKeysMax) return 'stream-keys'
+  if (bytes > 0 && after.bytes > factor.feed * limits.feedBytesMax) return 'stream-bytes'
+  if (keys > 0 && total.size + keys > factor.total * limits.keysMax) return 'keys'
+  if (bytes > 0 && total.bytes + bytes > factor.total * limits.bytesMax) return 'bytes'
+  return undefined
+}

@@ -1,0 +1,83 @@
+// State at its limits: members still catch up, and can always delete.
+
+import { expect, test } from 'vitest'
+import { Core } from '../../../src/core/index.ts'
+import { Cluster } from '../../../src/sim/index.ts'
+import { minutes, seconds } from '../story.ts'
+
+/** Real cores without checkers and compression, which would take long for so many bytes. */
+function start(ids: readonly string[]): Cluster {
+  const cluster = new Cluster({
+    ...{ seed: 641, toldMax: 0, options: { trace: false, compression: false } },
+    make: (config, random) => new Core(config, { random }),
+  })
+  cluster.form(ids)
+  cluster.run(seconds(3))
+  return cluster
+}
+
+/** Keys for values of 64 kB. Eighty fill more than half of a feed. */
+function keys(prefix: string, count = 80): readonly string[] {
+  return Array.from({ length: count }, (_, at) => `${prefix}-${100 + at}`)
+}
+
+function write(cluster: Cluster, id: string, key: string, sizeBytes = 64_000) {
+  const op = { lattice: 'register', kind: 'set', value: new Uint8Array(sizeBytes) } as const
+  return cluster.put(id, 'kv', key, op).outcome?.kind
+}
+
+function writeAll(cluster: Cluster, id: string, all: readonly string[]): void {
+  for (const key of all) expect(write(cluster, id, key)).toBe('ok')
+  cluster.run(seconds(5))
+}
+
+function read(cluster: Cluster, id: string): readonly string[] {
+  const { state } = cluster.population.member(id).process.machine
+  return state.map('register', 'kv', '').map(({ key }) => key)
+}
+
+test.each(['a', 'b'])('a member that was away drops what %s deleted for new keys', (deleter) => {
+  const cluster = start(['a', 'b', 'away'])
+  writeAll(cluster, 'a', keys('old'))
+  cluster.partition(['away'], ['a', 'b'])
+  cluster.run(minutes(1))
+  cluster.remove('a', 'away')
+  for (const key of keys('old')) cluster.unshare(deleter, 'kv', key)
+  cluster.run(minutes(2))
+  expect(cluster.stats('a').sharedKeys).toBe(0)
+  writeAll(cluster, 'a', keys('new'))
+  cluster.heal()
+  cluster.join('away', 'a')
+  cluster.run(seconds(20))
+  expect(read(cluster, 'away')).toEqual(keys('new'))
+  expect(cluster.stats('away').bytes).toBe(cluster.stats('a').bytes)
+})
+
+/** Members that write 8 MB each and leave, as in deployments. */
+function fill(cluster: Cluster, seed: string, writers: readonly string[]): void {
+  for (const id of writers) {
+    cluster.start(id)
+    cluster.join(id, seed)
+    writeAll(cluster, id, keys(id, 128))
+    cluster.leave(id)
+    cluster.run(seconds(6))
+    cluster.crash(id)
+  }
+}
+
+test('a member deletes keys of former members in a store that is over its limit', () => {
+  const cluster = start(['a', 'b'])
+  fill(cluster, 'a', ['w1', 'w2', 'w3', 'w4', 'w5', 'w6', 'w7'])
+  // Each of the two has room for its writes, but not for those of both.
+  for (const key of keys('a')) expect(write(cluster, 'a', key)).toBe('ok')
+  writeAll(cluster, 'b', keys('b'))
+  for (const id of ['a', 'b']) expect(read(cluster, id)).toHaveLength(7 * 128 + 2 * 80)
+  expect(write(cluster, 'a', 'more', 1)).toBe('no-room')
+  expect(write(cluster, 'a', 'a-100', 100)).toBe('ok')
+  for (const key of keys('w1', 20)) expect(cluster.unshare('a', 'kv', key).outcome?.kind).toBe('ok')
+  cluster.run(seconds(1))
+  expect(read(cluster, 'b')).not.toContain('w1-100')
+  expect(write(cluster, 'b', 'more')).toBe('ok')
+  cluster.run(seconds(5))
+  expect(read(cluster, 'a')).toContain('more')
+})
