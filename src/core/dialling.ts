@@ -6,6 +6,7 @@ import type { Exchange, Purpose } from './exchanges.ts'
 import { silenceText } from './foreign.ts'
 import type { CloseReason, JoinFailure, StreamId } from './io.ts'
 import { log, notify, type Parts } from './parts.ts'
+import { interruptPull } from './replication/tasks.ts'
 import type { Member } from './swim/member.ts'
 import type { ProbeRound, StreamOutcome } from './swim/probe.ts'
 import { encodeMessage } from './wire/messages.ts'
@@ -60,7 +61,7 @@ export function failed(parts: Parts, exchange: Exchange, reason: CloseReason, de
     return exchange.isOpen ? undefined : notify(parts, { kind: 'done', id: purpose.id, outcome })
   }
   if (purpose.kind === 'pull') {
-    parts.state.pulls.end(purpose.name)
+    interruptPull(parts, purpose.name)
     return parts.counters.add('state_pulls_failed_total')
   }
   if (purpose.kind === 'ping') {

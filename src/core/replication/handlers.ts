@@ -16,6 +16,7 @@ import { handoverTick } from './handing-over.ts'
 import { leaseTick } from './lease-questions.ts'
 import { collectTombstones, expireKeys } from './own-keys.ts'
 import { isSharing } from './partners.ts'
+import { retryPulls } from './pulls.ts'
 import { quorumTick, settleQuorums } from './quorum.ts'
 import type { StateTask } from './replication-state.ts'
 import { passToNeighbour } from './ring.ts'
@@ -45,6 +46,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void
   collect: collectTombstones,
   acks: quorumTick,
   fetch: fetchTick,
+  pull: retryPulls,
   forget: (parts) => {
     updateCounted(parts)
     informNewcomers(parts)

@@ -48,6 +48,7 @@ export type StateTask =
   | 'collect'
   | 'acks'
   | 'fetch'
+  | 'pull'
   | 'forget'
   | 'flush'
   | 'relief'

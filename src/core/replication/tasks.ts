@@ -10,6 +10,7 @@ import type { StateParts } from './state-parts.ts'
 export const FORGET_EVERY_MS = 5000
 /** A newcomer needs a moment to learn of this node as well. */
 const NEWCOMER_MS = 20
+const PULL_RETRY_MS = 250
 
 /** Sets a task, unless it is due sooner already. */
 export function expectTask(parts: StateParts, task: StateTask, at: Millis): void {
@@ -41,6 +42,14 @@ export function expectSyncWith(parts: StateParts, member: Member): void {
   if (!parts.members.neighbours(isPartner).includes(member)) return
   newcomers.add(member.name)
   expectTask(parts, 'sync', parts.now + NEWCOMER_MS * (1 + parts.random.fraction()))
+}
+
+/**
+ * Ends a pull that got no answer, or continues it soon if it has made progress. A member refuses pulls
+ * beyond its bytes a second, so a large one is interrupted many times.
+ */
+export function interruptPull(parts: StateParts, name: string): void {
+  if (parts.state.pulls.pause(name, parts.now)) expectTask(parts, 'pull', parts.now + PULL_RETRY_MS)
 }
 
 /** Sets the timer for the next key that expires. */

@@ -1,7 +1,7 @@
 // The state that this node is fetching over TCP streams ("pulls"). A large delta arrives in several
 // parts, and is kept here until it is complete, because a delta is applied in full or not at all.
 
-import type { Resume } from '../wire/state-messages.ts'
+import type { Resume, StateChunk } from '../wire/state-messages.ts'
 import type { Delta, FeedRecord, StateEntry } from '../wire/state-parts.ts'
 import { feedKeyOf } from './feed-id.ts'
 import { placeOf } from './place.ts'
@@ -18,14 +18,18 @@ export interface Pull {
   readonly finished?: (() => void) | undefined
   /** Pieces that this node will still accept. */
   readonly piecesLeft: number
+  /** Until then, the pull continues after an interruption; undefined before its first part. */
+  readonly retryUntilMs?: number
   /** Accept own keys of unknown members, too: a read waits for everything that there is. */
   readonly unknownOwners?: boolean
   /** What has arrived of a whole exchange; undefined for other pulls. */
   readonly staged?: Staged | undefined
 }
 
-/** Twice the pieces of a full store: no member can keep this node asking for ever. */
-export const PIECES_MAX = 512
+/** More than the pieces of the largest store: no member can keep this node asking for ever. */
+export const PIECES_MAX = 2048
+
+type Part = Pick<StateChunk, 'segments' | 'goesOn' | 'isCut'>
 
 interface IncompleteDelta {
   /** Its first part. */
@@ -46,11 +50,14 @@ const STAGED_BYTES_MAX = 25 * 1_048_576
 export class Pulls {
   readonly #pullByName = new Map<string, Pull>()
   readonly #stagedByName = new Map<string, IncompleteDelta>()
+  readonly #paused: string[] = []
 
   /** Records a pull from a member. Returns false if one is running there, or too many in all. */
   begin(name: string, pull: Pull): boolean {
     if (this.#pullByName.has(name) || this.#pullByName.size >= PULLS_MAX) return false
     this.#pullByName.set(name, pull)
+    // A whole exchange takes missing keys as deleted, so it needs each feed from its beginning.
+    if (pull.staged !== undefined && pull.retryUntilMs === undefined) this.discard(name)
     return true
   }
 
@@ -66,6 +73,19 @@ export class Pulls {
     return pull
   }
 
+  /** Keeps an interrupted pull for `takePaused`. Ends it and returns false if its time is over. */
+  pause(name: string, nowMs: number): boolean {
+    const goesOn = nowMs < (this.of(name)?.retryUntilMs ?? nowMs)
+    if (goesOn) this.#paused.push(name)
+    else this.end(name)
+    return goesOn
+  }
+
+  /** The members whose pulls have paused since the last call. */
+  takePaused(): readonly string[] {
+    return this.#paused.splice(0)
+  }
+
   /** Where to continue an incomplete delta of a member, if there is one. */
   resume(name: string, nowMs: number): Resume | undefined {
     const staged = this.#stagedByName.get(name)
@@ -79,28 +99,40 @@ export class Pulls {
     return { place, generation, gcFloor, above, after: staged.after }
   }
 
-  /** Keeps a part of a delta. `goesOn`: it continues the part that was kept before. */
-  stage(name: string, part: Delta, { goesOn, nowMs }: Staging): void {
-    const before = goesOn ? this.#matching(name, part) : undefined
-    const staged = before ?? { head: part, entryByKey: new Map(), bytes: 0, after: 0, atMs: nowMs }
-    for (const entry of part.entries) addEntry(staged, entry)
-    staged.atMs = nowMs
-    this.#stagedByName.delete(name)
-    if (staged.bytes > STAGED_BYTES_MAX) return
-    for (const oldest of this.#stagedByName.keys()) {
-      if (this.#stagedByName.size >= PULLS_MAX) this.#stagedByName.delete(oldest)
+  /**
+   * Returns the deltas that are complete with this part, and keeps one that is cut. Undefined if the
+   * part continues a delta whose beginning is not here.
+   */
+  assemble(name: string, part: Part, nowMs: number): readonly Delta[] | undefined {
+    const deltas = [...part.segments]
+    const next = part.goesOn ? deltas.shift() : undefined
+    const before = next && this.#matching(name, next)
+    this.discard(name)
+    const cut = part.isCut ? deltas.pop() : undefined
+    if (next !== undefined) {
+      if (before === undefined) return undefined
+      // Earlier releases may send another delta after a cut one, so `isCut` may be about the first.
+      if (part.isCut && (cut === undefined || next.entries.length > 0)) {
+        this.#keep(name, extended(before, next, nowMs))
+        return []
+      }
+      const { head, entryByKey } = extended(before, next, nowMs)
+      deltas.unshift({ ...next, upTo: head.upTo, entries: [...entryByKey.values()] })
     }
-    this.#stagedByName.set(name, staged)
+    if (cut !== undefined) {
+      const begun = { head: cut, entryByKey: new Map(), bytes: 0, after: 0, atMs: nowMs }
+      this.#keep(name, extended(begun, cut, nowMs))
+    }
+    return deltas
   }
 
-  /** Adds the last part, and returns the complete delta; undefined if earlier parts are missing. */
-  complete(name: string, last: Delta): Delta | undefined {
-    const staged = this.#matching(name, last)
-    this.#stagedByName.delete(name)
-    if (staged === undefined) return undefined
-    for (const entry of last.entries) addEntry(staged, entry)
-    const { upTo } = staged.head
-    return { ...last, upTo, entries: [...staged.entryByKey.values()] }
+  /** Keeps an incomplete delta. It replaces one of a pull that has ended, if there are too many. */
+  #keep(name: string, delta: IncompleteDelta): void {
+    if (delta.bytes > STAGED_BYTES_MAX) return
+    for (const other of this.#stagedByName.keys()) {
+      if (this.#stagedByName.size >= PULLS_MAX && !this.#pullByName.has(other)) this.discard(other)
+    }
+    this.#stagedByName.set(name, delta)
   }
 
   /** Drops the incomplete delta of a member. */
@@ -124,15 +156,15 @@ export class Pulls {
   }
 }
 
-interface Staging {
-  readonly goesOn: boolean
-  readonly nowMs: number
-}
-
-function addEntry(staged: IncompleteDelta, entry: StateEntry): void {
-  // Moves an overwritten key to the end, so that entries stay sorted by version.
-  staged.entryByKey.delete(entry.key)
-  staged.entryByKey.set(entry.key, entry)
-  staged.bytes += entry.key.length + entry.value.length
-  staged.after = entry.version
+/** Adds the entries of a part to an incomplete delta. */
+function extended(delta: IncompleteDelta, { entries }: Delta, nowMs: number): IncompleteDelta {
+  for (const entry of entries) {
+    // Moves an overwritten key to the end, so that entries stay sorted by version.
+    delta.entryByKey.delete(entry.key)
+    delta.entryByKey.set(entry.key, entry)
+    delta.bytes += entry.key.length + entry.value.length
+    delta.after = entry.version
+  }
+  delta.atMs = nowMs
+  return delta
 }

@@ -334,7 +334,7 @@ function sizeOf({ key, value }: Pick<StateEntry, 'key' | 'value'>): number {
 }
 
 /** The order of entries does not matter: members may have received them in different orders. */
-function checksumOf(entries: Iterable<Entry>): number {
+export function checksumOf(entries: Iterable<Pick<Entry, 'key' | 'version'>>): number {
   let sum = 0
   for (const { key, version } of entries) {
     let hash = (version ^ Math.floor(version / 4_294_967_296)) | 0

@@ -4,12 +4,15 @@
 import type { Delta, FeedRecord, VersionRange } from '../wire/state-parts.ts'
 import { type FeedId, feedKeyOf } from './feed-id.ts'
 import { placeOf } from './place.ts'
+import { checksumOf } from './replica.ts'
 
 export interface StagedFeed extends FeedId {
   readonly key: string
   upTo: number
   gcFloor: number
   islands: readonly VersionRange[]
+  /** The checksum of the entries above `upTo`. */
+  fringe: number
   emptyDay?: number | undefined
   readonly versionByKey: Map<string, number>
 }
@@ -23,8 +26,8 @@ export class Staged {
 
   /** How far each feed has arrived. The next request continues there. */
   get records(): readonly FeedRecord[] {
-    return [...this.#feedByKey.values()].map(({ key, generation, upTo, gcFloor }) => ({
-      ...{ place: placeOf(key), generation, base: upTo, gcFloor, fringe: 0, isFull: false },
+    return [...this.#feedByKey.values()].map(({ key, generation, upTo, gcFloor, fringe }) => ({
+      ...{ place: placeOf(key), generation, base: upTo, gcFloor, fringe, isFull: false },
     }))
   }
 
@@ -33,13 +36,14 @@ export class Staged {
     const { name, generation, channel, upTo, gcFloor, islands, entries } = delta
     const key = feedKeyOf(delta)
     const feed: StagedFeed = this.#feedByKey.get(key) ?? {
-      ...{ name, generation, channel, key, upTo, gcFloor, islands },
+      ...{ name, generation, channel, key, upTo, gcFloor, islands, fringe: 0 },
       versionByKey: new Map<string, number>(),
     }
     this.#feedByKey.set(key, feed)
     feed.upTo = Math.max(feed.upTo, upTo)
     feed.gcFloor = Math.max(feed.gcFloor, gcFloor)
     feed.islands = islands
+    feed.fringe = checksumOf(entries.filter(({ version }) => version > upTo))
     feed.emptyDay = delta.emptyDay
     for (const entry of entries) feed.versionByKey.set(entry.key, entry.version)
   }

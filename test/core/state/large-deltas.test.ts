@@ -97,22 +97,22 @@ describe('a large delta', () => {
   test('without enough room is not applied at all', () => {
     const { rig, stream } = asking()
     let next = stream
-    for (let above = 0; above < 9500; above += 950) {
-      const entries = Array.from({ length: 950 }, (_, at) => entry(above + at))
-      answer(rig, next, deltaOf({ whole: false, above, upTo: above + 950, entries }))
+    for (let above = 0; above < 19_500; above += 975) {
+      const entries = Array.from({ length: 975 }, (_, at) => entry(above + at))
+      answer(rig, next, deltaOf({ whole: false, above, upTo: above + 975, entries }))
       tick(rig)
       next = ask(rig).stream
     }
-    const entries = Array.from({ length: 501 }, (_, at) => entry(9500 + at))
-    const beyond = { whole: false, above: 9500, upTo: 10_001 }
+    const entries = Array.from({ length: 501 }, (_, at) => entry(19_500 + at))
+    const beyond = { whole: false, above: 19_500, upTo: 20_001 }
     answer(rig, next, deltaOf({ ...beyond, entries }))
     tick(rig)
     expect(rig.count('rx_drop_state_full_total')).toBe(1)
-    expect(rig.core.state.stats().keys).toBe(9500)
+    expect(rig.core.state.stats().keys).toBe(19_500)
     rig.now += 60_001
     answer(rig, ask(rig).stream, deltaOf({ ...beyond, entries: entries.slice(0, 500) }))
     tick(rig)
-    expect(rig.core.state.stats().keys).toBe(10_000)
+    expect(rig.core.state.stats().keys).toBe(20_000)
   })
 
   test('of a new generation is applied in one step', () => {

@@ -148,7 +148,7 @@ function answered(rig: Rig, stream: number, segments: readonly Delta[]): number 
 }
 
 describe('a member that always has more', () => {
-  test('is asked at most 512 times', () => {
+  test('is asked at most 2048 times', () => {
     const { rig, stream: first } = askedToPull()
     let pieces = 0
     for (let stream = first; stream !== undefined && pieces < 2 * PIECES_MAX; pieces++) {

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { Pulls } from '../../../src/core/state/pulls.ts'
+import { Staged } from '../../../src/core/state/staged.ts'
 import type { Delta, StateEntry } from '../../../src/core/wire/state-parts.ts'
 
 const pull = { mask: 1, spreads: false, piecesLeft: 9 }
@@ -13,6 +14,14 @@ function entry(key: string, version: number, sizeBytes = 1): StateEntry {
 function part(entries: readonly StateEntry[], changes: Partial<Delta> = {}): Delta {
   const range = { above: 0, upTo: 9, gcFloor: 0, whole: true, islands: [] }
   return { name: 'owner', generation: 1, channel: 0, ...range, entries, ...changes }
+}
+
+function begin(pulls: Pulls, name: string, first: Delta): void {
+  pulls.assemble(name, { segments: [first], goesOn: false, isCut: true }, 0)
+}
+
+function complete(pulls: Pulls, last: Delta): Delta | undefined {
+  return pulls.assemble('b', { segments: [last], goesOn: true, isCut: false }, 1)?.[0]
 }
 
 describe('pulls', () => {
@@ -28,16 +37,26 @@ describe('pulls', () => {
     expect(pulls.begin('d', pull)).toBe(true)
     expect(pulls.end('unknown')).toBeUndefined()
   })
+
+  test('continue after an interruption only for a while after their last part', () => {
+    const pulls = new Pulls()
+    pulls.begin('b', pull)
+    pulls.begin('c', { ...pull, retryUntilMs: 100 })
+    expect([pulls.pause('b', 0), pulls.pause('c', 99)]).toEqual([false, true])
+    expect(pulls.takePaused()).toEqual(['c'])
+    expect(pulls.pause('c', 100)).toBe(false)
+    expect([pulls.of('b'), pulls.of('c')]).toEqual([undefined, undefined])
+  })
 })
 
 describe('a delta in parts', () => {
   test('continues after an interruption, and is complete with its last part', () => {
     const pulls = new Pulls()
     expect(pulls.resume('b', 0)).toBeUndefined()
-    pulls.stage('b', part([entry('x', 1), entry('y', 2)]), { goesOn: false, nowMs: 0 })
+    begin(pulls, 'b', part([entry('x', 1), entry('y', 2)]))
     expect(pulls.resume('b', 299_999)).toMatchObject({ generation: 1, above: 0, after: 2 })
-    pulls.stage('b', part([entry('z', 5)]), { goesOn: true, nowMs: 1 })
-    const whole = pulls.complete('b', part([entry('x', 8)], { upTo: 12 }))
+    pulls.assemble('b', { segments: [part([entry('z', 5)])], goesOn: true, isCut: true }, 1)
+    const whole = complete(pulls, part([entry('x', 8)], { upTo: 12 }))
     // Only the latest version of a key counts.
     expect(whole?.entries.map(({ key, version }) => `${key}${version}`)).toEqual(['y2', 'z5', 'x8'])
     // The first part says how far the delta goes, since later writes may be incomplete.
@@ -47,7 +66,7 @@ describe('a delta in parts', () => {
 
   test('is void after five minutes, or if the feed does not match any more', () => {
     const pulls = new Pulls()
-    pulls.stage('b', part([entry('x', 1)]), { goesOn: false, nowMs: 0 })
+    begin(pulls, 'b', part([entry('x', 1)]))
     expect(pulls.resume('b', 300_001)).toBeUndefined()
     for (const changes of [
       { gcFloor: 3 },
@@ -56,26 +75,51 @@ describe('a delta in parts', () => {
       { above: 1 },
       { upTo: 8 },
     ]) {
-      pulls.stage('b', part([entry('x', 1)]), { goesOn: false, nowMs: 0 })
-      expect(pulls.complete('b', part([entry('y', 2)], changes))).toBeUndefined()
+      begin(pulls, 'b', part([entry('x', 1)]))
+      expect(complete(pulls, part([entry('y', 2)], changes))).toBeUndefined()
     }
   })
 
-  test('is kept up to 12 MiB, and for two members', () => {
+  test('is not complete when an earlier release sends another delta after a cut part', () => {
     const pulls = new Pulls()
-    // Keys of one letter and values of 65 535 bytes: 192 of them are 12 MiB.
-    const large = Array.from({ length: 192 }, (_, i) =>
+    begin(pulls, 'b', part([entry('x', 1)]))
+    const other = part([entry('o', 1)], { name: 'other' })
+    const next = (entries: readonly StateEntry[]) =>
+      pulls.assemble('b', { segments: [part(entries), other], goesOn: true, isCut: true }, 0)
+    expect(next([entry('y', 2)])).toEqual([])
+    expect(pulls.resume('b', 0)).toMatchObject({ after: 2 })
+    expect(next([])).toEqual([part([entry('x', 1), entry('y', 2)])])
+  })
+
+  test('does not begin in the middle', () => {
+    const pulls = new Pulls()
+    const middle = { segments: [part([entry('y', 2)])], goesOn: true, isCut: true }
+    expect(pulls.assemble('b', middle, 0)).toBeUndefined()
+    expect(pulls.resume('b', 0)).toBeUndefined()
+  })
+
+  test('of an earlier pull is not continued by a whole exchange', () => {
+    const pulls = new Pulls()
+    begin(pulls, 'b', part([entry('x', 5)], { above: 4, whole: false }))
+    pulls.begin('b', { ...pull, staged: new Staged() })
+    expect(pulls.resume('b', 0)).toBeUndefined()
+  })
+
+  test('is kept up to 25 MiB, and for two members', () => {
+    const pulls = new Pulls()
+    // Keys of one letter and values of 65 535 bytes: 400 of them are 25 MiB.
+    const large = Array.from({ length: 400 }, (_, i) =>
       entry(String.fromCharCode(200 + i), i + 1, 65_535),
     )
     const staged = (entries: readonly StateEntry[]) => {
-      pulls.stage('b', part(entries), { goesOn: false, nowMs: 0 })
+      begin(pulls, 'b', part(entries))
       return pulls.resume('b', 0) !== undefined
     }
     expect(staged(large)).toBe(true)
     expect(staged([...large, entry('x', 900, 0)])).toBe(false)
     expect(staged([...large, ...large.map((one, i) => ({ ...one, key: `f${i}` }))])).toBe(false)
     for (const name of ['c', 'd', 'e']) {
-      pulls.stage(name, part([entry('x', 1)]), { goesOn: false, nowMs: 0 })
+      begin(pulls, name, part([entry('x', 1)]))
     }
     expect(['c', 'd', 'e'].map((name) => pulls.resume(name, 0) !== undefined)).toEqual([
       false,

@@ -1,40 +1,9 @@
 // State at its limits: members still catch up, and can always delete.
 
 import { expect, test } from 'vitest'
-import { Core } from '../../../src/core/index.ts'
-import { Cluster } from '../../../src/sim/index.ts'
+import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds } from '../story.ts'
-
-/** Real cores without checkers and compression, which would take long for so many bytes. */
-function start(ids: readonly string[]): Cluster {
-  const cluster = new Cluster({
-    ...{ seed: 641, toldMax: 0, options: { trace: false, compression: false } },
-    make: (config, random) => new Core(config, { random }),
-  })
-  cluster.form(ids)
-  cluster.run(seconds(3))
-  return cluster
-}
-
-/** Keys for values of 64 kB. Eighty fill more than half of a feed. */
-function keys(prefix: string, count = 80): readonly string[] {
-  return Array.from({ length: count }, (_, at) => `${prefix}-${100 + at}`)
-}
-
-function write(cluster: Cluster, id: string, key: string, sizeBytes = 64_000) {
-  const op = { lattice: 'register', kind: 'set', value: new Uint8Array(sizeBytes) } as const
-  return cluster.put(id, 'kv', key, op).outcome?.kind
-}
-
-function writeAll(cluster: Cluster, id: string, all: readonly string[]): void {
-  for (const key of all) expect(write(cluster, id, key)).toBe('ok')
-  cluster.run(seconds(5))
-}
-
-function read(cluster: Cluster, id: string): readonly string[] {
-  const { state } = cluster.population.member(id).process.machine
-  return state.map('register', 'kv', '').map(({ key }) => key)
-}
+import { keys, read, start, write, writeAll } from './large-values.ts'
 
 test.each(['a', 'b'])('a member that was away drops what %s deleted for new keys', (deleter) => {
   const cluster = start(['a', 'b', 'away'])

@@ -1,0 +1,61 @@
+// State that needs many parts, fetched over connections that break: every member ends with exactly what
+// was written.
+
+import { expect, test } from 'vitest'
+import { Random } from '../../../src/core/base/random.ts'
+import { minutes, seconds } from '../story.ts'
+import { keys, read, start, write, writeAll } from './large-values.ts'
+
+test('a newcomer fetches more than a member sends in a second, after deletions', () => {
+  const cluster = start(['a', 'b', 'c'])
+  for (const id of cluster.living()) {
+    write(cluster, id, `deleted by ${id}`, 1)
+    cluster.unshare(id, 'kv', `deleted by ${id}`)
+    writeAll(cluster, id, keys(id, 110))
+  }
+  cluster.run(minutes(1))
+  cluster.start('new')
+  cluster.join('new', 'a')
+  cluster.run(seconds(6))
+  expect(read(cluster, 'new')).toHaveLength(330)
+  const pulls = cluster.counter('new', 'state_pulls_total')
+  cluster.run(seconds(10))
+  expect(cluster.counter('new', 'state_pulls_total')).toBe(pulls)
+})
+
+const WRITERS = ['a', 'b', 'c']
+
+test.each([1, 2, 3, 4, 5, 6])('no key is lost or returns when transfers break, seed %i', (seed) => {
+  const random = new Random(seed)
+  const cluster = start([...WRITERS, 'reader'], seed)
+  const written = new Set<string>()
+  const change = (id: string) => {
+    const key = `${id}-${random.below(30)}`
+    if (random.chance(0.3)) {
+      cluster.unshare(id, 'kv', key)
+      written.delete(key)
+    } else {
+      write(cluster, id, key, random.chance(0.3) ? 10 : 60_000)
+      written.add(key)
+    }
+  }
+  for (let round = 0; round < 12; round++) {
+    cluster.disturb({ streamReset: 0.1 })
+    const writer = WRITERS[random.below(3)] ?? 'a'
+    for (let left = random.below(25); left > 0; left--) change(writer)
+    if (random.chance(0.4)) {
+      cluster.crash('reader')
+      cluster.restart('reader')
+      cluster.join('reader', 'a')
+    }
+    cluster.run(random.below(50))
+    for (const id of WRITERS) change(id)
+    if (random.chance(0.5)) cluster.block('tcp')
+    cluster.run(random.below(seconds(15)))
+    cluster.heal()
+    cluster.run(random.below(seconds(15)))
+  }
+  cluster.join('reader', 'a')
+  cluster.run(minutes(2))
+  for (const id of cluster.living()) expect(read(cluster, id)).toEqual([...written].sort())
+})
