@@ -2,6 +2,7 @@
 // earlier when there are too many. The same holds for a slot whose content another slot has as well.
 // Members that lack what was forgotten get everything at once (whole-exchange.ts).
 
+import { equalBytes } from '../base/bytes.ts'
 import type { KeptRecord } from '../disk/records.ts'
 import { log, wallMs } from '../parts.ts'
 import { DRIFT_MAX_MS } from '../state/clock.ts'
@@ -26,6 +27,8 @@ import { dropOwnKeys, isKnown } from './unknown-members.ts'
 
 /** Keys that are looked at in one step. */
 const SLICE = 500
+/** Most slots of a key that the others are compared with. */
+const CANDIDATES_MAX = 8
 /** Even if there are too many tombstones, those of the last minute stay. */
 const PRESSED_MS = 60_000
 /** How long forgotten slots stay on disk. */
@@ -122,13 +125,14 @@ function isEnding(parts: StateParts, joined: Uint8Array, { lattice, map }: SlotR
 }
 
 /** Feeds whose slot another one covers; of two that say the same, all members keep the same one. */
-function coveredIn(parts: StateParts, { lattice, map, bytesByFeed }: SlotRow): readonly string[] {
+function coveredIn(parts: StateParts, row: SlotRow): readonly string[] {
+  const { lattice, map, bytesByFeed } = row
   // Members without the rules of the application would choose others.
   if (lattice === 'custom' || lattice === 'counter' || bytesByFeed.size < 2) return []
   const rules = parts.state.lattices.of(lattice, map)
-  const slots = [...bytesByFeed]
-  return slots.flatMap(([key, bytes]) => {
-    const isCovered = slots.some(
+  const candidates = coveringCandidates(row)
+  return [...bytesByFeed].flatMap(([key, bytes]) => {
+    const isCovered = candidates.some(
       ([other, theirs]) =>
         other !== key &&
         rules.covers(theirs, bytes) &&
@@ -136,6 +140,16 @@ function coveredIn(parts: StateParts, { lattice, map, bytesByFeed }: SlotRow): r
     )
     return isCovered ? [key] : []
   })
+}
+
+/** The slots that most likely cover others. Trying all pairs of many writers would take seconds. */
+function coveringCandidates({ bytesByFeed, joined }: SlotRow): readonly [string, Uint8Array][] {
+  const rank = (bytes: Uint8Array) => Number(joined !== undefined && equalBytes(bytes, joined))
+  const sorted = [...bytesByFeed].sort(
+    ([key, bytes], [other, theirs]) =>
+      rank(theirs) - rank(bytes) || theirs.length - bytes.length || (other > key ? 1 : -1),
+  )
+  return sorted.slice(0, CANDIDATES_MAX)
 }
 
 /** Forgets the slots of a key in these feeds, in one step for readers. */

@@ -3,7 +3,14 @@
 
 import { EMPTY, equalBytes } from '../base/bytes.ts'
 import type { KeyChange } from './entry.ts'
-import { type Lattices, leaseHolder, type SlotPlace, slotKey, slotPlace } from './lattices/index.ts'
+import {
+  type Lattice,
+  type Lattices,
+  leaseHolder,
+  type SlotPlace,
+  slotKey,
+  slotPlace,
+} from './lattices/index.ts'
 import { mix } from './place.ts'
 
 /** The slots of one key. */
@@ -147,6 +154,7 @@ export class Slots {
   #weigh({ lattice, map, slotKey: key }: Row, bytes: Uint8Array | undefined): number {
     // Members without the application's merge rules read custom values differently.
     if (bytes === undefined || lattice === 'custom') return 0
+    if (lattice === 'counter') return mix(hashOf(key, bytes))
     const rules = this.#lattices.of(lattice, map)
     const isTemporary =
       lattice === 'register' &&
@@ -171,11 +179,7 @@ export class Slots {
 
   #joinOf(row: Row): Uint8Array | undefined {
     const lattice = this.#lattices.of(row.lattice, row.map)
-    let joined: Uint8Array | undefined
-    for (const bytes of row.bytesByFeed.values()) {
-      joined = joined === undefined ? bytes : lattice.merge(joined, bytes)
-    }
-    return joined
+    return joinAll(lattice, [...row.bytesByFeed.values()])
   }
 
   #add(key: string): Row | undefined {
@@ -197,10 +201,19 @@ export class Slots {
   }
 }
 
+/** Joins halves. One slot after the other would copy a growing join for each of many writers. */
+function joinAll(lattice: Lattice, slots: readonly Uint8Array[]): Uint8Array | undefined {
+  if (slots.length <= 1) return slots[0]
+  const half = Math.ceil(slots.length / 2)
+  const one = joinAll(lattice, slots.slice(0, half))
+  const other = joinAll(lattice, slots.slice(half))
+  return one && other && lattice.merge(one, other)
+}
+
 function hashOf(key: string, bytes: Uint8Array): number {
   let hash = 0x811c9dc5
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)
-  for (const byte of bytes) hash = Math.imul(hash ^ byte, 0x01000193)
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] ?? 0), 0x01000193)
   return hash >>> 0
 }
 

@@ -1,8 +1,9 @@
 // The state of counters and set elements: a table with two numbers for each writer, which only
 // rise. A merge takes the greater of each number.
 
-import { type ByteReader, borrowWriter, equalBytes } from '../../base/bytes.ts'
+import { type ByteReader, type ByteWriter, borrowWriter, equalBytes } from '../../base/bytes.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
+import { firstNotBefore } from '../search.ts'
 import { compareActors, mergeRows, readActor, readRows, writeActor } from './actors.ts'
 import { type Form, mergeBytes, readCanonical, readWhole } from './form.ts'
 import { ACTORS_MAX, type Actor, type Lattice, SLOT_BYTES_MAX } from './lattice.ts'
@@ -18,7 +19,8 @@ export type Table = readonly Row[]
 
 const form: Form<Table> = {
   encode: encodeTable,
-  decode: (bytes) => readWhole(bytes, (reader) => readRows(reader, readRow)),
+  decode: (bytes) =>
+    indexOf(bytes)?.table ?? readWhole(bytes, (reader) => readRows(reader, readRow)),
   merge: mergeTables,
 }
 
@@ -28,8 +30,11 @@ export const tableLattice = {
     const table = bytes.length <= SLOT_BYTES_MAX ? readCanonical(form, bytes) : undefined
     return table !== undefined && table.length <= ACTORS_MAX
   },
-  merge: (one: Uint8Array, other: Uint8Array) => mergeBytes(form, one, other),
-  covers: (one: Uint8Array, other: Uint8Array) => equalBytes(mergeBytes(form, one, other), one),
+  merge,
+  covers(one: Uint8Array, other: Uint8Array): boolean {
+    const merged = merge(one, other)
+    return merged === one || equalBytes(merged, one)
+  },
   stampOf: () => undefined,
   endsAt: () => Number.POSITIVE_INFINITY,
 } satisfies Partial<Lattice>
@@ -37,12 +42,14 @@ export const tableLattice = {
 export function encodeTable(table: Table): Uint8Array {
   const writer = borrowWriter()
   writeVarint(writer, table.length)
-  for (const row of table) {
-    writeActor(writer, row)
-    writeVarint(writer, row.up)
-    writeVarint(writer, row.down)
-  }
+  for (const row of table) writeRow(writer, row)
   return writer.take()
+}
+
+function writeRow(writer: ByteWriter, row: Row): void {
+  writeActor(writer, row)
+  writeVarint(writer, row.up)
+  writeVarint(writer, row.down)
 }
 
 function readRow(reader: ByteReader): Row {
@@ -72,5 +79,73 @@ export function mergeTables(one: Table, other: Table): Table {
 /** The row of a writer, with zeros if it has none. */
 export function rowOf(table: Table, { name, generation }: Actor): Row {
   const none = { name, generation, up: 0, down: 0 }
-  return table.find((row) => compareActors(row, none) === 0) ?? none
+  const row = table[positionOf(table, none)]
+  return row !== undefined && compareActors(row, none) === 0 ? row : none
+}
+
+function positionOf(table: Table, actor: Actor): number {
+  return firstNotBefore(table, (row) => compareActors(row, actor) < 0)
+}
+
+// ---- joins of many writers ------------------------------------------------------------------
+
+/** The rows of an encoded join, and the length of each in bytes. */
+interface Index {
+  readonly table: Table
+  readonly lengths: readonly number[]
+}
+
+/** Longer joins keep an index, so that the write of one member encodes only its row. */
+const INDEXED_BYTES = 1024
+const indexes = new WeakMap<Uint8Array, Index>()
+
+function indexOf(bytes: Uint8Array): Index | undefined {
+  return bytes.length > INDEXED_BYTES ? indexes.get(bytes) : undefined
+}
+
+function merge(one: Uint8Array, other: Uint8Array): Uint8Array {
+  const rows = one.length > INDEXED_BYTES ? tableOf(other) : []
+  const [row] = rows
+  if (row === undefined || rows.length > 1) return mergeBytes(form, one, other)
+  const index = indexOf(one) ?? makeIndex(one)
+  return index === undefined ? mergeBytes(form, one, other) : withRow(one, index, row)
+}
+
+function makeIndex(bytes: Uint8Array): Index | undefined {
+  const table = readCanonical(form, bytes)
+  if (table === undefined) return undefined
+  // The count of a single row takes one byte.
+  const index = { table, lengths: table.map((row) => encodeTable([row]).length - 1) }
+  indexes.set(bytes, index)
+  return index
+}
+
+/** Merges one row into a join, and copies the bytes of the others. */
+function withRow(bytes: Uint8Array, { table, lengths }: Index, theirs: Row): Uint8Array {
+  const mine = rowOf(table, theirs)
+  if (mine.up >= theirs.up && mine.down >= theirs.down) return bytes
+  const [row = theirs] = mergeTables([mine], [theirs])
+  const at = positionOf(table, row)
+  const replaced = table[at] === mine ? 1 : 0
+  const after = bytes.length - sumOf(lengths, at + replaced, lengths.length)
+  const before = after - sumOf(lengths, at, at + replaced)
+  const writer = borrowWriter()
+  writeVarint(writer, table.length + 1 - replaced)
+  writer.raw(bytes.subarray(before - sumOf(lengths, 0, at), before))
+  const start = writer.length
+  writeRow(writer, row)
+  const length = writer.length - start
+  writer.raw(bytes.subarray(after))
+  const merged = writer.take()
+  indexes.set(merged, {
+    table: table.toSpliced(at, replaced, row),
+    lengths: lengths.toSpliced(at, replaced, length),
+  })
+  return merged
+}
+
+function sumOf(numbers: readonly number[], from: number, to: number): number {
+  let sum = 0
+  for (let at = from; at < to; at++) sum += numbers[at] ?? 0
+  return sum
 }

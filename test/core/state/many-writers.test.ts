@@ -1,0 +1,56 @@
+// A shared value with hundreds of writers: its join is right, and the work grows with the writers.
+
+import { expect, test, vi } from 'vitest'
+import { Random } from '../../../src/core/base/random.ts'
+import { counter } from '../../../src/core/state/lattices/counter.ts'
+import { Lattices, slotKey } from '../../../src/core/state/lattices/index.ts'
+import {
+  encodeTable,
+  mergeTables,
+  type Table,
+  tableOf,
+} from '../../../src/core/state/lattices/tables.ts'
+import { Slots } from '../../../src/core/state/slots.ts'
+
+function rowOf(writer: number, up = 1, down = 0) {
+  return { name: `wörker-${writer >> 1}`, generation: 1 + (writer % 2), up, down }
+}
+
+test('merging single rows into a long join gives the bytes of the whole table', () => {
+  const random = new Random(7)
+  let table: Table = []
+  let joined = encodeTable(table)
+  for (let step = 0; step < 1200; step++) {
+    const row = rowOf(random.below(200), 1 + random.below(20_000), random.below(200))
+    const before = joined
+    table = mergeTables(table, [row])
+    joined = counter.merge(before, encodeTable([row]))
+    expect(Buffer.compare(joined, encodeTable(table))).toBe(0)
+    expect(counter.covers(before, encodeTable([row]))).toBe(Buffer.compare(before, joined) === 0)
+  }
+  expect(tableOf(joined)).toEqual(table)
+})
+
+test('a write to a long join does not decode the rows of other writers again', () => {
+  const slots = Array.from({ length: 200 }, (_, writer) => encodeTable([rowOf(writer)]))
+  const joined = slots.reduce((one, other) => counter.merge(one, other))
+  expect(tableOf(counter.merge(joined, encodeTable([rowOf(9, 2)])))[0]).toBe(tableOf(joined)[0])
+})
+
+test('joining 512 slots anew reads each of them nine times', () => {
+  const slots = new Slots(new Lattices())
+  const space = { lattice: 'counter', map: 'visits' } as const
+  const key = slotKey({ ...space, key: '' })
+  for (let writer = 0; writer < 512; writer++) {
+    slots.follow(
+      `${writer}`,
+      [{ kind: 'set', key, version: 2, value: encodeTable([rowOf(writer)]) }],
+      0,
+    )
+  }
+  const merge = vi.spyOn(counter, 'merge')
+  const changes = slots.rejoin(space)
+  const rows = merge.mock.calls.flat().flatMap((bytes) => tableOf(bytes))
+  merge.mockRestore()
+  expect([changes, rows.length]).toEqual([[], 9 * 512])
+})
