@@ -2,6 +2,7 @@
 // so they never wait for a large one. This node keeps nothing between two parts.
 
 import { signedFor } from '../authors.ts'
+import { utf8Length } from '../base/text.ts'
 import { drop } from '../parts.ts'
 import { baseOf, compare, sixteenthBit } from '../state/digest.ts'
 import { deltaOf } from '../state/own-feed.ts'
@@ -16,7 +17,13 @@ import {
   type StateChunk,
   type StatePull,
 } from '../wire/state-messages.ts'
-import { type Delta, encodeDelta, type FeedRecord } from '../wire/state-parts.ts'
+import {
+  DELTA_OVERHEAD_BYTES,
+  type Delta,
+  ENTRY_OVERHEAD_BYTES,
+  encodeDelta,
+  type FeedRecord,
+} from '../wire/state-parts.ts'
 import { acknowledgementOf } from './acknowledgements.ts'
 import { withEmptyDay } from './empty-feeds.ts'
 import { isSharing } from './partners.ts'
@@ -60,8 +67,10 @@ export function answerPull(parts: StateParts, payload: Uint8Array): PullAnswer |
   return { to: member.name, answer: encodeMessage({ kind: 'userStream', payload: named }) }
 }
 
+type Source = Pick<StateParts, 'state' | 'now'>
+
 interface Building {
-  readonly parts: StateParts
+  readonly parts: Source
   /** The first delta continues one of the previous part. */
   readonly goesOn: boolean
   readonly segments: Delta[]
@@ -77,7 +86,10 @@ interface Building {
 const MISSES_MAX = 8
 
 /** Builds the next part for a member. */
-function pieceFor(parts: StateParts, pull: StatePull): Omit<StateChunk, 'kind' | 'acknowledged'> {
+export function pieceFor(
+  parts: Source,
+  pull: StatePull,
+): Omit<StateChunk, 'kind' | 'acknowledged'> {
   const { resume } = pull
   const resumed = resume && resumable(parts, resume)
   const building: Building = {
@@ -101,7 +113,7 @@ function pieceFor(parts: StateParts, pull: StatePull): Omit<StateChunk, 'kind' |
 }
 
 /** A feed can continue only if no tombstone was forgotten meanwhile: deleted keys would return. */
-function resumable({ state }: StateParts, resume: Resume): Feed | undefined {
+function resumable({ state }: Source, resume: Resume): Feed | undefined {
   const feed = state.store.at(resume.place)
   if (feed?.generation !== resume.generation) return undefined
   return feed.replica.gcFloor === resume.gcFloor ? feed : undefined
@@ -109,7 +121,7 @@ function resumable({ state }: StateParts, resume: Resume): Feed | undefined {
 
 /** Feeds of which the other member lacks something, the smallest first. */
 function lackingOf(
-  { state }: StateParts,
+  { state }: Source,
   { mask, records }: StatePull,
 ): readonly { readonly feed: Feed; readonly base: number }[] {
   const sorted = [...records].sort((one, other) => comparePlaces(one.place, other.place))
@@ -136,7 +148,8 @@ function isBefore(record: FeedRecord | undefined, { place }: Feed): boolean {
 function addFeed(building: Building, feed: Feed, base: number): void {
   const { parts, bytesLeft, entriesLeft } = building
   const options = { nowMs: parts.now, bytesMax: bytesLeft, entriesMax: entriesLeft }
-  const piece = entriesLeft > 0 ? feed.replica.deltaAbove(base, options) : undefined
+  const piece =
+    entriesLeft > 0 && bytesLeft > 0 ? feed.replica.deltaAbove(base, options) : undefined
   if (piece !== undefined) return add(building, deltaOf(feed, piece))
   building.more = true
   building.misses++
@@ -166,10 +179,7 @@ function add(building: Building, delta: Delta): void {
   building.segments.push(delta)
   building.entriesLeft -= delta.entries.length
   for (const { key, value } of delta.entries) {
-    building.bytesLeft -= key.length + value.length + ENTRY_BYTES
+    building.bytesLeft -= utf8Length(key) + value.length + ENTRY_OVERHEAD_BYTES
   }
-  building.bytesLeft -= ENTRY_BYTES
+  building.bytesLeft -= utf8Length(delta.name) + DELTA_OVERHEAD_BYTES
 }
-
-/** About the size of an entry or a delta without its keys and values. */
-const ENTRY_BYTES = 20

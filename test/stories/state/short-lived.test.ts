@@ -139,6 +139,9 @@ story('above 15,000 feeds, all members drop those that are empty the longest', (
   cluster.share('a', 'kv', 'x', '1')
   cluster.run(seconds(20))
   expect(feeds(cluster)).toEqual([14_001, 14_001])
+  add(cluster, 'late', 0)
+  cluster.run(seconds(5))
+  expect(feeds(cluster)).toEqual([14_001, 14_001, 14_001])
 })
 
 /** Three members after thirty processes with an own key have left, and one that joins later. */
