@@ -4,17 +4,12 @@
 // applied.
 
 import { utf8Length } from '../base/text.ts'
-import { ISLANDS_MAX } from '../wire/state-limits.ts'
-import {
-  type Delta,
-  ENTRY_OVERHEAD_BYTES,
-  type StateEntry,
-  type VersionRange,
-} from '../wire/state-parts.ts'
+import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
 import { type Entry, type KeyChange, NO_VALUE, wireEntry } from './entry.ts'
 import { RangesAboveGaps } from './ranges-above-gaps.ts'
 import { VersionOrder } from './version-order.ts'
 
+const ISLANDS_MAX = 64
 /** Replicas without entries share these two, which always stay empty. */
 const NO_ENTRIES = new Map<string, Entry>()
 const NO_ORDER = new VersionOrder()
@@ -330,6 +325,9 @@ export class Replica {
     return this.#order.newestAt(version)
   }
 }
+
+/** About the most bytes of an entry in a message besides its key and value. */
+const ENTRY_OVERHEAD_BYTES = 20
 
 function sizeOf({ key, value }: Pick<StateEntry, 'key' | 'value'>): number {
   return utf8Length(key) + value.length
