@@ -16,6 +16,7 @@ import { fetchState } from './replication/catching-up.ts'
 import { restore, restoreOwnFeeds } from './replication/disk-records.ts'
 import { generationBegun } from './replication/generations.ts'
 import { deleteOwn, setOwn } from './replication/own-keys.ts'
+import { finishWrite } from './replication/quorum.ts'
 import { defineCustom, putShared } from './replication/shared-writes.ts'
 import { sendOwnEvent } from './user-events.ts'
 import { gossipRaw } from './users.ts'
@@ -119,6 +120,10 @@ export const perform: Perform = {
 
   'state-delete'(parts, command, id) {
     deleteOwn(parts, command, id)
+  },
+
+  'state-wait'(parts, { keys, acks }, id) {
+    finishWrite(parts, id, { owned: keys === 'own' ? parts.state.owned : parts.state.shared, acks })
   },
 
   'state-sync'(parts, command, id) {

@@ -194,6 +194,8 @@ export type Command =
       readonly peers: Acks['needed']
       readonly timeoutMs: Millis
     }
+  /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */
+  | { readonly kind: 'state-wait'; readonly keys: 'own' | 'shared'; readonly acks: Acks }
   /** Sets the rules by which custom values of this map are merged; outcome `ok`. */
   | { readonly kind: 'state-define'; readonly map: string; readonly rules: CustomRules }
   /** Removes a dead or left member from this node; outcome `ok`, `alive`, `unknown`. */

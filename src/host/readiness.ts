@@ -27,6 +27,7 @@ export class Readiness {
   readonly #waiters = new Set<Waiter>()
   readonly #check: () => void
   #settled: boolean
+  #hasMetOthers = false
   #checkPending = false
   #closed: HearsayError | undefined
   #obstacle: Obstacle | undefined
@@ -35,6 +36,11 @@ export class Readiness {
     this.#parts = parts
     this.#settled = !parts.hasSeeds
     this.#check = () => this.#settle()
+  }
+
+  /** Whether this node has seeds, and has neither met another member nor learned that there is none. */
+  get isJoining(): boolean {
+    return !this.#settled && !this.#hasMetOthers
   }
 
   /** Settles now or later. Returns a function that ends the wait. */
@@ -69,6 +75,7 @@ export class Readiness {
 
   /** Checked once a turn, because a push/pull may bring thousands of changes. */
   membersChanged(): void {
+    if (this.isJoining) this.#hasMetOthers = this.#parts.alive() > 1
     if (this.#waiters.size === 0 || this.#checkPending) return
     this.#checkPending = true
     this.#parts.clock.soon(this.#check)

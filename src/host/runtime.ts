@@ -141,14 +141,16 @@ export class Runtime {
     const { clock, config, machine, isDevelopment } = this.#parts
     const peers = () => peersOf(machine.memberViews(), config.name)
     const settled = () => this.#keeper.settled()
+    const isJoining = () => this.#readiness.isJoining
+    const joined = (waiting: Waiting) => this.ready(waiting)
     return new StateOfNode({
-      ...new StateCommands({ commands: this.commands, settled, peers }),
+      ...new StateCommands({ commands: this.commands, clock, settled, peers, isJoining, joined }),
       clock,
       selfName: config.name,
       reads: machine.state,
       memberView: (name) => machine.memberView(name),
       memberViews: () => machine.memberViews(),
-      joined: (waiting) => this.ready(waiting),
+      joined,
       wallOffsetMs,
       unixMs: () => this.reader.unixMs(),
       logger: this.#logger,

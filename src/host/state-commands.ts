@@ -2,10 +2,13 @@
 // and catching up with other members before a read.
 
 import { type Command, HearsayError } from '../core/index.ts'
+import type { Waiting } from './api.ts'
 import { checkCount, checkWaiting } from './arguments.ts'
+import type { Clock } from './clock.ts'
 import type { Commands } from './commands.ts'
 import { checkNames } from './option-names.ts'
 import type { Synced, SyncOptions, WriteOptions, Written } from './shared-api.ts'
+import { isTimeout } from './waiting.ts'
 
 /** A command that writes. */
 export type StateWrite = Extract<Command, { kind: 'state-set' | 'state-delete' | 'state-put' }>
@@ -21,6 +24,10 @@ export interface StateAsker {
 
 export interface StateCommandsParts {
   readonly commands: Commands
+  readonly clock: Clock
+  /** Until a node has joined, it does not know the cluster size: alone it would be a majority. */
+  readonly isJoining: () => boolean
+  readonly joined: (waiting: Waiting) => Promise<unknown>
   /** Resolves once earlier writes are as durable on disk as this node promises. */
   readonly settled: () => Promise<void>
   /** The present number of other living members that hold state. */
@@ -48,11 +55,20 @@ export class StateCommands implements StateAsker {
     checkNames('sync', options)
     const { peers = 'majority', timeoutMs = WAIT_MS, signal } = options
     checkCount('peers', peers)
-    const command = { kind: 'state-sync', peers, timeoutMs } as const
+    const leftMs = this.#parts.isJoining() ? await this.#join(timeoutMs, signal) : timeoutMs
+    const command = { kind: 'state-sync', peers, timeoutMs: leftMs } as const
     const { synced, needed } = await this.#parts.commands.ask(command, 'synced', { signal })
     if (synced >= needed) return { synced, needed }
     const text = `sync: caught up with ${synced} of ${needed} members in ${timeoutMs} ms`
     throw new HearsayError('HEARSAY_TIMEOUT', `${text}; ${this.#whyFewer(needed)}`)
+  }
+
+  /** Waits until this node has joined. Returns what is left of the time. */
+  async #join(timeoutMs: number, signal?: Waiting['signal']): Promise<number> {
+    const { clock, joined } = this.#parts
+    const endMs = clock.now() + timeoutMs
+    await joined({ timeoutMs, signal })
+    return Math.max(0, endMs - clock.now())
   }
 
   #whyFewer(needed: number): string {
@@ -74,8 +90,29 @@ export class StateCommands implements StateAsker {
       await commands.ask(command, 'ok')
       return { acked: 1, needed: 1 }
     }
+    if (acks === 'majority' && this.#parts.isJoining())
+      return await this.#writtenEarly(command, timeoutMs)
     const asking = { ...command, acks: { needed: acks, timeoutMs } }
     const { acked, needed } = await commands.ask(asking, 'acknowledged')
     return { acked, needed }
+  }
+
+  /** Writes at once, to keep the order of writes, and waits for a majority after the join. */
+  async #writtenEarly(command: StateWrite, timeoutMs: number): Promise<Written> {
+    const { commands } = this.#parts
+    await commands.ask({ ...command, acks: { needed: 1, timeoutMs } }, 'acknowledged')
+    try {
+      const acks = { needed: 'majority', timeoutMs: await this.#join(timeoutMs) } as const
+      const keys = command.kind === 'state-put' ? 'shared' : 'own'
+      const { acked, needed } = await commands.ask(
+        { kind: 'state-wait', keys, acks },
+        'acknowledged',
+      )
+      return { acked, needed }
+    } catch (error) {
+      if (!isTimeout(error)) throw error
+      // The seeds stand for at least one other member.
+      return { acked: 1, needed: 2 }
+    }
   }
 }

@@ -6,7 +6,7 @@ import type { Clock } from './clock.ts'
 import { checkNames } from './option-names.ts'
 import type { SharedMap, StateReady, StateReadyOptions } from './shared-api.ts'
 import type { StateAsker } from './state-commands.ts'
-import { type Settle, wait } from './waiting.ts'
+import { isTimeout, type Settle, wait } from './waiting.ts'
 
 export interface StateReadyParts extends Pick<StateAsker, 'sync'> {
   readonly clock: Clock
@@ -47,10 +47,6 @@ export async function stateReady(
     if (isTimeout(error)) return { settled: false, peersSynced }
     throw error
   }
-}
-
-function isTimeout(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'HEARSAY_TIMEOUT'
 }
 
 interface Wanted {

@@ -49,3 +49,8 @@ export function wait<T>({ clock, waiting = {}, what, late, begin }: WaitParts<T>
     undo.push(() => alarm.clear())
   })
 }
+
+/** Whether a wait has ended because its time was over. */
+export function isTimeout(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === 'HEARSAY_TIMEOUT'
+}

@@ -239,3 +239,37 @@ describe('being ready', () => {
     }
   })
 })
+
+describe('a node that is still joining', () => {
+  const MOST = { acks: 'majority' } as const
+
+  test('reads what a majority holds after sync()', async () => {
+    await using cluster = await simCluster({ nodes: 3, seed: 81 })
+    await settled(cluster, map(cluster, 'n1').set('k', 1, MOST))
+    expect(await settled(cluster, cluster.start('n4').state.sync())).toEqual({
+      synced: 2,
+      needed: 2,
+    })
+    expect(map(cluster, 'n4').get('k')).toBe(1)
+  })
+
+  test('writes in order, and waits for a majority of the cluster', async () => {
+    await using cluster = await simCluster({ nodes: 3, seed: 82 })
+    const { state } = cluster.start('n4')
+    const writes = [map(cluster, 'n4').set('k', 1, MOST), state.own.set('k', 'v', MOST)]
+    await map(cluster, 'n4').set('k', 2)
+    for (const { acked, needed } of await settled(cluster, Promise.all(writes))) {
+      expect([needed, acked >= 3]).toEqual([3, true])
+    }
+    expect(held(cluster).length).toBeGreaterThanOrEqual(3)
+    expect(map(cluster, 'n4').get('k')).toBe(2)
+  })
+
+  test('has no majority while its seeds do not answer', async () => {
+    await using cluster = await simCluster({ nodes: 3, seed: 83 })
+    const { state } = cluster.start('n4')
+    cluster.partition(['n4'])
+    expect(await settled(cluster, state.own.set('k', 'v', MOST))).toEqual({ acked: 1, needed: 2 })
+    await expect(settled(cluster, state.sync())).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
+  })
+})
