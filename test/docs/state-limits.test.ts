@@ -49,9 +49,9 @@ const TESTED: readonly (readonly [limit: string, path: string, words: string])[]
   ['pulls out', 'test/core/state/pulls.test.ts', 'run two at a time, each from another member'],
   ['pulls in', HELD, 'are answered four at a time'],
   ['how long a pull may take', HELD, 'and end after half a minute'],
-  ['pieces of a pull', HELD, 'is asked at most 512 times'],
+  ['pieces of a pull', HELD, 'is asked at most 2048 times'],
   ['continuing a pull', 'test/core/state/pulls.test.ts', 'is void after five minutes'],
-  ['incomplete deltas', 'test/core/state/pulls.test.ts', 'is kept up to 12 MiB'],
+  ['incomplete deltas', 'test/core/state/pulls.test.ts', 'is kept up to 25 MiB'],
   ['bytes sent for pulls', HELD, 'are limited to 8 MiB a second'],
   [
     'gossiped bytes',

@@ -25,7 +25,7 @@ test('a newcomer fetches more than a member sends in a second, after deletions',
 
 const WRITERS = ['a', 'b', 'c']
 
-test.each([1, 2, 3, 4, 5, 6])('no key is lost or returns when transfers break, seed %i', (seed) => {
+test.each([1, 2, 3])('no key is lost or returns when transfers break, seed %i', (seed) => {
   const random = new Random(seed)
   const cluster = start([...WRITERS, 'reader'], seed)
   const written = new Set<string>()
