@@ -203,6 +203,11 @@ export function copyBytes(bytes: Uint8Array, from = 0, to: number = bytes.length
 
 /** All of `parts` in one new array. */
 export function concat(...parts: readonly Uint8Array[]): Uint8Array {
+  return concatAll(parts)
+}
+
+/** `concat` for any number of parts. About 120,000 arguments would overflow the stack. */
+export function concatAll(parts: readonly Uint8Array[]): Uint8Array {
   let size = 0
   for (const part of parts) size += part.length
   const bytes = new Uint8Array(size)

@@ -2,7 +2,7 @@
 // records of the file. The next run starts from it, and a shorter file can be written from it. It
 // does no I/O.
 
-import { concat, EMPTY } from '../base/bytes.ts'
+import { concatAll, EMPTY } from '../base/bytes.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import {
   DISK_FORMAT,
@@ -117,7 +117,7 @@ export class Book {
       }
       parts.push(encodeRecord({ record: 'reach', ...id, base, gcFloor }))
     }
-    return concat(...parts)
+    return concatAll(parts)
   }
 
   #head(): Uint8Array {

@@ -4,7 +4,7 @@
 // generation, which must be in the head.
 
 import { assert } from '../base/assert.ts'
-import { concat } from '../base/bytes.ts'
+import { concatAll } from '../base/bytes.ts'
 import type { Book } from './book.ts'
 import { encodeRecord, type KeptRecord } from './records.ts'
 
@@ -133,7 +133,7 @@ export class Scribe {
   #appending(nowMs: number): DiskJob {
     const isLate = nowMs >= this.#syncDueMs
     const sync = this.#durability === 'fsync' || this.#mustSync || isLate
-    return { kind: 'append', bytes: concat(...this.#waiting), sync }
+    return { kind: 'append', bytes: concatAll(this.#waiting), sync }
   }
 
   /** Reports the end of the job that was taken. */

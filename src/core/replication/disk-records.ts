@@ -65,7 +65,7 @@ function restoreShared(parts: StateParts, kept: KeptStream): void {
       ttlMs: undefined,
     })),
   }
-  const admission = state.store.admit(delta, now, 'delta')
+  const admission = state.store.admit(delta, now, 'restoring')
   if (admission.kind !== 'taken') {
     state.disk?.forgo(kept)
     return log(

@@ -197,14 +197,13 @@ export function eraseSlot(parts: StateParts, key: string, feed: Feed): void {
 /** Deletes from disk what all members have forgotten. */
 function clearDisk(parts: StateParts): void {
   const { forgottenOnDisk, slots, agreedMs } = parts.state
+  const records: KeptRecord[] = []
   for (const [key, { writes, atMs }] of forgottenOnDisk) {
     if (atMs + ON_DISK_MS > agreedMs || slots.find(key) !== undefined) continue
     forgottenOnDisk.delete(key)
-    writeAhead(
-      parts,
-      writes.flatMap((write) => deletionOf(key, write)),
-    )
+    for (const write of writes) records.push(...deletionOf(key, write))
   }
+  writeAhead(parts, records)
 }
 
 function deletionOf(key: string, { generation, version }: KeptWrite): readonly KeptRecord[] {

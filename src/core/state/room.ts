@@ -19,6 +19,8 @@ const FACTORS = {
   delta: { feed: 2, total: 2 },
   // A whole exchange must be possible after deltas have taken all their room.
   exchange: { feed: 3, total: 3 },
+  // The disk also has recently forgotten keys, and all of it is in memory already.
+  restoring: { feed: Number.POSITIVE_INFINITY, total: Number.POSITIVE_INFINITY },
 }
 
 /** The kind of change that needs room. */

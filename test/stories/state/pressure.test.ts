@@ -7,9 +7,9 @@ import { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds } from '../story.ts'
 
 /** Real cores without checkers, which would take long for so many writes. */
-function start(members: number, seed: number): Cluster {
+function start(members: number, seed: number, disk: { durability?: 'fsync' } = {}): Cluster {
   const cluster = new Cluster({
-    ...{ seed, toldMax: 100_000 },
+    ...{ seed, toldMax: 100_000, ...disk },
     make: (config, random) => new Core(config, { random }),
   })
   cluster.form(['a', 'b', 'c', 'd', 'e'].slice(0, members))
@@ -76,4 +76,18 @@ test('deleted keys stay deleted when a member returns that did not see it', () =
     expect(cluster.shared(id, 'kv')).toEqual(['of d=1'])
     expect(cluster.held(id, 'a')).toEqual([])
   }
+})
+
+test('a node restores its values from a disk that still has 21 000 deleted keys', () => {
+  const cluster = start(1, 625, { durability: 'fsync' })
+  cluster.share('a', 'kv', 'kept', '1')
+  churn(cluster, shared, 21_000, 100)
+  cluster.crash('a')
+  cluster.restart('a')
+  expect(cluster.stats('a').keys).toBe(21_001)
+  expect(cluster.shared('a', 'kv')).toEqual(['kept=1'])
+  cluster.start('b')
+  cluster.join('b', 'a')
+  cluster.run(minutes(4))
+  expect(cluster.shared('b', 'kv')).toEqual(['kept=1'])
 })
