@@ -7,8 +7,8 @@ import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
 import { sleep, until } from './support/waiting.ts'
 
-/** The first release that stored data, and the last ones with versions 3 and 4 of hearsay's messages. */
-const RELEASES = ['32a68c5', '19fb99e', '8fa73ea'] as const
+/** The first release that stored data, and the last ones with versions 3 to 5 of hearsay's messages. */
+const RELEASES = ['32a68c5', '19fb99e', '8fa73ea', '78a0089'] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
 

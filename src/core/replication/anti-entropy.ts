@@ -9,6 +9,7 @@ import {
   baseOf,
   compare,
   feedsIn,
+  fingerprintOf,
   fingerprintsOf,
   noRecord,
   partOf,
@@ -25,6 +26,7 @@ import {
   deltaItem,
   encodeItem,
   encodeSync,
+  type Fingerprint,
   type PlaceRange,
   type StateSync,
   SYNC_HEAD_BYTES,
@@ -41,7 +43,7 @@ import { noteGeneration } from './leases.ts'
 import { startPull } from './pulls.ts'
 import { deltaRoom, payloadRoom, sendState } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
-import { hurry } from './sync-schedule.ts'
+import { hurry, isLikelyEqual } from './sync-schedule.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
 /** Up to so many feeds are listed at once: a checksum would take as many bytes. */
@@ -58,7 +60,11 @@ const HOPS_MAX = 6
 export function compareWith(parts: StateParts, member: Member, scope: Scope = 'active'): number {
   parts.counters.add('state_syncs_total')
   const salt = saltFor(parts, scope)
-  const item = opening(parts, comparedFeeds(parts, member, salt), salt)
+  const feeds = comparedFeeds(parts, member, salt)
+  const item: SyncItem =
+    scope === 'active' && isLikelyEqual(parts, member)
+      ? { kind: 'total', fingerprint: fingerprintOf(feeds, salt) }
+      : digestOf(parts, feeds, salt)
   const { agreement } = parts.state
   parts.state.opening = agreement && { salt, name: member.name, agreement }
   answer(parts, member, { ...NO_MASKS, hops: 0, salt, items: [encodeItem(item)] })
@@ -77,7 +83,7 @@ export function askForAcknowledgement(parts: StateParts, member: Member): number
 
 const NO_MASKS = { equalMask: 0, pullMask: 0 }
 
-function opening(
+function digestOf(
   parts: StateParts,
   feeds: readonly Feed[],
   salt: number,
@@ -185,6 +191,8 @@ function consider(gathering: Gathering, item: SyncItem): void {
     if (gathering.feedsLeft < 0) return
   }
   switch (item.kind) {
+    case 'total':
+      return considerTotal(gathering, item.fingerprint)
     case 'fingerprints':
       return considerFingerprints(gathering, item)
     case 'records':
@@ -197,6 +205,17 @@ function consider(gathering: Gathering, item: SyncItem): void {
     case 'segment':
       return
   }
+}
+
+/** Answers a different total with a digest. Only the first total of a message counts. */
+function considerTotal(gathering: Gathering, theirs: Fingerprint): void {
+  const { parts, member, feeds, salt, isWhole } = gathering
+  if (isWhole) return
+  gathering.isWhole = true
+  const isEqual = sameFingerprint(fingerprintOf(feeds, salt), theirs)
+  if (isEqual) return noteEqualRange(parts, member.name, WHOLE_SPACE)
+  gathering.differMask = ALL_SIXTEENTHS
+  gathering.items.push(encodeItem(digestOf(parts, feeds, salt)))
 }
 
 /** Narrows down ranges that differ: to a list where there are few feeds, otherwise to sixteenths. */

@@ -20,6 +20,7 @@ const GATHER_MS = 5
 export function react(parts: StateParts, change: Change): void {
   const { feed, keys } = change
   const { name: node, generation, channel } = feed
+  parts.state.differedMs = parts.now
   if (channel === SHARED_CHANNEL) {
     traceSlots(parts, change)
     reportRows(parts, parts.state.slots.follow(feed.key, keys, parts.now))

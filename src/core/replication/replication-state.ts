@@ -204,6 +204,8 @@ export interface ReplicationState {
   /** Members to compare with in this round; newcomers come first. */
   partners: string[]
   readonly newcomers: Set<string>
+  /** When a feed last changed, or a comparison found a difference. */
+  differedMs: Millis
   /** When the last rumors were sent. */
   spreadMs: Millis
   /** Bytes a second for writes that go to all members directly. */
@@ -282,6 +284,7 @@ export function makeReplicationState(): ReplicationState {
     handover: undefined,
     partners: [],
     newcomers: new Set(),
+    differedMs: Number.NEGATIVE_INFINITY,
     spreadMs: Number.NEGATIVE_INFINITY,
     toAll: new Budget(EGRESS_BYTES_PER_SECOND / 4, EGRESS_BYTES_PER_SECOND / 2),
     passes: new Budget(4, 10),

@@ -13,6 +13,10 @@ const HURRY = 0.25
 const OVERLOADED = 4
 /** Time between comparisons with several newcomers. */
 const NEXT_NEWCOMER_MS = 5
+/** After this time without changes, members most likely hold the same. */
+const QUIET_MS = 60_000
+/** The version of hearsay's messages from which a comparison may begin with one fingerprint. */
+const TOTAL_VERSION = 6
 
 /** Returns the member to compare with now, and sets the time of the next comparison. */
 export function syncTick(parts: StateParts): Member | undefined {
@@ -51,7 +55,14 @@ function nextPartner(parts: StateParts): Member | undefined {
 
 /** Compares again soon, because there was a difference. */
 export function hurry(parts: StateParts): void {
+  parts.state.differedMs = parts.now
   const every: Millis = parts.config.stateSyncIntervalMs
   if (every === 0 || parts.state.overload.isOn(parts.now)) return
   expectTask(parts, 'sync', parts.now + every * HURRY * (0.9 + 0.2 * parts.random.fraction()))
+}
+
+/** Whether to begin with one fingerprint of everything. A difference then takes one more message. */
+export function isLikelyEqual({ state, now }: StateParts, member: Member): boolean {
+  const quietMs = now - Math.max(state.differedMs, member.aliveSinceMs)
+  return quietMs > QUIET_MS && member.hearsayVersion >= TOTAL_VERSION
 }

@@ -82,21 +82,22 @@ export function fingerprintsOf(
   range: PlaceRange,
   salt: number,
 ): readonly (Fingerprint | undefined)[] {
-  const sums: ({ count: number; high: number; low: number } | undefined)[] = Array.from(
-    { length: 16 },
-    () => undefined,
-  )
-  const shift = 28 - 4 * range.depth
-  for (const feed of feedsIn(store, range)) {
-    const index = (feed.place.high >>> shift) & 15
-    const sum = sums[index] ?? { count: 0, high: 0, low: 0 }
-    sums[index] = sum
-    sum.count++
+  return Array.from({ length: 16 }, (_, index) => {
+    const feeds = feedsIn(store, partOf(range, index))
+    return feeds.length === 0 ? undefined : fingerprintOf(feeds, salt)
+  })
+}
+
+/** One fingerprint of all these feeds. */
+export function fingerprintOf(feeds: readonly Feed[], salt: number): Fingerprint {
+  let high = 0
+  let low = 0
+  for (const feed of feeds) {
     const hash = hashOf(feed, salt)
-    sum.high = (sum.high + hash) >>> 0
-    sum.low = (sum.low + mix(hash ^ salt)) & 0xffff
+    high = (high + hash) | 0
+    low = (low + mix(hash ^ salt)) & 0xffff
   }
-  return sums
+  return { count: feeds.length, high: high >>> 0, low }
 }
 
 function hashOf({ place, generation, replica }: Feed, salt: number): number {

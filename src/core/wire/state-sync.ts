@@ -18,7 +18,7 @@ export interface PlaceRange {
   readonly prefix: number
 }
 
-/** The summary of one sixteenth of a range. */
+/** The summary of all feeds in a range. */
 export interface Fingerprint {
   readonly count: number
   readonly high: number
@@ -28,6 +28,8 @@ export interface Fingerprint {
 
 /** One part of a comparison of replicated state. */
 export type SyncItem =
+  /** One fingerprint of all feeds, salted with the message's salt. */
+  | { readonly kind: 'total'; readonly fingerprint: Fingerprint }
   /** The sixteen parts of a range, salted with the message's salt; undefined for an empty part. */
   | {
       readonly kind: 'fingerprints'
@@ -79,13 +81,14 @@ export function writeSync(
   for (const item of items) writer.raw(item)
 }
 
-const ITEM = { fingerprints: 1, records: 2, ask: 3, want: 4, delta: 5 } as const
+const ITEM = { fingerprints: 1, records: 2, ask: 3, want: 4, delta: 5, total: 6 } as const
 
 /** Encodes one item; several may follow each other. */
 export function encodeItem(item: Exclude<SyncItem, { kind: 'segment' }>): Uint8Array {
   const writer = borrowWriter()
   writer.u8(ITEM[item.kind])
-  if (item.kind !== 'want') writeRange(writer, item.range)
+  if ('range' in item) writeRange(writer, item.range)
+  if (item.kind === 'total') writeFingerprint(writer, item.fingerprint)
   if (item.kind === 'fingerprints') writeFingerprints(writer, item.parts)
   if (item.kind === 'records' || item.kind === 'want') writeRecords(writer, item.records)
   return writer.take()
@@ -110,12 +113,13 @@ function writeFingerprints(writer: ByteWriter, parts: readonly (Fingerprint | un
     if (part !== undefined) present |= 1 << index
   })
   writer.u16(present)
-  for (const part of parts) {
-    if (part === undefined) continue
-    writeVarint(writer, part.count)
-    writer.u32(part.high)
-    writer.u16(part.low)
-  }
+  for (const part of parts) if (part !== undefined) writeFingerprint(writer, part)
+}
+
+function writeFingerprint(writer: ByteWriter, { count, high, low }: Fingerprint): void {
+  writeVarint(writer, count)
+  writer.u32(high)
+  writer.u16(low)
 }
 
 // ---- reading ----------------------------------------------------------------------------
@@ -137,6 +141,8 @@ export function readSync(reader: ByteReader): StateSync {
 
 function readItem(reader: ByteReader): SyncItem | undefined {
   switch (reader.u8()) {
+    case ITEM.total:
+      return { kind: 'total', fingerprint: readFingerprint(reader) }
     case ITEM.fingerprints:
       return { kind: 'fingerprints', range: readRange(reader), parts: readFingerprints(reader) }
     case ITEM.records:
@@ -167,8 +173,10 @@ function readRange(reader: ByteReader): PlaceRange {
 function readFingerprints(reader: ByteReader): readonly (Fingerprint | undefined)[] {
   const present = reader.u16()
   return Array.from({ length: 16 }, (_, index) =>
-    (present & (1 << index)) === 0
-      ? undefined
-      : { count: readVarint(reader), high: reader.u32(), low: reader.u16() },
+    (present & (1 << index)) === 0 ? undefined : readFingerprint(reader),
   )
+}
+
+function readFingerprint(reader: ByteReader): Fingerprint {
+  return { count: readVarint(reader), high: reader.u32(), low: reader.u16() }
 }

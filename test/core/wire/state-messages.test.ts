@@ -122,13 +122,14 @@ describe('bytes', () => {
       { kind: 'records', range, records: [record] },
       { kind: 'ask', range },
       { kind: 'want', records: [record] },
+      { kind: 'total', fingerprint: { count: 300, high: 0xabcdef01, low: 0x1234 } },
     ]
     const head = { hops: 2, salt: 0xdeadbeef, acknowledged, equalMask: 0x4000, pullMask: 0x8001 }
     const encoded = [...items.map(encodeItem), deltaItem(encodeDelta(delta))]
     const sync = encodeSync(head, encoded)
     expect(plain(sync)).toBe(
       `e71202deadbeef40008001cafe0001ac02040205010605ac0203${AHEAD}${'0100000802abcdef011234'}${`0201a000000001${RECORD}`}` +
-        `${'0301a0000000'}${`0401${RECORD}`}05${DELTA}`,
+        `${'0301a0000000'}${`0401${RECORD}`}06ac02abcdef01123405${DELTA}`,
     )
     const all = [...items, { kind: 'segment', segment: delta }]
     expect(decodeStateMessage(sync)).toEqual({ kind: 'sync', ...head, items: all })
