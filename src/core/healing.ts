@@ -5,6 +5,7 @@
 import type { Address } from './base/address.ts'
 import { openPing, openPushPull } from './dialling.ts'
 import type { Failed } from './lost.ts'
+import { majorityOf } from './majority.ts'
 import { log, type Parts } from './parts.ts'
 import type { Waiting } from './swim/pending-pings.ts'
 import { applyVerdict } from './verdicts.ts'
@@ -30,6 +31,9 @@ export function chooseLost(parts: Parts): readonly LostPing[] {
     if (row.hasLeftSerf) lost.remove(row.name)
     else if (row.status === 'dead' && row.known) lost.add(row)
   }
+  // The smaller side of a partition keeps all: one side that pings is enough to reconnect.
+  const { counted } = parts.state
+  if (counted.living.size >= majorityOf(counted.size)) lost.expireShortLived(now)
   const chosen = lost.choose(now, config.healIntervalMs, {
     random,
     share: ASKERS / members.livingCount,

@@ -1,5 +1,5 @@
 // Keeps the members that failed and may still run behind a partition, and chooses which of them the
-// healer pings next. Entries last 30 days, longer than in the member table.
+// healer pings next. Entries last up to 30 days, longer than in the member table.
 
 import type { Address } from './base/address.ts'
 import type { Random } from './base/random.ts'
@@ -34,7 +34,10 @@ export interface Choice {
  * outside this cluster.
  */
 const UNSEEN_TRIES = 2
-const KEPT_MS = 30 * 24 * 3_600_000
+const DAY_MS = 24 * 3_600_000
+const KEPT_MS = 30 * DAY_MS
+/** A member that lived for less than this is short-lived. */
+const SHORT_LIFE_MS = 3_600_000
 const LOST_MAX = 1000
 /**
  * The latest failures are always kept, up to this number. The others are kept by how long they
@@ -89,6 +92,14 @@ export class LostMembers {
     for (const { name, sinceMs } of this.#lostByName.values()) {
       if (now - sinceMs > KEPT_MS) this.#lostByName.delete(name)
     }
+  }
+
+  /** Forgets short-lived members a day after their failure, except the few that lived longest. */
+  expireShortLived(now: Millis): void {
+    const old = [...this.#lostByName.values()].filter(
+      (lost) => now - lost.sinceMs > DAY_MS && livedMs(lost) < SHORT_LIFE_MS,
+    )
+    for (const { name } of old.sort(lastingFirst).slice(LASTING_ASKED)) this.remove(name)
   }
 
   /**

@@ -110,3 +110,12 @@ test('a member that fails again counts as a new failure', () => {
   expect(lost.size).toBe(500)
   expect(chooser(lost)(START + HOUR + ROUND)).toContain('dead-7')
 })
+
+test('short-lived members are forgotten after a day, except the four that lived longest', () => {
+  const lost = many(10, { livedMs: HOUR })
+  for (let i = 1; i <= 100; i++) lost.add(failed(`job-${i}`, { livedMs: i * 1000 }))
+  lost.expireShortLived(START + DAY)
+  expect(lost.size).toBe(110)
+  lost.expireShortLived(START + DAY + 1)
+  expect([lost.size, lost.has('job-97'), lost.has('job-96')]).toEqual([14, true, false])
+})

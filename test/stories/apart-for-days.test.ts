@@ -48,3 +48,20 @@ story('members that only the lost seed connected find each other', ({ start }) =
   cluster.heal()
   expect(cluster.runUntil(() => cluster.view('b').c === 'alive', seconds(90))).toBeDefined()
 })
+
+story('the smaller side finds a short-lived member after days, among many dead', ({ start }) => {
+  const cluster = start({ members: 6, seed: 75, options: SLOW, doubted: false })
+  cluster.run(minutes(30))
+  for (const id of ['c', 'd', 'e', 'f']) cluster.crash(id, 'silent')
+  cluster.start('young')
+  cluster.join('young', 'a')
+  cluster.run(minutes(2))
+  cluster.crash('b', 'silent')
+  cluster.partition(['a'], ['young'])
+  cluster.run(26 * HOUR)
+  // After its restart, only `a` knows of the other one.
+  cluster.crash('young')
+  cluster.restart('young')
+  cluster.heal()
+  expect(cluster.runUntil(() => cluster.view('a').young === 'alive', HOUR)).toBeDefined()
+})
