@@ -43,6 +43,8 @@ export class Slots {
   readonly #rowsBySpace = new Map<string, Map<string, Row>>()
   readonly #unsettledMs = new Map<string, number>()
   #sum = 0
+  /** Changed counters, with the join that `#sum` still has. Many writers make a join long to hash. */
+  readonly #summedJoins = new Map<Row, Uint8Array | undefined>()
 
   constructor(lattices: Lattices) {
     this.#lattices = lattices
@@ -68,6 +70,8 @@ export class Slots {
 
   /** A checksum of all permanent values. Members that read the same have the same one. */
   get sum(): number {
+    for (const [row, before] of this.#summedJoins) this.#updateSum(row, before)
+    this.#summedJoins.clear()
     return this.#sum
   }
 
@@ -144,10 +148,15 @@ export class Slots {
   #setJoin(row: Row, after: Uint8Array | undefined): RowChange | undefined {
     const before = row.joined
     row.joined = after
-    this.#sum = (this.#sum + this.#weigh(row, after) - this.#weigh(row, before)) >>> 0
+    if (row.lattice !== 'counter') this.#updateSum(row, before)
+    else if (!this.#summedJoins.has(row)) this.#summedJoins.set(row, before)
     const isSame =
       before === undefined || after === undefined ? before === after : equalBytes(before, after)
     return isSame ? undefined : { row, before, after }
+  }
+
+  #updateSum(row: Row, before: Uint8Array | undefined): void {
+    this.#sum = (this.#sum + this.#weigh(row, row.joined) - this.#weigh(row, before)) >>> 0
   }
 
   /** The part of one value in the checksum; 0 if members may drop the value at different times. */

@@ -54,3 +54,15 @@ test('joining 512 slots anew reads each of them nine times', () => {
   merge.mockRestore()
   expect([changes, rows.length]).toEqual([[], 9 * 512])
 })
+
+test('the checksum of a counter does not depend on how often it is read', () => {
+  const key = slotKey({ lattice: 'counter', map: 'visits', key: '' })
+  const [often, once] = [new Slots(new Lattices()), new Slots(new Lattices())]
+  const sums = new Set<number>()
+  for (let writer = 0; writer < 10; writer++) {
+    const change = { kind: 'set', key, version: 2, value: encodeTable([rowOf(writer)]) } as const
+    for (const slots of [often, once]) slots.follow(`${writer}`, [change], 0)
+    sums.add(often.sum)
+  }
+  expect([once.sum, sums.size]).toEqual([often.sum, 10])
+})

@@ -31,10 +31,7 @@ export const tableLattice = {
     return table !== undefined && table.length <= ACTORS_MAX
   },
   merge,
-  covers(one: Uint8Array, other: Uint8Array): boolean {
-    const merged = merge(one, other)
-    return merged === one || equalBytes(merged, one)
-  },
+  covers: (one, other) => equalBytes(merge(one, other), one),
   stampOf: () => undefined,
   endsAt: () => Number.POSITIVE_INFINITY,
 } satisfies Partial<Lattice>
