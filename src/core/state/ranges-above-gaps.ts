@@ -4,38 +4,22 @@
 
 import type { VersionRange } from '../wire/state-parts.ts'
 
-export class RangesAboveGaps {
-  #ranges: VersionRange[] = []
+type Ranges = readonly VersionRange[]
 
-  get ranges(): readonly VersionRange[] {
-    return this.#ranges
-  }
+/** Most feeds have no gap, and share this list. */
+export const NO_RANGES: Ranges = []
 
-  /**
-   * Adds a range and joins it with those it touches. Returns false if it was known, or if there
-   * would be more than `countMax`.
-   */
-  add(range: VersionRange, countMax: number): boolean {
-    if (this.#ranges.some(({ above, upTo }) => above <= range.above && range.upTo <= upTo)) {
-      return false
-    }
-    const before = this.#ranges.filter(({ upTo }) => upTo < range.above)
-    const after = this.#ranges.filter(({ above }) => above > range.upTo)
-    if (before.length + after.length >= countMax) return false
-    const touched = this.#ranges.slice(before.length, this.#ranges.length - after.length)
-    const above = Math.min(range.above, touched[0]?.above ?? range.above)
-    const upTo = Math.max(range.upTo, touched.at(-1)?.upTo ?? range.upTo)
-    this.#ranges = [...before, { above, upTo }, ...after]
-    return true
-  }
-
-  /** Removes the ranges that now connect to `base`. Returns the base at the end of them. */
-  extend(base: number): number {
-    let reach = base
-    while (this.#ranges[0] !== undefined && this.#ranges[0].above <= reach) {
-      reach = Math.max(reach, this.#ranges[0].upTo)
-      this.#ranges.shift()
-    }
-    return reach
-  }
+/**
+ * Adds a range and joins it with those it touches. Returns the same list if the range was known, or
+ * if there would be more than `countMax`.
+ */
+export function withRange(ranges: Ranges, range: VersionRange, countMax: number): Ranges {
+  if (ranges.some(({ above, upTo }) => above <= range.above && range.upTo <= upTo)) return ranges
+  const before = ranges.filter(({ upTo }) => upTo < range.above)
+  const after = ranges.filter(({ above }) => above > range.upTo)
+  if (before.length + after.length >= countMax) return ranges
+  const touched = ranges.slice(before.length, ranges.length - after.length)
+  const above = Math.min(range.above, touched[0]?.above ?? range.above)
+  const upTo = Math.max(range.upTo, touched.at(-1)?.upTo ?? range.upTo)
+  return [...before, { above, upTo }, ...after]
 }

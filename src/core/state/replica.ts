@@ -6,7 +6,7 @@
 import { utf8Length } from '../base/text.ts'
 import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
 import { type Entry, type KeyChange, NO_VALUE, wireEntry } from './entry.ts'
-import { RangesAboveGaps } from './ranges-above-gaps.ts'
+import { NO_RANGES, withRange } from './ranges-above-gaps.ts'
 import { VersionOrder } from './version-order.ts'
 
 const ISLANDS_MAX = 64
@@ -34,7 +34,7 @@ export type Piece = Pick<Delta, 'above' | 'upTo' | 'gcFloor' | 'whole' | 'island
 export class Replica {
   #entryByKey = NO_ENTRIES
   #order = NO_ORDER
-  readonly #aboveGaps = new RangesAboveGaps()
+  #aboveGaps = NO_RANGES
   /** Ranges that may be recorded now: fewer if the store has nearly too many. */
   #rangesMax = ISLANDS_MAX
   #base = 0
@@ -53,7 +53,7 @@ export class Replica {
   }
 
   get islands(): readonly VersionRange[] {
-    return this.#aboveGaps.ranges
+    return this.#aboveGaps
   }
 
   /** Keys, including tombstones. */
@@ -156,18 +156,25 @@ export class Replica {
 
   /** Records complete ranges. Returns whether one of them is new. */
   #cover(ranges: readonly VersionRange[]): boolean {
-    let news = false
+    const base = this.#base
+    const aboveGaps = this.#aboveGaps
     for (const { above, upTo } of ranges) {
       if (upTo <= above || upTo <= this.#base) continue
-      if (above > this.#base) {
-        news = this.#aboveGaps.add({ above, upTo }, this.#rangesMax) || news
-        continue
-      }
-      this.#base = this.#aboveGaps.extend(upTo)
-      news = true
+      if (above <= this.#base) this.#raiseBase(upTo)
+      else this.#aboveGaps = withRange(this.#aboveGaps, { above, upTo }, this.#rangesMax)
     }
+    const news = this.#base !== base || this.#aboveGaps !== aboveGaps
     if (news) this.#gapChecksum = undefined
     return news
+  }
+
+  /** Raises the base to `version`, and on to the end of the ranges that connect to it. */
+  #raiseBase(version: number): void {
+    const last = this.#aboveGaps.findLastIndex(({ above }) => above <= version)
+    this.#base = version
+    if (last < 0) return
+    this.#base = Math.max(version, this.#aboveGaps[last]?.upTo ?? 0)
+    this.#aboveGaps = this.#aboveGaps.slice(last + 1)
   }
 
   #put(entry: StateEntry, nowMs: number, changes: KeyChange[]): boolean {
@@ -294,7 +301,7 @@ export class Replica {
       entries.push(wireEntry(entry, nowMs))
     }
     const upTo = Math.max(above, this.#base)
-    const islands = this.#aboveGaps.ranges.filter((range) => range.upTo > upTo)
+    const islands = this.#aboveGaps.filter((range) => range.upTo > upTo)
     return { above, upTo, gcFloor: this.#gcFloor, whole, islands, entries }
   }
 
