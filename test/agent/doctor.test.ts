@@ -157,3 +157,13 @@ test('an old Node is an error', () => {
   expect(runtime('20.19.0').severity).toBe('ok')
   expect(runtime('24.1.0').severity).toBe('ok')
 })
+
+test.each([
+  ['4', 'cannot free all memory'],
+  ['5', 'cannot delete those of others'],
+])('doctor says what a member of version %s prevents', (version, effect) => {
+  const self = member('ann', { meta: metaWith('6') })
+  const members = [self, member('bob', { meta: metaWith(version) })]
+  const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
+  expect(finding?.message).toContain(effect)
+})

@@ -214,6 +214,9 @@ function versions({ self, members }: AgentFacts): readonly Finding[] {
   return [note('version', message, 'normal during an upgrade; complete it')]
 }
 
+/** The version of hearsay's messages from which members drop tombstones and empty feeds. */
+const FREES_MEMORY_VERSION = 5
+
 /** What members of different releases cannot share yet. */
 function releases({ self, members }: AgentFacts): readonly Finding[] {
   const current = hearsayVersion(self.meta)
@@ -223,7 +226,10 @@ function releases({ self, members }: AgentFacts): readonly Finding[] {
   })
   if (earlier.length === 0) return []
   const names = listed(earlier.map((one) => visible(one.name)))
-  const message = `an earlier release runs on ${names}, so members cannot free all memory of deleted keys yet`
+  const effect = earlier.some(({ meta }) => hearsayVersion(meta) < FREES_MEMORY_VERSION)
+    ? 'members cannot free all memory of deleted keys yet'
+    : 'a member that has reached its limit of keys or bytes cannot delete those of others yet'
+  const message = `an earlier release runs on ${names}, so ${effect}`
   return [note('release', message, 'normal during an upgrade; complete it')]
 }
 

@@ -87,12 +87,11 @@ export function keepClusterSize(parts: StateParts): void {
 }
 
 /**
- * Makes the records of this step before it overwrites any of `keys`. Otherwise a disk that fails in
+ * Makes the records of this step before it overwrites a key. Otherwise a disk that fails in
  * between would have neither value, although it claims to hold all versions up to there.
  */
-export function writeBefore(parts: StateParts, { feed }: OwnFeed, keys: readonly string[]): void {
-  const { disk } = parts.state
-  if (disk !== undefined && keys.some((key) => disk.lacks(feed, key))) writeOwnFeeds(parts)
+export function writeBefore(parts: StateParts, { feed }: OwnFeed, key: string): void {
+  if (parts.state.disk?.lacks(feed, key) === true) writeOwnFeeds(parts)
 }
 
 /** Makes the records for all changes of the feeds of this node. */

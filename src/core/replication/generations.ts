@@ -48,7 +48,9 @@ function begin(
   const change = state.store.write(owned.feed, (replica) => {
     // The first version has no key. It tells the other members of the new generation.
     const made = [...replica.write(undefined, now)]
-    for (const write of carried) made.push(...replica.write({ ...write, kind: 'set' }, now))
+    for (const { key, value, ttlMs } of carried) {
+      made.push(...replica.write({ key, value, ttlMs, kind: 'set' }, now))
+    }
     return made
   })
   react(parts, change)
@@ -66,10 +68,7 @@ function beginShared(parts: StateParts, generation: number): OwnFeed {
   if (shared === undefined) return begin(parts, SHARED_CHANNEL, generation, [])
   const before = shared.feed.replica
   const carried = [...before.above(ended)].filter(({ kind }) => kind === 'set')
-  const writes = carried.map(({ key, value }) => ({
-    ...{ key, value: withoutEndedLease(key, value) },
-    ttlMs: undefined,
-  }))
+  const writes = carried.map(({ key, value }) => ({ key, value: withoutEndedLease(key, value) }))
   parts.state.ended = Number.POSITIVE_INFINITY
   const anew = begin(parts, SHARED_CHANNEL, generation, writes)
   const leases = parts.state.leases.find(shared.feed)?.slotKeys.size ?? 0

@@ -4,6 +4,7 @@
 import { utf8Length } from '../base/text.ts'
 import type { Acks, CommandId, Outcome } from '../io.ts'
 import { done } from '../parts.ts'
+import type { Write } from '../state/own-feed.ts'
 import {
   DELETED_KEYS_MAX,
   DELETED_KEYS_PRESSING,
@@ -13,7 +14,7 @@ import {
 import { refusedProblem } from './clock-ahead.ts'
 import { updateCounted } from './counted-members.ts'
 import { openOwned } from './generations.ts'
-import { COLLECT_EVERY_MS, deleteEntry, type OwnWrite, writeEntry } from './own-writes.ts'
+import { COLLECT_EVERY_MS, deleteEntry, writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { endSlots, react } from './reactions.ts'
@@ -23,7 +24,7 @@ import { expectExpiry, expectTask } from './tasks.ts'
 /** Sets an own key. */
 export function setOwn(
   parts: StateParts,
-  { acks, ...write }: OwnWrite & { readonly acks?: Acks | undefined },
+  { acks, ...write }: Write & { readonly acks?: Acks | undefined },
   id: CommandId,
 ): void {
   const problem =

@@ -2,9 +2,8 @@
 // version, and goes to other members at once if it fits into a packet.
 
 import { utf8Length } from '../base/text.ts'
-import type { Millis } from '../io.ts'
 import { log } from '../parts.ts'
-import type { OwnFeed } from '../state/own-feed.ts'
+import type { OwnFeed, Write } from '../state/own-feed.ts'
 import type { RoomFor, Shortage } from '../state/room.ts'
 import { OWN_BYTES_WARNED, PACKET_VALUE_BYTES_MAX } from '../wire/state-limits.ts'
 import { ENTRY_OVERHEAD_BYTES } from '../wire/state-parts.ts'
@@ -14,53 +13,25 @@ import { deltaRoom, queueDelta } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
-/** More writes at once do not fit into a packet. */
-const SENT_AT_ONCE_MAX = 64
 /** How often tombstones of own keys are checked. */
 export const COLLECT_EVERY_MS = 30_000
-
-export interface OwnWrite {
-  readonly key: string
-  readonly value: Uint8Array
-  readonly ttlMs?: Millis | undefined
-  readonly again?: boolean
-}
 
 /** Writes an entry. Returns the limit that leaves no room for it, if so. */
 export function writeEntry(
   parts: StateParts,
   owned: OwnFeed,
-  write: OwnWrite,
-): Shortage | undefined {
-  return writeEntries(parts, owned, [write])
-}
-
-/** Writes several entries with different keys: all of them or none. */
-export function writeEntries(
-  parts: StateParts,
-  owned: OwnFeed,
-  writes: readonly OwnWrite[],
+  write: Write,
   roomFor: RoomFor = 'write',
 ): Shortage | undefined {
   const { store } = parts.state
-  const sizes = writes.map(({ key, value }) => ({ key, sizeBytes: utf8Length(key) + value.length }))
-  const what = store.shortageOf(owned.feed, sizes, roomFor)
+  const { key, value } = write
+  const sizeBytes = utf8Length(key) + value.length
+  const what = store.shortageOf(owned.feed, key, sizeBytes, roomFor)
   if (what !== undefined) return what
-  writeBefore(
-    parts,
-    owned,
-    writes.map(({ key }) => key),
-  )
-  const isLarge =
-    writes.length > SENT_AT_ONCE_MAX ||
-    writes.some(({ value }) => value.length > PACKET_VALUE_BYTES_MAX)
-  const addedBytes = sizes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-  sealUnlessFits(parts, owned, isLarge ? Number.POSITIVE_INFINITY : addedBytes)
-  const change = store.write(owned.feed, () =>
-    writes.flatMap(({ key, value, ttlMs, again = false }) =>
-      owned.set({ key, value, ttlMs, again }, parts.now),
-    ),
-  )
+  writeBefore(parts, owned, key)
+  const isLarge = value.length > PACKET_VALUE_BYTES_MAX
+  sealUnlessFits(parts, owned, isLarge ? Number.POSITIVE_INFINITY : sizeBytes)
+  const change = store.write(owned.feed, () => owned.set(write, parts.now))
   if (change.keys.length > 0) reactToWrite(parts, owned, change, isLarge)
   if (owned.feed.replica.bytes > OWN_BYTES_WARNED) warnOfSize(parts, owned)
   return undefined
@@ -69,7 +40,7 @@ export function writeEntries(
 /** Deletes an entry, if there is one. */
 export function deleteEntry(parts: StateParts, owned: OwnFeed, key: string): void {
   const { store } = parts.state
-  writeBefore(parts, owned, [key])
+  writeBefore(parts, owned, key)
   sealUnlessFits(parts, owned, utf8Length(key))
   const change = store.write(owned.feed, () => owned.delete(key, parts.now))
   if (change.keys.length === 0) return

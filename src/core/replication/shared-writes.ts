@@ -4,7 +4,7 @@
 import { equalBytes } from '../base/bytes.ts'
 import { utf8Length } from '../base/text.ts'
 import type { Command, CommandId, Outcome } from '../io.ts'
-import { done, wallMs } from '../parts.ts'
+import { done, log, wallMs } from '../parts.ts'
 import { NO_STAMP, type Stamp } from '../state/clock.ts'
 import {
   type Actor,
@@ -16,19 +16,23 @@ import {
 } from '../state/lattices/index.ts'
 import { rowOf, tableOf } from '../state/lattices/tables.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
+import type { RoomFor } from '../state/room.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { KEY_BYTES_MAX } from '../wire/state-limits.ts'
 import { refusedProblem } from './clock-ahead.ts'
+import { earlierReleases } from './counted-members.ts'
 import { makeRoom } from './forgetting.ts'
 import { openShared } from './generations.ts'
 import { withoutEndedLease } from './leases.ts'
 import { sharingProblem } from './own-keys.ts'
-import { writeEntries } from './own-writes.ts'
+import { writeEntry } from './own-writes.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { reportRows } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 
 const DONE: Outcome = { kind: 'ok' }
+/** The version of hearsay's messages from which all members accept a feed above its limits. */
+const LARGER_FEEDS_VERSION = 6
 
 type Put = Extract<Command, { kind: 'state-put' }>
 
@@ -68,13 +72,22 @@ function writeSlot(
   if (applied.kind !== 'slot') return applied
   const write = { key: slotKey(place), value: applied.bytes }
   const isDeletion = parts.state.lattices.of(place.lattice, place.map).isTombstone(write.value, 0)
-  const roomFor = isDeletion ? 'deletion' : 'write'
-  let what = writeEntries(parts, shared, [write], roomFor)
+  const roomFor = isDeletion ? roomForDeletion(parts) : 'write'
+  let what = writeEntry(parts, shared, write, roomFor)
   if (what !== undefined) {
     makeRoom(parts)
-    what = writeEntries(parts, shared, [write], roomFor)
+    what = writeEntry(parts, shared, write, roomFor)
   }
-  return what === undefined ? undefined : { kind: 'no-room', what }
+  if (what === undefined) return undefined
+  if (roomFor === 'mixedDeletion') log(parts, 'warn', 'state-mixed-room', NO_ROOM_TO_DELETE)
+  return { kind: 'no-room', what }
+}
+
+const NO_ROOM_TO_DELETE =
+  'no room for a deletion until all members run this release: delete keys that this node wrote first'
+
+function roomForDeletion(parts: StateParts): RoomFor {
+  return earlierReleases(parts, LARGER_FEEDS_VERSION).length > 0 ? 'mixedDeletion' : 'deletion'
 }
 
 type Same = { readonly kind: 'same' }

@@ -12,7 +12,7 @@ import type { Feed } from './store.ts'
 export interface Write {
   readonly key: string
   readonly value: Uint8Array
-  readonly ttlMs: number | undefined
+  readonly ttlMs?: number | undefined
   /** Write a new version even if the value is the same. */
   readonly again?: boolean
 }

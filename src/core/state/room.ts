@@ -15,7 +15,9 @@ export interface StoreLimits {
 /** Factors for the limits of one feed, and of all feeds together. */
 const FACTORS = {
   write: { feed: 1, total: 1 },
-  deletion: { feed: 1, total: Number.POSITIVE_INFINITY },
+  deletion: { feed: 1.5, total: Number.POSITIVE_INFINITY },
+  // Members of earlier releases may refuse a feed above its limits.
+  mixedDeletion: { feed: 1, total: Number.POSITIVE_INFINITY },
   delta: { feed: 2, total: 2 },
   // A whole exchange must be possible after deltas have taken all their room.
   exchange: { feed: 3, total: 3 },

@@ -51,12 +51,6 @@ export type Admission =
   | { readonly kind: 'outdated' }
   | { readonly kind: 'full'; readonly what: Shortage }
 
-/** A key, and the bytes of it and its value. */
-export interface KeySize {
-  readonly key: string
-  readonly sizeBytes: number
-}
-
 export class Store {
   readonly #limits: StoreLimits
   readonly #feedByKey = new Map<string, Feed>()
@@ -299,14 +293,11 @@ export class Store {
     }
   }
 
-  /** The limit that writing these keys, each once, to a feed would exceed. */
-  shortageOf(feed: Feed, keys: readonly KeySize[], roomFor: RoomFor): Shortage | undefined {
-    let { size, bytes } = feed.replica
-    for (const { key, sizeBytes } of keys) {
-      const held = feed.replica.find(key)
-      if (held === undefined) size++
-      bytes += sizeBytes - (held?.sizeBytes ?? 0)
-    }
+  /** The limit that writing a key would exceed; `sizeBytes` is that of key and value. */
+  shortageOf(feed: Feed, key: string, sizeBytes: number, roomFor: RoomFor): Shortage | undefined {
+    const held = feed.replica.find(key)
+    const size = feed.replica.size + (held === undefined ? 1 : 0)
+    const bytes = feed.replica.bytes + sizeBytes - (held?.sizeBytes ?? 0)
     return this.#excess(feed, { size, bytes }, roomFor)
   }
 

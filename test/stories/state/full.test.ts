@@ -1,6 +1,7 @@
 // State at its limits: members still catch up, and can always delete.
 
 import { expect, test } from 'vitest'
+import { encodeTags } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds } from '../story.ts'
 import { keys, read, start, write, writeAll } from './large-values.ts'
@@ -49,4 +50,35 @@ test('a member deletes keys of former members in a store that is over its limit'
   expect(write(cluster, 'b', 'more')).toBe('ok')
   cluster.run(seconds(5))
   expect(read(cluster, 'a')).toContain('more')
+})
+
+/** Three members, of which a and b have written as many keys as one member may. */
+function withFullFeeds(): Cluster {
+  const cluster = start(['a', 'b', 'c'])
+  for (const id of ['a', 'b']) {
+    for (const key of keys(id, 10_000)) write(cluster, id, key, 1)
+    expect(write(cluster, id, 'more', 1)).toBe('no-room')
+  }
+  cluster.run(seconds(10))
+  return cluster
+}
+
+test('a member whose own feed is full deletes all keys of another one', () => {
+  const cluster = withFullFeeds()
+  for (const [at, key] of keys('b', 10_000).entries()) {
+    expect(cluster.unshare('a', 'kv', key).outcome?.kind).toBe('ok')
+    if (at % 1000 === 0) cluster.run(100)
+  }
+  cluster.run(seconds(10))
+  for (const id of cluster.living()) expect(read(cluster, id)).toEqual(keys('a', 10_000).toSorted())
+  expect(write(cluster, 'b', 'more')).toBe('ok')
+})
+
+test('a feed stays within its limits while a member of an earlier release could refuse it', () => {
+  const cluster = withFullFeeds()
+  cluster.start('old', { meta: encodeTags(new Map([['hs', '5']])) })
+  cluster.join('old', 'a')
+  cluster.run(seconds(1))
+  expect(cluster.unshare('a', 'kv', 'b-100').outcome?.kind).toBe('no-room')
+  expect(cluster.unshare('a', 'kv', 'a-100').outcome?.kind).toBe('ok')
 })
