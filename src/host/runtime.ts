@@ -142,7 +142,8 @@ export class Runtime {
     const peers = () => peersOf(machine.memberViews(), config.name)
     const settled = () => this.#keeper.settled()
     const isJoining = () => this.#readiness.isJoining
-    const joined = (waiting: Waiting) => this.ready(waiting)
+    // Only `sync()` passes this timeout on to the application.
+    const joined = (waiting: Waiting) => this.ready(waiting, 'sync: joining the cluster')
     return new StateOfNode({
       ...new StateCommands({ commands: this.commands, clock, settled, peers, isJoining, joined }),
       clock,
@@ -171,11 +172,14 @@ export class Runtime {
   }
 
   /** Waits until the node has joined, or `atLeast` members are alive. */
-  ready({ atLeast, ...waiting }: Waiting & { readonly atLeast?: number } = {}): Promise<Ready> {
+  ready(
+    { atLeast, ...waiting }: Waiting & { readonly atLeast?: number } = {},
+    what = 'ready',
+  ): Promise<Ready> {
     return wait({
       clock: this.#parts.clock,
       waiting,
-      what: 'ready',
+      what,
       late: () => this.#lateText(atLeast),
       begin: (settle) => this.#readiness.await(atLeast, settle),
     })

@@ -270,6 +270,9 @@ describe('a node that is still joining', () => {
     const { state } = cluster.start('n4')
     cluster.partition(['n4'])
     expect(await settled(cluster, state.own.set('k', 'v', MOST))).toEqual({ acked: 1, needed: 2 })
-    await expect(settled(cluster, state.sync())).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
+    await expect(settled(cluster, state.sync())).rejects.toMatchObject({
+      code: 'HEARSAY_TIMEOUT',
+      message: expect.stringMatching(/^sync: joining the cluster: not within 5000 ms/),
+    })
   })
 })
