@@ -8,13 +8,16 @@
 // With --state it uses defects of replicated state. Up to 6,000 schedules of `npm run prove:state`
 // must find them, or storms with replicated state if only these check the invariant. The seeds are
 // 1, 2, 3 … as in `npm run storm`. With --quick the seed that is known to find a defect runs first,
-// and any invariant counts: a check of all defects within a minute.
+// and any invariant counts: a check within a minute. It leaves out defects that a test file must find;
+// `--only tests` runs these alone.
 
 import { availableParallelism } from 'node:os'
 import { buildMutants, SOUND } from './mutants/build.ts'
+import { runTests } from './mutants/by-tests.ts'
 import { type Caught, hunt } from './mutants/hunt.ts'
 import type { Hunters, Mutant } from './mutants/mutant.ts'
 import { stateMutants } from './mutants/state-table.ts'
+import { testedStateMutants } from './mutants/state-tests-table.ts'
 import { mutants } from './mutants/table.ts'
 import { progress, wholeWord, word } from './support/lines.ts'
 import { expectWords } from './support/words.ts'
@@ -38,20 +41,21 @@ const STORMS_MAX = 200
 const jobs = wholeWord('jobs', Math.min(2, availableParallelism()))
 const only = word('only', '')
 const isQuick = process.argv.includes('--quick')
-const wanted = (isState ? stateMutants : mutants).filter(({ name }) => only === '' || name === only)
+const table = isState ? [...stateMutants, ...(isQuick ? [] : testedStateMutants)] : mutants
+const wanted = table.filter(({ name, by }) => only === '' || name === only || by === only)
 if (wanted.length === 0) {
-  const names = (isState ? stateMutants : mutants).map(({ name }) => name)
+  const names = table.map(({ name }) => name)
   console.error(`no mutant is called '${only}'; there are: ${names.join(', ')}`)
   process.exit(2)
 }
 
 const startMs = performance.now()
 progress(`compiling ${wanted.length} mutants …`)
-buildMutants([SOUND, ...wanted])
+buildMutants([SOUND, ...wanted.filter(({ by }) => by !== 'tests')])
 const hunts = await inTurns(wanted, huntOne)
 const sound: Caught[] = []
 for (const by of new Set(wanted.map(huntersOf))) {
-  sound.push(await hunt(SOUND, { by, seeds: seedsThatCount(by), aim: undefined }))
+  sound.push(await checkSound(by))
 }
 report()
 
@@ -59,8 +63,16 @@ function huntersOf(mutant: Mutant): Hunters {
   return mutant.by ?? usual
 }
 
+/** Runs the checks that found defects against the core without any. */
+function checkSound(by: Hunters): Promise<Caught> {
+  if (by !== 'tests') return hunt(SOUND, { by, seeds: seedsThatCount(by), aim: undefined })
+  const files = wanted.filter((mutant) => mutant.by === by).map(({ aim }) => aim)
+  return runTests(SOUND, [...new Set(files)])
+}
+
 function huntOne(mutant: Mutant): Promise<Caught> {
   const by = huntersOf(mutant)
+  if (by === 'tests') return runTests(mutant, [mutant.aim])
   const count = by === 'proofs' ? seedsMax : Math.min(STORMS_MAX, seedsMax)
   const all = Array.from({ length: count }, (_, index) => index + 1)
   const seeds = [mutant.seed, ...all.filter((seed) => seed !== mutant.seed)]
@@ -114,7 +126,7 @@ function report(): void {
   const seconds = Math.round((performance.now() - startMs) / 1000)
   const tried = sound.reduce((sum, { storms }) => sum + storms, 0)
   console.log(
-    `${hunts.length - missed.length} of ${hunts.length} mutants caught; ${tried} seeds of the sound core ${verdict}; ${seconds} s`,
+    `${hunts.length - missed.length} of ${hunts.length} mutants caught; ${tried} checks of the sound core ${verdict}; ${seconds} s`,
   )
   process.exitCode = missed.length === 0 && flaw === undefined ? 0 : 1
 }

@@ -41,19 +41,18 @@ function writeSources(mutant: Mutant): void {
   for (const path of ['tsconfig.base.json', 'package.json', 'src/core', 'src/sim']) {
     cpSync(join(root, path), join(home, path), { recursive: true })
   }
-  for (const patch of mutant.patches) apply(patch, mutant.name, home)
+  for (const patch of mutant.patches) {
+    const path = join(home, 'src', 'core', patch.file)
+    writeFileSync(path, patched(readFileSync(path, 'utf8'), patch, mutant.name))
+  }
 }
 
-function apply({ file, find, replace }: Patch, name: string, home: string): void {
-  const path = join(home, 'src', 'core', file)
-  const text = readFileSync(path, 'utf8')
+/** Applies a patch of the mutant `name`; throws unless its text occurs exactly once. */
+export function patched(text: string, { file, find, replace }: Patch, name: string): string {
   const times = text.split(find).length - 1
   if (times !== 1) {
     const cure = 'bring its row in bench/mutants up to date'
     throw new Error(`mutant ${name}: ${file} has this ${times} times, not once; ${cure}:\n${find}`)
   }
-  writeFileSync(
-    path,
-    text.replace(find, () => replace),
-  )
+  return text.replace(find, () => replace)
 }

@@ -24,5 +24,5 @@ export interface Mutant {
   readonly by?: Hunters
 }
 
-/** Tests that can find a defect: storms, storms with replicated state, or `npm run prove:state`. */
-export type Hunters = 'storms' | 'storms of state' | 'proofs'
+/** The checks that can find a defect; `proofs` is `npm run prove:state`, `tests` one test file. */
+export type Hunters = 'storms' | 'storms of state' | 'proofs' | 'tests'

@@ -4,12 +4,13 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { stateMutants } from '../../bench/mutants/state-table.ts'
+import { testedStateMutants } from '../../bench/mutants/state-tests-table.ts'
 import { mutants } from '../../bench/mutants/table.ts'
 import { allCheckers, FLAWS } from '../../src/sim/index.ts'
 
 const core = new URL('../../src/core/', import.meta.url)
 
-const all = [...mutants, ...stateMutants]
+const all = [...mutants, ...stateMutants, ...testedStateMutants]
 
 for (const { name, patches } of all) {
   test(`the text that ${name} replaces occurs in the core once`, () => {
