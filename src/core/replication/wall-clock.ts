@@ -73,11 +73,11 @@ function restampFuture(parts: StateParts): void {
   const ours = state.store.feedsOf(config.name).flatMap((feed) => stampedIn(parts, feed))
   const early = ours.filter(({ stamp }) => isTooFarAhead(stamp, atMs))
   // The next stamps must still be above all that others may have accepted.
-  const accepted = ours
+  const acceptedMs = ours
     .filter(({ stamp }) => !isTooFarAhead(stamp, atMs))
-    .map(({ stamp }) => stamp.ms)
+    .reduce((latest, { stamp }) => Math.max(latest, stamp.ms), 0)
   state.clock.reset({
-    ms: Math.max(atMs, state.receivedStampMs, ...accepted),
+    ms: Math.max(atMs, state.receivedStampMs, acceptedMs),
     counter: COUNTER_MAX,
   })
   early.sort((one, other) => compareStamps(one.stamp, other.stamp))
@@ -87,7 +87,9 @@ function restampFuture(parts: StateParts): void {
     if (stamp === undefined) return
     const { name, generation } = shared.feed
     if (feed !== shared.feed) eraseSlot(parts, key, feed)
-    writeEntry(parts, shared, { key, value: restamped(value, stamp, { name, generation }) })
+    // The write is confirmed already, so no limit may refuse it.
+    const write = { key, value: restamped(value, stamp, { name, generation }) }
+    writeEntry(parts, shared, write, 'restoring')
   }
 }
 

@@ -91,3 +91,20 @@ test('a node restores its values from a disk that still has 21 000 deleted keys'
   cluster.run(minutes(4))
   expect(cluster.shared('b', 'kv')).toEqual(['kept=1'])
 })
+
+test('a write from disk with a future stamp stays when the clock is corrected in a full feed', () => {
+  const cluster = start(1, 626, { durability: 'fsync' })
+  cluster.jumpWall(['a'], minutes(10))
+  cluster.share('a', 'config', 'kept', '1')
+  cluster.run(seconds(1))
+  cluster.crash('a')
+  cluster.restart('a', { wallAheadMs: minutes(10) })
+  const add = { lattice: 'element', kind: 'add' } as const
+  for (let at = 0; at < 10_000; at++) cluster.put('a', 'set', `${at}`, add)
+  for (const id of ['b', 'c']) {
+    cluster.start(id)
+    cluster.join(id, 'a')
+  }
+  cluster.run(seconds(20))
+  for (const id of cluster.living()) expect(cluster.shared(id, 'config')).toEqual(['kept=1'])
+})
