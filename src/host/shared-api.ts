@@ -112,7 +112,7 @@ export interface SlotExplanation {
   readonly hidden: 'failed' | 'left' | 'unknown' | 'returned' | 'restarted' | undefined
   /**
    * Nodes whose slots contain all of this one. Once all members have those, this one can be
-   * removed.
+   * removed. With more than 100 writers, it may name only some of them.
    */
   readonly coveredBy: readonly string[]
   /** For a slot of this node: members that may not have it yet, so that it is kept here. */

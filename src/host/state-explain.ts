@@ -82,7 +82,7 @@ const HIDDEN: Readonly<Record<Hidden, string>> = {
   left: 'that has left',
   unknown: 'that is no member here',
   returned: 'that is back, but has not said yet that it is the same process',
-  restarted: 'that has begun another life since',
+  restarted: 'that has restarted since',
 }
 
 function textOf(value: SlotValue, nowMs: Millis): string {

@@ -27,8 +27,8 @@ import { dropOwnKeys, isKnown } from './unknown-members.ts'
 
 /** Keys that are looked at in one step. */
 const SLICE = 500
-/** Most slots of a key that the others are compared with. */
-const CANDIDATES_MAX = 8
+/** Slots of a key that the others are compared with, unless a caller asks for more. */
+const CANDIDATES = 8
 /** Even if there are too many tombstones, those of the last minute stay. */
 const PRESSED_MS = 60_000
 /** How long forgotten slots stay on disk. */
@@ -143,13 +143,16 @@ function coveredIn(parts: StateParts, row: SlotRow): readonly string[] {
 }
 
 /** The slots that most likely cover others. Trying all pairs of many writers would take seconds. */
-function coveringCandidates({ bytesByFeed, joined }: SlotRow): readonly [string, Uint8Array][] {
+export function coveringCandidates(
+  { bytesByFeed, joined }: SlotRow,
+  count = 0,
+): readonly [string, Uint8Array][] {
   const rank = (bytes: Uint8Array) => Number(joined !== undefined && equalBytes(bytes, joined))
   const sorted = [...bytesByFeed].sort(
     ([key, bytes], [other, theirs]) =>
       rank(theirs) - rank(bytes) || theirs.length - bytes.length || (other > key ? 1 : -1),
   )
-  return sorted.slice(0, CANDIDATES_MAX)
+  return sorted.slice(0, Math.max(count, CANDIDATES))
 }
 
 /** Forgets the slots of a key in these feeds, in one step for readers. */

@@ -124,12 +124,6 @@ export class RumorPool {
     }
   }
 
-  /** Removes everything of a feed. */
-  forget(key: string): void {
-    this.#removeWhere(key, () => true)
-    this.#sendsByFeed.delete(key)
-  }
-
   clear(): void {
     this.#itemsByFeed.clear()
     this.#sendsByFeed.clear()
