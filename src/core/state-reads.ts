@@ -74,7 +74,7 @@ function sharedItemsOf(
 
 function statsOf(parts: Parts): StateStats {
   const { store, rumors, owned, shared, slots, leases, clock, stability, ahead } = parts.state
-  const { missing, missingCount } = parts.state.counted
+  const { removable, missingCount } = parts.state.counted
   let ownTombstones = 0
   for (const { replica } of store.feeds) ownTombstones += replica.tombstones
   return {
@@ -97,7 +97,7 @@ function statsOf(parts: Parts): StateStats {
     leasesHidden: leases.hidden,
     tombstones: tombstonesOf(parts),
     sweepWaitsFor: agreementViewOf(parts)?.waitingFor.length ?? 0,
-    waitingFor: missing.slice(0, NAMED_MAX),
+    waitingFor: removable.slice(0, NAMED_MAX),
     gone: missingCount,
     adoptionsStuck: 0,
     stampsAheadMs: ahead.at(parts.now),

@@ -36,6 +36,7 @@ export interface StateCommandsParts {
 
 /** The default time to wait for members. */
 const WAIT_MS = 5000
+const REMOVE_HINT = '; failed members still count: remove those that will not return'
 
 export class StateCommands implements StateAsker {
   readonly #parts: StateCommandsParts
@@ -60,7 +61,8 @@ export class StateCommands implements StateAsker {
     const { synced, needed } = await this.#parts.commands.ask(command, 'synced', { signal })
     if (synced >= needed) return { synced, needed }
     const text = `sync: caught up with ${synced} of ${needed} members in ${timeoutMs} ms`
-    throw new HearsayError('HEARSAY_TIMEOUT', `${text}; ${this.#whyFewer(needed)}`)
+    const hint = peers === 'majority' && this.#parts.peers() < needed ? REMOVE_HINT : ''
+    throw new HearsayError('HEARSAY_TIMEOUT', `${text}; ${this.#whyFewer(needed)}${hint}`)
   }
 
   /** Waits until this node has joined. Returns what is left of the time. */

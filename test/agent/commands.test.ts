@@ -160,7 +160,7 @@ test('remove asks for confirmation, and exits with 1 for an alive and 6 for an u
   expect(agent.world.rowByName.has('dan')).toBe(false)
 })
 
-test('remove accepts the names in kv stats that are known only from their writes', async () => {
+test('remove accepts the names in kv stats that are not in the member table', async () => {
   await using agent = await startAmongOthers()
   agent.world.state.waitingFor = ['dan', "ghost's"]
   const { out, err } = await agent.ask('kv stats', terminal)
@@ -168,9 +168,7 @@ test('remove accepts the names in kv stats that are known only from their writes
   expect(err).toContain("dan and ghost's; if one will not return: hearsay remove dan")
   expect((await agent.ask('kv stats -o name')).out).toBe("dan\nghost's\n")
   const asked = await agent.ask(['remove', "ghost's", '--dry-run'])
-  expect(asked.out).toBe(
-    "would remove ghost's, which is not a member, and known only from state that it wrote\n",
-  )
+  expect(asked.out).toBe("would remove ghost's, which is absent, and still counts for majorities\n")
   expect((await agent.ask(['remove', "ghost's", '--yes'])).exit).toBe(0)
 })
 

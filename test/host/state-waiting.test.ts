@@ -276,3 +276,13 @@ describe('a node that is still joining', () => {
     })
   })
 })
+
+test('after half of the members were killed, sync() names the way out', async () => {
+  await using cluster = await simCluster({ nodes: 4, seed: 84 })
+  for (const name of ['n3', 'n4']) cluster.crash(name)
+  await cluster.run(60_000)
+  const node = cluster.node('n1')
+  await expect(settled(cluster, node.state.sync())).rejects.toThrow('remove those that will not')
+  for (const name of node.state.stats().waitingFor) await node.remove(name)
+  expect(await settled(cluster, node.state.sync())).toEqual({ synced: 1, needed: 1 })
+})

@@ -28,7 +28,9 @@ export const remove: RunCommand = async (context) => {
   }
   const done = await client.ask('remove', { param: name })
   const text = () =>
-    print.line(`removed ${shown} at this agent; other members remove it by themselves later`)
+    print.line(
+      `removed ${shown} at this agent; other members remove it by themselves later, if most members are alive`,
+    )
   print.answer({ kind: done.kind, body: done, names: [name], text })
   return exits.done
 }
@@ -39,6 +41,6 @@ async function statusOf(name: string, client: AgentClient): Promise<string> {
   const [member] = members
   if (member !== undefined) return member.status
   const { waitingFor } = await client.ask('stateStats')
-  if (waitingFor.includes(name)) return 'not a member, and known only from state that it wrote'
+  if (waitingFor.includes(name)) return 'absent, and still counts for majorities'
   return (await askAbout('member', name, client)).member.status
 }

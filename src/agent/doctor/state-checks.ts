@@ -97,7 +97,7 @@ function refusals(metrics: StateFacts['metrics']): readonly Finding[] {
 
 /**
  * Reports tombstones that may wait forever. No member is evicted while as many are gone as are
- * present, and a name that no member ever had cannot return.
+ * present.
  */
 function waiting({ metrics, members, waitingFor }: StateFacts): readonly Finding[] {
   const [first] = waitingFor
@@ -107,12 +107,12 @@ function waiting({ metrics, members, waitingFor }: StateFacts): readonly Finding
   const names = new Set(members.map(({ name }) => name))
   const unknown = waitingFor.filter((name) => !names.has(name))
   if (!isMost && unknown.length === 0) return []
-  const fix = `if it will not return: hearsay remove ${pasted(unknown[0] ?? first)}; hearsay kv stats -o name lists all of them`
+  const fix = `if it will not return: hearsay remove ${pasted(unknown[0] ?? first)} at each member; hearsay kv stats -o name lists all of them`
   const shown = (some: readonly string[]) => listed(some.map((name) => visible(name)))
   if (isMost) {
-    const message = `tombstones are kept, because half of the members or more are absent: ${shown(waitingFor)}`
+    const message = `majorities fail and tombstones are kept, because half of the members or more are absent: ${shown(waitingFor)}`
     return [warning('waiting', message, fix)]
   }
-  const message = `tombstones are kept for names that are not members and known only from their writes: ${shown(unknown)}`
+  const message = `tombstones are kept for absent members of which this one has no record: ${shown(unknown)}`
   return [note('waiting', message, fix)]
 }

@@ -46,7 +46,7 @@ export function updateCounted(parts: StateParts): void {
 /** Removes a member from the count; false if this node holds nothing of it. */
 export function removeCounted(parts: StateParts, name: string): boolean {
   const { counted, store } = parts.state
-  const isMissing = counted.missing.includes(name)
+  const isMissing = counted.removable.includes(name)
   counted.remove(name)
   if (isMissing) reportEvicted(parts, name, 'removed')
   return isMissing || store.feedsOf(name).length > 0
@@ -115,5 +115,5 @@ export function receiveMissing(
   updateCounted(parts)
   if (asks) return sendMissing(parts, from)
   const { living } = state.counted
-  state.counted.raise(living.size + missing.filter((name) => !living.has(name)).length)
+  state.counted.raise(living.size + missing.filter((name) => !living.has(name)).length, missing)
 }

@@ -9,10 +9,14 @@ export interface FailedMember {
   readonly sinceMs: number
 }
 
+const PLACEHOLDERS_MAX = 10_000
+
 export class CountedMembers {
   #living = new Set<string>()
   /** The latest failures first. */
   #gone: readonly FailedMember[] = []
+  /** Names for missing members that `#gone` lacks: new failures, reported names, placeholders. */
+  #otherNames: readonly string[] = []
   #size = 1
   /** Since when fewer members than `size` are alive. */
   #fewerMs = Number.POSITIVE_INFINITY
@@ -45,6 +49,12 @@ export class CountedMembers {
     return this.#gone.slice(0, this.missingCount).map(({ name }) => name)
   }
 
+  /** A name for each missing member, by which an operator can remove it. */
+  get removable(): readonly string[] {
+    const others = this.#otherNames.filter((name) => !this.#living.has(name))
+    return [...new Set([...this.missing, ...others])].slice(0, this.missingCount)
+  }
+
   /** Whether all members are alive. If not, one may return with writes that no other has. */
   get isComplete(): boolean {
     return this.#living.size >= this.#size
@@ -64,6 +74,8 @@ export class CountedMembers {
   ): void {
     this.#age(nowMs, keepMs)
     if (!this.#living.delete(name)) return
+    const others = this.#otherNames.filter((one) => one !== name).slice(0, this.#size)
+    this.#otherNames = hasLeft ? others : [name, ...others]
     if (hasLeft) this.#size--
     this.#age(nowMs, keepMs)
   }
@@ -77,9 +89,14 @@ export class CountedMembers {
     readonly keepMs: number
   }): void {
     const { living, gone, left, nowMs, keepMs } = at
+    // A missing member may count for longer than membership remembers it.
+    const forgotten = new Map(this.#gone.slice(0, this.missingCount).map((one) => [one.name, one]))
+    for (const name of forgotten.keys())
+      if (living.has(name) || left.has(name)) forgotten.delete(name)
+    for (const { name } of gone) forgotten.delete(name)
     for (const name of this.#living) if (left.has(name)) this.#size--
     this.#living = new Set(living)
-    this.#gone = [...gone].sort((one, other) => other.sinceMs - one.sinceMs)
+    this.#gone = [...gone, ...forgotten.values()].sort((one, other) => other.sinceMs - one.sinceMs)
     this.#age(nowMs, keepMs)
   }
 
@@ -89,13 +106,17 @@ export class CountedMembers {
   }
 
   /** Raises the size to that of another member: a node that has just started cannot know it. */
-  raise(size: number): void {
+  raise(size: number, missing: readonly string[] = []): void {
     this.#size = Math.max(this.#size, size)
+    const length = Math.min(this.#size - 1, PLACEHOLDERS_MAX)
+    const placeholders = Array.from({ length }, (_, at) => `unknown-${at + 1}`)
+    this.#otherNames = [...missing, ...placeholders]
   }
 
   /** Removes a failed member that will not return, as an operator says. */
   remove(name: string): void {
-    if (this.missing.includes(name)) this.#size--
+    if (this.removable.includes(name)) this.#size--
+    this.#otherNames = this.#otherNames.filter((one) => one !== name)
     this.#gone = this.#gone.filter((one) => one.name !== name)
   }
 }

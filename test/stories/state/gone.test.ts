@@ -151,3 +151,52 @@ story('after a deployment without goodbyes a majority is one of the new members'
   expect(write.outcome).toMatchObject({ kind: 'acknowledged', needed: 3 })
   expect(read.outcome).toMatchObject({ kind: 'synced', synced: 2, needed: 2 })
 })
+
+/** Kills three of five members, so that the other two have no majority. */
+function killMost(cluster: Cluster): void {
+  cluster.run(seconds(10))
+  for (const id of ['c', 'd', 'e']) cluster.crash(id, 'silent')
+  cluster.run(minutes(2))
+}
+
+/** Removes all names that a member waits for, which must give it a majority. Returns the names. */
+function removeMissing(cluster: Cluster, id: string): readonly string[] {
+  const { waitingFor } = cluster.stats(id)
+  for (const name of waitingFor) expect(cluster.remove(id, name).outcome).toEqual({ kind: 'ok' })
+  const read = cluster.command(id, { kind: 'state-sync', peers: 'majority', timeoutMs: 2000 })
+  cluster.run(seconds(3))
+  expect(read.outcome).toEqual({ kind: 'synced', synced: 1, needed: 1 })
+  return waitingFor.toSorted()
+}
+
+story('members that failed days ago still count, until an operator removes them', ({ start }) => {
+  const cluster = start({ members: 5, seed: 554, doubted: false })
+  cluster.share('a', 'kv', 'x', '1')
+  killMost(cluster)
+  for (const id of cluster.living()) cluster.leap(id, minutes(48 * 60))
+  cluster.run(minutes(5))
+  cluster.crash('b')
+  cluster.run(minutes(1))
+  cluster.start('new')
+  cluster.join('new', 'a')
+  cluster.run(minutes(1))
+  for (const id of ['a', 'new']) expect(removeMissing(cluster, id)).toHaveLength(3)
+})
+
+story('removing failed members lowers the size of a cluster without any state', ({ start }) => {
+  const cluster = start({ members: 5, seed: 555 })
+  killMost(cluster)
+  expect(removeMissing(cluster, 'a')).toEqual(['c', 'd', 'e'])
+})
+
+story('missing members have placeholders if only their number is on disk', ({ start }) => {
+  const cluster = start({ members: 5, seed: 556, durability: 'fsync' })
+  cluster.share('a', 'kv', 'x', '1')
+  killMost(cluster)
+  for (const id of ['a', 'b']) cluster.crash(id)
+  for (const id of ['a', 'b']) cluster.restart(id)
+  cluster.join('b', 'a')
+  cluster.run(minutes(1))
+  expect(cluster.remove('a', 'typo').outcome).toEqual({ kind: 'unknown' })
+  expect(removeMissing(cluster, 'a')).toEqual(['unknown-1', 'unknown-2', 'unknown-3'])
+})
