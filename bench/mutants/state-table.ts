@@ -415,7 +415,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'today(parts) >= day',
       },
     ],
-    seed: 165,
+    seed: 180,
   },
   {
     name: 'disk-forgets-first',
