@@ -184,8 +184,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/disk-records.ts',
-        find: 'for (const feed of feeds) restoreShared(parts, feed)',
-        replace: 'for (const feed of feeds.slice(1)) restoreShared(parts, feed)',
+        find: 'for (const feed of feeds) if',
+        replace: 'for (const feed of feeds.slice(1)) if',
       },
     ],
     seed: 2,
@@ -378,20 +378,6 @@ export const stateMutants: readonly Mutant[] = [
     isRare: true,
   },
   {
-    name: 'disk-keeps-no-deletions',
-    defect: 'replaces a deletion on disk while the deleted value is there',
-    aim: 'resurrection',
-    patches: [
-      {
-        file: 'replication/forgetting.ts',
-        find: 'deletions: deletions ?? before?.deletions,',
-        replace: 'deletions: deletions && undefined,',
-      },
-    ],
-    seed: 5439,
-    isRare: true,
-  },
-  {
     name: 'minority-forgets',
     defect: 'lets the smaller side of a partition count itself as the whole cluster',
     aim: 'lost',
@@ -416,18 +402,5 @@ export const stateMutants: readonly Mutant[] = [
       },
     ],
     seed: 180,
-  },
-  {
-    name: 'disk-forgets-first',
-    defect: 'deletes from disk at once what it has forgotten',
-    aim: 'resurrection',
-    patches: [
-      {
-        file: 'replication/forgetting.ts',
-        find: 'if (atMs + ON_DISK_MS > agreedMs || slots.find(key) !== undefined) continue',
-        replace: 'if (atMs > parts.now || agreedMs < 0) continue',
-      },
-    ],
-    seed: 1023,
   },
 ]

@@ -13,7 +13,7 @@ import { moveTo } from './moving.ts'
 import { done, type Parts } from './parts.ts'
 import { remove } from './removing.ts'
 import { fetchState } from './replication/catching-up.ts'
-import { restore, restoreOwnFeeds } from './replication/disk-records.ts'
+import { restore, restoreFeeds } from './replication/disk-records.ts'
 import { generationBegun } from './replication/generations.ts'
 import { deleteOwn, setOwn } from './replication/own-keys.ts'
 import { finishWrite } from './replication/quorum.ts'
@@ -50,7 +50,7 @@ export const perform: Perform = {
 
   start(parts, _command, id) {
     start(parts)
-    restoreOwnFeeds(parts)
+    restoreFeeds(parts)
     done(parts, id, DONE)
   },
 

@@ -25,7 +25,7 @@ import { endLeaveIfSent } from './leaving.ts'
 import { isOutside } from './networks.ts'
 import { drop, type Parts, type Timer } from './parts.ts'
 import { handlePause, probeIndirectly } from './probing.ts'
-import { writeOwnFeeds } from './replication/disk-records.ts'
+import { writeFeeds } from './replication/disk-records.ts'
 import { retryAllEarlyFeeds } from './replication/early-feeds.ts'
 import { keepMs } from './replication/member-changes.ts'
 import { noteOverload } from './replication/tasks.ts'
@@ -77,7 +77,7 @@ export class Core implements Machine, Reads {
       take(parts, input)
     }
     endLeaveIfSent(parts)
-    writeOwnFeeds(parts)
+    writeFeeds(parts)
     parts.outbox.flush(parts.effects)
     return parts.effects
   }

@@ -28,7 +28,7 @@ export {
   type Tunables,
 } from './config.ts'
 export { Core } from './core.ts'
-export { Book, type KeptStream } from './disk/book.ts'
+export { Book, type KeptCopy, type KeptStream } from './disk/book.ts'
 export { encodeFrame } from './disk/frames.ts'
 export { type DiskOwner, encodeRecord, type KeptEntry } from './disk/records.ts'
 export { type Recovery, recover } from './disk/recovery.ts'

@@ -78,7 +78,7 @@ export interface NodeOptions extends Partial<Tunables> {
    * error, at most 30 lines a minute for all nodes of the process.
    */
   readonly logger?: LoggerOption | undefined
-  /** A folder that keeps this node's own state over restarts. Needs `name`. */
+  /** A folder that keeps this node's own keys and all shared values over restarts. Needs `name`. */
   readonly state?: StateOptions | undefined
   /** How long `leave` may take. Default 5000. */
   readonly leaveTimeoutMs?: number | undefined
@@ -86,7 +86,7 @@ export interface NodeOptions extends Partial<Tunables> {
   readonly signal?: AbortSignal | undefined
 }
 
-/** Where and how safely a node keeps its own state. */
+/** Where and how safely a node keeps its state. */
 export interface StateOptions {
   /** A folder for this node alone; created if it does not exist. */
   readonly dataDir: string

@@ -1,4 +1,4 @@
-// The interface between a node and the disk for its own state. `node/` implements it.
+// The interface between a node and the disk for its state. `node/` implements it.
 
 import type { Book, DiskJob, Durability, Kept } from '../core/index.ts'
 

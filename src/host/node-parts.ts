@@ -44,7 +44,7 @@ export interface NodeParts {
   /** Aborting closes the node. */
   readonly signal?: AbortSignal | undefined
   readonly bindContext?: BindContext | undefined
-  /** The disk for its own state, if it has one. */
+  /** The disk for its state, if it has one. */
   readonly opened?: OpenedDisk | undefined
   /** Checks the application's merge functions with the values that they meet. */
   readonly isDevelopment?: boolean | undefined

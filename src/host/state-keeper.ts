@@ -1,4 +1,4 @@
-// Keeps a node's own state on its disk: writes the core's records in groups, tells the core when a
+// Keeps a node's state on its disk: writes the core's records in groups, tells the core when a
 // new generation is on disk, and lets writes wait until they are as durable as promised. If the
 // disk fails, waiting writes reject with an error code; the node continues, logs the problem and
 // tries again. `core/disk/scribe.ts` decides when to write.

@@ -1,4 +1,4 @@
-// The folder in which a node stores its own state. Creates it, locks it for this process, reads
+// The folder in which a node stores its state. Creates it, locks it for this process, reads
 // what earlier generations have left, and stores the next generation before other members can
 // receive its data. The core parses the file (`core/disk/recovery.ts`). A file that cannot be the
 // node's own is refused and left unchanged.
@@ -29,8 +29,8 @@ export interface DataFolderOptions {
 }
 
 const FILE = 'hearsay.state'
-/** Many times the limit of a node's state, so a larger file is not one of hearsay. */
-const FILE_BYTES_MAX = 256 * 1_048_576
+/** More than the largest store with its log, so a larger file is not one of hearsay. */
+const FILE_BYTES_MAX = 1024 * 1_048_576
 
 /**
  * Opens a folder and begins a generation in it. Rejects with `HEARSAY_DATA_DIR`, whose reason is

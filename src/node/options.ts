@@ -45,7 +45,7 @@ export interface Plan {
   readonly core: Omit<CoreOptions, 'name' | 'advertise'>
 }
 
-/** Where and how a node stores its own state. */
+/** Where and how a node stores its state. */
 export interface StatePlan {
   readonly dataDir: string
   readonly durability: Durability

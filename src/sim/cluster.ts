@@ -46,7 +46,7 @@ export interface ClusterOptions {
   readonly options?: MemberOptions
   /** Most notices kept for each member, for tests to read; 5,000 by default. */
   readonly toldMax?: number
-  /** Gives members a virtual disk for their own state, with this durability; none by default. */
+  /** Gives members a virtual disk for their state, with this durability; none by default. */
   readonly durability?: Durability | undefined
   /** Called with each observation, before the checkers. */
   readonly onObservation?: (observation: Observation) => void

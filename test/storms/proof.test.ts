@@ -16,7 +16,7 @@ for (let slice = 0; slice < SLICES; slice++) {
   })
 }
 
-test.each([137, 931, 1763, 4407, 4936, 9881, 19828, 42815, 50962, 105348, 236150, 411938])(
+test.each([137, 931, 1763, 4407, 4936, 9881, 19828, 24637, 42815, 50962, 105348, 236150, 411938])(
   'schedule %i, in which members remove each other, holds',
   (seed) => expect(proveSchedule(seed).flaw).toBeUndefined(),
 )

@@ -1,10 +1,11 @@
-// The contents of a node's state file: the node's own feeds of all process runs, built from the
-// records of the file. The next run starts from it, and a shorter file can be written from it. It
+// The contents of a node's state file: its own feeds of all process runs, and copies of the shared
+// feeds of other members. The next run starts from it, and a shorter file can be written from it. It
 // does no I/O.
 
 import { concatAll, EMPTY } from '../base/bytes.ts'
-import { OWN_CHANNEL } from '../state/feed-id.ts'
+import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import {
+  type CopyRecord,
   DISK_FORMAT,
   type DiskOwner,
   type DiskRecord,
@@ -20,6 +21,13 @@ export interface KeptStream extends KeptFeedId {
   readonly gcFloor: number
   /** Ascending by version. */
   readonly entries: readonly KeptEntry[]
+  /** Since this day, counted from 1970, it has no entries. */
+  readonly emptyDay?: number | undefined
+}
+
+/** The copy of a shared feed of another member. */
+export interface KeptCopy extends KeptStream {
+  readonly name: string
 }
 
 /** The state from disk with which a process run starts. */
@@ -32,11 +40,15 @@ export interface Kept {
   readonly company: number
   /** The feeds of earlier runs, oldest first. */
   readonly streams: readonly KeptStream[]
+  /** The shared feeds of other members, if there are any. */
+  readonly copies?: readonly KeptCopy[]
 }
 
 interface DiskFeed extends KeptFeedId {
+  readonly name: string
   base: number
   gcFloor: number
+  emptyDay?: number | undefined
   readonly entryByKey: Map<string, KeptEntry>
 }
 
@@ -63,15 +75,21 @@ export class Book {
     return this.#ceilingMs
   }
 
-  /** All feeds, ascending by generation. */
+  /** All feeds of this node, ascending by generation. */
   get streams(): readonly KeptStream[] {
+    return this.#feedsOf((name) => name === this.owner.name).map(({ name: _, ...feed }) => feed)
+  }
+
+  #feedsOf(isWanted: (name: string) => boolean): readonly KeptCopy[] {
     return [...this.#feedById.values()]
+      .filter(({ name }) => isWanted(name))
       .sort((one, other) => one.generation - other.generation || one.channel - other.channel)
       .map(({ entryByKey, ...feed }) => ({ ...feed, entries: sorted(entryByKey.values()) }))
   }
 
   /** Applies one more record of the file. The head is applied by the constructor. */
   apply(record: DiskRecord): void {
+    if ('copy' in record) return this.#applyToCopy(record)
     switch (record.record) {
       case 'entry': {
         const { record: _, channel, generation, ...entry } = record
@@ -80,7 +98,7 @@ export class Book {
       case 'reach':
         return raise(this.#feed(record), record)
       case 'done':
-        this.#feedById.delete(idOf(record))
+        this.#feedById.delete(idOf(record, this.owner.name))
         break
       case 'clock':
         this.#ceilingMs = Math.max(this.#ceilingMs, record.ceilingMs)
@@ -93,6 +111,19 @@ export class Book {
     }
   }
 
+  #applyToCopy(record: CopyRecord): void {
+    const { name, generation } = record.copy
+    const feed = this.#feed({ channel: SHARED_CHANNEL, generation }, name)
+    if (record.record === 'slot') feed.entryByKey.set(record.entry.key, record.entry)
+    else if (record.record === 'forgotten') feed.entryByKey.delete(record.key)
+    else if (record.record === 'dropped') this.#feedById.delete(idOf(feed, name))
+    else {
+      feed.base = record.base
+      feed.gcFloor = record.gcFloor
+      feed.emptyDay = record.emptyDay
+    }
+  }
+
   /** Starts a process run with a new generation. */
   beginLife(wallMs: number): Kept {
     const [company, streams] = [this.#clusterSize, this.streams]
@@ -100,7 +131,8 @@ export class Book {
     const now = Math.max(0, Math.floor(wallMs))
     this.#generation = Math.max(this.#generation + 1, now)
     this.#ceilingMs = ceilingAbove({ wallMs: now, clockMs: this.#ceilingMs })
-    return { generation: this.#generation, ...before }
+    const copies = this.#feedsOf((name) => name !== this.owner.name)
+    return { generation: this.#generation, ...before, ...(copies.length > 0 && { copies }) }
   }
 
   /** Writes a new file, without overwritten and expired entries. */
@@ -110,12 +142,8 @@ export class Book {
       parts.push(encodeRecord({ record: 'company', members: this.#clusterSize }))
     for (const feed of this.#feedById.values()) {
       dropExpired(feed, wallMs)
-      const { channel, generation, base, gcFloor } = feed
-      const id = { channel, generation }
-      for (const entry of feed.entryByKey.values()) {
-        parts.push(encodeRecord({ record: 'entry', ...id, ...entry }))
-      }
-      parts.push(encodeRecord({ record: 'reach', ...id, base, gcFloor }))
+      for (const one of recordsOf(feed, feed.name === this.owner.name))
+        parts.push(encodeRecord(one))
     }
     return concatAll(parts)
   }
@@ -127,14 +155,14 @@ export class Book {
   }
 
   /** Finds or adds a feed. */
-  #feed({ channel, generation }: KeptFeedId): DiskFeed {
-    const id = idOf({ channel, generation })
+  #feed({ channel, generation }: KeptFeedId, name = this.owner.name): DiskFeed {
+    const id = idOf({ channel, generation }, name)
     const feed = this.#feedById.get(id) ?? {
-      ...{ channel, generation, base: 0, gcFloor: 0 },
+      ...{ name, channel, generation, base: 0, gcFloor: 0 },
       entryByKey: new Map<string, KeptEntry>(),
     }
     this.#feedById.set(id, feed)
-    this.#generation = Math.max(this.#generation, generation)
+    if (name === this.owner.name) this.#generation = Math.max(this.#generation, generation)
     return feed
   }
 }
@@ -157,8 +185,21 @@ export function isCeilingNear(
   return ceilingMs < wallMs + AHEAD_MS / 2 || ceilingMs <= clockMs
 }
 
-function idOf({ channel, generation }: KeptFeedId): string {
-  return `${channel} ${generation}`
+/** The records from which a feed is read again. */
+function* recordsOf(feed: DiskFeed, isOurs: boolean): Generator<KeptRecord> {
+  const { name, channel, generation, base, gcFloor, emptyDay } = feed
+  const copy = { name, generation }
+  for (const entry of sorted(feed.entryByKey.values())) {
+    if (isOurs && entry.version <= base) yield { record: 'entry', channel, generation, ...entry }
+    else yield { record: 'slot', copy, entry }
+  }
+  if (isOurs && emptyDay === undefined)
+    yield { record: 'reach', channel, generation, base, gcFloor }
+  else yield { record: 'seen', copy, base, gcFloor, emptyDay }
+}
+
+function idOf({ channel, generation }: KeptFeedId, name: string): string {
+  return `${channel} ${generation} ${name}`
 }
 
 function sorted(entries: Iterable<KeptEntry>): readonly KeptEntry[] {
@@ -166,8 +207,6 @@ function sorted(entries: Iterable<KeptEntry>): readonly KeptEntry[] {
 }
 
 function put(feed: DiskFeed, entry: KeptEntry): void {
-  // Deleted first, so that the map stays sorted by version.
-  feed.entryByKey.delete(entry.key)
   feed.entryByKey.set(entry.key, entry)
   feed.base = Math.max(feed.base, entry.version)
 }

@@ -1,7 +1,6 @@
 // The frame of each record in a state file: the length of the payload (32 bits), a CRC-32C of type
 // and payload (32 bits), the type (one byte), the payload. records.ts encodes the payloads.
 
-import { concat } from '../base/bytes.ts'
 import { crc32c } from '../wire/crc32.ts'
 
 /** Length, checksum and type. */
@@ -16,12 +15,16 @@ export interface Frame {
 
 /** Encodes one frame; several may follow each other. `type` is 1 … 255. */
 export function encodeFrame({ type, payload }: Frame): Uint8Array {
-  const body = concat(Uint8Array.of(type), payload)
-  return concat(u32(payload.length), u32(crc32c(body)), body)
+  const bytes = new Uint8Array(FRAME_HEAD_BYTES + payload.length)
+  bytes[8] = type
+  bytes.set(payload, FRAME_HEAD_BYTES)
+  writeU32(bytes, 0, payload.length)
+  writeU32(bytes, 4, crc32c(bytes, 8))
+  return bytes
 }
 
-function u32(value: number): Uint8Array {
-  return Uint8Array.of(value >>> 24, value >>> 16, value >>> 8, value)
+function writeU32(bytes: Uint8Array, at: number, value: number): void {
+  for (let i = 0; i < 4; i++) bytes[at + i] = value >>> (24 - 8 * i)
 }
 
 function readU32(bytes: Uint8Array, at: number): number {

@@ -9,18 +9,27 @@
 //   5 clock    limit for stamps
 //   6 life     generation
 //   7 company  cluster size
+//
+// Since format 2, with a copy being the name and generation of any shared feed:
+//
+//    8 group      number of following records that count only together
+//    9 slot       copy, then as an entry from its version on
+//   10 seen       copy, base, GC version, day since which it is empty + 1, or 0
+//   11 forgotten  copy, key
+//   12 dropped    copy
 
 import { ByteReader, type ByteWriter, borrowWriter, EMPTY } from '../base/bytes.ts'
 import { readBytes, writeBytes, writeText } from '../base/sized.ts'
 import { decodeUtf8 } from '../base/text.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
+import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import { LABEL_BYTES_MAX, NAME_BYTES_MAX } from '../wire/limits.ts'
 import { entryBytesMax, KEY_BYTES_MAX } from '../wire/state-limits.ts'
 import type { EntryKind } from '../wire/state-parts.ts'
 import { encodeFrame, type Frame } from './frames.ts'
 
 /** The version of the format. It rises when earlier releases cannot read the file any more. */
-export const DISK_FORMAT = 1
+export const DISK_FORMAT = 2
 
 /** The cluster and the member to which a state file belongs. */
 export interface DiskOwner {
@@ -45,6 +54,27 @@ export interface KeptFeedId {
   readonly generation: number
 }
 
+/** Identifies the copy of a shared feed of any member. */
+export interface CopyId {
+  readonly name: string
+  readonly generation: number
+}
+
+/** A change of the copy of a shared feed. */
+export type CopyRecord = {
+  readonly copy: CopyId
+} /** Unlike an entry, a slot says nothing about earlier versions. */ & (
+  | { readonly record: 'slot'; readonly entry: KeptEntry }
+  | {
+      readonly record: 'seen'
+      readonly base: number
+      readonly gcFloor: number
+      readonly emptyDay: number | undefined
+    }
+  | { readonly record: 'forgotten'; readonly key: string }
+  | { readonly record: 'dropped' }
+)
+
 /** The records that the core gives to its host, which stores them in this order. */
 export type KeptRecord =
   | (KeptFeedId & KeptEntry & { readonly record: 'entry' })
@@ -62,6 +92,9 @@ export type KeptRecord =
   | { readonly record: 'company'; readonly members: number }
   /** A new generation. When it is on disk, the host answers with the command `life`. */
   | { readonly record: 'life'; readonly generation: number }
+  /** The next `count` records count only if all of them are on disk. */
+  | { readonly record: 'group'; readonly count: number }
+  | CopyRecord
 
 export type DiskRecord =
   | KeptRecord
@@ -72,7 +105,20 @@ export type DiskRecord =
       readonly ceilingMs: number
     })
 
-const TYPES = { head: 1, entry: 2, reach: 3, done: 4, clock: 5, life: 6, company: 7 } as const
+const TYPES = {
+  head: 1,
+  entry: 2,
+  reach: 3,
+  done: 4,
+  clock: 5,
+  life: 6,
+  company: 7,
+  group: 8,
+  slot: 9,
+  seen: 10,
+  forgotten: 11,
+  dropped: 12,
+} as const
 const KIND_NUMBER = { set: 0, deleted: 1, expired: 2 } as const
 const KINDS: readonly EntryKind[] = ['set', 'deleted', 'expired']
 const HAS_END = 4
@@ -88,6 +134,7 @@ export function encodeRecord(record: DiskRecord): Uint8Array {
 }
 
 function writePayload(writer: ByteWriter, record: DiskRecord): void {
+  if ('copy' in record) return writeCopy(writer, record)
   switch (record.record) {
     case 'head':
       writeVarint(writer, record.format)
@@ -95,6 +142,7 @@ function writePayload(writer: ByteWriter, record: DiskRecord): void {
       writeText(writer, record.name)
       return writeNumbers(writer, record.generation, record.ceilingMs)
     case 'entry':
+      writeNumbers(writer, record.channel, record.generation)
       return writeEntry(writer, record)
     case 'reach':
       writeNumbers(writer, record.channel, record.generation)
@@ -107,12 +155,24 @@ function writePayload(writer: ByteWriter, record: DiskRecord): void {
       return writeVarint(writer, record.generation)
     case 'company':
       return writeVarint(writer, record.members)
+    case 'group':
+      return writeVarint(writer, record.count)
   }
 }
 
-function writeEntry(writer: ByteWriter, entry: KeptFeedId & KeptEntry): void {
-  const { channel, generation, version, kind, key, value, endsMs } = entry
-  writeNumbers(writer, channel, generation, version)
+function writeCopy(writer: ByteWriter, record: CopyRecord): void {
+  writeText(writer, record.copy.name)
+  writeVarint(writer, record.copy.generation)
+  if (record.record === 'slot') writeEntry(writer, record.entry)
+  if (record.record === 'forgotten') writeText(writer, record.key)
+  if (record.record === 'seen') {
+    writeNumbers(writer, record.base, record.gcFloor, (record.emptyDay ?? -1) + 1)
+  }
+}
+
+function writeEntry(writer: ByteWriter, entry: KeptEntry): void {
+  const { version, kind, key, value, endsMs } = entry
+  writeVarint(writer, version)
   writer.u8(KIND_NUMBER[kind] + (endsMs === undefined ? 0 : HAS_END))
   writeText(writer, key)
   if (endsMs !== undefined) writeVarint(writer, endsMs)
@@ -141,23 +201,45 @@ const READERS: Readonly<Record<number, (reader: ByteReader) => DiskRecord>> = {
     generation: readTime(reader),
     ceilingMs: readTime(reader),
   }),
-  [TYPES.entry]: readEntry,
-  [TYPES.reach]: readReach,
+  [TYPES.entry]: (reader) => {
+    const id = readFeedId(reader)
+    return { record: 'entry', ...id, ...readEntry(reader, id.channel) }
+  },
+  [TYPES.reach]: (reader) => ({ record: 'reach', ...readFeedId(reader), ...readReach(reader) }),
   [TYPES.done]: (reader) => ({ record: 'done', ...readFeedId(reader) }),
   [TYPES.clock]: (reader) => ({ record: 'clock', ceilingMs: readTime(reader) }),
   [TYPES.life]: (reader) => ({ record: 'life', generation: readTime(reader) }),
   [TYPES.company]: (reader) => ({ record: 'company', members: readVarint(reader) }),
+  [TYPES.group]: (reader) => ({ record: 'group', count: readVarint(reader) }),
+  [TYPES.slot]: (reader) => ({
+    record: 'slot',
+    copy: readCopyId(reader),
+    entry: readEntry(reader, SHARED_CHANNEL),
+  }),
+  [TYPES.seen]: (reader) => {
+    const [copy, reach, day] = [readCopyId(reader), readReach(reader), readVarint(reader)]
+    return { record: 'seen', copy, ...reach, emptyDay: day === 0 ? undefined : day - 1 }
+  },
+  [TYPES.forgotten]: (reader) => ({
+    record: 'forgotten',
+    copy: readCopyId(reader),
+    key: readText(reader, KEY_BYTES_MAX),
+  }),
+  [TYPES.dropped]: (reader) => ({ record: 'dropped', copy: readCopyId(reader) }),
+}
+
+function readCopyId(reader: ByteReader): CopyId {
+  return { name: readText(reader, NAME_BYTES_MAX), generation: readTime(reader) }
 }
 
 function readFeedId(reader: ByteReader): KeptFeedId {
   return { channel: readVarint(reader), generation: readTime(reader) }
 }
 
-function readReach(reader: ByteReader): DiskRecord {
-  const id = readFeedId(reader)
+function readReach(reader: ByteReader): { base: number; gcFloor: number } {
   const [base, gcFloor] = [readVarint(reader), readVarint(reader)]
   if (gcFloor > base) reader.fail('form')
-  return { record: 'reach', ...id, base, gcFloor }
+  return { base, gcFloor }
 }
 
 /** Reads a time or a generation, in Unix milliseconds up to the year 10889. */
@@ -167,16 +249,15 @@ function readTime(reader: ByteReader): number {
   return time
 }
 
-function readEntry(reader: ByteReader): DiskRecord {
-  const id = readFeedId(reader)
+function readEntry(reader: ByteReader, channel: number): KeptEntry {
   const version = readVarint(reader)
   const flags = reader.u8()
   const kind = KINDS[flags & 3]
   if (kind === undefined || flags > 7 || version === 0) reader.fail('form')
   const key = readText(reader, KEY_BYTES_MAX)
   const endsMs = (flags & HAS_END) === 0 ? undefined : readVarint(reader)
-  const value = kind === 'set' ? readBytes(reader, entryBytesMax(id.channel)) : EMPTY
-  return { record: 'entry', ...id, version, kind: kind ?? 'deleted', key, endsMs, value }
+  const value = kind === 'set' ? readBytes(reader, entryBytesMax(channel)) : EMPTY
+  return { version, kind: kind ?? 'deleted', key, endsMs, value }
 }
 
 /** Reads a text, which may be empty, as a label often is. */

@@ -33,16 +33,28 @@ export function recover(bytes: Uint8Array, owner: DiskOwner): Recovery {
     return { kind: 'foreign', found: { label, name } }
   const book = new Book(owner, head)
   let [at, records] = [first.end, 1]
-  for (;;) {
-    const next = readFrame(bytes, at)
-    const record = next && decodeRecord(next.frame)
-    if (next === undefined || record === undefined || record.record === 'head') break
-    book.apply(record)
+  for (let next = readGroup(bytes, at); next !== undefined; next = readGroup(bytes, at)) {
+    for (const record of next.records) book.apply(record)
     at = next.end
-    records++
+    records += next.records.length
   }
   recoverNumbers(book, bytes, at)
   return { kind: 'sound', book, records, lostBytes: bytes.length - at }
+}
+
+/** Reads a single record, or all of a group; undefined if one is incomplete or damaged. */
+function readGroup(bytes: Uint8Array, from: number) {
+  const records: DiskRecord[] = []
+  let end = from
+  for (let left = 1; left > 0; left--) {
+    const next = readFrame(bytes, end)
+    const record = next && decodeRecord(next.frame)
+    if (next === undefined || record === undefined || record.record === 'head') return undefined
+    if (record.record === 'group') left += record.count
+    records.push(record)
+    end = next.end
+  }
+  return { records, end }
 }
 
 /** Applies only the generations and the limits for stamps of the records from `from` on. */

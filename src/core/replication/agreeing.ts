@@ -16,8 +16,7 @@ import type { StateParts } from './state-parts.ts'
 export function agree(parts: StateParts): void {
   const { state } = parts
   const { counted, slots, agreement } = state
-  const isIdle = slots.unsettled.size + state.forgottenOnDisk.size === 0
-  if (!isComplete(parts) || isIdle) {
+  if (!isComplete(parts) || slots.unsettled.size === 0) {
     state.agreement = undefined
     return
   }

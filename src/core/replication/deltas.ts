@@ -64,6 +64,13 @@ export function applyChecked(
   if (delta.name === parts.config.name) replaceFormerFeed(parts, { ...delta, base: delta.upTo })
   if (!isPart) parts.counters.add('state_segments_taken_total')
   if (delta.whole) parts.counters.add('state_whole_streams_taken_total')
+  if (delta.channel === SHARED_CHANNEL) {
+    // Earlier releases withdraw slots. Readers see no change if this node never held them.
+    parts.state.disk?.copies.note(
+      admission.change.feed,
+      delta.entries.filter(({ kind }) => kind !== 'set'),
+    )
+  }
   react(parts, admission.change)
   expectSync(parts)
   return true

@@ -7,6 +7,7 @@ import type { KeptEntry, KeptFeedId, KeptRecord } from '../disk/records.ts'
 import type { Entry } from '../state/entry.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/store.ts'
+import { DiskCopies } from './disk-copies.ts'
 
 /** How far a feed is on disk. */
 type OnDisk = Omit<KeptStream, 'channel' | 'entries'>
@@ -18,12 +19,14 @@ export class DiskProgress {
   asked: number
   /** Whether the state of earlier runs has been restored. */
   isRestored = false
+  readonly copies: DiskCopies
   #clusterSize: number
   #ceilingMs: number
   #formerFeeds: readonly KeptStream[]
   readonly #onDiskByChannel = new Map<number, OnDisk>()
 
-  constructor({ generation, ceilingMs, company, streams }: Kept) {
+  constructor({ generation, ceilingMs, company, streams, copies = [] }: Kept) {
+    this.copies = new DiskCopies(copies)
     this.generation = generation
     this.asked = generation
     this.#ceilingMs = ceilingMs

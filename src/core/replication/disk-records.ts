@@ -1,7 +1,7 @@
 // Restores the feeds of earlier runs from disk, and gives the host the records for what has changed. The
 // records come before all messages of the same step, so other members never hold what the disk lacks.
 
-import type { Kept, KeptStream } from '../disk/book.ts'
+import type { Kept, KeptCopy } from '../disk/book.ts'
 import type { KeptFeedId, KeptRecord } from '../disk/records.ts'
 import { log, wallMs } from '../parts.ts'
 import { COUNTER_MAX } from '../state/clock.ts'
@@ -12,8 +12,9 @@ import { DiskProgress } from './disk-progress.ts'
 import { openOwned, openShared } from './generations.ts'
 import { isSharing } from './partners.ts'
 import { react } from './reactions.ts'
-import { isFutureGeneration, observeStamps } from './slot-checks.ts'
+import { isFutureGeneration, latestStamp } from './slot-checks.ts'
 import type { StateParts } from './state-parts.ts'
+import { expectSync } from './tasks.ts'
 
 /** Takes what the host has read from disk, before the start. */
 export function restore(parts: StateParts, kept: Kept): void {
@@ -24,8 +25,8 @@ export function restore(parts: StateParts, kept: Kept): void {
 }
 
 /** Restores the feeds of earlier runs, at the start. */
-export function restoreOwnFeeds(parts: StateParts): void {
-  const { disk } = parts.state
+export function restoreFeeds(parts: StateParts): void {
+  const { disk, store } = parts.state
   if (disk === undefined || !isSharing(parts)) return
   disk.isRestored = true
   if (isFutureGeneration(parts, disk.generation)) logFutureGeneration(parts, disk.generation)
@@ -33,11 +34,14 @@ export function restoreOwnFeeds(parts: StateParts): void {
   // This also writes the own keys of earlier runs again.
   if (keys > 0) openOwned(parts)
   const feeds = disk.former(SHARED_CHANNEL)
-  for (const feed of feeds) restoreShared(parts, feed)
+  const { name } = parts.config
+  for (const feed of feeds) if (!restoreShared(parts, { ...feed, name })) disk.forgo(feed)
+  for (const copy of disk.copies.unrestored.values()) restoreShared(parts, copy)
+  expectSync(parts)
   // Its first version tells the others that the leases of the former run have ended.
   if (feeds.length > 0) openShared(parts)
-  if (keys + feeds.length === 0) return
-  const slots = feeds.reduce((sum, { entries }) => sum + entries.length, 0)
+  if (store.size === 0) return
+  const slots = store.keys - keys
   log(parts, 'info', 'state-revived', 'state was read from disk', { keys, slots })
 }
 
@@ -52,31 +56,44 @@ function logFutureGeneration(parts: StateParts, generation: number): void {
 
 const DAY_MS = 24 * 3_600_000
 
-/** Restores a feed of shared keys as far as it is on disk. */
-function restoreShared(parts: StateParts, kept: KeptStream): void {
+/** Restores a feed of shared keys as far as it is on disk. Returns false if it is left out. */
+function restoreShared(parts: StateParts, kept: KeptCopy): boolean {
   const { state, config, now } = parts
-  const { entries, ...feed } = kept
-  const delta: Delta = {
-    name: config.name,
-    ...feed,
-    ...{ above: 0, upTo: feed.base, whole: true, islands: [] },
+  const delta = deltaFromDisk(kept)
+  const found = latestStamp(parts, delta)
+  const latest = found === 'none' ? undefined : found
+  const isOurs = kept.name === config.name
+  // Only its writer can correct such a stamp, and until then this node could not write.
+  const isEarly = !isOurs && isFutureGeneration(parts, latest?.ms ?? 0)
+  const admission = isEarly ? undefined : state.store.admit(delta, now, 'restoring')
+  if (admission?.kind !== 'taken') {
+    log(parts, 'warn', 'state-left-out', isEarly ? TOO_EARLY : NO_ROOM, { member: kept.name })
+    return false
+  }
+  if (latest !== undefined) state.clock.observe(latest)
+  if (!isOurs) state.receivedStampMs = Math.max(state.receivedStampMs, latest?.ms ?? 0)
+  const { feed } = admission.change
+  feed.emptyDay = kept.emptyDay
+  react(parts, admission.change)
+  state.disk?.copies.noteRestored(feed)
+  return true
+}
+
+const NO_ROOM = 'there is no room for all shared values that are on disk'
+const TOO_EARLY =
+  'shared values on disk are over a day in the future, and are left out: check the clock, and restart'
+
+function deltaFromDisk({ name, generation, channel, base, gcFloor, entries }: KeptCopy): Delta {
+  return {
+    ...{ name, generation, channel, gcFloor, above: 0, upTo: base, whole: true, islands: [] },
     entries: entries.map(({ key, version, kind, value }) => ({
-      ...{ key, version, kind, value },
+      key,
+      version,
+      kind,
+      value,
       ttlMs: undefined,
     })),
   }
-  const admission = state.store.admit(delta, now, 'restoring')
-  if (admission.kind !== 'taken') {
-    state.disk?.forgo(kept)
-    return log(
-      parts,
-      'warn',
-      'state-revived',
-      'there is no room for all shared values that are on disk',
-    )
-  }
-  observeStamps(parts, delta)
-  react(parts, admission.change)
 }
 
 /** Records the size of the cluster. */
@@ -91,25 +108,28 @@ export function keepClusterSize(parts: StateParts): void {
  * between would have neither value, although it claims to hold all versions up to there.
  */
 export function writeBefore(parts: StateParts, { feed }: OwnFeed, key: string): void {
-  if (parts.state.disk?.lacks(feed, key) === true) writeOwnFeeds(parts)
+  if (parts.state.disk?.lacks(feed, key) === true) writeFeeds(parts)
 }
 
-/** Makes the records for all changes of the feeds of this node. */
-export function writeOwnFeeds(parts: StateParts): void {
-  const { disk, owned, shared } = parts.state
+/** Makes the records for all changes of own keys and of shared feeds. */
+export function writeFeeds(parts: StateParts): void {
+  const { disk, owned, shared, store } = parts.state
   if (disk === undefined) return
-  const records: KeptRecord[] = []
+  const records = disk.copies.takeRecords(store, shared?.feed)
+  const hasCopies = records.length > 0
   if (owned !== undefined) records.push(...disk.newsOf(owned.feed, parts.wallOffsetMs))
   const slots = shared === undefined ? [] : disk.newsOf(shared.feed, parts.wallOffsetMs)
   if (slots.length > 0) records.push(...clockNews(parts, disk), ...slots)
   if (disk.isRestored && disk.hasFormer) {
     records.push(...disk.release((feed) => isOver(parts, feed)))
   }
+  // Half of a step could have a deleted value without its tombstone.
+  if (hasCopies) records.unshift({ record: 'group', count: records.length })
   writeAhead(parts, records)
 }
 
 /** Puts records before all other effects of this step. */
-export function writeAhead({ effects }: StateParts, records: readonly KeptRecord[]): void {
+function writeAhead({ effects }: StateParts, records: readonly KeptRecord[]): void {
   if (records.length === 0) return
   const at = effects.findIndex(({ kind }) => kind !== 'keep')
   effects.splice(at < 0 ? effects.length : at, 0, { kind: 'keep', records })

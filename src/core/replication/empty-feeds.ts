@@ -57,11 +57,20 @@ function updateEmptyDay(parts: StateParts, feed: Feed): void {
   const isOver = feed !== state.shared?.feed && !isPresent(parts, feed)
   const isOld = changedMs <= state.agreedMs && now - changedMs > KEPT_DAYS * DAY_MS
   if (isOver && isOld) state.store.update(feed, () => replica.closeGaps())
-  feed.emptyDay = isOver && replica.size === 0 ? (feed.emptyDay ?? today(parts)) : undefined
+  const isEmpty = isOver && replica.size === 0
+  setEmptyDay(parts, feed, isEmpty ? (feed.emptyDay ?? today(parts)) : undefined)
   if (isOver) replica.shrink()
 }
 
-function dropFeed(parts: StateParts, { key, name: node, generation }: Feed): void {
+function setEmptyDay({ state }: StateParts, feed: Feed, day: number | undefined): void {
+  if (feed.channel !== SHARED_CHANNEL || feed.emptyDay === day) return
+  feed.emptyDay = day
+  state.disk?.copies.note(feed)
+}
+
+function dropFeed(parts: StateParts, feed: Feed): void {
+  const { key, name: node, generation } = feed
+  parts.state.disk?.copies.note(feed)
   parts.state.store.drop(key)
   if (parts.config.trace) notify(parts, { kind: 'dropped', node, generation })
 }
@@ -86,7 +95,7 @@ export function noteEmptyDay(parts: StateParts, theirs: OtherCopy): void {
   if (emptyDay === undefined || isExpired(parts, emptyDay)) return
   const feed = parts.state.store.find(feedKeyOf(theirs))
   if (feed?.replica.size !== 0 || feed.replica.base !== upTo) return
-  feed.emptyDay = Math.min(emptyDay, feed.emptyDay ?? today(parts))
+  setEmptyDay(parts, feed, Math.min(emptyDay, feed.emptyDay ?? today(parts)))
 }
 
 function isExpired(parts: StateParts, day: number | undefined): boolean {

@@ -3,25 +3,21 @@
 // Members that lack what was forgotten get everything at once (whole-exchange.ts).
 
 import { equalBytes } from '../base/bytes.ts'
-import type { KeptRecord } from '../disk/records.ts'
 import { log, wallMs } from '../parts.ts'
 import { DRIFT_MAX_MS } from '../state/clock.ts'
 import { NO_VALUE } from '../state/entry.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
-import { deletionsIn } from '../state/lattices/index.ts'
 import { isLedgerKey } from '../state/ledger.ts'
 import type { SlotRow } from '../state/slots.ts'
 import type { Feed } from '../state/store.ts'
 import { DELETED_KEYS_PRESSING } from '../wire/state-limits.ts'
 import { agree } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
-import { writeAhead } from './disk-records.ts'
 import { expireEmptyFeeds } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
 import { keepMs } from './member-changes.ts'
 import { isSharing } from './partners.ts'
 import { reportRows, traceSlots } from './reactions.ts'
-import type { KeptWrite } from './replication-state.ts'
 import type { StateParts } from './state-parts.ts'
 import { dropOwnKeys, isKnown } from './unknown-members.ts'
 
@@ -31,8 +27,6 @@ const SLICE = 500
 const CANDIDATES = 8
 /** Even if there are too many tombstones, those of the last minute stay. */
 const PRESSED_MS = 60_000
-/** How long forgotten slots stay on disk. */
-const ON_DISK_MS = 600_000
 
 /** Forgets the next slice; true once nothing more can be forgotten now. */
 export function forgetSome(parts: StateParts): boolean {
@@ -56,7 +50,6 @@ export function forgetSome(parts: StateParts): boolean {
   }
   tendFeeds(parts, untilMs)
   expireEmptyFeeds(parts)
-  clearDisk(parts)
   return true
 }
 
@@ -162,60 +155,14 @@ export function forgetSlots(parts: StateParts, key: string, feeds: readonly Feed
   for (const feed of feeds) {
     const entry = store.update(feed, (replica) => replica.forget(key))
     if (entry === undefined) continue
-    const { name: node, generation } = feed
     const { version } = entry
     parts.counters.add('state_withdrawals_total')
-    if (node === parts.config.name) noteOnDisk(parts, key, { generation, version })
+    parts.state.disk?.copies.note(feed, [entry])
     traceSlots(parts, { feed, keys: [{ kind: 'expire', key, version, value: NO_VALUE }] })
   }
   const keys = feeds.map((feed) => feed.key)
   const change = slots.drop(key, keys, parts.now)
   if (change !== undefined) reportRows(parts, [change])
-}
-
-/**
- * Keeps a forgotten slot of ours on disk for a while. Otherwise, if all members lose power, one of them
- * could restore a deleted key, or no disk could have a value that is still read.
- */
-function noteOnDisk({ state, now }: StateParts, key: string, write: KeptWrite): void {
-  if (state.disk === undefined) return
-  const before = state.forgottenOnDisk.get(key)
-  const row = state.slots.find(key)
-  const deletions = row?.joined && deletionsIn(row.lattice, row.joined)
-  state.forgottenOnDisk.set(key, {
-    writes: [...(before?.writes ?? []), write],
-    atMs: now,
-    deletions: deletions ?? before?.deletions,
-  })
-}
-
-/** Forgets a slot of ours that no other member has accepted, also on disk. */
-export function eraseSlot(parts: StateParts, key: string, feed: Feed): void {
-  const { generation, replica } = feed
-  const version = replica.find(key)?.version ?? 0
-  forgetSlots(parts, key, [feed])
-  if (parts.state.disk !== undefined) writeAhead(parts, deletionOf(key, { generation, version }))
-}
-
-/** Deletes from disk what all members have forgotten. */
-function clearDisk(parts: StateParts): void {
-  const { forgottenOnDisk, slots, agreedMs } = parts.state
-  const records: KeptRecord[] = []
-  for (const [key, { writes, atMs }] of forgottenOnDisk) {
-    if (atMs + ON_DISK_MS > agreedMs || slots.find(key) !== undefined) continue
-    forgottenOnDisk.delete(key)
-    for (const write of writes) records.push(...deletionOf(key, write))
-  }
-  writeAhead(parts, records)
-}
-
-function deletionOf(key: string, { generation, version }: KeptWrite): readonly KeptRecord[] {
-  const feed = { channel: SHARED_CHANNEL, generation }
-  const deleted = { kind: 'deleted', key, version, value: NO_VALUE, endsMs: undefined } as const
-  return [
-    { record: 'entry', ...feed, ...deleted },
-    { record: 'reach', ...feed, base: version, gcFloor: version },
-  ]
 }
 
 /** Drops entries of earlier releases, and the own keys of members that have long been unknown. */

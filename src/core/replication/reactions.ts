@@ -22,6 +22,7 @@ export function react(parts: StateParts, change: Change): void {
   const { name: node, generation, channel } = feed
   parts.state.differedMs = parts.now
   if (channel === SHARED_CHANNEL) {
+    parts.state.disk?.copies.note(feed, keys)
     traceSlots(parts, change)
     reportRows(parts, parts.state.slots.follow(feed.key, keys, parts.now))
     endOldLeases(parts, feed)

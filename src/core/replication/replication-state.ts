@@ -67,12 +67,6 @@ export interface Early extends FeedId {
   readonly ms: number
 }
 
-/** A version of a feed of this node that is on disk. */
-export interface KeptWrite {
-  readonly generation: number
-  readonly version: number
-}
-
 export interface Handover {
   /** The leave continues then at the latest. */
   readonly untilMs: Millis
@@ -133,16 +127,6 @@ export interface ReplicationState {
   owned: OwnFeed | undefined
   /** Channels that wait for a new generation. */
   readonly renewing: Set<number>
-  /** By shared key: our slots that are forgotten but still on disk, and since when. */
-  readonly forgottenOnDisk: Map<
-    string,
-    {
-      readonly writes: readonly KeptWrite[]
-      readonly atMs: Millis
-      /** What they say about deleted values, as a slot. */
-      readonly deletions: Uint8Array | undefined
-    }
-  >
   /** What is on disk, with the option `dataDir`. */
   disk: DiskProgress | undefined
   /** The feed of shared keys of this run, once there is one. */
@@ -250,7 +234,6 @@ export function makeReplicationState(): ReplicationState {
     claims: new Budget(3, 0.1),
     owned: undefined,
     renewing: new Set(),
-    forgottenOnDisk: new Map(),
     disk: undefined,
     shared: undefined,
     ended: Number.POSITIVE_INFINITY,

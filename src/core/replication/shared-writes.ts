@@ -134,19 +134,13 @@ interface Application {
 }
 
 function apply(parts: StateParts, { place, op, stamp, shared }: Application): Applied {
-  const { slots, lattices, forgottenOnDisk } = parts.state
+  const { slots, lattices } = parts.state
   const { name, generation, replica, key } = shared.feed
   const row = slots.find(slotKey(place))
   const rules = lattices.of(place.lattice, place.map)
-  // The new slot replaces deletions on our disk, which still has what they delete.
-  const deletions = forgottenOnDisk.get(slotKey(place))?.deletions
-  const withDeletions = (slot: Uint8Array | undefined) =>
-    slot === undefined || deletions === undefined
-      ? (slot ?? deletions)
-      : rules.merge(slot, deletions)
   return applyOp(rules, op, {
-    joined: withDeletions(row?.joined),
-    own: withDeletions(row?.bytesByFeed.get(key) ?? formerOwn(row, { name, generation })),
+    joined: row?.joined,
+    own: row?.bytesByFeed.get(key) ?? formerOwn(row, { name, generation }),
     actor: { name, generation },
     dot: replica.base + 1,
     stamp,

@@ -40,14 +40,8 @@ export function checkSlots(parts: StateParts, delta: Delta): Checked {
   return { refusal: 'state_skew', latest }
 }
 
-/** Moves the clock past the stamps of an earlier run of this node. */
-export function observeStamps(parts: StateParts, delta: Delta): void {
-  const latest = latestStamp(parts, delta)
-  if (latest !== undefined && latest !== 'none') parts.state.clock.observe(latest)
-}
-
 /** The latest stamp in a delta; undefined if it has none, `none` if an entry is no valid slot. */
-function latestStamp(parts: StateParts, delta: Delta): Stamp | undefined | 'none' {
+export function latestStamp(parts: StateParts, delta: Delta): Stamp | undefined | 'none' {
   let latest: Stamp | undefined
   for (const entry of delta.entries) {
     const rules = rulesOf(parts, entry)

@@ -7,7 +7,7 @@ import { log, wallMs } from '../parts.ts'
 import { COUNTER_MAX, compareStamps, isTooFarAhead, type Stamp } from '../state/clock.ts'
 import { restamped, slotPlace } from '../state/lattices/index.ts'
 import type { Feed } from '../state/store.ts'
-import { eraseSlot } from './forgetting.ts'
+import { forgetSlots } from './forgetting.ts'
 import { openShared } from './generations.ts'
 import { writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
@@ -86,7 +86,7 @@ function restampFuture(parts: StateParts): void {
     const stamp = state.clock.next(atMs)
     if (stamp === undefined) return
     const { name, generation } = shared.feed
-    if (feed !== shared.feed) eraseSlot(parts, key, feed)
+    if (feed !== shared.feed) forgetSlots(parts, key, [feed])
     // The write is confirmed already, so no limit may refuse it.
     const write = { key, value: restamped(value, stamp, { name, generation }) }
     writeEntry(parts, shared, write, 'restoring')

@@ -44,6 +44,7 @@ function merge(parts: StateParts, staged: Staged): boolean {
       if (version > feed.upTo || feed.versionByKey.has(key)) continue
       needless.set(key, [...(needless.get(key) ?? []), held])
     }
+    parts.state.disk?.copies.note(held)
     traceReplica(parts, held)
   }
   const dropped = [...needless.values()].filter((held) => held.some((one) => one === shared?.feed))

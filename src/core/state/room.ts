@@ -21,7 +21,7 @@ const FACTORS = {
   delta: { feed: 2, total: 2 },
   // A whole exchange must be possible after deltas have taken all their room.
   exchange: { feed: 3, total: 3 },
-  // The disk also has recently forgotten keys, and all of it is in memory already.
+  // These writes are confirmed already. A file of format 1 also has recently forgotten keys.
   restoring: { feed: Number.POSITIVE_INFINITY, total: Number.POSITIVE_INFINITY },
 }
 

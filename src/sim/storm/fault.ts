@@ -22,7 +22,7 @@ export interface Traits {
   readonly membersMax?: number
   /** Whether members write to replicated state. */
   readonly state?: boolean
-  /** If present, members keep their own state on disk with this durability. */
+  /** If present, members keep their state on disk with this durability. */
   readonly durability?: Durability
 }
 

@@ -183,8 +183,8 @@ describe('a file is refused', () => {
   })
 
   test('if it has a later format', () => {
-    const later = fileOf([{ ...HEAD, format: 2 } as DiskRecord])
-    expect(recover(later, US)).toEqual({ kind: 'newer', format: 2 })
+    const later = fileOf([{ ...HEAD, format: 3 } as DiskRecord])
+    expect(recover(later, US)).toEqual({ kind: 'newer', format: 3 })
   })
 })
 

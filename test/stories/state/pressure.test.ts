@@ -78,13 +78,15 @@ test('deleted keys stay deleted when a member returns that did not see it', () =
   }
 })
 
-test('a node restores its values from a disk that still has 21 000 deleted keys', () => {
+test('a node restores its values, and none of the deleted keys that it has forgotten', () => {
   const cluster = start(1, 625, { durability: 'fsync' })
   cluster.share('a', 'kv', 'kept', '1')
-  churn(cluster, shared, 21_000, 100)
+  churn(cluster, shared, 11_000, 100)
+  const { keys } = cluster.stats('a')
+  expect(keys).toBeLessThan(10_000)
   cluster.crash('a')
   cluster.restart('a')
-  expect(cluster.stats('a').keys).toBe(21_001)
+  expect(cluster.stats('a').keys).toBe(keys)
   expect(cluster.shared('a', 'kv')).toEqual(['kept=1'])
   cluster.start('b')
   cluster.join('b', 'a')
