@@ -278,10 +278,10 @@ export const stateMutants: readonly Mutant[] = [
       {
         file: 'replication/forgetting.ts',
         find: 'return isPressed ? Math.max(now - PRESSED_MS, state.agreedMs) : state.agreedMs',
-        replace: 'return isPressed ? state.agreedMs : now',
+        replace: 'return isPressed ? state.agreedMs : now - 1',
       },
     ],
-    seed: 60,
+    seed: 202,
   },
   {
     name: 'behind-unnoticed',
@@ -308,7 +308,7 @@ export const stateMutants: readonly Mutant[] = [
           'for (const [key, held] of needless) if (held.length === 0) forgetSlots(parts, key, held)',
       },
     ],
-    seed: 86,
+    seed: 6,
   },
   {
     name: 'exchange-by-half',
@@ -401,6 +401,6 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'today(parts) >= day',
       },
     ],
-    seed: 180,
+    seed: 66,
   },
 ]

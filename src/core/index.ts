@@ -30,7 +30,13 @@ export {
 export { Core } from './core.ts'
 export { Book, type KeptCopy, type KeptStream } from './disk/book.ts'
 export { encodeFrame } from './disk/frames.ts'
-export { type DiskOwner, encodeRecord, type KeptEntry } from './disk/records.ts'
+export {
+  type CopyId,
+  type CopyRecord,
+  type DiskOwner,
+  encodeRecord,
+  type KeptEntry,
+} from './disk/records.ts'
 export { type Recovery, recover } from './disk/recovery.ts'
 export { type DiskJob, type Durability, Scribe } from './disk/scribe.ts'
 export { HearsayError, type HearsayErrorCode, type HearsayErrorDetails } from './errors.ts'
