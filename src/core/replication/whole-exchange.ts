@@ -33,7 +33,7 @@ export function exchangeWhole(
 
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */
 function merge(parts: StateParts, staged: Staged): boolean {
-  const { store, shared } = parts.state
+  const { store, shared, leases } = parts.state
   const feeds = [...staged.feeds].filter((feed) => !isExpiredFeed(parts, feed))
   if (!feeds.every((feed) => isHere(store.find(feed.key), feed))) return false
   const needless = new Map<string, Feed[]>()
@@ -48,7 +48,10 @@ function merge(parts: StateParts, staged: Staged): boolean {
     traceReplica(parts, held)
   }
   const dropped = [...needless.values()].filter((held) => held.some((one) => one === shared?.feed))
+  // A lease that this uncovers may need another repair, which must not wait for a calm minute again.
+  const { changedMs } = leases
   for (const [key, held] of needless) forgetSlots(parts, key, held)
+  leases.changedMs = changedMs
   for (const feed of feeds) noteEmptyDay(parts, feed)
   if (dropped.length > 0) {
     const kept = shared?.feed.replica.size ?? 0
