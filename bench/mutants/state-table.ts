@@ -14,9 +14,9 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: REPLICA,
-        find: 'for (const entry of this.#order.above(above)) {',
+        find: 'for (const entry of this.#order.above(after)) {',
         replace:
-          'for (const entry of this.#order.above(above)) {\n      if (entry.version > this.#base) break',
+          'for (const entry of this.#order.above(after)) {\n      if (least === 0 && entry.version > this.#base) break',
       },
     ],
     seed: 1,
@@ -28,8 +28,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: REPLICA,
-        find: 'if (room < 0 || entries.length === entriesMax) return undefined',
-        replace: 'if (room < 0 || entries.length === entriesMax) break',
+        find: 'if (!isLast) return undefined',
+        replace: 'if (!isLast && base < 0) return undefined',
       },
     ],
     seed: 5,
@@ -41,8 +41,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: REPLICA,
-        find: 'if (entry.version > piece.upTo || named.has(entry.key)) continue',
-        replace: 'if (piece.upTo > 0) continue',
+        find: 'if (version > upTo || named.has(key)) continue',
+        replace: 'if (version > 0 || named.has(key)) continue',
       },
     ],
     seed: 54,
@@ -54,8 +54,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: REPLICA,
-        find: 'if (entry.version > this.#base) news = this.#put(entry, nowMs, changes) || news',
-        replace: 'if (entry.version > 0) news = this.#put(entry, nowMs, changes) || news',
+        find: 'if (entry.version > this.#base) isNews',
+        replace: 'if (entry.version > 0) isNews',
       },
     ],
     seed: 17,
@@ -356,8 +356,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/deltas.ts',
-        find: 'return rules.isSlot(value) ? { ...entry, value } : entry',
-        replace: 'return rules.isSlot(value) ? entry : { ...entry, value }',
+        find: 'return row.rules.isSlot(value) ? { ...entry, value } : entry',
+        replace: 'return row.rules.isSlot(value) ? entry : { ...entry, value }',
       },
     ],
     seed: 7020427,
@@ -370,8 +370,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/deltas.ts',
-        find: 'const deletions = deletionsIn(place.lattice, before.value)',
-        replace: 'const deletions = deletionsIn(place.lattice, before.value) ?? before.value',
+        find: 'const deletions = deletionsIn(row.lattice, before.value)',
+        replace: 'const deletions = deletionsIn(row.lattice, before.value) ?? before.value',
       },
     ],
     seed: 3157060,

@@ -15,7 +15,7 @@ import { networksTest } from './networks.ts'
 import { Outbox } from './outbox.ts'
 import type { Budgets, Parts } from './parts.ts'
 import { Questions } from './questions.ts'
-import { makeReplicationState } from './replication/replication-state.ts'
+import { ReplicationState } from './replication/replication-state.ts'
 import { Seeds } from './seeds.ts'
 import { makeSerfSide } from './serf/side.ts'
 import { Awareness } from './swim/awareness.ts'
@@ -74,7 +74,7 @@ export function assemble(config: Config, { random, cipher, nonce }: CoreParts): 
     events: new EventLog(),
     serf: makeSerfSide(config.name),
     questions: new Questions(),
-    state: makeReplicationState(),
+    state: new ReplicationState(),
     obstacles: new Map(),
     budgets: makeBudgets(config),
     logGate: new LogGate(),

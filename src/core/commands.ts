@@ -12,7 +12,7 @@ import { askKeys } from './key-questions.ts'
 import { moveTo } from './moving.ts'
 import { done, type Parts } from './parts.ts'
 import { remove } from './removing.ts'
-import { fetchState } from './replication/catching-up.ts'
+import { catchUp } from './replication/catching-up.ts'
 import { restore, restoreFeeds } from './replication/disk-records.ts'
 import { generationBegun } from './replication/generations.ts'
 import { deleteOwn, setOwn } from './replication/own-keys.ts'
@@ -127,7 +127,7 @@ export const perform: Perform = {
   },
 
   'state-sync'(parts, command, id) {
-    fetchState(parts, command, id)
+    catchUp(parts, command, id)
   },
 
   remove(parts, { name }, id) {

@@ -28,7 +28,13 @@ export {
   type Tunables,
 } from './config.ts'
 export { Core } from './core.ts'
-export { Book, type KeptCopy, type KeptStream } from './disk/book.ts'
+export {
+  Book,
+  type KeptCopy,
+  type KeptFeed,
+  /** @deprecated The name of `KeptFeed` in earlier releases. */
+  type KeptFeed as KeptStream,
+} from './disk/book.ts'
 export { encodeFrame } from './disk/frames.ts'
 export {
   type CopyId,

@@ -19,15 +19,15 @@ const NAMED_MAX = 1000
 
 /** The reads of the replicated state of a core. */
 export function readsOf(parts: Parts): StateReads {
-  const { state } = parts
-  const { store, slots } = state
+  const { store, slots } = parts.state
+  const sharedItem = (row: SlotRow | undefined) => sharedItemOf(parts, row)
   return {
     get: (node, key) => itemOf(store.find(node)?.replica.find(key)),
-    items: (node, prefix) => itemsOf(store.find(node)?.replica.entries ?? [], prefix),
+    items: (node, prefix) => matching(store.find(node)?.replica.entries ?? [], prefix, itemOf),
     nodes: () =>
       store.feeds.filter(({ channel }) => channel === OWN_CHANNEL).map(({ name }) => name),
-    slot: (lattice, map, key) => sharedItemOf(parts, slots.find(slotKey({ lattice, map, key }))),
-    map: (lattice, map, prefix) => sharedItemsOf(parts, slots.of({ lattice, map }), prefix),
+    slot: (lattice, map, key) => sharedItem(slots.find(slotKey({ lattice, map, key }))),
+    map: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, sharedItem),
     spaces: () => spacesOf(parts),
     laggards: () => laggardsOf(parts),
     sweep: () => agreementViewOf(parts),
@@ -42,10 +42,15 @@ function itemOf(entry: Entry | undefined): StateItem | undefined {
   return { key, value, version, expiresMs }
 }
 
-function itemsOf(entries: Iterable<Entry>, prefix: string): readonly StateItem[] {
-  const items: StateItem[] = []
-  for (const entry of entries) {
-    const item = entry.key.startsWith(prefix) ? itemOf(entry) : undefined
+/** The items of all rows whose key begins with `prefix`, and that readers see. */
+function matching<Row extends { readonly key: string }, Item>(
+  rows: Iterable<Row>,
+  prefix: string,
+  itemOf: (row: Row) => Item | undefined,
+): readonly Item[] {
+  const items: Item[] = []
+  for (const row of rows) {
+    const item = row.key.startsWith(prefix) ? itemOf(row) : undefined
     if (item !== undefined) items.push(item)
   }
   return items
@@ -54,35 +59,20 @@ function itemsOf(entries: Iterable<Entry>, prefix: string): readonly StateItem[]
 function sharedItemOf(parts: Parts, row: SlotRow | undefined): SharedItem | undefined {
   if (row?.joined === undefined) return undefined
   if (parts.state.leases.hiddenOf(row.slotKey) !== undefined) return undefined
-  const { lattice, map, key, joined, bytesByFeed } = row
-  const value = parts.state.lattices.of(lattice, map).read(joined, wallMs(parts))
+  const { key, joined, rules, bytesByFeed } = row
+  const value = rules.read(joined, wallMs(parts))
   return value && { key, value, joined, slots: bytesByFeed.size }
-}
-
-function sharedItemsOf(
-  parts: Parts,
-  rows: Iterable<SlotRow>,
-  prefix: string,
-): readonly SharedItem[] {
-  const items: SharedItem[] = []
-  for (const row of rows) {
-    const item = row.key.startsWith(prefix) ? sharedItemOf(parts, row) : undefined
-    if (item !== undefined) items.push(item)
-  }
-  return items
 }
 
 function statsOf(parts: Parts): StateStats {
   const { store, rumors, owned, shared, slots, leases, clock, stability, ahead } = parts.state
   const { removable, missingCount } = parts.state.counted
-  let ownTombstones = 0
-  for (const { replica } of store.feeds) ownTombstones += replica.tombstones
   return {
     streams: store.size,
     keys: store.keys,
     bytes: store.bytes,
-    graves: ownTombstones,
-    islands: store.islands,
+    graves: store.feeds.reduce((sum, { replica }) => sum + replica.tombstones, 0),
+    islands: store.gaps,
     rumors: rumors.size,
     rumorBytes: rumors.bytes,
     rumorAgeMs: rumors.ageMs(parts.now),
@@ -107,5 +97,5 @@ function statsOf(parts: Parts): StateStats {
 function ownFeedOf(owned: OwnFeed | undefined): OwnStream | undefined {
   if (owned === undefined) return undefined
   const { generation, replica } = owned.feed
-  return { generation, version: replica.base, gcFloor: replica.gcFloor }
+  return { generation, version: replica.base, gcFloor: replica.gcVersion }
 }

@@ -25,8 +25,7 @@ export function spacesOf(parts: Parts): readonly SpaceView[] {
   return [...countedByName.values()]
 }
 
-function isRead(parts: Parts, { lattice, map, slotKey, joined }: SlotRow): boolean {
-  const { lattices, leases } = parts.state
-  if (joined === undefined || leases.hiddenOf(slotKey) !== undefined) return false
-  return !lattices.of(lattice, map).isTombstone(joined, wallMs(parts))
+function isRead(parts: Parts, { rules, slotKey, joined }: SlotRow): boolean {
+  if (joined === undefined || parts.state.leases.hiddenOf(slotKey) !== undefined) return false
+  return !rules.isTombstone(joined, wallMs(parts))
 }

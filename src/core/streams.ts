@@ -21,7 +21,7 @@ import { isOutside } from './networks.ts'
 import { drop, log, notify, type Parts } from './parts.ts'
 import { receiveAck } from './receiving-acks.ts'
 import { answerPull } from './replication/pull-answers.ts'
-import { receivePart } from './replication/pulls.ts'
+import { receiveChunk } from './replication/pulls.ts'
 import { ourSerfState } from './serf/state.ts'
 import { receiveUser } from './users.ts'
 import { announcesHearsay, nodeState } from './views.ts'
@@ -234,7 +234,10 @@ function serve(
 function give(parts: Parts, exchange: Exchange, payload: Uint8Array): void {
   const { stream } = exchange
   const given = answerPull(parts, payload)
-  if (given === undefined) return end(parts, stream)
+  if (typeof given === 'string') {
+    drop(parts, given)
+    return end(parts, stream)
+  }
   const before = parts.state.answeredPulls.begin(given.to, stream)
   if (before !== undefined) end(parts, before)
   write(parts, exchange, given.answer)
@@ -271,7 +274,7 @@ function answered(
     return streamPinged(parts, purpose.seqNo, matches ? 'answered' : 'garbage')
   }
   if (purpose.kind === 'user') return
-  if (purpose.kind === 'pull') return receivePart(parts, purpose, message)
+  if (purpose.kind === 'pull') return receiveChunk(parts, purpose.name, message)
   if (message.kind === 'error') return joinFailed(parts, purpose, 'error', message.error)
   if (message.kind !== 'pushPull') return joinFailed(parts, purpose, 'garbage', message.kind)
   const via = parts.members.findByAddress(purpose.target.address.key)?.name

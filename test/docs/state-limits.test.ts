@@ -29,7 +29,7 @@ const TESTED: readonly (readonly [limit: string, path: string, words: string])[]
   ['a warning before that', TAKEN, 'above 1 MiB of own keys there is a warning'],
   ['channels', TAKEN, 'there are two channels'],
   ['islands of a delta', WIRE, "'islands of a delta'"],
-  ['islands of a feed', 'test/core/state/replica.test.ts', 'beyond 64 islands is readable'],
+  ['islands of a feed', 'test/core/state/replica.test.ts', 'beyond 64 gaps is readable'],
   ['islands in all', HELD, 'are recorded up to 50 000 in all'],
   ['writers of a slot', SLOTS, 'names at most 4 096 writers'],
   ['custom values without merge rules', SLOTS, 'holds at most 16 custom values'],

@@ -77,6 +77,13 @@ export class Timers<T> {
     return { at: row.at, timer: row.timer }
   }
 
+  /** Takes all timers that are due at `now`, the earliest first. */
+  takeAll(now: number): readonly T[] {
+    const timers: T[] = []
+    for (let due = this.take(now); due !== undefined; due = this.take(now)) timers.push(due.timer)
+    return timers
+  }
+
   /** Moves every timer whose key begins with `prefix` by `byMs`. */
   postpone(prefix: string, byMs: number): void {
     for (const row of [...this.#rowByKey.values()]) {

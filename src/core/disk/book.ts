@@ -16,7 +16,7 @@ import {
 } from './records.ts'
 
 /** A feed of an earlier process run, complete up to `base`. */
-export interface KeptStream extends KeptFeedId {
+export interface KeptFeed extends KeptFeedId {
   readonly base: number
   readonly gcFloor: number
   /** Ascending by version. */
@@ -26,7 +26,7 @@ export interface KeptStream extends KeptFeedId {
 }
 
 /** The copy of a shared feed of another member. */
-export interface KeptCopy extends KeptStream {
+export interface KeptCopy extends KeptFeed {
   readonly name: string
 }
 
@@ -39,7 +39,7 @@ export interface Kept {
   /** The last known cluster size, this node included; 0 if there was no other member. */
   readonly company: number
   /** The feeds of earlier runs, oldest first. */
-  readonly streams: readonly KeptStream[]
+  readonly streams: readonly KeptFeed[]
   /** The shared feeds of other members, if there are any. */
   readonly copies?: readonly KeptCopy[]
 }
@@ -76,7 +76,7 @@ export class Book {
   }
 
   /** All feeds of this node, ascending by generation. */
-  get streams(): readonly KeptStream[] {
+  get streams(): readonly KeptFeed[] {
     return this.#feedsOf((name) => name === this.owner.name).map(({ name: _, ...feed }) => feed)
   }
 

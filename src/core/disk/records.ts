@@ -60,10 +60,8 @@ export interface CopyId {
   readonly generation: number
 }
 
-/** A change of the copy of a shared feed. */
-export type CopyRecord = {
-  readonly copy: CopyId
-} /** Unlike an entry, a slot says nothing about earlier versions. */ & (
+/** A change of the copy of a shared feed. Unlike an entry, a slot says nothing about earlier versions. */
+export type CopyRecord = { readonly copy: CopyId } & (
   | { readonly record: 'slot'; readonly entry: KeptEntry }
   | {
       readonly record: 'seen'

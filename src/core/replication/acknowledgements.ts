@@ -1,13 +1,13 @@
-// Builds and reads the acknowledgement that travels with every comparison and every fetched part: up to
+// Builds and reads the acknowledgement that travels with every comparison and every chunk: up to
 // which version the sender holds the receiver's feeds, whether their stamps are too far in the future for
 // it, and how far the sender has written itself.
 
 import { drop, wallMs } from '../parts.ts'
 import { DRIFT_MAX_MS } from '../state/clock.ts'
+import { reachOf } from '../state/digest.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { placeOf } from '../state/place.ts'
 import type { RecentValues } from '../state/recent-values.ts'
-import type { Feed } from '../state/store.ts'
 import type { Acknowledgement, Ahead, Reach } from '../wire/acknowledgement.ts'
 import { answersSinceMs, noteAhead } from './clock-ahead.ts'
 import { replaceFormerFeed } from './generations.ts'
@@ -16,35 +16,26 @@ import type { StateParts } from './state-parts.ts'
 
 /** The acknowledgement for a member. */
 export function acknowledgementOf(parts: StateParts, name: string): Acknowledgement {
-  const { state } = parts
-  const { store } = state
+  const { store, shared, early, sharedEarly } = parts.state
   return {
-    to: addresseeOf(name),
+    to: placeOf(name).high,
     ...reachOf(store.find(name)),
     shared: reachOf(store.feedsOf(name).at(-1)),
-    written: reachOf(state.shared?.feed),
+    written: reachOf(shared?.feed),
     over: undefined,
-    ahead: aheadOf(parts, state.early, name),
-    sharedAhead: aheadOf(parts, state.sharedEarly, name),
+    ahead: aheadOf(parts, early, name),
+    sharedAhead: aheadOf(parts, sharedEarly, name),
   }
 }
 
 /** Whether an acknowledgement is for this node, and not for another one that had its address. */
 export function isForUs({ config }: StateParts, { to }: Acknowledgement): boolean {
-  return to === addresseeOf(config.name)
-}
-
-function addresseeOf(name: string): number {
-  return placeOf(name).high
-}
-
-function reachOf(feed: Feed | undefined): Reach {
-  return { generation: feed?.generation ?? 0, base: feed?.replica.base ?? 0 }
+  return to === placeOf(config.name).high
 }
 
 /** How far the refused stamps of a member are in the future, unless they were accepted since. */
-function aheadOf(parts: StateParts, book: RecentValues<Early>, name: string): Ahead | undefined {
-  const early = book.size === 0 ? undefined : book.of(name, answersSinceMs(parts))
+function aheadOf(parts: StateParts, refused: RecentValues<Early>, name: string): Ahead | undefined {
+  const early = refused.size === 0 ? undefined : refused.of(name, answersSinceMs(parts))
   if (early === undefined) return undefined
   const { generation, upTo } = early
   const held = parts.state.store.find(feedKeyOf(early))
@@ -54,13 +45,17 @@ function aheadOf(parts: StateParts, book: RecentValues<Early>, name: string): Ah
 }
 
 /** Notes what a member holds of our feeds. */
-export function noteAcknowledgement(parts: StateParts, name: string, said: Acknowledgement): void {
+export function noteAcknowledgement(
+  parts: StateParts,
+  name: string,
+  theirs: Acknowledgement,
+): void {
   const { state } = parts
-  state.acknowledged.note(name, said.generation, said.base)
-  state.sharedAcknowledged.note(name, said.shared.generation, said.shared.base)
-  noteAhead(parts, name, said)
-  state.agreement?.noteWritten(name, said.written)
-  if (said.over !== undefined) noteTakenOver(parts, said.over)
+  state.owned?.noteHeld(name, theirs)
+  state.shared?.noteHeld(name, theirs.shared)
+  noteAhead(parts, name, theirs)
+  state.agreement?.noteWritten(name, theirs.written)
+  if (theirs.over !== undefined) noteTakenOver(parts, theirs.over)
 }
 
 /** Begins a new feed: members of an earlier release have taken over the old one, and refuse more of it. */
@@ -68,6 +63,6 @@ function noteTakenOver(parts: StateParts, { generation, base: upTo }: Reach): vo
   const feed = parts.state.shared?.feed
   if (feed?.generation !== generation) return
   if (upTo > feed.replica.base) return drop(parts, 'state_astray')
-  parts.state.ended = upTo
-  replaceFormerFeed(parts, { channel: SHARED_CHANNEL, generation, base: Number.POSITIVE_INFINITY })
+  parts.state.takenOver = upTo
+  replaceFormerFeed(parts, { channel: SHARED_CHANNEL, generation }, Number.POSITIVE_INFINITY)
 }

@@ -3,16 +3,16 @@
 
 import type { SweepView } from '../io.ts'
 import { Agreement } from '../state/agreement.ts'
-import { feedsIn, isIn, partOf, WHOLE_SPACE } from '../state/digest.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
-import type { Feed } from '../state/store.ts'
+import type { Feed } from '../state/feed-index.ts'
+import { isIn, sixteenthsOf } from '../state/place.ts'
 import type { Reach } from '../wire/acknowledgement.ts'
-import type { PlaceRange } from '../wire/state-messages.ts'
+import type { SyncItem } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
 import { isComplete } from './counted-members.ts'
 import type { StateParts } from './state-parts.ts'
 
-/** Takes the agreement of the members on, or begins the next one. */
+/** Completes the agreement of the members, or begins the next one. */
 export function agree(parts: StateParts): void {
   const { state } = parts
   const { counted, slots, agreement } = state
@@ -46,49 +46,31 @@ function holdingOf({ state }: StateParts): (name: string, written: Reach) => boo
   }
 }
 
-/** A member holds exactly what we hold in a range. */
-export function noteEqualRange({ state }: StateParts, name: string, range: PlaceRange): void {
-  state.agreement?.confirm(name, range)
-}
-
-/** A member shows all that it holds of a range. */
+/** Confirms the parts of a range in which a member's records show everything that it must hold. */
 export function noteRecords(
   parts: StateParts,
   name: string,
-  { range, records }: { readonly range: PlaceRange; readonly records: readonly FeedRecord[] },
+  { range, records }: Extract<SyncItem, { kind: 'records' }>,
 ): void {
-  const { agreement } = parts.state
+  const { agreement, store } = parts.state
   if (agreement === undefined) return
-  const ranges =
-    range.depth > 0 ? [range] : Array.from({ length: 16 }, (_, index) => partOf(WHOLE_SPACE, index))
-  for (const part of ranges) {
+  for (const part of range.depth > 0 ? [range] : sixteenthsOf(range)) {
     const shown = records.filter(({ place }) => isIn(place, part))
-    if (holdsAll(parts, agreement, { range: part, records: shown })) agreement.confirm(name, part)
+    const hasUnknown = shown.some(({ place, isFull }) => !isFull && !store.at(place))
+    const recordByFeed = new Map(shown.map((record) => [store.at(record.place), record]))
+    const isHeld = (feed: Feed) => holds(parts, feed, recordByFeed.get(feed))
+    if (!hasUnknown && store.feedsIn(part).every(isHeld)) agreement.confirm(name, part)
   }
 }
 
-function holdsAll(
-  parts: StateParts,
-  { baseByFeed }: Agreement,
-  { range, records }: { readonly range: PlaceRange; readonly records: readonly FeedRecord[] },
-): boolean {
-  const recordByFeed = new Map<Feed, FeedRecord>()
-  for (const record of records) {
-    const feed = parts.state.store.at(record.place)
-    if (feed !== undefined) recordByFeed.set(feed, record)
-    // It holds something that is unknown here.
-    else if (!record.isFull) return false
-  }
-  const { state } = parts
-  return feedsIn(state.store, range).every((feed) => {
-    const base = baseByFeed.get(feed.key)
-    if (base === undefined) return true
-    const record = recordByFeed.get(feed)
-    if (record === undefined || record.base < base) return false
-    if (isPresent(parts, feed)) return true
-    // Only others can have the last writes of a member that is gone.
-    return record.base === feed.replica.base && record.fringe === feed.replica.fringe
-  })
+/** Whether a member holds a feed as far as the agreement needs. */
+function holds(parts: StateParts, feed: Feed, record: FeedRecord | undefined): boolean {
+  const base = parts.state.agreement?.baseByFeed.get(feed.key)
+  if (base === undefined) return true
+  if (record === undefined || record.base < base) return false
+  if (isPresent(parts, feed)) return true
+  // Only others can have the last writes of a member that is gone.
+  return record.base === feed.replica.base && record.fringe === feed.replica.gapChecksum
 }
 
 /** How far the members have come to agree; undefined while there is nothing to forget. */

@@ -5,7 +5,7 @@
 import { drop, notify, wallMs } from '../parts.ts'
 import type { Beat } from '../state/beats.ts'
 import { encodeBeats } from '../wire/state-messages.ts'
-import { isSharing, partnerTest } from './partners.ts'
+import { findPartner, isSharing, partnerTest } from './partners.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import { isFutureGeneration } from './slot-checks.ts'
 import type { StateParts } from './state-parts.ts'
@@ -30,17 +30,15 @@ export function beatTick(parts: StateParts): void {
   if (receiver === undefined) return
   const own = { name: config.name, beat: state.beats.next(wallMs(parts)) }
   const payload = encodeBeats([own, ...state.beats.newest(BEATS_MAX - 1)], payloadRoom(parts))
-  if (state.egress.spend(now, payload.length)) sendState(parts, receiver, payload)
+  sendState(parts, receiver, payload)
 }
 
 /** Notes the beats of members. */
 export function receiveBeats(parts: StateParts, beats: readonly Beat[]): void {
   const { state, config, members, now } = parts
   if (!config.stateBeat || members.size > MEMBERS_MAX) return
-  const isPartner = partnerTest(parts)
   for (const beat of beats) {
-    const member = members.find(beat.name)
-    if (member === undefined || !isPartner(member)) continue
+    if (findPartner(parts, beat.name) === undefined) continue
     if (isFutureGeneration(parts, beat.beat)) drop(parts, 'state_beat')
     else state.beats.note(beat, now, expectedMs(parts))
   }
@@ -53,11 +51,7 @@ function expectedMs({ config, members }: StateParts): number {
 
 function lookForSilence(parts: StateParts): void {
   const { state, members, now } = parts
-  const isPartner = partnerTest(parts)
-  state.beats.keep((name) => {
-    const member = members.find(name)
-    return member !== undefined && isPartner(member)
-  })
+  state.beats.keep((name) => findPartner(parts, name) !== undefined)
   for (const member of members.rows) {
     member.phi = state.beats.phi(member.name, now)
     const silentMs = state.beats.silence(member.name, now)

@@ -2,15 +2,14 @@
 // same, and fetches everything from a member if comparisons alone do not get there.
 
 import type { Command, CommandId } from '../io.ts'
-import { notify } from '../parts.ts'
-import { ALL_SIXTEENTHS } from '../state/digest.ts'
-import type { Asked, FetchWait } from '../state/waits.ts'
-import type { Member } from '../swim/member.ts'
+import { done } from '../parts.ts'
+import { ALL_SIXTEENTHS } from '../state/place.ts'
+import type { Asked, SyncWait } from '../state/waits.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
-import { partnerNames, partnerTest } from './partners.ts'
+import { findPartner, partnerNames } from './partners.ts'
 import { startPull } from './pulls.ts'
-import { membersNeeded } from './quorum.ts'
+import { membersNeeded, SPARE } from './quorum.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 import { exchangeWhole } from './whole-exchange.ts'
@@ -23,7 +22,7 @@ const AGAIN_MS = 20
 const UNANSWERED_MS = 250
 
 /** Catches up with members; outcome `synced`. */
-export function fetchState(
+export function catchUp(
   parts: StateParts,
   { peers, timeoutMs }: Extract<Command, { kind: 'state-sync' }>,
   id: CommandId,
@@ -32,66 +31,44 @@ export function fetchState(
   const needed = peers === 'majority' ? membersNeeded(parts, peers) - 1 : peers
   const partners = partnerNames(parts)
   parts.random.shuffle(partners)
-  const wait: FetchWait = {
-    needed,
-    untilMs: parts.now + timeoutMs,
-    asked: new Map(),
-    synced: 0,
-    finished: (result) =>
-      notify(parts, { kind: 'done', id, outcome: { kind: 'synced', ...result } }),
-  }
-  parts.state.waits.fetches.add(wait)
-  for (const name of partners.slice(0, Math.ceil(needed * SPARE))) {
-    wait.asked.set(name, { tries: 0, salt: 0, againMs: parts.now })
-  }
-  fetchTick(parts)
+  const names = partners.slice(0, Math.ceil(needed * SPARE))
+  const asked = new Map(names.map((name) => [name, { tries: 0, salt: 0, againMs: parts.now }]))
+  parts.state.waits.syncs.add({ id, needed, untilMs: parts.now + timeoutMs, asked, synced: 0 })
+  catchUpTick(parts)
 }
 
-const SPARE = 1.25
-
 /** Asks the members that are due, and ends the waits whose timeout has passed. */
-export function fetchTick(parts: StateParts): void {
-  const { fetches } = parts.state.waits
+export function catchUpTick(parts: StateParts): void {
+  const { syncs } = parts.state.waits
   let nextMs = Number.POSITIVE_INFINITY
-  for (const wait of fetches) {
+  for (const wait of syncs) {
     if (settle(parts, wait)) continue
     for (const [name, asked] of wait.asked) {
-      if (asked.againMs <= parts.now) ask(parts, { wait, name, asked })
+      if (asked.againMs <= parts.now) ask(parts, wait, name, asked)
       nextMs = Math.min(nextMs, asked.againMs)
     }
     nextMs = Math.min(nextMs, wait.untilMs)
   }
-  if (fetches.size > 0) expectTask(parts, 'fetch', nextMs)
+  if (syncs.size > 0) expectTask(parts, 'catch-up', nextMs)
 }
 
-function settle(parts: StateParts, wait: FetchWait): boolean {
-  const { synced, needed } = wait
-  if (synced < needed && parts.now < wait.untilMs) return false
-  parts.state.waits.fetches.delete(wait)
-  wait.finished({ synced, needed })
+function settle(parts: StateParts, wait: SyncWait): boolean {
+  const { id, synced, needed, untilMs } = wait
+  if (synced < needed && parts.now < untilMs) return false
+  if (parts.state.waits.syncs.delete(wait)) done(parts, id, { kind: 'synced', synced, needed })
   return true
 }
 
-interface Question {
-  readonly wait: FetchWait
-  readonly name: string
-  readonly asked: Asked
-}
-
-function ask(parts: StateParts, { wait, name, asked }: Question): void {
-  const member = parts.members.find(name)
+/** Compares with a member, or fetches everything. A pull that cannot start now is tried again. */
+function ask(parts: StateParts, wait: SyncWait, name: string, asked: Asked): void {
+  const member = findPartner(parts, name)
   asked.againMs = parts.now + UNANSWERED_MS
-  if (member === undefined || !partnerTest(parts)(member)) return
+  if (member === undefined) return
   if (asked.tries < COMPARISONS) {
     asked.tries++
     asked.salt = compareWith(parts, member, 'all')
     return
   }
-  pullAll(parts, member, { wait, name, asked })
-}
-
-/** Fetches everything from a member; tries again if too many fetches run already. */
-function pullAll(parts: StateParts, member: Member, { wait, name, asked }: Question): void {
   const finished = () => {
     const { store, earlyFeeds, isBehind } = parts.state
     if (isBehind) return exchangeWhole(parts, member, () => caughtUp(parts, wait, name))
@@ -100,32 +77,29 @@ function pullAll(parts: StateParts, member: Member, { wait, name, asked }: Quest
     // comparison decides.
     asked.tries = 0
   }
-  startPull(parts, member, { mask: ALL_SIXTEENTHS, spreads: false, unknownOwners: true, finished })
+  startPull(parts, member, { mask: ALL_SIXTEENTHS, unknownOwners: true, finished })
 }
 
-function caughtUp(parts: StateParts, wait: FetchWait, name: string): void {
+function caughtUp(parts: StateParts, wait: SyncWait, name: string): void {
   if (wait.asked.delete(name)) wait.synced++
-  if (parts.state.waits.fetches.has(wait)) settle(parts, wait)
+  settle(parts, wait)
 }
 
 /**
  * Handles the first answer to a comparison that this node began. Only equal stores count as caught up:
  * other answers may have several packets, some of which may be lost.
  */
-export function noteAnswer(
-  parts: StateParts,
-  { hops, salt, equalMask }: StateSync,
-  name: string,
-): void {
+export function noteAnswer(parts: StateParts, sync: StateSync, name: string): void {
+  const { hops, salt, equalMask } = sync
   if (hops !== 1) return
   const isEqual = equalMask === ALL_SIXTEENTHS
-  for (const wait of parts.state.waits.fetches) {
+  for (const wait of parts.state.waits.syncs) {
     const asked = wait.asked.get(name)
     if (asked === undefined || asked.salt !== salt || asked.tries === 0) continue
     if (isEqual) caughtUp(parts, wait, name)
     else {
       asked.againMs = parts.now + AGAIN_MS
-      expectTask(parts, 'fetch', asked.againMs)
+      expectTask(parts, 'catch-up', asked.againMs)
     }
   }
 }

@@ -29,7 +29,7 @@ const ASK_SELDOM_MS = 600_000
 /** Later answers are ignored. */
 const ANSWER_MS = 5000
 
-/** Sends a member the checksum of what we read, if it is time for it. */
+/** Sends a member the checksum of what this node reads, if it is due. */
 export function sendContent(parts: StateParts, member: Member): void {
   const { state, random, now } = parts
   const isWatchful = now - state.forgotMs <= WATCHFUL_MS
@@ -48,7 +48,7 @@ function sendChecksum(parts: StateParts, member: Member, salt: number, asks: boo
     wallMs,
     asks,
   })
-  if (state.egress.spend(now, payload.length)) sendState(parts, member, payload)
+  sendState(parts, member, payload)
 }
 
 /** Asks a few members for their time: often while ours may be wrong, later now and then. */

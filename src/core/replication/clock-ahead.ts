@@ -19,19 +19,13 @@ export function answersSinceMs({ config, members, now }: StateParts): Millis {
 }
 
 /** Notes whether a member refuses our writes because of their stamps. */
-export function noteAhead(parts: StateParts, name: string, aheadMs: Acknowledgement): void {
-  const { owned, shared } = parts.state
-  const reports = [
-    [owned, aheadMs.ahead],
-    [shared, aheadMs.sharedAhead],
-  ] as const
-  for (const [ours, report] of reports) {
-    if (ours === undefined) continue
-    const { generation, replica } = ours.feed
+export function noteAhead(parts: StateParts, name: string, theirs: Acknowledgement): void {
+  for (const [channel, report] of [theirs.ahead, theirs.sharedAhead].entries()) {
+    const own = parts.state.ownFeed(channel)
     // Otherwise another node has written it under our name.
-    const isOurs = report?.generation === generation && report.base <= replica.base
-    if (report !== undefined && isOurs) ours.aheadBy.note(name, report.ms, parts.now)
-    else ours.aheadBy.forget(name)
+    const isOurs = report !== undefined && own?.hasWritten(report) === true
+    if (isOurs) own.aheadBy.note(name, report.ms, parts.now)
+    else own?.aheadBy.forget(name)
   }
   const members = rejectedBy(parts)
   if (members === 0) return

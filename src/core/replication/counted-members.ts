@@ -8,7 +8,7 @@ import type { Member } from '../swim/member.ts'
 import { encodeRoll, type StateRoll } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
 import { keepMs } from './member-changes.ts'
-import { partnerTest } from './partners.ts'
+import { neighbours } from './partners.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
 
@@ -17,7 +17,7 @@ export const FORGETTING_VERSION = 4
 /** How long a member is a newcomer. */
 const NEW_MS = 30_000
 
-/** Updates who is alive, failed and gone for good. */
+/** Updates the lists of living, failed and left members. */
 export function updateCounted(parts: StateParts): void {
   const { state, members, departed, config, now } = parts
   const living = new Set<string>([config.name])
@@ -61,9 +61,8 @@ function reportEvicted(parts: StateParts, node: string, reason: Reason): void {
 
 /** Whether all members that count are here, and follow the same rules for tombstones. */
 export function isComplete(parts: StateParts): boolean {
-  return (
-    parts.state.counted.isComplete && earlierReleases(parts).length === 0 && !seeksOthers(parts)
-  )
+  const { isComplete } = parts.state.counted
+  return isComplete && earlierReleases(parts).length === 0 && !seeksOthers(parts)
 }
 
 /** Whether this node is alone and its configuration says that there are others. */
@@ -76,12 +75,9 @@ function seeksOthers({ state, seeds, members }: StateParts): boolean {
 }
 
 /** The living members below a version; by default those that keep all from forgetting tombstones. */
-export function earlierReleases(
-  { members }: StateParts,
-  version = FORGETTING_VERSION,
-): readonly string[] {
+export function earlierReleases(parts: StateParts, version = FORGETTING_VERSION): string[] {
   const names: string[] = []
-  for (const { name, hearsay, isGone, hearsayVersion } of members.rows) {
+  for (const { name, hearsay, isGone, hearsayVersion } of parts.members.rows) {
     if (hearsay && !isGone && hearsayVersion < version) names.push(name)
   }
   return names
@@ -91,26 +87,20 @@ export function earlierReleases(
 
 /** Sends newcomers the names of failed members that still count. */
 export function informNewcomers(parts: StateParts): void {
-  const { state, members, now } = parts
-  const { missing } = state.counted
-  if (missing.length === 0) return
-  const isPartner = partnerTest(parts)
-  const isNew = (member: Member) => isPartner(member) && now - member.aliveSinceMs < NEW_MS
-  for (const member of members.neighbours(isPartner).filter(isNew)) sendMissing(parts, member)
+  if (parts.state.counted.missing.length === 0) return
+  for (const member of neighbours(parts)) {
+    if (parts.now - member.aliveSinceMs < NEW_MS) sendMissing(parts, member)
+  }
 }
 
 function sendMissing(parts: StateParts, member: Member): void {
-  const payload = encodeRoll(parts.state.counted.missing, payloadRoom(parts))
-  if (parts.state.egress.spend(parts.now, payload.length)) sendState(parts, member, payload)
+  sendState(parts, member, encodeRoll(parts.state.counted.missing, payloadRoom(parts)))
 }
 
 /** Notes which failed members another one counts, or answers that question. */
-export function receiveMissing(
-  parts: StateParts,
-  { asks, missing }: StateRoll,
-  from: Member,
-): void {
+export function receiveMissing(parts: StateParts, message: StateRoll, from: Member): void {
   const { state, now } = parts
+  const { asks, missing } = message
   if (asks && !state.answers.spend(now)) return drop(parts, 'state_answers')
   updateCounted(parts)
   if (asks) return sendMissing(parts, from)

@@ -4,6 +4,7 @@
 import { wallMs } from '../parts.ts'
 import { type Stamp, stampsEqual } from '../state/clock.ts'
 import { slotPlace } from '../state/lattices/index.ts'
+import { register } from '../state/lattices/register.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import type { StateParts } from './state-parts.ts'
 
@@ -24,18 +25,17 @@ export function countDelay(parts: StateParts, delta: Delta, latest: Stamp): void
   const { state, counters, now } = parts
   const ageMs = wallMs(parts) - latest.ms
   state.ahead.note(-ageMs, now)
-  if (ageMs > now - state.startedMs || !isByItsOwner(parts, delta, latest)) return
+  if (ageMs > now - state.startedMs || !isByItsOwner(delta, latest)) return
   counters.add('state_seen_total')
   for (const [name, withinMs] of SEEN_WITHIN) if (ageMs <= withinMs) counters.add(name)
 }
 
-function isByItsOwner({ state }: StateParts, delta: Delta, latest: Stamp): boolean {
-  for (const { key, kind, value } of delta.entries) {
-    const place = kind === 'set' ? slotPlace(key) : undefined
-    if (place?.lattice !== 'register') continue
-    const read = state.lattices.of(place.lattice, place.map).read(value, 0)
+/** Whether the latest stamp is that of the feed's writer, and not of a copied value. */
+function isByItsOwner({ name, generation, entries }: Delta, latest: Stamp): boolean {
+  for (const { key, value } of entries) {
+    const read = slotPlace(key)?.lattice === 'register' ? register.read(value, 0) : undefined
     if (read?.kind !== 'register' || !stampsEqual(read.stamp, latest)) continue
-    return read.writer.name === delta.name && read.writer.generation === delta.generation
+    return read.writer.name === name && read.writer.generation === generation
   }
   return false
 }

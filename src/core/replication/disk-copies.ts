@@ -2,9 +2,11 @@
 // cluster, only these copies have the values of former members, and say which writes are deleted.
 
 import type { KeptCopy } from '../disk/book.ts'
-import type { KeptRecord } from '../disk/records.ts'
+import type { KeptEntry, KeptRecord } from '../disk/records.ts'
+import type { Entry } from '../state/entry.ts'
 import { feedKeyOf } from '../state/feed-id.ts'
-import type { Feed, Store } from '../state/store.ts'
+import type { Feed } from '../state/feed-index.ts'
+import type { Store } from '../state/store.ts'
 
 export class DiskCopies {
   /** Copies that are on disk and not in memory, by the key of their feed. */
@@ -42,16 +44,18 @@ export class DiskCopies {
         const entry = replica.find(key)
         if (entry === undefined) records.push({ record: 'forgotten', copy, key })
         if (entry === undefined || feed === ours) continue
-        const { version, kind, value } = entry
-        records.push({
-          record: 'slot',
-          copy,
-          entry: { key, version, kind, value, endsMs: undefined },
-        })
+        records.push({ record: 'slot', copy, entry: keptEntry(entry, 0) })
       }
-      const { base, gcFloor } = replica
+      const { base, gcVersion: gcFloor } = replica
       if (feed !== ours) records.push({ record: 'seen', copy, base, gcFloor, emptyDay })
     }
     return records
   }
+}
+
+/** An entry for the disk; `offsetMs` is the wall clock minus machine time. */
+export function keptEntry(entry: Entry, offsetMs: number): KeptEntry {
+  const { key, version, kind, value, expiresMs } = entry
+  const endsMs = Number.isFinite(expiresMs) ? Math.ceil(expiresMs + offsetMs) : undefined
+  return { key, version, kind, value, endsMs }
 }

@@ -2,15 +2,14 @@
 // that writes to a feed does not handle disks. Also holds the feeds of earlier process runs until
 // they are restored.
 
-import { ceilingAbove, isCeilingNear, type Kept, type KeptStream } from '../disk/book.ts'
+import { ceilingAbove, isCeilingNear, type Kept, type KeptFeed } from '../disk/book.ts'
 import type { KeptEntry, KeptFeedId, KeptRecord } from '../disk/records.ts'
-import type { Entry } from '../state/entry.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
-import type { Feed } from '../state/store.ts'
-import { DiskCopies } from './disk-copies.ts'
+import type { Feed } from '../state/feed-index.ts'
+import { DiskCopies, keptEntry } from './disk-copies.ts'
 
 /** How far a feed is on disk. */
-type OnDisk = Omit<KeptStream, 'channel' | 'entries'>
+type OnDisk = Omit<KeptFeed, 'channel' | 'entries'>
 
 export class DiskProgress {
   /** The generation of the present run; already on disk. */
@@ -22,7 +21,7 @@ export class DiskProgress {
   readonly copies: DiskCopies
   #clusterSize: number
   #ceilingMs: number
-  #formerFeeds: readonly KeptStream[]
+  #formerFeeds: readonly KeptFeed[]
   readonly #onDiskByChannel = new Map<number, OnDisk>()
 
   constructor({ generation, ceilingMs, company, streams, copies = [] }: Kept) {
@@ -44,12 +43,8 @@ export class DiskProgress {
     return this.asked > generation && this.asked > this.generation
   }
 
-  get hasFormer(): boolean {
-    return this.#formerFeeds.length > 0
-  }
-
   /** Feeds of earlier runs, oldest first, until `release` drops them. */
-  former(channel: number): readonly KeptStream[] {
+  former(channel: number): readonly KeptFeed[] {
     return this.#formerFeeds.filter((feed) => feed.channel === channel)
   }
 
@@ -65,14 +60,15 @@ export class DiskProgress {
   }
 
   /** Leaves out a feed of an earlier run that is not restored now; it stays on disk. */
-  forgo(feed: KeptStream): void {
+  forgo(feed: KeptFeed): void {
     this.#formerFeeds = this.#formerFeeds.filter((one) => one !== feed)
   }
 
   /** Drops feeds of earlier runs that are no longer needed. */
   release(isOver: (feed: KeptFeedId) => boolean): readonly KeptRecord[] {
-    const over = this.#formerFeeds.filter(isOver)
-    this.#formerFeeds = this.#formerFeeds.filter((feed) => !isOver(feed))
+    const over = this.isRestored ? this.#formerFeeds.filter(isOver) : []
+    if (over.length === 0) return []
+    this.#formerFeeds = this.#formerFeeds.filter((feed) => !over.includes(feed))
     return over.map(({ channel, generation }) => ({ record: 'done', channel, generation }))
   }
 
@@ -110,7 +106,7 @@ export class DiskProgress {
     const before = this.#onDiskByChannel.get(channel)
     const isSame = before?.generation === generation
     const onDisk = isSame ? before : { generation, base: 0, gcFloor: 0 }
-    const { base, gcFloor } = replica
+    const { base, gcVersion: gcFloor } = replica
     if (onDisk.base === base && onDisk.gcFloor === gcFloor) return []
     const id = { channel, generation }
     const records: KeptRecord[] = []
@@ -129,10 +125,4 @@ export class DiskProgress {
     this.#onDiskByChannel.set(channel, { generation, base, gcFloor })
     return records
   }
-}
-
-function keptEntry({ key, version, kind, value, expiresMs }: Entry, offsetMs: number): KeptEntry {
-  const endsMs =
-    expiresMs === Number.POSITIVE_INFINITY ? undefined : Math.ceil(expiresMs + offsetMs)
-  return { key, version, kind, value, endsMs }
 }

@@ -4,7 +4,7 @@
 import type { Kept, KeptCopy } from '../disk/book.ts'
 import type { KeptFeedId, KeptRecord } from '../disk/records.ts'
 import { log, wallMs } from '../parts.ts'
-import { COUNTER_MAX } from '../state/clock.ts'
+import { COUNTER_MAX, DAY_MS } from '../state/clock.ts'
 import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Delta } from '../wire/state-parts.ts'
@@ -54,14 +54,12 @@ function logFutureGeneration(parts: StateParts, generation: number): void {
   log(parts, 'error', 'state-future', text, { days })
 }
 
-const DAY_MS = 24 * 3_600_000
-
 /** Restores a feed of shared keys as far as it is on disk. Returns false if it is left out. */
 function restoreShared(parts: StateParts, kept: KeptCopy): boolean {
   const { state, config, now } = parts
   const delta = deltaFromDisk(kept)
   const found = latestStamp(parts, delta)
-  const latest = found === 'none' ? undefined : found
+  const latest = found === 'invalid' ? undefined : found
   const isOurs = kept.name === config.name
   // Only its writer can correct such a stamp, and until then this node could not write.
   const isEarly = !isOurs && isFutureGeneration(parts, latest?.ms ?? 0)
@@ -83,24 +81,15 @@ const NO_ROOM = 'there is no room for all shared values that are on disk'
 const TOO_EARLY =
   'shared values on disk are over a day in the future, and are left out: check the clock, and restart'
 
-function deltaFromDisk({ name, generation, channel, base, gcFloor, entries }: KeptCopy): Delta {
-  return {
-    ...{ name, generation, channel, gcFloor, above: 0, upTo: base, whole: true, islands: [] },
-    entries: entries.map(({ key, version, kind, value }) => ({
-      key,
-      version,
-      kind,
-      value,
-      ttlMs: undefined,
-    })),
-  }
+function deltaFromDisk({ base, entries, ...feed }: KeptCopy): Delta {
+  const slots = entries.map(({ endsMs: _, ...entry }) => ({ ...entry, ttlMs: undefined }))
+  return { ...feed, above: 0, upTo: base, whole: true, islands: [], entries: slots }
 }
 
 /** Records the size of the cluster. */
 export function keepClusterSize(parts: StateParts): void {
   const { disk, counted } = parts.state
-  if (disk === undefined) return
-  writeAhead(parts, disk.newsOfClusterSize(counted.size))
+  writeAhead(parts, disk?.newsOfClusterSize(counted.size) ?? [])
 }
 
 /**
@@ -113,16 +102,15 @@ export function writeBefore(parts: StateParts, { feed }: OwnFeed, key: string): 
 
 /** Makes the records for all changes of own keys and of shared feeds. */
 export function writeFeeds(parts: StateParts): void {
-  const { disk, owned, shared, store } = parts.state
+  const { disk, owned, shared, store, clock } = parts.state
   if (disk === undefined) return
   const records = disk.copies.takeRecords(store, shared?.feed)
   const hasCopies = records.length > 0
   if (owned !== undefined) records.push(...disk.newsOf(owned.feed, parts.wallOffsetMs))
   const slots = shared === undefined ? [] : disk.newsOf(shared.feed, parts.wallOffsetMs)
-  if (slots.length > 0) records.push(...clockNews(parts, disk), ...slots)
-  if (disk.isRestored && disk.hasFormer) {
-    records.push(...disk.release((feed) => isOver(parts, feed)))
-  }
+  const clocks = { wallMs: wallMs(parts), clockMs: clock.last.ms }
+  if (slots.length > 0) records.push(...disk.newsOfClock(clocks), ...slots)
+  records.push(...disk.release((feed) => isOver(parts, feed)))
   // Half of a step could have a deleted value without its tombstone.
   if (hasCopies) records.unshift({ record: 'group', count: records.length })
   writeAhead(parts, records)
@@ -133,11 +121,6 @@ function writeAhead({ effects }: StateParts, records: readonly KeptRecord[]): vo
   if (records.length === 0) return
   const at = effects.findIndex(({ kind }) => kind !== 'keep')
   effects.splice(at < 0 ? effects.length : at, 0, { kind: 'keep', records })
-}
-
-function clockNews(parts: StateParts, disk: DiskProgress): readonly KeptRecord[] {
-  const clockMs = parts.state.clock.last.ms
-  return disk.newsOfClock({ wallMs: wallMs(parts), clockMs })
 }
 
 /** Whether a feed on disk is needed no more: own keys once this run has them, shared ones once they are dropped. */

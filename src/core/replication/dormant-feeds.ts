@@ -3,8 +3,9 @@
 // from the older members in every comparison of that day.
 
 import type { Millis } from '../io.ts'
+import type { Compared } from '../state/digest.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
-import type { Feed } from '../state/store.ts'
+import type { Feed, Scope } from '../state/feed-index.ts'
 import type { Member } from '../swim/member.ts'
 import type { StateParts } from './state-parts.ts'
 
@@ -13,9 +14,6 @@ const DORMANT_AFTER_MS = 600_000
 /** The version of hearsay's messages from which an odd salt leaves out dormant feeds. */
 const DORMANT_VERSION = 5
 
-/** Whether a comparison includes dormant feeds. */
-export type Scope = 'active' | 'all'
-
 /** A random salt whose lowest bit tells the other member the scope. */
 export function saltFor({ random }: StateParts, scope: Scope): number {
   const bits = random.bits()
@@ -23,13 +21,9 @@ export function saltFor({ random }: StateParts, scope: Scope): number {
 }
 
 /** The feeds that a comparison with this salt covers. */
-export function comparedFeeds(
-  { state }: StateParts,
-  member: Member,
-  salt: number,
-): readonly Feed[] {
+export function comparedWith({ state }: StateParts, member: Member, salt: number): Compared {
   const isActive = salt % 2 === 1 && member.hearsayVersion >= DORMANT_VERSION
-  return isActive ? state.store.activeFeeds : state.store.feeds
+  return { store: state.store, scope: isActive ? 'active' : 'all', salt }
 }
 
 /** Decides anew which feeds are dormant. */

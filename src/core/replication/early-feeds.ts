@@ -1,34 +1,24 @@
 // Fetches refused feeds again whose stamps were in the future: once the first such stamp is acceptable, and
 // whenever our own clock was corrected. It asks the writer, since other members have refused them as well.
 
+import { feedKeyOf } from '../state/feed-id.ts'
 import { compareWith } from './anti-entropy.ts'
-import { isSharing, partnerTest } from './partners.ts'
-import type { EarlyFeed } from './replication-state.ts'
+import { findPartner, isSharing } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
-const EVER = Number.MAX_VALUE
-
-/** Fetches the feeds that are due. */
-export function retryEarlyFeeds(parts: StateParts): void {
-  const { earlyFeeds } = parts.state
-  for (let due = earlyFeeds.take(parts.now); due !== undefined; due = earlyFeeds.take(parts.now)) {
-    resume(parts, due.timer)
+/** Fetches the feeds that are due until `untilMs`. */
+export function retryEarlyFeeds(parts: StateParts, untilMs = parts.now): void {
+  const { earlyFeeds, store } = parts.state
+  for (const feed of earlyFeeds.takeAll(untilMs)) {
+    store.welcome(feedKeyOf(feed))
+    const writer = findPartner(parts, feed.name)
+    if (writer !== undefined && isSharing(parts)) compareWith(parts, writer)
   }
-  if (earlyFeeds.size > 0) expectTask(parts, 'stalls', earlyFeeds.next)
+  expectTask(parts, 'early-feeds', earlyFeeds.next)
 }
 
 /** Fetches all refused feeds, because our clock has changed. */
 export function retryAllEarlyFeeds(parts: StateParts): void {
-  const { earlyFeeds } = parts.state
-  for (let due = earlyFeeds.take(EVER); due !== undefined; due = earlyFeeds.take(EVER)) {
-    resume(parts, due.timer)
-  }
-}
-
-function resume(parts: StateParts, { feed, node }: EarlyFeed): void {
-  parts.state.store.welcome(feed)
-  const member = parts.members.find(node)
-  const isPartner = member !== undefined && partnerTest(parts)(member)
-  if (isPartner && isSharing(parts)) compareWith(parts, member)
+  retryEarlyFeeds(parts, Number.MAX_VALUE)
 }

@@ -2,16 +2,17 @@
 // deleted, for members that return with them. It stays for 30 days. Members count these in calendar
 // days and pass the first one on, so they all drop a feed at the same time, however new they are.
 
-import { log, notify, wallMs } from '../parts.ts'
+import { log, wallMs } from '../parts.ts'
+import { DAY_MS } from '../state/clock.ts'
 import { type FeedId, feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
-import type { Feed } from '../state/store.ts'
+import type { Feed } from '../state/feed-index.ts'
 import type { Member } from '../swim/member.ts'
-import type { Delta } from '../wire/state-parts.ts'
+import { type Delta, encodeDelta } from '../wire/state-parts.ts'
 import { isPresent } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
+import { reactToContext, reactToDrop } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 
-const DAY_MS = 24 * 3_600_000
 /**
  * How long an empty feed or a gap stays. A member that returns later may bring deleted keys back, and
  * its writes that belong into a gap are refused.
@@ -42,7 +43,8 @@ export function expireEmptyFeeds(parts: StateParts): void {
   }
   if (!isExpired(parts, oldest)) return
   logEarlierReleases(parts)
-  for (const feed of feeds) if (isExpired(parts, feed.emptyDay)) dropFeed(parts, feed)
+  const expired = feeds.filter(({ emptyDay }) => isExpired(parts, emptyDay))
+  for (const feed of expired) reactToDrop(parts, state.store.drop(feed))
 }
 
 function logEarlierReleases(parts: StateParts): void {
@@ -62,24 +64,16 @@ function updateEmptyDay(parts: StateParts, feed: Feed): void {
   if (isOver) replica.shrink()
 }
 
-function setEmptyDay({ state }: StateParts, feed: Feed, day: number | undefined): void {
+function setEmptyDay(parts: StateParts, feed: Feed, day: number | undefined): void {
   if (feed.channel !== SHARED_CHANNEL || feed.emptyDay === day) return
   feed.emptyDay = day
-  state.disk?.copies.note(feed)
+  reactToContext(parts, feed)
 }
 
-function dropFeed(parts: StateParts, feed: Feed): void {
-  const { key, name: node, generation } = feed
-  parts.state.disk?.copies.note(feed)
-  parts.state.store.drop(key)
-  if (parts.config.trace) notify(parts, { kind: 'dropped', node, generation })
-}
-
-/** Adds to a delta for a member since when its feed is empty, if the member can read that. */
-export function withEmptyDay({ state }: StateParts, delta: Delta, to: Member): Delta {
-  if (delta.entries.length > 0 || to.hearsayVersion < EMPTY_DAY_VERSION) return delta
-  const emptyDay = state.store.find(feedKeyOf(delta))?.emptyDay
-  return emptyDay === undefined ? delta : { ...delta, emptyDay }
+/** Encodes a delta for a member, with the day since which its feed is empty if the member can read that. */
+export function encodeDeltaFor({ state }: StateParts, delta: Delta, to: Member): Uint8Array {
+  if (delta.entries.length > 0 || to.hearsayVersion < EMPTY_DAY_VERSION) return encodeDelta(delta)
+  return encodeDelta({ ...delta, emptyDay: state.store.find(feedKeyOf(delta))?.emptyDay })
 }
 
 /** Whether another member sends an empty feed that this node has dropped, or would drop at once. */

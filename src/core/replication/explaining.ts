@@ -1,11 +1,13 @@
 // Explains the value of a shared key: all slots with their values, which others cover them, and which
 // members do not hold ours.
 
-import type { Hidden, SlotView } from '../io.ts'
+import { EMPTY } from '../base/bytes.ts'
+import type { SlotView } from '../io.ts'
 import { wallMs } from '../parts.ts'
+import type { Feed } from '../state/feed-index.ts'
+import { compareActors } from '../state/lattices/actors.ts'
 import { leaseHolder, type SlotPlace, slotKey } from '../state/lattices/index.ts'
 import type { SlotRow } from '../state/slots.ts'
-import type { Feed } from '../state/store.ts'
 import { coveringCandidates } from './forgetting.ts'
 import { partnerNames } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
@@ -15,69 +17,33 @@ const PAIRS = 10_000
 
 /** The slots of a key, by member and generation; empty if there are none. */
 export function slotViews(parts: StateParts, place: SlotPlace): readonly SlotView[] {
-  const { store, shared } = parts.state
-  const row = parts.state.slots.find(slotKey(place))
+  const { store, slots, shared } = parts.state
+  const row = slots.find(slotKey(place))
   if (row === undefined) return []
-  const slots = [...row.bytesByFeed].flatMap(([key, bytes]) => {
-    const feed = store.find(key)
-    return feed === undefined ? [] : [{ feed, bytes }]
-  })
-  const likely = new Map(coveringCandidates(row, Math.floor(PAIRS / slots.length)))
-  const candidates = slots.filter(({ feed }) => likely.has(feed.key) || feed === shared?.feed)
-  return slots
-    .map((slot) => viewOf(parts, row, slot, candidates))
-    .sort((one, other) =>
-      one.node === other.node ? one.generation - other.generation : one.node < other.node ? -1 : 1,
-    )
+  const feeds = [...row.bytesByFeed.keys()].flatMap((key) => store.find(key) ?? [])
+  const likely = new Map(coveringCandidates(row, Math.floor(PAIRS / feeds.length)))
+  const candidates = feeds.filter((feed) => likely.has(feed.key) || feed === shared?.feed)
+  return feeds.toSorted(compareActors).map((feed) => viewOf(parts, row, feed, candidates))
 }
 
-interface Slot {
-  readonly feed: Feed
-  readonly bytes: Uint8Array
-}
-
-function viewOf(
-  parts: StateParts,
-  row: SlotRow,
-  { feed, bytes }: Slot,
-  candidates: readonly Slot[],
-): SlotView {
-  const { lattices, shared } = parts.state
-  const { name: node, generation, replica } = feed
-  const version = replica.find(row.slotKey)?.version ?? 0
+function viewOf(parts: StateParts, row: SlotRow, feed: Feed, others: readonly Feed[]): SlotView {
+  const { shared, leases, counted } = parts.state
+  const bytesOf = ({ key }: Feed) => row.bytesByFeed.get(key) ?? EMPTY
+  const bytes = bytesOf(feed)
+  const version = feed.replica.find(row.slotKey)?.version ?? 0
   const isOurs = feed === shared?.feed
-  const rules = lattices.of(row.lattice, row.map)
-  const covering = candidates.filter((one) => one.feed !== feed && rules.covers(one.bytes, bytes))
+  const holder = row.lattice === 'register' ? leaseHolder(bytes) : undefined
+  const covering = others.filter((one) => one !== feed && row.rules.covers(bytesOf(one), bytes))
+  const lacks = (name: string) => (shared?.heldBy(name) ?? 0) < version
   return {
-    node,
-    generation,
+    node: feed.name,
+    generation: feed.generation,
     version,
     sizeBytes: bytes.length,
     isOurs,
-    value: rules.read(bytes, wallMs(parts)),
-    hidden: hiddenOf(parts, row, bytes),
-    coveredBy: covering.map((one) => one.feed.name),
-    unheard: isOurs ? membersLacking(parts, feed, version) : [],
+    value: row.rules.read(bytes, wallMs(parts)),
+    hidden: holder && leases.find(holder)?.hidden,
+    coveredBy: covering.map(({ name }) => name),
+    unheard: isOurs ? [...partnerNames(parts), ...counted.missing].filter(lacks) : [],
   }
-}
-
-function hiddenOf(
-  { state }: StateParts,
-  { lattice }: SlotRow,
-  bytes: Uint8Array,
-): Hidden | undefined {
-  const holder = lattice === 'register' ? leaseHolder(bytes) : undefined
-  return holder && state.leases.find(holder)?.hidden
-}
-
-function membersLacking(
-  parts: StateParts,
-  { generation }: Feed,
-  version: number,
-): readonly string[] {
-  const { sharedAcknowledged, counted } = parts.state
-  const present = partnerNames(parts)
-  return [...present, ...counted.missing].filter(
-    (name) => sharedAcknowledged.of(name, generation) < version,
-  )
 }

@@ -5,11 +5,10 @@
 import { equalBytes } from '../base/bytes.ts'
 import { log, wallMs } from '../parts.ts'
 import { DRIFT_MAX_MS } from '../state/clock.ts'
-import { NO_VALUE } from '../state/entry.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
+import type { Feed } from '../state/feed-index.ts'
 import { isLedgerKey } from '../state/ledger.ts'
 import type { SlotRow } from '../state/slots.ts'
-import type { Feed } from '../state/store.ts'
 import { DELETED_KEYS_PRESSING } from '../wire/state-limits.ts'
 import { agree } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
@@ -17,7 +16,7 @@ import { expireEmptyFeeds } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
 import { keepMs } from './member-changes.ts'
 import { isSharing } from './partners.ts'
-import { reportRows, traceSlots } from './reactions.ts'
+import { reactToForgetting, reportRows } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 import { dropOwnKeys, isKnown } from './unknown-members.ts'
 
@@ -33,10 +32,8 @@ export function forgetSome(parts: StateParts): boolean {
   const { state } = parts
   if (!isSharing(parts) || state.answeredPulls.size > 0) return true
   const earlier = earlierReleases(parts)
-  if (earlier.length > 0) {
-    logMixed(parts, earlier)
-    return true
-  }
+  if (earlier.length > 0) logMixed(parts, earlier)
+  if (earlier.length > 0) return true
   state.hasLoggedMixed = false
   agree(parts)
   const untilMs = horizonMs(parts)
@@ -45,10 +42,9 @@ export function forgetSome(parts: StateParts): boolean {
     if (changedMs > untilMs) break
     if (left-- === 0) return false
     state.slots.settle(key)
-    const row = state.slots.find(key)
-    if (row !== undefined) tend(parts, row)
+    forgetNeedless(parts, key)
   }
-  tendFeeds(parts, untilMs)
+  cleanFeeds(parts, untilMs)
   expireEmptyFeeds(parts)
   return true
 }
@@ -65,10 +61,7 @@ function logMixed(parts: StateParts, names: readonly string[]): void {
 /** Forgets all tombstones of shared keys at once, because there is no room for a write. */
 export function makeRoom(parts: StateParts): void {
   if (earlierReleases(parts).length > 0) return
-  for (const key of [...parts.state.slots.unsettled.keys()]) {
-    const row = parts.state.slots.find(key)
-    if (row !== undefined) tend(parts, row)
-  }
+  for (const key of [...parts.state.slots.unsettled.keys()]) forgetNeedless(parts, key)
 }
 
 /** Keys that have not changed since then may be forgotten. */
@@ -78,19 +71,17 @@ function horizonMs(parts: StateParts): number {
   return isPressed ? Math.max(now - PRESSED_MS, state.agreedMs) : state.agreedMs
 }
 
-function tend(parts: StateParts, row: SlotRow): void {
+/** Forgets the slots of a key that no member needs, or leaves the key for later. */
+function forgetNeedless(parts: StateParts, key: string): void {
   const { store, slots } = parts.state
-  const needless = isOver(parts, row) ? [...row.bytesByFeed.keys()] : coveredIn(parts, row)
-  if (needless.length === 0) {
-    if (row.joined !== undefined && isEnding(parts, row.joined, row)) {
-      slots.unsettle(row.slotKey, parts.now)
-    }
-    return
-  }
-  const feeds = needless.flatMap((key) => store.find(key) ?? [])
-  if (feeds.some((feed) => !canForget(parts, feed, row.slotKey)))
-    slots.unsettle(row.slotKey, parts.now)
-  else forgetSlots(parts, row.slotKey, feeds)
+  const row = slots.find(key)
+  if (row?.joined === undefined) return
+  const needless = isOver(parts, row, row.joined) ? [...row.bytesByFeed.keys()] : coveredIn(row)
+  const feeds = needless.flatMap((feedKey) => store.find(feedKey) ?? [])
+  const hasJustExpired = feeds.length === 0 && row.rules.isTombstone(row.joined, wallMs(parts))
+  const mustWait = hasJustExpired || feeds.some((feed) => !canForget(parts, feed, key))
+  if (mustWait) slots.unsettle(key, parts.now)
+  else if (feeds.length > 0) forgetSlots(parts, key, feeds)
 }
 
 /** Above a gap, the order of writes is not known. */
@@ -101,28 +92,20 @@ function canForget({ state }: StateParts, feed: Feed, key: string): boolean {
 }
 
 /** Whether no member will read this key again. */
-function isOver(parts: StateParts, row: SlotRow): boolean {
-  const { lattice, map, joined, bytesByFeed } = row
-  const { lattices, shared, receivedStampMs } = parts.state
-  if (joined === undefined) return true
-  const rules = lattices.of(lattice, map)
+function isOver(parts: StateParts, row: SlotRow, joined: Uint8Array): boolean {
+  const { rules, bytesByFeed } = row
+  const { shared, receivedStampMs } = parts.state
   // Our clock may be ahead. What others wrote expires when others have reached that time as well.
   const isOurs = bytesByFeed.size === 1 && bytesByFeed.has(shared?.feed.key ?? '')
   const pastMs = (isOurs ? wallMs(parts) : Math.min(wallMs(parts), receivedStampMs)) - DRIFT_MAX_MS
   return rules.isTombstone(joined, Math.max(0, pastMs)) || isEndedLease(parts, row)
 }
 
-/** Whether the key has just expired. */
-function isEnding(parts: StateParts, joined: Uint8Array, { lattice, map }: SlotRow): boolean {
-  return parts.state.lattices.of(lattice, map).isTombstone(joined, wallMs(parts))
-}
-
 /** Feeds whose slot another one covers; of two that say the same, all members keep the same one. */
-function coveredIn(parts: StateParts, row: SlotRow): readonly string[] {
-  const { lattice, map, bytesByFeed } = row
+function coveredIn(row: SlotRow): readonly string[] {
+  const { lattice, rules, bytesByFeed } = row
   // Members without the rules of the application would choose others.
   if (lattice === 'custom' || lattice === 'counter' || bytesByFeed.size < 2) return []
-  const rules = parts.state.lattices.of(lattice, map)
   const candidates = coveringCandidates(row)
   return [...bytesByFeed].flatMap(([key, bytes]) => {
     const isCovered = candidates.some(
@@ -136,10 +119,7 @@ function coveredIn(parts: StateParts, row: SlotRow): readonly string[] {
 }
 
 /** The slots that most likely cover others. Trying all pairs of many writers would take seconds. */
-export function coveringCandidates(
-  { bytesByFeed, joined }: SlotRow,
-  count = 0,
-): readonly [string, Uint8Array][] {
+export function coveringCandidates({ bytesByFeed, joined }: SlotRow, count = 0) {
   const rank = (bytes: Uint8Array) => Number(joined !== undefined && equalBytes(bytes, joined))
   const sorted = [...bytesByFeed].sort(
     ([key, bytes], [other, theirs]) =>
@@ -153,12 +133,8 @@ export function forgetSlots(parts: StateParts, key: string, feeds: readonly Feed
   const { store, slots } = parts.state
   parts.state.forgotMs = parts.now
   for (const feed of feeds) {
-    const entry = store.update(feed, (replica) => replica.forget(key))
-    if (entry === undefined) continue
-    const { version } = entry
-    parts.counters.add('state_withdrawals_total')
-    parts.state.disk?.copies.note(feed, [entry])
-    traceSlots(parts, { feed, keys: [{ kind: 'expire', key, version, value: NO_VALUE }] })
+    const change = store.write(feed, (replica) => replica.forget(key))
+    if (change.keys.length > 0) reactToForgetting(parts, change)
   }
   const keys = feeds.map((feed) => feed.key)
   const change = slots.drop(key, keys, parts.now)
@@ -166,7 +142,7 @@ export function forgetSlots(parts: StateParts, key: string, feeds: readonly Feed
 }
 
 /** Drops entries of earlier releases, and the own keys of members that have long been unknown. */
-function tendFeeds(parts: StateParts, untilMs: number): void {
+function cleanFeeds(parts: StateParts, untilMs: number): void {
   const { state, now } = parts
   for (const feed of [...state.store.feeds]) {
     const { name, channel, changedMs } = feed
@@ -188,11 +164,6 @@ function cleanLegacy(parts: StateParts, feed: Feed): void {
 
 /** Keys of shared maps of which only a deletion is left. */
 export function tombstonesOf({ state }: StateParts): number {
-  let count = 0
-  for (const key of state.slots.unsettled.keys()) {
-    const row = state.slots.find(key)
-    if (row?.joined === undefined) continue
-    if (state.lattices.of(row.lattice, row.map).isTombstone(row.joined, 0)) count++
-  }
-  return count
+  const rows = [...state.slots.unsettled.keys()].map((key) => state.slots.find(key))
+  return rows.filter((row) => row?.joined && row.rules.isTombstone(row.joined, 0)).length
 }

@@ -3,9 +3,8 @@
 // new generation begins, and replaces it. With a data folder, a generation is on disk before it begins.
 
 import { drop, log, notify, wallMs } from '../parts.ts'
-import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
+import { type FeedId, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { OwnFeed, type Write } from '../state/own-feed.ts'
-import type { Reach } from '../wire/acknowledgement.ts'
 import { withoutEndedLease } from './leases.ts'
 import { isSharing } from './partners.ts'
 import { react } from './reactions.ts'
@@ -15,16 +14,14 @@ import { expectSync, expectTask } from './tasks.ts'
 
 /** Returns the feed of own keys. Opens it if necessary, with the keys from disk. */
 export function openOwned(parts: StateParts): OwnFeed {
-  const { state } = parts
-  state.owned ??= beginOwned(parts, firstGeneration(parts))
-  return state.owned
+  parts.state.owned ??= begin(parts, OWN_CHANNEL, firstGeneration(parts), keysToCarry(parts))
+  return parts.state.owned
 }
 
 /** Returns the feed of shared keys of this run. Opens it if necessary. */
 export function openShared(parts: StateParts): OwnFeed {
-  const { state } = parts
-  state.shared ??= begin(parts, SHARED_CHANNEL, firstGeneration(parts), [])
-  return state.shared
+  parts.state.shared ??= begin(parts, SHARED_CHANNEL, firstGeneration(parts), [])
+  return parts.state.shared
 }
 
 /** The generation of feeds that are opened now. */
@@ -32,27 +29,15 @@ function firstGeneration(parts: StateParts): number {
   return parts.state.disk?.generation ?? Math.max(1, Math.floor(wallMs(parts)))
 }
 
-/** Begins a new feed of own keys with the present keys. */
-function beginOwned(parts: StateParts, generation: number): OwnFeed {
-  return begin(parts, OWN_CHANNEL, generation, keysToCarry(parts))
-}
-
-function begin(
-  parts: StateParts,
-  channel: number,
-  generation: number,
-  carried: readonly Write[],
-): OwnFeed {
+/** Begins a feed with these writes. */
+function begin(parts: StateParts, channel: number, generation: number, writes: Write[]): OwnFeed {
   const { config, state, now } = parts
   const owned = new OwnFeed(state.store.open({ name: config.name, generation, channel }, now))
-  const change = state.store.write(owned.feed, (replica) => {
-    // The first version has no key. It tells the other members of the new generation.
-    const made = [...replica.write(undefined, now)]
-    for (const { key, value, ttlMs } of carried) {
-      made.push(...replica.write({ key, value, ttlMs, kind: 'set' }, now))
-    }
-    return made
-  })
+  // The first version has no key. It tells the other members of the new generation.
+  const change = state.store.write(owned.feed, (replica) => [
+    ...replica.write(undefined, now),
+    ...writes.flatMap((write) => owned.set(write, now)),
+  ])
   react(parts, change)
   expectSync(parts)
   return owned
@@ -61,15 +46,15 @@ function begin(
 /**
  * Begins a new feed of shared keys. The slots of the old one still count, but its leases end, and the
  * application is asked to set them again. Members of earlier releases may have taken over the old feed
- * up to version `ended`, so later writes are repeated in the new one.
+ * up to version `takenOver`, so later writes are repeated in the new one.
  */
 function beginShared(parts: StateParts, generation: number): OwnFeed {
-  const { shared, ended } = parts.state
+  const { shared, takenOver } = parts.state
   if (shared === undefined) return begin(parts, SHARED_CHANNEL, generation, [])
   const before = shared.feed.replica
-  const carried = [...before.above(ended)].filter(({ kind }) => kind === 'set')
+  const carried = [...before.above(takenOver)].filter(({ kind }) => kind === 'set')
   const writes = carried.map(({ key, value }) => ({ key, value: withoutEndedLease(key, value) }))
-  parts.state.ended = Number.POSITIVE_INFINITY
+  parts.state.takenOver = Number.POSITIVE_INFINITY
   const anew = begin(parts, SHARED_CHANNEL, generation, writes)
   const leases = parts.state.leases.find(shared.feed)?.slotKeys.size ?? 0
   if (leases > 0) notify(parts, { kind: 'resync', kept: before.size - leases, dropped: leases })
@@ -77,42 +62,36 @@ function beginShared(parts: StateParts, generation: number): OwnFeed {
 }
 
 /** The present own keys, or those on disk if there is no feed yet. */
-function keysToCarry(parts: StateParts): readonly Write[] {
+function keysToCarry(parts: StateParts): Write[] {
   const { state, config, now } = parts
   const before = state.store.find(config.name)
   if (before === undefined) {
     const at = wallMs(parts)
     const former = state.disk?.formerKeys(at) ?? []
-    return former.map(({ key, value, endsMs }) => ({
-      ...{ key, value },
-      ttlMs: endsMs === undefined ? undefined : endsMs - at,
-    }))
+    return former.map(({ key, value, endsMs }) => ({ key, value, ttlMs: endsMs && endsMs - at }))
   }
-  const entries = [...before.replica.entries].filter(({ kind }) => kind === 'set')
-  return entries.map(({ key, value, expiresMs }) => ({
-    ...{ key, value },
-    ttlMs: expiresMs === Number.POSITIVE_INFINITY ? undefined : expiresMs - now,
-  }))
+  return [...before.replica.entries].flatMap(({ key, kind, value, expiresMs }) => {
+    const ttlMs = Number.isFinite(expiresMs) ? expiresMs - now : undefined
+    return kind === 'set' ? [{ key, value, ttlMs }] : []
+  })
 }
 
 // ---- replacing feeds of earlier runs ----------------------------------------------------
 
-/** Another member holds a feed under our name. Begins a new generation if this run did not write it. */
-export function replaceFormerFeed(
-  parts: StateParts,
-  held: Reach & { readonly channel: number },
-): void {
+/**
+ * Another member holds a feed under our name up to `base`. Begins a new generation if this run did not
+ * write it.
+ */
+export function replaceFormerFeed(parts: StateParts, id: Omit<FeedId, 'name'>, base: number): void {
   const { state } = parts
-  const { channel, generation, base } = held
-  const own = (channel === OWN_CHANNEL ? state.owned : state.shared)?.feed
-  const isOurs =
-    own !== undefined &&
-    (generation < own.generation || (generation === own.generation && base <= own.replica.base))
+  const { channel, generation } = id
+  const own = state.ownFeed(channel)
+  const isOurs = own && (generation < own.feed.generation || own.hasWritten({ generation, base }))
   if (isOurs || !isSharing(parts)) return
   if (isFutureGeneration(parts, generation)) return drop(parts, 'state_generation')
   state.renewing.add(channel)
   if (state.disk?.isAskedAbove(generation) === true) return
-  if (!state.claims.spend(parts.now)) return drop(parts, 'state_reclaim')
+  if (!state.renewals.spend(parts.now)) return drop(parts, 'state_reclaim')
   requestGeneration(parts, generation)
 }
 
@@ -138,13 +117,11 @@ export function generationBegun(parts: StateParts, generation: number): void {
 
 function renew(parts: StateParts, channel: number, generation: number): void {
   const { state, counters, config, now } = parts
-  const own = (channel === OWN_CHANNEL ? state.owned : state.shared)?.feed
-  if ((own?.generation ?? 0) >= generation) return
-  if (channel === OWN_CHANNEL) state.owned = beginOwned(parts, generation)
+  if ((state.ownFeed(channel)?.feed.generation ?? 0) >= generation) return
+  if (channel === OWN_CHANNEL) state.owned = begin(parts, channel, generation, keysToCarry(parts))
   else state.shared = beginShared(parts, generation)
   counters.add('state_generations_total')
-  log(parts, 'info', 'state-generation', 'state of an earlier run of this node was replaced', {
-    member: config.name,
-  })
-  expectTask(parts, 'tell', now)
+  const text = 'state of an earlier run of this node was replaced'
+  log(parts, 'info', 'state-generation', text, { member: config.name })
+  expectTask(parts, 'spread', now)
 }

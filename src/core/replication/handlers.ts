@@ -6,13 +6,12 @@ import type { DropReason } from '../wire/limits.ts'
 import { decodeStateMessage } from '../wire/state-messages.ts'
 import { compareWith, receiveSync } from './anti-entropy.ts'
 import { beatTick, receiveBeats } from './beats.ts'
-import { fetchTick, noteAnswer } from './catching-up.ts'
+import { catchUpTick, noteAnswer } from './catching-up.ts'
 import { checkClock, receiveContent, sendContent } from './checksums.ts'
 import { informNewcomers, receiveMissing, updateCounted } from './counted-members.ts'
 import { updateDormant } from './dormant-feeds.ts'
 import { retryEarlyFeeds } from './early-feeds.ts'
 import { forgetSome } from './forgetting.ts'
-import { handoverTick } from './handing-over.ts'
 import { leaseTick } from './lease-questions.ts'
 import { collectTombstones, expireKeys } from './own-keys.ts'
 import { isSharing } from './partners.ts'
@@ -28,11 +27,12 @@ import { endOverload, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 /** Time between two slices of a large number of tombstones. */
 const NEXT_SLICE_MS = 10
 
+/** The code of each timer. */
 export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void>> = {
-  tell: spreadNews,
-  'tell-again': spreadAgain,
+  spread: spreadNews,
+  'spread-again': spreadAgain,
   'pass-on': passToNeighbour,
-  sync: (parts) => {
+  sync(parts) {
     const partner = syncTick(parts)
     if (partner !== undefined) {
       compareWith(parts, partner)
@@ -44,10 +44,10 @@ export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void
   expire: expireKeys,
   leases: leaseTick,
   collect: collectTombstones,
-  acks: quorumTick,
-  fetch: fetchTick,
+  quorum: quorumTick,
+  'catch-up': catchUpTick,
   pull: retryPulls,
-  forget: (parts) => {
+  forget(parts) {
     updateCounted(parts)
     informNewcomers(parts)
     const isDone = forgetSome(parts)
@@ -55,17 +55,13 @@ export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void
     if (parts.state.store.size === 0) return
     expectTask(parts, 'forget', parts.now + (isDone ? FORGET_EVERY_MS : NEXT_SLICE_MS))
   },
-  flush: handoverTick,
-  relief: endOverload,
-  stalls: retryEarlyFeeds,
+  handover: ({ state }) => state.handover?.(),
+  overload: endOverload,
+  'early-feeds': retryEarlyFeeds,
 }
 
 /** Handles a message that a member sent in a packet. */
-export function receiveState(
-  parts: StateParts,
-  payload: Uint8Array,
-  member: Member | undefined,
-): void {
+export function receiveState(parts: StateParts, payload: Uint8Array, member?: Member): void {
   if (member === undefined || member.isGone) return drop(parts, 'stranger')
   if (!isSharing(parts)) return drop(parts, 'state_unshared')
   if (parts.state.invalidMessages.isIgnored(member.name, parts.now))
@@ -87,8 +83,8 @@ export function receiveState(
 /** Ignores a member for a minute after too many well-formed but invalid messages. */
 function refuse(parts: StateParts, reason: DropReason, { name: member }: Member): void {
   drop(parts, reason)
-  const isWhole = reason === 'msgpack'
-  if (!isWhole || !parts.state.invalidMessages.note(member, parts.now)) return
+  const isWellFormed = reason === 'msgpack'
+  if (!isWellFormed || !parts.state.invalidMessages.note(member, parts.now)) return
   parts.counters.add('state_ignored_members_total')
   const text = 'a member sends invalid messages of state; they are ignored for a minute'
   log(parts, 'warn', 'state-ignored', text, { member })

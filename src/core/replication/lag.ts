@@ -2,12 +2,10 @@
 // statistics use it.
 
 import type { Laggard } from '../io.ts'
-import type { OwnFeed } from '../state/own-feed.ts'
+import { reachOf } from '../state/digest.ts'
 import type { Writings } from '../state/stability.ts'
 import { partnerNames } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
-
-const NO_WRITING = { generation: 0, base: 0 }
 
 /** Begins to measure a write, unless another one is being measured. */
 export function measureWrite(parts: StateParts): void {
@@ -25,29 +23,18 @@ export function laggardsOf(parts: StateParts): readonly Laggard[] {
   return [...membersWithout(parts, writingsOf(parts))]
 }
 
-function* membersWithout(
-  parts: StateParts,
-  [own = NO_WRITING, shared = NO_WRITING]: Writings,
-): Generator<Laggard> {
+function* membersWithout(parts: StateParts, writings: Writings): Generator<Laggard> {
   const { state } = parts
-  // Members do not acknowledge a feed of an earlier generation any more.
-  const baseOf = ({ generation, base }: typeof own, owned: OwnFeed | undefined) =>
-    owned?.feed.generation === generation ? base : 0
-  const ownBase = baseOf(own, state.owned)
-  const sharedBase = baseOf(shared, state.shared)
-  const present = partnerNames(parts)
-  for (const name of [...present, ...state.counted.missing]) {
-    const ownWrites = ownBase - state.acknowledged.of(name, own.generation)
-    const sharedWrites = sharedBase - state.sharedAcknowledged.of(name, shared.generation)
-    const writes = Math.max(0, ownWrites) + Math.max(0, sharedWrites)
+  for (const name of [...partnerNames(parts), ...state.counted.missing]) {
+    const writes = writings.reduce((sum, { generation, base }, channel) => {
+      const own = state.ownFeed(channel)
+      // Members do not acknowledge a feed of an earlier generation any more.
+      return own?.feed.generation === generation ? sum + Math.max(0, base - own.heldBy(name)) : sum
+    }, 0)
     if (writes > 0) yield { name, writes }
   }
 }
 
 function writingsOf({ state }: StateParts): Writings {
-  return [state.owned, state.shared].map((owned) => {
-    if (owned === undefined) return NO_WRITING
-    const { generation, replica } = owned.feed
-    return { generation, base: replica.base }
-  })
+  return [reachOf(state.owned?.feed), reachOf(state.shared?.feed)]
 }

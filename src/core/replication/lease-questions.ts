@@ -3,7 +3,7 @@
 
 import { askForAcknowledgement } from './anti-entropy.ts'
 import { updateLeases } from './leases.ts'
-import { partnerTest } from './partners.ts'
+import { findPartner } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -13,25 +13,20 @@ const ASK_EVERY_MS = 1000
 /** Decides about the leases that are due, and asks members that have returned. */
 export function leaseTick(parts: StateParts): void {
   const { leases } = parts.state
-  const names: string[] = []
-  for (let due = leases.due.take(parts.now); due; due = leases.due.take(parts.now)) {
-    names.push(due.timer)
-  }
-  for (const name of names) {
+  for (const name of leases.due.takeAll(parts.now)) {
     updateLeases(parts, name)
-    askWhoReturned(parts, name)
+    askIfReturned(parts, name)
   }
-  const { next } = leases.due
-  if (next !== Number.POSITIVE_INFINITY) expectTask(parts, 'leases', next)
+  expectTask(parts, 'leases', leases.due.next)
 }
 
-function askWhoReturned(parts: StateParts, name: string): void {
+function askIfReturned(parts: StateParts, name: string): void {
   const { leases } = parts.state
   const returned = leases.runsOf(name).filter(({ hidden }) => hidden === 'returned')
   if (returned.length === 0) return
   leases.due.clear(name)
-  const member = parts.members.find(name)
-  if (member === undefined || !partnerTest(parts)(member)) return
+  const member = findPartner(parts, name)
+  if (member === undefined) return
   parts.counters.add('state_lease_questions_total')
   const salt = askForAcknowledgement(parts, member)
   for (const run of returned) run.askedSalt = salt

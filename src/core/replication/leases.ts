@@ -4,10 +4,10 @@
 
 import { DEPARTED_KEPT_MS } from '../departed.ts'
 import { notify, wallMs } from '../parts.ts'
+import type { Feed } from '../state/feed-index.ts'
 import { leaseHolder, slotPlace, withoutLease } from '../state/lattices/index.ts'
 import type { Hidden, LeaseRun } from '../state/leases.ts'
 import type { SlotRow } from '../state/slots.ts'
-import type { Feed } from '../state/store.ts'
 import type { SharedChange } from '../state-io.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { keepMs, noteMemberChange } from './member-changes.ts'
@@ -21,14 +21,14 @@ export function bindLease(parts: StateParts, { lattice, slotKey, joined }: SlotR
   const run = parts.state.leases.bind(slotKey, holder, parts.now)
   if (run === undefined) return
   run.hidden = whyHidden(parts, run)
-  expectLook(parts)
+  expectTask(parts, 'leases', parts.state.leases.due.next)
 }
 
 /** Shows or hides the leases of a member that has joined, failed or left. */
 export function updateLeases(parts: StateParts, name: string): void {
   noteMemberChange(parts, name)
   for (const run of parts.state.leases.runsOf(name)) show(parts, run, whyHidden(parts, run))
-  expectLook(parts)
+  expectTask(parts, 'leases', parts.state.leases.due.next)
 }
 
 /** Hides the leases of earlier runs once a feed of a later run arrives. */
@@ -38,14 +38,10 @@ export function endOldLeases(parts: StateParts, { name, generation }: Feed): voi
 }
 
 /** A member has sent its present generation. */
-export function noteGeneration(
-  parts: StateParts,
-  name: string,
-  { salt, acknowledged }: StateSync,
-): void {
-  const { generation } = acknowledged.written
+export function noteGeneration(parts: StateParts, name: string, sync: StateSync): void {
+  const { generation } = sync.acknowledged.written
   for (const run of parts.state.leases.runsOf(name)) {
-    if (run.hidden !== 'returned' || run.askedSalt !== salt) continue
+    if (run.hidden !== 'returned' || run.askedSalt !== sync.salt) continue
     show(parts, run, run.generation === generation ? undefined : 'restarted')
   }
 }
@@ -102,28 +98,23 @@ function isRunOver({ state, config }: StateParts, { name, generation }: LeaseRun
   return name === config.name && shared?.feed.generation !== generation
 }
 
-function expectLook(parts: StateParts): void {
-  const { next } = parts.state.leases.due
-  if (next !== Number.POSITIVE_INFINITY) expectTask(parts, 'leases', next)
-}
-
 // ---- reporting ------------------------------------------------------------------------------
 
 function show(parts: StateParts, run: LeaseRun, hidden: Hidden | undefined): void {
   const isSame = (run.hidden === undefined) === (hidden === undefined)
   run.hidden = hidden
-  const { slots, lattices } = parts.state
+  const { slots, leases } = parts.state
   // A lease of an ended run can be forgotten like a deletion.
   if (hidden !== undefined) for (const key of run.slotKeys) slots.unsettle(key, parts.now)
   if (isSame) return
-  parts.state.leases.changedMs = parts.now
+  leases.changedMs = parts.now
   const changes: SharedChange[] = []
   for (const slotKey of run.slotKeys) {
     const row = slots.find(slotKey)
     if (row?.joined === undefined) continue
-    const { lattice, map, key, joined } = row
+    const { lattice, map, key, joined, rules } = row
     // Its expiry was reported already.
-    if (lattices.of(lattice, map).isTombstone(joined, wallMs(parts))) continue
+    if (rules.isTombstone(joined, wallMs(parts))) continue
     changes.push({ kind: hidden === undefined ? 'set' : 'expire', lattice, map, key, joined })
   }
   if (changes.length === 0) return

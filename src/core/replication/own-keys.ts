@@ -2,9 +2,8 @@
 // acknowledged them.
 
 import { utf8Length } from '../base/text.ts'
-import type { Acks, CommandId, Outcome } from '../io.ts'
+import type { Command, CommandId, Outcome } from '../io.ts'
 import { done } from '../parts.ts'
-import type { Write } from '../state/own-feed.ts'
 import {
   DELETED_KEYS_MAX,
   DELETED_KEYS_PRESSING,
@@ -21,12 +20,10 @@ import { endSlots, react } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectExpiry, expectTask } from './tasks.ts'
 
+type Given<Kind> = Extract<Command, { kind: Kind }>
+
 /** Sets an own key. */
-export function setOwn(
-  parts: StateParts,
-  { acks, ...write }: Write & { readonly acks?: Acks | undefined },
-  id: CommandId,
-): void {
+export function setOwn(parts: StateParts, { acks, ...write }: Given<'state-set'>, id: CommandId) {
   const problem =
     sizeProblem(write.key, write.value) ??
     sharingProblem(parts) ??
@@ -43,11 +40,7 @@ export function setOwn(
 }
 
 /** Deletes an own key. Succeeds if there is none. */
-export function deleteOwn(
-  parts: StateParts,
-  { key, acks }: { readonly key: string; readonly acks?: Acks | undefined },
-  id: CommandId,
-): void {
+export function deleteOwn(parts: StateParts, { key, acks }: Given<'state-delete'>, id: CommandId) {
   const { owned } = parts.state
   const problem = sharingProblem(parts) ?? refusedProblem(parts, owned, acks)
   if (problem !== undefined) return done(parts, id, problem)
@@ -78,7 +71,7 @@ export function sharingProblem(parts: StateParts): Outcome | undefined {
 
 /**
  * Forgets the tombstones that all members hold. With many tombstones it does not wait for failed
- * members, and without room for none at all: members that lack the deletions then get all keys.
+ * members, and in a crowded store it waits for none: members that lack the deletions then get all keys.
  */
 export function collectTombstones(parts: StateParts, waited = waitedFor(parts)): void {
   const { state, now } = parts
@@ -86,7 +79,7 @@ export function collectTombstones(parts: StateParts, waited = waitedFor(parts)):
   if (owned === undefined || owned.feed.replica.tombstones === 0) return
   // Without the tombstone on disk, a restart would restore the deleted key.
   if (disk?.hasAllOf(owned.feed) === false) return expectTask(parts, 'collect', now + KEPT_SOON_MS)
-  const hasNews = store.update(owned.feed, () => owned.collect(waited, state.acknowledged))
+  const hasNews = store.update(owned.feed, () => owned.collect(waited))
   if (hasNews) {
     owned.feed.changedMs = now
     react(parts, { feed: owned.feed, keys: [] })
@@ -109,9 +102,7 @@ function waitedFor(parts: StateParts): readonly string[] {
 /** Expires the keys of all members whose time has come. */
 export function expireKeys(parts: StateParts): void {
   const { store, owned } = parts.state
-  for (;;) {
-    const due = store.expireNext(parts.now)
-    if (due === undefined) break
+  for (let due = store.expireNext(parts.now); due; due = store.expireNext(parts.now)) {
     react(parts, due)
     if (due.feed === owned?.feed) expectTask(parts, 'collect', parts.now + COLLECT_EVERY_MS)
   }

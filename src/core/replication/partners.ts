@@ -14,6 +14,17 @@ export function partnerTest(parts: StateParts): (member: Member) => boolean {
   return (member) => member.hearsay && !member.isGone && member !== parts.members.self
 }
 
+/** The member with this name, if it can receive replicated state now. */
+export function findPartner(parts: StateParts, name: string): Member | undefined {
+  const member = parts.members.find(name)
+  return member !== undefined && partnerTest(parts)(member) ? member : undefined
+}
+
+/** The two partners beside this node on the ring. */
+export function neighbours(parts: StateParts): readonly Member[] {
+  return parts.members.neighbours(partnerTest(parts))
+}
+
 /** The names of the members that can receive replicated state now. */
 export function partnerNames(parts: StateParts): string[] {
   return [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)

@@ -1,45 +1,44 @@
-// Fetches state that does not fit into packets, over TCP streams: one question, one part (pull-answers.ts),
-// and again while there is more. A feed that needs several parts is applied once it is complete.
+// Fetches state that does not fit into packets, over TCP streams: one question, one chunk (pull-answers.ts),
+// and again while there is more. A feed that needs several chunks is applied once it is complete.
 
 import { isBy } from '../authors.ts'
 import { EMPTY } from '../base/bytes.ts'
 import { openPull } from '../dialling.ts'
-import type { Purpose } from '../exchanges.ts'
 import { drop } from '../parts.ts'
-import { noRecord, recordOf, recordsIn, sixteenthBit, WHOLE_SPACE } from '../state/digest.ts'
+import { noRecord, recordOf, recordsIn } from '../state/digest.ts'
 import { feedKeyOf, OWN_CHANNEL } from '../state/feed-id.ts'
-import { placeOf } from '../state/place.ts'
-import { PIECES_MAX, type Pull } from '../state/pulls.ts'
+import { placeOf, sixteenthBit, WHOLE_SPACE } from '../state/place.ts'
+import { CHUNKS_MAX, type Pull } from '../state/pulls.ts'
 import type { Member } from '../swim/member.ts'
 import { withoutAuthor } from '../wire/authors.ts'
 import { encodeMessage, type StreamMessage } from '../wire/messages.ts'
-import { STREAMS_HELD_MAX } from '../wire/state-limits.ts'
+import { FEEDS_HELD_MAX } from '../wire/state-limits.ts'
 import { decodeStateMessage, encodePull, type StateChunk } from '../wire/state-messages.ts'
 import type { Delta, FeedRecord } from '../wire/state-parts.ts'
 import { isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { NO_RANGE } from './deltas.ts'
 import { isSharing } from './partners.ts'
-import { applyFetched } from './slicing.ts'
+import { applyChunk } from './slicing.ts'
 import type { StateParts } from './state-parts.ts'
 import { interruptPull } from './tasks.ts'
 
-/** After a part has arrived, this node asks for the next one for so long. */
+/** After a chunk has arrived, this node asks for the next one for so long. */
 const RETRY_FOR_MS = 30_000
 
 /** Fetches what this node lacks in some sixteenths of the space, unless too many fetches run. */
-export function startPull(parts: StateParts, member: Member, pull: Omit<Pull, 'piecesLeft'>): void {
+export function startPull(parts: StateParts, member: Member, pull: Omit<Pull, 'chunksLeft'>): void {
   const { pulls, overload } = parts.state
   if (overload.isOn(parts.now)) return
-  const hasBegun = pulls.begin(member.name, { ...pull, piecesLeft: PIECES_MAX })
-  if (hasBegun) askForPiece(parts, member.name)
+  const hasBegun = pulls.begin(member.name, { ...pull, chunksLeft: CHUNKS_MAX })
+  if (hasBegun) askForChunk(parts, member.name)
 }
 
 /** Continues the pulls that were interrupted. */
 export function retryPulls(parts: StateParts): void {
-  for (const name of parts.state.pulls.takePaused()) askForPiece(parts, name)
+  for (const name of parts.state.pulls.takePaused()) askForChunk(parts, name)
 }
 
-function askForPiece(parts: StateParts, name: string): void {
+function askForChunk(parts: StateParts, name: string): void {
   const { pulls, overload } = parts.state
   const pull = pulls.of(name)
   const member = parts.members.find(name)
@@ -51,7 +50,7 @@ function askForPiece(parts: StateParts, name: string): void {
   const { staged, refused = [] } = pull
   const held = staged === undefined ? heldIn(parts, pull) : [...ownKeys(parts), ...staged.records]
   // Of two records of one feed, the first counts.
-  const records = [...refused, ...held].slice(0, STREAMS_HELD_MAX)
+  const records = [...refused, ...held].slice(0, FEEDS_HELD_MAX)
   const resume = pulls.resume(name, parts.now)
   const payload = encodePull({ name: parts.config.name, mask: pull.mask, records, resume })
   parts.counters.add('state_pulls_total')
@@ -59,7 +58,7 @@ function askForPiece(parts: StateParts, name: string): void {
 }
 
 function heldIn({ state, now }: StateParts, { mask, unknownOwners }: Pull): readonly FeedRecord[] {
-  const refusedMax = unknownOwners === true ? 0 : STREAMS_HELD_MAX
+  const refusedMax = unknownOwners === true ? 0 : FEEDS_HELD_MAX
   const records = recordsIn(state.store, WHOLE_SPACE, now, refusedMax)
   return records.filter(({ place }) => (mask & sixteenthBit(place)) !== 0)
 }
@@ -70,12 +69,8 @@ function ownKeys({ state, now }: StateParts): readonly FeedRecord[] {
   return feeds.map((feed) => recordOf(feed, now))
 }
 
-/** Applies a part, then asks for the next one. */
-export function receivePart(
-  parts: StateParts,
-  { name }: Extract<Purpose, { kind: 'pull' }>,
-  message: StreamMessage,
-): void {
+/** Applies a chunk, then asks for the next one. */
+export function receiveChunk(parts: StateParts, name: string, message: StreamMessage): void {
   const { pulls } = parts.state
   const payload = message.kind === 'userStream' ? message.payload : EMPTY
   const chunk = isBy(parts.members, name, payload)
@@ -90,35 +85,32 @@ export function receivePart(
   const pull = pulls.of(name)
   const complete = pulls.assemble(name, chunk, parts.now)
   if (pull === undefined || complete === undefined) return interruptPull(parts, name)
-  const { staged, spreads, unknownOwners = false } = pull
+  const { staged, spreads = false, unknownOwners = false } = pull
   const isStaged = ({ channel }: Delta) => staged !== undefined && channel !== OWN_CHANNEL
   for (const delta of complete) if (isStaged(delta)) staged?.note(delta)
   const others = complete.filter((delta) => !isStaged(delta))
-  applyFetched(parts, {
-    deltas: complete.map((delta) => (isStaged(delta) ? { ...delta, ...NO_RANGE } : delta)),
-    spreads,
-    unknownOwners,
-    roomFor: staged === undefined ? 'delta' : 'exchange',
-    finished: () => goOn(parts, name, chunk, others),
-  })
+  const deltas = complete.map((delta) => (isStaged(delta) ? { ...delta, ...NO_RANGE } : delta))
+  const roomFor = staged === undefined ? 'delta' : 'exchange'
+  const finished = () => goOn(parts, name, chunk, others)
+  applyChunk(parts, { deltas, spreads, unknownOwners, roomFor }, finished)
 }
 
-/** Asks for the next part, if there is one. */
+/** Asks for the next chunk, if there is one. */
 function goOn(parts: StateParts, name: string, chunk: StateChunk, deltas: readonly Delta[]): void {
   const { pulls, isBehind } = parts.state
   const pull = pulls.end(name)
   if (pull === undefined) return
   if (!chunk.more) return pull.finished?.()
-  const piecesLeft = pull.piecesLeft - 1
+  const chunksLeft = pull.chunksLeft - 1
   // A whole exchange would fetch the rest a second time.
   const isNeedless = isBehind && pull.finished === undefined
-  if (chunk.segments.length === 0 || piecesLeft === 0 || isNeedless) return
+  if (chunk.segments.length === 0 || chunksLeft === 0 || isNeedless) return
   const refused = [...(pull.refused ?? []), ...refusedIn(parts, deltas)]
-  pulls.begin(name, { ...pull, piecesLeft, refused, retryUntilMs: parts.now + RETRY_FOR_MS })
-  askForPiece(parts, name)
+  pulls.begin(name, { ...pull, chunksLeft, refused, retryUntilMs: parts.now + RETRY_FOR_MS })
+  askForChunk(parts, name)
 }
 
-/** Records that decline the feeds whose deltas were not accepted. Otherwise each part would repeat them. */
+/** Records that decline the feeds whose deltas were not accepted. Otherwise each chunk would repeat them. */
 function refusedIn({ state }: StateParts, deltas: readonly Delta[]): readonly FeedRecord[] {
   return deltas.flatMap((delta) => {
     const key = feedKeyOf(delta)

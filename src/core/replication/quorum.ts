@@ -4,15 +4,13 @@
 
 import type { Acks, CommandId, Outcome } from '../io.ts'
 import { majorityOf } from '../majority.ts'
-import { notify } from '../parts.ts'
-import { SHARED_CHANNEL } from '../state/feed-id.ts'
+import { done } from '../parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
-import type { Feed } from '../state/store.ts'
-import type { Acked, AckGroup, AckWait } from '../state/waits.ts'
+import type { QuorumGroup, QuorumWait } from '../state/waits.ts'
 import type { Member } from '../swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { updateCounted } from './counted-members.ts'
-import { partnerTest } from './partners.ts'
+import { partnerNames, partnerTest } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -24,6 +22,8 @@ const QUESTIONS = 2
 /** After so many tries, members are asked less often. */
 const TRIES_FAST = 5
 const ASK_SLOWLY_MS = 500
+/** More members are asked than needed, in case some are slow. */
+export const SPARE = 1.25
 
 /** Completes the command of a write: at once, or when as many members hold it as it asks for. */
 export function finishWrite(
@@ -31,48 +31,26 @@ export function finishWrite(
   id: CommandId,
   { owned, acks }: { readonly owned: OwnFeed | undefined; readonly acks: Acks | undefined },
 ): void {
-  const end = (outcome: Outcome) => notify(parts, { kind: 'done', id, outcome })
-  if (acks === undefined) return end({ kind: 'ok' })
-  const finished = (result: Acked) => end({ kind: 'acknowledged', ...result })
-  if (owned !== undefined) return waitForQuorum(parts, { owned, acks, finished })
-  // This node has written nothing, so all members hold all of it.
+  if (acks === undefined) return done(parts, id, { kind: 'ok' })
   const needed = membersNeeded(parts, acks.needed)
-  finished({ acked: needed, needed })
+  const finished = (acked: number) => done(parts, id, { kind: 'acknowledged', acked, needed })
+  // This node has written nothing, so all members hold all of it.
+  if (owned === undefined) return finished(needed)
+  const wait = { version: owned.feed.replica.base, untilMs: parts.now + acks.timeoutMs, finished }
+  const held = heldVersions(parts, owned)
+  if ((held[needed - 1] ?? 0) >= wait.version) return finish(wait, held)
+  parts.state.waits.add(owned, needed, wait)
+  expectTask(parts, 'quorum', Math.min(parts.now + FIRST_ASK_MS, wait.untilMs))
 }
 
 /** Completes the command of a write that was not possible. */
 export function refuseWrite(parts: StateParts, id: CommandId, outcome: Outcome): void {
   parts.counters.add('state_writes_refused_total')
-  notify(parts, { kind: 'done', id, outcome })
+  done(parts, id, outcome)
 }
 
-/** Waits until enough members hold the present version of a feed, or until the timeout. */
-export function waitForQuorum(
-  parts: StateParts,
-  {
-    owned,
-    acks,
-    finished,
-  }: { readonly owned: OwnFeed; readonly acks: Acks } & Pick<AckWait, 'finished'>,
-): void {
-  const { feed } = owned
-  const wait: AckWait = {
-    feed,
-    version: feed.replica.base,
-    needed: membersNeeded(parts, acks.needed),
-    untilMs: parts.now + acks.timeoutMs,
-    finished,
-  }
-  const held = heldVersions(parts, feed)
-  if ((held[wait.needed - 1] ?? 0) >= wait.version) return finish(wait, held)
-  const { waits } = parts.state
-  if (!waits.hasAcks) waits.asksByName.clear()
-  waits.add(wait)
-  expectTask(parts, 'acks', Math.min(parts.now + FIRST_ASK_MS, wait.untilMs))
-}
-
-function finish({ version, needed, finished }: AckWait, held: readonly number[]): void {
-  finished({ acked: held.filter((one) => one >= version).length, needed })
+function finish({ version, finished }: QuorumWait, held: readonly number[]): void {
+  finished(held.filter((one) => one >= version).length)
 }
 
 /** How many members must hold a write, this node included. */
@@ -87,8 +65,8 @@ export function membersNeeded(parts: StateParts, needed: Acks['needed']): number
 /** Completes the waits that have enough acknowledgements. */
 export function settleQuorums(parts: StateParts): void {
   const { waits } = parts.state
-  for (const group of [...waits.groups]) {
-    const held = heldVersions(parts, group.feed)
+  for (const group of waits.groups) {
+    const held = heldVersions(parts, group.own)
     // The highest version comes first, so this one is held by `needed` members.
     for (const wait of waits.takeHeld(group, held[group.needed - 1] ?? 0)) finish(wait, held)
   }
@@ -97,9 +75,9 @@ export function settleQuorums(parts: StateParts): void {
 /** Ends the waits whose timeout has passed. */
 function endLate(parts: StateParts): void {
   const { waits } = parts.state
-  for (const group of [...waits.groups]) {
+  for (const group of waits.groups) {
     const late = waits.takeLate(group, parts.now)
-    const held = late.length === 0 ? [] : heldVersions(parts, group.feed)
+    const held = late.length === 0 ? [] : heldVersions(parts, group.own)
     for (const wait of late) finish(wait, held)
   }
 }
@@ -109,18 +87,9 @@ function endLate(parts: StateParts): void {
  * another one may have taken the place of a failed one, and two majorities that both counted that place
  * need not have a member in common.
  */
-function heldVersions(parts: StateParts, feed: Feed): readonly number[] {
-  const isPartner = partnerTest(parts)
-  const held = [feed.replica.base]
-  for (const member of parts.members.rows) {
-    if (isPartner(member)) held.push(heldBy(parts, member.name, feed))
-  }
-  return held.sort((one, other) => other - one)
-}
-
-function heldBy({ state }: StateParts, name: string, { channel, generation }: Feed): number {
-  const known = channel === SHARED_CHANNEL ? state.sharedAcknowledged : state.acknowledged
-  return known.of(name, generation)
+function heldVersions(parts: StateParts, own: OwnFeed): readonly number[] {
+  const held = partnerNames(parts).map((name) => own.heldBy(name))
+  return [own.feed.replica.base, ...held].sort((one, other) => other - one)
 }
 
 // ---- asking ---------------------------------------------------------------------------------
@@ -130,7 +99,7 @@ export function quorumTick(parts: StateParts): void {
   settleQuorums(parts)
   endLate(parts)
   const { waits } = parts.state
-  if (!waits.hasAcks) return
+  if (waits.groups.size === 0) return
   let untilMs = Number.POSITIVE_INFINITY
   const lacking = new Set<Member>()
   for (const group of waits.groups) {
@@ -140,34 +109,28 @@ export function quorumTick(parts: StateParts): void {
   let tries = Number.POSITIVE_INFINITY
   for (const member of lacking) tries = Math.min(tries, ask(parts, member))
   const every = tries <= TRIES_FAST ? ASK_EVERY_MS : ASK_SLOWLY_MS
-  expectTask(parts, 'acks', Math.min(parts.now + every, untilMs))
+  expectTask(parts, 'quorum', Math.min(parts.now + every, untilMs))
 }
 
-/** The missing number of members and a few more, in case some are slow. */
-function toAsk(parts: StateParts, { feed, needed, waits }: AckGroup): readonly Member[] {
+/** The missing number of members, and a few more. */
+function toAsk(parts: StateParts, { own, needed, waits }: QuorumGroup): readonly Member[] {
   // A member that holds the newest write holds all of them.
   const version = waits.at(-1)?.version ?? 0
   const isPartner = partnerTest(parts)
-  const lacks = (name: string) => heldBy(parts, name, feed) < version
+  const lacks = (name: string) => own.heldBy(name) < version
   const silent = [...parts.members.rows].filter((row) => isPartner(row) && lacks(row.name))
   parts.random.shuffle(silent)
-  const acked = heldVersions(parts, feed).filter((held) => held >= version).length
+  const acked = heldVersions(parts, own).filter((held) => held >= version).length
   return silent.slice(0, Math.ceil((needed - acked) * SPARE) + 1)
 }
 
-const SPARE = 1.25
-
 /** Asks a member. Returns the number of questions since its last progress. */
 function ask(parts: StateParts, member: Member): number {
-  const { state } = parts
-  const { asksByName } = state.waits
-  const { name } = member
-  const said =
-    (state.owned === undefined ? 0 : heldBy(parts, name, state.owned.feed)) +
-    (state.shared === undefined ? 0 : heldBy(parts, name, state.shared.feed))
-  const before = asksByName.get(name)
-  const tries = before?.said === said ? before.tries + 1 : 1
-  asksByName.set(name, { said, tries })
+  const { owned, shared, waits } = parts.state
+  const held = (owned?.heldBy(member.name) ?? 0) + (shared?.heldBy(member.name) ?? 0)
+  const before = waits.asksByName.get(member.name)
+  const tries = before?.held === held ? before.tries + 1 : 1
+  waits.asksByName.set(member.name, { held, tries })
   if (tries <= QUESTIONS) askForAcknowledgement(parts, member)
   else compareWith(parts, member)
   return tries

@@ -1,13 +1,15 @@
-// Turns changes of replicated state into events for the application, timers and rumors. The store and
-// the slots only return what has changed; everything that follows from it is here. Disk records are
-// made once, at the end of each step, from the difference to what is on disk (disk-records.ts).
+// Turns changes of replicated state into events for the application, timers, rumors and work for the
+// disk. The store and the slots only return what has changed; everything that follows from it is here.
+// disk-records.ts encodes the noted changes once, at the end of each step.
 
 import { notify, wallMs } from '../parts.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
+import type { Feed } from '../state/feed-index.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { RowChange, SlotRow } from '../state/slots.ts'
-import type { Change, Feed } from '../state/store.ts'
+import type { Change } from '../state/store.ts'
 import type { SharedChange } from '../state-io.ts'
+import type { Delta } from '../wire/state-parts.ts'
 import { measureWrite } from './lag.ts'
 import { bindLease, endOldLeases } from './leases.ts'
 import type { StateParts } from './state-parts.ts'
@@ -32,13 +34,39 @@ export function react(parts: StateParts, change: Change): void {
   traceReplica(parts, feed)
 }
 
+/** Reacts to a delta of another member. */
+export function reactToDelta(parts: StateParts, change: Change, { channel, entries }: Delta): void {
+  // Earlier releases withdraw slots. Readers see no change if this node never held them.
+  const withdrawn = entries.filter(({ kind }) => kind !== 'set')
+  if (channel === SHARED_CHANNEL) parts.state.disk?.copies.note(change.feed, withdrawn)
+  react(parts, change)
+  expectSync(parts)
+}
+
+/** Reacts to a forgotten slot. Readers get one event for all slots of its key, from `reportRows`. */
+export function reactToForgetting(parts: StateParts, change: Change): void {
+  parts.counters.add('state_withdrawals_total')
+  parts.state.disk?.copies.note(change.feed, change.keys)
+  traceSlots(parts, change)
+}
+
+/** Reacts to a change of the causal context, which readers do not see. */
+export function reactToContext(parts: StateParts, feed: Feed): void {
+  parts.state.disk?.copies.note(feed)
+  traceReplica(parts, feed)
+}
+
+/** Reacts to the end of a feed: an empty one of shared keys, or the own keys of an unknown member. */
+export function reactToDrop(parts: StateParts, { feed, keys }: Change): void {
+  const { name: node, generation, channel } = feed
+  if (keys.length > 0) notify(parts, { kind: 'state', node, generation, changes: keys })
+  if (channel !== SHARED_CHANNEL) return
+  parts.state.disk?.copies.note(feed)
+  if (parts.config.trace) notify(parts, { kind: 'dropped', node, generation })
+}
+
 /** Reacts to a write of this node. Other members fetch large writes; the rest are sent to them. */
-export function reactToWrite(
-  parts: StateParts,
-  owned: OwnFeed,
-  change: Change,
-  isLarge: boolean,
-): void {
+export function reactToWrite(parts: StateParts, owned: OwnFeed, change: Change, isLarge: boolean) {
   const { state, now } = parts
   owned.feed.changedMs = now
   parts.counters.add('state_writes_total')
@@ -49,7 +77,7 @@ export function reactToWrite(
     state.rumors.announce(owned.feed.key)
   }
   expectSync(parts)
-  expectTask(parts, 'tell', Math.max(now, state.spreadMs + GATHER_MS))
+  expectTask(parts, 'spread', Math.max(now, state.spreadMs + GATHER_MS))
 }
 
 /** Reports shared keys that read differently now. */
@@ -70,10 +98,8 @@ export function reportRows(parts: StateParts, rows: readonly RowChange[]): void 
 export function endSlots(parts: StateParts): void {
   const { slotEnds, slots } = parts.state
   const changes: SharedChange[] = []
-  for (;;) {
-    const due = slotEnds.take(wallMs(parts))
-    if (due === undefined) break
-    const row = slots.find(due.timer)
+  for (const slotKey of slotEnds.takeAll(wallMs(parts))) {
+    const row = slots.find(slotKey)
     if (row === undefined) continue
     slots.unsettle(row.slotKey, parts.now)
     if (isHidden(parts, row)) continue
@@ -90,11 +116,11 @@ function isHidden({ state }: StateParts, { slotKey }: SlotRow): boolean {
 /** What a reader notices of a change; undefined if nothing. */
 function changeForReaders(
   parts: StateParts,
-  { row, before, after }: RowChange,
+  change: RowChange,
   wasHidden: boolean,
 ): SharedChange | undefined {
-  const { lattice, map, key } = row
-  const rules = parts.state.lattices.of(lattice, map)
+  const { row, before, after } = change
+  const { lattice, map, key, rules } = row
   const at = wallMs(parts)
   const isThere = after !== undefined && !rules.isTombstone(after, at)
   if (isThere && !isHidden(parts, row)) return { kind: 'set', lattice, map, key, joined: after }
@@ -103,28 +129,23 @@ function changeForReaders(
 }
 
 function watchEnd({ state }: StateParts, { row, after }: RowChange): void {
-  const { lattice, map, slotKey } = row
-  const endsMs =
-    after === undefined ? Number.POSITIVE_INFINITY : state.lattices.of(lattice, map).endsAt(after)
-  if (endsMs === Number.POSITIVE_INFINITY) state.slotEnds.clear(slotKey)
-  else state.slotEnds.set(slotKey, endsMs, slotKey)
+  const endsMs = after === undefined ? Number.POSITIVE_INFINITY : row.rules.endsAt(after)
+  if (endsMs === Number.POSITIVE_INFINITY) state.slotEnds.clear(row.slotKey)
+  else state.slotEnds.set(row.slotKey, endsMs, row.slotKey)
 }
 
 // ---- for checkers, with the option `trace` --------------------------------------------------
 
 /** Reports the changed slots of a feed, before the event that follows from them. */
-export function traceSlots(parts: StateParts, { feed, keys }: Change): void {
+function traceSlots(parts: StateParts, { feed, keys }: Change): void {
   if (!parts.config.trace || keys.length === 0) return
   const { name: node, generation } = feed
   notify(parts, { kind: 'slots', node, generation, changes: keys })
 }
 
 /** Reports up to which version this node has a feed. */
-export function traceReplica(
-  parts: StateParts,
-  { name: node, generation, channel, replica }: Feed,
-) {
+function traceReplica(parts: StateParts, { name: node, generation, channel, replica }: Feed): void {
   if (!parts.config.trace) return
-  const { base, gcFloor } = replica
+  const { base, gcVersion: gcFloor } = replica
   notify(parts, { kind: 'replica', node, generation, channel, base, gcFloor })
 }

@@ -9,7 +9,7 @@ import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { Member } from '../swim/member.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
-import { isSharing, partnerTest } from './partners.ts'
+import { isSharing, neighbours, partnerTest } from './partners.ts'
 import { sendRumors } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -34,21 +34,18 @@ export function expectPassing(parts: StateParts, waitMs: Millis = PASS_MS): void
 }
 
 /** Handles receipts, and notes that a neighbour needs one for its deltas. */
-export function receiveFromWriter(
-  parts: StateParts,
-  { segments, haves }: StateRumor,
-  member: Member,
-): void {
+export function receiveFromWriter(parts: StateParts, rumor: StateRumor, member: Member): void {
+  const { segments: deltas, haves } = rumor
   const { rumors, store, receipts } = parts.state
   for (const have of haves) {
     const feed = store.at(have.place)
     if (feed !== undefined) rumors.confirm(feed.key, have, member.name)
   }
-  if (segments.length === 0) return
+  if (deltas.length === 0) return
   if (neighbours(parts).includes(member)) {
     const owed = receipts.get(member.name) ?? new Set()
     receipts.set(member.name, owed)
-    for (const delta of segments) if (owed.size < OWED_MAX) owed.add(feedKeyOf(delta))
+    for (const delta of deltas) if (owed.size < OWED_MAX) owed.add(feedKeyOf(delta))
   }
   expectPassing(parts)
 }
@@ -56,13 +53,14 @@ export function receiveFromWriter(
 /** Sends a neighbour, or a random member, all deltas that are due for it. */
 export function passToNeighbour(parts: StateParts): void {
   const { state } = parts
-  const isConfirmed = confirmedBy(isSharing(parts) ? neighbours(parts) : [])
-  state.rumors.drop((item) => item.toAll && isConfirmed(item))
+  const names = isSharing(parts) ? neighbours(parts).map(({ name }) => name) : []
+  state.rumors.drop(({ toAll, sends, reached }) => {
+    return toAll && (sends >= SENDS_ENOUGH || names.every((name) => reached.isConfirmed(name)))
+  })
   const items = state.rumors.items.filter(({ toAll }) => toAll)
   for (let tries = 0; tries < TURNS; tries++) {
-    const { receiver, isDue } = nextTurn(parts, items)
+    const { receiver, due } = nextTurn(parts, items)
     if (receiver === undefined) continue
-    const due = items.filter(isDue)
     const haves = receiptsFor(parts, receiver)
     if (due.length + haves.length === 0) continue
     state.passes.spend(parts.now)
@@ -87,49 +85,29 @@ function receiptsFor({ state, now }: StateParts, { name }: Member): readonly Fee
   return records
 }
 
-function neighbours(parts: StateParts): readonly Member[] {
-  return parts.members.neighbours(partnerTest(parts))
-}
-
-/** Whether a delta needs no more sends: both neighbours have it, or it was sent often enough. */
-function confirmedBy(members: readonly Member[]): (item: StateRumorItem) => boolean {
-  return ({ sends, reached }) =>
-    sends >= SENDS_ENOUGH || members.every(({ name }) => reached.isConfirmed(name))
-}
-
 // ---- choosing the receiver ----------------------------------------------------------------------
 
 /** Two neighbours and a random member take turns. */
 const TURNS = 3
 
-interface Turn {
-  readonly receiver: Member | undefined
-  readonly isDue: (item: StateRumorItem) => boolean
-}
-
-function nextTurn(parts: StateParts, items: readonly StateRumorItem[]): Turn {
+/** The next receiver, and the deltas that are due for it. */
+function nextTurn(parts: StateParts, items: readonly StateRumorItem[]) {
   const turn = parts.state.turn++ % TURNS
   if (turn === TURNS - 1) return randomTurn(parts, items)
   const receiver = neighbours(parts)[turn]
-  const isDue = (item: StateRumorItem) =>
-    receiver !== undefined && isDueFor(item, receiver, parts.now)
-  return { receiver, isDue }
+  const name = receiver?.name ?? ''
+  // A neighbour gets a delta again if it has not confirmed it in time.
+  const isDue = ({ reached }: StateRumorItem) =>
+    !reached.isConfirmed(name) && parts.now - reached.sentMs(name) >= RETRY_MS
+  return { receiver, due: items.filter(isDue) }
 }
 
-/** Whether a neighbour has not confirmed a delta for long enough to send it again. */
-function isDueFor({ reached }: StateRumorItem, { name }: Member, nowMs: Millis): boolean {
-  return !reached.isConfirmed(name) && nowMs - reached.sentMs(name) >= RETRY_MS
-}
-
-/** What neighbours do not confirm goes to another member as well, as they may be unreachable. */
-function randomTurn(parts: StateParts, items: readonly StateRumorItem[]): Turn {
-  const isLate = ({ atMs }: StateRumorItem) => parts.now - atMs >= RETRY_MS
-  const late = items.filter(isLate)
-  if (late.length === 0) return { receiver: undefined, isDue: isLate }
+/** Deltas that neighbours do not confirm go to another member as well, as they may be unreachable. */
+function randomTurn(parts: StateParts, items: readonly StateRumorItem[]) {
+  const late = items.filter(({ atMs }) => parts.now - atMs >= RETRY_MS)
   const isPartner = partnerTest(parts)
   const lacksAny = (member: Member) => late.some(({ reached }) => !reached.has(member.name))
-  const [receiver] = parts.members.pick(1, (member) => isPartner(member) && lacksAny(member))
-  const isDue = (item: StateRumorItem) =>
-    receiver !== undefined && isLate(item) && !item.reached.has(receiver.name)
-  return { receiver, isDue }
+  const [receiver] =
+    late.length === 0 ? [] : parts.members.pick(1, (one) => isPartner(one) && lacksAny(one))
+  return { receiver, due: late.filter(({ reached }) => !reached.has(receiver?.name ?? '')) }
 }

@@ -4,7 +4,6 @@
 
 import { signedFor } from '../authors.ts'
 import type { Millis } from '../io.ts'
-import { recordOf } from '../state/digest.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { Member } from '../swim/member.ts'
@@ -19,17 +18,12 @@ import {
   type FeedRecord,
   RECORD_BYTES,
 } from '../wire/state-parts.ts'
-import { partnerTest } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 
 /** Largest encoding of a version range, and of one UTF-16 code unit. */
-const ISLAND_BYTES = 16
+const RANGE_BYTES = 16
 const UTF8_BYTES_MAX = 3
-/** Random members that get news, besides the two neighbours on the ring. */
-const FANOUT = 2
 const PACKETS_MAX = 8
-/** Most versions of large feeds in one message. */
-const HAVES_MAX = 8
 /** The type byte of a user message, and its length in a packet of several. */
 const MESSAGE_OVERHEAD_BYTES = 3
 /** The first three bytes, two counts, and the checksum. */
@@ -53,56 +47,51 @@ export function deltaRoom(parts: StateParts): number {
   return payloadRoom(parts) - RUMOR_HEAD_BYTES - DELTA_OVERHEAD_BYTES - name.length
 }
 
-/** Sends a message of state in a packet of its own. */
-export function sendState(parts: StateParts, receiver: Member, message: Uint8Array): void {
+/** Sends a message of state in a packet of its own. Returns false if the budget is used up. */
+export function sendState(parts: StateParts, receiver: Member, message: Uint8Array): boolean {
+  if (!parts.state.egress.spend(parts.now, message.length)) return false
   const payload = signedFor(receiver, message, parts.members.self)
   parts.counters.add('state_messages_sent_total')
   parts.counters.add('state_bytes_sent_total', payload.length)
   parts.outbox.send(receiver.address, encodeMessage({ kind: 'user', payload }), { bare: true })
+  return true
+}
+
+/** Removes and returns the first items, as many as fit into `room` bytes. */
+export function takeFitting<T>(items: T[], room: number, sizeOf: (item: T) => number): T[] {
+  let total = 0
+  const end = items.findIndex((item) => {
+    total += sizeOf(item)
+    return total > room
+  })
+  return items.splice(0, end < 0 ? items.length : end)
 }
 
 // ---- packing ------------------------------------------------------------------------------
 
-/** How a delta arrived. */
-interface Heard {
-  readonly from: Member
-  readonly toAll: boolean
-}
-
-/** Queues a delta for sending, or only its version if it is too large. Without `heard` it is our own. */
-export function queueDelta(parts: StateParts, delta: Delta, heard?: Heard): void {
+/**
+ * Queues a delta for sending, or only its version if it is too large. `source` is the member that sent it,
+ * unless this node wrote it; `toAll` as in its rumor.
+ */
+export function queueDelta(parts: StateParts, delta: Delta, source?: string, toAll = false): void {
   const room = payloadRoom(parts) - RUMOR_HEAD_BYTES
   let sizeBytes = sizeAtMost(delta)
   if (sizeBytes > room) sizeBytes = encodeDelta(delta).length
   if (sizeBytes > room) return parts.state.rumors.announce(feedKeyOf(delta))
-  const toAll = heard?.toAll === true
-  const origin = { sizeBytes, atMs: parts.now, toAll, source: heard?.from.name }
-  const crowdedOut = parts.state.rumors.add(delta, origin)
+  const crowdedOut = parts.state.rumors.add(delta, { sizeBytes, atMs: parts.now, toAll, source })
   if (crowdedOut > 0) parts.counters.add('state_rumors_crowded_out_total', crowdedOut)
 }
 
 /** Sends a member as much of this as the budget allows. */
-export function sendRumors(
-  parts: StateParts,
-  receiver: Member,
-  { items, haves, toAll = false }: News,
-): void {
-  let at = 0
+export function sendRumors(parts: StateParts, receiver: Member, news: News): void {
+  const rest = [...news.items]
   for (let packets = 0; packets < PACKETS_MAX; packets++) {
-    const named = packets === 0 ? haves : []
-    let room = payloadRoom(parts) - RUMOR_HEAD_BYTES - named.length * RECORD_BYTES
-    const chosen: StateRumorItem[] = []
-    for (; at < items.length; at++) {
-      const item = items[at]
-      const sizeBytes = item === undefined ? 0 : encodedOf(item).length
-      if (item === undefined || sizeBytes > room) break
-      room -= sizeBytes
-      chosen.push(item)
-    }
+    const named = packets === 0 ? news.haves : []
+    const room = payloadRoom(parts) - RUMOR_HEAD_BYTES - named.length * RECORD_BYTES
+    const chosen = takeFitting(rest, room, (item) => encodedOf(item).length)
     if (chosen.length + named.length === 0) return
     const deltas = chosen.map((item) => bytesNow(item, parts.now))
-    const payload = encodeRumor(deltas, named, toAll)
-    if (!parts.state.egress.spend(parts.now, payload.length)) {
+    if (!sendState(parts, receiver, encodeRumor(deltas, named, news.toAll))) {
       return parts.counters.add('state_rumors_rationed_total', chosen.length)
     }
     parts.counters.add('state_rumors_sent_total', chosen.length)
@@ -112,13 +101,12 @@ export function sendRumors(
       item.sends++
       item.reached.noteSent(receiver.name, parts.now)
     }
-    sendState(parts, receiver, payload)
   }
 }
 
 /** An upper bound of the encoded size. */
 function sizeAtMost({ name, entries, islands }: Delta): number {
-  let size = DELTA_OVERHEAD_BYTES + name.length + islands.length * ISLAND_BYTES
+  let size = DELTA_OVERHEAD_BYTES + name.length + islands.length * RANGE_BYTES
   for (const { key, value } of entries) {
     size += ENTRY_OVERHEAD_BYTES + key.length * UTF8_BYTES_MAX + value.length
   }
@@ -141,29 +129,4 @@ function bytesNow(item: StateRumorItem, nowMs: Millis): Uint8Array {
     return { ...entry, ttlMs: Math.max(0, entry.ttlMs - (nowMs - atMs)) }
   })
   return encodeDelta({ ...delta, entries })
-}
-
-// ---- shared with rumors.ts --------------------------------------------------------------------
-
-/** How often one member sends a delta in a cluster of this size. */
-export function sendsEnough({ members }: StateParts): number {
-  return Math.ceil(Math.log(members.size)) + 2
-}
-
-/** Some random members, and for news the two neighbours on the ring. */
-export function fewReceivers(parts: StateParts, which: 'news' | 'all'): readonly Member[] {
-  const isPartner = partnerTest(parts)
-  const neighbours = which === 'news' ? parts.members.neighbours(isPartner) : []
-  const isOther = (member: Member) => isPartner(member) && !neighbours.includes(member)
-  return [...neighbours, ...parts.members.pick(FANOUT, isOther)]
-}
-
-/** The versions of feeds that the receivers have to fetch. */
-export function havesOf({ state, now }: StateParts): readonly FeedRecord[] {
-  const haves: FeedRecord[] = []
-  for (const key of state.rumors.feeds.slice(0, HAVES_MAX)) {
-    const feed = state.store.find(key)
-    if (feed !== undefined) haves.push(recordOf(feed, now))
-  }
-  return haves
 }

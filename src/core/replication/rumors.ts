@@ -3,21 +3,26 @@
 // to a few members, and each of them passes it on until it was sent often enough.
 // docs/decisions/0010-writers-tell-all.md has the reasons.
 
-import { compare, sixteenthBit } from '../state/digest.ts'
+import { compare, recordOf } from '../state/digest.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
+import { sixteenthBit } from '../state/place.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { Member } from '../swim/member.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import { applyDelta } from './deltas.ts'
-import { isSharing, partnerTest } from './partners.ts'
+import { isSharing, neighbours, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { expectPassing, receiveFromWriter } from './ring.ts'
-import { fewReceivers, havesOf, queueDelta, sendRumors, sendsEnough } from './rumor-packets.ts'
+import { queueDelta, sendRumors } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** In larger clusters, writers do not send to all members. */
 const ALL_MAX = 128
+/** Random members that get news, besides the two neighbours on the ring. */
+const FANOUT = 2
+/** Most versions of large feeds in one message. */
+const HAVES_MAX = 8
 /** Received news waits up to this time for more, to share a packet. */
 const GATHER_MS = 5
 /** A delta that has returned so often needs no more sends. */
@@ -49,8 +54,8 @@ function sendToAll(parts: StateParts): void {
   const items = state.rumors.items.filter(
     ({ sends, delta }) => sends === 0 && delta.name === config.name,
   )
-  const partners = items.length === 0 ? [] : partnersUpTo(parts, ALL_MAX)
-  if (partners.length === 0) return
+  const partners = items.length === 0 ? [] : [...parts.members.rows].filter(partnerTest(parts))
+  if (partners.length === 0 || partners.length > ALL_MAX) return
   const sizeBytes = items.reduce((sum, item) => sum + item.sizeBytes, 0)
   if (!state.toAll.spend(parts.now, partners.length * sizeBytes)) return
   for (const receiver of partners) sendRumors(parts, receiver, { items, haves: [], toAll: true })
@@ -61,25 +66,20 @@ function sendToAll(parts: StateParts): void {
   expectPassing(parts)
 }
 
-/** All members that can receive state; none if they are more than `max`. */
-function partnersUpTo(parts: StateParts, max: number): readonly Member[] {
+/** Some random members, and for news the two neighbours on the ring. */
+function fewReceivers(parts: StateParts, which: 'news' | 'all'): readonly Member[] {
   const isPartner = partnerTest(parts)
-  const partners: Member[] = []
-  for (const member of parts.members.rows) {
-    if (!isPartner(member)) continue
-    if (partners.length === max) return []
-    partners.push(member)
-  }
-  return partners
+  const near = which === 'news' ? neighbours(parts) : []
+  return [...near, ...parts.members.pick(FANOUT, (one) => isPartner(one) && !near.includes(one))]
 }
 
 /** Sends to a few members. */
 function sendToSome(parts: StateParts, which: 'news' | 'all'): void {
-  const { rumors } = parts.state
+  const { rumors, store } = parts.state
   const receivers = isSharing(parts) ? fewReceivers(parts, which) : []
   // Members that join later get the news by anti-entropy.
   if (receivers.length === 0) return rumors.clear()
-  const enough = sendsEnough(parts)
+  const enough = Math.ceil(Math.log(parts.members.size)) + 2
   rumors.drop((item) => {
     const { toAll, sends, echoes } = item
     if (toAll) return false
@@ -88,7 +88,8 @@ function sendToSome(parts: StateParts, which: 'news' | 'all'): void {
   const items = rumors.items.filter(
     ({ toAll, sends }) => !toAll && (which === 'all' || sends === 0),
   )
-  const haves = havesOf(parts)
+  const large = rumors.feeds.slice(0, HAVES_MAX).flatMap((key) => store.find(key) ?? [])
+  const haves = large.map((feed) => recordOf(feed, parts.now))
   for (const receiver of receivers) {
     const unknown = items.filter(({ reached }) => !reached.has(receiver.name))
     sendRumors(parts, receiver, { items: unknown, haves })
@@ -96,7 +97,7 @@ function sendToSome(parts: StateParts, which: 'news' | 'all'): void {
   rumors.countAnnouncements(receivers.length, enough)
   if (items.length + haves.length === 0) return
   const pauseMs = Math.max(AGAIN_MIN_MS, parts.config.gossipIntervalMs)
-  expectTask(parts, 'tell-again', parts.now + pauseMs)
+  expectTask(parts, 'spread-again', parts.now + pauseMs)
 }
 
 /** No member is left that could receive it. */
@@ -119,7 +120,7 @@ export function receiveRumor(parts: StateParts, rumor: StateRumor, member: Membe
     if (applyDelta(parts, delta)) {
       parts.counters.add('state_rumors_new_total')
       if (isShared) parts.counters.add('state_rumors_shared_new_total')
-      queueDelta(parts, delta, { from: member, toAll })
+      queueDelta(parts, delta, member.name, toAll)
       hasNews = true
     } else {
       parts.counters.add('state_rumors_repeated_total')
@@ -128,7 +129,7 @@ export function receiveRumor(parts: StateParts, rumor: StateRumor, member: Membe
     }
   }
   if (toAll) return receiveFromWriter(parts, rumor, member)
-  if (hasNews) expectTask(parts, 'tell', parts.now + GATHER_MS * parts.random.fraction())
+  if (hasNews) expectTask(parts, 'spread', parts.now + GATHER_MS * parts.random.fraction())
   for (const have of rumor.haves) {
     const held = parts.state.store.at(have.place)
     const weLack = held === undefined || compare(held, have).weLack

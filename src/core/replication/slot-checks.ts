@@ -1,74 +1,64 @@
 // Checks the slots in a received delta before it is applied: each must be well-formed, and stamped at
 // most a minute in the future. A feed with later stamps waits until its time has come.
 
-import type { Refusal } from '../counter-names.ts'
 import type { Millis } from '../io.ts'
-import { log, notify, wallMs } from '../parts.ts'
-import { compareStamps, DRIFT_MAX_MS, isTooFarAhead, type Stamp } from '../state/clock.ts'
+import { drop, log, notify, wallMs } from '../parts.ts'
+import { DAY_MS, DRIFT_MAX_MS, isTooFarAhead, laterOf, type Stamp } from '../state/clock.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { type Lattice, leaseHolder, slotPlace } from '../state/lattices/index.ts'
 import { decodeLedger, isLedgerKey } from '../state/ledger.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import type { StateParts } from './state-parts.ts'
 
-const DAY_MS = 24 * 3_600_000
-
 /** Whether a generation or a beat is numbered more than a day in the future. */
 export function isFutureGeneration(parts: StateParts, generation: number): boolean {
   return generation > wallMs(parts) + DAY_MS
 }
 
-/** The result of a check. A delta is applied in full or not at all. */
+/** A delta that is accepted. */
 export interface Checked {
-  /** Why the delta is refused; undefined if it is not. */
-  readonly refusal: Refusal | undefined
   /** The latest stamp in the delta, if it has any. */
   readonly latest: Stamp | undefined
 }
 
-/** Checks a delta of a feed of shared keys. */
-export function checkSlots(parts: StateParts, delta: Delta): Checked {
+/** Checks a delta of a feed of shared keys. Undefined if any of it is refused. */
+export function checkSlots(parts: StateParts, delta: Delta): Checked | undefined {
   const latest = latestStamp(parts, delta)
-  if (latest === 'none') {
-    parts.state.store.refuse(feedKeyOf(delta), parts.now)
-    return { refusal: 'state_slot', latest: undefined }
-  }
-  if (latest === undefined || !isTooFarAhead(latest, wallMs(parts))) {
-    return { refusal: undefined, latest }
-  }
-  postpone(parts, delta, latest)
-  return { refusal: 'state_skew', latest }
+  if (latest === 'invalid') parts.state.store.refuse(feedKeyOf(delta), parts.now)
+  else if (latest !== undefined && isTooFarAhead(latest, wallMs(parts)))
+    postpone(parts, delta, latest)
+  else return { latest }
+  drop(parts, latest === 'invalid' ? 'state_slot' : 'state_skew')
+  return undefined
 }
 
-/** The latest stamp in a delta; undefined if it has none, `none` if an entry is no valid slot. */
-export function latestStamp(parts: StateParts, delta: Delta): Stamp | undefined | 'none' {
+/** The latest stamp in a delta; undefined if it has none, `invalid` if an entry is no valid slot. */
+export function latestStamp(parts: StateParts, delta: Delta): Stamp | undefined | 'invalid' {
   let latest: Stamp | undefined
   for (const entry of delta.entries) {
     const rules = rulesOf(parts, entry)
-    if (rules === 'none') return 'none'
+    if (rules === 'invalid') return 'invalid'
     if (entry.kind !== 'set' || isLedgerKey(entry.key)) {
       parts.state.legacyFeeds.add(feedKeyOf(delta))
     }
-    if (rules?.kind === 'register' && isForeignLease(delta, entry)) return 'none'
-    const stamp = rules?.stampOf(entry.value)
-    const isLater = latest === undefined || (stamp && compareStamps(stamp, latest) > 0)
-    if (isLater) latest = stamp
+    if (rules?.kind === 'register' && isForeignLease(delta, entry)) return 'invalid'
+    latest = laterOf(latest, rules?.stampOf(entry.value))
   }
   return latest
 }
 
-/** The rules of a slot; undefined if it needs none, `none` if it is not valid. */
-function rulesOf({ state }: StateParts, entry: StateEntry): Lattice | undefined | 'none' {
+/** The rules of a slot; undefined if it needs none, `invalid` if it is not valid. */
+function rulesOf({ state }: StateParts, entry: StateEntry): Lattice | undefined | 'invalid' {
   const { key, kind, value, ttlMs } = entry
-  if (ttlMs !== undefined || kind === 'expired') return 'none'
+  if (ttlMs !== undefined || kind === 'expired') return 'invalid'
   if (isLedgerKey(key)) {
-    return kind === 'deleted' || decodeLedger(key, value) !== undefined ? undefined : 'none'
+    return kind === 'deleted' || decodeLedger(key, value) !== undefined ? undefined : 'invalid'
   }
   const place = slotPlace(key)
-  if (place === undefined) return 'none'
+  if (place === undefined) return 'invalid'
   if (kind === 'deleted') return undefined
   const rules = state.lattices.of(place.lattice, place.map)
-  return rules.isSlot(value) ? rules : 'none'
+  return rules.isSlot(value) ? rules : 'invalid'
 }
 
 /** A lease must name the run that writes it. */
@@ -81,12 +71,13 @@ function isForeignLease({ name, generation }: Delta, { value }: StateEntry): boo
 function postpone(parts: StateParts, delta: Delta, { ms }: Stamp): void {
   const { state, now, counters } = parts
   const waitMs = Math.min(RETRY_MS_MAX, ms - wallMs(parts) - DRIFT_MAX_MS)
-  const { name: node } = delta
+  const { name, generation, channel } = delta
   const feed = feedKeyOf(delta)
   state.store.refuse(feed, now, Math.ceil(waitMs))
   if (state.earlyFeeds.has(feed) || state.earlyFeeds.size < EARLY_FEEDS_MAX) {
-    state.earlyFeeds.set(feed, now + Math.ceil(waitMs), { feed, node })
-    parts.timers.set('state:stalls', state.earlyFeeds.next, { kind: 'state', task: 'stalls' })
+    state.earlyFeeds.set(feed, now + Math.ceil(waitMs), { name, generation, channel })
+    const task = 'early-feeds'
+    parts.timers.set(`state:${task}`, state.earlyFeeds.next, { kind: 'state', task })
   }
   counters.add('state_stalls_total')
   noteEarly(parts, delta, ms)
@@ -97,8 +88,8 @@ export function noteEarly(parts: StateParts, delta: Delta, ms: Millis): void {
   const { name: node, generation, channel, upTo } = delta
   const { early, sharedEarly } = parts.state
   if (parts.members.find(node) !== undefined) {
-    const book = channel === SHARED_CHANNEL ? sharedEarly : early
-    book.note(node, { name: node, generation, channel, upTo, ms }, parts.now)
+    const refused = channel === SHARED_CHANNEL ? sharedEarly : early
+    refused.note(node, { name: node, generation, channel, upTo, ms }, parts.now)
   }
   const aheadMs = ms - wallMs(parts)
   if (parts.logGate.open(`skew:${node}`, parts.now) === undefined) return

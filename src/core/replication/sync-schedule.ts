@@ -1,9 +1,8 @@
 // Decides when this node compares its state (anti-entropy.ts), and with which member.
 
-import type { Millis } from '../io.ts'
 import type { Member } from '../swim/member.ts'
 import { measureStability } from './lag.ts'
-import { isSharing, partnerNames, partnerTest } from './partners.ts'
+import { findPartner, isSharing, partnerNames } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -35,17 +34,16 @@ export function syncTick(parts: StateParts): Member | undefined {
 
 /** Newcomers first, then each member once in a shuffled order. */
 function nextPartner(parts: StateParts): Member | undefined {
-  const { state, members } = parts
-  const isPartner = partnerTest(parts)
+  const { state } = parts
   for (const name of state.newcomers) {
     state.newcomers.delete(name)
-    const member = members.find(name)
-    if (member !== undefined && isPartner(member)) return member
+    const member = findPartner(parts, name)
+    if (member !== undefined) return member
   }
   for (let round = 0; round < 2; round++) {
     for (let name = state.partners.pop(); name !== undefined; name = state.partners.pop()) {
-      const member = members.find(name)
-      if (member !== undefined && isPartner(member)) return member
+      const member = findPartner(parts, name)
+      if (member !== undefined) return member
     }
     state.partners = partnerNames(parts)
     parts.random.shuffle(state.partners)
@@ -56,7 +54,7 @@ function nextPartner(parts: StateParts): Member | undefined {
 /** Compares again soon, because there was a difference. */
 export function hurry(parts: StateParts): void {
   parts.state.differedMs = parts.now
-  const every: Millis = parts.config.stateSyncIntervalMs
+  const every = parts.config.stateSyncIntervalMs
   if (every === 0 || parts.state.overload.isOn(parts.now)) return
   expectTask(parts, 'sync', parts.now + every * HURRY * (0.9 + 0.2 * parts.random.fraction()))
 }

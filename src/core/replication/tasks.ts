@@ -2,7 +2,7 @@
 
 import type { Millis } from '../io.ts'
 import type { Member } from '../swim/member.ts'
-import { partnerTest } from './partners.ts'
+import { neighbours } from './partners.ts'
 import type { StateTask } from './replication-state.ts'
 import type { StateParts } from './state-parts.ts'
 
@@ -12,11 +12,10 @@ export const FORGET_EVERY_MS = 5000
 const NEWCOMER_MS = 20
 const PULL_RETRY_MS = 250
 
-/** Sets a task, unless it is due sooner already. */
+/** Sets a task, unless it is due sooner already. Infinity sets none. */
 export function expectTask(parts: StateParts, task: StateTask, at: Millis): void {
   const key = `state:${task}`
-  const dueMs = parts.timers.dueAt(key)
-  if (dueMs !== undefined && dueMs <= at) return
+  if ((parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY) <= at) return
   // A key from disk may have expired before the start. That must not look like a late process.
   parts.timers.set(key, Math.max(at, parts.now), { kind: 'state', task })
 }
@@ -34,12 +33,11 @@ export function expectSync(parts: StateParts): void {
 /** Compares with a newcomer at once if it is our neighbour on the ring. */
 export function expectSyncWith(parts: StateParts, member: Member): void {
   const { store, newcomers } = parts.state
-  const isPartner = partnerTest(parts)
   if (store.size > 0) expectTask(parts, 'forget', parts.now)
   // Its state may have arrived, and been refused, before the member was known.
   store.welcome(member.name)
-  if (store.size === 0 || parts.config.stateSyncIntervalMs === 0 || !isPartner(member)) return
-  if (!parts.members.neighbours(isPartner).includes(member)) return
+  if (store.size === 0 || parts.config.stateSyncIntervalMs === 0) return
+  if (!neighbours(parts).includes(member)) return
   newcomers.add(member.name)
   expectTask(parts, 'sync', parts.now + NEWCOMER_MS * (1 + parts.random.fraction()))
 }
@@ -55,8 +53,7 @@ export function interruptPull(parts: StateParts, name: string): void {
 /** Sets the timer for the next key that expires. */
 export function expectExpiry(parts: StateParts): void {
   const { store, slotEnds } = parts.state
-  const nextMs = Math.min(store.nextExpiryMs, slotEnds.next - parts.wallOffsetMs)
-  if (nextMs !== Number.POSITIVE_INFINITY) expectTask(parts, 'expire', nextMs)
+  expectTask(parts, 'expire', Math.min(store.nextExpiryMs, slotEnds.next - parts.wallOffsetMs))
 }
 
 // ---- while the event loop is late -----------------------------------------------------------
@@ -66,13 +63,13 @@ export function noteOverload(parts: StateParts): void {
   const { state, lagMs, now } = parts
   if (!state.overload.note(lagMs, now)) return
   parts.counters.add('state_strained_total')
-  expectTask(parts, 'relief', state.overload.untilMs)
+  expectTask(parts, 'overload', state.overload.untilMs)
 }
 
 /** Resumes the postponed work once ticks are on time again. */
 export function endOverload(parts: StateParts): void {
   const { overload, store } = parts.state
-  if (overload.isOn(parts.now)) expectTask(parts, 'relief', overload.untilMs)
+  if (overload.isOn(parts.now)) expectTask(parts, 'overload', overload.untilMs)
   else if (store.size > 0 && parts.config.stateSyncIntervalMs > 0) {
     expectTask(parts, 'sync', parts.now)
   }

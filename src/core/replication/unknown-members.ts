@@ -1,7 +1,7 @@
 // Tells members from unknown names, and drops the own keys of a member that became unknown.
 
-import { notify } from '../parts.ts'
 import { updateLeases } from './leases.ts'
+import { reactToDrop } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 
 /** Whether a name is that of a member, or of a departed one that is still remembered. */
@@ -16,17 +16,10 @@ export function isUnknownOwner(parts: StateParts, name: string): boolean {
 
 /** Drops the own keys of a member once the member is unknown. */
 export function dropOwnKeys(parts: StateParts, name: string): void {
-  const { store, acknowledged, sharedAcknowledged, invalidMessages, early, sharedEarly } =
-    parts.state
-  for (const book of [acknowledged, sharedAcknowledged, invalidMessages, early, sharedEarly]) {
-    book.forget(name)
-  }
-  for (const ours of [parts.state.owned, parts.state.shared]) ours?.aheadBy.forget(name)
+  const { store, owned, shared, invalidMessages, early, sharedEarly } = parts.state
+  for (const table of [owned, shared, invalidMessages, early, sharedEarly]) table?.forget(name)
   updateLeases(parts, name)
   const feed = store.find(name)
   if (feed === undefined || isKnown(parts, name)) return
-  const changes = store.drop(name)
-  if (changes.length > 0) {
-    notify(parts, { kind: 'state', node: name, generation: feed.generation, changes })
-  }
+  reactToDrop(parts, store.drop(feed))
 }

@@ -4,9 +4,10 @@
 
 import type { Millis } from '../io.ts'
 import { log, wallMs } from '../parts.ts'
-import { COUNTER_MAX, compareStamps, isTooFarAhead, type Stamp } from '../state/clock.ts'
-import { restamped, slotPlace } from '../state/lattices/index.ts'
-import type { Feed } from '../state/store.ts'
+import { COUNTER_MAX, compareStamps, isTooFarAhead } from '../state/clock.ts'
+import type { Feed } from '../state/feed-index.ts'
+import { slotPlace } from '../state/lattices/index.ts'
+import { register, restamped } from '../state/lattices/register.ts'
 import { forgetSlots } from './forgetting.ts'
 import { openShared } from './generations.ts'
 import { writeEntry } from './own-writes.ts'
@@ -22,7 +23,7 @@ export function setWall(parts: StateParts, offsetMs: Millis): void {
   correct(parts)
 }
 
-/** A member tells its time; true if ours is corrected differently now. */
+/** Notes the time of a member; true if ours is corrected differently now. */
 export function notePeerClock(parts: StateParts, name: string, theirMs: Millis): boolean {
   const { state, now } = parts
   state.peerClocks.note(name, theirMs - (now + state.machineOffsetMs))
@@ -59,27 +60,17 @@ function correct(parts: StateParts): boolean {
 /** Smaller differences come from the network. */
 const MOVED_MS = 5000
 
-interface Stamped {
-  readonly feed: Feed
-  readonly key: string
-  readonly value: Uint8Array
-  readonly stamp: Stamp
-}
-
 function restampFuture(parts: StateParts): void {
   const { state, config } = parts
   const atMs = wallMs(parts)
   if (!isTooFarAhead(state.clock.last, atMs)) return
-  const ours = state.store.feedsOf(config.name).flatMap((feed) => stampedIn(parts, feed))
+  const ours = state.store.feedsOf(config.name).flatMap(stampedIn)
   const early = ours.filter(({ stamp }) => isTooFarAhead(stamp, atMs))
   // The next stamps must still be above all that others may have accepted.
   const acceptedMs = ours
     .filter(({ stamp }) => !isTooFarAhead(stamp, atMs))
     .reduce((latest, { stamp }) => Math.max(latest, stamp.ms), 0)
-  state.clock.reset({
-    ms: Math.max(atMs, state.receivedStampMs, acceptedMs),
-    counter: COUNTER_MAX,
-  })
+  state.clock.reset({ ms: Math.max(atMs, state.receivedStampMs, acceptedMs), counter: COUNTER_MAX })
   early.sort((one, other) => compareStamps(one.stamp, other.stamp))
   for (const { feed, key, value } of early) {
     const shared = openShared(parts)
@@ -94,10 +85,10 @@ function restampFuture(parts: StateParts): void {
 }
 
 /** Our writes that have a stamp. */
-function stampedIn({ state }: StateParts, feed: Feed): readonly Stamped[] {
+function stampedIn(feed: Feed) {
   return [...feed.replica.entries].flatMap(({ key, kind, value }) => {
     const isRegister = kind === 'set' && slotPlace(key)?.lattice === 'register'
-    const stamp = isRegister ? state.lattices.of('register', '').stampOf(value) : undefined
+    const stamp = isRegister ? register.stampOf(value) : undefined
     return stamp === undefined ? [] : [{ feed, key, value, stamp }]
   })
 }

@@ -3,32 +3,28 @@
 // holds, each key in one step. From then on it has seen what the other has seen.
 
 import { notify } from '../parts.ts'
-import { ALL_SIXTEENTHS } from '../state/digest.ts'
+import type { Feed } from '../state/feed-index.ts'
+import { ALL_SIXTEENTHS } from '../state/place.ts'
 import { Staged, type StagedFeed } from '../state/staged.ts'
-import type { Feed } from '../state/store.ts'
 import type { Member } from '../swim/member.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { forgetSlots } from './forgetting.ts'
 import { startPull } from './pulls.ts'
-import { traceReplica } from './reactions.ts'
+import { reactToContext } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 
 /** Fetches everything from a member, unless enough is being fetched. */
-export function exchangeWhole(
-  parts: StateParts,
-  member: Member,
-  then: () => void = () => {},
-): void {
+export function exchangeWhole(parts: StateParts, member: Member, then?: () => void): void {
   const staged = new Staged()
   const finished = () => {
     if (!merge(parts, staged)) return
     parts.counters.add('state_whole_streams_taken_total', [...staged.feeds].length)
     parts.state.isBehind = false
     expectSync(parts)
-    then()
+    then?.()
   }
-  startPull(parts, member, { mask: ALL_SIXTEENTHS, spreads: false, staged, finished })
+  startPull(parts, member, { mask: ALL_SIXTEENTHS, staged, finished })
 }
 
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */
@@ -44,8 +40,7 @@ function merge(parts: StateParts, staged: Staged): boolean {
       if (version > feed.upTo || feed.versionByKey.has(key)) continue
       needless.set(key, [...(needless.get(key) ?? []), held])
     }
-    parts.state.disk?.copies.note(held)
-    traceReplica(parts, held)
+    reactToContext(parts, held)
   }
   const dropped = [...needless.values()].filter((held) => held.some((one) => one === shared?.feed))
   // A lease that this uncovers may need another repair, which must not wait for a calm minute again.

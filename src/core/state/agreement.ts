@@ -5,7 +5,7 @@
 
 import type { Reach } from '../wire/acknowledgement.ts'
 import type { PlaceRange } from '../wire/state-messages.ts'
-import { ALL_SIXTEENTHS } from './digest.ts'
+import { ALL_SIXTEENTHS } from './place.ts'
 
 interface Progress {
   /** The confirmed 256ths of the space: for each sixteenth a mask of its sixteenths. */
@@ -18,6 +18,8 @@ export class Agreement {
   readonly atMs: number
   /** How far this node held each feed of shared keys at `atMs`. */
   readonly baseByFeed: ReadonlyMap<string, number>
+  /** The last comparison that this node began since `atMs`. */
+  opened: { readonly name: string; readonly salt: number } | undefined
   readonly #progressByName: ReadonlyMap<string, Progress>
 
   constructor(atMs: number, baseByFeed: ReadonlyMap<string, number>, others: Iterable<string>) {

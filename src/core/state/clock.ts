@@ -7,6 +7,7 @@ export interface Stamp {
   readonly counter: number
 }
 
+export const DAY_MS = 24 * 3_600_000
 /** A stamp may be this far ahead of the wall clock. */
 export const DRIFT_MAX_MS = 60_000
 /** The highest counter. The next stamp is in the next millisecond. */
@@ -24,6 +25,10 @@ export function compareStamps(one: Stamp, other: Stamp): number {
 
 export function stampsEqual(one: Stamp, other: Stamp): boolean {
   return compareStamps(one, other) === 0
+}
+
+export function laterOf(one: Stamp | undefined, other: Stamp | undefined): Stamp | undefined {
+  return one === undefined || (other !== undefined && compareStamps(other, one) > 0) ? other : one
 }
 
 /** Whether a stamp is so far ahead of the wall clock that its write has to wait. */

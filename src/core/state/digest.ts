@@ -2,38 +2,33 @@
 // fingerprint is a salted sum over all records in a range of places, so that equal ranges cost
 // seven bytes, however many feeds lie in them (range-based set reconciliation, Meyer 2022).
 
+import type { Reach } from '../wire/acknowledgement.ts'
 import type { Fingerprint, PlaceRange } from '../wire/state-messages.ts'
 import type { FeedRecord, Place } from '../wire/state-parts.ts'
 import { SHARED_CHANNEL } from './feed-id.ts'
-import { mix } from './place.ts'
-import { firstNotBefore } from './search.ts'
-import type { Feed, Store } from './store.ts'
+import type { Feed, FeedIndex, Scope } from './feed-index.ts'
+import { isIn, mix, sixteenthsOf } from './place.ts'
+import type { Store } from './store.ts'
 
-export const WHOLE_SPACE: PlaceRange = { depth: 0, prefix: 0 }
-/** The mask of all sixteen parts of a range. */
-export const ALL_SIXTEENTHS = 0xffff
 const TWO_32 = 4_294_967_296
 
-/** One of the sixteen parts of a range. */
-export function partOf({ depth, prefix }: PlaceRange, index: number): PlaceRange {
-  return { depth: depth + 1, prefix: (prefix + index * 2 ** (28 - 4 * depth)) % TWO_32 }
-}
-
-/** The index of the sixteenth of the whole space in which a place lies. */
-export function sixteenthOf({ high }: Place): number {
-  return high >>> 28
-}
-
-/** The bit of a place's sixteenth in a mask of sixteenths. */
-export function sixteenthBit(place: Place): number {
-  return 1 << sixteenthOf(place)
+/** The feeds that a comparison covers, and the salt of its fingerprints. */
+export interface Compared {
+  readonly store: FeedIndex
+  readonly scope: Scope
+  readonly salt: number
 }
 
 /** Says to other members how far this node holds a feed. */
 export function recordOf(feed: Feed, nowMs: number): FeedRecord {
   const { place, generation, replica, fullUntilMs } = feed
-  const { base, gcFloor, fringe } = replica
+  const { base, gcVersion: gcFloor, gapChecksum: fringe } = replica
   return { place, generation, base, gcFloor, fringe, isFull: fullUntilMs > nowMs }
+}
+
+/** The generation and base of a feed; zeros if there is none. */
+export function reachOf(feed: Feed | undefined): Reach {
+  return { generation: feed?.generation ?? 0, base: feed?.replica.base ?? 0 }
 }
 
 /** Says that this node holds nothing of the feed at a place. */
@@ -47,9 +42,9 @@ export function recordsIn(
   range: PlaceRange,
   nowMs: number,
   countMax: number,
-  feeds: readonly Feed[] = store.feeds,
+  scope: Scope = 'all',
 ): readonly FeedRecord[] {
-  const held = feedsIn({ feeds }, range).map((feed) => recordOf(feed, nowMs))
+  const held = store.feedsIn(range, scope).map((feed) => recordOf(feed, nowMs))
   const refused = store
     .unwanted(nowMs)
     .filter((place) => isIn(place, range) && store.at(place) === undefined)
@@ -57,39 +52,15 @@ export function recordsIn(
   return [...held, ...refused.map((place) => noRecord(place, true))]
 }
 
-export function isIn({ high }: Place, { depth, prefix }: PlaceRange): boolean {
-  return depth === 0 || (high >= prefix && high < prefix + 2 ** (32 - 4 * depth))
-}
-
-/** The feeds of a range, in the order of their places. */
-export function feedsIn(
-  { feeds }: Pick<Store, 'feeds'>,
-  { depth, prefix }: PlaceRange,
-): readonly Feed[] {
-  if (depth === 0) return feeds
-  const from = firstAt(feeds, prefix)
-  const to = firstAt(feeds, prefix + 2 ** (32 - 4 * depth))
-  return feeds.slice(from, to)
-}
-
-function firstAt(feeds: readonly Feed[], high: number): number {
-  return firstNotBefore(feeds, ({ place }) => place.high < high)
-}
-
 /** Fingerprints of the sixteen parts of a range; undefined for a part without feeds. */
-export function fingerprintsOf(
-  store: Pick<Store, 'feeds'>,
-  range: PlaceRange,
-  salt: number,
-): readonly (Fingerprint | undefined)[] {
-  return Array.from({ length: 16 }, (_, index) => {
-    const feeds = feedsIn(store, partOf(range, index))
-    return feeds.length === 0 ? undefined : fingerprintOf(feeds, salt)
-  })
+export function fingerprintsOf(compared: Compared, range: PlaceRange) {
+  const fingerprints = sixteenthsOf(range).map((part) => fingerprintOf(compared, part))
+  return fingerprints.map((one) => (one.count === 0 ? undefined : one))
 }
 
-/** One fingerprint of all these feeds. */
-export function fingerprintOf(feeds: readonly Feed[], salt: number): Fingerprint {
+/** One fingerprint of all feeds in a range. */
+export function fingerprintOf({ store, scope, salt }: Compared, range: PlaceRange): Fingerprint {
+  const feeds = store.feedsIn(range, scope)
   let high = 0
   let low = 0
   for (const feed of feeds) {
@@ -101,31 +72,27 @@ export function fingerprintOf(feeds: readonly Feed[], salt: number): Fingerprint
 }
 
 function hashOf({ place, generation, replica }: Feed, salt: number): number {
-  const { base, gcFloor, fringe } = replica
-  let hash = mix(place.high ^ salt)
-  hash = mix(hash + place.low)
-  hash = mix(hash + generation + Math.floor(generation / TWO_32) * 31)
-  hash = mix(hash + base + Math.floor(base / TWO_32) * 31)
-  hash = mix(hash + gcFloor)
-  return mix(hash + fringe)
+  const hash = withNumber(mix(mix(place.high ^ salt) + place.low), generation)
+  return mix(mix(withNumber(hash, replica.base) + replica.gcVersion) + replica.gapChecksum)
+}
+
+/** Adds a number of up to 53 bits to a hash. */
+function withNumber(hash: number, number: number): number {
+  return mix(hash + number + Math.floor(number / TWO_32) * 31)
 }
 
 /** A checksum of the causal context: how far this node has seen each feed of shared keys. */
-export function contextSumOf({ feeds }: Store, salt: number): number {
+export function contextSumOf({ feeds }: FeedIndex, salt: number): number {
   let sum = 0
   for (const { channel, place, generation, replica } of feeds) {
     if (channel !== SHARED_CHANNEL || replica.base === 0) continue
-    const { base, fringe } = replica
     const hash = mix(mix(place.high ^ salt) + place.low + (generation % TWO_32))
-    sum = (sum + mix(mix(hash + base + Math.floor(base / TWO_32) * 31) + fringe)) >>> 0
+    sum = (sum + mix(withNumber(hash, replica.base) + replica.gapChecksum)) >>> 0
   }
   return sum
 }
 
-export function sameFingerprint(
-  one: Fingerprint | undefined,
-  other: Fingerprint | undefined,
-): boolean {
+export function sameFingerprint(one?: Fingerprint, other?: Fingerprint): boolean {
   return one?.count === other?.count && one?.high === other?.high && one?.low === other?.low
 }
 
@@ -134,26 +101,15 @@ export function baseOf({ generation }: Feed, record: FeedRecord): number {
   return record.generation === generation ? record.base : 0
 }
 
-/** Which side lacks something of a feed; it can be both. */
-export interface Comparison {
-  readonly weLack: boolean
-  readonly theyLack: boolean
-}
-
-const NOTHING: Comparison = { weLack: false, theyLack: false }
-
-/** Compares how far this node and another member hold a feed. */
-export function compare(ours: Feed, theirs: FeedRecord): Comparison {
-  if (ours.generation !== theirs.generation) {
-    const weLack = theirs.generation > ours.generation
-    return { weLack, theyLack: !weLack }
-  }
-  const { base, gcFloor, fringe } = ours.replica
-  if (base === theirs.base && gcFloor === theirs.gcFloor && fringe === theirs.fringe) return NOTHING
-  if (base !== theirs.base) return { weLack: theirs.base > base, theyLack: base > theirs.base }
+/** Which side lacks something of a feed, this node or another member; it can be both. */
+export function compare(ours: Feed, theirs: FeedRecord): Record<'weLack' | 'theyLack', boolean> {
+  const { base, gcVersion, gapChecksum } = ours.replica
+  const lead = ours.generation - theirs.generation || base - theirs.base
+  if (lead !== 0) return { weLack: lead < 0, theyLack: lead > 0 }
   // A checksum cannot say which side holds more above the same base, so both send what they have.
+  const differs = gapChecksum !== theirs.fringe
   return {
-    weLack: theirs.gcFloor > gcFloor || (theirs.fringe !== 0 && theirs.fringe !== fringe),
-    theyLack: gcFloor > theirs.gcFloor || (fringe !== 0 && fringe !== theirs.fringe),
+    weLack: theirs.gcFloor > gcVersion || (differs && theirs.fringe !== 0),
+    theyLack: gcVersion > theirs.gcFloor || (differs && gapChecksum !== 0),
   }
 }

@@ -1,5 +1,6 @@
 // An entry of a feed: one key with its latest value, or a tombstone.
 
+import { EMPTY } from '../base/bytes.ts'
 import type { EntryKind, StateEntry } from '../wire/state-parts.ts'
 
 /** Only the replica that holds an entry changes it. */
@@ -26,8 +27,6 @@ export interface KeyChange {
   readonly value: Uint8Array
 }
 
-export const NO_VALUE = new Uint8Array(0)
-
 /** An entry as it is sent at `nowMs`, with its remaining time to live. */
 export function wireEntry(entry: Entry, nowMs: number): StateEntry {
   const { key, version, kind, value, expiresMs } = entry
@@ -36,5 +35,5 @@ export function wireEntry(entry: Entry, nowMs: number): StateEntry {
   }
   const ttlMs = expiresMs - nowMs
   if (ttlMs > 0) return { key, version, kind, value, ttlMs }
-  return { key, version, kind: 'expired', value: NO_VALUE, ttlMs: undefined }
+  return { key, version, kind: 'expired', value: EMPTY, ttlMs: undefined }
 }

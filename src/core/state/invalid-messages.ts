@@ -17,18 +17,13 @@ export class InvalidMessages {
 
   /** Counts an invalid message. Returns whether the member is ignored from now on. */
   note(name: string, nowMs: number): boolean {
-    const row = this.#rowByName.get(name) ?? { count: 0, sinceMs: nowMs, untilMs: 0 }
-    this.#rowByName.set(name, row)
-    if (nowMs - row.sinceMs >= WINDOW_MS) {
-      row.count = 0
-      row.sinceMs = nowMs
-    }
-    row.count++
-    if (row.count < FAULTS_MAX) return false
-    row.count = 0
-    row.sinceMs = nowMs
-    row.untilMs = nowMs + IGNORED_MS
-    return true
+    const last = this.#rowByName.get(name)
+    const isRecent = last !== undefined && nowMs - last.sinceMs < WINDOW_MS
+    const row = isRecent ? last : { count: 0, sinceMs: nowMs, untilMs: 0 }
+    const isTooMany = ++row.count >= FAULTS_MAX
+    const ignored = { count: 0, sinceMs: nowMs, untilMs: nowMs + IGNORED_MS }
+    this.#rowByName.set(name, isTooMany ? ignored : row)
+    return isTooMany
   }
 
   isIgnored(name: string, nowMs: number): boolean {

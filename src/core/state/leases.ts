@@ -13,25 +13,21 @@ import { placeOf } from './place.ts'
  */
 export type Hidden = 'failed' | 'left' | 'unknown' | 'returned' | 'restarted'
 
-/** A process run with leases. Only replication/leases.ts changes it. */
+/** A process run with leases. This file keeps its keys; replication/leases.ts hides them. */
 export interface LeaseRun extends Actor {
-  readonly slotKeys: ReadonlySet<string>
-  hidden: Hidden | undefined
-  /** Since when they are hidden, if they are. */
-  hiddenMs: number
-  /** While `returned`: the salt of the question whether this run goes on. */
-  askedSalt: number | undefined
-}
-
-interface Run extends LeaseRun {
   readonly slotKeys: Set<string>
   /** A checksum of the keys. */
   sum: number
+  hidden?: Hidden | undefined
+  /** Since when they are hidden, if they are. */
+  hiddenMs: number
+  /** While `returned`: the salt of the question whether this run goes on. */
+  askedSalt?: number
 }
 
 export class Leases {
-  readonly #runsByName = new Map<string, readonly Run[]>()
-  readonly #runBySlot = new Map<string, Run>()
+  readonly #runsByName = new Map<string, readonly LeaseRun[]>()
+  readonly #runBySlot = new Map<string, LeaseRun>()
   /** When to check the runs of a member again. */
   readonly due = new Timers<string>()
   /** When a lease was last set, hidden, shown or removed. */
@@ -44,20 +40,16 @@ export class Leases {
 
   /** The number of hidden leases. */
   get hidden(): number {
-    let count = 0
-    for (const run of [...this.#runsByName.values()].flat()) {
-      if (run.hidden !== undefined) count += run.slotKeys.size
-    }
-    return count
+    return this.#runs.reduce((sum, run) => sum + (run.hidden ? run.slotKeys.size : 0), 0)
   }
 
   /** A checksum of the leases that are not hidden. */
   get sum(): number {
-    let sum = 0
-    for (const run of [...this.#runsByName.values()].flat()) {
-      if (run.hidden === undefined) sum += run.sum
-    }
-    return sum >>> 0
+    return this.#runs.reduce((sum, run) => sum + (run.hidden ? 0 : run.sum), 0) >>> 0
+  }
+
+  get #runs(): readonly LeaseRun[] {
+    return [...this.#runsByName.values()].flat()
   }
 
   /** The runs of a member that have leases, in no particular order. */
@@ -66,7 +58,7 @@ export class Leases {
   }
 
   find({ name, generation }: Actor): LeaseRun | undefined {
-    return this.#find(name, generation)
+    return this.runsOf(name).find((run) => run.generation === generation)
   }
 
   runOf(slotKey: string): LeaseRun | undefined {
@@ -81,7 +73,7 @@ export class Leases {
   /** Binds a key to the run of its writer, or to none. Returns the run if it had no leases. */
   bind(slotKey: string, writer: Actor | undefined, nowMs: number): LeaseRun | undefined {
     const before = this.#runBySlot.get(slotKey)
-    const after = writer && this.#find(writer.name, writer.generation)
+    const after = writer && this.find(writer)
     if (before !== undefined && before === after) return undefined
     if (before === undefined && writer === undefined) return undefined
     this.changedMs = nowMs
@@ -94,31 +86,18 @@ export class Leases {
     return after === undefined ? run : undefined
   }
 
-  #find(name: string, generation: number): Run | undefined {
-    return this.#runsByName.get(name)?.find((run) => run.generation === generation)
-  }
-
-  #add({ name, generation }: Actor, hiddenMs: number): Run {
-    const slotKeys = new Set<string>()
-    const run = {
-      name,
-      generation,
-      slotKeys,
-      sum: 0,
-      hidden: undefined,
-      hiddenMs,
-      askedSalt: undefined,
-    }
-    this.#runsByName.set(name, [...(this.#runsByName.get(name) ?? []), run])
+  #add({ name, generation }: Actor, hiddenMs: number): LeaseRun {
+    const run: LeaseRun = { name, generation, slotKeys: new Set(), sum: 0, hiddenMs }
+    this.#runsByName.set(name, [...this.runsOf(name), run])
     return run
   }
 
-  #unbind(slotKey: string, run: Run): void {
+  #unbind(slotKey: string, run: LeaseRun): void {
     this.#runBySlot.delete(slotKey)
     run.slotKeys.delete(slotKey)
     run.sum = (run.sum - placeOf(slotKey).low) >>> 0
     if (run.slotKeys.size > 0) return
-    const others = (this.#runsByName.get(run.name) ?? []).filter((other) => other !== run)
+    const others = this.runsOf(run.name).filter((other) => other !== run)
     if (others.length > 0) this.#runsByName.set(run.name, others)
     else {
       this.#runsByName.delete(run.name)

@@ -1,13 +1,13 @@
 // A feed that this node writes. It gives each write a version, and puts writes that are close
 // together into one delta. It forgets a tombstone only when every member has acknowledged it.
 
-import { equalBytes } from '../base/bytes.ts'
+import { EMPTY, equalBytes } from '../base/bytes.ts'
+import type { Reach } from '../wire/acknowledgement.ts'
 import type { Delta } from '../wire/state-parts.ts'
-import { type Entry, type KeyChange, NO_VALUE, wireEntry } from './entry.ts'
-import type { HeldVersions } from './held-versions.ts'
+import { type Entry, type KeyChange, wireEntry } from './entry.ts'
+import type { Feed } from './feed-index.ts'
 import { RecentValues } from './recent-values.ts'
-import type { Piece } from './replica.ts'
-import type { Feed } from './store.ts'
+import type { DeltaBody } from './replica.ts'
 
 export interface Write {
   readonly key: string
@@ -21,6 +21,7 @@ export class OwnFeed {
   readonly feed: Feed
   /** By how many milliseconds its writes are too far ahead, by the clocks of other members. */
   readonly aheadBy = new RecentValues<number>()
+  readonly #heldByName = new Map<string, number>()
   /** Writes up to this version are in a delta, or too large for one. */
   #sentVersion = 0
 
@@ -31,6 +32,11 @@ export class OwnFeed {
   /** Whether there are writes since the last delta. */
   get hasUnsent(): boolean {
     return this.feed.replica.base > this.#sentVersion
+  }
+
+  /** Whether this feed has that generation, and reaches that version. */
+  hasWritten({ generation, base }: Reach): boolean {
+    return generation === this.feed.generation && base <= this.feed.replica.base
   }
 
   /** The entries written since the last delta, ascending by version. */
@@ -51,7 +57,7 @@ export class OwnFeed {
   delete(key: string, nowMs: number): readonly KeyChange[] {
     const { replica } = this.feed
     if (replica.find(key)?.kind !== 'set') return []
-    return replica.write({ key, kind: 'deleted', value: NO_VALUE, ttlMs: undefined }, nowMs)
+    return replica.write({ key, kind: 'deleted', value: EMPTY, ttlMs: undefined }, nowMs)
   }
 
   /**
@@ -60,7 +66,7 @@ export class OwnFeed {
    */
   nextDelta(nowMs: number): Delta {
     const { replica } = this.feed
-    const { gcFloor } = replica
+    const gcFloor = replica.gcVersion
     const above = Math.max(replica.newestAt(this.#sentVersion), gcFloor)
     const entries = this.unsent().map((entry) => wireEntry(entry, nowMs))
     this.#sentVersion = replica.base
@@ -73,17 +79,34 @@ export class OwnFeed {
     this.#sentVersion = this.feed.replica.base
   }
 
+  /** Records the acknowledgement of a member. One of another generation means that it holds nothing. */
+  noteHeld(name: string, { generation, base }: Reach): void {
+    if (generation !== this.feed.generation) this.#heldByName.delete(name)
+    else this.#heldByName.set(name, Math.max(base, this.heldBy(name)))
+  }
+
+  /** The highest version that a member has acknowledged; 0 if there is none. */
+  heldBy(name: string): number {
+    return this.#heldByName.get(name) ?? 0
+  }
+
+  /** Forgets all reports of a member that is gone. */
+  forget(name: string): void {
+    this.#heldByName.delete(name)
+    this.aheadBy.forget(name)
+  }
+
   /** Forgets tombstones that all `members` acknowledged. Returns whether the GC version rose. */
-  collect(members: Iterable<string>, known: HeldVersions): boolean {
-    const { replica, generation } = this.feed
+  collect(members: Iterable<string>): boolean {
+    const { replica } = this.feed
     if (replica.tombstones === 0) return false
     let gcVersion = replica.base
-    for (const name of members) gcVersion = Math.min(gcVersion, known.of(name, generation))
+    for (const name of members) gcVersion = Math.min(gcVersion, this.heldBy(name))
     return replica.collect(gcVersion)
   }
 }
 
 /** Adds the identity of its feed to a delta. */
-export function deltaOf({ name, generation, channel }: Feed, piece: Piece): Delta {
-  return { name, generation, channel, ...piece }
+export function deltaOf({ name, generation, channel }: Feed, body: DeltaBody): Delta {
+  return { name, generation, channel, ...body }
 }

@@ -1,5 +1,5 @@
 // The state that this node is fetching over TCP streams ("pulls"). A large delta arrives in several
-// parts, and is kept here until it is complete, because a delta is applied in full or not at all.
+// chunks, and is kept here until it is complete, because a delta is applied in full or not at all.
 
 import type { Resume, StateChunk } from '../wire/state-messages.ts'
 import type { Delta, FeedRecord, StateEntry } from '../wire/state-parts.ts'
@@ -8,17 +8,17 @@ import { placeOf } from './place.ts'
 import type { Staged } from './staged.ts'
 
 export interface Pull {
-  /** Feeds of earlier parts that this node does not want. */
+  /** Feeds of earlier chunks that this node does not want. */
   readonly refused?: readonly FeedRecord[]
   /** The requested sixteenths of the space. */
   readonly mask: number
   /** Pass on what arrives to other members. */
-  readonly spreads: boolean
+  readonly spreads?: boolean
   /** Called when everything has arrived; never if the pull fails. */
   readonly finished?: (() => void) | undefined
-  /** Pieces that this node will still accept. */
-  readonly piecesLeft: number
-  /** Until then, the pull continues after an interruption; undefined before its first part. */
+  /** Chunks that this node will still accept. */
+  readonly chunksLeft: number
+  /** Until then, the pull continues after an interruption; undefined before its first chunk. */
   readonly retryUntilMs?: number
   /** Accept own keys of unknown members, too: a read waits for everything that there is. */
   readonly unknownOwners?: boolean
@@ -26,13 +26,13 @@ export interface Pull {
   readonly staged?: Staged | undefined
 }
 
-/** More than the pieces of the largest store: no member can keep this node asking for ever. */
-export const PIECES_MAX = 2048
+/** More than the chunks of the largest store: no member can keep this node asking for ever. */
+export const CHUNKS_MAX = 2048
 
-type Part = Pick<StateChunk, 'segments' | 'goesOn' | 'isCut'>
+type Chunk = Pick<StateChunk, 'segments' | 'goesOn' | 'isCut'>
 
 interface IncompleteDelta {
-  /** Its first part. */
+  /** Its first chunk. */
   readonly head: Delta
   readonly entryByKey: Map<string, StateEntry>
   bytes: number
@@ -43,13 +43,13 @@ interface IncompleteDelta {
 
 const PULLS_MAX = 2
 /** An incomplete delta can be continued for this long. */
-const STAGED_MS = 300_000
+const INCOMPLETE_MS = 300_000
 /** More than the largest feed that a member may hold (room.ts). */
-const STAGED_BYTES_MAX = 25 * 1_048_576
+const INCOMPLETE_BYTES_MAX = 25 * 1_048_576
 
 export class Pulls {
   readonly #pullByName = new Map<string, Pull>()
-  readonly #stagedByName = new Map<string, IncompleteDelta>()
+  readonly #incompleteByName = new Map<string, IncompleteDelta>()
   readonly #paused: string[] = []
 
   /** Records a pull from a member. Returns false if one is running there, or too many in all. */
@@ -88,31 +88,31 @@ export class Pulls {
 
   /** Where to continue an incomplete delta of a member, if there is one. */
   resume(name: string, nowMs: number): Resume | undefined {
-    const staged = this.#stagedByName.get(name)
-    if (staged === undefined) return undefined
-    if (nowMs - staged.atMs > STAGED_MS) {
-      this.#stagedByName.delete(name)
+    const incomplete = this.#incompleteByName.get(name)
+    if (incomplete === undefined) return undefined
+    if (nowMs - incomplete.atMs > INCOMPLETE_MS) {
+      this.#incompleteByName.delete(name)
       return undefined
     }
-    const { generation, gcFloor, above } = staged.head
-    const place = placeOf(feedKeyOf(staged.head))
-    return { place, generation, gcFloor, above, after: staged.after }
+    const { generation, gcFloor, above } = incomplete.head
+    const place = placeOf(feedKeyOf(incomplete.head))
+    return { place, generation, gcFloor, above, after: incomplete.after }
   }
 
   /**
-   * Returns the deltas that are complete with this part, and keeps one that is cut. Undefined if the
-   * part continues a delta whose beginning is not here.
+   * Returns the deltas that are complete with this chunk, and keeps one that is cut. Undefined if the
+   * chunk continues a delta whose beginning is not here.
    */
-  assemble(name: string, part: Part, nowMs: number): readonly Delta[] | undefined {
-    const deltas = [...part.segments]
-    const next = part.goesOn ? deltas.shift() : undefined
+  assemble(name: string, chunk: Chunk, nowMs: number): readonly Delta[] | undefined {
+    const deltas = [...chunk.segments]
+    const next = chunk.goesOn ? deltas.shift() : undefined
     const before = next && this.#matching(name, next)
     this.discard(name)
-    const cut = part.isCut ? deltas.pop() : undefined
+    const cut = chunk.isCut ? deltas.pop() : undefined
     if (next !== undefined) {
       if (before === undefined) return undefined
       // Earlier releases may send another delta after a cut one, so `isCut` may be about the first.
-      if (part.isCut && (cut === undefined || next.entries.length > 0)) {
+      if (chunk.isCut && (cut === undefined || next.entries.length > 0)) {
         this.#keep(name, extended(before, next, nowMs))
         return []
       }
@@ -128,35 +128,36 @@ export class Pulls {
 
   /** Keeps an incomplete delta. It replaces one of a pull that has ended, if there are too many. */
   #keep(name: string, delta: IncompleteDelta): void {
-    if (delta.bytes > STAGED_BYTES_MAX) return
-    for (const other of this.#stagedByName.keys()) {
-      if (this.#stagedByName.size >= PULLS_MAX && !this.#pullByName.has(other)) this.discard(other)
+    if (delta.bytes > INCOMPLETE_BYTES_MAX) return
+    for (const other of this.#incompleteByName.keys()) {
+      if (this.#incompleteByName.size >= PULLS_MAX && !this.#pullByName.has(other))
+        this.discard(other)
     }
-    this.#stagedByName.set(name, delta)
+    this.#incompleteByName.set(name, delta)
   }
 
   /** Drops the incomplete delta of a member. */
   discard(name: string): void {
-    this.#stagedByName.delete(name)
+    this.#incompleteByName.delete(name)
   }
 
-  /** The incomplete delta that a part belongs to. */
-  #matching(name: string, part: Delta): IncompleteDelta | undefined {
-    const staged = this.#stagedByName.get(name)
-    if (staged === undefined) return undefined
-    const { head } = staged
+  /** The incomplete delta that a slice belongs to. */
+  #matching(name: string, slice: Delta): IncompleteDelta | undefined {
+    const incomplete = this.#incompleteByName.get(name)
+    if (incomplete === undefined) return undefined
+    const { head } = incomplete
     const isSame =
-      feedKeyOf(head) === feedKeyOf(part) &&
-      head.generation === part.generation &&
-      head.gcFloor === part.gcFloor &&
-      head.above === part.above &&
-      // The sender must still hold everything up to the version that the first part names.
-      part.upTo >= head.upTo
-    return isSame ? staged : undefined
+      feedKeyOf(head) === feedKeyOf(slice) &&
+      head.generation === slice.generation &&
+      head.gcFloor === slice.gcFloor &&
+      head.above === slice.above &&
+      // The sender must still hold everything up to the version that the first slice names.
+      slice.upTo >= head.upTo
+    return isSame ? incomplete : undefined
   }
 }
 
-/** Adds the entries of a part to an incomplete delta. */
+/** Adds the entries of a slice to an incomplete delta. */
 function extended(delta: IncompleteDelta, { entries }: Delta, nowMs: number): IncompleteDelta {
   for (const entry of entries) {
     // Moves an overwritten key to the end, so that entries stay sorted by version.

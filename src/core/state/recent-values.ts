@@ -1,13 +1,8 @@
 // The latest value for each member, with its time. Readers say how old it may be. The caller limits
 // the number of names.
 
-interface Note<T> {
-  readonly value: T
-  readonly atMs: number
-}
-
 export class RecentValues<T> {
-  readonly #noteByName = new Map<string, Note<T>>()
+  readonly #noteByName = new Map<string, { readonly value: T; readonly atMs: number }>()
 
   get size(): number {
     return this.#noteByName.size

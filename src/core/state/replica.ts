@@ -1,15 +1,16 @@
 // One feed as this node holds it. Up to version `base` it is complete: each key has its latest
-// entry at or below that. Above `base` there may be ranges after a gap. Deltas may
-// arrive in any order, and repeatedly: the result is the same. The store decides which deltas are
-// applied.
+// entry at or below that. Above `base` there may be ranges after a gap. Deltas may arrive in any
+// order, and repeatedly: the result is the same. The store decides which deltas are applied.
 
+import { EMPTY } from '../base/bytes.ts'
 import { utf8Length } from '../base/text.ts'
 import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
-import { type Entry, type KeyChange, NO_VALUE, wireEntry } from './entry.ts'
+import type { Resume } from '../wire/state-pull.ts'
+import { type Entry, type KeyChange, wireEntry } from './entry.ts'
 import { NO_RANGES, withRange } from './ranges-above-gaps.ts'
 import { VersionOrder } from './version-order.ts'
 
-const ISLANDS_MAX = 64
+const GAPS_MAX = 64
 /** Replicas without entries share these two, which always stay empty. */
 const NO_ENTRIES = new Map<string, Entry>()
 const NO_ORDER = new VersionOrder()
@@ -29,16 +30,14 @@ export interface DeltaOptions {
 }
 
 /** A delta without the identity of its feed. */
-export type Piece = Pick<Delta, 'above' | 'upTo' | 'gcFloor' | 'whole' | 'islands' | 'entries'>
+export type DeltaBody = Pick<Delta, 'above' | 'upTo' | 'gcFloor' | 'whole' | 'islands' | 'entries'>
 
 export class Replica {
   #entryByKey = NO_ENTRIES
   #order = NO_ORDER
   #aboveGaps = NO_RANGES
-  /** Ranges that may be recorded now: fewer if the store has nearly too many. */
-  #rangesMax = ISLANDS_MAX
   #base = 0
-  #gcFloor = 0
+  #gcVersion = 0
   #bytes = 0
   #tombstones = 0
   #gapChecksum: number | undefined = 0
@@ -47,12 +46,13 @@ export class Replica {
     return this.#base
   }
 
-  /** The GC version: tombstones up to this version are forgotten. */
-  get gcFloor(): number {
-    return this.#gcFloor
+  /** Tombstones up to this version are forgotten. */
+  get gcVersion(): number {
+    return this.#gcVersion
   }
 
-  get islands(): readonly VersionRange[] {
+  /** The complete ranges above the base. */
+  get aboveGaps(): readonly VersionRange[] {
     return this.#aboveGaps
   }
 
@@ -80,7 +80,7 @@ export class Replica {
   }
 
   /** A checksum of the keys and versions above the base; 0 if there are none. */
-  get fringe(): number {
+  get gapChecksum(): number {
     this.#gapChecksum ??= checksumOf(this.#order.above(this.#base))
     return this.#gapChecksum
   }
@@ -93,16 +93,11 @@ export class Replica {
   // ---- applying deltas ----------------------------------------------------------------
 
   /** The most keys and bytes that this replica can have after a delta is applied. */
-  forecast({ whole, upTo, entries }: Piece): { readonly size: number; readonly bytes: number } {
+  forecast({ whole, upTo, entries }: DeltaBody): { readonly size: number; readonly bytes: number } {
     const isSwap = whole && upTo > this.#base
-    let size = isSwap ? 0 : this.size
-    let bytes = isSwap ? 0 : this.#bytes
-    if (isSwap) {
-      for (const entry of this.#order.above(upTo)) {
-        size++
-        bytes += entry.sizeBytes
-      }
-    }
+    const kept = isSwap ? [...this.above(upTo)] : undefined
+    let size = kept?.length ?? this.size
+    let bytes = kept?.reduce((sum, entry) => sum + entry.sizeBytes, 0) ?? this.#bytes
     for (const entry of entries) {
       if (!isSwap && entry.version <= this.#base) continue
       const held = isSwap ? undefined : this.#entryByKey.get(entry.key)
@@ -112,60 +107,42 @@ export class Replica {
     return { size, bytes }
   }
 
-  /** Applies a delta of this feed. */
-  take(piece: Piece, nowMs: number, rangesMax = ISLANDS_MAX): Taken {
+  /** Applies a delta of this feed. It records at most `gapsMax` ranges above gaps. */
+  take(delta: DeltaBody, nowMs: number, gapsMax = GAPS_MAX): Taken {
     const changes: KeyChange[] = []
-    this.#rangesMax = Math.min(ISLANDS_MAX, rangesMax)
-    const news = piece.whole
-      ? this.#takeWhole(piece, nowMs, changes)
-      : this.#takeRange(piece, nowMs, changes)
-    const raised = this.#raiseGcVersion(piece.gcFloor)
-    return { isNews: news || raised, changes }
-  }
-
-  #takeRange(piece: Piece, nowMs: number, changes: KeyChange[]): boolean {
-    let news = false
-    for (const entry of piece.entries) {
+    if (delta.whole && delta.upTo > this.#base) this.#dropMissing(delta, changes)
+    let isNews = false
+    for (const entry of delta.entries) {
       // The replica is complete up to its base: an older entry may be of a key deleted since.
-      if (entry.version > this.#base) news = this.#put(entry, nowMs, changes) || news
+      if (entry.version > this.#base) isNews = this.#put(entry, nowMs, changes) || isNews
     }
-    const moved = this.#cover([piece, ...piece.islands])
-    return moved || news
+    const hasGrown = this.#cover([delta, ...delta.islands], Math.min(GAPS_MAX, gapsMax))
+    return { isNews: this.#raiseGcVersion(delta.gcFloor) || hasGrown || isNews, changes }
   }
 
-  /**
-   * Replaces everything up to the end of the delta: a key that is missing in it was deleted. This
-   * must be one step, or readers could see a deleted key again.
-   */
-  #takeWhole(piece: Piece, nowMs: number, changes: KeyChange[]): boolean {
-    if (piece.upTo <= this.#base) return this.#takeRange({ ...piece, whole: false }, nowMs, changes)
-    const named = new Set(piece.entries.map(({ key }) => key))
-    for (const entry of [...this.#entryByKey.values()]) {
-      if (entry.version > piece.upTo || named.has(entry.key)) continue
+  /** Drops the keys that a whole delta lacks: they are deleted, and their tombstones forgotten. */
+  #dropMissing({ entries, upTo }: DeltaBody, changes: KeyChange[]): void {
+    const named = new Set(entries.map(({ key }) => key))
+    for (const entry of [...this.entries]) {
+      const { key, kind, version } = entry
+      if (version > upTo || named.has(key)) continue
       this.#forget(entry)
-      if (entry.kind === 'set') {
-        changes.push({ kind: 'delete', key: entry.key, version: piece.upTo, value: NO_VALUE })
-      }
+      if (kind === 'set') changes.push({ kind: 'delete', key, version: upTo, value: EMPTY })
     }
-    for (const entry of piece.entries) {
-      if (entry.version > this.#base) this.#put(entry, nowMs, changes)
-    }
-    this.#cover([{ above: 0, upTo: piece.upTo }, ...piece.islands])
-    return true
   }
 
   /** Records complete ranges. Returns whether one of them is new. */
-  #cover(ranges: readonly VersionRange[]): boolean {
+  #cover(ranges: readonly VersionRange[], gapsMax = GAPS_MAX): boolean {
     const base = this.#base
     const aboveGaps = this.#aboveGaps
     for (const { above, upTo } of ranges) {
       if (upTo <= above || upTo <= this.#base) continue
       if (above <= this.#base) this.#raiseBase(upTo)
-      else this.#aboveGaps = withRange(this.#aboveGaps, { above, upTo }, this.#rangesMax)
+      else this.#aboveGaps = withRange(this.#aboveGaps, { above, upTo }, gapsMax)
     }
-    const news = this.#base !== base || this.#aboveGaps !== aboveGaps
-    if (news) this.#gapChecksum = undefined
-    return news
+    const isNews = this.#base !== base || this.#aboveGaps !== aboveGaps
+    if (isNews) this.#gapChecksum = undefined
+    return isNews
   }
 
   /** Raises the base to `version`, and on to the end of the ranges that connect to it. */
@@ -212,8 +189,8 @@ export class Replica {
 
   /** Raises the GC version, and forgets the tombstones up to it. */
   #raiseGcVersion(gcVersion: number): boolean {
-    if (gcVersion <= this.#gcFloor || gcVersion > this.#base) return false
-    this.#gcFloor = gcVersion
+    if (gcVersion <= this.#gcVersion || gcVersion > this.#base) return false
+    this.#gcVersion = gcVersion
     if (this.#tombstones === 0) return true
     for (const entry of [...this.#entryByKey.values()]) {
       if (entry.version <= gcVersion && entry.kind !== 'set') this.#forget(entry)
@@ -225,16 +202,15 @@ export class Replica {
   expire(key: string, version: number): KeyChange | undefined {
     const entry = this.#entryByKey.get(key)
     if (entry === undefined || entry.version !== version || entry.kind !== 'set') return undefined
-    if (version <= this.#gcFloor) this.#forget(entry)
+    if (version <= this.#gcVersion) this.#forget(entry)
     else {
+      this.#bytes -= entry.value.length
+      entry.sizeBytes -= entry.value.length
       entry.kind = 'expired'
-      entry.value = NO_VALUE
-      this.#bytes -= entry.sizeBytes
-      entry.sizeBytes = utf8Length(key)
-      this.#bytes += entry.sizeBytes
+      entry.value = EMPTY
       this.#tombstones++
     }
-    return { kind: 'expire', key, version, value: NO_VALUE }
+    return { kind: 'expire', key, version, value: EMPTY }
   }
 
   // ---- writing, on the node that owns the feed ----------------------------------------
@@ -258,26 +234,26 @@ export class Replica {
 
   /**
    * Forgets a slot that no member needs any more. This raises the GC version: members that hold
-   * less of the feed then need a whole exchange. Returns undefined if there is no such key, or if
+   * less of the feed then need a whole exchange. Does nothing if there is no such key, or if
    * it is above a gap.
    */
-  forget(key: string): Entry | undefined {
+  forget(key: string): readonly KeyChange[] {
     const entry = this.#entryByKey.get(key)
-    if (entry === undefined || entry.version > this.#base) return undefined
+    if (entry === undefined || entry.version > this.#base) return []
     this.#forget(entry)
     this.#raiseGcVersion(entry.version)
-    return entry
+    return [{ kind: 'expire', key, version: entry.version, value: EMPTY }]
   }
 
   /** Records, after a whole exchange, that this node has seen everything the other member has. */
-  catchUp({ upTo, gcFloor, islands }: Pick<Piece, 'upTo' | 'gcFloor' | 'islands'>): void {
+  catchUp({ upTo, gcFloor, islands }: Pick<DeltaBody, 'upTo' | 'gcFloor' | 'islands'>): void {
     this.#cover([{ above: 0, upTo }, ...islands])
     this.#raiseGcVersion(gcFloor)
   }
 
   /** Stops waiting for missing versions, which no member has any more. */
   closeGaps(): void {
-    this.#cover([{ above: 0, upTo: this.islands.at(-1)?.upTo ?? 0 }])
+    this.#cover([{ above: 0, upTo: this.#aboveGaps.at(-1)?.upTo ?? 0 }])
   }
 
   /** Frees the indexes of a replica without entries. They are a third of its memory. */
@@ -290,41 +266,39 @@ export class Replica {
   // ---- making deltas ------------------------------------------------------------------
 
   /** The delta for a member that holds everything up to `base`; undefined if it is too large. */
-  deltaAbove(base: number, { nowMs, bytesMax, entriesMax }: DeltaOptions): Piece | undefined {
-    const whole = base < this.#gcFloor
+  deltaAbove(base: number, options: DeltaOptions): DeltaBody | undefined {
+    const whole = base < this.#gcVersion
     const above = whole ? 0 : base
-    const entries: StateEntry[] = []
-    let room = bytesMax
-    for (const entry of this.#order.above(above)) {
-      room -= entry.sizeBytes + ENTRY_OVERHEAD_BYTES
-      if (room < 0 || entries.length === entriesMax) return undefined
-      entries.push(wireEntry(entry, nowMs))
-    }
+    const { entries, isLast } = this.#fitting(above, options, 0)
+    if (!isLast) return undefined
     const upTo = Math.max(above, this.#base)
     const islands = this.#aboveGaps.filter((range) => range.upTo > upTo)
-    return { above, upTo, gcFloor: this.#gcFloor, whole, islands, entries }
+    return { above, upTo, gcFloor: this.#gcVersion, whole, islands, entries }
   }
 
   /**
-   * A large delta in pieces: as many of the next entries above `after` as fit. Entries above the
-   * base are included, since they may have replaced some below it. All pieces together are complete
+   * A slice of a large delta: as many of the next entries above `after` as fit. Entries above the
+   * base are included, since they may have replaced some below it. All slices together are complete
    * up to the base that the first one names: later writes are above it.
    */
-  pieceAbove(
-    { above, after }: { readonly above: number; readonly after: number },
-    { nowMs, bytesMax, entriesMax }: DeltaOptions,
-  ): { readonly piece: Piece; readonly isLast: boolean } {
+  sliceAbove({ above, after }: Pick<Resume, 'above' | 'after'>, options: DeltaOptions) {
+    const { entries, isLast } = this.#fitting(after, options, 1)
+    const [upTo, gcFloor] = [this.#base, this.#gcVersion]
+    const slice: DeltaBody = { above, upTo, gcFloor, whole: above === 0, islands: [], entries }
+    return { slice, isLast }
+  }
+
+  /** The entries above a version that fit, but at least `least` of them. */
+  #fitting(after: number, { nowMs, bytesMax, entriesMax }: DeltaOptions, least: number) {
     const entries: StateEntry[] = []
-    const [upTo, gcFloor] = [this.#base, this.#gcFloor]
-    const piece = { above, upTo, gcFloor, whole: above === 0, islands: [], entries }
     let room = bytesMax
     for (const entry of this.#order.above(after)) {
       room -= entry.sizeBytes + ENTRY_OVERHEAD_BYTES
       const isFull = room < 0 || entries.length === entriesMax
-      if (isFull && entries.length > 0) return { piece, isLast: false }
+      if (isFull && entries.length >= least) return { entries, isLast: false }
       entries.push(wireEntry(entry, nowMs))
     }
-    return { piece, isLast: true }
+    return { entries, isLast: true }
   }
 
   /** The highest version of an entry at or below `version`; 0 if there is none. */

@@ -9,7 +9,7 @@ export interface StoreLimits {
   readonly keysMax: number
   readonly bytesMax: number
   /** Ranges above a gap. The store does not record more of them. */
-  readonly islandsMax: number
+  readonly gapsMax: number
 }
 
 /** Factors for the limits of one feed, and of all feeds together. */
@@ -41,7 +41,7 @@ export interface Amount {
 type Growth = Readonly<Record<'before' | 'after' | 'total', Amount>>
 
 /** The limit that a change exceeds. A change that adds nothing exceeds none. */
-export function exceededLimit(
+export function exceeded(
   limits: StoreLimits,
   { before, after, total }: Growth,
   roomFor: RoomFor,

@@ -23,10 +23,7 @@ export interface StateRumorItem {
   echoes: number
 }
 
-interface Origin {
-  readonly sizeBytes: number
-  readonly atMs: number
-  readonly toAll: boolean
+interface Origin extends Pick<StateRumorItem, 'sizeBytes' | 'atMs' | 'toAll'> {
   /** The member that sent the delta; undefined for this node's own. */
   readonly source: string | undefined
 }
@@ -52,11 +49,7 @@ export class RumorPool {
 
   /** The age of the oldest delta; 0 if there is none. */
   ageMs(nowMs: number): number {
-    let oldestMs = nowMs
-    for (const items of this.#itemsByFeed.values()) {
-      for (const { atMs } of items) oldestMs = Math.min(oldestMs, atMs)
-    }
-    return nowMs - oldestMs
+    return this.items.reduce((ageMs, { atMs }) => Math.max(ageMs, nowMs - atMs), 0)
   }
 
   /** The feeds to announce. */
@@ -70,8 +63,7 @@ export class RumorPool {
     this.#removeWhere(key, ({ delta: held }) => isReplaced(held, delta))
     const items = this.#itemsByFeed.get(key) ?? []
     const reached = new Receivers(source)
-    const counts = { sends: 0, echoes: 0 }
-    items.push({ delta, sizeBytes, atMs, encoded: undefined, toAll, reached, ...counts })
+    items.push({ delta, sizeBytes, atMs, encoded: undefined, toAll, reached, sends: 0, echoes: 0 })
     this.#itemsByFeed.set(key, items)
     this.#count++
     this.#bytes += sizeBytes

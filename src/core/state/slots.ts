@@ -3,19 +3,15 @@
 
 import { EMPTY, equalBytes } from '../base/bytes.ts'
 import type { KeyChange } from './entry.ts'
-import {
-  type Lattice,
-  type Lattices,
-  leaseHolder,
-  type SlotPlace,
-  slotKey,
-  slotPlace,
-} from './lattices/index.ts'
+import { type Lattice, type Lattices, leaseHolder } from './lattices/index.ts'
+import { type SlotPlace, slotKey, slotPlace } from './lattices/slot-key.ts'
 import { mix } from './place.ts'
 
 /** The slots of one key. */
 export interface SlotRow extends SlotPlace {
   readonly slotKey: string
+  /** The lattice of the key. */
+  readonly rules: Lattice
   readonly bytesByFeed: ReadonlyMap<string, Uint8Array>
   /** The join of all slots; undefined once the last one is gone. */
   readonly joined: Uint8Array | undefined
@@ -23,6 +19,7 @@ export interface SlotRow extends SlotPlace {
 
 /** Mutable inside `Slots`, and nowhere else. */
 interface Row extends SlotRow {
+  rules: Lattice
   readonly bytesByFeed: Map<string, Uint8Array>
   joined: Uint8Array | undefined
 }
@@ -98,7 +95,7 @@ export class Slots {
   follow(feedKey: string, changes: readonly KeyChange[], nowMs: number): readonly RowChange[] {
     const rowChanges: RowChange[] = []
     for (const { kind, key, value } of changes) {
-      const change = kind === 'set' ? this.#set(feedKey, key, value) : this.#delete(feedKey, key)
+      const change = kind === 'set' ? this.#set(feedKey, key, value) : this.#delete(key, [feedKey])
       this.#updateUnsettled(key, nowMs)
       if (change !== undefined) rowChanges.push(change)
     }
@@ -107,27 +104,23 @@ export class Slots {
 
   /** Removes several slots of a key in one step, so that no reader sees a join of the others. */
   drop(key: string, feedKeys: readonly string[], nowMs: number): RowChange | undefined {
-    const row = this.#rowBySlotKey.get(key)
-    if (row === undefined) return undefined
-    for (const feedKey of feedKeys) row.bytesByFeed.delete(feedKey)
-    if (row.bytesByFeed.size === 0) this.#remove(row)
+    const change = this.#delete(key, feedKeys)
     this.#updateUnsettled(key, nowMs)
-    return this.#setJoin(row, this.#joinOf(row))
+    return change
   }
 
   #updateUnsettled(key: string, nowMs: number): void {
     const row = this.#rowBySlotKey.get(key)
     if (row?.joined === undefined) return this.settle(key)
-    const isSingle = row.bytesByFeed.size === 1
-    const isRead = isSingle && !this.#lattices.of(row.lattice, row.map).isTombstone(row.joined, 0)
-    if (isRead) this.settle(key)
+    if (row.bytesByFeed.size === 1 && !row.rules.isTombstone(row.joined, 0)) this.settle(key)
     else this.unsettle(key, nowMs)
   }
 
   /** Computes all joins of a map again, after the application has changed its merge rules. */
   rejoin(space: Space): readonly RowChange[] {
     const rows = [...(this.#rowsBySpace.get(spaceOf(space))?.values() ?? [])]
-    return rows.flatMap((row) => this.#setJoin(row, this.#joinOf(row)) ?? [])
+    for (const row of rows) row.rules = this.#lattices.of(space.lattice, space.map)
+    return rows.flatMap((row) => this.#setJoin(row, joinOf(row)) ?? [])
   }
 
   #set(feedKey: string, key: string, bytes: Uint8Array): RowChange | undefined {
@@ -135,14 +128,15 @@ export class Slots {
     if (row === undefined) return undefined
     const last = row.bytesByFeed.get(feedKey)
     row.bytesByFeed.set(feedKey, bytes)
-    return this.#setJoin(row, this.#joinWith(row, bytes, last))
+    return this.#setJoin(row, joinWith(row, bytes, last))
   }
 
-  #delete(feedKey: string, key: string): RowChange | undefined {
+  #delete(key: string, feedKeys: readonly string[]): RowChange | undefined {
     const row = this.#rowBySlotKey.get(key)
-    if (row?.bytesByFeed.delete(feedKey) !== true) return undefined
+    if (row === undefined) return undefined
+    for (const feedKey of feedKeys) row.bytesByFeed.delete(feedKey)
     if (row.bytesByFeed.size === 0) this.#remove(row)
-    return this.#setJoin(row, this.#joinOf(row))
+    return this.#setJoin(row, joinOf(row))
   }
 
   #setJoin(row: Row, after: Uint8Array | undefined): RowChange | undefined {
@@ -156,45 +150,14 @@ export class Slots {
   }
 
   #updateSum(row: Row, before: Uint8Array | undefined): void {
-    this.#sum = (this.#sum + this.#weigh(row, row.joined) - this.#weigh(row, before)) >>> 0
-  }
-
-  /** The part of one value in the checksum; 0 if members may drop the value at different times. */
-  #weigh({ lattice, map, slotKey: key }: Row, bytes: Uint8Array | undefined): number {
-    // Members without the application's merge rules read custom values differently.
-    if (bytes === undefined || lattice === 'custom') return 0
-    if (lattice === 'counter') return mix(hashOf(key, bytes))
-    const rules = this.#lattices.of(lattice, map)
-    const isTemporary =
-      lattice === 'register' &&
-      (leaseHolder(bytes) !== undefined || rules.endsAt(bytes) < Number.POSITIVE_INFINITY)
-    if (isTemporary || rules.isTombstone(bytes, 0)) return 0
-    const value = rules.read(bytes, 0)
-    // Only the values count: members forget the names of overwritten writers at different times.
-    if (value?.kind === 'element') return mix(hashOf(key, EMPTY))
-    if (value?.kind === 'multi')
-      return mix(value.values.reduce((sum, one) => sum + hashOf(key, one), 0))
-    return mix(hashOf(key, bytes))
-  }
-
-  /** The join after a slot changed from `last` to `bytes`. All slots are read only if it shrank. */
-  #joinWith(row: Row, bytes: Uint8Array, last: Uint8Array | undefined): Uint8Array | undefined {
-    const lattice = this.#lattices.of(row.lattice, row.map)
-    if (row.bytesByFeed.size === 1) return bytes
-    const { joined } = row
-    const hasGrown = last === undefined || lattice.covers(bytes, last)
-    return joined === undefined || !hasGrown ? this.#joinOf(row) : lattice.merge(joined, bytes)
-  }
-
-  #joinOf(row: Row): Uint8Array | undefined {
-    const lattice = this.#lattices.of(row.lattice, row.map)
-    return joinAll(lattice, [...row.bytesByFeed.values()])
+    this.#sum = (this.#sum + weigh(row, row.joined) - weigh(row, before)) >>> 0
   }
 
   #add(key: string): Row | undefined {
     const place = slotPlace(key)
     if (place === undefined) return undefined
-    const row: Row = { ...place, slotKey: key, bytesByFeed: new Map(), joined: undefined }
+    const rules = this.#lattices.of(place.lattice, place.map)
+    const row: Row = { ...place, slotKey: key, rules, bytesByFeed: new Map(), joined: undefined }
     this.#rowBySlotKey.set(key, row)
     const rows = this.#rowsBySpace.get(spaceOf(place)) ?? new Map<string, Row>()
     rows.set(key, row)
@@ -208,6 +171,35 @@ export class Slots {
     rows?.delete(row.slotKey)
     if (rows?.size === 0) this.#rowsBySpace.delete(spaceOf(row))
   }
+}
+
+/** The part of one value in the checksum; 0 if members may drop the value at different times. */
+function weigh({ lattice, rules, slotKey: key }: Row, bytes: Uint8Array | undefined): number {
+  // Members without the application's merge rules read custom values differently.
+  if (bytes === undefined || lattice === 'custom') return 0
+  if (lattice === 'counter') return mix(hashOf(key, bytes))
+  const isTemporary =
+    lattice === 'register' &&
+    (leaseHolder(bytes) !== undefined || rules.endsAt(bytes) < Number.POSITIVE_INFINITY)
+  if (isTemporary || rules.isTombstone(bytes, 0)) return 0
+  const value = rules.read(bytes, 0)
+  // Only the values count: members forget the names of overwritten writers at different times.
+  if (value?.kind === 'element') return mix(hashOf(key, EMPTY))
+  if (value?.kind === 'multi')
+    return mix(value.values.reduce((sum, one) => sum + hashOf(key, one), 0))
+  return mix(hashOf(key, bytes))
+}
+
+/** The join after a slot changed from `last` to `bytes`. All slots are read only if it shrank. */
+function joinWith(row: Row, bytes: Uint8Array, last?: Uint8Array): Uint8Array | undefined {
+  if (row.bytesByFeed.size === 1) return bytes
+  const { joined, rules } = row
+  const hasGrown = last === undefined || rules.covers(bytes, last)
+  return joined === undefined || !hasGrown ? joinOf(row) : rules.merge(joined, bytes)
+}
+
+function joinOf({ rules, bytesByFeed }: Row): Uint8Array | undefined {
+  return joinAll(rules, [...bytesByFeed.values()])
 }
 
 /** Joins halves. One slot after the other would copy a growing join for each of many writers. */

@@ -1,19 +1,16 @@
 // What has arrived of a whole exchange: how far the other member holds each feed of shared keys,
 // and which keys it still has there. It is used only when the exchange is complete.
 
-import type { Delta, FeedRecord, VersionRange } from '../wire/state-parts.ts'
-import { type FeedId, feedKeyOf } from './feed-id.ts'
+import type { Delta, FeedRecord } from '../wire/state-parts.ts'
+import { feedKeyOf } from './feed-id.ts'
 import { placeOf } from './place.ts'
 import { checksumOf } from './replica.ts'
 
-export interface StagedFeed extends FeedId {
+/** A feed as the other member holds it. */
+export interface StagedFeed extends Omit<Delta, 'entries'> {
   readonly key: string
-  upTo: number
-  gcFloor: number
-  islands: readonly VersionRange[]
   /** The checksum of the entries above `upTo`. */
-  fringe: number
-  emptyDay?: number | undefined
+  readonly gapChecksum: number
   readonly versionByKey: Map<string, number>
 }
 
@@ -26,25 +23,18 @@ export class Staged {
 
   /** How far each feed has arrived. The next request continues there. */
   get records(): readonly FeedRecord[] {
-    return [...this.#feedByKey.values()].map(({ key, generation, upTo, gcFloor, fringe }) => ({
-      ...{ place: placeOf(key), generation, base: upTo, gcFloor, fringe, isFull: false },
-    }))
+    return [...this.feeds].map(({ key, generation, upTo: base, gcFloor, gapChecksum: fringe }) => {
+      return { place: placeOf(key), generation, base, gcFloor, fringe, isFull: false }
+    })
   }
 
   /** Adds a complete delta, which may continue an earlier one of the same feed. */
-  note(delta: Delta): void {
-    const { name, generation, channel, upTo, gcFloor, islands, entries } = delta
+  note({ entries, ...delta }: Delta): void {
     const key = feedKeyOf(delta)
-    const feed: StagedFeed = this.#feedByKey.get(key) ?? {
-      ...{ name, generation, channel, key, upTo, gcFloor, islands, fringe: 0 },
-      versionByKey: new Map<string, number>(),
-    }
-    this.#feedByKey.set(key, feed)
-    feed.upTo = Math.max(feed.upTo, upTo)
-    feed.gcFloor = Math.max(feed.gcFloor, gcFloor)
-    feed.islands = islands
-    feed.fringe = checksumOf(entries.filter(({ version }) => version > upTo))
-    feed.emptyDay = delta.emptyDay
-    for (const entry of entries) feed.versionByKey.set(entry.key, entry.version)
+    const { upTo = 0, gcFloor = 0, versionByKey = new Map() } = this.#feedByKey.get(key) ?? {}
+    for (const entry of entries) versionByKey.set(entry.key, entry.version)
+    const gapChecksum = checksumOf(entries.filter(({ version }) => version > delta.upTo))
+    const reach = { upTo: Math.max(upTo, delta.upTo), gcFloor: Math.max(gcFloor, delta.gcFloor) }
+    this.#feedByKey.set(key, { ...delta, ...reach, key, gapChecksum, versionByKey })
   }
 }

@@ -72,6 +72,18 @@ export {
 export type { WireSettings } from './settings.ts'
 export * from './state-limits.ts'
 export {
+  /** @deprecated The name of `FEED_BYTES_MAX` in earlier releases. */
+  FEED_BYTES_MAX as STREAM_BYTES_HELD_MAX,
+  /** @deprecated The name of `FEED_KEYS_MAX` in earlier releases. */
+  FEED_KEYS_MAX as STREAM_KEYS_MAX,
+  /** @deprecated The name of `FEEDS_HELD_MAX` in earlier releases. */
+  FEEDS_HELD_MAX as STREAMS_HELD_MAX,
+  /** @deprecated The name of `GAPS_HELD_MAX` in earlier releases. */
+  GAPS_HELD_MAX as ISLANDS_HELD_MAX,
+  /** @deprecated The name of `GAPS_MAX` in earlier releases. */
+  GAPS_MAX as ISLANDS_MAX,
+} from './state-limits.ts'
+export {
   decodeStateMessage,
   deltaItem,
   /** @deprecated The name of `deltaItem` in earlier releases. */

@@ -15,25 +15,25 @@ export const PACKET_VALUE_BYTES_MAX = 900
 // ---- one feed, and all feeds ----------------------------------------------------------
 
 /** Most keys of one owner, including tombstones. */
-export const STREAM_KEYS_MAX = 10_000
+export const FEED_KEYS_MAX = 10_000
 /** Most tombstones of one owner: at this number it forgets them without waiting. */
 export const DELETED_KEYS_MAX = 8000
 /** From this number of tombstones on, the owner no longer waits for failed members. */
 export const DELETED_KEYS_PRESSING = 6000
 /** Most bytes of the keys and values of one owner. */
-export const STREAM_BYTES_HELD_MAX = 8 * 1_048_576
+export const FEED_BYTES_MAX = 8 * 1_048_576
 /** From this size on, a node's own keys cause a warning. */
 export const OWN_BYTES_WARNED = 1_048_576
 /** Most feeds that a node holds. */
-export const STREAMS_HELD_MAX = 20_000
+export const FEEDS_HELD_MAX = 20_000
 /** Most keys that a node holds, those of all members together. */
 export const STATE_KEYS_HELD_MAX = 100_000
 /** Most bytes of state that a node holds. */
 export const STATE_BYTES_HELD_MAX = 64 * 1_048_576
 /** Most ranges of versions held above a gap, for one feed. */
-export const ISLANDS_MAX = 64
-/** The same, for all feeds together. */
-export const ISLANDS_HELD_MAX = 50_000
+export const GAPS_MAX = 64
+/** Most ranges of versions held above a gap, for all feeds together. */
+export const GAPS_HELD_MAX = 50_000
 /** Most versions that one delta may span. */
 export const VERSIONS_SPANNED_MAX = 4_294_967_296
 

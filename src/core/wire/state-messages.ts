@@ -9,7 +9,7 @@ import { crc32 } from './crc32.ts'
 import type { DropReason } from './limits.ts'
 import { OWN_TAG } from './own-messages.ts'
 import { readContent, type StateContent, writeContent } from './state-content.ts'
-import { CHUNK_MESSAGE_BYTES_MAX, STREAMS_HELD_MAX } from './state-limits.ts'
+import { CHUNK_MESSAGE_BYTES_MAX, FEEDS_HELD_MAX } from './state-limits.ts'
 import {
   type Delta,
   type FeedRecord,
@@ -195,7 +195,7 @@ export function isStateMessage(payload: Uint8Array): boolean {
 }
 
 /** The largest part, or the records of the largest store. */
-const MESSAGE_BYTES_MAX = Math.max(CHUNK_MESSAGE_BYTES_MAX, STREAMS_HELD_MAX * 32)
+const MESSAGE_BYTES_MAX = Math.max(CHUNK_MESSAGE_BYTES_MAX, FEEDS_HELD_MAX * 32)
 
 /** Reads one message, E7 first. Never throws. The result does not refer to `payload`. */
 export function decodeStateMessage(payload: Uint8Array): StateMessage | DropReason {

@@ -9,9 +9,9 @@ import { NAME_BYTES_MAX } from './limits.ts'
 import {
   CHUNK_ENTRIES_MAX,
   entryBytesMax,
-  ISLANDS_MAX,
+  FEEDS_HELD_MAX,
+  GAPS_MAX,
   KEY_BYTES_MAX,
-  STREAMS_HELD_MAX,
   VERSIONS_SPANNED_MAX,
 } from './state-limits.ts'
 
@@ -171,7 +171,7 @@ function readSpan(reader: ByteReader): number {
 
 function readRangesAboveGaps(reader: ByteReader, from: number): readonly VersionRange[] {
   const count = readVarint(reader)
-  if (count > ISLANDS_MAX) reader.fail('form')
+  if (count > GAPS_MAX) reader.fail('form')
   const islands: VersionRange[] = []
   let last = from
   for (let i = 0; i < count && reader.failure === undefined; i++) {
@@ -238,7 +238,7 @@ export const RECORD_BYTES = 28
 /** Reads what `writeRecords` wrote. */
 export function readRecords(reader: ByteReader): readonly FeedRecord[] {
   const count = readVarint(reader)
-  if (count > STREAMS_HELD_MAX) reader.fail('form')
+  if (count > FEEDS_HELD_MAX) reader.fail('form')
   const records: FeedRecord[] = []
   for (let i = 0; i < count && reader.failure === undefined; i++) {
     const place = readPlace(reader)

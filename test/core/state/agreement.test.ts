@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { Agreement } from '../../../src/core/state/agreement.ts'
-import { partOf, WHOLE_SPACE } from '../../../src/core/state/digest.ts'
+import { sixteenthsOf, WHOLE_SPACE } from '../../../src/core/state/place.ts'
 
 const REACH = { generation: 1, base: 5 }
 const make = () => new Agreement(100, new Map(), ['b', 'c'])
@@ -20,14 +20,14 @@ test('waits until each member holds everything, and has said how far it has writ
 
 test('adds up confirmed parts of the space, but ignores those smaller than a 256th', () => {
   const agreement = make()
-  for (let index = 0; index < 15; index++) agreement.confirm('b', partOf(WHOLE_SPACE, index))
-  const last = partOf(WHOLE_SPACE, 15)
-  for (let index = 0; index < 16; index++) {
-    agreement.confirm('b', partOf(partOf(last, index), 3))
+  const [last = WHOLE_SPACE, ...others] = sixteenthsOf(WHOLE_SPACE)
+  for (const range of others) agreement.confirm('b', range)
+  for (const range of sixteenthsOf(last).flatMap(sixteenthsOf)) {
+    agreement.confirm('b', range)
     agreement.noteWritten('b', REACH)
   }
   expect(agreement.waitingFor(() => true)).toEqual(['b', 'c'])
-  for (let index = 0; index < 16; index++) agreement.confirm('b', partOf(last, index))
+  for (const range of sixteenthsOf(last)) agreement.confirm('b', range)
   agreement.noteWritten('b', REACH)
   expect(agreement.waitingFor(() => true)).toEqual(['c'])
 })

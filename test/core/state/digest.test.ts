@@ -3,14 +3,11 @@
 import { describe, expect, test } from 'vitest'
 import {
   compare,
-  feedsIn,
   fingerprintsOf,
-  partOf,
   recordOf,
   sameFingerprint,
-  sixteenthOf,
-  WHOLE_SPACE,
 } from '../../../src/core/state/digest.ts'
+import { sixteenthsOf, WHOLE_SPACE } from '../../../src/core/state/place.ts'
 import type { Store } from '../../../src/core/state/store.ts'
 import { delta, storeOf } from './feeds.ts'
 
@@ -20,13 +17,15 @@ describe('digests', () => {
   test('differ only in the ranges in which two stores differ', () => {
     const [one, other] = [storeOf(...names), storeOf(...[...names].reverse())]
     const differing = (salt: number) => {
-      const [ours, theirs] = [one, other].map((store) => fingerprintsOf(store, WHOLE_SPACE, salt))
+      const [ours, theirs] = [one, other].map((store) =>
+        fingerprintsOf({ store, scope: 'all', salt }, WHOLE_SPACE),
+      )
       return [...Array(16).keys()].filter((at) => !sameFingerprint(ours?.[at], theirs?.[at]))
     }
     expect(differing(7)).toEqual([])
     const { feed } = changed(other, 'member-42')
-    expect(differing(7)).toEqual([sixteenthOf(feed.place)])
-    expect(differing(8)).toEqual([sixteenthOf(feed.place)])
+    expect(differing(7)).toEqual([feed.place.high >>> 28])
+    expect(differing(8)).toEqual([feed.place.high >>> 28])
   })
 
   function changed(store: Store, name: string) {
@@ -37,12 +36,10 @@ describe('digests', () => {
 
   test('have ranges that contain each feed once', () => {
     const store = storeOf(...names)
-    const parts = [...Array(16).keys()].map((index) => partOf(WHOLE_SPACE, index))
-    const inParts = parts.flatMap((range) => feedsIn(store, range))
+    const parts = sixteenthsOf(WHOLE_SPACE)
+    const inParts = parts.flatMap((range) => store.feedsIn(range))
     expect(inParts).toEqual(store.feeds)
-    const deeper = parts.flatMap((range) =>
-      [...Array(16).keys()].flatMap((index) => feedsIn(store, partOf(range, index))),
-    )
+    const deeper = parts.flatMap(sixteenthsOf).flatMap((range) => store.feedsIn(range))
     expect(deeper).toEqual(store.feeds)
   })
 

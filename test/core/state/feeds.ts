@@ -10,7 +10,7 @@ const LIMITS: StoreLimits = {
   feedsMax: 999,
   keysMax: 999,
   bytesMax: 99_999,
-  islandsMax: 99,
+  gapsMax: 99,
 }
 
 /** A delta with one key, written at its last version. */
@@ -27,4 +27,11 @@ export function storeOf(...names: readonly string[]): Store {
   const store = new Store(LIMITS)
   for (const name of names) store.admit(delta(name, 0, 1), 0)
   return store
+}
+
+/** Drops a feed. Returns its keys as deleted. */
+export function drop(store: Store, key: string) {
+  const feed = store.find(key)
+  if (feed === undefined) throw new Error(`the store has no feed ${key}`)
+  return store.drop(feed).keys
 }

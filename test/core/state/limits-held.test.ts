@@ -2,23 +2,24 @@
 // and far above it.
 
 import { describe, expect, test } from 'vitest'
-import { makeReplicationState } from '../../../src/core/replication/replication-state.ts'
+import { ReplicationState } from '../../../src/core/replication/replication-state.ts'
 import { ANSWERED_PULLS_MAX } from '../../../src/core/state/answered-pulls.ts'
-import { PIECES_MAX } from '../../../src/core/state/pulls.ts'
+import { CHUNKS_MAX } from '../../../src/core/state/pulls.ts'
 import type { Store } from '../../../src/core/state/store.ts'
 import { encodeMessage } from '../../../src/core/wire/messages.ts'
 import {
-  ISLANDS_HELD_MAX,
+  FEED_BYTES_MAX,
+  FEED_KEYS_MAX,
+  FEEDS_HELD_MAX,
+  GAPS_HELD_MAX,
   STATE_BYTES_HELD_MAX,
   STATE_KEYS_HELD_MAX,
-  STREAM_BYTES_HELD_MAX,
-  STREAM_KEYS_MAX,
-  STREAMS_HELD_MAX,
 } from '../../../src/core/wire/state-limits.ts'
 import { encodeChunk, encodePull, encodeSync } from '../../../src/core/wire/state-messages.ts'
 import { type Delta, encodeDelta } from '../../../src/core/wire/state-parts.ts'
 import { encodeTags } from '../../../src/core/wire/tags.ts'
 import { aliveOf, HEARD, peerAddress, Rig } from '../rig.ts'
+import { drop } from './feeds.ts'
 
 /** A whole feed with `keys` keys. */
 function deltaOf(name: string, keys: number, valueBytes = 0): Delta {
@@ -42,8 +43,8 @@ function admit(store: Store, delta: Delta): string {
 
 describe('a store', () => {
   test('holds at most 20 000 feeds', () => {
-    const { store } = makeReplicationState()
-    for (let at = 0; at < STREAMS_HELD_MAX; at++) admit(store, deltaOf(`n${at}`, 0))
+    const { store } = new ReplicationState()
+    for (let at = 0; at < FEEDS_HELD_MAX; at++) admit(store, deltaOf(`n${at}`, 0))
     expect(store.size).toBe(20_000)
     expect(admit(store, deltaOf('one-more', 0))).toBe('streams')
     for (let at = 0; at < 1000; at++) admit(store, deltaOf(`far-${at}`, 1))
@@ -51,32 +52,32 @@ describe('a store', () => {
   })
 
   test('holds at most 100 000 keys', () => {
-    const { store } = makeReplicationState()
-    const feeds = STATE_KEYS_HELD_MAX / STREAM_KEYS_MAX
+    const { store } = new ReplicationState()
+    const feeds = STATE_KEYS_HELD_MAX / FEED_KEYS_MAX
     for (let at = 0; at < feeds; at++) {
-      expect(admit(store, deltaOf(`n${at}`, STREAM_KEYS_MAX))).toBe('taken')
+      expect(admit(store, deltaOf(`n${at}`, FEED_KEYS_MAX))).toBe('taken')
     }
     expect(store.keys).toBe(100_000)
     expect(admit(store, deltaOf('one-more', 1))).toBe('keys')
-    expect(admit(store, deltaOf('far-more', STREAM_KEYS_MAX))).toBe('keys')
+    expect(admit(store, deltaOf('far-more', FEED_KEYS_MAX))).toBe('keys')
     expect(store.keys).toBe(100_000)
   })
 
   test('holds at most 10 000 keys of one member', () => {
-    const { store } = makeReplicationState()
-    expect(admit(store, deltaOf('over', STREAM_KEYS_MAX + 1))).toBe('stream-keys')
-    expect(admit(store, deltaOf('far-over', 10 * STREAM_KEYS_MAX))).toBe('stream-keys')
-    expect(admit(store, deltaOf('fits', STREAM_KEYS_MAX))).toBe('taken')
+    const { store } = new ReplicationState()
+    expect(admit(store, deltaOf('over', FEED_KEYS_MAX + 1))).toBe('stream-keys')
+    expect(admit(store, deltaOf('far-over', 10 * FEED_KEYS_MAX))).toBe('stream-keys')
+    expect(admit(store, deltaOf('fits', FEED_KEYS_MAX))).toBe('taken')
     expect([store.size, store.keys]).toEqual([1, 10_000])
   })
 
   test('holds at most 8 MiB of one member and 64 MiB in all', () => {
-    const { store } = makeReplicationState()
+    const { store } = new ReplicationState()
     const keys = 128
-    const valueBytes = STREAM_BYTES_HELD_MAX / keys - KEY_BYTES
+    const valueBytes = FEED_BYTES_MAX / keys - KEY_BYTES
     expect(admit(store, deltaOf('over', keys, valueBytes + 1))).toBe('stream-bytes')
     expect(admit(store, deltaOf('far-over', 10 * keys, valueBytes))).toBe('stream-bytes')
-    const feeds = STATE_BYTES_HELD_MAX / STREAM_BYTES_HELD_MAX
+    const feeds = STATE_BYTES_HELD_MAX / FEED_BYTES_MAX
     for (let at = 0; at < feeds; at++) {
       expect(admit(store, deltaOf(`n${at}`, keys, valueBytes))).toBe('taken')
     }
@@ -98,24 +99,24 @@ describe('ranges above gaps', () => {
   }
 
   test('are recorded up to 50 000 in all; the keys of further ones are still readable', () => {
-    const { store } = makeReplicationState()
-    const feeds = ISLANDS_HELD_MAX / 50
+    const { store } = new ReplicationState()
+    const feeds = GAPS_HELD_MAX / 50
     for (let at = 0; at < feeds; at++) {
       for (let one = 0; one < 50; one++) admit(store, islandOf(`n${at}`, one))
     }
-    expect(store.islands).toBe(ISLANDS_HELD_MAX)
+    expect(store.gaps).toBe(GAPS_HELD_MAX)
     for (let at = 0; at < 1000; at++) admit(store, islandOf(`far-${at % 100}`, at))
     admit(store, islandOf('n0', 50))
-    expect([store.islands, store.keys]).toEqual([ISLANDS_HELD_MAX, ISLANDS_HELD_MAX + 1001])
+    expect([store.gaps, store.keys]).toEqual([GAPS_HELD_MAX, GAPS_HELD_MAX + 1001])
     expect(store.find('n0')?.replica.find('k50')?.version).toBe(160)
     // A delta that closes a gap makes room. One that touches a known range needs none.
     admit(store, { ...islandOf('n0', 0), above: 0, upTo: 10 })
     admit(store, islandOf('n1', 50))
-    expect(store.find('n1')?.replica.islands).toHaveLength(51)
+    expect(store.find('n1')?.replica.aboveGaps).toHaveLength(51)
     admit(store, { ...islandOf('n1', 0), above: 10, upTo: 11, entries: [] })
-    expect(store.find('n1')?.replica.islands[0]).toEqual({ above: 9, upTo: 11 })
-    store.drop('n1')
-    expect(store.islands).toBe(ISLANDS_HELD_MAX - 51)
+    expect(store.find('n1')?.replica.aboveGaps[0]).toEqual({ above: 9, upTo: 11 })
+    drop(store, 'n1')
+    expect(store.gaps).toBe(GAPS_HELD_MAX - 51)
   })
 })
 
@@ -151,10 +152,10 @@ describe('a member that always has more', () => {
   test('is asked at most 2048 times', () => {
     const { rig, stream: first } = askedToPull()
     let pieces = 0
-    for (let stream = first; stream !== undefined && pieces < 2 * PIECES_MAX; pieces++) {
+    for (let stream = first; stream !== undefined && pieces < 2 * CHUNKS_MAX; pieces++) {
       stream = answered(rig, stream, [deltaOf('peer', 1)])
     }
-    expect(pieces).toBe(PIECES_MAX)
+    expect(pieces).toBe(CHUNKS_MAX)
   })
 
   test('is not asked again after an empty answer', () => {

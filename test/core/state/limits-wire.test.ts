@@ -7,8 +7,8 @@ import { writeVarint } from '../../../src/core/base/varint.ts'
 import { crc32 } from '../../../src/core/wire/crc32.ts'
 import {
   CHUNK_ENTRIES_MAX,
-  ISLANDS_MAX,
-  STREAMS_HELD_MAX,
+  FEEDS_HELD_MAX,
+  GAPS_MAX,
   VERSIONS_SPANNED_MAX,
 } from '../../../src/core/wire/state-limits.ts'
 import {
@@ -59,7 +59,7 @@ const CAPS: readonly (readonly [
   far: number,
 ])[] = [
   ['entries of a delta', (count) => ({ entries: entries(count) }), CHUNK_ENTRIES_MAX, 50_000],
-  ['islands of a delta', (count) => ({ islands: islands(count) }), ISLANDS_MAX, 50_000],
+  ['islands of a delta', (count) => ({ islands: islands(count) }), GAPS_MAX, 50_000],
   ['versions that a delta spans', (span) => ({ upTo: span }), VERSIONS_SPANNED_MAX, 2 ** 52],
   [
     'versions that an island spans',
@@ -107,12 +107,12 @@ describe('records', () => {
   }
 
   test('of the largest store fit into one pull', () => {
-    expect(pull(STREAMS_HELD_MAX)).toBe('pull')
+    expect(pull(FEEDS_HELD_MAX)).toBe('pull')
   })
 
   test('of more feeds are invalid', () => {
-    expect(pull(STREAMS_HELD_MAX + 1)).toBe('msgpack')
-    expect(pull(10 * STREAMS_HELD_MAX)).toBe('size')
+    expect(pull(FEEDS_HELD_MAX + 1)).toBe('msgpack')
+    expect(pull(10 * FEEDS_HELD_MAX)).toBe('size')
   })
 })
 
@@ -124,7 +124,7 @@ describe('a message', () => {
   }
 
   test('is not decoded above the size of the largest valid one', () => {
-    const max = STREAMS_HELD_MAX * 32
+    const max = FEEDS_HELD_MAX * 32
     expect(decodeInvalid(max)).toBe('msgpack')
     expect(decodeInvalid(max + 1)).toBe('size')
     expect(decodeInvalid(16 * max)).toBe('size')

@@ -1,7 +1,6 @@
 // Tests the feed that a node writes.
 
 import { describe, expect, test } from 'vitest'
-import { HeldVersions } from '../../../src/core/state/held-versions.ts'
 import { OwnFeed } from '../../../src/core/state/own-feed.ts'
 import { storeOf } from './feeds.ts'
 
@@ -33,17 +32,19 @@ describe('an own feed', () => {
     const owned = open()
     set(owned, 'k', 'x')
     owned.delete('k', 0)
-    const known = new HeldVersions()
-    known.note('b', 1, 2)
-    known.note('c', 7, 9)
-    expect(owned.collect(['b', 'c'], known)).toBe(false)
-    known.note('c', 1, 1)
-    expect(owned.collect(['b', 'c'], known)).toBe(true)
-    expect([owned.feed.replica.gcFloor, owned.feed.replica.tombstones]).toEqual([1, 1])
-    known.note('c', 1, 2)
-    expect(owned.collect(['b', 'c'], known)).toBe(true)
-    expect([owned.feed.replica.gcFloor, owned.feed.replica.size]).toEqual([2, 0])
-    known.forget('b')
-    expect(known.of('b', 1)).toBe(0)
+    owned.noteHeld('b', { generation: 1, base: 2 })
+    owned.noteHeld('c', { generation: 7, base: 9 })
+    expect(owned.collect(['b', 'c'])).toBe(false)
+    owned.noteHeld('c', { generation: 1, base: 1 })
+    expect(owned.collect(['b', 'c'])).toBe(true)
+    expect([owned.feed.replica.gcVersion, owned.feed.replica.tombstones]).toEqual([1, 1])
+    owned.noteHeld('c', { generation: 1, base: 2 })
+    expect(owned.collect(['b', 'c'])).toBe(true)
+    expect([owned.feed.replica.gcVersion, owned.feed.replica.size]).toEqual([2, 0])
+    owned.forget('b')
+    expect(owned.heldBy('b')).toBe(0)
+    // This member has restarted without its disk.
+    owned.noteHeld('c', { generation: 0, base: 0 })
+    expect(owned.heldBy('c')).toBe(0)
   })
 })

@@ -1,8 +1,8 @@
 // The parts with which a member answers pulls.
 
 import { expect, test } from 'vitest'
-import { pieceFor } from '../../../src/core/replication/pull-answers.ts'
-import { makeReplicationState } from '../../../src/core/replication/replication-state.ts'
+import { chunkFor } from '../../../src/core/replication/pull-answers.ts'
+import { ReplicationState } from '../../../src/core/replication/replication-state.ts'
 import { placeOf } from '../../../src/core/state/place.ts'
 import { CHUNK_BYTES_MAX } from '../../../src/core/wire/state-limits.ts'
 import { type Delta, encodeDelta } from '../../../src/core/wire/state-parts.ts'
@@ -21,7 +21,7 @@ function feedOf(name: string, keys: number): Delta {
 }
 
 function holding(feeds: readonly Delta[]) {
-  const state = makeReplicationState()
+  const state = new ReplicationState()
   for (const feed of feeds) state.store.admit(feed, 0)
   return { state, now: 0 }
 }
@@ -30,7 +30,7 @@ test('no delta follows one that is cut', () => {
   const node = holding([feedOf('large', 12), feedOf('small', 0)])
   const namesAfter = (after: number) => {
     const resume = { place: placeOf('large'), generation: 1, gcFloor: 0, above: 0, after }
-    const { segments, isCut } = pieceFor(node, { ...PULL, resume })
+    const { segments, isCut } = chunkFor(node, { ...PULL, resume })
     return { names: segments.map(({ name }) => name), isCut }
   }
   expect(namesAfter(4)).toEqual({ names: ['large'], isCut: true })
@@ -39,7 +39,7 @@ test('no delta follows one that is cut', () => {
 
 test('the empty feeds of 15 000 former members take several parts', () => {
   const names = Array.from({ length: 15_000 }, (_, at) => `checkout-worker-7d9f8b6c5d-${at}`)
-  const { segments, more } = pieceFor(holding(names.map((name) => feedOf(name, 0))), PULL)
+  const { segments, more } = chunkFor(holding(names.map((name) => feedOf(name, 0))), PULL)
   const bytes = segments.reduce((sum, delta) => sum + encodeDelta(delta).length, 0)
   expect(bytes).toBeLessThan(CHUNK_BYTES_MAX)
   expect(more).toBe(true)

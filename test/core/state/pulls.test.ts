@@ -5,7 +5,7 @@ import { Pulls } from '../../../src/core/state/pulls.ts'
 import { Staged } from '../../../src/core/state/staged.ts'
 import type { Delta, StateEntry } from '../../../src/core/wire/state-parts.ts'
 
-const pull = { mask: 1, spreads: false, piecesLeft: 9 }
+const pull = { mask: 1, spreads: false, chunksLeft: 9 }
 
 function entry(key: string, version: number, sizeBytes = 1): StateEntry {
   return { key, version, kind: 'set', value: new Uint8Array(sizeBytes), ttlMs: undefined }

@@ -35,13 +35,13 @@ describe('a delta', () => {
   test('after a gap is readable, and recorded as an island', () => {
     const replica = new Replica()
     const entry = { ...put('k', 'x'), version: 5 }
-    const piece = { above: 3, upTo: 5, gcFloor: 0, whole: false, islands: [], entries: [entry] }
-    expect(replica.take(piece, 0).changes).toHaveLength(1)
+    const slice = { above: 3, upTo: 5, gcFloor: 0, whole: false, islands: [], entries: [entry] }
+    expect(replica.take(slice, 0).changes).toHaveLength(1)
     expect([replica.base, read(replica)]).toEqual([0, 'k=x@5'])
-    expect(replica.islands).toEqual([{ above: 3, upTo: 5 }])
+    expect(replica.aboveGaps).toEqual([{ above: 3, upTo: 5 }])
     const rest = { above: 0, upTo: 3, gcFloor: 0, whole: false, islands: [], entries: [] }
     expect(replica.take(rest, 0).isNews).toBe(true)
-    expect([replica.base, replica.islands]).toEqual([5, []])
+    expect([replica.base, replica.aboveGaps]).toEqual([5, []])
   })
 
   test('changes nothing the second time', () => {
@@ -65,7 +65,7 @@ describe('a delta', () => {
     replica.take(old, 0)
     expect(replica.take(whole, 0).changes).toMatchObject([{ kind: 'delete', key: 'k', version: 2 }])
     expect(replica.take(old, 0)).toEqual({ isNews: false, changes: [] })
-    expect([replica.base, replica.gcFloor, replica.size]).toEqual([2, 2, 0])
+    expect([replica.base, replica.gcVersion, replica.size]).toEqual([2, 2, 0])
   })
 
   test('with the whole feed keeps newer entries', () => {
@@ -81,46 +81,46 @@ describe('a delta', () => {
     expect([replica.base, read(replica)]).toEqual([4, 'b=2@2 c=4@4'])
   })
 
-  test('beyond 64 islands is readable, but not recorded', () => {
+  test('beyond 64 gaps is readable, but not recorded', () => {
     const replica = new Replica()
     for (let i = 0; i < 70; i++) {
       const entry = { ...put(`k${i}`, 'x'), version: 10 * i + 5 }
       const range = { above: 10 * i + 4, upTo: 10 * i + 5 }
       replica.take({ ...range, gcFloor: 0, whole: false, islands: [], entries: [entry] }, 0)
     }
-    expect([replica.size, replica.islands.length, replica.base]).toEqual([70, 64, 0])
+    expect([replica.size, replica.aboveGaps.length, replica.base]).toEqual([70, 64, 0])
   })
 })
 
 describe('a large delta', () => {
-  test('comes in pieces that are complete in the end', () => {
+  test('comes in slices that are complete in the end', () => {
     const source = owner(...Array.from({ length: 30 }, (_, i) => put(`k${i % 20}`, `${i}`)))
     const small = { nowMs: 0, bytesMax: 200, entriesMax: 1000 }
     expect(source.deltaAbove(0, small)).toBeUndefined()
     const entries: StateEntry[] = []
     let after = 0
     for (let i = 0; i < 100; i++) {
-      const { piece, isLast } = source.pieceAbove({ above: 0, after }, small)
-      entries.push(...piece.entries)
-      after = piece.entries.at(-1)?.version ?? after
-      // A later write is in the last piece, or above its end.
+      const { slice, isLast } = source.sliceAbove({ above: 0, after }, small)
+      entries.push(...slice.entries)
+      after = slice.entries.at(-1)?.version ?? after
+      // A later write is in the last slice, or above its end.
       if (i === 1) source.write(put('k19', 'late'), 0)
       if (!isLast) continue
       const replica = new Replica()
-      replica.take({ ...piece, entries }, 0)
+      replica.take({ ...slice, entries }, 0)
       expect([replica.base, read(replica)]).toEqual([source.base, read(source)])
       return
     }
-    throw new Error('there was no last piece')
+    throw new Error('there was no last slice')
   })
 
   test('contains the newest write of a key, even if it is above a gap', () => {
     const source = owner(put('k', 'old'), put('l', 'same'))
     const entry = { ...put('k', 'new'), version: 9 }
     source.take({ above: 7, upTo: 9, gcFloor: 0, whole: false, islands: [], entries: [entry] }, 0)
-    const { piece, isLast } = source.pieceAbove({ above: 0, after: 0 }, ROOM)
+    const { slice, isLast } = source.sliceAbove({ above: 0, after: 0 }, ROOM)
     const replica = new Replica()
-    replica.take(piece, 0)
+    replica.take(slice, 0)
     expect([isLast, replica.base, read(replica)]).toEqual([true, 2, 'k=new@9 l=same@2'])
   })
 })
@@ -166,7 +166,7 @@ const action: fc.Arbitrary<Action> = fc.oneof(
  */
 class World {
   readonly replicas = [new Replica(), new Replica(), new Replica(), new Replica()]
-  readonly #messages: { readonly piece: Parameters<Replica['take']>[0] }[] = []
+  readonly #messages: { readonly slice: Parameters<Replica['take']>[0] }[] = []
   /** The last base of each copy, and the last version that each has shown of a key. */
   readonly #bases = [0, 0, 0, 0]
   readonly #seen = this.replicas.map(() => new Map<string, number>())
@@ -185,15 +185,15 @@ class World {
     else if (one.kind === 'collect') this.#collect()
     else if (this.#messages.length > 0) {
       const message = this.#messages[one.which % this.#messages.length]
-      if (message !== undefined) this.#take(one.to + 1, message.piece)
+      if (message !== undefined) this.#take(one.to + 1, message.slice)
     }
   }
 
   /** Sends what `to` lacks of what `from` has. */
   sync(from: number, to: number): void {
     const [source, target] = [this.replicas[from], this.replicas[to]]
-    const piece = source?.deltaAbove(target?.base ?? 0, ROOM)
-    if (piece !== undefined) this.#messages.push({ piece })
+    const slice = source?.deltaAbove(target?.base ?? 0, ROOM)
+    if (slice !== undefined) this.#messages.push({ slice })
   }
 
   /** Without the owner, the other copies get what they lack from each other. */
@@ -201,8 +201,8 @@ class World {
     for (let round = 0; round < 2; round++) {
       for (let from = 1; from < 4; from++) {
         for (let to = 1; to < 4; to++) {
-          const piece = this.replicas[from]?.deltaAbove(this.replicas[to]?.base ?? 0, ROOM)
-          if (from !== to && piece !== undefined) this.#take(to, piece)
+          const slice = this.replicas[from]?.deltaAbove(this.replicas[to]?.base ?? 0, ROOM)
+          if (from !== to && slice !== undefined) this.#take(to, slice)
         }
       }
     }
@@ -211,8 +211,8 @@ class World {
   /** All copies get what they lack from the owner. */
   settle(): void {
     for (const [index, replica] of this.replicas.entries()) {
-      const piece = this.owner.deltaAbove(replica.base, ROOM)
-      if (index > 0 && piece !== undefined) this.#take(index, piece)
+      const slice = this.owner.deltaAbove(replica.base, ROOM)
+      if (index > 0 && slice !== undefined) this.#take(index, slice)
     }
   }
 
@@ -224,22 +224,22 @@ class World {
 
   /** Sends the latest writes, as `OwnFeed` does. */
   #gossip(): void {
-    const { base: upTo, gcFloor } = this.owner
+    const { base: upTo, gcVersion: gcFloor } = this.owner
     const above = Math.max(this.owner.newestAt(this.#sent), gcFloor)
     const entries = [...this.owner.above(this.#sent)].map((entry) => wireEntry(entry, 0))
     this.#sent = upTo
-    this.#messages.push({ piece: { above, upTo, gcFloor, whole: false, islands: [], entries } })
+    this.#messages.push({ slice: { above, upTo, gcFloor, whole: false, islands: [], entries } })
   }
 
   #collect(): void {
     this.owner.collect(Math.min(...this.replicas.map(({ base }) => base)))
   }
 
-  #take(index: number, piece: Parameters<Replica['take']>[0]): void {
+  #take(index: number, slice: Parameters<Replica['take']>[0]): void {
     const replica = this.replicas[index]
     const seen = this.#seen[index]
     if (replica === undefined || seen === undefined) return
-    const { changes } = replica.take(piece, 0)
+    const { changes } = replica.take(slice, 0)
     for (const { kind, key, version } of changes) {
       const last = seen.get(key) ?? 0
       if (kind === 'set' ? version <= last : version < last) {
@@ -248,7 +248,7 @@ class World {
       seen.set(key, version)
     }
     if (replica.base < (this.#bases[index] ?? 0)) throw new Error('the base fell')
-    if (replica.gcFloor > replica.base) throw new Error('the GC version is above the base')
+    if (replica.gcVersion > replica.base) throw new Error('the GC version is above the base')
     this.#bases[index] = replica.base
     this.#checkBase(replica)
   }
@@ -274,14 +274,14 @@ test('all copies are equal after any delivery, and no deleted key returns', () =
       for (const one of actions) world.do(one)
       world.survive()
       const [, first, ...others] = world.replicas
-      for (const { base, fringe } of others) {
-        expect([base, fringe]).toEqual([first?.base, first?.fringe])
+      for (const { base, gapChecksum } of others) {
+        expect([base, gapChecksum]).toEqual([first?.base, first?.gapChecksum])
       }
       for (const other of others) expect(read(other)).toBe(first && read(first))
       world.settle()
       for (const replica of world.replicas) {
         expect([replica.base, read(replica)]).toEqual([world.owner.base, read(world.owner)])
-        expect(replica.fringe).toBe(0)
+        expect(replica.gapChecksum).toBe(0)
       }
     }),
     { numRuns: 500, seed: 41 },

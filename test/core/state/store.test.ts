@@ -5,6 +5,7 @@ import { placeOf } from '../../../src/core/state/place.ts'
 import type { StoreLimits } from '../../../src/core/state/room.ts'
 import { Store } from '../../../src/core/state/store.ts'
 import type { Delta, StateEntry } from '../../../src/core/wire/state-parts.ts'
+import { drop } from './feeds.ts'
 
 const LIMITS: StoreLimits = {
   feedKeysMax: 4,
@@ -12,7 +13,7 @@ const LIMITS: StoreLimits = {
   feedsMax: 3,
   keysMax: 8,
   bytesMax: 150,
-  islandsMax: 9,
+  gapsMax: 9,
 }
 
 /** A whole feed of `keys` with values of `sizeBytes`, up to version `keys.length`. */
@@ -102,10 +103,10 @@ describe('room', () => {
   test('returns when a feed is dropped', () => {
     const store = new Store(LIMITS)
     for (const name of ['a', 'b']) admit(store, deltaOf(name, keys(4)))
-    expect(store.drop('a')).toHaveLength(4)
+    expect(drop(store, 'a')).toHaveLength(4)
     expect(admit(store, deltaOf('c', keys(4)))).toBe('taken: 2 feeds, 8 keys, 24 bytes')
-    store.drop('b')
-    store.drop('c')
+    drop(store, 'b')
+    drop(store, 'c')
     expect([store.size, store.keys, store.bytes]).toEqual([0, 0, 0])
   })
 

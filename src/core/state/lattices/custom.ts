@@ -5,8 +5,8 @@
 import { type ByteReader, borrowWriter, copyBytes, equalBytes } from '../../base/bytes.ts'
 import { readBytes, writeBytes } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
-import { compareBytes, type Form, mergeBytes, readCanonical, readWhole } from './form.ts'
-import { type Lattice, SLOT_BYTES_MAX } from './lattice.ts'
+import { compareBytes, type Form, isList, mergeBytes, readWhole } from './form.ts'
+import { type Lattice, SLOT_BYTES_MAX, TIMELESS } from './lattice.ts'
 
 /** Most values in one slot. */
 export const CUSTOM_PARTS_MAX = 16
@@ -33,10 +33,7 @@ export function custom(rules?: CustomRules): Lattice {
   const partsOf = (bytes: Uint8Array): Parts => fold(form.decode(bytes) ?? [])
   return {
     kind: 'custom',
-    isSlot(bytes) {
-      const parts = bytes.length <= SLOT_BYTES_MAX ? readCanonical(form, bytes) : undefined
-      return parts !== undefined && parts.length <= CUSTOM_PARTS_MAX
-    },
+    isSlot: (bytes) => isList(form, bytes, CUSTOM_PARTS_MAX),
     merge: (one, other) => mergeBytes(form, one, other),
     covers: (one, other) => equalBytes(mergeBytes(form, one, other), encode(partsOf(one))),
     isTombstone: () => false,
@@ -44,8 +41,7 @@ export function custom(rules?: CustomRules): Lattice {
       const [value, ...rest] = partsOf(bytes)
       return value === undefined || rest.length > 0 ? undefined : { kind: 'custom', value }
     },
-    stampOf: () => undefined,
-    endsAt: () => Number.POSITIVE_INFINITY,
+    ...TIMELESS,
   }
 }
 

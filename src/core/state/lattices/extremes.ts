@@ -3,7 +3,7 @@
 
 import { assert } from '../../base/assert.ts'
 import { EMPTY } from '../../base/bytes.ts'
-import type { Lattice } from './lattice.ts'
+import { type Lattice, TIMELESS } from './lattice.ts'
 
 const NUMBER_BYTES = 8
 
@@ -31,8 +31,7 @@ function extreme(kind: 'max' | 'min', isAtLeast: (one: number, other: number) =>
       const value = decodeNumber(bytes)
       return value === undefined ? undefined : { kind, value }
     },
-    stampOf: () => undefined,
-    endsAt: () => Number.POSITIVE_INFINITY,
+    ...TIMELESS,
   }
 }
 

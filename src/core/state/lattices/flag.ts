@@ -1,7 +1,7 @@
 // A flag: false until a member raises it, then true for ever.
 
 import { EMPTY, equalBytes } from '../../base/bytes.ts'
-import type { Lattice } from './lattice.ts'
+import { type Lattice, TIMELESS } from './lattice.ts'
 
 /** The only slot of a flag. A flag that was never raised has none. */
 export const RAISED = Uint8Array.of(1)
@@ -13,6 +13,5 @@ export const flag: Lattice = {
   covers: (one, other) => equalBytes(one, RAISED) || !equalBytes(other, RAISED),
   isTombstone: () => false,
   read: (bytes) => (equalBytes(bytes, RAISED) ? { kind: 'flag' } : undefined),
-  stampOf: () => undefined,
-  endsAt: () => Number.POSITIVE_INFINITY,
+  ...TIMELESS,
 }

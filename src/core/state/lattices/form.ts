@@ -2,6 +2,7 @@
 // form, so that members can compare states by their bytes.
 
 import { ByteReader, EMPTY, equalBytes } from '../../base/bytes.ts'
+import { SLOT_BYTES_MAX } from './lattice.ts'
 
 /** The functions of one kind of state; `decode` returns undefined for invalid bytes. */
 export interface Form<T> {
@@ -25,6 +26,12 @@ export function readCanonical<T>(
 ): T | undefined {
   const state = decode(bytes)
   return state !== undefined && equalBytes(encode(state), bytes) ? state : undefined
+}
+
+/** Whether bytes are the canonical form of a list with at most `countMax` rows, and fit a slot. */
+export function isList<T>(form: Form<readonly T[]>, bytes: Uint8Array, countMax: number): boolean {
+  const rows = bytes.length <= SLOT_BYTES_MAX ? readCanonical(form, bytes) : undefined
+  return rows !== undefined && rows.length <= countMax
 }
 
 /** Merges two encoded states. Invalid bytes are ignored. */

@@ -20,7 +20,7 @@ import { applyToRegister, register } from './register.ts'
 
 export type { CustomRules } from './custom.ts'
 export * from './lattice.ts'
-export { leaseHolder, restamped, withoutLease } from './register.ts'
+export { leaseHolder, withoutLease } from './register.ts'
 export { type SlotPlace, slotKey, slotPlace } from './slot-key.ts'
 
 /** The lattice of each kind, and the application's merge rules for each map of custom values. */

@@ -72,6 +72,9 @@ export interface Lattice {
   endsAt(bytes: Uint8Array): number
 }
 
+/** The functions of a kind whose values have no stamp and never expire. */
+export const TIMELESS = { stampOf: () => undefined, endsAt: () => Number.POSITIVE_INFINITY }
+
 /** An operation on one key. */
 export type SlotOp =
   | {

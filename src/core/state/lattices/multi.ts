@@ -6,7 +6,7 @@ import { type ByteReader, borrowWriter, EMPTY, equalBytes } from '../../base/byt
 import { readBytes, writeBytes } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import { compareActors, mergeRows, readActor, readRows, writeActor } from './actors.ts'
-import { compareBytes, type Form, mergeBytes, readCanonical, readWhole } from './form.ts'
+import { compareBytes, type Form, isList, mergeBytes, readWhole } from './form.ts'
 import {
   ACTORS_MAX,
   type Actor,
@@ -14,6 +14,7 @@ import {
   SLOT_BYTES_MAX,
   type SlotContext,
   type SlotOp,
+  TIMELESS,
 } from './lattice.ts'
 
 interface Row extends Actor {
@@ -80,10 +81,7 @@ function valuesOf(state: State): readonly Uint8Array[] {
 
 export const multi: Lattice = {
   kind: 'multi',
-  isSlot(bytes) {
-    const state = bytes.length <= SLOT_BYTES_MAX ? readCanonical(form, bytes) : undefined
-    return state !== undefined && state.length <= ACTORS_MAX
-  },
+  isSlot: (bytes) => isList(form, bytes, ACTORS_MAX),
   merge: (one, other) => mergeBytes(form, one, other),
   covers: (one, other) => equalBytes(mergeBytes(form, one, other), one),
   isTombstone: (bytes) => valuesOf(stateOf(bytes)).length === 0,
@@ -93,8 +91,7 @@ export const multi: Lattice = {
     const distinct = values.filter((value, at) => at === 0 || isNew(value, at))
     return values.length === 0 ? undefined : { kind: 'multi', values: distinct }
   },
-  stampOf: () => undefined,
-  endsAt: () => Number.POSITIVE_INFINITY,
+  ...TIMELESS,
 }
 
 /** Returns this node's new slot; undefined if nothing changes. */

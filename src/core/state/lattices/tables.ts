@@ -5,8 +5,8 @@ import { type ByteReader, type ByteWriter, borrowWriter, equalBytes } from '../.
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import { firstNotBefore } from '../search.ts'
 import { compareActors, mergeRows, readActor, readRows, writeActor } from './actors.ts'
-import { type Form, mergeBytes, readCanonical, readWhole } from './form.ts'
-import { ACTORS_MAX, type Actor, type Lattice, SLOT_BYTES_MAX } from './lattice.ts'
+import { type Form, isList, mergeBytes, readCanonical, readWhole } from './form.ts'
+import { ACTORS_MAX, type Actor, type Lattice, TIMELESS } from './lattice.ts'
 
 /** Both numbers are 0 … 2⁵³−1, and at least one is above 0. */
 interface Row extends Actor {
@@ -26,14 +26,10 @@ const form: Form<Table> = {
 
 /** The common functions of counters and set elements. */
 export const tableLattice = {
-  isSlot(bytes: Uint8Array): boolean {
-    const table = bytes.length <= SLOT_BYTES_MAX ? readCanonical(form, bytes) : undefined
-    return table !== undefined && table.length <= ACTORS_MAX
-  },
+  isSlot: (bytes) => isList(form, bytes, ACTORS_MAX),
   merge,
   covers: (one, other) => equalBytes(merge(one, other), one),
-  stampOf: () => undefined,
-  endsAt: () => Number.POSITIVE_INFINITY,
+  ...TIMELESS,
 } satisfies Partial<Lattice>
 
 export function encodeTable(table: Table): Uint8Array {

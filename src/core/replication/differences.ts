@@ -1,0 +1,165 @@
+// Compares the items of one anti-entropy message with the store, and collects the differences. Ranges
+// that differ are narrowed down: to a list where there are few feeds, otherwise to sixteenths.
+// anti-entropy.ts sends the answer.
+
+import * as digest from '../state/digest.ts'
+import type { Feed } from '../state/feed-index.ts'
+import { ALL_SIXTEENTHS, sixteenthBit, sixteenthsOf, WHOLE_SPACE } from '../state/place.ts'
+import {
+  encodeItem,
+  type PlaceRange,
+  SYNC_HEAD_BYTES,
+  type SyncItem,
+} from '../wire/state-messages.ts'
+import { type FeedRecord, RECORD_BYTES } from '../wire/state-parts.ts'
+import { noteRecords } from './agreeing.ts'
+import { replaceFormerFeed } from './generations.ts'
+import { payloadRoom } from './rumor-packets.ts'
+import type { StateParts } from './state-parts.ts'
+
+/** Up to so many feeds are listed at once: fingerprints would take as many bytes. */
+const LISTED_AT_ONCE = 6
+/** Ranges with at most so many feeds are answered with a list. */
+const RECORDS_IN_RANGE = 32
+
+type Item<Kind> = Extract<SyncItem, { kind: Kind }>
+
+/** The encoded digest of all compared feeds. */
+export function digestOf(parts: StateParts, compared: digest.Compared): Uint8Array {
+  const isLong = compared.store.feedsIn(WHOLE_SPACE, compared.scope).length > LISTED_AT_ONCE
+  return isLong
+    ? fingerprintsItem(compared, WHOLE_SPACE)
+    : recordsItem(parts, compared, WHOLE_SPACE)
+}
+
+function fingerprintsItem(compared: digest.Compared, range: PlaceRange): Uint8Array {
+  return encodeItem({ kind: 'fingerprints', range, parts: digest.fingerprintsOf(compared, range) })
+}
+
+function recordsItem(parts: StateParts, { scope }: digest.Compared, range: PlaceRange): Uint8Array {
+  const records = digest.recordsIn(parts.state.store, range, parts.now, recordsMax(parts), scope)
+  return encodeItem({ kind: 'records', range, records })
+}
+
+/** The list of one range must fit into one message, as a missing feed counts as unknown. */
+function recordsMax(parts: StateParts): number {
+  const room = payloadRoom(parts) - SYNC_HEAD_BYTES - 16
+  return Math.min(RECORDS_IN_RANGE, Math.floor(room / RECORD_BYTES))
+}
+
+export class Differences {
+  /** The encoded digests of ranges that differ. */
+  readonly items: Uint8Array[] = []
+  /** Feeds of which this node lacks something. */
+  readonly wants: FeedRecord[] = []
+  /** Feeds of which the other member lacks something, and the version that it has. */
+  readonly lacking = new Map<Feed, number>()
+  readonly #parts: StateParts
+  readonly #member: string
+  readonly #compared: digest.Compared
+  /** Ranges of one message do not overlap, so they have at most this many feeds in all. */
+  #feedsLeft: number
+  /** Sixteenths of the space in which the two differ. */
+  #differMask = 0
+  /** The message covers all of the space. */
+  #isWhole = false
+
+  constructor(parts: StateParts, member: string, compared: digest.Compared) {
+    this.#parts = parts
+    this.#member = member
+    this.#compared = compared
+    this.#feedsLeft = compared.store.size
+  }
+
+  /** The sixteenths of the space that are known to be equal. */
+  get equalMask(): number {
+    return this.#isWhole ? ALL_SIXTEENTHS & ~this.#differMask : 0
+  }
+
+  add(item: SyncItem): void {
+    const { store } = this.#compared
+    if ('range' in item) this.#feedsLeft -= store.feedsIn(item.range).length
+    if ('range' in item && this.#feedsLeft < 0) return
+    if (item.kind === 'total') this.#compareTotal(item)
+    if (item.kind === 'fingerprints') this.#compareFingerprints(item)
+    if (item.kind === 'records') this.#compareRecords(item)
+    if (item.kind === 'ask') this.items.push(recordsItem(this.#parts, this.#compared, item.range))
+    for (const record of item.kind === 'want' ? item.records : []) {
+      const feed = store.at(record.place)
+      if (feed === undefined || record.generation > feed.generation) continue
+      this.lacking.set(feed, digest.baseOf(feed, record))
+    }
+  }
+
+  /** Answers a different total with a digest. Only the first total of a message counts. */
+  #compareTotal({ fingerprint }: Item<'total'>): void {
+    if (this.#isWhole) return
+    this.#isWhole = true
+    const ours = digest.fingerprintOf(this.#compared, WHOLE_SPACE)
+    if (digest.sameFingerprint(ours, fingerprint)) return this.#confirm(WHOLE_SPACE)
+    this.#differMask = ALL_SIXTEENTHS
+    this.items.push(digestOf(this.#parts, this.#compared))
+  }
+
+  #compareFingerprints({ range, parts: theirs }: Item<'fingerprints'>): void {
+    const ours = digest.fingerprintsOf(this.#compared, range)
+    this.#isWhole ||= range.depth === 0
+    for (const [at, part] of sixteenthsOf(range).entries()) {
+      const isEqual = digest.sameFingerprint(ours[at], theirs[at])
+      if (isEqual) this.#confirm(part)
+      else this.#narrow(part, ours[at]?.count, theirs[at]?.count)
+      if (!isEqual && range.depth === 0) this.#differMask |= 1 << at
+    }
+  }
+
+  /** Goes on with a range that differs, by the number of feeds that each side has there. */
+  #narrow(range: PlaceRange, ours = 0, theirs = 0): void {
+    const most = recordsMax(this.#parts)
+    if (ours <= most) this.items.push(recordsItem(this.#parts, this.#compared, range))
+    else if (theirs <= most) this.items.push(encodeItem({ kind: 'ask', range }))
+    else if (range.depth < 7) this.items.push(fingerprintsItem(this.#compared, range))
+  }
+
+  #confirm(range: PlaceRange): void {
+    this.#parts.state.agreement?.confirm(this.#member, range)
+  }
+
+  #compareRecords(item: Item<'records'>): void {
+    const { store, scope } = this.#compared
+    const unlisted = new Set(store.feedsIn(item.range, scope))
+    for (const record of item.records) {
+      const feed = store.at(record.place)
+      if (feed !== undefined) unlisted.delete(feed)
+      if (feed !== undefined) this.#compareRecord(feed, record)
+      else if (!record.isFull) this.#want(digest.noRecord(record.place, false))
+    }
+    for (const feed of unlisted) {
+      this.#differMask |= sixteenthBit(feed.place)
+      this.lacking.set(feed, 0)
+    }
+    this.#isWhole ||= item.range.depth === 0
+    noteRecords(this.#parts, this.#member, item)
+  }
+
+  #compareRecord(feed: Feed, record: FeedRecord): void {
+    const { state, now } = this.#parts
+    const { generation, base, gcFloor, isFull } = record
+    const { weLack, theyLack } = digest.compare(feed, record)
+    if (weLack || theyLack) this.#differMask |= sixteenthBit(feed.place)
+    if (weLack && feed === state.shared?.feed && generation === feed.generation) {
+      // Others have forgotten writes that this node has replaced itself.
+      state.store.update(feed, (replica) => replica.catchUp({ upTo: 0, gcFloor, islands: [] }))
+    }
+    if (weLack && feed === state.ownFeed(feed.channel)?.feed) {
+      return replaceFormerFeed(this.#parts, { channel: feed.channel, generation }, base)
+    }
+    if (weLack && feed.fullUntilMs <= now) this.#want(digest.recordOf(feed, now))
+    if (theyLack && !isFull) this.lacking.set(feed, digest.baseOf(feed, record))
+  }
+
+  #want(record: FeedRecord): void {
+    const { state, now } = this.#parts
+    this.#differMask |= sixteenthBit(record.place)
+    if (!state.store.isUnwanted(record.place, now)) this.wants.push(record)
+  }
+}

@@ -1,0 +1,118 @@
+// Finds the feeds of a node: by key, by writer, by place, and by range of places.
+
+import type { PlaceRange } from '../wire/state-messages.ts'
+import type { Place } from '../wire/state-parts.ts'
+import { type FeedId, feedKeyOf, SHARED_CHANNEL } from './feed-id.ts'
+import { comparePlaces, endOf, placeOf } from './place.ts'
+import { Replica } from './replica.ts'
+import { firstNotBefore } from './search.ts'
+
+const NO_FEEDS: readonly Feed[] = []
+
+export interface Feed extends FeedId {
+  /** The `feedKeyOf` this feed. */
+  readonly key: string
+  readonly place: Place
+  readonly replica: Replica
+  /** When this node last received something new of it. */
+  changedMs: number
+  /** Until then, this node asks for no more of it, because there was no room. */
+  fullUntilMs: number
+  /** Since this day, counted from 1970, it has no entries and its writer is gone. */
+  emptyDay: number | undefined
+}
+
+/** Whether a comparison leaves out dormant feeds, or includes them. */
+export type Scope = 'active' | 'all'
+
+export class FeedIndex {
+  readonly #feedByKey = new Map<string, Feed>()
+  /** Feeds of shared keys by member, ascending by generation. */
+  readonly #sharedFeedsByName = new Map<string, readonly Feed[]>()
+  readonly #byPlace: Feed[] = []
+  #dormant: ReadonlySet<Feed> = new Set()
+  /** The other feeds by place; undefined after a change. */
+  #active: readonly Feed[] | undefined
+
+  get size(): number {
+    return this.#feedByKey.size
+  }
+
+  /** In the order of their places. */
+  get feeds(): readonly Feed[] {
+    return this.#byPlace
+  }
+
+  /** Finds a feed by its `feedKeyOf`; for a member's own keys that is its name. */
+  find(key: string): Feed | undefined {
+    return this.#feedByKey.get(key)
+  }
+
+  at(place: Place): Feed | undefined {
+    const feed = this.#byPlace[this.#indexOf(place)]
+    return feed !== undefined && comparePlaces(feed.place, place) === 0 ? feed : undefined
+  }
+
+  /** The feeds of shared keys that a member wrote, ascending by generation. */
+  feedsOf(name: string): readonly Feed[] {
+    return this.#sharedFeedsByName.get(name) ?? NO_FEEDS
+  }
+
+  /** The feeds of a range, in the order of their places. */
+  feedsIn(range: PlaceRange, scope: Scope = 'all'): readonly Feed[] {
+    const feeds = scope === 'all' || this.#dormant.size === 0 ? this.#byPlace : this.#activeFeeds()
+    if (range.depth === 0) return feeds
+    const firstAt = (high: number) => firstNotBefore(feeds, ({ place }) => place.high < high)
+    return feeds.slice(firstAt(range.prefix), firstAt(endOf(range)))
+  }
+
+  /** Names the feeds that routine comparisons leave out. */
+  setDormant(feeds: readonly Feed[]): void {
+    this.#dormant = new Set(feeds)
+    this.#active = undefined
+  }
+
+  /** Adds an empty feed. No other one may have its key. */
+  protected add({ name, generation, channel }: FeedId, changedMs: number): Feed {
+    const key = feedKeyOf({ name, generation, channel })
+    const feed: Feed = {
+      name,
+      generation,
+      channel,
+      key,
+      place: placeOf(key),
+      replica: new Replica(),
+      changedMs,
+      fullUntilMs: Number.NEGATIVE_INFINITY,
+      emptyDay: undefined,
+    }
+    this.#feedByKey.set(key, feed)
+    this.#byPlace.splice(this.#indexOf(feed.place), 0, feed)
+    this.#changed(feed, [...this.feedsOf(name), feed])
+    return feed
+  }
+
+  protected remove(feed: Feed): void {
+    this.#feedByKey.delete(feed.key)
+    this.#byPlace.splice(this.#indexOf(feed.place), 1)
+    const others = this.feedsOf(feed.name).filter((other) => other !== feed)
+    this.#changed(feed, others)
+  }
+
+  #changed({ name, channel }: Feed, feedsOfName: Feed[]): void {
+    this.#active = undefined
+    if (channel !== SHARED_CHANNEL) return
+    feedsOfName.sort((one, other) => one.generation - other.generation)
+    if (feedsOfName.length === 0) this.#sharedFeedsByName.delete(name)
+    else this.#sharedFeedsByName.set(name, feedsOfName)
+  }
+
+  #activeFeeds(): readonly Feed[] {
+    this.#active ??= this.#byPlace.filter((feed) => !this.#dormant.has(feed))
+    return this.#active
+  }
+
+  #indexOf(place: Place): number {
+    return firstNotBefore(this.#byPlace, (feed) => comparePlaces(feed.place, place) < 0)
+  }
+}
