@@ -61,8 +61,12 @@ function exportsOf({ program, checker, ...rest }: Project, path: string): readon
   const project = { program, checker, ...rest } as Project
   return checker
     .getExportsOfModule(module)
-    .map((one) => ((one.flags & ALIAS) === 0 ? one : checker.getAliasedSymbol(one)))
-    .map((symbol) => exportOf(project, symbol))
+    .map((one) => {
+      const symbol = (one.flags & ALIAS) === 0 ? one : checker.getAliasedSymbol(one)
+      const found = exportOf(project, symbol)
+      if (one.name === symbol.name) return found
+      return { ...found, name: String(one.name), description: `Another name of \`${found.name}\`.` }
+    })
     .toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }
 
