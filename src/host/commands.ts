@@ -138,7 +138,8 @@ const ROOM_TEXT: Readonly<Record<OutcomeOf<'no-room'>['what'], string>> = {
     'this node has 10 000 keys, tombstones included, which is the limit; delete some and try again later',
   'stream-bytes':
     'this node has 8 MiB of keys and values, which is the limit; store references instead of large values',
-  streams: 'this node holds the state of 20 000 members, which is the limit',
+  streams:
+    'the cluster holds the values of 20 000 process runs, which is the limit; delete values of former members (their parts of counters stay), or write from a process that has written before',
   keys: 'the cluster has 100 000 keys, which is the limit of each node; delete some',
   bytes: 'the cluster has 64 MiB of keys and values, which is the limit of each node; delete some',
 }

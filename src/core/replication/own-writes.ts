@@ -28,6 +28,8 @@ export function writeEntry(
   const sizeBytes = utf8Length(key) + value.length
   const what = store.shortageOf(owned.feed, key, sizeBytes, roomFor)
   if (what !== undefined) return what
+  // Other members have no room for another feed, so the write would stay on this node.
+  if (roomFor === 'write' && store.isFullOfFeeds && !owned.isAcknowledged) return 'streams'
   writeBefore(parts, owned, key)
   const isLarge = value.length > PACKET_VALUE_BYTES_MAX
   sealUnlessFits(parts, owned, isLarge ? Number.POSITIVE_INFINITY : sizeBytes)

@@ -34,6 +34,11 @@ export class OwnFeed {
     return this.feed.replica.base > this.#sentVersion
   }
 
+  /** Whether any member has acknowledged this feed. */
+  get isAcknowledged(): boolean {
+    return this.#heldByName.size > 0
+  }
+
   /** Whether this feed has that generation, and reaches that version. */
   hasWritten({ generation, base }: Reach): boolean {
     return generation === this.feed.generation && base <= this.feed.replica.base

@@ -71,6 +71,10 @@ export class Store extends FeedIndex {
     return this.size > CROWDED * this.#limits.feedsMax
   }
 
+  get isFullOfFeeds(): boolean {
+    return this.size >= this.#limits.feedsMax
+  }
+
   /** When the next key expires; Infinity if none does. */
   get nextExpiryMs(): number {
     return this.#expiries.next
@@ -202,7 +206,7 @@ export class Store extends FeedIndex {
   }
 
   #shortage(delta: Delta, held: Feed | undefined, roomFor: RoomFor): Shortage | undefined {
-    if (held === undefined && this.size >= this.#limits.feedsMax) return 'streams'
+    if (held === undefined && this.isFullOfFeeds) return 'streams'
     const replica = held?.generation === delta.generation ? held.replica : EMPTY_REPLICA
     return this.#excess(held, replica.forecast(delta), roomFor)
   }
