@@ -59,13 +59,14 @@ function exportsOf({ program, checker, ...rest }: Project, path: string): readon
   const module = file && checker.getSymbolAtLocation(file)
   if (module === undefined) throw new Error(`src/${path} exports nothing`)
   const project = { program, checker, ...rest } as Project
-  return checker
-    .getExportsOfModule(module)
+  const all = checker.getExportsOfModule(module)
+  return all
     .map((one) => {
       const symbol = (one.flags & ALIAS) === 0 ? one : checker.getAliasedSymbol(one)
       const found = exportOf(project, symbol)
-      if (one.name === symbol.name) return found
-      return { ...found, name: String(one.name), description: `Another name of \`${found.name}\`.` }
+      const isSecond = one.name !== symbol.name && all.some(({ name }) => name === symbol.name)
+      const description = isSecond ? `Another name of \`${found.name}\`.` : found.description
+      return { ...found, name: String(one.name), description }
     })
     .toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }
