@@ -21,6 +21,7 @@ export const LONG: readonly string[] = [
   'test/stories/state/large-transfers.test.ts',
   'test/stories/state/leases.test.ts',
   'test/stories/state/nothing-twice.test.ts',
+  'test/stories/state/packed-feeds.test.ts',
   'test/stories/state/pressure.test.ts',
   'test/stories/state/quiet.test.ts',
   'test/stories/state/short-lived.test.ts',

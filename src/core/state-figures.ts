@@ -40,6 +40,13 @@ export const stateFigures = {
     topic: 'size',
     label: 'feeds',
   },
+  packedFeeds: {
+    help: 'Feeds of ended runs whose writes are all deleted. Each takes about 40 bytes, for 30 days.',
+    unit: 'count',
+    metric: 'state_packed_feeds',
+    topic: 'size',
+    label: 'packed feeds',
+  },
   keys: {
     help: 'Keys in all feeds, tombstones included.',
     unit: 'count',

@@ -69,6 +69,7 @@ function statsOf(parts: Parts): StateStats {
   const { removable, missingCount } = parts.state.counted
   return {
     streams: store.size,
+    packedFeeds: store.packed.size,
     keys: store.keys,
     bytes: store.bytes,
     graves: store.feeds.reduce((sum, { replica }) => sum + replica.tombstones, 0),

@@ -14,6 +14,7 @@ export const noState: StateReads = {
   slots: () => [],
   stats: () => ({
     streams: 0,
+    packedFeeds: 0,
     keys: 0,
     bytes: 0,
     graves: 0,

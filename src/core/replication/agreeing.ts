@@ -65,7 +65,9 @@ export function noteRecords(
 
 /** Whether a member holds a feed as far as the agreement needs. */
 function holds(parts: StateParts, feed: Feed, record: FeedRecord | undefined): boolean {
-  const base = parts.state.agreement?.baseByFeed.get(feed.key)
+  // An empty feed may have been packed when the agreement began.
+  const emptyBase = feed.emptyDay === undefined ? undefined : feed.replica.base
+  const base = parts.state.agreement?.baseByFeed.get(feed.key) ?? emptyBase
   if (base === undefined) return true
   if (record === undefined || record.base < base) return false
   if (isPresent(parts, feed)) return true

@@ -95,7 +95,7 @@ function answer(parts: StateParts, sync: StateSync, member: Member, hasNews: boo
   parts.counters.add('state_streams_differing_total', found.wants.length + found.lacking.size)
   if (hops >= HOPS_MAX) return
   addWants(parts, member, found)
-  const pullMask = addDeltas(parts, member, found)
+  const pullMask = found.pullMask | addDeltas(parts, member, found)
   // News gets an answer, too: its writer waits for the acknowledgement before it forgets tombstones.
   if (hasNews || found.items.length > 0 || pullMask !== 0) hurry(parts)
   else if (hops > 0) return

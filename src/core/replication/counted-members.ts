@@ -41,6 +41,7 @@ export function updateCounted(parts: StateParts): void {
     if (isOver) reportEvicted(parts, name, left.has(name) ? 'left' : 'failed')
   }
   keepClusterSize(parts)
+  state.countedMs = now
 }
 
 /** Removes a member from the count; false if this node holds nothing of it. */
@@ -49,6 +50,7 @@ export function removeCounted(parts: StateParts, name: string): boolean {
   const isMissing = counted.removable.includes(name)
   counted.remove(name)
   if (isMissing) reportEvicted(parts, name, 'removed')
+  store.unpackFeedsOf(name)
   return isMissing || store.feedsOf(name).length > 0
 }
 

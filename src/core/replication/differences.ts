@@ -21,12 +21,14 @@ import type { StateParts } from './state-parts.ts'
 const LISTED_AT_ONCE = 6
 /** Ranges with at most so many feeds are answered with a list. */
 const RECORDS_IN_RANGE = 32
+/** A member that lacks more packed feeds fetches them: opening thousands would delay pings. */
+const UNPACKED_MAX = 256
 
 type Item<Kind> = Extract<SyncItem, { kind: Kind }>
 
 /** The encoded digest of all compared feeds. */
 export function digestOf(parts: StateParts, compared: digest.Compared): Uint8Array {
-  const isLong = compared.store.feedsIn(WHOLE_SPACE, compared.scope).length > LISTED_AT_ONCE
+  const isLong = compared.store.countIn(WHOLE_SPACE, compared.scope) > LISTED_AT_ONCE
   return isLong
     ? fingerprintsItem(compared, WHOLE_SPACE)
     : recordsItem(parts, compared, WHOLE_SPACE)
@@ -54,6 +56,8 @@ export class Differences {
   readonly wants: FeedRecord[] = []
   /** Feeds of which the other member lacks something, and the version that it has. */
   readonly lacking = new Map<Feed, number>()
+  /** Sixteenths of the space in which it lacks too many feeds to list them. */
+  pullMask = 0
   readonly #parts: StateParts
   readonly #member: string
   readonly #compared: digest.Compared
@@ -73,12 +77,12 @@ export class Differences {
 
   /** The sixteenths of the space that are known to be equal. */
   get equalMask(): number {
-    return this.#isWhole ? ALL_SIXTEENTHS & ~this.#differMask : 0
+    return this.#isWhole ? ALL_SIXTEENTHS & ~(this.#differMask | this.pullMask) : 0
   }
 
   add(item: SyncItem): void {
     const { store } = this.#compared
-    if ('range' in item) this.#feedsLeft -= store.feedsIn(item.range).length
+    if ('range' in item) this.#feedsLeft -= store.countIn(item.range)
     if ('range' in item && this.#feedsLeft < 0) return
     if (item.kind === 'total') this.#compareTotal(item)
     if (item.kind === 'fingerprints') this.#compareFingerprints(item)
@@ -126,7 +130,10 @@ export class Differences {
 
   #compareRecords(item: Item<'records'>): void {
     const { store, scope } = this.#compared
-    const unlisted = new Set(store.feedsIn(item.range, scope))
+    const { range } = item
+    const isLarge = store.packed.countIn(range) > UNPACKED_MAX
+    if (isLarge) this.pullMask |= range.depth === 0 ? ALL_SIXTEENTHS : 1 << (range.prefix >>> 28)
+    const unlisted = new Set(isLarge ? store.openIn(range, scope) : store.feedsIn(range, scope))
     for (const record of item.records) {
       const feed = store.at(record.place)
       if (feed !== undefined) unlisted.delete(feed)
@@ -137,8 +144,8 @@ export class Differences {
       this.#differMask |= sixteenthBit(feed.place)
       this.lacking.set(feed, 0)
     }
-    this.#isWhole ||= item.range.depth === 0
-    noteRecords(this.#parts, this.#member, item)
+    this.#isWhole ||= range.depth === 0
+    if (!isLarge) noteRecords(this.#parts, this.#member, item)
   }
 
   #compareRecord(feed: Feed, record: FeedRecord): void {

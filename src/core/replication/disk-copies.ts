@@ -24,6 +24,11 @@ export class DiskCopies {
     for (const { key } of changes) keys.add(key)
   }
 
+  /** Whether a feed has changes without records yet. */
+  has(feed: Feed): boolean {
+    return this.#keysByFeed.has(feed)
+  }
+
   /** Notes that a feed in memory was just read from disk. */
   noteRestored(feed: Feed): void {
     this.#keysByFeed.delete(feed)

@@ -1,17 +1,21 @@
 // Ends the feeds of process runs that are over. A feed without slots still records that its writes are
 // deleted, for members that return with them. It stays for 30 days. Members count these in calendar
 // days and pass the first one on, so they all drop a feed at the same time, however new they are.
+// Meanwhile it is packed, so that it takes next to no memory.
 
 import { log, wallMs } from '../parts.ts'
 import { DAY_MS } from '../state/clock.ts'
 import { type FeedId, feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
+import { PackedFeeds } from '../state/packed-feeds.ts'
+import { WHOLE_SPACE } from '../state/place.ts'
 import type { Member } from '../swim/member.ts'
 import { type Delta, encodeDelta } from '../wire/state-parts.ts'
 import { isPresent } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
 import { reactToContext, reactToDrop } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
+import { isKnown } from './unknown-members.ts'
 
 /**
  * How long an empty feed or a gap stays. A member that returns later may bring deleted keys back, and
@@ -22,29 +26,46 @@ const KEPT_DAYS = 30
 const SHARED_FEEDS_MAX = 15_000
 /** Time for the other members to drop the same feeds early. */
 const EARLY_MS = 600_000
+/** Feeds that are packed in one step: about 5 ms. */
+const PACKED_AT_ONCE = 1000
 /** The version of hearsay's messages from which a delta may say since when its feed is empty. */
 const EMPTY_DAY_VERSION = 5
 
 /** A feed as another member holds it. */
 type OtherCopy = FeedId & Pick<Delta, 'emptyDay' | 'upTo'>
 
-/** Notes which feeds have become empty, and drops those that have been for long enough. */
+/** Notes which feeds have become empty, drops those that have been for long enough, and packs the rest. */
 export function expireEmptyFeeds(parts: StateParts): void {
   const { state, now } = parts
-  const feeds = state.store.feeds.filter(({ channel }) => channel === SHARED_CHANNEL)
-  let oldest = Number.POSITIVE_INFINITY
+  const { store } = state
+  const feeds = store.feeds.filter(({ channel }) => channel === SHARED_CHANNEL)
+  let oldest = store.packed.oldestDay
   for (const feed of feeds) {
     updateEmptyDay(parts, feed)
     oldest = Math.min(oldest, feed.emptyDay ?? oldest)
   }
   if (oldest === Number.POSITIVE_INFINITY) return
-  if (feeds.length > SHARED_FEEDS_MAX || state.store.hasManyFeeds) {
+  if (feeds.length + store.packed.size > SHARED_FEEDS_MAX || store.hasManyFeeds) {
     state.droppedEarly = { day: oldest, untilMs: now + EARLY_MS }
   }
-  if (!isExpired(parts, oldest)) return
+  if (isExpired(parts, oldest)) dropExpired(parts)
+  store.pack(store.feeds.filter((feed) => canPack(parts, feed)).slice(0, PACKED_AT_ONCE))
+}
+
+function dropExpired(parts: StateParts): void {
+  const { store } = parts.state
   logEarlierReleases(parts)
-  const expired = feeds.filter(({ emptyDay }) => isExpired(parts, emptyDay))
-  for (const feed of expired) reactToDrop(parts, state.store.drop(feed))
+  const expired = store.feedsIn(WHOLE_SPACE).filter(({ emptyDay }) => isExpired(parts, emptyDay))
+  for (const feed of expired) reactToDrop(parts, store.drop(feed))
+}
+
+function canPack(parts: StateParts, feed: Feed): boolean {
+  const { store, legacyFeeds, disk } = parts.state
+  if (!PackedFeeds.fits(feed) || feed.fullUntilMs > parts.now) return false
+  if (legacyFeeds.has(feed.key) || disk?.copies.has(feed) === true) return false
+  // Acknowledgements and leases need the newest feed of each member, and the disk all of ours.
+  const isNewest = feed === store.feedsOf(feed.name).at(-1)
+  return feed.name !== parts.config.name && !(isNewest && isKnown(parts, feed.name))
 }
 
 function logEarlierReleases(parts: StateParts): void {

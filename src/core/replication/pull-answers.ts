@@ -7,12 +7,17 @@ import type { Refusal } from '../counter-names.ts'
 import { baseOf, compare } from '../state/digest.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { deltaOf } from '../state/own-feed.ts'
-import { sixteenthBit } from '../state/place.ts'
+import { sixteenthsOf, WHOLE_SPACE } from '../state/place.ts'
 import type { DeltaBody } from '../state/replica.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { CHUNK_BYTES_MAX, CHUNK_ENTRIES_MAX } from '../wire/state-limits.ts'
 import { decodeStateMessage, encodeChunk, type StatePull } from '../wire/state-messages.ts'
-import { DELTA_OVERHEAD_BYTES, type Delta, ENTRY_OVERHEAD_BYTES } from '../wire/state-parts.ts'
+import {
+  DELTA_OVERHEAD_BYTES,
+  type Delta,
+  ENTRY_OVERHEAD_BYTES,
+  type Place,
+} from '../wire/state-parts.ts'
 import { acknowledgementOf } from './acknowledgements.ts'
 import { encodeDeltaFor } from './empty-feeds.ts'
 import { findPartner, isSharing } from './partners.ts'
@@ -53,10 +58,11 @@ export function chunkFor(parts: Source, pull: StatePull) {
   const resumed = resumable(parts, pull)
   if (resumed !== undefined && pull.resume !== undefined) chunk.addSlice(resumed, pull.resume)
   let misses = 0
-  for (const { feed, base } of lackingOf(parts, pull)) {
+  for (const { feed: summary, base } of lackingOf(parts, pull)) {
     // Only the last delta may be cut: the receiver takes all others as complete.
     if (chunk.isCut || misses >= MISSES_MAX) break
-    if (feed === resumed || chunk.addAbove(feed, base)) continue
+    const feed = parts.state.store.at(summary.place)
+    if (feed === undefined || feed === resumed || chunk.addAbove(feed, base)) continue
     misses++
     const above = base >= feed.replica.gcVersion ? base : 0
     // Only a feed that has nearly the whole chunk for itself is cut.
@@ -76,15 +82,20 @@ function resumable({ state }: Source, { resume }: StatePull): Feed | undefined {
 /** Feeds of which the other member lacks something, the smallest first. */
 function lackingOf({ state: { store } }: Source, { mask, records }: StatePull) {
   // Of two records of one feed, the first counts.
-  const recordByFeed = new Map(records.toReversed().map((one) => [store.at(one.place), one]))
-  const lacking = store.feeds.flatMap((feed) => {
-    if ((mask & sixteenthBit(feed.place)) === 0) return []
-    const record = recordByFeed.get(feed)
+  const recordByPlace = new Map(records.toReversed().map((one) => [textOf(one.place), one]))
+  const ranges = sixteenthsOf(WHOLE_SPACE).filter((_, at) => (mask & (1 << at)) !== 0)
+  const feeds = ranges.flatMap((range) => store.summariesIn(range))
+  const lacking = feeds.flatMap((feed) => {
+    const record = recordByPlace.get(textOf(feed.place))
     if (record === undefined) return [{ feed, base: 0 }]
     const isLacking = !record.isFull && compare(feed, record).theyLack
     return isLacking ? [{ feed, base: baseOf(feed, record) }] : []
   })
   return lacking.sort((one, other) => one.feed.replica.bytes - other.feed.replica.bytes)
+}
+
+function textOf({ high, low }: Place): string {
+  return `${high} ${low}`
 }
 
 /** The deltas of one chunk, and the room that is left. */

@@ -22,6 +22,8 @@ const QUESTIONS = 2
 /** After so many tries, members are asked less often. */
 const TRIES_FAST = 5
 const ASK_SLOWLY_MS = 500
+/** A count of the members is used for this long, unless one joins, fails or leaves. */
+const RECOUNT_MS = 100
 /** More members are asked than needed, in case some are slow. */
 export const SPARE = 1.25
 
@@ -56,7 +58,8 @@ function finish({ version, finished }: QuorumWait, held: readonly number[]): voi
 /** How many members must hold a write, this node included. */
 export function membersNeeded(parts: StateParts, needed: Acks['needed']): number {
   if (needed !== 'majority') return needed
-  updateCounted(parts)
+  // Counting goes through all former members, which may be thousands.
+  if (parts.now - parts.state.countedMs >= RECOUNT_MS) updateCounted(parts)
   return majorityOf(parts.state.counted.size)
 }
 

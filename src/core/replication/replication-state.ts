@@ -107,6 +107,8 @@ export class ReplicationState {
 
   // ---- forgetting
   readonly counted = new CountedMembers()
+  /** When `counted` was compared with the member table, unless a member has changed since. */
+  countedMs = NEVER
   /** The agreement that is being reached, and the time of the last complete one. */
   agreement: Agreement | undefined
   agreedMs = NEVER

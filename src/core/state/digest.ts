@@ -7,7 +7,8 @@ import type { Fingerprint, PlaceRange } from '../wire/state-messages.ts'
 import type { FeedRecord, Place } from '../wire/state-parts.ts'
 import { SHARED_CHANNEL } from './feed-id.ts'
 import type { Feed, FeedIndex, Scope } from './feed-index.ts'
-import { isIn, mix, sixteenthsOf } from './place.ts'
+import type { FeedSummary } from './packed-feeds.ts'
+import { isIn, mix, sixteenthsOf, WHOLE_SPACE } from './place.ts'
 import type { Store } from './store.ts'
 
 const TWO_32 = 4_294_967_296
@@ -20,7 +21,7 @@ export interface Compared {
 }
 
 /** Says to other members how far this node holds a feed. */
-export function recordOf(feed: Feed, nowMs: number): FeedRecord {
+export function recordOf(feed: FeedSummary, nowMs: number): FeedRecord {
   const { place, generation, replica, fullUntilMs } = feed
   const { base, gcVersion: gcFloor, gapChecksum: fringe } = replica
   return { place, generation, base, gcFloor, fringe, isFull: fullUntilMs > nowMs }
@@ -44,7 +45,7 @@ export function recordsIn(
   countMax: number,
   scope: Scope = 'all',
 ): readonly FeedRecord[] {
-  const held = store.feedsIn(range, scope).map((feed) => recordOf(feed, nowMs))
+  const held = store.summariesIn(range, scope).map((feed) => recordOf(feed, nowMs))
   const refused = store
     .unwanted(nowMs)
     .filter((place) => isIn(place, range) && store.at(place) === undefined)
@@ -60,7 +61,7 @@ export function fingerprintsOf(compared: Compared, range: PlaceRange) {
 
 /** One fingerprint of all feeds in a range. */
 export function fingerprintOf({ store, scope, salt }: Compared, range: PlaceRange): Fingerprint {
-  const feeds = store.feedsIn(range, scope)
+  const feeds = store.summariesIn(range, scope)
   let high = 0
   let low = 0
   for (const feed of feeds) {
@@ -71,7 +72,7 @@ export function fingerprintOf({ store, scope, salt }: Compared, range: PlaceRang
   return { count: feeds.length, high: high >>> 0, low }
 }
 
-function hashOf({ place, generation, replica }: Feed, salt: number): number {
+function hashOf({ place, generation, replica }: FeedSummary, salt: number): number {
   const hash = withNumber(mix(mix(place.high ^ salt) + place.low), generation)
   return mix(mix(withNumber(hash, replica.base) + replica.gcVersion) + replica.gapChecksum)
 }
@@ -82,9 +83,9 @@ function withNumber(hash: number, number: number): number {
 }
 
 /** A checksum of the causal context: how far this node has seen each feed of shared keys. */
-export function contextSumOf({ feeds }: FeedIndex, salt: number): number {
+export function contextSumOf(store: FeedIndex, salt: number): number {
   let sum = 0
-  for (const { channel, place, generation, replica } of feeds) {
+  for (const { channel, place, generation, replica } of store.summariesIn(WHOLE_SPACE)) {
     if (channel !== SHARED_CHANNEL || replica.base === 0) continue
     const hash = mix(mix(place.high ^ salt) + place.low + (generation % TWO_32))
     sum = (sum + mix(withNumber(hash, replica.base) + replica.gapChecksum)) >>> 0
@@ -97,12 +98,15 @@ export function sameFingerprint(one?: Fingerprint, other?: Fingerprint): boolean
 }
 
 /** How far another member holds a feed: 0, if its record is of another generation. */
-export function baseOf({ generation }: Feed, record: FeedRecord): number {
+export function baseOf({ generation }: FeedSummary, record: FeedRecord): number {
   return record.generation === generation ? record.base : 0
 }
 
 /** Which side lacks something of a feed, this node or another member; it can be both. */
-export function compare(ours: Feed, theirs: FeedRecord): Record<'weLack' | 'theyLack', boolean> {
+export function compare(
+  ours: FeedSummary,
+  theirs: FeedRecord,
+): Record<'weLack' | 'theyLack', boolean> {
   const { base, gcVersion, gapChecksum } = ours.replica
   const lead = ours.generation - theirs.generation || base - theirs.base
   if (lead !== 0) return { weLack: lead < 0, theyLack: lead > 0 }

@@ -1,18 +1,19 @@
-// Finds the feeds of a node: by key, by writer, by place, and by range of places.
+// Finds the feeds of a node: by key, by writer, by place, and by range of places. Empty feeds may be
+// packed (packed-feeds.ts). A lookup by key or place opens them again; summaries and counts do not.
 
 import type { PlaceRange } from '../wire/state-messages.ts'
 import type { Place } from '../wire/state-parts.ts'
 import { type FeedId, feedKeyOf, SHARED_CHANNEL } from './feed-id.ts'
-import { comparePlaces, endOf, placeOf } from './place.ts'
+import { type FeedSummary, PackedFeeds } from './packed-feeds.ts'
+import { comparePlaces, endOf, placeOf, rangeAround } from './place.ts'
 import { Replica } from './replica.ts'
 import { firstNotBefore } from './search.ts'
 
 const NO_FEEDS: readonly Feed[] = []
 
-export interface Feed extends FeedId {
+export interface Feed extends FeedId, FeedSummary {
   /** The `feedKeyOf` this feed. */
   readonly key: string
-  readonly place: Place
   readonly replica: Replica
   /** When this node last received something new of it. */
   changedMs: number
@@ -30,40 +31,85 @@ export class FeedIndex {
   /** Feeds of shared keys by member, ascending by generation. */
   readonly #sharedFeedsByName = new Map<string, readonly Feed[]>()
   readonly #byPlace: Feed[] = []
+  readonly #packed = new PackedFeeds()
   #dormant: ReadonlySet<Feed> = new Set()
   /** The other feeds by place; undefined after a change. */
   #active: readonly Feed[] | undefined
 
+  /** The number of all feeds. */
   get size(): number {
-    return this.#feedByKey.size
+    return this.#feedByKey.size + this.#packed.size
   }
 
-  /** In the order of their places. */
+  /** The feeds that are not packed, in the order of their places. */
   get feeds(): readonly Feed[] {
     return this.#byPlace
   }
 
+  get packed(): Pick<PackedFeeds, 'size' | 'oldestDay' | 'countIn'> {
+    return this.#packed
+  }
+
   /** Finds a feed by its `feedKeyOf`; for a member's own keys that is its name. */
   find(key: string): Feed | undefined {
+    if (this.#packed.size > 0 && !this.#feedByKey.has(key)) this.#unpackAt(placeOf(key))
     return this.#feedByKey.get(key)
   }
 
   at(place: Place): Feed | undefined {
+    if (this.#packed.size > 0) this.#unpackAt(place)
     const feed = this.#byPlace[this.#indexOf(place)]
     return feed !== undefined && comparePlaces(feed.place, place) === 0 ? feed : undefined
   }
 
-  /** The feeds of shared keys that a member wrote, ascending by generation. */
+  /** The open feeds of shared keys that a member wrote, ascending by generation. */
   feedsOf(name: string): readonly Feed[] {
     return this.#sharedFeedsByName.get(name) ?? NO_FEEDS
   }
 
   /** The feeds of a range, in the order of their places. */
   feedsIn(range: PlaceRange, scope: Scope = 'all'): readonly Feed[] {
+    this.unpack(range)
+    return this.openIn(range, scope)
+  }
+
+  /** Those of them that are not packed. */
+  openIn(range: PlaceRange, scope: Scope): readonly Feed[] {
     const feeds = scope === 'all' || this.#dormant.size === 0 ? this.#byPlace : this.#activeFeeds()
     if (range.depth === 0) return feeds
     const firstAt = (high: number) => firstNotBefore(feeds, ({ place }) => place.high < high)
     return feeds.slice(firstAt(range.prefix), firstAt(endOf(range)))
+  }
+
+  /** All feeds of a range in no order, without opening any. */
+  summariesIn(range: PlaceRange, scope: Scope = 'all'): readonly FeedSummary[] {
+    const open = this.openIn(range, scope)
+    return this.#packed.size === 0 ? open : this.#packed.summariesIn(range).concat(open)
+  }
+
+  countIn(range: PlaceRange, scope: Scope = 'all'): number {
+    return this.openIn(range, scope).length + this.#packed.countIn(range)
+  }
+
+  /** Packs feeds that `PackedFeeds.fits`. Their objects are void from then on. */
+  pack(feeds: readonly Feed[]): void {
+    for (const feed of feeds) this.remove(feed)
+    if (feeds.length > 0) this.#packed.add(feeds)
+  }
+
+  /** Opens the packed feeds of a range. */
+  unpack(range: PlaceRange): void {
+    for (const packed of this.#packed.take(range)) {
+      const { base, gcVersion } = packed.replica
+      const feed = this.add(packed, Number.NEGATIVE_INFINITY)
+      feed.replica.catchUp({ upTo: base, gcFloor: gcVersion, islands: [] })
+      feed.emptyDay = packed.emptyDay
+    }
+  }
+
+  /** Opens the packed feeds of a member, so that `feedsOf` has them. */
+  unpackFeedsOf(name: string): void {
+    for (const range of this.#packed.rangesOf(name)) this.unpack(range)
   }
 
   /** Names the feeds that routine comparisons leave out. */
@@ -105,6 +151,11 @@ export class FeedIndex {
     feedsOfName.sort((one, other) => one.generation - other.generation)
     if (feedsOfName.length === 0) this.#sharedFeedsByName.delete(name)
     else this.#sharedFeedsByName.set(name, feedsOfName)
+  }
+
+  /** Opens the feed at a place with its neighbours: one by one, many lookups would be slow. */
+  #unpackAt(place: Place): void {
+    if (this.#packed.countIn(rangeAround(place, 8)) > 0) this.unpack(rangeAround(place, 2))
   }
 
   #activeFeeds(): readonly Feed[] {

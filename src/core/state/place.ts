@@ -39,6 +39,11 @@ export function sixteenthsOf({ depth, prefix }: PlaceRange): readonly PlaceRange
 
 const INDEXES = [...Array(16).keys()]
 
+/** The range of this depth that has a place. */
+export function rangeAround({ high }: Place, depth: number): PlaceRange {
+  return { depth, prefix: high - (high % 2 ** (32 - 4 * depth)) }
+}
+
 /** The upper 32 bits of the first place behind a range. */
 export function endOf({ depth, prefix }: PlaceRange): number {
   return prefix + 2 ** (32 - 4 * depth)

@@ -144,6 +144,20 @@ story('above 15,000 feeds, all members drop those that are empty the longest', (
   expect(feeds(cluster)).toEqual([14_001, 14_001, 14_001])
 })
 
+story(
+  'a newcomer fetches thousands of packed feeds, instead of getting them in packets',
+  ({ start }) => {
+    const cluster = start({ members: 2, seed: 569 })
+    for (const daysAgo of [1, 2]) sendEmptyFeeds(cluster, daysAgo)
+    cluster.run(seconds(30))
+    expect(cluster.stats('a').packedFeeds).toBe(2000)
+    cluster.start('late')
+    cluster.join('late', 'a')
+    cluster.run(500)
+    expect(feeds(cluster)).toEqual([2000, 2000, 2000])
+  },
+)
+
 /** Three members after thirty processes with an own key have left, and one that joins later. */
 function joinLate(cluster: Cluster): void {
   cluster.share('a', 'kv', 'x', '1')
