@@ -16,6 +16,7 @@ export const LONG: readonly string[] = [
   'test/stories/three-way-split.test.ts',
   'test/stories/state/converges.test.ts',
   'test/stories/state/disk.test.ts',
+  'test/stories/state/equal-halves.test.ts',
   'test/stories/state/full.test.ts',
   'test/stories/state/gone.test.ts',
   'test/stories/state/large-transfers.test.ts',

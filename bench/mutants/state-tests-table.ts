@@ -318,6 +318,38 @@ const rows: readonly Row[] = [
     find: 'found.pullMask | addDeltas',
     replace: 'addDeltas',
   },
+  {
+    name: 'tie-never-won',
+    defect: 'gives no half a majority',
+    aim: 'stories/state/equal-halves',
+    file: 'verdicts.ts',
+    find: "if (change === 'failed') breakTie(parts)",
+    replace: '',
+  },
+  {
+    name: 'tie-won-by-both',
+    defect: 'gives both halves a majority',
+    aim: 'stories/state/equal-halves',
+    file: 'replication/equal-halves.ts',
+    find: 'firstWrite(parts, counted.missing) < livingSince',
+    replace: 'livingSince > 0',
+  },
+  {
+    name: 'tie-won-alone',
+    defect: 'makes one member of two a majority',
+    aim: 'stories/state/equal-halves',
+    file: 'replication/equal-halves.ts',
+    find: 'counted.living.size < 2 || ',
+    replace: '',
+  },
+  {
+    name: 'age-unshown',
+    defect: 'cannot tell the age of members that never wrote',
+    aim: 'stories/state/equal-halves',
+    file: 'verdicts.ts',
+    find: "if (change === 'join') showAge(parts)",
+    replace: '',
+  },
 ]
 
 export const testedStateMutants: readonly Mutant[] = rows.map(

@@ -10,6 +10,7 @@ import { noteNameIsOurs, takeNamesakeLeave, takeNamesakeReport } from './namesak
 import { addObstacle } from './obstacles.ts'
 import { drop, log, notify, type Parts } from './parts.ts'
 import { wakeFeeds } from './replication/dormant-feeds.ts'
+import { breakTie, showAge } from './replication/equal-halves.ts'
 import { updateLeases } from './replication/leases.ts'
 import { expectSyncWith } from './replication/tasks.ts'
 import { dropOwnKeys } from './replication/unknown-members.ts'
@@ -343,6 +344,8 @@ function emitChange(
   const evidence = isCase ? [...known] : []
   notify(parts, { kind: 'member', change: shown, member: viewOf(member), rejoin, evidence })
   if (change !== 'update' && change !== 'suspect') updateLeases(parts, member.name)
+  if (change === 'join') showAge(parts)
+  if (change === 'failed') breakTie(parts)
 }
 
 /** Deletes the last records of a dead or left member, and emits the `forget` event. */

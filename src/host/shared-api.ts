@@ -24,7 +24,7 @@ export interface Codec<T> {
 
 /** How far to catch up with other members. */
 export interface SyncOptions {
-  /** How many other members to ask. Default `majority`: with this node, more than half of all. */
+  /** How many other members to ask. Default `majority`: enough to be one with this node. */
   readonly peers?: number | 'majority' | undefined
   /** Default 5000. */
   readonly timeoutMs?: number | undefined

@@ -4,7 +4,7 @@
 /** How a write is done. */
 export interface WriteOptions {
   /**
-   * Waits until so many members hold the write, this node included: a number, or more than half of all members
+   * Waits until so many members hold the write, this node included: a number, or a majority of all members
    * that hold state. Default: does not wait.
    */
   readonly acks?: number | 'majority' | undefined

@@ -13,8 +13,8 @@ import type { StateParts } from './state-parts.ts'
 import { expectSync, expectTask } from './tasks.ts'
 
 /** Returns the feed of own keys. Opens it if necessary, with the keys from disk. */
-export function openOwned(parts: StateParts): OwnFeed {
-  parts.state.owned ??= begin(parts, OWN_CHANNEL, firstGeneration(parts), keysToCarry(parts))
+export function openOwned(parts: StateParts, atMs = wallMs(parts)): OwnFeed {
+  parts.state.owned ??= begin(parts, OWN_CHANNEL, firstGeneration(parts, atMs), keysToCarry(parts))
   return parts.state.owned
 }
 
@@ -24,9 +24,9 @@ export function openShared(parts: StateParts): OwnFeed {
   return parts.state.shared
 }
 
-/** The generation of feeds that are opened now. */
-function firstGeneration(parts: StateParts): number {
-  return parts.state.disk?.generation ?? Math.max(1, Math.floor(wallMs(parts)))
+/** The generation of feeds that are opened at this wall time. */
+function firstGeneration(parts: StateParts, atMs = wallMs(parts)): number {
+  return parts.state.disk?.generation ?? Math.max(1, Math.floor(atMs))
 }
 
 /** Begins a feed with these writes. */

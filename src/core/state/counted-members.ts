@@ -113,6 +113,11 @@ export class CountedMembers {
     this.#otherNames = [...missing, ...placeholders]
   }
 
+  /** Makes exactly half of the members a majority. The other half must not do the same. */
+  winTie(): void {
+    if (2 * this.#living.size === this.#size) this.#size--
+  }
+
   /** Removes a failed member that will not return, as an operator says. */
   remove(name: string): void {
     if (this.removable.includes(name)) this.#size--

@@ -5,7 +5,7 @@ import type { Waiting } from '../waiting-api.ts'
 /** How many members must agree to a run. */
 export interface ClaimOptions extends Waiting {
   /**
-   * `majority`: more than half of the members, so that the smaller side of a partition runs nothing. A number: so many
+   * `majority`: more than half of the cluster size, so that at most one side of a partition runs it. A number: so many
    * members. Default: the members that can be reached.
    */
   readonly quorum?: number | 'majority' | undefined
@@ -39,7 +39,7 @@ export type OnceResult<T> =
 
 /**
  * Runs a job on one member, although all of them ask to run it. **In a partition each side runs it once**, since neither can
- * ask the other. With `quorum: 'majority'` only a side with more than half of the members runs it.
+ * ask the other. With `quorum: 'majority'` only a side with a majority runs it.
  *
  * The key names the job and the time it is for, such as `report 2026-12-22`. Three members remember who took it, and pass
  * that on when they leave. If all three fail within a second or two, the key is free again.
@@ -51,7 +51,7 @@ export type OnceResult<T> =
 export interface NodeOnce {
   /**
    * Runs a job if no other member has taken the key. In a partition each side runs it, or with `quorum: 'majority'` only
-   * the side with more than half of the members. If this process fails during the run, the key is free again. A job that
+   * the side with a majority. If this process fails during the run, the key is free again. A job that
    * throws has run: the call rejects, and the key stays taken. Rejects with `HEARSAY_TIMEOUT` if this node has not joined
    * within `timeoutMs` (10 seconds).
    * @example

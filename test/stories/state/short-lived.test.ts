@@ -38,7 +38,12 @@ function goToDay(cluster: Cluster, day: number): void {
   cluster.run(minutes(12))
 }
 
-const feeds = (cluster: Cluster) => cluster.living().map((id) => cluster.stats(id).streams)
+/** The number of feeds of shared keys at each member. */
+const feeds = (cluster: Cluster) =>
+  cluster.living().map((id) => {
+    const { state } = cluster.population.member(id).process.machine
+    return state.stats().streams - state.nodes().length
+  })
 const pulls = (cluster: Cluster) =>
   cluster.living().map((id) => cluster.counter(id, 'state_pulls_total'))
 

@@ -1,0 +1,125 @@
+// Exactly half of the members fail: after a blue-green deployment, or in a partition. At most one half
+// has the majority.
+
+import { expect } from 'vitest'
+import type { Cluster } from '../../../src/sim/index.ts'
+import { minutes, seconds, story } from '../story.ts'
+
+const cohort = (colour: string) => [1, 2, 3].map((at) => `${colour}${at}`)
+const [BLUE, GREEN, RED] = [cohort('blue'), cohort('green'), cohort('red')]
+
+/** Starts members at the same moment. Each of them writes. */
+function add(cluster: Cluster, ids: readonly string[], { writes = true } = {}): void {
+  const [seed = ''] = cluster.living()
+  for (const id of ids) cluster.start(id)
+  for (const id of ids) cluster.join(id, seed)
+  cluster.run(seconds(5))
+  for (const id of writes ? ids : []) cluster.share(id, 'kv', id, '1')
+  cluster.run(seconds(5))
+}
+
+function kill(cluster: Cluster, ids: readonly string[]): void {
+  for (const id of ids) cluster.crash(id, 'silent')
+  cluster.run(minutes(1))
+}
+
+/** The living members at which `sync()` reaches a majority. */
+function withMajority(cluster: Cluster): readonly string[] {
+  const sync = { kind: 'state-sync', peers: 'majority', timeoutMs: 2000 } as const
+  const asked = cluster.living().map((id) => ({ id, command: cluster.command(id, sync) }))
+  cluster.run(seconds(3))
+  return asked.flatMap(({ id, command: { outcome } }) =>
+    outcome?.kind === 'synced' && outcome.synced >= outcome.needed ? [id] : [],
+  )
+}
+
+/** Lets one member write, and two minutes pass. */
+function age(cluster: Cluster): Cluster {
+  cluster.share('blue2', 'kv', 'x', '1')
+  cluster.run(minutes(2))
+  return cluster
+}
+
+story('the new members have a majority when all old ones are killed at once', ({ start }) => {
+  const cluster = age(start({ members: BLUE, seed: 581 }))
+  add(cluster, GREEN)
+  kill(cluster, BLUE)
+  expect(withMajority(cluster)).toEqual(GREEN)
+  const op = { lattice: 'register', kind: 'delete' } as const
+  const acks = { needed: 'majority', timeoutMs: 2000 } as const
+  const write = cluster.command('green1', { kind: 'state-put', map: 'kv', key: 'x', op, acks })
+  cluster.run(seconds(1))
+  // All three are needed: only one of them may hold what four of six had acknowledged.
+  expect(write.outcome).toEqual({ kind: 'acknowledged', acked: 3, needed: 3 })
+})
+
+story(
+  'the same holds for the next deployment, although its old members never wrote',
+  ({ start }) => {
+    const cluster = age(start({ members: BLUE, seed: 582 }))
+    add(cluster, GREEN, { writes: false })
+    kill(cluster, BLUE)
+    add(cluster, RED)
+    kill(cluster, GREEN)
+    expect(withMajority(cluster)).toEqual(RED)
+  },
+)
+
+story('the old members stop counting after stateEvictAfterMs', ({ start }) => {
+  const options = { stateEvictAfterMs: minutes(3) }
+  const cluster = age(start({ members: BLUE, seed: 583, options }))
+  add(cluster, GREEN)
+  kill(cluster, BLUE)
+  cluster.unshare('green1', 'kv', 'x')
+  cluster.run(minutes(4))
+  for (const id of GREEN) expect(cluster.stats(id)).toMatchObject({ gone: 0, tombstones: 0 })
+})
+
+story('a member that replaces one of the new ones has the majority as well', ({ start }) => {
+  const cluster = age(start({ members: BLUE, seed: 584 }))
+  add(cluster, GREEN)
+  kill(cluster, BLUE)
+  kill(cluster, ['green3'])
+  add(cluster, ['green4'])
+  expect(withMajority(cluster)).toEqual(['green1', 'green2', 'green4'])
+})
+
+for (const [side, winners] of [
+  [GREEN, GREEN],
+  [
+    ['blue1', 'green1', 'green2'],
+    ['blue1', 'green1', 'green2'],
+  ],
+  [
+    ['blue2', 'green1', 'green2'],
+    ['blue1', 'blue3', 'green3'],
+  ],
+  [
+    ['green1', 'green2'],
+    ['blue1', 'blue2', 'blue3', 'green3'],
+  ],
+] as const) {
+  story(`if ${side.join(', ')} are cut off, only one side has a majority`, ({ start }) => {
+    const cluster = age(start({ members: ['blue2'], seed: 585 }))
+    for (const ids of [['blue1'], ['blue3'], GREEN]) add(cluster, ids)
+    cluster.partition(side)
+    cluster.run(minutes(1))
+    expect(withMajority(cluster).toSorted()).toEqual(winners)
+  })
+}
+
+story('members that started together need more than half', ({ start }) => {
+  const cluster = start({ members: 4, seed: 586 })
+  for (const id of cluster.living()) cluster.share(id, 'kv', id, '1')
+  cluster.run(seconds(5))
+  cluster.partition(['a', 'b'])
+  cluster.run(minutes(1))
+  expect(withMajority(cluster)).toEqual([])
+})
+
+story('one newer member of two is no majority', ({ start }) => {
+  const cluster = age(start({ members: ['blue2'], seed: 587 }))
+  add(cluster, ['green1'])
+  kill(cluster, ['blue2'])
+  expect(withMajority(cluster)).toEqual([])
+})
