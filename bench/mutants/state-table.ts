@@ -384,7 +384,7 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'state/counted-members.ts',
-        find: 'const isLargerSide = 2 * living > this.#size',
+        find: 'const isLargerSide = 2 * living > Math.min(this.#size, this.#lastingSize)',
         replace: 'const isLargerSide = living > 0',
       },
     ],

@@ -323,7 +323,7 @@ const rows: readonly Row[] = [
     defect: 'gives no half a majority',
     aim: 'stories/state/equal-halves',
     file: 'verdicts.ts',
-    find: "if (change === 'failed') breakTie(parts)",
+    find: "if (change === 'failed') breakTie(parts, member)",
     replace: '',
   },
   {
@@ -349,6 +349,30 @@ const rows: readonly Row[] = [
     file: 'verdicts.ts',
     find: "if (change === 'join') showAge(parts)",
     replace: '',
+  },
+  {
+    name: 'workers-count-for-ever',
+    defect: 'lets a burst of killed workers block the others for ever',
+    aim: 'stories/state/equal-halves',
+    file: 'replication/member-changes.ts',
+    find: 'SHORT_LIFE_MS = 600_000',
+    replace: 'SHORT_LIFE_MS = 0',
+  },
+  {
+    name: 'all-short-lived',
+    defect: 'takes all newer members for short-lived',
+    aim: 'stories/state/equal-halves',
+    file: 'replication/member-changes.ts',
+    find: 'SHORT_LIFE_MS = 600_000',
+    replace: 'SHORT_LIFE_MS = 6e9',
+  },
+  {
+    name: 'tie-in-passing',
+    defect: 'keeps a tie that existed only between two reports of failures',
+    aim: 'stories/state/equal-halves',
+    file: 'state/counted-members.ts',
+    find: 'if (heardMs > this.#tieMs) return',
+    replace: 'if (heardMs > -1e99) return',
   },
 ]
 

@@ -345,7 +345,7 @@ function emitChange(
   notify(parts, { kind: 'member', change: shown, member: viewOf(member), rejoin, evidence })
   if (change !== 'update' && change !== 'suspect') updateLeases(parts, member.name)
   if (change === 'join') showAge(parts)
-  if (change === 'failed') breakTie(parts)
+  if (change === 'failed') breakTie(parts, member)
 }
 
 /** Deletes the last records of a dead or left member, and emits the `forget` event. */

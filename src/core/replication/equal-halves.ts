@@ -3,22 +3,22 @@
 // needs no operator, and two sides of a partition still never both win. Generations say who wrote first.
 
 import { wallMs } from '../parts.ts'
+import type { Member } from '../swim/member.ts'
 import { updateCounted } from './counted-members.ts'
 import { openOwned } from './generations.ts'
+import { NEWER_MS } from './member-changes.ts'
 import { isSharing, partnerTest } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 
-/** Members that join later than this after our start are newer than this node. */
-const NEWER_MS = 60_000
-
 /** After a failure: lowers the cluster size by one if exactly the newer half is left. */
-export function breakTie(parts: StateParts): void {
+export function breakTie(parts: StateParts, failed: Member): void {
   const { counted } = parts.state
+  if (failed.hearsay) counted.checkTie(failed.seenMs ?? failed.metMs)
   // One member is never a majority of two: its writes would have no copy.
   if (counted.living.size < 2 || 2 * counted.living.size !== counted.size) return
   updateCounted(parts)
   const livingSince = Math.min(startedAt(parts), firstWrite(parts, counted.living))
-  if (firstWrite(parts, counted.missing) < livingSince) counted.winTie()
+  if (firstWrite(parts, counted.missing) < livingSince) counted.winTie(parts.now)
 }
 
 /** After a join: opens an empty feed if half of the members are newer, to show them the age of this node. */

@@ -2,7 +2,7 @@
 // alive at the same time. A leave or a removal lowers it at once. Failures lower it after a while,
 // and only where most members are alive, so that two sides of a partition never both have a
 // majority. A new member replaces a failed one: after a deployment with new names, majorities work
-// at once.
+// at once. Short-lived members do not decide where most members are.
 
 export interface FailedMember {
   readonly name: string
@@ -18,6 +18,11 @@ export class CountedMembers {
   /** Names for missing members that `#gone` lacks: new failures, reported names, placeholders. */
   #otherNames: readonly string[] = []
   #size = 1
+  /** The same without short-lived members, and until when living members count as such. */
+  #lastingSize = 1
+  readonly #shortLivedUntilMs = new Map<string, number>()
+  /** When half of the members became a majority, while some are still missing. */
+  #tieMs = Number.NEGATIVE_INFINITY
   /** Since when fewer members than `size` are alive. */
   #fewerMs = Number.POSITIVE_INFINITY
 
@@ -35,7 +40,7 @@ export class CountedMembers {
     const living = this.#living.size
     if (living >= this.#size) return living
     // The smaller side of a partition cannot know that the others are gone.
-    const isLargerSide = 2 * living > this.#size
+    const isLargerSide = 2 * living > Math.min(this.#size, this.#lastingSize)
     return isLargerSide && nowMs - this.#fewerMs >= keepMs ? living : this.#size
   }
 
@@ -60,8 +65,10 @@ export class CountedMembers {
     return this.#living.size >= this.#size
   }
 
-  /** Adds a living member. */
-  join(name: string): void {
+  /** Adds a living member. If it fails before `shortLivedUntilMs`, it was short-lived. */
+  join(name: string, shortLivedUntilMs?: number): void {
+    if (this.#living.has(name)) return
+    if (shortLivedUntilMs !== undefined) this.#shortLivedUntilMs.set(name, shortLivedUntilMs)
     this.#living.add(name)
     this.#size = Math.max(this.#size, this.#living.size)
     if (this.isComplete) this.#fewerMs = Number.POSITIVE_INFINITY
@@ -101,21 +108,37 @@ export class CountedMembers {
   }
 
   #age(nowMs: number, keepMs: number): void {
+    for (const [name, untilMs] of this.#shortLivedUntilMs) {
+      if (nowMs >= untilMs || !this.#living.has(name)) this.#shortLivedUntilMs.delete(name)
+    }
+    const lasting = Math.max(this.#lastingSize, this.#living.size - this.#shortLivedUntilMs.size)
     this.#size = this.sizeAt(nowMs, keepMs)
+    this.#lastingSize = Math.min(this.#size, lasting)
+    if (this.isComplete) this.#tieMs = Number.NEGATIVE_INFINITY
     this.#fewerMs = this.isComplete ? Number.POSITIVE_INFINITY : Math.min(this.#fewerMs, nowMs)
   }
 
   /** Raises the size to that of another member: a node that has just started cannot know it. */
   raise(size: number, missing: readonly string[] = []): void {
     this.#size = Math.max(this.#size, size)
+    this.#lastingSize = Math.max(this.#lastingSize, size)
     const length = Math.min(this.#size - 1, PLACEHOLDERS_MAX)
     const placeholders = Array.from({ length }, (_, at) => `unknown-${at + 1}`)
     this.#otherNames = [...missing, ...placeholders]
   }
 
   /** Makes exactly half of the members a majority. The other half must not do the same. */
-  winTie(): void {
-    if (2 * this.#living.size === this.#size) this.#size--
+  winTie(nowMs: number): void {
+    if (2 * this.#living.size !== this.#size) return
+    this.#size--
+    this.#tieMs = nowMs
+  }
+
+  /** Undoes `winTie` if a member has failed that was last heard before it: there never was a tie. */
+  checkTie(heardMs: number): void {
+    if (heardMs > this.#tieMs) return
+    this.raise(this.#size + 1, this.#otherNames)
+    this.#tieMs = Number.NEGATIVE_INFINITY
   }
 
   /** Removes a failed member that will not return, as an operator says. */

@@ -1,5 +1,5 @@
-// Exactly half of the members fail: after a blue-green deployment, or in a partition. At most one half
-// has the majority.
+// Half of the members or more fail: after a blue-green deployment, a burst of workers, or in a partition.
+// At most one side has the majority.
 
 import { expect } from 'vitest'
 import type { Cluster } from '../../../src/sim/index.ts'
@@ -108,6 +108,14 @@ for (const [side, winners] of [
   })
 }
 
+story('a side that is half only until the last failure is found counts all others', ({ start }) => {
+  const cluster = age(start({ members: BLUE, seed: 589 }))
+  add(cluster, GREEN)
+  cluster.partition(['green1', 'green2'], ['green3'])
+  cluster.run(minutes(1))
+  for (const id of GREEN) expect(cluster.stats(id).gone).toBe(id === 'green3' ? 5 : 4)
+})
+
 story('members that started together need more than half', ({ start }) => {
   const cluster = start({ members: 4, seed: 586 })
   for (const id of cluster.living()) cluster.share(id, 'kv', id, '1')
@@ -123,3 +131,22 @@ story('one newer member of two is no majority', ({ start }) => {
   kill(cluster, ['blue2'])
   expect(withMajority(cluster)).toEqual([])
 })
+
+for (const [lifeMs, winners, tombstones] of [
+  [seconds(5), BLUE, 0],
+  [minutes(11), [], 1],
+] as const) {
+  const result = winners.length > 0 ? 'stop counting after stateEvictAfterMs' : 'go on counting'
+  story(`six members that were killed after ${lifeMs / 1000} s ${result}`, ({ start }) => {
+    const options = { stateEvictAfterMs: minutes(3) }
+    const cluster = age(start({ members: BLUE, seed: 588, options }))
+    add(cluster, [...GREEN, ...RED])
+    cluster.run(lifeMs)
+    kill(cluster, [...GREEN, ...RED])
+    expect(withMajority(cluster)).toEqual([])
+    cluster.unshare('blue1', 'kv', 'x')
+    cluster.run(minutes(4))
+    expect(withMajority(cluster)).toEqual(winners)
+    expect(cluster.stats('blue1').tombstones).toBe(tombstones)
+  })
+}
