@@ -3,7 +3,15 @@
 
 import { notifyAccused, sendIncarnation } from './accused.ts'
 import type { Address } from './base/address.ts'
-import { addressOf, askClaimant, askHolder, checkOf, release, vacate } from './claims.ts'
+import {
+  addressOf,
+  askClaimant,
+  askHolder,
+  checkOf,
+  forgetCheck,
+  release,
+  vacate,
+} from './claims.ts'
 import { memberJoined } from './event-clock.ts'
 import type { Evidence, MemberView, Status } from './io.ts'
 import { noteNameIsOurs, takeNamesakeLeave, takeNamesakeReport } from './namesakes.ts'
@@ -88,6 +96,9 @@ function applyByKind(parts: Parts, verdict: Verdict, about: string, origin: Orig
 function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   const { member, before } = verdict
   noteMove(parts, verdict)
+  // The holder of a free name has returned, so the next claim needs a new check.
+  const check = before === 'dead' || before === 'left' ? checkOf(parts, member) : undefined
+  if (check?.isVacant === true) forgetCheck(parts, check.seqNo)
   if (origin.quiet !== true) {
     const urgency = before === 'suspect' ? 'urgent' : 'calm'
     queueRumor(parts, member.name, encodeMessage(aliveMessage(member)), { urgency })
