@@ -49,6 +49,10 @@ function nearestWord(
   if (code === 'commander.excessArguments') return longDash(argv) ?? nearestSubcommand(argv)
   if (code !== 'commander.unknownOption') return undefined
   if (row === undefined) return misplacedFlag(first, argv[1])
+  // A group does not know the flags of its commands, so a misspelt command looks like a wrong flag.
+  const isMisspelt = row.name === first && /^[a-z]/.test(argv[1] ?? '')
+  const command = isMisspelt ? nearestSubcommand(argv) : undefined
+  if (command !== undefined) return command
   const flags = [...row.flags, ...commonFlagsOf(row)]
   const known = flags.flatMap((flag) => longNames(flag.flags))
   const wrong = argv.find((word) => word.startsWith('-') && !known.includes(flagPart(word)))

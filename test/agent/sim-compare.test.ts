@@ -67,6 +67,7 @@ test('an interrupted comparison prints the completed results', async () => {
 
 test.each([
   ['sim compar', 'no such command: sim compar; did you mean sim compare?'],
+  ['kv del old --addr a', 'no such command: kv del; hearsay kv has the commands'],
   ['sim whatever', 'no such command: sim whatever; hearsay sim has the commands compare'],
   ['sim --nodes 5 compare', 'flags belong after the command: hearsay sim compare --nodes'],
   ['sim compare --protocol push', "unknown option '--protocol'"],
