@@ -50,7 +50,9 @@ story('a key stays deleted for a returning member, although all others are new',
 })
 
 story('members acknowledge the packed feed of a member that returns', ({ start }) => {
-  const cluster = start({ members: 3, seed: 572, options: OPTIONS })
+  const cluster = start({ members: 8, seed: 572, options: OPTIONS })
+  // With so many feeds, comparisons name none of them.
+  for (const id of 'abdefgh') cluster.set(id, 'role', 'worker')
   cluster.share('c', 'jobs', 'one', 'running')
   cluster.unshare('c', 'jobs', 'one')
   cluster.run(seconds(30))
