@@ -43,7 +43,7 @@ export function applyChecked(
   }
   if (isExpiredFeed(parts, delta)) return false
   const safe = withDeletions(parts, withTrustedRange(parts, delta))
-  if (state.store.lacksRoomFor(safe, 'write')) makeRoom(parts)
+  if (state.slots.unsettled.size > 0 && state.store.lacksRoomFor(safe, 'write')) makeRoom(parts)
   const admission = state.store.admit(safe, parts.now, roomFor)
   if (admission.kind === 'outdated') drop(parts, 'state_outdated')
   if (admission.kind === 'full') logShortage(parts, delta.name, admission.what)

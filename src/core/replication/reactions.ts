@@ -9,7 +9,7 @@ import type { OwnFeed } from '../state/own-feed.ts'
 import type { RowChange, SlotRow } from '../state/slots.ts'
 import type { Change } from '../state/store.ts'
 import type { SharedChange } from '../state-io.ts'
-import type { Delta } from '../wire/state-parts.ts'
+import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import { measureWrite } from './lag.ts'
 import { bindLease, endOldLeases } from './leases.ts'
 import type { StateParts } from './state-parts.ts'
@@ -36,9 +36,10 @@ export function react(parts: StateParts, change: Change): void {
 
 /** Reacts to a delta of another member. */
 export function reactToDelta(parts: StateParts, change: Change, { channel, entries }: Delta): void {
+  const { disk } = parts.state
   // Earlier releases withdraw slots. Readers see no change if this node never held them.
-  const withdrawn = entries.filter(({ kind }) => kind !== 'set')
-  if (channel === SHARED_CHANNEL) parts.state.disk?.copies.note(change.feed, withdrawn)
+  const isWithdrawn = ({ kind }: StateEntry) => kind !== 'set'
+  if (channel === SHARED_CHANNEL) disk?.copies.note(change.feed, entries.filter(isWithdrawn))
   react(parts, change)
   expectSync(parts)
 }
