@@ -75,7 +75,7 @@ export const livenessMutants: readonly Mutant[] = [
         replace: 'return',
       },
     ],
-    seed: 4,
+    seed: 5,
   },
   {
     name: 'goodbye-untold',

@@ -57,7 +57,7 @@ const safetyMutants: readonly Mutant[] = [
         replace: ': true',
       },
     ],
-    seed: 1,
+    seed: 6,
   },
   {
     name: 'left-name-moves-unasked',
@@ -70,7 +70,7 @@ const safetyMutants: readonly Mutant[] = [
         replace: ": holderSilent === true || isLongDead || member.status === 'left'",
       },
     ],
-    seed: 25,
+    seed: 105,
   },
   {
     name: 'dead-name-moves-at-once',
@@ -83,7 +83,7 @@ const safetyMutants: readonly Mutant[] = [
         replace: 'const isReclaimable = deadReclaimMs > 0',
       },
     ],
-    seed: 1,
+    seed: 8,
   },
   {
     name: 'own-death-accepted',
@@ -96,7 +96,7 @@ const safetyMutants: readonly Mutant[] = [
         replace: "if (member === this.#members.self && accusation.from === '') {",
       },
     ],
-    seed: 4,
+    seed: 5,
   },
   {
     name: 'refutes-too-low',
@@ -343,7 +343,7 @@ const safetyMutants: readonly Mutant[] = [
         replace: '(suspicion?.deadlineMs ?? 0) + Math.abs(parts.wallOffsetMs % 997))',
       },
     ],
-    seed: 7,
+    seed: 4,
   },
   {
     name: 'label-unchecked',
