@@ -31,6 +31,10 @@ test('a name is not free once its holder has returned in storm 443', () => {
   expect(runStorm(443, { state: true }).failure).toBeUndefined()
 })
 
+test('an answer to a ping does not count as gossip in storm 1878', () => {
+  expect(runStorm(1878, { state: true }).failure).toBeUndefined()
+})
+
 test('these storms contain writes, deletions, expiries and pulls', () => {
   for (const name of stateFaultNames) expect(counts[`fault ${name}`], name).toBeGreaterThan(0)
   for (const what of ['told set', 'told delete', 'told expire', 'state_chunks_sent_total']) {

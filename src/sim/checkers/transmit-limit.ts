@@ -18,6 +18,8 @@ interface Notes {
   /** Number of rows, with the observer's own. */
   rows: number
   rowsMost: number
+  /** The address and time of the last received packet. */
+  heard: string
   readonly addressByName: Map<string, AddressKey>
   readonly nameByAddress: Map<AddressKey, string>
   /** Copies of each message about a member since its row last changed. */
@@ -35,6 +37,7 @@ export class TransmitLimit implements Checker {
     codec: undefined,
     rows: 1,
     rowsMost: 1,
+    heard: '',
     addressByName: new Map(),
     nameByAddress: new Map(),
     copiesBySubject: new Map(),
@@ -46,11 +49,15 @@ export class TransmitLimit implements Checker {
     const notes = this.#notes.of(observation)
     if (observation.kind === 'started') open(notes, observation.config)
     if (observation.kind === 'transition') note(notes, observation)
+    if (observation.kind === 'heard') notes.heard = `${observation.from} ${observation.atMs}`
     if (observation.kind === 'command' && observation.command.kind === 'gossip') {
       count(notes.wantedByPayload, text(observation.command.payload))
     }
     if (observation.kind !== 'sent' || notes.codec === undefined) return undefined
     const { messages } = notes.codec.unpack(observation.bytes)
+    // The answer to a node whose name is held at another address may be a packet of its own.
+    const isReply = notes.heard === `${observation.to} ${observation.atMs}`
+    if (isReply && messages.length === 1 && messages[0]?.kind === 'alive') return undefined
     // Messages before an ack were added as an answer to the ping.
     const answered = messages.findLastIndex(({ kind }) => kind === 'ack')
     for (const message of messages.slice(answered + 1)) {
