@@ -157,7 +157,7 @@ export class Operations {
   /** What all members may read in the end; undefined if the model does not cover the key. */
   results(
     slot: string,
-    { isKnown, isForgotten }: { readonly isKnown: Sight; readonly isForgotten: Sight },
+    { isKnown, isForgotten, isComplete }: Record<'isKnown' | 'isForgotten' | 'isComplete', Sight>,
   ): readonly string[] | undefined {
     if (this.#mixed.has(slot)) return undefined
     const all = this.#operationsBySlot.get(slot) ?? []
@@ -174,7 +174,16 @@ export class Operations {
     // A write that a deletion had not seen counts as new once the deletion is forgotten.
     const isDeleted = latest === NOTHING && placeOf(slot).lattice === 'register'
     const anew = isDeleted ? left.map((one) => readingOf(slot, [one])) : []
-    return [...new Set([latest, readingOfAll(slot, lasting), ...anew])]
+    // A deletion is lost if its writer forgot it and then lost its state, before another member had it.
+    const isLost = ({ feed, version }: Operation) =>
+      isForgotten(feed, slot, version) && !isComplete(feed, slot, version)
+    const undeleted = known.filter((one) => {
+      const deletions = known.filter(({ replaced }) => replaced.has(one))
+      return !ended.has(one) || (deletions.length > 0 && deletions.every(isLost))
+    })
+    return [
+      ...new Set([latest, readingOfAll(slot, lasting), readingOfAll(slot, undeleted), ...anew]),
+    ]
   }
 
   /** The first counter whose merged slots differ from the sum of all additions. */

@@ -121,6 +121,7 @@ export class SharedOracle {
     const isKnown: Sight = (...write) =>
       views.some(({ everHeld }) => everHeld(...write)) ||
       (isForgotten(...write) && views.some(({ hasSeen }) => hasSeen(...write)))
+    const isComplete: Sight = (feed, _, version) => views.some((view) => view.base(feed) >= version)
     for (const slot of this.log.slots) {
       const [first, ...others] = living
       if (first === undefined) return undefined
@@ -131,7 +132,7 @@ export class SharedOracle {
         const what = `${textOf(slot)}: ${first.name} reads ${reads}, ${theirs}`
         return new FlawFound('divergence', what)
       }
-      const allowed = this.#operations.results(slot, { isKnown, isForgotten })
+      const allowed = this.#operations.results(slot, { isKnown, isForgotten, isComplete })
       if (allowed === undefined || allowed.includes(reads)) continue
       const what = `${textOf(slot)}: all read ${reads}, but ${allowed.join(' or ')} was written`
       return new FlawFound('lost', what)
