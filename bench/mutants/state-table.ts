@@ -277,8 +277,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/forgetting.ts',
-        find: 'return isPressed ? Math.max(now - PRESSED_MS, state.agreedMs) : state.agreedMs',
-        replace: 'return isPressed ? state.agreedMs : now - 1',
+        find: 'isPressed ? Math.max(now - PRESSED_MS, state.agreedMs) : state.agreedMs',
+        replace: 'isPressed ? state.agreedMs : now - 1',
       },
     ],
     seed: 202,
@@ -348,6 +348,20 @@ export const stateMutants: readonly Mutant[] = [
       },
     ],
     seed: 11,
+  },
+  {
+    name: 'named-but-unseen',
+    defect: 'forgets a deletion before the writes that it names have arrived',
+    aim: 'resurrection',
+    patches: [
+      {
+        file: 'replication/forgetting.ts',
+        find: '(feed?.replica.base ?? 0) < version',
+        replace: '(feed?.replica.base ?? 0) < -version',
+      },
+    ],
+    seed: 76225,
+    isRare: true,
   },
   {
     name: 'deletion-replaced',

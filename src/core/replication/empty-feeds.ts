@@ -21,7 +21,7 @@ import { isKnown } from './unknown-members.ts'
  * How long an empty feed or a gap stays. A member that returns later may bring deleted keys back, and
  * its writes that belong into a gap are refused.
  */
-const KEPT_DAYS = 30
+export const KEPT_DAYS = 30
 /** Above so many feeds of shared keys, the oldest empty ones go early. Own keys need the other room. */
 const SHARED_FEEDS_MAX = 15_000
 /** Time for the other members to drop the same feeds early. */

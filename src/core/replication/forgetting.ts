@@ -4,15 +4,16 @@
 
 import { equalBytes } from '../base/bytes.ts'
 import { log, wallMs } from '../parts.ts'
-import { DRIFT_MAX_MS } from '../state/clock.ts'
-import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
+import { DAY_MS, DRIFT_MAX_MS } from '../state/clock.ts'
+import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
+import { type LatticeKind, writesIn } from '../state/lattices/index.ts'
 import { isLedgerKey } from '../state/ledger.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { DELETED_KEYS_PRESSING } from '../wire/state-limits.ts'
 import { agree } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
-import { expireEmptyFeeds } from './empty-feeds.ts'
+import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
 import { keepMs } from './member-changes.ts'
 import { isSharing } from './partners.ts'
@@ -29,20 +30,22 @@ const PRESSED_MS = 60_000
 
 /** Forgets the next slice; true once nothing more can be forgotten now. */
 export function forgetSome(parts: StateParts): boolean {
-  const { state } = parts
+  const { state, now } = parts
   if (!isSharing(parts) || state.answeredPulls.size > 0) return true
   const earlier = earlierReleases(parts)
   if (earlier.length > 0) logMixed(parts, earlier)
   if (earlier.length > 0) return true
   state.hasLoggedMixed = false
   agree(parts)
-  const untilMs = horizonMs(parts)
+  const isPressed = state.slots.unsettled.size >= DELETED_KEYS_PRESSING || state.store.isCrowded
+  // Keys that have not changed since then may be forgotten.
+  const untilMs = isPressed ? Math.max(now - PRESSED_MS, state.agreedMs) : state.agreedMs
   let left = SLICE
   for (const [key, changedMs] of state.slots.unsettled) {
     if (changedMs > untilMs) break
     if (left-- === 0) return false
     state.slots.settle(key)
-    forgetNeedless(parts, key)
+    forgetNeedless(parts, key, isPressed)
   }
   cleanFeeds(parts, untilMs)
   expireEmptyFeeds(parts)
@@ -61,27 +64,30 @@ function logMixed(parts: StateParts, names: readonly string[]): void {
 /** Forgets all tombstones of shared keys at once, because there is no room for a write. */
 export function makeRoom(parts: StateParts): void {
   if (earlierReleases(parts).length > 0) return
-  for (const key of [...parts.state.slots.unsettled.keys()]) forgetNeedless(parts, key)
-}
-
-/** Keys that have not changed since then may be forgotten. */
-function horizonMs(parts: StateParts): number {
-  const { state, now } = parts
-  const isPressed = state.slots.unsettled.size >= DELETED_KEYS_PRESSING || state.store.isCrowded
-  return isPressed ? Math.max(now - PRESSED_MS, state.agreedMs) : state.agreedMs
+  for (const key of [...parts.state.slots.unsettled.keys()]) forgetNeedless(parts, key, true)
 }
 
 /** Forgets the slots of a key that no member needs, or leaves the key for later. */
-function forgetNeedless(parts: StateParts, key: string): void {
+function forgetNeedless(parts: StateParts, key: string, isPressed: boolean): void {
   const { store, slots } = parts.state
   const row = slots.find(key)
   if (row?.joined === undefined) return
   const needless = isOver(parts, row, row.joined) ? [...row.bytesByFeed.keys()] : coveredIn(row)
   const feeds = needless.flatMap((feedKey) => store.find(feedKey) ?? [])
   const hasJustExpired = feeds.length === 0 && row.rules.isTombstone(row.joined, wallMs(parts))
-  const mustWait = hasJustExpired || feeds.some((feed) => !canForget(parts, feed, key))
+  const isEarly = feeds.length > 0 && !isPressed && awaitsNamedWrite(parts, row.lattice, row.joined)
+  const mustWait = hasJustExpired || isEarly || feeds.some((feed) => !canForget(parts, feed, key))
   if (mustWait) slots.unsettle(key, parts.now)
   else if (feeds.length > 0) forgetSlots(parts, key, feeds)
+}
+
+/** Whether a write that a slot deletes may still arrive. It would count as new without that slot. */
+function awaitsNamedWrite(parts: StateParts, kind: LatticeKind, joined: Uint8Array): boolean {
+  return writesIn(kind, joined).some(({ name, generation, version }) => {
+    const feed = parts.state.store.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))
+    // The feed of an older run may have been dropped.
+    return (feed?.replica.base ?? 0) < version && generation > wallMs(parts) - KEPT_DAYS * DAY_MS
+  })
 }
 
 /** Above a gap, the order of writes is not known. */

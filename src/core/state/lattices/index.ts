@@ -15,8 +15,9 @@ import {
   type SlotOp,
   VALUE_BYTES_MAX,
 } from './lattice.ts'
-import { applyToMulti, multi, overwrittenIn } from './multi.ts'
+import { applyToMulti, multi, overwrittenIn, stateOf } from './multi.ts'
 import { applyToRegister, register } from './register.ts'
+import { tableOf } from './tables.ts'
 
 export type { CustomRules } from './custom.ts'
 export * from './lattice.ts'
@@ -69,6 +70,12 @@ export function applyOp(lattice: Lattice, op: SlotOp, context: SlotContext): App
 export function deletionsIn(kind: LatticeKind, bytes: Uint8Array): Uint8Array | undefined {
   if (kind === 'multi') return overwrittenIn(bytes)
   return kind === 'element' ? cancelledIn(bytes) : undefined
+}
+
+/** The latest write of each writer that a slot names. Only these two kinds name writes. */
+export function writesIn(kind: LatticeKind, bytes: Uint8Array) {
+  if (kind === 'multi') return stateOf(bytes).map((row) => ({ ...row, version: row.seen }))
+  return kind === 'element' ? tableOf(bytes).map((row) => ({ ...row, version: row.up })) : []
 }
 
 function valueBytesOf(op: SlotOp): number {

@@ -65,7 +65,8 @@ const form: Form<State> = {
   merge: (one, other) => mergeRows(one, other, later),
 }
 
-function stateOf(bytes: Uint8Array | undefined): State {
+/** The rows of a slot; none if it is missing or invalid. */
+export function stateOf(bytes: Uint8Array | undefined): State {
   return (bytes && form.decode(bytes)) ?? []
 }
 
