@@ -281,7 +281,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'isPressed ? state.agreedMs : now - 1',
       },
     ],
-    seed: 202,
+    seed: 1773,
   },
   {
     name: 'behind-unnoticed',
