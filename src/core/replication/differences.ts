@@ -136,9 +136,10 @@ export class Differences {
     const unlisted = new Set(isLarge ? store.openIn(range, scope) : store.feedsIn(range, scope))
     for (const record of item.records) {
       const feed = store.at(record.place)
-      if (feed !== undefined) unlisted.delete(feed)
-      if (feed !== undefined) this.#compareRecord(feed, record)
-      else if (!record.isFull) this.#want(digest.noRecord(record.place, false))
+      if (feed !== undefined) {
+        unlisted.delete(feed)
+        this.#compareRecord(feed, record)
+      } else if (!record.isFull) this.#want(digest.noRecord(record.place, false))
     }
     for (const feed of unlisted) {
       this.#differMask |= sixteenthBit(feed.place)

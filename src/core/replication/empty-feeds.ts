@@ -26,7 +26,7 @@ export const KEPT_DAYS = 30
 const SHARED_FEEDS_MAX = 15_000
 /** Time for the other members to drop the same feeds early. */
 const EARLY_MS = 600_000
-/** Feeds that are packed in one step: about 5 ms. */
+/** Most feeds that are packed in one step, so that pings do not wait. */
 const PACKED_AT_ONCE = 1000
 /** The version of hearsay's messages from which a delta may say since when its feed is empty. */
 const EMPTY_DAY_VERSION = 5

@@ -33,8 +33,10 @@ export function forgetSome(parts: StateParts): boolean {
   const { state, now } = parts
   if (!isSharing(parts) || state.answeredPulls.size > 0) return true
   const earlier = earlierReleases(parts)
-  if (earlier.length > 0) logMixed(parts, earlier)
-  if (earlier.length > 0) return true
+  if (earlier.length > 0) {
+    logMixed(parts, earlier)
+    return true
+  }
   state.hasLoggedMixed = false
   agree(parts)
   const isPressed = state.slots.unsettled.size >= DELETED_KEYS_PRESSING || state.store.isCrowded

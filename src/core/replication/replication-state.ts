@@ -72,7 +72,7 @@ export class ReplicationState {
   /** When shared keys expire, by `slotKey`, in wall clock time. */
   readonly slotEnds = new Timers<string>()
   readonly leases = new Leases()
-  /** What is on disk, with the option `dataDir`. */
+  /** Tracks which changes the disk holds; undefined without the option `dataDir`. */
   disk: DiskProgress | undefined
 
   // ---- writing

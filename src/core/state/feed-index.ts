@@ -73,7 +73,7 @@ export class FeedIndex {
     return this.openIn(range, scope)
   }
 
-  /** Those of them that are not packed. */
+  /** The feeds of a range that are not packed. */
   openIn(range: PlaceRange, scope: Scope): readonly Feed[] {
     const feeds = scope === 'all' || this.#dormant.size === 0 ? this.#byPlace : this.#activeFeeds()
     if (range.depth === 0) return feeds
@@ -91,7 +91,7 @@ export class FeedIndex {
     return this.openIn(range, scope).length + this.#packed.countIn(range)
   }
 
-  /** Packs feeds that `PackedFeeds.fits`. Their objects are void from then on. */
+  /** Packs feeds that `PackedFeeds.fits`. Callers must not use these objects afterwards. */
   pack(feeds: readonly Feed[]): void {
     for (const feed of feeds) this.remove(feed)
     if (feeds.length > 0) this.#packed.add(feeds)
