@@ -26,7 +26,7 @@ test.each([306, 665, 3990, 4971, 19966, 21179, 42999, 54737, 100502, 201807, 421
   (seed) => expect(proveSchedule(seed).flaw).toBeUndefined(),
 )
 
-test.each([55033, 76225, 3045740, 3059771, 3091665, 3157060, 3161097, 3181713])(
+test.each([55033, 76225, 94689, 138624, 3045740, 3059771, 3091665, 3157060, 3161097, 3181713])(
   'schedule %i, in which deletions were forgotten or a clock was corrected, holds',
   (seed) => expect(proveSchedule(seed).flaw).toBeUndefined(),
 )

@@ -40,6 +40,8 @@ export class Operations {
   readonly #operationsBySlot = new Map<string, Operation[]>()
   /** Slots in which a member has rewritten operations of others. */
   readonly #mixed = new Set<string>()
+  /** Writes to registers that may count as new, although they were deleted. */
+  readonly #late = new Set<Operation>()
   /** The sum of all additions to a counter, by slot. */
   readonly #sumBySlot = new Map<string, number>()
   /** The writes of this step, and the id of the last completed command. */
@@ -105,6 +107,17 @@ export class Operations {
     operations.push({ ...write, op, ended, replaced })
   }
 
+  /**
+   * A member has forgotten all slots of a key. A write to a register that neither it nor a member that it
+   * counts has seen is new to all of them when it arrives.
+   */
+  forgot(slot: string, hasAnySeen: Sight): void {
+    if (placeOf(slot).lattice !== 'register') return
+    for (const one of this.#operationsBySlot.get(slot) ?? []) {
+      if (!hasAnySeen(one.feed, slot, one.version)) this.#late.add(one)
+    }
+  }
+
   /** A new process run starts: writes that were not on disk are lost. */
   started({ name }: Member): void {
     this.#stampedByName.delete(name)
@@ -146,7 +159,8 @@ export class Operations {
       seen.some(({ feed, version }) => feed === one.feed && version > one.version)
     const least = seen.flatMap((one) => [...one.replaced])
     const most = [...seen, ...all.filter(isEarlier)].flatMap((one) => [...one.ended])
-    return [least, [...least, ...most]].map((ended) =>
+    const inTime = least.filter((one) => !this.#late.has(one))
+    return [least, [...least, ...most], inTime].map((ended) =>
       readingOfAll(
         slot,
         held.filter((one) => !ended.includes(one)),
@@ -173,7 +187,8 @@ export class Operations {
     const latest = readingOfAll(slot, left)
     // A write that a deletion had not seen counts as new once the deletion is forgotten.
     const isDeleted = latest === NOTHING && placeOf(slot).lattice === 'register'
-    const anew = isDeleted ? left.map((one) => readingOf(slot, [one])) : []
+    const late = known.filter((one) => this.#late.has(one))
+    const anew = isDeleted ? [...left, ...late].map((one) => readingOf(slot, [one])) : []
     // A deletion is lost if its writer forgot it and then lost its state, before another member had it.
     const isLost = ({ feed, version }: Operation) =>
       isForgotten(feed, slot, version) && !isComplete(feed, slot, version)

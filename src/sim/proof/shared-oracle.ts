@@ -65,6 +65,8 @@ export class SharedOracle {
       if (kind !== 'set') {
         view.forget(feed, key)
         this.log.forget(feed, key, version)
+        if (view.heldAt(key) === undefined)
+          this.#operations.forgot(key, this.#sightOfLiving(member))
         continue
       }
       view.hold(feed, key, { version, value })
@@ -72,6 +74,15 @@ export class SharedOracle {
       this.log.write(feed, key, { version, value })
       this.#operations.wrote({ slot: key, writer: node, feed, version, value })
     }
+  }
+
+  /** What a member has seen together with those that it considers alive. */
+  #sightOfLiving({ core }: Member): Sight {
+    return (...write) =>
+      [...this.#viewByMember].some(
+        ([{ name, isUp }, { hasSeen }]) =>
+          isUp && core.memberView(name)?.status === 'alive' && hasSeen(...write),
+      )
   }
 
   #reach(member: Member, { node, generation, base, gcFloor }: Replica): void {
@@ -85,7 +96,7 @@ export class SharedOracle {
     throw new FlawFound('regression', what)
   }
 
-  /** A slot may only be missing if a member has forgotten it. */
+  /** A slot may only be missing if a member has forgotten it, or if no running member holds it. */
   #judgeFeed(member: Member, feed: string): void {
     const view = this.viewOf(member)
     const base = view.base(feed)
