@@ -226,7 +226,8 @@ export class Runtime {
     return this.#end(undefined)
   }
 
-  async #announceLeave(timeoutMs: Millis): Promise<void> {
+  async #announceLeave(allowedMs: Millis): Promise<void> {
+    const timeoutMs = this.#hasNewsForJoin() ? await this.#finishJoin(allowedMs) : allowedMs
     this.#joining.stop()
     if (this.#closing === undefined) {
       // The core keeps its time limit. If it does not, this one ends the wait.
@@ -236,6 +237,25 @@ export class Runtime {
       await this.commands.outcome({ kind: 'leave', timeoutMs }, waiting).catch(() => {})
     }
     await this.close()
+  }
+
+  /** Whether this node has written shared values or sent events before its join has ended. */
+  #hasNewsForJoin(): boolean {
+    const { machine } = this.#parts
+    if (!this.#readiness.isJoining || this.#closing !== undefined) return false
+    return machine.state.stats().shared !== undefined || machine.queued().user > 0
+  }
+
+  /** Waits for the join for half of the time at most. Returns the time that is left. */
+  async #finishJoin(timeoutMs: Millis): Promise<Millis> {
+    const { clock } = this.#parts
+    const untilMs = clock.now() + timeoutMs
+    await this.ready({ timeoutMs: timeoutMs / 2 }).catch(() => {
+      const text =
+        'this node leaves before it has joined, so no other member has its writes and events; check the option join'
+      if (this.#closing === undefined) this.#logger.warn({ why: this.#joining.lateText }, text)
+    })
+    return Math.max(0, Math.floor(untilMs - clock.now()))
   }
 
   /** Lets the application pass on what belongs to the keys that it owned. */

@@ -1,7 +1,7 @@
 // Writes that wait until others hold them, and reads that catch up first, between whole nodes over
 // a virtual network: whole, cut in two, and losing packets.
 
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { Random } from '../../src/core/index.ts'
 import { codecs } from '../../src/index.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
@@ -263,6 +263,41 @@ describe('a node that is still joining', () => {
     }
     expect(held(cluster).length).toBeGreaterThanOrEqual(3)
     expect(map(cluster, 'n4').get('k')).toBe(2)
+  })
+
+  test('passes on its writes before it leaves', async () => {
+    await using cluster = await simCluster({ nodes: 3, seed: 84 })
+    const job = cluster.start('job')
+    await job.state.counter('done').add(1)
+    await settled(cluster, job.leave())
+    expect(cluster.node('n1').state.counter('done').value).toBe(1)
+  })
+
+  test('passes on its events before it leaves', async () => {
+    await using cluster = await simCluster({ nodes: 3, seed: 85 })
+    const heard: string[] = []
+    cluster.node('n1').on('user', ({ name }) => void heard.push(name))
+    const job = cluster.start('job')
+    await job.broadcast('done')
+    await settled(cluster, job.leave())
+    await cluster.run(2000)
+    expect(heard).toEqual(['done'])
+  })
+
+  test('leaves in time, and logs that its writes are lost, if its seeds do not answer', async () => {
+    await using cluster = await simCluster({ nodes: 3, seed: 86 })
+    const warn = vi.fn()
+    const job = cluster.start('job', { logger: { debug() {}, info() {}, warn, error() {} } })
+    cluster.partition(['job'])
+    await job.state.counter('done').add(1)
+    const left = vi.fn()
+    void job.leave({ timeoutMs: 1000 }).then(left)
+    await cluster.run(1000)
+    expect(left).toHaveBeenCalled()
+    expect(warn).toHaveBeenCalledWith(
+      expect.anything(),
+      expect.stringContaining('before it has joined'),
+    )
   })
 
   test('has no majority while its seeds do not answer', async () => {
