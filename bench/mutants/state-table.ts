@@ -236,8 +236,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'state/lattices/element.ts',
-        find: 'return table.some(({ up, down }) => up > down)',
-        replace: 'return table.every(({ up, down }) => up > down) && table.length > 0',
+        find: 'return table.some(isAdd)',
+        replace: 'return table.every(isAdd) && table.length > 0',
       },
     ],
     seed: 6,

@@ -11,27 +11,40 @@ const LIVING = ['a', 'b', 'c']
 const DAY_MS = 86_400_000
 const IDLE_SECONDS = 600
 
-type Ending = 'leave' | 'crash'
+interface Plan {
+  readonly names: number
+  readonly ending: 'leave' | 'crash'
+  /** Whether each name also adds to one counter, and adds one element to a set. */
+  readonly adds?: boolean
+}
 
 /** Measures the living alone, and after names that end in each way. */
 export async function measureShortLived(): Promise<void> {
   // These cores keep the compiled code in memory, so that it does not count.
   const spare: Core[] = []
   play(spare, { names: 10, ending: 'leave' })
-  await measure(0, 'leave')
-  for (const ending of ['leave', 'crash'] as const) await measure(NAMES, ending)
+  await measure({ names: 0, ending: 'leave' })
+  for (const ending of ['leave', 'crash'] as const) await measure({ names: NAMES, ending })
+  await measure({ names: NAMES, ending: 'leave', adds: true })
   spare.length = 0
 }
 
-async function measure(names: number, ending: Ending): Promise<void> {
-  progress(`${names} names that ${ending}`)
+async function measure(plan: Plan): Promise<void> {
+  progress(`${plan.names} names that ${plan.ending}`)
   const cores: Core[] = []
-  const figures = play(cores, { names, ending })
+  const figures = play(cores, plan)
   // The simulator is garbage by now. The memory of the cores is what their release frees.
   const withCores = await usedBytes()
   cores.length = 0
   const kilobytes = Math.round((withCores - (await usedBytes())) / LIVING.length / 1000)
-  report('short_lived', { names, ending, ...figures, kb_per_node: kilobytes })
+  const { names, ending, adds } = plan
+  report('short_lived', {
+    names,
+    ending,
+    adds: adds ? 'yes' : 'no',
+    ...figures,
+    kb_per_node: kilobytes,
+  })
 }
 
 async function usedBytes(): Promise<number> {
@@ -42,7 +55,7 @@ async function usedBytes(): Promise<number> {
 }
 
 /** Adds the cores of the living to `cores`. */
-function play(cores: Core[], plan: { names: number; ending: Ending }) {
+function play(cores: Core[], plan: Plan) {
   const cluster = new Cluster({
     seed: 3,
     toldMax: 0,
@@ -56,7 +69,7 @@ function play(cores: Core[], plan: { names: number; ending: Ending }) {
   cluster.form(LIVING)
   cluster.settle()
   for (const id of LIVING) write(cluster, id)
-  for (let at = 0; at < plan.names; at++) visit(cluster, `worker-${at}`, plan.ending)
+  for (let at = 0; at < plan.names; at++) visit(cluster, `worker-${at}`, plan)
   cluster.run(2 * IDLE_SECONDS * 1000)
   // This member has never known the names.
   cluster.start('late')
@@ -83,11 +96,15 @@ function write(cluster: Cluster, id: string): void {
   cluster.share(id, 'jobs', id, 'running')
 }
 
-function visit(cluster: Cluster, id: string, ending: Ending): void {
+function visit(cluster: Cluster, id: string, { ending, adds = false }: Plan): void {
   cluster.start(id)
   cluster.join(id, 'a')
   cluster.run(1000)
   write(cluster, id)
+  if (adds) {
+    cluster.put(id, 'done', '', { lattice: 'counter', kind: 'add', by: 1 })
+    cluster.put(id, 'regions', 'north', { lattice: 'element', kind: 'add' })
+  }
   cluster.run(1000)
   cluster.unshare(id, 'jobs', id)
   if (ending === 'leave') cluster.leave(id)

@@ -77,7 +77,7 @@ export const stateGroups: readonly MetricGroup[] = [
     words: {
       ...figuresOf('deletion'),
       state_withdrawals_total:
-        'Superseded writes of this member to shared keys that it has deleted.',
+        'Slots of shared keys that this member has forgotten: deleted, overwritten or compacted.',
       state_generations_total:
         'Generations of feeds that this member has started, the first included.',
       state_adoptions_total: OVER,

@@ -5,6 +5,7 @@
 import { equalBytes } from '../base/bytes.ts'
 import { log, wallMs } from '../parts.ts'
 import { DAY_MS, DRIFT_MAX_MS } from '../state/clock.ts'
+import { coveredBy, isCompactable } from '../state/compaction.ts'
 import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { type LatticeKind, writesIn } from '../state/lattices/index.ts'
@@ -38,6 +39,11 @@ export function forgetSome(parts: StateParts): boolean {
     return true
   }
   state.hasLoggedMixed = false
+  const [compacted] = state.newlyCompacted
+  if (compacted !== undefined) {
+    forgetCompacted(parts, compacted)
+    return false
+  }
   agree(parts)
   const isPressed = state.slots.unsettled.size >= DELETED_KEYS_PRESSING || state.store.isCrowded
   // Keys that have not changed since then may be forgotten.
@@ -134,6 +140,19 @@ export function coveringCandidates({ bytesByFeed, joined }: SlotRow, count = 0) 
       rank(theirs) - rank(bytes) || theirs.length - bytes.length || (other > key ? 1 : -1),
   )
   return sorted.slice(0, Math.max(count, CANDIDATES))
+}
+
+/** Forgets the slots that a compacted feed covers. This needs no agreement, which busy keys never reach. */
+function forgetCompacted(parts: StateParts, compacted: Feed): void {
+  const { store, slots, newlyCompacted } = parts.state
+  newlyCompacted.delete(compacted)
+  for (const { key, value } of [...compacted.replica.entries]) {
+    const row = slots.find(key)
+    if (row === undefined || !isCompactable(row.lattice)) continue
+    const feeds = coveredBy(value, row.bytesByFeed).flatMap((one) => store.find(one) ?? [])
+    const needless = feeds.filter((feed) => canForget(parts, feed, key))
+    if (needless.length > 0) forgetSlots(parts, key, needless)
+  }
 }
 
 /** Forgets the slots of a key in these feeds, in one step for readers. */

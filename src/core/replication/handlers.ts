@@ -8,6 +8,7 @@ import { compareWith, receiveSync } from './anti-entropy.ts'
 import { beatTick, receiveBeats } from './beats.ts'
 import { catchUpTick, noteAnswer } from './catching-up.ts'
 import { checkClock, receiveContent, sendContent } from './checksums.ts'
+import { compactFeeds } from './compacting.ts'
 import { informNewcomers, receiveMissing, updateCounted } from './counted-members.ts'
 import { updateDormant } from './dormant-feeds.ts'
 import { retryEarlyFeeds } from './early-feeds.ts'
@@ -51,6 +52,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void
     updateCounted(parts)
     informNewcomers(parts)
     const isDone = forgetSome(parts)
+    if (isDone && isSharing(parts)) compactFeeds(parts)
     updateDormant(parts)
     if (parts.state.store.size === 0) return
     expectTask(parts, 'forget', parts.now + (isDone ? FORGET_EVERY_MS : NEXT_SLICE_MS))

@@ -3,6 +3,7 @@
 // disk-records.ts encodes the noted changes once, at the end of each step.
 
 import { notify, wallMs } from '../parts.ts'
+import { isCompacted } from '../state/compaction.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
@@ -36,7 +37,8 @@ export function react(parts: StateParts, change: Change): void {
 
 /** Reacts to a delta of another member. */
 export function reactToDelta(parts: StateParts, change: Change, { channel, entries }: Delta): void {
-  const { disk } = parts.state
+  const { disk, newlyCompacted } = parts.state
+  if (isCompacted(change.feed.name) && change.keys.length > 0) newlyCompacted.add(change.feed)
   // Earlier releases withdraw slots. Readers see no change if this node never held them.
   const isWithdrawn = ({ kind }: StateEntry) => kind !== 'set'
   if (channel === SHARED_CHANNEL) disk?.copies.note(change.feed, entries.filter(isWithdrawn))

@@ -120,6 +120,8 @@ export class ReplicationState {
   droppedEarly = { day: 0, untilMs: NEVER }
   /** Whether the log says that members of an earlier release keep this one from forgetting. */
   hasLoggedMixed = false
+  /** Compacted feeds whose slots have not been compared with those that they may cover. */
+  readonly newlyCompacted = new Set<Feed>()
   /** Feeds with entries of earlier releases. */
   readonly legacyFeeds = new Set<string>()
 

@@ -6,6 +6,7 @@ import { utf8Length } from '../base/text.ts'
 import type { Command, CommandId, Outcome } from '../io.ts'
 import { done, log, wallMs } from '../parts.ts'
 import { NO_STAMP } from '../state/clock.ts'
+import { formerOwn } from '../state/lattices/element.ts'
 import {
   type Actor,
   type Applied,
@@ -13,7 +14,6 @@ import {
   type SlotPlace,
   slotKey,
 } from '../state/lattices/index.ts'
-import { rowOf, tableOf } from '../state/lattices/tables.ts'
 import type { Write } from '../state/own-feed.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { KEY_BYTES_MAX } from '../wire/state-limits.ts'
@@ -58,7 +58,7 @@ function put(parts: StateParts, place: SlotPlace, { op, acks }: Put): Outcome | 
   const row = slots.find(key)
   const rules = lattices.of(place.lattice, place.map)
   const actor = { name, generation }
-  const own = row?.bytesByFeed.get(feedKey) ?? formerOwn(row, actor)
+  const own = ownSlot(row, feedKey, actor)
   const context = { joined: row?.joined, own, actor, dot: replica.base + 1, stamp, wallMs: atMs }
   let applied = applyOp(rules, op, context)
   if (applied.kind === 'same' && acks !== undefined) applied = copyOfOthers(row, feedKey)
@@ -107,16 +107,11 @@ function keyProblem(place: SlotPlace): Outcome | undefined {
   return { kind: 'too-large', what, sizeBytes, maxBytes }
 }
 
-/**
- * The substitute for our own slot if it was forgotten because another one covers it. The next
- * slot must contain as much, since other members may have forgotten what it covered.
- */
-function formerOwn(row: SlotRow | undefined, actor: Actor): Uint8Array | undefined {
-  const isTable = row?.lattice === 'element' || row?.lattice === 'counter'
-  const joined = isTable ? row.joined : undefined
-  if (joined === undefined) return undefined
-  const { up, down } = rowOf(tableOf(joined), actor)
-  return up + down > 0 ? joined : undefined
+/** Our slot of a key, or what stands for it. */
+function ownSlot(row: SlotRow | undefined, feedKey: string, actor: Actor): Uint8Array | undefined {
+  const own = row?.bytesByFeed.get(feedKey)
+  if (own !== undefined || row?.lattice !== 'element' || row.joined === undefined) return own
+  return formerOwn(actor, row.joined, row.bytesByFeed.values())
 }
 
 /** Sets the merge function of the application for a custom map. */

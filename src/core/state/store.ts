@@ -6,6 +6,7 @@ import { assert } from '../base/assert.ts'
 import { EMPTY } from '../base/bytes.ts'
 import { Timers } from '../base/timers.ts'
 import type { Delta, Place } from '../wire/state-parts.ts'
+import { isCompacted } from './compaction.ts'
 import type { KeyChange } from './entry.ts'
 import { type FeedId, feedKeyOf } from './feed-id.ts'
 import { type Feed, FeedIndex } from './feed-index.ts'
@@ -18,6 +19,8 @@ const REFUSED_MS = 60_000
 const UNWANTED_MAX = 256
 /** Above this part of its limits a store counts as crowded. */
 const CROWDED = 0.9
+/** Room beyond the limit for compacted feeds, which free many others. */
+const SPARE_FEEDS = 1000
 const EMPTY_REPLICA = new Replica()
 
 /** A changed feed, with the keys that have changed in it. */
@@ -206,7 +209,8 @@ export class Store extends FeedIndex {
   }
 
   #shortage(delta: Delta, held: Feed | undefined, roomFor: RoomFor): Shortage | undefined {
-    if (held === undefined && this.isFullOfFeeds) return 'streams'
+    const spare = isCompacted(delta.name) ? SPARE_FEEDS : 0
+    if (held === undefined && this.size >= this.#limits.feedsMax + spare) return 'streams'
     const replica = held?.generation === delta.generation ? held.replica : EMPTY_REPLICA
     return this.#excess(held, replica.forecast(delta), roomFor)
   }

@@ -1,6 +1,7 @@
 // Tests which deltas a store accepts, by generation and by room, and its totals.
 
 import { describe, expect, test } from 'vitest'
+import { compactedName } from '../../../src/core/state/compaction.ts'
 import { placeOf } from '../../../src/core/state/place.ts'
 import type { StoreLimits } from '../../../src/core/state/room.ts'
 import { Store } from '../../../src/core/state/store.ts'
@@ -98,6 +99,12 @@ describe('room', () => {
     expect(admit(store, deltaOf('c', keys(1)))).toMatch(/^full keys: 2 feeds, 8 keys/)
     expect(admit(store, deltaOf('c', []))).toMatch(/^taken: 3 feeds/)
     expect(admit(store, deltaOf('d', []))).toMatch(/^full streams: 3 feeds/)
+  })
+
+  test('remains for a compacted feed, which frees others', () => {
+    const store = new Store(LIMITS)
+    for (const name of ['a', 'b', 'c']) admit(store, deltaOf(name, []))
+    expect(admit(store, deltaOf(compactedName([1, 2]), keys(1)))).toMatch(/^taken/)
   })
 
   test('returns when a feed is dropped', () => {

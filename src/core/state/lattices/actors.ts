@@ -12,6 +12,11 @@ export function compareActors(one: Actor, other: Actor): number {
   return one.generation - other.generation
 }
 
+/** Orders writers by generation, then by name. */
+export function byGeneration(one: Actor, other: Actor): number {
+  return one.generation - other.generation || compareActors(one, other)
+}
+
 export function writeActor(writer: ByteWriter, { name, generation }: Actor): void {
   writeText(writer, name)
   writeVarint(writer, generation)

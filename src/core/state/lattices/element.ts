@@ -3,8 +3,20 @@
 // row of a writer has the number of its last add (`up`), and that of its last cancelled add
 // (`down`).
 
-import type { Lattice, SlotContext, SlotOp } from './lattice.ts'
-import { encodeTable, mergeTables, rowOf, type Table, tableLattice, tableOf } from './tables.ts'
+import { byGeneration } from './actors.ts'
+import type { Actor, Lattice, SlotContext, SlotOp } from './lattice.ts'
+import {
+  encodeTable,
+  mergeTables,
+  type Row,
+  rowOf,
+  type Table,
+  tableLattice,
+  tableOf,
+} from './tables.ts'
+
+/** Up to this size, a slot repeats all rows that its writer has seen. More might not fit in the end. */
+const REPEATED_BYTES_MAX = 16_384
 
 export const element: Lattice = {
   ...tableLattice,
@@ -14,7 +26,12 @@ export const element: Lattice = {
 }
 
 function isPresent(table: Table): boolean {
-  return table.some(({ up, down }) => up > down)
+  return table.some(isAdd)
+}
+
+/** Whether a row has an add that is not cancelled. */
+export function isAdd({ up, down }: Row): boolean {
+  return up > down
 }
 
 /** What a slot says about cancelled adds; undefined if nothing. */
@@ -24,6 +41,17 @@ export function cancelledIn(bytes: Uint8Array): Uint8Array | undefined {
   return encodeTable(cancelled.map((row) => ({ ...row, up: row.down })))
 }
 
+/**
+ * The substitute for our own slot if it was forgotten because another one covers it. The next
+ * slot must contain as much, since other members may have forgotten what it covered.
+ */
+export function formerOwn(actor: Actor, joined: Uint8Array, slots: Iterable<Uint8Array>) {
+  const hasOurRow = (bytes: Uint8Array) => rowOf(tableOf(bytes), actor).up > 0
+  if (!hasOurRow(joined)) return undefined
+  if (joined.length <= REPEATED_BYTES_MAX) return joined
+  return [...slots].filter(hasOurRow).reduce(element.merge)
+}
+
 /** Returns this node's new slot; undefined if nothing changes. */
 export function applyToElement(
   op: Extract<SlotOp, { lattice: 'element' }>,
@@ -31,12 +59,24 @@ export function applyToElement(
 ): Uint8Array | undefined {
   const seen = tableOf(joined)
   if (op.kind === 'remove') {
-    if (!isPresent(seen)) return undefined
-    const cancelled = seen.map((row) => ({ ...row, down: Math.max(row.up, row.down) }))
-    return encodeTable(mergeTables(tableOf(own), cancelled))
+    if (joined === undefined || !isPresent(seen)) return undefined
+    return encodeTable(mergeTables(tableOf(own), cancel(toRepeat(seen, joined.length))))
   }
   const { up, down } = rowOf(seen, actor)
   // Adding a present element needs a new number, too: a remove that has not seen it must not win.
   const added = { ...actor, up: Math.max(dot, up + 1, down + 1), down }
   return encodeTable(mergeTables(tableOf(own), [added]))
+}
+
+/** All adds, and the newest of the cancelled ones: other members may not know yet that they are cancelled. */
+function toRepeat(seen: Table, sizeBytes: number): Table {
+  if (sizeBytes <= REPEATED_BYTES_MAX) return seen
+  const count = Math.ceil((seen.length * REPEATED_BYTES_MAX) / sizeBytes)
+  const newest = new Set(seen.toSorted(byGeneration).slice(-count))
+  return seen.filter((row) => isAdd(row) || newest.has(row))
+}
+
+/** These rows with their adds cancelled. */
+export function cancel(table: Table): Table {
+  return table.map((row) => ({ ...row, down: Math.max(row.up, row.down) }))
 }

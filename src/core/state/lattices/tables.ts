@@ -9,7 +9,7 @@ import { type Form, isList, mergeBytes, readCanonical, readWhole } from './form.
 import { ACTORS_MAX, type Actor, type Lattice, TIMELESS } from './lattice.ts'
 
 /** Both numbers are 0 … 2⁵³−1, and at least one is above 0. */
-interface Row extends Actor {
+export interface Row extends Actor {
   readonly up: number
   readonly down: number
 }

@@ -1,0 +1,80 @@
+// Merges the slots that ended process runs have in counters and set elements. The result goes into a
+// compacted feed, which has no writer and never grows. It copies nothing that a deletion could end:
+// counters have no deletions, and of a set element it has only cancelled adds.
+
+import { equalBytes } from '../base/bytes.ts'
+import { byGeneration } from './lattices/actors.ts'
+import { cancel, isAdd } from './lattices/element.ts'
+import type { LatticeKind } from './lattices/index.ts'
+import {
+  encodeTable,
+  mergeTables,
+  type Row,
+  rowOf,
+  type Table,
+  tableOf,
+} from './lattices/tables.ts'
+
+const PREFIX = 'hearsay:compacted:'
+/** Slots are merged up to this size, at which the result cannot have too many rows. */
+const MERGED_BYTES_MAX = 16_384
+
+/** A name for a compacted feed, from random numbers that make it unique. */
+export function compactedName(random: readonly number[]): string {
+  return PREFIX + random.map((bits) => bits.toString(16).padStart(8, '0')).join('')
+}
+
+/** Whether this is the name, or the `feedKeyOf`, of a compacted feed. */
+export function isCompacted(name: string): boolean {
+  return name.startsWith(PREFIX)
+}
+
+/** Whether each writer of this kind leaves a slot that no later write covers. */
+export function isCompactable(lattice: LatticeKind): boolean {
+  return lattice === 'counter' || lattice === 'element'
+}
+
+/**
+ * Replaces slots of a set element by slots that cancel them. The latest add is left out, and keeps the
+ * element in the set. All members order adds alike, so no two of them cancel each other's latest.
+ */
+export function cancelEarlierAdds<K>(joined: Uint8Array, slots: ReadonlyMap<K, Uint8Array>) {
+  const all = tableOf(joined)
+  const tables = [...slots].map(([key, slot]) => [key, tableOf(slot)] as const)
+  const adds = tables.flatMap(([, table]) => table).filter((row) => row.up > rowOf(all, row).down)
+  const latest = adds.sort(byGeneration).at(-1)
+  const isEarlier = (row: Row) => latest !== undefined && byGeneration(row, latest) < 0
+  const earlier = tables.filter(([, table]) => table.some(isAdd) && table.every(isEarlier))
+  return new Map(earlier.map(([key, table]) => [key, encodeTable(cancel(table))]))
+}
+
+/**
+ * Merges as many slots of one key as fit. An `earlier` result is included only if that at least doubles
+ * it, so each row is sent a few times, and not with every compaction.
+ */
+export function mergeSlots(slots: readonly Uint8Array[], earlier: readonly Uint8Array[]) {
+  const sorted = earlier.toSorted((one, other) => one.length - other.length)
+  let table: Table = []
+  let bytes = 0
+  for (const [at, slot] of [...slots, ...sorted].entries()) {
+    const isTooLong = at >= slots.length && slot.length > bytes
+    if (isTooLong || (at > 0 && bytes + slot.length > MERGED_BYTES_MAX)) continue
+    table = mergeTables(table, tableOf(slot))
+    bytes += slot.length
+  }
+  return encodeTable(table)
+}
+
+/** The feeds whose slots of a key are needless beside this merged one. */
+export function coveredBy(merged: Uint8Array, bytesByFeed: ReadonlyMap<string, Uint8Array>) {
+  const table = tableOf(merged)
+  const isInTable = (row: Row) => {
+    const { up, down } = rowOf(table, row)
+    return up >= row.up && down >= row.down
+  }
+  return [...bytesByFeed].flatMap(([key, slot]) => {
+    // Equal results both stay. Otherwise two members could each drop one.
+    const isTwin = isCompacted(key) && equalBytes(slot, merged)
+    return !isTwin && slot.length <= merged.length && tableOf(slot).every(isInTable) ? [key] : []
+  })
+}
