@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { realClock } from '../../src/host/clock.ts'
 import { Servers } from './support/servers.ts'
 
@@ -25,6 +25,8 @@ function readRuns(file: string): ReadonlyMap<string, readonly number[]> {
 
 test('no second runs twice, and only the second in which a process is killed may be missed', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-once-'))
+  // Only after the processes have ended, since they would create the file again.
+  onTestFinished(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'runs')
   await using servers = await Servers.start('scheduled', file)
   const startMs = unixMs()
@@ -34,7 +36,6 @@ test('no second runs twice, and only the second in which a process is killed may
   const deadMs = unixMs()
   await pause((SECONDS / 2) * SECOND_MS)
   const runs = readRuns(file)
-  rmSync(folder, { recursive: true })
 
   expect([...runs.keys()].sort()).toEqual(['cron', 'croner', 'nest', 'node-cron'])
   const planned = (ms: number) => Math.floor(ms / SECOND_MS) * SECOND_MS
