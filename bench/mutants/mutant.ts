@@ -26,3 +26,6 @@ export interface Mutant {
 
 /** The checks that can find a defect; `proofs` is `npm run prove:state`, `tests` one test file. */
 export type Hunters = 'storms' | 'storms of state' | 'proofs' | 'tests'
+
+/** A mutant of one patch, whose `aim` is the test file that must fail. */
+export type TestedRow = Pick<Mutant, 'name' | 'defect' | 'aim'> & Patch

@@ -1,11 +1,10 @@
 // Defects of replicated state that only show with much data, after weeks, or beside earlier releases.
 // The `aim` of each row is the test file that must fail.
 
-import type { Mutant, Patch } from './mutant.ts'
+import { majorityRows } from './majorities-table.ts'
+import type { Mutant, TestedRow } from './mutant.ts'
 
-type Row = Pick<Mutant, 'name' | 'defect' | 'aim'> & Patch
-
-const rows: readonly Row[] = [
+const rows: readonly TestedRow[] = [
   {
     name: 'no-room-for-deltas',
     defect: 'refuses writes of others as soon as its own',
@@ -318,62 +317,7 @@ const rows: readonly Row[] = [
     find: 'found.pullMask | addDeltas',
     replace: 'addDeltas',
   },
-  {
-    name: 'tie-never-won',
-    defect: 'gives no half a majority',
-    aim: 'stories/state/equal-halves',
-    file: 'verdicts.ts',
-    find: "if (change === 'failed') breakTie(parts, member)",
-    replace: '',
-  },
-  {
-    name: 'tie-won-by-both',
-    defect: 'gives both halves a majority',
-    aim: 'stories/state/equal-halves',
-    file: 'replication/equal-halves.ts',
-    find: 'firstWrite(parts, counted.missing) < livingSince',
-    replace: 'livingSince > 0',
-  },
-  {
-    name: 'tie-won-alone',
-    defect: 'makes one member of two a majority',
-    aim: 'stories/state/equal-halves',
-    file: 'replication/equal-halves.ts',
-    find: 'counted.living.size < 2 || ',
-    replace: '',
-  },
-  {
-    name: 'age-unshown',
-    defect: 'cannot tell the age of members that never wrote',
-    aim: 'stories/state/equal-halves',
-    file: 'verdicts.ts',
-    find: "if (change === 'join') showAge(parts)",
-    replace: '',
-  },
-  {
-    name: 'workers-count-for-ever',
-    defect: 'lets a burst of killed workers block the others for ever',
-    aim: 'stories/state/equal-halves',
-    file: 'replication/member-changes.ts',
-    find: 'SHORT_LIFE_MS = 600_000',
-    replace: 'SHORT_LIFE_MS = 0',
-  },
-  {
-    name: 'all-short-lived',
-    defect: 'takes all newer members for short-lived',
-    aim: 'stories/state/equal-halves',
-    file: 'replication/member-changes.ts',
-    find: 'SHORT_LIFE_MS = 600_000',
-    replace: 'SHORT_LIFE_MS = 6e9',
-  },
-  {
-    name: 'tie-in-passing',
-    defect: 'keeps a tie that existed only between two reports of failures',
-    aim: 'stories/state/equal-halves',
-    file: 'state/counted-members.ts',
-    find: 'if (heardMs > this.#tieMs) return',
-    replace: 'if (heardMs > -1e99) return',
-  },
+  ...majorityRows,
   {
     name: 'never-compacted',
     defect: 'keeps the feed of each run that added to a counter',

@@ -70,6 +70,8 @@ function perform(tell: (stage: Stage) => void, walls: Walls): Performance {
   const start = (cast: Cast): Cluster => {
     const onObservation = (one: Observation) => {
       writesState ||= one.kind === 'command' && one.command.kind.startsWith('state-')
+      // Old members begin an empty feed when half of the cluster is newer.
+      writesState ||= one.kind === 'notice' && one.notice.kind === 'replica'
       cast.onObservation?.(one)
     }
     const cluster = newCluster({ ...cast, onObservation })

@@ -7,6 +7,7 @@ import { ALL_SIXTEENTHS } from '../state/place.ts'
 import type { Asked, SyncWait } from '../state/waits.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
+import { HALF_AFTER_MS, isMajority } from './equal-halves.ts'
 import { findPartner, partnerNames } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { membersNeeded, SPARE } from './quorum.ts'
@@ -29,11 +30,17 @@ export function catchUp(
 ): void {
   // A majority includes this node; a number of peers does not.
   const needed = peers === 'majority' ? membersNeeded(parts, peers) - 1 : peers
-  const partners = partnerNames(parts)
-  parts.random.shuffle(partners)
-  const names = partners.slice(0, Math.ceil(needed * SPARE))
-  const asked = new Map(names.map((name) => [name, { tries: 0, salt: 0, againMs: parts.now }]))
-  parts.state.waits.syncs.add({ id, needed, untilMs: parts.now + timeoutMs, asked, synced: 0 })
+  const spare = partnerNames(parts)
+  parts.random.shuffle(spare)
+  const times = { sinceMs: parts.now, spareMs: parts.now, untilMs: parts.now + timeoutMs }
+  const members = { asked: new Map(), synced: [], spare }
+  parts.state.waits.syncs.add({
+    id,
+    needed,
+    isMajority: peers === 'majority',
+    ...times,
+    ...members,
+  })
   catchUpTick(parts)
 }
 
@@ -43,6 +50,7 @@ export function catchUpTick(parts: StateParts): void {
   let nextMs = Number.POSITIVE_INFINITY
   for (const wait of syncs) {
     if (settle(parts, wait)) continue
+    if (parts.now >= wait.spareMs) askSpare(parts, wait)
     for (const [name, asked] of wait.asked) {
       if (asked.againMs <= parts.now) ask(parts, wait, name, asked)
       nextMs = Math.min(nextMs, asked.againMs)
@@ -52,10 +60,24 @@ export function catchUpTick(parts: StateParts): void {
   if (syncs.size > 0) expectTask(parts, 'catch-up', nextMs)
 }
 
+/** Adds members until enough of those that are asked may answer. Some may be dead, and not yet found. */
+function askSpare({ now }: StateParts, wait: SyncWait): void {
+  const answering = [...wait.asked.values()].filter(({ hasAnswered }) => hasAnswered)
+  const lacking = wait.needed - wait.synced.length - answering.length
+  for (const name of wait.spare.splice(0, Math.ceil(lacking * SPARE))) {
+    wait.asked.set(name, { tries: 0, salt: 0, againMs: now, hasAnswered: false })
+  }
+  wait.spareMs = now + UNANSWERED_MS
+}
+
 function settle(parts: StateParts, wait: SyncWait): boolean {
-  const { id, synced, needed, untilMs } = wait
-  if (synced < needed && parts.now < untilMs) return false
-  if (parts.state.waits.syncs.delete(wait)) done(parts, id, { kind: 'synced', synced, needed })
+  const { config, state, now } = parts
+  const synced = wait.synced.length
+  const mayBeHalf = wait.isMajority && synced < wait.needed && now >= wait.sinceMs + HALF_AFTER_MS
+  const needed =
+    mayBeHalf && isMajority(parts, [config.name, ...wait.synced]) ? synced : wait.needed
+  if (synced < needed && now < wait.untilMs) return false
+  if (state.waits.syncs.delete(wait)) done(parts, wait.id, { kind: 'synced', synced, needed })
   return true
 }
 
@@ -81,7 +103,7 @@ function ask(parts: StateParts, wait: SyncWait, name: string, asked: Asked): voi
 }
 
 function caughtUp(parts: StateParts, wait: SyncWait, name: string): void {
-  if (wait.asked.delete(name)) wait.synced++
+  if (wait.asked.delete(name)) wait.synced.push(name)
   settle(parts, wait)
 }
 
@@ -96,6 +118,7 @@ export function noteAnswer(parts: StateParts, sync: StateSync, name: string): vo
   for (const wait of parts.state.waits.syncs) {
     const asked = wait.asked.get(name)
     if (asked === undefined || asked.salt !== salt || asked.tries === 0) continue
+    asked.hasAnswered = true
     if (isEqual) caughtUp(parts, wait, name)
     else {
       asked.againMs = parts.now + AGAIN_MS

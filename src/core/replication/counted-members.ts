@@ -3,7 +3,7 @@
 
 import type { Notice } from '../io.ts'
 import { drop, notify } from '../parts.ts'
-import type { FailedMember } from '../state/counted-members.ts'
+import type { CountedMembers, FailedMember } from '../state/counted-members.ts'
 import type { Member } from '../swim/member.ts'
 import { encodeRoll, type StateRoll } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
@@ -16,6 +16,14 @@ import type { StateParts } from './state-parts.ts'
 export const FORGETTING_VERSION = 4
 /** How long a member is a newcomer. */
 const NEW_MS = 30_000
+/** A count of the members is used for this long, unless one joins, fails or leaves. */
+const RECOUNT_MS = 100
+
+/** The members that count now. Counting goes through all former members, which may be thousands. */
+export function recounted(parts: StateParts): CountedMembers {
+  if (parts.now - parts.state.countedMs >= RECOUNT_MS) updateCounted(parts)
+  return parts.state.counted
+}
 
 /** Updates the lists of living, failed and left members. */
 export function updateCounted(parts: StateParts): void {

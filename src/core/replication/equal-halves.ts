@@ -4,32 +4,54 @@
 
 import { wallMs } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
-import { updateCounted } from './counted-members.ts'
+import { recounted, updateCounted } from './counted-members.ts'
 import { openOwned } from './generations.ts'
 import { NEWER_MS } from './member-changes.ts'
 import { isSharing, partnerTest } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
+import { expectTask } from './tasks.ts'
+
+/** A command waits this long for more than half of the members. Then the newer half is enough. */
+export const HALF_AFTER_MS = 500
+
+/**
+ * Whether the members that have answered are a majority. A half counts here only until the silent members
+ * are found dead. Then `breakTie` decides once, so that later changes in a half cannot make it the newer one.
+ */
+export function isMajority(parts: StateParts, names: readonly string[]): boolean {
+  const { living, size } = recounted(parts)
+  return 2 * names.length > size || (living.size > names.length && isNewerHalf(parts, names))
+}
 
 /** After a failure: lowers the cluster size by one if exactly the newer half is left. */
 export function breakTie(parts: StateParts, failed: Member): void {
   const { counted } = parts.state
   if (failed.hearsay) counted.checkTie(failed.seenMs ?? failed.metMs)
-  // One member is never a majority of two: its writes would have no copy.
-  if (counted.living.size < 2 || 2 * counted.living.size !== counted.size) return
+  if (2 * counted.living.size !== counted.size) return
   updateCounted(parts)
-  const livingSince = Math.min(startedAt(parts), firstWrite(parts, counted.living))
-  if (firstWrite(parts, counted.missing) < livingSince) counted.winTie(parts.now)
+  if (isNewerHalf(parts, [...counted.living])) counted.winTie(parts.now)
+}
+
+/** Whether these members are half of the cluster, and another one is older than all of them. */
+function isNewerHalf(parts: StateParts, names: readonly string[]): boolean {
+  const { living, missing, size } = parts.state.counted
+  // One member is never a majority of two: its writes would have no copy.
+  if (names.length < 2 || 2 * names.length !== size) return false
+  const since = Math.min(startedAt(parts), firstWrite(parts, names))
+  return firstWrite(parts, [...living, ...missing]) < since
 }
 
 /** After a join: opens an empty feed if half of the members are newer, to show them the age of this node. */
 export function showAge(parts: StateParts): void {
   const { state, members, config, now } = parts
   const newerFromMs = state.startedMs + NEWER_MS
-  if (state.store.size === 0 || now < newerFromMs || !isSharing(parts)) return
+  if (now < newerFromMs || !isSharing(parts)) return
   if (firstWrite(parts, [config.name]) < Number.POSITIVE_INFINITY) return
   const isPartner = partnerTest(parts)
   const newer = [...members.rows].filter((row) => isPartner(row) && row.metMs >= newerFromMs).length
-  if (newer >= 2 && 2 * newer >= state.counted.living.size) openOwned(parts, startedAt(parts))
+  if (newer < 2 || 2 * newer < state.counted.living.size) return
+  openOwned(parts, startedAt(parts))
+  expectTask(parts, 'spread', now)
 }
 
 /** The lowest generation in the feeds of these members; Infinity if they have none. */

@@ -9,7 +9,8 @@ import type { OwnFeed } from '../state/own-feed.ts'
 import type { QuorumGroup, QuorumWait } from '../state/waits.ts'
 import type { Member } from '../swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
-import { updateCounted } from './counted-members.ts'
+import { recounted } from './counted-members.ts'
+import { HALF_AFTER_MS, isMajority } from './equal-halves.ts'
 import { partnerNames, partnerTest } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -22,8 +23,6 @@ const QUESTIONS = 2
 /** After so many tries, members are asked less often. */
 const TRIES_FAST = 5
 const ASK_SLOWLY_MS = 500
-/** A count of the members is used for this long, unless one joins, fails or leaves. */
-const RECOUNT_MS = 100
 /** More members are asked than needed, in case some are slow. */
 export const SPARE = 1.25
 
@@ -35,13 +34,15 @@ export function finishWrite(
 ): void {
   if (acks === undefined) return done(parts, id, { kind: 'ok' })
   const needed = membersNeeded(parts, acks.needed)
-  const finished = (acked: number) => done(parts, id, { kind: 'acknowledged', acked, needed })
+  const finished = (acked: number, quorum = needed) =>
+    done(parts, id, { kind: 'acknowledged', acked, needed: quorum })
   // This node has written nothing, so all members hold all of it.
   if (owned === undefined) return finished(needed)
-  const wait = { version: owned.feed.replica.base, untilMs: parts.now + acks.timeoutMs, finished }
+  const [sinceMs, untilMs] = [parts.now, parts.now + acks.timeoutMs]
+  const wait = { version: owned.feed.replica.base, sinceMs, untilMs, finished }
   const held = heldVersions(parts, owned)
   if ((held[needed - 1] ?? 0) >= wait.version) return finish(wait, held)
-  parts.state.waits.add(owned, needed, wait)
+  parts.state.waits.add({ own: owned, needed, isMajority: acks.needed === 'majority' }, wait)
   expectTask(parts, 'quorum', Math.min(parts.now + FIRST_ASK_MS, wait.untilMs))
 }
 
@@ -57,10 +58,7 @@ function finish({ version, finished }: QuorumWait, held: readonly number[]): voi
 
 /** How many members must hold a write, this node included. */
 export function membersNeeded(parts: StateParts, needed: Acks['needed']): number {
-  if (needed !== 'majority') return needed
-  // Counting goes through all former members, which may be thousands.
-  if (parts.now - parts.state.countedMs >= RECOUNT_MS) updateCounted(parts)
-  return majorityOf(parts.state.counted.size)
+  return needed === 'majority' ? majorityOf(recounted(parts).size) : needed
 }
 
 // ---- completing -----------------------------------------------------------------------------
@@ -73,6 +71,19 @@ export function settleQuorums(parts: StateParts): void {
     // The highest version comes first, so this one is held by `needed` members.
     for (const wait of waits.takeHeld(group, held[group.needed - 1] ?? 0)) finish(wait, held)
   }
+}
+
+/** Completes the long waits for a majority that the newer half holds, or a majority of a smaller cluster. */
+function settleHalf(parts: StateParts, group: QuorumGroup): void {
+  const { own } = group
+  const due = group.waits.findLast(({ sinceMs }) => parts.now >= sinceMs + HALF_AFTER_MS)
+  if (!group.isMajority || due === undefined) return
+  const others = partnerNames(parts).sort((one, other) => own.heldBy(other) - own.heldBy(one))
+  const half = others.slice(0, group.needed - 2)
+  if (!isMajority(parts, [parts.config.name, ...half])) return
+  const version = Math.min(due.version, ...half.map((name) => own.heldBy(name)))
+  const acked = half.length + 1
+  for (const wait of parts.state.waits.takeHeld(group, version)) wait.finished(acked, acked)
 }
 
 /** Ends the waits whose timeout has passed. */
@@ -99,9 +110,10 @@ function heldVersions(parts: StateParts, own: OwnFeed): readonly number[] {
 
 /** Asks members that have not acknowledged the writes. */
 export function quorumTick(parts: StateParts): void {
-  settleQuorums(parts)
-  endLate(parts)
   const { waits } = parts.state
+  settleQuorums(parts)
+  for (const group of waits.groups) settleHalf(parts, group)
+  endLate(parts)
   if (waits.groups.size === 0) return
   let untilMs = Number.POSITIVE_INFINITY
   const lacking = new Set<Member>()

@@ -1,5 +1,6 @@
 // Decides when this node compares its state (anti-entropy.ts), and with which member.
 
+import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Member } from '../swim/member.ts'
 import { measureStability } from './lag.ts'
 import { findPartner, isSharing, partnerNames } from './partners.ts'
@@ -22,7 +23,7 @@ export function syncTick(parts: StateParts): Member | undefined {
   const { state, config, random, now } = parts
   const every = config.stateSyncIntervalMs
   if (state.store.size === 0 || every === 0) return undefined
-  const partner = isSharing(parts) ? nextPartner(parts) : undefined
+  const partner = isSharing(parts) && !isUnused(parts) ? nextPartner(parts) : undefined
   const isOverloaded = state.overload.isOn(now)
   const isUrgent = state.newcomers.size > 0 && !isOverloaded
   const interval = isOverloaded ? every * OVERLOADED : every
@@ -30,6 +31,12 @@ export function syncTick(parts: StateParts): Member | undefined {
   expectTask(parts, 'sync', now + wait)
   measureStability(parts)
   return partner
+}
+
+/** Whether the feeds only show the ages of members (equal-halves.ts), and all have had time to get them. */
+function isUnused({ state: { store, newcomers, differedMs }, now }: StateParts): boolean {
+  if (store.keys > 0 || newcomers.size > 0 || now - differedMs <= QUIET_MS) return false
+  return store.packed.size === 0 && store.feeds.every(({ channel }) => channel === OWN_CHANNEL)
 }
 
 /** Newcomers first, then each member once in a shuffled order. */

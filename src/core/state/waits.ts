@@ -7,9 +7,10 @@ import type { OwnFeed } from './own-feed.ts'
 export interface QuorumWait {
   readonly version: number
   /** Machine time. */
+  readonly sinceMs: number
   readonly untilMs: number
-  /** Receives the number of members that hold the version, this node included. */
-  readonly finished: (acked: number) => void
+  /** Receives the number of members that hold the version, and the quorum if it has become smaller. */
+  readonly finished: (acked: number, needed?: number) => void
 }
 
 /** The waits for the same number of members on one feed, ascending by version. */
@@ -17,6 +18,7 @@ export interface QuorumGroup {
   readonly own: OwnFeed
   /** Members, including this node. */
   readonly needed: number
+  readonly isMajority: boolean
   waits: QuorumWait[]
 }
 
@@ -24,11 +26,16 @@ export interface QuorumGroup {
 export interface SyncWait {
   readonly id: number
   readonly needed: number
+  readonly isMajority: boolean
+  readonly sinceMs: number
   readonly untilMs: number
   /** The members with which this node has not caught up yet, by name. */
   readonly asked: Map<string, Asked>
-  /** The number of members with which this node has caught up. */
-  synced: number
+  /** The members with which this node has caught up. */
+  readonly synced: string[]
+  /** The members that are asked if others stay silent, and when that is checked next. */
+  readonly spare: string[]
+  spareMs: number
 }
 
 /** The progress with one member. */
@@ -39,6 +46,7 @@ export interface Asked {
   salt: number
   /** When to try again. */
   againMs: number
+  hasAnswered: boolean
 }
 
 export class Waits {
@@ -47,10 +55,12 @@ export class Waits {
   /** By member: how much it had acknowledged at the last question, and the tries since. */
   readonly asksByName = new Map<string, { readonly held: number; readonly tries: number }>()
 
-  add(own: OwnFeed, needed: number, wait: QuorumWait): void {
+  add({ own, needed, isMajority }: Omit<QuorumGroup, 'waits'>, wait: QuorumWait): void {
     if (this.groups.size === 0) this.asksByName.clear()
-    const group = [...this.groups].find((one) => one.own === own && one.needed === needed)
-    if (group === undefined) this.groups.add({ own, needed, waits: [wait] })
+    const group = [...this.groups].find(
+      (one) => one.own === own && one.needed === needed && one.isMajority === isMajority,
+    )
+    if (group === undefined) this.groups.add({ own, needed, isMajority, waits: [wait] })
     else group.waits.push(wait)
   }
 

@@ -2,7 +2,8 @@
 // before, because two majorities have a member in common. Members are counted by name: all that
 // ever ran and have not left. Each start, leave or removal begins a new epoch, and only writes and
 // reads of one epoch are compared, since a restarted member may have lost what it had acknowledged.
-// The checker also verifies that a reported majority really is one.
+// The checker also verifies that a reported majority really is one: more than half of the members, or half
+// of four or more after a wait for the others.
 
 import { type Acks, type CommandId, type Notice, type Outcome, slotKey } from '../../core/index.ts'
 import type { Observation } from '../observation.ts'
@@ -10,11 +11,15 @@ import type { Checker } from './checker.ts'
 import { type Held, type Holding, Holdings, isAtLeast, placeOf } from './holdings.ts'
 import { PerObserver } from './per-observer.ts'
 
+/** The core waits half a second, by a clock that may run fast. */
+const HALF_AFTER_MS = 400
+
 interface Waiting {
   readonly kind: 'write' | 'fetch'
   /** The key that is written, with its map if it is a shared one. */
   readonly key: string
   readonly isMajority: boolean
+  readonly sinceMs: number
   /** The smallest number of known other members since the command was given. */
   knownMin: number
   /** Number of writes that had been acknowledged when the command was given. */
@@ -73,9 +78,9 @@ export class MajoritiesOverlap implements Checker {
     if (kind === 'stopped') this.#end(observer)
     if (kind === 'command') this.#noteCommand(notes, observation)
     if (kind !== 'notice') return undefined
-    const { notice } = observation
+    const { notice, atMs } = observation
     follow(notes, notice)
-    return notice.kind === 'done' ? this.#judge(notes, holding, notice) : undefined
+    return notice.kind === 'done' ? this.#judge(notes, holding, { ...notice, atMs }) : undefined
   }
 
   #begin(observer: string, name: string): void {
@@ -100,7 +105,7 @@ export class MajoritiesOverlap implements Checker {
 
   #noteCommand(
     { known, waitingById, sayingBySlot }: Notes,
-    { id, command, observer }: Extract<Observation, { kind: 'command' }>,
+    { id, command, observer, atMs }: Extract<Observation, { kind: 'command' }>,
   ): void {
     if (command.kind === 'leave') this.#leaving.add(observer)
     // A removal makes the cluster smaller, but members learn of it at different times.
@@ -112,6 +117,7 @@ export class MajoritiesOverlap implements Checker {
       command.kind === 'state-put' ? [...(sayingBySlot.get(what.key)?.values() ?? [])] : []
     waitingById.set(id, {
       ...what,
+      sinceMs: atMs,
       knownMin: known.size,
       acknowledgedBefore,
       epoch,
@@ -123,7 +129,7 @@ export class MajoritiesOverlap implements Checker {
   #judge(
     { name, known, waitingById }: Notes,
     holding: Holding,
-    { id, outcome }: Extract<Notice, { kind: 'done' }>,
+    { id, outcome, atMs }: Extract<Notice, { kind: 'done' }> & { readonly atMs: number },
   ): string | undefined {
     const waiting = waitingById.get(id)
     waitingById.delete(id)
@@ -131,7 +137,8 @@ export class MajoritiesOverlap implements Checker {
     if (waiting === undefined || held === undefined) return undefined
     const { isMajority, knownMin, said, wrote, epoch } = waiting
     const members = 1 + Math.min(knownMin, known.size)
-    if (isMajority && 2 * held.needed <= members) {
+    const mayBeHalf = members >= 4 && atMs - waiting.sinceMs >= HALF_AFTER_MS
+    if (isMajority && 2 * held.needed < (mayBeHalf ? members : members + 1)) {
       return `${name} calls ${held.needed} of ${members} a majority`
     }
     if (epoch !== this.#epoch || this.#hasDouble()) return undefined

@@ -33,6 +33,22 @@ function withMajority(cluster: Cluster): readonly string[] {
   )
 }
 
+/** The living members at which a write reaches a majority within a second. */
+function acknowledged(cluster: Cluster): readonly string[] {
+  const acks = { needed: 'majority', timeoutMs: 1000 } as const
+  const write = {
+    kind: 'state-set',
+    key: `at-${cluster.nowMs}`,
+    value: Uint8Array.of(1),
+    acks,
+  } as const
+  const asked = cluster.living().map((id) => ({ id, command: cluster.command(id, write) }))
+  cluster.run(1100)
+  return asked.flatMap(({ id, command: { outcome } }) =>
+    outcome?.kind === 'acknowledged' && outcome.acked >= outcome.needed ? [id] : [],
+  )
+}
+
 /** Lets one member write, and two minutes pass. */
 function age(cluster: Cluster): Cluster {
   cluster.share('blue2', 'kv', 'x', '1')
@@ -53,8 +69,109 @@ story('the new members have a majority when all old ones are killed at once', ({
   expect(write.outcome).toEqual({ kind: 'acknowledged', acked: 3, needed: 3 })
 })
 
+for (const [kind, reached] of Object.entries({ 'a write': acknowledged, 'sync()': withMajority })) {
+  story(`${kind} has a majority before the old members are found dead`, ({ start }) => {
+    const cluster = age(start({ members: BLUE, seed: 590 }))
+    add(cluster, GREEN)
+    for (const id of BLUE) cluster.crash(id, 'silent')
+    expect(reached(cluster)).toEqual(GREEN)
+    expect(Object.values(cluster.view('green1'))).not.toContain('dead')
+  })
+
+  story(`${kind} has a majority after a deployment of a cluster without state`, ({ start }) => {
+    const cluster = start({ members: BLUE, seed: 591 })
+    cluster.run(minutes(2))
+    add(cluster, GREEN, { writes: false })
+    for (const id of BLUE) cluster.crash(id, 'silent')
+    expect(reached(cluster)).toEqual(GREEN)
+    cluster.run(minutes(1))
+    expect(reached(cluster)).toEqual(GREEN)
+  })
+
+  story(
+    `${kind} succeeds only in the half without the oldest member, for any split`,
+    ({ start }) => {
+      const others = ['blue1', 'blue3', ...GREEN]
+      const pairs = others.flatMap((one, at) => others.slice(at + 1).map((other) => [one, other]))
+      for (const pair of pairs) {
+        const cluster = age(start({ members: ['blue2'], seed: 592 }))
+        for (const ids of [['blue1'], ['blue3'], GREEN]) add(cluster, ids)
+        cluster.partition(['blue2', ...pair])
+        const newer = others.filter((id) => !pair.includes(id))
+        // Members are found dead one by one in these 30 seconds.
+        for (let round = 0; round < 10; round++) {
+          expect(reached(cluster)).toEqual(newer)
+          cluster.run(seconds(1))
+        }
+      }
+    },
+  )
+
+  story(`${kind} has a majority at once when 4 of 9 members are killed`, ({ start }) => {
+    const cluster = start({ members: 9, seed: 593 })
+    cluster.share('a', 'kv', 'x', '1')
+    cluster.run(seconds(5))
+    for (const id of 'abcd') cluster.crash(id, 'silent')
+    expect(reached(cluster)).toEqual([...'efghi'])
+  })
+}
+
+story('two of the newer half are no majority, even before the third is found dead', ({ start }) => {
+  const cluster = age(start({ members: BLUE, seed: 596 }))
+  add(cluster, GREEN)
+  for (const id of BLUE) cluster.crash(id, 'silent')
+  expect(acknowledged(cluster)).toEqual(GREEN)
+  cluster.crash('green3', 'silent')
+  expect([...acknowledged(cluster), ...withMajority(cluster)]).toEqual([])
+})
+
+story('the older half stays without a majority when it replaces its oldest member', ({ start }) => {
+  const cluster = age(start({ members: ['blue2'], seed: 597 }))
+  add(cluster, ['green1', 'green2', ...RED])
+  cluster.partition(RED)
+  cluster.run(minutes(1))
+  kill(cluster, ['blue2'])
+  add(cluster, ['green3'])
+  expect(withMajority(cluster)).toEqual(RED)
+})
+
+story('the newer half waits for an older member that is slow', ({ start }) => {
+  const cluster = age(start({ members: BLUE, seed: 594 }))
+  add(cluster, GREEN)
+  cluster.partition(BLUE)
+  const acks = { needed: 'majority', timeoutMs: 2000 } as const
+  const write = cluster.command('green1', {
+    kind: 'state-set',
+    key: 'x',
+    value: Uint8Array.of(1),
+    acks,
+  })
+  cluster.run(200)
+  cluster.heal()
+  cluster.run(seconds(1))
+  expect(write.outcome).toMatchObject({ needed: 4 })
+})
+
+story('a cluster without state stops comparing once all members have the ages', ({ start }) => {
+  const cluster = start({ members: BLUE, seed: 595 })
+  cluster.run(minutes(2))
+  add(cluster, GREEN, { writes: false })
+  cluster.run(minutes(2))
+  const comparisons = () => cluster.living().map((id) => cluster.counter(id, 'state_syncs_total'))
+  const before = comparisons()
+  cluster.run(minutes(1))
+  expect(comparisons()).toEqual(before)
+  // A write that all copies miss still arrives.
+  cluster.partition(['green1'])
+  cluster.set('green1', 'role', 'search')
+  cluster.run(seconds(2))
+  cluster.heal()
+  cluster.run(seconds(10))
+  for (const id of cluster.living()) expect(cluster.stats(id).keys).toBe(1)
+})
+
 story(
-  'the same holds for the next deployment, although its old members never wrote',
+  'the next deployment has a majority too, although its old members never wrote',
   ({ start }) => {
     const cluster = age(start({ members: BLUE, seed: 582 }))
     add(cluster, GREEN, { writes: false })
@@ -109,11 +226,14 @@ for (const [side, winners] of [
 }
 
 story('a side that is half only until the last failure is found counts all others', ({ start }) => {
-  const cluster = age(start({ members: BLUE, seed: 589 }))
-  add(cluster, GREEN)
-  cluster.partition(['green1', 'green2'], ['green3'])
-  cluster.run(minutes(1))
-  for (const id of GREEN) expect(cluster.stats(id).gone).toBe(id === 'green3' ? 5 : 4)
+  // The order in which failures are found depends on the seed.
+  for (const seed of [586, 587, 588, 589]) {
+    const cluster = age(start({ members: BLUE, seed }))
+    add(cluster, GREEN)
+    cluster.partition(['green1', 'green2'], ['green3'])
+    cluster.run(minutes(1))
+    for (const id of GREEN) expect(cluster.stats(id).gone).toBe(id === 'green3' ? 5 : 4)
+  }
 })
 
 story('members that started together need more than half', ({ start }) => {
