@@ -50,14 +50,14 @@ export function bentFile(bytes: Uint8Array, random: Random, mutate: Mutate): Uin
 export function recoveryProblem(file: Uint8Array): string | undefined {
   const found = recover(file, OWNER)
   if (found.kind !== 'sound') return undefined
-  const { book } = found
-  const before = book.generation
-  const kept = book.beginLife(0)
+  const { book: contents } = found
+  const before = contents.generation
+  const kept = contents.beginRun(0)
   if (!(kept.generation > before)) return 'a life begins above all before it'
-  const again = recover(book.file(0), OWNER)
+  const again = recover(contents.file(0), OWNER)
   if (again.kind !== 'sound' || again.lostBytes > 0) return 'what was read can be written anew'
-  if (again.book.generation !== kept.generation) return 'the new life is in the file'
-  const sizes = [book, again.book].map(({ streams }) =>
+  if (again.book.generation !== kept.generation) return 'the new generation is in the file'
+  const sizes = [contents, again.book].map(({ streams }) =>
     streams.map(({ base, gcFloor, entries }) => `${base} ${gcFloor} ${entries.length}`).join(),
   )
   return sizes[0] === sizes[1] ? undefined : 'written anew it says the same'

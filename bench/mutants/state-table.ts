@@ -81,7 +81,7 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'verdicts.ts',
-        find: "if (change !== 'update' && change !== 'suspect') updateLeases(parts, member.name)",
+        find: "if (change !== 'update' && change !== 'suspect') reactToMember(parts, change, member)",
         replace: "if (change === 'failed') dropOwnKeys(parts, member.name)",
       },
       {
@@ -114,9 +114,9 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'state/lattices/counter.ts',
-        find: 'const { up, down } = rowOf(tableOf(joined), actor)',
+        find: 'const { up, down } = rowIn(joined, actor)',
         replace:
-          'let { up, down } = rowOf(tableOf(joined), actor)\n  for (const row of tableOf(joined)) if (row.name !== actor.name || row.generation !== actor.generation) up += row.up',
+          'let { up, down } = rowIn(joined, actor)\n  for (const row of tableOf(joined)) if (row.name !== actor.name || row.generation !== actor.generation) up += row.up',
       },
     ],
     seed: 34,
@@ -196,7 +196,7 @@ export const stateMutants: readonly Mutant[] = [
     aim: 'regression',
     patches: [
       {
-        file: 'disk/book.ts',
+        file: 'disk/contents.ts',
         find: 'this.#generation = Math.max(this.#generation + 1, now)',
         replace: 'this.#generation = Math.max(1, this.#generation)',
       },
@@ -236,8 +236,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'state/lattices/element.ts',
-        find: 'return table.some(isAdd)',
-        replace: 'return table.every(isAdd) && table.length > 0',
+        find: 'return totalsOf(bytes).adds > 0',
+        replace: 'return tableOf(bytes).every(isAdd) && totalsOf(bytes).adds > 0',
       },
     ],
     seed: 6,

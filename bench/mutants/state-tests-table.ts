@@ -331,8 +331,8 @@ const rows: readonly TestedRow[] = [
     defect: 'forgets a slot that has grown since it was merged',
     aim: 'core/state/compaction',
     file: 'state/compaction.ts',
-    find: 'return up >= row.up && down >= row.down',
-    replace: 'return up >= row.up && down >= 0',
+    find: 'isCovered(row, rowOf(table, row))',
+    replace: 'isCovered({ ...row, down: 0 }, rowOf(table, row))',
   },
   {
     name: 'compacted-twins-go',

@@ -29,12 +29,14 @@ export {
 } from './config.ts'
 export { Core } from './core.ts'
 export {
-  Book,
+  FileContents,
+  /** @deprecated The name of `FileContents` in earlier releases. */
+  FileContents as Book,
   type KeptCopy,
   type KeptFeed,
   /** @deprecated The name of `KeptFeed` in earlier releases. */
   type KeptFeed as KeptStream,
-} from './disk/book.ts'
+} from './disk/contents.ts'
 export { encodeFrame } from './disk/frames.ts'
 export {
   type CopyId,
@@ -44,14 +46,26 @@ export {
   type KeptEntry,
 } from './disk/records.ts'
 export { type Recovery, recover } from './disk/recovery.ts'
-export { type DiskJob, type Durability, Scribe } from './disk/scribe.ts'
+export {
+  type DiskJob,
+  type Durability,
+  WriteQueue,
+  /** @deprecated The name of `WriteQueue` in earlier releases. */
+  WriteQueue as Scribe,
+} from './disk/write-queue.ts'
 export { HearsayError, type HearsayErrorCode, type HearsayErrorDetails } from './errors.ts'
 export type * from './io.ts'
+export type {
+  /** @deprecated The name of `AgreementView` in earlier releases. */
+  AgreementView as SweepView,
+  /** @deprecated The name of `Quorum` in earlier releases. */
+  Quorum as Acks,
+} from './io.ts'
 export { KEY_MESSAGES_MAX } from './key-use.ts'
 export { majorityOf } from './majority.ts'
 export { pushPullIntervalMs } from './periodic.ts'
 export { transmitLimit } from './queue.ts'
-export { SILENT_PHI } from './state/beats.ts'
+export { SILENT_PHI } from './state/heartbeats.ts'
 export { type Lattice, Lattices, slotKey, slotPlace } from './state/lattices/index.ts'
 export { tableOf } from './state/lattices/tables.ts'
 export { decodeLedger } from './state/ledger.ts'

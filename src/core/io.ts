@@ -2,7 +2,7 @@
 // commands. The core reads no clock and owns no socket; see docs/architecture.md.
 
 import type { Address } from './base/address.ts'
-import type { Kept } from './disk/book.ts'
+import type { Kept } from './disk/contents.ts'
 import type { KeptRecord } from './disk/records.ts'
 import type { Evidence } from './evidence.ts'
 import type { KeyCommand, KeyNotice, KeyOutcome } from './key-io.ts'
@@ -168,10 +168,10 @@ export type Command =
       /** Its time to live; without it, the key does not expire. */
       readonly ttlMs?: Millis | undefined
       /** Waits for acknowledgements: outcome `acknowledged` in place of `ok`. */
-      readonly acks?: Acks | undefined
+      readonly acks?: Quorum | undefined
     }
   /** Deletes a key of our own, if it exists; outcomes as above, and `too-many-deleted`. */
-  | { readonly kind: 'state-delete'; readonly key: string; readonly acks?: Acks | undefined }
+  | { readonly kind: 'state-delete'; readonly key: string; readonly acks?: Quorum | undefined }
   /**
    * Applies an operation to a key of a shared map; outcome `ok`, `too-large`, `too-many`,
    * `too-many-deleted`, `no-room`, `clock-ahead`, `unannounced`, `leaving`.
@@ -183,7 +183,7 @@ export type Command =
       /** May be empty. At most 256 bytes together with map and kind. */
       readonly key: string
       readonly op: SlotOp
-      readonly acks?: Acks | undefined
+      readonly acks?: Quorum | undefined
     }
   /**
    * Compares state with this many other members (`majority`: enough to form one with us), until we
@@ -191,11 +191,11 @@ export type Command =
    */
   | {
       readonly kind: 'state-sync'
-      readonly peers: Acks['needed']
+      readonly peers: Quorum['needed']
       readonly timeoutMs: Millis
     }
   /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */
-  | { readonly kind: 'state-wait'; readonly keys: 'own' | 'shared'; readonly acks: Acks }
+  | { readonly kind: 'state-wait'; readonly keys: 'own' | 'shared'; readonly acks: Quorum }
   /** Sets the rules by which custom values of this map are merged; outcome `ok`. */
   | { readonly kind: 'state-define'; readonly map: string; readonly rules: CustomRules }
   /** Removes a dead or left member from this node; outcome `ok`, `alive`, `unknown`. */
@@ -216,8 +216,8 @@ export type Command =
   | KeyCommand
 
 /** The number of members that must hold a write, including ourselves, and the time limit. */
-export interface Acks {
-  /** `majority`: more than half of the members that hold state, failed ones included. */
+export interface Quorum {
+  /** `majority`: more than half of the members that hold state, or the newer of two equal halves. */
   readonly needed: number | 'majority'
   readonly timeoutMs: Millis
 }

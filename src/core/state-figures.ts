@@ -41,7 +41,7 @@ export const stateFigures = {
     label: 'feeds',
   },
   packedFeeds: {
-    help: 'Feeds of ended runs whose writes are all deleted or compacted. Each takes about 40 bytes, for 30 days.',
+    help: 'Feeds of ended runs whose writes are all deleted or compacted. Each takes about 45 bytes, for 30 days.',
     unit: 'count',
     metric: 'state_packed_feeds',
     topic: 'size',

@@ -26,11 +26,8 @@ export interface StateReads {
   spaces(): readonly SpaceView[]
   /** Members that are not known to hold all our writes, in no order. */
   laggards(): readonly Laggard[]
-  /**
-   * The progress of our garbage collection in shared maps; undefined while there is nothing to
-   * collect.
-   */
-  sweep(): SweepView | undefined
+  /** The progress of the agreement to forget tombstones; undefined while there are none. */
+  sweep(): AgreementView | undefined
   stats(): StateStats
 }
 
@@ -51,10 +48,10 @@ export interface Laggard {
 }
 
 /** The progress of the agreement after which tombstones are forgotten. */
-export interface SweepView {
+export interface AgreementView {
   /** 1: it has not begun. 2: this node waits until it has seen all members hold all writes. */
   readonly phase: 1 | 2
-  /** Members that it waits for, including gone ones that are not evicted. */
+  /** Members that it waits for, including failed ones that still count. */
   readonly waitingFor: readonly string[]
 }
 
@@ -93,6 +90,8 @@ export interface SlotView {
   /** Members whose slots contain all that this one does. */
   readonly coveredBy: readonly string[]
   /** For our own slots: members not known to hold them. */
+  readonly behind: readonly string[]
+  /** @deprecated The name of `behind` in earlier releases. */
   readonly unheard: readonly string[]
 }
 

@@ -18,8 +18,7 @@ import { noteNameIsOurs, takeNamesakeLeave, takeNamesakeReport } from './namesak
 import { addObstacle } from './obstacles.ts'
 import { drop, log, notify, type Parts } from './parts.ts'
 import { wakeFeeds } from './replication/dormant-feeds.ts'
-import { breakTie, showAge } from './replication/equal-halves.ts'
-import { updateLeases } from './replication/leases.ts'
+import { reactToMember } from './replication/member-changes.ts'
 import { expectSyncWith } from './replication/tasks.ts'
 import { dropOwnKeys } from './replication/unknown-members.ts'
 import { gossipToLastContacts, scheduleEager, type Urgency } from './rumors.ts'
@@ -354,9 +353,7 @@ function emitChange(
   const isCase = shown === 'suspect' || shown === 'failed' || isAnswer
   const evidence = isCase ? [...known] : []
   notify(parts, { kind: 'member', change: shown, member: viewOf(member), rejoin, evidence })
-  if (change !== 'update' && change !== 'suspect') updateLeases(parts, member.name)
-  if (change === 'join') showAge(parts)
-  if (change === 'failed') breakTie(parts, member)
+  if (change !== 'update' && change !== 'suspect') reactToMember(parts, change, member)
 }
 
 /** Deletes the last records of a dead or left member, and emits the `forget` event. */

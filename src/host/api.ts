@@ -332,8 +332,8 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    */
   readonly config: () => Readonly<Record<string, unknown>>
   /**
-   * Passes on waiting events and writes, announces that the node leaves, then closes it. If it is still joining,
-   * it first waits for the join. Takes `leaveTimeoutMs` at most.
+   * Passes on waiting events and writes, announces that the node leaves, then closes it. If it has written shared
+   * values or sent events while joining, it first waits for the join. Takes `leaveTimeoutMs` at most.
    * @example
    * process.on('SIGTERM', () => node.leave())
    */

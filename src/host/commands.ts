@@ -98,7 +98,7 @@ export function errorFor(outcome: Outcome, command: Command): HearsayError {
     case 'clock-ahead':
       return new HearsayError('HEARSAY_CLOCK_AHEAD', `${what}: ${clockText(outcome)}`)
     case 'unheard':
-      return new HearsayError('HEARSAY_CLOCK_AHEAD', `${what}: ${unheardText(outcome)}`)
+      return new HearsayError('HEARSAY_CLOCK_AHEAD', `${what}: ${rejectedText(outcome)}`)
     case 'unannounced':
       return new HearsayError(
         'HEARSAY_NOT_SHARING',
@@ -166,7 +166,7 @@ function clockText({ aheadMs }: OutcomeOf<'clock-ahead'>): string {
   return `the clock that orders writes is ${seconds} s ahead of the clock of this machine; synchronize the clocks of all machines, or wait`
 }
 
-function unheardText({ members, aheadMs }: OutcomeOf<'unheard'>): string {
+function rejectedText({ members, aheadMs }: OutcomeOf<'unheard'>): string {
   const isLife = aheadMs > DAY_MS
   const much = isLife ? `${Math.round(aheadMs / DAY_MS)} d` : `${Math.round(aheadMs / 1000)} s`
   const who = members === 1 ? 'the other member rejects' : `${members} other members reject`

@@ -1,6 +1,6 @@
 // The interface between a node and the disk for its state. `node/` implements it.
 
-import type { Book, DiskJob, Durability, Kept } from '../core/index.ts'
+import type { DiskJob, Durability, FileContents, Kept } from '../core/index.ts'
 
 export interface Disk {
   /**
@@ -18,6 +18,6 @@ export interface OpenedDisk {
   readonly path: string
   readonly durability: Durability
   readonly kept: Kept
-  readonly book: Book
+  readonly book: FileContents
   readonly fileBytes: number
 }

@@ -116,6 +116,11 @@ export interface SlotExplanation {
    */
   readonly coveredBy: readonly string[]
   /** For a slot of this node: members that may not have it yet, so that it is kept here. */
+  readonly behind: readonly string[]
+  /**
+   * The name of `behind` in earlier releases.
+   * @deprecated
+   */
   readonly unheard: readonly string[]
 }
 

@@ -50,11 +50,11 @@ export function explainKey(
 function behindOf(views: readonly SlotView[]): readonly string[] | undefined {
   const ours = views.find(({ isOurs }) => isOurs)
   const isWhole = views.every((view) => view === ours || view.coveredBy.includes(ours?.node ?? ''))
-  return isWhole ? ours?.unheard : undefined
+  return isWhole ? ours?.behind : undefined
 }
 
 function slotOf({ value, isOurs, ...view }: SlotView, nowMs: Millis) {
-  const text = value === undefined ? 'says only that something is gone' : textOf(value, nowMs)
+  const text = value === undefined ? 'a tombstone' : textOf(value, nowMs)
   return Object.freeze({ ...view, self: isOurs, text })
 }
 
@@ -64,45 +64,44 @@ function verdictOf(
   nowMs: Millis,
 ): string {
   const parts = views.length === 1 ? 'one slot' : `${views.length} slots`
-  if (views.length === 0)
-    return 'nothing is known of it here: it was never set, or is gone without a trace'
+  if (views.length === 0) return 'unknown here: it was never set, or its tombstone is forgotten'
   if (value !== undefined) return `${textOf(value, nowMs)}; made of ${parts}`
   // The latest write is the one that no other write covers.
   const latest = views.find(({ coveredBy }) => coveredBy.length === 0)
   if (latest?.value?.kind === 'register' && latest.hidden !== undefined) {
     const { name } = latest.value.writer
-    return `it is not shown: a lease of ${name}, and ${HIDDEN[latest.hidden]}; made of ${parts}`
+    return `hidden: a lease of ${name}, which ${HIDDEN[latest.hidden]}; made of ${parts}`
   }
-  return `it is gone; what is left (${parts}) keeps older writes from coming back`
+  return `deleted; its tombstone (${parts}) keeps older writes from coming back`
 }
 
 /** What happened to the member that has the lease. */
 const HIDDEN: Readonly<Record<Hidden, string>> = {
-  failed: 'that has failed',
-  left: 'that has left',
-  unknown: 'that is no member here',
-  returned: 'that is back, but has not said yet that it is the same process',
-  restarted: 'that has restarted since',
+  failed: 'has failed',
+  left: 'has left',
+  unknown: 'is not a member here',
+  returned: 'has returned, but not yet confirmed that it is the same process',
+  restarted: 'has restarted since',
 }
 
 function textOf(value: SlotValue, nowMs: Millis): string {
   switch (value.kind) {
     case 'register': {
       const { writer, stamp, endsMs, lease } = value
-      const life = lease ? ', for as long as it lives' : ''
+      const bound = lease ? ', as a lease' : ''
       const ends = endsMs === undefined ? '' : `, ends in ${spanText(endsMs - nowMs)}`
-      return `set by ${writer.name} ${spanText(nowMs - stamp.ms)} ago${life}${ends}`
+      return `set by ${writer.name} ${spanText(nowMs - stamp.ms)} ago${bound}${ends}`
     }
     case 'counter':
     case 'max':
     case 'min':
-      return `comes to ${value.value}`
+      return `the value is ${value.value}`
     case 'element':
       return 'is in the set'
     case 'flag':
       return 'is raised'
     case 'multi':
-      return value.values.length === 1 ? 'one value' : `${value.values.length} values side by side`
+      return value.values.length === 1 ? 'one value' : `${value.values.length} concurrent values`
     case 'custom':
       return `a value of ${value.value.length} bytes`
   }

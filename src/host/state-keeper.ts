@@ -1,7 +1,7 @@
 // Keeps a node's state on its disk: writes the core's records in groups, tells the core when a
 // new generation is on disk, and lets writes wait until they are as durable as promised. If the
 // disk fails, waiting writes reject with an error code; the node continues, logs the problem and
-// tries again. `core/disk/scribe.ts` decides when to write.
+// tries again. `core/disk/write-queue.ts` decides when to write.
 
 import {
   type Command,
@@ -9,7 +9,7 @@ import {
   HearsayError,
   type KeptRecord,
   type Millis,
-  Scribe,
+  WriteQueue,
 } from '../core/index.ts'
 import type { Logger } from './api.ts'
 import type { Alarm, Clock } from './clock.ts'
@@ -60,7 +60,7 @@ interface Waiter {
 
 class StateKeeper implements Keeper {
   readonly #parts: KeeperParts & { readonly opened: OpenedDisk }
-  readonly #scribe: Scribe
+  readonly #queue: WriteQueue
   readonly #alarm: Alarm
   #alarmAtMs = Number.POSITIVE_INFINITY
   #waiters: Waiter[] = []
@@ -72,7 +72,7 @@ class StateKeeper implements Keeper {
 
   constructor(parts: KeeperParts & { readonly opened: OpenedDisk }) {
     this.#parts = parts
-    this.#scribe = new Scribe(parts.opened)
+    this.#queue = new WriteQueue(parts.opened)
     this.#alarm = parts.clock.alarm(() => {
       this.#alarmAtMs = Number.POSITIVE_INFINITY
       this.#runDue(this.#parts.clock.now())
@@ -85,18 +85,18 @@ class StateKeeper implements Keeper {
   }
 
   keep(records: readonly KeptRecord[]): void {
-    this.#scribe.give(records, this.#parts.clock.now())
+    this.#queue.give(records, this.#parts.clock.now())
     for (const record of records) {
       if (record.record !== 'life') continue
-      this.#lives.push({ upTo: this.#scribe.given, generation: record.generation })
+      this.#lives.push({ upTo: this.#queue.given, generation: record.generation })
     }
     this.#rearm()
   }
 
   readonly settled = (): Promise<void> => {
-    const upTo = this.#scribe.given
-    if (this.#scribe.safe >= upTo) return Promise.resolve()
-    if (this.#failure !== undefined && this.#scribe.isFailing) return Promise.reject(this.#failure)
+    const upTo = this.#queue.given
+    if (this.#queue.safe >= upTo) return Promise.resolve()
+    if (this.#failure !== undefined && this.#queue.isFailing) return Promise.reject(this.#failure)
     return new Promise((resolve, reject) => void this.#waiters.push({ upTo, resolve, reject }))
   }
 
@@ -116,12 +116,12 @@ class StateKeeper implements Keeper {
       disk_bytes_written_total: this.#counts.bytes,
       disk_rewrites_total: this.#counts.replaced,
       disk_failures_total: this.#counts.failures,
-      disk_failing: this.#scribe.isFailing ? 1 : 0,
+      disk_failing: this.#queue.isFailing ? 1 : 0,
     }
   }
 
   #rearm(): void {
-    const { deadline } = this.#scribe
+    const { deadline } = this.#queue
     if (this.#isClosed || deadline === this.#alarmAtMs) return
     this.#alarmAtMs = deadline
     if (deadline === Number.POSITIVE_INFINITY) this.#alarm.clear()
@@ -130,8 +130,8 @@ class StateKeeper implements Keeper {
 
   #runDue(now: Millis): void {
     const { clock, opened } = this.#parts
-    const { given } = this.#scribe
-    const job = this.#scribe.take(now, clock.now() + clock.wallOffset())
+    const { given } = this.#queue
+    const job = this.#queue.take(now, clock.now() + clock.wallOffset())
     if (job === undefined) return this.#rearm()
     const ended = opened.disk.run(job).then(
       () => this.#done(job, given),
@@ -145,13 +145,13 @@ class StateKeeper implements Keeper {
 
   /** Handles a completed job: all records up to `upTo` are on the disk. */
   #done(job: DiskJob, upTo: number): void {
-    const wasFailing = this.#scribe.isFailing
-    this.#scribe.ended('done', this.#parts.clock.now())
+    const wasFailing = this.#queue.isFailing
+    this.#queue.ended('done', this.#parts.clock.now())
     this.#counts.jobs++
     this.#counts.bytes += job.bytes.length
     if (job.kind === 'replace') this.#counts.replaced++
     if (wasFailing) this.#parts.logger.info({ path: this.#path }, 'our state is kept on disk again')
-    const { safe } = this.#scribe
+    const { safe } = this.#queue
     const settled = this.#waiters.filter((waiter) => waiter.upTo <= safe)
     this.#waiters = this.#waiters.filter((waiter) => waiter.upTo > safe)
     for (const { resolve } of settled) resolve()
@@ -159,7 +159,7 @@ class StateKeeper implements Keeper {
   }
 
   #failed(cause: unknown): void {
-    this.#scribe.ended('failed', this.#parts.clock.now())
+    this.#queue.ended('failed', this.#parts.clock.now())
     this.#counts.failures++
     const reason = cause instanceof Error ? cause.message : String(cause)
     const text = `${this.#path} cannot be written: ${reason}; what was set is shared, but a restart forgets it; free some space or make it writable, the node tries again by itself`

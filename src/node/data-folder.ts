@@ -7,9 +7,9 @@ import { constants, existsSync } from 'node:fs'
 import { access, lstat, readFile, realpath } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import {
-  Book,
   type DiskOwner,
   type Durability,
+  FileContents,
   HearsayError,
   type Recovery,
   recover,
@@ -40,7 +40,7 @@ export async function openDataFolder(options: DataFolderOptions): Promise<Opened
   const folder = await makeFolder(options.folder)
   const unlock = await lock(folder, options.logger)
   try {
-    return await beginLife(join(folder, FILE), unlock, options)
+    return await beginRun(join(folder, FILE), unlock, options)
   } catch (error) {
     await unlock()
     throw error instanceof HearsayError ? error : unusable(folder, error)
@@ -57,7 +57,7 @@ export async function checkDataFolder({
     if (!existsSync(folder)) return
     const path = await realpath(folder)
     if (await isFolderTaken(path)) throw inUse(path)
-    await readBook(join(path, FILE), owner, undefined)
+    await readContents(join(path, FILE), owner, undefined)
   } catch (error) {
     throw error instanceof HearsayError ? error : unusable(folder, error)
   }
@@ -98,35 +98,39 @@ function inUse(folder: string): HearsayError {
   return dataError('in-use', `${folder} is in use by another node: ${next}`)
 }
 
-async function beginLife(
+async function beginRun(
   path: string,
   unlock: Unlock,
   { owner, durability, wallMs, logger }: DataFolderOptions,
 ): Promise<OpenedDisk> {
-  const book = await readBook(path, owner, logger)
-  const kept = book.beginLife(wallMs)
-  const bytes = book.file(wallMs)
+  const contents = await readContents(path, owner, logger)
+  const kept = contents.beginRun(wallMs)
+  const bytes = contents.file(wallMs)
   const disk = new DiskFile(path, unlock)
   await disk.run({ kind: 'replace', bytes })
   if (durability === 'fsync' && !(await syncFolder(dirname(path)))) {
     const text = 'this file system cannot sync a folder: a power failure can lose the newest writes'
     logger?.warn({ path }, text)
   }
-  return { disk, path, durability, kept, book, fileBytes: bytes.length }
+  return { disk, path, durability, kept, book: contents, fileBytes: bytes.length }
 }
 
-async function readBook(path: string, owner: DiskOwner, logger: Logger | undefined): Promise<Book> {
+async function readContents(
+  path: string,
+  owner: DiskOwner,
+  logger: Logger | undefined,
+): Promise<FileContents> {
   const bytes = await readWhole(path)
-  if (bytes === undefined) return new Book(owner, { generation: 0, ceilingMs: 0 })
+  if (bytes === undefined) return new FileContents(owner, { generation: 0, ceilingMs: 0 })
   const found = recover(bytes, owner)
   if (found.kind !== 'sound') throw refusal(path, found, owner)
-  const { book, records, lostBytes } = found
+  const { book: contents, records, lostBytes } = found
   if (lostBytes > 0) {
     const text =
       'the end of the state file cannot be read; the node continues with the records before it'
     logger?.warn({ path, records, lostBytes }, text)
   }
-  return book
+  return contents
 }
 
 /** Undefined if there is no such file. */

@@ -3,15 +3,15 @@
 // generation is on disk. The production counterpart is `host/state-keeper.ts`.
 
 import {
-  Book,
   type Command,
   type DiskOwner,
   type Durability,
+  FileContents,
   type Kept,
   type KeptRecord,
   type Millis,
   recover,
-  Scribe,
+  WriteQueue,
 } from '../core/index.ts'
 import type { Agenda } from './agenda.ts'
 import type { VirtualDisk } from './disk.ts'
@@ -38,7 +38,7 @@ export class Keeper {
   /** Bytes at the end of the file that could not be read. */
   readonly lostBytes: number
   readonly #parts: KeeperParts
-  readonly #scribe: Scribe
+  readonly #queue: WriteQueue
   #waiters: Waiter[] = []
   #lives: { readonly upTo: number; readonly generation: number }[] = []
   #alarmMs = Number.POSITIVE_INFINITY
@@ -50,34 +50,34 @@ export class Keeper {
     if (found !== undefined && found.kind !== 'sound') {
       throw new Error(`the file of ${owner.name} is ${found.kind}, though no crash garbles a head`)
     }
-    const book = found?.book ?? new Book(owner, { generation: 0, ceilingMs: 0 })
+    const contents = found?.book ?? new FileContents(owner, { generation: 0, ceilingMs: 0 })
     this.lostBytes = found?.lostBytes ?? 0
-    this.kept = book.beginLife(wallMs())
-    const file = book.file(wallMs())
+    this.kept = contents.beginRun(wallMs())
+    const file = contents.file(wallMs())
     disk.replaceNow(file)
-    this.#scribe = new Scribe({ durability, book, fileBytes: file.length })
+    this.#queue = new WriteQueue({ durability, book: contents, fileBytes: file.length })
   }
 
   /** Accepts records from the core and writes them later. */
   keep(records: readonly KeptRecord[]): void {
-    this.#scribe.give(records, this.#parts.agenda.nowMs)
+    this.#queue.give(records, this.#parts.agenda.nowMs)
     for (const record of records) {
       if (record.record !== 'life') continue
-      this.#lives.push({ upTo: this.#scribe.given, generation: record.generation })
+      this.#lives.push({ upTo: this.#queue.given, generation: record.generation })
     }
     this.#rearm()
   }
 
   /** Calls `then` once all accepted records are as durable as configured; never if writes fail. */
   whenSettled(then: () => void): void {
-    const upTo = this.#scribe.given
-    if (this.#scribe.safe >= upTo) then()
-    else if (!this.#scribe.isFailing) this.#waiters.push({ upTo, then })
+    const upTo = this.#queue.given
+    if (this.#queue.safe >= upTo) then()
+    else if (!this.#queue.isFailing) this.#waiters.push({ upTo, then })
   }
 
   #rearm(): void {
     const { agenda } = this.#parts
-    const atMs = Math.max(agenda.nowMs, this.#scribe.deadline)
+    const atMs = Math.max(agenda.nowMs, this.#queue.deadline)
     if (atMs === this.#alarmMs || atMs === Number.POSITIVE_INFINITY) return
     this.#alarmMs = atMs
     agenda.at(atMs, () => {
@@ -90,12 +90,12 @@ export class Keeper {
   #run(): void {
     const { agenda, disk, isRunning, wallMs } = this.#parts
     if (!isRunning()) return
-    const { given } = this.#scribe
-    const job = this.#scribe.take(agenda.nowMs, wallMs())
+    const { given } = this.#queue
+    const job = this.#queue.take(agenda.nowMs, wallMs())
     if (job === undefined) return this.#rearm()
     disk.run(job, (how) => {
       if (!isRunning()) return
-      this.#scribe.ended(how, agenda.nowMs)
+      this.#queue.ended(how, agenda.nowMs)
       if (how === 'failed') this.#waiters = []
       this.#tellSettled()
       if (how === 'done') this.#tellLives(given)
@@ -104,7 +104,7 @@ export class Keeper {
   }
 
   #tellSettled(): void {
-    const { safe } = this.#scribe
+    const { safe } = this.#queue
     const settled = this.#waiters.filter(({ upTo }) => upTo <= safe)
     this.#waiters = this.#waiters.filter(({ upTo }) => upTo > safe)
     for (const { then } of settled) then()

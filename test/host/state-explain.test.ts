@@ -26,8 +26,8 @@ test('what is gone is told from what was never there', async () => {
   await state.map('m').set('k', 1)
   await state.map('m').delete('k')
   expect(state.explain('m', 'k')).toMatchObject({
-    verdict: 'it is gone; what is left (one slot) keeps older writes from coming back',
-    slots: [{ text: 'says only that something is gone' }],
+    verdict: 'deleted; its tombstone (one slot) keeps older writes from coming back',
+    slots: [{ text: 'a tombstone' }],
   })
   expect(state.explain('m', 'other')).toMatchObject({ slots: [] })
 })
@@ -53,18 +53,18 @@ test('a lease says why it is not shown', async () => {
   await two.map('m').set('k', 2, { lease: true, ttlMs: 60_000 })
   await cluster.run(1000)
   expect(one.explain('m', 'k')).toMatchObject({
-    verdict: 'set by n2 1.0 s ago, for as long as it lives, ends in 59.0 s; made of one slot',
+    verdict: 'set by n2 1.0 s ago, as a lease, ends in 59.0 s; made of one slot',
     slots: [{ hidden: undefined }],
   })
   void cluster.node('n2').leave()
   await cluster.run(2000)
   expect(one.map('m').get('k')).toBeUndefined()
   expect(one.explain('m', 'k')).toMatchObject({
-    verdict: 'it is not shown: a lease of n2, and that has left; made of one slot',
+    verdict: 'hidden: a lease of n2, which has left; made of one slot',
     slots: [{ hidden: 'left' }],
   })
   await one.map('m').delete('k')
-  expect(one.explain('m', 'k').verdict).toContain('it is gone')
+  expect(one.explain('m', 'k').verdict).toContain('deleted;')
 })
 
 test('each kind has its words', async () => {
@@ -82,5 +82,11 @@ test('each kind has its words', async () => {
     state.explain('m', 'k', 'multi'),
     state.explain('u', 'k', 'custom'),
   ].map(({ verdict }) => verdict.split(';')[0])
-  expect(said).toEqual(['comes to 3', 'is raised', 'comes to 2', 'one value', 'a value of 1 bytes'])
+  expect(said).toEqual([
+    'the value is 3',
+    'is raised',
+    'the value is 2',
+    'one value',
+    'a value of 1 bytes',
+  ])
 })

@@ -3,10 +3,10 @@
 
 import { describe, expect, test } from 'vitest'
 import {
-  Book,
   type Command,
   type DiskJob,
   type Durability,
+  FileContents,
   HearsayError,
   type KeptRecord,
 } from '../../src/core/index.ts'
@@ -53,7 +53,7 @@ function setUp(durability: Durability) {
   const disk = new HandDisk()
   const lines: string[] = []
   const told: Command[] = []
-  const book = new Book({ label: '', name: 'a' }, { generation: 1, ceilingMs: 0 })
+  const book = new FileContents({ label: '', name: 'a' }, { generation: 1, ceilingMs: 0 })
   const kept = { generation: 1, ceilingMs: 0, company: 0, streams: [] }
   const opened = { disk, path: '/data/state', durability, kept, book, fileBytes: 10 }
   const tell = (command: Command) => void told.push(command)

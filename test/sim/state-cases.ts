@@ -1,7 +1,7 @@
 // Logs about replicated state for the checkers' tests. A checker must accept each valid log and
 // find the error in each modified one.
 
-import type { Acks, Command, KeyChange } from '../../src/core/index.ts'
+import type { Command, KeyChange, Quorum } from '../../src/core/index.ts'
 import { RAISED } from '../../src/core/state/lattices/flag.ts'
 import { encodeTable } from '../../src/core/state/lattices/tables.ts'
 import {
@@ -29,7 +29,7 @@ const COUNT_3: Command = {
   op: { lattice: 'counter', kind: 'add', by: 3 },
 }
 const RAISE = { lattice: 'flag', kind: 'raise' } as const
-const MOST: Acks = { needed: 'majority', timeoutMs: 1 }
+const MOST: Quorum = { needed: 'majority', timeoutMs: 1 }
 
 /** The slot of a counter to which the first process run of `a` has added this amount. */
 function counted(up: number): Uint8Array {

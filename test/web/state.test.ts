@@ -72,7 +72,7 @@ test('the names of all shared values lead to their keys', async () => {
   await headline(page, '3 of 6 other members have confirmed all that ann wrote.')
   await page.getByRole('row', { name: 'prices map 20' }).waitFor()
   await page.getByRole('link', { name: 'visits' }).click()
-  await page.getByText('Comes to 3; made of one slot.').waitFor()
+  await page.getByText('The value is 3; made of one slot.').waitFor()
   await page.goBack()
   await page.getByRole('link', { name: 'prices' }).click()
   await page.getByRole('row', { name: 'item-00007 7 EUR web-1' }).waitFor()

@@ -124,7 +124,8 @@ function slotsTable({ slots }: AnswerOf<'explain'>): Table {
     String(slot.version),
     slot.text,
     listed(slot.coveredBy) || '-',
-    listed(slot.unheard) || '-',
+    // Agents of earlier releases send only `unheard`.
+    listed(slot.behind ?? slot.unheard) || '-',
   ])
   return {
     columns: ['NODE', 'GENERATION', 'VERSION', 'VALUE', 'ALSO HELD BY', 'NOT ACKED BY'],

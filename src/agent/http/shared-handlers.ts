@@ -120,8 +120,14 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
     }
     const { kind, slots, waitingFor, behind, ...rest } = agent.node.state.explain(name, key, type)
     const seenBy = agent.node.name
-    const copies = slots.map(({ coveredBy, unheard, hidden = null, ...slot }) => {
-      return { ...slot, hidden, coveredBy: [...coveredBy], unheard: [...unheard] }
+    const copies = slots.map(({ coveredBy, behind, hidden = null, ...slot }) => {
+      return {
+        ...slot,
+        hidden,
+        coveredBy: [...coveredBy],
+        behind: [...behind],
+        unheard: [...behind],
+      }
     })
     return {
       apiVersion,

@@ -146,6 +146,8 @@ export const explanation = v.object({
       /** Members whose slots contain everything that this one does. */
       coveredBy: v.array(text),
       /** Members that are not known to hold this slot; only for slots of this member. */
+      behind: v.optional(v.array(text)),
+      /** @deprecated The name of `behind` in earlier releases. */
       unheard: v.array(text),
     }),
   ),

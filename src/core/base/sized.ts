@@ -1,4 +1,4 @@
-// Text and bytes with their length in front, as a varint. The caller limits the length. Reading
+// Text, bytes and lists with their length in front, as a varint. The caller limits the length. Reading
 // never throws: on invalid input the reader fails.
 
 import type { ByteReader, ByteWriter } from './bytes.ts'
@@ -34,4 +34,17 @@ export function readBytes(reader: ByteReader, bytesMax: number): Uint8Array {
   const length = readVarint(reader)
   if (length > bytesMax) reader.fail('form')
   return reader.take(length)
+}
+
+/** Reads a list of at most `countMax` items. `readItem` receives the item before, if there is one. */
+export function readList<T>(
+  reader: ByteReader,
+  countMax: number,
+  readItem: (last: T | undefined) => T,
+): readonly T[] {
+  const count = readVarint(reader)
+  if (count > countMax) reader.fail('form')
+  const items: T[] = []
+  for (let i = 0; i < count && reader.failure === undefined; i++) items.push(readItem(items.at(-1)))
+  return items
 }

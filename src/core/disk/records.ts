@@ -18,14 +18,14 @@
 //   11 forgotten  copy, key
 //   12 dropped    copy
 
-import { ByteReader, type ByteWriter, borrowWriter, EMPTY } from '../base/bytes.ts'
-import { readBytes, writeBytes, writeText } from '../base/sized.ts'
+import { ByteReader, type ByteWriter, borrowWriter } from '../base/bytes.ts'
+import { readBytes, writeText } from '../base/sized.ts'
 import { decodeUtf8 } from '../base/text.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import { LABEL_BYTES_MAX, NAME_BYTES_MAX } from '../wire/limits.ts'
-import { entryBytesMax, KEY_BYTES_MAX } from '../wire/state-limits.ts'
-import type { EntryKind } from '../wire/state-parts.ts'
+import { KEY_BYTES_MAX } from '../wire/state-limits.ts'
+import { type EntryKind, readEntry, writeEntry } from '../wire/state-parts.ts'
 import { encodeFrame, type Frame } from './frames.ts'
 
 /** The version of the format. It rises when earlier releases cannot read the file any more. */
@@ -117,9 +117,6 @@ const TYPES = {
   forgotten: 11,
   dropped: 12,
 } as const
-const KIND_NUMBER = { set: 0, deleted: 1, expired: 2 } as const
-const KINDS: readonly EntryKind[] = ['set', 'deleted', 'expired']
-const HAS_END = 4
 const TIME_MAX = 2 ** 48 - 1
 
 // ---- writing ----------------------------------------------------------------------------
@@ -141,7 +138,7 @@ function writePayload(writer: ByteWriter, record: DiskRecord): void {
       return writeNumbers(writer, record.generation, record.ceilingMs)
     case 'entry':
       writeNumbers(writer, record.channel, record.generation)
-      return writeEntry(writer, record)
+      return writeKept(writer, record)
     case 'reach':
       writeNumbers(writer, record.channel, record.generation)
       return writeNumbers(writer, record.base, record.gcFloor)
@@ -161,20 +158,16 @@ function writePayload(writer: ByteWriter, record: DiskRecord): void {
 function writeCopy(writer: ByteWriter, record: CopyRecord): void {
   writeText(writer, record.copy.name)
   writeVarint(writer, record.copy.generation)
-  if (record.record === 'slot') writeEntry(writer, record.entry)
+  if (record.record === 'slot') writeKept(writer, record.entry)
   if (record.record === 'forgotten') writeText(writer, record.key)
   if (record.record === 'seen') {
     writeNumbers(writer, record.base, record.gcFloor, (record.emptyDay ?? -1) + 1)
   }
 }
 
-function writeEntry(writer: ByteWriter, entry: KeptEntry): void {
-  const { version, kind, key, value, endsMs } = entry
-  writeVarint(writer, version)
-  writer.u8(KIND_NUMBER[kind] + (endsMs === undefined ? 0 : HAS_END))
-  writeText(writer, key)
-  if (endsMs !== undefined) writeVarint(writer, endsMs)
-  if (kind === 'set') writeBytes(writer, value)
+/** An entry has the same bytes as in a delta, but with its expiry time for the time to live. */
+function writeKept(writer: ByteWriter, { version, kind, key, value, endsMs }: KeptEntry): void {
+  writeEntry(writer, { version, kind, key, value, ttlMs: endsMs }, 0)
 }
 
 function writeNumbers(writer: ByteWriter, ...numbers: readonly number[]): void {
@@ -201,7 +194,7 @@ const READERS: Readonly<Record<number, (reader: ByteReader) => DiskRecord>> = {
   }),
   [TYPES.entry]: (reader) => {
     const id = readFeedId(reader)
-    return { record: 'entry', ...id, ...readEntry(reader, id.channel) }
+    return { record: 'entry', ...id, ...readKept(reader, id.channel) }
   },
   [TYPES.reach]: (reader) => ({ record: 'reach', ...readFeedId(reader), ...readReach(reader) }),
   [TYPES.done]: (reader) => ({ record: 'done', ...readFeedId(reader) }),
@@ -212,7 +205,7 @@ const READERS: Readonly<Record<number, (reader: ByteReader) => DiskRecord>> = {
   [TYPES.slot]: (reader) => ({
     record: 'slot',
     copy: readCopyId(reader),
-    entry: readEntry(reader, SHARED_CHANNEL),
+    entry: readKept(reader, SHARED_CHANNEL),
   }),
   [TYPES.seen]: (reader) => {
     const [copy, reach, day] = [readCopyId(reader), readReach(reader), readVarint(reader)]
@@ -247,15 +240,9 @@ function readTime(reader: ByteReader): number {
   return time
 }
 
-function readEntry(reader: ByteReader, channel: number): KeptEntry {
-  const version = readVarint(reader)
-  const flags = reader.u8()
-  const kind = KINDS[flags & 3]
-  if (kind === undefined || flags > 7 || version === 0) reader.fail('form')
-  const key = readText(reader, KEY_BYTES_MAX)
-  const endsMs = (flags & HAS_END) === 0 ? undefined : readVarint(reader)
-  const value = kind === 'set' ? readBytes(reader, entryBytesMax(channel)) : EMPTY
-  return { version, kind: kind ?? 'deleted', key, endsMs, value }
+function readKept(reader: ByteReader, channel: number): KeptEntry {
+  const { version, kind, key, ttlMs: endsMs, value } = readEntry(reader, 0, channel)
+  return { version, kind, key, endsMs, value }
 }
 
 /** Reads a text, which may be empty, as a label often is. */

@@ -2,7 +2,7 @@
 // ones behind that, only generations and limits for stamps count, because the node must never use
 // those numbers again. A file without a valid head of this member is refused, and stays as it is.
 
-import { Book } from './book.ts'
+import { FileContents } from './contents.ts'
 import { frameEnd, readFrame } from './frames.ts'
 import { DISK_FORMAT, type DiskOwner, type DiskRecord, decodeRecord } from './records.ts'
 
@@ -10,7 +10,7 @@ import { DISK_FORMAT, type DiskOwner, type DiskRecord, decodeRecord } from './re
 export type Recovery =
   | {
       readonly kind: 'sound'
-      readonly book: Book
+      readonly book: FileContents
       readonly records: number
       /** Bytes behind the last valid record. After a crash there may be some. */
       readonly lostBytes: number
@@ -31,15 +31,15 @@ export function recover(bytes: Uint8Array, owner: DiskOwner): Recovery {
   if (format > DISK_FORMAT) return { kind: 'newer', format }
   if (label !== owner.label || name !== owner.name)
     return { kind: 'foreign', found: { label, name } }
-  const book = new Book(owner, head)
+  const contents = new FileContents(owner, head)
   let [at, records] = [first.end, 1]
   for (let next = readGroup(bytes, at); next !== undefined; next = readGroup(bytes, at)) {
-    for (const record of next.records) book.apply(record)
+    for (const record of next.records) contents.apply(record)
     at = next.end
     records += next.records.length
   }
-  recoverNumbers(book, bytes, at)
-  return { kind: 'sound', book, records, lostBytes: bytes.length - at }
+  recoverNumbers(contents, bytes, at)
+  return { kind: 'sound', book: contents, records, lostBytes: bytes.length - at }
 }
 
 /** Reads a single record, or all of a group; undefined if one is incomplete or damaged. */
@@ -58,11 +58,11 @@ function readGroup(bytes: Uint8Array, from: number) {
 }
 
 /** Applies only the generations and the limits for stamps of the records from `from` on. */
-function recoverNumbers(book: Book, bytes: Uint8Array, from: number): void {
+function recoverNumbers(contents: FileContents, bytes: Uint8Array, from: number): void {
   for (let at: number | undefined = from; at !== undefined; at = frameEnd(bytes, at)) {
     const next = readFrame(bytes, at)
     const record: Partial<DiskRecord> = (next && decodeRecord(next.frame)) ?? {}
-    if ('generation' in record) book.apply({ record: 'life', generation: record.generation })
-    if ('ceilingMs' in record) book.apply({ record: 'clock', ceilingMs: record.ceilingMs })
+    if ('generation' in record) contents.apply({ record: 'life', generation: record.generation })
+    if ('ceilingMs' in record) contents.apply({ record: 'clock', ceilingMs: record.ceilingMs })
   }
 }

@@ -1,7 +1,7 @@
 // Finds out up to which moment all members that count hold the same shared keys: tombstones from before
 // it can be forgotten. Each comparison with another member contributes to it.
 
-import type { SweepView } from '../io.ts'
+import type { AgreementView } from '../io.ts'
 import { Agreement } from '../state/agreement.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
@@ -76,7 +76,7 @@ function holds(parts: StateParts, feed: Feed, record: FeedRecord | undefined): b
 }
 
 /** How far the members have come to agree; undefined while there is nothing to forget. */
-export function agreementViewOf(parts: StateParts): SweepView | undefined {
+export function agreementViewOf(parts: StateParts): AgreementView | undefined {
   const { agreement, counted, slots } = parts.state
   if (slots.unsettled.size === 0) return undefined
   const waitingFor = [...counted.missing, ...(agreement?.waitingFor(holdingOf(parts)) ?? [])]

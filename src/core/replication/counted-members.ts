@@ -5,10 +5,9 @@ import type { Notice } from '../io.ts'
 import { drop, notify } from '../parts.ts'
 import type { CountedMembers, FailedMember } from '../state/counted-members.ts'
 import type { Member } from '../swim/member.ts'
-import { encodeRoll, type StateRoll } from '../wire/state-messages.ts'
+import { encodeRoll, type StateMissing } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
-import { keepMs } from './member-changes.ts'
-import { neighbours } from './partners.ts'
+import { keepMs, neighbours } from './partners.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
 
@@ -108,7 +107,7 @@ function sendMissing(parts: StateParts, member: Member): void {
 }
 
 /** Notes which failed members another one counts, or answers that question. */
-export function receiveMissing(parts: StateParts, message: StateRoll, from: Member): void {
+export function receiveMissing(parts: StateParts, message: StateMissing, from: Member): void {
   const { state, now } = parts
   const { asks, missing } = message
   if (asks && !state.answers.spend(now)) return drop(parts, 'state_answers')

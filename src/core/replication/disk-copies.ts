@@ -1,7 +1,7 @@
 // Keeps the copies of all shared feeds on disk equal to those in memory. After a restart of the whole
 // cluster, only these copies have the values of former members, and say which writes are deleted.
 
-import type { KeptCopy } from '../disk/book.ts'
+import type { KeptCopy } from '../disk/contents.ts'
 import type { KeptEntry, KeptRecord } from '../disk/records.ts'
 import type { Entry } from '../state/entry.ts'
 import { feedKeyOf } from '../state/feed-id.ts'

@@ -2,7 +2,7 @@
 // that writes to a feed does not handle disks. Also holds the feeds of earlier process runs until
 // they are restored.
 
-import { ceilingAbove, isCeilingNear, type Kept, type KeptFeed } from '../disk/book.ts'
+import { ceilingAbove, isCeilingNear, type Kept, type KeptFeed } from '../disk/contents.ts'
 import type { KeptEntry, KeptFeedId, KeptRecord } from '../disk/records.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'

@@ -1,7 +1,7 @@
 // Restores the feeds of earlier runs from disk, and gives the host the records for what has changed. The
 // records come before all messages of the same step, so other members never hold what the disk lacks.
 
-import type { Kept, KeptCopy } from '../disk/book.ts'
+import type { Kept, KeptCopy } from '../disk/contents.ts'
 import type { KeptFeedId, KeptRecord } from '../disk/records.ts'
 import { log, wallMs } from '../parts.ts'
 import { COUNTER_MAX, DAY_MS } from '../state/clock.ts'

@@ -6,11 +6,12 @@ import { wallMs } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
 import { recounted, updateCounted } from './counted-members.ts'
 import { openOwned } from './generations.ts'
-import { NEWER_MS } from './member-changes.ts'
 import { isSharing, partnerTest } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
+/** Members that join later than this after our start are newer than this node. */
+export const NEWER_MS = 60_000
 /** A command waits this long for more than half of the members. Then the newer half is enough. */
 export const HALF_AFTER_MS = 500
 

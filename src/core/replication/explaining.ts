@@ -35,6 +35,7 @@ function viewOf(parts: StateParts, row: SlotRow, feed: Feed, others: readonly Fe
   const holder = row.lattice === 'register' ? leaseHolder(bytes) : undefined
   const covering = others.filter((one) => one !== feed && row.rules.covers(bytesOf(one), bytes))
   const lacks = (name: string) => (shared?.heldBy(name) ?? 0) < version
+  const behind = isOurs ? [...partnerNames(parts), ...counted.missing].filter(lacks) : []
   return {
     node: feed.name,
     generation: feed.generation,
@@ -44,6 +45,7 @@ function viewOf(parts: StateParts, row: SlotRow, feed: Feed, others: readonly Fe
     value: row.rules.read(bytes, wallMs(parts)),
     hidden: holder && leases.find(holder)?.hidden,
     coveredBy: covering.map(({ name }) => name),
-    unheard: isOurs ? [...partnerNames(parts), ...counted.missing].filter(lacks) : [],
+    behind,
+    unheard: behind,
   }
 }

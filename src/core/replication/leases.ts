@@ -10,7 +10,7 @@ import type { Hidden, LeaseRun } from '../state/leases.ts'
 import type { SlotRow } from '../state/slots.ts'
 import type { SharedChange } from '../state-io.ts'
 import type { StateSync } from '../wire/state-messages.ts'
-import { keepMs, noteMemberChange } from './member-changes.ts'
+import { keepMs } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -26,7 +26,6 @@ export function bindLease(parts: StateParts, { lattice, slotKey, joined }: SlotR
 
 /** Shows or hides the leases of a member that has joined, failed or left. */
 export function updateLeases(parts: StateParts, name: string): void {
-  noteMemberChange(parts, name)
   for (const run of parts.state.leases.runsOf(name)) show(parts, run, whyHidden(parts, run))
   expectTask(parts, 'leases', parts.state.leases.due.next)
 }

@@ -1,28 +1,32 @@
-// Follows the size of the cluster as members join, fail and leave.
+// Reacts to members that join, fail and leave: updates the size of the cluster, and shows or hides leases.
 
-import type { Millis } from '../io.ts'
+import type { Member } from '../swim/member.ts'
+import { breakTie, NEWER_MS, showAge } from './equal-halves.ts'
+import { updateLeases } from './leases.ts'
+import { keepMs } from './partners.ts'
 import type { StateParts } from './state-parts.ts'
 
-/** Members that join later than this after our start are newer than this node. */
-export const NEWER_MS = 60_000
 /** A newer member that fails within this time was short-lived. */
 const SHORT_LIFE_MS = 600_000
 
-/** A member has joined, failed or left. */
-export function noteMemberChange(parts: StateParts, name: string): void {
-  const { counted, store } = parts.state
-  const { now } = parts
-  const isNewer = now >= parts.state.startedMs + NEWER_MS
-  const member = parts.members.find(name)
-  const isHere = name === parts.config.name || member?.isGone === false
-  const hasLeft = member?.status === 'left'
-  if (!isHere) counted.drop(name, { hasLeft, nowMs: now, keepMs: keepMs(parts) })
-  else if (member?.hearsay !== false) counted.join(name, isNewer ? now + SHORT_LIFE_MS : undefined)
-  if (isHere) store.unpackFeedsOf(name)
-  parts.state.countedMs = Number.NEGATIVE_INFINITY
+export function reactToMember(
+  parts: StateParts,
+  change: 'join' | 'failed' | 'leave',
+  member: Member,
+): void {
+  count(parts, member)
+  updateLeases(parts, member.name)
+  if (change === 'join') showAge(parts)
+  if (change === 'failed') breakTie(parts, member)
 }
 
-/** How long a failed member counts. */
-export function keepMs({ config }: StateParts): Millis {
-  return config.stateEvictAfterMs || Number.POSITIVE_INFINITY
+function count(parts: StateParts, { name, isGone, status, hearsay }: Member): void {
+  const { counted, store, startedMs } = parts.state
+  const { now } = parts
+  const isNewer = now >= startedMs + NEWER_MS
+  const isHere = name === parts.config.name || !isGone
+  if (!isHere) counted.drop(name, { hasLeft: status === 'left', nowMs: now, keepMs: keepMs(parts) })
+  else if (hearsay) counted.join(name, isNewer ? now + SHORT_LIFE_MS : undefined)
+  if (isHere) store.unpackFeedsOf(name)
+  parts.state.countedMs = Number.NEGATIVE_INFINITY
 }

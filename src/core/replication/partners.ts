@@ -1,5 +1,6 @@
-// Decides which members exchange replicated state.
+// Decides which members exchange replicated state, and how long failed ones count.
 
+import type { Millis } from '../io.ts'
 import type { Member } from '../swim/member.ts'
 import { announcesHearsay } from '../views.ts'
 import type { StateParts } from './state-parts.ts'
@@ -28,4 +29,9 @@ export function neighbours(parts: StateParts): readonly Member[] {
 /** The names of the members that can receive replicated state now. */
 export function partnerNames(parts: StateParts): string[] {
   return [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)
+}
+
+/** How long a failed member counts. */
+export function keepMs({ config }: StateParts): Millis {
+  return config.stateEvictAfterMs || Number.POSITIVE_INFINITY
 }

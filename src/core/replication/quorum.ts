@@ -2,7 +2,7 @@
 // Those that have not acknowledged a write in time are asked: first for an acknowledgement alone, then by
 // a full comparison.
 
-import type { Acks, CommandId, Outcome } from '../io.ts'
+import type { CommandId, Outcome, Quorum } from '../io.ts'
 import { majorityOf } from '../majority.ts'
 import { done } from '../parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
@@ -30,7 +30,7 @@ export const SPARE = 1.25
 export function finishWrite(
   parts: StateParts,
   id: CommandId,
-  { owned, acks }: { readonly owned: OwnFeed | undefined; readonly acks: Acks | undefined },
+  { owned, acks }: { readonly owned: OwnFeed | undefined; readonly acks: Quorum | undefined },
 ): void {
   if (acks === undefined) return done(parts, id, { kind: 'ok' })
   const needed = membersNeeded(parts, acks.needed)
@@ -57,7 +57,7 @@ function finish({ version, finished }: QuorumWait, held: readonly number[]): voi
 }
 
 /** How many members must hold a write, this node included. */
-export function membersNeeded(parts: StateParts, needed: Acks['needed']): number {
+export function membersNeeded(parts: StateParts, needed: Quorum['needed']): number {
   return needed === 'majority' ? majorityOf(recounted(parts).size) : needed
 }
 

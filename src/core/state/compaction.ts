@@ -4,10 +4,12 @@
 
 import { equalBytes } from '../base/bytes.ts'
 import { byGeneration } from './lattices/actors.ts'
-import { cancel, isAdd } from './lattices/element.ts'
+import { cancel } from './lattices/element.ts'
 import type { LatticeKind } from './lattices/index.ts'
 import {
   encodeTable,
+  isAdd,
+  isCovered,
   mergeTables,
   type Row,
   rowOf,
@@ -68,10 +70,7 @@ export function mergeSlots(slots: readonly Uint8Array[], earlier: readonly Uint8
 /** The feeds whose slots of a key are needless beside this merged one. */
 export function coveredBy(merged: Uint8Array, bytesByFeed: ReadonlyMap<string, Uint8Array>) {
   const table = tableOf(merged)
-  const isInTable = (row: Row) => {
-    const { up, down } = rowOf(table, row)
-    return up >= row.up && down >= row.down
-  }
+  const isInTable = (row: Row) => isCovered(row, rowOf(table, row))
   return [...bytesByFeed].flatMap(([key, slot]) => {
     // Equal results both stay. Otherwise two members could each drop one.
     const isTwin = isCompacted(key) && equalBytes(slot, merged)

@@ -30,7 +30,7 @@ export class FeedIndex {
   readonly #feedByKey = new Map<string, Feed>()
   /** Feeds of shared keys by member, ascending by generation. */
   readonly #sharedFeedsByName = new Map<string, readonly Feed[]>()
-  readonly #byPlace: Feed[] = []
+  #byPlace: Feed[] = []
   readonly #packed = new PackedFeeds()
   #dormant: ReadonlySet<Feed> = new Set()
   /** The other feeds by place; undefined after a change. */
@@ -93,8 +93,11 @@ export class FeedIndex {
 
   /** Packs feeds that `PackedFeeds.fits`. Callers must not use these objects afterwards. */
   pack(feeds: readonly Feed[]): void {
+    if (feeds.length === 0) return
     for (const feed of feeds) this.remove(feed)
-    if (feeds.length > 0) this.#packed.add(feeds)
+    this.#packed.add(feeds)
+    // An array keeps the memory of removed items; its copy does not.
+    this.#byPlace = this.#byPlace.slice()
   }
 
   /** Opens the packed feeds of a range. */

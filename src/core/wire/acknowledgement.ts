@@ -1,6 +1,6 @@
 // The acknowledgement that members send with every comparison and every part of replicated state.
-// It says how far the sender holds the receiver's feeds, how far it has written itself, whether a
-// generation of the receiver is evicted, and whether its writes are too far ahead.
+// It says how far the sender holds the receiver's feeds, how far it has written itself, and whether
+// the receiver's writes are too far ahead.
 // docs/own-messages.md has the bytes.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
@@ -12,38 +12,23 @@ export interface Reach {
   readonly base: number
 }
 
-/**
- * A generation of a feed that the sender has not accepted, because it is ahead of the sender's
- * clock.
- */
+/** A feed that the sender has refused, because it is ahead of the sender's clock. */
 export interface Ahead extends Reach {
   /** By how much, in whole milliseconds. */
   readonly ms: number
 }
 
-/**
- * How far the sender holds the receiver's feeds, and has written itself. Tombstones are collected
- * according to this.
- */
+/** How far the sender holds the receiver's own keys. Quorums and forgetting depend on it. */
 export interface Acknowledgement extends Reach {
   /** A hash of the receiver's name. A packet may reach another member, with the same generation. */
   readonly to: number
-  /**
-   * How far the sender holds the receiver's part of shared maps, of the receiver's newest
-   * generation.
-   */
+  /** The same for the receiver's newest feed of shared keys. */
   readonly shared: Reach
   /** How far the sender itself has written to shared maps at this time. */
   readonly written: Reach
-  /**
-   * Set if the newest generation of the receiver that the sender knows is evicted: that generation,
-   * and the version up to which other members have adopted its part of shared maps.
-   */
+  /** Only earlier releases send it: they have taken over the receiver's shared feed up to here. */
   readonly over: Reach | undefined
-  /**
-   * Set if the receiver's own keys (`ahead`) or its part of shared maps (`sharedAhead`) is too far
-   * ahead.
-   */
+  /** Set if the receiver's own keys (`ahead`) or shared keys (`sharedAhead`) are too far ahead. */
   readonly ahead: Ahead | undefined
   readonly sharedAhead: Ahead | undefined
 }

@@ -69,7 +69,7 @@ export interface StateBeats {
 }
 
 /** The names of the missing members that still count; or the question for them. */
-export interface StateRoll {
+export interface StateMissing {
   readonly kind: 'roll'
   readonly asks: boolean
   /** There are more than fit into one packet. */
@@ -82,7 +82,7 @@ export type StateMessage =
   | StateRumor
   | StateSync
   | StateBeats
-  | StateRoll
+  | StateMissing
   | StateContent
   | StatePull
   | StateChunk
@@ -233,7 +233,7 @@ function readBeats(reader: ByteReader): StateBeats {
   return { kind: 'beats', beats }
 }
 
-function readRoll(reader: ByteReader): StateRoll {
+function readRoll(reader: ByteReader): StateMissing {
   const flags = reader.u8()
   const missing: string[] = []
   while (reader.left > 0) missing.push(readName(reader))

@@ -3,7 +3,7 @@
 // anti-entropy divides into ranges.
 
 import { type ByteReader, type ByteWriter, borrowWriter, EMPTY } from '../base/bytes.ts'
-import { readBytes, readText, writeBytes, writeText } from '../base/sized.ts'
+import { readBytes, readList, readText, writeBytes, writeText } from '../base/sized.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import { NAME_BYTES_MAX } from './limits.ts'
 import {
@@ -95,17 +95,12 @@ export function encodeDelta(delta: Delta): Uint8Array {
   writer.u8((delta.whole ? IS_WHOLE : 0) + (emptyDay === undefined ? 0 : HAS_EMPTY_DAY))
   if (emptyDay !== undefined) writeVarint(writer, emptyDay)
   writeVarint(writer, delta.gcFloor)
-  writeVarint(writer, above)
-  writeVarint(writer, upTo - above)
+  writeRange(writer, delta, 0)
   writeVarint(writer, islands.length)
-  let last = upTo
-  for (const island of islands) {
-    writeVarint(writer, island.above - last)
-    writeVarint(writer, island.upTo - island.above)
-    last = island.upTo
-  }
+  for (const [at, range] of islands.entries())
+    writeRange(writer, range, islands[at - 1]?.upTo ?? upTo)
   writeVarint(writer, entries.length)
-  last = above
+  let last = above
   for (const entry of entries) {
     writeEntry(writer, entry, last)
     last = entry.version
@@ -115,17 +110,22 @@ export function encodeDelta(delta: Delta): Uint8Array {
 
 /** About the most bytes of an entry besides its key and value. */
 export const ENTRY_OVERHEAD_BYTES = 20
-/** About the most bytes of a delta besides its name, islands and entries. */
+/** About the most bytes of a delta besides its name, ranges above gaps and entries. */
 export const DELTA_OVERHEAD_BYTES = 40
 
-function writeEntry(writer: ByteWriter, entry: StateEntry, lastVersion: number): void {
+function writeRange(writer: ByteWriter, { above, upTo }: VersionRange, from: number): void {
+  writeVarint(writer, above - from)
+  writeVarint(writer, upTo - above)
+}
+
+/** Writes an entry, with its version as the step from `lastVersion`. */
+export function writeEntry(writer: ByteWriter, entry: StateEntry, lastVersion: number): void {
   const { key, version, kind, value, ttlMs } = entry
   writeVarint(writer, version - lastVersion)
   writer.u8(KIND_NUMBER[kind] + (ttlMs === undefined ? 0 : HAS_TTL))
   writeText(writer, key)
   if (ttlMs !== undefined) writeVarint(writer, Math.ceil(ttlMs))
-  if (kind !== 'set') return
-  writeBytes(writer, value)
+  if (kind === 'set') writeBytes(writer, value)
 }
 
 /** Writes encoded deltas, their number first. */
@@ -136,10 +136,7 @@ export function writeDeltas(writer: ByteWriter, deltas: readonly Uint8Array[]): 
 
 /** Reads what `writeDeltas` wrote. */
 export function readDeltas(reader: ByteReader): readonly Delta[] {
-  const count = readVarint(reader)
-  const deltas: Delta[] = []
-  for (let i = 0; i < count && reader.failure === undefined; i++) deltas.push(readDelta(reader))
-  return deltas
+  return readList(reader, reader.left, () => readDelta(reader))
 }
 
 /** Reads one delta; the reader fails if it is invalid. */
@@ -151,57 +148,30 @@ export function readDelta(reader: ByteReader): Delta {
   const whole = (flags & IS_WHOLE) !== 0
   const emptyDay = (flags & HAS_EMPTY_DAY) === 0 ? undefined : readVarint(reader)
   const gcFloor = readVarint(reader)
-  const above = readVarint(reader)
-  const upTo = above + readSpan(reader)
-  const islands = readRangesAboveGaps(reader, upTo)
-  const entries = readEntries(reader, above, entryBytesMax(channel))
+  const { above, upTo } = readRange(reader, 0)
+  const islands = readList<VersionRange>(reader, GAPS_MAX, (last) =>
+    readRange(reader, last?.upTo ?? upTo),
+  )
+  const entries = readList<StateEntry>(reader, CHUNK_ENTRIES_MAX, (last) =>
+    readEntry(reader, last?.version ?? above, channel),
+  )
   const isValid = whole ? above === 0 && gcFloor <= upTo : gcFloor <= above
-  if (!isValid || !Number.isSafeInteger(upTo)) reader.fail('form')
+  if (!isValid) reader.fail('form')
   const delta = { name, generation, channel, whole, gcFloor, above, upTo, islands, entries }
   if (emptyDay === undefined) return delta
   if (entries.length > 0) reader.fail('form')
   return { ...delta, emptyDay }
 }
 
-function readSpan(reader: ByteReader): number {
+function readRange(reader: ByteReader, from: number): VersionRange {
+  const above = from + readVarint(reader)
   const span = readVarint(reader)
-  if (span > VERSIONS_SPANNED_MAX) reader.fail('form')
-  return span
+  if (span > VERSIONS_SPANNED_MAX || !Number.isSafeInteger(above + span)) reader.fail('form')
+  return { above, upTo: above + span }
 }
 
-function readRangesAboveGaps(reader: ByteReader, from: number): readonly VersionRange[] {
-  const count = readVarint(reader)
-  if (count > GAPS_MAX) reader.fail('form')
-  const islands: VersionRange[] = []
-  let last = from
-  for (let i = 0; i < count && reader.failure === undefined; i++) {
-    const above = last + readVarint(reader)
-    const upTo = above + readSpan(reader)
-    if (!Number.isSafeInteger(upTo)) reader.fail('form')
-    islands.push({ above, upTo })
-    last = upTo
-  }
-  return islands
-}
-
-function readEntries(
-  reader: ByteReader,
-  from: number,
-  valueBytesMax: number,
-): readonly StateEntry[] {
-  const count = readVarint(reader)
-  if (count > CHUNK_ENTRIES_MAX) reader.fail('form')
-  const entries: StateEntry[] = []
-  let last = from
-  for (let i = 0; i < count && reader.failure === undefined; i++) {
-    const entry = readEntry(reader, last, valueBytesMax)
-    entries.push(entry)
-    last = entry.version
-  }
-  return entries
-}
-
-function readEntry(reader: ByteReader, lastVersion: number, valueBytesMax: number): StateEntry {
+/** Reads what `writeEntry` wrote. */
+export function readEntry(reader: ByteReader, lastVersion: number, channel: number): StateEntry {
   const step = readVarint(reader)
   const version = lastVersion + step
   if (step === 0 || !Number.isSafeInteger(version)) reader.fail('form')
@@ -210,7 +180,7 @@ function readEntry(reader: ByteReader, lastVersion: number, valueBytesMax: numbe
   if (kind === undefined || flags > 7) reader.fail('form')
   const key = readText(reader, KEY_BYTES_MAX)
   const ttlMs = (flags & HAS_TTL) === 0 ? undefined : readVarint(reader)
-  const value = kind === 'set' ? readBytes(reader, valueBytesMax) : EMPTY
+  const value = kind === 'set' ? readBytes(reader, entryBytesMax(channel)) : EMPTY
   return { key, version, kind: kind ?? 'deleted', value, ttlMs }
 }
 
@@ -237,10 +207,7 @@ export const RECORD_BYTES = 28
 
 /** Reads what `writeRecords` wrote. */
 export function readRecords(reader: ByteReader): readonly FeedRecord[] {
-  const count = readVarint(reader)
-  if (count > FEEDS_HELD_MAX) reader.fail('form')
-  const records: FeedRecord[] = []
-  for (let i = 0; i < count && reader.failure === undefined; i++) {
+  return readList(reader, FEEDS_HELD_MAX, () => {
     const place = readPlace(reader)
     const generation = readVarint(reader)
     const base = readVarint(reader)
@@ -248,12 +215,11 @@ export function readRecords(reader: ByteReader): readonly FeedRecord[] {
     const flags = reader.u8()
     const fringe = (flags & HAS_GAP_CHECKSUM) === 0 ? 0 : reader.u32()
     if (gcFloor < 0 || flags > 3) reader.fail('form')
-    records.push({ place, generation, base, gcFloor, fringe, isFull: (flags & IS_FULL) !== 0 })
-  }
-  return records
+    return { place, generation, base, gcFloor, fringe, isFull: (flags & IS_FULL) !== 0 }
+  })
 }
 
-// ---- small things -----------------------------------------------------------------------
+// ---- places and names --------------------------------------------------------------------
 
 export function writePlace(writer: ByteWriter, { high, low }: Place): void {
   writer.u32(high)

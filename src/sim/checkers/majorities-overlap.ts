@@ -5,7 +5,13 @@
 // The checker also verifies that a reported majority really is one: more than half of the members, or half
 // of four or more after a wait for the others.
 
-import { type Acks, type CommandId, type Notice, type Outcome, slotKey } from '../../core/index.ts'
+import {
+  type CommandId,
+  type Notice,
+  type Outcome,
+  type Quorum,
+  slotKey,
+} from '../../core/index.ts'
 import type { Observation } from '../observation.ts'
 import type { Checker } from './checker.ts'
 import { type Held, type Holding, Holdings, isAtLeast, placeOf } from './holdings.ts'
@@ -179,7 +185,7 @@ function waitOf(command: Command): Pick<Waiting, 'kind' | 'key' | 'isMajority'> 
   }
 }
 
-function writeOf(key: string, acks: Acks | undefined) {
+function writeOf(key: string, acks: Quorum | undefined) {
   if (acks === undefined) return undefined
   return { kind: 'write', key, isMajority: acks.needed === 'majority' } as const
 }

@@ -65,8 +65,9 @@ export class FakeSlots implements Pick<StateReads, 'slot' | 'slots' | 'map' | 's
     if (held === undefined) return []
     const value = this.slot(lattice, map, key)?.value
     const { node, bytes } = held
-    const fixed = { generation: 1, version: 7, isOurs: true, coveredBy: [], unheard: ['cat'] }
-    return [{ node, ...fixed, sizeBytes: bytes.length, value, hidden: undefined }]
+    const fixed = { generation: 1, version: 7, isOurs: true, coveredBy: [] }
+    const lacking = { behind: ['cat'], unheard: ['cat'] }
+    return [{ node, ...fixed, ...lacking, sizeBytes: bytes.length, value, hidden: undefined }]
   }
 
   /** Writes as a member; returns the change that the others receive. */

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { concatAll } from '../../../src/core/base/bytes.ts'
-import { Book } from '../../../src/core/disk/book.ts'
+import { FileContents } from '../../../src/core/disk/contents.ts'
 import { encodeRecord, type KeptRecord } from '../../../src/core/disk/records.ts'
 import { recover } from '../../../src/core/disk/recovery.ts'
 import { Core, makeConfig, Random } from '../../../src/core/index.ts'
@@ -26,18 +26,18 @@ const group: readonly KeptRecord[] = [
 ]
 
 function fileOf(...records: readonly KeptRecord[]): Uint8Array {
-  const head = new Book(US, { generation: 1, ceilingMs: 0 }).file(0)
+  const head = new FileContents(US, { generation: 1, ceilingMs: 0 }).file(0)
   return concatAll([head, ...records.map(encodeRecord)])
 }
 
-function bookOf(file: Uint8Array): Book {
+function bookOf(file: Uint8Array): FileContents {
   const found = recover(file, US)
   if (found.kind !== 'sound') throw new Error(`the file is ${found.kind}`)
   return found.book
 }
 
 /** The state of a file after it was read and written anew, as at each start. */
-const keptOf = (file: Uint8Array) => bookOf(bookOf(file).file(0)).beginLife(0)
+const keptOf = (file: Uint8Array) => bookOf(bookOf(file).file(0)).beginRun(0)
 
 test('the records of format 2 have fixed bytes', () => {
   const records: readonly KeptRecord[] = [slot, ...group, { record: 'dropped', copy }]

@@ -3,7 +3,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { concat } from '../../../src/core/base/bytes.ts'
-import { Book } from '../../../src/core/disk/book.ts'
+import { FileContents } from '../../../src/core/disk/contents.ts'
 import { encodeFrame, FRAME_HEAD_BYTES } from '../../../src/core/disk/frames.ts'
 import { type DiskRecord, encodeRecord, type KeptRecord } from '../../../src/core/disk/records.ts'
 import { recover } from '../../../src/core/disk/recovery.ts'
@@ -36,12 +36,12 @@ const HISTORY: readonly KeptRecord[] = [
 const contents = [...HISTORY, undefined].map((_, count) => contentsOf(HISTORY.slice(0, count)))
 
 function contentsOf(records: readonly KeptRecord[]) {
-  const book = new Book(US, { generation: 7, ceilingMs: 5000 })
+  const book = new FileContents(US, { generation: 7, ceilingMs: 5000 })
   for (const record of records) book.apply(record)
   return show(book)
 }
 
-function show({ generation, ceilingMs, streams }: Book): string {
+function show({ generation, ceilingMs, streams }: FileContents): string {
   const lines = streams.map(({ channel, base, gcFloor, entries, ...feed }) => [
     ...[channel, feed.generation, base, gcFloor],
     entries.map(({ key, version, kind, value, endsMs }) => [key, version, kind, ...value, endsMs]),
@@ -80,7 +80,7 @@ describe('a valid file', () => {
     const again = soundBook(book.file(0))
     expect(again.generation).toBe(9)
     expect(again.ceilingMs).toBe(15_000)
-    const alive = ({ streams }: Book) =>
+    const alive = ({ streams }: FileContents) =>
       streams.map(({ entries, ...id }) => ({ ...id, set: entries.filter((e) => e.kind === 'set') }))
     expect(alive(again)).toEqual(alive(book))
   })
@@ -137,7 +137,7 @@ describe('a damaged file', () => {
       const found = recover(flipped, US)
       if (found.kind !== 'sound') throw new Error(found.kind)
       expect([found.records, found.lostBytes]).toEqual([2, file.length - from])
-      expect(found.book.beginLife(3)).toMatchObject({ generation: 12, ceilingMs: 15_000 })
+      expect(found.book.beginRun(3)).toMatchObject({ generation: 12, ceilingMs: 15_000 })
       expect(found.book.streams).toHaveLength(1)
     }
   })
@@ -170,7 +170,7 @@ function expectBeginning(file: Uint8Array): void {
   expect(ceilingMs === ceilingThen || ceilingMs === 15_000).toBe(true)
 }
 
-function soundBook(file: Uint8Array): Book {
+function soundBook(file: Uint8Array): FileContents {
   const found = recover(file, US)
   if (found.kind !== 'sound') throw new Error(found.kind)
   return found.book
@@ -191,22 +191,22 @@ describe('a file is refused', () => {
 describe('a new process run', () => {
   test('has the highest generation, even if the wall clock was set back', () => {
     const book = soundBook(FILE)
-    expect(book.beginLife(3).generation).toBe(10)
-    expect(soundBook(book.file(3)).beginLife(3).generation).toBe(11)
-    expect(book.beginLife(50_000).generation).toBe(50_000)
+    expect(book.beginRun(3).generation).toBe(10)
+    expect(soundBook(book.file(3)).beginRun(3).generation).toBe(11)
+    expect(book.beginRun(50_000).generation).toBe(50_000)
   })
 
   test('has a higher generation than every feed, even without a `life` record', () => {
-    const book = new Book(US, { generation: 7, ceilingMs: 0 })
+    const book = new FileContents(US, { generation: 7, ceilingMs: 0 })
     book.apply({ ...entry('a', 1, ''), generation: 12 } as KeptRecord)
-    expect(book.beginLife(3).generation).toBe(13)
+    expect(book.beginRun(3).generation).toBe(13)
   })
 
   test('never has a lower limit for stamps, and restarts hardly raise it', () => {
-    const book = new Book(US, { generation: 1, ceilingMs: 0 })
+    const book = new FileContents(US, { generation: 1, ceilingMs: 0 })
     let last = 0
     for (let run = 0; run < 30; run++) {
-      const { ceilingMs } = book.beginLife(100_000)
+      const { ceilingMs } = book.beginRun(100_000)
       expect(ceilingMs).toBeGreaterThanOrEqual(last)
       last = ceilingMs
     }

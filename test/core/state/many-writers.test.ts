@@ -1,14 +1,19 @@
 // A shared value with hundreds of writers: its join is right, and the work grows with the writers.
 
 import { expect, test, vi } from 'vitest'
+import { ByteReader } from '../../../src/core/base/bytes.ts'
 import { Random } from '../../../src/core/base/random.ts'
+import { compareActors } from '../../../src/core/state/lattices/actors.ts'
 import { counter } from '../../../src/core/state/lattices/counter.ts'
 import { Lattices, slotKey } from '../../../src/core/state/lattices/index.ts'
 import {
   encodeTable,
+  isAdd,
   mergeTables,
+  rowIn,
   type Table,
   tableOf,
+  totalsOf,
 } from '../../../src/core/state/lattices/tables.ts'
 import { Slots } from '../../../src/core/state/slots.ts'
 
@@ -21,11 +26,15 @@ test('merging single rows into a long join gives the bytes of the whole table', 
   let table: Table = []
   let joined = encodeTable(table)
   for (let step = 0; step < 1200; step++) {
-    const row = rowOf(random.below(200), 1 + random.below(20_000), random.below(200))
+    const row = rowOf(random.below(200), 1 + random.below(20_000), random.below(20_000))
     const before = joined
     table = mergeTables(table, [row])
     joined = counter.merge(before, encodeTable([row]))
     expect(Buffer.compare(joined, encodeTable(table))).toBe(0)
+    const sum = table.reduce((total, { up, down }) => total + up - down, 0)
+    expect(counter.read(joined, 0)).toEqual({ kind: 'counter', value: sum })
+    expect(totalsOf(joined).adds).toBe(table.filter(isAdd).length)
+    expect(rowIn(joined, row)).toEqual(table.find((one) => compareActors(one, row) === 0))
     expect(counter.covers(before, encodeTable([row]))).toBe(Buffer.compare(before, joined) === 0)
   }
   expect(tableOf(joined)).toEqual(table)
@@ -34,7 +43,13 @@ test('merging single rows into a long join gives the bytes of the whole table', 
 test('a write to a long join does not decode the rows of other writers again', () => {
   const slots = Array.from({ length: 200 }, (_, writer) => encodeTable([rowOf(writer)]))
   const joined = slots.reduce((one, other) => counter.merge(one, other))
-  expect(tableOf(counter.merge(joined, encodeTable([rowOf(9, 2)])))[0]).toBe(tableOf(joined)[0])
+  const slot = encodeTable([rowOf(9, 2)])
+  const bytesRead = vi.spyOn(ByteReader.prototype, 'u8')
+  const value = counter.read(counter.merge(joined, slot), 0)
+  const count = bytesRead.mock.calls.length
+  bytesRead.mockRestore()
+  expect(value).toEqual({ kind: 'counter', value: 201 })
+  expect(count).toBeLessThan(50)
 })
 
 test('joining 512 slots anew reads each of them nine times', () => {

@@ -2,7 +2,7 @@
 // writer, so that equal states have equal bytes.
 
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts'
-import { readText, writeText } from '../../base/sized.ts'
+import { readList, readText, writeText } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import { ACTOR_NAME_BYTES_MAX, type Actor } from './lattice.ts'
 
@@ -31,17 +31,11 @@ export function readRows<T extends Actor>(
   reader: ByteReader,
   readRow: (reader: ByteReader) => T,
 ): readonly T[] {
-  const count = readVarint(reader)
-  // Each row takes more than one byte.
-  if (count > reader.left) reader.fail('form')
-  const rows: T[] = []
-  for (let i = 0; i < count && reader.failure === undefined; i++) {
+  return readList<T>(reader, reader.left, (last) => {
     const row = readRow(reader)
-    const last = rows.at(-1)
     if (last !== undefined && compareActors(last, row) >= 0) reader.fail('form')
-    rows.push(row)
-  }
-  return rows
+    return row
+  })
 }
 
 /** Merges two lists; `pick` joins two rows of the same writer. */

@@ -3,29 +3,20 @@
 
 import { assert } from '../../base/assert.ts'
 import type { Lattice, SlotContext, SlotOp } from './lattice.ts'
-import { encodeTable, mergeTables, rowOf, type Table, tableLattice, tableOf } from './tables.ts'
+import { encodeTable, mergeTables, rowIn, tableLattice, tableOf, totalsOf } from './tables.ts'
 
 export const counter: Lattice = {
   ...tableLattice,
   kind: 'counter',
   isTombstone: () => false,
-  read: (bytes) => ({ kind: 'counter', value: sumOf(tableOf(bytes)) }),
+  read: (bytes) => ({ kind: 'counter', value: sumOf(bytes) }),
 }
 
-function sumOf(table: Table): number {
-  let up = 0
-  let down = 0
-  for (const row of table) {
-    up += row.up
-    down += row.down
-  }
-  const isExact = Number.isSafeInteger(up) && Number.isSafeInteger(down)
-  return isExact ? up - down : exactSumOf(table)
-}
-
-/** Adds without rounding in between. Only a result beyond 2⁵³ is rounded. */
-function exactSumOf(table: Table): number {
-  return Number(table.reduce((sum, { up, down }) => sum + BigInt(up) - BigInt(down), 0n))
+function sumOf(bytes: Uint8Array): number {
+  const { up, down } = totalsOf(bytes)
+  if (Number.isSafeInteger(up) && Number.isSafeInteger(down)) return up - down
+  // Adds without rounding in between. Only a result beyond 2⁵³ is rounded.
+  return Number(tableOf(bytes).reduce((sum, row) => sum + BigInt(row.up) - BigInt(row.down), 0n))
 }
 
 /** Returns this node's new slot; undefined if nothing changes. */
@@ -36,7 +27,7 @@ export function applyToCounter(
   assert(Number.isSafeInteger(by), 'a counter counts whole numbers')
   if (by === 0) return undefined
   // This writer's sums may be in another slot only, if its own slot was forgotten.
-  const { up, down } = rowOf(tableOf(joined), actor)
+  const { up, down } = rowIn(joined, actor)
   const { name, generation } = actor
   const row = { name, generation, up: up + Math.max(0, by), down: down + Math.max(0, -by) }
   return encodeTable(mergeTables(tableOf(own), [row]))

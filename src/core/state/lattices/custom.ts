@@ -3,8 +3,8 @@
 // still store and pass on such values.
 
 import { type ByteReader, borrowWriter, copyBytes, equalBytes } from '../../base/bytes.ts'
-import { readBytes, writeBytes } from '../../base/sized.ts'
-import { readVarint, writeVarint } from '../../base/varint.ts'
+import { readBytes, readList, writeBytes } from '../../base/sized.ts'
+import { writeVarint } from '../../base/varint.ts'
 import { compareBytes, type Form, isList, mergeBytes, readWhole } from './form.ts'
 import { type Lattice, SLOT_BYTES_MAX, TIMELESS } from './lattice.ts'
 
@@ -53,16 +53,11 @@ function encode(parts: Parts): Uint8Array {
 }
 
 function readParts(reader: ByteReader): Parts {
-  const count = readVarint(reader)
-  if (count > reader.left) reader.fail('form')
-  const parts: Uint8Array[] = []
-  for (let i = 0; i < count && reader.failure === undefined; i++) {
+  return readList<Uint8Array>(reader, reader.left, (last) => {
     const part = readBytes(reader, SLOT_BYTES_MAX)
-    const last = parts.at(-1)
     if (last !== undefined && compareBytes(last, part) >= 0) reader.fail('form')
-    parts.push(part)
-  }
-  return parts
+    return part
+  })
 }
 
 function sorted(parts: Parts): Parts {

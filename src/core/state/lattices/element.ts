@@ -7,12 +7,13 @@ import { byGeneration } from './actors.ts'
 import type { Actor, Lattice, SlotContext, SlotOp } from './lattice.ts'
 import {
   encodeTable,
+  isAdd,
   mergeTables,
-  type Row,
-  rowOf,
+  rowIn,
   type Table,
   tableLattice,
   tableOf,
+  totalsOf,
 } from './tables.ts'
 
 /** Up to this size, a slot repeats all rows that its writer has seen. More might not fit in the end. */
@@ -21,17 +22,12 @@ const REPEATED_BYTES_MAX = 16_384
 export const element: Lattice = {
   ...tableLattice,
   kind: 'element',
-  isTombstone: (bytes) => !isPresent(tableOf(bytes)),
-  read: (bytes) => (isPresent(tableOf(bytes)) ? { kind: 'element' } : undefined),
+  isTombstone: (bytes) => !isPresent(bytes),
+  read: (bytes) => (isPresent(bytes) ? { kind: 'element' } : undefined),
 }
 
-function isPresent(table: Table): boolean {
-  return table.some(isAdd)
-}
-
-/** Whether a row has an add that is not cancelled. */
-export function isAdd({ up, down }: Row): boolean {
-  return up > down
+function isPresent(bytes: Uint8Array): boolean {
+  return totalsOf(bytes).adds > 0
 }
 
 /** What a slot says about cancelled adds; undefined if nothing. */
@@ -46,7 +42,7 @@ export function cancelledIn(bytes: Uint8Array): Uint8Array | undefined {
  * slot must contain as much, since other members may have forgotten what it covered.
  */
 export function formerOwn(actor: Actor, joined: Uint8Array, slots: Iterable<Uint8Array>) {
-  const hasOurRow = (bytes: Uint8Array) => rowOf(tableOf(bytes), actor).up > 0
+  const hasOurRow = (bytes: Uint8Array) => rowIn(bytes, actor).up > 0
   if (!hasOurRow(joined)) return undefined
   if (joined.length <= REPEATED_BYTES_MAX) return joined
   return [...slots].filter(hasOurRow).reduce(element.merge)
@@ -57,12 +53,11 @@ export function applyToElement(
   op: Extract<SlotOp, { lattice: 'element' }>,
   { joined, own, actor, dot }: SlotContext,
 ): Uint8Array | undefined {
-  const seen = tableOf(joined)
   if (op.kind === 'remove') {
-    if (joined === undefined || !isPresent(seen)) return undefined
-    return encodeTable(mergeTables(tableOf(own), cancel(toRepeat(seen, joined.length))))
+    if (joined === undefined || !isPresent(joined)) return undefined
+    return encodeTable(mergeTables(tableOf(own), cancel(toRepeat(tableOf(joined), joined.length))))
   }
-  const { up, down } = rowOf(seen, actor)
+  const { up, down } = rowIn(joined, actor)
   // Adding a present element needs a new number, too: a remove that has not seen it must not win.
   const added = { ...actor, up: Math.max(dot, up + 1, down + 1), down }
   return encodeTable(mergeTables(tableOf(own), [added]))

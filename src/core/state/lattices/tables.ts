@@ -1,11 +1,11 @@
 // The state of counters and set elements: a table with two numbers for each writer, which only
 // rise. A merge takes the greater of each number.
 
-import { type ByteReader, type ByteWriter, borrowWriter, equalBytes } from '../../base/bytes.ts'
+import { ByteReader, type ByteWriter, borrowWriter, equalBytes } from '../../base/bytes.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
-import { firstNotBefore } from '../search.ts'
+import { firstIndexNotBefore, firstNotBefore } from '../search.ts'
 import { compareActors, mergeRows, readActor, readRows, writeActor } from './actors.ts'
-import { type Form, isList, mergeBytes, readCanonical, readWhole } from './form.ts'
+import { type Form, isList, mergeBytes, readWhole } from './form.ts'
 import { ACTORS_MAX, type Actor, type Lattice, TIMELESS } from './lattice.ts'
 
 /** Both numbers are 0 … 2⁵³−1, and at least one is above 0. */
@@ -19,8 +19,7 @@ export type Table = readonly Row[]
 
 const form: Form<Table> = {
   encode: encodeTable,
-  decode: (bytes) =>
-    indexOf(bytes)?.table ?? readWhole(bytes, (reader) => readRows(reader, readRow)),
+  decode: (bytes) => readWhole(bytes, (reader) => readRows(reader, readRow)),
   merge: mergeTables,
 }
 
@@ -72,73 +71,101 @@ export function mergeTables(one: Table, other: Table): Table {
 /** The row of a writer, with zeros if it has none. */
 export function rowOf(table: Table, { name, generation }: Actor): Row {
   const none = { name, generation, up: 0, down: 0 }
-  const row = table[positionOf(table, none)]
+  const row = table[firstNotBefore(table, (one) => compareActors(one, none) < 0)]
   return row !== undefined && compareActors(row, none) === 0 ? row : none
 }
 
-function positionOf(table: Table, actor: Actor): number {
-  return firstNotBefore(table, (row) => compareActors(row, actor) < 0)
+/** Whether a row adds nothing to the present row of its writer. */
+export function isCovered(row: Row, { up, down }: Row): boolean {
+  return up >= row.up && down >= row.down
+}
+
+/** Whether a row has an add that is not cancelled. */
+export function isAdd({ up, down }: Row): boolean {
+  return up > down
 }
 
 // ---- joins of many writers ------------------------------------------------------------------
 
-/** The rows of an encoded join, and the length of each in bytes. */
+/** The sums of all rows, which are rounded beyond 2⁵³, and the number of rows with an add. */
+type Totals = Readonly<Record<'up' | 'down' | 'adds', number>>
+
+/** The totals of an encoded table, and where each row begins. The last offset is its length. */
 interface Index {
-  readonly table: Table
-  readonly lengths: readonly number[]
+  readonly offsets: Uint32Array
+  readonly totals: Totals
 }
 
-/** Longer joins keep an index, so that the write of one member encodes only its row. */
+/** Longer tables keep an index, so that a read decodes no row, and a write only a few. */
 const INDEXED_BYTES = 1024
 const indexes = new WeakMap<Uint8Array, Index>()
+const NO_TOTALS: Totals = { up: 0, down: 0, adds: 0 }
 
-function indexOf(bytes: Uint8Array): Index | undefined {
-  return bytes.length > INDEXED_BYTES ? indexes.get(bytes) : undefined
+export function totalsOf(bytes: Uint8Array): Totals {
+  return indexOf(bytes)?.totals ?? tableOf(bytes).reduce(plus, NO_TOTALS)
 }
 
-function merge(one: Uint8Array, other: Uint8Array): Uint8Array {
-  const rows = one.length > INDEXED_BYTES ? tableOf(other) : []
-  const [row] = rows
-  if (row === undefined || rows.length > 1) return mergeBytes(form, one, other)
-  const index = indexOf(one) ?? makeIndex(one)
-  return index === undefined ? mergeBytes(form, one, other) : withRow(one, index, row)
+/** The row of a writer in an encoded table, with zeros if it has none. */
+export function rowIn(bytes: Uint8Array | undefined, actor: Actor): Row {
+  const index = bytes && indexOf(bytes)
+  return bytes && index ? search(bytes, index, actor).row : rowOf(tableOf(bytes), actor)
+}
+
+function plus({ up, down, adds }: Totals, row: Row): Totals {
+  return { up: up + row.up, down: down + row.down, adds: adds + Number(isAdd(row)) }
+}
+
+function indexOf(bytes: Uint8Array): Index | undefined {
+  return bytes.length > INDEXED_BYTES ? (indexes.get(bytes) ?? makeIndex(bytes)) : undefined
 }
 
 function makeIndex(bytes: Uint8Array): Index | undefined {
-  const table = readCanonical(form, bytes)
-  if (table === undefined) return undefined
-  // The count of a single row takes one byte.
-  const index = { table, lengths: table.map((row) => encodeTable([row]).length - 1) }
-  indexes.set(bytes, index)
-  return index
+  const starts: number[] = []
+  const readNext = (reader: ByteReader) => {
+    starts.push(reader.at)
+    return readRow(reader)
+  }
+  const table = readWhole(bytes, (reader) => readRows(reader, readNext))
+  if (table === undefined || !equalBytes(encodeTable(table), bytes)) return undefined
+  const offsets = Uint32Array.from([...starts, bytes.length])
+  indexes.set(bytes, { offsets, totals: table.reduce(plus, NO_TOTALS) })
+  return indexes.get(bytes)
+}
+
+/** The row of a writer, and its position or the one that it would have. */
+function search(bytes: Uint8Array, { offsets }: Index, actor: Actor) {
+  const rowAt = (at: number) => readRow(new ByteReader(bytes, offsets[at]))
+  const count = offsets.length - 1
+  const at = firstIndexNotBefore(count, (one) => compareActors(rowAt(one), actor) < 0)
+  return { at, row: rowOf(at < count ? [rowAt(at)] : [], actor) }
+}
+
+function merge(one: Uint8Array, other: Uint8Array): Uint8Array {
+  const [row, next] = one.length > INDEXED_BYTES ? tableOf(other) : []
+  const index = row !== undefined && next === undefined ? indexOf(one) : undefined
+  return row && index ? withRow(one, index, row) : mergeBytes(form, one, other)
 }
 
 /** Merges one row into a join, and copies the bytes of the others. */
-function withRow(bytes: Uint8Array, { table, lengths }: Index, theirs: Row): Uint8Array {
-  const mine = rowOf(table, theirs)
-  if (mine.up >= theirs.up && mine.down >= theirs.down) return bytes
+function withRow(bytes: Uint8Array, index: Index, theirs: Row): Uint8Array {
+  const { offsets, totals } = index
+  const { at, row: mine } = search(bytes, index, theirs)
+  if (isCovered(theirs, mine)) return bytes
   const [row = theirs] = mergeTables([mine], [theirs])
-  const at = positionOf(table, row)
-  const replaced = table[at] === mine ? 1 : 0
-  const after = bytes.length - sumOf(lengths, at + replaced, lengths.length)
-  const before = after - sumOf(lengths, at, at + replaced)
+  const added = mine.up + mine.down === 0 ? 1 : 0
   const writer = borrowWriter()
-  writeVarint(writer, table.length + 1 - replaced)
-  writer.raw(bytes.subarray(before - sumOf(lengths, 0, at), before))
-  const start = writer.length
+  writeVarint(writer, offsets.length - 1 + added)
+  const shift = writer.length - (offsets[0] ?? 0)
+  writer.raw(bytes.subarray(offsets[0], offsets[at]))
   writeRow(writer, row)
-  const length = writer.length - start
-  writer.raw(bytes.subarray(after))
+  writer.raw(bytes.subarray(offsets[at + 1 - added]))
   const merged = writer.take()
-  indexes.set(merged, {
-    table: table.toSpliced(at, replaced, row),
-    lengths: lengths.toSpliced(at, replaced, length),
-  })
+  const moved = new Uint32Array(offsets.length + added)
+  for (let i = 0; i <= at; i++) moved[i] = (offsets[i] ?? 0) + shift
+  const growth = merged.length - bytes.length
+  for (let i = at + 1; i < moved.length; i++) moved[i] = (offsets[i - added] ?? 0) + growth
+  const [up, down] = [totals.up + (row.up - mine.up), totals.down + (row.down - mine.down)]
+  const adds = totals.adds + Number(isAdd(row)) - Number(isAdd(mine))
+  indexes.set(merged, { offsets: moved, totals: { up, down, adds } })
   return merged
-}
-
-function sumOf(numbers: readonly number[], from: number, to: number): number {
-  let sum = 0
-  for (let at = from; at < to; at++) sum += numbers[at] ?? 0
-  return sum
 }

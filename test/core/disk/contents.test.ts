@@ -1,10 +1,10 @@
 // The contents of a state file.
 
 import { expect, test } from 'vitest'
-import { Book } from '../../../src/core/disk/book.ts'
+import { FileContents } from '../../../src/core/disk/contents.ts'
 
 test('a file may have more records than a function may have arguments', () => {
-  const book = new Book({ name: 'a', label: '' }, { generation: 1, ceilingMs: 0 })
+  const book = new FileContents({ name: 'a', label: '' }, { generation: 1, ceilingMs: 0 })
   const value = Uint8Array.of(1)
   for (let version = 1; version <= 150_000; version++) {
     book.apply({

@@ -2,7 +2,7 @@
 // ln 10.
 
 import { expect, test } from 'vitest'
-import { Beats } from '../../../src/core/state/beats.ts'
+import { Beats } from '../../../src/core/state/heartbeats.ts'
 
 /** `count` beats of member `b` from time 0 on. */
 function beatsOf(count: number, everyMs: number): Beats {

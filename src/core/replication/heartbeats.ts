@@ -3,7 +3,7 @@
 // member that answers pings has a silent state loop. Off in clusters above 300 members.
 
 import { drop, notify, wallMs } from '../parts.ts'
-import type { Beat } from '../state/beats.ts'
+import type { Beat } from '../state/heartbeats.ts'
 import { encodeBeats } from '../wire/state-messages.ts'
 import { findPartner, isSharing, partnerTest } from './partners.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'

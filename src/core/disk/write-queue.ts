@@ -5,7 +5,7 @@
 
 import { assert } from '../base/assert.ts'
 import { concatAll } from '../base/bytes.ts'
-import type { Book } from './book.ts'
+import type { FileContents } from './contents.ts'
 import { encodeRecord, type KeptRecord } from './records.ts'
 
 /**
@@ -21,9 +21,10 @@ export type DiskJob =
   /** Replace the whole file atomically, and flush it to the disk. */
   | { readonly kind: 'replace'; readonly bytes: Uint8Array }
 
-export interface ScribeOptions {
+export interface WriteQueueOptions {
   readonly durability: Durability
-  readonly book: Book
+  /** The present contents of the file. */
+  readonly book: FileContents
   /** The size of the file. */
   readonly fileBytes: number
 }
@@ -38,9 +39,9 @@ const RETRY_FIRST_MS = 1000
 const RETRY_MAX_MS = 30_000
 
 /** Turns changes of state into writes to the file, and decides when to rewrite it. */
-export class Scribe {
+export class WriteQueue {
   readonly #durability: Durability
-  readonly #book: Book
+  readonly #contents: FileContents
   #waiting: Uint8Array[] = []
   #waitingBytes = 0
   #dueMs = Number.POSITIVE_INFINITY
@@ -56,9 +57,9 @@ export class Scribe {
   #retryMs = 0
   #isFailing = false
 
-  constructor({ durability, book, fileBytes }: ScribeOptions) {
+  constructor({ durability, book: contents, fileBytes }: WriteQueueOptions) {
     this.#durability = durability
-    this.#book = book
+    this.#contents = contents
     this.#headBytes = fileBytes
   }
 
@@ -91,7 +92,7 @@ export class Scribe {
       const isUrgent = record.record === 'life' || record.record === 'clock'
       this.#given++
       if (!isUrgent && this.#durability === 'none') continue
-      this.#book.apply(record)
+      this.#contents.apply(record)
       this.#write(encodeRecord(record), nowMs + (isUrgent ? 0 : GROUP_MS))
       this.#mustSync ||= isUrgent
       this.#hasNewGeneration ||= record.record === 'life'
@@ -99,7 +100,7 @@ export class Scribe {
   }
 
   #write(bytes: Uint8Array, dueMs: number): void {
-    // After a failure the whole book is written, which has this record already.
+    // After a failure the whole file is written, and it has this record already.
     if (this.#isFailing && this.#inFlight === undefined) return
     this.#waiting.push(bytes)
     this.#waitingBytes += bytes.length
@@ -112,7 +113,7 @@ export class Scribe {
     if (nowMs < this.deadline) return undefined
     const mustReplace = this.#isFailing || this.#hasGrown || this.#hasNewGeneration
     const job: DiskJob = mustReplace
-      ? { kind: 'replace', bytes: this.#book.file(wallMs) }
+      ? { kind: 'replace', bytes: this.#contents.file(wallMs) }
       : this.#appending(nowMs)
     this.#waiting = []
     this.#waitingBytes = 0

@@ -53,7 +53,7 @@ interface DiskFeed extends KeptFeedId {
 }
 
 /** The contents of the state file of one node. */
-export class Book {
+export class FileContents {
   readonly owner: DiskOwner
   #generation: number
   #ceilingMs: number
@@ -125,7 +125,7 @@ export class Book {
   }
 
   /** Starts a process run with a new generation. */
-  beginLife(wallMs: number): Kept {
+  beginRun(wallMs: number): Kept {
     const [company, streams] = [this.#clusterSize, this.streams]
     const before = { ceilingMs: this.#ceilingMs, company, streams }
     const now = Math.max(0, Math.floor(wallMs))
@@ -133,6 +133,11 @@ export class Book {
     this.#ceilingMs = ceilingAbove({ wallMs: now, clockMs: this.#ceilingMs })
     const copies = this.#feedsOf((name) => name !== this.owner.name)
     return { generation: this.#generation, ...before, ...(copies.length > 0 && { copies }) }
+  }
+
+  /** @deprecated The name of `beginRun` in earlier releases. */
+  beginLife(wallMs: number): Kept {
+    return this.beginRun(wallMs)
   }
 
   /** Writes a new file, without overwritten and expired entries. */
