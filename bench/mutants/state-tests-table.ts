@@ -319,6 +319,14 @@ const rows: readonly TestedRow[] = [
   },
   ...majorityRows,
   {
+    name: 'multi-stuck',
+    defect: 'cannot delete a multi key with too many writers',
+    aim: 'core/state/many-writers',
+    file: 'state/lattices/multi.ts',
+    find: 'older.size === 0 ?',
+    replace: 'older.size >= 0 ?',
+  },
+  {
     name: 'never-compacted',
     defect: 'keeps the feed of each run that added to a counter',
     aim: 'stories/state/compaction',

@@ -3,9 +3,11 @@
 import { expect, test, vi } from 'vitest'
 import { ByteReader } from '../../../src/core/base/bytes.ts'
 import { Random } from '../../../src/core/base/random.ts'
+import { NO_STAMP } from '../../../src/core/state/clock.ts'
 import { compareActors } from '../../../src/core/state/lattices/actors.ts'
 import { counter } from '../../../src/core/state/lattices/counter.ts'
-import { Lattices, slotKey } from '../../../src/core/state/lattices/index.ts'
+import { applyOp, Lattices, type SlotOp, slotKey } from '../../../src/core/state/lattices/index.ts'
+import { multi } from '../../../src/core/state/lattices/multi.ts'
 import {
   encodeTable,
   isAdd,
@@ -80,4 +82,26 @@ test('the checksum of a counter does not depend on how often it is read', () => 
     sums.add(often.sum)
   }
   expect([once.sum, sums.size]).toEqual([often.sum, 10])
+})
+
+test.each([
+  ['4096 writers', 'w'],
+  ['64 KiB of names', 'a-worker-with-a-long-name-'],
+])('a multi key can be deleted after concurrent writes have exceeded %s', (_, prefix) => {
+  const apply = (op: SlotOp, writer: number, joined?: Uint8Array) => {
+    const actor = { name: `${prefix}${writer}`, generation: writer }
+    const context = { joined, own: undefined, actor, dot: 1, stamp: NO_STAMP, wallMs: 0 }
+    const applied = applyOp(multi, op, context)
+    return applied.kind === 'slot' ? applied.bytes : undefined
+  }
+  const set = { lattice: 'multi', kind: 'set', value: Uint8Array.of(1) } as const
+  const remove = { lattice: 'multi', kind: 'delete' } as const
+  // Each group of 500 writers overwrites all earlier ones, until there is no room.
+  let joined: Uint8Array = Uint8Array.of(0)
+  for (let from = 1; apply(set, from, joined) !== undefined; from += 500) {
+    const slots = Array.from({ length: 500 }, (_, at) => apply(set, from + at) ?? joined)
+    joined = multi.merge(apply(remove, 0, joined) ?? joined, slots.reduce(multi.merge))
+  }
+  expect(multi.isSlot(joined)).toBe(false)
+  expect(multi.read(multi.merge(joined, apply(remove, 0, joined) ?? joined), 0)).toBeUndefined()
 })

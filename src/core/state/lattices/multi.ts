@@ -5,7 +5,14 @@
 import { type ByteReader, borrowWriter, EMPTY, equalBytes } from '../../base/bytes.ts'
 import { readBytes, writeBytes } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
-import { compareActors, mergeRows, readActor, readRows, writeActor } from './actors.ts'
+import {
+  byGeneration,
+  compareActors,
+  mergeRows,
+  readActor,
+  readRows,
+  writeActor,
+} from './actors.ts'
 import { compareBytes, type Form, isList, mergeBytes, readWhole } from './form.ts'
 import {
   ACTORS_MAX,
@@ -102,10 +109,22 @@ export function applyToMulti(
 ): Uint8Array | undefined {
   const state = stateOf(joined)
   if (op.kind === 'delete' && valuesOf(state).length === 0) return undefined
-  const overwritten = state.map((row) => ({ ...row, value: undefined }))
-  if (op.kind === 'delete') return encode(overwritten)
+  if (op.kind === 'delete') return deletionOf(state)
+  const overwritten = state.map(withoutValue)
   const seen = overwritten.find((row) => compareActors(row, actor) === 0)?.seen ?? 0
   const { name, generation } = actor
   const written = { name, generation, seen: Math.max(dot, seen + 1), value: op.value }
   return encode(form.merge(overwritten, [written]))
+}
+
+function withoutValue(row: Row): Row {
+  return { ...row, value: undefined }
+}
+
+/** Concurrent writes may add more rows than fit into a slot. Then the older overwritten ones are left out. */
+function deletionOf(state: State): Uint8Array {
+  const bytes = encode(state.map(withoutValue))
+  const overwritten = multi.isSlot(bytes) ? [] : state.filter(({ value }) => value === undefined)
+  const older = new Set(overwritten.sort(byGeneration).slice(0, Math.ceil(overwritten.length / 2)))
+  return older.size === 0 ? bytes : deletionOf(state.filter((row) => !older.has(row)))
 }
