@@ -45,7 +45,7 @@ export class Sweep {
 
   /** Whether members wrote to replicated state. */
   get hasState(): boolean {
-    return mustOccur.state.some((what) => (this.#counts[what] ?? 0) > 0)
+    return (this.#counts['state state_writes_total'] ?? 0) > 0
   }
 
   /** Required events by kind, for storms like these. */
