@@ -223,6 +223,8 @@ function difference(
     const most = kept.get(name)
     const held = oracle.replica(one, name)
     if (most === undefined || isAtLeast(held, most)) continue
+    // Members stop comparing while none of them has a key.
+    if (world.living.every(({ core }) => core.state.stats().keys === 0)) continue
     const what = `${one.name} holds less of ${name} than ${most.generation}:${most.base}, which a running member held`
     return new FlawFound('lost', what)
   }
