@@ -76,6 +76,14 @@ export const majorityRows: readonly TestedRow[] = [
     replace: 'isSharing(parts) && (isUnused(parts) || true)',
   },
   {
+    name: 'ages-never-again',
+    defect: 'leaves a restarted member without the ages of the others',
+    aim: 'stories/state/equal-halves',
+    file: 'streams.ts',
+    find: 'if (message.join) noteJoin(parts)',
+    replace: 'if (message.join && parts.now < 0) noteJoin(parts)',
+  },
+  {
     name: 'age-unshown',
     defect: 'cannot tell the age of members that never wrote',
     aim: 'stories/state/equal-halves',

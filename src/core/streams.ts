@@ -22,6 +22,7 @@ import { drop, log, notify, type Parts } from './parts.ts'
 import { receiveAck } from './receiving-acks.ts'
 import { answerPull } from './replication/pull-answers.ts'
 import { receiveChunk } from './replication/pulls.ts'
+import { noteJoin } from './replication/sync-schedule.ts'
 import { ourSerfState } from './serf/state.ts'
 import { receiveUser } from './users.ts'
 import { announcesHearsay, nodeState } from './views.ts'
@@ -218,6 +219,7 @@ function serve(
       // table.
       write(parts, exchange, ourTable(parts, { join: message.join }))
       end(parts, stream)
+      if (message.join) noteJoin(parts)
       const invited = authenticated && parts.config.keyring.length > 0
       return enqueueMerge(parts, message, { invited, via: undefined })
     }

@@ -39,6 +39,11 @@ function isUnused({ state: { store, newcomers, differedMs }, now }: StateParts):
   return store.packed.size === 0 && store.feeds.every(({ channel }) => channel === OWN_CHANNEL)
 }
 
+/** A member joins through this node. After a restart that no other member noticed, it lacks the ages. */
+export function noteJoin({ state, now }: StateParts): void {
+  if (state.store.keys === 0) state.differedMs = now
+}
+
 /** Newcomers first, then each member once in a shuffled order. */
 function nextPartner(parts: StateParts): Member | undefined {
   const { state } = parts

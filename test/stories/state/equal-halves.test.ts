@@ -135,6 +135,22 @@ story('the older half stays without a majority when it replaces its oldest membe
   expect(withMajority(cluster)).toEqual(RED)
 })
 
+story(
+  'a new member that restarts unnoticed in a cluster without state has the majority',
+  ({ start }) => {
+    const cluster = start({ members: BLUE, seed: 598 })
+    cluster.run(minutes(2))
+    add(cluster, GREEN, { writes: false })
+    cluster.run(minutes(2))
+    cluster.crash('green1', 'silent')
+    cluster.restart('green1')
+    cluster.join('green1', 'blue1')
+    cluster.run(seconds(10))
+    kill(cluster, BLUE)
+    expect(withMajority(cluster).toSorted()).toEqual(GREEN)
+  },
+)
+
 story('the newer half waits for an older member that is slow', ({ start }) => {
   const cluster = age(start({ members: BLUE, seed: 594 }))
   add(cluster, GREEN)
