@@ -14,6 +14,7 @@ const PULL_RETRY_MS = 250
 
 /** Sets a task, unless it is due sooner already. Infinity sets none. */
 export function expectTask(parts: StateParts, task: StateTask, at: Millis): void {
+  if (at === Number.POSITIVE_INFINITY) return
   const key = `state:${task}`
   if ((parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY) <= at) return
   // A key from disk may have expired before the start. That must not look like a late process.

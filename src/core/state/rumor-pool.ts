@@ -124,19 +124,23 @@ export class RumorPool {
   }
 
   #dropOldest(): void {
-    for (const [key, [oldest]] of this.#itemsByFeed) {
+    for (const [key, items] of this.#itemsByFeed) {
+      const oldest = items[0]
       return this.#removeWhere(key, (item) => item === oldest)
     }
   }
 
   #removeWhere(key: string, isOver: (item: StateRumorItem) => boolean): void {
     const items = this.#itemsByFeed.get(key)
-    if (items === undefined || !items.some(isOver)) return
-    const kept = items.filter((item) => !isOver(item))
-    for (const item of items) if (isOver(item)) this.#bytes -= item.sizeBytes
-    this.#count -= items.length - kept.length
-    if (kept.length === 0) this.#itemsByFeed.delete(key)
-    else this.#itemsByFeed.set(key, kept)
+    if (items === undefined) return
+    let kept = 0
+    for (const item of items) {
+      if (isOver(item)) this.#bytes -= item.sizeBytes
+      else items[kept++] = item
+    }
+    this.#count -= items.length - kept
+    if (kept === 0) this.#itemsByFeed.delete(key)
+    else items.length = kept
   }
 }
 

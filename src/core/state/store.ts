@@ -183,9 +183,9 @@ export class Store extends FeedIndex {
   #watchExpiry({ key: feedKey, replica }: Feed, keys: readonly KeyChange[]): void {
     for (const { kind, key, version } of keys) {
       const expiresMs = replica.find(key)?.expiresMs ?? Number.POSITIVE_INFINITY
-      const timerKey = expiryKey(feedKey, key)
-      if (kind !== 'set' || expiresMs === Number.POSITIVE_INFINITY) this.#expiries.clear(timerKey)
-      else this.#expiries.set(timerKey, expiresMs, { feed: feedKey, key, version })
+      if (kind === 'set' && expiresMs < Number.POSITIVE_INFINITY) {
+        this.#expiries.set(expiryKey(feedKey, key), expiresMs, { feed: feedKey, key, version })
+      } else if (this.#expiries.size > 0) this.#expiries.clear(expiryKey(feedKey, key))
     }
   }
 

@@ -52,6 +52,10 @@ export function authorIn(payload: Uint8Array): Author | undefined {
 export function withoutAuthor(payload: Uint8Array): Uint8Array {
   if (authorIn(payload) === undefined) return payload
   const type = (payload[1] ?? 0) & ~NAMED
-  const rest = copyBytes(payload, AUTHOR_BYTES_MAX)
-  return type === 0 ? rest : concat(Uint8Array.of(OWN_TAG, type), rest)
+  if (type === 0) return copyBytes(payload, AUTHOR_BYTES_MAX)
+  // The first two bytes of the copy are the end of the author.
+  const message = copyBytes(payload, AUTHOR_BYTES)
+  message[0] = OWN_TAG
+  message[1] = type
+  return message
 }

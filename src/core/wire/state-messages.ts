@@ -100,12 +100,13 @@ function encode(type: number, write: (writer: ByteWriter) => void): Uint8Array {
   writer.u8(OWN_TAG)
   writer.u8(type)
   write(writer)
-  const body = writer.take()
-  const whole = new Uint8Array(body.length + CRC_BYTES)
-  whole.set(body)
-  const sum = crc32(body)
-  for (let i = 0; i < CRC_BYTES; i++) whole[body.length + i] = sum >>> (24 - 8 * i)
-  return whole
+  // The checksum is filled in afterwards, which saves a second copy of the message.
+  const end = writer.length
+  writer.u32(0)
+  const bytes = writer.take()
+  const sum = crc32(bytes, 0, end)
+  for (let i = 0; i < CRC_BYTES; i++) bytes[end + i] = sum >>> (24 - 8 * i)
+  return bytes
 }
 
 /** Encodes a rumor from encoded deltas. */
@@ -205,7 +206,7 @@ export function decodeStateMessage(payload: Uint8Array): StateMessage | DropReas
   const end = payload.length - CRC_BYTES
   if (end < 2) return 'truncated'
   const sum = new ByteReader(payload, end).u32()
-  if (crc32(payload.subarray(0, end)) !== sum) return 'crc'
+  if (crc32(payload, 0, end) !== sum) return 'crc'
   const reader = new ByteReader(payload, 2, end)
   const message = read(reader)
   if (reader.failure !== undefined || reader.left > 0) return 'msgpack'
