@@ -45,6 +45,21 @@ describe('the layers', () => {
   })
 })
 
+describe('replicated state', () => {
+  const steps = files.filter(({ path }) => liesIn(path, ['src/core/replication']))
+  const using = (pattern: RegExp) =>
+    steps.filter(({ code }) => pattern.test(code)).map(({ path }) => path.split('/').at(-1))
+
+  test('one file turns changes into events; two others only warn of members', () => {
+    expect(using(/\bnotify\(/).sort()).toEqual(['heartbeats.ts', 'reactions.ts', 'slot-checks.ts'])
+  })
+
+  test('one file sets timers, and one sends packets', () => {
+    expect(using(/\btimers\.set\(/)).toEqual(['tasks.ts'])
+    expect(using(/\boutbox\.send\(/)).toEqual(['rumor-packets.ts'])
+  })
+})
+
 describe('time and random numbers', () => {
   const clock = ['src/host/clock.ts', 'src/web/clock.ts']
   const measuring = ['bench', 'campaign', 'test/interop', 'test/tidy.test.ts']

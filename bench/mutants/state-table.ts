@@ -264,8 +264,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/leases.ts',
-        find: "show(parts, run, run.generation === generation ? undefined : 'restarted')",
-        replace: "show(parts, run, run.generation === generation ? 'returned' : 'restarted')",
+        find: "run.generation === generation ? undefined : 'restarted'",
+        replace: "run.generation === generation ? 'returned' : 'restarted'",
       },
     ],
     seed: 49,

@@ -23,8 +23,9 @@ import { applyDelta } from './deltas.ts'
 import { Differences, digestOf } from './differences.ts'
 import { comparedWith, saltFor } from './dormant-feeds.ts'
 import { encodeDeltaFor } from './empty-feeds.ts'
-import { noteGeneration } from './leases.ts'
+import { judgeAnswer } from './leases.ts'
 import { startPull } from './pulls.ts'
+import { reactToLeases } from './reactions.ts'
 import { deltaRoom, payloadRoom, sendState, takeFitting } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
 import { hurry, isLikelyEqual } from './sync-schedule.ts'
@@ -78,7 +79,7 @@ export function receiveSync(parts: StateParts, sync: StateSync, member: Member):
 
 /** Notes the generation of a member, and for the agreement where it holds the same. */
 function noteFirstAnswer(parts: StateParts, sync: StateSync, { name }: Member): void {
-  noteGeneration(parts, name, sync)
+  reactToLeases(parts, judgeAnswer(parts, name, sync))
   const { agreement } = parts.state
   if (agreement?.opened?.salt !== sync.salt || agreement.opened.name !== name) return
   for (const [at, range] of sixteenthsOf(WHOLE_SPACE).entries()) {

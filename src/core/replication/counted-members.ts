@@ -1,13 +1,13 @@
 // Follows the members that hold state: how many count for a majority, and which failed ones may
 // still return. Newcomers learn from their neighbours how many members counted before them.
 
-import type { Notice } from '../io.ts'
-import { drop, notify } from '../parts.ts'
+import { drop } from '../parts.ts'
 import type { CountedMembers, FailedMember } from '../state/counted-members.ts'
 import type { Member } from '../swim/member.ts'
 import { encodeRoll, type StateMissing } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
 import { keepMs, neighbours } from './partners.ts'
+import { reactToEviction } from './reactions.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import type { StateParts } from './state-parts.ts'
 
@@ -45,7 +45,7 @@ export function updateCounted(parts: StateParts): void {
   state.counted.update({ living, gone, left, nowMs: now, keepMs: keepMs(parts) })
   for (const name of missing) {
     const isOver = !living.has(name) && !state.counted.missing.includes(name)
-    if (isOver) reportEvicted(parts, name, left.has(name) ? 'left' : 'failed')
+    if (isOver) reactToEviction(parts, name, left.has(name) ? 'left' : 'failed')
   }
   keepClusterSize(parts)
   state.countedMs = now
@@ -56,16 +56,9 @@ export function removeCounted(parts: StateParts, name: string): boolean {
   const { counted, store } = parts.state
   const isMissing = counted.removable.includes(name)
   counted.remove(name)
-  if (isMissing) reportEvicted(parts, name, 'removed')
+  if (isMissing) reactToEviction(parts, name, 'removed')
   store.unpackFeedsOf(name)
   return isMissing || store.feedsOf(name).length > 0
-}
-
-type Reason = Extract<Notice, { kind: 'evicted' }>['reason']
-
-function reportEvicted(parts: StateParts, node: string, reason: Reason): void {
-  const generation = parts.state.store.feedsOf(node).at(-1)?.generation ?? 0
-  notify(parts, { kind: 'evicted', node, generation, reason, by: parts.config.name })
 }
 
 /** Whether all members that count are here, and follow the same rules for tombstones. */

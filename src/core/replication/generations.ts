@@ -2,12 +2,12 @@
 // versions are never used twice. If other members hold a feed under our name that this run did not write, a
 // new generation begins, and replaces it. With a data folder, a generation is on disk before it begins.
 
-import { drop, log, notify, wallMs } from '../parts.ts'
+import { drop, log, wallMs } from '../parts.ts'
 import { type FeedId, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { OwnFeed, type Write } from '../state/own-feed.ts'
 import { withoutEndedLease } from './leases.ts'
 import { isSharing } from './partners.ts'
-import { react } from './reactions.ts'
+import { react, reactToLoss } from './reactions.ts'
 import { isFutureGeneration } from './slot-checks.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectSync, expectTask } from './tasks.ts'
@@ -57,7 +57,7 @@ function beginShared(parts: StateParts, generation: number): OwnFeed {
   parts.state.takenOver = Number.POSITIVE_INFINITY
   const anew = begin(parts, SHARED_CHANNEL, generation, writes)
   const leases = parts.state.leases.find(shared.feed)?.slotKeys.size ?? 0
-  if (leases > 0) notify(parts, { kind: 'resync', kept: before.size - leases, dropped: leases })
+  reactToLoss(parts, before.size - leases, leases)
   return anew
 }
 

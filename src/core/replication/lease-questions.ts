@@ -2,8 +2,8 @@
 // process may have taken the name.
 
 import { askForAcknowledgement } from './anti-entropy.ts'
-import { updateLeases } from './leases.ts'
 import { findPartner } from './partners.ts'
+import { updateLeases } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 

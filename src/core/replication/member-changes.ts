@@ -2,8 +2,8 @@
 
 import type { Member } from '../swim/member.ts'
 import { breakTie, NEWER_MS, showAge } from './equal-halves.ts'
-import { updateLeases } from './leases.ts'
 import { keepMs } from './partners.ts'
+import { updateLeases } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 
 /** A newer member that fails within this time was short-lived. */

@@ -1,18 +1,20 @@
 // Turns changes of replicated state into events for the application, timers, rumors and work for the
-// disk. The store and the slots only return what has changed; everything that follows from it is here.
-// disk-records.ts encodes the noted changes once, at the end of each step.
+// disk. The store, the slots and the leases only return what has changed; everything that follows from
+// it is here. disk-records.ts encodes the noted changes once, at the end of each step.
 
+import type { Notice } from '../io.ts'
 import { notify, wallMs } from '../parts.ts'
 import { isCompacted } from '../state/compaction.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
+import type { LeaseRun } from '../state/leases.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { RowChange, SlotRow } from '../state/slots.ts'
 import type { Change } from '../state/store.ts'
 import type { SharedChange } from '../state-io.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import { measureWrite } from './lag.ts'
-import { bindLease, endOldLeases } from './leases.ts'
+import { bindLease, hasOlderLeases, judgeLeases, type LeaseVerdict } from './leases.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectExpiry, expectSync, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
@@ -28,7 +30,7 @@ export function react(parts: StateParts, change: Change): void {
     parts.state.disk?.copies.note(feed, keys)
     traceSlots(parts, change)
     reportRows(parts, parts.state.slots.follow(feed.key, keys, parts.now))
-    endOldLeases(parts, feed)
+    if (hasOlderLeases(parts, feed)) updateLeases(parts, node)
     expectTask(parts, 'forget', parts.now + FORGET_EVERY_MS)
   } else if (keys.length > 0) notify(parts, { kind: 'state', node, generation, changes: keys })
   expectExpiry(parts)
@@ -90,7 +92,7 @@ export function reportRows(parts: StateParts, rows: readonly RowChange[]): void 
     const { row } = change
     const wasHidden = isHidden(parts, row)
     watchEnd(parts, change)
-    bindLease(parts, row)
+    if (bindLease(parts, row)) expectTask(parts, 'leases', parts.state.leases.due.next)
     const seen = changeForReaders(parts, change, wasHidden)
     if (seen !== undefined) changes.push(seen)
   }
@@ -110,6 +112,54 @@ export function endSlots(parts: StateParts): void {
     changes.push({ kind: 'expire', lattice, map, key, joined })
   }
   if (changes.length > 0) notify(parts, { kind: 'shared', changes })
+}
+
+/** Shows or hides the leases of a member that has joined, failed, left or restarted. */
+export function updateLeases(parts: StateParts, name: string): void {
+  reactToLeases(parts, judgeLeases(parts, name))
+  expectTask(parts, 'leases', parts.state.leases.due.next)
+}
+
+/** Shows or hides leases as judged. */
+export function reactToLeases(parts: StateParts, verdicts: readonly LeaseVerdict[]): void {
+  const { state, now } = parts
+  for (const [run, hidden] of verdicts) {
+    const isSame = (run.hidden === undefined) === (hidden === undefined)
+    run.hidden = hidden
+    // A lease of an ended run can be forgotten like a deletion.
+    if (hidden !== undefined) for (const key of run.slotKeys) state.slots.unsettle(key, now)
+    if (!isSame) reportLeases(parts, run)
+  }
+}
+
+function reportLeases(parts: StateParts, { slotKeys, hidden }: LeaseRun): void {
+  const { slots, leases } = parts.state
+  leases.changedMs = parts.now
+  const changes: SharedChange[] = []
+  for (const slotKey of slotKeys) {
+    const row = slots.find(slotKey)
+    // An expiry was reported already.
+    if (row?.joined === undefined || row.rules.isTombstone(row.joined, wallMs(parts))) continue
+    const { lattice, map, key, joined } = row
+    changes.push({ kind: hidden === undefined ? 'set' : 'expire', lattice, map, key, joined })
+  }
+  if (changes.length === 0) return
+  const counter = hidden === undefined ? 'state_leases_shown_total' : 'state_leases_hidden_total'
+  parts.counters.add(counter, changes.length)
+  notify(parts, { kind: 'shared', changes })
+}
+
+/** Reports that writes of this node are gone, so that the application can repeat them. */
+export function reactToLoss(parts: StateParts, kept: number, dropped: number): void {
+  if (dropped > 0) notify(parts, { kind: 'resync', kept, dropped })
+}
+
+type Reason = Extract<Notice, { kind: 'evicted' }>['reason']
+
+/** Reports that a missing member no longer counts. */
+export function reactToEviction(parts: StateParts, node: string, reason: Reason): void {
+  const generation = parts.state.store.feedsOf(node).at(-1)?.generation ?? 0
+  notify(parts, { kind: 'evicted', node, generation, reason, by: parts.config.name })
 }
 
 function isHidden({ state }: StateParts, { slotKey }: SlotRow): boolean {

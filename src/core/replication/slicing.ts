@@ -15,7 +15,7 @@ import {
   NO_RANGE,
 } from './deltas.ts'
 import type { StateParts } from './state-parts.ts'
-import { expectTask } from './tasks.ts'
+import { expectTask, expectWork } from './tasks.ts'
 
 /** Entries that are checked or applied in one step: about 3 ms for shared keys. */
 const ENTRIES_A_STEP = 256
@@ -42,7 +42,7 @@ export function continueApplying(parts: StateParts): void {
     if (slice.done === true) chunks.shift()?.finished()
     else left -= slice.value
   }
-  if (chunks.length > 0) parts.timers.set('work', parts.now, { kind: 'work' })
+  if (chunks.length > 0) expectWork(parts)
 }
 
 /** Applies the deltas, and pauses with the cost after each slice. */

@@ -9,6 +9,7 @@ import { type Lattice, leaseHolder, slotPlace } from '../state/lattices/index.ts
 import { decodeLedger, isLedgerKey } from '../state/ledger.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import type { StateParts } from './state-parts.ts'
+import { expectTask } from './tasks.ts'
 
 /** Whether a generation or a beat is numbered more than a day in the future. */
 export function isFutureGeneration(parts: StateParts, generation: number): boolean {
@@ -76,8 +77,7 @@ function postpone(parts: StateParts, delta: Delta, { ms }: Stamp): void {
   state.store.refuse(feed, now, Math.ceil(waitMs))
   if (state.earlyFeeds.has(feed) || state.earlyFeeds.size < EARLY_FEEDS_MAX) {
     state.earlyFeeds.set(feed, now + Math.ceil(waitMs), { name, generation, channel })
-    const task = 'early-feeds'
-    parts.timers.set(`state:${task}`, state.earlyFeeds.next, { kind: 'state', task })
+    expectTask(parts, 'early-feeds', state.earlyFeeds.next)
   }
   counters.add('state_stalls_total')
   noteEarly(parts, delta, ms)

@@ -21,6 +21,11 @@ export function expectTask(parts: StateParts, task: StateTask, at: Millis): void
   parts.timers.set(key, Math.max(at, parts.now), { kind: 'state', task })
 }
 
+/** Continues long work in the next step. Membership has such work, too, and shares the timer. */
+export function expectWork({ timers, now }: StateParts): void {
+  timers.set('work', now, { kind: 'work' })
+}
+
 /** Starts the periodic comparisons once there is any state. */
 export function expectSync(parts: StateParts): void {
   const { store } = parts.state

@@ -1,7 +1,6 @@
 // Tells members from unknown names, and drops the own keys of a member that became unknown.
 
-import { updateLeases } from './leases.ts'
-import { reactToDrop } from './reactions.ts'
+import { reactToDrop, updateLeases } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 
 /** Whether a name is that of a member, or of a departed one that is still remembered. */

@@ -2,7 +2,6 @@
 // First it takes all slots that it has not seen. Then it drops what the other has seen and no longer
 // holds, each key in one step. From then on it has seen what the other has seen.
 
-import { notify } from '../parts.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { ALL_SIXTEENTHS } from '../state/place.ts'
 import { Staged, type StagedFeed } from '../state/staged.ts'
@@ -10,7 +9,7 @@ import type { Member } from '../swim/member.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { forgetSlots } from './forgetting.ts'
 import { startPull } from './pulls.ts'
-import { reactToContext } from './reactions.ts'
+import { reactToContext, reactToLoss } from './reactions.ts'
 import type { StateParts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 
@@ -48,10 +47,7 @@ function merge(parts: StateParts, staged: Staged): boolean {
   for (const [key, held] of needless) forgetSlots(parts, key, held)
   leases.changedMs = changedMs
   for (const feed of feeds) noteEmptyDay(parts, feed)
-  if (dropped.length > 0) {
-    const kept = shared?.feed.replica.size ?? 0
-    notify(parts, { kind: 'resync', kept, dropped: dropped.length })
-  }
+  reactToLoss(parts, shared?.feed.replica.size ?? 0, dropped.length)
   return true
 }
 
