@@ -21,7 +21,10 @@ export function authorOf({ name, place, address }: Member): Author {
 }
 
 /** The member that a message names as its author. */
-export function memberNamed(members: Members, { name, home }: Author): Member | undefined {
+export function memberNamed(
+  members: Pick<Members, 'at'>,
+  { name, home }: Author,
+): Member | undefined {
   for (const member of members.at(name)) if (authorOf(member).home === home) return member
   return undefined
 }
@@ -72,7 +75,7 @@ function writer(members: Members, { payload }: User): Member | undefined {
  * Whether the member that we know as `name` may have written this: the message names no other
  * author.
  */
-export function isBy(members: Members, name: string, payload: Uint8Array): boolean {
+export function isBy(members: Pick<Members, 'at'>, name: string, payload: Uint8Array): boolean {
   const author = authorIn(payload)
   return author === undefined || memberNamed(members, author)?.name === name
 }

@@ -226,7 +226,7 @@ function sendFailed(
 function noteLateness(parts: Parts): void {
   const { timers, config, now } = parts
   parts.lagMs = Math.max(0, now - timers.next)
-  noteOverload(parts)
+  noteOverload(parts, parts.lagMs)
   if (config.strict || !parts.started || config.probeIntervalMs === 0) return
   if (parts.lagMs > LATE_INTERVALS * config.probeIntervalMs) handlePause(parts, parts.lagMs)
   else if (parts.lagMs > config.probeTimeoutMs) parts.awareness.add(1)

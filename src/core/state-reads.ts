@@ -1,12 +1,13 @@
 // Implements the reads of replicated state: the present values, in no order.
 
 import type { OwnStream, SharedItem, StateItem, StateReads, StateStats } from './io.ts'
-import { type Parts, wallMs } from './parts.ts'
+import { wallMs } from './parts.ts'
 import { agreementViewOf } from './replication/agreeing.ts'
 import { rejectedBy } from './replication/clock-ahead.ts'
 import { slotViews } from './replication/explaining.ts'
 import { tombstonesOf } from './replication/forgetting.ts'
 import { laggardsOf } from './replication/lag.ts'
+import type { StateFacts } from './replication/state-parts.ts'
 import type { Entry } from './state/entry.ts'
 import { OWN_CHANNEL } from './state/feed-id.ts'
 import { slotKey } from './state/lattices/index.ts'
@@ -18,7 +19,7 @@ import { spacesOf } from './state-surveys.ts'
 const NAMED_MAX = 1000
 
 /** The reads of the replicated state of a core. */
-export function readsOf(parts: Parts): StateReads {
+export function readsOf(parts: StateFacts): StateReads {
   const { store, slots } = parts.state
   const sharedItem = (row: SlotRow | undefined) => sharedItemOf(parts, row)
   return {
@@ -56,7 +57,7 @@ function matching<Row extends { readonly key: string }, Item>(
   return items
 }
 
-function sharedItemOf(parts: Parts, row: SlotRow | undefined): SharedItem | undefined {
+function sharedItemOf(parts: StateFacts, row: SlotRow | undefined): SharedItem | undefined {
   if (row?.joined === undefined) return undefined
   if (parts.state.leases.hiddenOf(row.slotKey) !== undefined) return undefined
   const { key, joined, rules, bytesByFeed } = row
@@ -64,7 +65,7 @@ function sharedItemOf(parts: Parts, row: SlotRow | undefined): SharedItem | unde
   return value && { key, value, joined, slots: bytesByFeed.size }
 }
 
-function statsOf(parts: Parts): StateStats {
+function statsOf(parts: StateFacts): StateStats {
   const { store, rumors, owned, shared, slots, leases, clock, stability, ahead } = parts.state
   const { removable, missingCount } = parts.state.counted
   return {

@@ -1,13 +1,14 @@
 // Lists the shared maps, counters, sets and so on. It goes through all of replicated state.
 
 import type { SpaceView } from './io.ts'
-import { type Parts, wallMs } from './parts.ts'
+import { wallMs } from './parts.ts'
+import type { StateFacts } from './replication/state-parts.ts'
 import type { SlotRow } from './state/slots.ts'
 
 type Counted = { -readonly [Name in keyof SpaceView]: SpaceView[Name] }
 
 /** The shared maps, counters, sets and so on that have keys which readers see. */
-export function spacesOf(parts: Parts): readonly SpaceView[] {
+export function spacesOf(parts: StateFacts): readonly SpaceView[] {
   const countedByName = new Map<string, Counted>()
   let last: Counted | undefined
   for (const row of parts.state.slots.rows) {
@@ -25,7 +26,7 @@ export function spacesOf(parts: Parts): readonly SpaceView[] {
   return [...countedByName.values()]
 }
 
-function isRead(parts: Parts, { rules, slotKey, joined }: SlotRow): boolean {
+function isRead(parts: StateFacts, { rules, slotKey, joined }: SlotRow): boolean {
   if (joined === undefined || parts.state.leases.hiddenOf(slotKey) !== undefined) return false
   return !rules.isTombstone(joined, wallMs(parts))
 }

@@ -12,10 +12,10 @@ import type { Acknowledgement, Ahead, Reach } from '../wire/acknowledgement.ts'
 import { answersSinceMs, noteAhead } from './clock-ahead.ts'
 import { replaceFormerFeed } from './generations.ts'
 import type { Early } from './replication-state.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 
 /** The acknowledgement for a member. */
-export function acknowledgementOf(parts: StateParts, name: string): Acknowledgement {
+export function acknowledgementOf(parts: StateFacts, name: string): Acknowledgement {
   const { store, shared, early, sharedEarly } = parts.state
   return {
     to: placeOf(name).high,
@@ -29,12 +29,12 @@ export function acknowledgementOf(parts: StateParts, name: string): Acknowledgem
 }
 
 /** Whether an acknowledgement is for this node, and not for another one that had its address. */
-export function isForUs({ config }: StateParts, { to }: Acknowledgement): boolean {
+export function isForUs({ config }: StateFacts, { to }: Acknowledgement): boolean {
   return to === placeOf(config.name).high
 }
 
 /** How far the refused stamps of a member are in the future, unless they were accepted since. */
-function aheadOf(parts: StateParts, refused: RecentValues<Early>, name: string): Ahead | undefined {
+function aheadOf(parts: StateFacts, refused: RecentValues<Early>, name: string): Ahead | undefined {
   const early = refused.size === 0 ? undefined : refused.of(name, answersSinceMs(parts))
   if (early === undefined) return undefined
   const { generation, upTo } = early

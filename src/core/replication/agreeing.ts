@@ -10,10 +10,10 @@ import type { Reach } from '../wire/acknowledgement.ts'
 import type { SyncItem } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
 import { isComplete } from './counted-members.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts } from './state-parts.ts'
 
 /** Completes the agreement of the members, or begins the next one. */
-export function agree(parts: StateParts): void {
+export function agree(parts: StateFacts): void {
   const { state } = parts
   const { counted, slots, agreement } = state
   if (!isComplete(parts) || slots.unsettled.size === 0) {
@@ -28,7 +28,7 @@ export function agree(parts: StateParts): void {
   }
 }
 
-function begin({ state, config, now }: StateParts): Agreement {
+function begin({ state, config, now }: StateFacts): Agreement {
   const baseByFeed = new Map<string, number>()
   for (const { channel, key, replica } of state.store.feeds) {
     if (channel === SHARED_CHANNEL) baseByFeed.set(key, replica.base)
@@ -38,7 +38,7 @@ function begin({ state, config, now }: StateParts): Agreement {
 }
 
 /** Whether we hold what a member has written. */
-function holdingOf({ state }: StateParts): (name: string, written: Reach) => boolean {
+function holdingOf({ state }: StateFacts): (name: string, written: Reach) => boolean {
   return (name, { generation, base }) => {
     if (generation === 0) return true
     const key = feedKeyOf({ name, generation, channel: SHARED_CHANNEL })
@@ -48,7 +48,7 @@ function holdingOf({ state }: StateParts): (name: string, written: Reach) => boo
 
 /** Confirms the parts of a range in which a member's records show everything that it must hold. */
 export function noteRecords(
-  parts: StateParts,
+  parts: StateFacts,
   name: string,
   { range, records }: Extract<SyncItem, { kind: 'records' }>,
 ): void {
@@ -64,7 +64,7 @@ export function noteRecords(
 }
 
 /** Whether a member holds a feed as far as the agreement needs. */
-function holds(parts: StateParts, feed: Feed, record: FeedRecord | undefined): boolean {
+function holds(parts: StateFacts, feed: Feed, record: FeedRecord | undefined): boolean {
   // An empty feed may have been packed when the agreement began.
   const emptyBase = feed.emptyDay === undefined ? undefined : feed.replica.base
   const base = parts.state.agreement?.baseByFeed.get(feed.key) ?? emptyBase
@@ -76,7 +76,7 @@ function holds(parts: StateParts, feed: Feed, record: FeedRecord | undefined): b
 }
 
 /** How far the members have come to agree; undefined while there is nothing to forget. */
-export function agreementViewOf(parts: StateParts): AgreementView | undefined {
+export function agreementViewOf(parts: StateFacts): AgreementView | undefined {
   const { agreement, counted, slots } = parts.state
   if (slots.unsettled.size === 0) return undefined
   const waitingFor = [...counted.missing, ...(agreement?.waitingFor(holdingOf(parts)) ?? [])]
@@ -84,6 +84,6 @@ export function agreementViewOf(parts: StateParts): AgreementView | undefined {
 }
 
 /** Whether the present run of a living member writes the feed. */
-export function isPresent({ state }: StateParts, feed: Feed): boolean {
+export function isPresent({ state }: StateFacts, feed: Feed): boolean {
   return state.counted.living.has(feed.name) && state.store.feedsOf(feed.name).at(-1) === feed
 }

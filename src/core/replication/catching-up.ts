@@ -11,7 +11,7 @@ import { HALF_AFTER_MS, isMajority } from './equal-halves.ts'
 import { findPartner, partnerNames } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { membersNeeded, SPARE } from './quorum.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
@@ -61,7 +61,7 @@ export function catchUpTick(parts: StateParts): void {
 }
 
 /** Adds members until enough of those that are asked may answer. Some may be dead, and not yet found. */
-function askSpare({ now }: StateParts, wait: SyncWait): void {
+function askSpare({ now }: StateFacts, wait: SyncWait): void {
   const answering = [...wait.asked.values()].filter(({ hasAnswered }) => hasAnswered)
   const lacking = wait.needed - wait.synced.length - answering.length
   for (const name of wait.spare.splice(0, Math.ceil(lacking * SPARE))) {

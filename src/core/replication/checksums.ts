@@ -12,7 +12,7 @@ import { FORGETTING_VERSION } from './counted-members.ts'
 import { retryAllEarlyFeeds } from './early-feeds.ts'
 import { partnerTest } from './partners.ts'
 import { sendState } from './rumor-packets.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { isClockChecked, notePeerClock } from './wall-clock.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
@@ -64,12 +64,12 @@ export function checkClock(parts: StateParts): void {
 }
 
 /** A checksum of the leases that we read. Members hide and show them at slightly different times. */
-function leaseSumOf({ state: { leases }, now }: StateParts): number | undefined {
+function leaseSumOf({ state: { leases }, now }: StateFacts): number | undefined {
   return now - leases.changedMs < LEASES_CALM_MS ? undefined : leases.sum
 }
 
 /** Whether enough members have sent their time, and most of them accept our stamps. */
-function isClockTrusted(parts: StateParts): boolean {
+function isClockTrusted(parts: StateFacts): boolean {
   return isClockChecked(parts) && rejectedBy(parts) === 0
 }
 

@@ -7,14 +7,14 @@ import { log } from '../parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Acknowledgement } from '../wire/acknowledgement.ts'
 import { partnerNames } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 
 const REPORT_MS = 120_000
 /** In large clusters, two members compare less often than every two minutes. */
 const REPORT_ROUNDS = 3
 
 /** Reports of refusals count if they are not older than this. */
-export function answersSinceMs({ config, members, now }: StateParts): Millis {
+export function answersSinceMs({ config, members, now }: StateFacts): Millis {
   return now - Math.max(REPORT_MS, REPORT_ROUNDS * config.stateSyncIntervalMs * members.size)
 }
 
@@ -35,7 +35,7 @@ export function noteAhead(parts: StateParts, name: string, theirs: Acknowledgeme
 }
 
 /** The number of members that refuse our writes because of our clock; 0 unless they are most. */
-export function rejectedBy(parts: StateParts): number {
+export function rejectedBy(parts: StateFacts): number {
   const { owned, shared } = parts.state
   return Math.max(refusing(parts, owned).length, refusing(parts, shared).length)
 }
@@ -45,7 +45,7 @@ export function rejectedBy(parts: StateParts): number {
  * as well, so only writes with `acks` are refused.
  */
 export function refusedProblem(
-  parts: StateParts,
+  parts: StateFacts,
   owned: OwnFeed | undefined,
   acks: Quorum | undefined,
 ): Outcome | undefined {
@@ -61,7 +61,7 @@ export function refusedProblem(
  * How far our clock is ahead of the members that refuse a feed, the least first. Empty unless they are
  * most of the others: at least two, or the only one.
  */
-function refusing(parts: StateParts, owned: OwnFeed | undefined): readonly Millis[] {
+function refusing(parts: StateFacts, owned: OwnFeed | undefined): readonly Millis[] {
   if (owned === undefined || owned.aheadBy.size === 0) return []
   const sinceMs = answersSinceMs(parts)
   const partners = partnerNames(parts)

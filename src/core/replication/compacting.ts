@@ -16,7 +16,7 @@ import type { StateEntry } from '../wire/state-parts.ts'
 import { isPresent } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
 import { applyChecked, NO_RANGE } from './deltas.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { FORGET_EVERY_MS } from './tasks.ts'
 
 /** Fewer feeds are not worth a new one. */
@@ -48,14 +48,14 @@ export function compactFeeds(parts: StateParts): void {
   applyChecked(parts, { ...id, ...NO_RANGE, upTo: entries.length, entries }, 'delta')
 }
 
-function isEnded(parts: StateParts, feed: Feed): boolean {
+function isEnded(parts: StateFacts, feed: Feed): boolean {
   const { name, channel, replica, changedMs } = feed
   if (channel !== SHARED_CHANNEL || replica.size === 0 || isCompacted(name)) return false
   return parts.now - changedMs >= UNCHANGED_MS && !isPresent(parts, feed)
 }
 
 /** The keys that can be compacted in these feeds, those with the most slots first. */
-function workIn({ state }: StateParts, feeds: readonly Feed[]): readonly Work[] {
+function workIn({ state }: StateFacts, feeds: readonly Feed[]): readonly Work[] {
   const slotsByRow = new Map<SlotRow, Map<Feed, Uint8Array>>()
   for (const feed of feeds) {
     for (const { key, kind, version, value } of feed.replica.entries) {

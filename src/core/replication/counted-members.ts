@@ -9,7 +9,7 @@ import { keepClusterSize } from './disk-records.ts'
 import { keepMs, neighbours } from './partners.ts'
 import { reactToEviction } from './reactions.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 
 /** The version of hearsay's messages from which members may forget tombstones of each other. */
 export const FORGETTING_VERSION = 4
@@ -62,13 +62,13 @@ export function removeCounted(parts: StateParts, name: string): boolean {
 }
 
 /** Whether all members that count are here, and follow the same rules for tombstones. */
-export function isComplete(parts: StateParts): boolean {
+export function isComplete(parts: StateFacts): boolean {
   const { isComplete } = parts.state.counted
   return isComplete && earlierReleases(parts).length === 0 && !seeksOthers(parts)
 }
 
 /** Whether this node is alone and its configuration says that there are others. */
-function seeksOthers({ state, seeds, members }: StateParts): boolean {
+function seeksOthers({ state, seeds, members }: StateFacts): boolean {
   if (state.counted.size > 1) return false
   const isLoneSeed =
     seeds.targets.length > 0 &&
@@ -77,7 +77,7 @@ function seeksOthers({ state, seeds, members }: StateParts): boolean {
 }
 
 /** The living members below a version; by default those that keep all from forgetting tombstones. */
-export function earlierReleases(parts: StateParts, version = FORGETTING_VERSION): string[] {
+export function earlierReleases(parts: StateFacts, version = FORGETTING_VERSION): string[] {
   const names: string[] = []
   for (const { name, hearsay, isGone, hearsayVersion } of parts.members.rows) {
     if (hearsay && !isGone && hearsayVersion < version) names.push(name)

@@ -11,7 +11,7 @@ import { makeRoom } from './forgetting.ts'
 import { replaceFormerFeed } from './generations.ts'
 import { reactToDelta } from './reactions.ts'
 import { type Checked, checkSlots, isFutureGeneration, noteEarly } from './slot-checks.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { isUnknownOwner } from './unknown-members.ts'
 
 /** The conditions under which a delta is accepted. */
@@ -67,7 +67,7 @@ export function applyChecked(
  * Adds to each new slot the deletions in the one that it replaces. Its writer may have forgotten them,
  * while this node still holds what they delete.
  */
-function withDeletions({ state }: StateParts, delta: Delta): Delta {
+function withDeletions({ state }: StateFacts, delta: Delta): Delta {
   const held = delta.channel === SHARED_CHANNEL ? state.store.find(feedKeyOf(delta)) : undefined
   if (held === undefined) return delta
   const entries = delta.entries.map((entry) => {
@@ -86,7 +86,7 @@ function withDeletions({ state }: StateParts, delta: Delta): Delta {
  * Limits what a delta claims to be complete. If its sender has forgotten deletions that this node lacks,
  * only the entries count, and a whole exchange follows.
  */
-function withTrustedRange({ state }: StateParts, delta: Delta): Delta {
+function withTrustedRange({ state }: StateFacts, delta: Delta): Delta {
   if (delta.channel !== SHARED_CHANNEL || !delta.whole) return delta
   const base = state.store.find(feedKeyOf(delta))?.replica.base ?? 0
   if (delta.gcFloor <= base) return { ...delta, whole: false }
@@ -122,7 +122,7 @@ export function checkFeed(parts: StateParts, delta: Delta, rules: Acceptance): b
 }
 
 /** Whether only this run may write the feed. */
-function isOurs({ config, state }: StateParts, { name, channel, generation }: Delta): boolean {
+function isOurs({ config, state }: StateFacts, { name, channel, generation }: Delta): boolean {
   if (name !== config.name) return false
   return channel === OWN_CHANNEL || generation === state.shared?.feed.generation
 }

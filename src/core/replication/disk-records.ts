@@ -13,11 +13,11 @@ import { openOwned, openShared } from './generations.ts'
 import { isSharing } from './partners.ts'
 import { react } from './reactions.ts'
 import { isFutureGeneration, latestStamp } from './slot-checks.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 
 /** Takes what the host has read from disk, before the start. */
-export function restore(parts: StateParts, kept: Kept): void {
+export function restore(parts: StateFacts, kept: Kept): void {
   parts.state.disk = new DiskProgress(kept)
   // The first stamp of this run must be above all stamps of earlier runs.
   parts.state.clock.observe({ ms: kept.ceilingMs, counter: COUNTER_MAX })
@@ -124,7 +124,7 @@ function writeAhead({ effects }: StateParts, records: readonly KeptRecord[]): vo
 }
 
 /** Whether a feed on disk is needed no more: own keys once this run has them, shared ones once they are dropped. */
-function isOver({ state, config }: StateParts, { channel, generation }: KeptFeedId): boolean {
+function isOver({ state, config }: StateFacts, { channel, generation }: KeptFeedId): boolean {
   if (channel === OWN_CHANNEL) {
     return state.owned !== undefined && generation < state.owned.feed.generation
   }

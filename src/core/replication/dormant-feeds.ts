@@ -7,7 +7,7 @@ import type { Compared } from '../state/digest.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Feed, Scope } from '../state/feed-index.ts'
 import type { Member } from '../swim/member.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 
 /** Time for the last writes of a member to reach all others. */
 const DORMANT_AFTER_MS = 600_000
@@ -21,18 +21,18 @@ export function saltFor({ random }: StateParts, scope: Scope): number {
 }
 
 /** The feeds that a comparison with this salt covers. */
-export function comparedWith({ state }: StateParts, member: Member, salt: number): Compared {
+export function comparedWith({ state }: StateFacts, member: Member, salt: number): Compared {
   const isActive = salt % 2 === 1 && member.hearsayVersion >= DORMANT_VERSION
   return { store: state.store, scope: isActive ? 'active' : 'all', salt }
 }
 
 /** Decides anew which feeds are dormant. */
-export function updateDormant(parts: StateParts): void {
+export function updateDormant(parts: StateFacts): void {
   const { store } = parts.state
   store.setDormant(store.feeds.filter((feed) => isDormant(parts, feed)))
 }
 
-function isDormant({ state, members, departed, now }: StateParts, feed: Feed): boolean {
+function isDormant({ state, members, departed, now }: StateFacts, feed: Feed): boolean {
   const { channel, name, changedMs } = feed
   if (channel !== OWN_CHANNEL || members.find(name) !== undefined) return false
   const goneMs = departed.find(name)?.sinceMs ?? changedMs
@@ -40,7 +40,7 @@ function isDormant({ state, members, departed, now }: StateParts, feed: Feed): b
 }
 
 /** Compares the feeds again that a returned member may have missed. One side that names them suffices. */
-export function wakeFeeds({ state, now }: StateParts, goneSinceMs: Millis): void {
+export function wakeFeeds({ state, now }: StateFacts, goneSinceMs: Millis): void {
   for (const feed of state.store.feeds) {
     const mayLack = feed.channel === OWN_CHANNEL && feed.changedMs > goneSinceMs - DORMANT_AFTER_MS
     if (mayLack) state.wokenMs.set(feed, now)

@@ -14,7 +14,7 @@ import { type Delta, encodeDelta } from '../wire/state-parts.ts'
 import { isPresent } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
 import { reactToContext, reactToDrop } from './reactions.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { isKnown } from './unknown-members.ts'
 
 /**
@@ -59,7 +59,7 @@ function dropExpired(parts: StateParts): void {
   for (const feed of expired) reactToDrop(parts, store.drop(feed))
 }
 
-function canPack(parts: StateParts, feed: Feed): boolean {
+function canPack(parts: StateFacts, feed: Feed): boolean {
   const { store, legacyFeeds, disk } = parts.state
   if (!PackedFeeds.fits(feed) || feed.fullUntilMs > parts.now) return false
   if (legacyFeeds.has(feed.key) || disk?.copies.has(feed) === true) return false
@@ -92,13 +92,13 @@ function setEmptyDay(parts: StateParts, feed: Feed, day: number | undefined): vo
 }
 
 /** Encodes a delta for a member, with the day since which its feed is empty if the member can read that. */
-export function encodeDeltaFor({ state }: StateParts, delta: Delta, to: Member): Uint8Array {
+export function encodeDeltaFor({ state }: StateFacts, delta: Delta, to: Member): Uint8Array {
   if (delta.entries.length > 0 || to.hearsayVersion < EMPTY_DAY_VERSION) return encodeDelta(delta)
   return encodeDelta({ ...delta, emptyDay: state.store.find(feedKeyOf(delta))?.emptyDay })
 }
 
 /** Whether another member sends an empty feed that this node has dropped, or would drop at once. */
-export function isExpiredFeed(parts: StateParts, theirs: OtherCopy): boolean {
+export function isExpiredFeed(parts: StateFacts, theirs: OtherCopy): boolean {
   if (!isExpired(parts, theirs.emptyDay)) return false
   return parts.state.store.find(feedKeyOf(theirs)) === undefined
 }
@@ -113,12 +113,12 @@ export function noteEmptyDay(parts: StateParts, theirs: OtherCopy): void {
   setEmptyDay(parts, feed, Math.min(emptyDay, feed.emptyDay ?? today(parts)))
 }
 
-function isExpired(parts: StateParts, day: number | undefined): boolean {
+function isExpired(parts: StateFacts, day: number | undefined): boolean {
   if (day === undefined) return false
   const early = parts.state.droppedEarly
   return today(parts) - day > KEPT_DAYS || (parts.now < early.untilMs && day <= early.day)
 }
 
-function today(parts: StateParts): number {
+function today(parts: StateFacts): number {
   return Math.max(0, Math.floor(wallMs(parts) / DAY_MS))
 }

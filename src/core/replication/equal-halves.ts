@@ -7,7 +7,7 @@ import type { Member } from '../swim/member.ts'
 import { recounted, updateCounted } from './counted-members.ts'
 import { openOwned } from './generations.ts'
 import { isSharing, partnerTest } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Members that join later than this after our start are newer than this node. */
@@ -34,7 +34,7 @@ export function breakTie(parts: StateParts, failed: Member): void {
 }
 
 /** Whether these members are half of the cluster, and another one is older than all of them. */
-function isNewerHalf(parts: StateParts, names: readonly string[]): boolean {
+function isNewerHalf(parts: StateFacts, names: readonly string[]): boolean {
   const { living, missing, size } = parts.state.counted
   // One member is never a majority of two: its writes would have no copy.
   if (names.length < 2 || 2 * names.length !== size) return false
@@ -56,7 +56,7 @@ export function showAge(parts: StateParts): void {
 }
 
 /** The lowest generation in the feeds of these members; Infinity if they have none. */
-function firstWrite({ state: { store } }: StateParts, names: Iterable<string>): number {
+function firstWrite({ state: { store } }: StateFacts, names: Iterable<string>): number {
   const feeds = [...names].flatMap((name) => [
     store.find(name) ?? [],
     store.feedsOf(name).at(-1) ?? [],
@@ -67,6 +67,6 @@ function firstWrite({ state: { store } }: StateParts, names: Iterable<string>): 
 }
 
 /** The wall time at which this node started. */
-function startedAt(parts: StateParts): number {
+function startedAt(parts: StateFacts): number {
   return Math.floor(wallMs(parts) - (parts.now - parts.state.startedMs))
 }

@@ -10,13 +10,13 @@ import { leaseHolder, type SlotPlace, slotKey } from '../state/lattices/index.ts
 import type { SlotRow } from '../state/slots.ts'
 import { coveringCandidates } from './forgetting.ts'
 import { partnerNames } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts } from './state-parts.ts'
 
 /** Pairs of slots that are compared: all of them up to 100 writers. */
 const PAIRS = 10_000
 
 /** The slots of a key, by member and generation; empty if there are none. */
-export function slotViews(parts: StateParts, place: SlotPlace): readonly SlotView[] {
+export function slotViews(parts: StateFacts, place: SlotPlace): readonly SlotView[] {
   const { store, slots, shared } = parts.state
   const row = slots.find(slotKey(place))
   if (row === undefined) return []
@@ -26,7 +26,7 @@ export function slotViews(parts: StateParts, place: SlotPlace): readonly SlotVie
   return feeds.toSorted(compareActors).map((feed) => viewOf(parts, row, feed, candidates))
 }
 
-function viewOf(parts: StateParts, row: SlotRow, feed: Feed, others: readonly Feed[]): SlotView {
+function viewOf(parts: StateFacts, row: SlotRow, feed: Feed, others: readonly Feed[]): SlotView {
   const { shared, leases, counted } = parts.state
   const bytesOf = ({ key }: Feed) => row.bytesByFeed.get(key) ?? EMPTY
   const bytes = bytesOf(feed)

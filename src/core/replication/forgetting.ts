@@ -18,7 +18,7 @@ import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
 import { isSharing, keepMs } from './partners.ts'
 import { reactToForgetting, reportRows } from './reactions.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { dropOwnKeys, isKnown } from './unknown-members.ts'
 
 /** Keys that are looked at in one step. */
@@ -89,7 +89,7 @@ function forgetNeedless(parts: StateParts, key: string, isPressed: boolean): voi
 }
 
 /** Whether a write that a slot deletes may still arrive. It would count as new without that slot. */
-function awaitsNamedWrite(parts: StateParts, kind: LatticeKind, joined: Uint8Array): boolean {
+function awaitsNamedWrite(parts: StateFacts, kind: LatticeKind, joined: Uint8Array): boolean {
   return writesIn(kind, joined).some(({ name, generation, version }) => {
     const feed = parts.state.store.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))
     // The feed of an older run may have been dropped.
@@ -98,14 +98,14 @@ function awaitsNamedWrite(parts: StateParts, kind: LatticeKind, joined: Uint8Arr
 }
 
 /** Above a gap, the order of writes is not known. */
-function canForget({ state }: StateParts, feed: Feed, key: string): boolean {
+function canForget({ state }: StateFacts, feed: Feed, key: string): boolean {
   const version = feed.replica.find(key)?.version ?? 0
   const isOnDisk = state.disk === undefined || !state.disk.lacks(feed, key)
   return version <= feed.replica.base && (feed !== state.shared?.feed || isOnDisk)
 }
 
 /** Whether no member will read this key again. */
-function isOver(parts: StateParts, row: SlotRow, joined: Uint8Array): boolean {
+function isOver(parts: StateFacts, row: SlotRow, joined: Uint8Array): boolean {
   const { rules, bytesByFeed } = row
   const { shared, receivedStampMs } = parts.state
   // Our clock may be ahead. What others wrote expires when others have reached that time as well.
@@ -189,7 +189,7 @@ function cleanLegacy(parts: StateParts, feed: Feed): void {
 // ---- reading --------------------------------------------------------------------------------
 
 /** Keys of shared maps of which only a deletion is left. */
-export function tombstonesOf({ state }: StateParts): number {
+export function tombstonesOf({ state }: StateFacts): number {
   const rows = [...state.slots.unsettled.keys()].map((key) => state.slots.find(key))
   return rows.filter((row) => row?.joined && row.rules.isTombstone(row.joined, 0)).length
 }

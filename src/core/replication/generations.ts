@@ -9,7 +9,7 @@ import { withoutEndedLease } from './leases.ts'
 import { isSharing } from './partners.ts'
 import { react, reactToLoss } from './reactions.ts'
 import { isFutureGeneration } from './slot-checks.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectSync, expectTask } from './tasks.ts'
 
 /** Returns the feed of own keys. Opens it if necessary, with the keys from disk. */
@@ -25,7 +25,7 @@ export function openShared(parts: StateParts): OwnFeed {
 }
 
 /** The generation of feeds that are opened at this wall time. */
-function firstGeneration(parts: StateParts, atMs = wallMs(parts)): number {
+function firstGeneration(parts: StateFacts, atMs = wallMs(parts)): number {
   return parts.state.disk?.generation ?? Math.max(1, Math.floor(atMs))
 }
 
@@ -62,7 +62,7 @@ function beginShared(parts: StateParts, generation: number): OwnFeed {
 }
 
 /** The present own keys, or those on disk if there is no feed yet. */
-function keysToCarry(parts: StateParts): Write[] {
+function keysToCarry(parts: StateFacts): Write[] {
   const { state, config, now } = parts
   const before = state.store.find(config.name)
   if (before === undefined) {

@@ -2,7 +2,7 @@
 
 import type { Millis } from '../io.ts'
 import { isSharing, partnerNames, partnerTest } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** The number of members that must hold the writes, or all if there are fewer. */
@@ -32,7 +32,7 @@ export function handOverThen(parts: StateParts, waitMs: Millis, then: () => void
   state.handover()
 }
 
-function isSafe(parts: StateParts): boolean {
+function isSafe(parts: StateFacts): boolean {
   const { state, config } = parts
   if (!isSharing(parts) || config.stateSyncIntervalMs === 0) return true
   const others = partnerNames(parts)

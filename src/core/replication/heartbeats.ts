@@ -8,7 +8,7 @@ import { encodeBeats } from '../wire/state-messages.ts'
 import { findPartner, isSharing, partnerTest } from './partners.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import { isFutureGeneration } from './slot-checks.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 
 const MEMBERS_MAX = 300
 /** Beats in one message. In larger clusters, each member's beat is sent less often. */
@@ -45,7 +45,7 @@ export function receiveBeats(parts: StateParts, beats: readonly Beat[]): void {
 }
 
 /** The expected time between two beats of a member. */
-function expectedMs({ config, members }: StateParts): number {
+function expectedMs({ config, members }: StateFacts): number {
   return config.stateSyncIntervalMs * Math.max(1, members.size / BEATS_MAX)
 }
 

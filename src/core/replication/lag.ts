@@ -5,25 +5,25 @@ import type { Laggard } from '../io.ts'
 import { reachOf } from '../state/digest.ts'
 import type { Writings } from '../state/stability.ts'
 import { partnerNames } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts } from './state-parts.ts'
 
 /** Begins to measure a write, unless another one is being measured. */
-export function measureWrite(parts: StateParts): void {
+export function measureWrite(parts: StateFacts): void {
   parts.state.stability.written(() => writingsOf(parts), parts.now)
 }
 
 /** Ends the measurement if all members hold the write. */
-export function measureStability(parts: StateParts): void {
+export function measureStability(parts: StateFacts): void {
   const isHeldByAll = (writings: Writings) => membersWithout(parts, writings).next().done === true
   parts.state.stability.check(isHeldByAll, parts.now)
 }
 
 /** The members that are not known to hold all writes of this node, and how many each lacks. */
-export function laggardsOf(parts: StateParts): readonly Laggard[] {
+export function laggardsOf(parts: StateFacts): readonly Laggard[] {
   return [...membersWithout(parts, writingsOf(parts))]
 }
 
-function* membersWithout(parts: StateParts, writings: Writings): Generator<Laggard> {
+function* membersWithout(parts: StateFacts, writings: Writings): Generator<Laggard> {
   const { state } = parts
   for (const name of [...partnerNames(parts), ...state.counted.missing]) {
     const writes = writings.reduce((sum, { generation, base }, channel) => {
@@ -35,6 +35,6 @@ function* membersWithout(parts: StateParts, writings: Writings): Generator<Lagga
   }
 }
 
-function writingsOf({ state }: StateParts): Writings {
+function writingsOf({ state }: StateFacts): Writings {
   return [reachOf(state.owned?.feed), reachOf(state.shared?.feed)]
 }

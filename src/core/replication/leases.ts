@@ -9,13 +9,13 @@ import type { Hidden, LeaseRun } from '../state/leases.ts'
 import type { SlotRow } from '../state/slots.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { keepMs } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts } from './state-parts.ts'
 
 /** The leases of a run, and why they are to be hidden; undefined if readers are to see them. */
 export type LeaseVerdict = readonly [run: LeaseRun, hidden: Hidden | undefined]
 
 /** Notes which run a key is bound to, if it is a lease. Returns whether it is the first of its run. */
-export function bindLease(parts: StateParts, { lattice, slotKey, joined }: SlotRow): boolean {
+export function bindLease(parts: StateFacts, { lattice, slotKey, joined }: SlotRow): boolean {
   const isRegister = lattice === 'register' && joined !== undefined
   const holder = isRegister ? leaseHolder(joined) : undefined
   const run = parts.state.leases.bind(slotKey, holder, parts.now)
@@ -24,17 +24,17 @@ export function bindLease(parts: StateParts, { lattice, slotKey, joined }: SlotR
 }
 
 /** Judges the leases of a member that has joined, failed, left or restarted. */
-export function judgeLeases(parts: StateParts, name: string): readonly LeaseVerdict[] {
+export function judgeLeases(parts: StateFacts, name: string): readonly LeaseVerdict[] {
   return parts.state.leases.runsOf(name).map((run) => [run, whyHidden(parts, run)])
 }
 
 /** Whether earlier runs of the writer of this feed have leases. */
-export function hasOlderLeases({ state }: StateParts, { name, generation }: Feed): boolean {
+export function hasOlderLeases({ state }: StateFacts, { name, generation }: Feed): boolean {
   return state.leases.runsOf(name).some((run) => run.generation < generation)
 }
 
 /** Judges the leases of a returned member that has answered with its present generation. */
-export function judgeAnswer({ state }: StateParts, name: string, sync: StateSync): LeaseVerdict[] {
+export function judgeAnswer({ state }: StateFacts, name: string, sync: StateSync): LeaseVerdict[] {
   const { generation } = sync.acknowledged.written
   const isAsked = (run: LeaseRun) => run.hidden === 'returned' && run.askedSalt === sync.salt
   const runs = state.leases.runsOf(name).filter(isAsked)
@@ -42,14 +42,14 @@ export function judgeAnswer({ state }: StateParts, name: string, sync: StateSync
 }
 
 /** Whether a key is a lease that will never be shown again. */
-export function isEndedLease(parts: StateParts, { slotKey }: SlotRow): boolean {
+export function isEndedLease(parts: StateFacts, { slotKey }: SlotRow): boolean {
   const run = parts.state.leases.runOf(slotKey)
   if (run?.hidden === 'unknown') return parts.now >= keptUntilMs(parts, run)
   return run?.hidden === 'restarted' || run?.hidden === 'left'
 }
 
 /** An unknown member may be one that others remember as failed, and that returns. */
-function keptUntilMs(parts: StateParts, { hiddenMs }: LeaseRun): number {
+function keptUntilMs(parts: StateFacts, { hiddenMs }: LeaseRun): number {
   return hiddenMs + Math.max(keepMs(parts), DEPARTED_KEPT_MS)
 }
 
@@ -59,7 +59,7 @@ export function withoutEndedLease(key: string, value: Uint8Array): Uint8Array {
 }
 
 /** Why the leases of a run are hidden, or undefined. Sets the time of the next decision. */
-function whyHidden(parts: StateParts, run: LeaseRun): Hidden | undefined {
+function whyHidden(parts: StateFacts, run: LeaseRun): Hidden | undefined {
   const { state, members, departed, config, now } = parts
   const { name, hidden } = run
   if (hidden === 'restarted') return hidden
@@ -84,7 +84,7 @@ function whyHidden(parts: StateParts, run: LeaseRun): Hidden | undefined {
   return 'returned'
 }
 
-function isRunOver({ state, config }: StateParts, { name, generation }: LeaseRun): boolean {
+function isRunOver({ state, config }: StateFacts, { name, generation }: LeaseRun): boolean {
   const { store, shared } = state
   const newest = store.feedsOf(name).at(-1)?.generation ?? 0
   if (newest > generation) return true

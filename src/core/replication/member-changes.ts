@@ -4,7 +4,7 @@ import type { Member } from '../swim/member.ts'
 import { breakTie, NEWER_MS, showAge } from './equal-halves.ts'
 import { keepMs } from './partners.ts'
 import { updateLeases } from './reactions.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 
 /** A newer member that fails within this time was short-lived. */
 const SHORT_LIFE_MS = 600_000
@@ -20,7 +20,7 @@ export function reactToMember(
   if (change === 'failed') breakTie(parts, member)
 }
 
-function count(parts: StateParts, { name, isGone, status, hearsay }: Member): void {
+function count(parts: StateFacts, { name, isGone, status, hearsay }: Member): void {
   const { counted, store, startedMs } = parts.state
   const { now } = parts
   const isNewer = now >= startedMs + NEWER_MS

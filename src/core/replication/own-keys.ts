@@ -17,7 +17,7 @@ import { COLLECT_EVERY_MS, deleteEntry, writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { endSlots, react } from './reactions.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectExpiry, expectTask } from './tasks.ts'
 
 type Given<Kind> = Extract<Command, { kind: Kind }>
@@ -62,7 +62,7 @@ function sizeProblem(key: string, value: Uint8Array): Outcome | undefined {
 }
 
 /** Why this node cannot write anything now, if so. */
-export function sharingProblem(parts: StateParts): Outcome | undefined {
+export function sharingProblem(parts: StateFacts): Outcome | undefined {
   if (parts.membership.leaving || parts.state.handover !== undefined) return { kind: 'leaving' }
   return isSharing(parts) ? undefined : { kind: 'unannounced' }
 }

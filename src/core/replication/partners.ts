@@ -3,35 +3,35 @@
 import type { Millis } from '../io.ts'
 import type { Member } from '../swim/member.ts'
 import { announcesHearsay } from '../views.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts } from './state-parts.ts'
 
 /** Whether this node takes part: only members that announce hearsay do, until they leave. */
-export function isSharing(parts: StateParts): boolean {
+export function isSharing(parts: StateFacts): boolean {
   return parts.started && !parts.membership.leaving && announcesHearsay(parts.members.self.meta)
 }
 
 /** Tests whether a member can receive replicated state now. */
-export function partnerTest(parts: StateParts): (member: Member) => boolean {
+export function partnerTest(parts: StateFacts): (member: Member) => boolean {
   return (member) => member.hearsay && !member.isGone && member !== parts.members.self
 }
 
 /** The member with this name, if it can receive replicated state now. */
-export function findPartner(parts: StateParts, name: string): Member | undefined {
+export function findPartner(parts: StateFacts, name: string): Member | undefined {
   const member = parts.members.find(name)
   return member !== undefined && partnerTest(parts)(member) ? member : undefined
 }
 
 /** The two partners beside this node on the ring. */
-export function neighbours(parts: StateParts): readonly Member[] {
+export function neighbours(parts: StateFacts): readonly Member[] {
   return parts.members.neighbours(partnerTest(parts))
 }
 
 /** The names of the members that can receive replicated state now. */
-export function partnerNames(parts: StateParts): string[] {
+export function partnerNames(parts: StateFacts): string[] {
   return [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)
 }
 
 /** How long a failed member counts. */
-export function keepMs({ config }: StateParts): Millis {
+export function keepMs({ config }: StateFacts): Millis {
   return config.stateEvictAfterMs || Number.POSITIVE_INFINITY
 }

@@ -19,7 +19,7 @@ import { isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { NO_RANGE } from './deltas.ts'
 import { isSharing } from './partners.ts'
 import { applyChunk } from './slicing.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { interruptPull } from './tasks.ts'
 
 /** After a chunk has arrived, this node asks for the next one for so long. */
@@ -57,14 +57,14 @@ function askForChunk(parts: StateParts, name: string): void {
   openPull(parts, member, encodeMessage({ kind: 'userStream', payload }))
 }
 
-function heldIn({ state, now }: StateParts, { mask, unknownOwners }: Pull): readonly FeedRecord[] {
+function heldIn({ state, now }: StateFacts, { mask, unknownOwners }: Pull): readonly FeedRecord[] {
   const refusedMax = unknownOwners === true ? 0 : FEEDS_HELD_MAX
   const records = recordsIn(state.store, WHOLE_SPACE, now, refusedMax)
   return records.filter(({ place }) => (mask & sixteenthBit(place)) !== 0)
 }
 
 /** A whole exchange asks for all shared keys, but only for the own keys that are missing. */
-function ownKeys({ state, now }: StateParts): readonly FeedRecord[] {
+function ownKeys({ state, now }: StateFacts): readonly FeedRecord[] {
   const feeds = state.store.feeds.filter(({ channel }) => channel === OWN_CHANNEL)
   return feeds.map((feed) => recordOf(feed, now))
 }
@@ -111,7 +111,7 @@ function goOn(parts: StateParts, name: string, chunk: StateChunk, deltas: readon
 }
 
 /** Records that decline the feeds whose deltas were not accepted. Otherwise each chunk would repeat them. */
-function refusedIn({ state }: StateParts, deltas: readonly Delta[]): readonly FeedRecord[] {
+function refusedIn({ state }: StateFacts, deltas: readonly Delta[]): readonly FeedRecord[] {
   return deltas.flatMap((delta) => {
     const key = feedKeyOf(delta)
     const feed = state.store.find(key)

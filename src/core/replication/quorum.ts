@@ -12,7 +12,7 @@ import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { recounted } from './counted-members.ts'
 import { HALF_AFTER_MS, isMajority } from './equal-halves.ts'
 import { partnerNames, partnerTest } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** A write spreads for this long before members are asked. */
@@ -64,7 +64,7 @@ export function membersNeeded(parts: StateParts, needed: Quorum['needed']): numb
 // ---- completing -----------------------------------------------------------------------------
 
 /** Completes the waits that have enough acknowledgements. */
-export function settleQuorums(parts: StateParts): void {
+export function settleQuorums(parts: StateFacts): void {
   const { waits } = parts.state
   for (const group of waits.groups) {
     const held = heldVersions(parts, group.own)
@@ -87,7 +87,7 @@ function settleHalf(parts: StateParts, group: QuorumGroup): void {
 }
 
 /** Ends the waits whose timeout has passed. */
-function endLate(parts: StateParts): void {
+function endLate(parts: StateFacts): void {
   const { waits } = parts.state
   for (const group of waits.groups) {
     const late = waits.takeLate(group, parts.now)
@@ -101,7 +101,7 @@ function endLate(parts: StateParts): void {
  * another one may have taken the place of a failed one, and two majorities that both counted that place
  * need not have a member in common.
  */
-function heldVersions(parts: StateParts, own: OwnFeed): readonly number[] {
+function heldVersions(parts: StateFacts, own: OwnFeed): readonly number[] {
   const held = partnerNames(parts).map((name) => own.heldBy(name))
   return [own.feed.replica.base, ...held].sort((one, other) => other - one)
 }

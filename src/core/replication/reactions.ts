@@ -15,7 +15,7 @@ import type { SharedChange } from '../state-io.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import { measureWrite } from './lag.ts'
 import { bindLease, hasOlderLeases, judgeLeases, type LeaseVerdict } from './leases.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectExpiry, expectSync, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
 /** Writes within this time go into one packet. */
@@ -162,13 +162,13 @@ export function reactToEviction(parts: StateParts, node: string, reason: Reason)
   notify(parts, { kind: 'evicted', node, generation, reason, by: parts.config.name })
 }
 
-function isHidden({ state }: StateParts, { slotKey }: SlotRow): boolean {
+function isHidden({ state }: StateFacts, { slotKey }: SlotRow): boolean {
   return state.leases.hiddenOf(slotKey) !== undefined
 }
 
 /** What a reader notices of a change; undefined if nothing. */
 function changeForReaders(
-  parts: StateParts,
+  parts: StateFacts,
   change: RowChange,
   wasHidden: boolean,
 ): SharedChange | undefined {
@@ -181,7 +181,7 @@ function changeForReaders(
   return { kind: isThere ? 'expire' : 'delete', lattice, map, key, joined: after }
 }
 
-function watchEnd({ state }: StateParts, { row, after }: RowChange): void {
+function watchEnd({ state }: StateFacts, { row, after }: RowChange): void {
   const endsMs = after === undefined ? Number.POSITIVE_INFINITY : row.rules.endsAt(after)
   if (endsMs === Number.POSITIVE_INFINITY) state.slotEnds.clear(row.slotKey)
   else state.slotEnds.set(row.slotKey, endsMs, row.slotKey)

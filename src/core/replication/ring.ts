@@ -11,7 +11,7 @@ import type { StateRumor } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
 import { isSharing, neighbours, partnerTest } from './partners.ts'
 import { sendRumors } from './rumor-packets.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Time for the writer's own packets to arrive. */
@@ -73,7 +73,7 @@ export function passToNeighbour(parts: StateParts): void {
 }
 
 /** The receipts for a neighbour that fit into one packet. */
-function receiptsFor({ state, now }: StateParts, { name }: Member): readonly FeedRecord[] {
+function receiptsFor({ state, now }: StateFacts, { name }: Member): readonly FeedRecord[] {
   const owed = state.receipts.get(name) ?? new Set()
   const records: FeedRecord[] = []
   for (const key of owed) {
@@ -91,7 +91,7 @@ function receiptsFor({ state, now }: StateParts, { name }: Member): readonly Fee
 const TURNS = 3
 
 /** The next receiver, and the deltas that are due for it. */
-function nextTurn(parts: StateParts, items: readonly StateRumorItem[]) {
+function nextTurn(parts: StateFacts, items: readonly StateRumorItem[]) {
   const turn = parts.state.turn++ % TURNS
   if (turn === TURNS - 1) return randomTurn(parts, items)
   const receiver = neighbours(parts)[turn]
@@ -103,7 +103,7 @@ function nextTurn(parts: StateParts, items: readonly StateRumorItem[]) {
 }
 
 /** Deltas that neighbours do not confirm go to another member as well, as they may be unreachable. */
-function randomTurn(parts: StateParts, items: readonly StateRumorItem[]) {
+function randomTurn(parts: StateFacts, items: readonly StateRumorItem[]) {
   const late = items.filter(({ atMs }) => parts.now - atMs >= RETRY_MS)
   const isPartner = partnerTest(parts)
   const lacksAny = (member: Member) => late.some(({ reached }) => !reached.has(member.name))

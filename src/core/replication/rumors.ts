@@ -14,7 +14,7 @@ import { isSharing, neighbours, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { expectPassing, receiveFromWriter } from './ring.ts'
 import { queueDelta, sendRumors } from './rumor-packets.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** In larger clusters, writers do not send to all members. */
@@ -67,7 +67,7 @@ function sendToAll(parts: StateParts): void {
 }
 
 /** Some random members, and for news the two neighbours on the ring. */
-function fewReceivers(parts: StateParts, which: 'news' | 'all'): readonly Member[] {
+function fewReceivers(parts: StateFacts, which: 'news' | 'all'): readonly Member[] {
   const isPartner = partnerTest(parts)
   const near = which === 'news' ? neighbours(parts) : []
   return [...near, ...parts.members.pick(FANOUT, (one) => isPartner(one) && !near.includes(one))]
@@ -101,7 +101,7 @@ function sendToSome(parts: StateParts, which: 'news' | 'all'): void {
 }
 
 /** No member is left that could receive it. */
-function haveAllBeenReached(parts: StateParts, { reached }: StateRumorItem): boolean {
+function haveAllBeenReached(parts: StateFacts, { reached }: StateRumorItem): boolean {
   const isPartner = partnerTest(parts)
   for (const member of parts.members.rows) {
     if (isPartner(member) && !reached.has(member.name)) return false

@@ -26,7 +26,7 @@ import { sharingProblem } from './own-keys.ts'
 import { writeEntry } from './own-writes.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { reportRows } from './reactions.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 
 /** The version of hearsay's messages from which all members accept a feed above its limits. */
 const LARGER_FEEDS_VERSION = 6
@@ -80,7 +80,7 @@ function writeSlot(parts: StateParts, write: Write, isDeletion: boolean): Outcom
 const NO_ROOM_TO_DELETE =
   'no room for a deletion until all members run this release: delete keys that this node wrote first'
 
-function roomForDeletion(parts: StateParts) {
+function roomForDeletion(parts: StateFacts) {
   return earlierReleases(parts, LARGER_FEEDS_VERSION).length > 0 ? 'mixedDeletion' : 'deletion'
 }
 

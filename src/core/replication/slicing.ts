@@ -14,7 +14,7 @@ import {
   checkFeed,
   NO_RANGE,
 } from './deltas.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask, expectWork } from './tasks.ts'
 
 /** Entries that are checked or applied in one step: about 3 ms for shared keys. */
@@ -60,7 +60,7 @@ function* slicesOf(parts: StateParts, chunk: Chunk): Generator<number> {
 }
 
 /** Whether a delta is applied in slices. It must be large, and not replace anything. */
-function isLarge({ state, config }: StateParts, delta: Delta): boolean {
+function isLarge({ state, config }: StateFacts, delta: Delta): boolean {
   const { whole, name, generation, entries } = delta
   if (name === config.name || entries.length <= ENTRIES_A_STEP) return false
   const held = state.store.find(feedKeyOf(delta))

@@ -8,11 +8,11 @@ import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { type Lattice, leaseHolder, slotPlace } from '../state/lattices/index.ts'
 import { decodeLedger, isLedgerKey } from '../state/ledger.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Whether a generation or a beat is numbered more than a day in the future. */
-export function isFutureGeneration(parts: StateParts, generation: number): boolean {
+export function isFutureGeneration(parts: StateFacts, generation: number): boolean {
   return generation > wallMs(parts) + DAY_MS
 }
 
@@ -34,7 +34,7 @@ export function checkSlots(parts: StateParts, delta: Delta): Checked | undefined
 }
 
 /** The latest stamp in a delta; undefined if it has none, `invalid` if an entry is no valid slot. */
-export function latestStamp(parts: StateParts, delta: Delta): Stamp | undefined | 'invalid' {
+export function latestStamp(parts: StateFacts, delta: Delta): Stamp | undefined | 'invalid' {
   let latest: Stamp | undefined
   for (const entry of delta.entries) {
     const rules = rulesOf(parts, entry)
@@ -49,7 +49,7 @@ export function latestStamp(parts: StateParts, delta: Delta): Stamp | undefined 
 }
 
 /** The rules of a slot; undefined if it needs none, `invalid` if it is not valid. */
-function rulesOf({ state }: StateParts, entry: StateEntry): Lattice | undefined | 'invalid' {
+function rulesOf({ state }: StateFacts, entry: StateEntry): Lattice | undefined | 'invalid' {
   const { key, kind, value, ttlMs } = entry
   if (ttlMs !== undefined || kind === 'expired') return 'invalid'
   if (isLedgerKey(key)) {

@@ -4,7 +4,7 @@ import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Member } from '../swim/member.ts'
 import { measureStability } from './lag.ts'
 import { findPartner, isSharing, partnerNames } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** After a difference, the next comparison comes after this part of the interval. */
@@ -34,13 +34,13 @@ export function syncTick(parts: StateParts): Member | undefined {
 }
 
 /** Whether the feeds only show the ages of members (equal-halves.ts), and all have had time to get them. */
-function isUnused({ state: { store, newcomers, differedMs }, now }: StateParts): boolean {
+function isUnused({ state: { store, newcomers, differedMs }, now }: StateFacts): boolean {
   if (store.keys > 0 || newcomers.size > 0 || now - differedMs <= QUIET_MS) return false
   return store.packed.size === 0 && store.feeds.every(({ channel }) => channel === OWN_CHANNEL)
 }
 
 /** A member joins through this node. After a restart that no other member noticed, it lacks the ages. */
-export function noteJoin({ state, now }: StateParts): void {
+export function noteJoin({ state, now }: StateFacts): void {
   if (state.store.keys === 0) state.differedMs = now
 }
 
@@ -72,7 +72,7 @@ export function hurry(parts: StateParts): void {
 }
 
 /** Whether to begin with one fingerprint of everything. A difference then takes one more message. */
-export function isLikelyEqual({ state, now }: StateParts, member: Member): boolean {
+export function isLikelyEqual({ state, now }: StateFacts, member: Member): boolean {
   const quietMs = now - Math.max(state.differedMs, member.aliveSinceMs)
   return quietMs > QUIET_MS && member.hearsayVersion >= TOTAL_VERSION
 }

@@ -65,8 +65,8 @@ export function expectExpiry(parts: StateParts): void {
 // ---- while the event loop is late -----------------------------------------------------------
 
 /** Postpones work that can wait if the last tick was late. */
-export function noteOverload(parts: StateParts): void {
-  const { state, lagMs, now } = parts
+export function noteOverload(parts: StateParts, lagMs: Millis): void {
+  const { state, now } = parts
   if (!state.overload.note(lagMs, now)) return
   parts.counters.add('state_strained_total')
   expectTask(parts, 'overload', state.overload.untilMs)

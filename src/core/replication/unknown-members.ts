@@ -1,15 +1,15 @@
 // Tells members from unknown names, and drops the own keys of a member that became unknown.
 
 import { reactToDrop, updateLeases } from './reactions.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 
 /** Whether a name is that of a member, or of a departed one that is still remembered. */
-export function isKnown({ members, departed }: StateParts, name: string): boolean {
+export function isKnown({ members, departed }: StateFacts, name: string): boolean {
   return members.find(name) !== undefined || departed.find(name) !== undefined
 }
 
 /** Whether this node refuses own keys under a name: it knows no such member, and holds none of them. */
-export function isUnknownOwner(parts: StateParts, name: string): boolean {
+export function isUnknownOwner(parts: StateFacts, name: string): boolean {
   return parts.state.store.find(name) === undefined && !isKnown(parts, name)
 }
 

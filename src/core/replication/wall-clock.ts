@@ -12,7 +12,7 @@ import { forgetSlots } from './forgetting.ts'
 import { openShared } from './generations.ts'
 import { writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectExpiry } from './tasks.ts'
 
 /** The host says how far the wall clock is ahead of machine time. */
@@ -34,11 +34,11 @@ export function notePeerClock(parts: StateParts, name: string, theirMs: Millis):
 }
 
 /** Whether enough other members have sent their time. */
-export function isClockChecked(parts: StateParts): boolean {
+export function isClockChecked(parts: StateFacts): boolean {
   return parts.state.peerClocks.isEnough(othersOf(parts))
 }
 
-function othersOf(parts: StateParts): number {
+function othersOf(parts: StateFacts): number {
   return partnerNames(parts).length
 }
 
