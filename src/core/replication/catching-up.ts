@@ -7,7 +7,7 @@ import { ALL_SIXTEENTHS } from '../state/place.ts'
 import type { Asked, SyncWait } from '../state/waits.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
-import { HALF_AFTER_MS, isMajority } from './equal-halves.ts'
+import { hasWaitedForMore, isMajority } from './equal-halves.ts'
 import { findPartner, partnerNames } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { membersNeeded, SPARE } from './quorum.ts'
@@ -73,7 +73,7 @@ function askSpare({ now }: StateFacts, wait: SyncWait): void {
 function settle(parts: StateParts, wait: SyncWait): boolean {
   const { config, state, now } = parts
   const synced = wait.synced.length
-  const mayBeHalf = wait.isMajority && synced < wait.needed && now >= wait.sinceMs + HALF_AFTER_MS
+  const mayBeHalf = wait.isMajority && synced < wait.needed && hasWaitedForMore(parts, wait)
   const needed =
     mayBeHalf && isMajority(parts, [config.name, ...wait.synced]) ? synced : wait.needed
   if (synced < needed && now < wait.untilMs) return false

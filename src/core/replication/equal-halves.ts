@@ -2,6 +2,7 @@
 // been writing for longest. So a deployment that starts all new members before it kills the old ones
 // needs no operator, and two sides of a partition still never both win. Generations say who wrote first.
 
+import { majorityOf } from '../majority.ts'
 import { wallMs } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
 import { recounted, updateCounted } from './counted-members.ts'
@@ -13,7 +14,12 @@ import { expectTask } from './tasks.ts'
 /** Members that join later than this after our start are newer than this node. */
 export const NEWER_MS = 60_000
 /** A command waits this long for more than half of the members. Then the newer half is enough. */
-export const HALF_AFTER_MS = 500
+const HALF_AFTER_MS = 500
+
+/** Whether a command has waited so long that the newer half is enough. */
+export function hasWaitedForMore({ now }: StateFacts, wait: { readonly sinceMs: number }): boolean {
+  return now >= wait.sinceMs + HALF_AFTER_MS
+}
 
 /**
  * Whether the members that have answered are a majority. A half counts here only until the silent members
@@ -21,7 +27,9 @@ export const HALF_AFTER_MS = 500
  */
 export function isMajority(parts: StateParts, names: readonly string[]): boolean {
   const { living, size } = recounted(parts)
-  return 2 * names.length > size || (living.size > names.length && isNewerHalf(parts, names))
+  return (
+    names.length >= majorityOf(size) || (living.size > names.length && isNewerHalf(parts, names))
+  )
 }
 
 /** After a failure: lowers the cluster size by one if exactly the newer half is left. */

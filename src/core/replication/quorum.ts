@@ -10,7 +10,7 @@ import type { QuorumGroup, QuorumWait } from '../state/waits.ts'
 import type { Member } from '../swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { recounted } from './counted-members.ts'
-import { HALF_AFTER_MS, isMajority } from './equal-halves.ts'
+import { hasWaitedForMore, isMajority } from './equal-halves.ts'
 import { partnerNames, partnerTest } from './partners.ts'
 import type { StateFacts, StateParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -76,8 +76,8 @@ export function settleQuorums(parts: StateFacts): void {
 /** Completes the long waits for a majority that the newer half holds, or a majority of a smaller cluster. */
 function settleHalf(parts: StateParts, group: QuorumGroup): void {
   const { own } = group
-  const due = group.waits.findLast(({ sinceMs }) => parts.now >= sinceMs + HALF_AFTER_MS)
-  if (!group.isMajority || due === undefined) return
+  const due = group.waits.findLast((wait) => hasWaitedForMore(parts, wait))
+  if (due === undefined) return
   const others = partnerNames(parts).sort((one, other) => own.heldBy(other) - own.heldBy(one))
   const half = others.slice(0, group.needed - 2)
   if (!isMajority(parts, [parts.config.name, ...half])) return
@@ -112,7 +112,7 @@ function heldVersions(parts: StateFacts, own: OwnFeed): readonly number[] {
 export function quorumTick(parts: StateParts): void {
   const { waits } = parts.state
   settleQuorums(parts)
-  for (const group of waits.groups) settleHalf(parts, group)
+  for (const group of waits.groups) if (group.isMajority) settleHalf(parts, group)
   endLate(parts)
   if (waits.groups.size === 0) return
   let untilMs = Number.POSITIVE_INFINITY

@@ -5,7 +5,7 @@ import { ByteReader, type ByteWriter, borrowWriter, equalBytes } from '../../bas
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import { firstIndexNotBefore, firstNotBefore } from '../search.ts'
 import { compareActors, mergeRows, readActor, readRows, writeActor } from './actors.ts'
-import { type Form, isList, mergeBytes, readWhole } from './form.ts'
+import { type Form, isList, mergeBytes, readCanonical, readWhole } from './form.ts'
 import { ACTORS_MAX, type Actor, type Lattice, TIMELESS } from './lattice.ts'
 
 /** Both numbers are 0 … 2⁵³−1, and at least one is above 0. */
@@ -125,8 +125,9 @@ function makeIndex(bytes: Uint8Array): Index | undefined {
     starts.push(reader.at)
     return readRow(reader)
   }
-  const table = readWhole(bytes, (reader) => readRows(reader, readNext))
-  if (table === undefined || !equalBytes(encodeTable(table), bytes)) return undefined
+  const decode = () => readWhole(bytes, (reader) => readRows(reader, readNext))
+  const table = readCanonical({ decode, encode: encodeTable }, bytes)
+  if (table === undefined) return undefined
   const offsets = Uint32Array.from([...starts, bytes.length])
   indexes.set(bytes, { offsets, totals: table.reduce(plus, NO_TOTALS) })
   return indexes.get(bytes)
