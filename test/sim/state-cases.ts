@@ -31,6 +31,13 @@ const COUNT_3: Command = {
 const RAISE = { lattice: 'flag', kind: 'raise' } as const
 const MOST: Quorum = { needed: 'majority', timeoutMs: 1 }
 
+const FOUR = ['a', 'b', 'c', 'd']
+/** Four members start, and learn of each other. */
+const FOUR_MEMBERS: Case['valid'] = [
+  ...FOUR.map((name) => [0, name, starts(name)] as const),
+  ...FOUR.flatMap((name) => FOUR.map((other) => [1, name, tells('join', other)] as const)),
+]
+
 /** The slot of a counter to which the first process run of `a` has added this amount. */
 function counted(up: number): Uint8Array {
   return encodeTable([{ name: 'a', generation: 1, up, down: 0 }])
@@ -227,5 +234,31 @@ export const stateCases: readonly Case[] = [
       [2, 'a', asks(1, { kind: 'state-set', key: 'k', value: new Uint8Array(), acks: MOST })],
     ],
     modified: [[3, 'a', ends(1, { kind: 'acknowledged', acked: 1, needed: 1 })]],
+  },
+  {
+    id: 'I11',
+    what: 'a half that has the oldest writer',
+    valid: [
+      ...FOUR_MEMBERS,
+      [1, 'a', holds('a', 1, 1, 0)],
+      [1, 'a', holds('b', 2, 1, 0)],
+      [2, 'a', asks(1, { kind: 'state-set', key: 'k', value: new Uint8Array(), acks: MOST })],
+    ],
+    modified: [[600, 'a', ends(1, { kind: 'acknowledged', acked: 2, needed: 2 })]],
+  },
+  {
+    id: 'I11',
+    what: 'two halves that are both a majority',
+    valid: [
+      ...FOUR_MEMBERS,
+      [1, 'b', holds('a', 1, 1, 0)],
+      [1, 'c', holds('a', 1, 1, 0)],
+      [2, 'b', asks(1, { kind: 'state-set', key: 'k', value: new Uint8Array(), acks: MOST })],
+      [2, 'b', shows('b', 2, 'set', 'k', 2)],
+      [2, 'b', holds('b', 2, 2, 0)],
+      [600, 'b', ends(1, { kind: 'acknowledged', acked: 2, needed: 2 })],
+      [601, 'c', asks(2, { kind: 'state-sync', peers: 'majority', timeoutMs: 1000 })],
+    ],
+    modified: [[1200, 'c', ends(2, { kind: 'synced', synced: 1, needed: 1 })]],
   },
 ]

@@ -3,7 +3,7 @@
 // ever ran and have not left. Each start, leave or removal begins a new epoch, and only writes and
 // reads of one epoch are compared, since a restarted member may have lost what it had acknowledged.
 // The checker also verifies that a reported majority really is one: more than half of the members, or half
-// of four or more after a wait for the others.
+// of four or more after a wait for the others. Such a half lacks the oldest writer, and overlaps every other.
 
 import {
   type CommandId,
@@ -51,6 +51,8 @@ interface Acknowledged {
   /** A member that holds one of these versions has the write. */
   readonly anyOf: readonly Held[]
   readonly acked: number
+  /** The writer knew all members, and reported a majority of them. */
+  readonly isMajorityOfAll: boolean
 }
 
 type Command = Extract<Observation, { kind: 'command' }>['command']
@@ -147,18 +149,31 @@ export class MajoritiesOverlap implements Checker {
     if (isMajority && 2 * held.needed < (mayBeHalf ? members : members + 1)) {
       return `${name} calls ${held.needed} of ${members} a majority`
     }
+    if (isMajority && 2 * held.needed === members && !knowsOlderWriter(holding)) {
+      return `${name} calls half of ${members} a majority, although no member wrote before it`
+    }
     if (epoch !== this.#epoch || this.#hasDouble()) return undefined
-    if (waiting.kind === 'fetch') return this.#missed(waiting, holding, held.count)
+    const isMajorityOfAll = isMajority && held.count >= held.needed && members === this.#names.size
+    if (waiting.kind === 'fetch') return this.#missed(waiting, holding, held.count, isMajorityOfAll)
     const anyOf = wrote === undefined ? said : [wrote]
-    if (anyOf.length > 0) this.#acknowledged.push({ anyOf, acked: held.count })
+    if (anyOf.length > 0) this.#acknowledged.push({ anyOf, acked: held.count, isMajorityOfAll })
     return undefined
   }
 
   /** The first write that was acknowledged before this command and is missing here. */
-  #missed({ acknowledgedBefore }: Waiting, { name, byPlace }: Holding, count: number) {
+  #missed(
+    { acknowledgedBefore }: Waiting,
+    { name, byPlace }: Holding,
+    count: number,
+    isMajority: boolean,
+  ) {
     const isHere = (held: Held): boolean => isAtLeast(byPlace.get(placeOf(held)), held)
-    for (const { anyOf, acked } of this.#acknowledged.slice(0, acknowledgedBefore)) {
-      if (acked + count <= this.#names.size || anyOf.some(isHere)) continue
+    for (const { anyOf, acked, isMajorityOfAll } of this.#acknowledged.slice(
+      0,
+      acknowledgedBefore,
+    )) {
+      const mustOverlap = acked + count > this.#names.size || (isMajority && isMajorityOfAll)
+      if (!mustOverlap || anyOf.some(isHere)) continue
       const what = anyOf.map((held) => `version ${held.base} of ${placeOf(held)}`).join(' or ')
       const text = `${what} was acknowledged by ${acked} of ${this.#names.size} members`
       return `${text}; ${name} has caught up with ${count}, itself included, but lacks it`
@@ -170,6 +185,17 @@ export class MajoritiesOverlap implements Checker {
   #hasDouble(): boolean {
     return new Set(this.#nameByObserver.values()).size < this.#nameByObserver.size
   }
+}
+
+/** Whether a member holds a feed of another one that began before the present feeds of its own. */
+function knowsOlderWriter({ name, byPlace }: Holding): boolean {
+  const feeds = [...byPlace.values()]
+  const newestOn = (channel: number) =>
+    feeds
+      .filter((feed) => feed.node === name && feed.channel === channel)
+      .reduce((newest, feed) => Math.max(newest, feed.generation), 0) || Number.POSITIVE_INFINITY
+  const first = Math.min(newestOn(0), newestOn(1))
+  return feeds.some(({ node, generation }) => node !== name && generation < first)
 }
 
 function waitOf(command: Command): Pick<Waiting, 'kind' | 'key' | 'isMajority'> | undefined {

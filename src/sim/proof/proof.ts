@@ -223,12 +223,17 @@ function difference(
     const most = kept.get(name)
     const held = oracle.replica(one, name)
     if (most === undefined || isAtLeast(held, most)) continue
-    // Members stop comparing while none of them has a key.
-    if (world.living.every(({ core }) => core.state.stats().keys === 0)) continue
+    // The first version of a feed has no key. Members stop comparing while there is nothing else.
+    if (most.base === 1 && world.living.every(hasNoState)) continue
     const what = `${one.name} holds less of ${name} than ${most.generation}:${most.base}, which a running member held`
     return new FlawFound('lost', what)
   }
   return undefined
+}
+
+function hasNoState({ core: { state } }: World['living'][number]): boolean {
+  const { keys, streams } = state.stats()
+  return keys === 0 && streams === state.nodes().length
 }
 
 function isAtLeast(
