@@ -22,6 +22,8 @@ export interface StateReads {
   map(lattice: LatticeKind, map: string, prefix: string): readonly SharedItem[]
   /** The slots of a key of a shared map, by member and generation. */
   slots(place: SlotPlace): readonly SlotView[]
+  /** Up to which version this node has seen all shared writes of a process run; 0 if it has seen none. */
+  seen(node: string, generation: number): number
   /** The maps, counters, sets and so on that have a key which readers see, in no order. */
   spaces(): readonly SpaceView[]
   /** Members that are not known to hold all our writes, in no order. */

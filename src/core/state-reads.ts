@@ -9,7 +9,7 @@ import { tombstonesOf } from './replication/forgetting.ts'
 import { laggardsOf } from './replication/lag.ts'
 import type { StateFacts } from './replication/state-parts.ts'
 import type { Entry } from './state/entry.ts'
-import { OWN_CHANNEL } from './state/feed-id.ts'
+import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from './state/feed-id.ts'
 import { slotKey } from './state/lattices/index.ts'
 import type { OwnFeed } from './state/own-feed.ts'
 import type { SlotRow } from './state/slots.ts'
@@ -29,6 +29,8 @@ export function readsOf(parts: StateFacts): StateReads {
       store.feeds.filter(({ channel }) => channel === OWN_CHANNEL).map(({ name }) => name),
     slot: (lattice, map, key) => sharedItem(slots.find(slotKey({ lattice, map, key }))),
     map: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, sharedItem),
+    seen: (name, generation) =>
+      store.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))?.replica.base ?? 0,
     spaces: () => spacesOf(parts),
     laggards: () => laggardsOf(parts),
     sweep: () => agreementViewOf(parts),

@@ -8,23 +8,22 @@ import {
   type StateReads,
   stateMetrics,
 } from '../core/index.ts'
-import type { Logger, NodeState } from './api.ts'
+import type { Logger, NodeState, Waiting } from './api.ts'
 import type { Clock } from './clock.ts'
 import { codecs } from './codecs.ts'
 import { SharedState } from './shared.ts'
 import type { SharedKind, StateReadyOptions } from './shared-api.ts'
 import { OwnState } from './state.ts'
 import type { StateAsker } from './state-commands.ts'
+import { answerComparisons, type CompareParts, compareKey, peerNames } from './state-compare.ts'
 import { explainKey } from './state-explain.ts'
 import { laggardsOf, listShared } from './state-listing.ts'
 import { stateReady } from './state-ready.ts'
 
-export interface NodeStateParts extends StateAsker {
+export interface NodeStateParts extends StateAsker, CompareParts {
   readonly clock: Clock
-  readonly selfName: string
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
-  readonly memberViews: () => readonly MemberView[]
   /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
   /** Unix time minus machine time. */
@@ -48,6 +47,7 @@ export class StateOfNode {
     this.#own = new OwnState(parts)
     this.#shared = new SharedState(parts)
     this.state = stateOf(parts, this.#own, this.#shared)
+    answerComparisons(parts)
   }
 
   hear(notice: StateNotice): void {
@@ -75,7 +75,7 @@ export class StateOfNode {
 function stateOf(parts: NodeStateParts, own: OwnState, shared: SharedState): NodeState {
   const { own: keys, of, query, watch, stats } = own
   const { map, multi, custom, set, counter, flag, max, min } = shared
-  const peers = () => peersOf(parts.memberViews(), parts.selfName)
+  const peers = () => peerNames(parts.memberViews(), parts.selfName).length
   const rawMap = (name: string) => map(name, { codec: codecs.bytes() })
   return Object.freeze({
     ...{ own: keys, of, query, watch, stats, sync: parts.sync },
@@ -84,13 +84,8 @@ function stateOf(parts: NodeStateParts, own: OwnState, shared: SharedState): Nod
     laggards: () => laggardsOf(parts.reads),
     explain: (name: string, key = '', kind: SharedKind = 'map') =>
       explainKey(parts, kind, { name, key }),
+    compare: (name: string, key = '', kind: SharedKind = 'map', options?: Waiting) =>
+      compareKey(parts, { kind, name, key }, options),
     ready: (options?: StateReadyOptions) => stateReady({ ...parts, peers, rawMap }, options),
   })
-}
-
-/** The number of other living members that hold state. */
-export function peersOf(views: readonly MemberView[], selfName: string): number {
-  const isPeer = ({ name, status, hearsay }: MemberView) =>
-    name !== selfName && hearsay && (status === 'alive' || status === 'suspect')
-  return views.filter(isPeer).length
 }

@@ -15,10 +15,11 @@ import { MemberLog } from './member-log.ts'
 import { Messenger } from './messages/messenger.ts'
 import { memberEvent } from './node-events.ts'
 import type { NodeParts } from './node-parts.ts'
-import { peersOf, StateOfNode } from './node-state.ts'
+import { StateOfNode } from './node-state.ts'
 import { Reader } from './reader.ts'
 import { Readiness } from './readiness.ts'
 import { StateCommands } from './state-commands.ts'
+import { peerNames } from './state-compare.ts'
 import { type Keeper, keeperOf } from './state-keeper.ts'
 import { type Settle, wait } from './waiting.ts'
 
@@ -139,7 +140,7 @@ export class Runtime {
 
   #stateOf(wallOffsetMs: () => Millis): StateOfNode {
     const { clock, config, machine, isDevelopment } = this.#parts
-    const peers = () => peersOf(machine.memberViews(), config.name)
+    const peers = () => peerNames(machine.memberViews(), config.name).length
     const settled = () => this.#keeper.settled()
     const isJoining = () => this.#readiness.isJoining
     // Only `sync()` passes this timeout on to the application.
@@ -149,6 +150,8 @@ export class Runtime {
       clock,
       selfName: config.name,
       reads: machine.state,
+      request: this.messenger.request,
+      onRequest: this.messenger.onRequest,
       memberView: (name) => machine.memberView(name),
       memberViews: () => machine.memberViews(),
       joined,

@@ -87,11 +87,39 @@ export interface StateExplanation {
   readonly slots: readonly SlotExplanation[]
   /**
    * Members that may hold an older value or none. Only the node that wrote the present value receives their
-   * acknowledgements: `undefined` on other nodes.
+   * acknowledgements: `undefined` on other nodes, where `state.compare` can ask the members.
    */
   readonly behind: readonly string[] | undefined
   /** Members that the clean-up of this node waits for, including failed ones. */
   readonly waitingFor: readonly string[]
+}
+
+/** The other members by their version of a shared key, compared with that of this node. */
+export interface KeyComparison {
+  /** The kind of the value. */
+  readonly kind: SharedKind
+  /** The name of the value. */
+  readonly name: string
+  /** The key within it; empty if the kind has no keys. */
+  readonly key: string
+  /** Whether this node reads a value. */
+  readonly exists: boolean
+  /** Members with the same version. */
+  readonly same: readonly string[]
+  /** Members with an old version: they lack a write or a deletion that this node has. */
+  readonly behind: readonly string[]
+  /** Members with a write or a deletion that this node lacks. After concurrent writes, they are `behind` as well. */
+  readonly ahead: readonly string[]
+  /** Members whose version is not known. */
+  readonly unknown: readonly UncomparedMember[]
+}
+
+/** A member whose version of a key is not known. */
+export interface UncomparedMember {
+  /** Its name. */
+  readonly name: string
+  /** `silent`: no answer in time. `unsupported`: it runs an earlier release. `absent`: it has failed, and still counts. */
+  readonly reason: 'silent' | 'unsupported' | 'absent'
 }
 
 /** The part of a shared key that one process run of a node has written. */

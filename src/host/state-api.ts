@@ -3,6 +3,7 @@
 
 import type { Laggard, StateStats } from '../core/index.ts'
 import type {
+  KeyComparison,
   OwnWriteOptions,
   SharedKind,
   SharedSummary,
@@ -15,6 +16,7 @@ import type {
   WriteOptions,
   Written,
 } from './shared-api.ts'
+import type { Waiting } from './waiting-api.ts'
 
 export type * from './shared-api.ts'
 
@@ -158,6 +160,20 @@ export interface NodeState extends SharedValues {
    * console.log(node.state.explain('flags', 'sale').slots.length) // 1
    */
   readonly explain: (name: string, key?: string, kind?: SharedKind) => StateExplanation
+  /**
+   * Asks all members whether they hold the same version of a shared key; the first three arguments are those of
+   * `explain`. Waits 2 s at most if `timeoutMs` is not given, and then lists the silent members in `unknown`.
+   * @example
+   * await node.state.map('flags').set('sale', true)
+   * const { behind } = await node.state.compare('flags', 'sale')
+   * console.log(behind) // []
+   */
+  readonly compare: (
+    name: string,
+    key?: string,
+    kind?: SharedKind,
+    options?: Waiting,
+  ) => Promise<KeyComparison>
   /**
    * Resolves once this node has joined and has the values of a few other members; the first node of a cluster
    * is ready at once. Wait for it after the start, before the first read. It does not reject when the time is over:

@@ -23,18 +23,23 @@ export interface ExplainParts {
   readonly unixMs: () => Millis
 }
 
+/** Checks the arguments that name a shared key, and returns it in the words of the core. */
+export function checkedPlace(kind: SharedKind, { name, key }: Record<'name' | 'key', string>) {
+  checkWord('kind', kind, LATTICES)
+  checkMapName(name)
+  checkText('key', key)
+  return { lattice: LATTICES[kind], map: name, key }
+}
+
 /** Explains a key, even if it does not exist, because deleted keys may leave traces. */
 export function explainKey(
   { reads, unixMs }: ExplainParts,
   kind: SharedKind,
   { name, key }: { readonly name: string; readonly key: string },
 ): StateExplanation {
-  checkWord('kind', kind, LATTICES)
-  checkMapName(name)
-  checkText('key', key)
-  const lattice = LATTICES[kind]
-  const views = reads.slots({ lattice, map: name, key })
-  const value = reads.slot(lattice, name, key)?.value
+  const place = checkedPlace(kind, { name, key })
+  const views = reads.slots(place)
+  const value = reads.slot(place.lattice, name, key)?.value
   return Object.freeze({
     kind,
     name,

@@ -451,6 +451,35 @@ describe('kv explain', () => {
   })
 })
 
+describe('kv compare', () => {
+  test('groups the members by their version', async () => {
+    await using agent = await withKeys()
+    await agent.ask('kv set limit 100')
+    agent.world.state.versions = { same: ['bob'], behind: ['cat', 'eve'] }
+    const { out, exit } = await agent.ask('kv compare limit', terminal)
+    expect(out).toMatchInlineSnapshot(`
+      "VERSION  COUNT  MEMBERS
+      same     2      ann and bob
+      behind   2      cat and eve
+      "
+    `)
+    expect(exit).toBe(0)
+    expect((await agent.ask('kv compare limit -o name')).out).toBe('cat\neve\n')
+  })
+
+  test('exits with 4 if a version is unknown, and says why', async () => {
+    await using agent = await withKeys()
+    agent.world.state.waitingFor = ['dan']
+    const { err, exit } = await agent.ask('kv compare limit', terminal)
+    expect(err).toContain('the agent has no value for limit in the map kv')
+    expect(err).toContain('failed members may have any version: dan')
+    expect(exit).toBe(4)
+    expect((await agent.ask('kv compare x --type set')).err).toContain(
+      'hearsay kv compare 10.0.0.9',
+    )
+  })
+})
+
 test('kv without a valid subcommand lists the subcommands', async () => {
   await using agent = await withKeys()
   expect(await agent.ask('kv')).toMatchObject({

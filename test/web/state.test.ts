@@ -117,6 +117,16 @@ test('hostile names and values are text', async () => {
   expect(await page.title()).not.toBe('taken')
 })
 
+test('a key is compared with all members on request', async () => {
+  const { node, world } = await nodeHolding(1, 4)
+  world.state.versions = { same: ['web-1'], behind: ['web-2', HOSTILE] }
+  const page = await show(await serve(node), '#state/map/flags/sale')
+  await page.getByRole('button', { name: 'Compare with all members' }).click()
+  await page.getByText(`An older version: web-2 and ${HOSTILE}.`).waitFor()
+  await page.getByText('Failed: web-5.').waitFor()
+  expect(await violations(page)).toEqual([])
+})
+
 test('everything can be reached by keyboard', async () => {
   const page = await show(small)
   await page.getByRole('row', { name: 'flags map 3' }).waitFor()

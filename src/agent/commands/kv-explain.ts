@@ -3,25 +3,16 @@
 import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import type { AnswerOf } from '../http/routes.ts'
-import { lsHint, MAP } from '../kv/place.ts'
-import { nearest } from '../settings/suggest.ts'
+import { lsHint } from '../kv/place.ts'
+import { thingOf, type ValueQuery, valueQueryOf } from '../kv/value-query.ts'
 import type { Table } from '../terminal/table.ts'
 import { listed, pasted, visible } from '../terminal/text.ts'
-import { sharedKinds, singleKinds } from '../words.ts'
-
-interface Query {
-  readonly name: string
-  readonly key: string
-  readonly type: string
-}
+import { singleKinds } from '../words.ts'
 
 /** Prints the verdict and the slots; exit 6 if the agent has no data about the key. */
 export const kvExplain: RunCommand = async (context) => {
   const { print } = context
-  if (context.arguments[0] === '') {
-    throw new CommandError(exits.usage, 'the key is empty; it needs at least one character')
-  }
-  const query = queryOf(context)
+  const query = valueQueryOf(context, 'explain')
   const report = await context.agent().ask('explain', { query })
   if (report.slots.length === 0) {
     const message = `the agent has no data about ${visible(thingOf(query), 400)}`
@@ -52,7 +43,7 @@ export const kvExplain: RunCommand = async (context) => {
 }
 
 /** Looks for another shared value, or a key of the agent's own, with the name of a missing key. */
-async function hintFor(context: CommandContext, { name, key }: Query): Promise<string> {
+async function hintFor(context: CommandContext, { name, key }: ValueQuery): Promise<string> {
   const hint = lsHint({ kind: 'map', map: name })
   if (textFlag(context.flags, 'map') !== undefined) return hint
   const client = context.agent()
@@ -68,51 +59,10 @@ async function hintFor(context: CommandContext, { name, key }: Query): Promise<s
   return `the agent has an own key of that name: hearsay kv get --own ${pasted(key)}`
 }
 
-function thingOf({ type, name, key }: Query): string {
-  return singleKinds.includes(type) ? `the ${type} ${name}` : `${key} in the ${type} ${name}`
-}
-
-/** Builds the query. For types without keys, such as counters, the argument is the name. */
-function queryOf(context: CommandContext): Query {
-  const [given = ''] = context.arguments
-  const type = typeOf(context)
-  const map = textFlag(context.flags, 'map')
-  if (type === 'map' || type === 'multi' || type === 'custom') {
-    return { name: map ?? MAP, key: given, type }
-  }
-  if (singleKinds.includes(type)) {
-    if (map === undefined) return { name: given, key: '', type }
-    const message = `--map: a ${type} does not belong to a map; leave the flag out`
-    const example = 'for example: hearsay kv explain visits --type counter'
-    throw new CommandError(exits.usage, message, example)
-  }
-  if (map !== undefined) return { name: map, key: given, type }
-  const example = 'for example: hearsay kv explain 10.0.0.9 --type set --map blocked'
-  throw new CommandError(
-    exits.usage,
-    'the name of the set is missing: give it with --map NAME',
-    example,
-  )
-}
-
-function typeOf({ flags }: CommandContext): string {
-  const text = textFlag(flags, 'type')
-  if (text === undefined) return 'map'
-  if (sharedKinds.some((one) => one === text)) return text
-  const near = nearest(text, sharedKinds)
-  const help = near === undefined ? `one of ${listed(sharedKinds)}` : `did you mean ${near}?`
-  throw new CommandError(exits.usage, `--type: unknown type ${visible(text)}; ${help}`)
-}
-
 /** Says which members may lack the value. Only the member that wrote it knows. */
-function behindText({ behind, slots }: AnswerOf<'explain'>): string {
-  if (behind === undefined) {
-    const last = slots.filter(({ coveredBy, self }) => coveredBy.length === 0 && !self)
-    // Equal writes, such as those of a flag, cover each other.
-    const writers = last.length === 0 ? slots.slice(0, 1) : last
-    const names = new Set(writers.map(({ node }) => visible(node)))
-    return `only the agent of its writer knows which members have the value: ${listed([...names])}`
-  }
+function behindText({ behind }: AnswerOf<'explain'>): string {
+  if (behind === undefined)
+    return 'hearsay kv compare asks all members whether they have this value'
   if (behind.length === 0) return 'all members have this value'
   return `these members may have an older value or none: ${listed(behind.map((one) => visible(one)))}`
 }

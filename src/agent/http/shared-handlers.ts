@@ -10,6 +10,7 @@ import type { AgentSide } from './agent-side.ts'
 import { catchUp, type Handlers, Refused } from './call.ts'
 import { refuse } from './guard.ts'
 import type { SharedRouteId } from './routes.ts'
+import type { ValueQuery } from './shared-shapes.ts'
 import { listedSharedKeyJson, sharedKeyJson } from './shared-views.ts'
 import { LIST_MAX } from './state-shapes.ts'
 import { windowOf } from './state-views.ts'
@@ -110,14 +111,7 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
   },
 
   explain: async ({ agent, query }) => {
-    const { name, key = '', type = 'map' } = query
-    const isSingle = singleKinds.includes(type)
-    if (isSingle !== (key === '')) {
-      const problem = isSingle
-        ? `a ${type} has no keys; leave it out`
-        : `it is missing, and a ${type} needs one`
-      throw new Refused(refuse(400, 'bad-request', `key: ${problem}`))
-    }
+    const { name, key, type } = checkedValue(query)
     const { kind, slots, waitingFor, behind, ...rest } = agent.node.state.explain(name, key, type)
     const seenBy = agent.node.name
     const copies = slots.map(({ coveredBy, behind, hidden = null, ...slot }) => {
@@ -140,6 +134,38 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
       waitingFor: [...waitingFor],
     }
   },
+
+  compare: async ({ agent: { node }, query, signal }) => {
+    const { name, key, type } = checkedValue(query)
+    const found = await node.state.compare(name, key, type, { timeoutMs: query.timeoutMs, signal })
+    const { exists, same, behind, ahead, unknown } = found
+    const members = {
+      same: [...same],
+      behind: [...behind],
+      ahead: [...ahead],
+      unknown: [...unknown],
+    }
+    return {
+      apiVersion,
+      kind: 'KeyComparison',
+      seenBy: node.name,
+      type,
+      name,
+      key,
+      exists,
+      ...members,
+    }
+  },
+}
+
+/** The value that a query names; refuses a key for a type without keys, and a missing one. */
+function checkedValue({ name, key = '', type = 'map' }: ValueQuery) {
+  const isSingle = singleKinds.includes(type)
+  if (isSingle === (key === '')) return { name, key, type }
+  const problem = isSingle
+    ? `a ${type} has no keys; leave it out`
+    : `it is missing, and a ${type} needs one`
+  throw new Refused(refuse(400, 'bad-request', `key: ${problem}`))
 }
 
 function mapOf({ node }: AgentSide, name: string): SharedMap<Uint8Array> {

@@ -192,4 +192,14 @@ export const sharedRoutes = {
     answer: { kind: 'json', shape: shapes.explanation },
     errors: [],
   },
+  compare: {
+    method: 'GET',
+    path: '/v1/state/compare',
+    scope: 'read',
+    does: 'Asks all members for their version of a shared key. `behind` has those with an old one, `ahead` those with writes that the agent lacks.',
+    query: shapes.compareQuery,
+    body: undefined,
+    answer: { kind: 'json', shape: shapes.comparison },
+    errors: [],
+  },
 } as const satisfies Readonly<Record<string, Route>>

@@ -3,7 +3,7 @@
 import * as v from 'valibot'
 import { apiVersion } from '../contract.ts'
 import { sharedKinds } from '../words.ts'
-import { acknowledged, fields, timeText } from './state-shapes.ts'
+import { acknowledged, answersWithin, fields, timeText } from './state-shapes.ts'
 
 const text = v.string()
 const count = v.pipe(v.number(), v.integer())
@@ -173,3 +173,27 @@ export const explainQuery = v.object({
     ),
   ),
 })
+export type ValueQuery = v.InferOutput<typeof explainQuery>
+
+export const compareQuery = v.object({ ...explainQuery.entries, timeoutMs: answersWithin })
+
+/** The other members by their version of a shared key. */
+export const comparison = v.object({
+  apiVersion: version,
+  kind: v.literal('KeyComparison'),
+  seenBy: text,
+  type: v.picklist(sharedKinds),
+  name: text,
+  key: text,
+  /** Whether the agent reads a value. */
+  exists: v.boolean(),
+  same: v.array(text),
+  /** Members that lack a write or a deletion that the agent has. */
+  behind: v.array(text),
+  /** Members with a write or a deletion that the agent lacks. */
+  ahead: v.array(text),
+  unknown: v.array(
+    v.object({ name: text, reason: v.picklist(['silent', 'unsupported', 'absent']) }),
+  ),
+})
+export type ComparisonJson = v.InferOutput<typeof comparison>

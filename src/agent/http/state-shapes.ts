@@ -160,6 +160,11 @@ const sync = {
   timeoutMs: v.optional(digits(WAIT_MS_MAX, WAIT_ABOUT)),
 }
 
+/** How long the agent waits for the answers of all members. */
+export const answersWithin = v.optional(
+  digits(WAIT_MS_MAX, 'longest wait for the members in milliseconds, 1 to 60000; 2000 by default'),
+)
+
 export const syncQuery = v.object(sync)
 
 /** Chooses a part of a list. */

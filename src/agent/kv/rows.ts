@@ -28,6 +28,19 @@ const sync: FlagRow = {
   help: 'first synchronize with this number of other members, or majority; exit code 5 on timeout',
   values: ['majority'],
 }
+/** The flags that name a shared value of any type. */
+const valueFlags = [
+  {
+    flags: '--map <name>',
+    help: 'shared map of the key, kv by default; for an element, its set',
+  },
+  {
+    flags: '--type <type>',
+    help: `type of the shared value: ${listed(sharedKinds)}; map by default`,
+    values: sharedKinds,
+  },
+]
+
 const READ_TIMEOUT = 'time limit for the agent and for --sync, such as 500ms or 5s'
 const WRITE_TIMEOUT = 'time limit for the agent and for --acks, such as 500ms or 5s'
 const forms = ['json', 'ndjson'] as const
@@ -211,20 +224,25 @@ export const kvRows: readonly CommandRow[] = [
       'hearsay kv explain visits --type counter',
       'hearsay kv explain 10.0.0.9 --type set --map blocked',
     ],
-    flags: [
-      {
-        flags: '--map <name>',
-        help: 'shared map of the key, kv by default; for an element, its set',
-      },
-      {
-        flags: '--type <type>',
-        help: `type of the shared value: ${listed(sharedKinds)}; map by default`,
-        values: sharedKinds,
-      },
-    ],
+    flags: valueFlags,
     takes: ['output', 'agent'],
     forms,
     load: async () => (await import('../commands/kv-explain.ts')).kvExplain,
+  },
+  {
+    name: 'kv compare',
+    args: '<key>',
+    summary: 'ask all members for their version of a shared key; exit code 4 if some do not answer',
+    examples: [
+      'hearsay kv compare limit',
+      'hearsay kv compare visits --type counter',
+      'hearsay kv compare limit -o name # members with an old version',
+    ],
+    flags: valueFlags,
+    takes: ['output', 'agent'],
+    timeout: 'time limit for the answers of the members, such as 500ms or 5s; 2s by default',
+    forms: [...forms, 'name'],
+    load: async () => (await import('../commands/kv-compare.ts')).kvCompare,
   },
   {
     name: 'kv stats',

@@ -4,6 +4,7 @@
 export type { Acknowledgement, Ahead, Reach } from './acknowledgement.ts'
 export { type Author, authorIn, nameAuthor, withoutAuthor } from './authors.ts'
 export { decodeCaseMessage } from './case-messages.ts'
+export { crc32 } from './crc32.ts'
 export { decodeEventMessage } from './event-messages.ts'
 export { decodeKeyMessage } from './key-messages.ts'
 export * from './limits.ts'

@@ -1,6 +1,7 @@
 // The requests of the State page. The types are those of the API.
 
 import type {
+  ComparisonJson,
   ElementsJson,
   ExplanationJson,
   SharedKeyJson,
@@ -15,6 +16,7 @@ import type {
 import { ApiError } from '../dashboard/api.ts'
 
 export type {
+  ComparisonJson,
   ElementsJson,
   ExplanationJson,
   LaggardListJson,

@@ -1,11 +1,12 @@
 // One key of a shared map, or another shared value: what it is, who wrote it, and who may lack it.
 
-import { agoText, listText } from '../case/case-story.ts'
+import { agoText } from '../case/case-story.ts'
 import { mayWrite, nowMs, skewMs } from '../dashboard/cluster.ts'
 import { type ExplanationJson, pathOf, type SharedKeyJson } from './api.ts'
 import { Change } from './change.tsx'
+import { Holders } from './holders.tsx'
 import { useAnswer } from './use-answer.ts'
-import { numberText, sizeText } from './words.ts'
+import { sizeText } from './words.ts'
 
 export interface OneKeyProps {
   readonly type: string
@@ -29,7 +30,7 @@ export function OneKey({ type, name, item }: OneKeyProps) {
           ) : (
             <p class="lead">{sentence(report.verdict)}</p>
           )}
-          {report.slots.length > 0 && <Holders report={report} />}
+          <Holders key={JSON.stringify(query)} query={query} behind={report.behind} />
           {report.slots.length > 0 && <Writes slots={report.slots} />}
         </>
       )}
@@ -76,28 +77,6 @@ function Value({ map, item, onChange }: ValueProps) {
         />
       )}
     </>
-  )
-}
-
-const NAMES_MAX = 20
-
-/** Says which members may have an older value. Only the member that wrote the value knows. */
-function Holders({ report: { behind, slots } }: { readonly report: ExplanationJson }) {
-  if (behind === undefined) {
-    const last = slots.filter(({ coveredBy, self }) => coveredBy.length === 0 && !self)
-    // Equal writes, such as those of a flag, cover each other.
-    const writers = last.length === 0 ? slots.slice(0, 1) : last
-    const names = [...new Set(writers.map(({ node }) => node))].slice(0, NAMES_MAX)
-    return <p>The dashboard of {listText(names)} shows which members have this value.</p>
-  }
-  if (behind.length === 0) return <p>All members have this value.</p>
-  const more = behind.length - NAMES_MAX
-  const names = behind.slice(0, NAMES_MAX)
-  return (
-    <p>
-      Members that may have an older value or none:{' '}
-      {listText(more > 0 ? [...names, `${numberText(more)} more`] : names)}.
-    </p>
   )
 }
 

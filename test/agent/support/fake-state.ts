@@ -2,7 +2,7 @@
 // behind `node.state`.
 
 import type { Command, Laggard, StateItem, StateStats } from '../../../src/core/index.ts'
-import type { NodeState } from '../../../src/host/api.ts'
+import type { KeyComparison, NodeState } from '../../../src/host/api.ts'
 import { guardedLogger } from '../../../src/host/logging.ts'
 import { StateOfNode } from '../../../src/host/node-state.ts'
 import { HearsayError } from '../../../src/index.ts'
@@ -24,6 +24,8 @@ export class FakeState {
   waitingFor: readonly string[] = []
   /** Members that have not acknowledged all writes. */
   laggards: readonly Laggard[] = []
+  /** What other members answer about their version of any key. */
+  versions: Partial<KeyComparison> = {}
   /** Statistics that differ from those of an empty store. */
   figures: Partial<StateStats> = {}
   /** The writes that a member receives when it synchronizes. */
@@ -67,6 +69,8 @@ export class FakeState {
         return { acked: Math.min(needed, HOLDERS), needed }
       },
       tell: () => {},
+      request: () => Promise.reject(new Error('a fake state has no other members')),
+      onRequest: () => () => {},
       sync: async ({ peers = 'majority' } = {}) => {
         const needed = peers === 'majority' ? HOLDERS - 1 : peers
         this.onSync()
@@ -82,7 +86,10 @@ export class FakeState {
       isDevelopment: true,
     })
     this.#listeners.add(keys)
-    return keys.state
+    const compare: NodeState['compare'] = async (...given) => {
+      return { ...(await keys.state.compare(...given)), ...this.versions }
+    }
+    return { ...keys.state, compare }
   }
 
   /** A member sets or deletes one of its keys. */

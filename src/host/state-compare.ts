@@ -1,0 +1,130 @@
+// Finds out which members hold an old version of a shared key, by asking all of them. A member is behind if
+// it has not seen a write of the key that this node holds, or still reads what this node has deleted.
+// Any member can ask, also when the writer is gone.
+
+import { HearsayError, type MemberView, type StateReads } from '../core/index.ts'
+import { crc32 } from '../core/wire/index.ts'
+import type { Waiting } from './api.ts'
+import { checkWaiting } from './arguments.ts'
+import type { Message, NodeMessages } from './messages/messages-api.ts'
+import type { KeyComparison, SharedKind, UncomparedMember } from './shared-api.ts'
+import { checkedPlace } from './state-explain.ts'
+
+const REQUEST = 'hearsay:compare'
+const ANSWER_WITHIN_MS = 2000
+
+export interface CompareParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
+  readonly selfName: string
+  readonly reads: Pick<StateReads, 'slot' | 'slots' | 'seen' | 'stats'>
+  readonly memberViews: () => readonly MemberView[]
+}
+
+type Write = readonly [node: string, generation: number, version: number]
+
+/** What one member holds of a key. */
+interface Held {
+  /** A checksum of the value; null if readers see none. */
+  readonly sum: number | null
+  readonly writes: readonly Write[]
+}
+
+interface Question extends Held {
+  readonly kind: SharedKind
+  readonly name: string
+  readonly key: string
+}
+
+/** The answer of a member whose value differs. Others answer null. */
+interface Difference extends Held {
+  readonly isBehind: boolean
+}
+
+type Verdict = 'same' | 'behind' | 'ahead' | UncomparedMember['reason']
+
+/** Answers the questions of other members from now on. */
+export function answerComparisons({ onRequest, reads }: CompareParts): void {
+  onRequest(REQUEST, (message): Difference | null => {
+    const theirs = heldIn<Question>(message)
+    if (theirs === null) throw new Error(`${message.from} sent an empty comparison of a key`)
+    const ours = heldOf(reads, theirs)
+    if (ours.sum === theirs.sum) return null
+    return { ...ours, isBehind: lacksWriteOf(reads, ours, theirs) }
+  })
+}
+
+/** Compares a key with all other members. */
+export async function compareKey(
+  parts: CompareParts,
+  about: Pick<Question, 'kind' | 'name' | 'key'>,
+  options: Waiting = {},
+): Promise<KeyComparison> {
+  checkWaiting(options)
+  const question = { ...about, ...heldOf(parts.reads, about) }
+  const waiting = { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS }
+  const names = peerNames(parts.memberViews(), parts.selfName).sort()
+  const payload = JSON.stringify(question)
+  const ask = async (name: string) => {
+    const answer = await parts.request(name, REQUEST, payload, waiting)
+    return judge(parts.reads, question, heldIn<Difference>(answer))
+  }
+  const verdicts = await Promise.all(names.map((name) => ask(name).catch(reasonOf)))
+  options.signal?.throwIfAborted()
+  const all = (verdict: Verdict) => names.filter((_, at) => verdicts[at]?.includes(verdict))
+  const absent = parts.reads.stats().waitingFor.filter((name) => !names.includes(name))
+  const unknown = [
+    ...all('silent').map((name) => ({ name, reason: 'silent' }) as const),
+    ...all('unsupported').map((name) => ({ name, reason: 'unsupported' }) as const),
+    ...absent.map((name) => ({ name, reason: 'absent' }) as const),
+  ]
+  const found = { same: all('same'), behind: all('behind'), ahead: all('ahead'), unknown }
+  return Object.freeze({ ...about, exists: question.sum !== null, ...found })
+}
+
+/** The other living members that hold state. */
+export function peerNames(views: readonly MemberView[], selfName: string): string[] {
+  const isPeer = ({ name, status, hearsay }: MemberView) =>
+    name !== selfName && hearsay && (status === 'alive' || status === 'suspect')
+  return views.filter(isPeer).map(({ name }) => name)
+}
+
+type Reads = CompareParts['reads']
+
+function heldOf(reads: Reads, about: Pick<Question, 'kind' | 'name' | 'key'>): Held {
+  const place = checkedPlace(about.kind, about)
+  const joined = reads.slot(place.lattice, place.map, place.key)?.joined
+  const writes = reads.slots(place).map((one): Write => [one.node, one.generation, one.version])
+  return { sum: joined === undefined ? null : crc32(joined), writes }
+}
+
+/** Whether another member holds a write that this node has not seen. */
+function lacksWriteOf(reads: Reads, ours: Held, theirs: Held): boolean {
+  const versionByRun = new Map(ours.writes.map(([node, run, last]) => [`${run} ${node}`, last]))
+  return theirs.writes.some(([node, run, version]) => {
+    // A write above a gap in its feed is held, but not yet counted as seen.
+    return version > Math.max(reads.seen(node, run), versionByRun.get(`${run} ${node}`) ?? 0)
+  })
+}
+
+function judge(reads: Reads, ours: Held, theirs: Difference | null): readonly Verdict[] {
+  if (theirs === null) return ['same']
+  const [theyLack, weLack] = [theirs.isBehind === true, lacksWriteOf(reads, ours, theirs)]
+  if (theyLack && weLack) return ['behind', 'ahead']
+  if (theyLack || weLack) return [theyLack ? 'behind' : 'ahead']
+  // Both have seen the same writes. So a side without any has forgotten their deletion already.
+  if (ours.writes.length === 0) return ['behind']
+  return [theirs.writes.length === 0 ? 'ahead' : 'same']
+}
+
+function reasonOf(error: unknown): readonly Verdict[] {
+  const reason = error instanceof HearsayError ? error.reason : undefined
+  return [reason === 'no-listener' || reason === 'release' ? 'unsupported' : 'silent']
+}
+
+/** Reads a question or an answer; throws if its writes are not well-formed. */
+function heldIn<T extends Held>({ text, from }: Message): T | null {
+  const held = JSON.parse(text) as T | null
+  const isWrite = (one: unknown) =>
+    Array.isArray(one) && one.map((field) => typeof field).join() === 'string,number,number'
+  if (held === null || (Array.isArray(held.writes) && held.writes.every(isWrite))) return held
+  throw new Error(`${from} sent an invalid comparison of a key`)
+}

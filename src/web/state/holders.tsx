@@ -1,0 +1,73 @@
+// Which members hold an old version of a shared key. The writer knows it from acknowledgements; any
+// agent can ask all members, which the page does only on request.
+
+import { useSignal } from '@preact/signals'
+import { listText } from '../case/case-story.ts'
+import { get } from '../dashboard/api.ts'
+import { nowMs } from '../dashboard/cluster.ts'
+import { type ComparisonJson, pathOf } from './api.ts'
+import { numberText } from './words.ts'
+
+export interface HoldersProps {
+  /** The name, type and key of the value. */
+  readonly query: Readonly<Record<string, string>>
+  /** Members that have not acknowledged the value; undefined unless the agent wrote it. */
+  readonly behind: readonly string[] | undefined
+}
+
+export function Holders({ query, behind }: HoldersProps) {
+  const lines = useSignal<readonly string[]>([])
+  const isAsking = useSignal(false)
+  const ask = async (): Promise<void> => {
+    isAsking.value = true
+    try {
+      const report = await get<ComparisonJson>(pathOf(['compare'], query))
+      lines.value = [...linesOf(report), `Asked at ${new Date(nowMs.value).toLocaleTimeString()}.`]
+    } catch (error) {
+      lines.value = [`The agent could not ask: ${error instanceof Error ? error.message : error}`]
+    }
+    isAsking.value = false
+  }
+  return (
+    <>
+      {behind !== undefined && <p>{acknowledgedText(behind)}</p>}
+      <p class="filters">
+        <button type="button" disabled={isAsking.value} onClick={ask}>
+          Compare with all members
+        </button>
+      </p>
+      <div role="status">
+        {lines.value.map((line) => (
+          <p key={line}>{line}</p>
+        ))}
+      </div>
+    </>
+  )
+}
+
+function acknowledgedText(behind: readonly string[]): string {
+  if (behind.length === 0) return 'All members have this value.'
+  return `Members that may have an older value or none: ${namesText(behind)}.`
+}
+
+function linesOf({ seenBy, same, behind, ahead, unknown }: ComparisonJson): readonly string[] {
+  const all = (reason: string) => unknown.flatMap((one) => (one.reason === reason ? one.name : []))
+  const groups = [
+    ['An older version', behind],
+    [`Writes that ${seenBy} lacks`, ahead],
+    ['No answer', all('silent')],
+    ['An earlier release, which cannot answer', all('unsupported')],
+    ['Failed', all('absent')],
+  ] as const
+  const others = groups.filter(([, names]) => names.length > 0)
+  if (others.length === 0) return ['All members have the same version.']
+  const agreeing = ['The same version', [seenBy, ...same]] as const
+  return [agreeing, ...others].map(([what, names]) => `${what}: ${namesText(names)}.`)
+}
+
+const NAMES_MAX = 20
+
+function namesText(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX
+  return listText(more > 0 ? [...names.slice(0, NAMES_MAX), `${numberText(more)} more`] : names)
+}
