@@ -7,7 +7,7 @@ import { crc32 } from '../core/wire/index.ts'
 import type { Waiting } from './api.ts'
 import { checkWaiting } from './arguments.ts'
 import type { Message, NodeMessages } from './messages/messages-api.ts'
-import type { KeyComparison, SharedKind, UncomparedMember } from './shared-api.ts'
+import type { KeyComparison, UncomparedMember } from './shared-api.ts'
 import { checkedPlace } from './state-explain.ts'
 
 const REQUEST = 'hearsay:compare'
@@ -28,11 +28,9 @@ interface Held {
   readonly writes: readonly Write[]
 }
 
-interface Question extends Held {
-  readonly kind: SharedKind
-  readonly name: string
-  readonly key: string
-}
+type About = Pick<KeyComparison, 'kind' | 'name' | 'key'>
+
+type Question = About & Held
 
 /** The answer of a member whose value differs. Others answer null. */
 interface Difference extends Held {
@@ -46,8 +44,8 @@ export function answerComparisons({ onRequest, reads }: CompareParts): void {
   onRequest(REQUEST, (message): Difference | null => {
     const theirs = heldIn<Question>(message)
     if (theirs === null) throw new Error(`${message.from} sent an empty comparison of a key`)
+    if (sumOf(reads, theirs) === theirs.sum) return null
     const ours = heldOf(reads, theirs)
-    if (ours.sum === theirs.sum) return null
     return { ...ours, isBehind: lacksWriteOf(reads, ours, theirs) }
   })
 }
@@ -55,7 +53,7 @@ export function answerComparisons({ onRequest, reads }: CompareParts): void {
 /** Compares a key with all other members. */
 export async function compareKey(
   parts: CompareParts,
-  about: Pick<Question, 'kind' | 'name' | 'key'>,
+  about: About,
   options: Waiting = {},
 ): Promise<KeyComparison> {
   checkWaiting(options)
@@ -89,11 +87,16 @@ export function peerNames(views: readonly MemberView[], selfName: string): strin
 
 type Reads = CompareParts['reads']
 
-function heldOf(reads: Reads, about: Pick<Question, 'kind' | 'name' | 'key'>): Held {
-  const place = checkedPlace(about.kind, about)
-  const joined = reads.slot(place.lattice, place.map, place.key)?.joined
-  const writes = reads.slots(place).map((one): Write => [one.node, one.generation, one.version])
-  return { sum: joined === undefined ? null : crc32(joined), writes }
+function sumOf(reads: Reads, about: About): number | null {
+  const { lattice, map, key } = checkedPlace(about.kind, about)
+  const joined = reads.slot(lattice, map, key)?.joined
+  return joined === undefined ? null : crc32(joined)
+}
+
+function heldOf(reads: Reads, about: About): Held {
+  const slots = reads.slots(checkedPlace(about.kind, about))
+  const writes = slots.map((one): Write => [one.node, one.generation, one.version])
+  return { sum: sumOf(reads, about), writes }
 }
 
 /** Whether another member holds a write that this node has not seen. */
