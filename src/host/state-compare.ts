@@ -108,8 +108,9 @@ function lacksWriteOf(reads: Reads, ours: Held, theirs: Held): boolean {
   })
 }
 
-function judge(reads: Reads, ours: Held, theirs: Difference | null): readonly Verdict[] {
-  if (theirs === null) return ['same']
+function judge(reads: Reads, ours: Question, theirs: Difference | null): readonly Verdict[] {
+  // Their version may have arrived here since the question.
+  if (theirs === null || theirs.sum === sumOf(reads, ours)) return ['same']
   const [theyLack, weLack] = [theirs.isBehind === true, lacksWriteOf(reads, ours, theirs)]
   if (theyLack && weLack) return ['behind', 'ahead']
   if (theyLack || weLack) return [theyLack ? 'behind' : 'ahead']

@@ -98,3 +98,15 @@ test('a member that reads a key whose tombstone the others have forgotten is beh
   const found = await cluster.complete(one.state.compare('m', 'k'))
   expect(found).toMatchObject({ same: ['n3'], behind: ['n2'], ahead: [] })
 })
+
+test('a write that arrives during the comparison does not make its holders behind', async () => {
+  await using cluster = await simCluster({ nodes: 3, seed: 8 })
+  const two = cluster.node('n2')
+  // `n2` writes, and passes the question on once the others have the write.
+  two.onRequest('hearsay:compare', async ({ text }) => {
+    await two.state.map('m').set('k', 1, { acks: 3 })
+    return (await two.request('n3', 'hearsay:compare', text)).text
+  })
+  const found = await cluster.complete(cluster.node('n1').state.compare('m', 'k'))
+  expect(found).toMatchObject({ same: ['n2', 'n3'], behind: [] })
+})

@@ -3,6 +3,7 @@
 import type { RunCommand } from '../command.ts'
 import { exits } from '../contract.ts'
 import type { AnswerOf } from '../http/routes.ts'
+import { waitOf } from '../kv/acks.ts'
 import { thingOf, valueQueryOf } from '../kv/value-query.ts'
 import { listed, visible } from '../terminal/text.ts'
 
@@ -20,8 +21,8 @@ const UNKNOWN = {
 export const kvCompare: RunCommand = async (context) => {
   const { print, timeoutMs, hasTimeout } = context
   const value = valueQueryOf(context, 'compare')
-  const waitMs = hasTimeout ? Math.min(60_000, Math.max(1, Math.floor(timeoutMs))) : WAIT_MS
-  const query = { ...value, timeoutMs: String(waitMs) }
+  const waitMs = hasTimeout ? timeoutMs : WAIT_MS
+  const query = { ...value, timeoutMs: waitOf({ timeoutMs: waitMs }) }
   const report = await context.agent().ask('compare', { query, timeoutMs: waitMs + 2000 })
   const rows = groupsOf(report)
   print.answer({

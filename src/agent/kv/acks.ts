@@ -24,7 +24,7 @@ function membersFlag({ flags }: CommandContext, name: string): string | undefine
   throw new CommandError(exits.usage, message)
 }
 
-function waitOf({ timeoutMs }: CommandContext): string {
+export function waitOf({ timeoutMs }: Pick<CommandContext, 'timeoutMs'>): string {
   return String(Math.min(60_000, Math.max(1, Math.floor(timeoutMs))))
 }
 
