@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { ViewsJson } from '../../src/agent/http/shapes.ts'
 import { type RunningAgent, startAgent } from './support/agent-process.ts'
 import { startBrowser, violations } from './support/browser.ts'
 
@@ -77,6 +78,10 @@ test('a killed and a frozen member are told apart, each with the next step', asy
 })
 
 test('everything can be reached by keyboard', async () => {
+  // Until all members have the return of dan, the page may replace its headline by their difference.
+  const views = async () => (await (await fetch(`${url}/v1/views`)).json()) as ViewsJson
+  const isAgreed = ({ groups }: ViewsJson) => groups[0]?.members.length === 4
+  await expect.poll(async () => isAgreed(await views()), { timeout: 30_000 }).toBe(true)
   const page = await open('')
   await headline(page, 'eve failed')
   for (const stop of ['Now', 'Case', 'Rumors', 'State', 'Find a member', 'Keys', 'Why?']) {
