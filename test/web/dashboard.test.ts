@@ -39,8 +39,11 @@ async function open(place: string, options: BrowserContextOptions = {}): Promise
   return page
 }
 
-const headline = async (page: Page, text: string | RegExp) =>
-  await page.getByRole('heading', { level: 1 }).filter({ hasText: text }).waitFor()
+/** Waits for a headline. A failure names the headline that the page shows instead. */
+async function headline(page: Page, text: string | RegExp): Promise<void> {
+  const shown = async () => (await page.getByRole('heading', { level: 1 }).allTextContents()).join()
+  await expect.poll(shown, { timeout: 30_000 }).toMatch(text)
+}
 
 test('a healthy cluster is one sentence, and a tile for each member', async () => {
   const page = await open('')

@@ -11,12 +11,24 @@ export type Evidence = WhyJson['evidence'][number]
 
 const SICK_LAG_MS = 200
 
-/** Returns the evidence since the member last refuted a suspicion or joined. */
+/**
+ * Returns the evidence of the last case. A case ends when the member refutes or joins. The next one
+ * needs a report about that new incarnation: slower members still add evidence about the old one.
+ */
 export function lastCase(evidence: readonly Evidence[]): readonly Evidence[] {
-  const isOver = ({ kind }: Evidence) => kind === 'refuted' || kind === 'joined'
-  const ends = evidence.slice(0, -1).findLastIndex(isOver)
-  return evidence.slice(ends + 1)
+  const isReopened = (end: Evidence, at: number) =>
+    isReturn(end) && evidence.slice(at + 1).some((later) => reopens(later, end))
+  const last = evidence.slice(evidence.findLastIndex(isReopened) + 1)
+  // If one member declared it failed, an answer that reached another in time is no false alarm.
+  const hasFailed = last.some(({ kind }) => kind === 'dead' || kind === 'joined')
+  return hasFailed ? last.filter(({ kind }) => kind !== 'refuted') : last
 }
+
+const isReturn = ({ kind }: Evidence) => kind === 'refuted' || kind === 'joined'
+
+/** Probes and confirmations name no incarnation, so they never begin a case. */
+const reopens = (later: Evidence, end: Evidence) =>
+  !isReturn(later) && Number(later.incarnation) >= Number(end.incarnation)
 
 export const isVerdict = ({ kind }: Evidence): boolean => kind === 'dead' || kind === 'told-dead'
 

@@ -1,0 +1,44 @@
+// Tests the headline that the dashboard makes from the evidence of several members.
+
+import { expect, test } from 'vitest'
+import { whyJson } from '../../src/agent/http/views.ts'
+import { type SimCluster, simCluster } from '../../src/testing/index.ts'
+import { storyOf } from '../../src/web/case/case-story.ts'
+
+async function storyOfN4(cluster: SimCluster) {
+  const why = await cluster.complete(cluster.node('n1').investigate('n4'))
+  if (why === undefined) throw new Error('n1 does not know n4')
+  const kinds = why.evidence.map(({ kind }) => kind).join(' ')
+  return { kinds, ...storyOf(whyJson(why, 'n1', why.evidence.at(-1)?.atMs ?? 0)) }
+}
+
+// The member wakes up around the verdict, which has reached only some members by then.
+test.each([
+  { seed: 158, waitMs: 2846, frozenMs: 10_698, end: 'dead joined refuted' },
+  { seed: 102, waitMs: 774, frozenMs: 10_362, end: 'dead refuted joined' },
+  { seed: 305, waitMs: 2285, frozenMs: 8955, end: 'dead no-ack joined stream relays refuted' },
+  { seed: 1284, waitMs: 2508, frozenMs: 4204, end: 'refuted dead' },
+])('a return from a failure is no false alarm: $end', async ({ seed, waitMs, frozenMs, end }) => {
+  await using cluster = await simCluster({ nodes: 5, seed })
+  await cluster.run(waitMs)
+  cluster.crash('n5')
+  cluster.freeze('n4', frozenMs)
+  await cluster.run(20_000)
+  const { kinds, headline, answers } = await storyOfN4(cluster)
+  expect(kinds.slice(-end.length)).toBe(end)
+  expect(headline).toMatch(/^n4 is alive\. It was declared failed/)
+  expect(answers.map(({ question }) => question)).toContain('Did it answer a ping?')
+  expect(answers.at(-1)?.answer).toMatch(/^No, not in/)
+})
+
+test('a false alarm after a failure is a case of its own', async () => {
+  await using cluster = await simCluster({ nodes: 5, seed: 1 })
+  cluster.freeze('n4', 15_000)
+  await cluster.run(60_000)
+  cluster.freeze('n4', 4000)
+  await cluster.run(20_000)
+  const { kinds, headline, verdictMs } = await storyOfN4(cluster)
+  expect(kinds).toMatch(/dead joined .*suspect.* refuted$/)
+  expect(headline).toMatch(/a false alarm\.$/)
+  expect(verdictMs).toBeUndefined()
+})
