@@ -196,6 +196,7 @@ export const sharedRoutes = {
     method: 'GET',
     path: '/v1/state/compare',
     scope: 'read',
+    asksMembers: true,
     does: 'Asks all members for their version of a shared key. `behind` has those with an old one, `ahead` those with writes that the agent lacks.',
     query: shapes.compareQuery,
     body: undefined,
