@@ -15,13 +15,14 @@ import { SharedState } from './shared.ts'
 import type { SharedKind, StateReadyOptions } from './shared-api.ts'
 import { OwnState } from './state.ts'
 import type { StateAsker } from './state-commands.ts'
-import { answerComparisons, type CompareParts, compareKey, peerNames } from './state-compare.ts'
+import { answerComparisons, type CompareParts, compareKey } from './state-compare.ts'
 import { explainKey } from './state-explain.ts'
 import { laggardsOf, listShared } from './state-listing.ts'
 import { stateReady } from './state-ready.ts'
 
 export interface NodeStateParts extends StateAsker, CompareParts {
   readonly clock: Clock
+  readonly selfName: string
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
   /** Resolves once this node has joined, or is alone by design. */
@@ -75,7 +76,6 @@ export class StateOfNode {
 function stateOf(parts: NodeStateParts, own: OwnState, shared: SharedState): NodeState {
   const { own: keys, of, query, watch, stats } = own
   const { map, multi, custom, set, counter, flag, max, min } = shared
-  const peers = () => peerNames(parts.memberViews(), parts.selfName).length
   const rawMap = (name: string) => map(name, { codec: codecs.bytes() })
   return Object.freeze({
     ...{ own: keys, of, query, watch, stats, sync: parts.sync },
@@ -86,6 +86,6 @@ function stateOf(parts: NodeStateParts, own: OwnState, shared: SharedState): Nod
       explainKey(parts, kind, { name, key }),
     compare: (name: string, key = '', kind: SharedKind = 'map', options?: Waiting) =>
       compareKey(parts, { kind, name, key }, options),
-    ready: (options?: StateReadyOptions) => stateReady({ ...parts, peers, rawMap }, options),
+    ready: (options?: StateReadyOptions) => stateReady({ ...parts, rawMap }, options),
   })
 }

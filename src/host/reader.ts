@@ -66,6 +66,16 @@ export class Reader {
     return this.#reads.memberViews().filter(({ status }) => status === 'alive').length
   }
 
+  /** The other living members that hold state. */
+  peerNames(): readonly string[] {
+    const isPeer = ({ name, status, hearsay }: MemberView) =>
+      name !== this.#selfName && hearsay && (status === 'alive' || status === 'suspect')
+    return this.#reads
+      .memberViews()
+      .filter(isPeer)
+      .map(({ name }) => name)
+  }
+
   /** Alive members that do not run hearsay, and so cannot answer our questions. */
   cannotSay(): readonly string[] {
     const mute = (view: MemberView) =>

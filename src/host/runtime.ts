@@ -19,7 +19,6 @@ import { StateOfNode } from './node-state.ts'
 import { Reader } from './reader.ts'
 import { Readiness } from './readiness.ts'
 import { StateCommands } from './state-commands.ts'
-import { peerNames } from './state-compare.ts'
 import { type Keeper, keeperOf } from './state-keeper.ts'
 import { type Settle, wait } from './waiting.ts'
 
@@ -140,20 +139,27 @@ export class Runtime {
 
   #stateOf(wallOffsetMs: () => Millis): StateOfNode {
     const { clock, config, machine, isDevelopment } = this.#parts
-    const peers = () => peerNames(machine.memberViews(), config.name).length
+    const peerNames = () => this.reader.peerNames()
     const settled = () => this.#keeper.settled()
     const isJoining = () => this.#readiness.isJoining
     // Only `sync()` passes this timeout on to the application.
     const joined = (waiting: Waiting) => this.ready(waiting, 'sync: joining the cluster')
     return new StateOfNode({
-      ...new StateCommands({ commands: this.commands, clock, settled, peers, isJoining, joined }),
+      ...new StateCommands({
+        commands: this.commands,
+        clock,
+        settled,
+        peerNames,
+        isJoining,
+        joined,
+      }),
       clock,
       selfName: config.name,
       reads: machine.state,
       request: this.messenger.request,
       onRequest: this.messenger.onRequest,
       memberView: (name) => machine.memberView(name),
-      memberViews: () => machine.memberViews(),
+      peerNames,
       joined,
       wallOffsetMs,
       unixMs: () => this.reader.unixMs(),

@@ -30,8 +30,8 @@ export interface StateCommandsParts {
   readonly joined: (waiting: Waiting) => Promise<unknown>
   /** Resolves once earlier writes are as durable on disk as this node promises. */
   readonly settled: () => Promise<void>
-  /** The present number of other living members that hold state. */
-  readonly peers: () => number
+  /** The other living members that hold state. */
+  readonly peerNames: () => readonly string[]
 }
 
 /** The default time to wait for members. */
@@ -61,7 +61,7 @@ export class StateCommands implements StateAsker {
     const { synced, needed } = await this.#parts.commands.ask(command, 'synced', { signal })
     if (synced >= needed) return { synced, needed }
     const text = `sync: caught up with ${synced} of ${needed} members in ${timeoutMs} ms`
-    const hint = peers === 'majority' && this.#parts.peers() < needed ? REMOVE_HINT : ''
+    const hint = peers === 'majority' && this.#parts.peerNames().length < needed ? REMOVE_HINT : ''
     throw new HearsayError('HEARSAY_TIMEOUT', `${text}; ${this.#whyFewer(needed)}${hint}`)
   }
 
@@ -74,7 +74,7 @@ export class StateCommands implements StateAsker {
   }
 
   #whyFewer(needed: number): string {
-    const peers = this.#parts.peers()
+    const peers = this.#parts.peerNames().length
     if (peers >= needed) return 'are the others reachable?'
     if (peers === 0) return 'no other member that holds state is there'
     const others = peers === 1 ? '1 other' : `${peers} others`

@@ -2,7 +2,7 @@
 // it has not seen a write of the key that this node holds, or still reads what this node has deleted.
 // Any member can ask, also when the writer is gone.
 
-import { HearsayError, type MemberView, type StateReads } from '../core/index.ts'
+import { HearsayError, type StateReads } from '../core/index.ts'
 import { crc32 } from '../core/wire/index.ts'
 import type { Waiting } from './api.ts'
 import { checkWaiting } from './arguments.ts'
@@ -14,9 +14,9 @@ const REQUEST = 'hearsay:compare'
 const ANSWER_WITHIN_MS = 2000
 
 export interface CompareParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
-  readonly selfName: string
   readonly reads: Pick<StateReads, 'slot' | 'slots' | 'seen' | 'stats'>
-  readonly memberViews: () => readonly MemberView[]
+  /** The other living members that hold state. */
+  readonly peerNames: () => readonly string[]
 }
 
 type Write = readonly [node: string, generation: number, version: number]
@@ -59,7 +59,7 @@ export async function compareKey(
   checkWaiting(options)
   const question = { ...about, ...heldOf(parts.reads, about) }
   const waiting = { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS }
-  const names = peerNames(parts.memberViews(), parts.selfName).sort()
+  const names = parts.peerNames().toSorted()
   const payload = JSON.stringify(question)
   const ask = async (name: string) => {
     const answer = await parts.request(name, REQUEST, payload, waiting)
@@ -76,13 +76,6 @@ export async function compareKey(
   ]
   const found = { same: all('same'), behind: all('behind'), ahead: all('ahead'), unknown }
   return Object.freeze({ ...about, exists: question.sum !== null, ...found })
-}
-
-/** The other living members that hold state. */
-export function peerNames(views: readonly MemberView[], selfName: string): string[] {
-  const isPeer = ({ name, status, hearsay }: MemberView) =>
-    name !== selfName && hearsay && (status === 'alive' || status === 'suspect')
-  return views.filter(isPeer).map(({ name }) => name)
 }
 
 type Reads = CompareParts['reads']

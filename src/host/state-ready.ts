@@ -12,8 +12,8 @@ export interface StateReadyParts extends Pick<StateAsker, 'sync'> {
   readonly clock: Clock
   /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
-  /** The number of other living members that hold state. */
-  readonly peers: () => number
+  /** The other living members that hold state. */
+  readonly peerNames: () => readonly string[]
   /** A shared map with any codec, since only the existence of a key is checked. */
   readonly rawMap: (name: string) => Pick<SharedMap<Uint8Array>, 'watch'>
 }
@@ -39,7 +39,7 @@ export async function stateReady(
   let peersSynced = 0
   try {
     await parts.joined(left())
-    const peers = Math.min(PEERS, parts.peers())
+    const peers = Math.min(PEERS, parts.peerNames().length)
     if (peers > 0) peersSynced = (await parts.sync({ ...left(), peers })).synced
     for (const one of wanted) await present(parts, one, left())
     return { settled: true, peersSynced }

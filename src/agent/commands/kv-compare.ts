@@ -3,8 +3,8 @@
 import type { RunCommand } from '../command.ts'
 import { exits } from '../contract.ts'
 import type { AnswerOf } from '../http/routes.ts'
-import { waitOf } from '../kv/acks.ts'
 import { thingOf, valueQueryOf } from '../kv/value-query.ts'
+import { memberWait } from '../member-wait.ts'
 import { listed, visible } from '../terminal/text.ts'
 
 type Report = AnswerOf<'compare'>
@@ -19,11 +19,10 @@ const UNKNOWN = {
 
 /** Prints the members by their version; exit 4 if some of them did not answer. */
 export const kvCompare: RunCommand = async (context) => {
-  const { print, timeoutMs, hasTimeout } = context
+  const { print } = context
   const value = valueQueryOf(context, 'compare')
-  const waitMs = hasTimeout ? timeoutMs : WAIT_MS
-  const query = { ...value, timeoutMs: waitOf({ timeoutMs: waitMs }) }
-  const report = await context.agent().ask('compare', { query, timeoutMs: waitMs + 2000 })
+  const { query, timeoutMs } = memberWait(context, WAIT_MS)
+  const report = await context.agent().ask('compare', { query: { ...value, ...query }, timeoutMs })
   const rows = groupsOf(report)
   print.answer({
     kind: report.kind,

@@ -4,6 +4,7 @@
 import type { RunCommand } from '../command.ts'
 import { exits } from '../contract.ts'
 import type { ViewsJson } from '../http/shapes.ts'
+import { memberWait } from '../member-wait.ts'
 import { agreementText } from '../terminal/members-table.ts'
 import type { Printer } from '../terminal/printer.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
@@ -12,12 +13,8 @@ const WAIT_MS = 2000
 
 /** Asks all members; exit 4 if some did not answer. */
 export const views: RunCommand = async (context) => {
-  const { print, timeoutMs, hasTimeout } = context
-  const waitMs = hasTimeout ? Math.min(60_000, Math.max(1, timeoutMs)) : WAIT_MS
-  const report = await context.agent().ask('views', {
-    query: { timeoutMs: String(waitMs) },
-    timeoutMs: waitMs + 2000,
-  })
+  const { print } = context
+  const report = await context.agent().ask('views', memberWait(context, WAIT_MS))
   print.answer({
     kind: report.kind,
     body: report,

@@ -10,7 +10,7 @@ import type { AgentSide } from './agent-side.ts'
 import { catchUp, type Handlers, Refused } from './call.ts'
 import { refuse } from './guard.ts'
 import type { SharedRouteId } from './routes.ts'
-import type { ValueQuery } from './shared-shapes.ts'
+import type { ExplainQuery } from './shared-shapes.ts'
 import { listedSharedKeyJson, sharedKeyJson } from './shared-views.ts'
 import { LIST_MAX } from './state-shapes.ts'
 import { windowOf } from './state-views.ts'
@@ -159,7 +159,7 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
 }
 
 /** The value that a query names; refuses a key for a type without keys, and a missing one. */
-function checkedValue({ name, key = '', type = 'map' }: ValueQuery) {
+function checkedValue({ name, key = '', type = 'map' }: ExplainQuery) {
   const isSingle = singleKinds.includes(type)
   if (isSingle === (key === '')) return { name, key, type }
   const problem = isSingle

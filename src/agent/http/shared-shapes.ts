@@ -173,7 +173,7 @@ export const explainQuery = v.object({
     ),
   ),
 })
-export type ValueQuery = v.InferOutput<typeof explainQuery>
+export type ExplainQuery = v.InferOutput<typeof explainQuery>
 
 export const compareQuery = v.object({ ...explainQuery.entries, timeoutMs: answersWithin })
 

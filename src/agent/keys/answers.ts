@@ -4,19 +4,16 @@
 import type { CommandContext } from '../command.ts'
 import { type Exit, exits } from '../contract.ts'
 import type { KeyChangedJson } from '../http/key-routes.ts'
+import { memberWait } from '../member-wait.ts'
 import type { Printer } from '../terminal/printer.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 
 const WAIT_MS = 5000
-const WAIT_MS_MAX = 60_000
 
 type Gaps = Pick<KeyChangedJson, 'silent' | 'cannotSay' | 'refused' | 'away'>
 
 /** The timeouts of a request: the agent waits for members, and the command a little longer. */
-export function waitOf({ hasTimeout, timeoutMs }: CommandContext) {
-  const waitMs = hasTimeout ? Math.min(WAIT_MS_MAX, Math.max(1, Math.round(timeoutMs))) : WAIT_MS
-  return { query: { timeoutMs: String(waitMs) }, timeoutMs: waitMs + 2000 }
-}
+export const waitOf = (context: CommandContext) => memberWait(context, WAIT_MS)
 
 /** Prints the result of a step, and the members that have not done it. */
 export function printChange(

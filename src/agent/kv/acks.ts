@@ -3,18 +3,19 @@
 
 import { type CommandContext, textFlag } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
+import { ANSWER_MS, waitText } from '../member-wait.ts'
 import { visible } from '../terminal/text.ts'
 
 /** Builds the query of a write; with `--acks`, `--timeout` limits the wait. Throws exit 2. */
 export function acksQuery(context: CommandContext): { acks?: string; timeoutMs?: string } {
   const acks = membersFlag(context, 'acks')
-  return acks === undefined ? {} : { acks, timeoutMs: waitOf(context) }
+  return acks === undefined ? {} : { acks, timeoutMs: waitText(context.timeoutMs) }
 }
 
 /** Builds the query of a read; with `--sync`, `--timeout` limits the wait. Throws exit 2. */
 export function syncQuery(context: CommandContext): { sync?: string; timeoutMs?: string } {
   const sync = membersFlag(context, 'sync')
-  return sync === undefined ? {} : { sync, timeoutMs: waitOf(context) }
+  return sync === undefined ? {} : { sync, timeoutMs: waitText(context.timeoutMs) }
 }
 
 function membersFlag({ flags }: CommandContext, name: string): string | undefined {
@@ -24,14 +25,10 @@ function membersFlag({ flags }: CommandContext, name: string): string | undefine
   throw new CommandError(exits.usage, message)
 }
 
-export function waitOf({ timeoutMs }: Pick<CommandContext, 'timeoutMs'>): string {
-  return String(Math.min(60_000, Math.max(1, Math.floor(timeoutMs))))
-}
-
 /** The timeout of the request: a little longer than the agent itself waits for members. */
 export function answerMs({ flags, timeoutMs }: CommandContext): number {
   const isWaiting = textFlag(flags, 'acks') !== undefined || textFlag(flags, 'sync') !== undefined
-  return isWaiting ? timeoutMs + 2000 : timeoutMs
+  return isWaiting ? timeoutMs + ANSWER_MS : timeoutMs
 }
 
 export interface Acknowledged {

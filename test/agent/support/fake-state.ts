@@ -79,7 +79,7 @@ export class FakeState {
       },
       joined: async () => {},
       clock: new ManualClock(),
-      memberViews: () => [],
+      peerNames: () => [],
       wallOffsetMs: () => 0,
       unixMs: this.#nowMs,
       logger: guardedLogger(undefined),

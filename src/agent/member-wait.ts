@@ -1,0 +1,19 @@
+// The timeouts of a command that makes the agent wait for other members.
+
+import type { CommandContext } from './command.ts'
+
+/** The HTTP API refuses longer waits. */
+const WAIT_MS_MAX = 60_000
+/** The command waits this much longer than the agent, to receive its answer. */
+export const ANSWER_MS = 2000
+
+/** A wait as the value of a query. */
+export function waitText(waitMs: number): string {
+  return String(Math.min(WAIT_MS_MAX, Math.max(1, Math.floor(waitMs))))
+}
+
+/** The query and the timeout of a request: from `--timeout`, or else from `defaultMs`. */
+export function memberWait({ hasTimeout, timeoutMs }: CommandContext, defaultMs: number) {
+  const text = waitText(hasTimeout ? timeoutMs : defaultMs)
+  return { query: { timeoutMs: text }, timeoutMs: Number(text) + ANSWER_MS }
+}
