@@ -1,14 +1,14 @@
 // Tests a rolling upgrade of a cluster with shared values: process by process, with state on disk, while
 // members set and delete keys. Nothing may be lost, and no deleted key may return.
 
-import { afterEach, beforeAll, describe, test } from 'vitest'
+import { beforeAll, describe, test } from 'vitest'
 import { buildRelease, buildToday, ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
 import { sleep, until } from './support/waiting.ts'
 
-/** The first release that stored data, and the last ones with versions 3 to 5 of hearsay's messages. */
-const RELEASES = ['32a68c5', '19fb99e', '8fa73ea', '78a0089'] as const
+/** The first release that stored data, and the last ones with versions 3 to 6 of hearsay's messages. */
+const RELEASES = ['32a68c5', '19fb99e', '8fa73ea', '78a0089', '6b27902'] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
 
@@ -60,28 +60,27 @@ class Upgrade {
     return JSON.stringify(read) === JSON.stringify(expected)
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     for (const name of [...this.#members.keys()]) await this.end(name, 'kill')
   }
 }
 
 describe('an upgrade, one process after the other', () => {
   let today = ''
-  let upgrade: Upgrade | undefined
   beforeAll(async () => {
     today = await buildToday()
     for (const release of RELEASES) await buildRelease(release)
-  }, 180_000)
-  afterEach(async () => await upgrade?.close())
+  }, 300_000)
 
-  test.each(RELEASES)(
+  // Each upgrade has addresses of its own, and mostly waits.
+  test.concurrent.each(RELEASES)(
     'from %s loses no write and brings back no deleted key',
     {
       timeout: 120_000,
     },
     async (release) => {
       const earlier = await buildRelease(release)
-      upgrade = new Upgrade(78 + RELEASES.indexOf(release))
+      await using upgrade = new Upgrade(78 + RELEASES.indexOf(release))
       for (const name of NAMES) upgrade.start(earlier, name)
       for (const name of NAMES) {
         for (let at = 0; at < 20; at++) await upgrade.set(name, `${name}-${at}`, `by ${name}`)
