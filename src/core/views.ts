@@ -13,7 +13,7 @@ import { decodeTags, encodeTags } from './wire/tags.ts'
 
 /** The reserved tag by which a member announces hearsay's protocol version. */
 export const HEARSAY_TAG = 'hs'
-export const HEARSAY_VERSION = '6'
+export const HEARSAY_VERSION = '7'
 
 const STATE_NUMBER = { alive: 0, suspect: 1, dead: 2, left: 3 } as const
 

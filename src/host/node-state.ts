@@ -8,7 +8,7 @@ import {
   type StateReads,
   stateMetrics,
 } from '../core/index.ts'
-import type { Logger, NodeState, Waiting } from './api.ts'
+import type { NodeState, Waiting } from './api.ts'
 import type { Clock } from './clock.ts'
 import { codecs } from './codecs.ts'
 import { SharedState } from './shared.ts'
@@ -30,7 +30,6 @@ export interface NodeStateParts extends StateAsker, CompareParts {
   /** Unix time minus machine time. */
   readonly wallOffsetMs: () => Millis
   readonly unixMs: () => Millis
-  readonly logger: Logger
   /** Checks the application's merge functions with the values that they meet. */
   readonly isDevelopment: boolean
 }

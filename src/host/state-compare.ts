@@ -4,7 +4,7 @@
 
 import { HearsayError, type StateReads } from '../core/index.ts'
 import { crc32 } from '../core/wire/index.ts'
-import type { Waiting } from './api.ts'
+import type { Logger, Waiting } from './api.ts'
 import { checkWaiting } from './arguments.ts'
 import type { Message, NodeMessages } from './messages/messages-api.ts'
 import type { KeyComparison, UncomparedMember } from './shared-api.ts'
@@ -14,6 +14,7 @@ const REQUEST = 'hearsay:compare'
 const ANSWER_WITHIN_MS = 2000
 
 export interface CompareParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
+  readonly logger: Logger
   readonly reads: Pick<StateReads, 'slot' | 'slots' | 'seen' | 'stats'>
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
@@ -68,6 +69,7 @@ export async function compareKey(
   const verdicts = await Promise.all(names.map((name) => ask(name).catch(reasonOf)))
   options.signal?.throwIfAborted()
   const all = (verdict: Verdict) => names.filter((_, at) => verdicts[at]?.includes(verdict))
+  warnOfEarlierReleases(parts.logger, all('unsupported'))
   const absent = parts.reads.stats().waitingFor.filter((name) => !names.includes(name))
   const unknown = [
     ...all('silent').map((name) => ({ name, reason: 'silent' }) as const),
@@ -76,6 +78,12 @@ export async function compareKey(
   ]
   const found = { same: all('same'), behind: all('behind'), ahead: all('ahead'), unknown }
   return Object.freeze({ ...about, exists: question.sum !== null, ...found })
+}
+
+function warnOfEarlierReleases(logger: Logger, names: readonly string[]): void {
+  if (names.length === 0) return
+  const text = 'these members run an earlier release, which cannot compare keys; update them'
+  logger.warn({ members: names.slice(0, 8).join(', ') }, text)
 }
 
 type Reads = CompareParts['reads']

@@ -161,8 +161,9 @@ test('an old Node is an error', () => {
 test.each([
   ['4', 'cannot free all memory'],
   ['5', 'cannot delete those of others'],
+  ['6', 'so hearsay kv compare cannot ask'],
 ])('doctor says what a member of version %s prevents', (version, effect) => {
-  const self = member('ann', { meta: metaWith('6') })
+  const self = member('ann', { meta: metaWith('7') })
   const members = [self, member('bob', { meta: metaWith(version) })]
   const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
   expect(finding?.message).toContain(effect)

@@ -49,7 +49,14 @@ test('a member with a concurrent write is both behind and ahead', async () => {
 })
 
 test('members that give no answer are listed with the reason', async () => {
-  await using cluster = await simCluster({ nodes: 4, seed: 4 })
+  const warned: unknown[] = []
+  const logger = {
+    debug() {},
+    info() {},
+    error() {},
+    warn: (fields: unknown) => warned.push(fields),
+  }
+  await using cluster = await simCluster({ nodes: 4, seed: 4, options: { logger } })
   const { state } = cluster.node('n1')
   await state.map('m').set('k', 1)
   cluster.crash('n4')
@@ -66,6 +73,7 @@ test('members that give no answer are listed with the reason', async () => {
     { name: 'n2', reason: 'unsupported' },
     { name: 'n4', reason: 'absent' },
   ])
+  expect(warned).toContainEqual(expect.objectContaining({ members: 'n2' }))
 })
 
 test('an invalid answer counts as none, and an invalid question gets an error', async () => {
@@ -87,14 +95,20 @@ test('wrong arguments and an aborted signal reject', async () => {
 })
 
 test('a member that reads a key whose tombstone the others have forgotten is behind', async () => {
-  await using cluster = await simCluster({ nodes: 3, seed: 7 })
+  const options = (name: string) => ({
+    stateEvictAfterMs: 120_000,
+    stateSyncIntervalMs: name === 'n2' ? 0 : 1000,
+  })
+  await using cluster = await simCluster({ nodes: 3, seed: 7, options })
   const [one, two] = [cluster.node('n1'), cluster.node('n2')]
   await one.state.map('m').set('k', 1)
-  const writes = one.state.explain('m', 'k').slots.map((s) => [s.node, s.generation, s.version])
+  await cluster.run(1000)
+  cluster.partition(['n2'])
   await one.state.map('m').delete('k')
-  await cluster.until(() => one.state.explain('m', 'k').slots.length === 0, { withinMs: 60_000 })
-  // Anti-entropy repairs such a member within a second, so its answer is made here.
-  two.onRequest('hearsay:compare', () => ({ sum: 1, writes, isBehind: false }))
+  await cluster.run(400_000)
+  cluster.heal()
+  await cluster.until(() => cluster.viewsAgree(), { withinMs: 300_000 })
+  expect([one.state.explain('m', 'k').slots, two.state.map('m').get('k')]).toEqual([[], 1])
   const found = await cluster.complete(one.state.compare('m', 'k'))
   expect(found).toMatchObject({ same: ['n3'], behind: ['n2'], ahead: [] })
 })

@@ -214,8 +214,12 @@ function versions({ self, members }: AgentFacts): readonly Finding[] {
   return [note('version', message, 'normal during an upgrade; complete it')]
 }
 
-/** The version of hearsay's messages from which members drop tombstones and empty feeds. */
-const FREES_MEMORY_VERSION = 5
+/** What a member prevents if its version of hearsay's messages is below a number; the worst first. */
+const EFFECTS_BELOW = [
+  [5, 'members cannot free all memory of deleted keys yet'],
+  [6, 'a member that has reached its limit of keys or bytes cannot delete those of others yet'],
+  [7, 'hearsay kv compare cannot ask all members yet'],
+] as const
 
 /** What members of different releases cannot share yet. */
 function releases({ self, members }: AgentFacts): readonly Finding[] {
@@ -226,10 +230,9 @@ function releases({ self, members }: AgentFacts): readonly Finding[] {
   })
   if (earlier.length === 0) return []
   const names = listed(earlier.map((one) => visible(one.name)))
-  const effect = earlier.some(({ meta }) => hearsayVersion(meta) < FREES_MEMORY_VERSION)
-    ? 'members cannot free all memory of deleted keys yet'
-    : 'a member that has reached its limit of keys or bytes cannot delete those of others yet'
-  const message = `an earlier release runs on ${names}, so ${effect}`
+  const oldest = Math.min(...earlier.map(({ meta }) => hearsayVersion(meta)))
+  const effects = EFFECTS_BELOW.filter(([below]) => oldest < below).map(([, effect]) => effect)
+  const message = `an earlier release runs on ${names}, so ${effects.join('; ')}`
   return [note('release', message, 'normal during an upgrade; complete it')]
 }
 
