@@ -83,6 +83,18 @@ describe('a real server', () => {
     for (const socket of sockets) socket.destroy()
   })
 
+  test('requests that ask other members are limited', async () => {
+    await using agent = await startAgent()
+    const statuses: number[] = []
+    for (let i = 0; i < 60; i++) {
+      const path = i % 2 === 0 ? '/v1/views' : '/v1/state/own/keys?sync=1'
+      const answer = await fetch(agent.url + path)
+      await answer.text()
+      statuses.push(answer.status)
+    }
+    expect([statuses[0], statuses.at(-1)]).toEqual([200, 429])
+  })
+
   test.each(['/v1/views', '/v1/state/own/keys?sync=1', '/v1/state/compare?name=kv&key=k'])(
     '%s asks other members, and is limited',
     async (path) => {
