@@ -22,6 +22,9 @@ export const exits = {
 
 export type Exit = (typeof exits)[keyof typeof exits]
 
+/** Longest wait for other members that the HTTP API accepts. */
+export const WAIT_MS_MAX = 60_000
+
 /** An error that prints as one line with a next step, and that sets the exit code. */
 export class CommandError extends Error {
   readonly exit: Exit

@@ -1,9 +1,8 @@
 // The timeouts of a command that makes the agent wait for other members.
 
 import type { CommandContext } from './command.ts'
+import { WAIT_MS_MAX } from './contract.ts'
 
-/** The HTTP API refuses longer waits. */
-const WAIT_MS_MAX = 60_000
 /** The command waits this much longer than the agent, to receive its answer. */
 export const ANSWER_MS = 2000
 

@@ -1,8 +1,9 @@
 // `hearsay join ADDR…`: joins members, and names the reason for each address that failed.
 
 import type { CommandContext, RunCommand } from '../command.ts'
-import { CommandError, type Exit, exits } from '../contract.ts'
+import { CommandError, type Exit, exits, WAIT_MS_MAX } from '../contract.ts'
 import type { JoinedJson } from '../http/shapes.ts'
+import { ANSWER_MS } from '../member-wait.ts'
 import { listed, visible } from '../terminal/text.ts'
 
 /** Joins; exit 4 if only some members were reached, 7 if they belong to another cluster. */
@@ -19,8 +20,8 @@ export const join: RunCommand = async (context) => {
   }
   const { timeoutMs } = context
   const result = await context.agent().ask('join', {
-    body: { addresses: [...addresses], timeoutMs: Math.min(60_000, timeoutMs) },
-    timeoutMs: timeoutMs + 2000,
+    body: { addresses: [...addresses], timeoutMs: Math.min(WAIT_MS_MAX, timeoutMs) },
+    timeoutMs: timeoutMs + ANSWER_MS,
   })
   return report(result, context)
 }

@@ -3,7 +3,7 @@
 // milliseconds; durations are numbers of milliseconds with the unit in the name.
 
 import * as v from 'valibot'
-import { apiVersion } from '../contract.ts'
+import { apiVersion, WAIT_MS_MAX } from '../contract.ts'
 import { eventKinds, statuses } from '../words.ts'
 
 const text = v.string()
@@ -136,7 +136,7 @@ export const joinRequest = v.strictObject({
     v.minLength(1, 'at least one expected'),
     v.maxLength(64, 'at most 64 expected'),
   ),
-  timeoutMs: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(60_000))),
+  timeoutMs: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(WAIT_MS_MAX))),
 })
 
 export const joined = v.object({
@@ -251,7 +251,7 @@ const waitText = v.pipe(
   v.regex(/^\d{1,5}$/),
   v.transform(Number),
   v.minValue(1),
-  v.maxValue(60_000),
+  v.maxValue(WAIT_MS_MAX),
 )
 
 /** Refuses unknown words: a mistyped filter would match nothing and give an empty answer. */

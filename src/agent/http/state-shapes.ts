@@ -3,7 +3,7 @@
 
 import * as v from 'valibot'
 import { type FigureName, figureRows, type stateFigures } from '../../core/state-figures.ts'
-import { apiVersion } from '../contract.ts'
+import { apiVersion, WAIT_MS_MAX } from '../contract.ts'
 import { WAIT_ABOUT } from './shapes.ts'
 
 const text = v.string()
@@ -15,8 +15,6 @@ const version = v.literal(apiVersion)
 export const VALUE_BYTES_MAX = 65_536
 /** Longest time to live of a key: a year. */
 export const TTL_MS_MAX = 31_536_000_000
-/** Longest wait for others to acknowledge a write. */
-const WAIT_MS_MAX = 60_000
 /** Largest number of keys in one answer. */
 export const LIST_MAX = 100_000
 /** Default number of keys in one answer. */
