@@ -3,6 +3,7 @@
 
 import { expect, test } from 'vitest'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
+import { loggerOf } from './fake-node.ts'
 
 const withoutRepair = (seed: number) =>
   simCluster({ nodes: 4, seed, options: { stateSyncIntervalMs: 0 } })
@@ -50,12 +51,7 @@ test('a member with a concurrent write is both behind and ahead', async () => {
 
 test('members that give no answer are listed with the reason', async () => {
   const warned: unknown[] = []
-  const logger = {
-    debug() {},
-    info() {},
-    error() {},
-    warn: (fields: unknown) => warned.push(fields),
-  }
+  const logger = loggerOf((level) => (fields) => void (level === 'warn' && warned.push(fields)))
   await using cluster = await simCluster({ nodes: 4, seed: 4, options: { logger } })
   const { state } = cluster.node('n1')
   await state.map('m').set('k', 1)

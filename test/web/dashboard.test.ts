@@ -8,7 +8,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { ViewsJson } from '../../src/agent/http/shapes.ts'
 import { type RunningAgent, startAgent } from './support/agent-process.ts'
-import { startBrowser, violations } from './support/browser.ts'
+import { headline, startBrowser, violations } from './support/browser.ts'
 
 const NAME_OF_FOCUS = 'document.activeElement.ariaLabel ?? document.activeElement.textContent'
 const HOSTILE = '<img src=x onerror=alert(1)>'
@@ -37,12 +37,6 @@ async function open(place: string, options: BrowserContextOptions = {}): Promise
   page.on('pageerror', (error) => expect.fail(String(error)))
   await page.goto(`${url}/${place}`)
   return page
-}
-
-/** Waits for a headline. A failure names the headline that the page shows instead. */
-async function headline(page: Page, text: string | RegExp): Promise<void> {
-  const shown = async () => (await page.getByRole('heading', { level: 1 }).allTextContents()).join()
-  await expect.poll(shown, { timeout: 30_000 }).toMatch(text)
 }
 
 test('a healthy cluster is one sentence, and a tile for each member', async () => {

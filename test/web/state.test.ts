@@ -8,7 +8,7 @@ import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playw
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { Served, ServeOptions } from '../../src/agent/index.ts'
 import type { Node } from '../../src/index.ts'
-import { startBrowser, violations } from './support/browser.ts'
+import { headline, startBrowser, violations } from './support/browser.ts'
 import { HOSTILE } from './support/crowd.ts'
 import { emptyNode, nodeHolding } from './support/holding.ts'
 import { serveAgent } from './support/served.ts'
@@ -56,9 +56,6 @@ async function show(
   await page.goto(new URL(place, url).href)
   return page
 }
-
-const headline = async (page: Page, text: string | RegExp) =>
-  await page.getByRole('heading', { level: 1 }).filter({ hasText: text }).waitFor()
 
 test('an empty store says how to write the first value', async () => {
   const page = await show(await serve((await emptyNode()).node))
