@@ -54,12 +54,14 @@ export function noteRecords(
 ): void {
   const { agreement, store } = parts.state
   if (agreement === undefined) return
+  // An unknown feed may have shared keys, unless this node has refused it as the own keys of a stranger.
+  const isUnknown = ({ place, isFull }: FeedRecord) =>
+    !isFull && !store.at(place) && !store.refusesOwnKeysAt(place)
   for (const part of range.depth > 0 ? [range] : sixteenthsOf(range)) {
     const shown = records.filter(({ place }) => isIn(place, part))
-    const hasUnknown = shown.some(({ place, isFull }) => !isFull && !store.at(place))
     const recordByFeed = new Map(shown.map((record) => [store.at(record.place), record]))
     const isHeld = (feed: Feed) => holds(parts, feed, recordByFeed.get(feed))
-    if (!hasUnknown && store.feedsIn(part).every(isHeld)) agreement.confirm(name, part)
+    if (!shown.some(isUnknown) && store.feedsIn(part).every(isHeld)) agreement.confirm(name, part)
   }
 }
 

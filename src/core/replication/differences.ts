@@ -3,6 +3,7 @@
 // anti-entropy.ts sends the answer.
 
 import * as digest from '../state/digest.ts'
+import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { ALL_SIXTEENTHS, sixteenthBit, sixteenthsOf, WHOLE_SPACE } from '../state/place.ts'
 import {
@@ -152,6 +153,9 @@ export class Differences {
   #compareRecord(feed: Feed, record: FeedRecord): void {
     const { state, now } = this.#parts
     const { generation, base, gcFloor, isFull } = record
+    // A newcomer refuses the own keys of members that it never met. That must not stall its agreement.
+    const isRefused = isFull && generation === 0 && feed.channel === OWN_CHANNEL
+    if (isRefused && this.#compared.scope === 'active') return
     const { weLack, theyLack } = digest.compare(feed, record)
     if (weLack || theyLack) this.#differMask |= sixteenthBit(feed.place)
     if (weLack && feed === state.shared?.feed && generation === feed.generation) {

@@ -19,3 +19,8 @@ export function feedKeyOf({ name, generation, channel }: FeedId): string {
   // Names of members contain no zero character.
   return channel === OWN_CHANNEL ? name : `${name}\u0000${generation}`
 }
+
+/** The channel of the feed with this key. */
+export function channelOf(feedKey: string): number {
+  return feedKey.includes('\u0000') ? SHARED_CHANNEL : OWN_CHANNEL
+}

@@ -8,7 +8,7 @@ import { Timers } from '../base/timers.ts'
 import type { Delta, Place } from '../wire/state-parts.ts'
 import { isCompacted } from './compaction.ts'
 import type { KeyChange } from './entry.ts'
-import { type FeedId, feedKeyOf } from './feed-id.ts'
+import { channelOf, type FeedId, feedKeyOf, OWN_CHANNEL } from './feed-id.ts'
 import { type Feed, FeedIndex } from './feed-index.ts'
 import { comparePlaces, placeOf } from './place.ts'
 import { Replica } from './replica.ts'
@@ -138,6 +138,13 @@ export class Store extends FeedIndex {
   /** Whether the feed at this place is refused now. */
   isUnwanted(place: Place, nowMs: number): boolean {
     return this.unwanted(nowMs).some((one) => comparePlaces(one, place) === 0)
+  }
+
+  /** Whether a feed that was refused, and is not in this store, has own keys. */
+  refusesOwnKeysAt(place: Place): boolean {
+    return [...this.#unwanted].some(
+      ([key, one]) => comparePlaces(one.place, place) === 0 && channelOf(key) === OWN_CHANNEL,
+    )
   }
 
   /** The places of refused feeds that were not in this store. */

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { compactedName } from '../../../src/core/state/compaction.ts'
+import { feedKeyOf, SHARED_CHANNEL } from '../../../src/core/state/feed-id.ts'
 import { placeOf } from '../../../src/core/state/place.ts'
 import type { StoreLimits } from '../../../src/core/state/room.ts'
 import { Store } from '../../../src/core/state/store.ts'
@@ -45,6 +46,14 @@ function admit(store: Store, delta: Delta): string {
   const what = admission.kind === 'full' ? `full ${admission.what}` : admission.kind
   return `${what}: ${store.size} feeds, ${store.keys} keys, ${store.bytes} bytes`
 }
+
+test('a store tells refused own keys from refused shared keys', () => {
+  const store = new Store(LIMITS)
+  const [own, shared] = ['a', feedKeyOf({ name: 'a', generation: 1, channel: SHARED_CHANNEL })]
+  for (const key of [own, shared]) store.refuse(key, 0)
+  const answers = [own, shared, 'b'].map((key) => store.refusesOwnKeysAt(placeOf(key)))
+  expect(answers).toEqual([true, false, false])
+})
 
 describe('generations', () => {
   test('a newer one replaces an older one, whatever its versions', () => {
