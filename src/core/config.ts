@@ -157,7 +157,7 @@ export const optionTable = {
     'ms',
     [24 * HOUR_MS, 24 * HOUR_MS, 24 * HOUR_MS],
     [0, 30 * 24 * HOUR_MS],
-    'How long a failed member counts for majorities, and others keep tombstones for it. After that, it no longer counts where more than half of the members are alive.',
+    'How long a failed member counts for majorities, and others keep tombstones for it. After that, it no longer counts where more than half of the members are alive. Members that a deployment has replaced stop counting sooner.',
     'Shorter restores majorities sooner, and frees the space of deleted keys. 0 means that failed members always count.',
   ),
   stateDeadVisibleMs: ms(

@@ -4,7 +4,7 @@
 import { drop } from '../parts.ts'
 import type { CountedMembers, FailedMember } from '../state/counted-members.ts'
 import type { Member } from '../swim/member.ts'
-import { encodeRoll, type StateMissing } from '../wire/state-messages.ts'
+import { encodeMissing, type StateMissing } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
 import { keepMs, neighbours } from './partners.ts'
 import { reactToEviction } from './reactions.ts'
@@ -96,7 +96,7 @@ export function informNewcomers(parts: StateParts): void {
 }
 
 function sendMissing(parts: StateParts, member: Member): void {
-  sendState(parts, member, encodeRoll(parts.state.counted.missing, payloadRoom(parts)))
+  sendState(parts, member, encodeMissing(parts.state.counted.missing, payloadRoom(parts)))
 }
 
 /** Notes which failed members another one counts, or answers that question. */

@@ -9,6 +9,7 @@ import { catchUpTick, noteAnswer } from './catching-up.ts'
 import { checkClock, receiveContent, sendContent } from './checksums.ts'
 import { compactFeeds } from './compacting.ts'
 import { informNewcomers, receiveMissing, updateCounted } from './counted-members.ts'
+import { endDeployment, receiveDeployed } from './deployments.ts'
 import { updateDormant } from './dormant-feeds.ts'
 import { retryEarlyFeeds } from './early-feeds.ts'
 import { forgetSome } from './forgetting.ts'
@@ -50,6 +51,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void
   pull: retryPulls,
   forget(parts) {
     updateCounted(parts)
+    endDeployment(parts)
     informNewcomers(parts)
     const isDone = forgetSome(parts)
     if (isDone && isSharing(parts)) compactFeeds(parts)
@@ -73,6 +75,7 @@ export function receiveState(parts: StateParts, payload: Uint8Array, member?: Me
   parts.counters.add('state_messages_received_total')
   if (message.kind === 'rumor') return receiveRumor(parts, message, member)
   if (message.kind === 'beats') return receiveBeats(parts, message.beats)
+  if (message.kind === 'roll' && message.isDeployed) return receiveDeployed(parts, member)
   if (message.kind === 'roll') return receiveMissing(parts, message, member)
   if (message.kind === 'content') return receiveContent(parts, message, member)
   if (message.kind !== 'sync') return drop(parts, 'type')

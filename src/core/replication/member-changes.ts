@@ -1,7 +1,8 @@
 // Reacts to members that join, fail and leave: updates the size of the cluster, and shows or hides leases.
 
 import type { Member } from '../swim/member.ts'
-import { breakTie, NEWER_MS, showAge } from './equal-halves.ts'
+import { mayBeReplaced, NEWER_MS, showAge } from './ages.ts'
+import { breakTie } from './equal-halves.ts'
 import { keepMs } from './partners.ts'
 import { updateLeases } from './reactions.ts'
 import type { StateFacts, StateParts } from './state-parts.ts'
@@ -16,7 +17,7 @@ export function reactToMember(
 ): void {
   count(parts, member)
   updateLeases(parts, member.name)
-  if (change === 'join') showAge(parts)
+  if (change === 'join' && mayBeReplaced(parts)) showAge(parts)
   if (change === 'failed') breakTie(parts, member)
 }
 

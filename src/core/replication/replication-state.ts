@@ -109,6 +109,8 @@ export class ReplicationState {
   readonly counted = new CountedMembers()
   /** When `counted` was compared with the member table, unless a member has changed since. */
   countedMs = NEVER
+  /** When this node stopped counting the members that a deployment had replaced. */
+  deployedMs = NEVER
   /** The agreement that is being reached, and the time of the last complete one. */
   agreement: Agreement | undefined
   agreedMs = NEVER

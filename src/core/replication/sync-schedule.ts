@@ -33,7 +33,7 @@ export function syncTick(parts: StateParts): Member | undefined {
   return partner
 }
 
-/** Whether the feeds only show the ages of members (equal-halves.ts), and all have had time to get them. */
+/** Whether the feeds only show the ages of members (ages.ts), and all have had time to get them. */
 function isUnused({ state: { store, newcomers, differedMs }, now }: StateFacts): boolean {
   if (store.keys > 0 || newcomers.size > 0 || now - differedMs <= QUIET_MS) return false
   return store.packed.size === 0 && store.feeds.every(({ channel }) => channel === OWN_CHANNEL)

@@ -54,6 +54,11 @@ export class CountedMembers {
     return this.#gone.slice(0, this.missingCount).map(({ name }) => name)
   }
 
+  /** All failed members as of the last update, also replaced ones; the latest failures first. */
+  get failed(): readonly FailedMember[] {
+    return this.#gone
+  }
+
   /** A name for each missing member, by which an operator can remove it. */
   get removable(): readonly string[] {
     const others = this.#otherNames.filter((name) => !this.#living.has(name))
@@ -139,6 +144,11 @@ export class CountedMembers {
     if (heardMs > this.#tieMs) return
     this.raise(this.#size + 1, this.#otherNames)
     this.#tieMs = Number.NEGATIVE_INFINITY
+  }
+
+  /** Lowers the size to the living members, which have replaced the others. */
+  forgetMissing(): void {
+    this.#size = this.#living.size
   }
 
   /** Removes a failed member that will not return, as an operator says. */

@@ -92,8 +92,10 @@ export {
   encodeBeats,
   encodeChunk,
   encodeItem,
+  /** @deprecated The name of `encodeMissing` in earlier releases. */
+  encodeMissing as encodeRoll,
+  encodeMissing,
   encodePull,
-  encodeRoll,
   encodeRollQuestion,
   encodeRumor,
   encodeSync,

@@ -45,7 +45,7 @@ const TYPE = {
   rumor: 0x11,
   sync: 0x12,
   beats: 0x13,
-  roll: 0x14,
+  missing: 0x14,
   content: 0x15,
   pull: 0x16,
   chunk: 0x17,
@@ -75,6 +75,8 @@ export interface StateMissing {
   /** There are more than fit into one packet. */
   readonly isCut: boolean
   readonly missing: readonly string[]
+  /** A deployment has just replaced all missing members. */
+  readonly isDeployed?: true
 }
 
 /** A message of replicated state. */
@@ -136,25 +138,31 @@ export function encodeBeats(beats: StateBeats['beats'], bytesMax: number): Uint8
   })
 }
 
-const ROLL_ASKS = 1
-const ROLL_IS_CUT = 2
-const ROLL_HEAD_BYTES = 3 + CRC_BYTES
+const ASKS = 1
+const IS_CUT = 2
+const IS_DEPLOYED = 4
+const MISSING_HEAD_BYTES = 3 + CRC_BYTES
 const NAME_LENGTH_BYTES = 2
 
 /** Encodes the question for missing members. */
 export function encodeRollQuestion(): Uint8Array {
-  return encode(TYPE.roll, (writer) => writer.u8(ROLL_ASKS))
+  return encode(TYPE.missing, (writer) => writer.u8(ASKS))
+}
+
+/** Encodes that a deployment has replaced all missing members. Earlier releases read an empty list. */
+export function encodeDeployed(): Uint8Array {
+  return encode(TYPE.missing, (writer) => writer.u8(IS_DEPLOYED))
 }
 
 /** Encodes as many of these names as `bytesMax` allows, and whether some were left out. */
-export function encodeRoll(missing: readonly string[], bytesMax: number): Uint8Array {
-  let room = bytesMax - ROLL_HEAD_BYTES
+export function encodeMissing(missing: readonly string[], bytesMax: number): Uint8Array {
+  let room = bytesMax - MISSING_HEAD_BYTES
   const named = missing.filter((name) => {
     room -= utf8Length(name) + NAME_LENGTH_BYTES
     return room >= 0
   })
-  return encode(TYPE.roll, (writer) => {
-    writer.u8(named.length < missing.length ? ROLL_IS_CUT : 0)
+  return encode(TYPE.missing, (writer) => {
+    writer.u8(named.length < missing.length ? IS_CUT : 0)
     for (const name of named) writeName(writer, name)
   })
 }
@@ -222,7 +230,7 @@ const READ: Readonly<Record<number, (reader: ByteReader) => StateMessage>> = {
   }),
   [TYPE.sync]: readSync,
   [TYPE.beats]: readBeats,
-  [TYPE.roll]: readRoll,
+  [TYPE.missing]: readMissing,
   [TYPE.content]: readContent,
   [TYPE.pull]: readPull,
   [TYPE.chunk]: readChunk,
@@ -234,10 +242,16 @@ function readBeats(reader: ByteReader): StateBeats {
   return { kind: 'beats', beats }
 }
 
-function readRoll(reader: ByteReader): StateMissing {
+function readMissing(reader: ByteReader): StateMissing {
   const flags = reader.u8()
   const missing: string[] = []
   while (reader.left > 0) missing.push(readName(reader))
-  const [asks, isCut] = [(flags & ROLL_ASKS) !== 0, (flags & ROLL_IS_CUT) !== 0]
-  return { kind: 'roll', asks, isCut, missing }
+  const [asks, isCut] = [(flags & ASKS) !== 0, (flags & IS_CUT) !== 0]
+  return {
+    kind: 'roll',
+    asks,
+    isCut,
+    missing,
+    ...((flags & IS_DEPLOYED) !== 0 && { isDeployed: true }),
+  }
 }

@@ -12,9 +12,10 @@ import {
   deltaItem,
   encodeBeats,
   encodeChunk,
+  encodeDeployed,
   encodeItem,
+  encodeMissing,
   encodePull,
-  encodeRoll,
   encodeRollQuestion,
   encodeRumor,
   encodeSync,
@@ -105,12 +106,18 @@ describe('bytes', () => {
     expect(plain(encodeRollQuestion())).toBe('e71401')
     const question = { kind: 'roll', asks: true, isCut: false, missing: [] }
     expect(decodeStateMessage(encodeRollQuestion())).toEqual(question)
+    expect(plain(encodeDeployed())).toBe('e71404')
+    expect(decodeStateMessage(encodeDeployed())).toEqual({
+      ...question,
+      asks: false,
+      isDeployed: true,
+    })
     const missing = ['a', 'é']
     const all = { kind: 'roll', asks: false, isCut: false, missing }
-    expect(plain(encodeRoll(missing, 100))).toBe('e71400016102c3a9')
-    expect(decodeStateMessage(encodeRoll(missing, 14))).toEqual(all)
+    expect(plain(encodeMissing(missing, 100))).toBe('e71400016102c3a9')
+    expect(decodeStateMessage(encodeMissing(missing, 14))).toEqual(all)
     const some = { ...all, isCut: true, missing: ['a'] }
-    expect(decodeStateMessage(encodeRoll(missing, 13))).toEqual(some)
+    expect(decodeStateMessage(encodeMissing(missing, 13))).toEqual(some)
   })
 
   test('of a comparison', () => {

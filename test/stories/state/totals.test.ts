@@ -31,7 +31,10 @@ function addedByFeeds(cluster: Cluster): number {
 }
 
 story('feeds of former members add no idle traffic', ({ start }) => {
-  expect(addedByFeeds(start({ members: 2, seed: 691 }))).toBeLessThan(3)
+  const cluster = start({ members: 2, seed: 691 })
+  // Otherwise the first worker makes b begin a feed, to show its age.
+  cluster.set('b', 'role', 'search')
+  expect(addedByFeeds(cluster)).toBeLessThan(3)
 })
 
 story('a member of an earlier release gets the longer digest, which it can read', ({ start }) => {
