@@ -12,7 +12,7 @@ import type { Acknowledgement, Ahead, Reach } from '../wire/acknowledgement.ts'
 import { answersSinceMs, noteAhead } from './clock-ahead.ts'
 import { replaceFormerFeed } from './generations.ts'
 import type { Early } from './replication-state.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** The acknowledgement for a member. */
 export function acknowledgementOf(parts: StateFacts, name: string): Acknowledgement {
@@ -46,7 +46,7 @@ function aheadOf(parts: StateFacts, refused: RecentValues<Early>, name: string):
 
 /** Notes what a member holds of our feeds. */
 export function noteAcknowledgement(
-  parts: StateParts,
+  parts: LocalParts,
   name: string,
   theirs: Acknowledgement,
 ): void {
@@ -59,7 +59,7 @@ export function noteAcknowledgement(
 }
 
 /** Begins a new feed: members of an earlier release have taken over the old one, and refuse more of it. */
-function noteTakenOver(parts: StateParts, { generation, base: upTo }: Reach): void {
+function noteTakenOver(parts: LocalParts, { generation, base: upTo }: Reach): void {
   const feed = parts.state.shared?.feed
   if (feed?.generation !== generation) return
   if (upTo > feed.replica.base) return drop(parts, 'state_astray')

@@ -4,7 +4,7 @@
 import { wallMs } from '../parts.ts'
 import { openOwned } from './generations.ts'
 import { isSharing, partnerTest } from './partners.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Members that begin later than this after another one are newer than it. */
@@ -29,7 +29,7 @@ export function runningSince(parts: StateFacts, names: Iterable<string> = []): n
 }
 
 /** Opens an empty feed with the start of this node as its generation, unless it has a feed. */
-export function showAge(parts: StateParts): void {
+export function showAge(parts: LocalParts): void {
   if (!isSharing(parts) || hasFeed(parts, parts.config.name)) return
   openOwned(parts, runningSince(parts))
   expectTask(parts, 'spread', parts.now)

@@ -27,7 +27,7 @@ import { judgeAnswer } from './leases.ts'
 import { startPull } from './pulls.ts'
 import { reactToLeases } from './reactions.ts'
 import { deltaRoom, payloadRoom, sendState, takeFitting } from './rumor-packets.ts'
-import type { StateParts } from './state-parts.ts'
+import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { hurry, isLikelyEqual } from './sync-schedule.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
@@ -37,7 +37,7 @@ const HOPS_MAX = 6
 const NO_MASKS = { equalMask: 0, pullMask: 0 }
 
 /** Begins a comparison. Returns its salt, which the answer repeats. */
-export function compareWith(parts: StateParts, member: Member, scope: Scope = 'active'): number {
+export function compareWith(parts: PacketParts, member: Member, scope: Scope = 'active'): number {
   parts.counters.add('state_syncs_total')
   const salt = saltFor(parts, scope)
   const compared = comparedWith(parts, member, salt)
@@ -55,14 +55,14 @@ export function compareWith(parts: StateParts, member: Member, scope: Scope = 'a
  * Asks a member for an acknowledgement and its generation, with an empty comparison. Returns its salt,
  * which the answer repeats.
  */
-export function askForAcknowledgement(parts: StateParts, member: Member): number {
+export function askForAcknowledgement(parts: PacketParts, member: Member): number {
   const salt = parts.random.bits()
   send(parts, member, { ...NO_MASKS, hops: 0, salt }, [])
   return salt
 }
 
 /** Handles a message of a comparison, and answers it. */
-export function receiveSync(parts: StateParts, sync: StateSync, member: Member): void {
+export function receiveSync(parts: PullParts, sync: StateSync, member: Member): void {
   const { salt, acknowledged, pullMask, hops } = sync
   if (!isForUs(parts, acknowledged)) return drop(parts, 'state_astray')
   noteAcknowledgement(parts, member.name, acknowledged)
@@ -78,7 +78,7 @@ export function receiveSync(parts: StateParts, sync: StateSync, member: Member):
 }
 
 /** Notes the generation of a member, and for the agreement where it holds the same. */
-function noteFirstAnswer(parts: StateParts, sync: StateSync, { name }: Member): void {
+function noteFirstAnswer(parts: LocalParts, sync: StateSync, { name }: Member): void {
   reactToLeases(parts, judgeAnswer(parts, name, sync))
   const { agreement } = parts.state
   if (agreement?.opened?.salt !== sync.salt || agreement.opened.name !== name) return
@@ -87,7 +87,7 @@ function noteFirstAnswer(parts: StateParts, sync: StateSync, { name }: Member): 
   }
 }
 
-function answer(parts: StateParts, sync: StateSync, member: Member, hasNews: boolean): void {
+function answer(parts: PullParts, sync: StateSync, member: Member, hasNews: boolean): void {
   const { salt, hops } = sync
   if (!parts.state.answers.spend(parts.now)) return drop(parts, 'state_answers')
   const found = new Differences(parts, member.name, comparedWith(parts, member, salt))
@@ -104,7 +104,7 @@ function answer(parts: StateParts, sync: StateSync, member: Member, hasNews: boo
 }
 
 /** Asks for missing feeds, over a TCP stream if there are many. */
-function addWants(parts: StateParts, member: Member, { wants, items }: Differences): void {
+function addWants(parts: PullParts, member: Member, { wants, items }: Differences): void {
   const fit = Math.floor((payloadRoom(parts) - SYNC_HEAD_BYTES - 4) / RECORD_BYTES)
   const mask = wants.reduce((bits, { place }) => bits | sixteenthBit(place), 0)
   if (wants.length > fit) startPull(parts, member, { mask })
@@ -112,7 +112,7 @@ function addWants(parts: StateParts, member: Member, { wants, items }: Differenc
 }
 
 /** Adds the deltas that fit, small ones first. Returns the sixteenths that the member must fetch. */
-function addDeltas(parts: StateParts, member: Member, { lacking, items }: Differences): number {
+function addDeltas(parts: StateFacts, member: Member, { lacking, items }: Differences): number {
   const room = deltaRoom(parts)
   let left = PACKETS_MAX * room
   let pullMask = 0
@@ -133,7 +133,7 @@ function addDeltas(parts: StateParts, member: Member, { lacking, items }: Differ
 type Head = Pick<StateSync, 'hops' | 'salt' | 'equalMask' | 'pullMask'>
 
 /** Sends the items in as few packets as possible, within the budget. */
-function send(parts: StateParts, member: Member, head: Head, items: readonly Uint8Array[]): void {
+function send(parts: PacketParts, member: Member, head: Head, items: readonly Uint8Array[]): void {
   const acknowledged = acknowledgementOf(parts, member.name)
   const rest = [...items]
   for (let packets = 0; packets === 0 || (packets < PACKETS_MAX && rest.length > 0); packets++) {

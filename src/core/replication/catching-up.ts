@@ -11,7 +11,7 @@ import { hasWaitedForMore, isMajority } from './equal-halves.ts'
 import { findPartner, partnerNames } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { membersNeeded, SPARE } from './quorum.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, PullParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
@@ -24,7 +24,7 @@ const UNANSWERED_MS = 250
 
 /** Catches up with members; outcome `synced`. */
 export function catchUp(
-  parts: StateParts,
+  parts: PullParts,
   { peers, timeoutMs }: Extract<Command, { kind: 'state-sync' }>,
   id: CommandId,
 ): void {
@@ -45,7 +45,7 @@ export function catchUp(
 }
 
 /** Asks the members that are due, and ends the waits whose timeout has passed. */
-export function catchUpTick(parts: StateParts): void {
+export function catchUpTick(parts: PullParts): void {
   const { syncs } = parts.state.waits
   let nextMs = Number.POSITIVE_INFINITY
   for (const wait of syncs) {
@@ -70,7 +70,7 @@ function askSpare({ now }: StateFacts, wait: SyncWait): void {
   wait.spareMs = now + UNANSWERED_MS
 }
 
-function settle(parts: StateParts, wait: SyncWait): boolean {
+function settle(parts: LocalParts, wait: SyncWait): boolean {
   const { config, state, now } = parts
   const synced = wait.synced.length
   const mayBeHalf = wait.isMajority && synced < wait.needed && hasWaitedForMore(parts, wait)
@@ -82,7 +82,7 @@ function settle(parts: StateParts, wait: SyncWait): boolean {
 }
 
 /** Compares with a member, or fetches everything. A pull that cannot start now is tried again. */
-function ask(parts: StateParts, wait: SyncWait, name: string, asked: Asked): void {
+function ask(parts: PullParts, wait: SyncWait, name: string, asked: Asked): void {
   const member = findPartner(parts, name)
   asked.againMs = parts.now + UNANSWERED_MS
   if (member === undefined) return
@@ -102,7 +102,7 @@ function ask(parts: StateParts, wait: SyncWait, name: string, asked: Asked): voi
   startPull(parts, member, { mask: ALL_SIXTEENTHS, unknownOwners: true, finished })
 }
 
-function caughtUp(parts: StateParts, wait: SyncWait, name: string): void {
+function caughtUp(parts: LocalParts, wait: SyncWait, name: string): void {
   if (wait.asked.delete(name)) wait.synced.push(name)
   settle(parts, wait)
 }
@@ -111,7 +111,7 @@ function caughtUp(parts: StateParts, wait: SyncWait, name: string): void {
  * Handles the first answer to a comparison that this node began. Only equal stores count as caught up:
  * other answers may have several packets, some of which may be lost.
  */
-export function noteAnswer(parts: StateParts, sync: StateSync, name: string): void {
+export function noteAnswer(parts: LocalParts, sync: StateSync, name: string): void {
   const { hops, salt, equalMask } = sync
   if (hops !== 1) return
   const isEqual = equalMask === ALL_SIXTEENTHS

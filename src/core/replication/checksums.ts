@@ -12,7 +12,7 @@ import { FORGETTING_VERSION } from './counted-members.ts'
 import { retryAllEarlyFeeds } from './early-feeds.ts'
 import { partnerTest } from './partners.ts'
 import { sendState } from './rumor-packets.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { isClockChecked, notePeerClock } from './wall-clock.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
@@ -30,13 +30,13 @@ const ASK_SELDOM_MS = 600_000
 const ANSWER_MS = 5000
 
 /** Sends a member the checksum of what this node reads, if it is due. */
-export function sendContent(parts: StateParts, member: Member): void {
+export function sendContent(parts: PacketParts, member: Member): void {
   const { state, random, now } = parts
   const isWatchful = now - state.forgotMs <= WATCHFUL_MS
   if (isWatchful || random.chance(1 / SELDOM)) sendChecksum(parts, member, random.bits(), false)
 }
 
-function sendChecksum(parts: StateParts, member: Member, salt: number, asks: boolean): void {
+function sendChecksum(parts: PacketParts, member: Member, salt: number, asks: boolean): void {
   const { state, now } = parts
   if (member.hearsayVersion < FORGETTING_VERSION) return
   const wallMs = now + state.machineOffsetMs
@@ -52,7 +52,7 @@ function sendChecksum(parts: StateParts, member: Member, salt: number, asks: boo
 }
 
 /** Asks a few members for their time: often while ours may be wrong, later now and then. */
-export function checkClock(parts: StateParts): void {
+export function checkClock(parts: PacketParts): void {
   const { state, members, random, now } = parts
   const sinceMs = now - state.clockQuestion.atMs
   // The first test spares most packets the count of members in the second.
@@ -77,7 +77,7 @@ function isClockTrusted(parts: StateFacts): boolean {
  * Notes the time of a member. Gets everything from it if it has seen the same as we have, and reads
  * something else.
  */
-export function receiveContent(parts: StateParts, content: StateContent, member: Member): void {
+export function receiveContent(parts: PullParts, content: StateContent, member: Member): void {
   const { state, now } = parts
   const { salt, context, values, leases, wallMs, asks } = content
   if (asks) sendChecksum(parts, member, salt, false)
@@ -90,7 +90,7 @@ export function receiveContent(parts: StateParts, content: StateContent, member:
 }
 
 /** The answer was given between our question and now; one that took long says nothing. */
-function noteClock(parts: StateParts, { name }: Member, wallMs: Millis): void {
+function noteClock(parts: PacketParts, { name }: Member, wallMs: Millis): void {
   const { state, now } = parts
   const tookMs = now - state.clockQuestion.atMs
   if (tookMs < ANSWER_MS && notePeerClock(parts, name, wallMs + tookMs / 2))

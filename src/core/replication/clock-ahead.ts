@@ -7,7 +7,7 @@ import { log } from '../parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Acknowledgement } from '../wire/acknowledgement.ts'
 import { partnerNames } from './partners.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 
 const REPORT_MS = 120_000
 /** In large clusters, two members compare less often than every two minutes. */
@@ -19,7 +19,7 @@ export function answersSinceMs({ config, members, now }: StateFacts): Millis {
 }
 
 /** Notes whether a member refuses our writes because of their stamps. */
-export function noteAhead(parts: StateParts, name: string, theirs: Acknowledgement): void {
+export function noteAhead(parts: LocalParts, name: string, theirs: Acknowledgement): void {
   for (const [channel, report] of [theirs.ahead, theirs.sharedAhead].entries()) {
     const own = parts.state.ownFeed(channel)
     // Otherwise another node has written it under our name.

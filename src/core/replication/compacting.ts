@@ -16,7 +16,7 @@ import type { StateEntry } from '../wire/state-parts.ts'
 import { isPresent } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
 import { applyChecked, NO_RANGE } from './deltas.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { FORGET_EVERY_MS } from './tasks.ts'
 
 /** Fewer feeds are not worth a new one. */
@@ -33,7 +33,7 @@ const JOINED_BYTES_MAX = 524_288
 type Work = readonly [row: SlotRow, slots: ReadonlyMap<Feed, Uint8Array>]
 
 /** Now and then, writes a compacted feed if enough feeds of ended runs have slots for it. */
-export function compactFeeds(parts: StateParts): void {
+export function compactFeeds(parts: LocalParts): void {
   const { state, random } = parts
   const ended = state.store.feeds.filter((feed) => isEnded(parts, feed))
   const chance = FORGET_EVERY_MS / EVERY_MS / state.counted.living.size

@@ -9,7 +9,7 @@ import { keepClusterSize } from './disk-records.ts'
 import { keepMs, neighbours } from './partners.ts'
 import { reactToEviction } from './reactions.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 
 /** The version of hearsay's messages from which members may forget tombstones of each other. */
 export const FORGETTING_VERSION = 4
@@ -19,13 +19,13 @@ const NEW_MS = 30_000
 const RECOUNT_MS = 100
 
 /** The members that count now. Counting goes through all former members, which may be thousands. */
-export function recounted(parts: StateParts): CountedMembers {
+export function recounted(parts: LocalParts): CountedMembers {
   if (parts.now - parts.state.countedMs >= RECOUNT_MS) updateCounted(parts)
   return parts.state.counted
 }
 
 /** Updates the lists of living, failed and left members. */
-export function updateCounted(parts: StateParts): void {
+export function updateCounted(parts: LocalParts): void {
   const { state, members, departed, config, now } = parts
   const living = new Set<string>([config.name])
   const gone: FailedMember[] = []
@@ -52,7 +52,7 @@ export function updateCounted(parts: StateParts): void {
 }
 
 /** Removes a member from the count; false if this node holds nothing of it. */
-export function removeCounted(parts: StateParts, name: string): boolean {
+export function removeCounted(parts: LocalParts, name: string): boolean {
   const { counted, store } = parts.state
   const isMissing = counted.removable.includes(name)
   counted.remove(name)
@@ -88,19 +88,19 @@ export function earlierReleases(parts: StateFacts, version = FORGETTING_VERSION)
 // ---- informing newcomers ---------------------------------------------------------------------
 
 /** Sends newcomers the names of failed members that still count. */
-export function informNewcomers(parts: StateParts): void {
+export function informNewcomers(parts: PacketParts): void {
   if (parts.state.counted.missing.length === 0) return
   for (const member of neighbours(parts)) {
     if (parts.now - member.aliveSinceMs < NEW_MS) sendMissing(parts, member)
   }
 }
 
-function sendMissing(parts: StateParts, member: Member): void {
+function sendMissing(parts: PacketParts, member: Member): void {
   sendState(parts, member, encodeMissing(parts.state.counted.missing, payloadRoom(parts)))
 }
 
 /** Notes which failed members another one counts, or answers that question. */
-export function receiveMissing(parts: StateParts, message: StateMissing, from: Member): void {
+export function receiveMissing(parts: PacketParts, message: StateMissing, from: Member): void {
   const { state, now } = parts
   const { asks, missing } = message
   if (asks && !state.answers.spend(now)) return drop(parts, 'state_answers')

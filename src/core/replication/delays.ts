@@ -6,7 +6,7 @@ import { type Stamp, stampsEqual } from '../state/clock.ts'
 import { slotPlace } from '../state/lattices/index.ts'
 import { register } from '../state/lattices/register.ts'
 import type { Delta } from '../wire/state-parts.ts'
-import type { StateParts } from './state-parts.ts'
+import type { LocalParts } from './state-parts.ts'
 
 /** Counters by the delay that they stand for. */
 const SEEN_WITHIN = [
@@ -21,7 +21,7 @@ const SEEN_WITHIN = [
 ] as const
 
 /** Counts an applied delta with its latest stamp. */
-export function countDelay(parts: StateParts, delta: Delta, latest: Stamp): void {
+export function countDelay(parts: LocalParts, delta: Delta, latest: Stamp): void {
   const { state, counters, now } = parts
   const ageMs = wallMs(parts) - latest.ms
   state.ahead.note(-ageMs, now)

@@ -11,7 +11,7 @@ import { makeRoom } from './forgetting.ts'
 import { replaceFormerFeed } from './generations.ts'
 import { reactToDelta } from './reactions.ts'
 import { type Checked, checkSlots, isFutureGeneration, noteEarly } from './slot-checks.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { isUnknownOwner } from './unknown-members.ts'
 
 /** The conditions under which a delta is accepted. */
@@ -24,14 +24,14 @@ export interface Acceptance {
 const IN_PACKET: Acceptance = { unknownOwners: false, roomFor: 'delta' }
 
 /** Checks and applies a delta; true if it contained news. */
-export function applyDelta(parts: StateParts, delta: Delta, acceptance = IN_PACKET): boolean {
+export function applyDelta(parts: LocalParts, delta: Delta, acceptance = IN_PACKET): boolean {
   const checked = checkDelta(parts, delta, acceptance)
   return checked !== undefined && applyChecked(parts, delta, acceptance.roomFor, checked)
 }
 
 /** Applies a delta that was checked. A slice of one comes without `checked`. */
 export function applyChecked(
-  parts: StateParts,
+  parts: LocalParts,
   delta: Delta,
   roomFor: RoomFor,
   checked?: Checked,
@@ -99,7 +99,7 @@ export const NO_RANGE = { whole: false, gcFloor: 0, above: 0, upTo: 0, islands: 
 
 /** Checks the feed of a delta and its entries. Undefined if it is refused. */
 export function checkDelta(
-  parts: StateParts,
+  parts: LocalParts,
   delta: Delta,
   rules: Acceptance,
 ): Checked | undefined {
@@ -108,7 +108,7 @@ export function checkDelta(
 }
 
 /** Whether a feed is accepted now, whatever it contains. Counts it if not. */
-export function checkFeed(parts: StateParts, delta: Delta, rules: Acceptance): boolean {
+export function checkFeed(parts: LocalParts, delta: Delta, rules: Acceptance): boolean {
   const { name, channel, generation } = delta
   if (isFutureGeneration(parts, generation)) {
     if (name !== parts.config.name) noteEarly(parts, delta, generation)
@@ -127,7 +127,7 @@ function isOurs({ config, state }: StateFacts, { name, channel, generation }: De
   return channel === OWN_CHANNEL || generation === state.shared?.feed.generation
 }
 
-function logShortage(parts: StateParts, name: string, what: Shortage): void {
+function logShortage(parts: LocalParts, name: string, what: Shortage): void {
   drop(parts, 'state_full')
   const text =
     'no room for new state of a member: this node reads its old values; delete keys to make room'

@@ -10,7 +10,7 @@ import { recounted, updateCounted } from './counted-members.ts'
 import { neighbours } from './partners.ts'
 import { reactToEviction } from './reactions.ts'
 import { sendState } from './rumor-packets.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 
 /** The longest time from the first new member to the end of a deployment. */
 const DEPLOYMENT_MS = 3_600_000
@@ -20,7 +20,7 @@ const SETTLE_MS = 60_000
 const TELL_MS = 2 * SETTLE_MS
 
 /** Stops counting the failed members if the living ones have replaced them, and tells the neighbours. */
-export function endDeployment(parts: StateParts): void {
+export function endDeployment(parts: PacketParts): void {
   if (parts.config.stateEvictAfterMs === 0) return
   // This node is new in one deployment only. Later failures are those of its own cohort.
   if (parts.state.deployedMs === Number.NEGATIVE_INFINITY && isNewMajority(parts)) {
@@ -36,14 +36,14 @@ export function endDeployment(parts: StateParts): void {
 }
 
 /** Follows a neighbour that has ended a deployment, unless it has just returned or a member has just failed. */
-export function receiveDeployed(parts: StateParts, from: Member): void {
+export function receiveDeployed(parts: LocalParts, from: Member): void {
   const { isComplete, failed } = recounted(parts)
   const changedMs = Math.max(from.aliveSinceMs, failed[0]?.sinceMs ?? from.aliveSinceMs)
   if (isComplete || parts.now < changedMs + SETTLE_MS) return
   if (parts.config.stateEvictAfterMs > 0) forgetMissing(parts)
 }
 
-function forgetMissing(parts: StateParts): void {
+function forgetMissing(parts: LocalParts): void {
   const { state, now } = parts
   for (const name of state.counted.missing) reactToEviction(parts, name, 'failed')
   state.counted.forgetMissing()

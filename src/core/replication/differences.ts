@@ -16,7 +16,7 @@ import { type FeedRecord, RECORD_BYTES } from '../wire/state-parts.ts'
 import { noteRecords } from './agreeing.ts'
 import { replaceFormerFeed } from './generations.ts'
 import { payloadRoom } from './rumor-packets.ts'
-import type { StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** Up to so many feeds are listed at once: fingerprints would take as many bytes. */
 const LISTED_AT_ONCE = 6
@@ -28,7 +28,7 @@ const UNPACKED_MAX = 256
 type Item<Kind> = Extract<SyncItem, { kind: Kind }>
 
 /** The encoded digest of all compared feeds. */
-export function digestOf(parts: StateParts, compared: digest.Compared): Uint8Array {
+export function digestOf(parts: StateFacts, compared: digest.Compared): Uint8Array {
   const isLong = compared.store.countIn(WHOLE_SPACE, compared.scope) > LISTED_AT_ONCE
   return isLong
     ? fingerprintsItem(compared, WHOLE_SPACE)
@@ -39,13 +39,13 @@ function fingerprintsItem(compared: digest.Compared, range: PlaceRange): Uint8Ar
   return encodeItem({ kind: 'fingerprints', range, parts: digest.fingerprintsOf(compared, range) })
 }
 
-function recordsItem(parts: StateParts, { scope }: digest.Compared, range: PlaceRange): Uint8Array {
+function recordsItem(parts: StateFacts, { scope }: digest.Compared, range: PlaceRange): Uint8Array {
   const records = digest.recordsIn(parts.state.store, range, parts.now, recordsMax(parts), scope)
   return encodeItem({ kind: 'records', range, records })
 }
 
 /** The list of one range must fit into one message, as a missing feed counts as unknown. */
-function recordsMax(parts: StateParts): number {
+function recordsMax(parts: StateFacts): number {
   const room = payloadRoom(parts) - SYNC_HEAD_BYTES - 16
   return Math.min(RECORDS_IN_RANGE, Math.floor(room / RECORD_BYTES))
 }
@@ -59,7 +59,7 @@ export class Differences {
   readonly lacking = new Map<Feed, number>()
   /** Sixteenths of the space in which it lacks too many feeds to list them. */
   pullMask = 0
-  readonly #parts: StateParts
+  readonly #parts: LocalParts
   readonly #member: string
   readonly #compared: digest.Compared
   /** Ranges of one message do not overlap, so they have at most this many feeds in all. */
@@ -69,7 +69,7 @@ export class Differences {
   /** The message covers all of the space. */
   #isWhole = false
 
-  constructor(parts: StateParts, member: string, compared: digest.Compared) {
+  constructor(parts: LocalParts, member: string, compared: digest.Compared) {
     this.#parts = parts
     this.#member = member
     this.#compared = compared

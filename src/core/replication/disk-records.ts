@@ -13,7 +13,7 @@ import { openOwned, openShared } from './generations.ts'
 import { isSharing } from './partners.ts'
 import { react } from './reactions.ts'
 import { isFutureGeneration, latestStamp } from './slot-checks.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 
 /** Takes what the host has read from disk, before the start. */
@@ -25,7 +25,7 @@ export function restore(parts: StateFacts, kept: Kept): void {
 }
 
 /** Restores the feeds of earlier runs, at the start. */
-export function restoreFeeds(parts: StateParts): void {
+export function restoreFeeds(parts: LocalParts): void {
   const { disk, store } = parts.state
   if (disk === undefined || !isSharing(parts)) return
   disk.isRestored = true
@@ -46,7 +46,7 @@ export function restoreFeeds(parts: StateParts): void {
 }
 
 /** Generations never go back, and other members refuse one from the future. */
-function logFutureGeneration(parts: StateParts, generation: number): void {
+function logFutureGeneration(parts: LocalParts, generation: number): void {
   const days = Math.round((generation - wallMs(parts)) / DAY_MS)
   const text =
     'the data folder was written while the clock was days ahead: other members reject the writes of ' +
@@ -55,7 +55,7 @@ function logFutureGeneration(parts: StateParts, generation: number): void {
 }
 
 /** Restores a feed of shared keys as far as it is on disk. Returns false if it is left out. */
-function restoreShared(parts: StateParts, kept: KeptCopy): boolean {
+function restoreShared(parts: LocalParts, kept: KeptCopy): boolean {
   const { state, config, now } = parts
   const delta = deltaFromDisk(kept)
   const found = latestStamp(parts, delta)
@@ -87,7 +87,7 @@ function deltaFromDisk({ base, entries, ...feed }: KeptCopy): Delta {
 }
 
 /** Records the size of the cluster. */
-export function keepClusterSize(parts: StateParts): void {
+export function keepClusterSize(parts: LocalParts): void {
   const { disk, counted } = parts.state
   writeAhead(parts, disk?.newsOfClusterSize(counted.size) ?? [])
 }
@@ -96,12 +96,12 @@ export function keepClusterSize(parts: StateParts): void {
  * Makes the records of this step before it overwrites a key. Otherwise a disk that fails in
  * between would have neither value, although it claims to hold all versions up to there.
  */
-export function writeBefore(parts: StateParts, { feed }: OwnFeed, key: string): void {
+export function writeBefore(parts: LocalParts, { feed }: OwnFeed, key: string): void {
   if (parts.state.disk?.lacks(feed, key) === true) writeFeeds(parts)
 }
 
 /** Makes the records for all changes of own keys and of shared feeds. */
-export function writeFeeds(parts: StateParts): void {
+export function writeFeeds(parts: LocalParts): void {
   const { disk, owned, shared, store, clock } = parts.state
   if (disk === undefined) return
   const records = disk.copies.takeRecords(store, shared?.feed)
@@ -117,7 +117,7 @@ export function writeFeeds(parts: StateParts): void {
 }
 
 /** Puts records before all other effects of this step. */
-function writeAhead({ effects }: StateParts, records: readonly KeptRecord[]): void {
+function writeAhead({ effects }: LocalParts, records: readonly KeptRecord[]): void {
   if (records.length === 0) return
   const at = effects.findIndex(({ kind }) => kind !== 'keep')
   effects.splice(at < 0 ? effects.length : at, 0, { kind: 'keep', records })

@@ -7,7 +7,7 @@ import type { Compared } from '../state/digest.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Feed, Scope } from '../state/feed-index.ts'
 import type { Member } from '../swim/member.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** Time for the last writes of a member to reach all others. */
 const DORMANT_AFTER_MS = 600_000
@@ -15,7 +15,7 @@ const DORMANT_AFTER_MS = 600_000
 const DORMANT_VERSION = 5
 
 /** A random salt whose lowest bit tells the other member the scope. */
-export function saltFor({ random }: StateParts, scope: Scope): number {
+export function saltFor({ random }: LocalParts, scope: Scope): number {
   const bits = random.bits()
   return (scope === 'active' ? bits | 1 : bits & ~1) >>> 0
 }

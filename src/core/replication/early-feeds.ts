@@ -4,11 +4,11 @@
 import { feedKeyOf } from '../state/feed-id.ts'
 import { compareWith } from './anti-entropy.ts'
 import { findPartner, isSharing } from './partners.ts'
-import type { StateParts } from './state-parts.ts'
+import type { PacketParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Fetches the feeds that are due until `untilMs`. */
-export function retryEarlyFeeds(parts: StateParts, untilMs = parts.now): void {
+export function retryEarlyFeeds(parts: PacketParts, untilMs = parts.now): void {
   const { earlyFeeds, store } = parts.state
   for (const feed of earlyFeeds.takeAll(untilMs)) {
     store.welcome(feedKeyOf(feed))
@@ -19,6 +19,6 @@ export function retryEarlyFeeds(parts: StateParts, untilMs = parts.now): void {
 }
 
 /** Fetches all refused feeds, because our clock has changed. */
-export function retryAllEarlyFeeds(parts: StateParts): void {
+export function retryAllEarlyFeeds(parts: PacketParts): void {
   retryEarlyFeeds(parts, Number.MAX_VALUE)
 }

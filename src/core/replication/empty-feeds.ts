@@ -14,7 +14,7 @@ import { type Delta, encodeDelta } from '../wire/state-parts.ts'
 import { isPresent } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
 import { reactToContext, reactToDrop } from './reactions.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { isKnown } from './unknown-members.ts'
 
 /**
@@ -35,7 +35,7 @@ const EMPTY_DAY_VERSION = 5
 type OtherCopy = FeedId & Pick<Delta, 'emptyDay' | 'upTo'>
 
 /** Notes which feeds have become empty, drops those that have been for long enough, and packs the rest. */
-export function expireEmptyFeeds(parts: StateParts): void {
+export function expireEmptyFeeds(parts: LocalParts): void {
   const { state, now } = parts
   const { store } = state
   const feeds = store.feeds.filter(({ channel }) => channel === SHARED_CHANNEL)
@@ -52,7 +52,7 @@ export function expireEmptyFeeds(parts: StateParts): void {
   store.pack(store.feeds.filter((feed) => canPack(parts, feed)).slice(0, PACKED_AT_ONCE))
 }
 
-function dropExpired(parts: StateParts): void {
+function dropExpired(parts: LocalParts): void {
   const { store } = parts.state
   logEarlierReleases(parts)
   const expired = store.feedsIn(WHOLE_SPACE).filter(({ emptyDay }) => isExpired(parts, emptyDay))
@@ -68,13 +68,13 @@ function canPack(parts: StateFacts, feed: Feed): boolean {
   return feed.name !== parts.config.name && !(isNewest && isKnown(parts, feed.name))
 }
 
-function logEarlierReleases(parts: StateParts): void {
+function logEarlierReleases(parts: LocalParts): void {
   const members = earlierReleases(parts, EMPTY_DAY_VERSION).slice(0, 10).join(', ')
   const text = 'feeds of former members are kept in memory until all members run this release'
   if (members !== '') log(parts, 'info', 'state-mixed', text, { members })
 }
 
-function updateEmptyDay(parts: StateParts, feed: Feed): void {
+function updateEmptyDay(parts: LocalParts, feed: Feed): void {
   const { state, now } = parts
   const { replica, changedMs } = feed
   const isOver = feed !== state.shared?.feed && !isPresent(parts, feed)
@@ -85,7 +85,7 @@ function updateEmptyDay(parts: StateParts, feed: Feed): void {
   if (isOver) replica.shrink()
 }
 
-function setEmptyDay(parts: StateParts, feed: Feed, day: number | undefined): void {
+function setEmptyDay(parts: LocalParts, feed: Feed, day: number | undefined): void {
   if (feed.channel !== SHARED_CHANNEL || feed.emptyDay === day) return
   feed.emptyDay = day
   reactToContext(parts, feed)
@@ -104,7 +104,7 @@ export function isExpiredFeed(parts: StateFacts, theirs: OtherCopy): boolean {
 }
 
 /** Takes over since when a feed is empty at another member, if this node holds the same of it. */
-export function noteEmptyDay(parts: StateParts, theirs: OtherCopy): void {
+export function noteEmptyDay(parts: LocalParts, theirs: OtherCopy): void {
   const { emptyDay, upTo } = theirs
   // An expired day may come from a wrong clock.
   if (emptyDay === undefined || isExpired(parts, emptyDay)) return

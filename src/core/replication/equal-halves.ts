@@ -6,7 +6,7 @@ import { majorityOf } from '../majority.ts'
 import type { Member } from '../swim/member.ts'
 import { firstWrite, runningSince } from './ages.ts'
 import { recounted, updateCounted } from './counted-members.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** A command waits this long for more than half of the members. Then the newer half is enough. */
 const HALF_AFTER_MS = 500
@@ -20,7 +20,7 @@ export function hasWaitedForMore({ now }: StateFacts, wait: { readonly sinceMs: 
  * Whether the members that have answered are a majority. A half counts here only until the silent members
  * are found dead. Then `breakTie` decides once, so that later changes in a half cannot make it the newer one.
  */
-export function isMajority(parts: StateParts, names: readonly string[]): boolean {
+export function isMajority(parts: LocalParts, names: readonly string[]): boolean {
   const { living, size } = recounted(parts)
   return (
     names.length >= majorityOf(size) || (living.size > names.length && isNewerHalf(parts, names))
@@ -28,7 +28,7 @@ export function isMajority(parts: StateParts, names: readonly string[]): boolean
 }
 
 /** After a failure: lowers the cluster size by one if exactly the newer half is left. */
-export function breakTie(parts: StateParts, failed: Member): void {
+export function breakTie(parts: LocalParts, failed: Member): void {
   const { counted } = parts.state
   if (failed.hearsay) counted.checkTie(failed.seenMs ?? failed.metMs)
   if (2 * counted.living.size !== counted.size) return

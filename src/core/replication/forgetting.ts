@@ -18,7 +18,7 @@ import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
 import { isSharing, keepMs } from './partners.ts'
 import { reactToForgetting, reportRows } from './reactions.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { dropOwnKeys, isKnown } from './unknown-members.ts'
 
 /** Keys that are looked at in one step. */
@@ -29,7 +29,7 @@ const CANDIDATES = 8
 const PRESSED_MS = 60_000
 
 /** Forgets the next slice; true once nothing more can be forgotten now. */
-export function forgetSome(parts: StateParts): boolean {
+export function forgetSome(parts: LocalParts): boolean {
   const { state, now } = parts
   if (!isSharing(parts) || state.answeredPulls.size > 0) return true
   const earlier = earlierReleases(parts)
@@ -60,7 +60,7 @@ export function forgetSome(parts: StateParts): boolean {
 }
 
 /** Says once why tombstones stay, if there are any. */
-function logMixed(parts: StateParts, names: readonly string[]): void {
+function logMixed(parts: LocalParts, names: readonly string[]): void {
   const { state } = parts
   if (state.hasLoggedMixed || state.slots.unsettled.size === 0) return
   state.hasLoggedMixed = true
@@ -69,13 +69,13 @@ function logMixed(parts: StateParts, names: readonly string[]): void {
 }
 
 /** Forgets all tombstones of shared keys at once, because there is no room for a write. */
-export function makeRoom(parts: StateParts): void {
+export function makeRoom(parts: LocalParts): void {
   if (earlierReleases(parts).length > 0) return
   for (const key of [...parts.state.slots.unsettled.keys()]) forgetNeedless(parts, key, true)
 }
 
 /** Forgets the slots of a key that no member needs, or leaves the key for later. */
-function forgetNeedless(parts: StateParts, key: string, isPressed: boolean): void {
+function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): void {
   const { store, slots } = parts.state
   const row = slots.find(key)
   if (row?.joined === undefined) return
@@ -142,7 +142,7 @@ export function coveringCandidates({ bytesByFeed, joined }: SlotRow, count = 0) 
 }
 
 /** Forgets the slots that a compacted feed covers. This needs no agreement, which busy keys never reach. */
-function forgetCompacted(parts: StateParts, compacted: Feed): void {
+function forgetCompacted(parts: LocalParts, compacted: Feed): void {
   const { store, slots, newlyCompacted } = parts.state
   newlyCompacted.delete(compacted)
   for (const { key, value } of [...compacted.replica.entries]) {
@@ -155,7 +155,7 @@ function forgetCompacted(parts: StateParts, compacted: Feed): void {
 }
 
 /** Forgets the slots of a key in these feeds, in one step for readers. */
-export function forgetSlots(parts: StateParts, key: string, feeds: readonly Feed[]): void {
+export function forgetSlots(parts: LocalParts, key: string, feeds: readonly Feed[]): void {
   const { store, slots } = parts.state
   parts.state.forgotMs = parts.now
   for (const feed of feeds) {
@@ -168,7 +168,7 @@ export function forgetSlots(parts: StateParts, key: string, feeds: readonly Feed
 }
 
 /** Drops entries of earlier releases, and the own keys of members that have long been unknown. */
-function cleanFeeds(parts: StateParts, untilMs: number): void {
+function cleanFeeds(parts: LocalParts, untilMs: number): void {
   const { state, now } = parts
   for (const feed of [...state.store.feeds]) {
     const { name, channel, changedMs } = feed
@@ -179,7 +179,7 @@ function cleanFeeds(parts: StateParts, untilMs: number): void {
   }
 }
 
-function cleanLegacy(parts: StateParts, feed: Feed): void {
+function cleanLegacy(parts: LocalParts, feed: Feed): void {
   for (const { key } of [...feed.replica.entries]) {
     if (isLedgerKey(key)) forgetSlots(parts, key, [feed])
   }

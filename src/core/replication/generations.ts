@@ -9,17 +9,17 @@ import { withoutEndedLease } from './leases.ts'
 import { isSharing } from './partners.ts'
 import { react, reactToLoss } from './reactions.ts'
 import { isFutureGeneration } from './slot-checks.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectSync, expectTask } from './tasks.ts'
 
 /** Returns the feed of own keys. Opens it if necessary, with the keys from disk. */
-export function openOwned(parts: StateParts, atMs = wallMs(parts)): OwnFeed {
+export function openOwned(parts: LocalParts, atMs = wallMs(parts)): OwnFeed {
   parts.state.owned ??= begin(parts, OWN_CHANNEL, firstGeneration(parts, atMs), keysToCarry(parts))
   return parts.state.owned
 }
 
 /** Returns the feed of shared keys of this run. Opens it if necessary. */
-export function openShared(parts: StateParts): OwnFeed {
+export function openShared(parts: LocalParts): OwnFeed {
   parts.state.shared ??= begin(parts, SHARED_CHANNEL, firstGeneration(parts), [])
   return parts.state.shared
 }
@@ -30,7 +30,7 @@ function firstGeneration(parts: StateFacts, atMs = wallMs(parts)): number {
 }
 
 /** Begins a feed with these writes. */
-function begin(parts: StateParts, channel: number, generation: number, writes: Write[]): OwnFeed {
+function begin(parts: LocalParts, channel: number, generation: number, writes: Write[]): OwnFeed {
   const { config, state, now } = parts
   const owned = new OwnFeed(state.store.open({ name: config.name, generation, channel }, now))
   // The first version has no key. It tells the other members of the new generation.
@@ -48,7 +48,7 @@ function begin(parts: StateParts, channel: number, generation: number, writes: W
  * application is asked to set them again. Members of earlier releases may have taken over the old feed
  * up to version `takenOver`, so later writes are repeated in the new one.
  */
-function beginShared(parts: StateParts, generation: number): OwnFeed {
+function beginShared(parts: LocalParts, generation: number): OwnFeed {
   const { shared, takenOver } = parts.state
   if (shared === undefined) return begin(parts, SHARED_CHANNEL, generation, [])
   const before = shared.feed.replica
@@ -82,7 +82,7 @@ function keysToCarry(parts: StateFacts): Write[] {
  * Another member holds a feed under our name up to `base`. Begins a new generation if this run did not
  * write it.
  */
-export function replaceFormerFeed(parts: StateParts, id: Omit<FeedId, 'name'>, base: number): void {
+export function replaceFormerFeed(parts: LocalParts, id: Omit<FeedId, 'name'>, base: number): void {
   const { state } = parts
   const { channel, generation } = id
   const own = state.ownFeed(channel)
@@ -96,7 +96,7 @@ export function replaceFormerFeed(parts: StateParts, id: Omit<FeedId, 'name'>, b
 }
 
 /** Begins a generation above this one: at once, or once the host has it on disk. */
-function requestGeneration(parts: StateParts, above: number): void {
+function requestGeneration(parts: LocalParts, above: number): void {
   const { disk } = parts.state
   const generation = Math.max(1, Math.floor(wallMs(parts)), above + 1)
   if (disk === undefined) return generationBegun(parts, generation)
@@ -107,7 +107,7 @@ function requestGeneration(parts: StateParts, above: number): void {
 }
 
 /** A new generation may begin: replaces the feeds that asked for it. */
-export function generationBegun(parts: StateParts, generation: number): void {
+export function generationBegun(parts: LocalParts, generation: number): void {
   const { state } = parts
   if (state.disk !== undefined) state.disk.generation = generation
   if (!isSharing(parts)) return
@@ -115,7 +115,7 @@ export function generationBegun(parts: StateParts, generation: number): void {
   state.renewing.clear()
 }
 
-function renew(parts: StateParts, channel: number, generation: number): void {
+function renew(parts: LocalParts, channel: number, generation: number): void {
   const { state, counters, config, now } = parts
   if ((state.ownFeed(channel)?.feed.generation ?? 0) >= generation) return
   if (channel === OWN_CHANNEL) state.owned = begin(parts, channel, generation, keysToCarry(parts))

@@ -2,7 +2,7 @@
 
 import type { Millis } from '../io.ts'
 import { isSharing, partnerNames, partnerTest } from './partners.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** The number of members that must hold the writes, or all if there are fewer. */
@@ -12,7 +12,7 @@ const CHECK_EVERY_MS = 50
 const ASK_EVERY_MS = 500
 
 /** Calls `then` once enough members hold all writes, at the latest after `waitMs`. */
-export function handOverThen(parts: StateParts, waitMs: Millis, then: () => void): void {
+export function handOverThen(parts: LocalParts, waitMs: Millis, then: () => void): void {
   const { state } = parts
   const untilMs = parts.now + waitMs
   let askedMs = Number.NEGATIVE_INFINITY

@@ -22,7 +22,7 @@ import { quorumTick, settleQuorums } from './quorum.ts'
 import type { StateTask } from './replication-state.ts'
 import { passToNeighbour } from './ring.ts'
 import { receiveRumor, spreadAgain, spreadNews } from './rumors.ts'
-import type { StateParts } from './state-parts.ts'
+import type { LocalParts, PullParts } from './state-parts.ts'
 import { syncTick } from './sync-schedule.ts'
 import { endOverload, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
@@ -30,7 +30,7 @@ import { endOverload, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 const NEXT_SLICE_MS = 10
 
 /** The code of each timer. */
-export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void>> = {
+export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>> = {
   spread: spreadNews,
   'spread-again': spreadAgain,
   'pass-on': passToNeighbour,
@@ -65,7 +65,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: StateParts) => void
 }
 
 /** Handles a message that a member sent in a packet. */
-export function receiveState(parts: StateParts, payload: Uint8Array, member?: Member): void {
+export function receiveState(parts: PullParts, payload: Uint8Array, member?: Member): void {
   if (member === undefined || member.isGone) return drop(parts, 'stranger')
   if (!isSharing(parts)) return drop(parts, 'state_unshared')
   if (parts.state.invalidMessages.isIgnored(member.name, parts.now))
@@ -86,7 +86,7 @@ export function receiveState(parts: StateParts, payload: Uint8Array, member?: Me
 }
 
 /** Ignores a member for a minute after too many well-formed but invalid messages. */
-function refuse(parts: StateParts, reason: DropReason, { name: member }: Member): void {
+function refuse(parts: LocalParts, reason: DropReason, { name: member }: Member): void {
   drop(parts, reason)
   const isWellFormed = reason === 'msgpack'
   if (!isWellFormed || !parts.state.invalidMessages.note(member, parts.now)) return

@@ -8,7 +8,7 @@ import { encodeBeats } from '../wire/state-messages.ts'
 import { findPartner, isSharing, partnerTest } from './partners.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import { isFutureGeneration } from './slot-checks.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 
 const MEMBERS_MAX = 300
 /** Beats in one message. In larger clusters, each member's beat is sent less often. */
@@ -17,7 +17,7 @@ const BEATS_MAX = 64
 const OWN_PAUSE_MS = 2000
 
 /** Sends a beat with a comparison, but not more often than the interval. */
-export function beatTick(parts: StateParts): void {
+export function beatTick(parts: PacketParts): void {
   const { state, config, members, now } = parts
   if (!config.stateBeat || members.size > MEMBERS_MAX || !isSharing(parts)) return
   const every = config.stateSyncIntervalMs
@@ -34,7 +34,7 @@ export function beatTick(parts: StateParts): void {
 }
 
 /** Notes the beats of members. */
-export function receiveBeats(parts: StateParts, beats: readonly Beat[]): void {
+export function receiveBeats(parts: LocalParts, beats: readonly Beat[]): void {
   const { state, config, members, now } = parts
   if (!config.stateBeat || members.size > MEMBERS_MAX) return
   for (const beat of beats) {
@@ -49,7 +49,7 @@ function expectedMs({ config, members }: StateFacts): number {
   return config.stateSyncIntervalMs * Math.max(1, members.size / BEATS_MAX)
 }
 
-function lookForSilence(parts: StateParts): void {
+function lookForSilence(parts: LocalParts): void {
   const { state, members, now } = parts
   state.beats.keep((name) => findPartner(parts, name) !== undefined)
   for (const member of members.rows) {

@@ -4,14 +4,14 @@
 import { askForAcknowledgement } from './anti-entropy.ts'
 import { findPartner } from './partners.ts'
 import { updateLeases } from './reactions.ts'
-import type { StateParts } from './state-parts.ts'
+import type { PacketParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Time until the next question without an answer. */
 const ASK_EVERY_MS = 1000
 
 /** Decides about the leases that are due, and asks members that have returned. */
-export function leaseTick(parts: StateParts): void {
+export function leaseTick(parts: PacketParts): void {
   const { leases } = parts.state
   for (const name of leases.due.takeAll(parts.now)) {
     updateLeases(parts, name)
@@ -20,7 +20,7 @@ export function leaseTick(parts: StateParts): void {
   expectTask(parts, 'leases', leases.due.next)
 }
 
-function askIfReturned(parts: StateParts, name: string): void {
+function askIfReturned(parts: PacketParts, name: string): void {
   const { leases } = parts.state
   const returned = leases.runsOf(name).filter(({ hidden }) => hidden === 'returned')
   if (returned.length === 0) return

@@ -5,13 +5,13 @@ import { mayBeReplaced, NEWER_MS, showAge } from './ages.ts'
 import { breakTie } from './equal-halves.ts'
 import { keepMs } from './partners.ts'
 import { updateLeases } from './reactions.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** A newer member that fails within this time was short-lived. */
 const SHORT_LIFE_MS = 600_000
 
 export function reactToMember(
-  parts: StateParts,
+  parts: LocalParts,
   change: 'join' | 'failed' | 'leave',
   member: Member,
 ): void {

@@ -10,7 +10,7 @@ import { ENTRY_OVERHEAD_BYTES } from '../wire/state-parts.ts'
 import { writeBefore } from './disk-records.ts'
 import { reactToWrite } from './reactions.ts'
 import { deltaRoom, queueDelta } from './rumor-packets.ts'
-import type { StateParts } from './state-parts.ts'
+import type { LocalParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** How often tombstones of own keys are checked. */
@@ -18,7 +18,7 @@ export const COLLECT_EVERY_MS = 30_000
 
 /** Writes an entry. Returns the limit that leaves no room for it, if so. */
 export function writeEntry(
-  parts: StateParts,
+  parts: LocalParts,
   owned: OwnFeed,
   write: Write,
   roomFor: RoomFor = 'write',
@@ -40,7 +40,7 @@ export function writeEntry(
 }
 
 /** Deletes an entry, if there is one. */
-export function deleteEntry(parts: StateParts, owned: OwnFeed, key: string): void {
+export function deleteEntry(parts: LocalParts, owned: OwnFeed, key: string): void {
   const { store } = parts.state
   writeBefore(parts, owned, key)
   sealUnlessFits(parts, owned, utf8Length(key))
@@ -54,14 +54,14 @@ export function deleteEntry(parts: StateParts, owned: OwnFeed, key: string): voi
  * Queues the waiting writes as a delta if one more would not fit. A delta must end at the last version,
  * so this comes before the next write.
  */
-function sealUnlessFits(parts: StateParts, owned: OwnFeed, sizeBytes: number): void {
+function sealUnlessFits(parts: LocalParts, owned: OwnFeed, sizeBytes: number): void {
   if (!owned.hasUnsent) return
   let total = sizeBytes + ENTRY_OVERHEAD_BYTES
   for (const entry of owned.unsent()) total += entry.sizeBytes + ENTRY_OVERHEAD_BYTES
   if (total > deltaRoom(parts)) queueDelta(parts, owned.nextDelta(parts.now))
 }
 
-function warnOfSize(parts: StateParts, { feed }: OwnFeed): void {
+function warnOfSize(parts: LocalParts, { feed }: OwnFeed): void {
   const text = 'the own state is large, and every member holds a copy: store references instead'
   log(parts, 'warn', 'state-size', text, { bytes: feed.replica.bytes })
 }

@@ -19,14 +19,14 @@ import { isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { NO_RANGE } from './deltas.ts'
 import { isSharing } from './partners.ts'
 import { applyChunk } from './slicing.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { PullParts, StateFacts } from './state-parts.ts'
 import { interruptPull } from './tasks.ts'
 
 /** After a chunk has arrived, this node asks for the next one for so long. */
 const RETRY_FOR_MS = 30_000
 
 /** Fetches what this node lacks in some sixteenths of the space, unless too many fetches run. */
-export function startPull(parts: StateParts, member: Member, pull: Omit<Pull, 'chunksLeft'>): void {
+export function startPull(parts: PullParts, member: Member, pull: Omit<Pull, 'chunksLeft'>): void {
   const { pulls, overload } = parts.state
   if (overload.isOn(parts.now)) return
   const hasBegun = pulls.begin(member.name, { ...pull, chunksLeft: CHUNKS_MAX })
@@ -34,11 +34,11 @@ export function startPull(parts: StateParts, member: Member, pull: Omit<Pull, 'c
 }
 
 /** Continues the pulls that were interrupted. */
-export function retryPulls(parts: StateParts): void {
+export function retryPulls(parts: PullParts): void {
   for (const name of parts.state.pulls.takePaused()) askForChunk(parts, name)
 }
 
-function askForChunk(parts: StateParts, name: string): void {
+function askForChunk(parts: PullParts, name: string): void {
   const { pulls, overload } = parts.state
   const pull = pulls.of(name)
   const member = parts.members.find(name)
@@ -70,7 +70,7 @@ function ownKeys({ state, now }: StateFacts): readonly FeedRecord[] {
 }
 
 /** Applies a chunk, then asks for the next one. */
-export function receiveChunk(parts: StateParts, name: string, message: StreamMessage): void {
+export function receiveChunk(parts: PullParts, name: string, message: StreamMessage): void {
   const { pulls } = parts.state
   const payload = message.kind === 'userStream' ? message.payload : EMPTY
   const chunk = isBy(parts.members, name, payload)
@@ -96,7 +96,7 @@ export function receiveChunk(parts: StateParts, name: string, message: StreamMes
 }
 
 /** Asks for the next chunk, if there is one. */
-function goOn(parts: StateParts, name: string, chunk: StateChunk, deltas: readonly Delta[]): void {
+function goOn(parts: PullParts, name: string, chunk: StateChunk, deltas: readonly Delta[]): void {
   const { pulls, isBehind } = parts.state
   const pull = pulls.end(name)
   if (pull === undefined) return

@@ -12,7 +12,7 @@ import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { recounted } from './counted-members.ts'
 import { hasWaitedForMore, isMajority } from './equal-halves.ts'
 import { partnerNames, partnerTest } from './partners.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** A write spreads for this long before members are asked. */
@@ -28,7 +28,7 @@ export const SPARE = 1.25
 
 /** Completes the command of a write: at once, or when as many members hold it as it asks for. */
 export function finishWrite(
-  parts: StateParts,
+  parts: LocalParts,
   id: CommandId,
   { owned, acks }: { readonly owned: OwnFeed | undefined; readonly acks: Quorum | undefined },
 ): void {
@@ -47,7 +47,7 @@ export function finishWrite(
 }
 
 /** Completes the command of a write that was not possible. */
-export function refuseWrite(parts: StateParts, id: CommandId, outcome: Outcome): void {
+export function refuseWrite(parts: LocalParts, id: CommandId, outcome: Outcome): void {
   parts.counters.add('state_writes_refused_total')
   done(parts, id, outcome)
 }
@@ -57,7 +57,7 @@ function finish({ version, finished }: QuorumWait, held: readonly number[]): voi
 }
 
 /** How many members must hold a write, this node included. */
-export function membersNeeded(parts: StateParts, needed: Quorum['needed']): number {
+export function membersNeeded(parts: LocalParts, needed: Quorum['needed']): number {
   return needed === 'majority' ? majorityOf(recounted(parts).size) : needed
 }
 
@@ -74,7 +74,7 @@ export function settleQuorums(parts: StateFacts): void {
 }
 
 /** Completes the long waits for a majority that the newer half holds, or a majority of a smaller cluster. */
-function settleHalf(parts: StateParts, group: QuorumGroup): void {
+function settleHalf(parts: LocalParts, group: QuorumGroup): void {
   const { own } = group
   const due = group.waits.findLast((wait) => hasWaitedForMore(parts, wait))
   if (due === undefined) return
@@ -109,7 +109,7 @@ function heldVersions(parts: StateFacts, own: OwnFeed): readonly number[] {
 // ---- asking ---------------------------------------------------------------------------------
 
 /** Asks members that have not acknowledged the writes. */
-export function quorumTick(parts: StateParts): void {
+export function quorumTick(parts: PacketParts): void {
   const { waits } = parts.state
   settleQuorums(parts)
   for (const group of waits.groups) if (group.isMajority) settleHalf(parts, group)
@@ -128,7 +128,7 @@ export function quorumTick(parts: StateParts): void {
 }
 
 /** The missing number of members, and a few more. */
-function toAsk(parts: StateParts, { own, needed, waits }: QuorumGroup): readonly Member[] {
+function toAsk(parts: LocalParts, { own, needed, waits }: QuorumGroup): readonly Member[] {
   // A member that holds the newest write holds all of them.
   const version = waits.at(-1)?.version ?? 0
   const isPartner = partnerTest(parts)
@@ -140,7 +140,7 @@ function toAsk(parts: StateParts, { own, needed, waits }: QuorumGroup): readonly
 }
 
 /** Asks a member. Returns the number of questions since its last progress. */
-function ask(parts: StateParts, member: Member): number {
+function ask(parts: PacketParts, member: Member): number {
   const { owned, shared, waits } = parts.state
   const held = (owned?.heldBy(member.name) ?? 0) + (shared?.heldBy(member.name) ?? 0)
   const before = waits.asksByName.get(member.name)

@@ -15,14 +15,14 @@ import type { SharedChange } from '../state-io.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import { measureWrite } from './lag.ts'
 import { bindLease, hasOlderLeases, judgeLeases, type LeaseVerdict } from './leases.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectExpiry, expectSync, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
 /** Writes within this time go into one packet. */
 const GATHER_MS = 5
 
 /** Reacts to any change of a feed, received or written. */
-export function react(parts: StateParts, change: Change): void {
+export function react(parts: LocalParts, change: Change): void {
   const { feed, keys } = change
   const { name: node, generation, channel } = feed
   parts.state.differedMs = parts.now
@@ -38,7 +38,7 @@ export function react(parts: StateParts, change: Change): void {
 }
 
 /** Reacts to a delta of another member. */
-export function reactToDelta(parts: StateParts, change: Change, { channel, entries }: Delta): void {
+export function reactToDelta(parts: LocalParts, change: Change, { channel, entries }: Delta): void {
   const { disk, newlyCompacted } = parts.state
   if (isCompacted(change.feed.name) && change.keys.length > 0) newlyCompacted.add(change.feed)
   // Earlier releases withdraw slots. Readers see no change if this node never held them.
@@ -49,20 +49,20 @@ export function reactToDelta(parts: StateParts, change: Change, { channel, entri
 }
 
 /** Reacts to a forgotten slot. Readers get one event for all slots of its key, from `reportRows`. */
-export function reactToForgetting(parts: StateParts, change: Change): void {
+export function reactToForgetting(parts: LocalParts, change: Change): void {
   parts.counters.add('state_withdrawals_total')
   parts.state.disk?.copies.note(change.feed, change.keys)
   traceSlots(parts, change)
 }
 
 /** Reacts to a change of the causal context, which readers do not see. */
-export function reactToContext(parts: StateParts, feed: Feed): void {
+export function reactToContext(parts: LocalParts, feed: Feed): void {
   parts.state.disk?.copies.note(feed)
   traceReplica(parts, feed)
 }
 
 /** Reacts to the end of a feed: an empty one of shared keys, or the own keys of an unknown member. */
-export function reactToDrop(parts: StateParts, { feed, keys }: Change): void {
+export function reactToDrop(parts: LocalParts, { feed, keys }: Change): void {
   const { name: node, generation, channel } = feed
   if (keys.length > 0) notify(parts, { kind: 'state', node, generation, changes: keys })
   if (channel !== SHARED_CHANNEL) return
@@ -71,7 +71,7 @@ export function reactToDrop(parts: StateParts, { feed, keys }: Change): void {
 }
 
 /** Reacts to a write of this node. Other members fetch large writes; the rest are sent to them. */
-export function reactToWrite(parts: StateParts, owned: OwnFeed, change: Change, isLarge: boolean) {
+export function reactToWrite(parts: LocalParts, owned: OwnFeed, change: Change, isLarge: boolean) {
   const { state, now } = parts
   owned.feed.changedMs = now
   parts.counters.add('state_writes_total')
@@ -86,7 +86,7 @@ export function reactToWrite(parts: StateParts, owned: OwnFeed, change: Change, 
 }
 
 /** Reports shared keys that read differently now. */
-export function reportRows(parts: StateParts, rows: readonly RowChange[]): void {
+export function reportRows(parts: LocalParts, rows: readonly RowChange[]): void {
   const changes: SharedChange[] = []
   for (const change of rows) {
     const { row } = change
@@ -100,7 +100,7 @@ export function reportRows(parts: StateParts, rows: readonly RowChange[]): void 
 }
 
 /** Reports the shared keys that have expired. */
-export function endSlots(parts: StateParts): void {
+export function endSlots(parts: LocalParts): void {
   const { slotEnds, slots } = parts.state
   const changes: SharedChange[] = []
   for (const slotKey of slotEnds.takeAll(wallMs(parts))) {
@@ -115,13 +115,13 @@ export function endSlots(parts: StateParts): void {
 }
 
 /** Shows or hides the leases of a member that has joined, failed, left or restarted. */
-export function updateLeases(parts: StateParts, name: string): void {
+export function updateLeases(parts: LocalParts, name: string): void {
   reactToLeases(parts, judgeLeases(parts, name))
   expectTask(parts, 'leases', parts.state.leases.due.next)
 }
 
 /** Shows or hides leases as judged. */
-export function reactToLeases(parts: StateParts, verdicts: readonly LeaseVerdict[]): void {
+export function reactToLeases(parts: LocalParts, verdicts: readonly LeaseVerdict[]): void {
   const { state, now } = parts
   for (const [run, hidden] of verdicts) {
     const isSame = (run.hidden === undefined) === (hidden === undefined)
@@ -132,7 +132,7 @@ export function reactToLeases(parts: StateParts, verdicts: readonly LeaseVerdict
   }
 }
 
-function reportLeases(parts: StateParts, { slotKeys, hidden }: LeaseRun): void {
+function reportLeases(parts: LocalParts, { slotKeys, hidden }: LeaseRun): void {
   const { slots, leases } = parts.state
   leases.changedMs = parts.now
   const changes: SharedChange[] = []
@@ -150,14 +150,14 @@ function reportLeases(parts: StateParts, { slotKeys, hidden }: LeaseRun): void {
 }
 
 /** Reports that writes of this node are gone, so that the application can repeat them. */
-export function reactToLoss(parts: StateParts, kept: number, dropped: number): void {
+export function reactToLoss(parts: LocalParts, kept: number, dropped: number): void {
   if (dropped > 0) notify(parts, { kind: 'resync', kept, dropped })
 }
 
 type Reason = Extract<Notice, { kind: 'evicted' }>['reason']
 
 /** Reports that a missing member no longer counts. */
-export function reactToEviction(parts: StateParts, node: string, reason: Reason): void {
+export function reactToEviction(parts: LocalParts, node: string, reason: Reason): void {
   const generation = parts.state.store.feedsOf(node).at(-1)?.generation ?? 0
   notify(parts, { kind: 'evicted', node, generation, reason, by: parts.config.name })
 }
@@ -190,14 +190,14 @@ function watchEnd({ state }: StateFacts, { row, after }: RowChange): void {
 // ---- for checkers, with the option `trace` --------------------------------------------------
 
 /** Reports the changed slots of a feed, before the event that follows from them. */
-function traceSlots(parts: StateParts, { feed, keys }: Change): void {
+function traceSlots(parts: LocalParts, { feed, keys }: Change): void {
   if (!parts.config.trace || keys.length === 0) return
   const { name: node, generation } = feed
   notify(parts, { kind: 'slots', node, generation, changes: keys })
 }
 
 /** Reports up to which version this node has a feed. */
-function traceReplica(parts: StateParts, { name: node, generation, channel, replica }: Feed): void {
+function traceReplica(parts: LocalParts, { name: node, generation, channel, replica }: Feed): void {
   if (!parts.config.trace) return
   const { base, gcVersion: gcFloor } = replica
   notify(parts, { kind: 'replica', node, generation, channel, base, gcFloor })

@@ -11,7 +11,7 @@ import type { StateRumor } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
 import { isSharing, neighbours, partnerTest } from './partners.ts'
 import { sendRumors } from './rumor-packets.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Time for the writer's own packets to arrive. */
@@ -27,14 +27,14 @@ const RECEIPTS_MAX = 16
 const OWED_MAX = 1024
 
 /** Schedules the next packet to a neighbour. */
-export function expectPassing(parts: StateParts, waitMs: Millis = PASS_MS): void {
+export function expectPassing(parts: LocalParts, waitMs: Millis = PASS_MS): void {
   const { state, random, now } = parts
   const soonest = now + waitMs * (0.5 + random.fraction())
   expectTask(parts, 'pass-on', Math.max(soonest, state.passes.nextAt(now)))
 }
 
 /** Handles receipts, and notes that a neighbour needs one for its deltas. */
-export function receiveFromWriter(parts: StateParts, rumor: StateRumor, member: Member): void {
+export function receiveFromWriter(parts: LocalParts, rumor: StateRumor, member: Member): void {
   const { segments: deltas, haves } = rumor
   const { rumors, store, receipts } = parts.state
   for (const have of haves) {
@@ -51,7 +51,7 @@ export function receiveFromWriter(parts: StateParts, rumor: StateRumor, member: 
 }
 
 /** Sends a neighbour, or a random member, all deltas that are due for it. */
-export function passToNeighbour(parts: StateParts): void {
+export function passToNeighbour(parts: PacketParts): void {
   const { state } = parts
   const names = isSharing(parts) ? neighbours(parts).map(({ name }) => name) : []
   state.rumors.drop(({ toAll, sends, reached }) => {

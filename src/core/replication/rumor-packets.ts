@@ -18,7 +18,7 @@ import {
   type FeedRecord,
   RECORD_BYTES,
 } from '../wire/state-parts.ts'
-import type { StateParts } from './state-parts.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 
 /** Largest encoding of a version range, and of one UTF-16 code unit. */
 const RANGE_BYTES = 16
@@ -37,18 +37,18 @@ interface News {
 }
 
 /** Room for one message of state, without the name of its author. */
-export function payloadRoom({ outbox }: StateParts): number {
+export function payloadRoom({ outbox }: StateFacts): number {
   return outbox.messageBytesMax - MESSAGE_OVERHEAD_BYTES - AUTHOR_BYTES
 }
 
 /** Room for the entries of one delta. */
-export function deltaRoom(parts: StateParts): number {
+export function deltaRoom(parts: StateFacts): number {
   const { name } = parts.config
   return payloadRoom(parts) - RUMOR_HEAD_BYTES - DELTA_OVERHEAD_BYTES - name.length
 }
 
 /** Sends a message of state in a packet of its own. Returns false if the budget is used up. */
-export function sendState(parts: StateParts, receiver: Member, message: Uint8Array): boolean {
+export function sendState(parts: PacketParts, receiver: Member, message: Uint8Array): boolean {
   if (!parts.state.egress.spend(parts.now, message.length)) return false
   const payload = signedFor(receiver, message, parts.members.self)
   parts.counters.add('state_messages_sent_total')
@@ -73,7 +73,7 @@ export function takeFitting<T>(items: T[], room: number, sizeOf: (item: T) => nu
  * Queues a delta for sending, or only its version if it is too large. `source` is the member that sent it,
  * unless this node wrote it; `toAll` as in its rumor.
  */
-export function queueDelta(parts: StateParts, delta: Delta, source?: string, toAll = false): void {
+export function queueDelta(parts: LocalParts, delta: Delta, source?: string, toAll = false): void {
   const room = payloadRoom(parts) - RUMOR_HEAD_BYTES
   let sizeBytes = sizeAtMost(delta)
   if (sizeBytes > room) sizeBytes = encodeDelta(delta).length
@@ -83,7 +83,7 @@ export function queueDelta(parts: StateParts, delta: Delta, source?: string, toA
 }
 
 /** Sends a member as much of this as the budget allows. */
-export function sendRumors(parts: StateParts, receiver: Member, news: News): void {
+export function sendRumors(parts: PacketParts, receiver: Member, news: News): void {
   const rest = [...news.items]
   for (let packets = 0; packets < PACKETS_MAX; packets++) {
     const named = packets === 0 ? news.haves : []

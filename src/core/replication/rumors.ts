@@ -14,7 +14,7 @@ import { isSharing, neighbours, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { expectPassing, receiveFromWriter } from './ring.ts'
 import { queueDelta, sendRumors } from './rumor-packets.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** In larger clusters, writers do not send to all members. */
@@ -33,7 +33,7 @@ const AGAIN_MIN_MS = 20
 // ---- sending ------------------------------------------------------------------------------
 
 /** Sends news for the first time: our writes, and received deltas. */
-export function spreadNews(parts: StateParts): void {
+export function spreadNews(parts: PacketParts): void {
   const { state, now } = parts
   for (const owned of [state.owned, state.shared]) {
     if (owned?.hasUnsent === true) queueDelta(parts, owned.nextDelta(now))
@@ -44,12 +44,12 @@ export function spreadNews(parts: StateParts): void {
 }
 
 /** Sends deltas again that were not sent often enough. */
-export function spreadAgain(parts: StateParts): void {
+export function spreadAgain(parts: PacketParts): void {
   sendToSome(parts, 'all')
 }
 
 /** Sends our writes to all members, as far as the budget allows. */
-function sendToAll(parts: StateParts): void {
+function sendToAll(parts: PacketParts): void {
   const { state, config } = parts
   const items = state.rumors.items.filter(
     ({ sends, delta }) => sends === 0 && delta.name === config.name,
@@ -74,7 +74,7 @@ function fewReceivers(parts: StateFacts, which: 'news' | 'all'): readonly Member
 }
 
 /** Sends to a few members. */
-function sendToSome(parts: StateParts, which: 'news' | 'all'): void {
+function sendToSome(parts: PacketParts, which: 'news' | 'all'): void {
   const { rumors, store } = parts.state
   const receivers = isSharing(parts) ? fewReceivers(parts, which) : []
   // Members that join later get the news by anti-entropy.
@@ -112,7 +112,7 @@ function haveAllBeenReached(parts: StateFacts, { reached }: StateRumorItem): boo
 // ---- receiving ----------------------------------------------------------------------------
 
 /** Applies news, passes it on, and fetches what is too large for a packet. */
-export function receiveRumor(parts: StateParts, rumor: StateRumor, member: Member): void {
+export function receiveRumor(parts: PullParts, rumor: StateRumor, member: Member): void {
   const { toAll, segments } = rumor
   let hasNews = false
   for (const delta of segments) {

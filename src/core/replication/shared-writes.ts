@@ -26,7 +26,7 @@ import { sharingProblem } from './own-keys.ts'
 import { writeEntry } from './own-writes.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { reportRows } from './reactions.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** The version of hearsay's messages from which all members accept a feed above its limits. */
 const LARGER_FEEDS_VERSION = 6
@@ -35,7 +35,7 @@ type Put = Extract<Command, { kind: 'state-put' }>
 type Define = Extract<Command, { kind: 'state-define' }>
 
 /** Carries out an operation on a key of a shared map. */
-export function putShared(parts: StateParts, command: Put, id: CommandId): void {
+export function putShared(parts: LocalParts, command: Put, id: CommandId): void {
   const { map, key, op, acks } = command
   const place = { lattice: op.lattice, map, key }
   const problem =
@@ -48,7 +48,7 @@ export function putShared(parts: StateParts, command: Put, id: CommandId): void 
 }
 
 /** Returns the problem if the write was not possible. */
-function put(parts: StateParts, place: SlotPlace, { op, acks }: Put): Outcome | undefined {
+function put(parts: LocalParts, place: SlotPlace, { op, acks }: Put): Outcome | undefined {
   const { slots, lattices, clock } = parts.state
   const atMs = wallMs(parts)
   const stamp = op.lattice === 'register' ? clock.next(atMs) : NO_STAMP
@@ -66,7 +66,7 @@ function put(parts: StateParts, place: SlotPlace, { op, acks }: Put): Outcome | 
   return writeSlot(parts, { key, value: applied.bytes }, rules.isTombstone(applied.bytes, 0))
 }
 
-function writeSlot(parts: StateParts, write: Write, isDeletion: boolean): Outcome | undefined {
+function writeSlot(parts: LocalParts, write: Write, isDeletion: boolean): Outcome | undefined {
   const shared = openShared(parts)
   const roomFor = isDeletion ? roomForDeletion(parts) : 'write'
   if (writeEntry(parts, shared, write, roomFor) === undefined) return undefined
@@ -115,7 +115,7 @@ function ownSlot(row: SlotRow | undefined, feedKey: string, actor: Actor): Uint8
 }
 
 /** Sets the merge function of the application for a custom map. */
-export function defineCustom(parts: StateParts, { map, rules }: Define, id: CommandId): void {
+export function defineCustom(parts: LocalParts, { map, rules }: Define, id: CommandId): void {
   parts.state.lattices.define(map, rules)
   reportRows(parts, parts.state.slots.rejoin({ lattice: 'custom', map }))
   done(parts, id, { kind: 'ok' })

@@ -14,7 +14,7 @@ import {
   checkFeed,
   NO_RANGE,
 } from './deltas.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask, expectWork } from './tasks.ts'
 
 /** Entries that are checked or applied in one step: about 3 ms for shared keys. */
@@ -29,13 +29,13 @@ interface Chunk extends Acceptance {
 }
 
 /** Applies a chunk: some of it at once, the rest in the next steps. Then calls `finished`. */
-export function applyChunk(parts: StateParts, chunk: Chunk, finished: () => void): void {
+export function applyChunk(parts: LocalParts, chunk: Chunk, finished: () => void): void {
   parts.state.chunks.push({ slices: slicesOf(parts, chunk), finished })
   continueApplying(parts)
 }
 
 /** Applies the next slices, and schedules another step while there are more. */
-export function continueApplying(parts: StateParts): void {
+export function continueApplying(parts: LocalParts): void {
   const { chunks } = parts.state
   for (let left = ENTRIES_A_STEP; left > 0 && chunks[0] !== undefined; ) {
     const slice = chunks[0].slices.next()
@@ -46,7 +46,7 @@ export function continueApplying(parts: StateParts): void {
 }
 
 /** Applies the deltas, and pauses with the cost after each slice. */
-function* slicesOf(parts: StateParts, chunk: Chunk): Generator<number> {
+function* slicesOf(parts: LocalParts, chunk: Chunk): Generator<number> {
   for (const delta of chunk.deltas) {
     const isNews = isLarge(parts, delta)
       ? yield* applyLarge(parts, delta, chunk)
@@ -68,7 +68,7 @@ function isLarge({ state, config }: StateFacts, delta: Delta): boolean {
   return held.generation === generation && (!whole || held.replica.base === 0)
 }
 
-function* applyLarge(parts: StateParts, delta: Delta, chunk: Chunk): Generator<number, boolean> {
+function* applyLarge(parts: LocalParts, delta: Delta, chunk: Chunk): Generator<number, boolean> {
   const slices = []
   let latest: Stamp | undefined
   for (let at = 0; at < delta.entries.length; at += ENTRIES_A_STEP) {

@@ -8,7 +8,7 @@ import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { type Lattice, leaseHolder, slotPlace } from '../state/lattices/index.ts'
 import { decodeLedger, isLedgerKey } from '../state/ledger.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Whether a generation or a beat is numbered more than a day in the future. */
@@ -23,7 +23,7 @@ export interface Checked {
 }
 
 /** Checks a delta of a feed of shared keys. Undefined if any of it is refused. */
-export function checkSlots(parts: StateParts, delta: Delta): Checked | undefined {
+export function checkSlots(parts: LocalParts, delta: Delta): Checked | undefined {
   const latest = latestStamp(parts, delta)
   if (latest === 'invalid') parts.state.store.refuse(feedKeyOf(delta), parts.now)
   else if (latest !== undefined && isTooFarAhead(latest, wallMs(parts)))
@@ -69,7 +69,7 @@ function isForeignLease({ name, generation }: Delta, { value }: StateEntry): boo
 }
 
 /** Refuses a feed until its stamps are acceptable, then fetches it again (early-feeds.ts). */
-function postpone(parts: StateParts, delta: Delta, { ms }: Stamp): void {
+function postpone(parts: LocalParts, delta: Delta, { ms }: Stamp): void {
   const { state, now, counters } = parts
   const waitMs = Math.min(RETRY_MS_MAX, ms - wallMs(parts) - DRIFT_MAX_MS)
   const { name, generation, channel } = delta
@@ -84,7 +84,7 @@ function postpone(parts: StateParts, delta: Delta, { ms }: Stamp): void {
 }
 
 /** Notes that a feed was refused because of this time. The next acknowledgement tells its writer. */
-export function noteEarly(parts: StateParts, delta: Delta, ms: Millis): void {
+export function noteEarly(parts: LocalParts, delta: Delta, ms: Millis): void {
   const { name: node, generation, channel, upTo } = delta
   const { early, sharedEarly } = parts.state
   if (parts.members.find(node) !== undefined) {

@@ -1,10 +1,11 @@
-// What replicated state uses of the core. A function that only decides receives `StateFacts`, so it cannot
-// send, set a timer or emit an event. Neither type has a way to change the member table.
+// What replicated state uses of the core. Each function receives the first of these types that is enough
+// for it, so its signature says whether it can report, send or dial. None can change the member table.
 
 import type { Parts } from '../parts.ts'
 
 type Some<Part extends keyof Parts, Keys extends keyof Parts[Part]> = Pick<Parts[Part], Keys>
 
+/** For a function that decides. It cannot send, set a timer or emit an event. */
 export interface StateFacts
   extends Pick<Parts, 'config' | 'now' | 'started' | 'state' | 'wallOffsetMs'> {
   readonly members: Some<
@@ -14,9 +15,15 @@ export interface StateFacts
   readonly departed: Some<'departed', 'find' | 'views'>
   readonly membership: Some<'membership', 'leaving'>
   readonly seeds: Some<'seeds', 'areConfigured' | 'targets' | 'wereSought'>
+  readonly outbox: Some<'outbox', 'messageBytesMax'>
 }
 
-export type StateParts = StateFacts &
-  Pick<Parts, 'counters' | 'effects' | 'logGate' | 'outbox' | 'random' | 'timers'> &
-  // For opening the stream of a pull.
-  Pick<Parts, 'exchanges' | 'wire'>
+/** For a step on this node alone, such as a write: it emits events, logs and sets timers. */
+export type LocalParts = StateFacts &
+  Pick<Parts, 'counters' | 'effects' | 'logGate' | 'random' | 'timers'>
+
+/** For a step that sends packets. */
+export type PacketParts = LocalParts & { readonly outbox: Some<'outbox', 'send'> }
+
+/** For a step that may open a stream to fetch state. */
+export type PullParts = PacketParts & Pick<Parts, 'exchanges' | 'wire'>

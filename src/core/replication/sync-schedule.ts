@@ -4,7 +4,7 @@ import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Member } from '../swim/member.ts'
 import { measureStability } from './lag.ts'
 import { findPartner, isSharing, partnerNames } from './partners.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** After a difference, the next comparison comes after this part of the interval. */
@@ -19,7 +19,7 @@ const QUIET_MS = 60_000
 const TOTAL_VERSION = 6
 
 /** Returns the member to compare with now, and sets the time of the next comparison. */
-export function syncTick(parts: StateParts): Member | undefined {
+export function syncTick(parts: LocalParts): Member | undefined {
   const { state, config, random, now } = parts
   const every = config.stateSyncIntervalMs
   if (state.store.size === 0 || every === 0) return undefined
@@ -45,7 +45,7 @@ export function noteJoin({ state, now }: StateFacts): void {
 }
 
 /** Newcomers first, then each member once in a shuffled order. */
-function nextPartner(parts: StateParts): Member | undefined {
+function nextPartner(parts: LocalParts): Member | undefined {
   const { state } = parts
   for (const name of state.newcomers) {
     state.newcomers.delete(name)
@@ -64,7 +64,7 @@ function nextPartner(parts: StateParts): Member | undefined {
 }
 
 /** Compares again soon, because there was a difference. */
-export function hurry(parts: StateParts): void {
+export function hurry(parts: LocalParts): void {
   parts.state.differedMs = parts.now
   const every = parts.config.stateSyncIntervalMs
   if (every === 0 || parts.state.overload.isOn(parts.now)) return

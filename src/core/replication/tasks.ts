@@ -4,7 +4,7 @@ import type { Millis } from '../io.ts'
 import type { Member } from '../swim/member.ts'
 import { neighbours } from './partners.ts'
 import type { StateTask } from './replication-state.ts'
-import type { StateParts } from './state-parts.ts'
+import type { LocalParts } from './state-parts.ts'
 
 /** How often this node looks for tombstones that it can forget. */
 export const FORGET_EVERY_MS = 5000
@@ -13,7 +13,7 @@ const NEWCOMER_MS = 20
 const PULL_RETRY_MS = 250
 
 /** Sets a task, unless it is due sooner already. Infinity sets none. */
-export function expectTask(parts: StateParts, task: StateTask, at: Millis): void {
+export function expectTask(parts: LocalParts, task: StateTask, at: Millis): void {
   if (at === Number.POSITIVE_INFINITY) return
   const key = `state:${task}`
   if ((parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY) <= at) return
@@ -22,12 +22,12 @@ export function expectTask(parts: StateParts, task: StateTask, at: Millis): void
 }
 
 /** Continues long work in the next step. Membership has such work, too, and shares the timer. */
-export function expectWork({ timers, now }: StateParts): void {
+export function expectWork({ timers, now }: LocalParts): void {
   timers.set('work', now, { kind: 'work' })
 }
 
 /** Starts the periodic comparisons once there is any state. */
-export function expectSync(parts: StateParts): void {
+export function expectSync(parts: LocalParts): void {
   const { store } = parts.state
   const every = parts.config.stateSyncIntervalMs
   if (store.size === 0) return
@@ -37,7 +37,7 @@ export function expectSync(parts: StateParts): void {
 }
 
 /** Compares with a newcomer at once if it is our neighbour on the ring. */
-export function expectSyncWith(parts: StateParts, member: Member): void {
+export function expectSyncWith(parts: LocalParts, member: Member): void {
   const { store, newcomers } = parts.state
   if (store.size > 0) expectTask(parts, 'forget', parts.now)
   // Its state may have arrived, and been refused, before the member was known.
@@ -52,12 +52,12 @@ export function expectSyncWith(parts: StateParts, member: Member): void {
  * Ends a pull that got no answer, or continues it soon if it has made progress. A member refuses pulls
  * beyond its bytes a second, so a large one is interrupted many times.
  */
-export function interruptPull(parts: StateParts, name: string): void {
+export function interruptPull(parts: LocalParts, name: string): void {
   if (parts.state.pulls.pause(name, parts.now)) expectTask(parts, 'pull', parts.now + PULL_RETRY_MS)
 }
 
 /** Sets the timer for the next key that expires. */
-export function expectExpiry(parts: StateParts): void {
+export function expectExpiry(parts: LocalParts): void {
   const { store, slotEnds } = parts.state
   expectTask(parts, 'expire', Math.min(store.nextExpiryMs, slotEnds.next - parts.wallOffsetMs))
 }
@@ -65,7 +65,7 @@ export function expectExpiry(parts: StateParts): void {
 // ---- while the event loop is late -----------------------------------------------------------
 
 /** Postpones work that can wait if the last tick was late. */
-export function noteOverload(parts: StateParts, lagMs: Millis): void {
+export function noteOverload(parts: LocalParts, lagMs: Millis): void {
   const { state, now } = parts
   if (!state.overload.note(lagMs, now)) return
   parts.counters.add('state_strained_total')
@@ -73,7 +73,7 @@ export function noteOverload(parts: StateParts, lagMs: Millis): void {
 }
 
 /** Resumes the postponed work once ticks are on time again. */
-export function endOverload(parts: StateParts): void {
+export function endOverload(parts: LocalParts): void {
   const { overload, store } = parts.state
   if (overload.isOn(parts.now)) expectTask(parts, 'overload', overload.untilMs)
   else if (store.size > 0 && parts.config.stateSyncIntervalMs > 0) {

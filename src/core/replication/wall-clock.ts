@@ -12,11 +12,11 @@ import { forgetSlots } from './forgetting.ts'
 import { openShared } from './generations.ts'
 import { writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
-import type { StateFacts, StateParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectExpiry } from './tasks.ts'
 
 /** The host says how far the wall clock is ahead of machine time. */
-export function setWall(parts: StateParts, offsetMs: Millis): void {
+export function setWall(parts: LocalParts, offsetMs: Millis): void {
   const { state } = parts
   state.peerClocks.shift(state.machineOffsetMs - offsetMs)
   state.machineOffsetMs = offsetMs
@@ -24,7 +24,7 @@ export function setWall(parts: StateParts, offsetMs: Millis): void {
 }
 
 /** Notes the time of a member; true if ours is corrected differently now. */
-export function notePeerClock(parts: StateParts, name: string, theirMs: Millis): boolean {
+export function notePeerClock(parts: LocalParts, name: string, theirMs: Millis): boolean {
   const { state, now } = parts
   state.peerClocks.note(name, theirMs - (now + state.machineOffsetMs))
   // Otherwise many short runs on one machine with a wrong clock would outvote all living members.
@@ -42,7 +42,7 @@ function othersOf(parts: StateFacts): number {
   return partnerNames(parts).length
 }
 
-function correct(parts: StateParts): boolean {
+function correct(parts: LocalParts): boolean {
   const { state } = parts
   const byMs = state.peerClocks.correctionMs(othersOf(parts))
   const offsetMs = state.machineOffsetMs + byMs
@@ -60,7 +60,7 @@ function correct(parts: StateParts): boolean {
 /** Smaller differences come from the network. */
 const MOVED_MS = 5000
 
-function restampFuture(parts: StateParts): void {
+function restampFuture(parts: LocalParts): void {
   const { state, config } = parts
   const atMs = wallMs(parts)
   if (!isTooFarAhead(state.clock.last, atMs)) return

@@ -10,11 +10,11 @@ import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { forgetSlots } from './forgetting.ts'
 import { startPull } from './pulls.ts'
 import { reactToContext, reactToLoss } from './reactions.ts'
-import type { StateParts } from './state-parts.ts'
+import type { LocalParts, PullParts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 
 /** Fetches everything from a member, unless enough is being fetched. */
-export function exchangeWhole(parts: StateParts, member: Member, then?: () => void): void {
+export function exchangeWhole(parts: PullParts, member: Member, then?: () => void): void {
   const staged = new Staged()
   const finished = () => {
     if (!merge(parts, staged)) return
@@ -27,7 +27,7 @@ export function exchangeWhole(parts: StateParts, member: Member, then?: () => vo
 }
 
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */
-function merge(parts: StateParts, staged: Staged): boolean {
+function merge(parts: LocalParts, staged: Staged): boolean {
   const { store, shared, leases } = parts.state
   const feeds = [...staged.feeds].filter((feed) => !isExpiredFeed(parts, feed))
   if (!feeds.every((feed) => isHere(store.find(feed.key), feed))) return false
