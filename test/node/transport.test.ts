@@ -2,6 +2,7 @@
 // ports in use.
 
 import dgram from 'node:dgram'
+import { once } from 'node:events'
 import net from 'node:net'
 import { afterEach, describe, expect, test } from 'vitest'
 import { Address, HearsayError, ipv4 } from '../../src/core/index.ts'
@@ -68,14 +69,17 @@ test('both protocols share one port when the system chooses it', async () => {
 })
 
 test('a port in use only by UDP is rejected too, and its TCP socket is closed', async () => {
+  // A port that the system offers for UDP may be in use by a TCP connection of another test.
+  const probe = await bind('127.0.0.1', 0)
+  const { port } = probe.bound
+  await probe.shutdown()
   const udp = dgram.createSocket('udp4')
   open.push(() => udp.close())
-  await new Promise<void>((resolve) => udp.bind(0, '127.0.0.1', resolve))
-  const { port } = udp.address()
+  await once(udp.bind(port, '127.0.0.1'), 'listening')
   await expect(bind('127.0.0.1', port)).rejects.toMatchObject({ code: 'HEARSAY_BIND_FAILED' })
   const server = net.createServer()
   open.push(() => server.close())
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve))
+  await once(server.listen(port, '127.0.0.1'), 'listening')
 })
 
 test('without a port two nodes of one machine use neighbouring ports from 7946 on', async () => {
