@@ -7,8 +7,8 @@ import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
 import { sleep, until } from './support/waiting.ts'
 
-/** The first release that stored data, and the last ones with versions 3 to 6 of hearsay's messages. */
-const RELEASES = ['32a68c5', '19fb99e', '8fa73ea', '78a0089', '6b27902'] as const
+/** The first release that stored data, and the last ones with versions 3 to 7 of hearsay's messages. */
+const RELEASES = ['32a68c5', '19fb99e', '8fa73ea', '78a0089', '6b27902', 'f3976a1'] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
 
