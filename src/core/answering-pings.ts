@@ -121,7 +121,14 @@ export function receiveIndirectPing(parts: Parts, ask: IndirectPing, from: Addre
     return
   }
   const { seqNo: askerSeqNo, nack } = ask
-  const seqNo = parts.pendingPings.expect({ kind: 'relay', asker, askerSeqNo, nack, target })
+  const seqNo = parts.pendingPings.expect({
+    kind: 'relay',
+    asker,
+    askerSeqNo,
+    nack,
+    target,
+    askedMs: parts.now,
+  })
   if (seqNo === undefined) return drop(parts, 'relay')
   parts.counters.add('relays_total')
   parts.outbox.send(target, encodeMessage(pingMessage(members.self, ask.node, seqNo)))

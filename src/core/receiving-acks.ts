@@ -8,7 +8,7 @@ import { claimAnswered, claimDue } from './disputes.ts'
 import { lostAnswered, lostTimedOut } from './healing.ts'
 import { drop, notify, type Parts } from './parts.ts'
 import { closeRound, probeIndirectly } from './probing.ts'
-import type { Claim } from './swim/pending-pings.ts'
+import type { Claim, Waiting } from './swim/pending-pings.ts'
 import { type Ack, encodeMessage, type Nack } from './wire/messages.ts'
 
 /** Handles an ack. Drops it if nothing waits for it, or if it comes from an unexpected host. */
@@ -109,7 +109,7 @@ export function ackTimedOut(parts: Parts, seqNo: number): void {
   const found = parts.pendingPings.find(seqNo)
   if (found !== undefined && 'update' in found) return claimDue(parts, seqNo, found)
   const waiting = parts.pendingPings.take(seqNo)
-  if (waiting?.kind === 'relay' && waiting.nack) sendNack(parts, waiting.asker, waiting.askerSeqNo)
+  if (waiting?.kind === 'relay') nackIfWanted(parts, waiting)
   if (waiting?.kind === 'command') {
     notify(parts, { kind: 'done', id: waiting.id, outcome: { kind: 'timeout' } })
   }
@@ -121,5 +121,13 @@ export function relayNackDue(parts: Parts, seqNo: number): void {
   const waiting = parts.pendingPings.find(seqNo)
   if (waiting?.kind !== 'relay' || !waiting.nack) return
   parts.pendingPings.replace(seqNo, { ...waiting, nack: false })
-  sendNack(parts, waiting.asker, waiting.askerSeqNo)
+  nackIfWanted(parts, waiting)
+}
+
+/** After a pause of this length the asker has given up, and another host may have its address. */
+const NACK_LATE_MS = 30_000
+
+function nackIfWanted(parts: Parts, relay: Extract<Waiting, { kind: 'relay' }>): void {
+  const isLate = parts.now - relay.askedMs > parts.config.probeTimeoutMs + NACK_LATE_MS
+  if (relay.nack && !isLate) sendNack(parts, relay.asker, relay.askerSeqNo)
 }

@@ -102,3 +102,16 @@ describe('an ack from an unexpected address', () => {
     expect(rig.packet(BOB, { kind: 'ack', seqNo, payload: NONE })).toHaveLength(1)
   })
 })
+
+test.each([
+  [5000, ['nack']],
+  [60_000, []],
+])('a relay whose target is silent answers after a pause of %i ms with %j', (pauseMs, kinds) => {
+  const rig = rigWithBob()
+  const source = { sourceAddr: NONE, sourcePort: 0, sourceNode: '' }
+  const target = { target: BOB.ip, port: BOB.port, node: 'bob' }
+  rig.packet(ELSEWHERE, { kind: 'indirectPing', seqNo: 9, nack: true, ...target, ...source })
+  rig.now += pauseMs
+  const answers = rig.sent(rig.run(100)).filter(({ to }) => to === String(ELSEWHERE))
+  expect(answers.map(({ message }) => message.kind)).toEqual(kinds)
+})

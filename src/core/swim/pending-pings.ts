@@ -17,6 +17,7 @@ export type Waiting =
       readonly askerSeqNo: number
       readonly nack: boolean
       readonly target: Address
+      readonly askedMs: number
     }
   /** A ping that the application asked for. */
   | { readonly kind: 'command'; readonly id: number; readonly sentMs: number }
