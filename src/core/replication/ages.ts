@@ -35,11 +35,14 @@ export function showAge(parts: LocalParts): void {
   expectTask(parts, 'spread', parts.now)
 }
 
-/** Whether one more newcomer would make half of the members newer than this node, which may be dead by then. */
+/**
+ * Whether this node has no feed, and one more newcomer would make half of the members newer than it. It
+ * may be dead by then.
+ */
 export function mayBeReplaced(parts: StateFacts): boolean {
-  const { state, members, now } = parts
+  const { state, members, config, now } = parts
   const newerFromMs = state.startedMs + NEWER_MS
-  if (now < newerFromMs) return false
+  if (now < newerFromMs || hasFeed(parts, config.name)) return false
   const isPartner = partnerTest(parts)
   const newer = [...members.rows].filter((row) => isPartner(row) && row.metMs >= newerFromMs).length
   const size = state.counted.living.size + 1
