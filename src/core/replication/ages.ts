@@ -1,8 +1,7 @@
 // Tells older members from newer ones by the generations of their feeds, which all members compare alike.
 // A member without a feed shows its age with an empty one.
 
-import { wallMs } from '../parts.ts'
-import { openOwned } from './generations.ts'
+import { openOwned, startedAt } from './generations.ts'
 import { isSharing, partnerTest } from './partners.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -12,26 +11,28 @@ export const NEWER_MS = 60_000
 const NO_FEED = Number.POSITIVE_INFINITY
 
 /** The lowest generation in the feeds of these members; Infinity if they have none. */
-export function firstWrite({ state: { store } }: StateFacts, names: Iterable<string>): number {
+export function oldestGeneration(
+  { state: { store } }: StateFacts,
+  names: Iterable<string>,
+): number {
   const feeds = [...names].flatMap((name) => [store.find(name), store.feedsOf(name).at(-1)])
   return feeds.reduce((min, feed) => Math.min(min, feed?.generation ?? min), NO_FEED)
 }
 
 /** Whether the age of a member is known. */
 export function hasFeed(parts: StateFacts, name: string): boolean {
-  return firstWrite(parts, [name]) !== NO_FEED
+  return oldestGeneration(parts, [name]) !== NO_FEED
 }
 
 /** The wall time at which the oldest of these members, or this node, is known to have run. */
-export function runningSince(parts: StateFacts, names: Iterable<string> = []): number {
-  const startedAt = Math.floor(wallMs(parts) - (parts.now - parts.state.startedMs))
-  return Math.min(startedAt, firstWrite(parts, names))
+export function runningSince(parts: StateFacts, names: Iterable<string>): number {
+  return Math.min(startedAt(parts), oldestGeneration(parts, names))
 }
 
-/** Opens an empty feed with the start of this node as its generation, unless it has a feed. */
+/** Opens an empty feed, unless this node has a feed. */
 export function showAge(parts: LocalParts): void {
   if (!isSharing(parts) || hasFeed(parts, parts.config.name)) return
-  openOwned(parts, runningSince(parts))
+  openOwned(parts)
   expectTask(parts, 'spread', parts.now)
 }
 

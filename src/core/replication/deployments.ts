@@ -1,16 +1,18 @@
 // Recognizes a deployment that started new members before the old ones were found dead. It has raised the
 // size of the cluster, so majorities and tombstones would wait a day for members that were replaced.
+// A member that stays sees the cluster grow and shrink. If none stays, the new ones compare their ages.
 
 import { majorityOf } from '../majority.ts'
 import { wallMs } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
 import { encodeDeployed } from '../wire/state-messages.ts'
-import { firstWrite, hasFeed, NEWER_MS, runningSince, showAge } from './ages.ts'
+import { hasFeed, NEWER_MS, oldestGeneration, runningSince, showAge } from './ages.ts'
 import { recounted, updateCounted } from './counted-members.ts'
 import { neighbours } from './partners.ts'
 import { reactToEviction } from './reactions.ts'
 import { sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
+import { expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
 /** The longest time from the first new member to the end of a deployment. */
 const DEPLOYMENT_MS = 3_600_000
@@ -19,27 +21,35 @@ const SETTLE_MS = 60_000
 /** A neighbour that has just joined accepts the news only after `SETTLE_MS`. */
 const TELL_MS = 2 * SETTLE_MS
 
-/** Stops counting the failed members if the living ones have replaced them, and tells the neighbours. */
-export function endDeployment(parts: PacketParts): void {
-  if (parts.config.stateEvictAfterMs === 0) return
-  // This node is new in one deployment only. Later failures are those of its own cohort.
-  if (parts.state.deployedMs === Number.NEGATIVE_INFINITY && isNewMajority(parts)) {
-    const { missing, missingCount } = parts.state.counted
-    const isReplacing = areMissingOlder(parts)
-    // The last new members may never have met an old one, and depend on their neighbours.
-    if (isReplacing || missing.length < missingCount) showAge(parts)
-    if (isReplacing && isSettled(parts)) forgetMissing(parts)
-  }
-  const { deployedMs, counted } = parts.state
-  if (parts.now > deployedMs + TELL_MS || !counted.isComplete) return
+/**
+ * Stops counting the failed members if the living ones have replaced them, and tells the neighbours.
+ * Returns whether this must run again even in a cluster without state.
+ */
+export function endDeployment(parts: PacketParts): boolean {
+  const { state, config, now } = parts
+  if (config.stateEvictAfterMs === 0) return false
+  const { living, size, isComplete } = state.counted
+  const isMajority = !isComplete && living.size >= majorityOf(size)
+  const hasSeen = hasSeenReplacement(parts)
+  if (isMajority && (hasSeen || areAllNewer(parts)) && isSettled(parts)) forgetMissing(parts)
+  if (now > state.deployedMs + TELL_MS || !state.counted.isComplete) return hasSeen
   for (const member of neighbours(parts)) sendState(parts, member, encodeDeployed())
+  return true
 }
 
-/** Follows a neighbour that has ended a deployment, unless it has just returned or a member has just failed. */
+/** Whether this node saw the cluster grow, and then as many older members fail. */
+export function hasSeenReplacement({ state, now }: StateFacts): boolean {
+  return state.counted.hasGrownForMissing(now - DEPLOYMENT_MS, NEWER_MS)
+}
+
+/**
+ * Follows a neighbour that has ended a deployment, unless it has just returned or a member has just failed.
+ * A newcomer on the smaller side of a partition may not know of the other side, so a minority never follows.
+ */
 export function receiveDeployed(parts: LocalParts, from: Member): void {
-  const { isComplete, failed } = recounted(parts)
+  const { isComplete, failed, living, size } = recounted(parts)
   const changedMs = Math.max(from.aliveSinceMs, failed[0]?.sinceMs ?? from.aliveSinceMs)
-  if (isComplete || parts.now < changedMs + SETTLE_MS) return
+  if (isComplete || 2 * living.size < size || parts.now < changedMs + SETTLE_MS) return
   if (parts.config.stateEvictAfterMs > 0) forgetMissing(parts)
 }
 
@@ -49,26 +59,40 @@ function forgetMissing(parts: LocalParts): void {
   state.counted.forgetMissing()
   state.deployedMs = now
   updateCounted(parts)
-}
-
-/** Whether some members are missing, and the others are a majority without an old feed. */
-function isNewMajority(parts: StateFacts): boolean {
-  const { living, size, isComplete } = parts.state.counted
-  if (isComplete || living.size < majorityOf(size)) return false
-  return wallMs(parts) - runningSince(parts, living) <= DEPLOYMENT_MS
-}
-
-/** Whether a failed member was older than all living ones, and no missing one is known to be new. */
-function areMissingOlder(parts: StateFacts): boolean {
-  const { living, missing, failed } = parts.state.counted
-  const since = runningSince(parts, living)
-  const isOlder = (name: string) => firstWrite(parts, [name]) + NEWER_MS <= since
-  const mayBeOlder = (name: string) => isOlder(name) || !hasFeed(parts, name)
-  return failed.some(({ name }) => isOlder(name)) && missing.every(mayBeOlder)
+  expectTask(parts, 'forget', now + FORGET_EVERY_MS)
 }
 
 /**
- * Whether each living member has shown its age, and has been in contact since the last failure. A silent
+ * Whether all living members are new, a failed one was older than all of them, and no missing one is known
+ * to be new. Shows the age of this node if the answer may depend on it.
+ */
+function areAllNewer(parts: LocalParts): boolean {
+  const { living, missing, missingCount, failed } = parts.state.counted
+  const since = runningSince(parts, living)
+  if (wallMs(parts) - since > DEPLOYMENT_MS) return false
+  const isOlder = (name: string) => oldestGeneration(parts, [name]) + NEWER_MS <= since
+  const mayBeOlder = (name: string) => isOlder(name) || !hasFeed(parts, name)
+  const isReplacing = failed.some(({ name }) => isOlder(name)) && missing.every(mayBeOlder)
+  // The last new members may never have met an old one, and depend on their neighbours.
+  if (isReplacing || missing.length < missingCount) showAge(parts)
+  return isReplacing && [...living].every((name) => hasFeed(parts, name)) && mayDecide(parts)
+}
+
+/**
+ * After one step of a slow deployment has ended, the next failure may be that of its first new member. Only
+ * the oldest living member has seen enough to tell: more members have failed than have come.
+ */
+function mayDecide(parts: StateFacts): boolean {
+  const { counted, deployedMs } = parts.state
+  if (deployedMs === Number.NEGATIVE_INFINITY) return true
+  const ours = oldestGeneration(parts, [parts.config.name])
+  return (
+    ours <= oldestGeneration(parts, counted.living) && counted.failed.length <= counted.living.size
+  )
+}
+
+/**
+ * Whether a minute has passed since the last failure, and each living member has been in contact. A silent
  * one may be on the other side of a partition, and make a majority there.
  */
 function isSettled(parts: StateFacts): boolean {
@@ -77,6 +101,5 @@ function isSettled(parts: StateFacts): boolean {
   const lastFailureMs = failed[0]?.sinceMs ?? now
   const isHeard = (name: string) =>
     name === config.name || (members.find(name)?.seenMs ?? lastFailureMs) > lastFailureMs
-  if (now < lastFailureMs + SETTLE_MS) return false
-  return [...living].every((name) => isHeard(name) && hasFeed(parts, name))
+  return now >= lastFailureMs + SETTLE_MS && [...living].every(isHeard)
 }

@@ -1,10 +1,10 @@
 // Decides which of two equal halves of a cluster has the majority: the one without the member that has
-// been writing for longest. So a deployment that starts all new members before it kills the old ones
+// been running for longest. So a deployment that starts all new members before it kills the old ones
 // needs no operator, and two sides of a partition still never both win.
 
 import { majorityOf } from '../majority.ts'
 import type { Member } from '../swim/member.ts'
-import { firstWrite, runningSince } from './ages.ts'
+import { oldestGeneration, runningSince } from './ages.ts'
 import { recounted, updateCounted } from './counted-members.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 
@@ -42,5 +42,5 @@ function isNewerHalf(parts: StateFacts, names: readonly string[]): boolean {
   // One member is never a majority of two: its writes would have no copy.
   if (names.length < 2 || 2 * names.length !== size) return false
   const since = runningSince(parts, names)
-  return firstWrite(parts, [...living, ...missing]) < since
+  return oldestGeneration(parts, [...living, ...missing]) < since
 }

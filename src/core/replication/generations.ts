@@ -13,8 +13,8 @@ import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectSync, expectTask } from './tasks.ts'
 
 /** Returns the feed of own keys. Opens it if necessary, with the keys from disk. */
-export function openOwned(parts: LocalParts, atMs = wallMs(parts)): OwnFeed {
-  parts.state.owned ??= begin(parts, OWN_CHANNEL, firstGeneration(parts, atMs), keysToCarry(parts))
+export function openOwned(parts: LocalParts): OwnFeed {
+  parts.state.owned ??= begin(parts, OWN_CHANNEL, firstGeneration(parts), keysToCarry(parts))
   return parts.state.owned
 }
 
@@ -24,9 +24,14 @@ export function openShared(parts: LocalParts): OwnFeed {
   return parts.state.shared
 }
 
-/** The generation of feeds that are opened at this wall time. */
-function firstGeneration(parts: StateFacts, atMs = wallMs(parts)): number {
-  return parts.state.disk?.generation ?? Math.max(1, Math.floor(atMs))
+/** The wall time at which this run started, by the present clock. */
+export function startedAt(parts: StateFacts): number {
+  return Math.floor(wallMs(parts) - (parts.now - parts.state.startedMs))
+}
+
+/** The start of this run, however late it first writes: other members read its age from it. */
+function firstGeneration(parts: StateFacts): number {
+  return parts.state.disk?.generation ?? Math.max(1, startedAt(parts))
 }
 
 /** Begins a feed with these writes. */

@@ -51,12 +51,12 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>
   pull: retryPulls,
   forget(parts) {
     updateCounted(parts)
-    endDeployment(parts)
+    const isDeploying = endDeployment(parts)
     informNewcomers(parts)
     const isDone = forgetSome(parts)
     if (isDone && isSharing(parts)) compactFeeds(parts)
     updateDormant(parts)
-    if (parts.state.store.size === 0) return
+    if (parts.state.store.size === 0 && !isDeploying) return
     expectTask(parts, 'forget', parts.now + (isDone ? FORGET_EVERY_MS : NEXT_SLICE_MS))
   },
   handover: ({ state }) => state.handover?.(),

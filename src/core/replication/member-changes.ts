@@ -2,10 +2,12 @@
 
 import type { Member } from '../swim/member.ts'
 import { mayBeReplaced, NEWER_MS, showAge } from './ages.ts'
+import { hasSeenReplacement } from './deployments.ts'
 import { breakTie } from './equal-halves.ts'
 import { keepMs } from './partners.ts'
 import { updateLeases } from './reactions.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
+import { expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
 /** A newer member that fails within this time was short-lived. */
 const SHORT_LIFE_MS = 600_000
@@ -19,15 +21,18 @@ export function reactToMember(
   updateLeases(parts, member.name)
   if (change === 'join' && mayBeReplaced(parts)) showAge(parts)
   if (change === 'failed') breakTie(parts, member)
+  if (hasSeenReplacement(parts)) expectTask(parts, 'forget', parts.now + FORGET_EVERY_MS)
 }
 
-function count(parts: StateFacts, { name, isGone, status, hearsay }: Member): void {
+function count(parts: StateFacts, member: Member): void {
+  const { name, isGone, status, hearsay, aliveSinceMs } = member
   const { counted, store, startedMs } = parts.state
   const { now } = parts
   const isNewer = now >= startedMs + NEWER_MS
+  const hasLeft = status === 'left'
   const isHere = name === parts.config.name || !isGone
-  if (!isHere) counted.drop(name, { hasLeft: status === 'left', nowMs: now, keepMs: keepMs(parts) })
-  else if (hearsay) counted.join(name, isNewer ? now + SHORT_LIFE_MS : undefined)
+  if (!isHere) counted.drop(name, { hasLeft, aliveSinceMs, nowMs: now, keepMs: keepMs(parts) })
+  else if (hearsay) counted.join(name, now, isNewer ? now + SHORT_LIFE_MS : undefined)
   if (isHere) store.unpackFeedsOf(name)
   parts.state.countedMs = Number.NEGATIVE_INFINITY
 }

@@ -9,6 +9,8 @@ export interface FailedMember {
   readonly sinceMs: number
 }
 
+type Departure = Record<'aliveSinceMs' | 'nowMs' | 'keepMs', number> & { readonly hasLeft: boolean }
+
 const PLACEHOLDERS_MAX = 10_000
 
 export class CountedMembers {
@@ -25,6 +27,10 @@ export class CountedMembers {
   #tieMs = Number.NEGATIVE_INFINITY
   /** Since when fewer members than `size` are alive. */
   #fewerMs = Number.POSITIVE_INFINITY
+  /** For each size: when a newcomer last made the cluster grow beyond it. */
+  readonly #outgrownMs = new Map<number, number>()
+  /** Since when the newest missing member had been alive; Infinity if that is unknown. */
+  #newestMissingMs = Number.NEGATIVE_INFINITY
 
   get living(): ReadonlySet<string> {
     return this.#living
@@ -70,25 +76,30 @@ export class CountedMembers {
     return this.#living.size >= this.#size
   }
 
+  /** Whether the empty places were added after `afterMs`, when each missing member had been alive for `ageMs`. */
+  hasGrownForMissing(afterMs: number, ageMs: number): boolean {
+    const grownMs = this.#outgrownMs.get(this.#living.size) ?? afterMs
+    return !this.isComplete && grownMs > afterMs && grownMs >= this.#newestMissingMs + ageMs
+  }
+
   /** Adds a living member. If it fails before `shortLivedUntilMs`, it was short-lived. */
-  join(name: string, shortLivedUntilMs?: number): void {
+  join(name: string, nowMs: number, shortLivedUntilMs?: number): void {
     if (this.#living.has(name)) return
     if (shortLivedUntilMs !== undefined) this.#shortLivedUntilMs.set(name, shortLivedUntilMs)
+    if (this.isComplete) this.#outgrownMs.set(this.#size, nowMs)
     this.#living.add(name)
     this.#size = Math.max(this.#size, this.#living.size)
     if (this.isComplete) this.#fewerMs = Number.POSITIVE_INFINITY
   }
 
   /** Removes a member that failed or left; `keepMs` as in `sizeAt`. */
-  drop(
-    name: string,
-    { hasLeft, nowMs, keepMs }: Record<'nowMs' | 'keepMs', number> & { readonly hasLeft: boolean },
-  ): void {
+  drop(name: string, { hasLeft, aliveSinceMs, nowMs, keepMs }: Departure): void {
     this.#age(nowMs, keepMs)
     if (!this.#living.delete(name)) return
     const others = this.#otherNames.filter((one) => one !== name).slice(0, this.#size)
     this.#otherNames = hasLeft ? others : [name, ...others]
     if (hasLeft) this.#size--
+    else this.#newestMissingMs = Math.max(this.#newestMissingMs, aliveSinceMs)
     this.#age(nowMs, keepMs)
   }
 
@@ -119,12 +130,13 @@ export class CountedMembers {
     const lasting = Math.max(this.#lastingSize, this.#living.size - this.#shortLivedUntilMs.size)
     this.#size = this.sizeAt(nowMs, keepMs)
     this.#lastingSize = Math.min(this.#size, lasting)
-    if (this.isComplete) this.#tieMs = Number.NEGATIVE_INFINITY
+    if (this.isComplete) this.#tieMs = this.#newestMissingMs = Number.NEGATIVE_INFINITY
     this.#fewerMs = this.isComplete ? Number.POSITIVE_INFINITY : Math.min(this.#fewerMs, nowMs)
   }
 
   /** Raises the size to that of another member: a node that has just started cannot know it. */
   raise(size: number, missing: readonly string[] = []): void {
+    if (size > this.#size) this.#newestMissingMs = Number.POSITIVE_INFINITY
     this.#size = Math.max(this.#size, size)
     this.#lastingSize = Math.max(this.#lastingSize, size)
     const length = Math.min(this.#size - 1, PLACEHOLDERS_MAX)

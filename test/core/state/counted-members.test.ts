@@ -46,7 +46,7 @@ test('the size follows members that come and go between two updates', () => {
   const counted = new CountedMembers()
   look(counted, 'abcde')
   const drop = (name: string, nowMs: number, hasLeft = false) =>
-    counted.drop(name, { hasLeft, nowMs, keepMs: KEEP_MS })
+    counted.drop(name, { hasLeft, aliveSinceMs: 0, nowMs, keepMs: KEEP_MS })
   const sizes = (...times: readonly number[]) => times.map((at) => counted.sizeAt(at, KEEP_MS))
   drop('e', 500)
   drop('d', 600)
@@ -54,9 +54,27 @@ test('the size follows members that come and go between two updates', () => {
   expect(counted.missingCount).toBe(2)
   drop('c', 2000)
   expect(sizes(2000, 1999 + KEEP_MS, 2000 + KEEP_MS)).toEqual([3, 3, 2])
-  counted.join('f')
+  counted.join('f', 9000)
   drop('b', 9000, true)
   expect(sizes(9000)).toEqual([2])
+})
+
+test('a member is replaced even if a newer one failed before, once the place of that one is taken', () => {
+  const counted = new CountedMembers()
+  for (const name of 'ab') counted.join(name, 0)
+  counted.join('x', 900)
+  counted.drop('x', { hasLeft: false, aliveSinceMs: 900, nowMs: 910, keepMs: KEEP_MS })
+  for (const name of 'yc') counted.join(name, 1000)
+  counted.drop('b', { hasLeft: false, aliveSinceMs: 0, nowMs: 2000, keepMs: KEEP_MS })
+  expect(counted.hasGrownForMissing(0, 500)).toBe(true)
+})
+
+test('a missing member that this node never met is not replaced', () => {
+  const counted = new CountedMembers()
+  for (const name of 'abc') counted.join(name, 1000)
+  counted.raise(4, ['d'])
+  counted.drop('c', { hasLeft: true, aliveSinceMs: 1000, nowMs: 2000, keepMs: KEEP_MS })
+  expect(counted.hasGrownForMissing(0, 500)).toBe(false)
 })
 
 test('the smaller side of a partition never lowers the size', () => {

@@ -4,53 +4,9 @@
 import { expect } from 'vitest'
 import { encodeMessage } from '../../../src/core/wire/messages.ts'
 import { encodeDeployed } from '../../../src/core/wire/state-messages.ts'
-import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds, story } from '../story.ts'
 import { acknowledged, add, age, BLUE, GREEN, kill, withMajority } from './cohorts.ts'
-
-/** The number of failed members that each living one still counts. */
-const gone = (cluster: Cluster) => cluster.living().map((id) => cluster.stats(id).gone)
-
-const deployments: Record<string, (cluster: Cluster, writes: boolean) => void> = {
-  'a blue-green deployment'(cluster, writes) {
-    add(cluster, GREEN, { writes })
-    kill(cluster, BLUE)
-  },
-  'a rolling deployment that starts each member before it kills one': startFirst,
-  'a rolling deployment that is faster than failure detection'(cluster, writes) {
-    for (const [at, id] of GREEN.entries()) {
-      cluster.start(id)
-      cluster.join(id, at === 0 ? 'blue3' : 'green1')
-      cluster.run(seconds(2))
-      if (writes) cluster.share(id, 'kv', id, '1')
-      cluster.crash(`blue${at + 1}`, 'silent')
-    }
-    cluster.run(minutes(1))
-  },
-  'a deployment that kills each member half a second before it starts one': killFirst(500),
-  'a deployment that kills each member five seconds before it starts one': killFirst(5000),
-}
-
-function startFirst(cluster: Cluster, writes: boolean): void {
-  for (const [at, id] of GREEN.entries()) {
-    add(cluster, [id], { writes })
-    kill(cluster, [`blue${at + 1}`])
-  }
-}
-
-function killFirst(pauseMs: number) {
-  return (cluster: Cluster, writes: boolean) => {
-    for (const [at, id] of GREEN.entries()) {
-      cluster.crash(`blue${at + 1}`, 'silent')
-      cluster.run(pauseMs)
-      cluster.start(id)
-      cluster.join(id, at === 0 ? 'blue3' : 'green1')
-      cluster.run(pauseMs)
-      if (writes) cluster.share(id, 'kv', id, '1')
-    }
-    cluster.run(minutes(1))
-  }
-}
+import { deployments, gone, startFirst } from './deployment-orders.ts'
 
 for (const [deployment, deploy] of Object.entries(deployments)) {
   story(`tombstones do not wait for the old members after ${deployment}`, ({ start }) => {
@@ -90,6 +46,29 @@ for (const [who, owners] of Object.entries({ 'the others have': [], 'all have': 
     for (const id of cluster.living()) expect(cluster.stats(id).tombstones).toBe(0)
   })
 }
+
+story('an old member that first writes during the deployment is replaced as well', ({ start }) => {
+  const cluster = age(start({ members: BLUE, seed: 616 }))
+  add(cluster, ['green1'])
+  cluster.share('blue3', 'kv', 'y', '1')
+  add(cluster, ['green2', 'green3'])
+  cluster.crash('blue1', 'silent')
+  cluster.run(seconds(20))
+  kill(cluster, ['blue2', 'blue3'])
+  cluster.run(minutes(1))
+  expect(gone(cluster)).toEqual([0, 0, 0])
+})
+
+story('a deployment ends that paused after it had killed the first member', ({ start }) => {
+  const cluster = age(start({ members: BLUE, seed: 617 }))
+  add(cluster, GREEN)
+  kill(cluster, ['blue1'])
+  cluster.run(minutes(1))
+  expect(gone(cluster)).toEqual([0, 0, 0, 0, 0])
+  kill(cluster, ['blue2', 'blue3'])
+  cluster.run(minutes(1))
+  expect(gone(cluster)).toEqual([0, 0, 0])
+})
 
 story('the first member of a slow deployment counts when it fails afterwards', ({ start }) => {
   const cluster = age(start({ members: BLUE, seed: 614 }))
@@ -137,12 +116,12 @@ story('old members count while a new one has been silent since they failed', ({ 
   expect(withMajority(cluster)).not.toContain('green1')
 })
 
-story('failed members count where an old member lives, even one that never wrote', ({ start }) => {
+story('an old member that never wrote is not taken for a new one', ({ start }) => {
   const cluster = age(start({ members: [...BLUE, 'blue4'], seed: 606 }))
   add(cluster, ['green1'])
-  kill(cluster, ['blue2'])
+  kill(cluster, ['blue2', 'blue4'])
   cluster.run(minutes(5))
-  expect(gone(cluster)).toEqual([1, 1, 1, 1])
+  expect(gone(cluster)).toEqual([2, 2, 2])
 })
 
 story('members that started together go on counting a failed one', ({ start }) => {
@@ -187,6 +166,16 @@ story('a member follows the end of a deployment only after a calm minute', ({ st
   add(cluster, ['green1'])
   expect(goneAfterNews('green1')).toBe(1)
   expect(goneAfterNews('blue2')).toBe(0)
+})
+
+story('the smaller side of a partition does not follow the end of a deployment', ({ start }) => {
+  const cluster = age(start({ members: [...BLUE, 'blue4', 'blue5'], seed: 615 }))
+  cluster.partition(['blue1', 'blue2'])
+  cluster.run(minutes(3))
+  const bytes = encodeMessage({ kind: 'user', payload: encodeDeployed() })
+  cluster.network.deliver({ from: cluster.address('blue2'), to: cluster.address('blue1'), bytes })
+  cluster.run(seconds(10))
+  expect(withMajority(cluster)).toEqual(['blue3', 'blue4', 'blue5'])
 })
 
 story('members that joined over an hour ago are no deployment', ({ start }) => {

@@ -52,8 +52,9 @@ story('a forged generation in the future removes no own keys', ({ start }) => {
   tell(cluster, { name: 'b', generation: Math.floor(cluster.wallMs + DAY_MS) + 1 })
   expect([own(), refused(cluster, 'generation')]).toEqual([before, 2])
   // Up to a day ahead b accepts the generation, and answers with a higher one.
-  tell(cluster, { name: 'b', generation: before + 1000 })
-  expect(own()).toBe(before + 1001)
+  const ahead = Math.floor(cluster.wallMs) + 1000
+  tell(cluster, { name: 'b', generation: ahead })
+  expect(own()).toBe(ahead + 1)
   cluster.run(seconds(1))
   expect(cluster.held('a', 'b')).toEqual(['mine=1'])
 })
