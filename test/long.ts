@@ -15,6 +15,7 @@ export const LONG: readonly string[] = [
   'test/stories/one-forged-packet.test.ts',
   'test/stories/three-way-split.test.ts',
   'test/stories/state/converges.test.ts',
+  'test/stories/state/deployments-at-random.test.ts',
   'test/stories/state/deployments-in-part.test.ts',
   'test/stories/state/deployments.test.ts',
   'test/stories/state/disk.test.ts',
