@@ -8,7 +8,15 @@ import { temporaryFolder } from './support/program.ts'
 import { sleep, until } from './support/waiting.ts'
 
 /** The first release that stored data, and the last ones with versions 3 to 7 of hearsay's messages. */
-const RELEASES = ['32a68c5', '19fb99e', '8fa73ea', '78a0089', '6b27902', 'f3976a1'] as const
+const RELEASES = [
+  '32a68c5',
+  '19fb99e',
+  '8fa73ea',
+  '78a0089',
+  '6b27902',
+  'f3976a1',
+  '90397d5',
+] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
 
