@@ -4,9 +4,16 @@
 import { expect } from 'vitest'
 import { encodeMessage } from '../../../src/core/wire/messages.ts'
 import { encodeDeployed } from '../../../src/core/wire/state-messages.ts'
+import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds, story } from '../story.ts'
 import { acknowledged, add, age, BLUE, GREEN, kill, withMajority } from './cohorts.ts'
 import { deployments, gone, startFirst } from './deployment-orders.ts'
+
+/** Delivers the news that a deployment has ended. */
+function sendDeployed(cluster: Cluster, from: string, to: string): void {
+  const bytes = encodeMessage({ kind: 'user', payload: encodeDeployed() })
+  cluster.network.deliver({ from: cluster.address(from), to: cluster.address(to), bytes })
+}
 
 for (const [deployment, deploy] of Object.entries(deployments)) {
   story(`tombstones do not wait for the old members after ${deployment}`, ({ start }) => {
@@ -153,8 +160,7 @@ story('new members that are fewer than half go on counting the old ones', ({ sta
 story('a member follows the end of a deployment only after a calm minute', ({ start }) => {
   const cluster = start({ members: BLUE, seed: 613 })
   const goneAfterNews = (from: string) => {
-    const bytes = encodeMessage({ kind: 'user', payload: encodeDeployed() })
-    cluster.network.deliver({ from: cluster.address(from), to: cluster.address('blue1'), bytes })
+    sendDeployed(cluster, from, 'blue1')
     cluster.run(seconds(1))
     return cluster.stats('blue1').gone
   }
@@ -172,8 +178,7 @@ story('the smaller side of a partition does not follow the end of a deployment',
   const cluster = age(start({ members: [...BLUE, 'blue4', 'blue5'], seed: 615 }))
   cluster.partition(['blue1', 'blue2'])
   cluster.run(minutes(3))
-  const bytes = encodeMessage({ kind: 'user', payload: encodeDeployed() })
-  cluster.network.deliver({ from: cluster.address('blue2'), to: cluster.address('blue1'), bytes })
+  sendDeployed(cluster, 'blue2', 'blue1')
   cluster.run(seconds(10))
   expect(withMajority(cluster)).toEqual(['blue3', 'blue4', 'blue5'])
 })
