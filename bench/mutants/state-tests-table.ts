@@ -290,7 +290,7 @@ const rows: readonly TestedRow[] = [
     defect: 'does not acknowledge the packed feed of a returned member',
     aim: 'stories/state/packed-feeds',
     file: 'replication/member-changes.ts',
-    find: 'if (isHere) store.unpackFeedsOf(name)',
+    find: 'if (isHere) store.unpackNewestOf(name)',
     replace: '',
   },
   {

@@ -43,8 +43,9 @@ export function updateCounted(parts: LocalParts): void {
   }
   const missing = state.counted.missing
   state.counted.update({ living, gone, left, nowMs: now, keepMs: keepMs(parts) })
+  const stillMissing = new Set(state.counted.missing)
   for (const name of missing) {
-    const isOver = !living.has(name) && !state.counted.missing.includes(name)
+    const isOver = !living.has(name) && !stillMissing.has(name)
     if (isOver) reactToEviction(parts, name, left.has(name) ? 'left' : 'failed')
   }
   keepClusterSize(parts)
@@ -57,7 +58,7 @@ export function removeCounted(parts: LocalParts, name: string): boolean {
   const isMissing = counted.removable.includes(name)
   counted.remove(name)
   if (isMissing) reactToEviction(parts, name, 'removed')
-  store.unpackFeedsOf(name)
+  store.unpackNewestOf(name)
   return isMissing || store.feedsOf(name).length > 0
 }
 

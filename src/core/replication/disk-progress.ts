@@ -3,8 +3,8 @@
 // they are restored.
 
 import { ceilingAbove, isCeilingNear, type Kept, type KeptFeed } from '../disk/contents.ts'
-import type { KeptEntry, KeptFeedId, KeptRecord } from '../disk/records.ts'
-import { OWN_CHANNEL } from '../state/feed-id.ts'
+import type { KeptEntry, KeptRecord } from '../disk/records.ts'
+import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { DiskCopies, keptEntry } from './disk-copies.ts'
 
@@ -21,7 +21,8 @@ export class DiskProgress {
   readonly copies: DiskCopies
   #clusterSize: number
   #ceilingMs: number
-  #formerFeeds: readonly KeptFeed[]
+  #formerOwn: readonly KeptFeed[]
+  readonly #formerShared: KeptFeed[]
   readonly #onDiskByChannel = new Map<number, OnDisk>()
 
   constructor({ generation, ceilingMs, company, streams, copies = [] }: Kept) {
@@ -30,7 +31,8 @@ export class DiskProgress {
     this.asked = generation
     this.#ceilingMs = ceilingMs
     this.#clusterSize = company
-    this.#formerFeeds = streams
+    this.#formerOwn = streams.filter(({ channel }) => channel === OWN_CHANNEL)
+    this.#formerShared = streams.filter(({ channel }) => channel === SHARED_CHANNEL)
   }
 
   /** The highest stamp that this node may have used, in Unix milliseconds. */
@@ -43,15 +45,15 @@ export class DiskProgress {
     return this.asked > generation && this.asked > this.generation
   }
 
-  /** Feeds of earlier runs, oldest first, until `release` drops them. */
-  former(channel: number): readonly KeptFeed[] {
-    return this.#formerFeeds.filter((feed) => feed.channel === channel)
+  /** Returns the shared feeds of earlier runs, once. From then on they are copies like all others. */
+  takeFormerShared(): readonly KeptFeed[] {
+    return this.#formerShared.splice(0)
   }
 
   /** This node's own keys from earlier runs, without expired ones. */
   formerKeys(wallMs: number): readonly KeptEntry[] {
     const entryByKey = new Map<string, KeptEntry>()
-    for (const { entries } of this.former(OWN_CHANNEL)) {
+    for (const { entries } of this.#formerOwn) {
       for (const entry of entries) entryByKey.set(entry.key, entry)
     }
     return [...entryByKey.values()].filter(
@@ -59,16 +61,11 @@ export class DiskProgress {
     )
   }
 
-  /** Leaves out a feed of an earlier run that is not restored now; it stays on disk. */
-  forgo(feed: KeptFeed): void {
-    this.#formerFeeds = this.#formerFeeds.filter((one) => one !== feed)
-  }
-
-  /** Drops feeds of earlier runs that are no longer needed. */
-  release(isOver: (feed: KeptFeedId) => boolean): readonly KeptRecord[] {
-    const over = this.isRestored ? this.#formerFeeds.filter(isOver) : []
+  /** Drops the own keys of earlier runs, which the feed of this run has. */
+  release({ generation: present }: Feed): readonly KeptRecord[] {
+    const over = this.isRestored ? this.#formerOwn.filter((one) => one.generation < present) : []
     if (over.length === 0) return []
-    this.#formerFeeds = this.#formerFeeds.filter((feed) => !over.includes(feed))
+    this.#formerOwn = this.#formerOwn.filter((feed) => !over.includes(feed))
     return over.map(({ channel, generation }) => ({ record: 'done', channel, generation }))
   }
 
@@ -118,9 +115,9 @@ export class DiskProgress {
     if (last < base || gcFloor > onDisk.gcFloor) {
       records.push({ record: 'reach', ...id, base, gcFloor })
     }
-    if (before !== undefined && !isSame) {
+    if (before !== undefined && !isSame && channel === OWN_CHANNEL) {
       // Without entries: this process run still has them in memory.
-      this.#formerFeeds = [...this.#formerFeeds, { channel, ...before, entries: [] }]
+      this.#formerOwn = [...this.#formerOwn, { channel, ...before, entries: [] }]
     }
     this.#onDiskByChannel.set(channel, { generation, base, gcFloor })
     return records

@@ -2,10 +2,9 @@
 // records come before all messages of the same step, so other members never hold what the disk lacks.
 
 import type { Kept, KeptCopy } from '../disk/contents.ts'
-import type { KeptFeedId, KeptRecord } from '../disk/records.ts'
+import type { KeptRecord } from '../disk/records.ts'
 import { log, wallMs } from '../parts.ts'
 import { COUNTER_MAX, DAY_MS } from '../state/clock.ts'
-import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { DiskProgress } from './disk-progress.ts'
@@ -33,9 +32,9 @@ export function restoreFeeds(parts: LocalParts): void {
   const keys = disk.formerKeys(wallMs(parts)).length
   // This also writes the own keys of earlier runs again.
   if (keys > 0) openOwned(parts)
-  const feeds = disk.former(SHARED_CHANNEL)
+  const feeds = disk.takeFormerShared()
   const { name } = parts.config
-  for (const feed of feeds) if (!restoreShared(parts, { ...feed, name })) disk.forgo(feed)
+  for (const feed of feeds) restoreShared(parts, { ...feed, name })
   for (const copy of disk.copies.unrestored.values()) restoreShared(parts, copy)
   expectSync(parts)
   // Its first version tells the others that the leases of the former run have ended.
@@ -54,8 +53,8 @@ function logFutureGeneration(parts: LocalParts, generation: number): void {
   log(parts, 'error', 'state-future', text, { days })
 }
 
-/** Restores a feed of shared keys as far as it is on disk. Returns false if it is left out. */
-function restoreShared(parts: LocalParts, kept: KeptCopy): boolean {
+/** Restores a feed of shared keys as far as it is on disk. One that is left out stays there. */
+function restoreShared(parts: LocalParts, kept: KeptCopy): void {
   const { state, config, now } = parts
   const delta = deltaFromDisk(kept)
   const found = latestStamp(parts, delta)
@@ -65,8 +64,9 @@ function restoreShared(parts: LocalParts, kept: KeptCopy): boolean {
   const isEarly = !isOurs && isFutureGeneration(parts, latest?.ms ?? 0)
   const admission = isEarly ? undefined : state.store.admit(delta, now, 'restoring')
   if (admission?.kind !== 'taken') {
-    log(parts, 'warn', 'state-left-out', isEarly ? TOO_EARLY : NO_ROOM, { member: kept.name })
-    return false
+    return log(parts, 'warn', 'state-left-out', isEarly ? TOO_EARLY : NO_ROOM, {
+      member: kept.name,
+    })
   }
   if (latest !== undefined) state.clock.observe(latest)
   if (!isOurs) state.receivedStampMs = Math.max(state.receivedStampMs, latest?.ms ?? 0)
@@ -74,7 +74,6 @@ function restoreShared(parts: LocalParts, kept: KeptCopy): boolean {
   feed.emptyDay = kept.emptyDay
   react(parts, admission.change)
   state.disk?.copies.noteRestored(feed)
-  return true
 }
 
 const NO_ROOM = 'there is no room for all shared values that are on disk'
@@ -110,7 +109,7 @@ export function writeFeeds(parts: LocalParts): void {
   const slots = shared === undefined ? [] : disk.newsOf(shared.feed, parts.wallOffsetMs)
   const clocks = { wallMs: wallMs(parts), clockMs: clock.last.ms }
   if (slots.length > 0) records.push(...disk.newsOfClock(clocks), ...slots)
-  records.push(...disk.release((feed) => isOver(parts, feed)))
+  if (owned !== undefined) records.push(...disk.release(owned.feed))
   // Half of a step could have a deleted value without its tombstone.
   if (hasCopies) records.unshift({ record: 'group', count: records.length })
   writeAhead(parts, records)
@@ -121,12 +120,4 @@ function writeAhead({ effects }: LocalParts, records: readonly KeptRecord[]): vo
   if (records.length === 0) return
   const at = effects.findIndex(({ kind }) => kind !== 'keep')
   effects.splice(at < 0 ? effects.length : at, 0, { kind: 'keep', records })
-}
-
-/** Whether a feed on disk is needed no more: own keys once this run has them, shared ones once they are dropped. */
-function isOver({ state, config }: StateFacts, { channel, generation }: KeptFeedId): boolean {
-  if (channel === OWN_CHANNEL) {
-    return state.owned !== undefined && generation < state.owned.feed.generation
-  }
-  return state.store.find(feedKeyOf({ name: config.name, generation, channel })) === undefined
 }

@@ -33,6 +33,6 @@ function count(parts: StateFacts, member: Member): void {
   const isHere = name === parts.config.name || !isGone
   if (!isHere) counted.drop(name, { hasLeft, aliveSinceMs, nowMs: now, keepMs: keepMs(parts) })
   else if (hearsay) counted.join(name, now, isNewer ? now + SHORT_LIFE_MS : undefined)
-  if (isHere) store.unpackFeedsOf(name)
+  if (isHere) store.unpackNewestOf(name)
   parts.state.countedMs = Number.NEGATIVE_INFINITY
 }

@@ -29,7 +29,7 @@ export type Scope = 'active' | 'all'
 export class FeedIndex {
   readonly #feedByKey = new Map<string, Feed>()
   /** Feeds of shared keys by member, ascending by generation. */
-  readonly #sharedFeedsByName = new Map<string, readonly Feed[]>()
+  readonly #sharedFeedsByName = new Map<string, Feed[]>()
   #byPlace: Feed[] = []
   readonly #packed = new PackedFeeds()
   #dormant: ReadonlySet<Feed> = new Set()
@@ -110,9 +110,10 @@ export class FeedIndex {
     }
   }
 
-  /** Opens the packed feeds of a member, so that `feedsOf` has them. */
-  unpackFeedsOf(name: string): void {
-    for (const range of this.#packed.rangesOf(name)) this.unpack(range)
+  /** Opens the newest packed feed of a member, so that `feedsOf` has it. A name may have thousands. */
+  unpackNewestOf(name: string): void {
+    const newest = this.#packed.newestOf(name)
+    if (newest !== undefined) this.#unpackAt(newest.place)
   }
 
   /** Names the feeds that routine comparisons leave out. */
@@ -137,23 +138,25 @@ export class FeedIndex {
     }
     this.#feedByKey.set(key, feed)
     this.#byPlace.splice(this.#indexOf(feed.place), 0, feed)
-    this.#changed(feed, [...this.feedsOf(name), feed])
+    this.#active = undefined
+    if (channel === SHARED_CHANNEL) this.#spliceByName(feed, 0, feed)
     return feed
   }
 
   protected remove(feed: Feed): void {
     this.#feedByKey.delete(feed.key)
     this.#byPlace.splice(this.#indexOf(feed.place), 1)
-    const others = this.feedsOf(feed.name).filter((other) => other !== feed)
-    this.#changed(feed, others)
+    this.#active = undefined
+    if (feed.channel === SHARED_CHANNEL) this.#spliceByName(feed, 1)
   }
 
-  #changed({ name, channel }: Feed, feedsOfName: Feed[]): void {
-    this.#active = undefined
-    if (channel !== SHARED_CHANNEL) return
-    feedsOfName.sort((one, other) => one.generation - other.generation)
-    if (feedsOfName.length === 0) this.#sharedFeedsByName.delete(name)
-    else this.#sharedFeedsByName.set(name, feedsOfName)
+  /** Removes or adds at the position of a feed among those of its writer. */
+  #spliceByName({ name, generation }: Feed, removed: number, ...added: Feed[]): void {
+    const feeds = this.#sharedFeedsByName.get(name) ?? []
+    const at = firstNotBefore(feeds, (feed) => feed.generation < generation)
+    feeds.splice(at, removed, ...added)
+    if (feeds.length === 0) this.#sharedFeedsByName.delete(name)
+    else this.#sharedFeedsByName.set(name, feeds)
   }
 
   /** Opens the feed at a place with its neighbours: one by one, many lookups would be slow. */

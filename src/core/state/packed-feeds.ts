@@ -96,10 +96,13 @@ export class PackedFeeds {
     return bounds.reduce((sum, [from, to]) => sum + to - from, 0)
   }
 
-  /** The ranges that have feeds of a member. */
-  rangesOf(name: string): readonly PlaceRange[] {
-    const hasName = ({ names }: Bucket) => `\0${names}`.includes(`\0${name}\0`)
-    return this.#buckets.filter(hasName).map(({ range }) => range)
+  /** The feed of a member with the highest generation. */
+  newestOf(name: string): FeedSummary | undefined {
+    return this.#buckets
+      .filter(({ names }) => `\0${names}`.includes(`\0${name}\0`))
+      .flatMap(({ words, names }) => read(words, [0, words.length / WORDS], names.split('\0')))
+      .filter((feed) => feed.name === name)
+      .sort((one, other) => other.generation - one.generation)[0]
   }
 
   #bucketsOf({ depth, prefix }: PlaceRange): readonly Bucket[] {

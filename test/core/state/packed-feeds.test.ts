@@ -36,8 +36,8 @@ function read(store: Store, way: number, at: number, depth: number): unknown {
   if (way === 5) {
     return recordsIn(store, range, 0, 0).toSorted((one, two) => comparePlaces(one.place, two.place))
   }
-  store.unpackFeedsOf(idOf(at).name)
-  return store.feedsOf(idOf(at).name).map(({ generation }) => generation)
+  store.unpackNewestOf(idOf(at).name)
+  return store.feedsOf(idOf(at).name).at(-1)?.generation
 }
 
 test('a store reads the same, however its feeds are packed and opened', () => {
@@ -60,6 +60,19 @@ test('comparisons and lookups of other feeds leave feeds packed', () => {
   store.find('a')
   store.find('unknown')
   expect([store.feeds.length, store.packed.size, store.packed.oldestDay]).toEqual([2, 300, 20_000])
+})
+
+test('a name with thousands of ended runs opens only a few of them when it joins again', () => {
+  const store = storeOf()
+  for (let generation = 1; generation <= 3000; generation++) {
+    store.open({ name: 'cron', generation, channel: 1 }, 0).emptyDay = 1
+  }
+  pack(store)
+  store.unpackNewestOf('cron')
+  const generations = store.feedsOf('cron').map(({ generation }) => generation)
+  expect(generations).toEqual(generations.toSorted((one, other) => one - other))
+  expect(generations.at(-1)).toBe(3000)
+  expect(generations.length).toBeLessThan(30)
 })
 
 test('a packed feed still refuses its deleted writes', () => {
