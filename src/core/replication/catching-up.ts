@@ -3,15 +3,15 @@
 
 import type { Command, CommandId } from '../io.ts'
 import { done } from '../parts.ts'
+import { Asked } from '../state/catch-ups.ts'
 import { ALL_SIXTEENTHS } from '../state/place.ts'
-import type { Asked, SyncWait } from '../state/waits.ts'
+import type { Member } from '../swim/member.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
-import { hasWaitedForMore, isMajority } from './equal-halves.ts'
-import { findPartner, partnerNames } from './partners.ts'
+import { findPartner, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
-import { membersNeeded, SPARE } from './quorum.ts'
-import type { LocalParts, PullParts, StateFacts } from './state-parts.ts'
+import { endDueWaits, membersNeeded, SPARE, settleQuorums, waitForQuorum } from './quorum.ts'
+import type { LocalParts, PullParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
@@ -22,79 +22,73 @@ const AGAIN_MS = 20
 /** Time until the next comparison without an answer. */
 const UNANSWERED_MS = 250
 
+type Sync = Extract<Command, { kind: 'state-sync' }>
+
 /** Catches up with members; outcome `synced`. */
-export function catchUp(
-  parts: PullParts,
-  { peers, timeoutMs }: Extract<Command, { kind: 'state-sync' }>,
-  id: CommandId,
-): void {
-  // A majority includes this node; a number of peers does not.
-  const needed = peers === 'majority' ? membersNeeded(parts, peers) - 1 : peers
-  const spare = partnerNames(parts)
-  parts.random.shuffle(spare)
-  const times = { sinceMs: parts.now, spareMs: parts.now, untilMs: parts.now + timeoutMs }
-  const members = { asked: new Map(), synced: [], spare }
-  parts.state.waits.syncs.add({
-    id,
-    needed,
-    isMajority: peers === 'majority',
-    ...times,
-    ...members,
-  })
-  catchUpTick(parts)
+export function catchUp(parts: PullParts, { peers, timeoutMs }: Sync, id: CommandId): void {
+  const { catchUps: progress, syncWaits } = parts.state
+  if (syncWaits.groups.size === 0) progress.askedByName.clear()
+  const isMajority = peers === 'majority'
+  // A quorum includes this node; a number of peers does not.
+  const needed = isMajority ? membersNeeded(parts, peers) : peers + 1
+  const finished = (members: number, quorum = needed) =>
+    done(parts, id, { kind: 'synced', synced: members - 1, needed: quorum - 1 })
+  const [sinceMs, untilMs] = [parts.now, parts.now + timeoutMs]
+  const wait = { version: ++progress.calls, sinceMs, untilMs, finished }
+  if (waitForQuorum(parts, syncWaits, { progress, needed, isMajority }, wait))
+    askDue(parts, untilMs)
 }
 
-/** Asks the members that are due, and ends the waits whose timeout has passed. */
+/** Ends the waits that are due, and goes on with the others. */
 export function catchUpTick(parts: PullParts): void {
-  const { syncs } = parts.state.waits
-  let nextMs = Number.POSITIVE_INFINITY
-  for (const wait of syncs) {
-    if (settle(parts, wait)) continue
-    if (parts.now >= wait.spareMs) askSpare(parts, wait)
-    for (const [name, asked] of wait.asked) {
-      if (asked.againMs <= parts.now) ask(parts, wait, name, asked)
-      nextMs = Math.min(nextMs, asked.againMs)
-    }
-    nextMs = Math.min(nextMs, wait.untilMs)
-  }
-  if (syncs.size > 0) expectTask(parts, 'catch-up', nextMs)
+  const untilMs = endDueWaits(parts, parts.state.syncWaits)
+  if (parts.state.syncWaits.groups.size > 0) askDue(parts, untilMs)
+}
+
+/** Asks the members that are due, unless the budget is used up. The next tick is at `untilMs` or earlier. */
+function askDue(parts: PullParts, untilMs: number): void {
+  const { state, now } = parts
+  const { catchUps, syncRounds } = state
+  addMembers(parts)
+  const behind = [...catchUps.askedByName].filter(([, { caughtUp }]) => caughtUp < catchUps.calls)
+  const due = syncRounds.nextAt(now) > now ? [] : behind.filter(([, one]) => one.againMs <= now)
+  if (due.length > 0) syncRounds.charge(now, 1)
+  for (const [name, asked] of due) ask(parts, name, asked)
+  const againMs = behind.reduce((min, [, one]) => Math.min(min, one.againMs), now + UNANSWERED_MS)
+  expectTask(parts, 'catch-up', Math.min(untilMs, Math.max(againMs, syncRounds.nextAt(now))))
 }
 
 /** Adds members until enough of those that are asked may answer. Some may be dead, and not yet found. */
-function askSpare({ now }: StateFacts, wait: SyncWait): void {
-  const answering = [...wait.asked.values()].filter(({ hasAnswered }) => hasAnswered)
-  const lacking = wait.needed - wait.synced.length - answering.length
-  for (const name of wait.spare.splice(0, Math.ceil(lacking * SPARE))) {
-    wait.asked.set(name, { tries: 0, salt: 0, againMs: now, hasAnswered: false })
+function addMembers(parts: LocalParts): void {
+  const { askedByName } = parts.state.catchUps
+  let lacking = Math.max(...[...parts.state.syncWaits.groups].map(({ needed }) => needed - 1))
+  for (const [name, { unansweredMs }] of askedByName) {
+    if (findPartner(parts, name) === undefined) askedByName.delete(name)
+    else if (parts.now < unansweredMs + UNANSWERED_MS) lacking--
   }
-  wait.spareMs = now + UNANSWERED_MS
-}
-
-function settle(parts: LocalParts, wait: SyncWait): boolean {
-  const { config, state, now } = parts
-  const synced = wait.synced.length
-  const mayBeHalf = wait.isMajority && synced < wait.needed && hasWaitedForMore(parts, wait)
-  const needed =
-    mayBeHalf && isMajority(parts, [config.name, ...wait.synced]) ? synced : wait.needed
-  if (synced < needed && now < wait.untilMs) return false
-  if (state.waits.syncs.delete(wait)) done(parts, wait.id, { kind: 'synced', synced, needed })
-  return true
+  const isPartner = partnerTest(parts)
+  const isSpare = (member: Member) => isPartner(member) && !askedByName.has(member.name)
+  const added = lacking > 0 ? parts.members.pick(Math.ceil(lacking * SPARE), isSpare) : []
+  for (const { name } of added) askedByName.set(name, new Asked())
 }
 
 /** Compares with a member, or fetches everything. A pull that cannot start now is tried again. */
-function ask(parts: PullParts, wait: SyncWait, name: string, asked: Asked): void {
+function ask(parts: PullParts, name: string, asked: Asked): void {
   const member = findPartner(parts, name)
-  asked.againMs = parts.now + UNANSWERED_MS
   if (member === undefined) return
-  if (asked.tries < COMPARISONS) {
-    asked.tries++
-    asked.salt = compareWith(parts, member, 'all')
+  const call = parts.state.catchUps.calls
+  asked.againMs = parts.now + UNANSWERED_MS
+  // Streams may be blocked, so later calls do not rely on the pull of an earlier one.
+  if (asked.tries > COMPARISONS && asked.comparison.call < call) asked.tries = 0
+  if (asked.tries++ < COMPARISONS) {
+    asked.comparison = { salt: compareWith(parts, member, 'all'), call }
+    asked.unansweredMs = Math.min(asked.unansweredMs, parts.now)
     return
   }
   const finished = () => {
     const { store, earlyFeeds, isBehind } = parts.state
-    if (isBehind) return exchangeWhole(parts, member, () => caughtUp(parts, wait, name))
-    if (earlyFeeds.size === 0 && !store.isShort(parts.now)) return caughtUp(parts, wait, name)
+    if (isBehind) return exchangeWhole(parts, member, () => caughtUp(parts, asked, call))
+    if (earlyFeeds.size === 0 && !store.isShort(parts.now)) return caughtUp(parts, asked, call)
     // Some of it may have been refused here, for lack of room or because of its stamps. So the next
     // comparison decides.
     asked.tries = 0
@@ -102,9 +96,19 @@ function ask(parts: PullParts, wait: SyncWait, name: string, asked: Asked): void
   startPull(parts, member, { mask: ALL_SIXTEENTHS, unknownOwners: true, finished })
 }
 
-function caughtUp(parts: LocalParts, wait: SyncWait, name: string): void {
-  if (wait.asked.delete(name)) wait.synced.push(name)
-  settle(parts, wait)
+/** Finishes the calls up to `call` if this was the last member that they needed. */
+function caughtUp(parts: LocalParts, asked: Asked, call: number): void {
+  asked.caughtUp = Math.max(asked.caughtUp, call)
+  asked.tries = 0
+  settleQuorums(parts, parts.state.syncWaits)
+  askAgain(parts, asked, parts.now)
+}
+
+function askAgain(parts: LocalParts, asked: Asked, atMs: number): void {
+  const { catchUps, syncRounds } = parts.state
+  asked.againMs = atMs
+  if (asked.caughtUp === catchUps.calls) return
+  expectTask(parts, 'catch-up', Math.max(atMs, syncRounds.nextAt(parts.now)))
 }
 
 /**
@@ -113,16 +117,10 @@ function caughtUp(parts: LocalParts, wait: SyncWait, name: string): void {
  */
 export function noteAnswer(parts: LocalParts, sync: StateSync, name: string): void {
   const { hops, salt, equalMask } = sync
-  if (hops !== 1) return
+  const asked = parts.state.catchUps.askedByName.get(name)
+  if (hops !== 1 || asked?.comparison.salt !== salt || asked.tries === 0) return
+  asked.unansweredMs = Number.POSITIVE_INFINITY
   const isEqual = equalMask === ALL_SIXTEENTHS
-  for (const wait of parts.state.waits.syncs) {
-    const asked = wait.asked.get(name)
-    if (asked === undefined || asked.salt !== salt || asked.tries === 0) continue
-    asked.hasAnswered = true
-    if (isEqual) caughtUp(parts, wait, name)
-    else {
-      asked.againMs = parts.now + AGAIN_MS
-      expectTask(parts, 'catch-up', asked.againMs)
-    }
-  }
+  if (isEqual) caughtUp(parts, asked, asked.comparison.call)
+  else askAgain(parts, asked, parts.now + AGAIN_MS)
 }

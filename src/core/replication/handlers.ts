@@ -81,7 +81,7 @@ export function receiveState(parts: PullParts, payload: Uint8Array, member?: Mem
   if (message.kind !== 'sync') return drop(parts, 'type')
   checkClock(parts)
   receiveSync(parts, message, member)
-  settleQuorums(parts)
+  settleQuorums(parts, parts.state.waits)
   noteAnswer(parts, message, member.name)
 }
 

@@ -1,12 +1,12 @@
 // Completes writes once enough members hold them. Members acknowledge our feeds in every comparison.
 // Those that have not acknowledged a write in time are asked: first for an acknowledgement alone, then by
-// a full comparison.
+// a full comparison. Calls of `sync` (catching-up.ts) end by the same rules.
 
-import type { CommandId, Outcome, Quorum } from '../io.ts'
+import type { CommandId, Millis, Outcome, Quorum } from '../io.ts'
 import { majorityOf } from '../majority.ts'
 import { done } from '../parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
-import type { QuorumGroup, QuorumWait } from '../state/waits.ts'
+import type { Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts'
 import type { Member } from '../swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { recounted } from './counted-members.ts'
@@ -40,10 +40,25 @@ export function finishWrite(
   if (owned === undefined) return finished(needed)
   const [sinceMs, untilMs] = [parts.now, parts.now + acks.timeoutMs]
   const wait = { version: owned.feed.replica.base, sinceMs, untilMs, finished }
-  const held = heldVersions(parts, owned)
-  if ((held[needed - 1] ?? 0) >= wait.version) return finish(wait, held)
-  parts.state.waits.add({ own: owned, needed, isMajority: acks.needed === 'majority' }, wait)
-  expectTask(parts, 'quorum', Math.min(parts.now + FIRST_ASK_MS, wait.untilMs))
+  const { waits, asksByName } = parts.state
+  if (waits.groups.size === 0) asksByName.clear()
+  const group = { progress: owned, needed, isMajority: acks.needed === 'majority' }
+  if (!waitForQuorum(parts, waits, group, wait)) return
+  expectTask(parts, 'quorum', Math.min(parts.now + FIRST_ASK_MS, untilMs))
+}
+
+/** Adds a wait, or finishes it at once. Returns whether it was added. */
+export function waitForQuorum(
+  parts: StateFacts,
+  waits: Waits,
+  group: Omit<QuorumGroup, 'waits'>,
+  wait: QuorumWait,
+): boolean {
+  const held = heldVersions(parts, group.progress)
+  const isMet = (held[group.needed - 1] ?? 0) >= wait.version
+  if (isMet) finish(wait, held)
+  else waits.add(group, wait)
+  return !isMet
 }
 
 /** Completes the command of a write that was not possible. */
@@ -64,46 +79,49 @@ export function membersNeeded(parts: LocalParts, needed: Quorum['needed']): numb
 // ---- completing -----------------------------------------------------------------------------
 
 /** Completes the waits that have enough acknowledgements. */
-export function settleQuorums(parts: StateFacts): void {
-  const { waits } = parts.state
+export function settleQuorums(parts: StateFacts, waits: Waits): void {
   for (const group of waits.groups) {
-    const held = heldVersions(parts, group.own)
+    const held = heldVersions(parts, group.progress)
     // The highest version comes first, so this one is held by `needed` members.
     for (const wait of waits.takeHeld(group, held[group.needed - 1] ?? 0)) finish(wait, held)
   }
 }
 
 /** Completes the long waits for a majority that the newer half holds, or a majority of a smaller cluster. */
-function settleHalf(parts: LocalParts, group: QuorumGroup): void {
-  const { own } = group
+function settleHalf(parts: LocalParts, waits: Waits, group: QuorumGroup): void {
   const due = group.waits.findLast((wait) => hasWaitedForMore(parts, wait))
   if (due === undefined) return
-  const others = partnerNames(parts).sort((one, other) => own.heldBy(other) - own.heldBy(one))
-  const half = others.slice(0, group.needed - 2)
+  const heldBy = (name: string) => group.progress.heldBy(name)
+  const others = partnerNames(parts).sort((one, other) => heldBy(other) - heldBy(one))
+  const half = others.slice(0, Math.min(group.needed - 1, membersNeeded(parts, 'majority')) - 1)
   if (!isMajority(parts, [parts.config.name, ...half])) return
-  const version = Math.min(due.version, ...half.map((name) => own.heldBy(name)))
+  const version = Math.min(due.version, ...half.map(heldBy))
   const acked = half.length + 1
-  for (const wait of parts.state.waits.takeHeld(group, version)) wait.finished(acked, acked)
+  for (const wait of waits.takeHeld(group, version)) wait.finished(acked, acked)
 }
 
-/** Ends the waits whose timeout has passed. */
-function endLate(parts: StateFacts): void {
-  const { waits } = parts.state
+/** Ends the waits for which fewer members are enough now, or whose time is over. Returns the next timeout. */
+export function endDueWaits(parts: LocalParts, waits: Waits): Millis {
+  let untilMs = Number.POSITIVE_INFINITY
+  settleQuorums(parts, waits)
   for (const group of waits.groups) {
+    if (group.isMajority) settleHalf(parts, waits, group)
     const late = waits.takeLate(group, parts.now)
-    const held = late.length === 0 ? [] : heldVersions(parts, group.own)
+    const held = late.length === 0 ? [] : heldVersions(parts, group.progress)
     for (const wait of late) finish(wait, held)
+    for (const wait of group.waits) untilMs = Math.min(untilMs, wait.untilMs)
   }
+  return untilMs
 }
 
 /**
- * The version of a feed that each member holds, this node included, the highest first. Only living members count:
+ * The version that each member has reached, this node included, the highest first. Only living members count:
  * another one may have taken the place of a failed one, and two majorities that both counted that place
  * need not have a member in common.
  */
-function heldVersions(parts: StateFacts, own: OwnFeed): readonly number[] {
-  const held = partnerNames(parts).map((name) => own.heldBy(name))
-  return [own.feed.replica.base, ...held].sort((one, other) => other - one)
+function heldVersions(parts: StateFacts, progress: Progress): readonly number[] {
+  const held = partnerNames(parts).map((name) => progress.heldBy(name))
+  return [Number.POSITIVE_INFINITY, ...held.sort((one, other) => other - one)]
 }
 
 // ---- asking ---------------------------------------------------------------------------------
@@ -111,16 +129,9 @@ function heldVersions(parts: StateFacts, own: OwnFeed): readonly number[] {
 /** Asks members that have not acknowledged the writes. */
 export function quorumTick(parts: PacketParts): void {
   const { waits } = parts.state
-  settleQuorums(parts)
-  for (const group of waits.groups) if (group.isMajority) settleHalf(parts, group)
-  endLate(parts)
+  const untilMs = endDueWaits(parts, waits)
   if (waits.groups.size === 0) return
-  let untilMs = Number.POSITIVE_INFINITY
-  const lacking = new Set<Member>()
-  for (const group of waits.groups) {
-    for (const wait of group.waits) untilMs = Math.min(untilMs, wait.untilMs)
-    for (const member of toAsk(parts, group)) lacking.add(member)
-  }
+  const lacking = new Set([...waits.groups].flatMap((group) => toAsk(parts, group)))
   let tries = Number.POSITIVE_INFINITY
   for (const member of lacking) tries = Math.min(tries, ask(parts, member))
   const every = tries <= TRIES_FAST ? ASK_EVERY_MS : ASK_SLOWLY_MS
@@ -128,24 +139,24 @@ export function quorumTick(parts: PacketParts): void {
 }
 
 /** The missing number of members, and a few more. */
-function toAsk(parts: LocalParts, { own, needed, waits }: QuorumGroup): readonly Member[] {
+function toAsk(parts: LocalParts, { progress, needed, waits }: QuorumGroup): readonly Member[] {
   // A member that holds the newest write holds all of them.
   const version = waits.at(-1)?.version ?? 0
   const isPartner = partnerTest(parts)
-  const lacks = (name: string) => own.heldBy(name) < version
+  const lacks = (name: string) => progress.heldBy(name) < version
   const silent = [...parts.members.rows].filter((row) => isPartner(row) && lacks(row.name))
   parts.random.shuffle(silent)
-  const acked = heldVersions(parts, own).filter((held) => held >= version).length
+  const acked = heldVersions(parts, progress).filter((held) => held >= version).length
   return silent.slice(0, Math.ceil((needed - acked) * SPARE) + 1)
 }
 
 /** Asks a member. Returns the number of questions since its last progress. */
 function ask(parts: PacketParts, member: Member): number {
-  const { owned, shared, waits } = parts.state
+  const { owned, shared, asksByName } = parts.state
   const held = (owned?.heldBy(member.name) ?? 0) + (shared?.heldBy(member.name) ?? 0)
-  const before = waits.asksByName.get(member.name)
+  const before = asksByName.get(member.name)
   const tries = before?.held === held ? before.tries + 1 : 1
-  waits.asksByName.set(member.name, { held, tries })
+  asksByName.set(member.name, { held, tries })
   if (tries <= QUESTIONS) askForAcknowledgement(parts, member)
   else compareWith(parts, member)
   return tries

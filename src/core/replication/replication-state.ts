@@ -6,6 +6,7 @@ import { Budget } from '../counters.ts'
 import type { Millis } from '../io.ts'
 import type { Agreement } from '../state/agreement.ts'
 import { AnsweredPulls } from '../state/answered-pulls.ts'
+import { CatchUps } from '../state/catch-ups.ts'
 import { HybridClock } from '../state/clock.ts'
 import { CountedMembers } from '../state/counted-members.ts'
 import { type FeedId, OWN_CHANNEL } from '../state/feed-id.ts'
@@ -87,6 +88,8 @@ export class ReplicationState {
   /** How often a new generation may begin: two nodes with one name must not race. */
   readonly renewals = new Budget(3, 0.1)
   readonly waits = new Waits()
+  /** By member: how much it had acknowledged at the last question, and the tries since. */
+  readonly asksByName = new Map<string, { readonly held: number; readonly tries: number }>()
   /** While leaving: the next check whether other members hold our feeds. */
   handover: (() => void) | undefined
 
@@ -150,6 +153,10 @@ export class ReplicationState {
   readonly wokenMs = new WeakMap<Feed, Millis>()
   /** Comparisons that are answered a second. */
   readonly answers = new Budget(100, 50)
+  /** The calls of `sync`. They begin fewer comparisons than a member answers. */
+  readonly syncWaits = new Waits()
+  readonly catchUps = new CatchUps()
+  readonly syncRounds = new Budget(80, 40)
   /** How often everything may be fetched because checksums differ. */
   readonly repairs = new Budget(3, 1 / 60)
   readonly pulls = new Pulls()

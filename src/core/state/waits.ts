@@ -1,9 +1,12 @@
-// The commands that wait for a quorum: writes until enough members hold them, and `sync` until this
-// node holds what enough members held. replication/quorum.ts and catching-up.ts finish them.
+// Commands that wait for a quorum. Writes wait until enough members hold them, and calls of `sync`
+// until this node has caught up with enough members. replication/quorum.ts finishes both.
 
-import type { OwnFeed } from './own-feed.ts'
+/** How far each member has come with numbered things: the writes of a feed, or calls of `sync`. */
+export interface Progress {
+  heldBy(name: string): number
+}
 
-/** Waits until enough members hold a feed of this node up to `version`. */
+/** Waits until enough members have reached `version`. */
 export interface QuorumWait {
   readonly version: number
   /** Machine time. */
@@ -13,54 +16,23 @@ export interface QuorumWait {
   readonly finished: (acked: number, needed?: number) => void
 }
 
-/** The waits for the same number of members on one feed, ascending by version. */
+/** The waits for the same progress of the same number of members, ascending by version. */
 export interface QuorumGroup {
-  readonly own: OwnFeed
+  readonly progress: Progress
   /** Members, including this node. */
   readonly needed: number
   readonly isMajority: boolean
   waits: QuorumWait[]
 }
 
-/** Waits until this node holds everything that enough other members held when the wait began. */
-export interface SyncWait {
-  readonly id: number
-  readonly needed: number
-  readonly isMajority: boolean
-  readonly sinceMs: number
-  readonly untilMs: number
-  /** The members with which this node has not caught up yet, by name. */
-  readonly asked: Map<string, Asked>
-  /** The members with which this node has caught up. */
-  readonly synced: string[]
-  /** The members that are asked if others stay silent, and when that is checked next. */
-  readonly spare: string[]
-  spareMs: number
-}
-
-/** The progress with one member. */
-export interface Asked {
-  /** Comparisons begun with it. */
-  tries: number
-  /** The salt of the last comparison, by which this node recognizes the answer. */
-  salt: number
-  /** When to try again. */
-  againMs: number
-  hasAnswered: boolean
-}
-
 export class Waits {
   readonly groups = new Set<QuorumGroup>()
-  readonly syncs = new Set<SyncWait>()
-  /** By member: how much it had acknowledged at the last question, and the tries since. */
-  readonly asksByName = new Map<string, { readonly held: number; readonly tries: number }>()
 
-  add({ own, needed, isMajority }: Omit<QuorumGroup, 'waits'>, wait: QuorumWait): void {
-    if (this.groups.size === 0) this.asksByName.clear()
+  add({ progress, needed, isMajority }: Omit<QuorumGroup, 'waits'>, wait: QuorumWait): void {
     const group = [...this.groups].find(
-      (one) => one.own === own && one.needed === needed && one.isMajority === isMajority,
+      (one) => one.progress === progress && one.needed === needed && one.isMajority === isMajority,
     )
-    if (group === undefined) this.groups.add({ own, needed, isMajority, waits: [wait] })
+    if (group === undefined) this.groups.add({ progress, needed, isMajority, waits: [wait] })
     else group.waits.push(wait)
   }
 
