@@ -67,7 +67,7 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'state/own-feed.ts',
-        find: 'const above = Math.max(replica.newestAt(this.#sentVersion), gcFloor)',
+        find: 'const above = Math.max(replica.newestAt(this.#sentVersion), gcVersion)',
         replace: 'const above = 0',
       },
     ],
@@ -290,7 +290,7 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/deltas.ts',
-        find: 'if (delta.gcFloor <= base) return { ...delta, whole: false }',
+        find: 'if (delta.gcVersion <= base) return { ...delta, whole: false }',
         replace: 'if (base >= 0) return { ...delta, whole: false }',
       },
     ],

@@ -74,7 +74,7 @@ function holds(parts: StateFacts, feed: Feed, record: FeedRecord | undefined): b
   if (record === undefined || record.base < base) return false
   if (isPresent(parts, feed)) return true
   // Only others can have the last writes of a member that is gone.
-  return record.base === feed.replica.base && record.fringe === feed.replica.gapChecksum
+  return record.base === feed.replica.base && record.gapChecksum === feed.replica.gapChecksum
 }
 
 /** How far the members have come to agree; undefined while there is nothing to forget. */

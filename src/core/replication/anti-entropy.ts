@@ -69,7 +69,7 @@ export function receiveSync(parts: PullParts, sync: StateSync, member: Member): 
   if (hops === 1) noteFirstAnswer(parts, sync, member)
   let hasNews = false
   for (const item of sync.items) {
-    if (item.kind === 'segment') hasNews = applyDelta(parts, item.segment) || hasNews
+    if (item.kind === 'delta') hasNews = applyDelta(parts, item.delta) || hasNews
   }
   if (parts.state.isBehind) exchangeWhole(parts, member)
   if (sync.items.length > 0 || pullMask !== 0) answer(parts, sync, member, hasNews)

@@ -89,13 +89,13 @@ function withDeletions({ state }: StateFacts, delta: Delta): Delta {
 function withTrustedRange({ state }: StateFacts, delta: Delta): Delta {
   if (delta.channel !== SHARED_CHANNEL || !delta.whole) return delta
   const base = state.store.find(feedKeyOf(delta))?.replica.base ?? 0
-  if (delta.gcFloor <= base) return { ...delta, whole: false }
+  if (delta.gcVersion <= base) return { ...delta, whole: false }
   state.isBehind = true
   return { ...delta, ...NO_RANGE }
 }
 
 /** A delta with this claims no complete versions. */
-export const NO_RANGE = { whole: false, gcFloor: 0, above: 0, upTo: 0, islands: [] }
+export const NO_RANGE = { whole: false, gcVersion: 0, above: 0, upTo: 0, aboveGaps: [] }
 
 /** Checks the feed of a delta and its entries. Undefined if it is refused. */
 export function checkDelta(

@@ -152,7 +152,7 @@ export class Differences {
 
   #compareRecord(feed: Feed, record: FeedRecord): void {
     const { state, now } = this.#parts
-    const { generation, base, gcFloor, isFull } = record
+    const { generation, base, gcVersion, isFull } = record
     // A newcomer refuses the own keys of members that it never met. That must not stall its agreement.
     const isRefused = isFull && generation === 0 && feed.channel === OWN_CHANNEL
     if (isRefused && this.#compared.scope === 'active') return
@@ -160,7 +160,7 @@ export class Differences {
     if (weLack || theyLack) this.#differMask |= sixteenthBit(feed.place)
     if (weLack && feed === state.shared?.feed && generation === feed.generation) {
       // Others have forgotten writes that this node has replaced itself.
-      state.store.update(feed, (replica) => replica.catchUp({ upTo: 0, gcFloor, islands: [] }))
+      state.store.update(feed, (replica) => replica.catchUp({ upTo: 0, gcVersion, aboveGaps: [] }))
     }
     if (weLack && feed === state.ownFeed(feed.channel)?.feed) {
       return replaceFormerFeed(this.#parts, { channel: feed.channel, generation }, base)

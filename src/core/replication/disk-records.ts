@@ -80,9 +80,9 @@ const NO_ROOM = 'there is no room for all shared values that are on disk'
 const TOO_EARLY =
   'shared values on disk are over a day in the future, and are left out: check the clock, and restart'
 
-function deltaFromDisk({ base, entries, ...feed }: KeptCopy): Delta {
+function deltaFromDisk({ base, gcFloor: gcVersion, entries, ...feed }: KeptCopy): Delta {
   const slots = entries.map(({ endsMs: _, ...entry }) => ({ ...entry, ttlMs: undefined }))
-  return { ...feed, above: 0, upTo: base, whole: true, islands: [], entries: slots }
+  return { ...feed, above: 0, upTo: base, gcVersion, whole: true, aboveGaps: [], entries: slots }
 }
 
 /** Records the size of the cluster. */

@@ -39,10 +39,10 @@ export function answerPull(
   if (member === undefined || !isSharing(parts)) return 'stranger'
   if (!state.answeredPulls.hasRoomFor(member.name)) return 'state_pulls_busy'
   if (state.pullBytes.nextAt(now) > now) return 'state_pulls'
-  const { segments, ...flags } = chunkFor(parts, pull)
-  const deltas = segments.map((delta) => encodeDeltaFor(parts, delta, member))
+  const { deltas, ...flags } = chunkFor(parts, pull)
+  const encoded = deltas.map((delta) => encodeDeltaFor(parts, delta, member))
   const acknowledged = acknowledgementOf(parts, member.name)
-  const chunk = encodeChunk({ ...flags, acknowledged }, deltas)
+  const chunk = encodeChunk({ ...flags, acknowledged }, encoded)
   state.pullBytes.charge(now, chunk.length)
   counters.add('state_chunks_sent_total')
   counters.add('state_chunk_bytes_sent_total', chunk.length)
@@ -68,15 +68,15 @@ export function chunkFor(parts: Source, pull: StatePull) {
     // Only a feed that has nearly the whole chunk for itself is cut.
     if (resumed === undefined && chunk.isHalfFree) chunk.addSlice(feed, { above, after: above })
   }
-  const { deltas: segments, isCut } = chunk
-  return { segments, more: misses > 0 || isCut, isCut, goesOn: resumed !== undefined }
+  const { deltas, isCut } = chunk
+  return { deltas, more: misses > 0 || isCut, isCut, goesOn: resumed !== undefined }
 }
 
 /** A feed can continue only if no tombstone was forgotten meanwhile: deleted keys would return. */
 function resumable({ state }: Source, { resume }: StatePull): Feed | undefined {
   const feed = resume && state.store.at(resume.place)
   if (feed === undefined || feed.generation !== resume?.generation) return undefined
-  return feed.replica.gcVersion === resume.gcFloor ? feed : undefined
+  return feed.replica.gcVersion === resume.gcVersion ? feed : undefined
 }
 
 /** Feeds of which the other member lacks something, the smallest first. */

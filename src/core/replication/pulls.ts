@@ -104,7 +104,7 @@ function goOn(parts: PullParts, name: string, chunk: StateChunk, deltas: readonl
   const chunksLeft = pull.chunksLeft - 1
   // A whole exchange would fetch the rest a second time.
   const isNeedless = isBehind && pull.finished === undefined
-  if (chunk.segments.length === 0 || chunksLeft === 0 || isNeedless) return
+  if (chunk.deltas.length === 0 || chunksLeft === 0 || isNeedless) return
   const refused = [...(pull.refused ?? []), ...refusedIn(parts, deltas)]
   pulls.begin(name, { ...pull, chunksLeft, refused, retryUntilMs: parts.now + RETRY_FOR_MS })
   askForChunk(parts, name)

@@ -35,7 +35,7 @@ export function expectPassing(parts: LocalParts, waitMs: Millis = PASS_MS): void
 
 /** Handles receipts, and notes that a neighbour needs one for its deltas. */
 export function receiveFromWriter(parts: LocalParts, rumor: StateRumor, member: Member): void {
-  const { segments: deltas, haves } = rumor
+  const { deltas, haves } = rumor
   const { rumors, store, receipts } = parts.state
   for (const have of haves) {
     const feed = store.at(have.place)

@@ -105,8 +105,8 @@ export function sendRumors(parts: PacketParts, receiver: Member, news: News): vo
 }
 
 /** An upper bound of the encoded size. */
-function sizeAtMost({ name, entries, islands }: Delta): number {
-  let size = DELTA_OVERHEAD_BYTES + name.length + islands.length * RANGE_BYTES
+function sizeAtMost({ name, entries, aboveGaps }: Delta): number {
+  let size = DELTA_OVERHEAD_BYTES + name.length + aboveGaps.length * RANGE_BYTES
   for (const { key, value } of entries) {
     size += ENTRY_OVERHEAD_BYTES + key.length * UTF8_BYTES_MAX + value.length
   }

@@ -113,9 +113,9 @@ function haveAllBeenReached(parts: StateFacts, { reached }: StateRumorItem): boo
 
 /** Applies news, passes it on, and fetches what is too large for a packet. */
 export function receiveRumor(parts: PullParts, rumor: StateRumor, member: Member): void {
-  const { toAll, segments } = rumor
+  const { toAll, deltas } = rumor
   let hasNews = false
-  for (const delta of segments) {
+  for (const delta of deltas) {
     const isShared = delta.channel === SHARED_CHANNEL
     if (applyDelta(parts, delta)) {
       parts.counters.add('state_rumors_new_total')

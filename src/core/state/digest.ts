@@ -23,8 +23,8 @@ export interface Compared {
 /** Says to other members how far this node holds a feed. */
 export function recordOf(feed: FeedSummary, nowMs: number): FeedRecord {
   const { place, generation, replica, fullUntilMs } = feed
-  const { base, gcVersion: gcFloor, gapChecksum: fringe } = replica
-  return { place, generation, base, gcFloor, fringe, isFull: fullUntilMs > nowMs }
+  const { base, gcVersion, gapChecksum } = replica
+  return { place, generation, base, gcVersion, gapChecksum, isFull: fullUntilMs > nowMs }
 }
 
 /** The generation and base of a feed; zeros if there is none. */
@@ -34,7 +34,7 @@ export function reachOf(feed: Feed | undefined): Reach {
 
 /** Says that this node holds nothing of the feed at a place. */
 export function noRecord(place: Place, isFull: boolean): FeedRecord {
-  return { place, generation: 0, base: 0, gcFloor: 0, fringe: 0, isFull }
+  return { place, generation: 0, base: 0, gcVersion: 0, gapChecksum: 0, isFull }
 }
 
 /** The records of all feeds in a range; then of refused ones, up to `countMax` in all. */
@@ -111,9 +111,9 @@ export function compare(
   const lead = ours.generation - theirs.generation || base - theirs.base
   if (lead !== 0) return { weLack: lead < 0, theyLack: lead > 0 }
   // A checksum cannot say which side holds more above the same base, so both send what they have.
-  const differs = gapChecksum !== theirs.fringe
+  const differs = gapChecksum !== theirs.gapChecksum
   return {
-    weLack: theirs.gcFloor > gcVersion || (differs && theirs.fringe !== 0),
-    theyLack: gcVersion > theirs.gcFloor || (differs && gapChecksum !== 0),
+    weLack: theirs.gcVersion > gcVersion || (differs && theirs.gapChecksum !== 0),
+    theyLack: gcVersion > theirs.gcVersion || (differs && gapChecksum !== 0),
   }
 }

@@ -105,7 +105,7 @@ export class FeedIndex {
     for (const packed of this.#packed.take(range)) {
       const { base, gcVersion } = packed.replica
       const feed = this.add(packed, Number.NEGATIVE_INFINITY)
-      feed.replica.catchUp({ upTo: base, gcFloor: gcVersion, islands: [] })
+      feed.replica.catchUp({ upTo: base, gcVersion, aboveGaps: [] })
       feed.emptyDay = packed.emptyDay
     }
   }

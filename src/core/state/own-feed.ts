@@ -71,12 +71,11 @@ export class OwnFeed {
    */
   nextDelta(nowMs: number): Delta {
     const { replica } = this.feed
-    const gcFloor = replica.gcVersion
-    const above = Math.max(replica.newestAt(this.#sentVersion), gcFloor)
+    const { base: upTo, gcVersion } = replica
+    const above = Math.max(replica.newestAt(this.#sentVersion), gcVersion)
     const entries = this.unsent().map((entry) => wireEntry(entry, nowMs))
-    this.#sentVersion = replica.base
-    const upTo = replica.base
-    return deltaOf(this.feed, { above, upTo, gcFloor, whole: false, islands: [], entries })
+    this.#sentVersion = upTo
+    return deltaOf(this.feed, { above, upTo, gcVersion, whole: false, aboveGaps: [], entries })
   }
 
   /** Skips writes that are too large for a delta. Other members fetch them over a stream. */

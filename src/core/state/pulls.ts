@@ -29,7 +29,7 @@ export interface Pull {
 /** More than the chunks of the largest store: no member can keep this node asking for ever. */
 export const CHUNKS_MAX = 2048
 
-type Chunk = Pick<StateChunk, 'segments' | 'goesOn' | 'isCut'>
+type Chunk = Pick<StateChunk, 'deltas' | 'goesOn' | 'isCut'>
 
 interface IncompleteDelta {
   /** Its first chunk. */
@@ -94,9 +94,9 @@ export class Pulls {
       this.#incompleteByName.delete(name)
       return undefined
     }
-    const { generation, gcFloor, above } = incomplete.head
+    const { generation, gcVersion, above } = incomplete.head
     const place = placeOf(feedKeyOf(incomplete.head))
-    return { place, generation, gcFloor, above, after: incomplete.after }
+    return { place, generation, gcVersion, above, after: incomplete.after }
   }
 
   /**
@@ -104,7 +104,7 @@ export class Pulls {
    * chunk continues a delta whose beginning is not here.
    */
   assemble(name: string, chunk: Chunk, nowMs: number): readonly Delta[] | undefined {
-    const deltas = [...chunk.segments]
+    const deltas = [...chunk.deltas]
     const next = chunk.goesOn ? deltas.shift() : undefined
     const before = next && this.#matching(name, next)
     this.discard(name)
@@ -149,7 +149,7 @@ export class Pulls {
     const isSame =
       feedKeyOf(head) === feedKeyOf(slice) &&
       head.generation === slice.generation &&
-      head.gcFloor === slice.gcFloor &&
+      head.gcVersion === slice.gcVersion &&
       head.above === slice.above &&
       // The sender must still hold everything up to the version that the first slice names.
       slice.upTo >= head.upTo

@@ -1,6 +1,6 @@
 // The complete ranges of versions that this node holds above a gap in a feed, because an
 // earlier delta has not arrived. They are sorted and do not touch. Their number is limited: a range
-// beyond it is not recorded, so anti-entropy fetches it again. Public fields call them `islands`.
+// beyond it is not recorded, so anti-entropy fetches it again.
 
 import type { VersionRange } from '../wire/state-parts.ts'
 

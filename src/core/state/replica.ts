@@ -7,6 +7,7 @@ import { utf8Length } from '../base/text.ts'
 import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
 import type { Resume } from '../wire/state-pull.ts'
 import { type Entry, type KeyChange, wireEntry } from './entry.ts'
+import type { FeedId } from './feed-id.ts'
 import { NO_RANGES, withRange } from './ranges-above-gaps.ts'
 import { VersionOrder } from './version-order.ts'
 
@@ -30,7 +31,7 @@ export interface DeltaOptions {
 }
 
 /** A delta without the identity of its feed. */
-export type DeltaBody = Pick<Delta, 'above' | 'upTo' | 'gcFloor' | 'whole' | 'islands' | 'entries'>
+export type DeltaBody = Omit<Delta, keyof FeedId>
 
 export class Replica {
   #entryByKey = NO_ENTRIES
@@ -116,8 +117,8 @@ export class Replica {
       // The replica is complete up to its base: an older entry may be of a key deleted since.
       if (entry.version > this.#base) isNews = this.#put(entry, nowMs, changes) || isNews
     }
-    const hasGrown = this.#cover([delta, ...delta.islands], Math.min(GAPS_MAX, gapsMax))
-    return { isNews: this.#raiseGcVersion(delta.gcFloor) || hasGrown || isNews, changes }
+    const hasGrown = this.#cover([delta, ...delta.aboveGaps], Math.min(GAPS_MAX, gapsMax))
+    return { isNews: this.#raiseGcVersion(delta.gcVersion) || hasGrown || isNews, changes }
   }
 
   /** Drops the keys that a whole delta lacks: they are deleted, and their tombstones forgotten. */
@@ -246,9 +247,9 @@ export class Replica {
   }
 
   /** Records, after a whole exchange, that this node has seen everything the other member has. */
-  catchUp({ upTo, gcFloor, islands }: Pick<DeltaBody, 'upTo' | 'gcFloor' | 'islands'>): void {
-    this.#cover([{ above: 0, upTo }, ...islands])
-    this.#raiseGcVersion(gcFloor)
+  catchUp({ upTo, gcVersion, aboveGaps }: Pick<Delta, 'upTo' | 'gcVersion' | 'aboveGaps'>): void {
+    this.#cover([{ above: 0, upTo }, ...aboveGaps])
+    this.#raiseGcVersion(gcVersion)
   }
 
   /** Stops waiting for missing versions, which no member has any more. */
@@ -272,8 +273,8 @@ export class Replica {
     const { entries, isLast } = this.#fitting(above, options, 0)
     if (!isLast) return undefined
     const upTo = Math.max(above, this.#base)
-    const islands = this.#aboveGaps.filter((range) => range.upTo > upTo)
-    return { above, upTo, gcFloor: this.#gcVersion, whole, islands, entries }
+    const aboveGaps = this.#aboveGaps.filter((range) => range.upTo > upTo)
+    return { above, upTo, gcVersion: this.#gcVersion, whole, aboveGaps, entries }
   }
 
   /**
@@ -283,8 +284,8 @@ export class Replica {
    */
   sliceAbove({ above, after }: Pick<Resume, 'above' | 'after'>, options: DeltaOptions) {
     const { entries, isLast } = this.#fitting(after, options, 1)
-    const [upTo, gcFloor] = [this.#base, this.#gcVersion]
-    const slice: DeltaBody = { above, upTo, gcFloor, whole: above === 0, islands: [], entries }
+    const [upTo, gcVersion] = [this.#base, this.#gcVersion]
+    const slice: DeltaBody = { above, upTo, gcVersion, whole: above === 0, aboveGaps: [], entries }
     return { slice, isLast }
   }
 

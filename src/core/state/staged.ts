@@ -23,18 +23,20 @@ export class Staged {
 
   /** How far each feed has arrived. The next request continues there. */
   get records(): readonly FeedRecord[] {
-    return [...this.feeds].map(({ key, generation, upTo: base, gcFloor, gapChecksum: fringe }) => {
-      return { place: placeOf(key), generation, base, gcFloor, fringe, isFull: false }
+    return [...this.feeds].map(({ key, generation, upTo: base, gcVersion, gapChecksum }) => {
+      return { place: placeOf(key), generation, base, gcVersion, gapChecksum, isFull: false }
     })
   }
 
   /** Adds a complete delta, which may continue an earlier one of the same feed. */
   note({ entries, ...delta }: Delta): void {
     const key = feedKeyOf(delta)
-    const { upTo = 0, gcFloor = 0, versionByKey = new Map() } = this.#feedByKey.get(key) ?? {}
+    const before = this.#feedByKey.get(key)
+    const versionByKey = before?.versionByKey ?? new Map()
     for (const entry of entries) versionByKey.set(entry.key, entry.version)
     const gapChecksum = checksumOf(entries.filter(({ version }) => version > delta.upTo))
-    const reach = { upTo: Math.max(upTo, delta.upTo), gcFloor: Math.max(gcFloor, delta.gcFloor) }
-    this.#feedByKey.set(key, { ...delta, ...reach, key, gapChecksum, versionByKey })
+    const upTo = Math.max(before?.upTo ?? 0, delta.upTo)
+    const gcVersion = Math.max(before?.gcVersion ?? 0, delta.gcVersion)
+    this.#feedByKey.set(key, { ...delta, upTo, gcVersion, key, gapChecksum, versionByKey })
   }
 }

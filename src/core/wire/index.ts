@@ -85,45 +85,31 @@ export {
   GAPS_MAX as ISLANDS_MAX,
 } from './state-limits.ts'
 export {
-  decodeStateMessage,
   deltaItem,
   /** @deprecated The name of `deltaItem` in earlier releases. */
   deltaItem as segmentItem,
   encodeBeats,
   encodeChunk,
-  encodeItem,
   /** @deprecated The name of `encodeMissing` in earlier releases. */
   encodeMissing as encodeRoll,
   encodeMissing,
-  encodePull,
-  encodeRollQuestion,
-  encodeRumor,
+  /** @deprecated The name of `encodeMissingQuestion` in earlier releases. */
+  encodeMissingQuestion as encodeRollQuestion,
+  encodeMissingQuestion,
   encodeSync,
   type Fingerprint,
   isStateMessage,
   type PlaceRange,
-  type Resume,
-  type StateChunk,
-  type StateMessage,
-  type StatePull,
-  type StateRumor,
-  type StateSync,
-  type SyncItem,
 } from './state-messages.ts'
+export type { EntryKind, Place, StateEntry, VersionRange } from './state-parts.ts'
+export * from './state-public.ts'
 export {
-  type Delta,
   /** @deprecated The name of `Delta` in earlier releases. */
   type Delta as Segment,
-  type EntryKind,
-  encodeDelta,
   /** @deprecated The name of `encodeDelta` in earlier releases. */
   encodeDelta as encodeSegment,
-  type FeedRecord,
   /** @deprecated The name of `FeedRecord` in earlier releases. */
   type FeedRecord as StreamRecord,
-  type Place,
-  type StateEntry,
-  type VersionRange,
-} from './state-parts.ts'
+} from './state-public.ts'
 export { packStream, type StreamOptions, type StreamRead, StreamReader } from './stream.ts'
 export { decodeTags, encodeTags, hasTags } from './tags.ts'

@@ -58,7 +58,7 @@ export interface StateRumor {
   readonly kind: 'rumor'
   /** The author sends this to all members itself, so passing it on can wait. */
   readonly toAll: boolean
-  readonly segments: readonly Delta[]
+  readonly deltas: readonly Delta[]
   readonly haves: readonly FeedRecord[]
 }
 
@@ -70,7 +70,7 @@ export interface StateBeats {
 
 /** The names of the missing members that still count; or the question for them. */
 export interface StateMissing {
-  readonly kind: 'roll'
+  readonly kind: 'missing'
   readonly asks: boolean
   /** There are more than fit into one packet. */
   readonly isCut: boolean
@@ -145,7 +145,7 @@ const MISSING_HEAD_BYTES = 3 + CRC_BYTES
 const NAME_LENGTH_BYTES = 2
 
 /** Encodes the question for missing members. */
-export function encodeRollQuestion(): Uint8Array {
+export function encodeMissingQuestion(): Uint8Array {
   return encode(TYPE.missing, (writer) => writer.u8(ASKS))
 }
 
@@ -190,7 +190,7 @@ export function encodePull(pull: Omit<StatePull, 'kind'>): Uint8Array {
 
 /** Encodes a part of the requested state from encoded deltas. */
 export function encodeChunk(
-  head: Omit<StateChunk, 'kind' | 'segments'>,
+  head: Omit<StateChunk, 'kind' | 'deltas'>,
   deltas: readonly Uint8Array[],
 ): Uint8Array {
   return encode(TYPE.chunk, (writer) => writeChunk(writer, head, deltas))
@@ -225,7 +225,7 @@ const READ: Readonly<Record<number, (reader: ByteReader) => StateMessage>> = {
   [TYPE.rumor]: (reader) => ({
     kind: 'rumor',
     toAll: (reader.u8() & 1) !== 0,
-    segments: readDeltas(reader),
+    deltas: readDeltas(reader),
     haves: readRecords(reader),
   }),
   [TYPE.sync]: readSync,
@@ -248,7 +248,7 @@ function readMissing(reader: ByteReader): StateMissing {
   while (reader.left > 0) missing.push(readName(reader))
   const [asks, isCut] = [(flags & ASKS) !== 0, (flags & IS_CUT) !== 0]
   return {
-    kind: 'roll',
+    kind: 'missing',
     asks,
     isCut,
     missing,

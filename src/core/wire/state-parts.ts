@@ -53,11 +53,11 @@ export interface Delta extends VersionRange {
   /** 0: the member's own keys; 1: its slots of shared keys. */
   readonly channel: number
   /** The GC version: tombstones up to this version are forgotten. */
-  readonly gcFloor: number
+  readonly gcVersion: number
   /** Contains everything that the feed has up to `upTo`: missing keys are deleted. `above` is 0. */
   readonly whole: boolean
   /** Complete ranges above `upTo`, each after a gap. */
-  readonly islands: readonly VersionRange[]
+  readonly aboveGaps: readonly VersionRange[]
   /** In ascending order of versions. */
   readonly entries: readonly StateEntry[]
   /** Since this day, counted from 1970, the feed has no entries and its writer is gone. */
@@ -70,9 +70,9 @@ export interface FeedRecord {
   readonly generation: number
   /** Everything up to this version is held. */
   readonly base: number
-  readonly gcFloor: number
+  readonly gcVersion: number
   /** A checksum of the versions held above `base`; 0 if there are none. */
-  readonly fringe: number
+  readonly gapChecksum: number
   /** The holder has no room for more of it at present. */
   readonly isFull: boolean
 }
@@ -88,17 +88,17 @@ const HAS_EMPTY_DAY = 2
 /** Encodes one delta; several may follow each other. */
 export function encodeDelta(delta: Delta): Uint8Array {
   const writer = borrowWriter()
-  const { above, upTo, islands, entries, emptyDay } = delta
+  const { above, upTo, aboveGaps, entries, emptyDay } = delta
   writeName(writer, delta.name)
   writeVarint(writer, delta.generation)
   writeVarint(writer, delta.channel)
   writer.u8((delta.whole ? IS_WHOLE : 0) + (emptyDay === undefined ? 0 : HAS_EMPTY_DAY))
   if (emptyDay !== undefined) writeVarint(writer, emptyDay)
-  writeVarint(writer, delta.gcFloor)
+  writeVarint(writer, delta.gcVersion)
   writeRange(writer, delta, 0)
-  writeVarint(writer, islands.length)
-  for (const [at, range] of islands.entries())
-    writeRange(writer, range, islands[at - 1]?.upTo ?? upTo)
+  writeVarint(writer, aboveGaps.length)
+  for (const [at, range] of aboveGaps.entries())
+    writeRange(writer, range, aboveGaps[at - 1]?.upTo ?? upTo)
   writeVarint(writer, entries.length)
   let last = above
   for (const entry of entries) {
@@ -147,17 +147,17 @@ export function readDelta(reader: ByteReader): Delta {
   const flags = reader.u8()
   const whole = (flags & IS_WHOLE) !== 0
   const emptyDay = (flags & HAS_EMPTY_DAY) === 0 ? undefined : readVarint(reader)
-  const gcFloor = readVarint(reader)
+  const gcVersion = readVarint(reader)
   const { above, upTo } = readRange(reader, 0)
-  const islands = readList<VersionRange>(reader, GAPS_MAX, (last) =>
+  const aboveGaps = readList<VersionRange>(reader, GAPS_MAX, (last) =>
     readRange(reader, last?.upTo ?? upTo),
   )
   const entries = readList<StateEntry>(reader, CHUNK_ENTRIES_MAX, (last) =>
     readEntry(reader, last?.version ?? above, channel),
   )
-  const isValid = whole ? above === 0 && gcFloor <= upTo : gcFloor <= above
+  const isValid = whole ? above === 0 && gcVersion <= upTo : gcVersion <= above
   if (!isValid) reader.fail('form')
-  const delta = { name, generation, channel, whole, gcFloor, above, upTo, islands, entries }
+  const delta = { name, generation, channel, whole, gcVersion, above, upTo, aboveGaps, entries }
   if (emptyDay === undefined) return delta
   if (entries.length > 0) reader.fail('form')
   return { ...delta, emptyDay }
@@ -192,13 +192,13 @@ const IS_FULL = 2
 /** Writes records, their number first. */
 export function writeRecords(writer: ByteWriter, records: readonly FeedRecord[]): void {
   writeVarint(writer, records.length)
-  for (const { place, generation, base, gcFloor, fringe, isFull } of records) {
+  for (const { place, generation, base, gcVersion, gapChecksum, isFull } of records) {
     writePlace(writer, place)
     writeVarint(writer, generation)
     writeVarint(writer, base)
-    writeVarint(writer, base - gcFloor)
-    writer.u8((fringe === 0 ? 0 : HAS_GAP_CHECKSUM) + (isFull ? IS_FULL : 0))
-    if (fringe !== 0) writer.u32(fringe)
+    writeVarint(writer, base - gcVersion)
+    writer.u8((gapChecksum === 0 ? 0 : HAS_GAP_CHECKSUM) + (isFull ? IS_FULL : 0))
+    if (gapChecksum !== 0) writer.u32(gapChecksum)
   }
 }
 
@@ -211,11 +211,11 @@ export function readRecords(reader: ByteReader): readonly FeedRecord[] {
     const place = readPlace(reader)
     const generation = readVarint(reader)
     const base = readVarint(reader)
-    const gcFloor = base - readVarint(reader)
+    const gcVersion = base - readVarint(reader)
     const flags = reader.u8()
-    const fringe = (flags & HAS_GAP_CHECKSUM) === 0 ? 0 : reader.u32()
-    if (gcFloor < 0 || flags > 3) reader.fail('form')
-    return { place, generation, base, gcFloor, fringe, isFull: (flags & IS_FULL) !== 0 }
+    const gapChecksum = (flags & HAS_GAP_CHECKSUM) === 0 ? 0 : reader.u32()
+    if (gcVersion < 0 || flags > 3) reader.fail('form')
+    return { place, generation, base, gcVersion, gapChecksum, isFull: (flags & IS_FULL) !== 0 }
   })
 }
 

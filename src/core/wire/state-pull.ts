@@ -25,7 +25,7 @@ import {
 export interface Resume {
   readonly place: Place
   readonly generation: number
-  readonly gcFloor: number
+  readonly gcVersion: number
   readonly above: number
   /** Everything up to this version has arrived. */
   readonly after: number
@@ -50,7 +50,7 @@ export interface StateChunk {
   readonly isCut: boolean
   /** The first delta continues the incomplete one that the request named. */
   readonly goesOn: boolean
-  readonly segments: readonly Delta[]
+  readonly deltas: readonly Delta[]
 }
 
 /** Writes the content of the request. */
@@ -65,7 +65,7 @@ export function writePull(
   if (resume === undefined) return
   writePlace(writer, resume.place)
   writeVarint(writer, resume.generation)
-  writeVarint(writer, resume.gcFloor)
+  writeVarint(writer, resume.gcVersion)
   writeVarint(writer, resume.above)
   writeVarint(writer, resume.after)
 }
@@ -73,7 +73,7 @@ export function writePull(
 /** Writes the content of the answer. */
 export function writeChunk(
   writer: ByteWriter,
-  { acknowledged, more, isCut, goesOn }: Omit<StateChunk, 'kind' | 'segments'>,
+  { acknowledged, more, isCut, goesOn }: Omit<StateChunk, 'kind' | 'deltas'>,
   deltas: readonly Uint8Array[],
 ): void {
   writer.u8((more ? 1 : 0) + (isCut ? 2 : 0) + (goesOn ? 4 : 0))
@@ -94,7 +94,7 @@ function readResume(reader: ByteReader): Resume {
   return {
     place: readPlace(reader),
     generation: readVarint(reader),
-    gcFloor: readVarint(reader),
+    gcVersion: readVarint(reader),
     above: readVarint(reader),
     after: readVarint(reader),
   }
@@ -104,7 +104,7 @@ function readResume(reader: ByteReader): Resume {
 export function readChunk(reader: ByteReader): StateChunk {
   const flags = reader.u8()
   const acknowledged = readAcknowledgement(reader)
-  const segments = readDeltas(reader)
+  const deltas = readDeltas(reader)
   const [more, isCut, goesOn] = [(flags & 1) !== 0, (flags & 2) !== 0, (flags & 4) !== 0]
-  return { kind: 'chunk', acknowledged, more, isCut, goesOn, segments }
+  return { kind: 'chunk', acknowledged, more, isCut, goesOn, deltas }
 }

@@ -46,7 +46,7 @@ export type SyncItem =
   | { readonly kind: 'ask'; readonly range: PlaceRange }
   /** Asks for everything beyond these records. */
   | { readonly kind: 'want'; readonly records: readonly FeedRecord[] }
-  | { readonly kind: 'segment'; readonly segment: Delta }
+  | { readonly kind: 'delta'; readonly delta: Delta }
 
 /** One message of a comparison. */
 export interface StateSync {
@@ -84,7 +84,7 @@ export function writeSync(
 const ITEM = { fingerprints: 1, records: 2, ask: 3, want: 4, delta: 5, total: 6 } as const
 
 /** Encodes one item; several may follow each other. */
-export function encodeItem(item: Exclude<SyncItem, { kind: 'segment' }>): Uint8Array {
+export function encodeItem(item: Exclude<SyncItem, { kind: 'delta' }>): Uint8Array {
   const writer = borrowWriter()
   writer.u8(ITEM[item.kind])
   if ('range' in item) writeRange(writer, item.range)
@@ -152,7 +152,7 @@ function readItem(reader: ByteReader): SyncItem | undefined {
     case ITEM.want:
       return { kind: 'want', records: readRecords(reader) }
     case ITEM.delta:
-      return { kind: 'segment', segment: readDelta(reader) }
+      return { kind: 'delta', delta: readDelta(reader) }
     default:
       reader.fail('form')
       return undefined

@@ -18,7 +18,7 @@ export function delta(name: string, above: number, upTo: number, generation = 1)
   const entries = [
     { key: 'k', version: upTo, kind: 'set', value: Uint8Array.of(upTo), ttlMs: undefined } as const,
   ]
-  const range = { gcFloor: 0, whole: false, above, upTo, islands: [] }
+  const range = { gcVersion: 0, whole: false, above, upTo, aboveGaps: [] }
   return { name, generation, channel: 0, ...range, entries }
 }
 

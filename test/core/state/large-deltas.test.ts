@@ -39,8 +39,8 @@ const entry = (at: number, version = at + 1): StateEntry => ({
 function deltaOf(changes: Partial<Delta> = {}): Delta {
   const entries = Array.from({ length: KEYS }, (_, at) => entry(at))
   return {
-    ...{ name: 'peer', generation: 1, channel: 0, gcFloor: 0, whole: true },
-    ...{ above: 0, upTo: KEYS, islands: [], entries, ...changes },
+    ...{ name: 'peer', generation: 1, channel: 0, gcVersion: 0, whole: true },
+    ...{ above: 0, upTo: KEYS, aboveGaps: [], entries, ...changes },
   }
 }
 

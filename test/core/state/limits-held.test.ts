@@ -30,8 +30,8 @@ function deltaOf(name: string, keys: number, valueBytes = 0): Delta {
       ({ key: `${at + 10_000}`, version: at + 1, kind: 'set', value, ttlMs: undefined }) as const,
   )
   return {
-    ...{ name, generation: 1, channel: 0, gcFloor: 0, whole: true },
-    ...{ above: 0, upTo: keys, islands: [], entries },
+    ...{ name, generation: 1, channel: 0, gcVersion: 0, whole: true },
+    ...{ above: 0, upTo: keys, aboveGaps: [], entries },
   }
 }
 const KEY_BYTES = 5
@@ -94,8 +94,8 @@ describe('ranges above gaps', () => {
     const version = 10 + 3 * at
     const key = `k${at}`
     const entry = { key, version, kind: 'set', value: new Uint8Array(0), ttlMs: undefined } as const
-    const range = { above: version - 1, upTo: version, whole: false, islands: [] }
-    return { ...{ name, generation: 1, channel: 0, gcFloor: 0 }, ...range, entries: [entry] }
+    const range = { above: version - 1, upTo: version, whole: false, aboveGaps: [] }
+    return { ...{ name, generation: 1, channel: 0, gcVersion: 0 }, ...range, entries: [entry] }
   }
 
   test('are recorded up to 50 000 in all; the keys of further ones are still readable', () => {
@@ -140,10 +140,10 @@ function openedIn(effects: ReturnType<Rig['step']>): number | undefined {
 }
 
 /** Answers a pull, and says that there is more. Returns the stream of the next request. */
-function answered(rig: Rig, stream: number, segments: readonly Delta[]): number | undefined {
+function answered(rig: Rig, stream: number, deltas: readonly Delta[]): number | undefined {
   rig.step({ kind: 'opened', stream, peer: PEER })
   const head = { acknowledged: HEARD, more: true, isCut: false, goesOn: false }
-  const payload = encodeChunk(head, segments.map(encodeDelta))
+  const payload = encodeChunk(head, deltas.map(encodeDelta))
   const bytes = rig.packed(encodeMessage({ kind: 'userStream', payload }))
   return openedIn(rig.step({ kind: 'received', stream, bytes }))
 }

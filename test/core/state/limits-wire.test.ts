@@ -19,8 +19,8 @@ import {
 import { type Delta, encodeDelta, type StateEntry } from '../../../src/core/wire/state-parts.ts'
 
 const DELTA: Delta = {
-  ...{ name: 'a', generation: 1, channel: 0, gcFloor: 0, whole: false },
-  ...{ above: 0, upTo: 9, islands: [], entries: [] },
+  ...{ name: 'a', generation: 1, channel: 0, gcVersion: 0, whole: false },
+  ...{ above: 0, upTo: 9, aboveGaps: [], entries: [] },
 }
 
 /** Decodes a rumor with one delta. Returns its kind, or why it is invalid. */
@@ -49,7 +49,7 @@ const ONE: StateEntry = {
 const entries = (count: number) =>
   Array.from({ length: count }, (_, at) => ({ ...ONE, key: `k${at}`, version: at + 1 }))
 
-const islands = (count: number) =>
+const aboveGaps = (count: number) =>
   Array.from({ length: count }, (_, at) => ({ above: 10 + 2 * at, upTo: 11 + 2 * at }))
 
 const CAPS: readonly (readonly [
@@ -59,11 +59,11 @@ const CAPS: readonly (readonly [
   far: number,
 ])[] = [
   ['entries of a delta', (count) => ({ entries: entries(count) }), CHUNK_ENTRIES_MAX, 50_000],
-  ['islands of a delta', (count) => ({ islands: islands(count) }), GAPS_MAX, 50_000],
+  ['aboveGaps of a delta', (count) => ({ aboveGaps: aboveGaps(count) }), GAPS_MAX, 50_000],
   ['versions that a delta spans', (span) => ({ upTo: span }), VERSIONS_SPANNED_MAX, 2 ** 52],
   [
     'versions that an island spans',
-    (span) => ({ islands: [{ above: 9, upTo: 9 + span }] }),
+    (span) => ({ aboveGaps: [{ above: 9, upTo: 9 + span }] }),
     VERSIONS_SPANNED_MAX,
     2 ** 52,
   ],
@@ -97,7 +97,7 @@ describe.each(CAPS)('%s', (_what, of, max, far) => {
 
 describe('records', () => {
   const pull = (count: number) => {
-    const record = { generation: 0, base: 0, gcFloor: 0, fringe: 0, isFull: false }
+    const record = { generation: 0, base: 0, gcVersion: 0, gapChecksum: 0, isFull: false }
     const records = Array.from({ length: count }, (_, at) => ({
       ...record,
       place: { high: at, low: at },
@@ -138,7 +138,7 @@ describe('a declared length', () => {
     for (const byte of [0xe7, 0x11, 0, 1]) writer.u8(byte)
     writer.u8(1)
     writer.u8(0x61)
-    // Generation, channel, flags, GC version, above, span, islands; then one entry of version 1.
+    // Generation, channel, flags, GC version, above, span, aboveGaps; then one entry of version 1.
     for (const byte of [1, 0, 0, 0, 0, 9, 0, 1, 1, 0]) writer.u8(byte)
     for (const number of tail) writeVarint(writer, number)
     return decodeStateMessage(withChecksum(writer.take()))

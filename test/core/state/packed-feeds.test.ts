@@ -16,7 +16,7 @@ function filled(): Store {
   const store = storeOf('a', 'b')
   for (let at = 0; at < 300; at++) {
     const feed = store.open(idOf(at), 0)
-    feed.replica.catchUp({ upTo: at + 2, gcFloor: at, islands: [] })
+    feed.replica.catchUp({ upTo: at + 2, gcVersion: at, aboveGaps: [] })
     feed.emptyDay = 20_000 + at
   }
   return store
@@ -86,13 +86,13 @@ test('a packed feed still refuses its deleted writes', () => {
 test('a feed is not packed if that would lose a gap, a version or a part of its name', () => {
   const store = storeOf()
   const gap = [{ above: 5, upTo: 6 }]
-  for (const [name, upTo, islands] of [
+  for (const [name, upTo, aboveGaps] of [
     ['a', 1, gap],
     ['b', 2 ** 32, []],
     ['c\0', 1, []],
   ] as const) {
     const feed = store.open({ name, generation: 1, channel: 1 }, 0)
-    feed.replica.catchUp({ upTo, gcFloor: 0, islands })
+    feed.replica.catchUp({ upTo, gcVersion: 0, aboveGaps })
     feed.emptyDay = 1
   }
   pack(store)

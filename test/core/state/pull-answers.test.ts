@@ -16,7 +16,7 @@ function feedOf(name: string, keys: number): Delta {
     { length: keys },
     (_, at) => ({ key: `k${at}`, version: at + 1, kind: 'set', value, ttlMs: undefined }) as const,
   )
-  const range = { above: 0, upTo: keys, gcFloor: 0, whole: true, islands: [] }
+  const range = { above: 0, upTo: keys, gcVersion: 0, whole: true, aboveGaps: [] }
   return { name, generation: 1, channel: 0, ...range, entries }
 }
 
@@ -29,9 +29,9 @@ function holding(feeds: readonly Delta[]) {
 test('no delta follows one that is cut', () => {
   const node = holding([feedOf('large', 12), feedOf('small', 0)])
   const namesAfter = (after: number) => {
-    const resume = { place: placeOf('large'), generation: 1, gcFloor: 0, above: 0, after }
-    const { segments, isCut } = chunkFor(node, { ...PULL, resume })
-    return { names: segments.map(({ name }) => name), isCut }
+    const resume = { place: placeOf('large'), generation: 1, gcVersion: 0, above: 0, after }
+    const { deltas, isCut } = chunkFor(node, { ...PULL, resume })
+    return { names: deltas.map(({ name }) => name), isCut }
   }
   expect(namesAfter(4)).toEqual({ names: ['large'], isCut: true })
   expect(namesAfter(8)).toEqual({ names: ['large', 'small'], isCut: false })
@@ -39,8 +39,8 @@ test('no delta follows one that is cut', () => {
 
 test('the empty feeds of 15 000 former members take several parts', () => {
   const names = Array.from({ length: 15_000 }, (_, at) => `checkout-worker-7d9f8b6c5d-${at}`)
-  const { segments, more } = chunkFor(holding(names.map((name) => feedOf(name, 0))), PULL)
-  const bytes = segments.reduce((sum, delta) => sum + encodeDelta(delta).length, 0)
+  const { deltas, more } = chunkFor(holding(names.map((name) => feedOf(name, 0))), PULL)
+  const bytes = deltas.reduce((sum, delta) => sum + encodeDelta(delta).length, 0)
   expect(bytes).toBeLessThan(CHUNK_BYTES_MAX)
   expect(more).toBe(true)
 })

@@ -12,16 +12,16 @@ function entry(key: string, version: number, sizeBytes = 1): StateEntry {
 }
 
 function part(entries: readonly StateEntry[], changes: Partial<Delta> = {}): Delta {
-  const range = { above: 0, upTo: 9, gcFloor: 0, whole: true, islands: [] }
+  const range = { above: 0, upTo: 9, gcVersion: 0, whole: true, aboveGaps: [] }
   return { name: 'owner', generation: 1, channel: 0, ...range, entries, ...changes }
 }
 
 function begin(pulls: Pulls, name: string, first: Delta): void {
-  pulls.assemble(name, { segments: [first], goesOn: false, isCut: true }, 0)
+  pulls.assemble(name, { deltas: [first], goesOn: false, isCut: true }, 0)
 }
 
 function complete(pulls: Pulls, last: Delta): Delta | undefined {
-  return pulls.assemble('b', { segments: [last], goesOn: true, isCut: false }, 1)?.[0]
+  return pulls.assemble('b', { deltas: [last], goesOn: true, isCut: false }, 1)?.[0]
 }
 
 describe('pulls', () => {
@@ -55,7 +55,7 @@ describe('a delta in parts', () => {
     expect(pulls.resume('b', 0)).toBeUndefined()
     begin(pulls, 'b', part([entry('x', 1), entry('y', 2)]))
     expect(pulls.resume('b', 299_999)).toMatchObject({ generation: 1, above: 0, after: 2 })
-    pulls.assemble('b', { segments: [part([entry('z', 5)])], goesOn: true, isCut: true }, 1)
+    pulls.assemble('b', { deltas: [part([entry('z', 5)])], goesOn: true, isCut: true }, 1)
     const whole = complete(pulls, part([entry('x', 8)], { upTo: 12 }))
     // Only the latest version of a key counts.
     expect(whole?.entries.map(({ key, version }) => `${key}${version}`)).toEqual(['y2', 'z5', 'x8'])
@@ -69,7 +69,7 @@ describe('a delta in parts', () => {
     begin(pulls, 'b', part([entry('x', 1)]))
     expect(pulls.resume('b', 300_001)).toBeUndefined()
     for (const changes of [
-      { gcFloor: 3 },
+      { gcVersion: 3 },
       { generation: 2 },
       { name: 'other' },
       { above: 1 },
@@ -85,7 +85,7 @@ describe('a delta in parts', () => {
     begin(pulls, 'b', part([entry('x', 1)]))
     const other = part([entry('o', 1)], { name: 'other' })
     const next = (entries: readonly StateEntry[]) =>
-      pulls.assemble('b', { segments: [part(entries), other], goesOn: true, isCut: true }, 0)
+      pulls.assemble('b', { deltas: [part(entries), other], goesOn: true, isCut: true }, 0)
     expect(next([entry('y', 2)])).toEqual([])
     expect(pulls.resume('b', 0)).toMatchObject({ after: 2 })
     expect(next([])).toEqual([part([entry('x', 1), entry('y', 2)])])
@@ -93,7 +93,7 @@ describe('a delta in parts', () => {
 
   test('does not begin in the middle', () => {
     const pulls = new Pulls()
-    const middle = { segments: [part([entry('y', 2)])], goesOn: true, isCut: true }
+    const middle = { deltas: [part([entry('y', 2)])], goesOn: true, isCut: true }
     expect(pulls.assemble('b', middle, 0)).toBeUndefined()
     expect(pulls.resume('b', 0)).toBeUndefined()
   })

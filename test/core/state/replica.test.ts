@@ -35,11 +35,11 @@ describe('a delta', () => {
   test('after a gap is readable, and recorded as an island', () => {
     const replica = new Replica()
     const entry = { ...put('k', 'x'), version: 5 }
-    const slice = { above: 3, upTo: 5, gcFloor: 0, whole: false, islands: [], entries: [entry] }
+    const slice = { above: 3, upTo: 5, gcVersion: 0, whole: false, aboveGaps: [], entries: [entry] }
     expect(replica.take(slice, 0).changes).toHaveLength(1)
     expect([replica.base, read(replica)]).toEqual([0, 'k=x@5'])
     expect(replica.aboveGaps).toEqual([{ above: 3, upTo: 5 }])
-    const rest = { above: 0, upTo: 3, gcFloor: 0, whole: false, islands: [], entries: [] }
+    const rest = { above: 0, upTo: 3, gcVersion: 0, whole: false, aboveGaps: [], entries: [] }
     expect(replica.take(rest, 0).isNews).toBe(true)
     expect([replica.base, replica.aboveGaps]).toEqual([5, []])
   })
@@ -86,7 +86,7 @@ describe('a delta', () => {
     for (let i = 0; i < 70; i++) {
       const entry = { ...put(`k${i}`, 'x'), version: 10 * i + 5 }
       const range = { above: 10 * i + 4, upTo: 10 * i + 5 }
-      replica.take({ ...range, gcFloor: 0, whole: false, islands: [], entries: [entry] }, 0)
+      replica.take({ ...range, gcVersion: 0, whole: false, aboveGaps: [], entries: [entry] }, 0)
     }
     expect([replica.size, replica.aboveGaps.length, replica.base]).toEqual([70, 64, 0])
   })
@@ -117,7 +117,10 @@ describe('a large delta', () => {
   test('contains the newest write of a key, even if it is above a gap', () => {
     const source = owner(put('k', 'old'), put('l', 'same'))
     const entry = { ...put('k', 'new'), version: 9 }
-    source.take({ above: 7, upTo: 9, gcFloor: 0, whole: false, islands: [], entries: [entry] }, 0)
+    source.take(
+      { above: 7, upTo: 9, gcVersion: 0, whole: false, aboveGaps: [], entries: [entry] },
+      0,
+    )
     const { slice, isLast } = source.sliceAbove({ above: 0, after: 0 }, ROOM)
     const replica = new Replica()
     replica.take(slice, 0)
@@ -224,11 +227,11 @@ class World {
 
   /** Sends the latest writes, as `OwnFeed` does. */
   #gossip(): void {
-    const { base: upTo, gcVersion: gcFloor } = this.owner
-    const above = Math.max(this.owner.newestAt(this.#sent), gcFloor)
+    const { base: upTo, gcVersion } = this.owner
+    const above = Math.max(this.owner.newestAt(this.#sent), gcVersion)
     const entries = [...this.owner.above(this.#sent)].map((entry) => wireEntry(entry, 0))
     this.#sent = upTo
-    this.#messages.push({ slice: { above, upTo, gcFloor, whole: false, islands: [], entries } })
+    this.#messages.push({ slice: { above, upTo, gcVersion, whole: false, aboveGaps: [], entries } })
   }
 
   #collect(): void {

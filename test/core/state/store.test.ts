@@ -34,7 +34,7 @@ function deltaOf(
     value: new Uint8Array(sizeBytes),
     ttlMs: undefined,
   }))
-  const range = { above: 0, upTo: keys.length, gcFloor: 0, whole: true, islands: [] }
+  const range = { above: 0, upTo: keys.length, gcVersion: 0, whole: true, aboveGaps: [] }
   return { name, generation, channel: 0, ...range, entries }
 }
 

@@ -1,5 +1,5 @@
 // Tests the messages of replicated state: their fixed bytes, encoding and decoding, and the
-// rejection of invalid ones.
+// rejection of invalid ones. It uses the codecs of `hearsay/wire`, with their public field names.
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -8,26 +8,23 @@ import { readVarint, writeVarint } from '../../../src/core/base/varint.ts'
 import type { Acknowledgement } from '../../../src/core/wire/acknowledgement.ts'
 import { crc32 } from '../../../src/core/wire/crc32.ts'
 import {
+  type Delta,
   decodeStateMessage,
   deltaItem,
   encodeBeats,
   encodeChunk,
-  encodeDeployed,
+  encodeDelta,
   encodeItem,
   encodeMissing,
   encodePull,
   encodeRollQuestion,
   encodeRumor,
   encodeSync,
-  SYNC_HEAD_BYTES,
-  type SyncItem,
-} from '../../../src/core/wire/state-messages.ts'
-import {
-  type Delta,
-  encodeDelta,
   type FeedRecord,
   type StateEntry,
-} from '../../../src/core/wire/state-parts.ts'
+  type SyncItem,
+} from '../../../src/core/wire/index.ts'
+import { encodeDeployed, SYNC_HEAD_BYTES } from '../../../src/core/wire/state-messages.ts'
 import { bytesOf, hexOf } from '../../golden/golden.ts'
 
 const value = Uint8Array.of(1, 2)
