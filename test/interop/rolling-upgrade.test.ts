@@ -16,6 +16,7 @@ const RELEASES = [
   '6b27902',
   'f3976a1',
   '90397d5',
+  '9bf8b2b',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
