@@ -31,7 +31,10 @@ export function endDeployment(parts: PacketParts): boolean {
   const { living, size, isComplete } = state.counted
   const isMajority = !isComplete && living.size >= majorityOf(size)
   const hasSeen = hasSeenReplacement(parts)
-  if (isMajority && (hasSeen || areAllNewer(parts)) && isSettled(parts)) forgetMissing(parts)
+  const ages = isMajority && !hasSeen ? compareAges(parts) : 'other'
+  if (ages !== 'other') showAge(parts)
+  const areAllNewer = ages === 'newer' && mayDecide(parts)
+  if (isMajority && (hasSeen || areAllNewer) && isSettled(parts)) forgetMissing(parts)
   if (now > state.deployedMs + TELL_MS || !state.counted.isComplete) return hasSeen
   for (const member of neighbours(parts)) sendState(parts, member, encodeDeployed())
   return true
@@ -63,19 +66,19 @@ function forgetMissing(parts: LocalParts): void {
 }
 
 /**
- * Whether all living members are new, a failed one was older than all of them, and no missing one is known
- * to be new. Shows the age of this node if the answer may depend on it.
+ * `newer` if all living members are new, a failed one was older than all of them, and no missing one is known
+ * to be new. `unknown` if the answer depends on ages that are not known here.
  */
-function areAllNewer(parts: LocalParts): boolean {
+function compareAges(parts: StateFacts): 'newer' | 'unknown' | 'other' {
   const { living, missing, missingCount, failed } = parts.state.counted
   const since = runningSince(parts, living)
-  if (wallMs(parts) - since > DEPLOYMENT_MS) return false
+  if (wallMs(parts) - since > DEPLOYMENT_MS) return 'other'
   const isOlder = (name: string) => oldestGeneration(parts, [name]) + NEWER_MS <= since
   const mayBeOlder = (name: string) => isOlder(name) || !hasFeed(parts, name)
   const isReplacing = failed.some(({ name }) => isOlder(name)) && missing.every(mayBeOlder)
+  if (isReplacing) return [...living].every((name) => hasFeed(parts, name)) ? 'newer' : 'unknown'
   // The last new members may never have met an old one, and depend on their neighbours.
-  if (isReplacing || missing.length < missingCount) showAge(parts)
-  return isReplacing && [...living].every((name) => hasFeed(parts, name)) && mayDecide(parts)
+  return missing.length < missingCount ? 'unknown' : 'other'
 }
 
 /**
