@@ -47,7 +47,7 @@ export const majorityRows: readonly TestedRow[] = [
     name: 'half-without-waiting',
     defect: 'accepts half of the members although more would answer',
     aim: 'stories/state/equal-halves',
-    file: 'replication/equal-halves.ts',
+    file: 'replication/quorum.ts',
     find: 'HALF_AFTER_MS = 500',
     replace: 'HALF_AFTER_MS = 0',
   },
@@ -232,7 +232,7 @@ export const majorityRows: readonly TestedRow[] = [
     defect: 'never ends a deployment whose new members do not write',
     aim: 'stories/state/deployments',
     file: 'replication/deployments.ts',
-    find: 'if (isReplacing || missing.length < missingCount) showAge(parts)',
+    find: "if (ages !== 'other') showAge(parts)",
     replace: '',
   },
   {
@@ -280,8 +280,8 @@ export const majorityRows: readonly TestedRow[] = [
     defect: 'waits a day for replaced members if others stay',
     aim: 'stories/state/deployments-in-part',
     file: 'replication/deployments.ts',
-    find: '(hasSeen || areAllNewer(parts))',
-    replace: 'areAllNewer(parts)',
+    find: '(hasSeen || areAllNewer)',
+    replace: 'areAllNewer',
   },
   {
     name: 'replacement-for-ever',

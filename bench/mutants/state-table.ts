@@ -184,8 +184,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/disk-records.ts',
-        find: 'for (const feed of feeds) if',
-        replace: 'for (const feed of feeds.slice(1)) if',
+        find: 'for (const feed of feeds) restoreShared',
+        replace: 'for (const feed of feeds.slice(1)) restoreShared',
       },
     ],
     seed: 2,
@@ -356,8 +356,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/forgetting.ts',
-        find: '(feed?.replica.base ?? 0) < version',
-        replace: '(feed?.replica.base ?? 0) < -version',
+        find: 'seen < version',
+        replace: 'seen < -version',
       },
     ],
     seed: 76225,

@@ -9,7 +9,7 @@ import { tombstonesOf } from './replication/forgetting.ts'
 import { laggardsOf } from './replication/lag.ts'
 import type { StateFacts } from './replication/state-parts.ts'
 import type { Entry } from './state/entry.ts'
-import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from './state/feed-id.ts'
+import { OWN_CHANNEL } from './state/feed-id.ts'
 import { slotKey } from './state/lattices/index.ts'
 import type { OwnFeed } from './state/own-feed.ts'
 import type { SlotRow } from './state/slots.ts'
@@ -29,8 +29,7 @@ export function readsOf(parts: StateFacts): StateReads {
       store.feeds.filter(({ channel }) => channel === OWN_CHANNEL).map(({ name }) => name),
     slot: (lattice, map, key) => sharedItem(slots.find(slotKey({ lattice, map, key }))),
     map: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, sharedItem),
-    seen: (name, generation) =>
-      store.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))?.replica.base ?? 0,
+    seen: (name, generation) => store.seen(name, generation),
     spaces: () => spacesOf(parts),
     laggards: () => laggardsOf(parts),
     sweep: () => agreementViewOf(parts),
@@ -60,8 +59,7 @@ function matching<Row extends { readonly key: string }, Item>(
 }
 
 function sharedItemOf(parts: StateFacts, row: SlotRow | undefined): SharedItem | undefined {
-  if (row?.joined === undefined) return undefined
-  if (parts.state.leases.hiddenOf(row.slotKey) !== undefined) return undefined
+  if (row?.joined === undefined || parts.state.leases.isHidden(row.slotKey)) return undefined
   const { key, joined, rules, bytesByFeed } = row
   const value = rules.read(joined, wallMs(parts))
   return value && { key, value, joined, slots: bytesByFeed.size }

@@ -27,6 +27,6 @@ export function spacesOf(parts: StateFacts): readonly SpaceView[] {
 }
 
 function isRead(parts: StateFacts, { rules, slotKey, joined }: SlotRow): boolean {
-  if (joined === undefined || parts.state.leases.hiddenOf(slotKey) !== undefined) return false
+  if (joined === undefined || parts.state.leases.isHidden(slotKey)) return false
   return !rules.isTombstone(joined, wallMs(parts))
 }

@@ -1,6 +1,7 @@
 // The frame of each record in a state file: the length of the payload (32 bits), a CRC-32C of type
 // and payload (32 bits), the type (one byte), the payload. records.ts encodes the payloads.
 
+import { ByteReader } from '../base/bytes.ts'
 import { crc32c } from '../wire/crc32.ts'
 
 /** Length, checksum and type. */
@@ -27,15 +28,10 @@ function writeU32(bytes: Uint8Array, at: number, value: number): void {
   for (let i = 0; i < 4; i++) bytes[at + i] = value >>> (24 - 8 * i)
 }
 
-function readU32(bytes: Uint8Array, at: number): number {
-  const [a = 0, b = 0, c = 0, d = 0] = bytes.subarray(at, at + 4)
-  return a * 16_777_216 + (b << 16) + (c << 8) + d
-}
-
 /** The end of the frame at `at` by its length, without a check; undefined if that is impossible. */
 export function frameEnd(bytes: Uint8Array, at: number): number | undefined {
   if (at + FRAME_HEAD_BYTES > bytes.length) return undefined
-  const size = readU32(bytes, at)
+  const size = new ByteReader(bytes, at).u32()
   const end = at + FRAME_HEAD_BYTES + size
   return size > PAYLOAD_BYTES_MAX || end > bytes.length ? undefined : end
 }
@@ -47,7 +43,7 @@ export function readFrame(
 ): { readonly frame: Frame; readonly end: number } | undefined {
   const end = frameEnd(bytes, at)
   if (end === undefined) return undefined
-  if (crc32c(bytes, at + 8, end) !== readU32(bytes, at + 4)) return undefined
+  if (crc32c(bytes, at + 8, end) !== new ByteReader(bytes, at + 4).u32()) return undefined
   const payload = bytes.subarray(at + FRAME_HEAD_BYTES, end)
   return { frame: { type: bytes[at + 8] ?? 0, payload }, end }
 }

@@ -3,7 +3,7 @@
 
 import type { AgreementView } from '../io.ts'
 import { Agreement } from '../state/agreement.ts'
-import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
+import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { isIn, sixteenthsOf } from '../state/place.ts'
 import type { Reach } from '../wire/acknowledgement.ts'
@@ -39,11 +39,7 @@ function begin({ state, config, now }: StateFacts): Agreement {
 
 /** Whether we hold what a member has written. */
 function holdingOf({ state }: StateFacts): (name: string, written: Reach) => boolean {
-  return (name, { generation, base }) => {
-    if (generation === 0) return true
-    const key = feedKeyOf({ name, generation, channel: SHARED_CHANNEL })
-    return (state.store.find(key)?.replica.base ?? 0) >= base
-  }
+  return (name, { generation, base }) => state.store.seen(name, generation) >= base
 }
 
 /** Confirms the parts of a range in which a member's records show everything that it must hold. */

@@ -5,10 +5,9 @@ import type { Command, CommandId } from '../io.ts'
 import { done } from '../parts.ts'
 import { Asked } from '../state/catch-ups.ts'
 import { ALL_SIXTEENTHS } from '../state/place.ts'
-import type { Member } from '../swim/member.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
-import { findPartner, partnerTest } from './partners.ts'
+import { findPartner, partnerNames } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { endDueWaits, membersNeeded, SPARE, settleQuorums, waitForQuorum } from './quorum.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
@@ -66,10 +65,10 @@ function addMembers(parts: LocalParts): void {
     if (findPartner(parts, name) === undefined) askedByName.delete(name)
     else if (parts.now < unansweredMs + UNANSWERED_MS) lacking--
   }
-  const isPartner = partnerTest(parts)
-  const isSpare = (member: Member) => isPartner(member) && !askedByName.has(member.name)
-  const added = lacking > 0 ? parts.members.pick(Math.ceil(lacking * SPARE), isSpare) : []
-  for (const { name } of added) askedByName.set(name, new Asked())
+  if (lacking <= 0) return
+  const spare = partnerNames(parts).filter((name) => !askedByName.has(name))
+  parts.random.shuffle(spare)
+  for (const name of spare.slice(0, Math.ceil(lacking * SPARE))) askedByName.set(name, new Asked())
 }
 
 /** Compares with a member, or fetches everything. A pull that cannot start now is tried again. */

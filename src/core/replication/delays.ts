@@ -2,7 +2,7 @@
 // clock and ours. Fetched and relayed writes do not count: they may be old. Only statistics use this.
 
 import { wallMs } from '../parts.ts'
-import { type Stamp, stampsEqual } from '../state/clock.ts'
+import { compareStamps, type Stamp } from '../state/clock.ts'
 import { slotPlace } from '../state/lattices/index.ts'
 import { register } from '../state/lattices/register.ts'
 import type { Delta } from '../wire/state-parts.ts'
@@ -34,7 +34,7 @@ export function countDelay(parts: LocalParts, delta: Delta, latest: Stamp): void
 function isByItsOwner({ name, generation, entries }: Delta, latest: Stamp): boolean {
   for (const { key, value } of entries) {
     const read = slotPlace(key)?.lattice === 'register' ? register.read(value, 0) : undefined
-    if (read?.kind !== 'register' || !stampsEqual(read.stamp, latest)) continue
+    if (read?.kind !== 'register' || compareStamps(read.stamp, latest) !== 0) continue
     return read.writer.name === name && read.writer.generation === generation
   }
   return false

@@ -88,7 +88,7 @@ function withDeletions({ state }: StateFacts, delta: Delta): Delta {
  */
 function withTrustedRange({ state }: StateFacts, delta: Delta): Delta {
   if (delta.channel !== SHARED_CHANNEL || !delta.whole) return delta
-  const base = state.store.find(feedKeyOf(delta))?.replica.base ?? 0
+  const base = state.store.seen(delta.name, delta.generation)
   if (delta.gcVersion <= base) return { ...delta, whole: false }
   state.isBehind = true
   return { ...delta, ...NO_RANGE }

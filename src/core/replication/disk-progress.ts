@@ -21,7 +21,7 @@ export class DiskProgress {
   readonly copies: DiskCopies
   #clusterSize: number
   #ceilingMs: number
-  #formerOwn: readonly KeptFeed[]
+  readonly #formerOwn: KeptFeed[]
   readonly #formerShared: KeptFeed[]
   readonly #onDiskByChannel = new Map<number, OnDisk>()
 
@@ -61,11 +61,9 @@ export class DiskProgress {
     )
   }
 
-  /** Drops the own keys of earlier runs, which the feed of this run has. */
-  release({ generation: present }: Feed): readonly KeptRecord[] {
-    const over = this.isRestored ? this.#formerOwn.filter((one) => one.generation < present) : []
-    if (over.length === 0) return []
-    this.#formerOwn = this.#formerOwn.filter((feed) => !over.includes(feed))
+  /** Drops the own keys of earlier generations, once the present feed has them. */
+  release(): readonly KeptRecord[] {
+    const over = this.isRestored ? this.#formerOwn.splice(0) : []
     return over.map(({ channel, generation }) => ({ record: 'done', channel, generation }))
   }
 
@@ -117,7 +115,7 @@ export class DiskProgress {
     }
     if (before !== undefined && !isSame && channel === OWN_CHANNEL) {
       // Without entries: this process run still has them in memory.
-      this.#formerOwn = [...this.#formerOwn, { channel, ...before, entries: [] }]
+      this.#formerOwn.push({ channel, ...before, entries: [] })
     }
     this.#onDiskByChannel.set(channel, { generation, base, gcFloor })
     return records

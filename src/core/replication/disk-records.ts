@@ -109,7 +109,7 @@ export function writeFeeds(parts: LocalParts): void {
   const slots = shared === undefined ? [] : disk.newsOf(shared.feed, parts.wallOffsetMs)
   const clocks = { wallMs: wallMs(parts), clockMs: clock.last.ms }
   if (slots.length > 0) records.push(...disk.newsOfClock(clocks), ...slots)
-  if (owned !== undefined) records.push(...disk.release(owned.feed))
+  if (owned !== undefined) records.push(...disk.release())
   // Half of a step could have a deleted value without its tombstone.
   if (hasCopies) records.unshift({ record: 'group', count: records.length })
   writeAhead(parts, records)

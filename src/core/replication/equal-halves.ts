@@ -8,14 +8,6 @@ import { oldestGeneration, runningSince } from './ages.ts'
 import { recounted, updateCounted } from './counted-members.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 
-/** A command waits this long for more than half of the members. Then the newer half is enough. */
-const HALF_AFTER_MS = 500
-
-/** Whether a command has waited so long that the newer half is enough. */
-export function hasWaitedForMore({ now }: StateFacts, wait: { readonly sinceMs: number }): boolean {
-  return now >= wait.sinceMs + HALF_AFTER_MS
-}
-
 /**
  * Whether the members that have answered are a majority. A half counts here only until the silent members
  * are found dead. Then `breakTie` decides once, so that later changes in a half cannot make it the newer one.

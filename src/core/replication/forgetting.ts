@@ -6,7 +6,7 @@ import { equalBytes } from '../base/bytes.ts'
 import { log, wallMs } from '../parts.ts'
 import { DAY_MS, DRIFT_MAX_MS } from '../state/clock.ts'
 import { coveredBy, isCompactable } from '../state/compaction.ts'
-import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
+import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { type LatticeKind, writesIn } from '../state/lattices/index.ts'
 import { isLedgerKey } from '../state/ledger.ts'
@@ -91,9 +91,9 @@ function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): voi
 /** Whether a write that a slot deletes may still arrive. It would count as new without that slot. */
 function awaitsNamedWrite(parts: StateFacts, kind: LatticeKind, joined: Uint8Array): boolean {
   return writesIn(kind, joined).some(({ name, generation, version }) => {
-    const feed = parts.state.store.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))
+    const seen = parts.state.store.seen(name, generation)
     // The feed of an older run may have been dropped.
-    return (feed?.replica.base ?? 0) < version && generation > wallMs(parts) - KEPT_DAYS * DAY_MS
+    return seen < version && generation > wallMs(parts) - KEPT_DAYS * DAY_MS
   })
 }
 

@@ -10,7 +10,7 @@ import type { Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts
 import type { Member } from '../swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { recounted } from './counted-members.ts'
-import { hasWaitedForMore, isMajority } from './equal-halves.ts'
+import { isMajority } from './equal-halves.ts'
 import { partnerNames, partnerTest } from './partners.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -23,6 +23,8 @@ const QUESTIONS = 2
 /** After so many tries, members are asked less often. */
 const TRIES_FAST = 5
 const ASK_SLOWLY_MS = 500
+/** A command waits this long for more than half of the members. Then the newer half is enough. */
+const HALF_AFTER_MS = 500
 /** More members are asked than needed, in case some are slow. */
 export const SPARE = 1.25
 
@@ -89,7 +91,7 @@ export function settleQuorums(parts: StateFacts, waits: Waits): void {
 
 /** Completes the long waits for a majority that the newer half holds, or a majority of a smaller cluster. */
 function settleHalf(parts: LocalParts, waits: Waits, group: QuorumGroup): void {
-  const due = group.waits.findLast((wait) => hasWaitedForMore(parts, wait))
+  const due = group.waits.findLast(({ sinceMs }) => parts.now >= sinceMs + HALF_AFTER_MS)
   if (due === undefined) return
   const heldBy = (name: string) => group.progress.heldBy(name)
   const others = partnerNames(parts).sort((one, other) => heldBy(other) - heldBy(one))

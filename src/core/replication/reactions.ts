@@ -9,7 +9,7 @@ import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import type { LeaseRun } from '../state/leases.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
-import type { RowChange, SlotRow } from '../state/slots.ts'
+import type { RowChange } from '../state/slots.ts'
 import type { Change } from '../state/store.ts'
 import type { SharedChange } from '../state-io.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
@@ -90,7 +90,7 @@ export function reportRows(parts: LocalParts, rows: readonly RowChange[]): void 
   const changes: SharedChange[] = []
   for (const change of rows) {
     const { row } = change
-    const wasHidden = isHidden(parts, row)
+    const wasHidden = parts.state.leases.isHidden(row.slotKey)
     watchEnd(parts, change)
     if (bindLease(parts, row)) expectTask(parts, 'leases', parts.state.leases.due.next)
     const seen = changeForReaders(parts, change, wasHidden)
@@ -107,7 +107,7 @@ export function endSlots(parts: LocalParts): void {
     const row = slots.find(slotKey)
     if (row === undefined) continue
     slots.unsettle(row.slotKey, parts.now)
-    if (isHidden(parts, row)) continue
+    if (parts.state.leases.isHidden(row.slotKey)) continue
     const { lattice, map, key, joined } = row
     changes.push({ kind: 'expire', lattice, map, key, joined })
   }
@@ -162,10 +162,6 @@ export function reactToEviction(parts: LocalParts, node: string, reason: Reason)
   notify(parts, { kind: 'evicted', node, generation, reason, by: parts.config.name })
 }
 
-function isHidden({ state }: StateFacts, { slotKey }: SlotRow): boolean {
-  return state.leases.hiddenOf(slotKey) !== undefined
-}
-
 /** What a reader notices of a change; undefined if nothing. */
 function changeForReaders(
   parts: StateFacts,
@@ -176,7 +172,8 @@ function changeForReaders(
   const { lattice, map, key, rules } = row
   const at = wallMs(parts)
   const isThere = after !== undefined && !rules.isTombstone(after, at)
-  if (isThere && !isHidden(parts, row)) return { kind: 'set', lattice, map, key, joined: after }
+  if (isThere && !parts.state.leases.isHidden(row.slotKey))
+    return { kind: 'set', lattice, map, key, joined: after }
   if (before === undefined || wasHidden || rules.isTombstone(before, at)) return undefined
   return { kind: isThere ? 'expire' : 'delete', lattice, map, key, joined: after }
 }

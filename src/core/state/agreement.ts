@@ -36,16 +36,23 @@ export class Agreement {
     return [...this.#progressByName.keys()].every((name) => living.has(name))
   }
 
-  /** Records that a member holds a range at least as far as this node did at `atMs`. */
-  confirm(name: string, range: PlaceRange): void {
-    const progress = this.#progressByName.get(name)
-    if (progress !== undefined) note(progress.confirmed, range)
+  /**
+   * Records that a member holds a range at least as far as this node did at `atMs`. Ranges smaller than a
+   * 256th are ignored: members confirm larger ones, too.
+   */
+  confirm(name: string, { depth, prefix }: PlaceRange): void {
+    const confirmed = this.#progressByName.get(name)?.confirmed
+    if (confirmed === undefined) return
+    const [first, second] = [prefix >>> 28, (prefix >>> 24) & 15]
+    if (depth === 0) confirmed.fill(ALL_SIXTEENTHS)
+    if (depth === 1) confirmed[first] = ALL_SIXTEENTHS
+    if (depth === 2) confirmed[first] = (confirmed[first] ?? 0) | (1 << second)
   }
 
   /** Records how far a member has written, once it has confirmed everything. */
   noteWritten(name: string, written: Reach): void {
     const progress = this.#progressByName.get(name)
-    if (progress !== undefined && isWhole(progress.confirmed)) progress.written ??= written
+    if (progress?.confirmed.every((mask) => mask === ALL_SIXTEENTHS)) progress.written ??= written
   }
 
   /** Members that have not confirmed everything, or whose writes are not `isHeld` here yet. */
@@ -54,16 +61,4 @@ export class Agreement {
       written !== undefined && isHeld(name, written) ? [] : [name],
     )
   }
-}
-
-/** Records a range. Those smaller than a 256th are ignored: members confirm larger ones, too. */
-function note(confirmed: Uint16Array, { depth, prefix }: PlaceRange): void {
-  const [first, second] = [prefix >>> 28, (prefix >>> 24) & 15]
-  if (depth === 0) confirmed.fill(ALL_SIXTEENTHS)
-  if (depth === 1) confirmed[first] = ALL_SIXTEENTHS
-  if (depth === 2) confirmed[first] = (confirmed[first] ?? 0) | (1 << second)
-}
-
-function isWhole(confirmed: Uint16Array): boolean {
-  return confirmed.every((mask) => mask === ALL_SIXTEENTHS)
 }

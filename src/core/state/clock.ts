@@ -23,10 +23,6 @@ export function compareStamps(one: Stamp, other: Stamp): number {
   return one.ms === other.ms ? one.counter - other.counter : one.ms - other.ms
 }
 
-export function stampsEqual(one: Stamp, other: Stamp): boolean {
-  return compareStamps(one, other) === 0
-}
-
 export function laterOf(one: Stamp | undefined, other: Stamp | undefined): Stamp | undefined {
   return one === undefined || (other !== undefined && compareStamps(other, one) > 0) ? other : one
 }

@@ -56,6 +56,11 @@ export class FeedIndex {
     return this.#feedByKey.get(key)
   }
 
+  /** Up to which version this node has seen all shared writes of a process run. */
+  seen(name: string, generation: number): number {
+    return this.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))?.replica.base ?? 0
+  }
+
   at(place: Place): Feed | undefined {
     if (this.#packed.size > 0) this.#unpackAt(place)
     const feed = this.#byPlace[this.#indexOf(place)]

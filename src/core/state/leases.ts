@@ -65,9 +65,9 @@ export class Leases {
     return this.#runBySlot.get(slotKey)
   }
 
-  /** Why a lease is hidden; undefined if readers see it. */
-  hiddenOf(slotKey: string): Hidden | undefined {
-    return this.#runBySlot.get(slotKey)?.hidden
+  /** Whether a key is a lease that readers do not see. */
+  isHidden(slotKey: string): boolean {
+    return this.#runBySlot.get(slotKey)?.hidden !== undefined
   }
 
   /** Binds a key to the run of its writer, or to none. Returns the run if it had no leases. */

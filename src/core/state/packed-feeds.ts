@@ -61,13 +61,8 @@ export class PackedFeeds {
   }
 
   add(feeds: readonly Named[]): void {
-    if (this.#size === 0) {
-      this.#buckets = sixteenthsOf(WHOLE_SPACE).map((range) => ({
-        range,
-        words: NO_WORDS,
-        names: '',
-      }))
-    }
+    const empty = (range: PlaceRange): Bucket => ({ range, words: NO_WORDS, names: '' })
+    if (this.#size === 0) this.#buckets = sixteenthsOf(WHOLE_SPACE).map(empty)
     this.#size += feeds.length
     for (const [index, bucket] of this.#buckets.entries()) {
       const added = feeds.filter(({ place }) => place.high >>> 28 === index)

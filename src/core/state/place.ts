@@ -10,13 +10,14 @@ export const ALL_SIXTEENTHS = 0xffff
 
 /** The place of a feed, by its `feedKeyOf`. It must be the same in every release. */
 export function placeOf(feedKey: string): Place {
-  return { high: hashOf(feedKey, 0x811c9dc5), low: hashOf(feedKey, 0x9747b28c) }
+  return { high: mix(fnv(feedKey)) >>> 0, low: mix(fnv(feedKey, 0x9747b28c)) >>> 0 }
 }
 
-function hashOf(text: string, seed: number): number {
+/** The FNV-1a hash of the UTF-16 units of a text. */
+export function fnv(text: string, seed = 0x811c9dc5): number {
   let hash = seed
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)
-  return mix(hash) >>> 0
+  return hash
 }
 
 /** The last step of MurmurHash3: each bit of the input changes about half of the output. */

@@ -8,6 +8,7 @@ import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
 import type { Resume } from '../wire/state-pull.ts'
 import { type Entry, type KeyChange, wireEntry } from './entry.ts'
 import type { FeedId } from './feed-id.ts'
+import { fnv } from './place.ts'
 import { NO_RANGES, withRange } from './ranges-above-gaps.ts'
 import { VersionOrder } from './version-order.ts'
 
@@ -319,8 +320,7 @@ function sizeOf({ key, value }: Pick<StateEntry, 'key' | 'value'>): number {
 export function checksumOf(entries: Iterable<Pick<Entry, 'key' | 'version'>>): number {
   let sum = 0
   for (const { key, version } of entries) {
-    let hash = (version ^ Math.floor(version / 4_294_967_296)) | 0
-    for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)
+    const hash = fnv(key, version ^ Math.floor(version / 4_294_967_296))
     sum = (sum + Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)) | 0
   }
   return sum >>> 0

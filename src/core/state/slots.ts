@@ -5,7 +5,7 @@ import { EMPTY, equalBytes } from '../base/bytes.ts'
 import type { KeyChange } from './entry.ts'
 import { type Lattice, type Lattices, leaseHolder } from './lattices/index.ts'
 import { type SlotPlace, slotKey, slotPlace } from './lattices/slot-key.ts'
-import { mix } from './place.ts'
+import { fnv, mix } from './place.ts'
 
 /** The slots of one key. */
 export interface SlotRow extends SlotPlace {
@@ -212,8 +212,7 @@ function joinAll(lattice: Lattice, slots: readonly Uint8Array[]): Uint8Array | u
 }
 
 function hashOf(key: string, bytes: Uint8Array): number {
-  let hash = 0x811c9dc5
-  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)
+  let hash = fnv(key)
   for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] ?? 0), 0x01000193)
   return hash >>> 0
 }

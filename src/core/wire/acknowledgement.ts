@@ -68,20 +68,14 @@ function writeReach(writer: ByteWriter, { generation, base }: Reach): void {
 
 /** Reads an acknowledgement; the reader fails if it is invalid. */
 export function readAcknowledgement(reader: ByteReader): Acknowledgement {
-  const holding = {
-    to: reader.u32(),
-    ...readReach(reader),
-    shared: readReach(reader),
-    written: readReach(reader),
-  }
+  const to = reader.u32()
+  const [own, shared, written] = [readReach(reader), readReach(reader), readReach(reader)]
   const flags = reader.u8()
   if (flags > 7) reader.fail('form')
-  return {
-    ...holding,
-    over: (flags & HAS_OVER) === 0 ? undefined : readReach(reader),
-    ahead: (flags & HAS_AHEAD) === 0 ? undefined : readAhead(reader),
-    sharedAhead: (flags & HAS_SHARED_AHEAD) === 0 ? undefined : readAhead(reader),
-  }
+  const over = (flags & HAS_OVER) === 0 ? undefined : readReach(reader)
+  const ahead = (flags & HAS_AHEAD) === 0 ? undefined : readAhead(reader)
+  const sharedAhead = (flags & HAS_SHARED_AHEAD) === 0 ? undefined : readAhead(reader)
+  return { to, ...own, shared, written, over, ahead, sharedAhead }
 }
 
 function readAhead(reader: ByteReader): Ahead {

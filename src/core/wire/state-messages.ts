@@ -247,11 +247,6 @@ function readMissing(reader: ByteReader): StateMissing {
   const missing: string[] = []
   while (reader.left > 0) missing.push(readName(reader))
   const [asks, isCut] = [(flags & ASKS) !== 0, (flags & IS_CUT) !== 0]
-  return {
-    kind: 'missing',
-    asks,
-    isCut,
-    missing,
-    ...((flags & IS_DEPLOYED) !== 0 && { isDeployed: true }),
-  }
+  const message = { kind: 'missing', asks, isCut, missing } as const
+  return (flags & IS_DEPLOYED) === 0 ? message : { ...message, isDeployed: true }
 }

@@ -25,7 +25,10 @@ type Public<T> = T extends Uint8Array | string | number | boolean | undefined
     ? readonly Public<Item>[]
     : { [Name in keyof T as Renamed<Name, typeof NAMES>]: Field<Name, T[Name]> }
 
-/** A range of versions of one feed, with its entries; `gcFloor` is its GC version. */
+/**
+ * A range of versions of one feed, with all entries in it that are not overwritten. A member that
+ * holds everything up to `above` holds everything up to `upTo` after applying it.
+ */
 export type Delta = Public<parts.Delta>
 /** How far a member holds a feed; `fringe` is a checksum of the versions above `base`. */
 export type FeedRecord = Public<parts.FeedRecord>

@@ -108,11 +108,7 @@ function writeRange(writer: ByteWriter, { depth, prefix }: PlaceRange): void {
 }
 
 function writeFingerprints(writer: ByteWriter, parts: readonly (Fingerprint | undefined)[]): void {
-  let present = 0
-  parts.forEach((part, index) => {
-    if (part !== undefined) present |= 1 << index
-  })
-  writer.u16(present)
+  writer.u16(parts.reduce((mask, part, at) => (part === undefined ? mask : mask | (1 << at)), 0))
   for (const part of parts) if (part !== undefined) writeFingerprint(writer, part)
 }
 

@@ -38,7 +38,7 @@ test('a run is returned with its first lease, and all its leases are hidden toge
   expect(run).toBe(leases.find(writer))
   expect(leases.bind('y', writer, 0)).toBeUndefined()
   if (run !== undefined) run.hidden = 'failed'
-  expect([leases.hiddenOf('x'), leases.hiddenOf('y')]).toEqual(['failed', 'failed'])
+  expect([leases.runOf('x')?.hidden, leases.runOf('y')?.hidden]).toEqual(['failed', 'failed'])
   leases.bind('y', undefined, 0)
-  expect([leases.hiddenOf('x'), leases.hiddenOf('y')]).toEqual(['failed', undefined])
+  expect([leases.runOf('x')?.hidden, leases.runOf('y')?.hidden]).toEqual(['failed', undefined])
 })

@@ -5,7 +5,7 @@
 import { type ByteReader, borrowWriter, copyBytes, equalBytes } from '../../base/bytes.ts'
 import { readBytes, readList, writeBytes } from '../../base/sized.ts'
 import { writeVarint } from '../../base/varint.ts'
-import { compareBytes, type Form, isList, mergeBytes, readWhole } from './form.ts'
+import { compareBytes, distinct, type Form, isList, mergeBytes, readWhole } from './form.ts'
 import { type Lattice, SLOT_BYTES_MAX, TIMELESS } from './lattice.ts'
 
 /** Most values in one slot. */
@@ -28,7 +28,7 @@ export function custom(rules?: CustomRules): Lattice {
   const form: Form<Parts> = {
     encode,
     decode: (bytes) => readWhole(bytes, readParts),
-    merge: (one, other) => fold(sorted([...one, ...other])),
+    merge: (one, other) => fold(distinct([...one, ...other])),
   }
   const partsOf = (bytes: Uint8Array): Parts => fold(form.decode(bytes) ?? [])
   return {
@@ -58,11 +58,6 @@ function readParts(reader: ByteReader): Parts {
     if (last !== undefined && compareBytes(last, part) >= 0) reader.fail('form')
     return part
   })
-}
-
-function sorted(parts: Parts): Parts {
-  const inOrder = [...parts].sort(compareBytes)
-  return inOrder.filter((part, at) => at === 0 || compareBytes(part, inOrder[at - 1] ?? part) !== 0)
 }
 
 /** Merges all valid parts into one. If the application's code throws, they stay as they are. */

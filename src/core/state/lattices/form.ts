@@ -42,6 +42,12 @@ export function mergeBytes<T>(form: Form<T>, one: Uint8Array, other: Uint8Array)
   return theirs === undefined ? one : form.encode(form.merge(mine, theirs))
 }
 
+/** Sorts values by their bytes, and leaves out repeated ones. */
+export function distinct(values: readonly Uint8Array[]): readonly Uint8Array[] {
+  const sorted = values.toSorted(compareBytes)
+  return sorted.filter((value, at) => at === 0 || !equalBytes(value, sorted[at - 1] ?? value))
+}
+
 /** Orders by bytes. If one begins with the other, the shorter comes first. */
 export function compareBytes(one: Uint8Array, other: Uint8Array): number {
   const length = Math.min(one.length, other.length)

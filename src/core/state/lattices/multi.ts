@@ -2,7 +2,7 @@
 // writes all stay until the next one. The state is a version vector, with the values that are not
 // overwritten (an optimised observed-remove set, Bieniusa et al. 2012).
 
-import { type ByteReader, borrowWriter, EMPTY, equalBytes } from '../../base/bytes.ts'
+import { type ByteReader, borrowWriter, equalBytes } from '../../base/bytes.ts'
 import { readBytes, writeBytes } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import {
@@ -13,7 +13,7 @@ import {
   readRows,
   writeActor,
 } from './actors.ts'
-import { compareBytes, type Form, isList, mergeBytes, readWhole } from './form.ts'
+import { compareBytes, distinct, type Form, isList, mergeBytes, readWhole } from './form.ts'
 import {
   ACTORS_MAX,
   type Actor,
@@ -84,7 +84,7 @@ export function overwrittenIn(bytes: Uint8Array): Uint8Array | undefined {
 }
 
 function valuesOf(state: State): readonly Uint8Array[] {
-  return state.flatMap(({ value }) => (value === undefined ? [] : [value])).sort(compareBytes)
+  return state.flatMap(({ value }) => (value === undefined ? [] : [value]))
 }
 
 export const multi: Lattice = {
@@ -94,10 +94,8 @@ export const multi: Lattice = {
   covers: (one, other) => equalBytes(mergeBytes(form, one, other), one),
   isTombstone: (bytes) => valuesOf(stateOf(bytes)).length === 0,
   read(bytes) {
-    const values = valuesOf(stateOf(bytes))
-    const isNew = (value: Uint8Array, at: number) => !equalBytes(value, values[at - 1] ?? EMPTY)
-    const distinct = values.filter((value, at) => at === 0 || isNew(value, at))
-    return values.length === 0 ? undefined : { kind: 'multi', values: distinct }
+    const values = distinct(valuesOf(stateOf(bytes)))
+    return values.length === 0 ? undefined : { kind: 'multi', values }
   },
   ...TIMELESS,
 }
@@ -108,8 +106,7 @@ export function applyToMulti(
   { joined, actor, dot }: SlotContext,
 ): Uint8Array | undefined {
   const state = stateOf(joined)
-  if (op.kind === 'delete' && valuesOf(state).length === 0) return undefined
-  if (op.kind === 'delete') return deletionOf(state)
+  if (op.kind === 'delete') return valuesOf(state).length === 0 ? undefined : deletionOf(state)
   const overwritten = state.map(withoutValue)
   const seen = overwritten.find((row) => compareActors(row, actor) === 0)?.seen ?? 0
   const { name, generation } = actor

@@ -139,6 +139,5 @@ export function applyToRegister(
   }
   // An expired value must still be deleted: members with a slower clock may read it.
   const isGone = joined === undefined || register.isTombstone(joined, wallMs - DRIFT_MAX_MS)
-  if (isGone) return undefined
-  return encodeDeletion(head)
+  return isGone ? undefined : encodeDeletion(head)
 }
