@@ -59,7 +59,7 @@ const CAPS: readonly (readonly [
   far: number,
 ])[] = [
   ['entries of a delta', (count) => ({ entries: entries(count) }), CHUNK_ENTRIES_MAX, 50_000],
-  ['aboveGaps of a delta', (count) => ({ aboveGaps: aboveGaps(count) }), GAPS_MAX, 50_000],
+  ['gaps of a delta', (count) => ({ aboveGaps: aboveGaps(count) }), GAPS_MAX, 50_000],
   ['versions that a delta spans', (span) => ({ upTo: span }), VERSIONS_SPANNED_MAX, 2 ** 52],
   [
     'versions that an island spans',
@@ -138,7 +138,7 @@ describe('a declared length', () => {
     for (const byte of [0xe7, 0x11, 0, 1]) writer.u8(byte)
     writer.u8(1)
     writer.u8(0x61)
-    // Generation, channel, flags, GC version, above, span, aboveGaps; then one entry of version 1.
+    // Generation, channel, flags, GC version, above, span, gaps; then one entry of version 1.
     for (const byte of [1, 0, 0, 0, 0, 9, 0, 1, 1, 0]) writer.u8(byte)
     for (const number of tail) writeVarint(writer, number)
     return decodeStateMessage(withChecksum(writer.take()))
