@@ -41,4 +41,5 @@ test('a run is returned with its first lease, and all its leases are hidden toge
   expect([leases.runOf('x')?.hidden, leases.runOf('y')?.hidden]).toEqual(['failed', 'failed'])
   leases.bind('y', undefined, 0)
   expect([leases.runOf('x')?.hidden, leases.runOf('y')?.hidden]).toEqual(['failed', undefined])
+  expect(['x', 'y', 'other'].map((key) => leases.isHidden(key))).toEqual([true, false, false])
 })
