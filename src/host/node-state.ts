@@ -57,17 +57,17 @@ export class StateOfNode {
 
   /** Ends all watches. */
   close(): void {
-    this.#own.close()
-    this.#shared.close()
+    this.#own.watchers.close()
+    this.#shared.watchers.close()
   }
 
   counters(): Readonly<Record<string, number>> {
-    const { dropped, gaps, unreadable } = this.#shared.counters()
+    const [own, shared] = [this.#own.watchers, this.#shared.watchers]
     return {
       ...stateMetrics(this.state.stats()),
-      state_watch_dropped_total: this.#own.dropped + dropped,
-      state_watch_gaps_total: this.#own.gaps + gaps,
-      state_unreadable_total: unreadable,
+      state_watch_dropped_total: own.dropped + shared.dropped,
+      state_watch_gaps_total: own.gaps + shared.gaps,
+      state_unreadable_total: this.#shared.unreadable,
     }
   }
 }

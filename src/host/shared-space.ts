@@ -1,11 +1,24 @@
 // One map of one kind, for the handles of shared values: writes, reads, watches. Makes no
 // decisions; the core keeps the values.
 
-import type { SharedChange, SharedItem, SlotOp, SlotValue, StateReads } from '../core/index.ts'
+import type {
+  SharedChange,
+  SharedItem,
+  SlotOp,
+  SlotPlace,
+  SlotValue,
+  StateReads,
+} from '../core/index.ts'
 import { checkWatchOptions, checkWriteOptions, readFlag } from './arguments.ts'
 import { checkNames } from './option-names.ts'
 import type { SharedWatchOptions, WatchGap, WriteOptions, Written } from './shared-api.ts'
-import type { SharedWatchers, Space } from './shared-watchers.ts'
+import type { Watchers } from './watchers.ts'
+
+/** A map of one kind. */
+type Space = Omit<SlotPlace, 'key'>
+
+/** The topic of the watches over a map. */
+export const topicOf = ({ lattice, map }: Space) => `${lattice} ${map}`
 
 /** One operation on one key, with its options. */
 export interface SharedWrite {
@@ -17,7 +30,7 @@ export interface SharedWrite {
 
 export interface SharedParts {
   readonly reads: Pick<StateReads, 'slot' | 'map'>
-  readonly watchers: SharedWatchers
+  readonly watchers: Watchers<SharedChange>
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
 }
@@ -86,16 +99,16 @@ export class SharedSpace<K extends SlotValue['kind']> {
     checkWatchOptions(options)
     checkNames('watch', options)
     const { prefix = '', signal } = options
-    return this.#parts.watchers.open<C>(this.#space, {
+    return this.#parts.watchers.open<C>(topicOf(this.#space), {
       prefix,
       signal,
       keyOf: view.keyOf,
       initial: readFlag('initial', options) ? this.list(prefix, view.set) : [],
-      told: (change) => this.#told(view, change),
+      convert: (change) => this.#convert(view, change),
     })
   }
 
-  #told<C>(view: View<K, C>, { kind, key }: SharedChange): C | undefined {
+  #convert<C>(view: View<K, C>, { kind, key }: SharedChange): C | undefined {
     if (kind !== 'set') return view.gone(key, kind)
     const found = this.find(key)
     // The key may have changed again by now; then that change follows. Values that the application

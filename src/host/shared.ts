@@ -1,7 +1,7 @@
 // Creates the handles of all shared values of a node, passes changes from the core to them, and
 // passes their writes to the core.
 
-import type { Millis, Notice, StateReads } from '../core/index.ts'
+import type { Millis, Notice, SharedChange, StateReads } from '../core/index.ts'
 import type { Logger } from './api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from './arguments.ts'
 import { checkedCodec, codecOf } from './codecs.ts'
@@ -9,10 +9,10 @@ import { checkNames } from './option-names.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues, Written } from './shared-api.ts'
 import { type CodedParts, sharedCustom, sharedMap, sharedMulti } from './shared-maps.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './shared-rules.ts'
-import type { SharedParts, SharedWrite } from './shared-space.ts'
+import { type SharedParts, type SharedWrite, topicOf } from './shared-space.ts'
 import { sharedCounter, sharedExtreme, sharedFlag, sharedSet } from './shared-values.ts'
-import { SharedWatchers } from './shared-watchers.ts'
 import type { StateAsker } from './state-commands.ts'
+import { Watchers } from './watchers.ts'
 
 export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
   readonly reads: StateReads
@@ -24,7 +24,7 @@ export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
 
 export class SharedState implements SharedValues {
   readonly #parts: SharedStateParts
-  readonly #watchers = new SharedWatchers()
+  readonly watchers = new Watchers<SharedChange>()
   readonly #shared: SharedParts
   readonly #rulesByMap = new Map<string, LawTrial>()
   /** Maps with a value that could not be read. Each one is logged once. */
@@ -33,7 +33,7 @@ export class SharedState implements SharedValues {
 
   constructor(parts: SharedStateParts) {
     this.#parts = parts
-    this.#shared = { reads: parts.reads, watchers: this.#watchers, write: this.#write }
+    this.#shared = { reads: parts.reads, watchers: this.watchers, write: this.#write }
   }
 
   readonly map = <T>(name: string, options: MapOptions<T> = {}) => {
@@ -110,23 +110,17 @@ export class SharedState implements SharedValues {
     return sharedExtreme(this.#shared, 'min', name)
   }
 
-  /** Passes on the changes that the core reports. */
-  hear(notice: Extract<Notice, { kind: 'shared' }>): void {
-    this.#watchers.hear(notice)
+  /** Passes the changes that the core reports to the watches. */
+  hear({ changes }: Extract<Notice, { kind: 'shared' }>): void {
+    if (this.watchers.isEmpty) return
+    for (const change of changes) {
+      for (const watcher of this.watchers.of(topicOf(change), change.key)) watcher.push(change)
+    }
   }
 
-  /** Ends all watches. */
-  close(): void {
-    this.#watchers.close()
-  }
-
-  counters(): {
-    readonly dropped: number
-    readonly gaps: number
-    readonly unreadable: number
-  } {
-    const { dropped, gaps } = this.#watchers
-    return { dropped, gaps, unreadable: this.#unreadable }
+  /** How often a codec could not read a value. */
+  get unreadable(): number {
+    return this.#unreadable
   }
 
   readonly #write = ({ options, ...put }: SharedWrite): Promise<Written> =>

@@ -21,7 +21,7 @@ export interface StateWatchParts<T> {
   readonly keyOf: (change: T) => string
   readonly signal?: AbortSignal | undefined
   /** Called once, when the watch ends. */
-  readonly onEnd: (watch: StateWatch<T>) => void
+  readonly onEnd: () => void
   /** Called for dropped changes. `isNewGap`: none had been dropped since the last read. */
   readonly onDrop: (count: number, isNewGap: boolean) => void
 }
@@ -38,7 +38,7 @@ export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
   constructor(parts: StateWatchParts<T>) {
     this.#parts = parts
     this.#initial = parts.initial
-    this.#reading = new Reading({ signal: parts.signal, onEnd: () => parts.onEnd(this) })
+    this.#reading = new Reading(parts)
   }
 
   /** Gives a change to a waiting reader, or stores it in place of the key's last one. */

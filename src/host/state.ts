@@ -24,7 +24,7 @@ import type {
   StateWatchOptions,
 } from './state-api.ts'
 import type { StateAsker } from './state-commands.ts'
-import { StateWatch } from './state-watch.ts'
+import { Watchers } from './watchers.ts'
 
 export interface OwnStateParts {
   readonly selfName: string
@@ -37,18 +37,12 @@ export interface OwnStateParts {
 
 type KeyedChange = Exclude<StateChange, { kind: 'gap' }>
 
-interface Watcher {
-  readonly watch: StateWatch<KeyedChange>
-  readonly node: string | undefined
-  readonly prefix: string
-}
+/** The topic of the watches over one member, or over all. */
+const topicOf = (node: string | undefined) => (node === undefined ? 'all' : `member ${node}`)
 
 export class OwnState {
   readonly #parts: OwnStateParts
-  readonly #watchers = new Set<Watcher>()
-  #closed = false
-  #dropped = 0
-  #gaps = 0
+  readonly watchers = new Watchers<KeyedChange>()
 
   constructor(parts: OwnStateParts) {
     this.#parts = parts
@@ -82,53 +76,31 @@ export class OwnState {
     checkWatchOptions(options)
     checkNames('ownWatch', options)
     const { prefix = '', node, signal } = options
-    const watch = new StateWatch<KeyedChange>({
+    return this.watchers.open<KeyedChange>(topicOf(node), {
+      prefix,
+      signal,
       keyOf: ({ node, key }) => `${node}\n${key}`,
       initial: readFlag('initial', options) ? this.#initial(prefix, node) : [],
-      signal,
-      onEnd: (ended) => this.#forget(ended),
-      onDrop: (count, isNewGap) => {
-        this.#dropped += count
-        if (isNewGap) this.#gaps++
-      },
+      convert: (change) => change,
     })
-    if (this.#closed) watch.end()
-    else if (!signal?.aborted) this.#watchers.add({ watch, node, prefix })
-    return watch
   }
 
   readonly stats = (): ReturnType<StateReads['stats']> => this.#parts.reads.stats()
 
   /** Passes the changes that the core reports to the watches. */
   hear({ node, changes }: Extract<Notice, { kind: 'state' }>): void {
-    if (this.#watchers.size === 0) return
-    const watchers = [...this.#watchers].filter((one) => (one.node ?? node) === node)
+    if (this.watchers.isEmpty) return
+    const topics = [topicOf(undefined), topicOf(node)]
     for (const { kind, key } of changes) {
-      const interested = watchers.filter(({ prefix }) => key.startsWith(prefix))
+      const interested = topics.flatMap((topic) => this.watchers.of(topic, key))
       if (interested.length === 0) continue
       const item = this.#parts.reads.get(node, key)
       // The key may have changed again by now; then that change follows.
       const change: KeyedChange | undefined =
         kind !== 'set' ? { kind, node, key } : item && { kind, ...this.#keyOf(node, item) }
       if (change === undefined) continue
-      for (const { watch } of interested) watch.push(change)
+      for (const watcher of interested) watcher.push(change)
     }
-  }
-
-  /** Ends all watches. */
-  close(): void {
-    this.#closed = true
-    for (const { watch } of [...this.#watchers]) watch.end()
-  }
-
-  /** Changes that slow readers missed. */
-  get dropped(): number {
-    return this.#dropped
-  }
-
-  /** How often a reader began to miss changes. */
-  get gaps(): number {
-    return this.#gaps
   }
 
   // ---- writing ------------------------------------------------------------------------
@@ -188,11 +160,5 @@ export class OwnState {
       version,
       expiresMs: isMortal ? expiresMs + this.#parts.wallOffsetMs() : undefined,
     })
-  }
-
-  #forget(ended: StateWatch<KeyedChange>): void {
-    for (const watcher of this.#watchers) {
-      if (watcher.watch === ended) this.#watchers.delete(watcher)
-    }
   }
 }

@@ -1,0 +1,88 @@
+// The open watches over own keys or shared values, by topic and by prefix. A topic is a text that
+// the caller chooses, for example for one map.
+
+import { PrefixIndex } from './prefix-index.ts'
+import { StateWatch, type StateWatchParts } from './state-watch.ts'
+
+export interface Watching<Change, Converted>
+  extends Pick<StateWatchParts<Converted>, 'initial' | 'signal' | 'keyOf'> {
+  readonly prefix: string
+  /** Converts a change for the watch; undefined if it does not concern the watch. */
+  readonly convert: (change: Change) => Converted | undefined
+}
+
+interface Watcher<Change> {
+  readonly push: (change: Change) => void
+  readonly end: () => void
+}
+
+export class Watchers<Change> {
+  readonly #watchersByTopic = new Map<string, PrefixIndex<Watcher<Change>>>()
+  #isClosed = false
+  #dropped = 0
+  #gaps = 0
+
+  get isEmpty(): boolean {
+    return this.#watchersByTopic.size === 0
+  }
+
+  /** Changes that slow readers missed. */
+  get dropped(): number {
+    return this.#dropped
+  }
+
+  /** How often a reader began to miss changes. */
+  get gaps(): number {
+    return this.#gaps
+  }
+
+  /** The watchers of a topic whose prefix begins `key`. */
+  of(topic: string, key: string): readonly Watcher<Change>[] {
+    return this.#watchersByTopic.get(topic)?.matching(key) ?? []
+  }
+
+  open<Converted>(
+    topic: string,
+    { prefix, convert, ...watching }: Watching<Change, Converted>,
+  ): StateWatch<Converted> {
+    const watcher: Watcher<Change> = {
+      push(change) {
+        const converted = convert(change)
+        if (converted !== undefined) watch.push(converted)
+      },
+      end: () => watch.end(),
+    }
+    // Added first: a watch whose signal is aborted ends while it is created.
+    this.#add(topic, prefix, watcher)
+    const watch = new StateWatch<Converted>({
+      ...watching,
+      onEnd: () => this.#remove(topic, prefix, watcher),
+      onDrop: (count, isNewGap) => {
+        this.#dropped += count
+        if (isNewGap) this.#gaps++
+      },
+    })
+    if (this.#isClosed) watch.end()
+    return watch
+  }
+
+  /** Ends all watches. */
+  close(): void {
+    this.#isClosed = true
+    for (const { items } of [...this.#watchersByTopic.values()]) {
+      for (const { end } of items) end()
+    }
+  }
+
+  #add(topic: string, prefix: string, watcher: Watcher<Change>): void {
+    const watchers = this.#watchersByTopic.get(topic) ?? new PrefixIndex()
+    watchers.add(prefix, watcher)
+    this.#watchersByTopic.set(topic, watchers)
+  }
+
+  #remove(topic: string, prefix: string, watcher: Watcher<Change>): void {
+    const watchers = this.#watchersByTopic.get(topic)
+    watchers?.delete(prefix, watcher)
+    if (watchers?.isEmpty) this.#watchersByTopic.delete(topic)
+  }
+}
