@@ -6,16 +6,16 @@ import type { Clock } from './clock.ts'
 import { checkNames } from './option-names.ts'
 import type { SharedMap, StateReady, StateReadyOptions } from './shared-api.ts'
 import type { StateAsker } from './state-commands.ts'
-import { isTimeout, type Settle, wait } from './waiting.ts'
+import { isTimeout, wait } from './waiting.ts'
 
 export interface StateReadyParts extends Pick<StateAsker, 'sync'> {
   readonly clock: Clock
-  /** Resolves once this node has joined, or is alone by design. */
+  /** Resolves once this node has joined, or is alone by design. Rejects once it is closed. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
   /** A shared map with any codec, since only the existence of a key is checked. */
-  readonly rawMap: (name: string) => Pick<SharedMap<Uint8Array>, 'watch'>
+  readonly rawMap: (name: string) => Pick<SharedMap<Uint8Array>, 'has' | 'watch'>
 }
 
 const READY_MS = 10_000
@@ -24,7 +24,7 @@ const READY_MS = 10_000
  */
 const PEERS = 3
 
-/** Resolves with `settled: false` after a timeout; rejects only if aborted or closed. */
+/** Resolves with `settled: false` after a timeout; rejects only if aborted, or if the node ends. */
 export async function stateReady(
   parts: StateReadyParts,
   options: StateReadyOptions = {},
@@ -64,29 +64,27 @@ function wantedOf(path: string): Wanted {
 }
 
 /** Waits until a key of a map exists. */
-function present(
-  { clock, rawMap }: StateReadyParts,
+async function present(
+  { clock, rawMap, joined }: StateReadyParts,
   { map, key }: Wanted,
   waiting: StateReadyOptions,
 ): Promise<void> {
-  const watch = rawMap(map).watch({ prefix: key, initial: true })
-  return wait({
+  const { has, watch } = rawMap(map)
+  if (has(key)) return
+  const follow = async (changes: AsyncIterable<unknown>) => {
+    // Looks at the map, since the change of this key may be lost in a gap.
+    for await (const _ of changes) if (has(key)) return
+    // The watch has ended with the node, so this rejects with the reason.
+    await joined({})
+  }
+  await wait<void>({
     clock,
     waiting,
     what: `key ${map}/${key}`,
-    begin: (settle: Settle<void>) => {
-      void follow(watch, key, settle)
-      return () => void watch.return?.()
+    begin: ({ resolve, reject }) => {
+      const changes = watch({ prefix: key })
+      follow(changes).then(resolve, reject)
+      return () => void changes.return?.()
     },
   })
-}
-
-async function follow(
-  watch: ReturnType<SharedMap<Uint8Array>['watch']>,
-  wanted: string,
-  settle: Settle<void>,
-): Promise<void> {
-  for await (const change of watch) {
-    if (change.kind === 'set' && change.key === wanted) return settle.resolve()
-  }
 }

@@ -37,3 +37,14 @@ test.each(Object.entries(KINDS))(
     expect(comparisons).toBeLessThanOrEqual(KEYS.length)
   },
 )
+
+test('ready() looks up each key that it waits for, and does not search the map', async () => {
+  await using cluster = await simCluster({ nodes: 1, seed: 302 })
+  const { state } = cluster.node('n1')
+  for (const key of KEYS) await state.map('m').set(key, 1)
+  const keys = KEYS.map((key) => `m/${key}`)
+  const comparisons = await comparisonsIn(async () => {
+    expect(await cluster.complete(state.ready({ keys }))).toMatchObject({ settled: true })
+  })
+  expect(comparisons).toBeLessThanOrEqual(KEYS.length)
+})

@@ -238,6 +238,18 @@ describe('being ready', () => {
       })
     }
   })
+
+  test.each([
+    ['close', 'HEARSAY_CLOSED'],
+    ['leave', 'HEARSAY_LEFT'],
+  ] as const)('stops waiting for a key after %s(), with %s', async (end, code) => {
+    await using cluster = await simCluster({ nodes: 2, seed: 75 })
+    const node = cluster.node('n2')
+    const ready = node.state.ready({ keys: ['m/never'], timeoutMs: 30_000 }).catch((error) => error)
+    await cluster.run(2000)
+    await settled(cluster, node[end]())
+    expect(await settled(cluster, ready)).toMatchObject({ code })
+  })
 })
 
 describe('a node that is still joining', () => {
