@@ -20,6 +20,8 @@ export interface StateReads {
   slot(lattice: LatticeKind, map: string, key: string): SharedItem | undefined
   /** The keys of a shared map that begin with `prefix`, in no order. */
   map(lattice: LatticeKind, map: string, prefix: string): readonly SharedItem[]
+  /** The same keys without their values, which are not decoded. */
+  keys(lattice: LatticeKind, map: string, prefix: string): readonly string[]
   /** The slots of a key of a shared map, by member and generation. */
   slots(place: SlotPlace): readonly SlotView[]
   /** Up to which version this node has seen all shared writes of a process run; 0 if it has seen none. */

@@ -13,7 +13,7 @@ import { OWN_CHANNEL } from './state/feed-id.ts'
 import { slotKey } from './state/lattices/index.ts'
 import type { OwnFeed } from './state/own-feed.ts'
 import type { SlotRow } from './state/slots.ts'
-import { spacesOf } from './state-surveys.ts'
+import { isVisible, spacesOf } from './state-surveys.ts'
 
 /** The most names in the statistics. */
 const NAMED_MAX = 1000
@@ -22,6 +22,7 @@ const NAMED_MAX = 1000
 export function readsOf(parts: StateFacts): StateReads {
   const { store, slots } = parts.state
   const sharedItem = (row: SlotRow | undefined) => sharedItemOf(parts, row)
+  const visibleKey = (row: SlotRow) => (isVisible(parts, row) ? row.key : undefined)
   return {
     get: (node, key) => itemOf(store.find(node)?.replica.find(key)),
     items: (node, prefix) => matching(store.find(node)?.replica.entries ?? [], prefix, itemOf),
@@ -29,6 +30,7 @@ export function readsOf(parts: StateFacts): StateReads {
       store.feeds.filter(({ channel }) => channel === OWN_CHANNEL).map(({ name }) => name),
     slot: (lattice, map, key) => sharedItem(slots.find(slotKey({ lattice, map, key }))),
     map: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, sharedItem),
+    keys: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, visibleKey),
     seen: (name, generation) => store.seen(name, generation),
     spaces: () => spacesOf(parts),
     laggards: () => laggardsOf(parts),

@@ -12,7 +12,7 @@ export function spacesOf(parts: StateFacts): readonly SpaceView[] {
   const countedByName = new Map<string, Counted>()
   let last: Counted | undefined
   for (const row of parts.state.slots.rows) {
-    if (!isRead(parts, row)) continue
+    if (!isVisible(parts, row)) continue
     const { lattice, map, slotKey, joined } = row
     // Keys of one map often follow each other.
     if (last?.map !== map || last.lattice !== lattice) {
@@ -26,7 +26,8 @@ export function spacesOf(parts: StateFacts): readonly SpaceView[] {
   return [...countedByName.values()]
 }
 
-function isRead(parts: StateFacts, { rules, slotKey, joined }: SlotRow): boolean {
+/** Whether a key is neither deleted, expired nor a hidden lease. */
+export function isVisible(parts: StateFacts, { rules, slotKey, joined }: SlotRow): boolean {
   if (joined === undefined || parts.state.leases.isHidden(slotKey)) return false
   return !rules.isTombstone(joined, wallMs(parts))
 }

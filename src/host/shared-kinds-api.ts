@@ -140,6 +140,14 @@ export interface SharedMap<T> {
    */
   readonly entries: (prefix?: string) => readonly MapEntry<T>[]
   /**
+   * The same keys without their values, which is much faster in a large map. It includes keys whose value the codec
+   * cannot read.
+   * @example
+   * await flags.set('sale', true)
+   * console.log(flags.keys().length) // 1
+   */
+  readonly keys: (prefix?: string) => readonly string[]
+  /**
    * Changes to loop over. Up to 10 000 keys wait for a slow loop; a `gap` says how many changes were dropped.
    * @example
    * for await (const change of flags.watch({ initial: true })) {

@@ -111,6 +111,10 @@ export function sharedMap<T>(parts: MapParts<T>, map: string): SharedMap<T> {
       const found = read(key)
       return found && Object.freeze(metaOf(found.value, found.item))
     },
+    keys(prefix = '') {
+      checkText('prefix', prefix)
+      return space.keys(prefix)
+    },
     entries(prefix = '') {
       checkText('prefix', prefix)
       return space.list(prefix, entryOf)

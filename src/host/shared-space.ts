@@ -29,7 +29,7 @@ export interface SharedWrite {
 }
 
 export interface SharedParts {
-  readonly reads: Pick<StateReads, 'slot' | 'map'>
+  readonly reads: Pick<StateReads, 'slot' | 'map' | 'keys'>
   readonly watchers: Watchers<SharedChange>
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>
@@ -73,6 +73,12 @@ export class SharedSpace<K extends SlotValue['kind']> {
   find(key: string): { readonly item: SharedItem; readonly value: ValueOf<K> } | undefined {
     const { lattice, map } = this.#space
     return this.#valued(this.#parts.reads.slot(lattice, map, key))
+  }
+
+  /** Keys that begin with `prefix`, sorted. */
+  keys(prefix: string): readonly string[] {
+    const { lattice, map } = this.#space
+    return this.#parts.reads.keys(lattice, map, prefix).toSorted()
   }
 
   /** Keys that begin with `prefix`, converted by `see` and sorted by key. */

@@ -89,7 +89,7 @@ export function sharedSet(parts: SharedParts, map: string): SharedSet {
       checkText('element', element)
       return space.find(element) !== undefined
     },
-    values: () => space.list('', (element) => element),
+    values: () => space.keys(''),
     watch: (options) => space.watch(view, options),
   }
 }

@@ -82,10 +82,17 @@ export interface OwnKeys {
    * for (const { key, text } of own.entries()) console.log(key, text)
    */
   readonly entries: (prefix?: string) => readonly StateKey[]
+  /**
+   * The same keys without their values, which is much faster if there are many.
+   * @example
+   * await own.set('role', 'search')
+   * console.log(own.keys().length) // 1
+   */
+  readonly keys: (prefix?: string) => readonly string[]
 }
 
 /** Reads the keys of one member, as it last wrote them, even if it is gone. */
-export type KeysOf = Pick<OwnKeys, 'get' | 'entries'>
+export type KeysOf = Pick<OwnKeys, 'get' | 'entries' | 'keys'>
 
 /** Options of a watch. */
 export interface StateWatchOptions {

@@ -64,6 +64,11 @@ export class OwnState {
         checkText('prefix', prefix)
         return this.#entries(node, prefix)
       },
+      keys: (prefix = '') => {
+        checkText('prefix', prefix)
+        const items = this.#parts.reads.items(node, prefix)
+        return items.map(({ key }) => key).sort()
+      },
     }
   }
 

@@ -1,6 +1,7 @@
 // Tests what an agent says about its state as a whole: names, amounts, and members that lack writes.
 
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { codecs } from '../../src/index.ts'
 import { type RunningAgent, startAmongOthers } from './support/running-agent.ts'
 
 const terminal = { isTerminal: true, env: { NO_COLOR: '1' } }
@@ -74,6 +75,33 @@ describe('a long list', () => {
     expect(middle.more).toBe(1)
     expect(await part('?offset=9')).toMatchObject({ keys: [], more: 0 })
     expect(await part('?offset=-1')).toMatchObject({ error: { code: 'bad-request' } })
+  })
+
+  test('decodes only the values of the part that is read', async () => {
+    await using agent = await startAmongOthers()
+    const map = agent.world.state.of('bob').map('kv')
+    for (let at = 100; at < 400; at++) await map.set(`k${at}`, at)
+    const decode = vi.spyOn(codecs.bytes(), 'decode')
+    onTestFinished(() => decode.mockRestore())
+    const part = await read(agent, 'maps/kv?offset=10&limit=2')
+    expect([kept(part), part.more]).toEqual([['k110', 'k111'], 288])
+    const decoded = new Set(decode.mock.calls.map(([bytes]) => Buffer.from(bytes).toString()))
+    expect([...decoded]).toEqual(['110', '111'])
+  })
+
+  test('of own keys is read in parts that go on with the next member', async () => {
+    await using agent = await startAmongOthers()
+    for (const name of ['bob', 'ann']) {
+      for (const key of ['b', 'a', 'c']) await agent.world.state.of(name).own.set(key, name)
+    }
+    expect(await read(agent, 'keys?offset=2&limit=3')).toMatchObject({
+      keys: [
+        { node: 'ann', key: 'c', preview: 'ann' },
+        { node: 'bob', key: 'a', preview: 'bob' },
+        { node: 'bob', key: 'b', preview: 'bob' },
+      ],
+      more: 1,
+    })
   })
 
   test('of names and of laggards is read in parts, too', async () => {

@@ -8,6 +8,7 @@ export const noState: StateReads = {
   nodes: () => [],
   slot: () => undefined,
   map: () => [],
+  keys: () => [],
   seen: () => 0,
   spaces: () => [],
   laggards: () => [],

@@ -1,6 +1,7 @@
 // Tests the lists of shared values, and of members that lack writes or an own value of a key.
 
 import { expect, test } from 'vitest'
+import { codecs } from '../../src/index.ts'
 import { simCluster } from '../../src/testing/index.ts'
 
 test('every shared value that has keys is listed, with their number', async () => {
@@ -26,6 +27,36 @@ test('every shared value that has keys is listed, with their number', async () =
     ])
   }
   expect(one.list()[0]?.sizeBytes).toBeGreaterThan(2)
+})
+
+test('keys() has the keys of entries(), without deleted and expired ones', async () => {
+  await using cluster = await simCluster({ nodes: 2, seed: 94 })
+  const [writer, reader] = [cluster.node('n1').state, cluster.node('n2').state]
+  for (const { set, delete: remove } of [writer.map<number>('m'), writer.own]) {
+    for (const key of ['b/2', 'é', 'b/10', 'B', 'gone']) await set(key, 1)
+    await set('b/short', 1, { ttlMs: 1000 })
+    await remove('gone')
+  }
+  await cluster.run(2000)
+  for (const { keys, entries } of [reader.map('m'), reader.of('n1'), writer.own]) {
+    expect(keys()).toEqual(['B', 'b/10', 'b/2', 'é'])
+    expect(keys()).toEqual(entries().map(({ key }) => key))
+    expect(keys('b/')).toEqual(['b/10', 'b/2'])
+    expect(() => keys(1 as never)).toThrow('prefix')
+  }
+})
+
+test('keys() has a key that the codec cannot read, and no lease of a failed member', async () => {
+  await using cluster = await simCluster({ nodes: 3, seed: 95 })
+  const written = cluster.node('n2').state.map('m', { codec: codecs.text() })
+  await written.set('text', 'no {json}')
+  await written.set('lease', '1', { lease: true })
+  await cluster.run(1000)
+  const { keys } = cluster.node('n1').state.map('m')
+  expect(keys()).toEqual(['lease', 'text'])
+  cluster.crash('n2')
+  await cluster.run(30_000)
+  expect(keys()).toEqual(['text'])
 })
 
 test('a lease counts only while readers see it', async () => {

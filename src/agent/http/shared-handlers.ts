@@ -11,7 +11,7 @@ import { catchUp, type Handlers, Refused } from './call.ts'
 import { refuse } from './guard.ts'
 import type { SharedRouteId } from './routes.ts'
 import type { ExplainQuery } from './shared-shapes.ts'
-import { listedSharedKeyJson, sharedKeyJson } from './shared-views.ts'
+import { entryOf, listedSharedKeyJson, sharedKeyJson } from './shared-views.ts'
 import { LIST_MAX } from './state-shapes.ts'
 import { windowOf } from './state-views.ts'
 
@@ -32,24 +32,24 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
   sharedKeys: async (call) => {
     const { param, query } = call
     const agent = await catchUp(call)
-    const { items, more } = windowOf(mapOf(agent, param).entries(query.prefix), query)
+    const map = mapOf(agent, param)
+    const { items, more } = windowOf(map.keys(query.prefix), query)
     return {
       apiVersion,
       kind: 'SharedKeyList',
       at: timestamp(agent.nowMs()),
       seenBy: agent.node.name,
       map: param,
-      keys: items.map(listedSharedKeyJson),
+      keys: items.flatMap((key) => entryOf(map, key) ?? []).map(listedSharedKeyJson),
       more,
     }
   },
 
   sharedKey: async (call) => {
     const { param, key } = call
-    const map = mapOf(await catchUp(call), param)
-    const [value, meta] = [map.get(key), map.meta(key)]
-    if (value === undefined || meta === undefined) throw noSuchKey(key)
-    return sharedKeyJson(param, { key, value, ...meta })
+    const entry = entryOf(mapOf(await catchUp(call), param), key)
+    if (entry === undefined) throw noSuchKey(key)
+    return sharedKeyJson(param, entry)
   },
 
   setSharedKey: async ({ agent, param, key, query, body }) =>

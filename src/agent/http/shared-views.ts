@@ -1,6 +1,6 @@
 // Converts the library's types for shared maps to JSON, without any decision.
 
-import type { MapChange, MapEntry } from '../../host/shared-api.ts'
+import type { MapChange, MapEntry, SharedMap } from '../../host/shared-api.ts'
 import { apiVersion } from '../contract.ts'
 import { timestamp } from '../terminal/time.ts'
 import type { StreamItem } from './shapes.ts'
@@ -8,6 +8,12 @@ import type { ListedSharedKey, SharedKeyJson } from './shared-shapes.ts'
 import { expiresText, previewOf, valueJson } from './state-views.ts'
 
 type Entry = MapEntry<Uint8Array>
+
+/** Reads a key with its value and its last write; undefined if it does not exist. */
+export function entryOf(map: SharedMap<Uint8Array>, key: string): Entry | undefined {
+  const [value, meta] = [map.get(key), map.meta(key)]
+  return value && meta && { key, value, ...meta }
+}
 
 /** Converts a key with its value. */
 export function sharedKeyJson(map: string, entry: Entry): SharedKeyJson {

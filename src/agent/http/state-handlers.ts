@@ -80,17 +80,22 @@ function listOf(
   nodes: readonly string[],
   query: QueryOf<'ownKeys'>,
 ): StateKeyListJson {
-  // Convert one member at a time: reads return copies, and those of all members may be large.
-  const keys = nodes.flatMap((node) =>
-    agent.node.state.of(node).entries(query.prefix).map(listedKeyJson),
-  )
-  const { items, more } = windowOf(keys, query)
+  const all = nodes.flatMap((node) => {
+    const { keys, get } = agent.node.state.of(node)
+    return keys(query.prefix).map((key) => ({ key, get }))
+  })
+  const { items, more } = windowOf(all, query)
+  // Convert one key at a time: reads return copies, and those of all keys may be large.
+  const keys = items.flatMap(({ key, get }) => {
+    const item = get(key)
+    return item === undefined ? [] : [listedKeyJson(item)]
+  })
   return {
     apiVersion,
     kind: 'StateKeyList',
     at: timestamp(agent.nowMs()),
     seenBy: agent.node.name,
-    keys: items,
+    keys,
     more,
   }
 }
@@ -104,7 +109,7 @@ function livingOf({ node }: AgentSide): readonly string[] {
 
 /** Throws for a name that is no member and has no keys either: it is probably mistyped. */
 function checkKnown({ node }: AgentSide, name: string): void {
-  if (node.members({ name }).length > 0 || node.state.of(name).entries().length > 0) return
+  if (node.members({ name }).length > 0 || node.state.of(name).keys().length > 0) return
   throw new HearsayError('HEARSAY_NO_SUCH_MEMBER', `no member is called ${JSON.stringify(name)}`)
 }
 

@@ -11,7 +11,7 @@ import type { StreamOptions } from './event-stream.ts'
 import { refuse } from './guard.ts'
 import type { QueryOf, StreamRouteId } from './routes.ts'
 import type { StreamItem } from './shapes.ts'
-import { sharedChangeJson } from './shared-views.ts'
+import { entryOf, sharedChangeJson } from './shared-views.ts'
 import { stateChangeJson } from './state-views.ts'
 
 export type StreamSource = Pick<StreamOptions, 'log' | 'lastId' | 'isWanted' | 'first'>
@@ -60,10 +60,10 @@ function* ownKeys(
 ): Generator<StreamItem> {
   const nodes = node === undefined ? agent.node.members().map(({ name }) => name) : [node]
   for (const one of nodes) {
-    const keys = agent.node.state.of(one)
+    const { keys, get } = agent.node.state.of(one)
     // While a slow reader reads, hold only the names, not copies of all values.
-    for (const name of keys.entries(prefix).map(({ key }) => key)) {
-      const item = keys.get(name)
+    for (const name of keys(prefix)) {
+      const item = get(name)
       if (item !== undefined) yield stateChangeJson({ kind: 'set', ...item }, seenOf(agent))
     }
   }
@@ -71,10 +71,9 @@ function* ownKeys(
 
 function* mapKeys(agent: AgentSide, name: string, prefix: string): Generator<StreamItem> {
   const map = agent.node.state.map(name, { codec: codecs.bytes() })
-  for (const key of map.entries(prefix).map((entry) => entry.key)) {
-    const [value, meta] = [map.get(key), map.meta(key)]
-    if (value === undefined || meta === undefined) continue
-    yield sharedChangeJson(name, { kind: 'set', key, value, ...meta }, seenOf(agent))
+  for (const key of map.keys(prefix)) {
+    const entry = entryOf(map, key)
+    if (entry !== undefined) yield sharedChangeJson(name, { kind: 'set', ...entry }, seenOf(agent))
   }
 }
 

@@ -25,7 +25,7 @@ interface Held {
   readonly node: string
 }
 
-export class FakeSlots implements Pick<StateReads, 'slot' | 'slots' | 'map' | 'spaces'> {
+export class FakeSlots implements Pick<StateReads, 'slot' | 'slots' | 'map' | 'keys' | 'spaces'> {
   readonly #lattices = new Lattices()
   readonly #heldByPlace = new Map<string, Held>()
   readonly #nowMs: () => number
@@ -46,6 +46,8 @@ export class FakeSlots implements Pick<StateReads, 'slot' | 'slots' | 'map' | 's
     [...this.#heldByPlace.values()]
       .filter((one) => one.lattice === lattice && one.map === map && one.key.startsWith(prefix))
       .flatMap(({ key }) => this.slot(lattice, map, key) ?? [])
+
+  readonly keys: StateReads['keys'] = (...given) => this.map(...given).map(({ key }) => key)
 
   readonly spaces = (): readonly SpaceView[] => {
     const held = [...this.#heldByPlace.values()]

@@ -42,6 +42,7 @@ export class FakeState {
       ...noState,
       slot: this.#slots.slot,
       map: this.#slots.map,
+      keys: this.#slots.keys,
       slots: this.#slots.slots,
       spaces: this.#slots.spaces,
       laggards: () => this.laggards,
