@@ -87,7 +87,7 @@ export function sharedMap<T>(parts: MapParts<T>, map: string): SharedMap<T> {
   const read = (key: string) => {
     const found = find(key)
     const box = found && open(parts, found.value.value)
-    return found && box && { ...found, box }
+    return found && box && { box, ...found }
   }
   return {
     name: map,

@@ -41,7 +41,7 @@ export class SharedState implements SharedValues {
     const { ttlMs } = checkStateOptions(options)
     checkNames('map', options)
     return sharedMap<T>(
-      { ...this.#coded(name, options.codec), ttlMs, unixMs: this.#parts.unixMs },
+      { ttlMs, unixMs: this.#parts.unixMs, ...this.#coded(name, options.codec) },
       name,
     )
   }
@@ -133,7 +133,7 @@ export class SharedState implements SharedValues {
       this.#unreadableMaps.add(map)
       this.#parts.logger.warn({ map, err }, UNREADABLE)
     }
-    return { ...this.#shared, codec: checkedCodec(codecOf(codec)), onUnreadable }
+    return { codec: checkedCodec(codecOf(codec)), onUnreadable, ...this.#shared }
   }
 }
 

@@ -94,7 +94,7 @@ export class StateCommands implements StateAsker {
     }
     if (acks === 'majority' && this.#parts.isJoining())
       return await this.#writtenEarly(command, timeoutMs)
-    const asking = { ...command, acks: { needed: acks, timeoutMs } }
+    const asking = { acks: { needed: acks, timeoutMs }, ...command }
     const { acked, needed } = await commands.ask(asking, 'acknowledged')
     return { acked, needed }
   }

@@ -81,7 +81,7 @@ const TOO_EARLY =
   'shared values on disk are over a day in the future, and are left out: check the clock, and restart'
 
 function deltaFromDisk({ base, gcFloor: gcVersion, entries, ...feed }: KeptCopy): Delta {
-  const slots = entries.map(({ endsMs: _, ...entry }) => ({ ...entry, ttlMs: undefined }))
+  const slots = entries.map(({ endsMs: _, ...entry }) => ({ ttlMs: undefined, ...entry }))
   return { ...feed, above: 0, upTo: base, gcVersion, whole: true, aboveGaps: [], entries: slots }
 }
 

@@ -221,7 +221,10 @@ export class Replica {
   write(entry: Omit<StateEntry, 'version'> | undefined, nowMs: number): readonly KeyChange[] {
     const changes: KeyChange[] = []
     const version = this.#base + 1
-    if (entry !== undefined) this.#put({ ...entry, version }, nowMs, changes)
+    if (entry !== undefined) {
+      const { key, kind, value, ttlMs } = entry
+      this.#put({ key, version, kind, value, ttlMs }, nowMs, changes)
+    }
     this.#base = version
     this.#gapChecksum = undefined
     return changes

@@ -157,7 +157,8 @@ export class Slots {
     const place = slotPlace(key)
     if (place === undefined) return undefined
     const rules = this.#lattices.of(place.lattice, place.map)
-    const row: Row = { ...place, slotKey: key, rules, bytesByFeed: new Map(), joined: undefined }
+    // With the spread first, V8 gives each row a hidden class of its own.
+    const row: Row = { slotKey: key, rules, bytesByFeed: new Map(), joined: undefined, ...place }
     this.#rowBySlotKey.set(key, row)
     const rows = this.#rowsBySpace.get(spaceOf(place)) ?? new Map<string, Row>()
     rows.set(key, row)

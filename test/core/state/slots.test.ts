@@ -7,6 +7,7 @@ import type { KeyChange } from '../../../src/core/state/entry.ts'
 import { encodeNumber } from '../../../src/core/state/lattices/extremes.ts'
 import { Lattices, slotKey } from '../../../src/core/state/lattices/index.ts'
 import { Slots } from '../../../src/core/state/slots.ts'
+import { haveSameClass } from '../../v8.ts'
 
 const keyOf = (index: number) => slotKey({ lattice: 'max', map: `m${index % 2}`, key: `k${index}` })
 
@@ -25,6 +26,13 @@ const slotChange = fc.record({
 })
 
 describe('rows', () => {
+  test('share one hidden class, so that a row is small and fast to read', () => {
+    const slots = new Slots(new Lattices())
+    for (let index = 0; index < 1000; index++) slots.follow('a', [set(index, 1)], 0)
+    const [one, other] = [...slots.rows].slice(-2)
+    expect(haveSameClass(one, other)).toBe(true)
+  })
+
   test('are the join of all present slots after any changes', () => {
     fc.assert(
       fc.property(fc.array(slotChange), (slotChanges) => {

@@ -59,7 +59,7 @@ export function applyToElement(
   }
   const { up, down } = rowIn(joined, actor)
   // Adding a present element needs a new number, too: a remove that has not seen it must not win.
-  const added = { ...actor, up: Math.max(dot, up + 1, down + 1), down }
+  const added = { up: Math.max(dot, up + 1, down + 1), down, ...actor }
   return encodeTable(mergeTables(tableOf(own), [added]))
 }
 

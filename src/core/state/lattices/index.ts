@@ -74,8 +74,8 @@ export function deletionsIn(kind: LatticeKind, bytes: Uint8Array): Uint8Array | 
 
 /** The latest write of each writer that a slot names. Only these two kinds name writes. */
 export function writesIn(kind: LatticeKind, bytes: Uint8Array) {
-  if (kind === 'multi') return stateOf(bytes).map((row) => ({ ...row, version: row.seen }))
-  return kind === 'element' ? tableOf(bytes).map((row) => ({ ...row, version: row.up })) : []
+  if (kind === 'multi') return stateOf(bytes).map((row) => ({ version: row.seen, ...row }))
+  return kind === 'element' ? tableOf(bytes).map((row) => ({ version: row.up, ...row })) : []
 }
 
 function valueBytesOf(op: SlotOp): number {

@@ -135,7 +135,7 @@ export function applyToRegister(
   const head = { stamp, writer: actor }
   if (op.kind === 'set') {
     const { endsMs, lease = false, value } = op
-    return encode({ ...head, kind: 'set', endsMs, lease, value })
+    return encode({ kind: 'set', ...head, endsMs, lease, value })
   }
   // An expired value must still be deleted: members with a slower clock may read it.
   const isGone = joined === undefined || register.isTombstone(joined, wallMs - DRIFT_MAX_MS)

@@ -1,0 +1,10 @@
+// Asks V8 how it stores objects, for tests of memory and speed that must not depend on time.
+
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+
+/** Whether two objects have the same hidden class. */
+export function haveSameClass(one: unknown, other: unknown): boolean {
+  setFlagsFromString('--allow-natives-syntax')
+  return runInNewContext('%HaveSameMap(one, other)', { one, other })
+}
