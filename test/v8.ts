@@ -8,3 +8,12 @@ export function haveSameClass(one: unknown, other: unknown): boolean {
   setFlagsFromString('--allow-natives-syntax')
   return runInNewContext('%HaveSameMap(one, other)', { one, other })
 }
+
+/** Whether an object is freed by a full garbage collection. */
+export async function isFreed(reference: WeakRef<object>): Promise<boolean> {
+  // A WeakRef keeps its target until the end of the turn that used it.
+  await new Promise(setImmediate)
+  setFlagsFromString('--expose-gc')
+  runInNewContext('gc()')
+  return reference.deref() === undefined
+}

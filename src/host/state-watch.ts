@@ -28,16 +28,16 @@ export interface StateWatchParts<T> {
 
 /** A watch over changes of type `T`, which have no kind `gap`. */
 export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
-  readonly #parts: StateWatchParts<T>
+  readonly #parts: Omit<StateWatchParts<T>, 'initial'>
   readonly #reading: Reading<T | Gap>
   readonly #changeByKey = new Map<string, T>()
   #initial: readonly T[]
   #initialAt = 0
   #missed = 0
 
-  constructor(parts: StateWatchParts<T>) {
+  constructor({ initial, ...parts }: StateWatchParts<T>) {
     this.#parts = parts
-    this.#initial = parts.initial
+    this.#initial = initial
     this.#reading = new Reading(parts)
   }
 

@@ -1,8 +1,9 @@
-// The work for one key must not grow with the number of other keys and watches. The tests count calls, not time.
+// The cost of one key or watch must not grow with the number of others. No test here measures time.
 
 import { afterEach, expect, test, vi } from 'vitest'
 import type { NodeState } from '../../src/host/api.ts'
 import { simCluster } from '../../src/testing/index.ts'
+import { isFreed } from '../v8.ts'
 
 const KEYS = Array.from({ length: 500 }, (_, at) => `key-${at}/`)
 
@@ -35,6 +36,21 @@ test.each(Object.entries(KINDS))(
     const read = await Promise.all(changes)
     expect(read).toMatchObject(KEYS.map((key) => ({ value: { kind: 'set', key } })))
     expect(comparisons).toBeLessThanOrEqual(KEYS.length)
+  },
+)
+
+test.each(Object.entries(KINDS))(
+  'a watch of %s does not keep the initial values that were read',
+  async (_, of) => {
+    await using cluster = await simCluster({ nodes: 1, seed: 303 })
+    const { watch, set } = of(cluster.node('n1').state)
+    await set('key', 'value')
+    const changes = watch({ initial: true })
+    const first = await changes.next().then(({ value }) => new WeakRef(value))
+    const next = changes.next()
+    expect(await isFreed(first)).toBe(true)
+    await set('other', 'value')
+    expect(await cluster.complete<unknown>(next)).toMatchObject({ value: { key: 'other' } })
   },
 )
 
