@@ -17,6 +17,7 @@ const RELEASES = [
   'f3976a1',
   '90397d5',
   '9bf8b2b',
+  '1f9bc79',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
