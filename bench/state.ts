@@ -7,7 +7,13 @@
 // limits hold. Takes about two minutes. With `--quick`, as in `npm run bench`, it takes one minute:
 // the same lines with fewer repetitions, and single writes among 25 members only.
 
-import { measureComparing, measureMemory, measurePieces, measureTaking } from './state/one-core.ts'
+import {
+  measureComparing,
+  measureMemory,
+  measurePieces,
+  measureSharedKeys,
+  measureTaking,
+} from './state/one-core.ts'
 import { measureCatchingUp, measureSeenByAll } from './state/real-nodes.ts'
 import { allHeld } from './state/report.ts'
 import { measureShortLived } from './state/short-lived.ts'
@@ -31,6 +37,7 @@ const isWanted = (part: string) => only === undefined || only === part
 
 if (isWanted('core')) {
   measureMemory()
+  measureSharedKeys(rounds)
   measureTaking(rounds)
   measureComparing(rounds)
   measurePieces(rounds)

@@ -196,23 +196,49 @@ function writtenBy(effects: readonly Effect[]): number {
 export function measureMemory(): void {
   progress('memory')
   const { core, step } = startCore(PEERS)
-  const settled = () => {
-    for (let i = 0; i < 100; i += 1) step({ kind: 'tick' }, 100)
-    collectGarbage()
-    const { heapUsed, arrayBuffers } = process.memoryUsage()
-    return heapUsed + arrayBuffers
-  }
-  const before = settled()
+  const before = settledBytes(step)
   for (let peer = 0; peer < PEERS; peer += 1) packet(step, peer, writeOf(peer, 1))
-  const withOne = settled()
+  const withOne = settledBytes(step)
   for (let version = 2; version <= 20; version += 1) {
     for (let peer = 0; peer < PEERS; peer += 1) packet(step, peer, writeOf(peer, version))
   }
-  const withTwenty = settled()
+  const withTwenty = settledBytes(step)
   const perEntry = (withTwenty - withOne) / (19 * PEERS)
   report('memory', {
     bytes_per_entry_of_100: Math.round(perEntry),
     bytes_per_stream: Math.round((withOne - before) / PEERS - perEntry),
     keys: core.state.stats().keys,
   })
+}
+
+/** Memory for each of ten thousand keys of 100 bytes in a shared map, and the time to read one. */
+export function measureSharedKeys(rounds: number): void {
+  progress('shared keys')
+  const { core, step } = startCore(0)
+  const keyOf = (at: number) => `service/${at}`
+  const op = { lattice: 'register', kind: 'set', value: HUNDRED } as const
+  const before = settledBytes(step)
+  for (let at = 0; at < KEYS; at += 1) {
+    const command = { kind: 'state-put', map: 'm', key: keyOf(at), op } as const
+    step({ kind: 'command', id: at + 2, command })
+  }
+  const bytes_per_key_of_100 = Math.round((settledBytes(step) - before) / KEYS)
+  const readUs = () => {
+    const cpu = cpuMs()
+    for (let at = 0; at < 10 * KEYS; at += 1) {
+      const key = keyOf(at % KEYS)
+      if (core.state.slot('register', 'm', key) === undefined) throw new Error(`${key} is missing`)
+    }
+    return ((cpuMs() - cpu) * 1000) / (10 * KEYS)
+  }
+  const read_cpu_us = round(median(Array.from({ length: rounds }, readUs)), 1)
+  report('shared_keys', { bytes_per_key_of_100, read_cpu_us, keys: KEYS })
+}
+
+/** The memory of this process, ten seconds later for the core. */
+function settledBytes(step: (input: Input, afterMs: number) => unknown): number {
+  for (let i = 0; i < 100; i += 1) step({ kind: 'tick' }, 100)
+  collectGarbage()
+  const { heapUsed, arrayBuffers } = process.memoryUsage()
+  return heapUsed + arrayBuffers
 }
