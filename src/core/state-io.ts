@@ -20,7 +20,7 @@ export interface StateReads {
   slot(lattice: LatticeKind, map: string, key: string): SharedItem | undefined
   /** The keys of a shared map that begin with `prefix`, in no order. */
   map(lattice: LatticeKind, map: string, prefix: string): readonly SharedItem[]
-  /** The same keys without their values, which are not decoded. */
+  /** The same keys without decoding their values, so also those of custom values that cannot be merged here. */
   keys(lattice: LatticeKind, map: string, prefix: string): readonly string[]
   /** The slots of a key of a shared map, by member and generation. */
   slots(place: SlotPlace): readonly SlotView[]
