@@ -8,6 +8,8 @@ import { cpuMs, median, progress, round, sleep } from '../support/lines.ts'
 import { report, skip } from './report.ts'
 
 const NODES = 50
+/** Keys of 1000 bytes that each of two members writes. */
+const KEYS_EACH = 5000
 const CATCH_UP_MS_MAX = 3000
 /** The limit, as a share of memberlist's time for a user broadcast. */
 const RATIO_MAX = 0.1
@@ -22,11 +24,11 @@ export async function measureCatchingUp(rounds: number): Promise<void> {
     const a = await createNode({ name: 'a', bind: '127.0.0.1:0' })
     const b = await createNode({ name: 'b', bind: '127.0.0.1:0', join: a.bound })
     await b.ready()
-    await Promise.all([a, b].map((node) => fill(node, 5_000_000)))
-    await until(() => b.state.stats().keys === a.state.stats().keys)
+    await Promise.all([a, b].map(fill))
+    await until(() => hasAll(a) && hasAll(b))
     const [from, cpu] = [performance.now(), cpuMs()]
     const late = await createNode({ name: 'late', bind: '127.0.0.1:0', join: a.bound })
-    await until(() => late.state.stats().keys === a.state.stats().keys)
+    await until(() => hasAll(late))
     times.push(performance.now() - from)
     costs.push(cpuMs() - cpu)
     await Promise.all([a, b, late].map((node) => node.close()))
@@ -39,9 +41,13 @@ export async function measureCatchingUp(rounds: number): Promise<void> {
   )
 }
 
-async function fill({ state }: Node, bytes: number): Promise<void> {
+async function fill({ state }: Node): Promise<void> {
   const value = new Uint8Array(1000).fill(65)
-  for (let i = 0; i < bytes / value.length; i += 1) await state.own.set(`key-${i}`, value)
+  for (let i = 0; i < KEYS_EACH; i += 1) await state.own.set(`key-${i}`, value)
+}
+
+function hasAll({ state }: Node): boolean {
+  return state.stats().keys === 2 * KEYS_EACH
 }
 
 async function until(isSo: () => boolean): Promise<void> {
