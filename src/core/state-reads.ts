@@ -1,6 +1,6 @@
 // Implements the reads of replicated state: the present values, in no order.
 
-import type { OwnStream, SharedItem, StateItem, StateReads, StateStats } from './io.ts'
+import type { OwnStream, SharedItem, SpaceView, StateItem, StateReads, StateStats } from './io.ts'
 import { wallMs } from './parts.ts'
 import { agreementViewOf } from './replication/agreeing.ts'
 import { rejectedBy } from './replication/clock-ahead.ts'
@@ -13,7 +13,6 @@ import { OWN_CHANNEL } from './state/feed-id.ts'
 import { slotKey } from './state/lattices/index.ts'
 import type { OwnFeed } from './state/own-feed.ts'
 import type { SlotRow } from './state/slots.ts'
-import { isVisible, spacesOf } from './state-surveys.ts'
 
 /** The most names in the statistics. */
 const NAMED_MAX = 1000
@@ -65,6 +64,33 @@ function sharedItemOf(parts: StateFacts, row: SlotRow | undefined): SharedItem |
   const { key, joined, rules, bytesByFeed } = row
   const value = rules.read(joined, wallMs(parts))
   return value && { key, value, joined, slots: bytesByFeed.size }
+}
+
+/** Whether a key is neither deleted, expired nor a hidden lease. */
+function isVisible(parts: StateFacts, { rules, slotKey, joined }: SlotRow): boolean {
+  if (joined === undefined || parts.state.leases.isHidden(slotKey)) return false
+  return !rules.isTombstone(joined, wallMs(parts))
+}
+
+type Counted = { -readonly [Name in keyof SpaceView]: SpaceView[Name] }
+
+/** The shared maps, counters, sets and so on that have keys which readers see. */
+function spacesOf(parts: StateFacts): readonly SpaceView[] {
+  const countedByName = new Map<string, Counted>()
+  let last: Counted | undefined
+  for (const row of parts.state.slots.rows) {
+    if (!isVisible(parts, row)) continue
+    const { lattice, map, slotKey, joined } = row
+    // Keys of one map often follow each other.
+    if (last?.map !== map || last.lattice !== lattice) {
+      const name = `${lattice} ${map}`
+      last = countedByName.get(name) ?? { lattice, map, keys: 0, sizeBytes: 0 }
+      countedByName.set(name, last)
+    }
+    last.keys++
+    last.sizeBytes += slotKey.length + (joined?.length ?? 0)
+  }
+  return [...countedByName.values()]
 }
 
 function statsOf(parts: StateFacts): StateStats {

@@ -55,8 +55,9 @@ function sendChecksum(parts: PacketParts, member: Member, salt: number, asks: bo
 export function checkClock(parts: PacketParts): void {
   const { state, members, random, now } = parts
   const sinceMs = now - state.clockQuestion.atMs
+  const isTrusted = () => isClockChecked(parts) && rejectedBy(parts) === 0
   // The first test spares most packets the count of members in the second.
-  if (sinceMs < ASK_EVERY_MS || (sinceMs < ASK_SELDOM_MS && isClockTrusted(parts))) return
+  if (sinceMs < ASK_EVERY_MS || (sinceMs < ASK_SELDOM_MS && isTrusted())) return
   const salt = random.bits()
   state.clockQuestion = { salt, atMs: now }
   for (const member of members.pick(ASKED, partnerTest(parts)))
@@ -66,11 +67,6 @@ export function checkClock(parts: PacketParts): void {
 /** A checksum of the leases that we read. Members hide and show them at slightly different times. */
 function leaseSumOf({ state: { leases }, now }: StateFacts): number | undefined {
   return now - leases.changedMs < LEASES_CALM_MS ? undefined : leases.sum
-}
-
-/** Whether enough members have sent their time, and most of them accept our stamps. */
-function isClockTrusted(parts: StateFacts): boolean {
-  return isClockChecked(parts) && rejectedBy(parts) === 0
 }
 
 /**

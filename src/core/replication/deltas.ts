@@ -12,7 +12,7 @@ import { replaceFormerFeed } from './generations.ts'
 import { reactToDelta } from './reactions.ts'
 import { type Checked, checkSlots, isFutureGeneration, noteEarly } from './slot-checks.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
-import { isUnknownOwner } from './unknown-members.ts'
+import { isKnown } from './unknown-members.ts'
 
 /** The conditions under which a delta is accepted. */
 export interface Acceptance {
@@ -110,10 +110,11 @@ export function checkDelta(
 /** Whether a feed is accepted now, whatever it contains. Counts it if not. */
 export function checkFeed(parts: LocalParts, delta: Delta, rules: Acceptance): boolean {
   const { name, channel, generation } = delta
+  const isUnknown = () => parts.state.store.find(name) === undefined && !isKnown(parts, name)
   if (isFutureGeneration(parts, generation)) {
     if (name !== parts.config.name) noteEarly(parts, delta, generation)
     drop(parts, 'state_generation')
-  } else if (channel === OWN_CHANNEL && !rules.unknownOwners && isUnknownOwner(parts, name)) {
+  } else if (channel === OWN_CHANNEL && !rules.unknownOwners && isUnknown()) {
     parts.state.store.refuse(name, parts.now)
     drop(parts, 'state_owner')
   } else if (channel > SHARED_CHANNEL) drop(parts, 'state_channel')

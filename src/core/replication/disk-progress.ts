@@ -20,6 +20,7 @@ export class DiskProgress {
   isRestored = false
   readonly copies: DiskCopies
   #clusterSize: number
+  /** The highest stamp that this node may have used, in Unix milliseconds. */
   #ceilingMs: number
   readonly #formerOwn: KeptFeed[]
   readonly #formerShared: KeptFeed[]
@@ -33,11 +34,6 @@ export class DiskProgress {
     this.#clusterSize = company
     this.#formerOwn = streams.filter(({ channel }) => channel === OWN_CHANNEL)
     this.#formerShared = streams.filter(({ channel }) => channel === SHARED_CHANNEL)
-  }
-
-  /** The highest stamp that this node may have used, in Unix milliseconds. */
-  get ceilingMs(): number {
-    return this.#ceilingMs
   }
 
   /** Whether the host is storing a generation above this one. */

@@ -8,7 +8,7 @@ import { encodeBeats } from '../wire/state-messages.ts'
 import { findPartner, isSharing, partnerTest } from './partners.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import { isFutureGeneration } from './slot-checks.ts'
-import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
+import type { LocalParts, PacketParts } from './state-parts.ts'
 
 const MEMBERS_MAX = 300
 /** Beats in one message. In larger clusters, each member's beat is sent less often. */
@@ -37,16 +37,12 @@ export function beatTick(parts: PacketParts): void {
 export function receiveBeats(parts: LocalParts, beats: readonly Beat[]): void {
   const { state, config, members, now } = parts
   if (!config.stateBeat || members.size > MEMBERS_MAX) return
+  const expectedMs = config.stateSyncIntervalMs * Math.max(1, members.size / BEATS_MAX)
   for (const beat of beats) {
     if (findPartner(parts, beat.name) === undefined) continue
     if (isFutureGeneration(parts, beat.beat)) drop(parts, 'state_beat')
-    else state.beats.note(beat, now, expectedMs(parts))
+    else state.beats.note(beat, now, expectedMs)
   }
-}
-
-/** The expected time between two beats of a member. */
-function expectedMs({ config, members }: StateFacts): number {
-  return config.stateSyncIntervalMs * Math.max(1, members.size / BEATS_MAX)
 }
 
 function lookForSilence(parts: LocalParts): void {

@@ -116,17 +116,13 @@ export function receiveRumor(parts: PullParts, rumor: StateRumor, member: Member
   const { toAll, deltas } = rumor
   let hasNews = false
   for (const delta of deltas) {
-    const isShared = delta.channel === SHARED_CHANNEL
-    if (applyDelta(parts, delta)) {
-      parts.counters.add('state_rumors_new_total')
-      if (isShared) parts.counters.add('state_rumors_shared_new_total')
-      queueDelta(parts, delta, member.name, toAll)
-      hasNews = true
-    } else {
-      parts.counters.add('state_rumors_repeated_total')
-      if (isShared) parts.counters.add('state_rumors_shared_repeated_total')
-      parts.state.rumors.echo(delta, member.name)
-    }
+    const isNews = applyDelta(parts, delta)
+    parts.counters.add(isNews ? 'state_rumors_new_total' : 'state_rumors_repeated_total')
+    const shared = isNews ? 'state_rumors_shared_new_total' : 'state_rumors_shared_repeated_total'
+    if (delta.channel === SHARED_CHANNEL) parts.counters.add(shared)
+    if (isNews) queueDelta(parts, delta, member.name, toAll)
+    else parts.state.rumors.echo(delta, member.name)
+    hasNews ||= isNews
   }
   if (toAll) return receiveFromWriter(parts, rumor, member)
   if (hasNews) expectTask(parts, 'spread', parts.now + GATHER_MS * parts.random.fraction())

@@ -8,11 +8,6 @@ export function isKnown({ members, departed }: StateFacts, name: string): boolea
   return members.find(name) !== undefined || departed.find(name) !== undefined
 }
 
-/** Whether this node refuses own keys under a name: it knows no such member, and holds none of them. */
-export function isUnknownOwner(parts: StateFacts, name: string): boolean {
-  return parts.state.store.find(name) === undefined && !isKnown(parts, name)
-}
-
 /** Drops the own keys of a member once the member is unknown. */
 export function dropOwnKeys(parts: LocalParts, name: string): void {
   const { store, owned, shared, invalidMessages, early, sharedEarly } = parts.state

@@ -29,22 +29,19 @@ export function notePeerClock(parts: LocalParts, name: string, theirMs: Millis):
   state.peerClocks.note(name, theirMs - (now + state.machineOffsetMs))
   // Otherwise many short runs on one machine with a wrong clock would outvote all living members.
   const { living, missing } = state.counted
-  state.peerClocks.forgetFormer((one) => living.has(one) || missing.includes(one), othersOf(parts))
+  const isMember = (one: string) => living.has(one) || missing.includes(one)
+  state.peerClocks.forgetFormer(isMember, partnerNames(parts).length)
   return correct(parts)
 }
 
 /** Whether enough other members have sent their time. */
 export function isClockChecked(parts: StateFacts): boolean {
-  return parts.state.peerClocks.isEnough(othersOf(parts))
-}
-
-function othersOf(parts: StateFacts): number {
-  return partnerNames(parts).length
+  return parts.state.peerClocks.isEnough(partnerNames(parts).length)
 }
 
 function correct(parts: LocalParts): boolean {
   const { state } = parts
-  const byMs = state.peerClocks.correctionMs(othersOf(parts))
+  const byMs = state.peerClocks.correctionMs(partnerNames(parts).length)
   const offsetMs = state.machineOffsetMs + byMs
   const hasMoved = Math.abs(offsetMs - parts.wallOffsetMs) >= MOVED_MS
   if (hasMoved || byMs === 0) parts.wallOffsetMs = offsetMs

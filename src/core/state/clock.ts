@@ -33,12 +33,7 @@ export function isTooFarAhead({ ms }: Stamp, wallMs: number): boolean {
 }
 
 export class HybridClock {
-  #last: Stamp
-
-  /** All stamps will be above `floor`, for example the latest one of an earlier process run. */
-  constructor(floor: Stamp = NO_STAMP) {
-    this.#last = floor
-  }
+  #last = NO_STAMP
 
   /** The latest stamp given or received. */
   get last(): Stamp {

@@ -26,11 +26,7 @@ export function isLedgerKey(key: string): boolean {
 
 function ledgerKeyOf({ name, generation }: LedgerEntry): string {
   const { high, low } = placeOf(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))
-  return `${LETTER}${hex(high)}${hex(low)}`
-}
-
-function hex(number: number): string {
-  return number.toString(16).padStart(8, '0')
+  return LETTER + [high, low].map((bits) => bits.toString(16).padStart(8, '0')).join('')
 }
 
 /** Decodes a ledger entry; undefined for invalid bytes, and for an entry under a wrong key. */

@@ -7,22 +7,18 @@ const LATE_MS = 200
 const RELIEF_MS = 1000
 
 export class Overload {
-  #untilMs = Number.NEGATIVE_INFINITY
-
   /** When the overload ends, if no more ticks come late. */
-  get untilMs(): number {
-    return this.#untilMs
-  }
+  untilMs = Number.NEGATIVE_INFINITY
 
   isOn(nowMs: number): boolean {
-    return nowMs < this.#untilMs
+    return nowMs < this.untilMs
   }
 
   /** Records how late a tick came. Returns whether an overload begins. */
   note(lagMs: number, nowMs: number): boolean {
     if (lagMs <= LATE_MS) return false
     const begins = !this.isOn(nowMs)
-    this.#untilMs = nowMs + RELIEF_MS
+    this.untilMs = nowMs + RELIEF_MS
     return begins
   }
 }

@@ -128,14 +128,11 @@ export function readSync(reader: ByteReader): StateSync {
   const pullMask = reader.u16()
   const acknowledged = readAcknowledgement(reader)
   const items: SyncItem[] = []
-  while (reader.left > 0) {
-    const item = readItem(reader)
-    if (item !== undefined) items.push(item)
-  }
+  while (reader.left > 0) items.push(readItem(reader))
   return { kind: 'sync', hops, salt, equalMask, pullMask, acknowledged, items }
 }
 
-function readItem(reader: ByteReader): SyncItem | undefined {
+function readItem(reader: ByteReader): SyncItem {
   switch (reader.u8()) {
     case ITEM.total:
       return { kind: 'total', fingerprint: readFingerprint(reader) }
@@ -151,7 +148,7 @@ function readItem(reader: ByteReader): SyncItem | undefined {
       return { kind: 'delta', delta: readDelta(reader) }
     default:
       reader.fail('form')
-      return undefined
+      return { kind: 'want', records: [] }
   }
 }
 

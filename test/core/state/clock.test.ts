@@ -37,14 +37,16 @@ describe('stamps', () => {
   })
 
   test('continue in the next millisecond after the highest counter', () => {
-    const clock = new HybridClock({ ms: 1000, counter: COUNTER_MAX - 1 })
+    const clock = new HybridClock()
+    clock.observe({ ms: 1000, counter: COUNTER_MAX - 1 })
     expect(clock.next(1000)).toEqual({ ms: 1000, counter: COUNTER_MAX })
     expect(clock.next(1000)).toEqual({ ms: 1001, counter: 0 })
     expect(clock.next(1000)).toEqual({ ms: 1001, counter: 1 })
   })
 
   test('are at most a minute ahead of the wall clock', () => {
-    const clock = new HybridClock({ ms: START_MS + DRIFT_MAX_MS, counter: COUNTER_MAX - 1 })
+    const clock = new HybridClock()
+    clock.observe({ ms: START_MS + DRIFT_MAX_MS, counter: COUNTER_MAX - 1 })
     expect(clock.next(START_MS)).toEqual({ ms: START_MS + DRIFT_MAX_MS, counter: COUNTER_MAX })
     const last = clock.last
     expect(clock.next(START_MS)).toBeUndefined()

@@ -52,7 +52,7 @@ export class Lattices {
 /** Applies an operation to this node's slot of a key. */
 export function applyOp(lattice: Lattice, op: SlotOp, context: SlotContext): Applied {
   const { own } = context
-  const sizeBytes = valueBytesOf(op)
+  const sizeBytes = 'value' in op && typeof op.value !== 'number' ? op.value.length : 0
   if (sizeBytes > VALUE_BYTES_MAX) return tooLarge(sizeBytes)
   const bytes = newSlot(lattice, op, context)
   if (bytes === undefined || (own !== undefined && equalBytes(bytes, own))) return { kind: 'same' }
@@ -76,10 +76,6 @@ export function deletionsIn(kind: LatticeKind, bytes: Uint8Array): Uint8Array | 
 export function writesIn(kind: LatticeKind, bytes: Uint8Array) {
   if (kind === 'multi') return stateOf(bytes).map((row) => ({ version: row.seen, ...row }))
   return kind === 'element' ? tableOf(bytes).map((row) => ({ version: row.up, ...row })) : []
-}
-
-function valueBytesOf(op: SlotOp): number {
-  return 'value' in op && typeof op.value !== 'number' ? op.value.length : 0
 }
 
 function tooLarge(sizeBytes: number): Applied {
