@@ -12,20 +12,18 @@ import type { FeedRecord } from '../wire/state-parts.ts'
 import { isComplete } from './counted-members.ts'
 import type { StateFacts } from './state-parts.ts'
 
-/** Completes the agreement of the members, or begins the next one. */
-export function agree(parts: StateFacts): void {
+/** Begins an agreement of the members, or completes and returns the one that is being reached. */
+export function agree(parts: StateFacts): Agreement | undefined {
   const { state } = parts
   const { counted, slots, agreement } = state
-  if (!isComplete(parts) || slots.unsettled.size === 0) {
-    state.agreement = undefined
-    return
-  }
-  if (agreement?.isFor(counted.living) !== true) {
-    state.agreement = begin(parts)
-  } else if (agreement.waitingFor(holdingOf(parts)).length === 0) {
+  if (!isComplete(parts) || slots.unsettled.size === 0) state.agreement = undefined
+  else if (agreement?.isFor(counted.living) !== true) state.agreement = begin(parts)
+  else if (agreement.waitingFor(holdingOf(parts)).length === 0) {
     state.agreedMs = agreement.atMs
     state.agreement = undefined
+    return agreement
   }
+  return undefined
 }
 
 function begin({ state, config, now }: StateFacts): Agreement {

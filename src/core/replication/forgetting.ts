@@ -4,6 +4,7 @@
 
 import { equalBytes } from '../base/bytes.ts'
 import { log, wallMs } from '../parts.ts'
+import type { Agreement } from '../state/agreement.ts'
 import { DAY_MS, DRIFT_MAX_MS } from '../state/clock.ts'
 import { coveredBy, isCompactable } from '../state/compaction.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
@@ -12,7 +13,7 @@ import { type LatticeKind, writesIn } from '../state/lattices/index.ts'
 import { isLedgerKey } from '../state/ledger.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { DELETED_KEYS_PRESSING } from '../wire/state-limits.ts'
-import { agree } from './agreeing.ts'
+import { agree, isPresent } from './agreeing.ts'
 import { earlierReleases } from './counted-members.ts'
 import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
@@ -43,7 +44,9 @@ export function forgetSome(parts: LocalParts): boolean {
     forgetCompacted(parts, compacted)
     return false
   }
-  agree(parts)
+  const completed = agree(parts)
+  if (completed !== undefined) forgetInBusyKeys(parts, completed)
+  if (state.agreement !== undefined) state.agreement.coveredByKey ??= coveredInBusyKeys(parts)
   const isPressed = state.slots.unsettled.size >= DELETED_KEYS_PRESSING || state.store.isCrowded
   // Keys that have not changed since then may be forgotten.
   const untilMs = isPressed ? Math.max(now - PRESSED_MS, state.agreedMs) : state.agreedMs
@@ -141,17 +144,44 @@ export function coveringCandidates({ bytesByFeed, joined }: SlotRow, count = 0) 
   return sorted.slice(0, Math.max(count, CANDIDATES))
 }
 
-/** Forgets the slots that a compacted feed covers. This needs no agreement, which busy keys never reach. */
-function forgetCompacted(parts: LocalParts, compacted: Feed): void {
-  const { store, slots, newlyCompacted } = parts.state
-  newlyCompacted.delete(compacted)
-  for (const { key, value } of [...compacted.replica.entries]) {
-    const row = slots.find(key)
-    if (row === undefined || !isCompactable(row.lattice)) continue
-    const feeds = coveredBy(value, row.bytesByFeed).flatMap((one) => store.find(one) ?? [])
-    const needless = feeds.filter((feed) => canForget(parts, feed, key))
-    if (needless.length > 0) forgetSlots(parts, key, needless)
+/**
+ * The covered slots of ended runs in the keys that changed last. A busy key is never older than an agreement,
+ * so it would keep a slot of each run that wrote it.
+ */
+function coveredInBusyKeys(parts: StateFacts): Map<string, ReadonlySet<string>> {
+  const { store, slots } = parts.state
+  const ended = new Set(store.feeds.flatMap((feed) => (isPresent(parts, feed) ? [] : [feed.key])))
+  const rows = [...slots.unsettled.keys()].slice(-SLICE).flatMap((key) => slots.find(key) ?? [])
+  const withEnded = rows.filter((row) => [...row.bytesByFeed.keys()].some((key) => ended.has(key)))
+  const endedIn = (row: SlotRow) => new Set(coveredIn(row).filter((key) => ended.has(key)))
+  return new Map(withEnded.map((row) => [row.slotKey, endedIn(row)]))
+}
+
+/** Forgets the slots that were covered when an agreement began: all members hold what covers them. */
+function forgetInBusyKeys(parts: LocalParts, { atMs, coveredByKey }: Agreement): void {
+  const { store, slots } = parts.state
+  for (const [key, covered] of coveredByKey ?? []) {
+    const row = (slots.unsettled.get(key) ?? atMs) > atMs ? slots.find(key) : undefined
+    const isSame = (one: string) => covered.has(one) && (store.find(one)?.changedMs ?? 0) <= atMs
+    if (row !== undefined) forgetCovered(parts, key, coveredIn(row).filter(isSame))
   }
+}
+
+/** Forgets the slots that a compacted feed covers. This needs no agreement. */
+function forgetCompacted(parts: LocalParts, compacted: Feed): void {
+  parts.state.newlyCompacted.delete(compacted)
+  for (const { key, value } of [...compacted.replica.entries]) {
+    const row = parts.state.slots.find(key)
+    if (row === undefined || !isCompactable(row.lattice)) continue
+    forgetCovered(parts, key, coveredBy(value, row.bytesByFeed))
+  }
+}
+
+/** Forgets those of the slots that can go now. Readers see no change, since other slots cover them. */
+function forgetCovered(parts: LocalParts, key: string, feedKeys: readonly string[]): void {
+  const feeds = feedKeys.flatMap((one) => parts.state.store.find(one) ?? [])
+  const needless = feeds.filter((feed) => canForget(parts, feed, key))
+  if (needless.length > 0) forgetSlots(parts, key, needless)
 }
 
 /** Forgets the slots of a key in these feeds, in one step for readers. */

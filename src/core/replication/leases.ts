@@ -28,9 +28,10 @@ export function judgeLeases(parts: StateFacts, name: string): readonly LeaseVerd
   return parts.state.leases.runsOf(name).map((run) => [run, whyHidden(parts, run)])
 }
 
-/** Whether earlier runs of the writer of this feed have leases. */
-export function hasOlderLeases({ state }: StateFacts, { name, generation }: Feed): boolean {
-  return state.leases.runsOf(name).some((run) => run.generation < generation)
+/** Whether this feed ends leases of an earlier run of its writer. */
+export function endsOlderLeases({ state }: StateFacts, { name, generation }: Feed): boolean {
+  const runs = state.leases.runsOf(name)
+  return runs.some((run) => run.generation < generation && run.hidden !== 'restarted')
 }
 
 /** Judges the leases of a returned member that has answered with its present generation. */

@@ -14,7 +14,13 @@ import type { Change } from '../state/store.ts'
 import type { SharedChange } from '../state-io.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import { measureWrite } from './lag.ts'
-import { bindLease, hasOlderLeases, judgeLeases, type LeaseVerdict } from './leases.ts'
+import {
+  bindLease,
+  endsOlderLeases,
+  isEndedLease,
+  judgeLeases,
+  type LeaseVerdict,
+} from './leases.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectExpiry, expectSync, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
@@ -30,7 +36,7 @@ export function react(parts: LocalParts, change: Change): void {
     parts.state.disk?.copies.note(feed, keys)
     traceSlots(parts, change)
     reportRows(parts, parts.state.slots.follow(feed.key, keys, parts.now))
-    if (hasOlderLeases(parts, feed)) updateLeases(parts, node)
+    if (endsOlderLeases(parts, feed)) updateLeases(parts, node)
     expectTask(parts, 'forget', parts.now + FORGET_EVERY_MS)
   } else if (keys.length > 0) notify(parts, { kind: 'state', node, generation, changes: keys })
   expectExpiry(parts)
@@ -93,6 +99,7 @@ export function reportRows(parts: LocalParts, rows: readonly RowChange[]): void 
     const wasHidden = parts.state.leases.isHidden(row.slotKey)
     watchEnd(parts, change)
     if (bindLease(parts, row)) expectTask(parts, 'leases', parts.state.leases.due.next)
+    if (isEndedLease(parts, row)) parts.state.slots.unsettle(row.slotKey, parts.now)
     const seen = changeForReaders(parts, change, wasHidden)
     if (seen !== undefined) changes.push(seen)
   }

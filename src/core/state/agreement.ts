@@ -20,6 +20,8 @@ export class Agreement {
   readonly baseByFeed: ReadonlyMap<string, number>
   /** The last comparison that this node began since `atMs`. */
   opened: { readonly name: string; readonly salt: number } | undefined
+  /** For some keys: the feeds whose slots others covered at `atMs`. */
+  coveredByKey: ReadonlyMap<string, ReadonlySet<string>> | undefined
   readonly #progressByName: ReadonlyMap<string, Progress>
 
   constructor(atMs: number, baseByFeed: ReadonlyMap<string, number>, others: Iterable<string>) {

@@ -1,0 +1,98 @@
+// Members forget the writes of ended process runs although the living members never stop writing.
+
+import { expect } from 'vitest'
+import type { SlotOp } from '../../../src/core/index.ts'
+import type { Cluster } from '../../../src/sim/index.ts'
+import { minutes, seconds, story } from '../story.ts'
+
+type Write = (count: number) => SlotOp
+
+const set: Write = (count) => ({ lattice: 'register', kind: 'set', value: Uint8Array.of(count) })
+const WRITES: Readonly<Record<string, Write>> = {
+  'a map': set,
+  'a multi': (count) => ({ lattice: 'multi', kind: 'set', value: Uint8Array.of(count) }),
+  'a max': (value) => ({ lattice: 'max', kind: 'offer', value }),
+  'a set': (count) => ({ lattice: 'element', kind: count % 2 === 0 ? 'add' : 'remove' }),
+}
+
+const stateOf = (cluster: Cluster, id: string) =>
+  cluster.population.member(id).process.machine.state
+
+/** The writers whose slots of the busy key a member holds. */
+function writers(cluster: Cluster, id: string, write: Write): readonly string[] {
+  const slots = stateOf(cluster, id).slots({ lattice: write(0).lattice, map: 'kv', key: 'busy' })
+  return slots.map(({ node }) => node)
+}
+
+/** A process joins, writes the busy key and leaves. */
+function visit(cluster: Cluster, id: string, op: SlotOp): void {
+  cluster.start(id)
+  cluster.join(id, 'a')
+  cluster.run(seconds(1))
+  cluster.put(id, 'kv', 'busy', op)
+  cluster.leave(id)
+  cluster.run(seconds(1))
+  cluster.crash(id)
+}
+
+/** Member `a` writes the busy key each second for a minute. */
+function keepWriting(cluster: Cluster, write: Write): void {
+  for (let count = 100; count < 160; count++) {
+    cluster.put('a', 'kv', 'busy', write(count))
+    cluster.run(seconds(1))
+  }
+}
+
+for (const [kind, write] of Object.entries(WRITES)) {
+  story(`a busy key of ${kind} keeps no slots of ended runs`, ({ start }) => {
+    const cluster = start({ members: 3, seed: 701 })
+    for (let at = 0; at < 5; at++) visit(cluster, `w${at}`, write(2 * at))
+    keepWriting(cluster, write)
+    for (const id of cluster.living()) expect(writers(cluster, id, write)).toEqual(['a'])
+  })
+}
+
+story(
+  'a slot of a busy key stays until all members hold the write that replaces it',
+  ({ start }) => {
+    const cluster = start({ members: 3, seed: 702 })
+    visit(cluster, 'w1', set(1))
+    visit(cluster, 'w2', set(2))
+    const isAgreeing = () => stateOf(cluster, 'a').sweep()?.phase === 2
+    expect(cluster.runUntil(isAgreeing, minutes(1))).toBeDefined()
+    cluster.put('a', 'kv', 'busy', set(3))
+    cluster.runUntil(() => !writers(cluster, 'a', set).includes('w1'), minutes(1))
+    expect(writers(cluster, 'a', set)).toEqual(['a', 'w2'])
+  },
+)
+
+/** Member `a` sets leases, and restarts at once. */
+function restartWithLeases(cluster: Cluster): void {
+  const op = { lattice: 'register', kind: 'set', value: Uint8Array.of(49), lease: true } as const
+  for (const key of ['x', 'y', 'z']) cluster.put('a', 'leases', key, op)
+  cluster.run(seconds(1))
+  cluster.crash('a')
+  cluster.restart('a')
+  cluster.join('a', 'b')
+  cluster.run(seconds(2))
+}
+
+const leases = (cluster: Cluster) => cluster.living().map((id) => cluster.stats(id).leases)
+
+story('leases of an earlier run go while the next run keeps writing', ({ start }) => {
+  const cluster = start({ members: 3, seed: 703 })
+  restartWithLeases(cluster)
+  keepWriting(cluster, set)
+  expect(leases(cluster)).toEqual([0, 0, 0])
+})
+
+story('a newcomer forgets leases that it receives after the end of their run', ({ start }) => {
+  const cluster = start({ members: 3, seed: 704 })
+  restartWithLeases(cluster)
+  cluster.start('new')
+  cluster.join('new', 'b')
+  cluster.run(seconds(2))
+  expect(cluster.stats('new').leases).toBe(3)
+  cluster.run(minutes(1))
+  expect(leases(cluster)).toEqual([0, 0, 0, 0])
+})
