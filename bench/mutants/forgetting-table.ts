@@ -36,4 +36,28 @@ export const forgettingRows: readonly TestedRow[] = [
     find: 'if (isEndedLease(parts, row))',
     replace: 'if (parts.now < 0 && isEndedLease(parts, row))',
   },
+  {
+    name: 'expired-keys-kept',
+    defect: 'keeps expired keys of others until another member writes',
+    aim: 'stories/state/expired',
+    file: 'replication/forgetting.ts',
+    find: 'Math.max(clockMs, state.receivedStampMs)',
+    replace: 'Math.min(clockMs, state.receivedStampMs)',
+  },
+  {
+    name: 'expired-kept-alone',
+    defect: 'keeps expired keys while it is the only member',
+    aim: 'stories/state/expired',
+    file: 'replication/forgetting.ts',
+    find: 'state.counted.size > 1 ?',
+    replace: 'state.counted.size > 0 ?',
+  },
+  {
+    name: 'own-clock-decides',
+    defect: 'forgets expired keys of others by its own clock alone',
+    aim: 'stories/state/expired',
+    file: 'replication/forgetting.ts',
+    find: 'state.counted.size > 1 ?',
+    replace: 'state.counted.size < 0 ?',
+  },
 ]

@@ -110,11 +110,17 @@ function canForget({ state }: StateFacts, feed: Feed, key: string): boolean {
 /** Whether no member will read this key again. */
 function isOver(parts: StateFacts, row: SlotRow, joined: Uint8Array): boolean {
   const { rules, bytesByFeed } = row
-  const { shared, receivedStampMs } = parts.state
-  // Our clock may be ahead. What others wrote expires when others have reached that time as well.
-  const isOurs = bytesByFeed.size === 1 && bytesByFeed.has(shared?.feed.key ?? '')
-  const pastMs = (isOurs ? wallMs(parts) : Math.min(wallMs(parts), receivedStampMs)) - DRIFT_MAX_MS
+  const isOurs = bytesByFeed.size === 1 && bytesByFeed.has(parts.state.shared?.feed.key ?? '')
+  // Our clock may be ahead. What others wrote expires when another member has reached that time as well.
+  const pastMs =
+    Math.min(wallMs(parts), isOurs ? wallMs(parts) : timeOfOthers(parts)) - DRIFT_MAX_MS
   return rules.isTombstone(joined, Math.max(0, pastMs)) || isEndedLease(parts, row)
+}
+
+/** A time that another member has reached, by its clock or its stamps. A single member waits for none. */
+function timeOfOthers({ state, now }: StateFacts): number {
+  const clockMs = now + state.machineOffsetMs + state.peerClocks.mostAheadMs
+  return state.counted.size > 1 ? Math.max(clockMs, state.receivedStampMs) : Number.MAX_VALUE
 }
 
 /** Feeds whose slot another one covers; of two that say the same, all members keep the same one. */

@@ -12,6 +12,11 @@ export class PeerClocks {
   /** How far the clock of each member is ahead of this node's. */
   readonly #aheadByName = new Map<string, Millis>()
 
+  /** How far the fastest known clock is ahead of this node's; minus infinity if none is known. */
+  get mostAheadMs(): Millis {
+    return Math.max(...this.#aheadByName.values())
+  }
+
   note(name: string, aheadMs: Millis): void {
     this.#aheadByName.delete(name)
     this.#aheadByName.set(name, aheadMs)
