@@ -18,6 +18,7 @@ const RELEASES = [
   '90397d5',
   '9bf8b2b',
   '1f9bc79',
+  '5cf30aa',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
