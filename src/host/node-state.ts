@@ -18,7 +18,7 @@ import type { StateAsker } from './state-commands.ts'
 import { answerComparisons, type CompareParts, compareKey } from './state-compare.ts'
 import { explainKey } from './state-explain.ts'
 import { laggardsOf, listShared } from './state-listing.ts'
-import { stateReady } from './state-ready.ts'
+import { type StateReadyParts, stateReady } from './state-ready.ts'
 
 export interface NodeStateParts extends StateAsker, CompareParts {
   readonly clock: Clock
@@ -42,11 +42,12 @@ export class StateOfNode {
   readonly #shared: SharedState
   /** The object that applications use. */
   readonly state: NodeState
+  #whyEnded: Error | undefined
 
   constructor(parts: NodeStateParts) {
     this.#own = new OwnState(parts)
     this.#shared = new SharedState(parts)
-    this.state = stateOf(parts, this.#own, this.#shared)
+    this.state = stateOf({ ...parts, whyEnded: () => this.#whyEnded }, this.#own, this.#shared)
     answerComparisons(parts)
   }
 
@@ -55,8 +56,9 @@ export class StateOfNode {
     else this.#shared.hear(notice)
   }
 
-  /** Ends all watches. */
-  close(): void {
+  /** Ends all watches. Calls of `ready` that wait for a key reject with `why`. */
+  close(why: Error): void {
+    this.#whyEnded = why
     this.#own.watchers.close()
     this.#shared.watchers.close()
   }
@@ -72,7 +74,11 @@ export class StateOfNode {
   }
 }
 
-function stateOf(parts: NodeStateParts, own: OwnState, shared: SharedState): NodeState {
+function stateOf(
+  parts: NodeStateParts & Pick<StateReadyParts, 'whyEnded'>,
+  own: OwnState,
+  shared: SharedState,
+): NodeState {
   const { own: keys, of, query, watch, stats } = own
   const { map, multi, custom, set, counter, flag, max, min } = shared
   const rawMap = (name: string) => map(name, { codec: codecs.bytes() })

@@ -306,7 +306,7 @@ export class Runtime {
     this.#readiness.close(why)
     this.duties.close(why)
     this.hub.close()
-    this.state.close()
+    this.state.close(why)
     this.#memberLog.close()
     await this.#keeper.close()
     await this.#parts.transport.shutdown()

@@ -10,8 +10,10 @@ import { checkNames } from './option-names.ts'
 import type { Synced, SyncOptions, WriteOptions, Written } from './shared-api.ts'
 import { isTimeout } from './waiting.ts'
 
-/** A command that writes. */
-export type StateWrite = Extract<Command, { kind: 'state-set' | 'state-delete' | 'state-put' }>
+/** A command that writes. Its quorum comes from the options. */
+export type StateWrite = Extract<Command, { kind: 'state-set' | 'state-delete' | 'state-put' }> & {
+  readonly acks?: never
+}
 
 /** The functions by which the handles of state reach the core. */
 export interface StateAsker {

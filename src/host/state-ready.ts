@@ -10,8 +10,10 @@ import { isTimeout, wait } from './waiting.ts'
 
 export interface StateReadyParts extends Pick<StateAsker, 'sync'> {
   readonly clock: Clock
-  /** Resolves once this node has joined, or is alone by design. Rejects once it is closed. */
+  /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
+  /** Why this node has ended; undefined while it runs. */
+  readonly whyEnded: () => Error | undefined
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
   /** A shared map with any codec, since only the existence of a key is checked. */
@@ -65,7 +67,7 @@ function wantedOf(path: string): Wanted {
 
 /** Waits until a key of a map exists. */
 async function present(
-  { clock, rawMap, joined }: StateReadyParts,
+  { clock, rawMap, whyEnded }: StateReadyParts,
   { map, key }: Wanted,
   waiting: StateReadyOptions,
 ): Promise<void> {
@@ -74,8 +76,8 @@ async function present(
   const follow = async (changes: AsyncIterable<unknown>) => {
     // Looks at the map, since the change of this key may be lost in a gap.
     for await (const _ of changes) if (has(key)) return
-    // The watch has ended with the node, so this rejects with the reason.
-    await joined({})
+    const why = whyEnded()
+    if (why !== undefined) throw why
   }
   await wait<void>({
     clock,
