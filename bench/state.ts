@@ -36,8 +36,8 @@ const only = choiceWord('only', ['core', 'virtual', 'nodes', 'names'])
 const isWanted = (part: string) => only === undefined || only === part
 
 if (isWanted('core')) {
-  measureMemory()
-  measureSharedKeys(rounds)
+  await measureMemory()
+  await measureSharedKeys(rounds)
   measureTaking(rounds)
   measureComparing(rounds)
   measurePieces(rounds)

@@ -12,7 +12,7 @@ import {
   type StreamRecord,
   withoutAuthor,
 } from 'hearsay/wire'
-import { collectGarbage, cpuMs, median, progress, round } from '../support/lines.ts'
+import { cpuMs, median, progress, round, usedBytes } from '../support/lines.ts'
 import { report } from './report.ts'
 
 const PEERS = 1000
@@ -193,16 +193,16 @@ function writtenBy(effects: readonly Effect[]): number {
 }
 
 /** Memory for a thousand feeds with one key, and for each additional twenty keys of 100 bytes. */
-export function measureMemory(): void {
+export async function measureMemory(): Promise<void> {
   progress('memory')
   const { core, step } = startCore(PEERS)
-  const before = settledBytes(step)
+  const before = await settledBytes(step)
   for (let peer = 0; peer < PEERS; peer += 1) packet(step, peer, writeOf(peer, 1))
-  const withOne = settledBytes(step)
+  const withOne = await settledBytes(step)
   for (let version = 2; version <= 20; version += 1) {
     for (let peer = 0; peer < PEERS; peer += 1) packet(step, peer, writeOf(peer, version))
   }
-  const withTwenty = settledBytes(step)
+  const withTwenty = await settledBytes(step)
   const perEntry = (withTwenty - withOne) / (19 * PEERS)
   report('memory', {
     bytes_per_entry_of_100: Math.round(perEntry),
@@ -212,17 +212,17 @@ export function measureMemory(): void {
 }
 
 /** Memory for each of ten thousand keys of 100 bytes in a shared map, and the time to read one. */
-export function measureSharedKeys(rounds: number): void {
+export async function measureSharedKeys(rounds: number): Promise<void> {
   progress('shared keys')
   const { core, step } = startCore(0)
   const keyOf = (at: number) => `service/${at}`
   const op = { lattice: 'register', kind: 'set', value: HUNDRED } as const
-  const before = settledBytes(step)
+  const before = await settledBytes(step)
   for (let at = 0; at < KEYS; at += 1) {
     const command = { kind: 'state-put', map: 'm', key: keyOf(at), op } as const
     step({ kind: 'command', id: at + 2, command })
   }
-  const bytes_per_key_of_100 = Math.round((settledBytes(step) - before) / KEYS)
+  const bytes_per_key_of_100 = Math.round(((await settledBytes(step)) - before) / KEYS)
   const readUs = () => {
     const cpu = cpuMs()
     for (let at = 0; at < 10 * KEYS; at += 1) {
@@ -236,9 +236,7 @@ export function measureSharedKeys(rounds: number): void {
 }
 
 /** The memory of this process, ten seconds later for the core. */
-function settledBytes(step: (input: Input, afterMs: number) => unknown): number {
+function settledBytes(step: (input: Input, afterMs: number) => unknown): Promise<number> {
   for (let i = 0; i < 100; i += 1) step({ kind: 'tick' }, 100)
-  collectGarbage()
-  const { heapUsed, arrayBuffers } = process.memoryUsage()
-  return heapUsed + arrayBuffers
+  return usedBytes()
 }

@@ -3,14 +3,13 @@
 
 import { Core } from 'hearsay/core'
 import { Cluster } from 'hearsay/sim'
-import { collectGarbage, median, progress } from '../support/lines.ts'
+import { progress, usedBytes } from '../support/lines.ts'
 import { report } from './report.ts'
 
 const NAMES = 1000
 const LIVING = ['a', 'b', 'c']
 const DAY_MS = 86_400_000
 const IDLE_SECONDS = 600
-const READINGS = 11
 
 interface Plan {
   readonly names: number
@@ -46,18 +45,6 @@ async function measure(plan: Plan): Promise<void> {
     ...figures,
     kb_per_node: kilobytes,
   })
-}
-
-/** The median of several readings: while V8 compiles in the background, one may be 200 kB too high. */
-async function usedBytes(): Promise<number> {
-  const readings: number[] = []
-  while (readings.length < READINGS) {
-    await new Promise(setImmediate)
-    collectGarbage()
-    const { heapUsed, arrayBuffers } = process.memoryUsage()
-    readings.push(heapUsed + arrayBuffers)
-  }
-  return median(readings)
 }
 
 /** Adds the cores of the living to `cores`. */

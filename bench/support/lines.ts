@@ -84,6 +84,18 @@ export function collectGarbage(): void {
   gc()
 }
 
+/** The memory in use, as the median of 11 readings: while V8 compiles, one may be 200 kB too high. */
+export async function usedBytes(): Promise<number> {
+  const readings: number[] = []
+  while (readings.length < 11) {
+    await new Promise(setImmediate)
+    collectGarbage()
+    const { heapUsed, arrayBuffers } = process.memoryUsage()
+    readings.push(heapUsed + arrayBuffers)
+  }
+  return median(readings)
+}
+
 /** Datagrams sent and receive buffers overrun on this whole machine; 0 except on Linux. */
 export function machineUdp(): { readonly sent: number; readonly overrun: number } {
   try {
