@@ -1,9 +1,10 @@
 // Members forget the writes of ended process runs although the living members never stop writing.
 
 import { expect } from 'vitest'
-import type { SlotOp } from '../../../src/core/index.ts'
+import { Random, type SlotOp } from '../../../src/core/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds, story } from '../story.ts'
+import { disturb } from './disturb.ts'
 
 type Write = (count: number) => SlotOp
 
@@ -65,6 +66,41 @@ story(
     expect(writers(cluster, 'a', set)).toEqual(['a', 'w2'])
   },
 )
+
+for (const seed of [1, 2]) {
+  story(
+    `no member reads an older value of a busy key again, with faults of seed ${seed}`,
+    ({ start }) =>
+      writeWithFaults(start({ members: 4, seed, durability: 'fsync' }), new Random(seed)),
+  )
+}
+
+/** Writes rising numbers, by the members and by processes that leave at once. */
+function writeWithFaults(cluster: Cluster, random: Random): void {
+  const lastById = new Map<string, number>()
+  const STEPS = 150
+  for (let count = 1; count <= STEPS; count++) {
+    if (random.chance(0.1)) disturb(cluster, random)
+    cluster.run(seconds(1))
+    if (count < STEPS && random.chance(0.08)) visit(cluster, `w${count}`, set(count))
+    else cluster.put('abcd'.charAt(random.below(4)), 'kv', 'busy', set(count))
+    cluster.run(seconds(1))
+    for (const id of cluster.living()) {
+      expect(numberAt(cluster, id)).toBeGreaterThanOrEqual(lastById.get(id) ?? 0)
+      lastById.set(id, numberAt(cluster, id))
+    }
+  }
+  cluster.heal()
+  cluster.lose(0)
+  for (const id of 'bcd') cluster.join(id, 'a')
+  cluster.run(minutes(1))
+  expect(cluster.living().map((id) => numberAt(cluster, id))).toEqual(Array(4).fill(STEPS))
+}
+
+function numberAt(cluster: Cluster, id: string): number {
+  const read = stateOf(cluster, id).slot('register', 'kv', 'busy')?.value
+  return read?.kind === 'register' ? (read.value[0] ?? 0) : 0
+}
 
 /** Member `a` sets leases, and restarts at once. */
 function restartWithLeases(cluster: Cluster): void {

@@ -12,6 +12,7 @@ import {
 } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds, story } from '../story.ts'
+import { disturb } from './disturb.ts'
 
 function add(cluster: Cluster, id: string, by = 1, map = 'jobs'): void {
   cluster.put(id, map, '', { lattice: 'counter', kind: 'add', by })
@@ -219,18 +220,6 @@ story('slots above a gap are not merged, since no member could forget them', ({ 
   compact(cluster)
   expect([sums(cluster), compacted(cluster, 'b')]).toEqual([[16, 16], []])
 })
-
-/** One random fault, or its end. Member `a` never crashes, since it is the seed of the visitors. */
-function disturb(cluster: Cluster, random: Random): void {
-  const id = 'bcd'.charAt(random.below(3))
-  const kind = random.below(4)
-  if (kind === 0) cluster.partition(random.chance(0.5) ? [id] : ['b', 'c'])
-  if (kind === 1) cluster.lose(random.chance(0.5) ? 0.2 : 0)
-  if (kind === 2) cluster.heal()
-  if (kind === 3) cluster.crash(id)
-  if (kind === 3) cluster.restart(id)
-  if (kind >= 2) cluster.join(id, 'a')
-}
 
 for (const seed of [1, 2]) {
   story(`a counter never falls and an element stays, with faults of seed ${seed}`, ({ start }) =>
