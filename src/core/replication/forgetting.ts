@@ -19,6 +19,7 @@ import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
 import { isSharing, keepMs } from './partners.ts'
 import { reactToForgetting, reportRows } from './reactions.ts'
+import { queueUnsent } from './rumor-packets.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { dropOwnKeys, isKnown } from './unknown-members.ts'
 
@@ -54,7 +55,6 @@ export function forgetSome(parts: LocalParts): boolean {
   for (const [key, changedMs] of state.slots.unsettled) {
     if (changedMs > untilMs) break
     if (left-- === 0) return false
-    state.slots.settle(key)
     forgetNeedless(parts, key, isPressed)
   }
   cleanFeeds(parts, untilMs)
@@ -71,18 +71,26 @@ function logMixed(parts: LocalParts, names: readonly string[]): void {
   log(parts, 'info', 'state-mixed', text, { members: names.slice(0, 10).join(', ') })
 }
 
-/** Forgets all tombstones of shared keys at once, because there is no room for a write. */
+/**
+ * Forgets all tombstones of shared keys at once, because there is no room for a write. Forgetting a few at a
+ * time would restart the transfers of large feeds again and again.
+ */
 export function makeRoom(parts: LocalParts): void {
   if (earlierReleases(parts).length > 0) return
+  queueUnsent(parts, parts.state.shared)
   for (const key of [...parts.state.slots.unsettled.keys()]) forgetNeedless(parts, key, true)
 }
 
 /** Forgets the slots of a key that no member needs, or leaves the key for later. */
 function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): void {
   const { store, slots } = parts.state
+  slots.settle(key)
   const row = slots.find(key)
   if (row?.joined === undefined) return
-  const needless = isOver(parts, row, row.joined) ? [...row.bytesByFeed.keys()] : coveredIn(row)
+  // An expired key waits for clocks that are behind, unless room is short.
+  const pastMs = Math.max(0, reachedMs(parts, row) - (isPressed ? 0 : DRIFT_MAX_MS))
+  const isOver = row.rules.isTombstone(row.joined, pastMs) || isEndedLease(parts, row)
+  const needless = isOver ? [...row.bytesByFeed.keys()] : coveredIn(row)
   const feeds = needless.flatMap((feedKey) => store.find(feedKey) ?? [])
   const hasJustExpired = feeds.length === 0 && row.rules.isTombstone(row.joined, wallMs(parts))
   const isEarly = feeds.length > 0 && !isPressed && awaitsNamedWrite(parts, row.lattice, row.joined)
@@ -107,20 +115,16 @@ function canForget({ state }: StateFacts, feed: Feed, key: string): boolean {
   return version <= feed.replica.base && (feed !== state.shared?.feed || isOnDisk)
 }
 
-/** Whether no member will read this key again. */
-function isOver(parts: StateFacts, row: SlotRow, joined: Uint8Array): boolean {
-  const { rules, bytesByFeed } = row
-  const isOurs = bytesByFeed.size === 1 && bytesByFeed.has(parts.state.shared?.feed.key ?? '')
-  // Our clock may be ahead. What others wrote expires when another member has reached that time as well.
-  const pastMs =
-    Math.min(wallMs(parts), isOurs ? wallMs(parts) : timeOfOthers(parts)) - DRIFT_MAX_MS
-  return rules.isTombstone(joined, Math.max(0, pastMs)) || isEndedLease(parts, row)
-}
-
-/** A time that another member has reached, by its clock or its stamps. A single member waits for none. */
-function timeOfOthers({ state, now }: StateFacts): number {
+/**
+ * The time by which a key has expired. Our clock may be ahead, so for the writes of others, another member must
+ * have reached that time as well, by its clock or its stamps. A single member waits for none.
+ */
+function reachedMs(parts: StateFacts, { bytesByFeed }: SlotRow): number {
+  const { state, now } = parts
+  const isOurs = bytesByFeed.size === 1 && bytesByFeed.has(state.shared?.feed.key ?? '')
+  if (isOurs || state.counted.size === 1) return wallMs(parts)
   const clockMs = now + state.machineOffsetMs + state.peerClocks.mostAheadMs
-  return state.counted.size > 1 ? Math.max(clockMs, state.receivedStampMs) : Number.MAX_VALUE
+  return Math.min(wallMs(parts), Math.max(clockMs, state.receivedStampMs))
 }
 
 /** Feeds whose slot another one covers; of two that say the same, all members keep the same one. */

@@ -17,6 +17,7 @@ import { COLLECT_EVERY_MS, deleteEntry, writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { endSlots, react } from './reactions.ts'
+import { queueUnsent } from './rumor-packets.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectExpiry, expectTask } from './tasks.ts'
 
@@ -79,8 +80,8 @@ export function collectTombstones(parts: LocalParts, waited = waitedFor(parts)):
   if (owned === undefined || owned.feed.replica.tombstones === 0) return
   // Without the tombstone on disk, a restart would restore the deleted key.
   if (disk?.hasAllOf(owned.feed) === false) return expectTask(parts, 'collect', now + KEPT_SOON_MS)
-  const hasNews = store.update(owned.feed, () => owned.collect(waited))
-  if (hasNews) {
+  queueUnsent(parts, owned)
+  if (store.update(owned.feed, () => owned.collect(waited))) {
     owned.feed.changedMs = now
     react(parts, { feed: owned.feed, keys: [] })
   }

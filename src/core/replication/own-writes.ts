@@ -9,7 +9,7 @@ import { OWN_BYTES_WARNED, PACKET_VALUE_BYTES_MAX } from '../wire/state-limits.t
 import { ENTRY_OVERHEAD_BYTES } from '../wire/state-parts.ts'
 import { writeBefore } from './disk-records.ts'
 import { reactToWrite } from './reactions.ts'
-import { deltaRoom, queueDelta } from './rumor-packets.ts'
+import { deltaRoom, queueUnsent } from './rumor-packets.ts'
 import type { LocalParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -58,7 +58,7 @@ function sealUnlessFits(parts: LocalParts, owned: OwnFeed, sizeBytes: number): v
   if (!owned.hasUnsent) return
   let total = sizeBytes + ENTRY_OVERHEAD_BYTES
   for (const entry of owned.unsent()) total += entry.sizeBytes + ENTRY_OVERHEAD_BYTES
-  if (total > deltaRoom(parts)) queueDelta(parts, owned.nextDelta(parts.now))
+  if (total > deltaRoom(parts)) queueUnsent(parts, owned)
 }
 
 function warnOfSize(parts: LocalParts, { feed }: OwnFeed): void {

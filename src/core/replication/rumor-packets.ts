@@ -5,6 +5,7 @@
 import { signedFor } from '../authors.ts'
 import type { Millis } from '../io.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
+import type { OwnFeed } from '../state/own-feed.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { Member } from '../swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
@@ -80,6 +81,14 @@ export function queueDelta(parts: LocalParts, delta: Delta, source?: string, toA
   if (sizeBytes > room) return parts.state.rumors.announce(feedKeyOf(delta))
   const crowdedOut = parts.state.rumors.add(delta, { sizeBytes, atMs: parts.now, toAll, source })
   if (crowdedOut > 0) parts.counters.add('state_rumors_crowded_out_total', crowdedOut)
+}
+
+/**
+ * Queues the writes since the last delta. This must come before a tombstone among them is forgotten, or all
+ * members would have to fetch the whole feed.
+ */
+export function queueUnsent(parts: LocalParts, owned: OwnFeed | undefined): void {
+  if (owned?.hasUnsent === true) queueDelta(parts, owned.nextDelta(parts.now))
 }
 
 /** Sends a member as much of this as the budget allows. */

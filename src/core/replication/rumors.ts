@@ -13,7 +13,7 @@ import { applyDelta } from './deltas.ts'
 import { isSharing, neighbours, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { expectPassing, receiveFromWriter } from './ring.ts'
-import { queueDelta, sendRumors } from './rumor-packets.ts'
+import { queueDelta, queueUnsent, sendRumors } from './rumor-packets.ts'
 import type { PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -35,9 +35,7 @@ const AGAIN_MIN_MS = 20
 /** Sends news for the first time: our writes, and received deltas. */
 export function spreadNews(parts: PacketParts): void {
   const { state, now } = parts
-  for (const owned of [state.owned, state.shared]) {
-    if (owned?.hasUnsent === true) queueDelta(parts, owned.nextDelta(now))
-  }
+  for (const owned of [state.owned, state.shared]) queueUnsent(parts, owned)
   state.spreadMs = now
   if (isSharing(parts)) sendToAll(parts)
   sendToSome(parts, 'news')

@@ -192,11 +192,11 @@ export class Replica {
   /** Raises the GC version, and forgets the tombstones up to it. */
   #raiseGcVersion(gcVersion: number): boolean {
     if (gcVersion <= this.#gcVersion || gcVersion > this.#base) return false
-    this.#gcVersion = gcVersion
-    if (this.#tombstones === 0) return true
-    for (const entry of [...this.#entryByKey.values()]) {
+    // All tombstones are above the last GC version.
+    for (const entry of this.#tombstones === 0 ? [] : [...this.above(this.#gcVersion)]) {
       if (entry.version <= gcVersion && entry.kind !== 'set') this.#forget(entry)
     }
+    this.#gcVersion = gcVersion
     return true
   }
 

@@ -43,6 +43,13 @@ story('a member whose clock is ahead keeps a key that the other one still reads'
   expect(held(cluster)).toEqual([1, 1])
 })
 
+story('members keep an expired key while a slower clock may still read it', ({ start }) => {
+  const cluster = start({ members: 3, seed: 714 })
+  setExpiring(cluster, 'b', seconds(5))
+  cluster.run(seconds(55))
+  expect(held(cluster)).toEqual([1, 1, 1])
+})
+
 story('a single member that has started from disk forgets its expired keys', ({ start }) => {
   const cluster = start({ members: 1, seed: 713, durability: 'fsync' })
   setExpiring(cluster, 'a', minutes(1))
