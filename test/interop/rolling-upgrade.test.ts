@@ -19,6 +19,7 @@ const RELEASES = [
   '9bf8b2b',
   '1f9bc79',
   '5cf30aa',
+  '90e217a',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
