@@ -10,7 +10,8 @@ import type { LocalParts } from './state-parts.ts'
 export const FORGET_EVERY_MS = 5000
 /** A newcomer needs a moment to learn of this node as well. */
 const NEWCOMER_MS = 20
-const PULL_RETRY_MS = 250
+/** A member that has refused a pull has the budget for three more chunks by then. */
+const PULL_RETRY_MS = 100
 
 /** Sets a task, unless it is due sooner already. Infinity sets none. */
 export function expectTask(parts: LocalParts, task: StateTask, at: Millis): void {

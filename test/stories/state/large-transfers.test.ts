@@ -59,3 +59,19 @@ test.each([1, 2, 3])('no key is lost or returns when transfers break, seed %i', 
   cluster.run(minutes(2))
   for (const id of cluster.living()) expect(read(cluster, id)).toEqual([...written].sort())
 })
+
+test('a newcomer soon asks again when a member has used up its bytes a second', () => {
+  const cluster = start(['a', 'b'])
+  // Together, a little more than the 8 MiB that one member sends at once.
+  for (const id of ['a', 'b']) writeAll(cluster, id, keys(id, 76))
+  cluster.leave('b')
+  cluster.run(seconds(6))
+  cluster.crash('b')
+  cluster.start('late')
+  cluster.join('late', 'a')
+  const refusals = () => cluster.counter('a', 'rx_drop_state_pulls_total')
+  for (let ms = 0; ms < seconds(5) && refusals() === 0; ms++) cluster.run(1)
+  expect(cluster.stats('late').sharedKeys).toBeLessThan(152)
+  cluster.run(150)
+  expect(cluster.stats('late').sharedKeys).toBe(152)
+})
