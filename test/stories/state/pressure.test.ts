@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import { Core } from '../../../src/core/index.ts'
 import { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds } from '../story.ts'
+import { type Keys, own, shared } from './key-kinds.ts'
 
 /** Real cores without checkers, which would take long for so many writes. */
 function start(members: number, seed: number, disk: { durability?: 'fsync' } = {}): Cluster {
@@ -15,21 +16,6 @@ function start(members: number, seed: number, disk: { durability?: 'fsync' } = {
   cluster.form(['a', 'b', 'c', 'd', 'e'].slice(0, members))
   cluster.run(seconds(3))
   return cluster
-}
-
-interface Keys {
-  readonly set: (cluster: Cluster, key: string) => string | undefined
-  readonly unset: (cluster: Cluster, key: string) => string | undefined
-}
-
-const own: Keys = {
-  set: (cluster, key) => cluster.set('a', key, 'x').outcome?.kind,
-  unset: (cluster, key) => cluster.unset('a', key).outcome?.kind,
-}
-
-const shared: Keys = {
-  set: (cluster, key) => cluster.share('a', 'kv', key, 'x').outcome?.kind,
-  unset: (cluster, key) => cluster.unshare('a', 'kv', key).outcome?.kind,
 }
 
 /** Sets and deletes keys, a hundred at a time; returns all results. */

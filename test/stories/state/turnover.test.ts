@@ -2,8 +2,8 @@
 // again. That refuses no write, and makes no member fetch the whole feed.
 
 import { expect, test } from 'vitest'
-import type { Cluster } from '../../../src/sim/index.ts'
 import { seconds } from '../story.ts'
+import { own, shared } from './key-kinds.ts'
 import { keys, read, start, write } from './large-values.ts'
 
 const KEYS_MAX = 10_000
@@ -22,21 +22,8 @@ test('expired keys make room for new ones at once, also while a member is missin
   for (const id of MEMBERS) expect(read(cluster, id)).toEqual(read(cluster, 'a'))
 })
 
-const KINDS = {
-  own: {
-    set: (cluster: Cluster, key: string) => cluster.set('a', key, 'x'),
-    unset: (cluster: Cluster, key: string) => cluster.unset('a', key),
-    read: (cluster: Cluster, id: string) => cluster.held(id, 'a'),
-  },
-  shared: {
-    set: (cluster: Cluster, key: string) => cluster.share('a', 'kv', key, 'x'),
-    unset: (cluster: Cluster, key: string) => cluster.unshare('a', 'kv', key),
-    read: (cluster: Cluster, id: string) => cluster.shared(id, 'kv'),
-  },
-}
-
 test.each(['own', 'shared'] as const)('a full feed replaces %s keys without a transfer', (name) => {
-  const kind = KINDS[name]
+  const kind = { own, shared }[name]
   const cluster = start(MEMBERS)
   for (const key of keys('old', KEYS_MAX)) kind.set(cluster, key)
   cluster.run(seconds(10))
@@ -44,7 +31,7 @@ test.each(['own', 'shared'] as const)('a full feed replaces %s keys without a tr
   const before = chunks()
   for (const key of keys('old', 20)) {
     kind.unset(cluster, key)
-    expect(kind.set(cluster, `new for ${key}`).outcome?.kind).toBe('ok')
+    expect(kind.set(cluster, `new for ${key}`)).toBe('ok')
     cluster.run(100)
   }
   cluster.run(seconds(5))
