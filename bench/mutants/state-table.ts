@@ -210,8 +210,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'state/clock.ts',
-        find: 'if (compareStamps(stamp, this.#last) > 0) this.#last = stamp',
-        replace: 'if (stamp.ms < 0) this.#last = stamp',
+        find: 'if (compareStamps(stamp, this.last) > 0) this.last = stamp',
+        replace: 'if (stamp.ms < 0) this.last = stamp',
       },
     ],
     seed: 171,

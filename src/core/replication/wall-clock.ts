@@ -67,7 +67,7 @@ function restampFuture(parts: LocalParts): void {
   const acceptedMs = ours
     .filter(({ stamp }) => !isTooFarAhead(stamp, atMs))
     .reduce((latest, { stamp }) => Math.max(latest, stamp.ms), 0)
-  state.clock.reset({ ms: Math.max(atMs, state.receivedStampMs, acceptedMs), counter: COUNTER_MAX })
+  state.clock.last = { ms: Math.max(atMs, state.receivedStampMs, acceptedMs), counter: COUNTER_MAX }
   early.sort((one, other) => compareStamps(one.stamp, other.stamp))
   for (const { feed, key, value } of early) {
     const shared = openShared(parts)

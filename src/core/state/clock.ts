@@ -33,29 +33,20 @@ export function isTooFarAhead({ ms }: Stamp, wallMs: number): boolean {
 }
 
 export class HybridClock {
-  #last = NO_STAMP
-
-  /** The latest stamp given or received. */
-  get last(): Stamp {
-    return this.#last
-  }
+  /** The latest stamp given or received. It is set back after stamps in the future that no member has accepted. */
+  last = NO_STAMP
 
   /** The next stamp; undefined if it would be too far ahead of the wall clock. */
   next(wallMs: number): Stamp | undefined {
-    const stamp = after(this.#last, Math.floor(wallMs))
+    const stamp = after(this.last, Math.floor(wallMs))
     if (isTooFarAhead(stamp, wallMs)) return undefined
-    this.#last = stamp
+    this.last = stamp
     return stamp
-  }
-
-  /** Sets the clock back, after stamps in the future that no member has accepted. */
-  reset(stamp: Stamp): void {
-    this.#last = stamp
   }
 
   /** Records a received stamp: later ones of this clock are above it. */
   observe(stamp: Stamp): void {
-    if (compareStamps(stamp, this.#last) > 0) this.#last = stamp
+    if (compareStamps(stamp, this.last) > 0) this.last = stamp
   }
 }
 

@@ -12,9 +12,9 @@ export interface Beat {
 }
 
 interface Row {
-  beat: number
+  readonly beat: number
   /** When this node received the latest beat. */
-  atMs: number
+  readonly atMs: number
   readonly history: BeatHistory
   isSilent: boolean
 }
@@ -34,12 +34,11 @@ export class Beats {
 
   /** Records a beat, if it is higher than the last one. `expectedMs` is the usual interval. */
   note({ name, beat }: Beat, nowMs: number, expectedMs: number): void {
-    const row = this.#rowByName.get(name) ?? this.#add(name, expectedMs)
-    if (beat <= row.beat) return
-    row.beat = beat
-    row.atMs = nowMs
-    row.isSilent = false
-    row.history.beat(nowMs)
+    const last = this.#rowByName.get(name)
+    if (beat <= (last?.beat ?? 0)) return
+    const history = last?.history ?? new BeatHistory({ expectedMs })
+    history.beat(nowMs)
+    this.#rowByName.set(name, { beat, atMs: nowMs, history, isSilent: false })
   }
 
   /** The phi of a member; undefined before its first beat. */
@@ -73,12 +72,5 @@ export class Beats {
   /** Forgets all members for which `isKept` is false. */
   keep(isKept: (name: string) => boolean): void {
     for (const name of this.#rowByName.keys()) if (!isKept(name)) this.#rowByName.delete(name)
-  }
-
-  #add(name: string, expectedMs: number): Row {
-    const history = new BeatHistory({ expectedMs })
-    const row: Row = { beat: 0, atMs: 0, history, isSilent: false }
-    this.#rowByName.set(name, row)
-    return row
   }
 }

@@ -117,15 +117,12 @@ export class RumorPool {
   }
 
   clear(): void {
-    this.#itemsByFeed.clear()
+    this.drop(() => true)
     this.#sendsByFeed.clear()
-    this.#count = 0
-    this.#bytes = 0
   }
 
   #dropOldest(): void {
-    for (const [key, items] of this.#itemsByFeed) {
-      const oldest = items[0]
+    for (const [key, [oldest]] of this.#itemsByFeed) {
       return this.#removeWhere(key, (item) => item === oldest)
     }
   }
