@@ -89,14 +89,18 @@ function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): voi
   if (row?.joined === undefined) return
   // An expired key waits for clocks that are behind, unless room is short.
   const pastMs = Math.max(0, reachedMs(parts, row) - (isPressed ? 0 : DRIFT_MAX_MS))
-  const isOver = row.rules.isTombstone(row.joined, pastMs) || isEndedLease(parts, row)
-  const needless = isOver ? [...row.bytesByFeed.keys()] : coveredIn(row)
+  const needless = hasEnded(parts, row, pastMs) ? [...row.bytesByFeed.keys()] : coveredIn(row)
   const feeds = needless.flatMap((feedKey) => store.find(feedKey) ?? [])
-  const hasJustExpired = feeds.length === 0 && row.rules.isTombstone(row.joined, wallMs(parts))
   const isEarly = feeds.length > 0 && !isPressed && awaitsNamedWrite(parts, row.lattice, row.joined)
-  const mustWait = hasJustExpired || isEarly || feeds.some((feed) => !canForget(parts, feed, key))
-  if (mustWait) slots.unsettle(key, parts.now)
-  else if (feeds.length > 0) forgetSlots(parts, key, feeds)
+  const mustWait = isEarly || feeds.some((feed) => !canForget(parts, feed, key))
+  if (feeds.length > 0 && !mustWait) forgetSlots(parts, key, feeds)
+  else if (mustWait || hasEnded(parts, row)) slots.unsettle(key, parts.now)
+}
+
+/** Whether a key is deleted, has expired by `atMs`, or is a lease that will never be shown again. */
+function hasEnded(parts: StateFacts, row: SlotRow | undefined, atMs = wallMs(parts)) {
+  if (row?.joined === undefined) return false
+  return row.rules.isTombstone(row.joined, atMs) || isEndedLease(parts, row)
 }
 
 /** Whether a write that a slot deletes may still arrive. It would count as new without that slot. */
@@ -205,6 +209,8 @@ export function forgetSlots(parts: LocalParts, key: string, feeds: readonly Feed
   const keys = feeds.map((feed) => feed.key)
   const change = slots.drop(key, keys, parts.now)
   if (change !== undefined) reportRows(parts, [change])
+  // The last slot of an expired key or an ended lease would otherwise stay for ever.
+  if (hasEnded(parts, slots.find(key))) slots.unsettle(key, parts.now)
 }
 
 /** Drops entries of earlier releases, and the own keys of members that have long been unknown. */

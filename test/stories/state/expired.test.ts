@@ -61,3 +61,15 @@ story('a single member that has started from disk forgets its expired keys', ({ 
   cluster.run(minutes(3))
   expect(held(cluster)).toEqual([0])
 })
+
+story(
+  'a key goes that expires soon after it has overwritten that of another member',
+  ({ start }) => {
+    const cluster = start({ members: 3, seed: 714 })
+    cluster.share('a', 'kv', 'k', 'old')
+    cluster.run(100)
+    setExpiring(cluster, 'b', seconds(1))
+    cluster.run(minutes(2))
+    expect(held(cluster)).toEqual([0, 0, 0])
+  },
+)
