@@ -43,7 +43,9 @@ export function applyChecked(
   }
   if (isExpiredFeed(parts, delta)) return false
   const safe = withDeletions(parts, withTrustedRange(parts, delta))
-  if (state.slots.unsettled.size > 0 && state.store.lacksRoomFor(safe, 'write')) makeRoom(parts)
+  // During a transfer, a deleted value may arrive without its tombstone, or after it. So those stay longer.
+  const limit = state.isBehind || state.answeredPulls.isTransferring(parts.now) ? roomFor : 'write'
+  if (state.slots.unsettled.size > 0 && state.store.lacksRoomFor(safe, limit)) makeRoom(parts)
   const admission = state.store.admit(safe, parts.now, roomFor)
   if (admission.kind === 'outdated') drop(parts, 'state_outdated')
   if (admission.kind === 'full') logShortage(parts, delta.name, admission.what)

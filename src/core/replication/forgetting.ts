@@ -33,7 +33,7 @@ const PRESSED_MS = 60_000
 /** Forgets the next slice; true once nothing more can be forgotten now. */
 export function forgetSome(parts: LocalParts): boolean {
   const { state, now } = parts
-  if (!isSharing(parts) || state.answeredPulls.size > 0) return true
+  if (!isSharing(parts) || state.answeredPulls.isBusy(now)) return true
   const earlier = earlierReleases(parts)
   if (earlier.length > 0) {
     logMixed(parts, earlier)
@@ -98,7 +98,7 @@ function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): voi
 }
 
 /** Whether a key is deleted, has expired by `atMs`, or is a lease that will never be shown again. */
-function hasEnded(parts: StateFacts, row: SlotRow | undefined, atMs = wallMs(parts)) {
+export function hasEnded(parts: StateFacts, row: SlotRow | undefined, atMs = wallMs(parts)) {
   if (row?.joined === undefined) return false
   return row.rules.isTombstone(row.joined, atMs) || isEndedLease(parts, row)
 }

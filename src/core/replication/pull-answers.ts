@@ -40,6 +40,7 @@ export function answerPull(
   if (!state.answeredPulls.hasRoomFor(member.name)) return 'state_pulls_busy'
   if (state.pullBytes.nextAt(now) > now) return 'state_pulls'
   const { deltas, ...flags } = chunkFor(parts, pull)
+  if (flags.more && deltas.some(({ above }) => above === 0)) state.answeredPulls.noteTransfer(now)
   const encoded = deltas.map((delta) => encodeDeltaFor(parts, delta, member))
   const acknowledged = acknowledgementOf(parts, member.name)
   const chunk = encodeChunk({ ...flags, acknowledged }, encoded)
@@ -72,15 +73,20 @@ export function chunkFor(parts: Source, pull: StatePull) {
   return { deltas, more: misses > 0 || isCut, isCut, goesOn: resumed !== undefined }
 }
 
-/** A feed can continue only if no tombstone was forgotten meanwhile: deleted keys would return. */
-function resumable({ state }: Source, { resume }: StatePull): Feed | undefined {
+/**
+ * A feed cannot continue if tombstones were forgotten meanwhile: deleted keys would return. But a running transfer
+ * from its first version can: it claims no later writes than its first chunk, and rumors bring those.
+ */
+function resumable({ state, now }: Source, { resume }: StatePull): Feed | undefined {
   const feed = resume && state.store.at(resume.place)
   if (feed === undefined || feed.generation !== resume?.generation) return undefined
-  return feed.replica.gcVersion === resume.gcVersion ? feed : undefined
+  const isRunning = resume.above === 0 && state.answeredPulls.isTransferring(now)
+  return isRunning || feed.replica.gcVersion === resume.gcVersion ? feed : undefined
 }
 
 /** Feeds of which the other member lacks something, the smallest first. */
 function lackingOf({ state: { store } }: Source, { mask, records }: StatePull) {
+  const textOf = ({ high, low }: Place) => `${high} ${low}`
   // Of two records of one feed, the first counts.
   const recordByPlace = new Map(records.toReversed().map((one) => [textOf(one.place), one]))
   const ranges = sixteenthsOf(WHOLE_SPACE).filter((_, at) => (mask & (1 << at)) !== 0)
@@ -92,10 +98,6 @@ function lackingOf({ state: { store } }: Source, { mask, records }: StatePull) {
     return isLacking ? [{ feed, base: baseOf(feed, record) }] : []
   })
   return lacking.sort((one, other) => one.feed.replica.bytes - other.feed.replica.bytes)
-}
-
-function textOf({ high, low }: Place): string {
-  return `${high} ${low}`
 }
 
 /** The deltas of one chunk, and the room that is left. */

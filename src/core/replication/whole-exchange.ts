@@ -2,12 +2,13 @@
 // First it takes all slots that it has not seen. Then it drops what the other has seen and no longer
 // holds, each key in one step. From then on it has seen what the other has seen.
 
+import type { Millis } from '../io.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { ALL_SIXTEENTHS } from '../state/place.ts'
 import { Staged, type StagedFeed } from '../state/staged.ts'
 import type { Member } from '../swim/member.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
-import { forgetSlots } from './forgetting.ts'
+import { forgetSlots, hasEnded } from './forgetting.ts'
 import { startPull } from './pulls.ts'
 import { reactToContext, reactToLoss } from './reactions.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
@@ -15,28 +16,32 @@ import { expectSync } from './tasks.ts'
 
 /** Fetches everything from a member, unless enough is being fetched. */
 export function exchangeWhole(parts: PullParts, member: Member, then?: () => void): void {
-  const staged = new Staged()
+  const [staged, sinceMs] = [new Staged(), parts.now]
   const finished = () => {
-    if (!merge(parts, staged)) return
+    if (!merge(parts, staged, sinceMs)) return
     parts.counters.add('state_whole_streams_taken_total', [...staged.feeds].length)
     parts.state.isBehind = false
     expectSync(parts)
-    then?.()
+    // A feed that was not asked for again may have replaced a write that the caller must see.
+    if (!staged.records.some(({ isFull }) => isFull)) then?.()
   }
   startPull(parts, member, { mask: ALL_SIXTEENTHS, staged, finished })
 }
 
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */
-function merge(parts: LocalParts, staged: Staged): boolean {
-  const { store, shared, leases } = parts.state
+function merge(parts: LocalParts, staged: Staged, sinceMs: Millis): boolean {
+  const { store, slots, shared, leases } = parts.state
   const feeds = [...staged.feeds].filter((feed) => !isExpiredFeed(parts, feed))
   if (!feeds.every((feed) => isHere(store.find(feed.key), feed))) return false
+  // The other member may have forgotten such a tombstone after it had sent the deleted value.
+  const isNewTombstone = (key: string) =>
+    (slots.unsettled.get(key) ?? -1) >= sinceMs && hasEnded(parts, slots.find(key))
   const needless = new Map<string, Feed[]>()
   for (const feed of feeds) {
     const held = store.find(feed.key) ?? store.open(feed, parts.now)
     if (held !== shared?.feed) store.update(held, (replica) => replica.catchUp(feed))
     for (const { key, version } of held.replica.entries) {
-      if (version > feed.upTo || feed.versionByKey.has(key)) continue
+      if (version > feed.upTo || feed.versionByKey.has(key) || isNewTombstone(key)) continue
       needless.set(key, [...(needless.get(key) ?? []), held])
     }
     reactToContext(parts, held)

@@ -32,8 +32,8 @@ export const CHUNKS_MAX = 2048
 type Chunk = Pick<StateChunk, 'deltas' | 'goesOn' | 'isCut'>
 
 interface IncompleteDelta {
-  /** Its first chunk. */
-  readonly head: Delta
+  /** Its first chunk, with the GC version raised by later ones. */
+  head: Delta
   readonly entryByKey: Map<string, StateEntry>
   bytes: number
   /** The version of the last entry that has arrived. */
@@ -89,11 +89,8 @@ export class Pulls {
   /** Where to continue an incomplete delta of a member, if there is one. */
   resume(name: string, nowMs: number): Resume | undefined {
     const incomplete = this.#incompleteByName.get(name)
-    if (incomplete === undefined) return undefined
-    if (nowMs - incomplete.atMs > INCOMPLETE_MS) {
-      this.#incompleteByName.delete(name)
-      return undefined
-    }
+    // The next chunk discards an older one.
+    if (incomplete === undefined || nowMs - incomplete.atMs > INCOMPLETE_MS) return undefined
     const { generation, gcVersion, above } = incomplete.head
     const place = placeOf(feedKeyOf(incomplete.head))
     return { place, generation, gcVersion, above, after: incomplete.after }
@@ -117,7 +114,7 @@ export class Pulls {
         return []
       }
       const { head, entryByKey } = extended(before, next, nowMs)
-      deltas.unshift({ ...next, upTo: head.upTo, entries: [...entryByKey.values()] })
+      deltas.unshift({ ...head, entries: [...entryByKey.values()] })
     }
     if (cut !== undefined) {
       const begun = { head: cut, entryByKey: new Map(), bytes: 0, after: 0, atMs: nowMs }
@@ -146,20 +143,19 @@ export class Pulls {
     const incomplete = this.#incompleteByName.get(name)
     if (incomplete === undefined) return undefined
     const { head } = incomplete
-    const isSame =
-      feedKeyOf(head) === feedKeyOf(slice) &&
-      head.generation === slice.generation &&
-      head.gcVersion === slice.gcVersion &&
-      head.above === slice.above &&
-      // The sender must still hold everything up to the version that the first slice names.
-      slice.upTo >= head.upTo
-    return isSame ? incomplete : undefined
+    const isSame = feedKeyOf(head) === feedKeyOf(slice) && head.generation === slice.generation
+    // The sender must still hold everything up to the version that the first slice names.
+    return isSame && head.above === slice.above && slice.upTo >= head.upTo ? incomplete : undefined
   }
 }
 
 /** Adds the entries of a slice to an incomplete delta. */
-function extended(delta: IncompleteDelta, { entries }: Delta, nowMs: number): IncompleteDelta {
-  for (const entry of entries) {
+function extended(delta: IncompleteDelta, slice: Delta, nowMs: number): IncompleteDelta {
+  const { head } = delta
+  // The slice lacks the tombstones that its sender has forgotten since the first one.
+  const gcVersion = Math.max(head.gcVersion, Math.min(slice.gcVersion, head.upTo))
+  delta.head = { ...head, gcVersion }
+  for (const entry of slice.entries) {
     // Moves an overwritten key to the end, so that entries stay sorted by version.
     delta.entryByKey.delete(entry.key)
     delta.entryByKey.set(entry.key, entry)

@@ -44,3 +44,14 @@ test('the empty feeds of 15 000 former members take several parts', () => {
   expect(bytes).toBeLessThan(CHUNK_BYTES_MAX)
   expect(more).toBe(true)
 })
+
+test('after forgetting, a feed continues only in a running transfer from its first version', () => {
+  const node = holding([{ ...feedOf('large', 12), gcVersion: 6 }])
+  const goesOn = (above: number) => {
+    const resume = { place: placeOf('large'), generation: 1, gcVersion: 2, above, after: 4 }
+    return chunkFor(node, { ...PULL, resume }).goesOn
+  }
+  expect(goesOn(0)).toBe(false)
+  node.state.answeredPulls.noteTransfer(node.now)
+  expect([goesOn(0), goesOn(2)]).toEqual([true, false])
+})

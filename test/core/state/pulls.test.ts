@@ -68,16 +68,19 @@ describe('a delta in parts', () => {
     const pulls = new Pulls()
     begin(pulls, 'b', part([entry('x', 1)]))
     expect(pulls.resume('b', 300_001)).toBeUndefined()
-    for (const changes of [
-      { gcVersion: 3 },
-      { generation: 2 },
-      { name: 'other' },
-      { above: 1 },
-      { upTo: 8 },
-    ]) {
+    for (const changes of [{ generation: 2 }, { name: 'other' }, { above: 1 }, { upTo: 8 }]) {
       begin(pulls, 'b', part([entry('x', 1)]))
       expect(complete(pulls, part([entry('y', 2)], changes))).toBeUndefined()
     }
+  })
+
+  test('takes the highest GC version of its parts, but none above its own range', () => {
+    const gcVersionAfter = (first: number, last: number) => {
+      const pulls = new Pulls()
+      begin(pulls, 'b', part([entry('x', 1)], { gcVersion: first }))
+      return complete(pulls, part([entry('y', 2)], { upTo: 20, gcVersion: last }))?.gcVersion
+    }
+    expect([gcVersionAfter(2, 5), gcVersionAfter(5, 2), gcVersionAfter(2, 15)]).toEqual([5, 5, 9])
   })
 
   test('is not complete when an earlier release sends another delta after a cut part', () => {

@@ -1,0 +1,47 @@
+// What the two sides of a large transfer record about it.
+
+import { expect, test } from 'vitest'
+import { AnsweredPulls } from '../../../src/core/state/answered-pulls.ts'
+import { Staged } from '../../../src/core/state/staged.ts'
+import type { Delta } from '../../../src/core/wire/state-parts.ts'
+
+test('a transfer ends a second after its last chunk', () => {
+  const answered = new AnsweredPulls()
+  expect(answered.isBusy(0)).toBe(false)
+  answered.noteTransfer(50_000)
+  expect([50_999, 51_000].map((ms) => answered.isBusy(ms))).toEqual([true, false])
+})
+
+test('endless transfers leave time for forgetting, which is tried every five seconds', () => {
+  const answered = new AnsweredPulls()
+  const bySecond = Array.from({ length: 30 }, (_, second) => {
+    answered.noteTransfer(second * 1000)
+    return answered.isBusy(second * 1000) ? 'x' : '.'
+  })
+  expect(bySecond.join('')).toBe(`${'x'.repeat(15)}${'.'.repeat(7)}${'x'.repeat(8)}`)
+})
+
+function deltaOf(key: string, range: Pick<Delta, 'above' | 'upTo' | 'whole'>): Delta {
+  const value = Uint8Array.of(1)
+  const entries = [{ key, version: range.upTo, kind: 'set', value, ttlMs: undefined } as const]
+  return { name: 'a', generation: 1, channel: 1, gcVersion: 0, aboveGaps: [], ...range, entries }
+}
+
+test('a whole exchange declines a feed that has arrived whole three times', () => {
+  const staged = new Staged()
+  const isDeclinedAfter = (whole: boolean) => {
+    staged.note(deltaOf('x', { above: 0, upTo: 1, whole }))
+    return staged.records[0]?.isFull
+  }
+  expect([true, false, true, true].map(isDeclinedAfter)).toEqual([false, false, false, true])
+})
+
+test('a whole exchange adds later deltas of a feed, but a whole one replaces the earlier ones', () => {
+  const staged = new Staged()
+  const keys = () => [...staged.feeds].flatMap(({ versionByKey }) => [...versionByKey.keys()])
+  staged.note(deltaOf('x', { above: 0, upTo: 1, whole: true }))
+  staged.note(deltaOf('y', { above: 1, upTo: 2, whole: false }))
+  expect(keys()).toEqual(['x', 'y'])
+  staged.note(deltaOf('z', { above: 0, upTo: 5, whole: true }))
+  expect(keys()).toEqual(['z'])
+})
