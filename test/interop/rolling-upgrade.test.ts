@@ -20,6 +20,7 @@ const RELEASES = [
   '1f9bc79',
   '5cf30aa',
   '90e217a',
+  '1161ecc',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
