@@ -180,4 +180,12 @@ export const forgettingRows: readonly TestedRow[] = [
     find: 'if (hasEnded(parts, slots.find(key)))',
     replace: 'if (hasEnded(parts, undefined))',
   },
+  {
+    name: 'room-made-for-slice',
+    defect: 'forgets a tombstone before the slice with its value',
+    aim: 'stories/state/transfers-and-forgetting',
+    file: 'replication/deltas.ts',
+    find: 'state.chunks.length > 0 || state.isBehind',
+    replace: 'state.isBehind',
+  },
 ]

@@ -43,8 +43,9 @@ export function applyChecked(
   }
   if (isExpiredFeed(parts, delta)) return false
   const safe = withDeletions(parts, withTrustedRange(parts, delta))
-  // During a transfer, a deleted value may arrive without its tombstone, or after it. So those stay longer.
-  const limit = state.isBehind || state.answeredPulls.isTransferring(parts.now) ? roomFor : 'write'
+  // Tombstones stay longer while this node receives or sends a transfer: their values may be on the way.
+  const isReceiving = state.chunks.length > 0 || state.isBehind
+  const limit = isReceiving || state.answeredPulls.isTransferring(parts.now) ? roomFor : 'write'
   if (state.slots.unsettled.size > 0 && state.store.lacksRoomFor(safe, limit)) makeRoom(parts)
   const admission = state.store.admit(safe, parts.now, roomFor)
   if (admission.kind === 'outdated') drop(parts, 'state_outdated')

@@ -108,6 +108,23 @@ test('a member forgets no tombstones for the writes of others while a newcomer f
   expect(read(cluster, 'new')).toEqual(read(cluster, 'b'))
 })
 
+test('a newcomer forgets no tombstones before the values that they delete have arrived', () => {
+  const cluster = start(['a', 'b'])
+  forgetOne(cluster)
+  const old = keys('old', KEYS_MAX)
+  for (const key of old) shared.set(cluster, key)
+  cluster.run(seconds(40))
+  joinSlowly(cluster)
+  serveFrom(cluster, 'b')
+  cluster.run(400)
+  // These values are the last of the feed. With the new keys, it is over its limit before they arrive.
+  for (const key of old.slice(-30)) cluster.unshare('b', 'kv', key)
+  cluster.run(200)
+  for (const key of keys('new', 30)) expect(shared.set(cluster, key)).toBe('ok')
+  cluster.run(seconds(3))
+  expect(read(cluster, 'new')).toEqual(read(cluster, 'a'))
+})
+
 test('a whole exchange ends although each of two full feeds forgets while the other arrives', () => {
   const cluster = start(['a', 'b'])
   const replace = (id: string, key: string) => {
