@@ -23,7 +23,7 @@ export function exchangeWhole(parts: PullParts, member: Member, then?: () => voi
     parts.state.isBehind = false
     expectSync(parts)
     // A feed that was not asked for again may have replaced a write that the caller must see.
-    if (!staged.records.some(({ isFull }) => isFull)) then?.()
+    if (then !== undefined && !staged.records.some(({ isFull }) => isFull)) then()
   }
   startPull(parts, member, { mask: ALL_SIXTEENTHS, staged, finished })
 }

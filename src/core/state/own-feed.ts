@@ -103,6 +103,7 @@ export class OwnFeed {
   /** Forgets tombstones that all `members` acknowledged. Returns whether the GC version rose. */
   collect(members: Iterable<string>): boolean {
     const { replica } = this.feed
+    if (replica.tombstones === 0) return false
     let gcVersion = replica.base
     for (const name of members) gcVersion = Math.min(gcVersion, this.heldBy(name))
     return replica.collect(gcVersion)

@@ -20,8 +20,9 @@ export class PeerClocks {
   note(name: string, aheadMs: Millis): void {
     this.#aheadByName.delete(name)
     this.#aheadByName.set(name, aheadMs)
-    const [oldest = name] = this.#aheadByName.keys()
-    if (this.#aheadByName.size > ENTRIES_MAX) this.#aheadByName.delete(oldest)
+    for (const oldest of this.#aheadByName.keys()) {
+      if (this.#aheadByName.size > ENTRIES_MAX) this.#aheadByName.delete(oldest)
+    }
   }
 
   /** Forgets the clocks of former members, the oldest first, as long as enough clocks are left. */

@@ -89,8 +89,11 @@ export class Pulls {
   /** Where to continue an incomplete delta of a member, if there is one. */
   resume(name: string, nowMs: number): Resume | undefined {
     const incomplete = this.#incompleteByName.get(name)
-    // The next chunk discards an older one.
-    if (incomplete === undefined || nowMs - incomplete.atMs > INCOMPLETE_MS) return undefined
+    if (incomplete === undefined) return undefined
+    if (nowMs - incomplete.atMs > INCOMPLETE_MS) {
+      this.#incompleteByName.delete(name)
+      return undefined
+    }
     const { generation, gcVersion, above } = incomplete.head
     const place = placeOf(feedKeyOf(incomplete.head))
     return { place, generation, gcVersion, above, after: incomplete.after }
@@ -143,9 +146,13 @@ export class Pulls {
     const incomplete = this.#incompleteByName.get(name)
     if (incomplete === undefined) return undefined
     const { head } = incomplete
-    const isSame = feedKeyOf(head) === feedKeyOf(slice) && head.generation === slice.generation
-    // The sender must still hold everything up to the version that the first slice names.
-    return isSame && head.above === slice.above && slice.upTo >= head.upTo ? incomplete : undefined
+    const isSame =
+      feedKeyOf(head) === feedKeyOf(slice) &&
+      head.generation === slice.generation &&
+      head.above === slice.above &&
+      // The sender must still hold everything up to the version that the first slice names.
+      slice.upTo >= head.upTo
+    return isSame ? incomplete : undefined
   }
 }
 
