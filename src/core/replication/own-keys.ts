@@ -3,7 +3,6 @@
 
 import { utf8Length } from '../base/text.ts'
 import type { Command, CommandId, Outcome } from '../io.ts'
-import { done } from '../parts.ts'
 import {
   DELETED_KEYS_MAX,
   DELETED_KEYS_PRESSING,
@@ -44,7 +43,7 @@ export function setOwn(parts: LocalParts, { acks, ...write }: Given<'state-set'>
 export function deleteOwn(parts: LocalParts, { key, acks }: Given<'state-delete'>, id: CommandId) {
   const { owned } = parts.state
   const problem = sharingProblem(parts) ?? refusedProblem(parts, owned, acks)
-  if (problem !== undefined) return done(parts, id, problem)
+  if (problem !== undefined) return refuseWrite(parts, id, problem)
   if (owned?.feed.replica.find(key)?.kind === 'set') {
     deleteEntry(parts, owned, key)
     if (owned.feed.replica.tombstones >= DELETED_KEYS_MAX) collectTombstones(parts, [])

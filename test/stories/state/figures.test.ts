@@ -76,3 +76,10 @@ story('deltas of shared maps and rejected writes have their own counters', ({ st
   expect(cluster.counter('a', 'state_writes_refused_total')).toBe(2)
   expect(cluster.counter('a', 'state_writes_total')).toBe(2)
 })
+
+story('a rejected deletion of an own key counts as a rejected write', ({ start }) => {
+  const cluster = start({ members: 1, seed: 585 })
+  cluster.start('raw', { meta: Uint8Array.of(1) })
+  expect(cluster.unset('raw', 'role').outcome).toEqual({ kind: 'unannounced' })
+  expect(cluster.counter('raw', 'state_writes_refused_total')).toBe(1)
+})
