@@ -12,10 +12,10 @@ export function writeText(writer: ByteWriter, text: string): void {
   writer.text(text, sizeBytes)
 }
 
-/** Reads text of 1 to `bytesMax` bytes. */
-export function readText(reader: ByteReader, bytesMax: number): string {
+/** Reads text of `bytesMin` to `bytesMax` bytes. */
+export function readText(reader: ByteReader, bytesMax: number, bytesMin = 1): string {
   const length = readVarint(reader)
-  if (length === 0 || length > bytesMax) reader.fail('form')
+  if (length < bytesMin || length > bytesMax) reader.fail('form')
   if (!reader.has(length)) return ''
   const text = decodeUtf8(reader.bytes, reader.at, reader.at + length)
   if (text === undefined) reader.fail('text')

@@ -19,9 +19,9 @@
 //   12 dropped    copy
 
 import { ByteReader, type ByteWriter, borrowWriter } from '../base/bytes.ts'
-import { readBytes, writeText } from '../base/sized.ts'
-import { decodeUtf8 } from '../base/text.ts'
+import { readText, writeText } from '../base/sized.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
+import { STAMP_MS_MAX } from '../state/clock.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import { LABEL_BYTES_MAX, NAME_BYTES_MAX } from '../wire/limits.ts'
 import { KEY_BYTES_MAX } from '../wire/state-limits.ts'
@@ -117,7 +117,6 @@ const TYPES = {
   forgotten: 11,
   dropped: 12,
 } as const
-const TIME_MAX = 2 ** 48 - 1
 
 // ---- writing ----------------------------------------------------------------------------
 
@@ -187,7 +186,7 @@ const READERS: Readonly<Record<number, (reader: ByteReader) => DiskRecord>> = {
   [TYPES.head]: (reader) => ({
     record: 'head',
     format: readVarint(reader),
-    label: readText(reader, LABEL_BYTES_MAX),
+    label: readText(reader, LABEL_BYTES_MAX, 0),
     name: readText(reader, NAME_BYTES_MAX),
     generation: readTime(reader),
     ceilingMs: readTime(reader),
@@ -236,19 +235,11 @@ function readReach(reader: ByteReader): { base: number; gcFloor: number } {
 /** Reads a time or a generation, in Unix milliseconds up to the year 10889. */
 function readTime(reader: ByteReader): number {
   const time = readVarint(reader)
-  if (time > TIME_MAX) reader.fail('form')
+  if (time > STAMP_MS_MAX) reader.fail('form')
   return time
 }
 
 function readKept(reader: ByteReader, channel: number): KeptEntry {
   const { version, kind, key, ttlMs: endsMs, value } = readEntry(reader, 0, channel)
   return { version, kind, key, endsMs, value }
-}
-
-/** Reads a text, which may be empty, as a label often is. */
-function readText(reader: ByteReader, bytesMax: number): string {
-  const bytes = readBytes(reader, bytesMax)
-  const text = decodeUtf8(bytes)
-  if (text === undefined) reader.fail('text')
-  return text ?? ''
 }
