@@ -39,13 +39,12 @@ export function writeEntry(
   return undefined
 }
 
-/** Deletes an entry, if there is one. */
+/** Deletes an entry that is set. */
 export function deleteEntry(parts: LocalParts, owned: OwnFeed, key: string): void {
   const { store } = parts.state
   writeBefore(parts, owned, key)
   sealUnlessFits(parts, owned, utf8Length(key))
   const change = store.write(owned.feed, () => owned.delete(key, parts.now))
-  if (change.keys.length === 0) return
   reactToWrite(parts, owned, change, false)
   expectTask(parts, 'collect', parts.now + COLLECT_EVERY_MS)
 }

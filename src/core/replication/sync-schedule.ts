@@ -52,15 +52,14 @@ function nextPartner(parts: LocalParts): Member | undefined {
     const member = findPartner(parts, name)
     if (member !== undefined) return member
   }
-  for (let round = 0; round < 2; round++) {
-    for (let name = state.partners.pop(); name !== undefined; name = state.partners.pop()) {
-      const member = findPartner(parts, name)
-      if (member !== undefined) return member
-    }
-    state.partners = partnerNames(parts)
-    parts.random.shuffle(state.partners)
+  for (let name = state.partners.pop(); name !== undefined; name = state.partners.pop()) {
+    const member = findPartner(parts, name)
+    if (member !== undefined) return member
   }
-  return undefined
+  state.partners = partnerNames(parts)
+  parts.random.shuffle(state.partners)
+  const first = state.partners.pop()
+  return first === undefined ? undefined : findPartner(parts, first)
 }
 
 /** Compares again soon, because there was a difference. */

@@ -13,8 +13,6 @@ export interface Write {
   readonly key: string
   readonly value: Uint8Array
   readonly ttlMs?: number | undefined
-  /** Write a new version even if the value is the same. */
-  readonly again?: boolean
 }
 
 export class OwnFeed {
@@ -50,11 +48,11 @@ export class OwnFeed {
   }
 
   /** Writes a key, unless it has this value already and never expires. */
-  set({ key, value, ttlMs, again }: Write, nowMs: number): readonly KeyChange[] {
+  set({ key, value, ttlMs }: Write, nowMs: number): readonly KeyChange[] {
     const { replica } = this.feed
     const held = replica.find(key)
     const isSame = held?.kind === 'set' && held.expiresMs === Number.POSITIVE_INFINITY
-    if (isSame && ttlMs === undefined && again !== true && equalBytes(held.value, value)) return []
+    if (isSame && ttlMs === undefined && equalBytes(held.value, value)) return []
     return replica.write({ key, kind: 'set', value, ttlMs }, nowMs)
   }
 
