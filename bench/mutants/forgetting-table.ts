@@ -188,4 +188,20 @@ export const forgettingRows: readonly TestedRow[] = [
     find: 'state.chunks.length > 0 || state.isBehind',
     replace: 'state.isBehind',
   },
+  {
+    name: 'room-made-between-chunks',
+    defect: 'forgets a tombstone before the chunk with its value',
+    aim: 'stories/state/transfers-and-forgetting',
+    file: 'replication/deltas.ts',
+    find: ' || state.isBehind',
+    replace: '',
+  },
+  {
+    name: 'synced-with-declined-feed',
+    defect: 'ends sync after a whole exchange that has declined a feed',
+    aim: 'stories/state/transfers-and-forgetting',
+    file: 'replication/whole-exchange.ts',
+    find: ' && !staged.records.some(({ isFull }) => isFull)',
+    replace: '',
+  },
 ]

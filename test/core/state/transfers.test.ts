@@ -1,6 +1,7 @@
 // What the two sides of a large transfer record about it.
 
 import { expect, test } from 'vitest'
+import { FORGET_EVERY_MS } from '../../../src/core/replication/tasks.ts'
 import { AnsweredPulls } from '../../../src/core/state/answered-pulls.ts'
 import { Staged } from '../../../src/core/state/staged.ts'
 import type { Delta } from '../../../src/core/wire/state-parts.ts'
@@ -12,13 +13,14 @@ test('a transfer ends a second after its last chunk', () => {
   expect([50_999, 51_000].map((ms) => answered.isBusy(ms))).toEqual([true, false])
 })
 
-test('endless transfers leave time for forgetting, which is tried every five seconds', () => {
+test('endless transfers leave time for forgetting, longer than between two of its tries', () => {
   const answered = new AnsweredPulls()
   const bySecond = Array.from({ length: 30 }, (_, second) => {
     answered.noteTransfer(second * 1000)
     return answered.isBusy(second * 1000) ? 'x' : '.'
   })
   expect(bySecond.join('')).toBe(`${'x'.repeat(15)}${'.'.repeat(7)}${'x'.repeat(8)}`)
+  expect(bySecond.join('')).toContain('.'.repeat(Math.ceil(FORGET_EVERY_MS / 1000) + 1))
 })
 
 function deltaOf(key: string, range: Pick<Delta, 'above' | 'upTo' | 'whole'>): Delta {

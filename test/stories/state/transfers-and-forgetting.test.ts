@@ -2,7 +2,7 @@
 // no deleted key returns.
 
 import { expect, test } from 'vitest'
-import type { Cluster } from '../../../src/sim/index.ts'
+import type { Cluster, Pending } from '../../../src/sim/index.ts'
 import { seconds } from '../story.ts'
 import { own, shared } from './key-kinds.ts'
 import { keys, read, start, write, writeAll } from './large-values.ts'
@@ -23,12 +23,12 @@ function serveFrom(cluster: Cluster, sender: string): void {
   cluster.block('tcp', others)
 }
 
-/** Lets `a` forget a tombstone, so that newcomers need a whole exchange. */
-function forgetOne(cluster: Cluster): void {
-  shared.set(cluster, 'gone')
-  shared.unset(cluster, 'gone')
+/** Lets a member forget a tombstone, so that newcomers need a whole exchange. */
+function forgetOne(cluster: Cluster, id = 'a'): void {
+  write(cluster, id, 'gone', 1)
+  cluster.unshare(id, 'kv', 'gone')
   cluster.run(seconds(30))
-  expect(cluster.stats('a').tombstones).toBe(0)
+  expect(cluster.stats(id).tombstones).toBe(0)
 }
 
 test.each(['own', 'shared'] as const)(
@@ -64,9 +64,9 @@ test.each(['a', 'b'])('keys that b deletes to make room for a stay deleted; %s s
 })
 
 /** `b` deletes keys of `a` while a member is missing. Its feed is the larger one, so it is fetched later. */
-function deleteInLargerFeed(count: number): Cluster {
+function deleteInLargerFeed(count: number, forgetter = 'a'): Cluster {
   const cluster = start(['a', 'b', 'missing'])
-  forgetOne(cluster)
+  forgetOne(cluster, forgetter)
   for (const key of keys('old', KEYS_MAX)) shared.set(cluster, key)
   writeAll(cluster, 'missing', keys('medium', 110))
   writeAll(cluster, 'b', keys('large', 120))
@@ -108,6 +108,19 @@ test('a member forgets no tombstones for the writes of others while a newcomer f
   expect(read(cluster, 'new')).toEqual(read(cluster, 'b'))
 })
 
+test('a newcomer with a full feed keeps new tombstones between two chunks', () => {
+  // The feed of `a` arrives first and complete. The next one starts the whole exchange.
+  const cluster = deleteInLargerFeed(0, 'missing')
+  fetchValues(cluster)
+  // Each deletion takes the feed of `a` further over its limit. The values are still on their way.
+  for (const key of keys('large', 5)) {
+    cluster.unshare('a', 'kv', key)
+    cluster.run(20)
+  }
+  cluster.run(seconds(4))
+  expect(read(cluster, 'new')).toEqual(read(cluster, 'b'))
+})
+
 test('a newcomer forgets no tombstones before the values that they delete have arrived', () => {
   const cluster = start(['a', 'b'])
   forgetOne(cluster)
@@ -125,7 +138,8 @@ test('a newcomer forgets no tombstones before the values that they delete have a
   expect(read(cluster, 'new')).toEqual(read(cluster, 'a'))
 })
 
-test('a whole exchange ends although each of two full feeds forgets while the other arrives', () => {
+/** Two members replace keys of their full feeds for 15 s, while a newcomer joins. `step` runs after each pair. */
+function replaceInTwoFullFeeds(step?: (cluster: Cluster, at: number) => void): Cluster {
   const cluster = start(['a', 'b'])
   const replace = (id: string, key: string) => {
     cluster.unshare(id, 'kv', key)
@@ -136,8 +150,28 @@ test('a whole exchange ends although each of two full feeds forgets while the ot
   for (let at = 0; at < 100; at++) {
     for (const id of ['a', 'b']) replace(id, `${id}-${100 + at}`)
     if (at === 1) joinSlowly(cluster)
+    step?.(cluster, at)
     cluster.run(150)
   }
-  expect(cluster.counter('new', 'state_whole_streams_taken_total')).toBeGreaterThan(0)
+  return cluster
+}
+
+const hasExchanged = (cluster: Cluster) =>
+  cluster.counter('new', 'state_whole_streams_taken_total') > 0
+
+test('a whole exchange ends although each of two full feeds forgets while the other arrives', () => {
+  const cluster = replaceInTwoFullFeeds()
+  expect(hasExchanged(cluster)).toBe(true)
   expect(read(cluster, 'new')).toEqual(read(cluster, 'a'))
+})
+
+test('sync goes on after a whole exchange that has stopped asking for a feed', () => {
+  let call: Pending | undefined
+  let afterExchange: string | undefined
+  replaceInTwoFullFeeds((cluster, at) => {
+    if (at === 3) call = cluster.command('new', { kind: 'state-sync', peers: 1, timeoutMs: 60_000 })
+    if (at > 3 && hasExchanged(cluster)) afterExchange ??= call?.outcome?.kind ?? 'waiting'
+  })
+  expect(afterExchange).toBe('waiting')
+  expect(call?.outcome).toEqual({ kind: 'synced', synced: 1, needed: 1 })
 })
