@@ -21,6 +21,7 @@ const RELEASES = [
   '5cf30aa',
   '90e217a',
   '1161ecc',
+  '3a4abcc',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
