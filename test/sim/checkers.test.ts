@@ -15,6 +15,7 @@ import {
   join,
   type Line,
   leave,
+  leaveIntent,
   packet,
   rumor,
   selfAlive,
@@ -26,6 +27,12 @@ import {
   verdict,
 } from './happenings.ts'
 import { stateCases } from './state-cases.ts'
+
+const besideSerf: readonly Line[] = [
+  [0, 'a', starts('a', { application: 'serf' })],
+  [0, 'a', join],
+  [0, 'a', turns('b', 'unknown', 'alive', 1)],
+]
 
 const cases: readonly Case[] = [
   ...stateCases,
@@ -323,6 +330,18 @@ const cases: readonly Case[] = [
       [5, 'a', rumor(elsewhere)],
     ],
     modified: [[6, 'a', rumor(there)]],
+  },
+  {
+    id: 'S12',
+    what: 'an own leave intent beyond the limit and one copy for each member',
+    valid: [...besideSerf, ...[1, 2, 3, 4, 5].map((atMs): Line => [atMs, 'a', leaveIntent('a')])],
+    modified: [[6, 'a', leaveIntent('a')]],
+  },
+  {
+    id: 'S12',
+    what: 'the leave intent of another member beyond the limit',
+    valid: [...besideSerf, ...[1, 2, 3, 4].map((atMs): Line => [atMs, 'a', leaveIntent('b')])],
+    modified: [[5, 'a', leaveIntent('b')]],
   },
   {
     id: 'S13',

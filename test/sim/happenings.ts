@@ -12,7 +12,7 @@ import {
   type Outcome,
   type SharedChange,
 } from '../../src/core/index.ts'
-import { encodeMessage } from '../../src/core/wire/index.ts'
+import { encodeMessage, encodeSerfMessage } from '../../src/core/wire/index.ts'
 import type { Happening } from '../../src/sim/index.ts'
 
 /** Time in ms, observer, and event. */
@@ -77,6 +77,7 @@ export function starts(
     readonly packetBytesMax?: number
     readonly membersMax?: number
     readonly label?: string
+    readonly application?: 'serf'
   } = {},
 ): Happening {
   return { kind: 'started', config: makeConfig({ name, advertise: here, ...options }) }
@@ -162,6 +163,14 @@ export const rumor = (to: Address): Happening => ({
   kind: 'sent',
   to,
   bytes: encodeMessage({ kind: 'suspect', incarnation: 1, node: 'b', from: 'c' }),
+})
+export const leaveIntent = (node: string): Happening => ({
+  kind: 'sent',
+  to: there,
+  bytes: encodeMessage({
+    kind: 'user',
+    payload: encodeSerfMessage({ kind: 'leave', ltime: 1n, node, prune: false }),
+  }),
 })
 export const sizes = {
   members: 3,

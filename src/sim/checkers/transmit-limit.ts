@@ -1,10 +1,11 @@
 // S12, second part: a member sends each message about another member at most
 // retransmitMult · ⌈log10(n + 1)⌉ times, until the next change of that member's row. Messages that
-// answer a ping do not count: they tell the sender about itself or about a name. Encrypted clusters
-// are skipped, because a checker has no keys.
+// answer a ping do not count: they tell the sender about itself or about a name. Its own leave intent
+// for Serf goes once more to each member. Encrypted clusters are skipped, because a checker has no
+// keys.
 
 import type { AddressKey, Config } from '../../core/index.ts'
-import { Keyring, type Message, PacketCodec } from '../../core/wire/index.ts'
+import { decodeSerfMessage, Keyring, type Message, PacketCodec } from '../../core/wire/index.ts'
 import type { Observation, Transition } from '../observation.ts'
 import type { Checker } from './checker.ts'
 import { PerObserver } from './per-observer.ts'
@@ -122,10 +123,17 @@ function judgePayload(notes: Notes, payload: Uint8Array, limit: number): string 
   if (payload[0] === OWN_MESSAGE) return undefined
   const id = text(payload)
   const copies = count(notes.copiesByPayload, id)
-  const allowed = limit * Math.max(1, notes.wantedByPayload.get(id) ?? 0)
+  const direct = isOwnLeaveIntent(notes, payload) ? notes.rowsMost - 1 : 0
+  const allowed = limit * Math.max(1, notes.wantedByPayload.get(id) ?? 0) + direct
   return copies > allowed
     ? `${copies} copies, at most ${allowed}, of user message ${id}`
     : undefined
+}
+
+function isOwnLeaveIntent({ config }: Notes, payload: Uint8Array): boolean {
+  if (config?.application !== 'serf') return false
+  const message = decodeSerfMessage(payload)
+  return typeof message === 'object' && message.kind === 'leave' && message.node === config.name
 }
 
 function count(counts: Map<string, number>, what: string): number {

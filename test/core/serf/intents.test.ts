@@ -1,7 +1,8 @@
 // Tests how a node exchanges intents about joins and leaves with Serf agents.
 
 import { describe, expect, it } from 'vitest'
-import { noticesOf, peerAddress, rowOf } from '../rig.ts'
+import { encodeSerfMessage } from '../../../src/core/wire/serf-messages.ts'
+import { noticesOf, peerAddress, type Rig, rowOf } from '../rig.ts'
 import { AGENT, arrive, besideAgent, exchange, fail, intent, say, told } from './agent.ts'
 
 describe('the state in a push/pull', () => {
@@ -77,6 +78,33 @@ describe('the join of this node', () => {
     const rig = besideAgent()
     const effects = say(rig, intent('leave', 'me', 30n))
     expect(told(rig, effects)).toEqual([{ kind: 'join', node: 'me', ltime: 31n }])
+  })
+})
+
+describe('the leave intent of this node', () => {
+  const others = Array.from({ length: 20 }, (_, at) => 3 + at)
+  const payload = encodeSerfMessage(intent('leave', 'me', 1n))
+
+  /** Starts to leave, and returns the addresses that receive the intent in that very step. */
+  function leave(rig: Rig): Set<string> {
+    for (const n of others) arrive(rig, `agent-${n}`, n)
+    fail(rig, 'agent')
+    const command = { kind: 'leave', timeoutMs: 5000 } as const
+    const sent = rig.sent(rig.step({ kind: 'command', id: 1, command }))
+    const intents = sent.filter(
+      ({ message }) => message.kind === 'user' && Buffer.compare(message.payload, payload) === 0,
+    )
+    return new Set(intents.map(({ to }) => to))
+  }
+
+  it('goes to each living member at once, since one that misses it reports a failure', () => {
+    expect(leave(besideAgent())).toEqual(new Set(others.map((n) => String(peerAddress(n)))))
+  })
+
+  it('waits for the next round of gossip in strict mode', () => {
+    const rig = besideAgent({ strict: true })
+    expect(leave(rig)).toEqual(new Set())
+    expect(told(rig)).toEqual([intent('leave', 'me', 1n)])
   })
 })
 
