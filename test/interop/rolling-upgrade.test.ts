@@ -22,6 +22,7 @@ const RELEASES = [
   '90e217a',
   '1161ecc',
   '3a4abcc',
+  '4ab9ec6',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]

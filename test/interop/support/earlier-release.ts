@@ -22,7 +22,9 @@ export async function buildRelease(commit: string): Promise<string> {
   mkdirSync(draft, { recursive: true })
   await run('sh', ['-c', `git archive ${commit} | tar -x -C '${draft}'`], { cwd: ROOT })
   symlinkSync(join(ROOT, 'node_modules'), join(draft, 'node_modules'))
-  await run('npm', ['run', '--silent', 'build'], { cwd: draft })
+  // Members need no web pages. The first release has none, and only one script.
+  const script = existsSync(join(draft, 'scripts', 'build-lib.mjs')) ? 'build:lib' : 'build'
+  await run('npm', ['run', '--silent', script], { cwd: draft })
   // Another test may have built it meanwhile.
   if (existsSync(folder)) rmSync(draft, { recursive: true, force: true })
   else renameSync(draft, folder)
