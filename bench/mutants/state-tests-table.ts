@@ -1,6 +1,7 @@
 // Defects of replicated state that only show with much data, after weeks, or beside earlier releases.
 // The `aim` of each row is the test file that must fail.
 
+import { customRows } from './custom-table.ts'
 import { forgettingRows } from './forgetting-table.ts'
 import { majorityRows } from './majorities-table.ts'
 import type { Mutant, TestedRow } from './mutant.ts'
@@ -320,6 +321,7 @@ const rows: readonly TestedRow[] = [
   },
   ...majorityRows,
   ...forgettingRows,
+  ...customRows,
   {
     name: 'multi-stuck',
     defect: 'cannot delete a multi key with too many writers',

@@ -1,7 +1,7 @@
 // What a thousand short-lived names leave behind in three members that live on: idle traffic and
 // memory, a day after the last name.
 
-import { Core } from 'hearsay/core'
+import { Core, type CustomRules } from 'hearsay/core'
 import { Cluster } from 'hearsay/sim'
 import { progress, usedBytes } from '../support/lines.ts'
 import { report } from './report.ts'
@@ -16,7 +16,12 @@ interface Plan {
   readonly ending: 'leave' | 'crash'
   /** Whether each name also adds to one counter, and adds one element to a set. */
   readonly adds?: boolean
+  /** Whether each name also changes one custom value. */
+  readonly merges?: boolean
 }
+
+/** Keeps the text that sorts last. */
+const LAST: CustomRules = { merge: (one, other) => (Buffer.compare(one, other) > 0 ? one : other) }
 
 /** Measures the living alone, and after names that end in each way. */
 export async function measureShortLived(): Promise<void> {
@@ -26,6 +31,7 @@ export async function measureShortLived(): Promise<void> {
   await measure({ names: 0, ending: 'leave' })
   for (const ending of ['leave', 'crash'] as const) await measure({ names: NAMES, ending })
   await measure({ names: NAMES, ending: 'leave', adds: true })
+  await measure({ names: NAMES, ending: 'leave', merges: true })
   spare.length = 0
 }
 
@@ -37,11 +43,12 @@ async function measure(plan: Plan): Promise<void> {
   const withCores = await usedBytes()
   cores.length = 0
   const kilobytes = Math.round((withCores - (await usedBytes())) / LIVING.length / 1000)
-  const { names, ending, adds } = plan
+  const { names, ending, adds, merges } = plan
   report('short_lived', {
     names,
     ending,
     adds: adds ? 'yes' : 'no',
+    merges: merges ? 'yes' : 'no',
     ...figures,
     kb_per_node: kilobytes,
   })
@@ -62,6 +69,8 @@ function play(cores: Core[], plan: Plan) {
   cluster.form(LIVING)
   cluster.settle()
   for (const id of LIVING) write(cluster, id)
+  // The other two members have no merge function.
+  if (plan.merges) cluster.command('a', { kind: 'state-define', map: 'last', rules: LAST })
   for (let at = 0; at < plan.names; at++) visit(cluster, `worker-${at}`, plan)
   cluster.run(2 * IDLE_SECONDS * 1000)
   // This member has never known the names.
@@ -89,7 +98,7 @@ function write(cluster: Cluster, id: string): void {
   cluster.share(id, 'jobs', id, 'running')
 }
 
-function visit(cluster: Cluster, id: string, { ending, adds = false }: Plan): void {
+function visit(cluster: Cluster, id: string, { ending, adds, merges }: Plan): void {
   cluster.start(id)
   cluster.join(id, 'a')
   cluster.run(1000)
@@ -98,6 +107,8 @@ function visit(cluster: Cluster, id: string, { ending, adds = false }: Plan): vo
     cluster.put(id, 'done', '', { lattice: 'counter', kind: 'add', by: 1 })
     cluster.put(id, 'regions', 'north', { lattice: 'element', kind: 'add' })
   }
+  const value = Buffer.from(id)
+  if (merges) cluster.put(id, 'last', 'name', { lattice: 'custom', kind: 'merge', value })
   cluster.run(1000)
   cluster.unshare(id, 'jobs', id)
   if (ending === 'leave') cluster.leave(id)

@@ -28,7 +28,7 @@ export interface Cast {
   readonly onObservation?: (observation: Observation) => void
   /** False: the members start, but do not join, and no time passes. */
   readonly joined?: boolean
-  /** Invariants that a forger in the story breaks by design. */
+  /** Invariants that do not apply, for example because a forger in the story breaks them. */
   readonly exempt?: readonly CheckerId[]
   /** False: without the naive model, which has no size limit and no allowed networks. */
   readonly doubted?: boolean

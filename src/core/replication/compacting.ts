@@ -1,7 +1,8 @@
-// Frees the feeds of ended process runs that added to a counter, or added a set element again. Later writes
-// never replace such slots. Any member may merge them into a new feed (state/compaction.ts), and each member
+// Frees the feeds of ended process runs that added to a counter, added a set element again, or changed a custom
+// value. Later writes never replace such slots. Any member may merge them into a new feed, and each member
 // that holds this feed forgets the slots that it covers. Two members that do so at once only waste bytes.
 
+import { EMPTY } from '../base/bytes.ts'
 import {
   cancelEarlierAdds,
   compactedName,
@@ -9,6 +10,7 @@ import {
   isCompacted,
   mergeSlots,
 } from '../state/compaction.ts'
+import { isMergeable, markerOf, mergeCustom } from '../state/custom-compaction.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import type { SlotRow } from '../state/slots.ts'
@@ -41,7 +43,7 @@ export function compactFeeds(parts: LocalParts): void {
   if (state.newlyCompacted.size > 0 || earlierReleases(parts).length > 0) return
   const work = workIn(parts, ended)
   if (new Set(work.flatMap(([, slots]) => [...slots.keys()])).size < FEEDS_MIN) return
-  const entries = mergedEntries(work)
+  const entries = mergedEntries(parts, work)
   const name = compactedName([random.bits(), random.bits()])
   // Other members refuse a generation from the future, so it must not depend on our clock.
   const id = { name, generation: ended[0]?.generation ?? 1, channel: SHARED_CHANNEL }
@@ -64,6 +66,7 @@ function workIn({ state }: StateFacts, feeds: readonly Feed[]): readonly Work[] 
       if (row === undefined || !isCompactable(row.lattice)) continue
       // One add will stand for the others, so all members must hold it.
       if (row.lattice === 'element' && feed.changedMs > state.agreedMs) continue
+      if (row.lattice === 'custom' && !isMergeable(row.rules, value)) continue
       slotsByRow.set(row, (slotsByRow.get(row) ?? new Map()).set(feed, value))
     }
   }
@@ -71,20 +74,37 @@ function workIn({ state }: StateFacts, feeds: readonly Feed[]): readonly Work[] 
     const isSet = row.lattice === 'element' && row.joined !== undefined
     return [row, isSet ? cancelEarlierAdds(row.joined, slots) : slots]
   })
-  return work.filter(([, { size }]) => size > 0).sort(([, one], [, other]) => other.size - one.size)
+  // A custom value with several writers reads as nothing in a member without the merge function.
+  const canMerge = ({ lattice, rules, joined = EMPTY }: SlotRow) =>
+    lattice !== 'custom' || rules.read(joined, 0) !== undefined
+  return work
+    .filter(([row, { size }]) => size > 0 && canMerge(row))
+    .sort(([, one], [, other]) => other.size - one.size)
 }
 
-function mergedEntries(work: readonly Work[]): readonly StateEntry[] {
-  const entries: StateEntry[] = []
+/** The entries of a compacted feed. Markers come first, so that they are there when a slot arrives. */
+function mergedEntries(parts: StateFacts, work: readonly Work[]): readonly StateEntry[] {
+  const entries: Omit<StateEntry, 'version' | 'ttlMs'>[] = []
   let [slotsLeft, bytesLeft] = [SLOTS_MAX, JOINED_BYTES_MAX]
   for (const [row, slots] of work) {
     if (slotsLeft <= 0 || bytesLeft <= 0) break
-    const earlier = [...row.bytesByFeed].flatMap(([key, slot]) => (isCompacted(key) ? [slot] : []))
-    const value = mergeSlots([...slots.values()], earlier)
-    const version = entries.length + 1
-    entries.push({ key: row.slotKey, version, kind: 'set', value, ttlMs: undefined })
+    const { value, taken, bytes } = mergeRow(parts, row, slots)
+    for (const feed of taken)
+      entries.unshift({ key: markerOf(feed, row.slotKey), kind: 'deleted', value: EMPTY })
+    entries.push({ key: row.slotKey, kind: 'set', value })
     slotsLeft -= slots.size
-    bytesLeft -= row.joined?.length ?? 0
+    bytesLeft -= bytes
   }
-  return entries
+  return entries.map((entry, at) => ({ version: at + 1, ttlMs: undefined, ...entry }))
+}
+
+/** The merged slot of a key, the feeds that need a marker, and the bytes that merging it costs. */
+function mergeRow({ state }: StateFacts, row: SlotRow, slots: Work[1]) {
+  const earlier = [...row.bytesByFeed].flatMap(([key, slot]) => {
+    const feed = isCompacted(key) ? state.store.find(key) : undefined
+    return feed === undefined ? [] : [[feed, slot] as const]
+  })
+  if (row.lattice === 'custom') return mergeCustom(row.rules, [...slots], earlier)
+  const value = mergeSlots([...slots.values()], [...new Map(earlier).values()])
+  return { value, taken: [], bytes: row.joined?.length ?? 0 }
 }

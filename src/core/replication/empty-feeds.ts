@@ -60,9 +60,9 @@ function dropExpired(parts: LocalParts): void {
 }
 
 function canPack(parts: StateFacts, feed: Feed): boolean {
-  const { store, legacyFeeds, disk } = parts.state
+  const { store, feedsToClean, disk } = parts.state
   if (!PackedFeeds.fits(feed) || feed.fullUntilMs > parts.now) return false
-  if (legacyFeeds.has(feed.key) || disk?.copies.has(feed) === true) return false
+  if (feedsToClean.has(feed.key) || disk?.copies.has(feed) === true) return false
   // Acknowledgements and leases need the newest feed of each member, and the disk all of ours.
   const isNewest = feed === store.feedsOf(feed.name).at(-1)
   return feed.name !== parts.config.name && !(isNewest && isKnown(parts, feed.name))

@@ -7,6 +7,7 @@ import { log, wallMs } from '../parts.ts'
 import type { Agreement } from '../state/agreement.ts'
 import { DAY_MS, DRIFT_MAX_MS } from '../state/clock.ts'
 import { coveredBy, isCompactable } from '../state/compaction.ts'
+import { markerOf } from '../state/custom-compaction.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { type LatticeKind, writesIn } from '../state/lattices/index.ts'
@@ -18,7 +19,7 @@ import { earlierReleases } from './counted-members.ts'
 import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
 import { isEndedLease } from './leases.ts'
 import { isSharing, keepMs } from './partners.ts'
-import { reactToForgetting, reportRows } from './reactions.ts'
+import { reactToContext, reactToForgetting, reportRows } from './reactions.ts'
 import { queueUnsent } from './rumor-packets.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { dropOwnKeys, isKnown } from './unknown-members.ts'
@@ -187,8 +188,23 @@ function forgetCompacted(parts: LocalParts, compacted: Feed): void {
   for (const { key, value } of [...compacted.replica.entries]) {
     const row = parts.state.slots.find(key)
     if (row === undefined || !isCompactable(row.lattice)) continue
-    forgetCovered(parts, key, coveredBy(value, row.bytesByFeed))
+    if (row.lattice === 'custom') forgetMarked(parts, row, compacted)
+    else forgetCovered(parts, key, coveredBy(value, row.bytesByFeed))
   }
+}
+
+/** Forgets the slots of a custom value that a compacted feed names. Its markers go with the next agreement. */
+function forgetMarked(parts: LocalParts, { slotKey, bytesByFeed }: SlotRow, compacted: Feed): void {
+  const { store, slots, feedsToClean } = parts.state
+  const feeds = [...bytesByFeed.keys()].flatMap((key) => store.find(key) ?? [])
+  const marked = feeds.filter((feed) => compacted.replica.find(markerOf(feed, slotKey)))
+  forgetCovered(
+    parts,
+    slotKey,
+    marked.map(({ key }) => key),
+  )
+  feedsToClean.add(compacted.key)
+  slots.unsettle(slotKey, parts.now)
 }
 
 /** Forgets those of the slots that can go now. Readers see no change, since other slots cover them. */
@@ -213,7 +229,7 @@ export function forgetSlots(parts: LocalParts, key: string, feeds: readonly Feed
   if (hasEnded(parts, slots.find(key))) slots.unsettle(key, parts.now)
 }
 
-/** Drops entries of earlier releases, and the own keys of members that have long been unknown. */
+/** Drops entries that are no slots, and the own keys of members that have long been unknown. */
 function cleanFeeds(parts: LocalParts, untilMs: number): void {
   const { state, now } = parts
   for (const feed of [...state.store.feeds]) {
@@ -221,15 +237,16 @@ function cleanFeeds(parts: LocalParts, untilMs: number): void {
     const isLost = channel === OWN_CHANNEL && !isKnown(parts, name)
     if (isLost && now - changedMs >= keepMs(parts)) dropOwnKeys(parts, name)
     if (channel !== SHARED_CHANNEL || changedMs > untilMs || feed === state.shared?.feed) continue
-    if (state.legacyFeeds.delete(feed.key)) cleanLegacy(parts, feed)
+    if (state.feedsToClean.delete(feed.key)) cleanFeed(parts, feed)
   }
 }
 
-function cleanLegacy(parts: LocalParts, feed: Feed): void {
+function cleanFeed(parts: LocalParts, feed: Feed): void {
   for (const { key } of [...feed.replica.entries]) {
     if (isLedgerKey(key)) forgetSlots(parts, key, [feed])
   }
   parts.state.store.update(feed, (replica) => replica.collect(replica.base))
+  reactToContext(parts, feed)
 }
 
 // ---- reading --------------------------------------------------------------------------------

@@ -127,8 +127,8 @@ export class ReplicationState {
   hasLoggedMixed = false
   /** Compacted feeds whose slots have not been compared with those that they may cover. */
   readonly newlyCompacted = new Set<Feed>()
-  /** Feeds with entries of earlier releases. */
-  readonly legacyFeeds = new Set<string>()
+  /** Feeds with entries that are no slots: markers of a compaction, or entries of earlier releases. */
+  readonly feedsToClean = new Set<string>()
 
   // ---- rumors
   readonly rumors = new RumorPool()

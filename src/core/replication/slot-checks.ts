@@ -40,7 +40,7 @@ export function latestStamp(parts: StateFacts, delta: Delta): Stamp | undefined 
     const rules = rulesOf(parts, entry)
     if (rules === 'invalid') return 'invalid'
     if (entry.kind !== 'set' || isLedgerKey(entry.key)) {
-      parts.state.legacyFeeds.add(feedKeyOf(delta))
+      parts.state.feedsToClean.add(feedKeyOf(delta))
     }
     if (rules?.kind === 'register' && isForeignLease(delta, entry)) return 'invalid'
     latest = laterOf(latest, rules?.stampOf(entry.value))

@@ -31,9 +31,9 @@ export function isCompacted(name: string): boolean {
   return name.startsWith(PREFIX)
 }
 
-/** Whether each writer of this kind leaves a slot that no later write covers. */
+/** Whether each writer of this kind leaves a slot that no later write replaces. */
 export function isCompactable(lattice: LatticeKind): boolean {
-  return lattice === 'counter' || lattice === 'element'
+  return lattice === 'counter' || lattice === 'element' || lattice === 'custom'
 }
 
 /**

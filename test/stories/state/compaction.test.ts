@@ -13,6 +13,7 @@ import {
 import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds, story } from '../story.ts'
 import { disturb } from './disturb.ts'
+import { compact, stateOf, visitAs } from './visitors.ts'
 
 function add(cluster: Cluster, id: string, by = 1, map = 'jobs'): void {
   cluster.put(id, map, '', { lattice: 'counter', kind: 'add', by })
@@ -24,22 +25,12 @@ function change(cluster: Cluster, id: string, kind: 'add' | 'remove'): void {
 
 /** Processes with new names add 1 to each of these counters, add the element, and leave. */
 function visit(cluster: Cluster, prefix: string, count: number, maps = (_: number) => ['jobs']) {
-  const [seed = ''] = cluster.living()
-  for (let at = 0; at < count; at++) {
-    const id = `${prefix}${at}`
-    cluster.start(id)
-    cluster.join(id, seed)
-    cluster.run(seconds(1))
+  visitAs(cluster, { prefix, count }, (id, at) => {
     for (const map of maps(at)) add(cluster, id, 1, map)
     change(cluster, id, 'add')
-    cluster.leave(id)
-    cluster.run(seconds(3))
-    cluster.crash(id)
-  }
+  })
 }
 
-const stateOf = (cluster: Cluster, id: string) =>
-  cluster.population.member(id).process.machine.state
 const slots = (cluster: Cluster, id: string) =>
   stateOf(cluster, id).slots({ lattice: 'counter', map: 'jobs', key: '' })
 
@@ -55,13 +46,6 @@ const elementSlots = (cluster: Cluster, id: string) =>
 const sums = (cluster: Cluster) => cluster.living().map((id) => sum(cluster, id))
 const compacted = (cluster: Cluster, id: string) =>
   slots(cluster, id).filter(({ node }) => node.startsWith('hearsay:compacted:'))
-
-/** Skips the time after which feeds count as ended, and gives members time to compact them. */
-function compact(cluster: Cluster, forMs = minutes(6)): void {
-  cluster.run(seconds(30))
-  for (const id of cluster.living()) cluster.leap(id, minutes(10))
-  cluster.run(forMs)
-}
 
 story('the parts of ended processes become one slot, also in a busy counter', ({ start }) => {
   const cluster = start({ members: 3, seed: 581 })
