@@ -10,7 +10,7 @@ import {
   isCompacted,
   mergeSlots,
 } from '../state/compaction.ts'
-import { isMergeable, markerOf, mergeCustom } from '../state/custom-compaction.ts'
+import { markerOf, mergeCustom } from '../state/custom-compaction.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import type { SlotRow } from '../state/slots.ts'
@@ -44,6 +44,7 @@ export function compactFeeds(parts: LocalParts): void {
   const work = workIn(parts, ended)
   if (new Set(work.flatMap(([, slots]) => [...slots.keys()])).size < FEEDS_MIN) return
   const entries = mergedEntries(parts, work)
+  if (entries.length === 0) return
   const name = compactedName([random.bits(), random.bits()])
   // Other members refuse a generation from the future, so it must not depend on our clock.
   const id = { name, generation: ended[0]?.generation ?? 1, channel: SHARED_CHANNEL }
@@ -66,7 +67,7 @@ function workIn({ state }: StateFacts, feeds: readonly Feed[]): readonly Work[] 
       if (row === undefined || !isCompactable(row.lattice)) continue
       // One add will stand for the others, so all members must hold it.
       if (row.lattice === 'element' && feed.changedMs > state.agreedMs) continue
-      if (row.lattice === 'custom' && !isMergeable(row.rules, value)) continue
+      if (row.lattice === 'custom' && !state.lattices.isDefined(row.map)) continue
       slotsByRow.set(row, (slotsByRow.get(row) ?? new Map()).set(feed, value))
     }
   }
@@ -74,12 +75,7 @@ function workIn({ state }: StateFacts, feeds: readonly Feed[]): readonly Work[] 
     const isSet = row.lattice === 'element' && row.joined !== undefined
     return [row, isSet ? cancelEarlierAdds(row.joined, slots) : slots]
   })
-  // A custom value with several writers reads as nothing in a member without the merge function.
-  const canMerge = ({ lattice, rules, joined = EMPTY }: SlotRow) =>
-    lattice !== 'custom' || rules.read(joined, 0) !== undefined
-  return work
-    .filter(([row, { size }]) => size > 0 && canMerge(row))
-    .sort(([, one], [, other]) => other.size - one.size)
+  return work.filter(([, { size }]) => size > 0).sort(([, one], [, other]) => other.size - one.size)
 }
 
 /** The entries of a compacted feed. Markers come first, so that they are there when a slot arrives. */
@@ -89,10 +85,11 @@ function mergedEntries(parts: StateFacts, work: readonly Work[]): readonly State
   for (const [row, slots] of work) {
     if (slotsLeft <= 0 || bytesLeft <= 0) break
     const { value, taken, bytes } = mergeRow(parts, row, slots)
+    if (value.length === 0) continue
     for (const feed of taken)
       entries.unshift({ key: markerOf(feed, row.slotKey), kind: 'deleted', value: EMPTY })
     entries.push({ key: row.slotKey, kind: 'set', value })
-    slotsLeft -= slots.size
+    slotsLeft -= row.lattice === 'custom' ? taken.length : slots.size
     bytesLeft -= bytes
   }
   return entries.map((entry, at) => ({ version: at + 1, ttlMs: undefined, ...entry }))

@@ -19,23 +19,28 @@ export function markerOf({ place, replica }: Feed, key: string): string {
   return slotKey({ lattice: 'custom', map: 'hearsay:merged', key: name })
 }
 
-/** Whether merging keeps all of a slot. It drops values that this member's rules find invalid. */
-export function isMergeable(rules: Lattice, slot: Uint8Array): boolean {
-  return rules.isSlot(slot) && equalBytes(rules.merge(slot, slot), slot)
-}
-
-/** Merges as many `slots` of one key as fit, then the `earlier` results. Also returns their feeds, and the bytes read. */
+/**
+ * Merges as many `slots` of one key as fit, then the `earlier` results. Also returns the feeds that it took,
+ * and the bytes that it merged. It takes nothing if none of the `slots` is valid.
+ */
 export function mergeCustom<K>(rules: Lattice, slots: Slots<K>, earlier: Slots<K>) {
   const taken: K[] = []
   let value: Uint8Array = EMPTY
   let bytes = 0
   for (const [at, [feed, slot]] of [...slots, ...earlier].entries()) {
-    if (at < slots.length && (at >= SLOTS_MAX || bytes > MERGED_BYTES_MAX)) continue
+    const hasRoom = taken.length < SLOTS_MAX && bytes <= MERGED_BYTES_MAX
+    const isWanted = at < slots.length ? hasRoom : taken.length > 0
+    if (!isWanted || !isMergeable(rules, slot)) continue
     bytes += value.length + slot.length
     const merged = rules.merge(value, slot)
-    if (!isMergeable(rules, slot) || !isMergeable(rules, merged)) continue
+    if (!isMergeable(rules, merged)) continue
     value = merged
     taken.push(feed)
   }
   return { value, taken, bytes }
+}
+
+/** Whether merging keeps all of a slot. It drops values that this member's rules find invalid. */
+function isMergeable(rules: Lattice, slot: Uint8Array): boolean {
+  return rules.isSlot(slot) && equalBytes(rules.merge(slot, slot), slot)
 }

@@ -136,6 +136,9 @@ export class Slots {
     if (row === undefined) return undefined
     for (const feedKey of feedKeys) row.bytesByFeed.delete(feedKey)
     if (row.bytesByFeed.size === 0) this.#remove(row)
+    // A custom slot goes only if another one covers it, and merging the rest again may take seconds.
+    const isCustom = row.lattice === 'custom' && row.bytesByFeed.size > 1
+    if (isCustom && row.rules.read(row.joined ?? EMPTY, 0) !== undefined) return undefined
     return this.#setJoin(row, joinOf(row))
   }
 

@@ -42,3 +42,10 @@ test('an earlier result stays out if this member finds it invalid', () => {
   const earlier = [[9, encodeCustom(Uint8Array.of(1, 1, 1))] as const]
   expect(mergeCustom(rules, slotsOf([1]), earlier).taken).toEqual([1])
 })
+
+test('invalid slots do not keep a valid one waiting, and are no reason to copy the earlier result', () => {
+  const rules = custom({ merge, validate: (value) => value.length < 100 })
+  const invalid = slotsOf(from(1000, 600))
+  expect(mergeCustom(rules, [...invalid, ...slotsOf([1])], slotsOf([2])).taken).toEqual([1, 2])
+  expect(mergeCustom(rules, invalid, slotsOf([2])).taken).toEqual([])
+})

@@ -2,10 +2,10 @@
 // and a key without slots has no row.
 
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { KeyChange } from '../../../src/core/state/entry.ts'
 import { encodeNumber } from '../../../src/core/state/lattices/extremes.ts'
-import { Lattices, slotKey } from '../../../src/core/state/lattices/index.ts'
+import { type CustomRules, Lattices, slotKey } from '../../../src/core/state/lattices/index.ts'
 import { Slots } from '../../../src/core/state/slots.ts'
 import { haveSameClass } from '../../v8.ts'
 
@@ -17,6 +17,20 @@ function set(index: number, value: number): KeyChange {
 
 function remove(index: number): KeyChange {
   return { kind: 'delete', key: keyOf(index), version: 1, value: new Uint8Array(0) }
+}
+
+const CUSTOM_KEY = slotKey({ lattice: 'custom', map: 'greatest', key: 'k' })
+
+/** The feeds 1, 2 and 3 each have their number as a custom value. */
+function customSlots(rules?: CustomRules): Slots {
+  const lattices = new Lattices()
+  if (rules !== undefined) lattices.define('greatest', rules)
+  const slots = new Slots(lattices)
+  for (const number of [1, 2, 3]) {
+    const value = Uint8Array.of(1, 1, number)
+    slots.follow(String(number), [{ kind: 'set', key: CUSTOM_KEY, version: 1, value }], 0)
+  }
+  return slots
 }
 
 const slotChange = fc.record({
@@ -94,5 +108,19 @@ describe('rows', () => {
     lattices.define('longest', { merge: (one, other) => (one.length > other.length ? one : other) })
     expect(slots.rejoin({ lattice: 'custom', map: 'longest' })).toHaveLength(1)
     expect(read()).toEqual({ kind: 'custom', value: Uint8Array.of(8, 8) })
+  })
+
+  test('of custom values are not merged again when a compacted slot goes', () => {
+    const merge = vi.fn((one: Uint8Array, other: Uint8Array) => (one > other ? one : other))
+    const slots = customSlots({ merge })
+    merge.mockClear()
+    expect(slots.drop(CUSTOM_KEY, ['1'], 0)).toBeUndefined()
+    expect(merge).not.toHaveBeenCalled()
+  })
+
+  test('of custom values without merge rules keep only the values of present slots', () => {
+    const slots = customSlots()
+    slots.drop(CUSTOM_KEY, ['1'], 0)
+    expect(slots.find(CUSTOM_KEY)?.joined).toEqual(Uint8Array.of(2, 1, 2, 1, 3))
   })
 })

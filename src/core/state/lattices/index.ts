@@ -43,6 +43,10 @@ export class Lattices {
     this.#customByMap.set(map, custom(rules))
   }
 
+  isDefined(map: string): boolean {
+    return this.#customByMap.has(map)
+  }
+
   of(kind: LatticeKind, map: string): Lattice {
     const own = kind === 'custom' ? this.#customByMap.get(map) : undefined
     return own ?? this.#byKind[kind]
