@@ -23,6 +23,7 @@ const RELEASES = [
   '1161ecc',
   '3a4abcc',
   '4ab9ec6',
+  '76e0014',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
