@@ -24,8 +24,8 @@ export const customRows: readonly TestedRow[] = [
     defect: 'forgets custom slots that a compacted feed does not name',
     aim: 'stories/state/custom-compaction',
     file: 'replication/forgetting.ts',
-    find: 'compacted.replica.find(markerOf(feed, slotKey))',
-    replace: 'feed !== compacted && markerOf(feed, slotKey)',
+    find: 'compacted.replica.find(markerOf(feed, key))',
+    replace: 'feed !== compacted && markerOf(feed, key)',
   },
   {
     name: 'markers-stay',
@@ -40,8 +40,8 @@ export const customRows: readonly TestedRow[] = [
     defect: 'begins no agreement to forget markers',
     aim: 'stories/state/custom-compaction',
     file: 'replication/forgetting.ts',
-    find: 'slots.unsettle(slotKey, parts.now)',
-    replace: 'slots.find(slotKey)',
+    find: 'compacted.key)\n      slots.unsettle(key, parts.now)',
+    replace: 'compacted.key)',
   },
   {
     name: 'markers-stay-on-disk',

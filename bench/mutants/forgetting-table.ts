@@ -17,7 +17,7 @@ export const forgettingRows: readonly TestedRow[] = [
     defect: 'forgets a slot of a busy key before all members hold what covers it',
     aim: 'stories/state/busy-keys',
     file: 'replication/forgetting.ts',
-    find: 'covered.has(one) &&',
+    find: 'covered.has(feed.key) &&',
     replace: 'covered.size >= 0 &&',
   },
   {

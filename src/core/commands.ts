@@ -123,7 +123,7 @@ export const perform: Perform = {
   },
 
   'state-wait'(parts, { keys, acks }, id) {
-    finishWrite(parts, id, { owned: keys === 'own' ? parts.state.owned : parts.state.shared, acks })
+    finishWrite(parts, id, keys === 'own' ? parts.state.owned : parts.state.shared, acks)
   },
 
   'state-sync'(parts, command, id) {

@@ -36,6 +36,20 @@ export function readBytes(reader: ByteReader, bytesMax: number): Uint8Array {
   return reader.take(length)
 }
 
+/** Writes a list behind its length. `writeItem` also receives the item before, if there is one. */
+export function writeList<T>(
+  writer: ByteWriter,
+  items: readonly T[],
+  writeItem: (writer: ByteWriter, item: T, last: T | undefined) => void,
+): void {
+  writeVarint(writer, items.length)
+  let last: T | undefined
+  for (const item of items) {
+    writeItem(writer, item, last)
+    last = item
+  }
+}
+
 /** Reads a list of at most `countMax` items. `readItem` receives the item before, if there is one. */
 export function readList<T>(
   reader: ByteReader,

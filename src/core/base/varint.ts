@@ -16,6 +16,11 @@ export function writeVarint(writer: ByteWriter, value: number): void {
   writer.u8(rest)
 }
 
+/** Writes several whole numbers, without their count. */
+export function writeVarints(writer: ByteWriter, ...values: readonly number[]): void {
+  for (const value of values) writeVarint(writer, value)
+}
+
 /** Reads a whole number in 0 … 2⁵³−1; the reader fails on anything longer. */
 export function readVarint(reader: ByteReader): number {
   let value = 0

@@ -177,16 +177,16 @@ const AHEAD_MS = 10_000
 /** If stamps are ahead of the wall clock, it is only this far above them, or restarts add up. */
 const AHEAD_OF_STAMPS_MS = 1000
 
+/** The wall clock and the latest stamp, in Unix milliseconds. */
+export type Clocks = Readonly<Record<'wallMs' | 'clockMs', number>>
+
 /** The next limit for stamps, in Unix milliseconds. The node stores it before it uses them. */
-export function ceilingAbove(at: { readonly wallMs: number; readonly clockMs: number }): number {
+export function ceilingAbove(at: Clocks): number {
   return Math.max(Math.floor(at.wallMs) + AHEAD_MS, Math.floor(at.clockMs) + AHEAD_OF_STAMPS_MS)
 }
 
 /** Whether stamps come so near to their limit that a new one is needed. */
-export function isCeilingNear(
-  ceilingMs: number,
-  { wallMs, clockMs }: { readonly wallMs: number; readonly clockMs: number },
-): boolean {
+export function isCeilingNear(ceilingMs: number, { wallMs, clockMs }: Clocks): boolean {
   return ceilingMs < wallMs + AHEAD_MS / 2 || ceilingMs <= clockMs
 }
 

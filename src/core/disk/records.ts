@@ -18,14 +18,16 @@
 //   11 forgotten  copy, key
 //   12 dropped    copy
 
-import { ByteReader, type ByteWriter, borrowWriter } from '../base/bytes.ts'
+import { type ByteReader, type ByteWriter, borrowWriter } from '../base/bytes.ts'
 import { readText, writeText } from '../base/sized.ts'
-import { readVarint, writeVarint } from '../base/varint.ts'
+import { readVarint, writeVarint, writeVarints } from '../base/varint.ts'
 import { STAMP_MS_MAX } from '../state/clock.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
+import { readWhole } from '../state/lattices/form.ts'
+import type { Actor } from '../state/lattices/index.ts'
 import { LABEL_BYTES_MAX, NAME_BYTES_MAX } from '../wire/limits.ts'
 import { KEY_BYTES_MAX } from '../wire/state-limits.ts'
-import { type EntryKind, readEntry, writeEntry } from '../wire/state-parts.ts'
+import { readEntry, type StateEntry, writeEntry } from '../wire/state-parts.ts'
 import { encodeFrame, type Frame } from './frames.ts'
 
 /** The version of the format. It rises when earlier releases cannot read the file any more. */
@@ -38,12 +40,7 @@ export interface DiskOwner {
 }
 
 /** The latest entry of a key, or of a slot of a shared key, in a feed of this node. */
-export interface KeptEntry {
-  readonly key: string
-  readonly version: number
-  readonly kind: EntryKind
-  /** Empty unless set. */
-  readonly value: Uint8Array
+export interface KeptEntry extends Omit<StateEntry, 'ttlMs'> {
   /** When it expires, in Unix milliseconds; undefined if never. */
   readonly endsMs: number | undefined
 }
@@ -55,10 +52,7 @@ export interface KeptFeedId {
 }
 
 /** Identifies the copy of a shared feed of any member. */
-export interface CopyId {
-  readonly name: string
-  readonly generation: number
-}
+export type CopyId = Actor
 
 /** A change of the copy of a shared feed. Unlike an entry, a slot says nothing about earlier versions. */
 export type CopyRecord = { readonly copy: CopyId } & (
@@ -134,15 +128,14 @@ function writePayload(writer: ByteWriter, record: DiskRecord): void {
       writeVarint(writer, record.format)
       writeText(writer, record.label)
       writeText(writer, record.name)
-      return writeNumbers(writer, record.generation, record.ceilingMs)
+      return writeVarints(writer, record.generation, record.ceilingMs)
     case 'entry':
-      writeNumbers(writer, record.channel, record.generation)
+      writeVarints(writer, record.channel, record.generation)
       return writeKept(writer, record)
     case 'reach':
-      writeNumbers(writer, record.channel, record.generation)
-      return writeNumbers(writer, record.base, record.gcFloor)
+      return writeVarints(writer, record.channel, record.generation, record.base, record.gcFloor)
     case 'done':
-      return writeNumbers(writer, record.channel, record.generation)
+      return writeVarints(writer, record.channel, record.generation)
     case 'clock':
       return writeVarint(writer, record.ceilingMs)
     case 'life':
@@ -160,7 +153,7 @@ function writeCopy(writer: ByteWriter, record: CopyRecord): void {
   if (record.record === 'slot') writeKept(writer, record.entry)
   if (record.record === 'forgotten') writeText(writer, record.key)
   if (record.record === 'seen') {
-    writeNumbers(writer, record.base, record.gcFloor, (record.emptyDay ?? -1) + 1)
+    writeVarints(writer, record.base, record.gcFloor, (record.emptyDay ?? -1) + 1)
   }
 }
 
@@ -169,17 +162,11 @@ function writeKept(writer: ByteWriter, { version, kind, key, value, endsMs }: Ke
   writeEntry(writer, { version, kind, key, value, ttlMs: endsMs }, 0)
 }
 
-function writeNumbers(writer: ByteWriter, ...numbers: readonly number[]): void {
-  for (const number of numbers) writeVarint(writer, number)
-}
-
 // ---- reading ----------------------------------------------------------------------------
 
 /** Decodes the payload of a frame; undefined if it is unknown or invalid. */
 export function decodeRecord({ type, payload }: Frame): DiskRecord | undefined {
-  const reader = new ByteReader(payload)
-  const record = READERS[type]?.(reader)
-  return reader.failure === undefined && reader.left === 0 ? record : undefined
+  return readWhole(payload, (reader) => READERS[type]?.(reader))
 }
 
 const READERS: Readonly<Record<number, (reader: ByteReader) => DiskRecord>> = {

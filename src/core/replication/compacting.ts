@@ -97,10 +97,8 @@ function mergedEntries(parts: StateFacts, work: readonly Work[]): readonly State
 
 /** The merged slot of a key, the feeds that need a marker, and the bytes that merging it costs. */
 function mergeRow({ state }: StateFacts, row: SlotRow, slots: Work[1]) {
-  const earlier = [...row.bytesByFeed].flatMap(([key, slot]) => {
-    const feed = isCompacted(key) ? state.store.find(key) : undefined
-    return feed === undefined ? [] : [[feed, slot] as const]
-  })
+  const compacted = state.store.findAll([...row.bytesByFeed.keys()].filter(isCompacted))
+  const earlier = compacted.map((feed) => [feed, row.bytesByFeed.get(feed.key) ?? EMPTY] as const)
   if (row.lattice === 'custom') return mergeCustom(row.rules, [...slots], earlier)
   const value = mergeSlots([...slots.values()], [...new Map(earlier).values()])
   return { value, taken: [], bytes: row.joined?.length ?? 0 }

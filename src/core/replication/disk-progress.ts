@@ -2,7 +2,8 @@
 // that writes to a feed does not handle disks. Also holds the feeds of earlier process runs until
 // they are restored.
 
-import { ceilingAbove, isCeilingNear, type Kept, type KeptFeed } from '../disk/contents.ts'
+import type { Clocks, Kept, KeptFeed } from '../disk/contents.ts'
+import { ceilingAbove, isCeilingNear } from '../disk/contents.ts'
 import type { KeptEntry, KeptRecord } from '../disk/records.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
@@ -64,7 +65,7 @@ export class DiskProgress {
   }
 
   /** The record of a higher limit for stamps, if the present one is nearly reached. */
-  newsOfClock(at: { readonly wallMs: number; readonly clockMs: number }): readonly KeptRecord[] {
+  newsOfClock(at: Clocks): readonly KeptRecord[] {
     if (!isCeilingNear(this.#ceilingMs, at)) return []
     this.#ceilingMs = ceilingAbove(at)
     return [{ record: 'clock', ceilingMs: this.#ceilingMs }]

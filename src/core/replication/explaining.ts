@@ -20,7 +20,7 @@ export function slotViews(parts: StateFacts, place: SlotPlace): readonly SlotVie
   const { store, slots, shared } = parts.state
   const row = slots.find(slotKey(place))
   if (row === undefined) return []
-  const feeds = [...row.bytesByFeed.keys()].flatMap((key) => store.find(key) ?? [])
+  const feeds = store.findAll(row.bytesByFeed.keys())
   const likely = new Map(coveringCandidates(row, Math.floor(PAIRS / feeds.length)))
   const candidates = feeds.filter((feed) => likely.has(feed.key) || feed === shared?.feed)
   return feeds.toSorted(compareActors).map((feed) => viewOf(parts, row, feed, candidates))

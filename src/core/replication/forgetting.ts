@@ -91,7 +91,7 @@ function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): voi
   // An expired key waits for clocks that are behind, unless room is short.
   const pastMs = Math.max(0, reachedMs(parts, row) - (isPressed ? 0 : DRIFT_MAX_MS))
   const needless = hasEnded(parts, row, pastMs) ? [...row.bytesByFeed.keys()] : coveredIn(row)
-  const feeds = needless.flatMap((feedKey) => store.find(feedKey) ?? [])
+  const feeds = store.findAll(needless)
   const isEarly = feeds.length > 0 && !isPressed && awaitsNamedWrite(parts, row.lattice, row.joined)
   const mustWait = isEarly || feeds.some((feed) => !canForget(parts, feed, key))
   if (feeds.length > 0 && !mustWait) forgetSlots(parts, key, feeds)
@@ -177,39 +177,30 @@ function forgetInBusyKeys(parts: LocalParts, { atMs, coveredByKey }: Agreement):
   const { store, slots } = parts.state
   for (const [key, covered] of coveredByKey ?? []) {
     const row = (slots.unsettled.get(key) ?? atMs) > atMs ? slots.find(key) : undefined
-    const isSame = (one: string) => covered.has(one) && (store.find(one)?.changedMs ?? 0) <= atMs
-    if (row !== undefined) forgetCovered(parts, key, coveredIn(row).filter(isSame))
+    const isSame = (feed: Feed) => covered.has(feed.key) && feed.changedMs <= atMs
+    if (row !== undefined) forgetCovered(parts, key, store.findAll(coveredIn(row)).filter(isSame))
   }
 }
 
-/** Forgets the slots that a compacted feed covers. This needs no agreement. */
+/** Forgets the slots that a compacted feed covers or names. This needs no agreement, but its markers do. */
 function forgetCompacted(parts: LocalParts, compacted: Feed): void {
-  parts.state.newlyCompacted.delete(compacted)
+  const { store, slots, newlyCompacted, feedsToClean } = parts.state
+  newlyCompacted.delete(compacted)
   for (const { key, value } of [...compacted.replica.entries]) {
-    const row = parts.state.slots.find(key)
-    if (row === undefined || !isCompactable(row.lattice)) continue
-    if (row.lattice === 'custom') forgetMarked(parts, row, compacted)
-    else forgetCovered(parts, key, coveredBy(value, row.bytesByFeed))
+    const row = slots.find(key)
+    if (row?.lattice === 'custom') {
+      const isMarked = (feed: Feed) => compacted.replica.find(markerOf(feed, key))
+      forgetCovered(parts, key, store.findAll(row.bytesByFeed.keys()).filter(isMarked))
+      feedsToClean.add(compacted.key)
+      slots.unsettle(key, parts.now)
+    } else if (row !== undefined && isCompactable(row.lattice)) {
+      forgetCovered(parts, key, store.findAll(coveredBy(value, row.bytesByFeed)))
+    }
   }
-}
-
-/** Forgets the slots of a custom value that a compacted feed names. Its markers go with the next agreement. */
-function forgetMarked(parts: LocalParts, { slotKey, bytesByFeed }: SlotRow, compacted: Feed): void {
-  const { store, slots, feedsToClean } = parts.state
-  const feeds = [...bytesByFeed.keys()].flatMap((key) => store.find(key) ?? [])
-  const marked = feeds.filter((feed) => compacted.replica.find(markerOf(feed, slotKey)))
-  forgetCovered(
-    parts,
-    slotKey,
-    marked.map(({ key }) => key),
-  )
-  feedsToClean.add(compacted.key)
-  slots.unsettle(slotKey, parts.now)
 }
 
 /** Forgets those of the slots that can go now. Readers see no change, since other slots cover them. */
-function forgetCovered(parts: LocalParts, key: string, feedKeys: readonly string[]): void {
-  const feeds = feedKeys.flatMap((one) => parts.state.store.find(one) ?? [])
+function forgetCovered(parts: LocalParts, key: string, feeds: readonly Feed[]): void {
   const needless = feeds.filter((feed) => canForget(parts, feed, key))
   if (needless.length > 0) forgetSlots(parts, key, needless)
 }

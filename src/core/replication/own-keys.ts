@@ -36,7 +36,7 @@ export function setOwn(parts: LocalParts, { acks, ...write }: Given<'state-set'>
     what = writeEntry(parts, owned, write)
   }
   if (what !== undefined) return refuseWrite(parts, id, { kind: 'no-room', what })
-  finishWrite(parts, id, { owned, acks })
+  finishWrite(parts, id, owned, acks)
 }
 
 /** Deletes an own key. Succeeds if there is none. */
@@ -48,7 +48,7 @@ export function deleteOwn(parts: LocalParts, { key, acks }: Given<'state-delete'
     deleteEntry(parts, owned, key)
     if (owned.feed.replica.tombstones >= DELETED_KEYS_MAX) collectTombstones(parts, [])
   }
-  finishWrite(parts, id, { owned, acks })
+  finishWrite(parts, id, owned, acks)
 }
 
 /** Why a key or a value cannot be written, if so. */

@@ -8,7 +8,7 @@ import { baseOf, compare } from '../state/digest.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { deltaOf } from '../state/own-feed.ts'
 import { sixteenthsOf, WHOLE_SPACE } from '../state/place.ts'
-import type { DeltaBody } from '../state/replica.ts'
+import { type DeltaBody, sizeOf } from '../state/replica.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { CHUNK_BYTES_MAX, CHUNK_ENTRIES_MAX } from '../wire/state-limits.ts'
 import { decodeStateMessage, encodeChunk, type StatePull } from '../wire/state-messages.ts'
@@ -133,8 +133,6 @@ class Chunk {
     this.deltas.push(deltaOf(feed, body))
     this.#room.entriesMax -= body.entries.length
     this.#room.bytesMax -= utf8Length(feed.name) + DELTA_OVERHEAD_BYTES
-    for (const { key, value } of body.entries) {
-      this.#room.bytesMax -= utf8Length(key) + value.length + ENTRY_OVERHEAD_BYTES
-    }
+    for (const entry of body.entries) this.#room.bytesMax -= sizeOf(entry) + ENTRY_OVERHEAD_BYTES
   }
 }

@@ -29,11 +29,7 @@ const HALF_AFTER_MS = 500
 export const SPARE = 1.25
 
 /** Completes the command of a write: at once, or when as many members hold it as it asks for. */
-export function finishWrite(
-  parts: LocalParts,
-  id: CommandId,
-  { owned, acks }: { readonly owned: OwnFeed | undefined; readonly acks: Quorum | undefined },
-): void {
+export function finishWrite(parts: LocalParts, id: CommandId, owned?: OwnFeed, acks?: Quorum) {
   if (acks === undefined) return done(parts, id, { kind: 'ok' })
   const needed = membersNeeded(parts, acks.needed)
   const finished = (acked: number, quorum = needed) =>

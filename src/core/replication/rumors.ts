@@ -86,7 +86,7 @@ function sendToSome(parts: PacketParts, which: 'news' | 'all'): void {
   const items = rumors.items.filter(
     ({ toAll, sends }) => !toAll && (which === 'all' || sends === 0),
   )
-  const large = rumors.feeds.slice(0, HAVES_MAX).flatMap((key) => store.find(key) ?? [])
+  const large = store.findAll(rumors.feeds.slice(0, HAVES_MAX))
   const haves = large.map((feed) => recordOf(feed, parts.now))
   for (const receiver of receivers) {
     const unknown = items.filter(({ reached }) => !reached.has(receiver.name))

@@ -44,7 +44,7 @@ export function putShared(parts: LocalParts, command: Put, id: CommandId): void 
     sharingProblem(parts) ??
     put(parts, place, command)
   if (problem !== undefined) return refuseWrite(parts, id, problem)
-  finishWrite(parts, id, { owned: parts.state.shared, acks })
+  finishWrite(parts, id, parts.state.shared, acks)
 }
 
 /** Returns the problem if the write was not possible. */

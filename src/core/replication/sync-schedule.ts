@@ -58,8 +58,7 @@ function nextPartner(parts: LocalParts): Member | undefined {
   }
   state.partners = partnerNames(parts)
   parts.random.shuffle(state.partners)
-  const first = state.partners.pop()
-  return first === undefined ? undefined : findPartner(parts, first)
+  return state.partners.length === 0 ? undefined : nextPartner(parts)
 }
 
 /** Compares again soon, because there was a difference. */

@@ -2,15 +2,15 @@
 // own keys, a node holds only the newest generation. Of its slots of shared keys, it holds a feed
 // for each generation, because those slots stay valid after a restart.
 
+import type { Actor } from './lattices/lattice.ts'
+
 /** Keys that only their owner writes. */
 export const OWN_CHANNEL = 0
 
 /** The member's slots of shared keys. */
 export const SHARED_CHANNEL = 1
 
-export interface FeedId {
-  readonly name: string
-  readonly generation: number
+export interface FeedId extends Actor {
   readonly channel: number
 }
 

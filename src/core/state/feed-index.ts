@@ -56,6 +56,11 @@ export class FeedIndex {
     return this.#feedByKey.get(key)
   }
 
+  /** The feeds with these keys, without unknown ones. */
+  findAll(keys: Iterable<string>): Feed[] {
+    return [...keys].flatMap((key) => this.find(key) ?? [])
+  }
+
   /** Up to which version this node has seen all shared writes of a process run. */
   seen(name: string, generation: number): number {
     return this.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))?.replica.base ?? 0

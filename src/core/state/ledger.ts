@@ -1,17 +1,15 @@
 // Reads the ledger entries of earlier releases. Their members wrote one when they had taken over
 // the feed of another member. Feeds and files may still contain them, but nothing depends on them.
 
-import { readText } from '../base/sized.ts'
 import { readVarint } from '../base/varint.ts'
 import { feedKeyOf, SHARED_CHANNEL } from './feed-id.ts'
+import { readActor } from './lattices/actors.ts'
 import { readWhole } from './lattices/form.ts'
-import { ACTOR_NAME_BYTES_MAX } from './lattices/index.ts'
+import type { Actor } from './lattices/index.ts'
 import { placeOf } from './place.ts'
 
 /** A feed that an earlier release took over. */
-export interface LedgerEntry {
-  readonly name: string
-  readonly generation: number
+export interface LedgerEntry extends Actor {
   /** The version up to which it was taken over. */
   readonly upTo: number
   readonly atMs: number
@@ -32,8 +30,7 @@ function ledgerKeyOf({ name, generation }: LedgerEntry): string {
 /** Decodes a ledger entry; undefined for invalid bytes, and for an entry under a wrong key. */
 export function decodeLedger(key: string, bytes: Uint8Array): LedgerEntry | undefined {
   const entry = readWhole(bytes, (reader) => ({
-    name: readText(reader, ACTOR_NAME_BYTES_MAX),
-    generation: readVarint(reader),
+    ...readActor(reader),
     upTo: readVarint(reader),
     atMs: readVarint(reader),
   }))

@@ -89,9 +89,8 @@ export class Pulls {
   /** Where to continue an incomplete delta of a member, if there is one. */
   resume(name: string, nowMs: number): Resume | undefined {
     const incomplete = this.#incompleteByName.get(name)
-    if (incomplete === undefined) return undefined
-    if (nowMs - incomplete.atMs > INCOMPLETE_MS) {
-      this.#incompleteByName.delete(name)
+    if (incomplete === undefined || nowMs - incomplete.atMs > INCOMPLETE_MS) {
+      this.discard(name)
       return undefined
     }
     const { generation, gcVersion, above } = incomplete.head

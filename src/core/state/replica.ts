@@ -315,7 +315,8 @@ export class Replica {
 /** About the most bytes of an entry in a message besides its key and value. */
 const ENTRY_OVERHEAD_BYTES = 20
 
-function sizeOf({ key, value }: Pick<StateEntry, 'key' | 'value'>): number {
+/** The bytes of a key and its value. */
+export function sizeOf({ key, value }: Pick<StateEntry, 'key' | 'value'>): number {
   return utf8Length(key) + value.length
 }
 

@@ -4,7 +4,7 @@
 // docs/own-messages.md has the bytes.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
-import { readVarint, writeVarint } from '../base/varint.ts'
+import { readVarint, writeVarint, writeVarints } from '../base/varint.ts'
 
 /** How far one generation of a feed has been written, or is held. */
 export interface Reach {
@@ -62,8 +62,7 @@ function writeAhead(writer: ByteWriter, { ms, ...reach }: Ahead): void {
 }
 
 function writeReach(writer: ByteWriter, { generation, base }: Reach): void {
-  writeVarint(writer, generation)
-  writeVarint(writer, base)
+  writeVarints(writer, generation, base)
 }
 
 /** Reads an acknowledgement; the reader fails if it is invalid. */

@@ -3,8 +3,8 @@
 // anti-entropy divides into ranges.
 
 import { type ByteReader, type ByteWriter, borrowWriter, EMPTY } from '../base/bytes.ts'
-import { readBytes, readList, readText, writeBytes, writeText } from '../base/sized.ts'
-import { readVarint, writeVarint } from '../base/varint.ts'
+import { readBytes, readList, readText, writeBytes, writeList, writeText } from '../base/sized.ts'
+import { readVarint, writeVarint, writeVarints } from '../base/varint.ts'
 import { NAME_BYTES_MAX } from './limits.ts'
 import {
   CHUNK_ENTRIES_MAX,
@@ -96,15 +96,8 @@ export function encodeDelta(delta: Delta): Uint8Array {
   if (emptyDay !== undefined) writeVarint(writer, emptyDay)
   writeVarint(writer, delta.gcVersion)
   writeRange(writer, delta, 0)
-  writeVarint(writer, aboveGaps.length)
-  for (const [at, range] of aboveGaps.entries())
-    writeRange(writer, range, aboveGaps[at - 1]?.upTo ?? upTo)
-  writeVarint(writer, entries.length)
-  let last = above
-  for (const entry of entries) {
-    writeEntry(writer, entry, last)
-    last = entry.version
-  }
+  writeList(writer, aboveGaps, (_, range, last) => writeRange(writer, range, last?.upTo ?? upTo))
+  writeList(writer, entries, (_, entry, last) => writeEntry(writer, entry, last?.version ?? above))
   return writer.take()
 }
 
@@ -130,8 +123,7 @@ export function writeEntry(writer: ByteWriter, entry: StateEntry, lastVersion: n
 
 /** Writes encoded deltas, their number first. */
 export function writeDeltas(writer: ByteWriter, deltas: readonly Uint8Array[]): void {
-  writeVarint(writer, deltas.length)
-  for (const delta of deltas) writer.raw(delta)
+  writeList(writer, deltas, (_, delta) => writer.raw(delta))
 }
 
 /** Reads what `writeDeltas` wrote. */
@@ -191,15 +183,12 @@ const IS_FULL = 2
 
 /** Writes records, their number first. */
 export function writeRecords(writer: ByteWriter, records: readonly FeedRecord[]): void {
-  writeVarint(writer, records.length)
-  for (const { place, generation, base, gcVersion, gapChecksum, isFull } of records) {
+  writeList(writer, records, (_, { place, generation, base, gcVersion, gapChecksum, isFull }) => {
     writePlace(writer, place)
-    writeVarint(writer, generation)
-    writeVarint(writer, base)
-    writeVarint(writer, base - gcVersion)
+    writeVarints(writer, generation, base, base - gcVersion)
     writer.u8((gapChecksum === 0 ? 0 : HAS_GAP_CHECKSUM) + (isFull ? IS_FULL : 0))
     if (gapChecksum !== 0) writer.u32(gapChecksum)
-  }
+  })
 }
 
 /** About the most bytes one record takes. */

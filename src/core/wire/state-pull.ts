@@ -1,7 +1,7 @@
 // A pull: the request for state over a TCP stream, and its answer in parts.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
-import { readVarint, writeVarint } from '../base/varint.ts'
+import { readVarint, writeVarints } from '../base/varint.ts'
 import {
   type Acknowledgement,
   readAcknowledgement,
@@ -64,10 +64,7 @@ export function writePull(
   writer.u8(resume === undefined ? 0 : 1)
   if (resume === undefined) return
   writePlace(writer, resume.place)
-  writeVarint(writer, resume.generation)
-  writeVarint(writer, resume.gcVersion)
-  writeVarint(writer, resume.above)
-  writeVarint(writer, resume.after)
+  writeVarints(writer, resume.generation, resume.gcVersion, resume.above, resume.after)
 }
 
 /** Writes the content of the answer. */

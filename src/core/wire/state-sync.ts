@@ -1,7 +1,7 @@
 // A comparison of anti-entropy. Two members exchange digests of the feeds that they hold, in ranges
 // of places that get smaller where they differ, and then the deltas that one of them lacks.
 
-import { type ByteReader, type ByteWriter, borrowWriter } from '../base/bytes.ts'
+import { type ByteReader, type ByteWriter, borrowWriter, concat } from '../base/bytes.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import {
   ACKNOWLEDGEMENT_BYTES_MAX,
@@ -96,10 +96,7 @@ export function encodeItem(item: Exclude<SyncItem, { kind: 'delta' }>): Uint8Arr
 
 /** Makes an item of an encoded delta. */
 export function deltaItem(delta: Uint8Array): Uint8Array {
-  const writer = borrowWriter()
-  writer.u8(ITEM.delta)
-  writer.raw(delta)
-  return writer.take()
+  return concat(Uint8Array.of(ITEM.delta), delta)
 }
 
 function writeRange(writer: ByteWriter, { depth, prefix }: PlaceRange): void {

@@ -2,11 +2,10 @@
 // merge rules merges them into one; a member without the rules only joins the lists, so it can
 // still store and pass on such values.
 
-import { type ByteReader, borrowWriter, copyBytes, equalBytes } from '../../base/bytes.ts'
+import { type ByteReader, copyBytes, equalBytes } from '../../base/bytes.ts'
 import { readBytes, readList, writeBytes } from '../../base/sized.ts'
-import { writeVarint } from '../../base/varint.ts'
-import { compareBytes, distinct, type Form, isList, mergeBytes, readWhole } from './form.ts'
-import { type Lattice, SLOT_BYTES_MAX, TIMELESS } from './lattice.ts'
+import { compareBytes, distinct, encodeList, isList, mergeBytes, readWhole } from './form.ts'
+import { type Lattice, PERMANENT, SLOT_BYTES_MAX } from './lattice.ts'
 
 /** Most values in one slot. */
 export const CUSTOM_PARTS_MAX = 16
@@ -25,31 +24,23 @@ type Parts = readonly Uint8Array[]
 /** The lattice of custom values. Without `rules` it keeps all of them. */
 export function custom(rules?: CustomRules): Lattice {
   const fold = (parts: Parts): Parts => (rules === undefined ? parts : folded(parts, rules))
-  const form: Form<Parts> = {
-    encode,
-    decode: (bytes) => readWhole(bytes, readParts),
-    merge: (one, other) => fold(distinct([...one, ...other])),
+  const form = {
+    encode: (parts: Parts) => encodeList(parts, writeBytes),
+    decode: (bytes: Uint8Array) => readWhole(bytes, readParts),
+    merge: (one: Parts, other: Parts) => fold(distinct([...one, ...other])),
   }
   const partsOf = (bytes: Uint8Array): Parts => fold(form.decode(bytes) ?? [])
   return {
     kind: 'custom',
     isSlot: (bytes) => isList(form, bytes, CUSTOM_PARTS_MAX),
     merge: (one, other) => mergeBytes(form, one, other),
-    covers: (one, other) => equalBytes(mergeBytes(form, one, other), encode(partsOf(one))),
-    isTombstone: () => false,
+    covers: (one, other) => equalBytes(mergeBytes(form, one, other), form.encode(partsOf(one))),
     read(bytes) {
       const [value, ...rest] = partsOf(bytes)
       return value === undefined || rest.length > 0 ? undefined : { kind: 'custom', value }
     },
-    ...TIMELESS,
+    ...PERMANENT,
   }
-}
-
-function encode(parts: Parts): Uint8Array {
-  const writer = borrowWriter()
-  writeVarint(writer, parts.length)
-  for (const part of parts) writeBytes(writer, part)
-  return writer.take()
 }
 
 function readParts(reader: ByteReader): Parts {
@@ -75,5 +66,5 @@ function folded(parts: Parts, { merge, validate }: CustomRules): Parts {
 
 /** Encodes a slot with one value. */
 export function encodeCustom(value: Uint8Array): Uint8Array {
-  return encode([value])
+  return encodeList([value], writeBytes)
 }

@@ -3,7 +3,7 @@
 
 import { assert } from '../../base/assert.ts'
 import { EMPTY } from '../../base/bytes.ts'
-import { type Lattice, TIMELESS } from './lattice.ts'
+import { type Lattice, PERMANENT } from './lattice.ts'
 
 const NUMBER_BYTES = 8
 
@@ -26,12 +26,11 @@ function extreme(kind: 'max' | 'min', isAtLeast: (one: number, other: number) =>
       return other
     },
     covers,
-    isTombstone: () => false,
     read(bytes) {
       const value = decodeNumber(bytes)
       return value === undefined ? undefined : { kind, value }
     },
-    ...TIMELESS,
+    ...PERMANENT,
   }
 }
 

@@ -1,7 +1,8 @@
 // Reads, checks and merges encoded states. Each state has exactly one valid encoding, its canonical
 // form, so that members can compare states by their bytes.
 
-import { ByteReader, EMPTY, equalBytes } from '../../base/bytes.ts'
+import { ByteReader, type ByteWriter, borrowWriter, EMPTY, equalBytes } from '../../base/bytes.ts'
+import { writeList } from '../../base/sized.ts'
 import { SLOT_BYTES_MAX } from './lattice.ts'
 
 /** The functions of one kind of state; `decode` returns undefined for invalid bytes. */
@@ -9,6 +10,13 @@ export interface Form<T> {
   readonly encode: (state: T) => Uint8Array
   readonly decode: (bytes: Uint8Array) => T | undefined
   readonly merge: (one: T, other: T) => T
+}
+
+/** Encodes a state that is a list of rows. */
+export function encodeList<T>(rows: readonly T[], writeRow: (writer: ByteWriter, row: T) => void) {
+  const writer = borrowWriter()
+  writeList(writer, rows, writeRow)
+  return writer.take()
 }
 
 /** Reads all of `bytes`; undefined if they are invalid, too short or too long. */

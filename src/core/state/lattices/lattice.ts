@@ -12,19 +12,21 @@ export const SLOT_BYTES_MAX = VALUE_BYTES_MAX + 512
 export const ACTORS_MAX = 4096
 export const ACTOR_NAME_BYTES_MAX = 255
 
-export const LATTICE_KINDS = [
-  'register',
-  'counter',
-  'element',
-  'flag',
-  'max',
-  'min',
-  'multi',
-  'custom',
-] as const
+/** Each kind of shared value, and the letter with which its keys begin in a feed. */
+export const LETTER_BY_KIND = {
+  register: 'r',
+  counter: 'c',
+  element: 'e',
+  flag: 'f',
+  max: 'x',
+  min: 'n',
+  multi: 'm',
+  custom: 'u',
+} as const
+export const LATTICE_KINDS = Object.keys(LETTER_BY_KIND) as readonly LatticeKind[]
 
 /** The kind of a shared value, which decides how two writes are merged. */
-export type LatticeKind = (typeof LATTICE_KINDS)[number]
+export type LatticeKind = keyof typeof LETTER_BY_KIND
 
 /** A writer: one process run of a member. */
 export interface Actor {
@@ -74,6 +76,8 @@ export interface Lattice {
 
 /** The functions of a kind whose values have no stamp and never expire. */
 export const TIMELESS = { stampOf: () => undefined, endsAt: () => Number.POSITIVE_INFINITY }
+/** The same for a kind whose values cannot be deleted either. */
+export const PERMANENT = { ...TIMELESS, isTombstone: () => false }
 
 /** An operation on one key. */
 export type SlotOp =

@@ -2,7 +2,7 @@
 // the key in the map. So maps of different kinds never share a key, even if they have the same
 // name.
 
-import { LATTICE_KINDS, type LatticeKind } from './lattice.ts'
+import { LATTICE_KINDS, type LatticeKind, LETTER_BY_KIND } from './lattice.ts'
 
 /** The kind, map and key of a shared value. */
 export interface SlotPlace {
@@ -11,17 +11,6 @@ export interface SlotPlace {
   readonly map: string
   /** Empty for kinds with one value, such as counters. */
   readonly key: string
-}
-
-const LETTER_BY_KIND: Readonly<Record<LatticeKind, string>> = {
-  register: 'r',
-  counter: 'c',
-  element: 'e',
-  flag: 'f',
-  max: 'x',
-  min: 'n',
-  multi: 'm',
-  custom: 'u',
 }
 
 const ZERO = '\u0000'

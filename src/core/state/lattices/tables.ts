@@ -5,7 +5,7 @@ import { ByteReader, type ByteWriter, borrowWriter, equalBytes } from '../../bas
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import { firstIndexNotBefore, firstNotBefore } from '../search.ts'
 import { compareActors, mergeRows, readActor, readRows, writeActor } from './actors.ts'
-import { type Form, isList, mergeBytes, readCanonical, readWhole } from './form.ts'
+import { encodeList, type Form, isList, mergeBytes, readCanonical, readWhole } from './form.ts'
 import { ACTORS_MAX, type Actor, type Lattice, TIMELESS } from './lattice.ts'
 
 /** Both numbers are 0 … 2⁵³−1, and at least one is above 0. */
@@ -32,10 +32,7 @@ export const tableLattice = {
 } satisfies Partial<Lattice>
 
 export function encodeTable(table: Table): Uint8Array {
-  const writer = borrowWriter()
-  writeVarint(writer, table.length)
-  for (const row of table) writeRow(writer, row)
-  return writer.take()
+  return encodeList(table, writeRow)
 }
 
 function writeRow(writer: ByteWriter, row: Row): void {
