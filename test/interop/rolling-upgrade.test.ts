@@ -7,7 +7,7 @@ import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
 import { sleep, until } from './support/waiting.ts'
 
-/** The first release that stored data, and the last ones with versions 3 to 7 of hearsay's messages. */
+/** The first release that stored data, the last ones with versions 3 to 6 of the messages, and those since. */
 const RELEASES = [
   '32a68c5',
   '19fb99e',
@@ -24,6 +24,7 @@ const RELEASES = [
   '3a4abcc',
   '4ab9ec6',
   '76e0014',
+  '19cd5d8',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]

@@ -8,6 +8,7 @@ import { Program, run } from './program.ts'
 import { until } from './waiting.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
+const TSC = join(ROOT, 'node_modules', '.bin', 'tsc')
 const MEMBER = fileURLToPath(new URL('./member.mjs', import.meta.url))
 
 /** The built package of today. */
@@ -22,9 +23,11 @@ export async function buildRelease(commit: string): Promise<string> {
   mkdirSync(draft, { recursive: true })
   await run('sh', ['-c', `git archive ${commit} | tar -x -C '${draft}'`], { cwd: ROOT })
   symlinkSync(join(ROOT, 'node_modules'), join(draft, 'node_modules'))
-  // Members need no web pages. The first release has none, and only one script.
-  const script = existsSync(join(draft, 'scripts', 'build-lib.mjs')) ? 'build:lib' : 'build'
-  await run('npm', ['run', '--silent', script], { cwd: draft })
+  // Its types were checked when it landed. Without the check, the same files take half the time.
+  await run(TSC, ['-b', 'src', '--noCheck'], { cwd: draft })
+  // Members need no web pages. The first release has no bundler.
+  const bundler = join(draft, 'scripts', 'build-lib.mjs')
+  if (existsSync(bundler)) await run(process.execPath, [bundler], { cwd: draft })
   // Another test may have built it meanwhile.
   if (existsSync(folder)) rmSync(draft, { recursive: true, force: true })
   else renameSync(draft, folder)
