@@ -124,7 +124,8 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   } else if (verdict.changed || before === 'suspect' || verdict.movedFrom !== undefined) {
     emitChange(parts, 'update', member)
   }
-  if (member !== parts.members.self) scheduleComparison(parts)
+  const isOwnStart = member === parts.members.self && before !== 'alive'
+  if (!isOwnStart) scheduleComparison(parts)
 }
 
 /**
@@ -253,6 +254,7 @@ export function refute(parts: Parts, accused: number, by: string): void {
   log(parts, 'info', 'refuted', 'refuted a suspicion of this node', { by, accused })
   queueRumor(parts, self.name, encodeMessage(aliveMessage(self)))
   gossipToLastContacts(parts)
+  scheduleComparison(parts)
   trace(parts, self, 'alive', `refute ${accused}`)
 }
 
@@ -405,8 +407,8 @@ const EXCHANGE_SPREAD_MS = 2000
 
 /**
  * Schedules a comparison of member tables after a change, since either side may have missed a
- * message. It starts later if the neighbour cannot compare by packet, because it then costs a
- * stream.
+ * message. Our own changes count too, because no other member compares with our neighbour. It
+ * starts later if the neighbour cannot compare by packet, because it then costs a stream.
  */
 function scheduleComparison(parts: Parts): void {
   const { config, timers, members, now } = parts

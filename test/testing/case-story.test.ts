@@ -16,7 +16,7 @@ async function storyOfN4(cluster: SimCluster) {
 test.each([
   { seed: 158, waitMs: 2846, frozenMs: 10_698, end: 'dead joined refuted' },
   { seed: 102, waitMs: 774, frozenMs: 10_362, end: 'dead refuted joined' },
-  { seed: 305, waitMs: 2285, frozenMs: 8955, end: 'dead no-ack joined stream relays refuted' },
+  { seed: 657, waitMs: 2285, frozenMs: 8955, end: 'dead no-ack joined stream relays refuted' },
   { seed: 1284, waitMs: 2508, frozenMs: 4204, end: 'refuted dead' },
 ])('a return from a failure is no false alarm: $end', async ({ seed, waitMs, frozenMs, end }) => {
   await using cluster = await simCluster({ nodes: 5, seed })
