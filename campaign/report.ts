@@ -18,8 +18,12 @@ export function report(results: readonly Result[], circumstances: Circumstances)
   const order = allRows.map(({ id }) => id)
   const sorted = [...results].sort((a, b) => order.indexOf(a.row.id) - order.indexOf(b.row.id))
   for (const result of sorted) print(result)
-  const ours = results.filter(({ program }) => program === 'hearsay')
-  const held = ours.filter(({ ok }) => ok).length
+  const ours = sorted.filter(({ program }) => program === 'hearsay')
+  const broken = ours.filter(({ ok }) => !ok)
+  // A log that is cut to its end must still name these rows.
+  if (broken.length > 0) console.log('campaign: these rows did not hold')
+  for (const result of broken) print(result)
+  const held = ours.length - broken.length
   const loads = `${load.before.toFixed(2)} before, ${load.after.toFixed(2)} after`
   const stall = `the machine stood still for at most ${Math.round(stallMs)} ms`
   const clusters = `clusters of ${CLUSTER_SIZE} processes`
