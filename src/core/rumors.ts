@@ -7,6 +7,7 @@
 import type { Parts } from './parts.ts'
 import type { Rumor } from './queue.ts'
 import type { Member } from './swim/member.ts'
+import type { Members } from './swim/members.ts'
 
 /** The share of a rumor's copies that is sent at once. The rest covers losses at the ticks. */
 const EAGER_SHARE = 0.7
@@ -47,9 +48,8 @@ export function sendEagerly(parts: Parts, urgency: Urgency): void {
   if (outbox.isEmpty) return
   parts.budgets[urgency].spend(parts.now)
   const qualifies = receiverTest(parts)
-  const neighbours = members.neighbours(qualifies)
-  const receivers = urgency === 'urgent' ? [...neighbours] : neighbours.slice(0, 1)
   const copies = urgency === 'urgent' ? eagerCopies(parts) : CALM_COPIES
+  const receivers = ringReceivers(members, qualifies, urgency).slice(0, Math.max(2, copies))
   const more = members.pick(
     Math.max(0, copies - receivers.length),
     (member) => !receivers.includes(member) && qualifies(member),
@@ -59,6 +59,27 @@ export function sendEagerly(parts: Parts, urgency: Urgency): void {
   if (parts.timers.has('gossip')) {
     parts.timers.set('gossip', parts.now + parts.config.gossipIntervalMs, { kind: 'gossip' })
   }
+}
+
+/**
+ * Returns the neighbours on the ring that get a rumor: on both sides if it is urgent. Alive ones
+ * come first, because members behind a partition would break the ring. A nearer suspect or dead
+ * member follows, so that it can refute.
+ */
+function ringReceivers(
+  members: Members,
+  qualifies: (member: Member) => boolean,
+  urgency: Urgency,
+): readonly Member[] {
+  const sides = urgency === 'urgent' ? 2 : 1
+  const nearest = members.neighbours(qualifies).slice(0, sides)
+  if (nearest.every(isAlive)) return nearest
+  const alive = members.neighbours((member) => isAlive(member) && qualifies(member))
+  return [...new Set([...alive.slice(0, sides), ...nearest])]
+}
+
+function isAlive({ status }: Member): boolean {
+  return status === 'alive'
 }
 
 /**

@@ -14,10 +14,10 @@ async function storyOfN4(cluster: SimCluster) {
 
 // The member wakes up around the verdict, which has reached only some members by then.
 test.each([
-  { seed: 158, waitMs: 2846, frozenMs: 10_698, end: 'dead joined refuted' },
-  { seed: 102, waitMs: 774, frozenMs: 10_362, end: 'dead refuted joined' },
-  { seed: 657, waitMs: 2285, frozenMs: 8955, end: 'dead no-ack joined stream relays refuted' },
-  { seed: 1284, waitMs: 2508, frozenMs: 4204, end: 'refuted dead' },
+  { seed: 12_215, waitMs: 1955, frozenMs: 8665, end: 'dead joined refuted' },
+  { seed: 30_715, waitMs: 2455, frozenMs: 6165, end: 'dead refuted joined' },
+  { seed: 65, waitMs: 2405, frozenMs: 8835, end: 'dead joined stream relays refuted' },
+  { seed: 2213, waitMs: 881, frozenMs: 3843, end: 'refuted dead' },
 ])('a return from a failure is no false alarm: $end', async ({ seed, waitMs, frozenMs, end }) => {
   await using cluster = await simCluster({ nodes: 5, seed })
   await cluster.run(waitMs)
