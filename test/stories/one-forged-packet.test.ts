@@ -29,7 +29,7 @@ const TRIES_LATER = 6
 
 for (const [way, tell] of Object.entries(WAYS)) {
   story(`${way} brings an address no lasting traffic`, ({ start }) => {
-    const cluster = start({ members: 3, seed: 61 })
+    const cluster = start({ members: 3, seed: 63 })
     const [forger, victim] = [cluster.stranger(), cluster.stranger()]
     tell({ cluster, forger, victim: victim.address })
     cluster.run(minutes(1))
