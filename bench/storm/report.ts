@@ -15,6 +15,8 @@ export interface Verdict {
 const FULL_SWEEP = 300
 /** From this number of storms on, a sweep must contain all events of replicated state. */
 const FULL_STATE_SWEEP = 40
+/** One storm with state can take seconds, and shortening its plan plays it hundreds of times. */
+const SHORTEN_MAX_MS = 60_000
 
 /** Required events that are missing in this sweep. */
 function missed(sweep: Sweep): readonly string[] {
@@ -81,9 +83,7 @@ export function tellFailure(outcome: StormOutcome, again: string, planFile: stri
   console.log(`storm ${plan.seed}: ${failure.id} at ${(failure.atMs / 1000).toFixed(3)} s`)
   console.log(`  ${failure.what}`)
   console.log(`  again:      ${again}`)
-  // Only S18 and S21 need the second run.
-  const twice = failure.id === 'S18' || failure.id === 'S21'
-  const short = shrinkPlan(plan, (one) => runPlan(one, { twice }).failure?.id === failure.id)
+  const short = shortened(plan, failure.id)
   writeFileSync(planFile, `${JSON.stringify(short, undefined, 2)}\n`)
   console.log(`  shortened:  npm run storm -- --plan ${planFile}`)
   const kept = `${short.strikes.length} of ${plan.strikes.length}`
@@ -91,6 +91,18 @@ export function tellFailure(outcome: StormOutcome, again: string, planFile: stri
   tellActs(short)
   console.log(`  the last ${tail.length} transitions:`)
   for (const line of tail) console.log(`    ${line}`)
+}
+
+/** The shortest plan found in time that breaks the same invariant. */
+function shortened(plan: StormPlan, id: string): StormPlan {
+  console.error(`  shortening the plan, for about ${SHORTEN_MAX_MS / 1000} s at most`)
+  const endMs = performance.now() + SHORTEN_MAX_MS
+  // Only S18 and S21 need the second run.
+  const twice = id === 'S18' || id === 'S21'
+  return shrinkPlan(
+    plan,
+    (one) => performance.now() < endMs && runPlan(one, { twice }).failure?.id === id,
+  )
 }
 
 /** The figures of a sweep, as text. */
