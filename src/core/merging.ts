@@ -3,6 +3,7 @@
 // refute.
 
 import type { Merge } from './exchanges.ts'
+import { takeNamesakeReport } from './namesakes.ts'
 import { drop, log, type Parts } from './parts.ts'
 import { takeSerfState } from './serf/state.ts'
 import { applyVerdict } from './verdicts.ts'
@@ -98,7 +99,9 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
   // Another address may hold our own name, even if the table lists that node as failed.
   if (!aboutOther && !parts.config.strict) {
     const verdict = membership.alive(update, now)
-    if (verdict.kind === 'namesake') applyVerdict(parts, verdict, node, origin)
+    if (verdict.kind === 'namesake') {
+      takeNamesakeReport(parts, { address: verdict.address, incarnation }, merge.via)
+    }
   }
   // The table repeats reports of other members. Only a member that probed the suspect itself may
   // confirm a suspicion.

@@ -4,17 +4,10 @@
 import type { Address } from './base/address.ts'
 import { addObstacle, removeObstacle } from './obstacles.ts'
 import type { Parts } from './parts.ts'
-import type { AliveUpdate } from './swim/membership.ts'
-import { Namesake } from './swim/namesake.ts'
+import { Namesake, type NamesakeReport } from './swim/namesake.ts'
 
 /** After a decision, late copies of the same reports are ignored for this long. */
 const SETTLED_MS = 10_000
-
-/** Another address of our name, as a member describes it. */
-interface Elsewhere {
-  readonly address: Address
-  readonly update: AliveUpdate
-}
 
 /**
  * Handles a report that another address has our name. `from` is the member that has it so, or '' if
@@ -22,16 +15,16 @@ interface Elsewhere {
  */
 export function takeNamesakeReport(
   parts: Parts,
-  { address, update }: Elsewhere,
+  report: NamesakeReport,
   from: string | undefined,
 ): void {
   const { members, timers, now } = parts
-  if (isSettled(parts, update) || parts.membership.leaving) return
+  if (isSettled(parts, report) || parts.membership.leaving) return
   if (parts.namesake === undefined || parts.namesake.settledMs !== undefined) {
-    parts.namesake = new Namesake(address, update)
+    parts.namesake = new Namesake(report)
     timers.set('namesake', now, { kind: 'namesake' })
   }
-  parts.namesake.follow(address, update)
+  parts.namesake.follow(report)
   noteHolder(parts, parts.namesake.address)
   if (from !== undefined && from !== members.self.name) parts.namesake.takeReport(from, false)
 }
@@ -43,7 +36,7 @@ function noteHolder(parts: Parts, holder: Address): void {
   addObstacle(parts, { kind: 'name-taken', holder })
 }
 
-function isSettled({ namesake, members, now }: Parts, { incarnation }: AliveUpdate): boolean {
+function isSettled({ namesake, members, now }: Parts, { incarnation }: NamesakeReport): boolean {
   if (namesake?.settledMs === undefined) return false
   return now - namesake.settledMs < SETTLED_MS && incarnation < members.self.incarnation
 }

@@ -50,13 +50,13 @@ function judge(parts: Parts, namesake: Namesake): void {
 function claimName(parts: Parts, namesake: Namesake, others: number): void {
   const isReturned = namesake.hasName
   namesake.hasName = false
-  if (isReturned) refute(parts, namesake.update.incarnation, '')
+  if (isReturned) refute(parts, namesake.incarnation, '')
   else surpass(parts, namesake)
   if (others === 0 && namesake.silentRounds >= SILENT_ROUNDS) keepName(parts, namesake)
 }
 
 /** Takes a higher incarnation than the other address has, so that our announcement wins. */
-function surpass(parts: Parts, { update: { incarnation } }: Namesake): void {
+function surpass(parts: Parts, { incarnation }: Namesake): void {
   if (incarnation >= parts.members.self.incarnation) refute(parts, incarnation, '')
 }
 
@@ -68,12 +68,18 @@ function keepName(parts: Parts, namesake: Namesake): void {
   if (namesake.answer !== 'none') reportConflict(parts, namesake)
 }
 
-/** Leaves the name to the other node, and sends its alive message instead of our own. */
+/** Leaves the name to the other node. Withdraws our alive message, and sends the other one if known. */
 function yieldName(parts: Parts, namesake: Namesake): void {
   namesake.hasName = true
   reportConflict(parts, namesake)
-  const { update } = namesake
-  parts.outbox.queueMembership(encodeMessage({ kind: 'alive', ...update }), { name: update.node })
+  const { name } = parts.members.self
+  parts.outbox.membership.removeWhere((rumor) => rumor.name === name)
+  const alive = aliveOf(namesake)
+  if (alive !== undefined) parts.outbox.queueMembership(encodeMessage(alive), { name })
+}
+
+function aliveOf({ alive }: Namesake): Message | undefined {
+  return alive && { kind: 'alive', ...alive }
 }
 
 function reportConflict(parts: Parts, { address: other }: Namesake): void {
@@ -134,6 +140,6 @@ export function newsForSender({ namesake, members }: Parts): Message | undefined
   const { self } = members
   const { name: node, incarnation } = self
   if (self.status === 'left') return { kind: 'dead', incarnation, node, from: node }
-  if (namesake?.hasName === true) return { kind: 'alive', ...namesake.update }
+  if (namesake?.hasName === true) return aliveOf(namesake)
   return namesake?.isOurselves === true ? aliveMessage(self) : undefined
 }

@@ -77,8 +77,11 @@ function applyByKind(parts: Parts, verdict: Verdict, about: string, origin: Orig
       return
     case 'check-claim':
       return askClaimant(parts, verdict.update, verdict.address)
-    case 'namesake':
-      return takeNamesakeReport(parts, verdict, origin.via)
+    case 'namesake': {
+      const { address, update: alive } = verdict
+      const report = { address, incarnation: alive.incarnation, alive }
+      return takeNamesakeReport(parts, report, origin.via)
+    }
     case 'alive':
       return applyAlive(parts, verdict, origin)
     case 'suspect':

@@ -31,6 +31,10 @@ test('a name is not free once its holder has returned in storm 443', () => {
   expect(runStorm(443, { state: true }).failure).toBeUndefined()
 })
 
+test('a second process of a name invents no incarnation for its holder in storm 526', () => {
+  expect(runStorm(526, { state: true }).failure).toBeUndefined()
+})
+
 test('an answer to a ping does not count as gossip in storm 1878', () => {
   expect(runStorm(1878, { state: true }).failure).toBeUndefined()
 })

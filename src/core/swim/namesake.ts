@@ -13,10 +13,23 @@ const WORDS_MAX = 16
 /** After this many rounds, fewer answers are enough. */
 const ROUNDS_ENOUGH = 6
 
+/** Another address of our name, as a member describes it. */
+export interface NamesakeReport {
+  readonly address: Address
+  readonly incarnation: number
+  /**
+   * The other node's own statement. A suspect or dead row has none: its incarnation may come from
+   * an accusation.
+   */
+  readonly alive?: AliveUpdate
+}
+
 export class Namesake {
   address: Address
-  /** The alive message that members have for that address. */
-  update: AliveUpdate
+  /** The highest incarnation that members have for another address. */
+  incarnation: number
+  /** The newest alive message from `address`, if a member has sent one. */
+  alive: AliveUpdate | undefined = undefined
   /** The answer to the last ping, and the number of that ping. */
   answer: Answer = 'none'
   seqNo: number | undefined = undefined
@@ -31,20 +44,24 @@ export class Namesake {
   /** By member: whether it has our name at our address. */
   readonly #holdsUs = new Map<string, boolean>()
 
-  constructor(address: Address, update: AliveUpdate) {
+  constructor({ address, incarnation }: NamesakeReport) {
     this.address = address
-    this.update = update
+    this.incarnation = incarnation
   }
 
   /**
    * Takes over a newer report. Members may know several such addresses: the highest incarnation is
    * the latest.
    */
-  follow(address: Address, update: AliveUpdate): void {
-    if (update.incarnation <= this.update.incarnation) return
-    if (!address.equals(this.address)) this.answer = 'none'
-    this.address = address
-    this.update = update
+  follow({ address, incarnation, alive }: NamesakeReport): void {
+    if (!address.equals(this.address)) {
+      if (incarnation <= this.incarnation) return
+      this.address = address
+      this.answer = 'none'
+      this.alive = undefined
+    }
+    this.incarnation = Math.max(this.incarnation, incarnation)
+    if (alive !== undefined && incarnation > (this.alive?.incarnation ?? -1)) this.alive = alive
   }
 
   /**
