@@ -24,6 +24,10 @@ for (let seed = 1; seed <= SEEDS; seed++) {
   })
 }
 
+test('messages of a process that restarted later count in storm 646', () => {
+  expect(runStorm(646).failure).toBeUndefined()
+})
+
 test('these storms contain every fault and every status', () => {
   for (const name of faultNames) expect(counts[`fault ${name}`], name).toBeGreaterThan(0)
   const turns = Object.keys(counts).filter((what) => what.startsWith('row '))

@@ -6,7 +6,7 @@
 //     const outcome = runStorm(17)
 //     if (outcome.failure !== undefined) console.log(outcome.failure.id, outcome.failure.what)
 
-import { Core, type Millis, type Random } from '../../core/index.ts'
+import { Core, type Millis, type Random, type Reads } from '../../core/index.ts'
 import { NONCE_BYTES } from '../../core/wire/index.ts'
 import { allCheckers } from '../checkers/all.ts'
 import { type Checker, type CheckerId, InvariantViolation } from '../checkers/checker.ts'
@@ -111,11 +111,17 @@ function runOnce(
 ): StormOutcome {
   const census = new Census()
   const options = optionsOf(plan)
+  // The cores of all processes, because the counters of a member begin anew when it restarts.
+  const cores: Reads[] = []
   const cluster = new Cluster({
     seed: plan.seed,
     options,
     checkers,
-    make,
+    make: (config, random) => {
+      const core = make(config, random)
+      cores.push(core)
+      return core
+    },
     durability: plan.traits.durability,
     onObservation: (observation) => census.observe(observation),
   })
@@ -136,8 +142,7 @@ function runOnce(
     failure = failureOf(error, cluster.nowMs)
   }
   census.take(cluster.network.tally)
-  for (const { process } of cluster.population.members)
-    census.takeCounters(process.machine.counters())
+  for (const core of cores) census.takeCounters(core.counters())
   return {
     plan,
     failure,
