@@ -49,7 +49,8 @@ export function sendEagerly(parts: Parts, urgency: Urgency): void {
   parts.budgets[urgency].spend(parts.now)
   const qualifies = receiverTest(parts)
   const copies = urgency === 'urgent' ? eagerCopies(parts) : CALM_COPIES
-  const receivers = ringReceivers(members, qualifies, urgency).slice(0, Math.max(2, copies))
+  const sides = urgency === 'urgent' ? 2 : 1
+  const receivers = ringReceivers(members, qualifies, { sides, copies })
   const more = members.pick(
     Math.max(0, copies - receivers.length),
     (member) => !receivers.includes(member) && qualifies(member),
@@ -62,20 +63,19 @@ export function sendEagerly(parts: Parts, urgency: Urgency): void {
 }
 
 /**
- * Returns the neighbours on the ring that get a rumor: on both sides if it is urgent. Alive ones
- * come first, because members behind a partition would break the ring. A nearer suspect or dead
- * member follows, so that it can refute.
+ * Returns the neighbours on the ring that get a rumor. One alive member on each of the `sides` gets
+ * it however few the copies are, because members behind a partition would break the ring. Nearer
+ * suspect or dead members get the copies that are left, so that they can refute.
  */
 function ringReceivers(
   members: Members,
   qualifies: (member: Member) => boolean,
-  urgency: Urgency,
+  { sides, copies }: { readonly sides: number; readonly copies: number },
 ): readonly Member[] {
-  const sides = urgency === 'urgent' ? 2 : 1
   const nearest = members.neighbours(qualifies).slice(0, sides)
   if (nearest.every(isAlive)) return nearest
   const alive = members.neighbours((member) => isAlive(member) && qualifies(member))
-  return [...new Set([...alive.slice(0, sides), ...nearest])]
+  return [...new Set([...alive.slice(0, sides), ...nearest])].slice(0, Math.max(sides, copies))
 }
 
 function isAlive({ status }: Member): boolean {
