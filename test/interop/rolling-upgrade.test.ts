@@ -25,6 +25,7 @@ const RELEASES = [
   '4ab9ec6',
   '76e0014',
   '19cd5d8',
+  'ec6d5d0',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
