@@ -79,6 +79,13 @@ describe('a request with a mistake is rejected with the reason:', () => {
     expect((await asked(agent, 'PUT', 'mops/a/b', '1')).message).toBe('no such route')
   })
 
+  test('the address of the dashboard, at an agent without --ui', async () => {
+    await using agent = await startAmongOthers()
+    const answer = await fetch(`${agent.url}/`)
+    expect(answer.status).toBe(404)
+    expect(await answer.text()).toContain('start the agent with --ui')
+  })
+
   test('a missing field, or one of the wrong type', async () => {
     await using agent = await startAmongOthers()
     const message = async (body: string) => (await asked(agent, 'POST', 'max/m', body)).message

@@ -15,7 +15,7 @@ import { type Call, Refused } from './call.ts'
 import { eventStream } from './event-stream.ts'
 import { type Doorkeeper, type Refusal, refuse } from './guard.ts'
 import { handlers } from './handlers.ts'
-import { escapeProblem, strayRefusal } from './paths.ts'
+import { escapeProblem, NO_PAGES, strayRefusal } from './paths.ts'
 import type { Route } from './route.ts'
 import { type QueryOf, type RouteId, routes, type StreamRouteId } from './routes.ts'
 import type { Sessions } from './sessions.ts'
@@ -77,7 +77,8 @@ export function createApp(options: AppOptions): Hono {
       return await answer(id, options, context)
     })
   }
-  if (options.sessions !== undefined) openSessions(app, options.sessions, options)
+  if (options.sessions === undefined) app.get('/', () => refusalResponse(NO_PAGES))
+  else openSessions(app, options.sessions, options)
   app.notFound(({ req }) =>
     refusalResponse(strayRefusal(Object.values(routes), req.method, req.raw.url)),
   )

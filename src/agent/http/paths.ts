@@ -10,6 +10,13 @@ const WORD_BY_PARAM = new Map([
   ['node', 'the name of the member'],
 ])
 
+/** The answer to a browser that opens the address of an agent without pages. */
+export const NO_PAGES = refuse(
+  404,
+  'not-found',
+  'the dashboard is off; start the agent with --ui, or use the API under /v1/',
+)
+
 /** Refuses a URL with an invalid percent escape, which would stay in the name undecoded. */
 export function escapeProblem(url: string): Refusal | undefined {
   const { pathname, search } = new URL(url)
