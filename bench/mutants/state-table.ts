@@ -58,7 +58,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (entry.version > 0) isNews',
       },
     ],
-    seed: 17,
+    seed: 38,
   },
   {
     name: 'delta-from-nothing',
@@ -334,7 +334,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (state.repairs.spend(now)) return',
       },
     ],
-    seed: 183,
+    seed: 2331,
   },
   {
     name: 'each-drops-another',
@@ -370,11 +370,24 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/deltas.ts',
-        find: 'return row.rules.isSlot(value) ? { ...entry, value } : entry',
-        replace: 'return row.rules.isSlot(value) ? entry : { ...entry, value }',
+        find: 'if (!row.rules.isSlot(value)) return entry',
+        replace: 'if (!row.rules.isSlot(value) || newer === entry) return entry',
       },
     ],
-    seed: 7020427,
+    seed: 1093,
+  },
+  {
+    name: 'late-deletion-ignored',
+    defect: 'ignores a deletion that arrives after the next write of its feed',
+    aim: 'resurrection',
+    patches: [
+      {
+        file: REPLICA,
+        find: 'entry.isMerged !== true',
+        replace: 'entry.isMerged !== null',
+      },
+    ],
+    seed: 104586,
     isRare: true,
   },
   {
@@ -384,12 +397,11 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/deltas.ts',
-        find: 'const deletions = deletionsIn(row.lattice, before.value)',
-        replace: 'const deletions = deletionsIn(row.lattice, before.value) ?? before.value',
+        find: 'const deletions = deletionsIn(row.lattice, older.value)',
+        replace: 'const deletions = deletionsIn(row.lattice, older.value) ?? older.value',
       },
     ],
-    seed: 3157060,
-    isRare: true,
+    seed: 744,
   },
   {
     name: 'minority-forgets',
@@ -415,6 +427,6 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'today(parts) >= day',
       },
     ],
-    seed: 66,
+    seed: 190,
   },
 ]

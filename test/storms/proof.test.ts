@@ -31,6 +31,9 @@ test.each([55033, 76225, 94689, 138624, 3045740, 3059771, 3091665, 3157060, 3161
   (seed) => expect(proveSchedule(seed).flaw).toBeUndefined(),
 )
 
+test('schedule 104586, in which a deletion arrives after the next write of its feed, holds', () =>
+  expect(proveSchedule(104586).flaw).toBeUndefined())
+
 test('schedule 73838, in which no member has a key in the end, holds', () =>
   expect(proveSchedule(73838).flaw).toBeUndefined())
 

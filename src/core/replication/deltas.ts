@@ -1,6 +1,8 @@
 // Checks the deltas of other members and applies them to the store. Sends nothing.
 
+import { equalBytes } from '../base/bytes.ts'
 import { drop, log } from '../parts.ts'
+import type { ReceivedEntry } from '../state/entry.ts'
 import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { deletionsIn } from '../state/lattices/index.ts'
 import type { RoomFor, Shortage } from '../state/room.ts'
@@ -67,20 +69,22 @@ export function applyChecked(
 }
 
 /**
- * Adds to each new slot the deletions in the one that it replaces. Its writer may have forgotten them,
- * while this node still holds what they delete.
+ * Adds to the newer version of each slot the deletions in the other one, whichever arrived first. Its writer
+ * may have forgotten them, while this node holds or will receive what they delete.
  */
 function withDeletions({ state }: StateFacts, delta: Delta): Delta {
   const held = delta.channel === SHARED_CHANNEL ? state.store.find(feedKeyOf(delta)) : undefined
   if (held === undefined) return delta
-  const entries = delta.entries.map((entry) => {
-    const before = held.replica.find(entry.key)
+  const entries = delta.entries.map((entry): ReceivedEntry => {
+    const before = entry.version > held.replica.base ? held.replica.find(entry.key) : undefined
     const row = before?.kind === 'set' ? state.slots.find(entry.key) : undefined
     if (before === undefined || row === undefined || entry.kind !== 'set') return entry
-    const deletions = deletionsIn(row.lattice, before.value)
+    const [older, newer] = before.version < entry.version ? [before, entry] : [entry, before]
+    const deletions = deletionsIn(row.lattice, older.value)
     if (deletions === undefined) return entry
-    const value = row.rules.merge(entry.value, deletions)
-    return row.rules.isSlot(value) ? { ...entry, value } : entry
+    const value = row.rules.merge(newer.value, deletions)
+    if (!row.rules.isSlot(value)) return entry
+    return { ...entry, version: newer.version, value, isMerged: !equalBytes(value, before.value) }
   })
   return { ...delta, entries }
 }

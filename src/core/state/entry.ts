@@ -18,6 +18,12 @@ export interface Entry {
   isCurrent: boolean
 }
 
+/** An entry of a delta, as a replica applies it. */
+export interface ReceivedEntry extends StateEntry {
+  /** It adds deletions to the slot that is held, and replaces that slot even at the same version. */
+  readonly isMerged?: boolean
+}
+
 /** A change of a key that readers see. */
 export interface KeyChange {
   readonly kind: 'set' | 'delete' | 'expire'

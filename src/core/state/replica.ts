@@ -6,7 +6,7 @@ import { EMPTY } from '../base/bytes.ts'
 import { utf8Length } from '../base/text.ts'
 import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
 import type { Resume } from '../wire/state-pull.ts'
-import { type Entry, type KeyChange, wireEntry } from './entry.ts'
+import { type Entry, type KeyChange, type ReceivedEntry, wireEntry } from './entry.ts'
 import type { FeedId } from './feed-id.ts'
 import { fnv } from './place.ts'
 import { NO_RANGES, withRange } from './ranges-above-gaps.ts'
@@ -156,10 +156,10 @@ export class Replica {
     this.#aboveGaps = this.#aboveGaps.slice(last + 1)
   }
 
-  #put(entry: StateEntry, nowMs: number, changes: KeyChange[]): boolean {
+  #put(entry: ReceivedEntry, nowMs: number, changes: KeyChange[]): boolean {
     const { key, version, ttlMs } = entry
     const held = this.#entryByKey.get(key)
-    if (held !== undefined && held.version >= version) return false
+    if (held !== undefined && held.version >= version && entry.isMerged !== true) return false
     if (held !== undefined) this.#forget(held)
     const expiresMs = ttlMs === undefined ? Number.POSITIVE_INFINITY : nowMs + ttlMs
     const { kind, value } = entry
