@@ -92,7 +92,7 @@ function answer(parts: PullParts, sync: StateSync, member: Member, hasNews: bool
   if (!parts.state.answers.spend(parts.now)) return drop(parts, 'state_answers')
   const found = new Differences(parts, member.name, comparedWith(parts, member, salt))
   for (const item of sync.items) found.add(item)
-  if (sync.pullMask !== 0) startPull(parts, member, { mask: sync.pullMask })
+  if (sync.pullMask !== 0) startPull(parts, member, { mask: sync.pullMask, isOptional: true })
   parts.counters.add('state_streams_differing_total', found.wants.length + found.lacking.size)
   if (hops >= HOPS_MAX) return
   addWants(parts, member, found)
@@ -107,7 +107,7 @@ function answer(parts: PullParts, sync: StateSync, member: Member, hasNews: bool
 function addWants(parts: PullParts, member: Member, { wants, items }: Differences): void {
   const fit = Math.floor((payloadRoom(parts) - SYNC_HEAD_BYTES - 4) / RECORD_BYTES)
   const mask = wants.reduce((bits, { place }) => bits | sixteenthBit(place), 0)
-  if (wants.length > fit) startPull(parts, member, { mask })
+  if (wants.length > fit) startPull(parts, member, { mask, isOptional: true })
   else if (wants.length > 0) items.push(encodeItem({ kind: 'want', records: wants }))
 }
 

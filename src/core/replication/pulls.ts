@@ -22,9 +22,6 @@ import { applyChunk } from './slicing.ts'
 import type { PullParts, StateFacts } from './state-parts.ts'
 import { interruptPull } from './tasks.ts'
 
-/** After a chunk has arrived, this node asks for the next one for so long. */
-const RETRY_FOR_MS = 30_000
-
 /** Fetches what this node lacks in some sixteenths of the space, unless too many fetches run. */
 export function startPull(parts: PullParts, member: Member, pull: Omit<Pull, 'chunksLeft'>): void {
   const { pulls, overload } = parts.state
@@ -39,14 +36,18 @@ export function retryPulls(parts: PullParts): void {
 }
 
 function askForChunk(parts: PullParts, name: string): void {
-  const { pulls, overload } = parts.state
+  const { pulls, overload, isBehind } = parts.state
   const pull = pulls.of(name)
   const member = parts.members.find(name)
-  if (pull === undefined || member?.isGone !== false || !isSharing(parts)) {
+  // Another whole exchange has finished first.
+  const isDone = pull?.isOptional === true && pull.staged !== undefined && !isBehind
+  if (pull === undefined || isDone || member?.isGone !== false || !isSharing(parts)) {
     pulls.end(name)
     return
   }
-  if (overload.isOn(parts.now)) return interruptPull(parts, name)
+  // A duplicate only pauses, so that it takes over if the other pull stalls.
+  const mustWait = overload.isOn(parts.now) || pulls.isDuplicate(pull, parts.now)
+  if (mustWait) return interruptPull(parts, name)
   const { staged, refused = [] } = pull
   const held = staged === undefined ? heldIn(parts, pull) : [...ownKeys(parts), ...staged.records]
   // Of two records of one feed, the first counts.
@@ -100,13 +101,16 @@ function goOn(parts: PullParts, name: string, chunk: StateChunk, deltas: readonl
   const { pulls, isBehind } = parts.state
   const pull = pulls.end(name)
   if (pull === undefined) return
-  if (!chunk.more) return pull.finished?.()
+  if (!chunk.more) {
+    pulls.noteFinished(pull)
+    return pull.finished?.()
+  }
   const chunksLeft = pull.chunksLeft - 1
   // A whole exchange would fetch the rest a second time.
   const isNeedless = isBehind && pull.finished === undefined
   if (chunk.deltas.length === 0 || chunksLeft === 0 || isNeedless) return
   const refused = [...(pull.refused ?? []), ...refusedIn(parts, deltas)]
-  pulls.begin(name, { ...pull, chunksLeft, refused, retryUntilMs: parts.now + RETRY_FOR_MS })
+  pulls.begin(name, { ...pull, chunksLeft, refused, chunkMs: parts.now })
   askForChunk(parts, name)
 }
 

@@ -14,12 +14,14 @@ export interface Pull {
   readonly mask: number
   /** Pass on what arrives to other members. */
   readonly spreads?: boolean
+  /** No caller waits for this member, so the pull pauses while another one fetches the same. */
+  readonly isOptional?: boolean
   /** Called when everything has arrived; never if the pull fails. */
   readonly finished?: (() => void) | undefined
   /** Chunks that this node will still accept. */
   readonly chunksLeft: number
-  /** Until then, the pull continues after an interruption; undefined before its first chunk. */
-  readonly retryUntilMs?: number
+  /** When its last chunk was applied; undefined before the first one. */
+  readonly chunkMs?: number
   /** Accept own keys of unknown members, too: a read waits for everything that there is. */
   readonly unknownOwners?: boolean
   /** What has arrived of a whole exchange; undefined for other pulls. */
@@ -42,6 +44,10 @@ interface IncompleteDelta {
 }
 
 const PULLS_MAX = 2
+/** After a chunk, an interrupted pull asks for the next one for so long. */
+const RETRY_FOR_MS = 30_000
+/** A pull without a chunk for so long no longer keeps other pulls from fetching the same. */
+const STALLED_MS = 500
 /** An incomplete delta can be continued for this long. */
 const INCOMPLETE_MS = 300_000
 /** More than the largest feed that a member may hold (room.ts). */
@@ -57,13 +63,24 @@ export class Pulls {
     if (this.#pullByName.has(name) || this.#pullByName.size >= PULLS_MAX) return false
     this.#pullByName.set(name, pull)
     // A whole exchange takes missing keys as deleted, so it needs each feed from its beginning.
-    if (pull.staged !== undefined && pull.retryUntilMs === undefined) this.discard(name)
+    if (pull.staged !== undefined && pull.chunkMs === undefined) this.discard(name)
     return true
   }
 
   /** The running pull from a member. */
   of(name: string): Pull | undefined {
     return this.#pullByName.get(name)
+  }
+
+  /** Whether a pull should pause, because another one is fetching the same. */
+  isDuplicate(pull: Pull, nowMs: number): boolean {
+    const others = [...this.#pullByName.values()].filter((other) => other !== pull)
+    return others.some((other) => follows(pull, other) && hasChunkAfter(other, nowMs - STALLED_MS))
+  }
+
+  /** Drops the incomplete deltas of the pulls that follow a finished one, which has brought them. */
+  noteFinished(pull: Pull): void {
+    for (const [name, other] of this.#pullByName) if (follows(other, pull)) this.discard(name)
   }
 
   /** Ends the pull from a member. An incomplete delta stays for the next one. */
@@ -75,7 +92,7 @@ export class Pulls {
 
   /** Keeps an interrupted pull for `takePaused`. Ends it and returns false if its time is over. */
   pause(name: string, nowMs: number): boolean {
-    const goesOn = nowMs < (this.of(name)?.retryUntilMs ?? nowMs)
+    const goesOn = hasChunkAfter(this.of(name), nowMs - RETRY_FOR_MS)
     if (goesOn) this.#paused.push(name)
     else this.end(name)
     return goesOn
@@ -153,6 +170,17 @@ export class Pulls {
       slice.upTo >= head.upTo
     return isSame ? incomplete : undefined
   }
+}
+
+/** Whether an optional pull asks for no more than another one, and has had chunks, but no more than that one. */
+function follows(pull: Pull, other: Pull): boolean {
+  if (pull.isOptional !== true || pull.chunkMs === undefined) return false
+  if (pull.staged !== undefined && other.staged === undefined) return false
+  return (pull.mask & ~other.mask) === 0 && pull.chunksLeft >= other.chunksLeft
+}
+
+function hasChunkAfter(pull: Pull | undefined, atMs: number): boolean {
+  return (pull?.chunkMs ?? atMs) > atMs
 }
 
 /** Adds the entries of a slice to an incomplete delta. */

@@ -1,7 +1,7 @@
 // Tests the pulls of this node: how many run at a time, and how an incomplete delta continues.
 
 import { describe, expect, test } from 'vitest'
-import { Pulls } from '../../../src/core/state/pulls.ts'
+import { type Pull, Pulls } from '../../../src/core/state/pulls.ts'
 import { Staged } from '../../../src/core/state/staged.ts'
 import type { Delta, StateEntry } from '../../../src/core/wire/state-parts.ts'
 
@@ -41,11 +41,56 @@ describe('pulls', () => {
   test('continue after an interruption only for a while after their last part', () => {
     const pulls = new Pulls()
     pulls.begin('b', pull)
-    pulls.begin('c', { ...pull, retryUntilMs: 100 })
-    expect([pulls.pause('b', 0), pulls.pause('c', 99)]).toEqual([false, true])
+    pulls.begin('c', { ...pull, chunkMs: 100 })
+    expect([pulls.pause('b', 0), pulls.pause('c', 30_099)]).toEqual([false, true])
     expect(pulls.takePaused()).toEqual(['c'])
-    expect(pulls.pause('c', 100)).toBe(false)
+    expect(pulls.pause('c', 30_100)).toBe(false)
     expect([pulls.of('b'), pulls.of('c')]).toEqual([undefined, undefined])
+  })
+})
+
+describe('two pulls of the same sixteenths', () => {
+  const ahead = { mask: 0b11, chunksLeft: 5, chunkMs: 1000, isOptional: true }
+  const behind = { mask: 0b01, chunksLeft: 8, chunkMs: 1000, isOptional: true }
+
+  /** Whether the pull that is ahead gives way, and whether the second one does. */
+  function givingWay(second: Pull, nowMs = 1000): readonly boolean[] {
+    const pulls = new Pulls()
+    pulls.begin('b', ahead)
+    pulls.begin('c', second)
+    return [ahead, second].map((one) => pulls.isDuplicate(one, nowMs))
+  }
+
+  test('leave the work to the one with more chunks', () => {
+    expect(givingWay(behind)).toEqual([false, true])
+    expect(givingWay({ ...behind, mask: ahead.mask })).toEqual([false, true])
+  })
+
+  test('both run once that one has had no chunk for half a second', () => {
+    expect(givingWay(behind, 1499)).toEqual([false, true])
+    expect(givingWay(behind, 1500)).toEqual([false, false])
+  })
+
+  test('keep their incomplete deltas until the one that is ahead has finished', () => {
+    const pulls = new Pulls()
+    pulls.begin('c', behind)
+    begin(pulls, 'c', part([entry('x', 1)]))
+    pulls.noteFinished({ ...ahead, chunksLeft: 9 })
+    expect(pulls.resume('c', 0)).toMatchObject({ after: 1 })
+    pulls.noteFinished(ahead)
+    expect(pulls.resume('c', 0)).toBeUndefined()
+  })
+
+  test('both get a first chunk', () => {
+    expect(givingWay({ mask: 0b01, chunksLeft: 9, isOptional: true })).toEqual([false, false])
+  })
+
+  test.each([
+    ['asks for a further sixteenth', { mask: 0b101 }],
+    ['has a caller that waits for it', { isOptional: false }],
+    ['is the only whole exchange', { staged: new Staged() }],
+  ])('both run if the second %s', (_, changes) => {
+    expect(givingWay({ ...behind, ...changes })).toEqual([false, false])
   })
 })
 

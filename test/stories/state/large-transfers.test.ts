@@ -3,6 +3,7 @@
 
 import { expect, test } from 'vitest'
 import { Random } from '../../../src/core/base/random.ts'
+import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, seconds } from '../story.ts'
 import { keys, read, start, write, writeAll } from './large-values.ts'
 
@@ -21,6 +22,54 @@ test('a newcomer fetches more than a member sends in a second, after deletions',
   const pulls = cluster.counter('new', 'state_pulls_total')
   cluster.run(seconds(10))
   expect(cluster.counter('new', 'state_pulls_total')).toBe(pulls)
+})
+
+const MEMBERS = ['a', 'b', 'c']
+const HELD_BYTES = 2 * 60 * 64_000
+
+/** A forgotten deletion makes the newcomer begin a whole exchange. */
+const STORES = [1, 2].flatMap((seed) => [false, true].map((hasDeleted) => ({ seed, hasDeleted })))
+
+/** A newcomer has just joined three members that hold 120 large values. */
+function joinLargeStore({ seed, hasDeleted }: (typeof STORES)[number]): Cluster {
+  const cluster = start(MEMBERS, seed)
+  if (hasDeleted) {
+    write(cluster, 'c', 'deleted', 1)
+    cluster.unshare('c', 'kv', 'deleted')
+  }
+  for (const id of ['a', 'b']) writeAll(cluster, id, keys(id, 60))
+  cluster.run(minutes(1))
+  cluster.start('new')
+  cluster.join('new', 'a')
+  return cluster
+}
+
+function bytesSent(cluster: Cluster): readonly number[] {
+  return MEMBERS.map((id) => cluster.counter(id, 'state_chunk_bytes_sent_total'))
+}
+
+function bytesSentSince(cluster: Cluster, before: readonly number[]): readonly number[] {
+  return bytesSent(cluster).map((bytes, at) => bytes - (before[at] ?? 0))
+}
+
+test.each(STORES)('a newcomer fetches a large store once, %j', (store) => {
+  const cluster = joinLargeStore(store)
+  const before = bytesSent(cluster)
+  cluster.run(seconds(3))
+  expect(read(cluster, 'new')).toHaveLength(120)
+  const fetched = bytesSentSince(cluster, before).reduce((sum, bytes) => sum + bytes)
+  expect(fetched / HELD_BYTES).toBeLessThan(1.15)
+})
+
+test.each(STORES)('a newcomer uses another member when its source crashes, %j', (store) => {
+  const cluster = joinLargeStore(store)
+  const before = bytesSent(cluster)
+  const source = () => MEMBERS[bytesSentSince(cluster, before).findIndex((one) => one > 2_000_000)]
+  for (let ms = 0; ms < seconds(3) && source() === undefined; ms++) cluster.run(1)
+  cluster.crash(source() ?? 'no source')
+  expect(cluster.stats('new').sharedKeys).toBeLessThan(120)
+  cluster.run(seconds(1))
+  expect(read(cluster, 'new')).toHaveLength(120)
 })
 
 const WRITERS = ['a', 'b', 'c']
