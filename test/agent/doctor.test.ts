@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest'
 import { isHealthy, worstFirst } from '../../src/agent/doctor/findings.ts'
 import { interfaces, receiveBuffers, runtime } from '../../src/agent/doctor/host-checks.ts'
 import { type AgentFacts, checkFacts } from '../../src/agent/doctor/member-checks.ts'
-import { encodeTags } from '../../src/core/wire/index.ts'
 import type { Member } from '../../src/host/api.ts'
+import { hearsayMeta } from '../core/hearsay-meta.ts'
 import { FakeWorld } from './support/fake-world.ts'
 
 const world = new FakeWorld()
@@ -17,8 +17,6 @@ const member = (name: string, changes: Partial<Member> = {}): Member => ({
   ...world.member(name, 'ann'),
   ...changes,
 })
-/** The meta of a member whose hearsay has this version. */
-const metaWith = (version: string) => encodeTags(new Map([['hs', version]])) ?? new Uint8Array()
 const trio = [member('ann'), member('bob'), member('cat')]
 
 function facts(changes: Partial<AgentFacts> = {}): AgentFacts {
@@ -80,8 +78,8 @@ describe('doctor finds', () => {
     [
       'note release',
       {
-        self: member('ann', { meta: metaWith('3') }),
-        members: [...trio, member('bob', { meta: metaWith('2') })],
+        self: member('ann', { meta: hearsayMeta('3') }),
+        members: [...trio, member('bob', { meta: hearsayMeta('2') })],
       },
     ],
     [
@@ -163,8 +161,8 @@ test.each([
   ['5', 'cannot delete those of others'],
   ['6', 'so hearsay kv compare cannot ask'],
 ])('doctor says what a member of version %s prevents', (version, effect) => {
-  const self = member('ann', { meta: metaWith('7') })
-  const members = [self, member('bob', { meta: metaWith(version) })]
+  const self = member('ann', { meta: hearsayMeta('7') })
+  const members = [self, member('bob', { meta: hearsayMeta(version) })]
   const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
   expect(finding?.message).toContain(effect)
 })

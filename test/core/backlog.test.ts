@@ -6,7 +6,7 @@ import type { Effect } from '../../src/core/io.ts'
 import { withoutAuthor } from '../../src/core/wire/authors.ts'
 import { decodeEventMessage } from '../../src/core/wire/event-messages.ts'
 import { decodeSerfMessage } from '../../src/core/wire/serf-messages.ts'
-import { encodeTags } from '../../src/core/wire/tags.ts'
+import { hearsayMeta } from './hearsay-meta.ts'
 import { aliveOf, peerAddress, Rig } from './rig.ts'
 
 const [OLDER, TODAY] = [peerAddress(2), peerAddress(3)]
@@ -19,7 +19,7 @@ function withBoth(): Rig {
     [OLDER, '1'],
     [TODAY, '2'],
   ] as const) {
-    const meta = encodeTags(new Map([['hs', version]])) ?? new Uint8Array()
+    const meta = hearsayMeta(version)
     rig.packet(address, aliveOf(`v${version}`, address, { meta }))
   }
   return rig

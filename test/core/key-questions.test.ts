@@ -11,8 +11,8 @@ import {
   type KeyRequest,
 } from '../../src/core/wire/key-messages.ts'
 import { keyId } from '../../src/core/wire/sealing.ts'
-import { encodeTags } from '../../src/core/wire/tags.ts'
 import { toyCipher } from '../../src/sim/index.ts'
+import { hearsayMeta } from './hearsay-meta.ts'
 import { aliveOf, peerAddress, Rig } from './rig.ts'
 
 const [OLD, NEW] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)]
@@ -96,7 +96,7 @@ test('an invalid key and an action of a later release change nothing', () => {
 
 test('a member of an earlier release is not asked, because it would pass the message to its application', () => {
   const rig = rigWith()
-  const old = { meta: encodeTags(new Map([['hs', '1']])) ?? new Uint8Array(0) }
+  const old = { meta: hearsayMeta('1') }
   rig.packet(peerAddress(3), aliveOf('old', peerAddress(3), old))
   const asked = [{ name: 'old' }, { name: 'me' }]
   const command = { kind: 'ask-keys', action: 'look', key: OLD, asked, timeoutMs: 500 } as const

@@ -7,7 +7,7 @@ import { SHARED_CHANNEL } from '../../../src/core/state/feed-id.ts'
 import { applyOp, type SlotOp, slotKey } from '../../../src/core/state/lattices/index.ts'
 import { encodeRumor } from '../../../src/core/wire/state-messages.ts'
 import { type Delta, encodeDelta } from '../../../src/core/wire/state-parts.ts'
-import { encodeTags } from '../../../src/core/wire/tags.ts'
+import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 import { latticeOf } from './lattices/world.ts'
 
@@ -63,8 +63,7 @@ describe.each([
   /** The value that a member reads after it has received these deltas. */
   function readAfter(deltas: readonly Delta[]) {
     const rig = new Rig({ probeIntervalMs: 0 })
-    const meta = encodeTags(new Map([['hs', '1']]))
-    rig.packet(PEER, aliveOf('peer', PEER, meta === undefined ? {} : { meta }))
+    rig.packet(PEER, aliveOf('peer', PEER, { meta: hearsayMeta() }))
     for (const delta of deltas) {
       rig.packet(PEER, { kind: 'user', payload: encodeRumor([encodeDelta(delta)], []) })
     }

@@ -6,7 +6,7 @@ import type { Effect } from '../../../src/core/io.ts'
 import { encodeMessage } from '../../../src/core/wire/messages.ts'
 import { encodeChunk, encodeSync } from '../../../src/core/wire/state-messages.ts'
 import { type Delta, encodeDelta, type StateEntry } from '../../../src/core/wire/state-parts.ts'
-import { encodeTags } from '../../../src/core/wire/tags.ts'
+import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, HEARD, noticesOf, peerAddress, Rig } from '../rig.ts'
 
 const PEER = peerAddress(2)
@@ -19,8 +19,7 @@ const PING = { kind: 'ping', node: 'me', ...NOWHERE } as const
 /** A core that has started a pull from its peer, and the stream of the pull. */
 function asking(): { readonly rig: Rig; readonly stream: number } {
   const rig = new Rig({ probeIntervalMs: 0, gossipIntervalMs: 0, stateSyncIntervalMs: 0 })
-  const meta = encodeTags(new Map([['hs', '1']]))
-  rig.packet(PEER, aliveOf('peer', PEER, meta === undefined ? {} : { meta }))
+  rig.packet(PEER, aliveOf('peer', PEER, { meta: hearsayMeta() }))
   const { stream } = ask(rig)
   return { rig, stream }
 }

@@ -1,7 +1,7 @@
 // Tests the limit on gossiped bytes a second, however much is written. Anti-entropy sends the rest.
 
 import { expect, test } from 'vitest'
-import { encodeTags } from '../../../src/core/wire/tags.ts'
+import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
 /** Bytes that a node may send each second, and also at once. */
@@ -13,10 +13,9 @@ const VALUE = new Uint8Array(800)
 function writing(keysAStep: number): Rig {
   const options = { probeIntervalMs: 0, stateSyncIntervalMs: 0, compression: false }
   const rig = new Rig(options)
-  const meta = encodeTags(new Map([['hs', '1']]))
+  const meta = hearsayMeta()
   for (let at = 2; at < 21; at++) {
-    const more = meta === undefined ? {} : { meta }
-    rig.packet(peerAddress(at), aliveOf(`m${at}`, peerAddress(at), more))
+    rig.packet(peerAddress(at), aliveOf(`m${at}`, peerAddress(at), { meta }))
   }
   rig.run(2000)
   for (let step = 0; step < 2000 / STEP_MS; step++) {

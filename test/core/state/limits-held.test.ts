@@ -17,7 +17,7 @@ import {
 } from '../../../src/core/wire/state-limits.ts'
 import { encodeChunk, encodePull, encodeSync } from '../../../src/core/wire/state-messages.ts'
 import { type Delta, encodeDelta } from '../../../src/core/wire/state-parts.ts'
-import { encodeTags } from '../../../src/core/wire/tags.ts'
+import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, HEARD, peerAddress, Rig } from '../rig.ts'
 import { drop } from './feeds.ts'
 
@@ -127,8 +127,7 @@ const PEER = peerAddress(2)
 /** A core whose peer has more changes than packets can carry, and the stream of the pull. */
 function askedToPull(): { readonly rig: Rig; readonly stream: number | undefined } {
   const rig = new Rig()
-  const meta = encodeTags(new Map([['hs', '1']]))
-  rig.packet(PEER, aliveOf('peer', PEER, meta === undefined ? {} : { meta }))
+  rig.packet(PEER, aliveOf('peer', PEER, { meta: hearsayMeta() }))
   const sync = { hops: 0, salt: 1, equalMask: 0, pullMask: 0xffff, acknowledged: HEARD }
   const opened = rig.packet(PEER, { kind: 'user', payload: encodeSync(sync, []) })
   return { rig, stream: openedIn(opened) }
@@ -200,10 +199,9 @@ describe('pulls of other members', () => {
   /** A core with one key and `members` other members. */
   function busy(members: number): Rig {
     const rig = new Rig({ probeIntervalMs: 0 })
-    const meta = encodeTags(new Map([['hs', '1']]))
+    const meta = hearsayMeta()
     for (let at = 0; at < members; at++) {
-      const more = meta === undefined ? {} : { meta }
-      rig.packet(addressOf(at), aliveOf(`m${at}`, addressOf(at), more))
+      rig.packet(addressOf(at), aliveOf(`m${at}`, addressOf(at), { meta }))
     }
     rig.command({ kind: 'state-set', key: 'k', value: Uint8Array.of(1) })
     return rig

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { Overload } from '../../../src/core/state/overload.ts'
 import { encodeSync } from '../../../src/core/wire/state-messages.ts'
-import { encodeTags } from '../../../src/core/wire/tags.ts'
+import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, HEARD, peerAddress, Rig } from '../rig.ts'
 
 const PEER = peerAddress(2)
@@ -19,8 +19,7 @@ test('an overload begins with a tick over 200 ms late, and ends a second after t
 /** A core with one other member and one key. */
 function sharing(): Rig {
   const rig = new Rig({ probeIntervalMs: 0 })
-  const meta = encodeTags(new Map([['hs', '1']]))
-  rig.packet(PEER, aliveOf('peer', PEER, meta === undefined ? {} : { meta }))
+  rig.packet(PEER, aliveOf('peer', PEER, { meta: hearsayMeta() }))
   rig.command({ kind: 'state-set', key: 'k', value: Uint8Array.of(1) })
   rig.run(3000)
   return rig

@@ -3,15 +3,14 @@
 
 import { expect, test } from 'vitest'
 import { encodeSync } from '../../../src/core/wire/state-messages.ts'
-import { encodeTags } from '../../../src/core/wire/tags.ts'
+import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, HEARD, peerAddress, Rig } from '../rig.ts'
 
 const PEER = peerAddress(2)
 
 test('an acknowledgement for another member is ignored', () => {
   const rig = new Rig({ probeIntervalMs: 0 })
-  const meta = encodeTags(new Map([['hs', '1']]))
-  rig.packet(PEER, aliveOf('peer', PEER, meta === undefined ? {} : { meta }))
+  rig.packet(PEER, aliveOf('peer', PEER, { meta: hearsayMeta() }))
   rig.command({ kind: 'state-set', key: 'k', value: Uint8Array.of(1) })
   const laggards = () => rig.core.state.stats().laggards
   expect(laggards()).toBe(1)

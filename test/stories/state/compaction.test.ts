@@ -4,13 +4,9 @@
 import { expect } from 'vitest'
 import { Random, slotKey } from '../../../src/core/index.ts'
 import { encodeTable } from '../../../src/core/state/lattices/tables.ts'
-import {
-  encodeDelta,
-  encodeMessage,
-  encodeRumor,
-  encodeTags,
-} from '../../../src/core/wire/index.ts'
+import { encodeDelta, encodeMessage, encodeRumor } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
+import { hearsayMeta } from '../../core/hearsay-meta.ts'
 import { minutes, seconds, story } from '../story.ts'
 import { disturb } from './disturb.ts'
 import { compact, stateOf, visitAs } from './visitors.ts'
@@ -179,7 +175,7 @@ story('adds are not merged while a member may lack the latest one', ({ start }) 
 
 story('nothing is merged while a member of an earlier release is here', ({ start }) => {
   const cluster = start({ members: 2, seed: 590 })
-  cluster.start('old', { meta: encodeTags(new Map([['hs', '3']])) })
+  cluster.start('old', { meta: hearsayMeta('3') })
   cluster.join('old', 'a')
   visit(cluster, 'w', 16)
   compact(cluster)

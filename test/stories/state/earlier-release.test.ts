@@ -2,12 +2,12 @@
 // of these members is replaced.
 
 import { expect } from 'vitest'
-import { encodeTags } from '../../../src/core/wire/index.ts'
+import { hearsayMeta } from '../../core/hearsay-meta.ts'
 import { minutes, seconds, story } from '../story.ts'
 
 story('deleted keys are forgotten once no member of an earlier release is here', ({ start }) => {
   const cluster = start({ members: 3, seed: 681 })
-  cluster.start('old', { meta: encodeTags(new Map([['hs', '3']])) })
+  cluster.start('old', { meta: hearsayMeta('3') })
   cluster.join('old', 'a')
   cluster.settle()
   cluster.share('a', 'kv', 'k', '1')

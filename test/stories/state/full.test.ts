@@ -1,8 +1,8 @@
 // State at its limits: members still catch up, and can always delete.
 
 import { expect, test } from 'vitest'
-import { encodeTags } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
+import { hearsayMeta } from '../../core/hearsay-meta.ts'
 import { minutes, seconds } from '../story.ts'
 import { keys, read, start, write, writeAll } from './large-values.ts'
 
@@ -76,7 +76,7 @@ test('a member whose own feed is full deletes all keys of another one', () => {
 
 test('a feed stays within its limits while a member of an earlier release could refuse it', () => {
   const cluster = withFullFeeds()
-  cluster.start('old', { meta: encodeTags(new Map([['hs', '5']])) })
+  cluster.start('old', { meta: hearsayMeta('5') })
   cluster.join('old', 'a')
   cluster.run(seconds(1))
   expect(cluster.unshare('a', 'kv', 'b-100').outcome?.kind).toBe('no-room')

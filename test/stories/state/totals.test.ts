@@ -1,8 +1,8 @@
 // After a quiet minute, comparisons begin with one fingerprint of all feeds.
 
 import { expect } from 'vitest'
-import { encodeTags } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
+import { hearsayMeta } from '../../core/hearsay-meta.ts'
 import { minutes, seconds, story } from '../story.ts'
 
 /** The bytes that `a` sends in comparisons a second, after a quiet time. */
@@ -39,7 +39,7 @@ story('feeds of former members add no idle traffic', ({ start }) => {
 
 story('a member of an earlier release gets the longer digest, which it can read', ({ start }) => {
   const cluster = start({ members: 1, seed: 692 })
-  cluster.start('old', { meta: encodeTags(new Map([['hs', '5']])) })
+  cluster.start('old', { meta: hearsayMeta('5') })
   cluster.join('old', 'a')
   expect(addedByFeeds(cluster)).toBeGreaterThan(30)
 })
