@@ -117,6 +117,7 @@ test('a newcomer with a full feed keeps new tombstones between two chunks', () =
     cluster.unshare('a', 'kv', key)
     cluster.run(20)
   }
+  expect(cluster.stats('new').tombstones).toBe(5)
   cluster.run(seconds(4))
   expect(read(cluster, 'new')).toEqual(read(cluster, 'b'))
 })
