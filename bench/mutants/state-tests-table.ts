@@ -148,8 +148,16 @@ const rows: readonly TestedRow[] = [
     defect: 'continues a whole exchange after another one has finished',
     aim: 'stories/state/large-transfers',
     file: 'replication/pulls.ts',
-    find: 'pull === undefined || isDone ||',
-    replace: 'pull === undefined ||',
+    find: 'return pull.isOptional === true && pull.staged !== undefined',
+    replace: 'return false',
+  },
+  {
+    name: 'pull-continues-beside-exchange',
+    defect: 'continues a pull although a whole exchange will fetch the rest again',
+    aim: 'stories/state/large-transfers',
+    file: 'replication/pulls.ts',
+    find: 'return pull.finished === undefined && pull.chunkMs !== undefined',
+    replace: 'return false',
   },
   {
     name: 'refused-feeds-repeat',

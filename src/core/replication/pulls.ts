@@ -36,12 +36,10 @@ export function retryPulls(parts: PullParts): void {
 }
 
 function askForChunk(parts: PullParts, name: string): void {
-  const { pulls, overload, isBehind } = parts.state
+  const { pulls, overload } = parts.state
   const pull = pulls.of(name)
   const member = parts.members.find(name)
-  // Another whole exchange has finished first.
-  const isDone = pull?.isOptional === true && pull.staged !== undefined && !isBehind
-  if (pull === undefined || isDone || member?.isGone !== false || !isSharing(parts)) {
+  if (!pull || isNeedless(parts, pull) || member?.isGone !== false || !isSharing(parts)) {
     pulls.end(name)
     return
   }
@@ -56,6 +54,12 @@ function askForChunk(parts: PullParts, name: string): void {
   const payload = encodePull({ name: parts.config.name, mask: pull.mask, records, resume })
   parts.counters.add('state_pulls_total')
   openPull(parts, member, encodeMessage({ kind: 'userStream', payload }))
+}
+
+/** Whether a whole exchange is going to fetch the rest anyway, or another one has finished first. */
+function isNeedless({ state }: StateFacts, pull: Pull): boolean {
+  if (state.isBehind) return pull.finished === undefined && pull.chunkMs !== undefined
+  return pull.isOptional === true && pull.staged !== undefined
 }
 
 function heldIn({ state, now }: StateFacts, { mask, unknownOwners }: Pull): readonly FeedRecord[] {
@@ -98,7 +102,7 @@ export function receiveChunk(parts: PullParts, name: string, message: StreamMess
 
 /** Asks for the next chunk, if there is one. */
 function goOn(parts: PullParts, name: string, chunk: StateChunk, deltas: readonly Delta[]): void {
-  const { pulls, isBehind } = parts.state
+  const { pulls } = parts.state
   const pull = pulls.end(name)
   if (pull === undefined) return
   if (!chunk.more) {
@@ -106,9 +110,7 @@ function goOn(parts: PullParts, name: string, chunk: StateChunk, deltas: readonl
     return pull.finished?.()
   }
   const chunksLeft = pull.chunksLeft - 1
-  // A whole exchange would fetch the rest a second time.
-  const isNeedless = isBehind && pull.finished === undefined
-  if (chunk.deltas.length === 0 || chunksLeft === 0 || isNeedless) return
+  if (chunk.deltas.length === 0 || chunksLeft === 0) return
   const refused = [...(pull.refused ?? []), ...refusedIn(parts, deltas)]
   pulls.begin(name, { ...pull, chunksLeft, refused, chunkMs: parts.now })
   askForChunk(parts, name)

@@ -25,7 +25,8 @@ export function exchangeWhole(parts: PullParts, member: Member, then?: () => voi
     // A feed that was not asked for again may have replaced a write that the caller must see.
     if (then !== undefined && !staged.records.some(({ isFull }) => isFull)) then()
   }
-  // Any member can end `isBehind`. A caller or a different checksum needs this member.
+  // Any member can end `isBehind`; checksums that still differ then start another exchange. Only a
+  // caller needs this member.
   const isOptional = parts.state.isBehind && then === undefined
   startPull(parts, member, { mask: ALL_SIXTEENTHS, staged, finished, isOptional })
 }
