@@ -19,12 +19,14 @@ export function beginFrame(type: number): ByteWriter {
   return writer
 }
 
-/** Returns the message with its checksum, cut after the first `length` bytes of the body. */
+/** Returns the message with its checksum, cut after its first `length` bytes. */
 export function endFrame(writer: ByteWriter, length: number = writer.length): Uint8Array {
-  const body = writer.take()
-  const whole = new Uint8Array(length + FRAME_CRC_BYTES)
-  whole.set(body.subarray(0, length))
-  const sum = crc32(whole.subarray(0, length))
+  // The checksum is filled in afterwards, which saves a second copy of the message.
+  writer.u32(0)
+  const bytes = writer.take()
+  const size = length + FRAME_CRC_BYTES
+  const whole = size < bytes.length ? bytes.slice(0, size) : bytes
+  const sum = crc32(whole, 0, length)
   for (let i = 0; i < FRAME_CRC_BYTES; i++) whole[length + i] = sum >>> (24 - 8 * i)
   return whole
 }
@@ -34,7 +36,7 @@ export function openFrame(payload: Uint8Array): ByteReader | DropReason {
   const end = payload.length - FRAME_CRC_BYTES
   if (end < HEAD_BYTES) return 'truncated'
   const sum = new ByteReader(payload, end).u32()
-  if (crc32(payload.subarray(0, end)) !== sum) return 'crc'
+  if (crc32(payload, 0, end) !== sum) return 'crc'
   return new ByteReader(payload, HEAD_BYTES, end)
 }
 

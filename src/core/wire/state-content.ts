@@ -1,8 +1,10 @@
 // The message with checksums of shared maps and the sender's time. It shows two members that have
 // seen the same writes but read different values, and members whose clock is wrong.
 
-import type { ByteReader, ByteWriter } from '../base/bytes.ts'
+import type { ByteReader } from '../base/bytes.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
+import { beginFrame, endFrame } from './own-frame.ts'
+import { TYPE } from './state-parts.ts'
 
 export interface StateContent {
   readonly kind: 'content'
@@ -23,15 +25,17 @@ export interface StateContent {
 const ASKS = 1
 const HAS_LEASES = 2
 
-/** Writes the content of the message. */
-export function writeContent(writer: ByteWriter, content: Omit<StateContent, 'kind'>): void {
+/** Encodes the checksums of shared maps, and the time. */
+export function encodeContent(content: Omit<StateContent, 'kind'>): Uint8Array {
   const { salt, context, values, leases, wallMs, asks } = content
+  const writer = beginFrame(TYPE.content)
   writer.u8((asks ? ASKS : 0) | (leases === undefined ? 0 : HAS_LEASES))
   writeVarint(writer, Math.max(0, Math.floor(wallMs)))
   writer.u32(salt)
   writer.u32(context)
   writer.u32(values)
   if (leases !== undefined) writer.u32(leases)
+  return endFrame(writer)
 }
 
 /** Reads the content of the message. */

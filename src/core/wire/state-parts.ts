@@ -15,6 +15,17 @@ import {
   VERSIONS_SPANNED_MAX,
 } from './state-limits.ts'
 
+/** The type byte of each message. Version 1 is in its upper half; hearsay's other own messages have none. */
+export const TYPE = {
+  rumor: 0x11,
+  sync: 0x12,
+  beats: 0x13,
+  missing: 0x14,
+  content: 0x15,
+  pull: 0x16,
+  chunk: 0x17,
+} as const
+
 // ---- types ------------------------------------------------------------------------------
 
 /** A 64-bit hash of the feed's identity. */

@@ -1,12 +1,13 @@
 // A pull: the request for state over a TCP stream, and its answer in parts.
 
-import type { ByteReader, ByteWriter } from '../base/bytes.ts'
+import type { ByteReader } from '../base/bytes.ts'
 import { readVarint, writeVarints } from '../base/varint.ts'
 import {
   type Acknowledgement,
   readAcknowledgement,
   writeAcknowledgement,
 } from './acknowledgement.ts'
+import { beginFrame, endFrame } from './own-frame.ts'
 import {
   type Delta,
   type FeedRecord,
@@ -15,6 +16,7 @@ import {
   readName,
   readPlace,
   readRecords,
+  TYPE,
   writeDeltas,
   writeName,
   writePlace,
@@ -53,29 +55,30 @@ export interface StateChunk {
   readonly deltas: readonly Delta[]
 }
 
-/** Writes the content of the request. */
-export function writePull(
-  writer: ByteWriter,
-  { name, mask, records, resume }: Omit<StatePull, 'kind'>,
-): void {
+/** Encodes a request for everything beyond `records`. */
+export function encodePull(pull: Omit<StatePull, 'kind'>): Uint8Array {
+  const { name, mask, records, resume } = pull
+  const writer = beginFrame(TYPE.pull)
   writeName(writer, name)
   writer.u16(mask)
   writeRecords(writer, records)
   writer.u8(resume === undefined ? 0 : 1)
-  if (resume === undefined) return
+  if (resume === undefined) return endFrame(writer)
   writePlace(writer, resume.place)
   writeVarints(writer, resume.generation, resume.gcVersion, resume.above, resume.after)
+  return endFrame(writer)
 }
 
-/** Writes the content of the answer. */
-export function writeChunk(
-  writer: ByteWriter,
+/** Encodes a part of the requested state from encoded deltas. */
+export function encodeChunk(
   { acknowledged, more, isCut, goesOn }: Omit<StateChunk, 'kind' | 'deltas'>,
   deltas: readonly Uint8Array[],
-): void {
+): Uint8Array {
+  const writer = beginFrame(TYPE.chunk)
   writer.u8((more ? 1 : 0) + (isCut ? 2 : 0) + (goesOn ? 4 : 0))
   writeAcknowledgement(writer, acknowledged)
   writeDeltas(writer, deltas)
+  return endFrame(writer)
 }
 
 /** Reads the content of the request. */

@@ -9,7 +9,15 @@ import {
   readAcknowledgement,
   writeAcknowledgement,
 } from './acknowledgement.ts'
-import { type Delta, type FeedRecord, readDelta, readRecords, writeRecords } from './state-parts.ts'
+import { beginFrame, endFrame, FRAME_CRC_BYTES } from './own-frame.ts'
+import {
+  type Delta,
+  type FeedRecord,
+  readDelta,
+  readRecords,
+  TYPE,
+  writeRecords,
+} from './state-parts.ts'
 
 /** A part of the space of places: all that begin with these `depth` hexadecimal digits. */
 export interface PlaceRange {
@@ -64,21 +72,22 @@ export interface StateSync {
 
 // ---- writing ----------------------------------------------------------------------------
 
-/** Bytes of the longest header of a comparison. */
-export const SYNC_CONTENT_BYTES = 1 + 4 + 2 + 2 + ACKNOWLEDGEMENT_BYTES_MAX
+/** Bytes of the longest comparison without items. */
+export const SYNC_HEAD_BYTES = 2 + 1 + 4 + 2 + 2 + ACKNOWLEDGEMENT_BYTES_MAX + FRAME_CRC_BYTES
 
-/** Writes the content of the message from its header and encoded items. */
-export function writeSync(
-  writer: ByteWriter,
+/** Encodes a comparison from its header and encoded items. */
+export function encodeSync(
   head: Omit<StateSync, 'kind' | 'items'>,
   items: readonly Uint8Array[],
-): void {
+): Uint8Array {
+  const writer = beginFrame(TYPE.sync)
   writer.u8(head.hops)
   writer.u32(head.salt)
   writer.u16(head.equalMask)
   writer.u16(head.pullMask)
   writeAcknowledgement(writer, head.acknowledged)
   for (const item of items) writer.raw(item)
+  return endFrame(writer)
 }
 
 const ITEM = { fingerprints: 1, records: 2, ask: 3, want: 4, delta: 5, total: 6 } as const
