@@ -2,7 +2,7 @@
 // writer, so that equal states have equal bytes.
 
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts'
-import { readList, readText, writeText } from '../../base/sized.ts'
+import { readText, writeText } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import { ACTOR_NAME_BYTES_MAX, type Actor } from './lattice.ts'
 
@@ -24,18 +24,6 @@ export function writeActor(writer: ByteWriter, { name, generation }: Actor): voi
 
 export function readActor(reader: ByteReader): Actor {
   return { name: readText(reader, ACTOR_NAME_BYTES_MAX), generation: readVarint(reader) }
-}
-
-/** Reads a list of rows. The reader fails if they are not sorted, or if a writer is there twice. */
-export function readRows<T extends Actor>(
-  reader: ByteReader,
-  readRow: (reader: ByteReader) => T,
-): readonly T[] {
-  return readList<T>(reader, reader.left, (last) => {
-    const row = readRow(reader)
-    if (last !== undefined && compareActors(last, row) >= 0) reader.fail('form')
-    return row
-  })
 }
 
 /** Merges two lists; `pick` joins two rows of the same writer. */

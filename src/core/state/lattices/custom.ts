@@ -3,8 +3,8 @@
 // still store and pass on such values.
 
 import { type ByteReader, copyBytes, equalBytes } from '../../base/bytes.ts'
-import { readBytes, readList, writeBytes } from '../../base/sized.ts'
-import { compareBytes, distinct, encodeList, isList, mergeBytes, readWhole } from './form.ts'
+import { readBytes, writeBytes } from '../../base/sized.ts'
+import { compareBytes, decodeList, distinct, encodeList, isList, mergeBytes } from './form.ts'
 import { type Lattice, PERMANENT, SLOT_BYTES_MAX } from './lattice.ts'
 
 /** Most values in one slot. */
@@ -21,12 +21,14 @@ export interface CustomRules {
 /** The values of a slot, sorted by their bytes, each once. */
 type Parts = readonly Uint8Array[]
 
+const readPart = (reader: ByteReader) => readBytes(reader, SLOT_BYTES_MAX)
+
 /** The lattice of custom values. Without `rules` it keeps all of them. */
 export function custom(rules?: CustomRules): Lattice {
   const fold = (parts: Parts): Parts => (rules === undefined ? parts : folded(parts, rules))
   const form = {
     encode: (parts: Parts) => encodeList(parts, writeBytes),
-    decode: (bytes: Uint8Array) => readWhole(bytes, readParts),
+    decode: (bytes: Uint8Array) => decodeList(bytes, readPart, compareBytes),
     merge: (one: Parts, other: Parts) => fold(distinct([...one, ...other])),
   }
   const partsOf = (bytes: Uint8Array): Parts => fold(form.decode(bytes) ?? [])
@@ -41,14 +43,6 @@ export function custom(rules?: CustomRules): Lattice {
     },
     ...PERMANENT,
   }
-}
-
-function readParts(reader: ByteReader): Parts {
-  return readList<Uint8Array>(reader, reader.left, (last) => {
-    const part = readBytes(reader, SLOT_BYTES_MAX)
-    if (last !== undefined && compareBytes(last, part) >= 0) reader.fail('form')
-    return part
-  })
 }
 
 /** Merges all valid parts into one. If the application's code throws, they stay as they are. */

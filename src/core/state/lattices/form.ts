@@ -2,7 +2,7 @@
 // form, so that members can compare states by their bytes.
 
 import { ByteReader, type ByteWriter, borrowWriter, EMPTY, equalBytes } from '../../base/bytes.ts'
-import { writeList } from '../../base/sized.ts'
+import { readList, writeList } from '../../base/sized.ts'
 import { SLOT_BYTES_MAX } from './lattice.ts'
 
 /** The functions of one kind of state; `decode` returns undefined for invalid bytes. */
@@ -17,6 +17,17 @@ export function encodeList<T>(rows: readonly T[], writeRow: (writer: ByteWriter,
   const writer = borrowWriter()
   writeList(writer, rows, writeRow)
   return writer.take()
+}
+
+/** Decodes such a list; undefined if it is invalid, not sorted, or has two equal rows. */
+export function decodeList<T>(
+  bytes: Uint8Array,
+  readRow: (reader: ByteReader) => T,
+  order: (one: T, other: T) => number,
+): readonly T[] | undefined {
+  const rows = readWhole(bytes, (reader) => readList(reader, reader.left, () => readRow(reader)))
+  const isSorted = rows?.every((row, at) => at === 0 || order(rows[at - 1] ?? row, row) < 0)
+  return isSorted ? rows : undefined
 }
 
 /** Reads all of `bytes`; undefined if they are invalid, too short or too long. */

@@ -2,18 +2,19 @@
 // writes all stay until the next one. The state is a version vector, with the values that are not
 // overwritten (an optimised observed-remove set, Bieniusa et al. 2012).
 
-import { type ByteReader, borrowWriter, equalBytes } from '../../base/bytes.ts'
+import { type ByteReader, equalBytes } from '../../base/bytes.ts'
 import { readBytes, writeBytes } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
+import { byGeneration, compareActors, mergeRows, readActor, writeActor } from './actors.ts'
 import {
-  byGeneration,
-  compareActors,
-  mergeRows,
-  readActor,
-  readRows,
-  writeActor,
-} from './actors.ts'
-import { compareBytes, distinct, type Form, isList, mergeBytes, readWhole } from './form.ts'
+  compareBytes,
+  decodeList,
+  distinct,
+  encodeList,
+  type Form,
+  isList,
+  mergeBytes,
+} from './form.ts'
 import {
   ACTORS_MAX,
   type Actor,
@@ -34,15 +35,12 @@ interface Row extends Actor {
 type State = readonly Row[]
 
 function encode(state: State): Uint8Array {
-  const writer = borrowWriter()
-  writeVarint(writer, state.length)
-  for (const row of state) {
+  return encodeList(state, (writer, row) => {
     writeActor(writer, row)
     writeVarint(writer, row.seen)
     writer.u8(row.value === undefined ? 0 : 1)
     if (row.value !== undefined) writeBytes(writer, row.value)
-  }
-  return writer.take()
+  })
 }
 
 function readRow(reader: ByteReader): Row {
@@ -68,7 +66,7 @@ function later(one: Row, other: Row): Row {
 // overwritten, and then the result would depend on the order of merges.
 const form: Form<State> = {
   encode,
-  decode: (bytes) => readWhole(bytes, (reader) => readRows(reader, readRow)),
+  decode: (bytes) => decodeList(bytes, readRow, compareActors),
   merge: (one, other) => mergeRows(one, other, later),
 }
 

@@ -4,8 +4,8 @@
 import { ByteReader, type ByteWriter, borrowWriter, equalBytes } from '../../base/bytes.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import { firstIndexNotBefore, firstNotBefore } from '../search.ts'
-import { compareActors, mergeRows, readActor, readRows, writeActor } from './actors.ts'
-import { encodeList, type Form, isList, mergeBytes, readCanonical, readWhole } from './form.ts'
+import { compareActors, mergeRows, readActor, writeActor } from './actors.ts'
+import { decodeList, encodeList, type Form, isList, mergeBytes, readCanonical } from './form.ts'
 import { ACTORS_MAX, type Actor, type Lattice, TIMELESS } from './lattice.ts'
 
 /** Both numbers are 0 … 2⁵³−1, and at least one is above 0. */
@@ -19,7 +19,7 @@ export type Table = readonly Row[]
 
 const form: Form<Table> = {
   encode: encodeTable,
-  decode: (bytes) => readWhole(bytes, (reader) => readRows(reader, readRow)),
+  decode: (bytes) => decodeList(bytes, readRow, compareActors),
   merge: mergeTables,
 }
 
@@ -122,7 +122,7 @@ function makeIndex(bytes: Uint8Array): Index | undefined {
     starts.push(reader.at)
     return readRow(reader)
   }
-  const decode = () => readWhole(bytes, (reader) => readRows(reader, readNext))
+  const decode = () => decodeList(bytes, readNext, compareActors)
   const table = readCanonical({ decode, encode: encodeTable }, bytes)
   if (table === undefined) return undefined
   const offsets = Uint32Array.from([...starts, bytes.length])
