@@ -12,13 +12,12 @@ import {
   encodeRecord,
   type KeptEntry,
   type KeptFeedId,
+  type KeptReach,
   type KeptRecord,
 } from './records.ts'
 
 /** A feed of an earlier process run, complete up to `base`. */
-export interface KeptFeed extends KeptFeedId {
-  readonly base: number
-  readonly gcFloor: number
+export interface KeptFeed extends KeptFeedId, KeptReach {
   /** Ascending by version. */
   readonly entries: readonly KeptEntry[]
   /** Since this day, counted from 1970, it has no entries. */
@@ -216,7 +215,7 @@ function put(feed: DiskFeed, entry: KeptEntry): void {
   feed.base = Math.max(feed.base, entry.version)
 }
 
-function raise(feed: DiskFeed, { base, gcFloor }: Extract<KeptRecord, { record: 'reach' }>): void {
+function raise(feed: DiskFeed, { base, gcFloor }: KeptReach): void {
   feed.base = Math.max(feed.base, base)
   if (gcFloor <= feed.gcFloor) return
   feed.gcFloor = gcFloor

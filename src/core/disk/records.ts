@@ -51,18 +51,19 @@ export interface KeptFeedId {
   readonly generation: number
 }
 
+/** How far a feed is complete, and its GC version. */
+export interface KeptReach {
+  readonly base: number
+  readonly gcFloor: number
+}
+
 /** Identifies the copy of a shared feed of any member. */
 export type CopyId = Actor
 
 /** A change of the copy of a shared feed. Unlike an entry, a slot says nothing about earlier versions. */
 export type CopyRecord = { readonly copy: CopyId } & (
   | { readonly record: 'slot'; readonly entry: KeptEntry }
-  | {
-      readonly record: 'seen'
-      readonly base: number
-      readonly gcFloor: number
-      readonly emptyDay: number | undefined
-    }
+  | (KeptReach & { readonly record: 'seen'; readonly emptyDay: number | undefined })
   | { readonly record: 'forgotten'; readonly key: string }
   | { readonly record: 'dropped' }
 )
@@ -70,12 +71,7 @@ export type CopyRecord = { readonly copy: CopyId } & (
 /** The records that the core gives to its host, which stores them in this order. */
 export type KeptRecord =
   | (KeptFeedId & KeptEntry & { readonly record: 'entry' })
-  /** How far a feed is written, and its GC version. */
-  | (KeptFeedId & {
-      readonly record: 'reach'
-      readonly base: number
-      readonly gcFloor: number
-    })
+  | (KeptFeedId & KeptReach & { readonly record: 'reach' })
   /** A feed of an earlier process run is not needed any more. */
   | (KeptFeedId & { readonly record: 'done' })
   /** This node may use stamps up to this limit. */
@@ -213,7 +209,7 @@ function readFeedId(reader: ByteReader): KeptFeedId {
   return { channel: readVarint(reader), generation: readTime(reader) }
 }
 
-function readReach(reader: ByteReader): { base: number; gcFloor: number } {
+function readReach(reader: ByteReader): KeptReach {
   const [base, gcFloor] = [readVarint(reader), readVarint(reader)]
   if (gcFloor > base) reader.fail('form')
   return { base, gcFloor }
