@@ -72,6 +72,26 @@ test.each(STORES)('a newcomer uses another member when its source crashes, %j', 
   expect(read(cluster, 'new')).toHaveLength(120)
 })
 
+test.each([1, 2])(
+  'a forgotten deletion makes a newcomer fetch only that large feed twice, seed %i',
+  (seed) => {
+    const cluster = start(MEMBERS, seed)
+    write(cluster, 'a', 'deleted', 1)
+    cluster.unshare('a', 'kv', 'deleted')
+    // The smaller feed comes first, and shows that a whole exchange is needed.
+    writeAll(cluster, 'a', keys('a', 30))
+    writeAll(cluster, 'b', keys('b', 90))
+    cluster.run(minutes(1))
+    const before = bytesSent(cluster)
+    cluster.start('new')
+    cluster.join('new', 'a')
+    cluster.run(seconds(6))
+    expect(read(cluster, 'new')).toHaveLength(120)
+    const fetched = bytesSentSince(cluster, before).reduce((sum, bytes) => sum + bytes)
+    expect(fetched / HELD_BYTES).toBeLessThan(1.5)
+  },
+)
+
 const WRITERS = ['a', 'b', 'c']
 
 test.each([1, 2, 3])('no key is lost or returns when transfers break, seed %i', (seed) => {
