@@ -26,6 +26,7 @@ const RELEASES = [
   '76e0014',
   '19cd5d8',
   'ec6d5d0',
+  'dbdb5e4',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
