@@ -28,16 +28,24 @@ const MEMBERS = ['a', 'b', 'c']
 const HELD_BYTES = 2 * 60 * 64_000
 
 /** A forgotten deletion makes the newcomer begin a whole exchange. */
-const STORES = [1, 2].flatMap((seed) => [false, true].map((hasDeleted) => ({ seed, hasDeleted })))
+const STORES = [1, 2].flatMap((seed) => [{ seed }, { seed, deletedBy: 'c' }])
+
+interface LargeStore {
+  readonly seed: number
+  readonly deletedBy?: string
+  /** How many of the values `a` writes. `b` writes the others. */
+  readonly writtenByA?: number
+}
 
 /** A newcomer has just joined three members that hold 120 large values. */
-function joinLargeStore({ seed, hasDeleted }: (typeof STORES)[number]): Cluster {
+function joinLargeStore({ seed, deletedBy, writtenByA = 60 }: LargeStore): Cluster {
   const cluster = start(MEMBERS, seed)
-  if (hasDeleted) {
-    write(cluster, 'c', 'deleted', 1)
-    cluster.unshare('c', 'kv', 'deleted')
+  if (deletedBy !== undefined) {
+    write(cluster, deletedBy, 'deleted', 1)
+    cluster.unshare(deletedBy, 'kv', 'deleted')
   }
-  for (const id of ['a', 'b']) writeAll(cluster, id, keys(id, 60))
+  writeAll(cluster, 'a', keys('a', writtenByA))
+  writeAll(cluster, 'b', keys('b', 120 - writtenByA))
   cluster.run(minutes(1))
   cluster.start('new')
   cluster.join('new', 'a')
@@ -75,16 +83,9 @@ test.each(STORES)('a newcomer uses another member when its source crashes, %j', 
 test.each([1, 2])(
   'a forgotten deletion makes a newcomer fetch only that large feed twice, seed %i',
   (seed) => {
-    const cluster = start(MEMBERS, seed)
-    write(cluster, 'a', 'deleted', 1)
-    cluster.unshare('a', 'kv', 'deleted')
     // The smaller feed comes first, and shows that a whole exchange is needed.
-    writeAll(cluster, 'a', keys('a', 30))
-    writeAll(cluster, 'b', keys('b', 90))
-    cluster.run(minutes(1))
+    const cluster = joinLargeStore({ seed, deletedBy: 'a', writtenByA: 30 })
     const before = bytesSent(cluster)
-    cluster.start('new')
-    cluster.join('new', 'a')
     cluster.run(seconds(6))
     expect(read(cluster, 'new')).toHaveLength(120)
     const fetched = bytesSentSince(cluster, before).reduce((sum, bytes) => sum + bytes)
