@@ -364,6 +364,22 @@ export const majorityRows: readonly TestedRow[] = [
     replace: '2 * newer >= size',
   },
   {
+    name: 'age-shown-after-a-minute',
+    defect: 'dies without showing its age when it is replaced within a minute of its start',
+    aim: 'stories/state/equal-halves',
+    file: 'replication/ages.ts',
+    find: 'Math.min(NEWER_MS, size * START_MS)',
+    replace: 'NEWER_MS',
+  },
+  {
+    name: 'age-shown-at-start',
+    defect: 'begins a feed in a cluster without state that is only starting',
+    aim: 'stories/state/quiet',
+    file: 'replication/ages.ts',
+    find: 'size * START_MS',
+    replace: 'START_MS',
+  },
+  {
     name: 'strangers-stall-lists',
     defect: 'keeps tombstones while another member lists own keys of a stranger',
     aim: 'stories/state/deployments',

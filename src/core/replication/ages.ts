@@ -8,6 +8,8 @@ import { expectTask } from './tasks.ts'
 
 /** Members that begin later than this after another one are newer than it. */
 export const NEWER_MS = 60_000
+/** Members that start together take at most this long each. Without this margin, every cluster would have feeds. */
+const START_MS = 500
 const NO_FEED = Number.POSITIVE_INFINITY
 
 /** The lowest generation in the feeds of these members; Infinity if they have none. */
@@ -42,10 +44,10 @@ export function showAge(parts: LocalParts): void {
  */
 export function mayBeReplaced(parts: StateFacts): boolean {
   const { state, members, config, now } = parts
-  const newerFromMs = state.startedMs + NEWER_MS
+  const size = state.counted.living.size + 1
+  const newerFromMs = state.startedMs + Math.min(NEWER_MS, size * START_MS)
   if (now < newerFromMs || hasFeed(parts, config.name)) return false
   const isPartner = partnerTest(parts)
   const newer = [...members.rows].filter((row) => isPartner(row) && row.metMs >= newerFromMs).length
-  const size = state.counted.living.size + 1
   return size >= 4 && 2 * (newer + 1) >= size
 }

@@ -37,6 +37,16 @@ for (const [kind, reached] of Object.entries({ 'a write': acknowledged, 'sync()'
     expect(reached(cluster)).toEqual(GREEN)
   })
 
+  story(`${kind} has a majority when such a cluster is replaced after seconds`, ({ start }) => {
+    const cluster = start({ members: BLUE, seed: 599 })
+    cluster.run(seconds(4))
+    add(cluster, GREEN, { writes: false })
+    for (const id of BLUE) cluster.crash(id, 'silent')
+    expect(reached(cluster)).toEqual(GREEN)
+    cluster.run(minutes(1))
+    expect(reached(cluster)).toEqual(GREEN)
+  })
+
   story(
     `${kind} succeeds only in the half without the oldest member, for any split`,
     ({ start }) => {

@@ -14,6 +14,19 @@ story('a cluster without state sends none of it', ({ start }) => {
   }
 })
 
+story('nor does one whose members start four a second', ({ start }) => {
+  const cluster = start({ members: ['seed'], seed: 424 })
+  for (const id of idsOf(40)) {
+    cluster.run(250)
+    cluster.start(id)
+    cluster.join(id, 'seed')
+  }
+  cluster.run(minutes(2))
+  for (const id of cluster.living()) {
+    expect(cluster.counter(id, 'state_messages_sent_total')).toBe(0)
+  }
+})
+
 story('a hundred members at rest spend less than 400 bytes a second each on it', ({ start }) => {
   const cluster = start({ members: 100, seed: 422 })
   for (const id of idsOf(100)) cluster.set(id, 'role', 'search')
