@@ -62,3 +62,10 @@ export function readList<T>(
   for (let i = 0; i < count && reader.failure === undefined; i++) items.push(readItem(items.at(-1)))
   return items
 }
+
+/** Reads items until no bytes are left. A failure ends it, too. */
+export function readToEnd<T>(reader: ByteReader, readItem: () => T): readonly T[] {
+  const items: T[] = []
+  while (reader.left > 0) items.push(readItem())
+  return items
+}

@@ -3,6 +3,7 @@
 // tag `hs`.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
+import { readToEnd } from '../base/sized.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import type { DropReason } from './limits.ts'
 import {
@@ -91,12 +92,11 @@ const READ: FrameReaders<CaseMessage> = {
     id: readVarint(reader),
     about: readName(reader),
   }),
-  [TYPE.reply]: (reader) => {
-    const id = readVarint(reader)
-    const entries: CaseEntry[] = []
-    while (reader.left > 0) entries.push(readEntry(reader))
-    return { kind: 'reply', id, entries }
-  },
+  [TYPE.reply]: (reader) => ({
+    kind: 'reply',
+    id: readVarint(reader),
+    entries: readToEnd(reader, () => readEntry(reader)),
+  }),
 }
 
 function readEntry(reader: ByteReader): CaseEntry {

@@ -3,6 +3,7 @@
 // announce version 2 or later in the tag `hs`; docs/own-messages.md has the bytes.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
+import { readList, readToEnd } from '../base/sized.ts'
 import { utf8Length } from '../base/text.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import type { DropReason } from './limits.ts'
@@ -194,7 +195,10 @@ const READ: FrameReaders<EventMessage> = {
   [TYPE.repair]: (reader) => ({
     kind: 'repair',
     more: (reader.u8() & 1) !== 0,
-    starts: readCounted(reader, () => ({ ...readFeed(reader), first: readVarint(reader) })),
+    starts: readList(reader, reader.left, () => ({
+      ...readFeed(reader),
+      first: readVarint(reader),
+    })),
     events: readToEnd(reader, () => ({
       ageMs: readVarint(reader),
       bytes: reader.take(readVarint(reader)),
@@ -208,23 +212,10 @@ function readFeed(reader: ByteReader): FeedName {
 
 function readRanges(reader: ByteReader): readonly SeqRange[] {
   let before = 0
-  return readCounted(reader, () => {
+  return readList(reader, reader.left, () => {
     const from = before + readVarint(reader)
     before = from + readVarint(reader)
     if (before > Number.MAX_SAFE_INTEGER) reader.fail('form')
     return { from, to: before }
   })
-}
-
-function readCounted<T>(reader: ByteReader, read: () => T): readonly T[] {
-  const count = readVarint(reader)
-  const values: T[] = []
-  for (let i = 0; i < count && reader.failure === undefined; i++) values.push(read())
-  return values
-}
-
-function readToEnd<T>(reader: ByteReader, read: () => T): readonly T[] {
-  const values: T[] = []
-  while (reader.left > 0) values.push(read())
-  return values
 }

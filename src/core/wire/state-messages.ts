@@ -3,6 +3,7 @@
 // TCP streams. docs/own-messages.md has the bytes.
 
 import type { ByteReader } from '../base/bytes.ts'
+import { readToEnd } from '../base/sized.ts'
 import { utf8Length } from '../base/text.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import type { DropReason } from './limits.ts'
@@ -165,15 +166,13 @@ const READ: FrameReaders<StateMessage> = {
 }
 
 function readBeats(reader: ByteReader): StateBeats {
-  const beats: { name: string; beat: number }[] = []
-  while (reader.left > 0) beats.push({ name: readName(reader), beat: readVarint(reader) })
+  const beats = readToEnd(reader, () => ({ name: readName(reader), beat: readVarint(reader) }))
   return { kind: 'beats', beats }
 }
 
 function readMissing(reader: ByteReader): StateMissing {
   const flags = reader.u8()
-  const missing: string[] = []
-  while (reader.left > 0) missing.push(readName(reader))
+  const missing = readToEnd(reader, () => readName(reader))
   const [asks, isCut] = [(flags & ASKS) !== 0, (flags & IS_CUT) !== 0]
   const message = { kind: 'missing', asks, isCut, missing } as const
   return (flags & IS_DEPLOYED) === 0 ? message : { ...message, isDeployed: true }

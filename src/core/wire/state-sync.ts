@@ -2,6 +2,7 @@
 // of places that get smaller where they differ, and then the deltas that one of them lacks.
 
 import { type ByteReader, type ByteWriter, borrowWriter, concat } from '../base/bytes.ts'
+import { readToEnd } from '../base/sized.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import {
   ACKNOWLEDGEMENT_BYTES_MAX,
@@ -133,8 +134,7 @@ export function readSync(reader: ByteReader): StateSync {
   const equalMask = reader.u16()
   const pullMask = reader.u16()
   const acknowledged = readAcknowledgement(reader)
-  const items: SyncItem[] = []
-  while (reader.left > 0) items.push(readItem(reader))
+  const items = readToEnd(reader, () => readItem(reader))
   return { kind: 'sync', hops, salt, equalMask, pullMask, acknowledged, items }
 }
 
