@@ -26,6 +26,8 @@ export async function measureCatchingUp(rounds: number): Promise<void> {
     await b.ready()
     await Promise.all([a, b].map(fill))
     await until(() => hasAll(a) && hasAll(b))
+    // Both have just sent 5 of their 8 MiB a second. A join right now would measure that limit.
+    await sleep(1000)
     const [from, cpu] = [performance.now(), cpuMs()]
     const late = await createNode({ name: 'late', bind: '127.0.0.1:0', join: a.bound })
     await until(() => hasAll(late))
