@@ -27,6 +27,7 @@ const RELEASES = [
   '19cd5d8',
   'ec6d5d0',
   'dbdb5e4',
+  '091df22',
 ] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
