@@ -27,25 +27,20 @@ for (const [kind, reached] of Object.entries({ 'a write': acknowledged, 'sync()'
     expect(Object.values(cluster.view('green1'))).not.toContain('dead')
   })
 
-  story(`${kind} has a majority after a deployment of a cluster without state`, ({ start }) => {
-    const cluster = start({ members: BLUE, seed: 591 })
-    cluster.run(minutes(2))
-    add(cluster, GREEN, { writes: false })
-    for (const id of BLUE) cluster.crash(id, 'silent')
-    expect(reached(cluster)).toEqual(GREEN)
-    cluster.run(minutes(1))
-    expect(reached(cluster)).toEqual(GREEN)
-  })
-
-  story(`${kind} has a majority when such a cluster is replaced after seconds`, ({ start }) => {
-    const cluster = start({ members: BLUE, seed: 599 })
-    cluster.run(seconds(4))
-    add(cluster, GREEN, { writes: false })
-    for (const id of BLUE) cluster.crash(id, 'silent')
-    expect(reached(cluster)).toEqual(GREEN)
-    cluster.run(minutes(1))
-    expect(reached(cluster)).toEqual(GREEN)
-  })
+  for (const ranSeconds of [4, 120]) {
+    story(
+      `${kind} has a majority if members without state are replaced after ${ranSeconds} s`,
+      ({ start }) => {
+        const cluster = start({ members: BLUE, seed: 591 })
+        cluster.run(seconds(ranSeconds))
+        add(cluster, GREEN, { writes: false })
+        for (const id of BLUE) cluster.crash(id, 'silent')
+        expect(reached(cluster)).toEqual(GREEN)
+        cluster.run(minutes(1))
+        expect(reached(cluster)).toEqual(GREEN)
+      },
+    )
+  }
 
   story(
     `${kind} succeeds only in the half without the oldest member, for any split`,
