@@ -1,14 +1,13 @@
-// Tests a rolling update: members of the last release and of this version, as processes with real
+// Tests a rolling update: members of the first release and of this version, as processes with real
 // sockets and state on disk.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { buildRelease, buildToday, ReleaseMember } from './support/earlier-release.ts'
+import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
 import { until } from './support/waiting.ts'
 
-/** The last commit that was released: its members must get along with today's. */
-const RELEASED = '32a68c5'
+const [RELEASED] = RELEASES
 const FAMILY = 77
 
 const members: ReleaseMember[] = []

@@ -2,33 +2,11 @@
 // members set and delete keys. Nothing may be lost, and no deleted key may return.
 
 import { beforeAll, describe, test } from 'vitest'
-import { buildRelease, buildToday, ReleaseMember } from './support/earlier-release.ts'
+import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
 import { sleep, until } from './support/waiting.ts'
 
-/** The first release that stored data, the last ones with versions 3 to 6 of the messages, and those since. */
-const RELEASES = [
-  '32a68c5',
-  '19fb99e',
-  '8fa73ea',
-  '78a0089',
-  '6b27902',
-  'f3976a1',
-  '90397d5',
-  '9bf8b2b',
-  '1f9bc79',
-  '5cf30aa',
-  '90e217a',
-  '1161ecc',
-  '3a4abcc',
-  '4ab9ec6',
-  '76e0014',
-  '19cd5d8',
-  'ec6d5d0',
-  'dbdb5e4',
-  '091df22',
-] as const
 const NAMES = ['a', 'b', 'c'] as const
 type Name = (typeof NAMES)[number]
 

@@ -11,6 +11,9 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const TSC = join(ROOT, 'node_modules', '.bin', 'tsc')
 const MEMBER = fileURLToPath(new URL('./member.mjs', import.meta.url))
 
+/** The commits that were released, oldest first. */
+export const RELEASES = ['32a68c5', '2948638'] as const
+
 /** The built package of today. */
 export const TODAY = join(ROOT, 'dist')
 
@@ -51,6 +54,7 @@ export interface HeardEvent {
 export class ReleaseMember {
   readonly name: string
   readonly #program: Program
+  readonly #parsed: Answer[] = []
   #calls = 0
 
   constructor(
@@ -73,7 +77,9 @@ export class ReleaseMember {
       `${this.name} answers ${call}`,
       () => this.#records().find((record) => record.id === id),
       20_000,
-    )
+    ).catch((error: Error) => {
+      throw new Error([error.message, ...this.complaints().slice(-20)].join('\n'))
+    })
     if (answer.error !== undefined) throw new Error(`${this.name}, ${call}: ${answer.error}`)
     return answer.result
   }
@@ -93,7 +99,9 @@ export class ReleaseMember {
   }
 
   #records(): readonly Answer[] {
-    return this.#program.grep(/^\{/).map((line): Answer => JSON.parse(line))
+    const added = this.#program.grep(/^\{/).slice(this.#parsed.length)
+    for (const line of added) this.#parsed.push(JSON.parse(line))
+    return this.#parsed
   }
 }
 

@@ -1,5 +1,5 @@
 // One member of a given release: node member.mjs DIST OPTIONS. Reads calls as JSON lines, writes
-// answers and what it hears as JSON lines. Uses only what every release offers.
+// answers and what it hears as JSON lines. The first release has no channels, requests or topics.
 
 import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
@@ -17,8 +17,24 @@ for (const kind of ['member-leave', 'member-failed']) {
 node.onMessage((payload) => {
   print({ event: { kind: 'message', text: new TextDecoder().decode(payload) } })
 })
-// Only later releases have channels.
+
+/** Returns a listener that prints each message as an event. */
+function printAs(kind, name) {
+  return ({ from, text }) => print({ event: { kind, name, text, author: from } })
+}
+
+/** Sends all texts without waiting in between, and returns what became of each. */
+async function deliverAll(texts, send) {
+  const deliveries = await Promise.all(texts.map((text) => send(text)))
+  return deliveries.map(({ taken, failed }) => ({ taken, failed: failed.map(showRefusal) }))
+}
+
+const showRefusal = ({ name, error }) => `${name}: ${error.reason ?? error}`
+const unsubscribeByTopic = new Map()
+
 node.channel?.('greetings').on(() => {})
+node.onRequest?.('echo', ({ from, text }) => `${node.name} to ${from}: ${text}`)
+node.onRequest?.('fail', ({ text }) => Promise.reject(new Error(text)))
 
 const calls = {
   alive: () =>
@@ -52,6 +68,21 @@ const calls = {
       .send(to, text)
       .then(taken, ({ reason }) => reason)
   },
+  listen: (name) => void node.channel(name).on(printAs('channel', name)),
+  sendAll: (name, texts) => deliverAll(texts, node.channel(name).sendAll),
+  request: (to, name, texts) =>
+    Promise.all(texts.map(async (text) => (await node.request(to, name, text)).text)),
+  query: async (name, payload) => {
+    const { answers, failed, missing } = await node.query(name, payload)
+    const texts = answers.map(({ text }) => text).sort()
+    return { answers: texts, failed: failed.map(showRefusal), missing }
+  },
+  subscribe: async (name) => {
+    unsubscribeByTopic.set(name, await node.topic(name).subscribe(printAs('topic', name)))
+  },
+  unsubscribe: (name) => void unsubscribeByTopic.get(name)(),
+  subscribers: (name) => node.topic(name).subscribers(),
+  publish: (name, texts) => deliverAll(texts, node.topic(name).publish),
   silentInViews: async () => (await node.views({ timeoutMs: 1500 })).silent,
   leave: async () => await node.leave(),
 }

@@ -1,0 +1,201 @@
+// Tests messages between a member of the first release with links and one of this version, as processes
+// with real sockets: every kind of message, in both directions, before and after restarts.
+
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { loopback } from './support/place.ts'
+import { until } from './support/waiting.ts'
+
+const [, RELEASED] = RELEASES
+const SIDES = ['old', 'new'] as const
+type Side = (typeof SIDES)[number]
+
+const KEY = Buffer.alloc(32, 7).toString('base64')
+const CLUSTERS = [
+  { title: 'without a key', family: 100, options: {} },
+  { title: 'with a key', family: 101, options: { keyring: [KEY] } },
+]
+
+/** A killed member returns before the other one detects its failure. `first` sends first, so it dials. */
+const STAGES = [
+  { stage: 'at the start', first: 'new' },
+  { stage: 'after a crash of old, new first', restart: ['old', 'kill'], first: 'new' },
+  { stage: 'after a crash of new, old first', restart: ['new', 'kill'], first: 'old' },
+  { stage: 'after a crash of old, old first', restart: ['old', 'kill'], first: 'old' },
+  { stage: 'after a crash of new, new first', restart: ['new', 'kill'], first: 'new' },
+  { stage: 'after old has left and returned', restart: ['old', 'leave'], first: 'new' },
+  { stage: 'after new has left and returned', restart: ['new', 'leave'], first: 'old' },
+] as const
+
+/** About 290 kB, in which any displaced part shows. */
+const LARGE = Array.from({ length: 50_000 }, (_, at) => at).join(' ')
+const BURST = Array.from({ length: 50 }, (_, at) => (at === 25 ? LARGE : `text ${at}`))
+/** Each process subscribes to the topic of its side when it starts. */
+const lastingTopic = (side: Side) => `for ${side}`
+const otherThan = (side: Side): Side => (side === 'old' ? 'new' : 'old')
+/** Keeps the output of a failure readable. */
+const shorten = (text: string) => text.replace(LARGE, '(large)')
+const dists = { old: '', new: '' }
+
+/** One member of each side. */
+class Pair {
+  readonly #members = new Map<Side, ReleaseMember>()
+  readonly #family: number
+  readonly #options: object
+
+  constructor(family: number, options: object) {
+    this.#family = family
+    this.#options = options
+  }
+
+  async start(side: Side): Promise<void> {
+    const place = (one: Side) => `${loopback(this.#family, SIDES.indexOf(one) + 1)}:7946`
+    const join = [...this.#members.keys()].map(place)
+    const options = { name: side, bind: place(side), join, ...this.#options }
+    this.#members.set(side, new ReleaseMember(dists[side], options))
+    for (const member of this.#members.values()) {
+      const seesAll = async () => ((await member.ask('alive')) as string[]).length > join.length
+      await until(`${member.name} sees all members`, seesAll, 20_000)
+    }
+    await this.ask(side, 'subscribe', lastingTopic(side))
+  }
+
+  async end(side: Side, how: 'leave' | 'kill'): Promise<void> {
+    if (how === 'leave') await this.ask(side, 'leave')
+    await this.#members.get(side)?.kill()
+    this.#members.delete(side)
+  }
+
+  async ask(side: Side, call: string, ...given: readonly unknown[]): Promise<unknown> {
+    return await this.#members.get(side)?.ask(call, ...given)
+  }
+
+  /** The messages of one kind and name that a member has received, each as `author: text`. */
+  async received(side: Side, kind: string, name: string): Promise<readonly string[]> {
+    // The member prints this answer after all earlier messages.
+    await this.ask(side, 'alive')
+    const events = this.#members.get(side)?.events(kind) ?? []
+    const named = events.filter((event) => event.name === name)
+    return named.map(({ author, text }) => shorten(`${author}: ${text}`))
+  }
+}
+
+/** One direction at one stage. */
+interface Exchange {
+  readonly pair: Pair
+  readonly from: Side
+  readonly to: Side
+  /** No other exchange uses this name. */
+  readonly name: string
+}
+
+const sentBy = (from: Side, texts: readonly string[]) =>
+  texts.map((text) => shorten(`${from}: ${text}`))
+
+function testChannelsAndEvents({ pair, from, to, name }: Exchange): void {
+  test('channel messages arrive once and in order', async () => {
+    await pair.ask(to, 'listen', name)
+    const deliveries = await pair.ask(from, 'sendAll', name, BURST)
+    expect(deliveries).toEqual(BURST.map(() => ({ taken: [to], failed: [] })))
+    expect(await pair.received(to, 'channel', name)).toEqual(sentBy(from, BURST))
+    expect(await pair.ask(from, 'sendTo', to, 'hello')).toBe('taken')
+  })
+
+  test('a channel without a listener refuses a message', async () => {
+    const deliveries = await pair.ask(from, 'sendAll', 'unused', ['hello'])
+    expect(deliveries).toEqual([{ taken: [], failed: [`${to}: no-listener`] }])
+  })
+
+  test('a large event arrives whole', async () => {
+    const text = `${name} ${LARGE}`
+    await pair.ask(from, 'broadcast', name, text)
+    const events = () => pair.received(to, 'user', name)
+    await until(`${to} receives the event`, async () => (await events()).length > 0, 20_000)
+    expect(await events()).toEqual(sentBy(from, [text]))
+  })
+}
+
+function testRequests({ pair, from, to, name }: Exchange): void {
+  test('each request gets its own answer', async () => {
+    const answers = (await pair.ask(from, 'request', to, 'echo', BURST)) as string[]
+    expect(answers.map(shorten)).toEqual(BURST.map((text) => shorten(`${to} to ${from}: ${text}`)))
+  })
+
+  test('a request fails with the error of its handler', async () => {
+    await expect(pair.ask(from, 'request', to, 'fail', [name])).rejects.toThrow(name)
+  })
+
+  test('a query is answered by both members', async () => {
+    const answers = SIDES.map((side) => `${side} to ${from}: ${name}`).sort()
+    const result = await pair.ask(from, 'query', 'echo', name)
+    expect(result).toEqual({ answers, failed: [], missing: [] })
+  })
+}
+
+function testTopics({ pair, from, to, name }: Exchange): void {
+  const publish = async (topic: string, texts: readonly string[], taken: readonly Side[]) => {
+    const deliveries = await pair.ask(from, 'publish', topic, texts)
+    expect(deliveries).toEqual(texts.map(() => ({ taken, failed: [] })))
+  }
+
+  test('a topic that each process subscribes to at its start is delivered', async () => {
+    await publish(lastingTopic(to), [name], [to])
+    expect(await pair.received(to, 'topic', lastingTopic(to))).toContain(`${from}: ${name}`)
+  })
+
+  test('a subscription before the first publish receives all messages in order', async () => {
+    const topic = `early ${name}`
+    await pair.ask(to, 'subscribe', topic)
+    await publish(topic, BURST, [to])
+    expect(await pair.received(to, 'topic', topic)).toEqual(sentBy(from, BURST))
+    expect(await pair.ask(from, 'subscribers', topic)).toEqual([to])
+  })
+
+  test('a later subscription receives only what is published while it lasts', async () => {
+    const topic = `late ${name}`
+    await publish(topic, ['before'], [])
+    await pair.ask(to, 'subscribe', topic)
+    await publish(topic, ['first'], [to])
+    await pair.ask(to, 'unsubscribe', topic)
+    await publish(topic, ['between'], [])
+    const isUnused = async () => String(await pair.ask(from, 'subscribers', topic)) === ''
+    await until(`${from} lists no subscriber`, isUnused, 10_000)
+    await pair.ask(to, 'subscribe', topic)
+    await publish(topic, ['second'], [to])
+    expect(await pair.received(to, 'topic', topic)).toEqual(sentBy(from, ['first', 'second']))
+  })
+}
+
+beforeAll(async () => {
+  dists.old = await buildRelease(RELEASED)
+  dists.new = await buildToday()
+}, 300_000)
+
+describe.concurrent.each(CLUSTERS)(
+  `${RELEASED} (old) and this version (new), $title`,
+  (cluster) => {
+    const pair = new Pair(cluster.family, cluster.options)
+    beforeAll(async () => {
+      for (const side of SIDES) await pair.start(side)
+    })
+    afterAll(async () => {
+      for (const side of SIDES) await pair.end(side, 'kill')
+    })
+
+    describe.each(STAGES)('$stage', { concurrent: false }, (step) => {
+      beforeAll(async () => {
+        if (!('restart' in step)) return
+        const [side, how] = step.restart
+        await pair.end(side, how)
+        await pair.start(side)
+      })
+
+      describe.each([step.first, otherThan(step.first)])('from %s', (from) => {
+        const exchange = { pair, from, to: otherThan(from), name: `${from} ${step.stage}` }
+        testChannelsAndEvents(exchange)
+        testRequests(exchange)
+        testTopics(exchange)
+      })
+    })
+  },
+)
