@@ -1,7 +1,11 @@
 // Liveness, readiness and the Prometheus page of a node, for the HTTP server of its application.
 
 import type { Node } from '../host/api.ts'
+import { lazyModule } from './http/lazy-module.ts'
 import { measureLoopLag } from './http/loop-lag.ts'
+
+/** Loaded at the first scrape, since it takes longer to load than everything else here. */
+const loadMetrics = lazyModule(() => import('./http/metrics.ts'))
 
 /** The part of a `ServerResponse` of Node.js that an answer needs; that of Express has it, too. */
 export interface HealthResponse {
@@ -44,7 +48,13 @@ export function readiness(node: Node): HealthHandler {
 export function metrics(node: Node): HealthHandler {
   watch(node)
   return async (_, response) => {
-    const text = await metricsText(node)
+    let text: string
+    try {
+      text = await metricsText(node)
+    } catch (error) {
+      // node:http ignores the promise of a handler, so a rejection would end the process.
+      return answer(response, false, `no metrics: ${error}`)
+    }
     response.writeHead(200, { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' })
     response.end(text)
   }
@@ -63,8 +73,7 @@ export async function healthOf(node: Node): Promise<NodeHealth> {
 /** The text of the Prometheus page; its media type is `text/plain; version=0.0.4`. */
 export async function metricsText(node: Node): Promise<string> {
   const { lag } = watch(node)
-  // Loaded at the first scrape, since it takes longer to load than everything else here.
-  const { registryOf } = await import('./http/metrics.ts')
+  const { registryOf } = await loadMetrics()
   return await registryOf(node, lag.read()).metrics()
 }
 

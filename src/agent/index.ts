@@ -49,6 +49,7 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
   const { server, path = PATH, write = false, tokenForReads } = options
   const token = options.token ?? randomBytes(32).toString('base64url')
   check(path, token)
+  const pages = readPages(new URL('../web/', import.meta.url), 'dashboard.html')
   const clock = realClock()
   const ending = new AbortController()
   const place = { url: '' }
@@ -62,10 +63,13 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
     logTrouble: () => ({ lostLines: 0, failure: undefined }),
     signal: ending.signal,
   })
-  const pages = readPages(new URL('../web/', import.meta.url), 'dashboard.html')
   const shared = { agent, token, pages, pagesMayWrite: write, tokenForReads, onError }
   const own = { host: '127.0.0.1', port: PORT, fallForward: true, hostNames: [] }
-  const running = await startServer({ ...shared, ...own })
+  const running = await startServer({ ...shared, ...own }).catch((error: unknown) => {
+    ending.abort()
+    agent.close()
+    throw error
+  })
   running.unref()
   place.url = running.url
   const unmount = server && mount(server, { ...shared, path })

@@ -19,7 +19,7 @@ export interface DriverParts {
   readonly keep?: ((records: readonly KeptRecord[]) => void) | undefined
   /** Takes the inputs of streams that the host keeps; false for those of the core. */
   readonly take?: ((input: TransportInput) => boolean) | undefined
-  /** Called after an internal error of the core, when the driver has stopped. */
+  /** Called after an internal error of the core or of `take`, when the driver has stopped. */
   readonly onFailure: (error: unknown) => void
   /** Receives every input with the time at which it is applied. */
   readonly record?: ((now: Millis, input: Input) => void) | undefined
@@ -76,7 +76,11 @@ export class Driver {
     this.#checkWall(this.#parts.clock.now())
     const { take, transport } = this.#parts
     transport.listen((input) => {
-      if (this.#stopped || take?.(input) !== true) this.feed(input)
+      try {
+        if (this.#stopped || take?.(input) !== true) this.feed(input)
+      } catch (error) {
+        this.#fail(error)
+      }
     })
   }
 

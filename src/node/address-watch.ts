@@ -65,6 +65,7 @@ export class AddressWatch implements ToldAddress {
   #own: ReadonlySet<string> = new Set()
   /** The new address that the last check found, if the next check has to confirm it. */
   #expected: Address | undefined
+  #isFailing = false
   #looks = 0
   #lookMs = LOOK_MS
   #moved: ((address: Address) => void) | undefined
@@ -116,20 +117,33 @@ export class AddressWatch implements ToldAddress {
     if (this.#moved !== undefined) this.#alarm.set(clock.now() + waitMs)
   }
 
+  /** A failed check keeps the address. Of several failures in a row, only the first is logged. */
   async #check(): Promise<void> {
+    try {
+      await this.#compare()
+      this.#isFailing = false
+    } catch (error) {
+      const fields = { advertise: String(this.address), reason: String(error) }
+      const text = 'cannot check whether the address has changed; keeps it and tries again'
+      if (!this.#isFailing) this.#parts.logger?.warn(fields, text)
+      this.#isFailing = true
+    }
+    this.#checkLater()
+  }
+
+  async #compare(): Promise<void> {
     const { host, machine, clock } = this.#parts
     const beganMs = clock.now()
     const mark = machine.mark()
     this.#lookMs = Math.max(LOOK_MS, (clock.now() - beganMs) * CHECK_SHARE)
     const isNameDue = host !== undefined && ++this.#looks % CHECKS_PER_NAME === 0
     if (mark !== this.#mark || this.#expected !== undefined || isNameDue) {
-      this.#mark = mark
       this.#noteOwn()
+      this.#mark = mark
       // If the name has no answer now, keep its last address.
       const found = await adviseAgain(this.#parts, this.address).catch(() => this.#advertised)
       this.#consider(found)
     }
-    this.#checkLater()
   }
 
   /** Interfaces go down for a moment, so a change counts only if two checks agree on it. */

@@ -117,7 +117,8 @@ function listen(path: string): Promise<Server | undefined> {
     const server = nodeNet().createServer((socket) => socket.destroy())
     // The lock lasts as long as the process, but does not keep the process running.
     server.unref()
-    server.once('error', (error: NodeJS.ErrnoException) => {
+    // The listener stays: a failed accept is an error too, and does not affect the lock.
+    server.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EADDRINUSE') resolve(undefined)
       else reject(error)
     })

@@ -3,7 +3,8 @@
 // temporary. On other systems there are only names and hardware addresses.
 
 import { existsSync } from 'node:fs'
-import { networkInterfaces } from 'node:os'
+import { constants, networkInterfaces } from 'node:os'
+import { HearsayError } from '../core/index.ts'
 import { parseIp } from './address-text.ts'
 import { readText } from './dns.ts'
 
@@ -41,7 +42,7 @@ export type ReadFile = (path: string) => string
 
 /** Lists the addresses of this machine, in the order of the system. */
 export function machineAddresses(
-  table: Table = networkInterfaces(),
+  table: Table = readTable(),
   read: ReadFile = readText,
 ): readonly MachineAddress[] {
   const routes = defaultRoutes(read)
@@ -57,11 +58,26 @@ export function machineAddresses(
 }
 
 /** Returns a text that changes whenever an address changes, and that costs little to make. */
-export function tableMark(table: Table = networkInterfaces()): string {
+export function tableMark(table: Table = readTable()): string {
   const marks = Object.entries(table).map(
     ([name, addresses = []]) => `${name} ${addresses.map(({ cidr }) => cidr).join(' ')}`,
   )
   return marks.join('\n')
+}
+
+/** Throws `HEARSAY_BIND_FAILED` if the system refuses: it needs a socket to list the addresses. */
+function readTable(): Table {
+  try {
+    return networkInterfaces()
+  } catch (cause) {
+    // Node reports "Unknown system error" with a number.
+    const { errno = 0, message } = cause as NodeJS.ErrnoException
+    const [reason] =
+      Object.entries(constants.errno).find(([, one]) => one === Math.abs(errno)) ?? []
+    const next = 'check the limit of open files (ulimit -n), and that a sandbox allows AF_NETLINK'
+    const text = `cannot list the addresses of this machine (${reason ?? message}); ${next}`
+    throw new HearsayError('HEARSAY_BIND_FAILED', text, { cause, reason: reason ?? '' })
+  }
 }
 
 /** Returns the gateways by family and interface, such as `IPv4 eth0`. */

@@ -38,9 +38,12 @@ export async function enterOwner(
     if (beats === 0) await rm(path, { force: true })
     const flags = beats === 0 ? 'wx' : constants.O_WRONLY | NOT_FOLLOWED
     const file = await open(path, flags, 0o600)
-    // Network drives show a change to others only once the file is closed.
-    await file.writeFile(`${machine} ${id} ${String(beats++).padStart(12, '0')}\n`)
-    await file.close()
+    try {
+      await file.writeFile(`${machine} ${id} ${String(beats++).padStart(12, '0')}\n`)
+    } finally {
+      // Network drives show a change to others only once the file is closed.
+      await file.close()
+    }
   }
   await write()
   const timer = setInterval(() => void write().catch(() => undefined), BEAT_MS).unref()

@@ -2,6 +2,7 @@
 // dial, and the bytes that wait to be written. A closed stream is flushed before it ends, but not
 // for ever. The core sets the deadlines of the exchange itself.
 
+import { AsyncResource } from 'node:async_hooks'
 import type net from 'node:net'
 import { Address, type CloseReason, isMappedIpv4, type StreamId } from '../core/index.ts'
 import type { TransportListener } from '../host/index.ts'
@@ -50,6 +51,8 @@ export class Tcp {
   readonly #servers: readonly net.Server[]
   readonly #dialTimeoutMs: number
   readonly #files: FileWatch | undefined
+  /** The async context in which the transport was bound. */
+  readonly #context = new AsyncResource('HEARSAY_TRANSPORT')
   /** Streams that the core knows; a stream that is only being flushed is in `#links` alone. */
   readonly #linkByStream = new Map<StreamId, Link>()
   readonly #links = new Set<Link>()
@@ -83,6 +86,11 @@ export class Tcp {
 
   open(stream: StreamId, to: Address): void {
     if (this.#closing !== undefined) return
+    // A socket keeps the context of its creator, and outlives the request that caused the dial.
+    this.#context.runInAsyncScope(() => this.#dial(stream, to))
+  }
+
+  #dial(stream: StreamId, to: Address): void {
     this.#dialled++
     const socket = dial(to.host, to.port, (bytes) => this.#read(link, bytes))
     const link = this.#attach({ stream, socket, acceptedFrom: undefined, timer: undefined })

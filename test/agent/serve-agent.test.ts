@@ -2,7 +2,7 @@
 // dashboard.
 
 import { mkdtempSync, rmSync } from 'node:fs'
-import { createServer, type Server } from 'node:http'
+import { createServer, Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -83,4 +83,24 @@ test('after closing, the application receives all requests again', async () => {
 
 test.each([{ path: 'hearsay' }, { token: 'short' }])('%j is rejected', async (options) => {
   await expect(serve('api-1', options)).rejects.toMatchObject({ code: 'HEARSAY_CONFIG' })
+})
+
+test('a request that the application has answered first causes only a warning', async () => {
+  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  const { server, url } = await application()
+  await serve('api-1', { server })
+  server.prependListener('request', (_, response) => response.end('maintenance'))
+  expect(await (await fetch(`${url}/hearsay/v1/members`)).text()).toBe('maintenance')
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('ERR_HTTP_HEADERS_SENT'))
+})
+
+test('a start that cannot listen leaves no timer behind', async () => {
+  const node = await partsOf(new FakeWorld()).createNode({ name: 'api-1' })
+  using _listen = vi.spyOn(Server.prototype, 'listen').mockImplementation(() => {
+    throw new Error('EMFILE')
+  })
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  open.push(() => vi.useRealTimers())
+  await expect(serveAgent(node)).rejects.toThrow('EMFILE')
+  expect(vi.getTimerCount()).toBe(0)
 })

@@ -15,7 +15,7 @@ const log = (message: string): Effect => ({
   notice: { kind: 'log', level: 'info', message, fields: {} },
 })
 
-function start(machine: FakeMachine, gridMs = 1) {
+function start(machine: FakeMachine, gridMs = 1, take?: () => boolean) {
   const clock = new ManualClock()
   const network = new MemoryNetwork({ later: (run) => clock.soon(run) })
   const notices: Notice[] = []
@@ -25,6 +25,7 @@ function start(machine: FakeMachine, gridMs = 1) {
     machine,
     clock,
     gridMs,
+    take,
     transport: network.bind(here),
     onNotice: (notice) => onNotice.hear(notice),
     onFailure: (error) => void failures.push(error),
@@ -162,6 +163,15 @@ test('an internal error of the core stops the driver and is reported once', () =
   driver.feed(packet)
   expect(failures).toHaveLength(1)
   expect(machine.kinds()).toEqual(['packet'])
+})
+
+test('an internal error of a link is reported, and does not reach the socket', () => {
+  const { clock, network, failures } = start(new FakeMachine(), 1, () => {
+    throw new Error('broken')
+  })
+  network.bind(ipv4(127, 0, 0, 1, 2)).open(1, here)
+  clock.run(10)
+  expect(failures).toEqual([new Error('broken')])
 })
 
 test('a stopped driver handles no input and no tick', () => {

@@ -10,7 +10,11 @@ import { loggerInto } from '../host/fake-node.ts'
 async function machineWith(rows: readonly string[], differs: Partial<AddressWatchParts> = {}) {
   const clock = new ManualClock()
   const lines: string[] = []
-  const state = { rows, names: ['10.0.0.1'], looks: 0 }
+  const state = { rows, names: ['10.0.0.1'], looks: 0, failing: '' }
+  const rowsFor = (call: string) => {
+    if (state.failing === call) throw new Error('EMFILE')
+    return state.rows
+  }
   const told = await findAddress({
     bound: ipv4(0, 0, 0, 0, 7946),
     families: { ipv4: true, ipv6: true },
@@ -19,10 +23,10 @@ async function machineWith(rows: readonly string[], differs: Partial<AddressWatc
     machine: {
       mark: () => {
         state.looks++
-        return state.rows.join()
+        return rowsFor('mark').join()
       },
       addresses: () =>
-        state.rows.map((row) => {
+        rowsFor('addresses').map((row) => {
           const [name = '', address = ''] = row.split(' ')
           return { name, address, internal: name === 'lo' }
         }),
@@ -125,3 +129,18 @@ test('the addresses of this node are recognized', async () => {
   ]
   expect(leads.map((address) => told.leadsHere(address))).toEqual([true, true, false, false])
 })
+
+test.each(['mark', 'addresses'])(
+  'while the system call for the %s fails, the node warns once and follows the change later',
+  async (call) => {
+    const { moves, lines, state, pass } = await machineWith(['eth0 10.0.0.3'])
+    state.failing = call
+    state.rows = ['eth0 10.0.0.33']
+    await pass(60)
+    expect(moves).toEqual([])
+    expect(lines.slice(1)).toEqual([expect.stringContaining('warn cannot check')])
+    state.failing = ''
+    await pass(7)
+    expect(moves).toEqual(['10.0.0.33:7946'])
+  },
+)

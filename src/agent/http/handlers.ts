@@ -10,11 +10,15 @@ import { type AgentSide, metricOf } from './agent-side.ts'
 import { type Handlers, Refused } from './call.ts'
 import { refuse } from './guard.ts'
 import { keyHandlers } from './key-handlers.ts'
+import { lazyModule } from './lazy-module.ts'
 import type { AnswerOf, QueryOf } from './routes.ts'
 import type { JoinedJson } from './shapes.ts'
 import { sharedHandlers } from './shared-handlers.ts'
 import { stateHandlers } from './state-handlers.ts'
 import { coverageJson, memberJson, viewsJson, whyJson } from './views.ts'
+
+/** Loaded at the first scrape, since it takes longer to load than the rest of the API. */
+const loadMetrics = lazyModule(() => import('./metrics.ts'))
 
 const ASK_MS = 1500
 const JOIN_MS = 10_000
@@ -134,8 +138,7 @@ export const handlers: Handlers = {
   ...stateHandlers,
   ...sharedHandlers,
 
-  // Loaded at the first scrape, since it takes longer to load than the rest of the API.
-  metrics: async ({ agent }) => await (await import('./metrics.ts')).prometheusText(agent),
+  metrics: async ({ agent }) => await (await loadMetrics()).prometheusText(agent),
 }
 
 function probeOk({ node }: AgentSide): AnswerOf<'live'> {

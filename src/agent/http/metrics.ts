@@ -44,11 +44,19 @@ export function registryOf(node: Node, lag: ReturnType<AgentSide['lag']>): Regis
   addMembers(registry, node)
   gauge(registry, 'hearsay_loop_lag_seconds', lag.p99Ms / 1000)
   gauge(registry, 'hearsay_loop_lag_max_seconds', lag.maxMs / 1000)
-  const memory = process.memoryUsage()
-  gauge(registry, 'hearsay_process_resident_bytes', memory.rss)
-  gauge(registry, 'hearsay_process_heap_bytes', memory.heapUsed)
+  addMemory(registry)
   gauge(registry, 'hearsay_encrypted', encryptionOf(node).isWhole ? 1 : 0)
   return registry
+}
+
+function addMemory(registry: Registry): void {
+  try {
+    const memory = process.memoryUsage()
+    gauge(registry, 'hearsay_process_resident_bytes', memory.rss)
+    gauge(registry, 'hearsay_process_heap_bytes', memory.heapUsed)
+  } catch {
+    // On Linux, Node opens a file for this. At the limit of open files, the page lacks these two.
+  }
 }
 
 function addNodeMetrics(registry: Registry, metrics: Readonly<Record<string, number>>): void {

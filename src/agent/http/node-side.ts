@@ -16,12 +16,16 @@ import type { AgentSide } from './agent-side.ts'
 import { Cases } from './cases.ts'
 import { EventLog } from './event-log.ts'
 import { Figures } from './figures.ts'
+import { lazyModule } from './lazy-module.ts'
 import { type LoopLag, measureLoopLag } from './loop-lag.ts'
 import { isLoopback } from './loopback.ts'
 import type { Finding } from './shapes.ts'
 import { StateLogs } from './state-log.ts'
 import { Traffic } from './traffic.ts'
 import { eventJson } from './views.ts'
+
+const loadAgentChecks = lazyModule(() => import('../doctor/agent-checks.ts'))
+const loadLogCheck = lazyModule(() => import('../doctor/log-check.ts'))
 
 export interface NodeSideOptions {
   readonly node: Node
@@ -137,8 +141,8 @@ export class NodeSide implements AgentSide {
   }
 
   async #check(): Promise<readonly Finding[]> {
-    const { checkAgent } = await import('../doctor/agent-checks.ts')
-    const { logFinding } = await import('../doctor/log-check.ts')
+    const { checkAgent } = await loadAgentChecks()
+    const { logFinding } = await loadLogCheck()
     const { join } = this.node.config()
     const findings = await checkAgent({
       node: this.node,

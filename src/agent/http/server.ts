@@ -74,7 +74,15 @@ export function handlerOf(options: HandlerOptions): Handler {
     else listener(request, response).catch(() => response.destroy())
   }
   return (request, response, hosts) =>
-    agent.traffic.admit(request, response, () => answer(request, response, hosts))
+    agent.traffic.admit(request, response, () => {
+      try {
+        answer(request, response, hosts)
+      } catch (error) {
+        // For example, a listener of the application has answered while the request waited.
+        onError(error)
+        if (!response.headersSent) response.destroy()
+      }
+    })
 }
 
 /** Starts the API. Rejects with the system's error if no port is free. */

@@ -24,6 +24,8 @@ export async function servePages({ pages, ...place }: PageServerOptions): Promis
   let hosts: HostNames = new Set()
   const server = createServer((request, response) => answerPage(request, response, hosts, pages))
   const port = await listen(server, place)
+  // A failed accept concerns one connection, so the server goes on.
+  server.on('error', (error) => process.emitWarning(`hearsay: pages: ${error}`))
   hosts = allowedHosts(port, [])
   return { url: `http://${place.host}:${port}/`, close: () => close(server) }
 }
