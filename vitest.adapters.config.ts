@@ -4,6 +4,7 @@ import { defineConfig } from 'vitest/config'
 
 export default defineConfig({
   test: {
+    setupFiles: 'test/property-seed.ts',
     include: ['test/adapters/*.test.ts'],
     globalSetup: 'test/adapters/support/install.ts',
     fileParallelism: false,

@@ -35,6 +35,7 @@ export default defineConfig({
     ],
   },
   test: {
+    setupFiles: 'test/property-seed.ts',
     projects: [
       // These keep nothing outside of their tests, so that files share what one of them has loaded.
       {

@@ -4,6 +4,7 @@ import { defineConfig } from 'vitest/config'
 
 export default defineConfig({
   test: {
+    setupFiles: 'test/property-seed.ts',
     include: ['test/examples/**/*.test.ts', 'test/deploy/**/*.test.ts'],
     fileParallelism: false,
     testTimeout: 180_000,

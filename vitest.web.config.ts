@@ -3,6 +3,7 @@ import { defineConfig } from 'vitest/config'
 
 export default defineConfig({
   test: {
+    setupFiles: 'test/property-seed.ts',
     include: ['test/web/**/*.test.ts'],
     pool: 'forks',
     fileParallelism: false,

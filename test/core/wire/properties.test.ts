@@ -27,8 +27,7 @@ import { packStream, StreamReader } from '../../../src/core/wire/stream.ts'
 import { decodeTags, encodeTags } from '../../../src/core/wire/tags.ts'
 import { KEY, OTHER_KEY, settingsWith } from './settings.ts'
 
-// A fixed seed, so that a run can be repeated; a failure prints the path to its example.
-fc.configureGlobal({ seed: 20260701, numRuns: 150 })
+const check = <T>(property: fc.IProperty<T>) => fc.assert(property, { numRuns: 150 })
 
 const u8 = fc.integer({ min: 0, max: 0xff })
 const u16 = fc.integer({ min: 0, max: 0xffff })
@@ -171,7 +170,7 @@ const settings = fc
 
 describe('any message', () => {
   it('is unchanged after encoding and decoding', () => {
-    fc.assert(
+    check(
       fc.property(message, (value) => {
         expect(decodeMessage(encodeMessage(value))).toEqual(value)
       }),
@@ -180,7 +179,7 @@ describe('any message', () => {
 
   it('is unchanged after all layers of a packet', () => {
     const some = fc.array(message, { minLength: 1, maxLength: 10 })
-    fc.assert(
+    check(
       fc.property(settings, some, fc.boolean(), (how, values, crc) => {
         const codec = new PacketCodec(how)
         const { messages, drops } = codec.unpack(codec.pack(values.map(encodeMessage), { crc }))
@@ -194,7 +193,7 @@ describe('any message', () => {
 
   it('is unchanged after a stream with any chunks', () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 500 }), { minLength: 1 })
-    fc.assert(
+    check(
       fc.property(settings, streamMessage, cuts, fc.boolean(), (how, value, sizes, dialled) => {
         const packed = packStream(encodeMessage(value), how, { dialled })
         const reader = new StreamReader(how, { dialled: !dialled, nodesMax: 100 })
@@ -212,7 +211,7 @@ describe('any message', () => {
   })
 
   it('of Serf is unchanged after encoding and decoding', () => {
-    fc.assert(
+    check(
       fc.property(serfMessage, (value) => {
         expect(decodeSerfMessage(encodeSerfMessage(value))).toEqual(value)
       }),
@@ -220,7 +219,7 @@ describe('any message', () => {
   })
 
   it('of our own is unchanged after encoding and decoding', () => {
-    fc.assert(
+    check(
       fc.property(ownMessage, (value) => {
         expect(decodeOwnMessage(encodeOwnMessage(value))).toEqual(value)
       }),
@@ -238,7 +237,7 @@ function isRepeatedPing(value: Message, seen: Set<string>): boolean {
 describe('any tags', () => {
   it('are unchanged unless they exceed 512 bytes', () => {
     const tags = fc.array(fc.tuple(str, str), { maxLength: 12 }).map((entries) => new Map(entries))
-    fc.assert(
+    check(
       fc.property(tags, (value) => {
         const meta = encodeTags(value)
         if (meta === undefined) return
@@ -252,7 +251,7 @@ describe('any tags', () => {
 describe('any bytes', () => {
   it('decode to the same text as in Node', () => {
     const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-    fc.assert(
+    check(
       fc.property(fc.oneof(bytes(), fc.string({ unit: 'binary' }).map(encodeUtf8)), (value) => {
         let expected: string | undefined
         try {
@@ -272,7 +271,7 @@ describe('any bytes', () => {
       fc.uint8Array({ max: 3, maxLength: 20_000 }),
       fc.uint8Array({ max: 60, minLength: 9000, maxLength: 30_000 }),
     )
-    fc.assert(
+    check(
       fc.property(some, fc.integer({ min: 1, max: 5000 }), (value, stepBytes) => {
         const stream = deflate(value)
         const inflater = new Inflater()
@@ -296,7 +295,7 @@ describe('any bytes', () => {
       }
       return ~crc >>> 0
     }
-    fc.assert(
+    check(
       fc.property(bytes(), (value) => {
         expect(crc32(value)).toBe(bitwise(value))
       }),
@@ -309,7 +308,7 @@ describe('any text', () => {
     const text = fc.array(fc.integer({ min: 0, max: 0xffff })).map((units) => {
       return String.fromCharCode(...units)
     })
-    fc.assert(
+    check(
       fc.property(text, (value) => {
         expect(utf8Length(value)).toBe(Buffer.byteLength(value))
         expect(encodeUtf8(value)).toEqual(new Uint8Array(Buffer.from(value, 'utf8')))
