@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { OLDEST } from '../src/adapters/versions.ts'
 import { root } from './docs/pages.ts'
 
 interface Manifest {
@@ -33,11 +34,15 @@ for (const { name, target } of entries) {
   })
 }
 
-test('a project may have any version of the packages that adapters are for', () => {
-  // npm refuses to install hearsay beside a version out of range, although the peer is optional.
+test('peers are optional, and their ranges begin at the oldest version that is tested', () => {
+  // No upper bound: npm refuses to install hearsay beside a version out of range, even if it is unused.
   const { peerDependencies, peerDependenciesMeta } = manifest
+  const { dependencies: tested } = JSON.parse(read('test/adapters/oldest/package.json'))
   const names = Object.keys(peerDependencies)
-  expect(peerDependencies).toEqual(Object.fromEntries(names.map((name) => [name, '*'])))
+  expect(peerDependencies).toEqual(
+    Object.fromEntries(names.map((name) => [name, `>=${tested[name]}`])),
+  )
+  expect(tested).toMatchObject(OLDEST)
   const optional = Object.fromEntries(names.map((name) => [name, { optional: true }]))
   expect(peerDependenciesMeta).toEqual(optional)
 })

@@ -21,6 +21,7 @@ const LONG_TABLES: readonly string[] = [
 
 /** Files that may build a regular expression at run time, each with the reason. */
 const REGEXP_BUILDERS: Readonly<Record<string, string>> = {
+  'src/adapters/value-types.ts': 'restores a value that a member sent, and never runs it',
   'src/agent/patterns.ts': 'filters of the command line, anchored, typed by the operator',
   'src/core/serf/patterns.ts': 'filters of Serf queries, bounded in length and work',
 }

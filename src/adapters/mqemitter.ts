@@ -1,8 +1,11 @@
 // The entry point `hearsay/mqemitter`: an MQEmitter over several processes, for Mercurius and Aedes.
 
+import type { EventEmitter } from 'node:events'
 import type { MQEmitter } from 'mqemitter'
 import type { Node } from '../host/api.ts'
 import { HearsayEmitter } from './mqemitter/emitter.ts'
+import { checkVersion } from './versions.ts'
+import { warnOfUnused } from './warn.ts'
 
 /** The options of `mqemitter`, and a name. */
 export interface MqEmitterOptions {
@@ -17,10 +20,17 @@ export interface MqEmitterOptions {
 
 /**
  * Returns an emitter whose messages also reach the emitters of all other members, in the order in which each member sent
- * them. One emitter of each name belongs to a node.
+ * them. One emitter of each name belongs to a node. `state` emits `error` for an `emit` that fails without a callback.
  * @example
  * await app.register(mercurius, { schema, subscription: { emitter: mqEmitter(node) } })
  */
-export function mqEmitter(node: Node, options: MqEmitterOptions = {}): MQEmitter {
-  return new HearsayEmitter(node, options)
+export function mqEmitter(
+  node: Node,
+  options: MqEmitterOptions = {},
+): MQEmitter & { readonly state: EventEmitter } {
+  const { name = 'default', ...others } = options
+  const { concurrency, matchEmptyLevels, separator, wildcardOne, wildcardSome, ...unused } = others
+  checkVersion('mqemitter')
+  warnOfUnused('mqEmitter', unused)
+  return new HearsayEmitter(node, name, others)
 }

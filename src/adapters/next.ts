@@ -1,26 +1,31 @@
-// The entry point `hearsay/next`: `revalidateTag` of Next.js for all servers.
+// The entry point `hearsay/next`: what one server of Next.js revalidates is renewed on all.
 
 import type { Node } from '../host/api.ts'
 import { realClock } from '../host/index.ts'
-import { NextCacheHandler } from './next/handler.ts'
-import { endPages } from './next/prerendered.ts'
+import { BuiltInCache, readBuildId } from './next/built-in-cache.ts'
+import { type NextCacheHandler, valueHandler } from './next/handler.ts'
+import { pageHandler } from './next/page-handler.ts'
+import { Revalidations } from './next/revalidations.ts'
+import { leaveOnSignals } from './next/shutdown.ts'
+import { checkVersion } from './versions.ts'
 
 export type { CacheEntry } from './next/cached-values.ts'
 export type { NextCacheHandler } from './next/handler.ts'
 
 /** Options of `nextCacheHandler`. */
 export interface NextCacheOptions {
-  /** The most bytes of values that this process keeps. Default 50 MiB. */
+  /** The most bytes that this process keeps for `'use cache'`. Default 50 MiB. */
   readonly bytesMax?: number
 }
 
 /** Next.js loads the file of the handler more than once in a process. */
-const NODE = Symbol.for('hearsay.next')
-const shared = globalThis as { [NODE]?: Promise<Node> }
+const SERVER = Symbol.for('hearsay.next.server')
+const shared = globalThis as { [SERVER]?: ReturnType<typeof startServer> }
 
 /**
- * Returns a handler for the file that `cacheHandlers` in `next.config.js` names. Each server keeps its own values; tags that
- * one of them revalidates end on all. `start` is called once for each server, and not in a build.
+ * Returns a handler for the file that `cacheHandler` and `cacheHandlers` in `next.config.js` name. Each server keeps its own
+ * values and pages; those that one of them revalidates are renewed on all. `start` is called once for each server, and not
+ * in a build. The node leaves when the server ends after SIGTERM or SIGINT.
  * @example
  * export default nextCacheHandler(() => createNode({ label: 'shop', join: 'dns:shop' }))
  */
@@ -28,7 +33,17 @@ export function nextCacheHandler(
   start: () => Promise<Node>,
   { bytesMax = 50 * 1_048_576 }: NextCacheOptions = {},
 ): NextCacheHandler {
-  const isBuild = process.env.NEXT_PHASE === 'phase-production-build'
-  if (!isBuild) shared[NODE] ??= start()
-  return new NextCacheHandler({ node: shared[NODE], now: realClock().now, bytesMax, endPages })
+  shared[SERVER] ??= startServer(start)
+  const { revalidations, builtIn } = shared[SERVER]
+  // `cacheHandler` needs a class, and `cacheHandlers` an object.
+  return Object.assign(pageHandler(revalidations, builtIn), valueHandler(revalidations, bytesMax))
+}
+
+function startServer(start: () => Promise<Node>) {
+  checkVersion('next')
+  const node = process.env.NEXT_PHASE === 'phase-production-build' ? undefined : start()
+  if (node !== undefined) leaveOnSignals(node)
+  const builtIn = new BuiltInCache()
+  const parts = { node, clock: realClock(), build: readBuildId(), endPages: builtIn.endPages }
+  return { builtIn, revalidations: new Revalidations(parts) }
 }

@@ -1,23 +1,13 @@
 // Scheduled jobs that run on one member of the cluster: for node-cron, croner, cron and
 // @nestjs/schedule. Each instance schedules its jobs as usual.
 
-import { HearsayError } from '../core/index.ts'
-import type { ClaimOptions, Node } from '../host/api.ts'
-import { realClock } from '../host/clock.ts'
-import { type CronJob, plannedMs } from './once/planned-time.ts'
+import type { Node } from '../host/api.ts'
+import { grantPermit, takePermit } from './once/permits.ts'
+import { ScheduledJob, type ScheduleOptions } from './once/scheduled-job.ts'
+import { type CronJob, checkCronVersion } from './once/schedules.ts'
+import { warn } from './warn.ts'
 
-/** How scheduled jobs run once. */
-export interface ScheduleOptions {
-  /**
-   * `majority`: the smaller side of a partition runs nothing. Default: in a partition each side runs the job once.
-   */
-  readonly quorum?: ClaimOptions['quorum']
-  /**
-   * Called when a run is left out because the members could not be asked: this node has not joined yet, for example.
-   * Default: a warning on the console.
-   */
-  readonly onSkip?: ((error: Error) => void) | undefined
-}
+export type { ScheduleOptions } from './once/scheduled-job.ts'
 
 /** What node-cron asks before each run of a task. */
 export interface RunCoordinator {
@@ -26,20 +16,18 @@ export interface RunCoordinator {
 
 /** The part of a job of `cron` that is needed here. */
 export interface RegisteredJob extends CronJob {
-  fireOnTick: () => Promise<void>
+  fireOnTick: () => unknown
 }
 
 /** The part of Nest's `SchedulerRegistry` that is needed here. */
 export interface CronRegistry {
   readonly getCronJobs: () => ReadonlyMap<string, RegisteredJob>
+  addCronJob?(name: string, job: RegisteredJob): void
 }
-
-/** How long members remember that a run has ended; their clocks may differ by as much. */
-const REMEMBERED_MS = 300_000
 
 /**
  * For node-cron: each run of a task with `distributed: true` happens on one member. The tasks need the same `name` on all of
- * them.
+ * them. node-cron applies `noOverlap` and `maxExecutions` to each process; for such tasks use `runOnce`.
  * @example
  * import cron from 'node-cron'
  * import { runCoordinator } from 'hearsay/once'
@@ -55,9 +43,9 @@ export function runCoordinator(
 }
 
 /**
- * For croner, cron and other schedulers: returns a function that runs the job on one member for each planned time. All
- * members need the same name for it. A scheduler whose plan is unknown, such as `setInterval`, must start it within the same
- * second on all members.
+ * For croner, cron, node-cron and other schedulers: returns a function that runs the job on one member for each planned
+ * time. All members need the same name for it. A scheduler whose plan is unknown, such as `setInterval`, must start it
+ * within the same second on all members.
  * @example
  * import { Cron } from 'croner'
  * import { runOnce } from 'hearsay/once'
@@ -70,16 +58,17 @@ export function runOnce<This, Args extends unknown[]>(
   job: (this: This, ...args: Args) => unknown,
   options: ScheduleOptions = {},
 ): (this: This, ...args: Args) => Promise<void> {
+  const scheduled = new ScheduledJob(node, name, options)
   return async function (...args) {
-    // croner passes its job as the first argument, cron as `this`.
-    const key = keyOf(name, [args[0], this])
-    await attempt(() => job.apply(this, args), { node, key, options })
+    if (takePermit(node, name)) return void (await job.apply(this, args))
+    // croner and node-cron describe the job in the first argument, cron in `this`.
+    await scheduled.run([args[0], this], () => job.apply(this, args))
   }
 }
 
 /**
  * For Nest: each run of a method with `@Cron` happens on one member. Call it after `app.init()` or `app.listen()`. The
- * decorators need a `name`. `@Interval` and `@Timeout` stay as they are.
+ * decorators need a `name`. Jobs that `addCronJob` adds later run once, too. `@Interval` and `@Timeout` stay as they are.
  * @example
  * import { SchedulerRegistry } from '@nestjs/schedule'
  * import { runCronJobsOnce } from 'hearsay/once'
@@ -98,44 +87,29 @@ export function runCronJobsOnce(
     const pattern = String(unnamed[1].cronTime.source)
     throw new TypeError(`@Cron('${pattern}') has no name: give it one, the same on all members`)
   }
-  for (const [name, job] of jobs) {
-    const fire = job.fireOnTick.bind(job)
-    job.fireOnTick = () => attempt(fire, { node, key: keyOf(name, [job]), options })
+  const wrap = (name: string, job: RegisteredJob) => {
+    checkCronVersion(job)
+    if (wrapped.has(job)) return
+    wrapped.add(job)
+    const [scheduled, fire] = [new ScheduledJob(node, name, options), job.fireOnTick.bind(job)]
+    job.fireOnTick = () =>
+      scheduled.run([job], () => {
+        grantPermit(node, name)
+        return fire()
+      })
+  }
+  for (const [name, job] of jobs) wrap(name, job)
+  const add = registry.addCronJob?.bind(registry)
+  if (add === undefined) return
+  registry.addCronJob = (name, job) => {
+    add(name, job)
+    wrap(name, job)
+    // The name may also be the id of a database row, which all members share.
+    if (UUID.test(name)) warn('a cron job runs once only if all members use the same name', name)
   }
 }
+
+const wrapped = new WeakSet<RegisteredJob>()
 
 /** Nest gives jobs without a name a random one, which is another one on each member. */
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/
-
-const clock = realClock()
-
-function keyOf(name: string, schedulers: readonly unknown[]): string {
-  const nowMs = clock.now() + clock.wallOffset()
-  return `${name} ${new Date(plannedMs(schedulers, nowMs)).toISOString()}`
-}
-
-interface Attempt {
-  readonly node: Node
-  readonly key: string
-  readonly options: ScheduleOptions
-}
-
-/** Runs a job if this member gets its key. Only errors of the job itself reach the scheduler. */
-async function attempt(job: () => unknown, { node, key, options }: Attempt): Promise<void> {
-  const { quorum, onSkip = warn } = options
-  let isStarted = false
-  const start = () => {
-    isStarted = true
-    return job()
-  }
-  try {
-    await node.once(key, start, { quorum, ttlMs: REMEMBERED_MS })
-  } catch (error) {
-    if (isStarted || !(error instanceof HearsayError)) throw error
-    onSkip(error)
-  }
-}
-
-function warn({ message }: Error): void {
-  console.warn(`hearsay: a scheduled job did not run here: ${message}`)
-}

@@ -11,41 +11,38 @@ declare module 'socket.io-adapter' {
     readonly except?: ReadonlySet<string>
     readonly flags?: BroadcastFlags
   }
-  /** What a message or an answer is about, by the number of its `type`. */
-  export interface ClusterContents {
-    readonly type: number
-    readonly data?: {
-      readonly requestId?: string
-      readonly opts?: {
-        readonly rooms: readonly string[]
-        readonly except: readonly string[]
-        readonly flags: BroadcastFlags
-      }
-      readonly packet?: unknown
-      readonly sockets?: readonly unknown[]
-      readonly clientCount?: number
-    }
-  }
-  export interface ClusterMessage extends ClusterContents {
-    readonly uid: string
-    readonly nsp: string
+  export interface LocalSocket {
+    readonly id: string
+    readonly handshake: object
+    readonly rooms: ReadonlySet<string>
+    readonly data: unknown
   }
   export class Adapter {
-    readonly nsp: { readonly name: string }
+    readonly nsp: {
+      readonly name: string
+      readonly server: { readonly opts?: { readonly connectionStateRecovery?: object } }
+      _onServerSideEmit(packet: unknown[]): void
+    }
+    readonly rooms: ReadonlyMap<string, unknown>
     constructor(namespace: unknown)
     close(): void
     serverCount(): Promise<number>
+    broadcast(packet: unknown, options: BroadcastOptions): void
+    broadcastWithAck(
+      packet: unknown,
+      options: BroadcastOptions,
+      onCount: (clients: number) => void,
+      onAck: (value: unknown) => void,
+    ): void
+    addSockets(options: BroadcastOptions, rooms: readonly string[]): void
+    delSockets(options: BroadcastOptions, rooms: readonly string[]): void
+    disconnectSockets(options: BroadcastOptions, close: boolean): void
     fetchSockets(options: BroadcastOptions): Promise<unknown[]>
-    serverSideEmit(packet: unknown[]): Promise<void>
+    serverSideEmit(packet: unknown[]): void
+    persistSession(session: unknown): void
+    restoreSession(id: string, offset: string): unknown
   }
-  export abstract class ClusterAdapter extends Adapter {
-    protected readonly uid: string
-    protected publish(contents: ClusterContents): void
-    protected onMessage(message: ClusterMessage): void
-    protected onResponse(response: ClusterMessage): void
-    protected abstract doPublish(message: ClusterMessage): Promise<string>
-    protected abstract doPublishResponse(to: string, response: ClusterMessage): Promise<void>
-  }
+  export class SessionAwareAdapter extends Adapter {}
 }
 
 declare module 'rate-limiter-flexible' {
@@ -88,6 +85,10 @@ declare module 'graphql-subscriptions' {
       options: object,
     ): Promise<number>
     abstract unsubscribe(id: number): void
+    /** From version 3 on. */
+    asyncIterableIterator<T>(triggers: string | readonly string[]): AsyncIterableIterator<T>
+    /** Before version 3. */
+    asyncIterator<T>(triggers: string | readonly string[]): AsyncIterableIterator<T>
   }
 }
 
@@ -105,12 +106,8 @@ declare module 'mqemitter' {
 }
 
 declare module 'next/dist/server/lib/incremental-cache/file-system-cache.js' {
-  class Cache {
-    constructor(context: object)
-    revalidateTag(tags: string[], durations?: { readonly expire?: number }): Promise<void>
-  }
   /** What the module exports, as Node.js gives CommonJS to an import. */
-  const exported: { readonly default: typeof Cache }
+  const exported: { readonly default: new (context: object) => unknown }
 
   export { exported as default }
 }

@@ -1,11 +1,9 @@
-// Names for channels, topics and counts, made from texts of any length.
+// Names for channels, topics and counts, made from any text.
 
 import { createHash } from 'node:crypto'
 
-const BYTES_MAX = 200
-
-/** The text itself, or its hash if it is long. */
-export function shortName(text: string): string {
-  if (Buffer.byteLength(text) <= BYTES_MAX) return text
+/** The text itself, or its hash if it is long or has half of a surrogate pair. */
+export function shortName(text: string, bytesMax = 200): string {
+  if (Buffer.byteLength(text) <= bytesMax && !/\p{Cs}/u.test(text)) return text
   return createHash('sha256').update(text).digest('base64')
 }

@@ -3,18 +3,31 @@
 import type { Adapter } from 'socket.io-adapter'
 import type { Node } from '../host/api.ts'
 import { HearsayAdapter } from './socketio/adapter.ts'
+import { checkVersion } from './versions.ts'
+import { warnOfUnused } from './warn.ts'
+
+/** The options of Socket.IO's Redis adapter that do not concern Redis. */
+export interface SocketIoOptions {
+  /** Only servers with the same key reach each other. Default `socket.io`. */
+  readonly key?: string | undefined
+  /** How long to wait for the answers of other servers, in milliseconds. Default 5000. */
+  readonly requestsTimeout?: number | undefined
+}
 
 /**
- * Connects the Socket.IO servers of a cluster, one for each node. Returns the adapter class for the option `adapter` of
- * Socket.IO's `Server`.
+ * Connects the Socket.IO servers of a cluster, one for each node and `key`. Returns the adapter class for the option
+ * `adapter` of Socket.IO's `Server`.
  * @example
  * const io = new Server(httpServer, { adapter: socketIoAdapter(node) })
  */
-export function socketIoAdapter(node: Node): typeof Adapter {
+export function socketIoAdapter(node: Node, options: SocketIoOptions = {}): typeof Adapter {
+  const { key, requestsTimeout, ...unused } = options
+  checkVersion('socket.io-adapter')
+  warnOfUnused('socketIoAdapter', unused)
   // Socket.IO calls it with `new`, once for each of its namespaces.
   return class extends HearsayAdapter {
     constructor(namespace: unknown) {
-      super(namespace, node)
+      super(namespace, { node, key: key || 'socket.io', timeoutMs: requestsTimeout || 5000 })
     }
   }
 }

@@ -1,26 +1,38 @@
-// Packs values that JSON can represent, and bytes at any depth, into the payload of a message. The
-// text of the JSON has null where bytes belong; they follow it, and `places` says where each goes.
+// Packs a value into the payload of a message: JSON with null in the place of bytes, then those
+// bytes, then a list of the types that JSON has lost. Members of earlier releases ignore that list.
+
+import { types } from 'node:util'
+import { type TypeName, VALUE_TYPES } from './value-types.ts'
+
+type Path = readonly (string | number)[]
 
 /** The path of some bytes in the value, and how many they are. */
 interface Place {
-  readonly path: readonly (string | number)[]
+  readonly path: Path
   readonly size: number
+}
+
+type Typed = readonly [path: Path, type: TypeName, texts: readonly string[]]
+
+/** A walk through a value, and what it has found. */
+interface Walk {
+  readonly kept: readonly TypeName[]
+  readonly path: (string | number)[]
+  readonly chunks: Uint8Array[]
+  readonly places: Place[]
+  readonly typed: Typed[]
 }
 
 const LENGTH_BYTES = 4
 
-/** Packs a value. Like JSON, it leaves out functions, and calls `toJSON`. Throws for cycles. */
-export function packValue(value: unknown): Uint8Array {
-  const chunks: Uint8Array[] = []
-  const places: Place[] = []
-  const plain = liftBytes(value, [], (bytes, path) => {
-    chunks.push(bytes)
-    places.push({ path, size: bytes.length })
-  })
-  const head = Buffer.from(JSON.stringify([plain ?? null, ...places]))
+/** Like JSON, it leaves out functions, calls `toJSON`, and throws for cycles and `bigint`s. */
+export function packValue(value: unknown, kept: readonly TypeName[] = []): Uint8Array {
+  const walk: Walk = { kept, path: [], chunks: [], places: [], typed: [] }
+  const head = Buffer.from(JSON.stringify([plainOf(value, walk) ?? null, ...walk.places]))
   const length = Buffer.alloc(LENGTH_BYTES)
   length.writeUInt32BE(head.length)
-  return Buffer.concat([length, head, ...chunks])
+  if (walk.typed.length > 0) walk.chunks.push(Buffer.from(JSON.stringify(walk.typed)))
+  return Buffer.concat([length, head, ...walk.chunks])
 }
 
 /** Unpacks a value; bytes are `Buffer`s. Throws if the message was not made by `packValue`. */
@@ -33,30 +45,51 @@ export function unpackValue(message: Uint8Array): unknown {
   for (const { path, size } of places as Place[]) {
     const end = at + size
     if (!(end >= at && end <= bytes.length)) throw new Error('the message ends too early')
-    // A copy, since the application may keep it, and change it.
-    put(root, ['value', ...path], Buffer.from(bytes.subarray(at, end)))
+    replace(root, path, (plain) => {
+      if (plain !== null) throw new Error('the message has no place for its bytes')
+      // A copy, since the application may keep it, and change it.
+      return Buffer.from(bytes.subarray(at, end))
+    })
     at = end
+  }
+  const typed: Typed[] = at < bytes.length ? JSON.parse(bytes.toString('utf8', at)) : []
+  for (const [path, type, texts] of typed) {
+    replace(root, path, (plain) => VALUE_TYPES[type].restore(texts, plain))
   }
   return root.value
 }
 
-/** Copies a value without its bytes, which are passed to `found`. */
-function liftBytes(
-  value: unknown,
-  path: readonly (string | number)[],
-  found: (bytes: Uint8Array, path: readonly (string | number)[]) => void,
-): unknown {
-  if (typeof value !== 'object' || value === null) return value
+/** Copies a value for JSON, and notes its bytes and types. */
+function plainOf(original: unknown, walk: Walk): unknown {
+  const value = jsonOf(original, walk.path.at(-1))
+  if (value === undefined || typeof value === 'function') return undefined
+  noteType(original, walk)
+  if (typeof value !== 'object' || value === null || types.isBoxedPrimitive(value)) return value
   const bytes = bytesOf(value)
-  if (bytes !== undefined) return found(bytes, path) ?? null
-  if ('toJSON' in value && typeof value.toJSON === 'function') {
-    return liftBytes(value.toJSON(path.at(-1)), path, found)
+  if (bytes !== undefined) {
+    walk.chunks.push(bytes)
+    walk.places.push({ path: [...walk.path], size: bytes.length })
+    return null
   }
-  if (Array.isArray(value)) return value.map((one, at) => liftBytes(one, [...path, at], found))
-  const entries = Object.entries(value)
-  return Object.fromEntries(
-    entries.map(([key, one]) => [key, liftBytes(one, [...path, key], found)]),
-  )
+  const copy = Array.isArray(value) ? [] : Object.create(null)
+  for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
+    walk.path.push(key)
+    copy[key] = plainOf(Reflect.get(value, key), walk)
+    walk.path.pop()
+  }
+  return copy
+}
+
+function jsonOf(value: unknown, key: string | number = ''): unknown {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value
+  return 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON(`${key}`) : value
+}
+
+function noteType(value: unknown, { kept, path, typed }: Walk): void {
+  for (const type of kept) {
+    const texts = VALUE_TYPES[type].describe(value)
+    if (texts !== undefined) typed.push([[...path], type, texts])
+  }
 }
 
 function bytesOf(value: object): Uint8Array | undefined {
@@ -66,16 +99,17 @@ function bytesOf(value: object): Uint8Array | undefined {
   return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
 }
 
-/** Replaces the null at a path. */
-function put(root: object, path: readonly (string | number)[], bytes: Buffer): void {
-  let target = root as Record<string | number, unknown>
-  path.forEach((key, at) => {
-    const isLast = at === path.length - 1
-    const next = Object.hasOwn(target, key) ? target[key] : undefined
-    if (isLast ? next !== null : typeof next !== 'object' || next === null) {
-      throw new Error('the message has no place for its bytes')
+/** Replaces a part of `root.value`. The path may only follow own properties. */
+function replace(root: object, path: Path, change: (plain: unknown) => unknown): void {
+  let parent = root
+  let key: string | number = 'value'
+  for (const next of path) {
+    const child: unknown = Reflect.get(parent, key)
+    if (typeof child !== 'object' || child === null || !Object.hasOwn(child, next)) {
+      throw new Error('the message names a part that its value does not have')
     }
-    if (isLast) target[key] = bytes
-    else target = next as typeof target
-  })
+    parent = child
+    key = next
+  }
+  Reflect.set(parent, key, change(Reflect.get(parent, key)))
 }

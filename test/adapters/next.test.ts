@@ -1,23 +1,34 @@
 // The contract of Next.js with its cache handlers, on three nodes in virtual time.
 
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import type { EndPages } from '../../src/adapters/next/built-in-cache.ts'
 import type { CacheEntry } from '../../src/adapters/next/cached-values.ts'
-import { NextCacheHandler } from '../../src/adapters/next/handler.ts'
-import type { EndPages } from '../../src/adapters/next/prerendered.ts'
+import { type NextCacheHandler, valueHandler } from '../../src/adapters/next/handler.ts'
+import { Revalidations } from '../../src/adapters/next/revalidations.ts'
+import type { Node } from '../../src/host/api.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 
 const MEBIBYTE = 1_048_576
 
-function handlersOf(
+/** A handler, and the tags whose pages it has ended. */
+function serverOf(
   cluster: SimCluster,
-  bytesMax = MEBIBYTE,
-  endPages: EndPages = async () => {},
-): readonly NextCacheHandler[] {
-  const now = () => cluster.nowMs
-  return cluster.nodes.map(
-    (node) => new NextCacheHandler({ node: Promise.resolve(node), now, bytesMax, endPages }),
-  )
+  node: Node,
+  { bytesMax = MEBIBYTE, build = 'a', aheadMs = 0 } = {},
+) {
+  const now = () => cluster.nowMs + aheadMs
+  const alarm = (ring: () => void) => ({
+    set: (atMs: number) => cluster.after(atMs - now(), ring),
+    clear() {},
+  })
+  const ended: unknown[] = []
+  const endPages: EndPages = async (...words) => void ended.push(words)
+  const parts = { node: Promise.resolve(node), clock: { now, alarm }, build, endPages }
+  return { ended, ...valueHandler(new Revalidations(parts), bytesMax) }
 }
+
+const handlersOf = (cluster: SimCluster, bytesMax = MEBIBYTE) =>
+  cluster.nodes.map((node) => serverOf(cluster, node, { bytesMax }))
 
 const streamOf = (text: string) => new Blob([text]).stream() as CacheEntry['value']
 
@@ -76,7 +87,7 @@ test('a value that fails on the way, or is larger than the cache, is not kept', 
 
 test('the least recently used values make room for others', async () => {
   await using cluster = await simCluster({ nodes: 1 })
-  const [handler] = handlersOf(cluster, 10)
+  const [handler] = handlersOf(cluster, 12)
   const set = (key: string) => handler?.set(key, Promise.resolve(entryOf(cluster, '1234')))
   await set('a')
   await set('b')
@@ -86,14 +97,67 @@ test('the least recently used values make room for others', async () => {
   expect(kept.map((value) => value?.text)).toEqual(['1234', undefined, '1234'])
 })
 
-test('prerendered pages end with their tags, and all of them on a server that joins others', async () => {
+test('keys count towards the size of the cache', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  const [handler] = handlersOf(cluster, 100)
+  const [first, second] = ['a'.repeat(60), 'b'.repeat(60)]
+  for (const key of [first, second]) await handler?.set(key, Promise.resolve(entryOf(cluster, '')))
+  expect([await textOf(handler, first), (await textOf(handler, second))?.text]).toEqual([
+    undefined,
+    '',
+  ])
+})
+
+test('a new server ends the pages of revalidated tags, and no others', async () => {
   await using cluster = await simCluster({ nodes: 2 })
-  const ended: unknown[] = []
-  const handlers = handlersOf(cluster, MEBIBYTE, async (...words) => void ended.push(words))
+  const [one, other] = handlersOf(cluster)
   await cluster.run(1000)
-  expect(ended).toEqual(Array(2).fill([['_N_T_/layout'], {}]))
-  await cluster.complete(handlers[0]?.updateTags(['tea'], { expire: 10 }) ?? Promise.reject())
+  // As with several handlers in one server.
+  await cluster.complete(Promise.all([one?.updateTags(['tea'], {}), one?.updateTags(['tea'], {})]))
+  await cluster.run(600_000)
+  const late = serverOf(cluster, cluster.start('late'))
+  await cluster.run(5000)
+  for (const server of [one, other, late]) expect(server?.ended).toEqual([[['tea'], {}]])
+})
+
+test('a new build does not inherit revalidations that are older than a day', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const author = serverOf(cluster, cluster.node('n1'))
+  serverOf(cluster, cluster.node('n2'), { aheadMs: 2 * 86_400_000 })
+  await cluster.complete(author.updateTags(['tea']))
+  await cluster.run(600_000)
+  await cluster.complete(cluster.node('n1').leave())
+  const endedIn = async (build: string) => {
+    const { ended } = serverOf(cluster, cluster.start(build), { build })
+    await cluster.run(5000)
+    return ended.length
+  }
+  expect([await endedIn('b'), await endedIn('a')]).toEqual([0, 1])
+})
+
+test('after a long partition, each side ends the tags of the other, and no others', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const servers = handlersOf(cluster)
   await cluster.run(1000)
-  // Next.js itself ends the pages of the server that revalidates.
-  expect(ended.slice(2)).toEqual([[['tea'], { expire: 10 }]])
+  cluster.partition(['n1'], { healMs: 3_600_000 })
+  await cluster.run(60_000)
+  await cluster.complete(Promise.all(servers.map((one, i) => one.updateTags([`tag ${i}`]))))
+  await cluster.run(3_900_000)
+  for (const { ended } of servers) {
+    expect(new Set(ended.flat(2).filter((one) => typeof one === 'string'))).toEqual(
+      new Set(['tag 0', 'tag 1']),
+    )
+  }
+})
+
+test('a full table of tags ends all values and pages, with a warning', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  using warning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  const server = serverOf(cluster, cluster.node('n1'))
+  await server.set('price', Promise.resolve(entryOf(cluster, '4')))
+  await cluster.run(10)
+  await cluster.complete(server.updateTags(Array.from({ length: 180_000 }, (_, i) => `${i}`)))
+  expect(await textOf(server)).toBeUndefined()
+  expect(server.ended).toEqual([[['_N_T_/layout'], undefined]])
+  expect(warning).toHaveBeenCalledWith(expect.stringContaining('revalidated tags is full'))
 })

@@ -1,16 +1,16 @@
 // The planned time of a run, as real schedulers tell it: the same for a process that starts it on time and
 // for one that is late.
 
-import { createRequire } from 'node:module'
 import { afterAll, describe, expect, test } from 'vitest'
 import { plannedMs } from '../../src/adapters/once/planned-time.ts'
+import { scheduleOf } from '../../src/adapters/once/schedules.ts'
+import { load } from './support/project.ts'
 
 interface Job {
   stop(): void
 }
 type MakeJob = new (pattern: string, run: () => void) => Job
 
-const load = createRequire(import.meta.url)
 const { Cron } = load('croner') as { Cron: MakeJob }
 const { CronJob } = load('cron') as { CronJob: MakeJob }
 const jobs: Job[] = []
@@ -30,25 +30,30 @@ describe.each([
   ['croner', Cron],
   ['cron', CronJob],
 ])('%s', (_, kind) => {
-  test.each([-20, 0, 3, 999, 1000, 5000, 59_000])('a run that starts %i ms late', (lateMs) => {
-    expect(plannedMs([jobOf(kind, '0 * * * *')], THREE + lateMs)).toBe(THREE)
-  })
+  test.each([-20, 0, 3, 999, 1000, 5000, 59_000, 240_000])(
+    'a run that starts %i ms late',
+    (lateMs) => {
+      expect(plannedMs(scheduleOf([jobOf(kind, '0 * * * *')]), THREE + lateMs)).toBe(THREE)
+    },
+  )
 
   test('a job each second has a time for each second', () => {
     const job = jobOf(kind, '* * * * * *')
-    expect(plannedMs([undefined, job], THREE + 400)).toBe(THREE)
-    expect(plannedMs([undefined, job], THREE + 1100)).toBe(THREE + 1000)
+    expect(plannedMs(scheduleOf([undefined, job]), THREE + 400)).toBe(THREE)
+    expect(plannedMs(scheduleOf([undefined, job]), THREE + 1100)).toBe(THREE + 1000)
   })
 
   test('a run far from any planned time has the time of its second', () => {
-    expect(plannedMs([jobOf(kind, '0 * * * *')], THREE + 1_800_400)).toBe(THREE + 1_800_000)
+    expect(plannedMs(scheduleOf([jobOf(kind, '0 * * * *')]), THREE + 1_800_400)).toBe(
+      THREE + 1_800_000,
+    )
   })
 })
 
 test.each([[[]], [[null]], [[{ nextRun: 7 }]], [['text', { cronTime: null }]]])(
   'without a plan it is the present second: %j',
   (candidates) => {
-    expect(plannedMs(candidates, THREE + 1400)).toBe(THREE + 1000)
-    expect(plannedMs(candidates, THREE + 990)).toBe(THREE + 1000)
+    expect(plannedMs(scheduleOf(candidates), THREE + 1400)).toBe(THREE + 1000)
+    expect(plannedMs(scheduleOf(candidates), THREE + 990)).toBe(THREE + 1000)
   },
 )

@@ -6,12 +6,15 @@ import { Questions } from '../../src/adapters/socketio/questions.ts'
 const never = new Promise<never>(() => {})
 
 /** Asks `b` and `c`. Returns the questions, and the outcome once there is one. */
-function ask({ reached = never as Promise<readonly string[]>, timeoutMs = 60_000 } = {}) {
+function ask({
+  to = Promise.resolve(['b', 'c']),
+  reached = never as Promise<readonly string[]>,
+  timeoutMs = 60_000,
+} = {}) {
   const questions = new Questions<number>()
-  const outcome = new Promise<[readonly number[], number]>((resolve) => {
-    const onEnd = (answers: readonly number[], missing: number) => resolve([answers, missing])
-    questions.add({ id: 'q', to: Promise.resolve(['b', 'c']), reached, timeoutMs, onEnd })
-  })
+  const outcome = questions
+    .add({ id: 'q', to, reached, timeoutMs })
+    .then(({ answerByName, error }) => [[...answerByName.values()], error?.message])
   return { questions, outcome }
 }
 
@@ -19,21 +22,28 @@ test('an answer counts though it comes before it is known who was asked', async 
   const { questions, outcome } = ask()
   questions.answer('q', 'b', 1)
   questions.answer('q', 'c', 2)
-  expect(await outcome).toEqual([[1, 2], 0])
+  expect(await outcome).toEqual([[1, 2], undefined])
 })
 
 test('a member that is gone, or that the question did not reach, is not waited for', async () => {
   const gone = ask()
   gone.questions.memberGone('c')
   gone.questions.answer('q', 'b', 1)
-  expect(await gone.outcome).toEqual([[1], 0])
+  expect(await gone.outcome).toEqual([[1], undefined])
   const unreached = ask({ reached: Promise.resolve(['b']) })
   unreached.questions.answer('q', 'b', 1)
-  expect(await unreached.outcome).toEqual([[1], 0])
+  expect(await unreached.outcome).toEqual([[1], undefined])
 })
 
 test('when the time is over, the number of missing answers is told', async () => {
   const { questions, outcome } = ask({ timeoutMs: 10 })
   questions.answer('q', 'b', 1)
-  expect(await outcome).toEqual([[1], 1])
+  expect(await outcome).toEqual([[1], 'timeout reached: only 1 responses received out of 2'])
+})
+
+test('a question whose time is over before its members are known is an error', async () => {
+  expect(await ask({ to: never, timeoutMs: 1 }).outcome).toEqual([
+    [],
+    expect.stringMatching(/^timeout/),
+  ])
 })

@@ -2,65 +2,150 @@
 // subscription to its topic, so that each event is decoded once.
 
 import { PubSubEngine } from 'graphql-subscriptions'
-import type { Message, Node, Topic } from '../../host/api.ts'
+import { HearsayError } from '../../core/index.ts'
+import type { Node, Topic } from '../../host/api.ts'
+import { wrong } from '../../host/texts.ts'
+import { checkSize, publish } from '../publish.ts'
 import { shortName } from '../short-name.ts'
-import { packValue, unpackValue } from '../values.ts'
+import { warn, warnOfUnused } from '../warn.ts'
+import type { GraphqlMethods, GraphqlOptions } from './api.ts'
+import { decodeEvent, encodeEvent, splitName, withName } from './events.ts'
+import { globOf } from './glob.ts'
+
+/** Carries every event with its name, to the members that subscribe to a pattern. */
+const ALL_EVENTS = 'graphql*'
 
 type Listener = (payload: unknown) => void
+type Triggers = string | readonly string[]
 
 interface Trigger {
-  readonly name: string
+  readonly key: string
   readonly listenerById: Map<number, Listener>
   /** Ends the subscription to the topic. */
   readonly stop: Promise<() => void>
 }
 
-export class HearsayPubSub extends PubSubEngine {
+export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
   readonly #node: Node
-  readonly #triggerByName = new Map<string, Trigger>()
+  readonly #options: GraphqlOptions
+  readonly #allEvents: Topic
+  readonly #triggerByKey = new Map<string, Trigger>()
   readonly #triggerById = new Map<number, Trigger>()
   #lastId = 0
+  #isClosed = false
 
-  constructor(node: Node) {
+  constructor(node: Node, options: GraphqlOptions) {
     super()
+    const { reviver, deserializer, serializer, triggerTransform, ...unused } = options
+    if (reviver && deserializer) throw wrong('reviver and deserializer: give only one of them')
+    warnOfUnused('graphqlPubSub', unused)
     this.#node = node
+    this.#options = options
+    this.#allEvents = node.topic(ALL_EVENTS)
   }
 
   /** Resolves once the event is on its way. It does not wait for other servers. */
   override async publish(name: string, payload: unknown): Promise<void> {
-    void this.#topic(name).publish(packValue(payload))
+    this.#checkOpen()
+    const event = encodeEvent(payload, this.#options)
+    const named = withName(String(name), event)
+    checkSize(named)
+    void publish(this.#topic(name), event)
+    void publish(this.#allEvents, named)
   }
 
-  /** Resolves once later events will arrive. */
-  override async subscribe(name: string, listener: Listener): Promise<number> {
+  override async subscribe<T>(
+    wanted: string,
+    listener: (payload: T) => void,
+    options: { readonly pattern?: unknown } = {},
+  ): Promise<number> {
+    this.#checkOpen()
+    const name = String(this.#options.triggerTransform?.(wanted, options) ?? wanted)
+    const trigger = this.#triggerOf(name, Boolean(options?.pattern))
     const id = ++this.#lastId
-    const trigger = this.#triggerByName.get(name) ?? this.#open(name)
-    trigger.listenerById.set(id, listener)
+    trigger.listenerById.set(id, listener as Listener)
     this.#triggerById.set(id, trigger)
-    await trigger.stop
-    return id
+    try {
+      await trigger.stop
+      return id
+    } catch (error) {
+      this.unsubscribe(id)
+      throw error
+    }
   }
 
   override unsubscribe(id: number): void {
     const trigger = this.#triggerById.get(id)
     this.#triggerById.delete(id)
     if (trigger?.listenerById.delete(id) !== true || trigger.listenerById.size > 0) return
-    this.#triggerByName.delete(trigger.name)
-    void trigger.stop.then((stop) => stop())
+    this.#triggerByKey.delete(trigger.key)
+    // `subscribe` has reported the error.
+    trigger.stop.then((stop) => stop()).catch(() => {})
   }
 
-  #open(name: string): Trigger {
-    const listenerById = new Map<number, Listener>()
-    const hear = ({ payload }: Message) => {
-      const value = unpackValue(payload)
-      for (const listener of [...listenerById.values()]) listener(value)
+  /** The iterator of the base class passes no options, so it gets an engine that adds them. */
+  override asyncIterableIterator<T>(
+    triggers: Triggers,
+    options?: object,
+  ): AsyncIterableIterator<T> {
+    const engine = {
+      subscribe: (name: string, listener: Listener) => this.subscribe(name, listener, options),
+      unsubscribe: (id: number) => this.unsubscribe(id),
     }
-    const trigger = { name, listenerById, stop: this.#topic(name).subscribe(hear) }
-    this.#triggerByName.set(name, trigger)
+    const iterate = super.asyncIterableIterator ?? super.asyncIterator
+    return (iterate<T>).call(engine, triggers)
+  }
+
+  override asyncIterator<T>(triggers: Triggers, options?: object): AsyncIterableIterator<T> {
+    return this.asyncIterableIterator(triggers, options)
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    for (const id of this.#triggerById.keys()) this.unsubscribe(id)
+  }
+
+  #checkOpen(): void {
+    if (!this.#isClosed) return
+    throw new HearsayError('HEARSAY_CLOSED', 'this graphqlPubSub is closed; create a new one')
+  }
+
+  #triggerOf(name: string, isPattern: boolean): Trigger {
+    const key = `${isPattern ? 'pattern' : 'name'} ${name}`
+    const known = this.#triggerByKey.get(key)
+    if (known !== undefined) return known
+    const listenerById = new Map<number, Listener>()
+    const pattern = isPattern ? name : undefined
+    const deliver = (channel: string, event: Uint8Array) =>
+      callAll(listenerById.values(), decodeEvent(event, { channel, pattern }, this.#options))
+    const stop = isPattern
+      ? this.#subscribeToPattern(name, deliver)
+      : this.#topic(name).subscribe(({ payload }) => deliver(name, payload))
+    const trigger = { key, listenerById, stop }
+    this.#triggerByKey.set(key, trigger)
     return trigger
+  }
+
+  #subscribeToPattern(pattern: string, deliver: (name: string, event: Uint8Array) => void) {
+    const matches = globOf(pattern)
+    return this.#allEvents.subscribe(({ payload }) => {
+      const { name, event } = splitName(payload)
+      if (matches(name)) deliver(name, event)
+    })
   }
 
   #topic(name: string): Topic {
     return this.#node.topic(shortName(`graphql ${name}`))
+  }
+}
+
+/** A listener that throws does not keep the event from the others. */
+function callAll(listeners: Iterable<Listener>, value: unknown): void {
+  for (const listener of [...listeners]) {
+    try {
+      listener(value)
+    } catch (error) {
+      warn('a listener of graphqlPubSub failed', error instanceof Error ? error.stack : error)
+    }
   }
 }

@@ -3,41 +3,74 @@
 // has one for each subscription of a client, and to announce each to all members before its first
 // message would cost more than to receive messages that nobody wants.
 
-import MQEmitter, { type Listener, type Message as Packet } from 'mqemitter'
-import type { Message, Node, Topic } from '../../host/api.ts'
-import { packValue, unpackValue } from '../values.ts'
+import { EventEmitter } from 'node:events'
+import MQEmitter, { type Listener, type Message } from 'mqemitter'
+import type { Node } from '../../host/api.ts'
+import { checkText, show, wrong } from '../../host/texts.ts'
+import { publish } from '../publish.ts'
+import { Relay } from '../relay.ts'
+import { packValue } from '../values.ts'
+import { warn } from '../warn.ts'
 
-type Done = (error?: Error) => void
+/** The types that `mqemitter-redis` keeps. */
+const KEPT = ['binary', 'date', 'error', 'number', 'regexp'] as const
+/** The base class throws for longer topics, also when it takes them from its queue. */
+const LEVELS_MAX = 100
 
 export class HearsayEmitter extends MQEmitter {
-  readonly #topic: Topic
-  readonly #subscribed: Promise<() => void>
+  readonly state = new EventEmitter()
+  readonly #relay: Relay
+  readonly #separator: string
 
-  constructor(node: Node, { name = 'default', ...options }: { readonly name?: string }) {
+  constructor(node: Node, name: string, options: { readonly separator?: string | undefined }) {
     super(options)
-    this.#topic = node.topic(`mqemitter ${name}`)
-    this.#subscribed = this.#topic.subscribe(({ from, payload }: Message) => {
-      if (from !== node.name && !this.closed) super.emit(unpackValue(payload) as Packet)
+    this.#separator = options.separator || '/'
+    this.#relay = new Relay(node, `mqemitter ${name}`, (message) => {
+      this.#checkTopic(message as Message)
+      super.emit(message as Message)
+    })
+    this.#whenSubscribed(() => {
+      this.state.emit('subConnect')
+      this.state.emit('pubConnect')
     })
   }
 
   /** Calls `done` once messages of other members will arrive. */
   override on(topic: string, listener: Listener, done?: () => void): this {
     super.on(topic, listener)
-    if (done !== undefined) void this.#subscribed.then(() => setImmediate(done))
+    if (done) this.#whenSubscribed(done)
     return this
   }
 
   /** Calls `done` after the listeners of this process. It does not wait for other members. */
-  override emit(message: Packet, done?: Done): this {
-    if (!this.closed) void this.#topic.publish(packValue(message))
+  override emit(message: Message, done?: (error?: Error) => void): this {
+    try {
+      if (this.closed) throw new Error('mqemitter is closed')
+      this.#checkTopic(message)
+      void publish(this.#relay.topic, packValue(message, KEPT))
+    } catch (error) {
+      if (done) done(error as Error)
+      else if (this.state.listenerCount('error') > 0) this.state.emit('error', error)
+      else warn('mqEmitter dropped a message', error)
+      return this
+    }
     super.emit(message, done)
     return this
   }
 
-  override close(done: () => void): this {
-    void this.#subscribed.then((stop) => stop())
+  override close(done = () => {}): this {
+    this.#relay.close()
     super.close(done)
     return this
+  }
+
+  #whenSubscribed(call: () => void): void {
+    void this.#relay.subscribed.then(() => setImmediate(call))
+  }
+
+  #checkTopic({ topic }: Message): void {
+    checkText('topic', topic)
+    if (topic.split(this.#separator, LEVELS_MAX + 1).length <= LEVELS_MAX) return
+    throw wrong(`topic: at most ${LEVELS_MAX} levels expected, got ${show(topic)}`)
   }
 }

@@ -1,5 +1,7 @@
 // The cached values of one process, the least recently used first. Their bytes are bounded.
 
+import { warn } from '../warn.ts'
+
 /** An entry of Next.js: its value, its tags, and its times. */
 export interface CacheEntry {
   value: ReadableStream<Uint8Array>
@@ -16,7 +18,12 @@ export interface CacheEntry {
 
 interface Kept extends Omit<CacheEntry, 'value'> {
   readonly bytes: Uint8Array<ArrayBuffer>
+  /** With the key, which can be long and come from a client. */
+  readonly size: number
 }
+
+/** A full cache shrinks to this share. To find the first key of a `Map` is slow after many deletions. */
+const SHRUNK = 0.9
 
 export class CachedValues {
   readonly #bytesMax: number
@@ -35,7 +42,7 @@ export class CachedValues {
     if (kept === undefined) return undefined
     this.#keptByKey.delete(key)
     this.#keptByKey.set(key, kept)
-    const { bytes, ...entry } = kept
+    const { bytes, size: _, ...entry } = kept
     return { ...entry, value: new Blob([bytes]).stream() as CacheEntry['value'] }
   }
 
@@ -48,38 +55,41 @@ export class CachedValues {
   }
 
   delete(key: string): void {
-    this.#bytes -= this.#keptByKey.get(key)?.bytes.length ?? 0
+    this.#bytes -= this.#keptByKey.get(key)?.size ?? 0
     this.#keptByKey.delete(key)
-  }
-
-  clear(): void {
-    this.#keptByKey.clear()
-    this.#bytes = 0
   }
 
   async #keep(key: string, coming: Promise<CacheEntry>): Promise<void> {
     const { value, ...entry } = await coming
-    const bytes = await readAll(value, this.#bytesMax)
+    const bytes = await readAll(value, this.#bytesMax - key.length)
     this.delete(key)
-    this.#keptByKey.set(key, { ...entry, bytes })
-    this.#bytes += bytes.length
+    if (bytes === undefined) {
+      return warn('Next.js does not cache a large value', `raise bytesMax (${this.#bytesMax})`)
+    }
+    const size = key.length + bytes.length
+    if (this.#bytes + size > this.#bytesMax) this.#shrink(this.#bytesMax * SHRUNK - size)
+    this.#keptByKey.set(key, { bytes, size, ...entry })
+    this.#bytes += size
+  }
+
+  #shrink(bytesMax: number): void {
     for (const oldest of this.#keptByKey.keys()) {
-      if (this.#bytes <= this.#bytesMax) return
+      if (this.#bytes <= bytesMax) return
       this.delete(oldest)
     }
   }
 }
 
-/** Throws if there are more bytes than allowed. */
+/** Undefined if there are more bytes than allowed. */
 async function readAll(
   value: ReadableStream<Uint8Array>,
   bytesMax: number,
-): Promise<Uint8Array<ArrayBuffer>> {
+): Promise<Uint8Array<ArrayBuffer> | undefined> {
   const chunks: Uint8Array[] = []
   let size = 0
   for await (const chunk of value) {
     size += chunk.length
-    if (size > bytesMax) throw new Error('the value is larger than the whole cache')
+    if (size > bytesMax) return undefined
     chunks.push(chunk)
   }
   return new Uint8Array(Buffer.concat(chunks))

@@ -1,159 +1,168 @@
-// Socket.IO's adapter for several servers, on a topic for each namespace. The base class does the
-// work of one server. This class sends to the others, and decides how long to wait for them.
+// Socket.IO's adapter for several servers. Each call is sent to the other servers, and the base class
+// carries it out here before the call returns. Socket.IO's `ClusterAdapter` would do that later.
 
-import { randomUUID } from 'node:crypto'
-import {
-  type BroadcastOptions,
-  ClusterAdapter,
-  type ClusterContents,
-  type ClusterMessage,
-} from 'socket.io-adapter'
-import type { Channel, Message, Node, Topic } from '../../host/api.ts'
-import { packValue, unpackValue } from '../values.ts'
-import { Questions } from './questions.ts'
+import type { BroadcastOptions, LocalSocket } from 'socket.io-adapter'
+// Versions before 2.5 have no `SessionAwareAdapter`, so an import by name would fail.
+import * as adapters from 'socket.io-adapter'
+import { type Data, optionsOf, type ServerMessage, selectionOf, TYPE } from './messages.ts'
+import { OtherServers, type Reply, type Settings } from './other-servers.ts'
 
-/** Socket.IO's numbers of messages. */
-const TYPE = { broadcast: 3, fetchSockets: 7, serverSideEmit: 9, clientCount: 11 } as const
-/** As long as Socket.IO's other adapters wait. */
-const ANSWER_WITHIN_MS = 5000
-/** A member that has not said in this time whether it runs this namespace is not asked. */
-const KNOWN_WITHIN_MS = 1000
+export class HearsayAdapter extends adapters.Adapter {
+  readonly #others: OtherServers
+  /** With `connectionStateRecovery`: keeps sessions and recent packets. It has no sockets. */
+  readonly #sessions: adapters.Adapter | undefined
 
-type Acknowledge = (error: Error | null, answers: readonly unknown[]) => void
-
-interface Outcome {
-  readonly answers: readonly ClusterMessage[]
-  /** Says how many servers did not answer in time. */
-  readonly error: Error | null
-}
-
-export class HearsayAdapter extends ClusterAdapter {
-  /** The name of the member, so that answers find it. */
-  protected override readonly uid: string
-  readonly #node: Node
-  readonly #topic: Topic
-  /** For answers, which go to one member. */
-  readonly #answers: Channel
-  readonly #stops: readonly (() => void)[]
-  readonly #questions = new Questions<ClusterMessage>()
-
-  constructor(namespace: unknown, node: Node) {
+  constructor(namespace: unknown, settings: Settings) {
     super(namespace)
-    this.uid = node.name
-    const name = `socket.io ${this.nsp.name}`
-    this.#node = node
-    this.#topic = node.topic(name)
-    this.#answers = node.channel(name)
-    const subscribed = this.#topic.subscribe((message) => this.#hear(message))
-    const forget = ({ member }: { readonly member: { readonly name: string } }) =>
-      this.#questions.memberGone(member.name)
-    this.#stops = [
-      () => void subscribed.then((stop) => stop()),
-      this.#answers.on((message) => this.#hear(message)),
-      node.on('member-suspect', forget),
-      node.on('member-failed', forget),
-      node.on('member-leave', forget),
-    ]
+    const { name, server } = this.nsp
+    this.#others = new OtherServers(settings, name, (...words) => this.#receive(...words))
+    if (server.opts?.connectionStateRecovery) {
+      this.#sessions = new adapters.SessionAwareAdapter(namespace)
+    }
   }
 
   override async serverCount(): Promise<number> {
-    return 1 + (await this.#others()).length
+    return 1 + (await this.#others.names()).length
   }
 
-  /** The other servers that answer the cluster. */
-  async #others(): Promise<readonly string[]> {
-    const names = await this.#topic.subscribers({ timeoutMs: KNOWN_WITHIN_MS })
-    const alive = new Set(this.#node.members({ status: 'alive' }).map(({ name }) => name))
-    return names.filter((name) => name !== this.uid && alive.has(name))
+  override broadcast(packet: unknown, options: BroadcastOptions): void {
+    this.#send(TYPE.broadcast, options, { packet })
+    this.#deliver(packet, options)
+  }
+
+  override broadcastWithAck(
+    packet: unknown,
+    options: BroadcastOptions,
+    onCount: (clients: number) => void,
+    onAck: (value: unknown) => void,
+  ): void {
+    if (options.flags?.local) {
+      // Socket.IO waits for a count from every server, also after a local broadcast.
+      void this.#others.names().then(({ length }) => report(onCount, length, 0))
+    } else {
+      this.#askClients({ packet, opts: selectionOf(options) }, onCount, onAck)
+    }
+    super.broadcastWithAck(packet, options, onCount, onAck)
+  }
+
+  override addSockets(options: BroadcastOptions, rooms: readonly string[]): void {
+    this.#send(TYPE.join, options, { rooms })
+    super.addSockets(options, rooms)
+  }
+
+  override delSockets(options: BroadcastOptions, rooms: readonly string[]): void {
+    this.#send(TYPE.leave, options, { rooms })
+    super.delSockets(options, rooms)
+  }
+
+  override disconnectSockets(options: BroadcastOptions, close: boolean): void {
+    this.#send(TYPE.disconnect, options, { close })
+    super.disconnectSockets(options, close)
   }
 
   override async fetchSockets(options: BroadcastOptions): Promise<unknown[]> {
-    const { rooms, except = [], flags = {} } = options
-    const own = await super.fetchSockets({ ...options, flags: { ...flags, local: true } })
-    if (flags.local) return own
-    const opts = { rooms: [...rooms], except: [...except], flags }
-    const { answers, error } = await this.#ask(TYPE.fetchSockets, { opts }, flags.timeout)
-    if (error !== null) throw error
-    return [...own, ...answers.flatMap(({ data }) => data?.sockets ?? [])]
+    const others = options.flags?.local ? [] : this.#fetch({ opts: selectionOf(options) })
+    return (await Promise.all([super.fetchSockets(options), others])).flat()
   }
 
-  override async serverSideEmit(packet: unknown[]): Promise<void> {
-    const last = packet.at(-1)
-    if (typeof last !== 'function') {
-      return this.publish({ type: TYPE.serverSideEmit, data: { packet } })
-    }
-    const { answers, error } = await this.#ask(TYPE.serverSideEmit, { packet: packet.slice(0, -1) })
-    const acknowledge = last as Acknowledge
-    acknowledge(
-      error,
-      answers.map(({ data }) => data?.packet),
-    )
+  /** The rooms of all servers. */
+  async allRooms(): Promise<Set<string>> {
+    const others = await this.#fetch({ opts: selectionOf({ rooms: new Set() }), roomsOnly: true })
+    return new Set([...this.rooms.keys(), ...others.flatMap(({ rooms }) => rooms)])
+  }
+
+  override serverSideEmit(packet: unknown[]): void {
+    const done = packet.at(-1)
+    if (typeof done !== 'function') return void this.#others.send(TYPE.serverSideEmit, { packet })
+    const asked = this.#others.ask(TYPE.serverSideEmit, { packet: packet.slice(0, -1) })
+    void asked.then(({ error, answerByName }) => {
+      const values = Array.from(answerByName.values(), (answer) => answer.packet)
+      done(error, values)
+    })
+  }
+
+  override persistSession(session: unknown): void {
+    this.#sessions?.persistSession(session)
+  }
+
+  override restoreSession(id: string, offset: string): unknown {
+    return this.#sessions?.restoreSession(id, offset) ?? null
   }
 
   override close(): void {
-    for (const stop of this.#stops) stop()
-    this.#questions.close()
+    this.#others.close()
   }
 
-  /** Does not wait for the others, since Socket.IO sends to its own clients after this. */
-  protected override async doPublish(message: ClusterMessage): Promise<string> {
-    const reached = this.#send(message)
-    if (message.type === TYPE.broadcast) this.#expectCounts(message, reached)
-    return ''
+  #send(type: number, options: BroadcastOptions, data: Data): void {
+    if (!options.flags?.local) void this.#others.send(type, { opts: selectionOf(options), ...data })
   }
 
-  /** Resolves with the servers that received the message. */
-  async #send(message: ClusterMessage): Promise<readonly string[]> {
-    return (await this.#topic.publish(packValue(message))).taken
+  #deliver(packet: unknown, options: BroadcastOptions): void {
+    this.#sessions?.broadcast(packet, options)
+    super.broadcast(packet, options)
   }
 
-  protected override async doPublishResponse(to: string, response: ClusterMessage): Promise<void> {
-    // If the server is gone, nobody waits for the answer.
-    this.#answers.send(to, packValue(response)).catch(() => {})
+  async #fetch(data: Data): Promise<NonNullable<Data['sockets']>> {
+    const timeoutMs = data.opts?.flags.timeout
+    const { answerByName, error } = await this.#others.ask(TYPE.fetchSockets, data, { timeoutMs })
+    if (error !== null) throw error
+    return [...answerByName.values()].flatMap(({ sockets = [] }) => sockets)
   }
 
-  protected override onResponse(response: ClusterMessage): void {
-    this.#questions.answer(response.data?.requestId ?? '', response.uid, response)
-    super.onResponse(response)
-  }
-
-  #hear({ from, payload }: Message): void {
-    if (from === this.uid) return
-    this.onMessage({ ...(unpackValue(payload) as ClusterMessage), uid: from })
-  }
-
-  /** Each server answers a broadcast with acknowledgements with the number of its clients. */
-  #expectCounts(
-    { data: { requestId, opts } = {} }: ClusterMessage,
-    reached: Promise<readonly string[]>,
-  ): void {
-    if (requestId === undefined) return
-    const data = { requestId, clientCount: 0 }
-    this.#questions.add({
-      id: requestId,
-      to: this.#others(),
-      reached,
-      timeoutMs: opts?.flags.timeout ?? ANSWER_WITHIN_MS,
-      onAbsent: (uid) =>
-        super.onResponse({ type: TYPE.clientCount, uid, nsp: this.nsp.name, data }),
+  /** Socket.IO compares numbers, so it must not get acknowledgements of clients that were not counted. */
+  #askClients(data: Data, onCount: (clients: number) => void, onAck: (value: unknown) => void) {
+    let counted: ReadonlyMap<string, Data> | undefined
+    const outcome = this.#others.ask(TYPE.broadcast, data, {
+      timeoutMs: data.opts?.flags.timeout,
+      onClientAck: (value, from) => counted?.has(from) !== false && onAck(value),
+    })
+    void outcome.then(({ answerByName, asked, error }) => {
+      counted = answerByName
+      const clients = [...counted.values()].reduce((sum, one) => sum + (one.clientCount ?? 0), 0)
+      // Otherwise Socket.IO reports its own timeout.
+      if (error === null) report(onCount, asked, clients)
     })
   }
 
-  #ask(
-    type: number,
-    data: NonNullable<ClusterContents['data']>,
-    timeoutMs = ANSWER_WITHIN_MS,
-  ): Promise<Outcome> {
-    const id = randomUUID()
-    return new Promise((resolve) => {
-      const onEnd = (answers: readonly ClusterMessage[], missing: number) => {
-        const all = answers.length + missing
-        const text = `timeout reached: only ${answers.length} responses received out of ${all}`
-        resolve({ answers, error: missing === 0 ? null : new Error(text) })
+  #receive({ type, data }: ServerMessage, reply: Reply): void | Promise<void> {
+    const { packet, requestId, rooms = [], close = false } = data
+    const options = optionsOf(data)
+    switch (type) {
+      case TYPE.broadcast:
+        if (requestId === undefined) return this.#deliver(packet, options)
+        return super.broadcastWithAck(
+          packet,
+          options,
+          (clientCount) => reply(TYPE.clientCount, { clientCount }),
+          (value) => reply(TYPE.clientAck, { packet: value }),
+        )
+      case TYPE.join:
+        return super.addSockets(options, rooms)
+      case TYPE.leave:
+        return super.delSockets(options, rooms)
+      case TYPE.disconnect:
+        return super.disconnectSockets(options, close)
+      case TYPE.fetchSockets:
+        if (data.roomsOnly)
+          return reply(TYPE.sockets, { sockets: [{ rooms: [...this.rooms.keys()] }] })
+        return super
+          .fetchSockets(options)
+          .then((all) => reply(TYPE.sockets, { sockets: (all as LocalSocket[]).map(detailsOf) }))
+      case TYPE.serverSideEmit: {
+        const words = packet as unknown[]
+        const answer = (value: unknown) => reply(TYPE.serverAck, { packet: value })
+        return this.nsp._onServerSideEmit(requestId === undefined ? words : [...words, answer])
       }
-      const message = { type, data: { ...data, requestId: id }, uid: this.uid, nsp: this.nsp.name }
-      const reached = this.#send(message)
-      this.#questions.add({ id, to: this.#others(), reached, timeoutMs, onEnd })
-    })
+    }
   }
+}
+
+/** Socket.IO expects one count for each server, and uses only their sum. */
+function report(onCount: (clients: number) => void, servers: number, clients: number): void {
+  for (let i = 0; i < servers; i++) onCount(i === 0 ? clients : 0)
+}
+
+/** The store that express-session adds to a handshake has cycles. */
+function detailsOf({ id, handshake, rooms, data }: LocalSocket) {
+  return { id, handshake: { ...handshake, sessionStore: undefined }, rooms: [...rooms], data }
 }

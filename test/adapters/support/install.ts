@@ -3,23 +3,29 @@
 
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
-
-const path = (name: string) => fileURLToPath(new URL(`../${name}`, import.meta.url))
-const INSTALLED = path('node_modules/.installed.json')
+import { IS_OLDEST, NEWEST, PROJECT } from './project.ts'
 
 /** Vitest calls it before the tests. */
 export function setup(): void {
-  const lock = path('package-lock.json')
-  const isPresent = existsSync(INSTALLED) && readFileSync(INSTALLED).equals(readFileSync(lock))
-  if (!isPresent) {
-    const words = ['ci', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund']
-    execFileSync('npm', words, { cwd: path(''), stdio: ['ignore', 'ignore', 'inherit'] })
-    cpSync(lock, INSTALLED)
+  install(NEWEST)
+  if (IS_OLDEST) {
+    install(`${NEWEST}/oldest`)
+    replace(`${PROJECT}/programs`, `${NEWEST}/programs`)
   }
-  const hearsay = path('node_modules/hearsay')
-  rmSync(hearsay, { recursive: true, force: true })
   for (const name of ['package.json', 'dist']) {
-    cpSync(path(`../../${name}`), `${hearsay}/${name}`, { recursive: true })
+    replace(`${PROJECT}/node_modules/hearsay/${name}`, `${NEWEST}/../../${name}`)
   }
+}
+
+function install(cwd: string): void {
+  const [lock, installed] = [`${cwd}/package-lock.json`, `${cwd}/node_modules/.installed.json`]
+  if (existsSync(installed) && readFileSync(installed).equals(readFileSync(lock))) return
+  const words = ['ci', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund']
+  execFileSync('npm', words, { cwd, stdio: ['ignore', 'ignore', 'inherit'] })
+  cpSync(lock, installed)
+}
+
+function replace(path: string, source: string): void {
+  rmSync(path, { recursive: true, force: true })
+  cpSync(source, path, { recursive: true })
 }

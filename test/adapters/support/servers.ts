@@ -5,7 +5,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
+import { PROJECT } from './project.ts'
 
 const START_WITHIN_MS = 30_000
 
@@ -52,7 +52,7 @@ export class Servers implements AsyncDisposable {
 
   /** Starts `programs/NAME.mjs` three times, with the words as arguments. */
   static async start(name: string, ...words: readonly string[]): Promise<Servers> {
-    const program = fileURLToPath(new URL(`../programs/${name}.mjs`, import.meta.url))
+    const program = `${PROJECT}/programs/${name}.mjs`
     const seed = `127.0.0.1:${await freePort()}`
     const start = (bind: string) => {
       const env = { ...process.env, SEED: seed, BIND: bind }

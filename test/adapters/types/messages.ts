@@ -14,6 +14,12 @@ export const engine = (node?: HearsayNode): PubSubEngine =>
 export const orders = (node: HearsayNode) =>
   graphqlPubSub(node).asyncIterableIterator<{ readonly id: number }>(['ORDER'])
 
+export const users = (node: HearsayNode) =>
+  graphqlPubSub(node, {
+    reviver: (key, value: string) => (key === 'at' ? new Date(value) : value),
+    triggerTransform: (trigger, { path }: { path: string[] }) => [trigger, ...path].join('.'),
+  }).asyncIterableIterator<string>('users:*', { pattern: true })
+
 export const graphql = (node: HearsayNode) =>
   Fastify().register(mercurius, { schema: '', subscription: { emitter: mqEmitter(node) } })
 

@@ -1,7 +1,9 @@
-// The file that `cacheHandlers` names, as the page "Coming from Redis" shows it.
+// The file that `cacheHandler` and `cacheHandlers` name, as the page "Coming from Redis" shows it.
 
 import { createNode } from 'hearsay'
 import { nextCacheHandler } from 'hearsay/next'
 
-const options = { label: 'next-test', bind: 'localhost', join: 'localhost', logger: false }
-export default nextCacheHandler(() => createNode(options))
+const { NAME: name, SEED: join } = process.env
+export default nextCacheHandler(() =>
+  createNode({ name, bind: '127.0.0.1:0', join, logger: false }),
+)

@@ -1,11 +1,14 @@
-// An application with two pages of prices. Each server has a folder of its own for what it builds and caches.
+// An application with each kind of cached page. It uses the handler and 'use cache' if their files exist.
 
-import { fileURLToPath } from 'node:url'
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
 
-export default {
+const handler = existsSync('cache-handler.mjs') ? resolve('cache-handler.mjs') : undefined
+const useCache = {
   cacheComponents: true,
   partialPrefetching: true,
-  cacheHandlers: { default: fileURLToPath(new URL('cache-handler.mjs', import.meta.url)) },
-  distDir: process.env.DIST,
-  turbopack: { root: fileURLToPath(new URL('../../', import.meta.url)) },
+  cacheHandlers: { default: handler },
+  turbopack: { root: process.env.ROOT },
 }
+
+export default { cacheHandler: handler, ...(existsSync('app/use-cache') && useCache) }

@@ -1,8 +1,10 @@
-// Ends the value on all servers.
+// Revalidates a path or a tag.
 
-import { revalidateTag } from 'next/cache'
+import { revalidatePath, revalidateTag } from 'next/cache'
 
-export function POST() {
-  revalidateTag('price', { expire: 0 })
+export function POST(request) {
+  const { path, tag, profile } = Object.fromEntries(request.nextUrl.searchParams)
+  if (path) revalidatePath(path)
+  else revalidateTag(tag, profile ?? { expire: 0 })
   return new Response('done')
 }

@@ -1,0 +1,94 @@
+// Fetches the revalidations that this server has missed: before it started, or while it was cut off.
+// It compares digests with each member, and fetches the table of one member at a time.
+
+import { HearsayError, type Millis } from '../../core/index.ts'
+import type { Node } from '../../host/api.ts'
+import { warn } from '../warn.ts'
+import type { Revalidation, TagTable } from './tag-table.ts'
+
+const DIGEST = 'next:digest'
+const TABLE = 'next:table'
+const TRIES = 3
+/** Another build gets only recent revalidations. It was probably made after the older ones. */
+const RECENT_MS = 86_400_000
+
+interface CatchUpParts {
+  readonly node: Node
+  readonly build: string | undefined
+  readonly now: () => Millis
+  readonly table: TagTable
+  readonly apply: (missed: readonly Revalidation[]) => Promise<void>
+}
+
+export class CatchUp {
+  readonly #parts: CatchUpParts
+  /** At most one comparison runs for each member, and one waits. */
+  readonly #lastByMember = new Map<string, Promise<void>>()
+  readonly #waiting = new Set<string>()
+  #fetching: Promise<unknown> = Promise.resolve()
+  #fetchedDigest: string | undefined
+
+  constructor(parts: CatchUpParts) {
+    const { node, table } = parts
+    this.#parts = parts
+    node.onRequest(DIGEST, () => table.digest)
+    node.onRequest(TABLE, ({ text }) => this.#listFor(text))
+    node.on('member-join', ({ member }) => this.#with(member.name))
+    node.on('gap', () => this.withAll())
+  }
+
+  /** Never rejects. */
+  async withAll(): Promise<void> {
+    const members = this.#parts.node.members({ status: ['alive', 'suspect'] })
+    await Promise.all(members.map(({ name }) => this.#with(name)))
+  }
+
+  async #with(member: string): Promise<void> {
+    const previous = this.#lastByMember.get(member)
+    if (member === this.#parts.node.name || this.#waiting.has(member)) return await previous
+    this.#waiting.add(member)
+    const last = Promise.resolve(previous).then(() => {
+      this.#waiting.delete(member)
+      return this.#compare(member, TRIES)
+    })
+    this.#lastByMember.set(member, last)
+    await last
+    if (this.#lastByMember.get(member) === last) this.#lastByMember.delete(member)
+  }
+
+  async #compare(member: string, tries: number): Promise<void> {
+    try {
+      const { text } = await this.#parts.node.request(member, DIGEST)
+      const fetched = this.#fetching.then(() => this.#fetch(member, text))
+      this.#fetching = fetched.catch(() => {})
+      await fetched
+    } catch (error) {
+      if (hasNoTable(error)) return
+      if (tries > 1) await this.#compare(member, tries - 1)
+      else warn('Next.js may have missed revalidations of another server', error)
+    }
+  }
+
+  async #fetch(member: string, digest: string): Promise<void> {
+    const { apply, build, node, table } = this.#parts
+    if (digest === table.digest || digest === this.#fetchedDigest) return
+    const all: Revalidation[] = JSON.parse((await node.request(member, TABLE, build)).text)
+    this.#fetchedDigest = digest
+    await apply(
+      all.filter(({ tags, version }) => tags.some((tag) => version > table.versionOf(tag))),
+    )
+  }
+
+  #listFor(theirBuild: string): Revalidation[] {
+    const { build, now, table } = this.#parts
+    const isOtherBuild = build !== undefined && theirBuild !== '' && theirBuild !== build
+    return table.list().filter(({ version }) => !isOtherBuild || version > now() - RECENT_MS)
+  }
+}
+
+/** The member runs another service or is gone, or this node has ended. */
+function hasNoTable(error: unknown): boolean {
+  if (!(error instanceof HearsayError)) return false
+  const { code, reason = '' } = error
+  return code === 'HEARSAY_CLOSED' || ['no-listener', 'gone', 'release'].includes(reason)
+}

@@ -1,0 +1,94 @@
+// Reads the schedule of a job from the object that its scheduler passes to it.
+
+import { isObject, wrong } from '../../host/texts.ts'
+
+/** The first planned time after another one, both as Unix time. */
+export type Next = (afterMs: number) => number | undefined
+
+export interface Schedule {
+  /** The planned time of this run, if the scheduler states it. */
+  readonly atMs?: number
+  readonly next?: Next
+  /** The scheduler starts no run while another one is at work. */
+  readonly noOverlap?: boolean
+  readonly onOverlap?: () => unknown
+  /** The least time between runs, if each process counts it from its own start. */
+  readonly intervalMs?: number
+}
+
+/** A job of `cron`, also in `@nestjs/schedule`. */
+export interface CronJob {
+  readonly waitForCompletion?: boolean
+  readonly cronTime: {
+    readonly source: unknown
+    readonly realDate?: boolean
+    readonly timeZone?: string | undefined
+    readonly utcOffset?: number | undefined
+    readonly getNextDateFrom: (after: Date, zone?: string) => { readonly toMillis: () => number }
+  }
+}
+
+interface CronerJob {
+  readonly constructor: new (plan: string | Date, options: object) => CronerJob
+  readonly options: {
+    readonly protect?: boolean | ((job: CronerJob) => unknown)
+    readonly interval?: number
+    readonly startAt?: unknown
+  }
+  /** Only versions from 10 on have a method for the single date. */
+  readonly _states?: { readonly once?: { readonly getDate: () => Date } }
+  readonly getPattern: () => string
+  readonly nextRun: (after: Date) => Date | null
+}
+
+interface NodeCronContext {
+  readonly date: Date
+  readonly task?: { readonly runner?: { readonly noOverlap?: boolean } }
+}
+
+/** The schedule of the first of these values that comes from a known scheduler. */
+export function scheduleOf(candidates: readonly unknown[]): Schedule {
+  for (const one of candidates.filter(isObject)) {
+    if ('getPattern' in one && 'nextRun' in one) return ofCroner(one as CronerJob)
+    if ('cronTime' in one && isObject(one.cronTime)) return ofCron(one as CronJob)
+    if ('triggeredAt' in one && 'date' in one && one.date instanceof Date) {
+      const { date, task } = one as NodeCronContext
+      return { atMs: date.getTime(), noOverlap: task?.runner?.noOverlap === true }
+    }
+  }
+  return {}
+}
+
+/** Throws `HEARSAY_CONFIG` if the job cannot compute its planned times. */
+export function checkCronVersion({ cronTime }: CronJob): void {
+  if (typeof cronTime.getNextDateFrom === 'function') return
+  const advice = 'install cron 3.1.3 or later, or @nestjs/schedule 4.0.0 or later'
+  throw wrong(`this version of cron is too old for hearsay; ${advice}`)
+}
+
+/** The job itself has no next run once its last one has begun, so a copy without limits is asked. */
+function ofCroner(job: CronerJob): Schedule {
+  const { protect, interval = 0, startAt } = job.options
+  const limits = { name: undefined, maxRuns: undefined, startAt: undefined, stopAt: undefined }
+  const plan = job._states?.once?.getDate() ?? job.getPattern()
+  const copy = new job.constructor(plan, { ...job.options, ...limits, interval: 0 })
+  return {
+    next: (afterMs) => copy.nextRun(new Date(afterMs))?.getTime(),
+    noOverlap: Boolean(protect),
+    onOverlap: () => typeof protect === 'function' && protect(job),
+    intervalMs: startAt ? 0 : interval * 1000,
+  }
+}
+
+function ofCron(job: CronJob): Schedule {
+  checkCronVersion(job)
+  const { cronTime, waitForCompletion = false } = job
+  const { realDate, source, timeZone, utcOffset } = cronTime
+  const next: Next = (afterMs) => {
+    if (realDate) return Number(source) > afterMs ? Number(source) : undefined
+    const offsetMs = (utcOffset ?? 0) * 60_000
+    const zone = typeof utcOffset === 'number' ? 'UTC' : timeZone
+    return cronTime.getNextDateFrom(new Date(afterMs + offsetMs), zone).toMillis() - offsetMs
+  }
+  return { next, noOverlap: waitForCompletion }
+}

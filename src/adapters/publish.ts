@@ -1,0 +1,37 @@
+// Publishes for adapters. Like a client of Redis, their callers do not wait for subscribers.
+
+import { HearsayError } from '../core/index.ts'
+import type { Topic } from '../host/api.ts'
+import { PAYLOAD_BYTES_MAX } from '../host/links/incoming.ts'
+import { warn } from './warn.ts'
+
+/**
+ * Throws at once if the message is too large. The promise never rejects: it has the members that
+ * took the message.
+ */
+export function publish(topic: Topic, bytes: Uint8Array): Promise<readonly string[]> {
+  checkSize(bytes)
+  return topic.publish(bytes).then(
+    ({ taken, failed }) => {
+      for (const { error } of failed) warnOfLoss(error)
+      return taken
+    },
+    (error) => {
+      warnOfLoss(error)
+      return []
+    },
+  )
+}
+
+/** Throws `HEARSAY_TOO_LARGE` if no member would take the message. */
+export function checkSize({ length }: Uint8Array): void {
+  if (length <= PAYLOAD_BYTES_MAX) return
+  const text = `the message has ${length} bytes, and the limit is ${PAYLOAD_BYTES_MAX}`
+  throw new HearsayError('HEARSAY_TOO_LARGE', `${text}; send a reference to it instead`)
+}
+
+/** Warns of a full queue or a closed node. The node itself reports members that are unreachable. */
+export function warnOfLoss(error: unknown): void {
+  if (error instanceof HearsayError && error.code === 'HEARSAY_NOT_TAKEN') return
+  warn('an adapter dropped a message', error)
+}

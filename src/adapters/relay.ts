@@ -1,0 +1,42 @@
+// A subscription to what other members publish, for adapters that deliver their own messages locally.
+
+import type { Node, Topic } from '../host/api.ts'
+import { shortName } from './short-name.ts'
+import { unpackValue } from './values.ts'
+import { warn } from './warn.ts'
+
+const NAME_BYTES_MAX = 255
+const namesByNode = new WeakMap<Node, Set<string>>()
+
+export class Relay {
+  readonly topic: Topic
+  /** Resolves once messages will arrive, with the function that ends the subscription. */
+  readonly subscribed: Promise<() => void>
+  readonly #names: Set<string>
+  #isOpen = true
+
+  constructor(node: Node, name: string, receive: (value: unknown, from: string) => void) {
+    this.topic = node.topic(shortName(name, NAME_BYTES_MAX))
+    this.#names = namesByNode.get(node) ?? new Set()
+    if (this.#names.has(this.topic.name)) {
+      const advice = 'give each its own node, or its own `key` or `name`'
+      warn('two adapters on one node do not reach each other', `${this.topic.name}; ${advice}`)
+    }
+    namesByNode.set(node, this.#names.add(this.topic.name))
+    this.subscribed = this.topic
+      .subscribe(({ from, payload }) =>
+        this.#isOpen && from !== node.name ? receive(unpackValue(payload), from) : undefined,
+      )
+      .catch((error) => {
+        warn('an adapter receives nothing from other members', error)
+        return () => {}
+      })
+  }
+
+  close(): void {
+    if (!this.#isOpen) return
+    this.#isOpen = false
+    this.#names.delete(this.topic.name)
+    void this.subscribed.then((stop) => stop())
+  }
+}

@@ -1,0 +1,124 @@
+// The connection of one namespace to the other servers: a topic for messages to all, and a channel
+// for answers. Methods that send throw at once if a value cannot be sent.
+
+import { randomUUID } from 'node:crypto'
+import type { Channel, Message, Node } from '../../host/api.ts'
+import { checkSize, publish, warnOfLoss } from '../publish.ts'
+import { Relay } from '../relay.ts'
+import { unpackValue } from '../values.ts'
+import { warn } from '../warn.ts'
+import { type Data, packMessage, type ServerMessage, TYPE } from './messages.ts'
+import { type Outcome, Questions } from './questions.ts'
+
+/** A member that has not said in this time whether it runs this namespace is not asked. */
+const KNOWN_WITHIN_MS = 1000
+const GONE = ['member-suspect', 'member-failed', 'member-leave'] as const
+
+export interface Settings {
+  readonly node: Node
+  readonly key: string
+  readonly timeoutMs: number
+}
+
+export type Reply = (type: number, data: Data) => void
+
+interface Asking {
+  readonly timeoutMs?: number | undefined
+  /** Receives the acknowledgements of clients, until the time is over. */
+  readonly onClientAck?: (value: unknown, from: string) => void
+}
+
+export class OtherServers {
+  readonly #settings: Settings
+  readonly #nsp: string
+  readonly #relay: Relay
+  readonly #answers: Channel
+  readonly #stops: readonly (() => void)[]
+  readonly #questions = new Questions<Data>()
+  readonly #onClientAckById = new Map<string, Asking['onClientAck']>()
+
+  constructor(
+    settings: Settings,
+    nsp: string,
+    receive: (message: ServerMessage, reply: Reply) => void,
+  ) {
+    const { node, key } = settings
+    this.#settings = settings
+    this.#nsp = nsp
+    this.#relay = new Relay(node, `${key} ${nsp}`, (value, from) => {
+      const message = value as ServerMessage
+      const { requestId } = message.data
+      return receive(message, (type, data) => this.#reply(from, type, { requestId, ...data }))
+    })
+    this.#answers = node.channel(this.#relay.topic.name)
+    this.#stops = [
+      this.#answers.on((message) => this.#takeAnswer(message)),
+      ...GONE.map((kind) => node.on(kind, ({ member }) => this.#questions.memberGone(member.name))),
+    ]
+  }
+
+  /** The living members that run this namespace. Never rejects, since Socket.IO would not catch it. */
+  async names(): Promise<readonly string[]> {
+    const { node } = this.#settings
+    try {
+      const names = await this.#relay.topic.subscribers({ timeoutMs: KNOWN_WITHIN_MS })
+      const alive = new Set(node.members({ status: 'alive' }).map(({ name }) => name))
+      return names.filter((name) => name !== node.name && alive.has(name))
+    } catch (error) {
+      warn('Socket.IO cannot ask the other servers', error)
+      return []
+    }
+  }
+
+  /** Resolves with the servers that received the message. */
+  send(type: number, data: Data): Promise<readonly string[]> {
+    return publish(this.#relay.topic, packMessage({ type, nsp: this.#nsp, data }))
+  }
+
+  /** Sends a message, and collects one answer from each server. */
+  ask(type: number, data: Data, asking: Asking = {}): Promise<Outcome<Data>> {
+    const { timeoutMs = this.#settings.timeoutMs, onClientAck } = asking
+    const id = randomUUID()
+    const reached = this.send(type, { requestId: id, ...data })
+    if (onClientAck !== undefined) {
+      this.#onClientAckById.set(id, onClientAck)
+      setTimeout(() => this.#onClientAckById.delete(id), timeoutMs).unref()
+    }
+    return this.#questions.add({ id, to: this.names(), reached, timeoutMs }).then(withFailure)
+  }
+
+  close(): void {
+    for (const stop of this.#stops) stop()
+    this.#relay.close()
+    this.#questions.close()
+  }
+
+  /** Never throws: the value may come from a client, and the caller is on the other server. */
+  #reply(to: string, type: number, data: Data): void {
+    let bytes: Uint8Array
+    try {
+      bytes = packMessage({ type, nsp: this.#nsp, data })
+      checkSize(bytes)
+    } catch (error) {
+      warn('Socket.IO cannot send an answer to another server', error)
+      const failed = { requestId: data.requestId, failure: String(error) }
+      bytes = packMessage({ type: TYPE.failure, nsp: this.#nsp, data: failed })
+    }
+    this.#answers.send(to, bytes).catch(warnOfLoss)
+  }
+
+  #takeAnswer({ from, payload }: Message): void {
+    const { type, data } = unpackValue(payload) as ServerMessage
+    const { requestId = '', packet } = data
+    if (type === TYPE.clientAck) this.#onClientAckById.get(requestId)?.(packet, from)
+    else this.#questions.answer(requestId, from, data)
+  }
+}
+
+function withFailure(outcome: Outcome<Data>): Outcome<Data> {
+  for (const [name, { failure }] of outcome.answerByName) {
+    if (failure === undefined) continue
+    return { ...outcome, error: new Error(`${name} cannot send its answer: ${failure}`) }
+  }
+  return outcome
+}

@@ -1,0 +1,20 @@
+// Reports problems of adapters that have no caller to return to, as warnings of the process.
+
+import { realClock } from '../host/clock.ts'
+
+const QUIET_MS = 60_000
+const clock = realClock()
+const quietUntilByProblem = new Map<string, number>()
+
+/** Warns of each problem at most once a minute. `problem` is a fixed text; values belong in `detail`. */
+export function warn(problem: string, detail: unknown): void {
+  if (clock.now() < (quietUntilByProblem.get(problem) ?? 0)) return
+  quietUntilByProblem.set(problem, clock.now() + QUIET_MS)
+  process.emitWarning(`hearsay: ${problem}: ${detail instanceof Error ? detail.message : detail}`)
+}
+
+/** Warns of options that an adapter does not have, such as those for the connection to Redis. */
+export function warnOfUnused(adapter: string, unused: object): void {
+  const names = Object.keys(unused).join(', ')
+  if (names !== '') warn(`${adapter} ignores some options`, `${names}; remove them`)
+}

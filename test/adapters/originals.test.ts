@@ -1,0 +1,37 @@
+// Each adapter beside the Redis package that it replaces, and beside the last release. The programs
+// have their own tests, since they import hearsay and the packages as the project of a user does.
+
+import { spawnSync } from 'node:child_process'
+import { cpSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { buildRelease, RELEASES } from '../interop/support/earlier-release.ts'
+import { IS_OLDEST, PROJECT } from './support/project.ts'
+
+function expectToPass(name: string, ...words: readonly string[]): void {
+  const program = ['--test-reporter=tap', `${PROJECT}/programs/${name}.mjs`, ...words]
+  const options = { encoding: 'utf8', timeout: 100_000 } as const
+  const { status, stdout, stderr } = spawnSync(process.execPath, program, options)
+  expect(status, stdout + stderr).toBe(0)
+  expect(stdout).toMatch(/^# pass [1-9]/m)
+}
+
+test.each(['socketio', 'graphql', 'mqemitter'])('%s behaves as it does with Redis', (name) => {
+  expectToPass(`compare/${name}`)
+})
+
+// The suite of the oldest version needs another test runner.
+test.skipIf(IS_OLDEST).each(['1', '3'])("MQEmitter's own tests pass over %s nodes", (count) => {
+  expectToPass('mqemitter', count)
+})
+
+// That release needs newer packages.
+test.skipIf(IS_OLDEST)(
+  'the adapters exchange messages with those of the last release',
+  async () => {
+    const dist = await buildRelease(RELEASES[1])
+    for (const name of ['package.json', 'dist']) {
+      cpSync(`${dist}/../${name}`, `${PROJECT}/node_modules/released/${name}`, { recursive: true })
+    }
+    expectToPass('upgrade')
+  },
+)

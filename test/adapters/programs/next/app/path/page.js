@@ -1,0 +1,5 @@
+// A static page that is revalidated by its path.
+
+import { read } from '../../read.js'
+
+export default () => read()

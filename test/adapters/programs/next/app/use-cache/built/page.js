@@ -1,0 +1,5 @@
+// A page that is made at build time, with a cached value in it.
+
+import { cached } from '../cached.js'
+
+export default async () => await cached('built')

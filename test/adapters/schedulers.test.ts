@@ -1,0 +1,173 @@
+// Three members with a scheduler run a job at the same times as one process without hearsay. The real
+// schedulers run on fake timers, which advance together with the virtual time of the cluster.
+
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { runCoordinator, runCronJobsOnce, runOnce } from '../../src/adapters/once.ts'
+import type { Node } from '../../src/host/api.ts'
+import { type SimCluster, simCluster } from '../../src/testing/index.ts'
+import { load } from './support/project.ts'
+
+load('reflect-metadata')
+const { SchedulerRegistry } = load('@nestjs/schedule')
+const { CronJob } = load('cron')
+const { Cron } = load('croner')
+const nodeCron = load('node-cron')
+
+type Job = (...words: unknown[]) => unknown
+interface Process {
+  /** Undefined in the process without hearsay. */
+  readonly node?: Node | undefined
+  readonly job: Job
+  /** The job in `runOnce`. */
+  readonly once: Job
+}
+type Plan = (process: Process) => unknown
+
+const THREE = Date.parse('2026-12-22T03:00:00Z')
+const DATE = new Date(THREE + 4000)
+const STEP_MS = 50
+const OFTEN = '*/4 * * * * *'
+const NOON = '4 0 12 * * *'
+
+const croner =
+  (plan: unknown, options = {}): Plan =>
+  ({ once }) =>
+    new Cron(plan, { ...options }, once)
+const cronJob = (cronTime: unknown, onTick: Job, options = {}) =>
+  CronJob.from({ cronTime, onTick, start: true, ...options })
+const cron =
+  (plan: unknown, options = {}): Plan =>
+  ({ once }) =>
+    cronJob(plan, once, options)
+const wrapped =
+  (plan: string, options = {}): Plan =>
+  ({ once }) =>
+    nodeCron.schedule(plan, once, options)
+const coordinated =
+  (plan: string, options = {}): Plan =>
+  ({ node, job }) => {
+    const shared = node && { name: 'job', distributed: true, runCoordinator: runCoordinator(node) }
+    nodeCron.schedule(plan, job, { ...options, ...shared })
+  }
+const nest =
+  (plan: unknown, options = {}): Plan =>
+  ({ node, job }) => {
+    const registry = new SchedulerRegistry()
+    registry.addCronJob('job', cronJob(plan, job, options))
+    if (node) runCronJobsOnce(node, registry)
+  }
+const addedLater: Plan = ({ node, job }) => {
+  const registry = new SchedulerRegistry()
+  if (node) runCronJobsOnce(node, registry)
+  registry.addCronJob('job', cronJob(OFTEN, job))
+}
+
+const PLANS: Readonly<Record<string, Plan>> = {
+  'croner: a pattern': croner(OFTEN),
+  'croner: timezone': croner(NOON, { timezone: 'Asia/Tokyo' }),
+  'croner: utcOffset': croner(NOON, { utcOffset: 540 }),
+  'croner: a date': croner(DATE),
+  'croner: a local time': croner('2026-12-22T12:00:04', { timezone: 'Asia/Tokyo' }),
+  'croner: maxRuns': croner(OFTEN, { maxRuns: 2 }),
+  'croner: startAt and stopAt': croner(OFTEN, {
+    startAt: new Date(THREE + 6000),
+    stopAt: new Date(THREE + 13_000),
+  }),
+  'croner: interval': croner('* * * * * *', { interval: 7 }),
+  'croner: protect': croner(OFTEN, { protect: true }),
+  'cron: a pattern': cron(OFTEN),
+  'cron: timeZone': cron(NOON, { timeZone: 'Asia/Tokyo' }),
+  'cron: utcOffset': cron('4 30 23 * * *', { utcOffset: -210 }),
+  'cron: a date': cron(DATE),
+  'cron: waitForCompletion': cron(OFTEN, { waitForCompletion: true }),
+  'node-cron: a coordinator': coordinated(OFTEN),
+  'node-cron: a coordinator and timezone': coordinated(NOON, { timezone: 'Asia/Tokyo' }),
+  'node-cron: timezone': wrapped(NOON, { timezone: 'Asia/Tokyo' }),
+  'node-cron: maxExecutions': wrapped('*/8 * * * * *', { maxExecutions: 2 }),
+  'node-cron: noOverlap': wrapped(OFTEN, { noOverlap: true }),
+  'Nest: timeZone': nest(NOON, { timeZone: 'Asia/Tokyo' }),
+  'Nest: a date': nest(DATE),
+  'Nest: waitForCompletion': nest(OFTEN, { waitForCompletion: true }),
+  'Nest: a job that is added later': addedLater,
+  'Nest: an added job that already uses runOnce': ({ node, job, once }) => {
+    const inner = node ? runOnce(node, 'job', job) : job
+    addedLater({ node, once, job: () => Promise.resolve().then(inner) })
+  },
+}
+
+beforeEach(() => {
+  vi.useFakeTimers({ now: THREE + 100, toFake: ['Date', 'setTimeout', 'clearTimeout'] })
+  vi.spyOn(console, 'warn').mockImplementation(() => {})
+})
+afterEach(() => void vi.useRealTimers())
+
+async function advance(cluster: SimCluster, ms: number): Promise<void> {
+  for (let at = 0; at < ms; at += STEP_MS) {
+    await vi.advanceTimersByTimeAsync(STEP_MS)
+    await cluster.run(STEP_MS)
+  }
+}
+
+const pass = (cluster: SimCluster, ms: number) =>
+  new Promise<void>((resolve) => cluster.after(ms, resolve))
+
+async function settledCluster(): Promise<SimCluster> {
+  const cluster = await simCluster({ nodes: 3, seed: 1 })
+  await cluster.run(10_000)
+  return cluster
+}
+
+test.each(Object.entries(PLANS))('%s', async (_, plan) => {
+  await using cluster = await settledCluster()
+  const [alone, together]: [number[], number[]] = [[], []]
+  const jobFor = (seconds: number[]) => () => {
+    seconds.push(vi.getMockedSystemTime()?.getSeconds() ?? -1)
+    return pass(cluster, 6000)
+  }
+  plan({ job: jobFor(alone), once: jobFor(alone) })
+  // The members start a second apart, and the last one gets to each run 1.2 s late.
+  for (const node of cluster.nodes) {
+    const job = jobFor(together)
+    const once = runOnce(node, 'job', job)
+    async function late(this: unknown, ...words: unknown[]) {
+      await pass(cluster, 1200)
+      await Reflect.apply(once, this, words)
+    }
+    plan({ node, job, once: node.name === 'n3' ? late : once })
+    await advance(cluster, 1000)
+  }
+  await advance(cluster, 28_000)
+  expect(alone).not.toEqual([])
+  expect(together).toEqual(alone)
+})
+
+test('a job that is started by hand soon after its planned run runs again', async () => {
+  await using cluster = await settledCluster()
+  const job = vi.fn()
+  const [one] = cluster.nodes.map((node) => new Cron('4 * * * * *', runOnce(node, 'job', job)))
+  await advance(cluster, 8000)
+  await cluster.complete(one.trigger())
+  expect(job).toHaveBeenCalledTimes(2)
+})
+
+test('onSkip reports a run that has no quorum', async () => {
+  await using cluster = await settledCluster()
+  const [job, onSkip] = [vi.fn(), vi.fn()]
+  await cluster.complete(runOnce(cluster.node('n1'), 'job', job, { quorum: 4, onSkip })())
+  expect(job).not.toHaveBeenCalled()
+  expect(String(onSkip.mock.lastCall)).toMatch(/too few members/)
+})
+
+test('a job may have a name of any length', async () => {
+  await using cluster = await settledCluster()
+  const job = vi.fn()
+  await cluster.complete(runOnce(cluster.node('n1'), 'a'.repeat(5000), job)())
+  expect(job).toHaveBeenCalledOnce()
+})
+
+test('a version of cron that cannot compute planned times is refused by name', async () => {
+  await using cluster = await settledCluster()
+  const registry = new SchedulerRegistry()
+  registry.addCronJob('job', { cronTime: {}, fireOnTick() {} })
+  expect(() => runCronJobsOnce(cluster.node('n1'), registry)).toThrow(/cron is too old/)
+})
