@@ -1,57 +1,119 @@
-// The decisions that each member makes from its member table alone: which member owns a key, and which
-// one runs a job.
+// Connects the parts that divide work among the members: owners of keys, the tables that live at those
+// owners, and jobs that run on one member.
 
-import type { Notice, Reads } from '../core/index.ts'
-import type { Clock } from './clock.ts'
+import {
+  type Config,
+  HearsayError,
+  type MemberView,
+  type Millis,
+  type Notice,
+  type Reads,
+} from '../core/index.ts'
+import type { TableHost } from './hand-over/table.ts'
+import { Tables } from './hand-over/tables.ts'
 import type { Hub } from './hub.ts'
 import type { Messenger } from './messages/messenger.ts'
-import { Once, type OnceParts } from './once/once.ts'
+import { Leases } from './once/leases.ts'
+import { Once } from './once/once.ts'
+import { Singletons } from './once/singleton.ts'
 import { Ownership } from './ownership.ts'
 import type { Reader } from './reader.ts'
 
-export interface DutiesParts extends Pick<OnceParts, 'ready'> {
-  readonly clock: Clock
+export interface DutiesParts extends Pick<TableHost, 'clock' | 'logger' | 'ready'> {
+  readonly config: Config
   readonly hub: Hub
   readonly machine: Reads
   readonly messenger: Messenger
   readonly reader: Reader
-  readonly selfName: string
 }
 
 export class Duties {
   readonly ownership: Ownership
+  readonly tables: Tables
   readonly once: Once
-  readonly #selfName: string
+  readonly singletons: Singletons
+  readonly #leases: Leases
+  #others: readonly string[] | undefined
 
-  constructor({ clock, hub, machine, messenger, reader, selfName, ready }: DutiesParts) {
+  constructor({ clock, config, hub, logger, machine, messenger, reader, ready }: DutiesParts) {
+    const selfName = config.name
     const { request, onRequest } = messenger
     const memberViews = () => machine.memberViews()
     const memberView = (name: string) => machine.memberView(name)
-    this.#selfName = selfName
     this.ownership = new Ownership({
       ...{ clock, hub, selfName, memberViews, memberView },
       onChange: (members) => {
         hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members })
-        this.once.ownersChanged(members)
+        this.#leases.ownersChanged()
       },
     })
-    this.once = new Once({
-      ...{ clock, selfName, ready, request, onRequest },
-      owners: this.ownership.owners,
-      followOwners: () => void this.ownership.begin(),
-      isGone: (name) => ['dead', 'left'].includes(memberView(name)?.status ?? ''),
-      size: () => machine.clusterSize ?? machine.size,
+    this.tables = new Tables({
+      ...{ clock, logger, selfName, ready, request, onRequest },
+      processId: clock.seed().toString(36),
+      others: () => {
+        this.#others ??= memberViews()
+          .filter((view) => view.name !== selfName && takesRequests(view))
+          .map(({ name }) => name)
+        return this.#others
+      },
     })
+    const leases = new Leases({
+      tables: this.tables,
+      owners: this.ownership.owners,
+      isGone: (name) => isGone(memberView(name)),
+      size: () => machine.clusterSize ?? machine.size,
+      address: () => String(memberView(selfName)?.address),
+    })
+    this.#leases = leases
+    this.once = new Once(leases)
+    this.singletons = new Singletons({ leases, tag: (key) => memberView(selfName)?.tags.get(key) })
   }
 
   /** Notes a change of a member. */
   memberChanged({ change, member }: Extract<Notice, { kind: 'member' }>): void {
-    if (change === 'join' && member.name !== this.#selfName) this.once.met()
+    const { clock, selfName } = this.tables.host
+    this.#others = undefined
     this.ownership.memberChanged(member)
+    if (member.name === selfName) return clock.soon(() => this.singletons.tagsChanged())
+    if (change === 'join') this.#leases.met()
+    if (takesRequests(member)) this.tables.meet(member.name)
+    else this.tables.memberGone(member.name)
+  }
+
+  /** Aborts the jobs of this node, and begins to hand its rows over. Returns whether there is work to wait for. */
+  leave(): boolean {
+    this.#leases.abort(new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster'))
+    this.tables.leave()
+    return this.#leases.size + this.tables.unplaced > 0
+  }
+
+  /** Waits for that work, for this time at most. Then frees the keys of jobs that still run. */
+  async drain(withinMs: Millis): Promise<void> {
+    const { clock, logger } = this.tables.host
+    const untilMs = clock.now() + withinMs
+    await this.#leases.ended(untilMs)
+    await this.tables.placed(untilMs)
+    const open = { jobs: this.#leases.size, tables: this.tables.unplaced }
+    this.#leases.releaseAll()
+    if (open.jobs + open.tables === 0) return
+    logger.warn(
+      open,
+      'this node leaves before its jobs have stopped or its keys and counts have moved; raise leaveTimeoutMs',
+    )
   }
 
   close(error: Error): void {
     this.ownership.close()
-    this.once.close(error)
+    this.tables.close()
+    this.#leases.abort(error)
+    this.#leases.releaseAll()
   }
+}
+
+function isGone(view: MemberView | undefined): boolean {
+  return view?.status === 'dead' || view?.status === 'left'
+}
+
+function takesRequests(view: MemberView): boolean {
+  return view.linkable === true && !isGone(view)
 }

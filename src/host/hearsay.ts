@@ -17,6 +17,7 @@ import {
   readTags,
 } from './arguments.ts'
 import { plainConfig } from './config-view.ts'
+import { TABLES, type Tables } from './hand-over/tables.ts'
 import { joinOnce } from './joins.ts'
 import { keysOf } from './keys.ts'
 import type { NodeKeys } from './keys-api.ts'
@@ -52,6 +53,8 @@ class Hearsay implements Node {
   readonly onOwner: Node['onOwner']
   readonly once: Node['once']
   readonly claim: Node['claim']
+  readonly singleton: Node['singleton']
+  readonly [TABLES]: Tables
   readonly channel: Node['channel']
   readonly topic: Node['topic']
   readonly request: Node['request']
@@ -90,12 +93,14 @@ class Hearsay implements Node {
     this.ping = ping
     this.views = views
     this.coverage = coverage
-    const { ownership, once } = runtime.duties
+    const { ownership, once, singletons, tables } = runtime.duties
     this.owner = ownership.owner
     this.owners = ownership.owners
     this.onOwner = ownership.onOwner
     this.once = once.once
     this.claim = once.claim
+    this.singleton = singletons.singleton
+    this[TABLES] = tables
   }
 
   /**

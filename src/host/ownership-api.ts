@@ -38,10 +38,10 @@ export interface NodeOwnership {
    */
   readonly owners: (key: string, count: number, filter?: OwnerFilter) => readonly string[]
   /**
-   * Calls the listener when a key gets another owner. Returns a function that ends it. The event `owners-change` reports
-   * changes for all keys.
+   * Calls the listener when a key gets another owner, but not for the present one. Returns a function that ends it. The event
+   * `owners-change` reports changes for all keys. For a leader, or a task that one member runs, use `node.singleton`.
    * @example
-   * const stop = node.onOwner('leader', ({ owner }) => console.log(owner === node.name ? 'I lead' : `${owner} leads`))
+   * const stop = node.onOwner('user:42', ({ owner, previous }) => console.log(`moved from ${previous} to ${owner}`))
    * stop()
    */
   readonly onOwner: (

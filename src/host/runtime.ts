@@ -108,7 +108,7 @@ export class Runtime {
     this.state = this.#stateOf(steady.wallOffset)
     const { hub, reader, messenger } = this
     const ready = (waiting: Waiting) => this.ready(waiting)
-    this.duties = new Duties({ ...parts, hub, reader, messenger, ready, selfName: config.name })
+    this.duties = new Duties({ ...parts, hub, logger, reader, messenger, ready })
     this.#readiness = new Readiness({
       selfName: config.name,
       clock,
@@ -242,6 +242,7 @@ export class Runtime {
       // The core keeps its time limit. If it does not, this one ends the wait.
       const waiting = { timeoutMs: timeoutMs * 2 + 1_000 }
       if (this.duties.ownership.leave()) await this.#listenersCalled()
+      if (this.duties.leave()) await this.duties.drain(timeoutMs / 2)
       if (this.#links.isBusy) await this.#sendWaiting(timeoutMs)
       await this.commands.outcome({ kind: 'leave', timeoutMs }, waiting).catch(() => {})
     }

@@ -1,15 +1,35 @@
 // Counts in windows: when a window begins and ends, and that memory stays bounded.
 
 import { expect, test } from 'vitest'
+import { readRow, writeRow } from '../../src/adapters/limits/count-row.ts'
 import { type Change, CountTable } from '../../src/adapters/limits/count-table.ts'
 
 const HIT: Change = { key: 'tea', how: 'add', hits: 1, windowMs: 1000 }
 
 let nowMs = 0
+let evicted = 0
+let ids = 0
 
 function tableOf(rowsMax = 10): CountTable {
   nowMs = 0
-  return new CountTable(() => nowMs, rowsMax)
+  evicted = 0
+  return new CountTable(
+    () => nowMs,
+    rowsMax,
+    (rows) => {
+      evicted += rows
+    },
+  )
+}
+
+/** Writes the count of a table. Returns a function that delivers it, and returns the count there. */
+function transferFrom(table: CountTable) {
+  const row = table.get('tea') ?? expect.unreachable()
+  const text = JSON.stringify(writeRow('tea', row, nowMs, () => `${++ids}`))
+  return (to: CountTable) => {
+    to.merge(...readRow(JSON.parse(text), nowMs))
+    return to.apply({ ...HIT, hits: 0 })
+  }
 }
 
 test('a window begins with the first hit, and its end resets the count', () => {
@@ -25,7 +45,7 @@ test('a window begins with the first hit, and its end resets the count', () => {
 test('a count never falls below zero, and none begins by that', () => {
   const table = tableOf()
   table.apply({ ...HIT, hits: -1 })
-  expect(table.size).toBe(0)
+  expect(table.keys()).toHaveLength(0)
   table.apply(HIT)
   expect(table.apply({ ...HIT, hits: -5 }).hits).toBe(0)
 })
@@ -56,8 +76,51 @@ test.each([
 test('windows that have ended are removed, and at most as many are kept as allowed', () => {
   const table = tableOf(10)
   for (let i = 0; i < 1000; i++) table.apply({ ...HIT, key: `a${i}` })
-  expect(table.size).toBe(10)
+  expect(table.keys()).toHaveLength(10)
   nowMs = 1000
   for (let i = 0; i < 5; i++) table.apply({ ...HIT, key: `b${i}` })
-  expect(table.size).toBe(5)
+  expect(table.keys()).toHaveLength(5)
+  expect(evicted).toBe(990)
+})
+
+test('a signed count begins below zero', () => {
+  const table = tableOf()
+  table.apply({ ...HIT, hits: -3, isSigned: true })
+  expect(table.apply({ ...HIT, isSigned: true })).toEqual({ hits: -2, leftMs: 1000 })
+})
+
+test('repeated, overlapping and late transfers count each hit once, in the first window', () => {
+  const [a, b, c] = [tableOf(), tableOf(), tableOf()]
+  a.apply(HIT)
+  nowMs = 400
+  const early = transferFrom(a)
+  for (const table of [a, b, c]) table.apply(HIT)
+  early(b)
+  transferFrom(a)(c)
+  transferFrom(b)(c)
+  expect(early(c)).toEqual({ hits: 4, leftMs: 600 })
+  expect(transferFrom(c)(a)).toEqual({ hits: 4, leftMs: 600 })
+})
+
+test('a repeated transfer undoes neither a deletion nor a block', () => {
+  const [a, b] = [tableOf(), tableOf()]
+  a.apply(HIT)
+  const deliver = transferFrom(a)
+  deliver(b)
+  b.apply({ ...HIT, how: 'delete' })
+  expect(deliver(b)).toEqual({ hits: 0, leftMs: 0 })
+  b.apply({ ...HIT, how: 'set', hits: 9, windowMs: 5000 })
+  expect(deliver(b)).toEqual({ hits: 9, leftMs: 5000 })
+  expect(transferFrom(b)(a)).toEqual({ hits: 9, leftMs: 5000 })
+})
+
+test('a count that moves a hundred times keeps its hits and a bounded size', () => {
+  let table = tableOf()
+  for (let hits = 1; hits <= 100; hits++) {
+    table.apply(HIT)
+    const deliver = transferFrom(table)
+    table = tableOf()
+    expect(deliver(table).hits).toBe(hits)
+  }
+  expect(table.get('tea')?.shares).toHaveLength(32)
 })

@@ -11,7 +11,7 @@ function countsOf(cluster: SimCluster): readonly SharedCounts[] {
 }
 
 function clockOf(cluster: SimCluster) {
-  return { now: () => cluster.nowMs, wallOffset: () => 0, soon: queueMicrotask }
+  return { now: () => cluster.nowMs, wallOffset: () => 0 }
 }
 
 /** Returns a function that adds a hit to 2500 keys, and returns the different counts. */
@@ -39,6 +39,7 @@ test('while an owner is frozen, only the first hit on its keys waits for it', as
   const [asker] = countsOf(cluster)
   const keys = Array.from({ length: 30 }, (_, i) => `client ${i}`)
   const key = keys.find((one) => cluster.node('n1').owner(one) === 'n2') ?? ''
+  await cluster.run(100)
   cluster.freeze('n2', 4000)
   const waits: number[] = []
   for (let i = 0; i < 3; i++) {
@@ -85,4 +86,60 @@ test('counts move to a member that begins to count later than it joined', async 
   counts.push(new SharedCounts(cluster.node('n3'), clockOf(cluster)))
   await cluster.run(1000)
   expect(await hitAll()).toEqual(new Set([2]))
+})
+
+test.each([1, 2, 3, 4])(
+  'each hit gets the exact count while several members join and leave, with seed %i',
+  async (seed) => {
+    await using cluster = await simCluster({ nodes: 2, seed })
+    const [counts = expect.unreachable()] = countsOf(cluster)
+    const wrong: string[] = []
+    const client = async (key: string) => {
+      for (let expected = 1; expected <= 150; expected++) {
+        const { hits } = await counts.apply({ ...HIT, key })
+        if (hits !== expected) wrong.push(`${key}: ${hits} for ${expected}`)
+        await new Promise<void>((done) => cluster.after(10, done))
+      }
+    }
+    for (const [i, name] of ['a', 'b', 'c'].entries()) {
+      cluster.after(
+        100 + i * (seed - 1) * 3,
+        () => new SharedCounts(cluster.start(name), clockOf(cluster)),
+      )
+    }
+    for (const [i, name] of ['n2', 'a', 'b'].entries()) {
+      cluster.after(1000 + i * (seed - 1), () => void cluster.node(name).leave())
+    }
+    await cluster.complete(Promise.all(Array.from({ length: 40 }, (_, i) => client(`client ${i}`))))
+    expect(wrong).toEqual([])
+  },
+)
+
+test('the counts of both sides are added after a partition', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  const counts = countsOf(cluster)
+  const hitAll = hitterOf(cluster, counts)
+  await hitAll()
+  cluster.partition(['n1'], { healMs: 21_000 })
+  await cluster.run(20_000)
+  await hitAll()
+  await cluster.until(() => cluster.viewsAgree())
+  await cluster.run(3000)
+  expect(await hitAll()).toEqual(new Set([3]))
+})
+
+test('a full table warns once a minute, and hits that are no number are refused', async () => {
+  const warnings: unknown[] = []
+  const logger = {
+    debug() {},
+    info() {},
+    error() {},
+    warn: (...line: unknown[]) => warnings.push(line),
+  }
+  await using cluster = await simCluster({ nodes: 1, options: { logger } })
+  const [counts = expect.unreachable()] = countsOf(cluster)
+  await cluster.run(100)
+  for (let i = 0; i < 103_000; i++) await counts.apply({ ...HIT, key: `client ${i}` })
+  expect(warnings).toMatchObject([[{ total: 1000 }, expect.stringContaining('forgets the oldest')]])
+  await expect(counts.apply({ ...HIT, key: 'k', hits: Number.NaN })).rejects.toThrow('got NaN hits')
 })

@@ -1,6 +1,8 @@
 // Counts in windows of time: the rows that one member keeps for all. Their number is bounded.
 
 import type { Millis } from '../../core/index.ts'
+import { ExpiringRows } from '../../host/hand-over/expiring-rows.ts'
+import { type CountRow, emptyRow, leftMsOf, mergeRow } from './count-row.ts'
 
 /** A change of a count. */
 export interface Change {
@@ -11,6 +13,8 @@ export interface Change {
   readonly hits: number
   /** The length of a new window. 0: without an end. */
   readonly windowMs: Millis
+  /** The count may fall below zero, and a window may begin with that. */
+  readonly isSigned?: boolean | undefined
   readonly over?: OverLimit | undefined
 }
 
@@ -28,78 +32,90 @@ export interface Count {
   readonly leftMs: Millis
 }
 
-interface Row {
-  hits: number
-  endMs: Millis
-}
-
 const NONE: Count = { hits: 0, leftMs: 0 }
-/** How many rows are checked whenever one is added. */
-const SWEPT = 2
+/** How long a deleted count is remembered at most, in case another member sends it again. */
+const TOMBSTONE_MS = 600_000
 
 export class CountTable {
   readonly #now: () => Millis
-  readonly #rowsMax: number
-  readonly #rowByKey = new Map<string, Row>()
+  readonly #rows: ExpiringRows<CountRow>
+  readonly #onEvicted: (rows: number) => void
 
-  constructor(now: () => Millis, rowsMax: number) {
+  /** A full table forgets its oldest counts, and reports their number to `onEvicted`. */
+  constructor(now: () => Millis, rowsMax: number, onEvicted: (rows: number) => void) {
     this.#now = now
-    this.#rowsMax = rowsMax
-  }
-
-  get size(): number {
-    return this.#rowByKey.size
+    this.#rows = new ExpiringRows(rowsMax)
+    this.#onEvicted = onEvicted
   }
 
   keys(): readonly string[] {
-    return [...this.#rowByKey.keys()]
+    return this.#rows.keys(this.#now())
+  }
+
+  get(key: string): CountRow | undefined {
+    return this.#rows.get(key, this.#now())
+  }
+
+  drop(key: string): void {
+    this.#rows.delete(key)
+  }
+
+  /** Takes over a count from another member. */
+  merge(key: string, other: CountRow): void {
+    const row = this.get(key)
+    if (row === undefined) this.#put(key, other, this.#now())
+    else mergeRow(row, other)
   }
 
   /** Changes a count, and returns it. A deleted one is returned as it was. */
-  apply({ key, how, hits, windowMs, over }: Change): Count {
-    const known = this.#rowByKey.get(key)
-    const old = known !== undefined && known.endMs > this.#now() ? known : undefined
-    if (how === 'delete') this.#rowByKey.delete(key)
-    if (how === 'delete' || (how === 'add' && hits === 0)) return this.#countOf(old)
-    if (how === 'add' && old === undefined && hits < 0) return NONE
-    const before = how === 'add' ? (old?.hits ?? 0) : 0
-    const row = how === 'add' && old !== undefined ? old : { hits: 0, endMs: this.#endOf(windowMs) }
-    row.hits = Math.max(0, before + hits)
-    if (over !== undefined) this.#lengthen(row, before, over)
-    if (row !== old) this.#put(key, row)
-    return this.#countOf(row)
+  apply({ key, how, hits, windowMs, isSigned, over }: Change): Count {
+    const now = this.#now()
+    const row = this.#rows.get(key, now) ?? emptyRow()
+    if (how === 'delete') return this.#delete(key, row, now)
+    const isNew = how === 'set' || row.state === 'deleted'
+    if (how === 'add' && (hits === 0 || (isNew && hits < 0 && !isSigned))) return countOf(row, now)
+    const before = isNew ? 0 : row.hits
+    row.hits = isSigned ? before + hits : Math.max(0, before + hits)
+    if (isNew) {
+      row.untilMs = endOf(windowMs, now)
+      row.state = how === 'set' ? 'set' : 'counting'
+      this.#put(key, row, now)
+    }
+    if (over !== undefined) lengthen(row, before, over, now)
+    return countOf(row, now)
   }
 
-  #lengthen(row: Row, before: number, { limit, windowMs, at }: OverLimit): void {
-    if (row.hits <= limit || (at === 'first' && before > limit)) return
-    const factor = at === 'doubled' ? 2 ** (row.hits - limit - 1) : 1
-    row.endMs = this.#endOf(Math.min(windowMs * factor, Number.MAX_SAFE_INTEGER))
+  #delete(key: string, row: CountRow, now: Millis): Count {
+    const count = countOf(row, now)
+    if (row.shares === undefined) this.drop(key)
+    row.hits = 0
+    row.state = 'deleted'
+    row.untilMs = Math.min(row.untilMs, now + TOMBSTONE_MS)
+    return count
   }
 
-  #endOf(windowMs: Millis): Millis {
-    return windowMs === 0 ? Number.POSITIVE_INFINITY : this.#now() + windowMs
+  #put(key: string, row: CountRow, now: Millis): void {
+    const lost = this.#rows.setEvicting(key, row, now)
+    if (lost > 0) this.#onEvicted(lost)
   }
+}
 
-  #countOf(row: Row | undefined): Count {
-    if (row === undefined) return NONE
-    const leftMs = row.endMs === Number.POSITIVE_INFINITY ? -1 : Math.ceil(row.endMs - this.#now())
-    return { hits: row.hits, leftMs }
-  }
+function lengthen(
+  row: CountRow,
+  before: number,
+  { limit, windowMs, at }: OverLimit,
+  now: Millis,
+): void {
+  if (row.hits <= limit || (at === 'first' && before > limit)) return
+  const factor = at === 'doubled' ? 2 ** (row.hits - limit - 1) : 1
+  row.untilMs = endOf(Math.min(windowMs * factor, Number.MAX_SAFE_INTEGER), now)
+  row.state = 'set'
+}
 
-  #put(key: string, row: Row): void {
-    this.#rowByKey.delete(key)
-    for (let i = 0; i < SWEPT; i++) this.#sweepFirst()
-    const [first] = this.#rowByKey.keys()
-    if (first !== undefined && this.#rowByKey.size >= this.#rowsMax) this.#rowByKey.delete(first)
-    this.#rowByKey.set(key, row)
-  }
+function endOf(windowMs: Millis, now: Millis): Millis {
+  return windowMs === 0 ? Number.POSITIVE_INFINITY : now + windowMs
+}
 
-  /** Removes the first row if its window has ended, else moves it to the end. */
-  #sweepFirst(): void {
-    const [first] = this.#rowByKey
-    if (first === undefined) return
-    const [key, row] = first
-    this.#rowByKey.delete(key)
-    if (row.endMs > this.#now()) this.#rowByKey.set(key, row)
-  }
+function countOf(row: CountRow, now: Millis): Count {
+  return row.state === 'deleted' ? NONE : { hits: row.hits, leftMs: leftMsOf(row, now) }
 }

@@ -41,7 +41,13 @@ class HearsayLimiter extends Base<Count> {
     isNew = false,
   ): Promise<Count> {
     const how = isNew ? 'set' : 'add'
-    return await this.#counts.apply({ key: `flexible:${key}`, how, hits: points, windowMs })
+    return await this.#counts.apply({
+      key: `flexible:${key}`,
+      how,
+      hits: points,
+      windowMs,
+      isSigned: true,
+    })
   }
 
   override async _get(key: string): Promise<Count | null> {

@@ -1,19 +1,33 @@
 // Counts that all members share. The owner of a key keeps its count, and the others ask it.
 
-import type { Message, Node } from '../../host/api.ts'
+import { HearsayError } from '../../core/index.ts'
+import type { Node } from '../../host/api.ts'
+import type { HandOver } from '../../host/hand-over/hand-over.ts'
+import { tablesOf } from '../../host/hand-over/tables.ts'
 import { type Clock, realClock } from '../../host/index.ts'
 import { shortName } from '../short-name.ts'
+import { type CountRow, readRow, writeRow } from './count-row.ts'
 import { type Change, type Count, CountTable } from './count-table.ts'
-import { CountingMembers } from './counting-members.ts'
-import { HandOver } from './hand-over.ts'
+import { legacySender, receiveLegacyCounts } from './legacy-counts.ts'
 
 const REQUEST = 'hearsay limits'
 const ROWS_MAX = 100_000
+/** Each of these waits fits into the one before: for the owner, for a forwarded change, for a count that is moving. */
 const ANSWER_WITHIN_MS = 1000
-/** A member that did not answer is not asked for so long: its keys count at the next one. */
-const AVOID_MS = 5000
+const FORWARD_WITHIN_MS = 750
+const MOVE_WITHIN_MS = 500
+/** Members that disagree about the owner forward a change this often at most. */
+const HOPS_MAX = 4
 
-type CountClock = Pick<Clock, 'now' | 'wallOffset' | 'soon'>
+/** A change on its way to the owner. */
+interface Routed extends Change {
+  /** How many members have sent it. Undefined from release 2948638. */
+  readonly hops?: number
+  /** The owner that has just failed to answer the sender. */
+  readonly silent?: string | undefined
+}
+
+type CountClock = Pick<Clock, 'now' | 'wallOffset'>
 
 const countsByNode = new WeakMap<Node, SharedCounts>()
 
@@ -21,16 +35,36 @@ export class SharedCounts {
   readonly #node: Node
   readonly #clock: CountClock
   readonly #table: CountTable
-  readonly #members: CountingMembers
-  readonly #avoidUntilMs = new Map<string, number>()
+  readonly #handOver: HandOver<CountRow>
 
   constructor(node: Node, clock: CountClock = realClock()) {
+    const tables = tablesOf(node)
+    const onEvicted = tables.overflow(
+      `this node keeps ${ROWS_MAX} counts of rate limits and forgets the oldest; use shorter windows or more members`,
+    )
+    const table = new CountTable(clock.now, ROWS_MAX, onEvicted)
+    let shares = 0
+    const newId = () => `${tables.host.processId}-${++shares}`
     this.#node = node
     this.#clock = clock
-    this.#table = new CountTable(clock.now, ROWS_MAX)
-    node.onRequest(REQUEST, ({ text }: Message) => this.#table.apply(JSON.parse(text)))
-    this.#members = new CountingMembers(node, () => handOver.begin())
-    const handOver = new HandOver({ node, clock, members: this.#members, table: this.#table })
+    this.#table = table
+    this.#handOver = tables.add<CountRow>({
+      name: 'hearsay:limit-rows',
+      keys: () => table.keys(),
+      get: (key) => table.get(key),
+      copies: () => 1,
+      write: (key, row) => writeRow(key, row, clock.now(), newId),
+      merge: (written) => {
+        const [key, row] = readRow(written, clock.now())
+        table.merge(key, row)
+        return key
+      },
+      drop: (key) => table.drop(key),
+      sendLegacy: legacySender(node, table),
+    })
+    node.onRequest(REQUEST, ({ text }) => this.#answer(JSON.parse(text)))
+    receiveLegacyCounts(node, table, this.#handOver)
+    this.#handOver.open()
   }
 
   /** The counts of a node, one table for all its limits. */
@@ -49,27 +83,53 @@ export class SharedCounts {
 
   /** Changes a count at its owner. If no other member answers, this one counts by itself. */
   async apply(change: Change): Promise<Count> {
-    // Callers choose some keys, and so their length.
-    const short = { ...change, key: shortName(change.key) }
-    const ownersOf = await this.#members.find()
-    for (const owner of ownersOf(short.key)) {
-      if (owner === this.#node.name) break
-      const count = await this.#ask(owner, short)
-      if (count !== undefined) return count
+    const { key, hits, windowMs } = change
+    // One count that is not a number would make each transfer with it invalid.
+    if (!Number.isFinite(hits) || typeof windowMs !== 'number' || Number.isNaN(windowMs)) {
+      const text = `rate limit: numbers expected, got ${hits} hits in a window of ${windowMs} ms`
+      throw new HearsayError('HEARSAY_CONFIG', text)
     }
-    return this.#table.apply(short)
+    // Callers choose some keys, and so their length.
+    return await this.#route({ ...change, key: shortName(key) }, 0)
   }
 
-  async #ask(owner: string, change: Change): Promise<Count | undefined> {
-    if ((this.#avoidUntilMs.get(owner) ?? 0) > this.#clock.now()) return undefined
-    this.#avoidUntilMs.delete(owner)
+  #answer({ hops = 1, silent, ...change }: Routed): Promise<Count> {
+    if (silent !== undefined) {
+      this.#handOver.passOver(silent)
+      this.#handOver.meet(silent)
+    }
+    return this.#route(change, hops)
+  }
+
+  async #route(change: Change, hops: number): Promise<Count> {
+    const handOver = this.#handOver
+    const { key } = change
+    let silent: string | undefined
+    for (let failures = 0; hops + failures < HOPS_MAX; ) {
+      const owner = handOver.owner(key)
+      if (owner === this.#node.name) {
+        const moving = this.#table.get(key) === undefined && handOver.filled(MOVE_WITHIN_MS)
+        if (!moving) break
+        await moving
+        continue
+      }
+      const count = await this.#ask(owner, { hops: hops + 1, silent, ...change })
+      if (count !== undefined) return count
+      handOver.passOver(owner)
+      silent = owner
+      failures++
+    }
+    const count = this.#table.apply(change)
+    handOver.changed(key, 1)
+    return count
+  }
+
+  async #ask(owner: string, change: Routed): Promise<Count | undefined> {
+    const timeoutMs = change.hops === 1 ? ANSWER_WITHIN_MS : FORWARD_WITHIN_MS
     try {
-      const options = { timeoutMs: ANSWER_WITHIN_MS }
-      const { text } = await this.#node.request(owner, REQUEST, change, options)
+      const { text } = await this.#node.request(owner, REQUEST, change, { timeoutMs })
       return JSON.parse(text)
-    } catch (error) {
-      const isSilent = (error as { readonly code?: string }).code === 'HEARSAY_TIMEOUT'
-      if (isSilent) this.#avoidUntilMs.set(owner, this.#clock.now() + AVOID_MS)
+    } catch {
       return undefined
     }
   }

@@ -1,6 +1,6 @@
 // Asks members, the nearest to a key first, to note that a run has taken it. All runs ask the first
 // three members one after the other, so that one of several runs wins. A run that finds the key taken
-// gives back the votes that it has.
+// withdraws the votes that it has.
 
 import type { Slot } from './slots.ts'
 
@@ -18,7 +18,7 @@ export interface BallotParts {
   readonly members: readonly string[]
   /** Rejects if the member cannot be reached. */
   readonly ask: (member: string) => Promise<Vote>
-  readonly giveBack: (member: string) => void
+  readonly withdraw: (member: string) => void
   /** How many members must agree in a cluster of this size; undefined if those that can be reached are enough. */
   readonly needed: (size: number) => number | undefined
   /** The size of the cluster, as this node counts. */
@@ -27,9 +27,9 @@ export interface BallotParts {
 
 export type Verdict =
   /** `isSure` is false if as many members were silent as agreed: another run may have won among them. */
-  | { readonly kind: 'won'; readonly isSure: boolean }
-  /** Another run has the key. */
-  | { readonly kind: 'lost'; readonly to: Slot }
+  | { readonly kind: 'won'; readonly isSure: boolean; readonly voters: readonly string[] }
+  /** Another run has the key. `isSplit`: both had only votes, so the other one may give up too. */
+  | { readonly kind: 'lost'; readonly to: Slot; readonly isSplit: boolean }
   /** Too few members could be reached. */
   | { readonly kind: 'alone' }
   /** The members that were reached have no room for another key. */
@@ -46,9 +46,12 @@ export async function vote(parts: BallotParts): Promise<Verdict> {
     const count = next < NEAREST ? 1 : ballot.missing
     await ballot.ask(members.slice(next, next + count))
     next += count
-    if (ballot.lostTo !== undefined) return ballot.giveUp({ kind: 'lost', to: ballot.lostTo })
+    const to = ballot.lostTo
+    if (to === undefined) continue
+    const isSplit = to.stage === 'asked' && ballot.voters.length > 0
+    return ballot.giveUp({ kind: 'lost', to, isSplit })
   }
-  if (ballot.isEnough) return { kind: 'won', isSure: ballot.isSure }
+  if (ballot.isEnough) return { kind: 'won', isSure: ballot.isSure, voters: ballot.voters }
   return ballot.giveUp({ kind: ballot.isFull ? 'full' : 'alone' })
 }
 
@@ -97,7 +100,7 @@ class Ballot {
   }
 
   giveUp(verdict: Verdict): Verdict {
-    for (const member of [...this.voters, ...this.#silent]) this.#parts.giveBack(member)
+    for (const member of [...this.voters, ...this.#silent]) this.#parts.withdraw(member)
     return verdict
   }
 }

@@ -1,7 +1,8 @@
-// Checks the arguments of `once` and `claim`.
+// Checks the arguments of `once`, `claim` and `singleton`.
 
 import {
   checkCount,
+  checkFilter,
   checkFunction,
   checkNumber,
   checkWaiting,
@@ -9,13 +10,15 @@ import {
   show,
   wrong,
 } from '../arguments.ts'
-import type { ClaimOptions, OnceOptions } from './once-api.ts'
+import type { ClaimOptions, LeaseOptions, OnceOptions, SingletonOptions } from './once-api.ts'
 import { KEY_LENGTH_MAX, TTL_MS_MAX } from './slot-messages.ts'
 
+const NAME_LENGTH_MAX = 255
+const LEASE_MS_MIN = 1000
+const LEASE_MS_MAX = 86_400_000
+
 export function checkClaim(key: unknown, options: ClaimOptions): void {
-  if (typeof key !== 'string' || key === '' || key.length > KEY_LENGTH_MAX) {
-    throw wrong(`key: a string of 1 to ${KEY_LENGTH_MAX} characters expected, got ${show(key)}`)
-  }
+  checkLength('key', key, KEY_LENGTH_MAX)
   checkWaiting(options)
   const { quorum, ttlMs } = options
   checkCount('quorum', quorum)
@@ -27,5 +30,33 @@ export function checkClaim(key: unknown, options: ClaimOptions): void {
 export function checkOnce(key: unknown, job: unknown, options: OnceOptions): void {
   checkFunction('job', job)
   checkClaim(key, options)
+  checkLease(options)
   readFlag('wait', options)
+}
+
+export function checkSingleton(name: unknown, run: unknown, options: SingletonOptions): void {
+  checkLength('name', name, NAME_LENGTH_MAX)
+  checkFunction('run', run)
+  checkWaiting(options)
+  const { quorum, leaseMs, tags, ...others } = options
+  const [unknown] = Object.keys(others)
+  if (unknown !== undefined)
+    throw wrong(`${unknown}: unknown option; a singleton has quorum, leaseMs and tags`)
+  checkCount('quorum', quorum)
+  checkLease({ leaseMs })
+  if (tags !== undefined) checkFilter({ tags })
+}
+
+function checkLease({ leaseMs }: LeaseOptions): void {
+  if (leaseMs === undefined) return
+  const fits = (ms: number) => ms >= LEASE_MS_MIN && ms <= LEASE_MS_MAX
+  checkNumber('leaseMs', leaseMs, {
+    fits,
+    expected: `${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms (a day)`,
+  })
+}
+
+function checkLength(what: string, value: unknown, lengthMax: number): void {
+  if (typeof value === 'string' && value !== '' && value.length <= lengthMax) return
+  throw wrong(`${what}: a string of 1 to ${lengthMax} characters expected, got ${show(value)}`)
 }

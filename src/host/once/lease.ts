@@ -1,60 +1,140 @@
-// Keeps the key of a running job: reminds the members that remember it, until the job has ended. If
-// this process fails or is paused, the key is free again after `LEASE_MS`.
+// Renews the key of a running job, and aborts the job's signal when the key is lost. With a quorum, that
+// is before the voters let the key expire. Without one, it is when a voter reports another run.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../clock.ts'
-import type { Slot } from './slots.ts'
+import type { Attempt } from './attempt.ts'
+import { replaces, type Slot } from './slots.ts'
 
-/** How long a key stays taken without a reminder. */
-export const LEASE_MS = 30_000
-const REMIND_EVERY_MS = 10_000
+/** Shares of the lease time: between two renewals, and until a failed one is repeated. */
+const RENEW_SHARE = 1 / 3
+const RETRY_SHARE = 1 / 30
+/** The signal aborts this share before the lease ends: time to stop, and room for clocks of different speed. */
+const MARGIN_SHARE = 0.1
 
 export interface LeaseParts {
   readonly clock: Clock
+  readonly attempt: Attempt
+  /** What the voters have confirmed. */
   readonly slot: Slot
-  /** Reminds other members. Resolves with false if fewer than the quorum have confirmed. */
-  readonly remind: (slot: Slot) => Promise<boolean>
+  readonly leaseMs: Millis
+  readonly onLost: (reason: Error) => void
+  readonly onEnd: () => void
 }
 
 export class Lease {
+  /** Aborts when the job must stop. */
+  readonly signal: AbortSignal
   readonly #parts: LeaseParts
-  readonly #alarm: Alarm
+  readonly #renewal: Alarm
+  readonly #expiry: Alarm
   readonly #abort = new AbortController()
-  #confirmedMs: Millis
+  #safeUntilMs = Number.NEGATIVE_INFINITY
+  #wallOffsetMs: Millis = 0
+  #state: 'held' | 'lost' | 'ended' = 'held'
+  #isAborted = false
 
   constructor(parts: LeaseParts) {
-    const { clock } = parts
+    const { clock, leaseMs, slot } = parts
     this.#parts = parts
-    this.#confirmedMs = clock.now()
-    this.#alarm = clock.alarm(() => void this.#renew())
-    this.#alarm.set(clock.now() + REMIND_EVERY_MS)
+    this.signal = checkedSignal(this.#abort.signal, () => this.#checkTime())
+    this.#renewal = clock.alarm(() => void this.renew())
+    this.#expiry = clock.alarm(() => this.#expire())
+    this.#extend(slot.untilMs - leaseMs, clock.wallOffset())
   }
 
-  /** Aborts when another member may start the job. */
-  get signal(): AbortSignal {
-    return this.#abort.signal
+  /** Whether the signal has aborted so far. Unlike the signal, it does not read the clock. */
+  get wasAborted(): boolean {
+    return this.#isAborted
   }
 
-  /** Notes that the job has ended: its key stays taken for this time. */
-  async end(ttlMs: Millis): Promise<void> {
-    const { clock, slot, remind } = this.#parts
-    this.#alarm.clear()
-    await remind({ ...slot, isDone: true, untilMs: clock.now() + ttlMs })
-  }
-
-  lose(reason: Error): void {
-    this.#alarm.clear()
+  /** Asks the job to stop. The key stays taken until it has. */
+  abort(reason: unknown): void {
+    if (this.#state === 'ended') return
+    this.#isAborted = true
     this.#abort.abort(reason)
   }
 
-  async #renew(): Promise<void> {
-    const { clock, slot, remind } = this.#parts
-    const startMs = clock.now()
-    this.#alarm.set(startMs + REMIND_EVERY_MS)
-    if (await remind({ ...slot, untilMs: startMs + LEASE_MS })) this.#confirmedMs = startMs
-    else if (clock.now() - this.#confirmedMs >= LEASE_MS) {
-      const text = `${slot.key}: too few members could be reached for ${LEASE_MS} ms`
-      this.lose(new HearsayError('HEARSAY_TIMEOUT', text))
-    }
+  /** Notes that the job has finished: its key stays taken for this time. */
+  async finish(ttlMs: Millis): Promise<void> {
+    this.#stop('ended')
+    await this.#parts.attempt.finish(ttlMs)
+    this.#parts.onEnd()
   }
+
+  /** Frees the key for another run. */
+  release(): void {
+    if (this.#state === 'ended') return
+    this.#stop('ended')
+    this.#parts.attempt.release()
+    this.#parts.onEnd()
+  }
+
+  async renew(): Promise<void> {
+    const { attempt, clock, leaseMs, slot } = this.#parts
+    if (!this.#checkTime()) return
+    const [startMs, wallOffsetMs] = [clock.now(), clock.wallOffset()]
+    this.#renewal.set(startMs + leaseMs * RENEW_SHARE)
+    const { isEnough, rivals } = await attempt.renew(leaseMs)
+    if (!this.#checkTime()) return
+    if (isEnough) return this.#extend(startMs, wallOffsetMs)
+    const rival = slot.hasQuorum ? undefined : rivals.find((one) => replaces(one, slot))
+    if (rival !== undefined)
+      this.#lose(
+        `${rival.holder} took the key while this node was unreachable; use a quorum to prevent two runs`,
+      )
+    else this.#renewal.set(clock.now() + leaseMs * RETRY_SHARE)
+  }
+
+  /** Counts from the time of the request, since each voter counts from a later moment. */
+  #extend(askedMs: Millis, wallOffsetMs: Millis): void {
+    const { leaseMs, slot } = this.#parts
+    const safeUntilMs = askedMs + leaseMs * (1 - MARGIN_SHARE)
+    if (safeUntilMs <= this.#safeUntilMs) return
+    this.#safeUntilMs = safeUntilMs
+    this.#wallOffsetMs = wallOffsetMs
+    this.#renewal.set(askedMs + leaseMs * RENEW_SHARE)
+    if (slot.hasQuorum) this.#expiry.set(safeUntilMs)
+  }
+
+  /** Aborts the signal if the time is over. Returns whether the key is still held. */
+  #checkTime(): boolean {
+    const { clock, slot } = this.#parts
+    // The monotonic clock may stop while a machine is suspended; the wall clock shows that time.
+    const suspendedMs = Math.max(0, clock.wallOffset() - this.#wallOffsetMs)
+    if (slot.hasQuorum && clock.now() + suspendedMs >= this.#safeUntilMs) this.#expire()
+    return this.#state === 'held'
+  }
+
+  #expire(): void {
+    this.#lose(
+      `no quorum renewed the lease of ${this.#parts.leaseMs} ms in time; check the network, or raise leaseMs if the process was blocked`,
+    )
+  }
+
+  #lose(why: string): void {
+    if (this.#state !== 'held') return
+    const reason = new HearsayError('HEARSAY_TIMEOUT', `${this.#parts.slot.key}: ${why}`)
+    this.#stop('lost')
+    this.#parts.onLost(reason)
+    this.abort(reason)
+  }
+
+  #stop(state: 'lost' | 'ended'): void {
+    this.#state = state
+    this.#renewal.clear()
+    this.#expiry.clear()
+  }
+}
+
+/** Calls `check` whenever the signal is read. After a pause, a job may continue before any timer has run. */
+function checkedSignal(signal: AbortSignal, check: () => void): AbortSignal {
+  for (const name of ['aborted', 'reason', 'throwIfAborted']) {
+    const get = () => {
+      check()
+      return Reflect.get(AbortSignal.prototype, name, signal)
+    }
+    Object.defineProperty(signal, name, { get })
+  }
+  return signal
 }

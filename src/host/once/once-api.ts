@@ -1,12 +1,12 @@
-// The types for jobs that run on one member alone. `once.ts` implements them.
+// The types for jobs that run on one member alone. `once.ts` and `singleton.ts` implement them.
 
 import type { Waiting } from '../waiting-api.ts'
 
 /** How many members must agree to a run. */
 export interface ClaimOptions extends Waiting {
   /**
-   * `majority`: more than half of the cluster size, so that at most one side of a partition runs it. A number: so many
-   * members. Default: the members that can be reached.
+   * `majority`: more than half of the cluster size. A number: so many members. Default: the members that can be reached.
+   * See [what a quorum promises](guide.md#what-a-quorum-promises).
    */
   readonly quorum?: number | 'majority' | undefined
   /**
@@ -16,18 +16,36 @@ export interface ClaimOptions extends Waiting {
   readonly ttlMs?: number | undefined
 }
 
-/** Options of `once`. */
-export interface OnceOptions extends ClaimOptions {
+/** How a job keeps its key while it runs. */
+export interface LeaseOptions extends Pick<ClaimOptions, 'quorum'> {
   /**
-   * True: if another member runs the job, the call waits until it has ended. If that member fails, the next one runs the
-   * job again from the start. Default false.
+   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. With a `quorum`, others wait up
+   * to this time after a crash, and the signal may abort if the process is blocked for more than half of it.
+   */
+  readonly leaseMs?: number | undefined
+}
+
+/** Options of `singleton`. */
+export interface SingletonOptions extends LeaseOptions {
+  /** This node runs the task only while it has these tags, with these values. Default: none. */
+  readonly tags?: Readonly<Record<string, string>> | undefined
+}
+
+/** Options of `once`. */
+export interface OnceOptions extends ClaimOptions, LeaseOptions {
+  /**
+   * True: the call waits until some member has finished the job. After a crash or an aborted run, one of the waiting members
+   * runs it again from the start. The call rejects after three aborted runs of its own. Default false.
    */
   readonly wait?: boolean | undefined
 }
 
-/** The argument of a job that `once` runs. */
+/** The argument of a job that `once` or `singleton` runs. */
 export interface OnceRun {
-  /** Aborts when this node closes, and with a `quorum` also when too few members can be reached for 30 seconds. */
+  /**
+   * Aborts when this node leaves or closes, or loses the key. If a job has taken the signal and ends after it has aborted,
+   * the job counts as unfinished, and its key is free again.
+   */
   readonly signal: AbortSignal
 }
 
@@ -39,21 +57,16 @@ export type OnceResult<T> =
 
 /**
  * Runs a job on one member, although all of them ask to run it. **In a partition each side runs it once**, since neither can
- * ask the other. With `quorum: 'majority'` only a side with a majority runs it.
+ * ask the other. A `quorum` prevents that, [with one exception](guide.md#what-a-quorum-promises).
  *
- * The key names the job and the time it is for, such as `report 2026-12-22`. Three members remember who took it, and pass
- * that on when they leave. If all three fail within a second or two, the key is free again.
- *
- * A majority counts the same members as one for `acks`: the living ones, and each failed one until it returns, until a new
- * member takes its place, or for a day where most members live. It does not count members that left. So let each process call `leave()` before it ends. If the number of members
- * never changes, state it: `quorum: 3` of five.
+ * The key names the job and the time it is for, such as `report 2026-12-22`. Three members remember who took it, or all
+ * members with a `quorum`. They pass that on when members join, leave or restart.
  */
 export interface NodeOnce {
   /**
-   * Runs a job if no other member has taken the key. In a partition each side runs it, or with `quorum: 'majority'` only
-   * the side with a majority. If this process fails during the run, the key is free again. A job that
-   * throws has run: the call rejects, and the key stays taken. Rejects with `HEARSAY_TIMEOUT` if this node has not joined
-   * within `timeoutMs` (10 seconds).
+   * Runs a job if no other member has taken the key. If this process fails during the run, the key becomes free again. A job
+   * that throws has run: the call rejects, and the key stays taken. Rejects with `HEARSAY_TIMEOUT` if this node has not
+   * joined within `timeoutMs` (10 seconds).
    * @example
    * const { ran, by } = await node.once('report 2026-12-22', () => console.log('writing the report'))
    * console.log(ran ? 'done' : `${by} does it`)
@@ -70,4 +83,20 @@ export interface NodeOnce {
    * if (await node.claim('cleanup 12:00')) console.log('cleaning up')
    */
   readonly claim: (key: string, options?: ClaimOptions) => Promise<boolean>
+  /**
+   * Keeps a task running on one of the members that make this call. The task stays here until its signal aborts, even if
+   * `run` returns earlier. If `run` throws, the error is logged, and the task starts again after 1 to 30 seconds. Returns a
+   * function that stops it on this node, and resolves when `run` has ended.
+   * @example
+   * const stop = node.singleton('poller', ({ signal }) => {
+   *   const timer = setInterval(() => console.log('polling'), 1000)
+   *   signal.addEventListener('abort', () => clearInterval(timer))
+   * })
+   * await stop()
+   */
+  readonly singleton: (
+    name: string,
+    run: (run: OnceRun) => unknown,
+    options?: SingletonOptions,
+  ) => () => Promise<void>
 }

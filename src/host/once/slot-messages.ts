@@ -1,13 +1,17 @@
 // The messages between members about taken keys, as JSON. They contain the time that is left, because
-// the clocks of members differ.
+// the clocks of members differ. Release 2948638 ignores the fields that it does not know, and sends none
+// of them.
 
 import type { Millis } from '../../core/index.ts'
+import { fieldsOf, listOf, numberOf, textOf } from '../hand-over/fields.ts'
 import type { Slot } from './slots.ts'
 
-/** Takes keys or extends their time, after giving one back. */
+/** Takes keys or extends their time, after freeing one. */
 export interface SlotRequest {
   readonly free?: { readonly key: string; readonly run: string } | undefined
   readonly put: readonly Slot[]
+  /** The run has won its key before: it renews, finishes or releases it. */
+  readonly hasWon: boolean
 }
 
 /** For each key the run that has it now; null where there was no room. */
@@ -21,68 +25,54 @@ export interface SlotReply {
 export const BATCH_MAX = 500
 export const KEY_LENGTH_MAX = 1024
 export const TTL_MS_MAX = 31 * 24 * 3_600_000
-const TEXT_LENGTH_MAX = 255
 const SIZE_MAX = 1_000_000
 
-export function writeRequest({ free, put }: SlotRequest, now: Millis): object {
-  return { ...(free && { free }), put: put.map((slot) => plain(slot, now)) }
+export function writeRequest({ free, put, hasWon }: SlotRequest, now: Millis): object {
+  return { hasWon, put: put.map((slot) => writeSlot(slot, now)), ...(free && { free }) }
 }
 
 export function writeReply({ size, slots }: SlotReply, now: Millis): object {
-  return { size, slots: slots.map((slot) => slot && plain(slot, now)) }
+  return { size, slots: slots.map((slot) => slot && writeSlot(slot, now)) }
 }
 
-function plain({ untilMs, ...slot }: Slot, now: Millis): object {
-  return { ...slot, ttlMs: Math.max(0, Math.ceil(untilMs - now)) }
+export function writeSlot(slot: Slot, now: Millis): object {
+  const { key, run, holder, address, stage, hasQuorum, sinceMs } = slot
+  const ttlMs = Math.min(Math.max(0, Math.ceil(slot.untilMs - now)), TTL_MS_MAX)
+  if (stage === 'done') return { key, run, holder, hasQuorum, ttlMs, isDone: true }
+  return { key, run, holder, hasQuorum, ttlMs, address, sinceMs, isAsked: stage === 'asked' }
 }
 
 /** Throws if the text is not a request. */
 export function readRequest(text: string, now: Millis): SlotRequest {
-  const { free, put } = fieldsOf(JSON.parse(text))
-  const slots = listOf(put).map((slot) => readSlot(slot, now))
-  if (free === undefined) return { put: slots }
+  const { free, put, hasWon } = fieldsOf(JSON.parse(text))
+  const slots = listOf(put, BATCH_MAX).map((slot) => readSlot(slot, now))
+  const request = { put: slots, hasWon: hasWon === true }
+  if (free === undefined) return request
   const { key, run } = fieldsOf(free)
-  return { put: slots, free: { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run) } }
+  return { free: { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run) }, ...request }
 }
 
 /** Throws if the text is not a reply. */
 export function readReply(text: string, now: Millis): SlotReply {
   const { size, slots } = fieldsOf(JSON.parse(text))
   return {
-    size: numberOf(size, SIZE_MAX),
-    slots: listOf(slots).map((slot) => (slot === null ? null : readSlot(slot, now))),
+    size: numberOf(size, 0, SIZE_MAX),
+    slots: listOf(slots, BATCH_MAX).map((slot) => (slot === null ? null : readSlot(slot, now))),
   }
 }
 
-function readSlot(value: unknown, now: Millis): Slot {
-  const { key, run, holder, isDone, ttlMs } = fieldsOf(value)
+export function readSlot(value: unknown, now: Millis): Slot {
+  const { key, run, holder, address, isAsked, isDone, hasQuorum, sinceMs, ttlMs } = fieldsOf(value)
+  const unfinished = isAsked === true ? 'asked' : 'running'
   return {
     key: textOf(key, KEY_LENGTH_MAX),
     run: textOf(run),
     holder: textOf(holder),
-    isDone: isDone === true,
-    untilMs: now + numberOf(ttlMs, TTL_MS_MAX),
+    address: textOf(address ?? ''),
+    stage: isDone === true ? 'done' : unfinished,
+    hasQuorum: hasQuorum === true,
+    sinceMs: numberOf(sinceMs ?? 0),
+    untilMs: now + numberOf(ttlMs, 0, TTL_MS_MAX),
+    placed: undefined,
   }
 }
-
-function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  if (typeof value === 'object' && value !== null) return value as Record<string, unknown>
-  throw invalid('an object')
-}
-
-function listOf(value: unknown): readonly unknown[] {
-  if (Array.isArray(value) && value.length <= BATCH_MAX) return value
-  throw invalid(`a list of up to ${BATCH_MAX} keys`)
-}
-
-function textOf(value: unknown, lengthMax = TEXT_LENGTH_MAX): string {
-  if (typeof value === 'string' && value.length <= lengthMax) return value
-  throw invalid(`a text of up to ${lengthMax} characters`)
-}
-
-function numberOf(value: unknown, max: number): number {
-  if (typeof value === 'number' && value >= 0 && value <= max) return value
-  throw invalid(`a number from 0 to ${max}`)
-}
-
-const invalid = (expected: string) => new Error(`message about a taken key: ${expected} expected`)

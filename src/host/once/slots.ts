@@ -2,16 +2,24 @@
 // of members come in as arguments.
 
 import type { Millis } from '../../core/index.ts'
+import { ExpiringRows } from '../hand-over/expiring-rows.ts'
+import type { Placed } from '../hand-over/table.ts'
+
+/** `asked`: the run still collects votes. `done`: the key stays taken if its holder fails. */
+export type Stage = 'asked' | 'running' | 'done'
 
 /** A key that is taken. */
-export interface Slot {
+export interface Slot extends Placed {
   readonly key: string
-  /** Identifies the call that took it. */
+  /** Identifies the attempt that took it. Begins with the id of its process. */
   readonly run: string
-  /** The member that made the call. */
+  /** The member that made the call, and its address. */
   readonly holder: string
-  /** It has run, or counts as run: the key stays taken if its holder fails. */
-  readonly isDone: boolean
+  readonly address: string
+  readonly stage: Stage
+  readonly hasQuorum: boolean
+  /** When the run began, by the clock of its holder. It only decides which of two runs aborts. */
+  readonly sinceMs: Millis
   readonly untilMs: Millis
 }
 
@@ -20,55 +28,89 @@ export interface SlotsParts {
   readonly isGone: (member: string) => boolean
 }
 
-/** The most keys that a member remembers; about 20 MB. */
+/** The most keys that a member remembers. */
 export const SLOTS_MAX = 100_000
-const SWEEP_EVERY_MS = 10_000
+/**
+ * Released runs are remembered, since copies of their leases may still be on the way. A copy that comes
+ * later only keeps the key taken until that lease ends.
+ */
+const RELEASED_MS = 60_000
+const RELEASED_MAX = 10_000
+const RANK: Readonly<Record<Stage, number>> = { asked: 0, running: 1, done: 2 }
 
 export class Slots {
   readonly #parts: SlotsParts
-  readonly #slotByKey = new Map<string, Slot>()
-  #sweepMs = 0
+  readonly #slots = new ExpiringRows<Slot>(SLOTS_MAX)
+  readonly #released = new ExpiringRows(RELEASED_MAX)
+  /** No key is taken after this time. */
+  lastUntilMs: Millis = 0
 
   constructor(parts: SlotsParts) {
     this.#parts = parts
   }
 
-  get size(): number {
-    return this.#slotByKey.size
+  keys(now: Millis): readonly string[] {
+    return this.#slots.keys(now)
   }
 
-  /** Takes a key, or extends the time of the same run. Returns who has it now; undefined without room. */
-  put(slot: Slot, now: Millis): Slot | undefined {
-    this.#sweep(now)
-    const held = this.#slotByKey.get(slot.key)
-    const isSame = held?.run === slot.run
-    if (held !== undefined && !isSame && !this.#isFree(held, now)) return held
-    if (held === undefined && this.#slotByKey.size >= SLOTS_MAX) return undefined
-    // A message of an earlier state of the run may arrive late.
-    const next = isSame && held?.isDone ? { ...slot, isDone: true } : slot
-    this.#slotByKey.set(slot.key, next)
+  /** The run that has a key now. */
+  get(key: string, now: Millis): Slot | undefined {
+    const slot = this.#slots.get(key, now)
+    return slot === undefined || this.#hasEnded(slot, now) ? undefined : slot
+  }
+
+  /** Takes a key that no other run has won. Returns the run that has it now; undefined without room. */
+  take(slot: Slot, now: Millis): Slot | undefined {
+    const held = this.get(slot.key, now)
+    const isWon = held !== undefined && held.run !== slot.run && held.stage !== 'asked'
+    return isWon ? held : this.merge(slot, now)
+  }
+
+  /** The same for a run that has won already. Of two such runs, all members keep the same one. */
+  merge(slot: Slot, now: Millis): Slot | undefined {
+    const held = this.get(slot.key, now)
+    if (held !== undefined && (this.#hasEnded(slot, now) || !replaces(slot, held))) return held
+    const untilMs =
+      held !== undefined && held.run !== slot.run && isSafeLease(held) ? held.untilMs : 0
+    const next = { ...slot, untilMs: Math.max(slot.untilMs, untilMs) }
+    if (!this.#slots.set(slot.key, next, now)) return undefined
+    this.lastUntilMs = Math.max(this.lastUntilMs, next.untilMs)
     return next
   }
 
-  /** Gives a key back, if this run has it. */
-  free(key: string, run: string): void {
-    if (this.#slotByKey.get(key)?.run === run) this.#slotByKey.delete(key)
+  /** Withdraws the vote for a run that has not won. */
+  withdraw(key: string, run: string, now: Millis): void {
+    if (this.#slots.get(key, now)?.run === run) this.#slots.delete(key)
   }
 
-  /** The keys that are taken now. */
-  taken(now: Millis): readonly Slot[] {
-    return [...this.#slotByKey.values()].filter((slot) => !this.#isFree(slot, now))
+  /** Frees the key of a run that has ended unfinished. */
+  release(key: string, run: string, now: Millis): void {
+    if (this.#slots.get(key, now)?.stage !== 'done') this.withdraw(key, run, now)
+    this.#released.setEvicting(run, { untilMs: now + RELEASED_MS }, now)
   }
 
-  #isFree({ untilMs, isDone, holder }: Slot, now: Millis): boolean {
-    return untilMs <= now || (!isDone && this.#parts.isGone(holder))
+  #hasEnded(slot: Slot, now: Millis): boolean {
+    if (slot.untilMs <= now) return true
+    if (slot.stage === 'done') return false
+    if (this.#released.get(slot.run, now) !== undefined) return true
+    return !isSafeLease(slot) && this.#parts.isGone(slot.holder)
   }
+}
 
-  #sweep(now: Millis): void {
-    if (now < this.#sweepMs) return
-    this.#sweepMs = now + SWEEP_EVERY_MS
-    for (const slot of this.#slotByKey.values()) {
-      if (slot.untilMs <= now) this.#slotByKey.delete(slot.key)
-    }
-  }
+/** Such a lease lasts although its holder counts as failed, since the holder may only be slow. */
+function isSafeLease({ hasQuorum, stage }: Slot): boolean {
+  return hasQuorum && stage === 'running'
+}
+
+/**
+ * Whether a slot takes the place of another. Of two running ones the later wins, since the earlier
+ * one may be left over from a process that has ended.
+ */
+export function replaces(slot: Slot, held: Slot): boolean {
+  if (slot.stage !== held.stage) return RANK[slot.stage] > RANK[held.stage]
+  if (slot.stage === 'done') return false
+  if (slot.run === held.run) return slot.untilMs > held.untilMs
+  if (slot.stage === 'asked' || held.hasQuorum) return false
+  if (slot.hasQuorum) return true
+  return slot.sinceMs === held.sinceMs ? slot.run > held.run : slot.sinceMs > held.sinceMs
 }

@@ -203,6 +203,7 @@ function tellings(world: FakeWorld, name: string) {
     owners: () => [name],
     onOwner: () => () => undefined,
     claim: async () => true,
+    singleton: notUsed,
     once: async () => ({ ran: false as const, by: undefined }),
     onRequest: () => () => undefined,
     channel: notUsed,

@@ -1,6 +1,6 @@
 // A virtual cluster whose nodes ask to run the same jobs. `runs` lists the members that ran each one.
 
-import type { OnceOptions, OnceResult } from '../../../src/index.ts'
+import type { OnceOptions, OnceResult, OnceRun } from '../../../src/index.ts'
 import { type SimCluster, type SimClusterOptions, simCluster } from '../../../src/testing/index.ts'
 
 export class OnceRig {
@@ -47,5 +47,25 @@ export class OnceRig {
 
   runnersOf(key: string): readonly string[] {
     return this.runs.get(key) ?? []
+  }
+}
+
+export interface Run {
+  readonly name: string
+  readonly signal: AbortSignal
+  readonly fromMs: number
+  untilMs?: number
+}
+
+/** A job that adds itself to `runs`, and ends with its signal or after this time. */
+export function recordedJob(cluster: SimCluster, runs: Run[], name: string, tookMs?: number) {
+  return async ({ signal }: OnceRun) => {
+    const run: Run = { name, signal, fromMs: cluster.nowMs }
+    runs.push(run)
+    await new Promise<void>((done) => {
+      signal.addEventListener('abort', () => done())
+      if (tookMs !== undefined) cluster.after(tookMs, done)
+    })
+    run.untilMs = cluster.nowMs
   }
 }

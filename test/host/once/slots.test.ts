@@ -14,7 +14,10 @@ const slot = (key: string, differs: Partial<Slot> = {}): Slot => ({
   key,
   run: 'a-1',
   holder: 'a',
-  isDone: false,
+  address: '',
+  stage: 'running',
+  hasQuorum: false,
+  sinceMs: 0,
   untilMs: 1000,
   ...differs,
 })
@@ -23,47 +26,66 @@ const others = { run: 'b-1', holder: 'b' }
 describe('a taken key', () => {
   test('belongs to the first run until its time is over', () => {
     const slots = new Slots({ isGone: () => false })
-    expect(slots.put(slot('k'), 0)?.holder).toBe('a')
-    expect(slots.put(slot('k', others), 999)?.holder).toBe('a')
-    expect(slots.put(slot('k', others), 1000)?.holder).toBe('b')
+    expect(slots.take(slot('k'), 0)?.holder).toBe('a')
+    expect(slots.take(slot('k', others), 999)?.holder).toBe('a')
+    expect(slots.take(slot('k', others), 1000)?.holder).toBe('b')
   })
 
   test('is free once its holder is gone, unless the job has ended', () => {
     const slots = new Slots({ isGone: (name) => name === 'a' })
-    slots.put(slot('running'), 0)
-    slots.put(slot('ended', { isDone: true }), 0)
-    expect(slots.put(slot('running', others), 1)?.holder).toBe('b')
-    expect(slots.put(slot('ended', others), 1)?.holder).toBe('a')
+    slots.take(slot('running'), 0)
+    slots.take(slot('ended', { stage: 'done' }), 0)
+    expect(slots.take(slot('running', others), 1)?.holder).toBe('b')
+    expect(slots.take(slot('ended', others), 1)?.holder).toBe('a')
   })
 
-  test('stays ended when a reminder of the running job arrives late', () => {
+  test('stays ended when a renewal of the running job arrives late', () => {
     const slots = new Slots({ isGone: () => false })
-    slots.put(slot('k', { isDone: true }), 0)
-    expect(slots.put(slot('k'), 1)?.isDone).toBe(true)
+    slots.take(slot('k', { stage: 'done' }), 0)
+    expect(slots.take(slot('k'), 1)?.stage).toBe('done')
+  })
+
+  test('stays with a failed holder until its lease ends, if it has a quorum', () => {
+    const slots = new Slots({ isGone: (name) => name === 'a' })
+    const later = slot('k', { ...others, hasQuorum: true, sinceMs: 5, untilMs: 2000 })
+    slots.take(slot('k', { hasQuorum: true }), 0)
+    expect(slots.merge(later, 999)?.holder).toBe('a')
+    expect(slots.take(later, 1000)?.holder).toBe('b')
+  })
+
+  test('stays free when a copy of a released lease arrives late', () => {
+    const slots = new Slots({ isGone: () => false })
+    slots.release('k', 'a-1', 0)
+    slots.merge(slot('k'), 1)
+    expect(slots.take(slot('k', others), 2)?.holder).toBe('b')
   })
 
   test('is given back only by the run that has it', () => {
     const slots = new Slots({ isGone: () => false })
-    slots.put(slot('k'), 0)
-    slots.free('k', 'b-1')
-    expect(slots.taken(1)).toHaveLength(1)
-    slots.free('k', 'a-1')
-    expect(slots.taken(1)).toEqual([])
+    slots.take(slot('k'), 0)
+    slots.withdraw('k', 'b-1', 0)
+    expect(slots.keys(1)).toHaveLength(1)
+    slots.withdraw('k', 'a-1', 0)
+    expect(slots.keys(1)).toEqual([])
   })
 })
 
 test('a member remembers 100,000 keys and not one more, until some have ended', () => {
   const slots = new Slots({ isGone: () => false })
-  for (let i = 0; i < SLOTS_MAX; i++) slots.put(slot(`k${i}`), 0)
-  expect(slots.put(slot('more'), 0)).toBeUndefined()
-  expect(slots.put(slot('k7'), 0)?.key).toBe('k7')
-  expect(slots.put(slot('more', { untilMs: 90_000 }), 20_000)?.key).toBe('more')
-  expect(slots.taken(20_000)).toHaveLength(1)
+  for (let i = 0; i < SLOTS_MAX; i++) slots.take(slot(`k${i}`), 0)
+  expect(slots.take(slot('more'), 0)).toBeUndefined()
+  expect(slots.take(slot('k7'), 0)?.key).toBe('k7')
+  expect(slots.take(slot('more', { untilMs: 90_000 }), 20_000)?.key).toBe('more')
+  expect(slots.keys(20_000)).toHaveLength(1)
 })
 
 describe('messages about keys', () => {
   test('are read as they were written, by a clock of another member', () => {
-    const request = { free: { key: 'old', run: 'a-0' }, put: [slot('k', { untilMs: 5000 })] }
+    const request = {
+      hasWon: true,
+      free: { key: 'old', run: 'a-0' },
+      put: [slot('k', { untilMs: 5000 })],
+    }
     const text = JSON.stringify(writeRequest(request, 1000))
     expect(readRequest(text, 70_000)).toEqual({ ...request, put: [slot('k', { untilMs: 74_000 })] })
     const reply = { size: 5, slots: [slot('k', { untilMs: 5000 }), null] }

@@ -1,0 +1,50 @@
+// Exchanges counts with members of release 2948638. They find counting members by a topic, and add
+// each count that they receive, so none may be sent to them twice.
+
+import type { Node, Waiting } from '../../host/api.ts'
+import type { HandOver } from '../../host/hand-over/hand-over.ts'
+import { isTimeout } from '../../host/waiting.ts'
+import type { CountRow } from './count-row.ts'
+import type { Change, CountTable } from './count-table.ts'
+
+const TOPIC = 'hearsay limits'
+const REQUEST = 'hearsay limits moved'
+
+export function receiveLegacyCounts(
+  node: Node,
+  table: CountTable,
+  handOver: HandOver<CountRow>,
+): void {
+  node.onRequest(REQUEST, ({ from, text }) => {
+    for (const change of JSON.parse(text) as readonly Change[]) {
+      // Only a member that leaves gives away a key that it owns.
+      if (handOver.owner(change.key) === from) handOver.legacyLeaves(from)
+      table.apply(change)
+      handOver.spread(change.key)
+    }
+    return ''
+  })
+  const topic = node.topic(TOPIC)
+  topic
+    .subscribe(({ from }) => handOver.meet(from))
+    .then(() => topic.publish(''))
+    // A member that misses this moves its counts at the next change of owners.
+    .catch(() => {})
+}
+
+export function legacySender(node: Node, table: CountTable) {
+  return async (to: string, keys: readonly string[], waiting: Waiting): Promise<void> => {
+    const changes = keys.map((key): Change => {
+      const { hits, leftMs } = table.apply({ key, how: 'add', hits: 0, windowMs: 0 })
+      table.drop(key)
+      return { key, how: 'add', hits, windowMs: Math.max(0, leftMs) }
+    })
+    try {
+      await node.request(to, REQUEST, changes, waiting)
+    } catch (error) {
+      // After a timeout the request is still on its way.
+      if (!isTimeout(error)) for (const change of changes) table.apply(change)
+      throw error
+    }
+  }
+}

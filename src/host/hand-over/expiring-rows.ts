@@ -1,0 +1,71 @@
+// A bounded table of rows that expire. It removes rows in batches, so the average cost of an
+// operation does not depend on how full the table is.
+
+import type { Millis } from '../../core/index.ts'
+
+/** A smaller table is not searched for expired rows. */
+const SWEEP_SIZE_MIN = 1024
+/** A full table is searched for expired rows at most this often. */
+const SWEEP_EVERY_MS = 1000
+const EVICTED_SHARE = 0.01
+
+export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
+  readonly #rowsMax: number
+  readonly #rowByKey = new Map<string, Row>()
+  #sweepSize = SWEEP_SIZE_MIN
+  #sweptMs = Number.NEGATIVE_INFINITY
+
+  constructor(rowsMax: number) {
+    this.#rowsMax = rowsMax
+  }
+
+  /** Includes expired rows that have not been removed yet. */
+  get size(): number {
+    return this.#rowByKey.size
+  }
+
+  keys(now: Millis): readonly string[] {
+    this.#sweep(now)
+    return [...this.#rowByKey.keys()]
+  }
+
+  get(key: string, now: Millis): Row | undefined {
+    const row = this.#rowByKey.get(key)
+    return row !== undefined && row.untilMs > now ? row : undefined
+  }
+
+  /** Stores a row as the newest one. Returns false if the key is new and the table is full. */
+  set(key: string, row: Row, now: Millis): boolean {
+    this.#rowByKey.delete(key)
+    const needsRoom = this.size >= this.#rowsMax && now >= this.#sweptMs + SWEEP_EVERY_MS
+    if (needsRoom || this.size >= this.#sweepSize) this.#sweep(now)
+    if (this.size >= this.#rowsMax) return false
+    this.#rowByKey.set(key, row)
+    return true
+  }
+
+  /** Stores a row, if necessary in place of the oldest ones. Returns how many of those had not expired. */
+  setEvicting(key: string, row: Row, now: Millis): number {
+    if (this.set(key, row, now)) return 0
+    let lost = 0
+    for (const [oldest, { untilMs }] of this.#rowByKey) {
+      if (this.size <= this.#rowsMax * (1 - EVICTED_SHARE)) break
+      this.#rowByKey.delete(oldest)
+      if (untilMs > now) lost++
+    }
+    this.#rowByKey.set(key, row)
+    return lost
+  }
+
+  delete(key: string): void {
+    this.#rowByKey.delete(key)
+  }
+
+  #sweep(now: Millis): void {
+    for (const [key, { untilMs }] of this.#rowByKey) {
+      if (untilMs <= now) this.#rowByKey.delete(key)
+    }
+    this.#sweptMs = now
+    this.#sweepSize = Math.max(SWEEP_SIZE_MIN, 2 * this.size)
+  }
+}

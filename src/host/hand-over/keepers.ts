@@ -1,0 +1,69 @@
+// The members that keep rows of one table, as this node knows them. Sends nothing and has no timers.
+
+import { Rendezvous } from '../rendezvous.ts'
+
+/** One process of a member. It is replaced on each change, so another object means that it may lack rows. */
+export interface Keeper {
+  /** `silent`: it did not answer. `absent`: it does not have this table. */
+  readonly state: 'keeps' | 'leaving' | 'silent' | 'absent'
+  /** Undefined for release 2948638, and for members that have not answered. */
+  readonly processId?: string | undefined
+}
+
+/** The owners of all keys at one moment. */
+export interface Placement {
+  readonly rendezvous: Rendezvous
+  readonly keeperByName: ReadonlyMap<string, Keeper>
+}
+
+export class Keepers {
+  readonly #keeperByName = new Map<string, Keeper>()
+  readonly #onChange: () => void
+  #placement: Placement | undefined
+
+  /** `onChange` is called when the placement changes. */
+  constructor(selfName: string, onChange: () => void) {
+    this.#keeperByName.set(selfName, { state: 'keeps' })
+    this.#onChange = onChange
+  }
+
+  get placement(): Placement {
+    if (this.#placement !== undefined) return this.#placement
+    const keeperByName = new Map([...this.#keeperByName].filter(([, one]) => one.state === 'keeps'))
+    this.#placement = { keeperByName, rendezvous: new Rendezvous(keeperByName.keys()) }
+    return this.#placement
+  }
+
+  get(name: string): Keeper | undefined {
+    return this.#keeperByName.get(name)
+  }
+
+  silent(): readonly string[] {
+    return [...this.#keeperByName].filter(([, one]) => one.state === 'silent').map(([name]) => name)
+  }
+
+  /** Notes the state of a member; undefined if it is gone. Returns whether that is a change. */
+  set(name: string, next: Keeper | undefined): boolean {
+    const known = this.#keeperByName.get(name)
+    if (known !== undefined && next !== undefined && isCovered(known, next)) return false
+    if (next === undefined) this.#keeperByName.delete(name)
+    else this.#keeperByName.set(name, next)
+    if (known?.state === 'keeps' || next?.state === 'keeps') {
+      this.#placement = undefined
+      this.#onChange()
+    }
+    return true
+  }
+}
+
+/** A process that leaves never returns, although an earlier answer of it may be read later. */
+function isCovered(known: Keeper, next: Keeper): boolean {
+  if (known.processId !== next.processId) return false
+  return known.state === next.state || (known.state === 'leaving' && next.processId !== undefined)
+}
+
+/** The members that keep a row with this number of copies. */
+export function ownersIn(placement: Placement, key: string, copies: number): readonly string[] {
+  const { keeperByName, rendezvous } = placement
+  return copies >= keeperByName.size ? [...keeperByName.keys()] : rendezvous.nearest(key, copies)
+}

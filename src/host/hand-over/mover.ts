@@ -1,0 +1,115 @@
+// Sends rows to those of their owners that may lack them, one batch at a time. A row counts as placed
+// only when all of them have confirmed it.
+
+import { type Keepers, ownersIn, type Placement } from './keepers.ts'
+import type { Placed, Table, TableHost } from './table.ts'
+
+/** The most rows that are looked at in one turn, and travel in one message. */
+export const BATCH_ROWS = 2000
+
+export interface MoverParts<Row extends Placed> extends Pick<TableHost, 'clock' | 'selfName'> {
+  readonly table: Table<Row>
+  readonly keepers: Keepers
+  /** Resolves with whether the member took the rows. If not, the placement has changed. */
+  readonly send: (to: string, keys: readonly string[]) => Promise<boolean>
+  readonly onIdle: () => void
+}
+
+export class Mover<Row extends Placed> {
+  readonly #parts: MoverParts<Row>
+  readonly #changed = new Set<string>()
+  /** The rows of the present batch that have not changed since they were sent. */
+  readonly #sent = new Map<string, Row>()
+  #needsScan = false
+  #isBusy = false
+  #isClosed = false
+
+  constructor(parts: MoverParts<Row>) {
+    this.#parts = parts
+  }
+
+  get isBusy(): boolean {
+    return this.#isBusy
+  }
+
+  /** Checks all rows against the present placement. */
+  scan(): void {
+    this.#needsScan = true
+    void this.#run()
+  }
+
+  /** Notes that a row has changed here. With `isPlaced`, its other owners get that change in another way. */
+  changed(key: string, isPlaced: boolean): void {
+    const { keepers, table } = this.#parts
+    this.#sent.delete(key)
+    const row = table.get(key)
+    if (row === undefined) return
+    row.placed = isPlaced ? keepers.placement : undefined
+    if (isPlaced) return
+    this.#changed.add(key)
+    void this.#run()
+  }
+
+  close(): void {
+    this.#isClosed = true
+  }
+
+  async #run(): Promise<void> {
+    const { clock, onIdle, table } = this.#parts
+    if (this.#isBusy) return
+    this.#isBusy = true
+    const nextTurn = () => new Promise<void>((resolve) => clock.soon(resolve))
+    await nextTurn()
+    while (this.#needsScan || this.#changed.size > 0) {
+      const keys = this.#needsScan ? table.keys() : [...this.#changed]
+      this.#needsScan = false
+      this.#changed.clear()
+      for (let at = 0; at < keys.length && !this.#isClosed; at += BATCH_ROWS) {
+        await this.#move(keys.slice(at, at + BATCH_ROWS))
+        await nextTurn()
+      }
+    }
+    this.#isBusy = false
+    onIdle()
+  }
+
+  async #move(keys: readonly string[]): Promise<void> {
+    const { keepers, selfName, send, table } = this.#parts
+    const { placement } = keepers
+    if (placement.keeperByName.size === 0) return
+    const keysByOwner = new Map<string, string[]>()
+    const foreign = new Set<string>()
+    for (const key of keys) {
+      const row = table.get(key)
+      if (row === undefined || row.placed === placement) continue
+      const owners = ownersIn(placement, key, table.copies(row))
+      if (!owners.includes(selfName)) foreign.add(key)
+      this.#sent.set(key, row)
+      for (const owner of this.#lacking(key, row, owners, placement)) {
+        if (!keysByOwner.has(owner)) keysByOwner.set(owner, [])
+        keysByOwner.get(owner)?.push(key)
+      }
+    }
+    const sending = [...keysByOwner].map(async ([owner, moved]) => {
+      if (!(await send(owner, moved))) for (const key of moved) this.#sent.delete(key)
+    })
+    await Promise.all(sending)
+    for (const [key, row] of this.#sent) {
+      row.placed = placement
+      if (foreign.has(key)) table.drop?.(key)
+    }
+    this.#sent.clear()
+  }
+
+  /** The owners that may not have a row. A node that leaves has no second chance, and sends it to all. */
+  #lacking(key: string, row: Row, owners: readonly string[], now: Placement): readonly string[] {
+    const { selfName, table } = this.#parts
+    const { placed } = row
+    const others = owners.filter((owner) => owner !== selfName)
+    if (placed === undefined) return others
+    if (placed.keeperByName.has(selfName) && !now.keeperByName.has(selfName)) return others
+    const before = new Set(ownersIn(placed, key, table.copies(row)))
+    const isSame = (name: string) => placed.keeperByName.get(name) === now.keeperByName.get(name)
+    return others.filter((owner) => !before.has(owner) || !isSame(owner))
+  }
+}

@@ -1,0 +1,45 @@
+// What the hand-over needs from a table, and from the node that the table belongs to.
+
+import type { Logger } from '../api.ts'
+import type { Clock } from '../clock.ts'
+import type { NodeMessages } from '../messages/messages-api.ts'
+import type { Waiting } from '../waiting-api.ts'
+import type { Placement } from './keepers.ts'
+
+export interface Placed {
+  /** The placement whose owners have this row. Only the hand-over uses it. */
+  placed?: Placement | undefined
+}
+
+/** A table whose rows live at the owners of their keys. */
+export interface Table<Row extends Placed> {
+  /** The name of its requests. */
+  readonly name: string
+  readonly keys: () => readonly string[]
+  /** Undefined if the key has nothing to hand over. */
+  readonly get: (key: string) => Row | undefined
+  /** How many members keep this row. */
+  readonly copies: (row: Row) => number
+  /** The row as JSON. */
+  readonly write: (key: string, row: Row) => unknown
+  /** Merges what `write` made; repeating that must change nothing. Returns the key if the row may have to move on. */
+  readonly merge: (written: unknown) => string | undefined
+  /** Removes a row that its owners have confirmed. Without it, rows stay until they expire. */
+  readonly drop?: (key: string) => void
+  /** Whether to look for members that have restarted. Not needed if each process opens the table by itself. */
+  readonly isPolling?: () => boolean
+  /** Sends rows to a member of release 2948638. Also without keys, it rejects if the member has no such table. */
+  readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>
+}
+
+export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly selfName: string
+  /** Identifies this run of the process. */
+  readonly processId: string
+  /** The other living members that take requests. */
+  readonly others: () => readonly string[]
+  /** Resolves once this node has joined, or is alone by design. */
+  readonly ready: (waiting: Waiting) => Promise<unknown>
+}

@@ -1,0 +1,136 @@
+// One attempt to take a key, and all that it asks of the voters: it collects votes, has the result
+// confirmed, and then renews, finishes or releases the key.
+
+import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
+import type { Clock } from '../clock.ts'
+import { type BallotParts, type Verdict, vote } from './ballot.ts'
+import { type Confirmation, confirm } from './confirmation.ts'
+import type { ClaimOptions } from './once-api.ts'
+import { LOOK_EVERY_MS, type Pauses } from './pauses.ts'
+import type { Slot, Stage } from './slots.ts'
+import { copiesOf, type Voter } from './voter.ts'
+
+/** How long a vote lasts that is neither confirmed nor withdrawn. */
+const VOTE_MS = 30_000
+/**
+ * If too many members are silent, a run without a quorum asks again until they have answered or failed,
+ * and starts after this time in any case.
+ */
+const UNSURE_MS = 15_000
+/** The longest pause after two runs have each got some of the votes. */
+const SPLIT_MS = 200
+
+export interface AttemptParts {
+  readonly clock: Clock
+  readonly voter: Voter
+  readonly pauses: Pauses
+  /** Up to `count` members, the nearest to the key first. */
+  readonly owners: (key: string, count: number) => readonly string[]
+  /** The number of members in the cluster. */
+  readonly size: () => number
+  /** A random whole number below the limit. */
+  readonly below: (limit: number) => number
+}
+
+type Identity = Omit<Slot, 'stage' | 'untilMs' | 'hasQuorum'>
+
+export type Outcome =
+  /** The voters keep the key at least until the time of `slot`. */
+  | { readonly isWon: true; readonly slot: Slot }
+  /** `slot` is the run that has the key; undefined if too few members could be reached. */
+  | { readonly isWon: false; readonly slot: Slot | undefined }
+
+export class Attempt {
+  readonly #parts: AttemptParts
+  readonly #identity: Identity
+  readonly #quorum: ClaimOptions['quorum']
+
+  constructor(parts: AttemptParts, identity: Identity, quorum: ClaimOptions['quorum']) {
+    this.#parts = parts
+    this.#identity = identity
+    this.#quorum = quorum
+  }
+
+  /** Takes the key in this stage and for this time. Asks until the answer is clear. */
+  async take(stage: Stage, ms: Millis): Promise<Outcome> {
+    const { below, clock, pauses } = this.#parts
+    const lastMs = clock.now() + UNSURE_MS
+    const voters = new Set<string>()
+    try {
+      for (;;) {
+        const verdict = await this.#vote()
+        const isLast = clock.now() >= lastMs
+        if (verdict.kind === 'won') {
+          const slot = this.#slot(stage, ms)
+          const members = slot.hasQuorum ? this.#members() : verdict.voters
+          for (const member of members) voters.add(member)
+          if (pauses.ended !== undefined) throw pauses.ended
+          const isSure = verdict.isSure || slot.hasQuorum || isLast
+          if (isSure && (await confirm(this.#round(slot, members))).isEnough) {
+            voters.clear()
+            return { isWon: true, slot }
+          }
+        }
+        const rival = verdict.kind === 'lost' ? verdict.to : undefined
+        const isSplit = verdict.kind === 'lost' && verdict.isSplit
+        if (isLast || !(isSplit || verdict.kind === 'won')) return { isWon: false, slot: rival }
+        await pauses.pause(isSplit ? below(SPLIT_MS) : LOOK_EVERY_MS, {})
+      }
+    } finally {
+      for (const member of voters) void this.#parts.voter.free(member, this.#slot(stage, ms))
+    }
+  }
+
+  renew(leaseMs: Millis): Promise<Confirmation> {
+    return this.#update(this.#slot('running', leaseMs))
+  }
+
+  /** Notes that the job has ended: its key stays taken for this time. */
+  async finish(ttlMs: Millis): Promise<void> {
+    const slot = this.#slot('done', ttlMs)
+    const { isEnough } = await this.#update(slot)
+    if (!isEnough || slot.hasQuorum) this.#parts.voter.spread(slot)
+  }
+
+  /** Frees the key of a run, by default this one. All members learn that, since any of them may wait for it. */
+  release(slot: Slot = this.#slot('running', 0)): void {
+    for (const member of this.#members()) void this.#parts.voter.free(member, slot, true)
+  }
+
+  async #vote(): Promise<Verdict> {
+    const slot = this.#slot('asked', VOTE_MS)
+    const verdict = await vote(this.#round(slot, this.#members()))
+    if (verdict.kind !== 'full') return verdict
+    const text = `${slot.key}: the members remember too many keys; use a shorter ttlMs`
+    throw new HearsayError('HEARSAY_NO_ROOM', text)
+  }
+
+  #update(slot: Slot): Promise<Confirmation> {
+    return confirm(this.#round(slot, this.#members().slice(0, copiesOf(slot)), true))
+  }
+
+  #round(slot: Slot, members: readonly string[], hasWon = false): BallotParts {
+    const { size, voter } = this.#parts
+    const quorum = this.#quorum
+    return {
+      slot,
+      members,
+      size: size(),
+      ask: (member) => voter.ask(member, slot, hasWon),
+      withdraw: (member) => void voter.free(member, slot),
+      needed: (count) => (quorum === 'majority' ? majorityOf(count) : quorum),
+    }
+  }
+
+  #slot(stage: Stage, ms: Millis): Slot {
+    const untilMs = this.#parts.clock.now() + ms
+    return { stage, untilMs, hasQuorum: this.#quorum !== undefined, ...this.#identity }
+  }
+
+  /** All members, the nearest to the key first. This node is always one of them. */
+  #members(): readonly string[] {
+    const { holder, key } = this.#identity
+    const members = this.#parts.owners(key, Number.MAX_SAFE_INTEGER)
+    return members.includes(holder) ? members : [...members, holder]
+  }
+}

@@ -1,0 +1,119 @@
+// `singleton`: keeps one task running in the cluster. Each member that may run it asks for its lease
+// until it is stopped.
+
+import type { Millis } from '../../core/index.ts'
+import { onAbort } from '../on-abort.ts'
+import { checkSingleton } from './checks.ts'
+import type { Lease } from './lease.ts'
+import type { Leases } from './leases.ts'
+import type { NodeOnce, OnceRun, SingletonOptions } from './once-api.ts'
+import { LOOK_EVERY_MS } from './pauses.ts'
+
+/** The pause after a task has thrown doubles between these times. A run that lasted the longer one resets it. */
+const BACK_OFF_MS_MIN = 1000
+const BACK_OFF_MS_MAX = 30_000
+/** After a task has thrown, other members get the first chance to run it. */
+const YIELD_MS = 200
+
+export interface SingletonsParts {
+  readonly leases: Leases
+  /** The value of a tag of this node. */
+  readonly tag: (key: string) => string | undefined
+}
+
+interface Task {
+  readonly name: string
+  readonly run: (run: OnceRun) => unknown
+  readonly options: SingletonOptions
+  readonly stopped: AbortSignal
+  backOffMs: Millis
+}
+
+export class Singletons {
+  readonly #parts: SingletonsParts
+  readonly #leaseByTask = new Map<Task, Lease>()
+
+  constructor(parts: SingletonsParts) {
+    this.#parts = parts
+  }
+
+  readonly singleton: NodeOnce['singleton'] = (name, run, options = {}) => {
+    checkSingleton(name, run, options)
+    const { ended } = this.#parts.leases.pauses
+    if (ended !== undefined) throw ended
+    const stop = new AbortController()
+    const task = { name, run, options, stopped: stop.signal, backOffMs: BACK_OFF_MS_MIN }
+    const running = this.#keepRunning(task)
+    return async () => {
+      stop.abort()
+      this.#leaseByTask.get(task)?.abort(stop.signal.reason)
+      await running
+    }
+  }
+
+  /** Stops the tasks whose tags this node no longer has. */
+  tagsChanged(): void {
+    for (const [task, lease] of this.#leaseByTask) {
+      if (!this.#mayRun(task))
+        lease.abort(new Error(`${task.name}: this node no longer has the tags`))
+    }
+  }
+
+  #mayRun({ options, stopped }: Task): boolean {
+    const tags = Object.entries(options.tags ?? {})
+    return !stopped.aborted && tags.every(([key, value]) => this.#parts.tag(key) === value)
+  }
+
+  async #keepRunning(task: Task): Promise<void> {
+    const { leases } = this.#parts
+    const { name, options, stopped: signal } = task
+    const key = `hearsay:singleton ${name}`
+    const isOver = () => signal.aborted || leases.pauses.ended !== undefined
+    while (!isOver()) {
+      try {
+        const { lease } = this.#mayRun(task)
+          ? await leases.acquire(key, { ...options, signal })
+          : {}
+        if (lease === undefined) await leases.pauses.pause(LOOK_EVERY_MS, { signal }, key)
+        else await this.#hold(task, lease)
+      } catch (error) {
+        if (!isOver()) await this.#backOff(task, error)
+      }
+    }
+  }
+
+  async #hold(task: Task, lease: Lease): Promise<void> {
+    this.#leaseByTask.set(task, lease)
+    if (this.#mayRun(task)) await this.#run(task, lease)
+    this.#leaseByTask.delete(task)
+    lease.release()
+    await this.#parts.leases.pauses.pause(YIELD_MS, { signal: task.stopped })
+  }
+
+  async #run(task: Task, lease: Lease): Promise<void> {
+    const { clock } = this.#parts.leases.host
+    const { signal } = lease
+    const startMs = clock.now()
+    try {
+      await task.run({ signal })
+      if (!signal.aborted) await new Promise<void>((resolve) => onAbort(signal, resolve))
+    } catch (error) {
+      if (signal.aborted) return
+      lease.abort(error)
+      if (clock.now() - startMs >= BACK_OFF_MS_MAX) task.backOffMs = BACK_OFF_MS_MIN
+      // The lease is kept meanwhile, so that the pause holds for the whole cluster.
+      await this.#backOff(task, error)
+    }
+  }
+
+  async #backOff(task: Task, err: unknown): Promise<void> {
+    const { host, pauses } = this.#parts.leases
+    const { backOffMs, name, stopped } = task
+    host.logger.error(
+      { singleton: name, backOffMs, err },
+      'a singleton has failed; it starts again after a pause',
+    )
+    task.backOffMs = Math.min(2 * backOffMs, BACK_OFF_MS_MAX)
+    await pauses.pause(backOffMs, { signal: stopped }).catch(() => {})
+  }
+}

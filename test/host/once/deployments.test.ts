@@ -1,0 +1,60 @@
+// Finished jobs stay finished while the members that remember them are replaced.
+
+import { describe, expect, test } from 'vitest'
+import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
+
+const GREEN = ['a', 'b', 'c', 'd', 'e', 'f']
+const leave = (cluster: SimCluster, names: readonly string[]) =>
+  cluster.complete(Promise.all(names.map((name) => cluster.node(name).leave())))
+
+const deployments: Record<string, (cluster: SimCluster) => Promise<unknown>> = {
+  'all members but one leave at once': (cluster) => leave(cluster, cluster.names.slice(1)),
+  'all members leave as soon as new ones have joined': async (cluster) => {
+    const blue = cluster.names
+    for (const name of GREEN) cluster.start(name)
+    await cluster.until(() => cluster.viewsAgree())
+    await leave(cluster, blue)
+  },
+  'each member restarts before it is found dead': async (cluster) => {
+    for (const name of cluster.names) {
+      cluster.crash(name)
+      cluster.start(name)
+      await cluster.run(10_000)
+    }
+  },
+  'members leave while one of those that stay is frozen': async (cluster) => {
+    cluster.freeze('n2', 6000)
+    await leave(cluster, cluster.names.slice(2))
+    await cluster.run(30_000)
+  },
+}
+
+describe.each([undefined, 'majority'] as const)('with quorum %s no job runs again', (quorum) => {
+  test.each(Object.entries(deployments))('when %s', async (_, deploy) => {
+    await using cluster = await simCluster({ nodes: 6 })
+    const askAll = async () => {
+      const [node = expect.unreachable()] = cluster.nodes
+      const asked = Array.from({ length: 60 }, (_, i) =>
+        node.once(`job ${i}`, () => {}, { quorum }),
+      )
+      return await cluster.complete(Promise.all(asked))
+    }
+    await askAll()
+    await deploy(cluster)
+    expect(await askAll()).toEqual(Array(60).fill({ ran: false, by: 'n1' }))
+  })
+})
+
+test('a job that finishes while its node leaves stays finished', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  void cluster.node('n1').once('job', () => new Promise<void>((done) => cluster.after(2000, done)))
+  await cluster.run(3000)
+  await leave(cluster, ['n1'])
+  expect(await cluster.complete(cluster.node('n2').claim('job'))).toBe(false)
+})
+
+test('a cluster without jobs sends no requests for them', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  await cluster.run(10_000)
+  expect(cluster.nodes.map((node) => node.metrics().link_messages_sent_total)).toEqual([0, 0, 0])
+})

@@ -1,0 +1,105 @@
+// One task in the cluster: where it runs, when it moves, and what happens when it throws.
+
+import { expect, test } from 'vitest'
+import type { SingletonOptions } from '../../../src/index.ts'
+import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
+import { type Run, recordedJob } from './rig.ts'
+
+async function poll(cluster: SimCluster, options: SingletonOptions = {}) {
+  const runs: Run[] = []
+  const stops = new Map(
+    cluster.nodes.map(({ name, singleton }) => [
+      name,
+      singleton('poller', recordedJob(cluster, runs, name), options),
+    ]),
+  )
+  await cluster.run(5000)
+  const running = () => runs.filter(({ untilMs }) => untilMs === undefined).map(({ name }) => name)
+  return { runs, stops, running, holder: () => running()[0] ?? '' }
+}
+
+test.each([undefined, 'majority'] as const)(
+  'with quorum %s it moves at once on leave and stop, and later after a crash',
+  async (quorum) => {
+    await using cluster = await simCluster({ nodes: 5 })
+    const { runs, stops, running, holder } = await poll(cluster, { quorum })
+    void cluster.node(holder()).leave()
+    await cluster.until(() => runs.length === 2, { withinMs: 200 })
+    await cluster.run(5000)
+    void stops.get(holder())?.()
+    await cluster.until(() => runs.length === 3, { withinMs: 200 })
+    cluster.crash(holder())
+    await cluster.until(() => runs.length === 4, { withinMs: quorum ? 32_000 : 15_000 })
+    await cluster.run(60_000)
+    expect([runs.length, running().length]).toEqual([4, 1])
+  },
+)
+
+test('one of two runs aborts after a partition', async () => {
+  await using cluster = await simCluster({ nodes: 5 })
+  const { running, holder } = await poll(cluster)
+  cluster.partition([holder()])
+  await cluster.until(() => running().length === 2)
+  cluster.heal()
+  await cluster.until(() => cluster.viewsAgree())
+  await cluster.run(3000)
+  expect(running()).toHaveLength(1)
+})
+
+test('it runs only on a member with the tags', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  const tags = { role: 'worker' }
+  const { running } = await poll(cluster, { tags })
+  expect(running()).toEqual([])
+  for (const worker of ['n2', 'n3']) {
+    for (const node of cluster.nodes) void node.setTags(node.name === worker ? tags : {})
+    await cluster.run(2000)
+    expect(running()).toEqual([worker])
+  }
+})
+
+test('a task that throws is logged, and starts again after growing pauses', async () => {
+  const errors: unknown[] = []
+  const logger = {
+    debug() {},
+    info() {},
+    warn() {},
+    error: (fields: unknown) => errors.push(fields),
+  }
+  await using cluster = await simCluster({ nodes: 1, options: { logger } })
+  const starts: number[] = []
+  cluster.node('n1').singleton('poller', () => {
+    starts.push(cluster.nowMs)
+    throw new Error('no database')
+  })
+  await cluster.run(100_000)
+  const seconds = starts.slice(1).map((ms, i) => Math.round((ms - (starts[i] ?? 0)) / 1000))
+  expect(seconds).toEqual([1, 2, 4, 8, 16, 30, 30])
+  expect(errors[0]).toMatchObject({ singleton: 'poller', err: { message: 'no database' } })
+})
+
+test.each([
+  ['returns at once', () => {}],
+  ['ignores its signal', () => new Promise(() => {})],
+])('a task that %s stays on its member until that leaves', async (_, task) => {
+  await using cluster = await simCluster({ nodes: 3 })
+  const names: string[] = []
+  for (const { name, singleton } of cluster.nodes)
+    singleton('poller', () => names.push(name) && task(), { quorum: 2 })
+  await cluster.run(60_000)
+  expect(names).toHaveLength(1)
+  await cluster.complete(cluster.node(names[0] ?? '').leave())
+  await cluster.run(200)
+  expect(names).toHaveLength(2)
+})
+
+test('wrong arguments and a closed node are refused', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  const { singleton, close } = cluster.node('n1')
+  expect(() => singleton('', () => {})).toThrow('name: ')
+  expect(() => singleton('a', 7 as never)).toThrow('run: ')
+  expect(() => singleton('a', () => {}, { leaseMs: 999 })).toThrow('leaseMs: ')
+  expect(() => singleton('a', () => {}, { ttlMs: 1 } as never)).toThrow('ttlMs: unknown option')
+  await close()
+  expect(() => singleton('a', () => {})).toThrow('closed')
+})
