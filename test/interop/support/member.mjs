@@ -36,6 +36,8 @@ node.channel?.('greetings').on(() => {})
 node.onRequest?.('echo', ({ from, text }) => `${node.name} to ${from}: ${text}`)
 node.onRequest?.('fail', ({ text }) => Promise.reject(new Error(text)))
 
+let limitStore
+
 const calls = {
   alive: () =>
     node
@@ -83,6 +85,21 @@ const calls = {
   unsubscribe: (name) => void unsubscribeByTopic.get(name)(),
   subscribers: (name) => node.topic(name).subscribers(),
   publish: (name, texts) => deliverAll(texts, node.topic(name).publish),
+  ownerCount: () => node.owners('', 100).length,
+  runOnce: async (keys, options) => {
+    const ran = []
+    await Promise.all(keys.map((key) => node.once(key, () => ran.push(key), options)))
+    return ran
+  },
+  limit: async (method, keys) => {
+    const { expressStore } = await import(pathToFileURL(`${dist}/adapters/limits.js`).href)
+    await node.ready()
+    limitStore ??= expressStore(node, 'api')
+    limitStore.init({ windowMs: 3_600_000 })
+    return await Promise.all(
+      keys.map(async (key) => (await limitStore[method](key))?.totalHits ?? 0),
+    )
+  },
   silentInViews: async () => (await node.views({ timeoutMs: 1500 })).silent,
   leave: async () => await node.leave(),
 }

@@ -1,0 +1,76 @@
+// Jobs and counts of rate limits during a rolling update from release 2948638, as real processes.
+
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { buildRelease, buildToday, ReleaseMember } from './support/earlier-release.ts'
+import { loopback } from './support/place.ts'
+import { until } from './support/waiting.ts'
+
+const FAMILY = 147
+const CLIENTS = Array.from({ length: 100 }, (_, i) => `client ${i}`)
+const QUORUMS = [{}, { quorum: 'majority' }]
+
+const members = new Map<string, ReleaseMember>()
+const dists = { old: '', new: '' }
+const addresses: string[] = []
+let hits = 0
+let rounds = 0
+
+const askAll = (call: string, ...given: unknown[]) =>
+  Promise.all([...members.values()].map((member) => member.ask(call, ...given)))
+
+async function start(release: keyof typeof dists): Promise<void> {
+  const host = addresses.push(`${loopback(FAMILY, addresses.length + 1)}:7946`)
+  const options = {
+    name: `${release}-${host}`,
+    bind: addresses.at(-1),
+    label: 'jobs',
+    join: addresses,
+  }
+  const member = new ReleaseMember(dists[release], options)
+  members.set(member.name, member)
+  await member.ask('limit', 'get', [])
+}
+
+async function leave(name: string): Promise<void> {
+  await members.get(name)?.ask('leave')
+  members.delete(name)
+}
+
+/** All members count the same hits, new jobs run once, and those of earlier rounds do not run. */
+async function checkRound(): Promise<void> {
+  const agree = async () => (await askAll('ownerCount')).every((count) => count === members.size)
+  await until('all members own keys', agree, 20_000)
+  const counts = async () => new Set((await askAll('limit', 'get', CLIENTS)).flat())
+  await expect.poll(counts, { timeout: 5000 }).toEqual(new Set([hits]))
+  await askAll('limit', 'increment', CLIENTS)
+  hits += members.size
+  expect(await counts()).toEqual(new Set([hits]))
+  rounds++
+  for (const options of QUORUMS) {
+    const keys = Array.from({ length: 20 * rounds }, (_, i) => `job ${i} ${options.quorum}`)
+    const ran = await askAll('runOnce', keys, options)
+    expect(ran.flat().sort()).toEqual(keys.slice(-20).sort())
+  }
+}
+
+beforeAll(async () => {
+  dists.old = await buildRelease('2948638')
+  dists.new = await buildToday()
+}, 240_000)
+afterAll(async () => {
+  await Promise.all([...members.values()].map((member) => member.kill()))
+})
+
+test.each([
+  ['two old members start', () => start('old').then(() => start('old'))],
+  ['a new member joins', () => start('new')],
+  ['a second new member joins', () => start('new')],
+  ['an old member leaves', () => leave('old-1')],
+  ['an old member joins', () => start('old')],
+  ['a new member leaves', () => leave('new-3')],
+  ['another old member leaves', () => leave('old-2')],
+  ['the last old member leaves', () => leave('old-5')],
+])('jobs run once and counts stay exact after %s', { timeout: 60_000 }, async (_, change) => {
+  await change()
+  await checkRound()
+})
