@@ -1,0 +1,85 @@
+// The processor time of a rate-limit hit among few and many clients, and among few and many members.
+// The members are nodes of this process, on loopback. Ends with status 1 if a cost more than doubles.
+//
+//   npm run bench:limits
+
+import { setTimeout as sleep } from 'node:timers/promises'
+import { createNode, type Node } from 'hearsay'
+import { expressStore } from 'hearsay/limits'
+import { median } from './support/lines.ts'
+import { expectWords } from './support/words.ts'
+
+expectWords('npm run bench:limits', {})
+
+const ROUNDS = 7
+const RATIO_MAX = 2
+
+interface Load {
+  readonly members: number
+  readonly clients: number
+  /** Each hit comes from a new client. The count of the oldest is deleted, or else a full table forgets it. */
+  readonly turnover?: 'deleted' | 'forgotten'
+}
+
+async function startNodes(count: number): Promise<readonly Node[]> {
+  const nodes: Node[] = []
+  for (let i = 0; i < count; i++) {
+    const join = nodes.slice(0, 1).map(({ address }) => address)
+    nodes.push(await createNode({ name: `n${i}`, bind: '127.0.0.1:0', join, logger: false }))
+  }
+  await Promise.all(nodes.map((node) => node.ready({ atLeast: count, timeoutMs: 60_000 })))
+  return nodes
+}
+
+/** Microseconds for one hit, in all members together. */
+async function costOf({ members, clients, turnover }: Load): Promise<number> {
+  const nodes = await startNodes(members)
+  const stores = []
+  for (const node of nodes) {
+    stores.push(expressStore(node, 'api'))
+    await sleep(2 * members)
+  }
+  const [store] = stores
+  if (store === undefined) throw new Error('a load needs members')
+  store.init({ windowMs: 3_600_000 })
+  const hits = members === 1 ? 100_000 : 10_000
+  const costs: number[] = []
+  let next = 0
+  while (next < clients) await store.increment(`client ${next++}`)
+  for (let round = 0; round < ROUNDS; round++) {
+    const before = process.cpuUsage()
+    for (let i = 0; i < hits; i++, next++) {
+      if (turnover === 'deleted') await store.resetKey(`client ${next - clients}`)
+      await store.increment(`client ${turnover ? next : (next * 7919) % clients}`)
+    }
+    const { user, system } = process.cpuUsage(before)
+    costs.push((user + system) / hits)
+  }
+  await Promise.all(nodes.map((node) => node.close()))
+  return median(costs)
+}
+
+const FEW = { members: 1, clients: 1000 }
+const MANY = { members: 1, clients: 100_000 }
+const PAIRS: readonly (readonly [string, Load, Load])[] = [
+  ['a known client, among 1,000 and 100,000', FEW, MANY],
+  [
+    'a new client and a deletion, among 1,000 and 100,000',
+    { ...FEW, turnover: 'deleted' },
+    { ...MANY, turnover: 'deleted' },
+  ],
+  [
+    'a known client among 1,000, a new one in a full table',
+    FEW,
+    { ...MANY, turnover: 'forgotten' },
+  ],
+  ['a known client, among 3 and 100 members', { ...FEW, members: 3 }, { ...FEW, members: 100 }],
+]
+
+for (const [name, small, large] of PAIRS) {
+  const [few, many] = [await costOf(small), await costOf(large)]
+  console.log(
+    `${name}: ${few.toFixed(1)} µs and ${many.toFixed(1)} µs, ratio ${(many / few).toFixed(2)}`,
+  )
+  if (many > RATIO_MAX * few) process.exitCode = 1
+}
