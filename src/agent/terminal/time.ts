@@ -60,9 +60,12 @@ export function measuredText(ms: number): string {
   return `${(ms / 1000).toFixed(2)}s`
 }
 
+const DATE_MS_MAX = 8.64e15
+
 /** RFC 3339 in UTC with milliseconds. */
 export function timestamp(unixMs: number): string {
-  return new Date(unixMs).toISOString()
+  // Another member may send an expiry beyond the range of `Date`, for which this would throw.
+  return new Date(Math.min(unixMs, DATE_MS_MAX)).toISOString()
 }
 
 /** `14:02:05.113` in the local time zone. */
