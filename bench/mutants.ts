@@ -3,7 +3,7 @@
 // seed at which the intended invariant did. Fails if a defect is not found, or if the correct core
 // fails one of the seeds.
 //
-//   npm run mutants -- [--state] [--seeds 200] [--only NAME] [--quick] [--jobs 2]
+//   npm run mutants -- [--state] [--seeds 200] [--only NAME,…] [--quick] [--jobs 2]
 //
 // With --state it uses defects of replicated state. Up to 6,000 schedules of `npm run prove:state`
 // must find them, or storms with replicated state if only these check the invariant. The seeds are
@@ -23,7 +23,7 @@ import { progress, wholeWord, word } from './support/lines.ts'
 import { expectWords } from './support/words.ts'
 
 expectWords(
-  'npm run mutants -- [--state] [--seeds N] [--only NAME] [--quick] [--jobs 2]',
+  'npm run mutants -- [--state] [--seeds N] [--only NAME,…] [--quick] [--jobs 2]',
   {
     state: { type: 'boolean' },
     seeds: { type: 'string' },
@@ -39,13 +39,15 @@ const seedsMax = wholeWord('seeds', isState ? 6000 : 200)
 /** One storm with replicated state takes as long as dozens of schedules. */
 const STORMS_MAX = 200
 const jobs = wholeWord('jobs', Math.min(2, availableParallelism()))
-const only = word('only', '')
+const only = word('only', '').split(',').filter(Boolean)
 const isQuick = process.argv.includes('--quick')
 const table = isState ? [...stateMutants, ...(isQuick ? [] : testedStateMutants)] : mutants
-const wanted = table.filter(({ name, by }) => only === '' || name === only || by === only)
-if (wanted.length === 0) {
+const isCalled = ({ name, by }: Mutant, given: string) => name === given || by === given
+const wanted = table.filter((one) => only.length === 0 || only.some((name) => isCalled(one, name)))
+const unknown = only.find((name) => !table.some((one) => isCalled(one, name)))
+if (unknown !== undefined) {
   const names = table.map(({ name }) => name)
-  console.error(`no mutant is called '${only}'; there are: ${names.join(', ')}`)
+  console.error(`no mutant is called '${unknown}'; there are: ${names.join(', ')}`)
   process.exit(2)
 }
 

@@ -1,5 +1,5 @@
 // The test files that take the most processor time. `npm test` leaves them out, `npm run test:long`
-// and `.ci/run` run them.
+// and `.ci/run full` run them. `.ci/run` names a share of them.
 
 import { existsSync } from 'node:fs'
 
