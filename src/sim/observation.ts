@@ -43,6 +43,8 @@ export type Happening =
   | { readonly kind: 'held back'; readonly to: Address }
   | { readonly kind: 'dialled'; readonly to: Address }
   | { readonly kind: 'heard'; readonly from: Address; readonly sizeBytes: number }
+  /** A tick came after its deadline, because the process was paused or slow, or its clock leapt. */
+  | { readonly kind: 'late'; readonly byMs: Millis }
   /** Taken every few seconds and at the end of a run. */
   | { readonly kind: 'sampled'; readonly sizes: Sizes }
   /** No more faults follow: members that live now must keep their data. */

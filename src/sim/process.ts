@@ -203,6 +203,8 @@ export class Process implements Receiver {
   #countTick(): void {
     this.#tickWaits = false
     this.ticks++
+    const byMs = this.nowMs - this.machine.deadline
+    if (byMs >= 1) this.#observe(this, { kind: 'late', byMs })
     const { nowMs } = this.#network.agenda
     this.#ticksAtOnce = nowMs === this.#lastTickMs ? this.#ticksAtOnce + 1 : 0
     this.#lastTickMs = nowMs

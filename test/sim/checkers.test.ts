@@ -104,6 +104,22 @@ const cases: readonly Case[] = [
   },
   {
     id: 'S3',
+    what: 'a name taken after a single pause, without asking again',
+    valid: [
+      [0, 'a', starts('a')],
+      [0, 'a', turns('b', 'unknown', 'alive', 1)],
+      ...asksOften(there, 40_000),
+      ...[46_000, 51_000, 56_000, 61_000].map(
+        (ms) => [ms, 'a', { kind: 'late', byMs: 5000 }] as const,
+      ),
+      [61_000, 'a', turns('b', 'alive', 'alive', 2, { address: elsewhere })],
+      ...asksOften(elsewhere, 90_000),
+      [111_000, 'a', { kind: 'late', byMs: 20_000 }],
+    ],
+    modified: [[111_000, 'a', turns('b', 'alive', 'alive', 3, { address: there })]],
+  },
+  {
+    id: 'S3',
     what: 'a name taken from the dead before its time',
     valid: [
       [0, 'a', starts('a')],

@@ -17,8 +17,17 @@ interface Holder {
 interface Notes {
   config: Config | undefined
   readonly holderByName: Map<string, Holder>
-  /** Recent sends by address, in virtual time, because the sender's own clock may jump. */
-  readonly askedMs: Map<AddressKey, readonly Millis[]>
+  /** Recent sends by address. */
+  readonly sendsByAddress: Map<AddressKey, readonly Send[]>
+  /** The ticks that came more than a probe timeout late, and the sum of their delays. */
+  pauses: number
+  pausedMs: Millis
+}
+
+/** A packet, with the pauses of its sender until then. */
+interface Send extends Readonly<Pick<Notes, 'pauses' | 'pausedMs'>> {
+  /** In virtual time, because the sender's own clock may jump. */
+  readonly atMs: Millis
 }
 
 /** The process at an address, and whether it has given up its name. */
@@ -35,6 +44,8 @@ const ASKED_TIMES = 10
 const ASKED_FOR = 1.5
 /** How long an unanswered inquiry counts. */
 const RECENT_MS = 10_000
+/** An inquiry must begin anew after a pause, but only this often: a slow process needs a result too. */
+const RESTARTS_MAX = 3
 /** How late a slow process may handle a packet in which the holder gives up its name. */
 const UNREAD_MS = 60_000
 
@@ -44,7 +55,9 @@ export class NameOwnership implements Checker {
   #notes = new PerObserver<Notes>(() => ({
     config: undefined,
     holderByName: new Map(),
-    askedMs: new Map(),
+    sendsByAddress: new Map(),
+    pauses: 0,
+    pausedMs: 0,
   }))
   readonly #residentByObserver = new Map<string, Resident>()
   readonly #residentByAddress = new Map<AddressKey, Resident>()
@@ -54,10 +67,14 @@ export class NameOwnership implements Checker {
     const { atMs, ownMs } = observation
     if (observation.kind === 'started') notes.config = observation.config
     this.#follow(observation)
+    if (observation.kind === 'late' && observation.byMs > (notes.config?.probeTimeoutMs ?? 0)) {
+      notes.pauses++
+      notes.pausedMs += observation.byMs
+    }
     if (observation.kind === 'sent' || observation.kind === 'held back') {
-      const before = notes.askedMs.get(observation.to.key) ?? []
-      const recent = before.filter((askedMs) => askedMs > atMs - RECENT_MS)
-      notes.askedMs.set(observation.to.key, [...recent, atMs])
+      const { key } = observation.to
+      const { pauses, pausedMs } = notes
+      notes.sendsByAddress.set(key, [...recentSends(notes, key, atMs), { atMs, pauses, pausedMs }])
     }
     if (observation.kind !== 'transition') return undefined
     const before = notes.holderByName.get(observation.subject)?.address
@@ -126,10 +143,19 @@ function isLongDead({ config }: Notes, { status, sinceMs }: Holder, ownMs: Milli
   return status === 'dead' && reclaimMs > 0 && ownMs - sinceMs > reclaimMs - 0.001
 }
 
-function mayLose({ config, askedMs }: Notes, { address, status }: Holder, atMs: Millis): boolean {
+/** The sends to an address that are recent if the pauses of the sender are left out. */
+function recentSends(notes: Notes, address: AddressKey, atMs: Millis): readonly Send[] {
+  const sends = notes.sendsByAddress.get(address) ?? []
+  return sends.filter((one) => atMs - one.atMs - (notes.pausedMs - one.pausedMs) < RECENT_MS)
+}
+
+function mayLose(notes: Notes, { address, status }: Holder, atMs: Millis): boolean {
+  const { config, pauses } = notes
   if (config === undefined || config.strict) return status === 'left'
   if (config.deadReclaimMs === 0 && status !== 'left') return false
-  const asked = (askedMs.get(address) ?? []).filter((askedAtMs) => askedAtMs > atMs - RECENT_MS)
-  const forMs = atMs - (asked[0] ?? atMs)
+  const sends = recentSends(notes, address, atMs)
+  const isAlwaysLate = pauses - (sends[0]?.pauses ?? pauses) > RESTARTS_MAX
+  const asked = sends.filter((one) => isAlwaysLate || atMs - one.atMs < RECENT_MS)
+  const forMs = atMs - (asked[0]?.atMs ?? atMs)
   return asked.length >= ASKED_TIMES && forMs >= ASKED_FOR * config.probeTimeoutMs
 }
