@@ -75,7 +75,7 @@ function holds(parts: StateFacts, feed: Feed, record: FeedRecord | undefined): b
 export function agreementViewOf(parts: StateFacts): AgreementView | undefined {
   const { agreement, counted, slots } = parts.state
   if (slots.unsettled.size === 0) return undefined
-  const waitingFor = [...counted.missing, ...(agreement?.waitingFor(holdingOf(parts)) ?? [])]
+  const waitingFor = [...counted.removable, ...(agreement?.waitingFor(holdingOf(parts)) ?? [])]
   return { phase: agreement === undefined ? 1 : 2, waitingFor }
 }
 

@@ -35,7 +35,7 @@ function viewOf(parts: StateFacts, row: SlotRow, feed: Feed, others: readonly Fe
   const holder = row.lattice === 'register' ? leaseHolder(bytes) : undefined
   const covering = others.filter((one) => one !== feed && row.rules.covers(bytesOf(one), bytes))
   const lacks = (name: string) => (shared?.heldBy(name) ?? 0) < version
-  const behind = isOurs ? [...partnerNames(parts), ...counted.missing].filter(lacks) : []
+  const behind = isOurs ? [...partnerNames(parts), ...counted.removable].filter(lacks) : []
   return {
     node: feed.name,
     generation: feed.generation,

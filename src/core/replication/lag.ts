@@ -25,7 +25,7 @@ export function laggardsOf(parts: StateFacts): readonly Laggard[] {
 
 function* membersWithout(parts: StateFacts, writings: Writings): Generator<Laggard> {
   const { state } = parts
-  for (const name of [...partnerNames(parts), ...state.counted.missing]) {
+  for (const name of [...partnerNames(parts), ...state.counted.removable]) {
     const writes = writings.reduce((sum, { generation, base }, channel) => {
       const own = state.ownFeed(channel)
       // Members do not acknowledge a feed of an earlier generation any more.

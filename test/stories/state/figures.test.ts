@@ -83,3 +83,17 @@ story('a rejected deletion of an own key counts as a rejected write', ({ start }
   expect(cluster.unset('raw', 'role').outcome).toEqual({ kind: 'unannounced' })
   expect(cluster.counter('raw', 'state_writes_refused_total')).toBe(1)
 })
+
+story('a member lacks a write at every moment before and after its failure', ({ start }) => {
+  const cluster = start({ members: 4, seed: 589 })
+  cluster.crash('d', 'silent')
+  cluster.share('a', 'kv', 'k', 'x')
+  cluster.run(100)
+  const { state } = cluster.population.member('a').process.machine
+  for (let ms = 0; ms < seconds(30); ms += 100) {
+    expect(state.laggards().map(({ name }) => name)).toContain('d')
+    expect(state.slots({ lattice: 'register', map: 'kv', key: 'k' })[0]?.behind).toContain('d')
+    cluster.run(100)
+  }
+  expect(cluster.stats('a')).toMatchObject({ laggards: 1, gone: 1 })
+})
