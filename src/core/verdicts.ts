@@ -358,7 +358,7 @@ function emitChange(
   const isCase = shown === 'suspect' || shown === 'failed' || isAnswer
   const evidence = isCase ? [...known] : []
   notify(parts, { kind: 'member', change: shown, member: viewOf(member), rejoin, evidence })
-  if (change !== 'update' && change !== 'suspect') reactToMember(parts, change, member)
+  if (change !== 'suspect') reactToMember(parts, change, member)
 }
 
 /** Deletes the last records of a dead or left member, and emits the `forget` event. */

@@ -55,8 +55,11 @@ export function compareWith(parts: PacketParts, member: Member, scope: Scope = '
  * Asks a member for an acknowledgement and its generation, with an empty comparison. Returns its salt,
  * which the answer repeats.
  */
-export function askForAcknowledgement(parts: PacketParts, member: Member): number {
-  const salt = parts.random.bits()
+export function askForAcknowledgement(
+  parts: PacketParts,
+  member: Member,
+  salt = parts.random.bits(),
+): number {
   send(parts, member, { ...NO_MASKS, hops: 0, salt }, [])
   return salt
 }

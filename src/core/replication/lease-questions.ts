@@ -28,7 +28,9 @@ function askIfReturned(parts: PacketParts, name: string): void {
   const member = findPartner(parts, name)
   if (member === undefined) return
   parts.counters.add('state_lease_questions_total')
-  const salt = askForAcknowledgement(parts, member)
+  // A repeated question keeps its salt, since the answer may take longer than the time between two.
+  const isRepeated = returned.every(({ askedSalt }) => askedSalt !== undefined)
+  const salt = askForAcknowledgement(parts, member, isRepeated ? returned[0]?.askedSalt : undefined)
   for (const run of returned) run.askedSalt = salt
   leases.due.set(name, parts.now + ASK_EVERY_MS, name)
 }

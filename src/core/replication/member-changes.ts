@@ -1,4 +1,4 @@
-// Reacts to members that join, fail and leave: updates the size of the cluster, and shows or hides leases.
+// Reacts to members that join, change, fail and leave: updates the size of the cluster, and shows or hides leases.
 
 import type { Member } from '../swim/member.ts'
 import { mayBeReplaced, NEWER_MS, showAge } from './ages.ts'
@@ -14,9 +14,11 @@ const SHORT_LIFE_MS = 600_000
 
 export function reactToMember(
   parts: LocalParts,
-  change: 'join' | 'failed' | 'leave',
+  change: 'join' | 'update' | 'failed' | 'leave',
   member: Member,
 ): void {
+  // A member may have returned with tags that do not announce hearsay. It can be asked only once they do.
+  if (change === 'update') return updateLeases(parts, member.name)
   count(parts, member)
   updateLeases(parts, member.name)
   if (change === 'join' && mayBeReplaced(parts)) showAge(parts)

@@ -133,6 +133,7 @@ export function reactToLeases(parts: LocalParts, verdicts: readonly LeaseVerdict
   for (const [run, hidden] of verdicts) {
     const isSame = (run.hidden === undefined) === (hidden === undefined)
     run.hidden = hidden
+    if (hidden !== 'returned') run.askedSalt = undefined
     // A lease of an ended run can be forgotten like a deletion.
     if (hidden !== undefined) for (const key of run.slotKeys) state.slots.unsettle(key, now)
     if (!isSame) reportLeases(parts, run)

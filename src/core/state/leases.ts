@@ -22,7 +22,7 @@ export interface LeaseRun extends Actor {
   /** Since when they are hidden, if they are. */
   hiddenMs: number
   /** While `returned`: the salt of the question whether this run goes on. */
-  askedSalt?: number
+  askedSalt?: number | undefined
 }
 
 export class Leases {

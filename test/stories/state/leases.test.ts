@@ -286,3 +286,17 @@ story('a new member forgets leases of members that it never knew after a day', (
   cluster.run(minutes(25 * 60))
   expect(cluster.living().map((id) => cluster.stats(id).leases)).toEqual([0, 0, 0])
 })
+
+story('a lease is shown again if the answers of its member take over a second', ({ start }) => {
+  const cluster = start({ members: 3, seed: 613, options: { profile: 'wan' } })
+  lease(cluster, 'a', 'leader')
+  cluster.run(seconds(1))
+  cluster.partition(['a'], ['b', 'c'])
+  cluster.run(minutes(4))
+  expect(readers(cluster, ['leader=1'])).toEqual(['a'])
+  cluster.heal()
+  cluster.disturb({ delayMinMs: 600 })
+  cluster.settle()
+  cluster.run(seconds(10))
+  expect(readers(cluster, ['leader=1'])).toEqual(['a', 'b', 'c'])
+})
