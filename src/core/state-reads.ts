@@ -7,7 +7,7 @@ import { rejectedBy } from './replication/clock-ahead.ts'
 import { slotViews } from './replication/explaining.ts'
 import { tombstonesOf } from './replication/forgetting.ts'
 import { laggardsOf } from './replication/lag.ts'
-import type { StateFacts } from './replication/state-parts.ts'
+import { expiryClockMs, type StateFacts } from './replication/state-parts.ts'
 import type { Entry } from './state/entry.ts'
 import { OWN_CHANNEL } from './state/feed-id.ts'
 import { slotKey } from './state/lattices/index.ts'
@@ -62,14 +62,14 @@ function matching<Row extends { readonly key: string }, Item>(
 function sharedItemOf(parts: StateFacts, row: SlotRow | undefined): SharedItem | undefined {
   if (row?.joined === undefined || parts.state.leases.isHidden(row.slotKey)) return undefined
   const { key, joined, rules, bytesByFeed } = row
-  const value = rules.read(joined, wallMs(parts))
+  const value = rules.read(joined, expiryClockMs(parts))
   return value && { key, value, joined, slots: bytesByFeed.size }
 }
 
 /** Whether a key is neither deleted, expired nor a hidden lease. */
 function isVisible(parts: StateFacts, { rules, slotKey, joined }: SlotRow): boolean {
   if (joined === undefined || parts.state.leases.isHidden(slotKey)) return false
-  return !rules.isTombstone(joined, wallMs(parts))
+  return !rules.isTombstone(joined, expiryClockMs(parts))
 }
 
 type Counted = { -readonly [Name in keyof SpaceView]: SpaceView[Name] }

@@ -4,6 +4,7 @@
 
 import type { Millis } from '../io.ts'
 import { contextSumOf } from '../state/digest.ts'
+import { ANSWER_MS } from '../state/peer-clocks.ts'
 import type { Member } from '../swim/member.ts'
 import type { StateContent } from '../wire/state-content.ts'
 import { encodeContent } from '../wire/state-messages.ts'
@@ -12,7 +13,7 @@ import { FORGETTING_VERSION } from './counted-members.ts'
 import { retryAllEarlyFeeds } from './early-feeds.ts'
 import { partnerTest } from './partners.ts'
 import { sendState } from './rumor-packets.ts'
-import type { PacketParts, PullParts, StateFacts } from './state-parts.ts'
+import { machineWallMs, type PacketParts, type PullParts, type StateFacts } from './state-parts.ts'
 import { isClockChecked, notePeerClock } from './wall-clock.ts'
 import { exchangeWhole } from './whole-exchange.ts'
 
@@ -26,8 +27,6 @@ const LEASES_CALM_MS = 60_000
 const ASKED = 8
 const ASK_EVERY_MS = 1000
 const ASK_SELDOM_MS = 600_000
-/** Later answers are ignored. */
-const ANSWER_MS = 5000
 
 /** Sends a member the checksum of what this node reads, if it is due. */
 export function sendContent(parts: PacketParts, member: Member): void {
@@ -37,9 +36,9 @@ export function sendContent(parts: PacketParts, member: Member): void {
 }
 
 function sendChecksum(parts: PacketParts, member: Member, salt: number, asks: boolean): void {
-  const { state, now } = parts
+  const { state } = parts
   if (member.hearsayVersion < FORGETTING_VERSION) return
-  const wallMs = now + state.machineOffsetMs
+  const wallMs = machineWallMs(parts)
   const payload = encodeContent({
     salt,
     context: contextSumOf(state.store, salt),
@@ -62,6 +61,13 @@ export function checkClock(parts: PacketParts): void {
   state.clockQuestion = { salt, atMs: now }
   for (const member of members.pick(ASKED, partnerTest(parts)))
     sendChecksum(parts, member, salt, true)
+}
+
+/** Asks for the time at the first key that expires or is stamped in the future. It may be gone before a comparison. */
+export function checkClockOnce(parts: PacketParts): void {
+  const { clockQuestion, slotEnds, sharedEarly } = parts.state
+  if (Number.isFinite(clockQuestion.atMs)) return
+  if (Number.isFinite(slotEnds.next) || sharedEarly.size > 0) checkClock(parts)
 }
 
 /** A checksum of the leases that we read. Members hide and show them at slightly different times. */
@@ -89,6 +95,5 @@ export function receiveContent(parts: PullParts, content: StateContent, member: 
 function noteClock(parts: PacketParts, { name }: Member, wallMs: Millis): void {
   const { state, now } = parts
   const tookMs = now - state.clockQuestion.atMs
-  if (tookMs < ANSWER_MS && notePeerClock(parts, name, wallMs + tookMs / 2))
-    retryAllEarlyFeeds(parts)
+  if (tookMs < ANSWER_MS && notePeerClock(parts, name, wallMs, tookMs)) retryAllEarlyFeeds(parts)
 }

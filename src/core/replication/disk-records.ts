@@ -12,7 +12,7 @@ import { openOwned, openShared } from './generations.ts'
 import { isSharing } from './partners.ts'
 import { react } from './reactions.ts'
 import { isFutureGeneration, latestStamp } from './slot-checks.ts'
-import type { LocalParts, StateFacts } from './state-parts.ts'
+import { type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 
 /** Takes what the host has read from disk, before the start. */
@@ -29,7 +29,7 @@ export function restoreFeeds(parts: LocalParts): void {
   if (disk === undefined || !isSharing(parts)) return
   disk.isRestored = true
   if (isFutureGeneration(parts, disk.generation)) logFutureGeneration(parts, disk.generation)
-  const keys = disk.formerKeys(wallMs(parts)).length
+  const keys = disk.formerKeys(machineWallMs(parts)).length
   // This also writes the own keys of earlier runs again.
   if (keys > 0) openOwned(parts)
   const feeds = disk.takeFormerShared()
@@ -101,12 +101,12 @@ export function writeBefore(parts: LocalParts, { feed }: OwnFeed, key: string): 
 
 /** Makes the records for all changes of own keys and of shared feeds. */
 export function writeFeeds(parts: LocalParts): void {
-  const { disk, owned, shared, store, clock } = parts.state
+  const { disk, owned, shared, store, clock, machineOffsetMs } = parts.state
   if (disk === undefined) return
   const records = disk.copies.takeRecords(store, shared?.feed)
   const hasCopies = records.length > 0
-  if (owned !== undefined) records.push(...disk.newsOf(owned.feed, parts.wallOffsetMs))
-  const slots = shared === undefined ? [] : disk.newsOf(shared.feed, parts.wallOffsetMs)
+  if (owned !== undefined) records.push(...disk.newsOf(owned.feed, machineOffsetMs))
+  const slots = shared === undefined ? [] : disk.newsOf(shared.feed, machineOffsetMs)
   const clocks = { wallMs: wallMs(parts), clockMs: clock.last.ms }
   if (slots.length > 0) records.push(...disk.newsOfClock(clocks), ...slots)
   if (owned !== undefined) records.push(...disk.release())

@@ -3,14 +3,13 @@
 
 import { EMPTY } from '../base/bytes.ts'
 import type { SlotView } from '../io.ts'
-import { wallMs } from '../parts.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { compareActors } from '../state/lattices/actors.ts'
 import { leaseHolder, type SlotPlace, slotKey } from '../state/lattices/index.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { coveringCandidates } from './forgetting.ts'
 import { partnerNames } from './partners.ts'
-import type { StateFacts } from './state-parts.ts'
+import { expiryClockMs, type StateFacts } from './state-parts.ts'
 
 /** Pairs of slots that are compared: all of them up to 100 writers. */
 const PAIRS = 10_000
@@ -42,7 +41,7 @@ function viewOf(parts: StateFacts, row: SlotRow, feed: Feed, others: readonly Fe
     version,
     sizeBytes: bytes.length,
     isOurs,
-    value: row.rules.read(bytes, wallMs(parts)),
+    value: row.rules.read(bytes, expiryClockMs(parts)),
     hidden: holder && leases.find(holder)?.hidden,
     coveredBy: covering.map(({ name }) => name),
     behind,

@@ -21,7 +21,7 @@ import { isEndedLease } from './leases.ts'
 import { isSharing, keepMs } from './partners.ts'
 import { reactToContext, reactToForgetting, reportRows } from './reactions.ts'
 import { queueUnsent } from './rumor-packets.ts'
-import type { LocalParts, StateFacts } from './state-parts.ts'
+import { expiryClockMs, type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
 import { dropOwnKeys, isKnown } from './unknown-members.ts'
 
 /** Keys that are looked at in one step. */
@@ -99,7 +99,7 @@ function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): voi
 }
 
 /** Whether a key is deleted, has expired by `atMs`, or is a lease that will never be shown again. */
-export function hasEnded(parts: StateFacts, row: SlotRow | undefined, atMs = wallMs(parts)) {
+export function hasEnded(parts: StateFacts, row: SlotRow | undefined, atMs = expiryClockMs(parts)) {
   if (row?.joined === undefined) return false
   return row.rules.isTombstone(row.joined, atMs) || isEndedLease(parts, row)
 }
@@ -125,11 +125,11 @@ function canForget({ state }: StateFacts, feed: Feed, key: string): boolean {
  * have reached that time as well, by its clock or its stamps. A single member waits for none.
  */
 function reachedMs(parts: StateFacts, { bytesByFeed }: SlotRow): number {
-  const { state, now } = parts
+  const { state } = parts
   const isOurs = bytesByFeed.size === 1 && bytesByFeed.has(state.shared?.feed.key ?? '')
-  if (isOurs || state.counted.size === 1) return wallMs(parts)
-  const clockMs = now + state.machineOffsetMs + state.peerClocks.mostAheadMs
-  return Math.min(wallMs(parts), Math.max(clockMs, state.receivedStampMs))
+  if (isOurs || state.counted.size === 1) return expiryClockMs(parts)
+  const clockMs = machineWallMs(parts) + state.peerClocks.mostAheadMs
+  return Math.min(expiryClockMs(parts), Math.max(clockMs, state.receivedStampMs))
 }
 
 /** Feeds whose slot another one covers; of two that say the same, all members keep the same one. */

@@ -9,7 +9,7 @@ import { withoutEndedLease } from './leases.ts'
 import { isSharing } from './partners.ts'
 import { react, reactToLoss } from './reactions.ts'
 import { isFutureGeneration } from './slot-checks.ts'
-import type { LocalParts, StateFacts } from './state-parts.ts'
+import { type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
 import { expectSync, expectTask } from './tasks.ts'
 
 /** Returns the feed of own keys. Opens it if necessary, with the keys from disk. */
@@ -71,7 +71,7 @@ function keysToCarry(parts: StateFacts): Write[] {
   const { state, config, now } = parts
   const before = state.store.find(config.name)
   if (before === undefined) {
-    const at = wallMs(parts)
+    const at = machineWallMs(parts)
     const former = state.disk?.formerKeys(at) ?? []
     return former.map(({ key, value, endsMs }) => ({ key, value, ttlMs: endsMs && endsMs - at }))
   }

@@ -6,7 +6,7 @@ import type { DropReason } from '../wire/limits.ts'
 import { decodeStateMessage } from '../wire/state-messages.ts'
 import { compareWith, receiveSync } from './anti-entropy.ts'
 import { catchUpTick, noteAnswer } from './catching-up.ts'
-import { checkClock, receiveContent, sendContent } from './checksums.ts'
+import { checkClock, checkClockOnce, receiveContent, sendContent } from './checksums.ts'
 import { compactFeeds } from './compacting.ts'
 import { informNewcomers, receiveMissing, updateCounted } from './counted-members.ts'
 import { endDeployment, receiveDeployed } from './deployments.ts'
@@ -31,7 +31,10 @@ const NEXT_SLICE_MS = 10
 
 /** The code of each timer. */
 export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>> = {
-  spread: spreadNews,
+  spread(parts) {
+    spreadNews(parts)
+    checkClockOnce(parts)
+  },
   'spread-again': spreadAgain,
   'pass-on': passToNeighbour,
   sync(parts) {
@@ -73,7 +76,10 @@ export function receiveState(parts: PullParts, payload: Uint8Array, member?: Mem
   const message = decodeStateMessage(payload)
   if (typeof message === 'string') return refuse(parts, message, member)
   parts.counters.add('state_messages_received_total')
-  if (message.kind === 'rumor') return receiveRumor(parts, message, member)
+  if (message.kind === 'rumor') {
+    receiveRumor(parts, message, member)
+    return checkClockOnce(parts)
+  }
   if (message.kind === 'beats') return receiveBeats(parts, message.beats)
   if (message.kind === 'missing' && message.isDeployed) return receiveDeployed(parts, member)
   if (message.kind === 'missing') return receiveMissing(parts, message, member)

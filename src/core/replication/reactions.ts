@@ -3,7 +3,7 @@
 // it is here. disk-records.ts encodes the noted changes once, at the end of each step.
 
 import type { Notice } from '../io.ts'
-import { notify, wallMs } from '../parts.ts'
+import { notify } from '../parts.ts'
 import { isCompacted } from '../state/compaction.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
@@ -21,7 +21,7 @@ import {
   judgeLeases,
   type LeaseVerdict,
 } from './leases.ts'
-import type { LocalParts, StateFacts } from './state-parts.ts'
+import { expiryClockMs, type LocalParts, type StateFacts } from './state-parts.ts'
 import { expectExpiry, expectSync, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
 /** Writes within this time go into one packet. */
@@ -110,7 +110,7 @@ export function reportRows(parts: LocalParts, rows: readonly RowChange[]): void 
 export function endSlots(parts: LocalParts): void {
   const { slotEnds, slots } = parts.state
   const changes: SharedChange[] = []
-  for (const slotKey of slotEnds.takeAll(wallMs(parts))) {
+  for (const slotKey of slotEnds.takeAll(expiryClockMs(parts))) {
     const row = slots.find(slotKey)
     if (row === undefined) continue
     slots.unsettle(row.slotKey, parts.now)
@@ -147,7 +147,8 @@ function reportLeases(parts: LocalParts, { slotKeys, hidden }: LeaseRun): void {
   for (const slotKey of slotKeys) {
     const row = slots.find(slotKey)
     // An expiry was reported already.
-    if (row?.joined === undefined || row.rules.isTombstone(row.joined, wallMs(parts))) continue
+    if (row?.joined === undefined || row.rules.isTombstone(row.joined, expiryClockMs(parts)))
+      continue
     const { lattice, map, key, joined } = row
     changes.push({ kind: hidden === undefined ? 'set' : 'expire', lattice, map, key, joined })
   }
@@ -178,7 +179,7 @@ function changeForReaders(
 ): SharedChange | undefined {
   const { row, before, after } = change
   const { lattice, map, key, rules } = row
-  const at = wallMs(parts)
+  const at = expiryClockMs(parts)
   const isThere = after !== undefined && !rules.isTombstone(after, at)
   if (isThere && !parts.state.leases.isHidden(row.slotKey))
     return { kind: 'set', lattice, map, key, joined: after }

@@ -102,6 +102,11 @@ export class ReplicationState {
   clockQuestion = { salt: 0, atMs: NEVER }
   /** The wall clock of this machine minus machine time. */
   machineOffsetMs = 0
+  /** How far the clock by which shared keys expire is ahead of the wall clock of this machine. */
+  expiryAheadMs = 0
+  /** When enough members had first sent their time. */
+  clockCheckedMs: number | undefined
+  hasLoggedSplit = false
   /** By member, the last refused delta of own keys, and of shared keys. */
   readonly early = new RecentValues<Early>()
   readonly sharedEarly = new RecentValues<Early>()

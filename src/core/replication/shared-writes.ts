@@ -11,6 +11,7 @@ import {
   type Actor,
   type Applied,
   applyOp,
+  type SlotOp,
   type SlotPlace,
   slotKey,
 } from '../state/lattices/index.ts'
@@ -26,7 +27,7 @@ import { sharingProblem } from './own-keys.ts'
 import { writeEntry } from './own-writes.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { reportRows } from './reactions.ts'
-import type { LocalParts, StateFacts } from './state-parts.ts'
+import { expiryClockMs, type LocalParts, type StateFacts } from './state-parts.ts'
 
 /** The version of hearsay's messages from which all members accept a feed above its limits. */
 const LARGER_FEEDS_VERSION = 6
@@ -59,11 +60,24 @@ function put(parts: LocalParts, place: SlotPlace, { op, acks }: Put): Outcome | 
   const rules = lattices.of(place.lattice, place.map)
   const actor = { name, generation }
   const own = ownSlot(row, feedKey, actor)
-  const context = { joined: row?.joined, own, actor, dot: replica.base + 1, stamp, wallMs: atMs }
-  let applied = applyOp(rules, op, context)
+  const context = {
+    joined: row?.joined,
+    own,
+    actor,
+    dot: replica.base + 1,
+    stamp,
+    wallMs: expiryClockMs(parts),
+  }
+  let applied = applyOp(rules, withAgreedEnd(parts, op), context)
   if (applied.kind === 'same' && acks !== undefined) applied = copyOfOthers(row, feedKey)
   if (applied.kind !== 'slot') return applied.kind === 'same' ? undefined : applied
   return writeSlot(parts, { key, value: applied.bytes }, rules.isTombstone(applied.bytes, 0))
+}
+
+/** Converts the end of a key from the clock of this machine to the one that members agree on. */
+function withAgreedEnd({ state }: StateFacts, op: SlotOp): SlotOp {
+  if (op.lattice !== 'register' || op.kind !== 'set' || op.endsMs === undefined) return op
+  return { ...op, endsMs: Math.max(0, op.endsMs + state.expiryAheadMs) }
 }
 
 function writeSlot(parts: LocalParts, write: Write, isDeletion: boolean): Outcome | undefined {

@@ -1,5 +1,6 @@
 // What replicated state uses of the core. Each function receives the first of these types that is enough
 // for it, so its signature says whether it can report, send or dial. None can change the member table.
+// Also reads the clocks of state from these parts.
 
 import type { Parts } from '../parts.ts'
 
@@ -27,3 +28,13 @@ export type PacketParts = LocalParts & { readonly outbox: Some<'outbox', 'send'>
 
 /** For a step that may open a stream to fetch state. */
 export type PullParts = PacketParts & Pick<Parts, 'exchanges' | 'wire'>
+
+/** The uncorrected wall clock of this machine. The disk uses it, since a new run has no correction yet. */
+export function machineWallMs({ now, state }: StateFacts): number {
+  return now + state.machineOffsetMs
+}
+
+/** The Unix time by which shared keys expire; see expiry-clock.ts. */
+export function expiryClockMs(parts: StateFacts): number {
+  return machineWallMs(parts) + parts.state.expiryAheadMs
+}

@@ -59,8 +59,12 @@ export function interruptPull(parts: LocalParts, name: string): void {
 
 /** Sets the timer for the next key that expires. */
 export function expectExpiry(parts: LocalParts): void {
-  const { store, slotEnds } = parts.state
-  expectTask(parts, 'expire', Math.min(store.nextExpiryMs, slotEnds.next - parts.wallOffsetMs))
+  const { store, slotEnds, machineOffsetMs, expiryAheadMs } = parts.state
+  expectTask(
+    parts,
+    'expire',
+    Math.min(store.nextExpiryMs, slotEnds.next - (machineOffsetMs + expiryAheadMs)),
+  )
 }
 
 // ---- while the event loop is late -----------------------------------------------------------

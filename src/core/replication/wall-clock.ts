@@ -8,29 +8,42 @@ import { COUNTER_MAX, compareStamps, isTooFarAhead } from '../state/clock.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { slotPlace } from '../state/lattices/index.ts'
 import { register, restamped } from '../state/lattices/register.ts'
+import { TOLERANCE_MS } from '../state/peer-clocks.ts'
+import { correctExpiryClock } from './expiry-clock.ts'
 import { forgetSlots } from './forgetting.ts'
 import { openShared } from './generations.ts'
 import { writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
-import type { LocalParts, StateFacts } from './state-parts.ts'
+import { expiryClockMs, type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
 import { expectExpiry } from './tasks.ts'
 
 /** The host says how far the wall clock is ahead of machine time. */
 export function setWall(parts: LocalParts, offsetMs: Millis): void {
   const { state } = parts
-  state.peerClocks.shift(state.machineOffsetMs - offsetMs)
+  const beforeMs = expiryClockMs(parts)
+  const backMs = state.machineOffsetMs - offsetMs
+  state.peerClocks.shift(backMs)
   state.machineOffsetMs = offsetMs
+  // The other clocks may have been set as well, so the next question is due.
+  if (Math.abs(backMs) >= TOLERANCE_MS) state.clockQuestion.atMs = Number.NEGATIVE_INFINITY
+  correctExpiryClock(parts, beforeMs, 'wall')
   correct(parts)
 }
 
 /** Notes the time of a member; true if ours is corrected differently now. */
-export function notePeerClock(parts: LocalParts, name: string, theirMs: Millis): boolean {
-  const { state, now } = parts
-  state.peerClocks.note(name, theirMs - (now + state.machineOffsetMs))
+export function notePeerClock(
+  parts: LocalParts,
+  name: string,
+  theirMs: Millis,
+  tookMs: Millis,
+): boolean {
+  const { state } = parts
+  state.peerClocks.note(name, theirMs - machineWallMs(parts), tookMs)
   // Otherwise many short runs on one machine with a wrong clock would outvote all living members.
   const { living, missing } = state.counted
   const isMember = (one: string) => living.has(one) || missing.includes(one)
   state.peerClocks.forgetFormer(isMember, partnerNames(parts).length)
+  correctExpiryClock(parts, expiryClockMs(parts), 'answer')
   return correct(parts)
 }
 

@@ -1,5 +1,6 @@
 // Compares the wall clock of this node with those of other members. If most of them differ by more
-// than half a minute, this node's clock is wrong, and replicated state corrects it.
+// than half a minute, this node's clock is wrong, and replicated state corrects it. For the expiry of
+// keys, smaller differences count as well.
 
 import type { Millis } from '../io.ts'
 import { DRIFT_MAX_MS } from './clock.ts'
@@ -7,6 +8,10 @@ import { DRIFT_MAX_MS } from './clock.ts'
 /** The clocks that suffice for a median in any cluster. */
 const ENOUGH = 5
 const ENTRIES_MAX = 64
+/** Later answers to a question for the time are ignored. */
+export const ANSWER_MS = 5000
+/** Clocks that differ by less count as equal. */
+export const TOLERANCE_MS = 250
 
 export class PeerClocks {
   /** How far the clock of each member is ahead of this node's. */
@@ -17,11 +22,20 @@ export class PeerClocks {
     return Math.max(...this.#aheadByName.values())
   }
 
-  note(name: string, aheadMs: Millis): void {
+  /**
+   * Notes an answer that took `tookMs`: the member's clock is ahead by `leastMs`, or by up to that much
+   * more. The estimate moves only as far as needed, so a slow answer makes no clock look wrong.
+   */
+  note(name: string, leastMs: Millis, tookMs = 0): void {
+    const aheadMs = Math.min(leastMs + tookMs, Math.max(leastMs, this.#aheadByName.get(name) ?? 0))
     this.#aheadByName.delete(name)
     this.#aheadByName.set(name, aheadMs)
+    this.#keepLatest(ENTRIES_MAX)
+  }
+
+  #keepLatest(count: number): void {
     for (const oldest of this.#aheadByName.keys()) {
-      if (this.#aheadByName.size > ENTRIES_MAX) this.#aheadByName.delete(oldest)
+      if (this.#aheadByName.size > count) this.#aheadByName.delete(oldest)
     }
   }
 
@@ -35,6 +49,8 @@ export class PeerClocks {
 
   /** Adapts the differences after this node's clock was set back. */
   shift(byMs: Millis): void {
+    // The other clocks may have been set too, so the next answers must be able to outvote the old ones.
+    if (Math.abs(byMs) >= TOLERANCE_MS) this.#keepLatest(ENOUGH)
     for (const [name, aheadMs] of this.#aheadByName) this.#aheadByName.set(name, aheadMs + byMs)
   }
 
@@ -46,12 +62,37 @@ export class PeerClocks {
   /** The correction of this node's clock; 0 if it is right, or if too few others are known. */
   correctionMs(others: number): Millis {
     if (!this.isEnough(others)) return 0
-    // This node's own clock takes part. Of two middle values, the smaller correction counts.
-    const sorted = [0, ...this.#aheadByName.values()].sort((one, other) => one - other)
-    const [low = 0, high = 0] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]]
-    const medianMs = Math.abs(low) < Math.abs(high) ? low : high
+    const medianMs = nearer(...this.#middle())
     return Math.abs(medianMs) > DRIFT_MAX_MS / 2 ? Math.round(medianMs) : 0
   }
+
+  /**
+   * How far the time that all members agree on is ahead of this node's; undefined if too few are known.
+   * Of two middle clocks all take the later one, unless they are over a minute apart.
+   */
+  agreedAheadMs(others: number): Millis | undefined {
+    if (this.#aheadByName.size < Math.min(others, neededOf(others))) return undefined
+    const [low, high] = this.#middle()
+    return Math.round(high - low > DRIFT_MAX_MS ? nearer(low, high) : high)
+  }
+
+  /** How far two halves of all members are apart, if that is too far to agree on a time. */
+  splitMs(others: number): Millis | undefined {
+    const [low, high] = this.#middle()
+    const isSplit = this.#aheadByName.size >= others && high - low > DRIFT_MAX_MS
+    return isSplit ? Math.round(high - low) : undefined
+  }
+
+  /** The two middle clocks, this node's included; the same one twice if their number is odd. */
+  #middle(): readonly [low: Millis, high: Millis] {
+    const sorted = [0, ...this.#aheadByName.values()].sort((one, other) => one - other)
+    return [sorted[(sorted.length - 1) >> 1] ?? 0, sorted[sorted.length >> 1] ?? 0]
+  }
+}
+
+/** The smaller of two corrections. */
+function nearer(low: Millis, high: Millis): Millis {
+  return Math.abs(low) < Math.abs(high) ? low : high
 }
 
 function neededOf(others: number): number {

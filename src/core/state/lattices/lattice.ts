@@ -85,7 +85,7 @@ export type SlotOp =
       readonly lattice: 'register'
       readonly kind: 'set'
       readonly value: Uint8Array
-      /** The Unix time at which it expires. */
+      /** The Unix time at which it expires, by the wall clock of this machine. */
       readonly endsMs?: number | undefined
       /** Readers see it only while this process run goes on. */
       readonly lease?: boolean | undefined

@@ -127,6 +127,12 @@ export function restamped(bytes: Uint8Array, stamp: Stamp, writer: Actor): Uint8
   return state === undefined ? bytes : encode({ ...state, stamp, writer })
 }
 
+/** The same write with another end. */
+export function withEnd(bytes: Uint8Array, endsMs: number): Uint8Array {
+  const state = decode(bytes)
+  return state === undefined ? bytes : encode({ ...state, endsMs })
+}
+
 /** Returns this node's new slot; undefined if nothing changes. */
 export function applyToRegister(
   op: Extract<SlotOp, { lattice: 'register' }>,
