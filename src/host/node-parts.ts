@@ -44,6 +44,8 @@ export interface NodeParts {
   /** Aborting closes the node. */
   readonly signal?: AbortSignal | undefined
   readonly bindContext?: BindContext | undefined
+  /** The option that names its data folder. */
+  readonly state?: { readonly dataDir: string } | undefined
   /** The disk for its state, if it has one. */
   readonly opened?: OpenedDisk | undefined
   /** Checks the application's merge functions with the values that they meet. */

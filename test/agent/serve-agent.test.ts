@@ -1,7 +1,7 @@
 // Tests `serveAgent`: commands find the node of an application, whose HTTP server has the
 // dashboard.
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { createServer, Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { type Served, type ServeOptions, serveAgent } from '../../src/agent/index.ts'
 import { runningAgents, stateFolder } from '../../src/agent/settings/state-folder.ts'
+import { createNode } from '../../src/index.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { partsOf } from './support/terminal.ts'
 
@@ -104,3 +105,20 @@ test('a start that cannot listen leaves no timer behind', async () => {
   await expect(serveAgent(node)).rejects.toThrow('EMFILE')
   expect(vi.getTimerCount()).toBe(0)
 })
+
+test.skipIf(process.platform === 'win32')(
+  'doctor names a data folder that all users can write',
+  async () => {
+    const dataDir = join(folder, 'data')
+    await using node = await createNode({ name: 'a', bind: '127.0.0.1:0', state: { dataDir } })
+    const { url, token, close } = await serveAgent(node)
+    open.push(close)
+    const findings = async () => {
+      const request = { headers: { Authorization: `Bearer ${token}` } }
+      return await (await fetch(`${url}v1/checks`, request)).text()
+    }
+    expect(await findings()).not.toContain('other users')
+    chmodSync(dataDir, 0o777)
+    expect(await findings()).toContain(`other users can change the state in ${dataDir}`)
+  },
+)

@@ -9,6 +9,7 @@ import {
   encryptionOf,
   exposureFindings,
   exposuresOf,
+  openFolder,
 } from '../exposure.ts'
 import { packageVersion } from '../version.ts'
 import { eventKinds } from '../words.ts'
@@ -38,22 +39,18 @@ export interface NodeSideOptions {
   readonly signal: AbortSignal
   readonly onDropped?: ConstructorParameters<typeof Traffic>[0]
   /** Exposure facts from the program that runs the node. */
-  readonly exposure?: (() => HostExposure) | undefined
+  readonly exposure?: HostExposure | undefined
   /** Further findings of that program, for `doctor`. */
   readonly findings?: (() => readonly Finding[]) | undefined
 }
 
 /** Exposure facts that the node itself cannot know. */
-export type HostExposure = Pick<
-  ExposureFacts,
-  'isKeyListed' | 'isApiExposed' | 'trustsProxy' | 'openDataFolder'
->
+export type HostExposure = Pick<ExposureFacts, 'isKeyListed' | 'isApiExposed' | 'trustsProxy'>
 
 const NOT_OPEN: HostExposure = {
   isKeyListed: false,
   isApiExposed: false,
   trustsProxy: false,
-  openDataFolder: undefined,
 }
 
 export class NodeSide implements AgentSide {
@@ -71,7 +68,7 @@ export class NodeSide implements AgentSide {
   readonly cases = new Cases()
   readonly figures: Figures
   readonly traffic: Traffic
-  readonly #hostExposure: () => HostExposure
+  readonly #hostExposure: HostExposure
   readonly #hostFindings: () => readonly Finding[]
   readonly #lag: LoopLag = measureLoopLag()
   readonly #cleanups: (() => void)[] = []
@@ -90,7 +87,7 @@ export class NodeSide implements AgentSide {
     this.logTrouble = logTrouble
     this.startedMs = nowMs()
     const inForce = node.config()
-    this.#hostExposure = options.exposure ?? (() => NOT_OPEN)
+    this.#hostExposure = options.exposure ?? NOT_OPEN
     this.#hostFindings = options.findings ?? (() => [])
     this.label = typeof inForce.label === 'string' ? inForce.label : ''
     this.events = new EventLog(nowMs)
@@ -125,7 +122,10 @@ export class NodeSide implements AgentSide {
   exposureFindings = (): readonly Finding[] => exposureFindings(this.#exposureFacts())
 
   #exposureFacts(): ExposureFacts {
-    return { ...this.#hostExposure(), ...encryptionOf(this.node), isExposed: this.isExposed }
+    const { node, isExposed } = this
+    const { dataDir } = node.config()
+    const openDataFolder = openFolder(typeof dataDir === 'string' ? dataDir : undefined)
+    return { ...this.#hostExposure, ...encryptionOf(node), isExposed, openDataFolder }
   }
 
   isReady = (): boolean => this.#isReady

@@ -6,7 +6,7 @@ import { HearsayError } from '../../core/index.ts'
 import type { Logger, Node, NodeEvent } from '../../host/api.ts'
 import type { CommandContext } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits, reasonOf } from '../contract.ts'
-import { isListed, openFolder } from '../exposure.ts'
+import { isListed } from '../exposure.ts'
 import { isLoopback } from '../http/loopback.ts'
 import { type HostExposure, NodeSide } from '../http/node-side.ts'
 import { readPages } from '../http/pages.ts'
@@ -202,17 +202,16 @@ export class AgentLife {
     })
   }
 
-  #hostExposure(settings: Settings): () => HostExposure {
+  #hostExposure(settings: Settings): HostExposure {
     const place = httpPlaceOf(settings)
     const isKeyListed = isListed(settings.keyring)
     const isApiExposed = place !== undefined && !isLoopback(place.host)
     const hasProxy = place !== undefined && !isApiExposed && place.hostNames.length > 0
-    return () => ({
+    return {
       isKeyListed,
       isApiExposed,
       trustsProxy: hasProxy && !place.tokenForReads,
-      openDataFolder: openFolder(textOf(settings.byKey, 'dataDir')),
-    })
+    }
   }
 
   async #finish(): Promise<void> {
