@@ -2,6 +2,7 @@
 // reader needs limited memory. Beyond the limit, all stored changes are dropped, and the next read
 // returns a `gap`.
 
+import { LatestQueue } from './latest-queue.ts'
 import { DONE, Reading } from './reading.ts'
 
 export const WATCHED_KEYS_MAX = 10_000
@@ -30,7 +31,7 @@ export interface StateWatchParts<T> {
 export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
   readonly #parts: Omit<StateWatchParts<T>, 'initial'>
   readonly #reading: Reading<T | Gap>
-  readonly #changeByKey = new Map<string, T>()
+  readonly #changes = new LatestQueue<T>()
   #initial: readonly T[]
   #initialAt = 0
   #missed = 0
@@ -45,10 +46,8 @@ export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
   push(change: T): void {
     if (this.#reading.ended) return
     if (this.#reading.hand(change)) return
-    const key = this.#parts.keyOf(change)
-    this.#changeByKey.delete(key)
-    this.#changeByKey.set(key, change)
-    if (this.#changeByKey.size > WATCHED_KEYS_MAX) this.#dropAll()
+    this.#changes.push(this.#parts.keyOf(change), change)
+    if (this.#changes.size > WATCHED_KEYS_MAX) this.#dropAll()
   }
 
   /** Ends the watch. Stored changes can still be read. */
@@ -57,13 +56,13 @@ export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
   }
 
   next(): Promise<Result<T>> {
-    return this.#reading.next(this.#takeGap() ?? this.#takeInitial() ?? this.#takeChange())
+    return this.#reading.next(this.#takeGap() ?? this.#takeInitial() ?? this.#changes.shift())
   }
 
   return(): Promise<Result<T>> {
     this.end()
     this.#initial = []
-    this.#changeByKey.clear()
+    this.#changes.clear()
     this.#missed = 0
     return Promise.resolve(DONE)
   }
@@ -73,10 +72,10 @@ export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
   }
 
   #dropAll(): void {
-    const count = this.#changeByKey.size + this.#initial.length - this.#initialAt
+    const count = this.#changes.size + this.#initial.length - this.#initialAt
     const isNewGap = this.#missed === 0
     this.#missed += count
-    this.#changeByKey.clear()
+    this.#changes.clear()
     this.#initial = []
     this.#initialAt = 0
     this.#parts.onDrop(count, isNewGap)
@@ -93,18 +92,10 @@ export class StateWatch<T> implements AsyncIterableIterator<T | Gap> {
     while (this.#initialAt < this.#initial.length) {
       const change = this.#initial[this.#initialAt++]
       // A key that has changed since then is read with its change.
-      if (change !== undefined && !this.#changeByKey.has(this.#parts.keyOf(change))) return change
+      if (change !== undefined && !this.#changes.has(this.#parts.keyOf(change))) return change
     }
     this.#initial = []
     this.#initialAt = 0
-    return undefined
-  }
-
-  #takeChange(): T | undefined {
-    for (const [key, change] of this.#changeByKey) {
-      this.#changeByKey.delete(key)
-      return change
-    }
     return undefined
   }
 }
