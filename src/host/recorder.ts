@@ -14,14 +14,15 @@ export interface Recorded {
 export interface RecorderOptions {
   /** Inputs kept. Default 100 000. */
   readonly inputsMax?: number | undefined
-  /** Bytes of packets and streams kept. Default 64 MiB. */
+  /** Bytes of packets, streams, payloads and values kept. Default 64 MiB. */
   readonly bytesMax?: number | undefined
 }
 
 export class Recorder {
   readonly #inputsMax: number
   readonly #bytesMax: number
-  #kept: Recorded[] = []
+  /** The places before `#from` are empty. */
+  #kept: (Recorded | undefined)[] = []
   #from = 0
   #bytes = 0
   #dropped = 0
@@ -41,12 +42,12 @@ export class Recorder {
     this.#kept.push({ now, input })
     this.#bytes += sizeOf(input)
     while (this.#count() > this.#inputsMax || this.#bytes > this.#bytesMax) this.#dropOldest()
-    if (this.#from > this.#inputsMax) this.#compact()
+    if (this.#from > this.#count()) this.#compact()
   }
 
   /** The stored inputs, oldest first. */
   recorded(): readonly Recorded[] {
-    return this.#kept.slice(this.#from)
+    return this.#kept.filter((one) => one !== undefined)
   }
 
   /** The same as lines of JSON, without line ends. */
@@ -59,7 +60,8 @@ export class Recorder {
   }
 
   #dropOldest(): void {
-    const oldest = this.#kept[this.#from++]
+    const oldest = this.#kept[this.#from]
+    this.#kept[this.#from++] = undefined
     if (oldest !== undefined) this.#bytes -= sizeOf(oldest.input)
     this.#dropped++
   }
@@ -70,7 +72,12 @@ export class Recorder {
   }
 }
 
-const sizeOf = (input: Input) => ('bytes' in input ? input.bytes.length : 0)
+function sizeOf(input: Input): number {
+  if (input.kind !== 'command') return 'bytes' in input ? input.bytes.length : 0
+  const { command } = input
+  const fields = Object.values(command.kind === 'state-put' ? command.op : command)
+  return fields.reduce<number>((sum, one) => sum + (one instanceof Uint8Array ? one.length : 0), 0)
+}
 
 /** One input as a line of JSON, without any encryption key. */
 export function recordedLine({ now, input }: Recorded): string {

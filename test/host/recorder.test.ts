@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import { type Command, type Input, ipv4 } from '../../src/core/index.ts'
 import { parseRecorded, Recorder, recordedLine } from '../../src/host/recorder.ts'
+import { isFreed } from '../v8.ts'
 
 const here = ipv4(127, 0, 0, 1, 7946)
 
@@ -54,4 +55,26 @@ test('the recording has ids of encryption keys, but no keys', () => {
   expect(lineOf({ ...ask, action: 'install', key })).not.toContain('abab')
   expect(lineOf({ ...ask, action: 'look', key })).not.toContain('abab')
   expect(lineOf({ ...ask, action: 'use', key: key.subarray(0, 8) })).toContain('abab')
+})
+
+test('an input beyond the limit of bytes is freed at once', async () => {
+  const recorder = new Recorder({ bytesMax: 10 })
+  const record = (bytes = new Uint8Array(4)) => {
+    recorder.record(1, { kind: 'packet', from: here, bytes })
+    return new WeakRef(bytes)
+  }
+  const [first] = [record(), record(), record()]
+  expect([await isFreed(first), recorder.dropped]).toEqual([true, 1])
+})
+
+const value = new Uint8Array(4)
+
+test.each<Command>([
+  { kind: 'gossip', payload: value },
+  { kind: 'state-set', key: 'k', value },
+  { kind: 'state-put', map: 'm', key: 'k', op: { lattice: 'register', kind: 'set', value } },
+])('the bytes of the command $kind count for the limit', (command) => {
+  const recorder = new Recorder({ bytesMax: 10 })
+  for (let id = 1; id <= 3; id++) recorder.record(1, { kind: 'command', id, command })
+  expect(recorder.dropped).toBe(1)
 })
