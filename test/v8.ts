@@ -11,9 +11,21 @@ export function haveSameClass(one: unknown, other: unknown): boolean {
 
 /** Whether an object is freed by a full garbage collection. */
 export async function isFreed(reference: WeakRef<object>): Promise<boolean> {
+  await collectGarbage()
+  return reference.deref() === undefined
+}
+
+/** The bytes of all array buffers that are in use. */
+export async function bufferBytes(): Promise<number> {
+  // Buffers are freed in the background; the second collection waits for that.
+  await collectGarbage()
+  await collectGarbage()
+  return process.memoryUsage().arrayBuffers
+}
+
+async function collectGarbage(): Promise<void> {
   // A WeakRef keeps its target until the end of the turn that used it.
   await new Promise(setImmediate)
   setFlagsFromString('--expose-gc')
   runInNewContext('gc()')
-  return reference.deref() === undefined
 }

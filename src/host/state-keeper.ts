@@ -1,6 +1,6 @@
 // Keeps a node's state on its disk: writes the core's records in groups, tells the core when a
 // new generation is on disk, and lets writes wait until they are as durable as promised. If the
-// disk fails, waiting writes reject with an error code; the node continues, logs the problem and
+// disk fails or hangs, waiting writes reject with an error code; the node continues, logs the problem and
 // tries again. `core/disk/write-queue.ts` decides when to write.
 
 import {
@@ -52,6 +52,9 @@ const NO_KEEPER: Keeper = {
   counters: () => ({}),
 }
 
+/** A job that takes longer counts as a failure until it ends. */
+const HANGING_MS = 30_000
+
 interface Waiter {
   readonly upTo: number
   readonly resolve: () => void
@@ -62,6 +65,7 @@ class StateKeeper implements Keeper {
   readonly #parts: KeeperParts & { readonly opened: OpenedDisk }
   readonly #queue: WriteQueue
   readonly #alarm: Alarm
+  readonly #hangingAlarm: Alarm
   #alarmAtMs = Number.POSITIVE_INFINITY
   #waiters: Waiter[] = []
   #lives: { readonly upTo: number; readonly generation: number }[] = []
@@ -76,6 +80,10 @@ class StateKeeper implements Keeper {
     this.#alarm = parts.clock.alarm(() => {
       this.#alarmAtMs = Number.POSITIVE_INFINITY
       this.#runDue(this.#parts.clock.now())
+    })
+    this.#hangingAlarm = parts.clock.alarm(() => {
+      const cause = new Error(`the disk has not answered for ${HANGING_MS / 1000} s`)
+      this.#reportFailure(cause, 'check the disk or its mount, the node goes on once it answers')
     })
   }
 
@@ -96,7 +104,7 @@ class StateKeeper implements Keeper {
   readonly settled = (): Promise<void> => {
     const upTo = this.#queue.given
     if (this.#queue.safe >= upTo) return Promise.resolve()
-    if (this.#failure !== undefined && this.#queue.isFailing) return Promise.reject(this.#failure)
+    if (this.#failure !== undefined) return Promise.reject(this.#failure)
     return new Promise((resolve, reject) => void this.#waiters.push({ upTo, resolve, reject }))
   }
 
@@ -116,7 +124,7 @@ class StateKeeper implements Keeper {
       disk_bytes_written_total: this.#counts.bytes,
       disk_rewrites_total: this.#counts.replaced,
       disk_failures_total: this.#counts.failures,
-      disk_failing: this.#queue.isFailing ? 1 : 0,
+      disk_failing: this.#failure === undefined ? 0 : 1,
     }
   }
 
@@ -133,19 +141,22 @@ class StateKeeper implements Keeper {
     const { given } = this.#queue
     const job = this.#queue.take(now, clock.now() + clock.wallOffset())
     if (job === undefined) return this.#rearm()
+    this.#hangingAlarm.set(clock.now() + HANGING_MS)
     const ended = opened.disk.run(job).then(
       () => this.#done(job, given),
       (error: unknown) => this.#failed(error),
     )
     this.#running = ended.then(() => {
       this.#running = undefined
+      this.#hangingAlarm.clear()
       this.#rearm()
     })
   }
 
   /** Handles a completed job: all records up to `upTo` are on the disk. */
   #done(job: DiskJob, upTo: number): void {
-    const wasFailing = this.#queue.isFailing
+    const wasFailing = this.#failure !== undefined
+    this.#failure = undefined
     this.#queue.ended('done', this.#parts.clock.now())
     this.#counts.jobs++
     this.#counts.bytes += job.bytes.length
@@ -160,9 +171,17 @@ class StateKeeper implements Keeper {
 
   #failed(cause: unknown): void {
     this.#queue.ended('failed', this.#parts.clock.now())
+    this.#reportFailure(
+      cause,
+      'free some space or make it writable, the node tries again by itself',
+    )
+  }
+
+  /** Logs a failure, and rejects the writes that wait for the disk until a job succeeds. */
+  #reportFailure(cause: unknown, nextStep: string): void {
     this.#counts.failures++
     const reason = cause instanceof Error ? cause.message : String(cause)
-    const text = `${this.#path} cannot be written: ${reason}; what was set is shared, but a restart forgets it; free some space or make it writable, the node tries again by itself`
+    const text = `${this.#path} cannot be written: ${reason}; what was set is shared, but a restart forgets it; ${nextStep}`
     this.#failure = new HearsayError('HEARSAY_DISK_FAILED', text, { cause })
     this.#parts.logger.error({ path: this.#path, reason }, text)
     const waiters = this.#waiters

@@ -12,6 +12,7 @@ import {
 } from '../../src/core/index.ts'
 import { keeperOf } from '../../src/host/state-keeper.ts'
 import { ManualClock } from '../../src/testing/manual-clock.ts'
+import { bufferBytes } from '../v8.ts'
 import { loggerInto } from './fake-node.ts'
 
 /** A disk that does each job when it is told how the job ends. */
@@ -42,9 +43,9 @@ async function turns(): Promise<void> {
   for (let turn = 0; turn < 10; turn++) await Promise.resolve()
 }
 
-const write = (version: number): KeptRecord => ({
+const write = (version: number, value = Uint8Array.of(version)): KeptRecord => ({
   ...{ record: 'entry', channel: 0, generation: 1, key: 'k', version, kind: 'set' },
-  value: Uint8Array.of(version),
+  value,
   endsMs: undefined,
 })
 
@@ -132,6 +133,39 @@ describe('without fsync', () => {
     keeper.keep([write(2)])
     expect((await standing(keeper.settled()))()).toBe('kept')
     expect(lines).toHaveLength(1)
+  })
+})
+
+describe('a disk that does not answer', () => {
+  test('rejects writes after 30 seconds, is reported, and works again once it answers', async () => {
+    const { clock, disk, keeper, lines, standing } = setUp('fsync')
+    keeper.keep([write(1)])
+    const first = await standing(keeper.settled())
+    clock.run(30_010)
+    keeper.keep([write(2)])
+    const second = await standing(keeper.settled())
+    expect([first(), second()]).toEqual(['HEARSAY_DISK_FAILED', 'HEARSAY_DISK_FAILED'])
+    expect(lines).toEqual([expect.stringMatching(/^error .*not answered for 30 s/)])
+    expect(keeper.counters().disk_failing).toBe(1)
+    await disk.end()
+    const third = await standing(keeper.settled())
+    clock.run(10)
+    await disk.end()
+    clock.run(60_000)
+    expect([third(), keeper.counters().disk_failing]).toEqual(['kept', 0])
+  })
+
+  test('does not make the writes of a key pile up in memory', async () => {
+    const { clock, disk, keeper } = setUp('async')
+    keeper.keep([write(1)])
+    clock.run(10)
+    const before = await bufferBytes()
+    const value = new Uint8Array(50_000)
+    for (let version = 2; version < 600; version++) keeper.keep([write(version, value)])
+    expect((await bufferBytes()) - before).toBeLessThan(10_000_000)
+    await disk.end()
+    clock.run(10)
+    expect(disk.jobs.at(-1)?.kind).toBe('replace')
   })
 })
 

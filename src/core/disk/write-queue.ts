@@ -46,7 +46,7 @@ export class WriteQueue {
   #waitingBytes = 0
   #dueMs = Number.POSITIVE_INFINITY
   #mustSync = false
-  #hasNewGeneration = false
+  #mustReplace = false
   #given = 0
   #safe = 0
   #inFlight: { readonly job: DiskJob; readonly upTo: number } | undefined
@@ -95,15 +95,17 @@ export class WriteQueue {
       this.#contents.apply(record)
       this.#write(encodeRecord(record), nowMs + (isUrgent ? 0 : GROUP_MS))
       this.#mustSync ||= isUrgent
-      this.#hasNewGeneration ||= record.record === 'life'
+      this.#mustReplace ||= record.record === 'life'
     }
   }
 
   #write(bytes: Uint8Array, dueMs: number): void {
     // After a failure the whole file is written, and it has this record already.
     if (this.#isFailing && this.#inFlight === undefined) return
-    this.#waiting.push(bytes)
     this.#waitingBytes += bytes.length
+    // Records must not pile up behind a slow disk. A new file has them all.
+    this.#mustReplace ||= this.#waitingBytes > this.#logBytesMax
+    if (!this.#mustReplace) this.#waiting.push(bytes)
     const isFull = this.#waitingBytes >= GROUP_BYTES
     this.#dueMs = Math.min(this.#dueMs, isFull ? Number.NEGATIVE_INFINITY : dueMs)
   }
@@ -111,14 +113,14 @@ export class WriteQueue {
   /** The next job, if one is due. The host reports its end with `ended`. */
   take(nowMs: number, wallMs: number): DiskJob | undefined {
     if (nowMs < this.deadline) return undefined
-    const mustReplace = this.#isFailing || this.#hasGrown || this.#hasNewGeneration
+    const mustReplace = this.#isFailing || this.#hasGrown || this.#mustReplace
     const job: DiskJob = mustReplace
       ? { kind: 'replace', bytes: this.#contents.file(wallMs) }
       : this.#appending(nowMs)
     this.#waiting = []
     this.#waitingBytes = 0
     this.#mustSync = false
-    this.#hasNewGeneration = false
+    this.#mustReplace = false
     this.#dueMs = Number.POSITIVE_INFINITY
     if (job.kind === 'replace' || job.sync) this.#syncDueMs = Number.POSITIVE_INFINITY
     else this.#syncDueMs = Math.min(this.#syncDueMs, nowMs + SYNC_EVERY_MS)
@@ -127,8 +129,11 @@ export class WriteQueue {
   }
 
   get #hasGrown(): boolean {
-    const logBytes = this.#logBytes + this.#waitingBytes
-    return logBytes > Math.max(LOG_BYTES_MIN, 2 * this.#headBytes)
+    return this.#logBytes + this.#waitingBytes > this.#logBytesMax
+  }
+
+  get #logBytesMax(): number {
+    return Math.max(LOG_BYTES_MIN, 2 * this.#headBytes)
   }
 
   #appending(nowMs: number): DiskJob {
