@@ -19,6 +19,8 @@ export class CountedMembers {
   #gone: readonly FailedMember[] = []
   /** Names for missing members that `#gone` lacks: new failures, reported names, placeholders. */
   #otherNames: readonly string[] = []
+  /** Failures since the last update: the first of `#otherNames`, and later than all of `#gone`. */
+  #newFailures = 0
   #size = 1
   /** The same without short-lived members, and until when living members count as such. */
   #lastingSize = 1
@@ -67,8 +69,9 @@ export class CountedMembers {
 
   /** A name for each missing member, by which an operator can remove it. */
   get removable(): readonly string[] {
-    const others = this.#otherNames.filter((name) => !this.#living.has(name))
-    return [...new Set([...this.missing, ...others])].slice(0, this.missingCount)
+    const latest = this.#otherNames.slice(0, this.#newFailures)
+    const names = new Set([...latest, ...this.missing, ...this.#otherNames])
+    return [...names].filter((name) => !this.#living.has(name)).slice(0, this.missingCount)
   }
 
   /** Whether all members are alive. If not, one may return with writes that no other has. */
@@ -98,6 +101,7 @@ export class CountedMembers {
     if (!this.#living.delete(name)) return
     const others = this.#otherNames.filter((one) => one !== name).slice(0, this.#size)
     this.#otherNames = hasLeft ? others : [name, ...others]
+    if (!hasLeft) this.#newFailures++
     if (hasLeft) this.#size--
     else this.#newestMissingMs = Math.max(this.#newestMissingMs, aliveSinceMs)
     this.#age(nowMs, keepMs)
@@ -119,6 +123,7 @@ export class CountedMembers {
     for (const { name } of gone) forgotten.delete(name)
     for (const name of this.#living) if (left.has(name)) this.#size--
     this.#living = new Set(living)
+    this.#newFailures = 0
     this.#gone = [...gone, ...forgotten.values()].sort((one, other) => other.sinceMs - one.sinceMs)
     this.#age(nowMs, keepMs)
   }

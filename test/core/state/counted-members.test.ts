@@ -102,3 +102,10 @@ test('a new member learns the size from others', () => {
   counted.raise(3)
   expect(counted.size).toBe(5)
 })
+
+test('a member that has just failed is named, and not one that was replaced before', () => {
+  const counted = new CountedMembers()
+  look(counted, 'bcd', 'a')
+  counted.drop('d', { hasLeft: false, aliveSinceMs: 0, nowMs: 1, keepMs: KEEP_MS })
+  expect(counted.removable).toEqual(['d'])
+})
