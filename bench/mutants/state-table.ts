@@ -81,7 +81,7 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'verdicts.ts',
-        find: "if (change !== 'update' && change !== 'suspect') reactToMember(parts, change, member)",
+        find: "if (change !== 'suspect') reactToMember(parts, change, member)",
         replace: "if (change === 'failed') dropOwnKeys(parts, member.name)",
       },
       {

@@ -35,6 +35,6 @@ export function machineWallMs({ now, state }: StateFacts): number {
 }
 
 /** The Unix time by which shared keys expire; see expiry-clock.ts. */
-export function expiryClockMs(parts: StateFacts): number {
-  return machineWallMs(parts) + parts.state.expiryAheadMs
+export function expiryClockMs({ now, state }: StateFacts): number {
+  return now + (state.machineOffsetMs + state.expiryAheadMs)
 }
