@@ -2,7 +2,7 @@
 
 import type { Node } from '../host/api.ts'
 import { realClock } from '../host/index.ts'
-import { BuiltInCache, readBuildId } from './next/built-in-cache.ts'
+import { BuiltInCache, offerAsDefault, readBuildId } from './next/built-in-cache.ts'
 import { type NextCacheHandler, valueHandler } from './next/handler.ts'
 import { pageHandler } from './next/page-handler.ts'
 import { Revalidations } from './next/revalidations.ts'
@@ -35,8 +35,10 @@ export function nextCacheHandler(
 ): NextCacheHandler {
   shared[SERVER] ??= startServer(start)
   const { revalidations, builtIn } = shared[SERVER]
+  const pages = pageHandler(revalidations, builtIn)
+  offerAsDefault(pages)
   // `cacheHandler` needs a class, and `cacheHandlers` an object.
-  return Object.assign(pageHandler(revalidations, builtIn), valueHandler(revalidations, bytesMax))
+  return Object.assign(pages, valueHandler(revalidations, bytesMax))
 }
 
 function startServer(start: () => Promise<Node>) {

@@ -60,8 +60,20 @@ async function build(name: string, leftOut?: string): Promise<void> {
   expect(await next(name, 'build').exit).toEqual([0, null])
 }
 
+/** Leaves only `cacheHandlers`, in both places from which a server reads its options. */
+function removeCacheHandler(folder: string): void {
+  const path = `${folder}/.next/required-server-files.json`
+  const files = load(path)
+  writeFileSync(
+    path,
+    JSON.stringify({ ...files, config: { ...files.config, cacheHandler: undefined } }),
+  )
+  writeFileSync(`${folder}/only-cache-handlers`, '')
+}
+
 async function start(name: string, built = 'with') {
   cpSync(`${FOLDER}/${built}`, `${FOLDER}/${name}`, { recursive: true })
+  if (name === 'other' && !IS_OLDEST) removeCacheHandler(`${FOLDER}/${name}`)
   const { lines, stop } = next(name, 'start', '--port', '0', '--hostname', '127.0.0.1')
   for await (const line of lines) {
     const [url] = /http:\S+/.exec(line) ?? []

@@ -27,7 +27,9 @@ export interface PageCache {
 export type EndPages = (tags: readonly string[], durations?: Durations) => Promise<void>
 
 type Preview = { readonly previewModeId?: string }
+const DEFAULTS = Symbol.for('@next/cache-handlers')
 const next = globalThis as {
+  [DEFAULTS]?: object
   __incrementalCache?: { previewProps?: Preview; prerenderManifest?: { preview?: Preview } }
 }
 
@@ -75,6 +77,11 @@ export function demandOf({
   }
   if (sent !== secret) return 'none'
   return headers?.['x-prerender-revalidate-if-generated'] ? 'if-generated' : 'always'
+}
+
+/** Next.js uses this class if `cacheHandler` names none. A default of the hosting platform stays. */
+export function offerAsDefault(handler: new (context: CacheContext) => PageCache): void {
+  next[DEFAULTS] ??= { FetchCache: handler }
 }
 
 /** Undefined if the build is in another folder. */

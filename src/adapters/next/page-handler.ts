@@ -31,7 +31,8 @@ export function pageHandler(
     }
 
     async get(key: string, context: unknown): Promise<PageEntry | null> {
-      await revalidations.ready
+      // Without a node there was a warning, and the pages are still served.
+      await revalidations.ready.catch(() => {})
       const entry = await (await this.#cache()).get(key, context)
       if (entry === null && demandOf(this.#context) === 'if-generated') {
         // Next.js stops here, but other servers may have generated the page.

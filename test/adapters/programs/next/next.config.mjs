@@ -11,4 +11,7 @@ const useCache = {
   turbopack: { root: process.env.ROOT },
 }
 
-export default { cacheHandler: handler, ...(existsSync('app/use-cache') && useCache) }
+export default {
+  cacheHandler: existsSync('only-cache-handlers') ? undefined : handler,
+  ...(existsSync('app/use-cache') && useCache),
+}
