@@ -5,19 +5,19 @@ import type { Node } from '../host/api.ts'
 import { type FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
 import { NestThrottlerStorage } from './limits/nest-storage.ts'
 import { SharedCounts } from './limits/shared-counts.ts'
-import { WindowStore } from './limits/window-store.ts'
+import { WindowStore, type WindowStoreOptions } from './limits/window-store.ts'
 
 export type { FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
 export type { NestThrottlerStorage, ThrottledHits } from './limits/nest-storage.ts'
-export type { WindowHits, WindowStore } from './limits/window-store.ts'
+export type { WindowHits, WindowStore, WindowStoreOptions } from './limits/window-store.ts'
 
 /**
  * Returns a store for `express-rate-limit`. Limits with the same name count together.
  * @example
  * app.use(rateLimit({ limit: 100, store: expressStore(node, 'api') }))
  */
-export function expressStore(node: Node, name: string): WindowStore {
-  return new WindowStore(node, name)
+export function expressStore(node: Node, name: string, options?: WindowStoreOptions): WindowStore {
+  return new WindowStore(node, name, options)
 }
 
 /**
@@ -25,20 +25,25 @@ export function expressStore(node: Node, name: string): WindowStore {
  * @example
  * app.use(rateLimiter({ limit: 100, keyGenerator, store: honoStore(node, 'api') }))
  */
-export function honoStore(node: Node, name: string): WindowStore {
-  return new WindowStore(node, name)
+export function honoStore(node: Node, name: string, options?: WindowStoreOptions): WindowStore {
+  return new WindowStore(node, name, options)
 }
 
 /**
- * Returns the store class for `@fastify/rate-limit`.
+ * Returns the store class for `@fastify/rate-limit`. The plugin does not pass its `nameSpace` to a store, so give it here.
  * @example
  * await app.register(rateLimit, { max: 100, store: fastifyStore(node) })
  */
-export function fastifyStore(node: Node): new (options: FastifyLimitOptions) => FastifyLimitStore {
+export function fastifyStore(
+  node: Node,
+  { nameSpace }: Pick<FastifyLimitOptions, 'nameSpace'> = {},
+): new (
+  options: FastifyLimitOptions,
+) => FastifyLimitStore {
   const counts = SharedCounts.of(node)
   return class extends FastifyLimitStore {
     constructor(options: FastifyLimitOptions) {
-      super(counts, options)
+      super(counts, options, nameSpace)
     }
   }
 }

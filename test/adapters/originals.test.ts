@@ -15,9 +15,12 @@ function expectToPass(name: string, ...words: readonly string[]): void {
   expect(stdout).toMatch(/^# pass [1-9]/m)
 }
 
-test.each(['socketio', 'graphql', 'mqemitter'])('%s behaves as it does with Redis', (name) => {
-  expectToPass(`compare/${name}`)
-})
+test.each(['socketio', 'graphql', 'mqemitter', 'limits'])(
+  '%s behaves as it does with Redis',
+  (name) => {
+    expectToPass(`compare/${name}`)
+  },
+)
 
 // The suite of the oldest version needs another test runner.
 test.skipIf(IS_OLDEST).each(['1', '3'])("MQEmitter's own tests pass over %s nodes", (count) => {

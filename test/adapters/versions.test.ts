@@ -16,6 +16,8 @@ test.each([
   ['socket.io-adapter', '2.3.3', 'socketio', 'socketIoAdapter(node)'],
   ['graphql-subscriptions', '1.0.0', 'graphql', 'graphqlPubSub(node)'],
   ['mqemitter', '3.0.1', 'mqemitter', 'mqEmitter(node)'],
+  ['rate-limiter-flexible', '1.3.2', 'limits/flexible', 'flexibleLimiter(node, {})'],
+  ['@nestjs/throttler', '4.2.1', 'limits', 'nestStorage(node).increment("a", 60)'],
   ['next', '14.2.4-canary.9', 'next', 'nextCacheHandler(async () => node)'],
 ])('%s %s', (name, version, entry, call) => {
   // Next.js is large, and only its manifest is read.

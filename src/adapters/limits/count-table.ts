@@ -13,8 +13,10 @@ export interface Change {
   readonly hits: number
   /** The length of a new window. 0: without an end. */
   readonly windowMs: Millis
-  /** The count may fall below zero, and a window may begin with that. */
+  /** The count may fall below zero, and a window may begin with any count, also zero. */
   readonly isSigned?: boolean | undefined
+  /** A count that has returned to zero begins a new window. */
+  readonly restartsAtZero?: boolean | undefined
   readonly over?: OverLimit | undefined
 }
 
@@ -22,7 +24,7 @@ export interface Change {
 export interface OverLimit {
   readonly limit: number
   readonly windowMs: Millis
-  /** At the first hit over the limit, at every one, or at every one with twice the length. */
+  /** At the first hit over the limit, at every one, or at every one with twice the length. Only release 2948638 sends `first`. */
   readonly at: 'first' | 'every' | 'doubled'
 }
 
@@ -68,12 +70,12 @@ export class CountTable {
   }
 
   /** Changes a count, and returns it. A deleted one is returned as it was. */
-  apply({ key, how, hits, windowMs, isSigned, over }: Change): Count {
+  apply({ key, how, hits, windowMs, isSigned, restartsAtZero, over }: Change): Count {
     const now = this.#now()
     const row = this.#rows.get(key, now) ?? emptyRow()
     if (how === 'delete') return this.#delete(key, row, now)
-    const isNew = how === 'set' || row.state === 'deleted'
-    if (how === 'add' && (hits === 0 || (isNew && hits < 0 && !isSigned))) return countOf(row, now)
+    const isNew = how === 'set' || row.state === 'deleted' || (restartsAtZero && row.hits === 0)
+    if (how === 'add' && !isSigned && (hits === 0 || (isNew && hits < 0))) return countOf(row, now)
     const before = isNew ? 0 : row.hits
     row.hits = isSigned ? before + hits : Math.max(0, before + hits)
     if (isNew) {

@@ -9,6 +9,8 @@ export interface FastifyLimitOptions {
   readonly continueExceeding?: boolean
   readonly exponentialBackoff?: boolean
   readonly nameSpace?: string
+  readonly max?: unknown
+  readonly timeWindow?: unknown
 }
 
 interface FastifyRoute extends FastifyLimitOptions {
@@ -23,6 +25,7 @@ const DEFAULT_NAME = 'fastify-rate-limit-'
 export class FastifyLimitStore {
   readonly #counts: SharedCounts
   readonly #name: string
+  readonly #options: FastifyLimitOptions
   readonly #over: OverLimit['at'] | undefined
 
   constructor(
@@ -32,12 +35,18 @@ export class FastifyLimitStore {
   ) {
     this.#counts = counts
     this.#name = name
+    this.#options = options
     if (options.continueExceeding) this.#over = 'every'
     else if (options.exponentialBackoff) this.#over = 'doubled'
   }
 
-  incr(key: string, done: Done, windowMs: number, limit: number): void {
-    this.#add(key, 1, windowMs, done, limit)
+  /** From version 10 on, the numbers are the window and the limit. Before, they are the limit and `ban`. */
+  incr(key: string, done: Done, first: number, second: number): void {
+    const { max, timeWindow } = this.#options
+    const windowMs = typeof timeWindow === 'number' ? timeWindow : first
+    const passedLimit = first === windowMs ? second : first
+    // A window of 0 ends at once for Fastify, but never for the counts.
+    this.#add(key, 1, Math.max(windowMs, 1), done, typeof max === 'number' ? max : passedLimit)
   }
 
   read(key: string, done: Done, windowMs: number): void {
@@ -57,7 +66,14 @@ export class FastifyLimitStore {
   #add(key: string, hits: number, windowMs: number, done: Done, limit?: number): void {
     const at = this.#over
     const over = at === undefined || limit === undefined ? undefined : { limit, windowMs, at }
-    const change = { key: this.#name + key, how: 'add', hits, windowMs, over } as const
+    const change = {
+      key: this.#name + key,
+      how: 'add',
+      hits,
+      windowMs,
+      restartsAtZero: true,
+      over,
+    } as const
     this.#counts
       .apply(change)
       .then((count) => done(null, { current: count.hits, ttl: count.leftMs }), done)

@@ -5,6 +5,8 @@ import type { RateLimiterStoreAbstract } from 'rate-limiter-flexible'
 import RateLimiterRes from 'rate-limiter-flexible/lib/RateLimiterRes.js'
 import Base from 'rate-limiter-flexible/lib/RateLimiterStoreAbstract.js'
 import type { Node } from '../../host/api.ts'
+import { checkVersion } from '../versions.ts'
+import { warn } from '../warn.ts'
 import type { Count } from './count-table.ts'
 import { SharedCounts } from './shared-counts.ts'
 
@@ -23,6 +25,9 @@ export function flexibleLimiter(
   node: Node,
   options: FlexibleLimiterOptions,
 ): RateLimiterStoreAbstract {
+  checkVersion('rate-limiter-flexible')
+  if ('customIncrTtlLuaScript' in options)
+    warn('flexibleLimiter runs no Lua', 'remove customIncrTtlLuaScript')
   return new HearsayLimiter(node, options)
 }
 
@@ -44,7 +49,8 @@ class HearsayLimiter extends Base<Count> {
     return await this.#counts.apply({
       key: `flexible:${key}`,
       how,
-      hits: points,
+      // Like Redis, it accepts digits as text.
+      hits: /^\d+$/.test(`${points}`) ? Number(points) : points,
       windowMs,
       isSigned: true,
     })

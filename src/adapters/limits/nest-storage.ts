@@ -1,6 +1,8 @@
-// The storage of @nestjs/throttler.
+// The storage of @nestjs/throttler. As with Redis, hits and blocks have keys of their own, so that the end
+// of a block does not end the window.
 
 import type { Node } from '../../host/api.ts'
+import { checkVersion } from '../versions.ts'
 import { SharedCounts } from './shared-counts.ts'
 
 /** What Nest's throttler learns of a client; times are in seconds. */
@@ -14,32 +16,40 @@ export interface ThrottledHits {
 /** What `@nestjs/throttler` calls for each request. */
 export class NestThrottlerStorage {
   readonly #counts: SharedCounts
+  #isVersionChecked = false
 
   constructor(node: Node) {
     this.#counts = SharedCounts.of(node)
   }
 
+  /** Version 5 passes only the first two arguments. */
   async increment(
     key: string,
     ttlMs: number,
-    limit: number,
-    blockMs: number,
-    throttler: string,
+    limit?: number,
+    blockMs = 0,
+    throttler?: string,
   ): Promise<ThrottledHits> {
-    const { hits, leftMs } = await this.#counts.apply({
-      key: `nest:${throttler}:${key}`,
-      how: 'add',
-      hits: 1,
-      windowMs: ttlMs,
-      over: blockMs > 0 ? { limit, windowMs: blockMs, at: 'first' } : undefined,
-    })
-    const seconds = Math.ceil(leftMs / 1000)
-    const isBlocked = hits > limit
+    if (limit === undefined && !this.#isVersionChecked) {
+      // Earlier ones do the same, but mean seconds.
+      checkVersion('@nestjs/throttler')
+      this.#isVersionChecked = true
+    }
+    const add = (kind: string, hits: number, windowMs: number) =>
+      this.#counts.apply({ key: `${kind}:${throttler}:${key}`, how: 'add', hits, windowMs })
+    const [count, known] = await Promise.all([
+      // A window of 0 ends at once for Nest, but never for the counts.
+      add('nest', 1, Math.max(ttlMs, 1)),
+      blockMs > 0 ? add('nest-block', 0, 0) : undefined,
+    ])
+    const isOver = limit !== undefined && count.hits > limit
+    const block = isOver && known?.hits === 0 ? await add('nest-block', 1, blockMs) : known
+    const isBlocked = block === undefined ? isOver : block.hits > 0
     return {
-      totalHits: hits,
-      timeToExpire: seconds,
+      totalHits: count.hits,
+      timeToExpire: Math.ceil(count.leftMs / 1000),
       isBlocked,
-      timeToBlockExpire: isBlocked ? seconds : 0,
+      timeToBlockExpire: isBlocked ? Math.ceil((block ?? count).leftMs / 1000) : 0,
     }
   }
 }

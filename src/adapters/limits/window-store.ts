@@ -10,6 +10,12 @@ export interface WindowHits {
   resetTime: Date
 }
 
+/** The options of the Redis stores that do not concern Redis. */
+export interface WindowStoreOptions {
+  /** True: each hit begins the window again. Default false. */
+  readonly resetExpiryOnChange?: boolean | undefined
+}
+
 const DEFAULT_WINDOW_MS = 60_000
 
 /** What `express-rate-limit` and `hono-rate-limiter` call for each request. */
@@ -18,9 +24,11 @@ export class WindowStore {
   readonly localKeys = false
   readonly prefix: string
   readonly #counts: SharedCounts
+  readonly #isRenewed: boolean
   #windowMs = DEFAULT_WINDOW_MS
 
-  constructor(node: Node, name: string) {
+  constructor(node: Node, name: string, { resetExpiryOnChange = false }: WindowStoreOptions = {}) {
+    this.#isRenewed = resetExpiryOnChange
     this.prefix = `${name}:`
     this.#counts = SharedCounts.of(node)
   }
@@ -46,7 +54,10 @@ export class WindowStore {
   }
 
   async #change(key: string, how: Change['how'], hits: number): Promise<WindowHits> {
-    const change = { key: this.prefix + key, how, hits, windowMs: this.#windowMs }
+    const windowMs = this.#windowMs
+    const over =
+      this.#isRenewed && hits > 0 ? ({ limit: 0, windowMs, at: 'every' } as const) : undefined
+    const change = { key: this.prefix + key, how, hits, windowMs, over }
     const { hits: totalHits, leftMs } = await this.#counts.apply(change)
     return { totalHits, resetTime: new Date(this.#counts.unixMs() + leftMs) }
   }

@@ -20,7 +20,7 @@ const LIMIT = 30
 const node = await joinedNode()
 
 const onExpress = express()
-onExpress.use(rateLimit({ limit: LIMIT, store: expressStore(node, 'api') }))
+onExpress.use(rateLimit({ max: LIMIT, store: expressStore(node, 'api') }))
 onExpress.get('/express', (_, response) => response.send('ok'))
 
 const onHono = new Hono()
