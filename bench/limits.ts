@@ -1,10 +1,12 @@
 // The processor time of a rate-limit hit among few and many clients, and among few and many members.
-// The members are nodes of this process, on loopback. Ends with status 1 if a cost more than doubles.
+// Measures the member that receives the hits; the others share a second process, on loopback.
+// Ends with status 1 if a cost more than doubles.
 //
 //   npm run bench:limits
 
-import { setTimeout as sleep } from 'node:timers/promises'
-import { createNode, type Node } from 'hearsay'
+import { fork } from 'node:child_process'
+import { once } from 'node:events'
+import { createNode } from 'hearsay'
 import { expressStore } from 'hearsay/limits'
 import { median } from './support/lines.ts'
 import { expectWords } from './support/words.ts'
@@ -21,26 +23,12 @@ interface Load {
   readonly turnover?: 'deleted' | 'forgotten'
 }
 
-async function startNodes(count: number): Promise<readonly Node[]> {
-  const nodes: Node[] = []
-  for (let i = 0; i < count; i++) {
-    const join = nodes.slice(0, 1).map(({ address }) => address)
-    nodes.push(await createNode({ name: `n${i}`, bind: '127.0.0.1:0', join, logger: false }))
-  }
-  await Promise.all(nodes.map((node) => node.ready({ atLeast: count, timeoutMs: 60_000 })))
-  return nodes
-}
-
-/** Microseconds for one hit, in all members together. */
+/** Microseconds for one hit. */
 async function costOf({ members, clients, turnover }: Load): Promise<number> {
-  const nodes = await startNodes(members)
-  const stores = []
-  for (const node of nodes) {
-    stores.push(expressStore(node, 'api'))
-    await sleep(2 * members)
-  }
-  const [store] = stores
-  if (store === undefined) throw new Error('a load needs members')
+  const node = await createNode({ name: 'n0', bind: '127.0.0.1:0', logger: false })
+  const store = expressStore(node, 'api')
+  const others = fork(new URL('limits-worker.js', import.meta.url), [node.address, `${members}`])
+  await once(others, 'message')
   store.init({ windowMs: 3_600_000 })
   const hits = members === 1 ? 100_000 : 10_000
   const costs: number[] = []
@@ -55,7 +43,9 @@ async function costOf({ members, clients, turnover }: Load): Promise<number> {
     const { user, system } = process.cpuUsage(before)
     costs.push((user + system) / hits)
   }
-  await Promise.all(nodes.map((node) => node.close()))
+  await node.ready({ atLeast: members, timeoutMs: 1000 })
+  others.disconnect()
+  await node.close()
   return median(costs)
 }
 
