@@ -18,6 +18,8 @@ const FORWARD_WITHIN_MS = 750
 const MOVE_WITHIN_MS = 500
 /** Members that disagree about the owner forward a change this often at most. */
 const HOPS_MAX = 4
+/** After so many requests without a count, a member counts by itself. Each of them may have been counted too. */
+const TRIES = 2
 
 /** A change on its way to the owner. */
 interface Routed extends Change {
@@ -62,7 +64,7 @@ export class SharedCounts {
       drop: (key) => table.drop(key),
       sendLegacy: legacySender(node, table),
     })
-    node.onRequest(REQUEST, ({ text }) => this.#answer(JSON.parse(text)))
+    node.onRequest(REQUEST, ({ text }) => this.#answer(JSON.parse(text)).then(JSON.stringify))
     receiveLegacyCounts(node, table, this.#handOver)
     this.#handOver.open()
   }
@@ -83,53 +85,63 @@ export class SharedCounts {
 
   /** Changes a count at its owner. If no other member answers, this one counts by itself. */
   async apply(change: Change): Promise<Count> {
-    const { key, hits, windowMs } = change
+    // Options often come from the environment, as text.
+    const hits = Number(change.hits)
+    const windowMs = Number(change.windowMs)
     // One count that is not a number would make each transfer with it invalid.
-    if (!Number.isFinite(hits) || typeof windowMs !== 'number' || Number.isNaN(windowMs)) {
-      const text = `rate limit: numbers expected, got ${hits} hits in a window of ${windowMs} ms`
+    if (!Number.isFinite(hits) || Number.isNaN(windowMs)) {
+      const text = `rate limit: numbers expected, got ${change.hits} hits in a window of ${change.windowMs} ms`
       throw new HearsayError('HEARSAY_CONFIG', text)
     }
     // Callers choose some keys, and so their length.
-    return await this.#route({ ...change, key: shortName(key) }, 0)
+    return await this.#applyAnywhere({ ...change, hits, windowMs, key: shortName(change.key) })
   }
 
-  #answer({ hops = 1, silent, ...change }: Routed): Promise<Count> {
+  async #applyAnywhere(change: Change): Promise<Count> {
+    let silent: string | undefined
+    for (let tries = 0; tries < TRIES; tries++) {
+      const owner = await this.#ownerOf(change.key)
+      if (owner === this.#node.name) break
+      const count = await this.#ask(owner, { hops: 1, silent, ...change })
+      if (count) return count
+      silent = count === undefined ? owner : undefined
+    }
+    return this.#applyHere(change)
+  }
+
+  /** Answers null if a forwarded change got no count. Only its first member repeats it, so repeats do not multiply. */
+  async #answer({ hops, silent, ...change }: Routed): Promise<Count | null> {
+    if (hops === undefined) return await this.#applyAnywhere(change)
     if (silent !== undefined) {
       this.#handOver.passOver(silent)
       this.#handOver.meet(silent)
     }
-    return this.#route(change, hops)
+    const owner = await this.#ownerOf(change.key)
+    if (owner === this.#node.name || hops >= HOPS_MAX) return this.#applyHere(change)
+    return (await this.#ask(owner, { hops: hops + 1, ...change })) ?? null
   }
 
-  async #route(change: Change, hops: number): Promise<Count> {
-    const handOver = this.#handOver
-    const { key } = change
-    let silent: string | undefined
-    for (let failures = 0; hops + failures < HOPS_MAX; ) {
-      const owner = handOver.owner(key)
-      if (owner === this.#node.name) {
-        const moving = this.#table.get(key) === undefined && handOver.filled(MOVE_WITHIN_MS)
-        if (!moving) break
-        await moving
-        continue
-      }
-      const count = await this.#ask(owner, { hops: hops + 1, silent, ...change })
-      if (count !== undefined) return count
-      handOver.passOver(owner)
-      silent = owner
-      failures++
-    }
+  /** Waits if this node is the owner, and the count may be on its way here. */
+  #ownerOf(key: string): string | Promise<string> {
+    const owner = this.#handOver.owner(key)
+    if (owner !== this.#node.name || this.#table.get(key) !== undefined) return owner
+    return this.#handOver.filled(MOVE_WITHIN_MS)?.then(() => this.#handOver.owner(key)) ?? owner
+  }
+
+  #applyHere(change: Change): Count {
     const count = this.#table.apply(change)
-    handOver.changed(key, 1)
+    this.#handOver.changed(change.key, 1)
     return count
   }
 
-  async #ask(owner: string, change: Routed): Promise<Count | undefined> {
+  /** Undefined if the owner did not answer; it is passed over then. */
+  async #ask(owner: string, change: Routed): Promise<Count | null | undefined> {
     const timeoutMs = change.hops === 1 ? ANSWER_WITHIN_MS : FORWARD_WITHIN_MS
     try {
       const { text } = await this.#node.request(owner, REQUEST, change, { timeoutMs })
       return JSON.parse(text)
     } catch {
+      this.#handOver.passOver(owner)
       return undefined
     }
   }
