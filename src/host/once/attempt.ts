@@ -4,7 +4,7 @@
 import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
 import type { Clock } from '../clock.ts'
 import { type BallotParts, type Verdict, vote } from './ballot.ts'
-import { type Confirmation, confirm } from './confirmation.ts'
+import { confirm } from './confirmation.ts'
 import type { ClaimOptions } from './once-api.ts'
 import { LOOK_EVERY_MS, type Pauses } from './pauses.ts'
 import type { Slot, Stage } from './slots.ts'
@@ -66,7 +66,7 @@ export class Attempt {
           for (const member of members) voters.add(member)
           if (pauses.ended !== undefined) throw pauses.ended
           const isSure = verdict.isSure || slot.hasQuorum || isLast
-          if (isSure && (await confirm(this.#round(slot, members))).isEnough) {
+          if (isSure && (await confirm(this.#round(slot, members)))) {
             voters.clear()
             return { isWon: true, slot }
           }
@@ -81,14 +81,15 @@ export class Attempt {
     }
   }
 
-  renew(leaseMs: Millis): Promise<Confirmation> {
-    return this.#update(this.#slot('running', leaseMs))
+  /** Resolves with whether enough members have confirmed. */
+  renew(leaseMs: Millis, onRival: (rival: Slot) => void): Promise<boolean> {
+    return this.#update(this.#slot('running', leaseMs), onRival)
   }
 
   /** Notes that the job has ended: its key stays taken for this time. */
   async finish(ttlMs: Millis): Promise<void> {
     const slot = this.#slot('done', ttlMs)
-    const { isEnough } = await this.#update(slot)
+    const isEnough = await this.#update(slot)
     if (!isEnough || slot.hasQuorum) this.#parts.voter.spread(slot)
   }
 
@@ -105,8 +106,8 @@ export class Attempt {
     throw new HearsayError('HEARSAY_NO_ROOM', text)
   }
 
-  #update(slot: Slot): Promise<Confirmation> {
-    return confirm(this.#round(slot, this.#members().slice(0, copiesOf(slot)), true))
+  #update(slot: Slot, onRival?: (rival: Slot) => void): Promise<boolean> {
+    return confirm(this.#round(slot, this.#members().slice(0, copiesOf(slot)), true), onRival)
   }
 
   #round(slot: Slot, members: readonly string[], hasWon = false): BallotParts {

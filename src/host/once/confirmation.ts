@@ -3,17 +3,15 @@
 import type { BallotParts } from './ballot.ts'
 import type { Slot } from './slots.ts'
 
-export interface Confirmation {
-  /** The quorum has confirmed; without one, each member that was asked. */
-  readonly isEnough: boolean
-  /** Other runs that members have for the key. */
-  readonly rivals: readonly Slot[]
-}
-
-/** Resolves as soon as enough members have confirmed, else when all have answered or failed. */
-export function confirm(parts: Omit<BallotParts, 'withdraw'>): Promise<Confirmation> {
+/**
+ * Resolves with true as soon as the quorum has confirmed, or without one all members. `onRival` receives
+ * each other run that a member has for the key, also after that.
+ */
+export function confirm(
+  parts: Omit<BallotParts, 'withdraw'>,
+  onRival?: (rival: Slot) => void,
+): Promise<boolean> {
   const { ask, members, needed, slot } = parts
-  const rivals: Slot[] = []
   let { size } = parts
   let confirmed = 0
   return new Promise((resolve) => {
@@ -21,9 +19,9 @@ export function confirm(parts: Omit<BallotParts, 'withdraw'>): Promise<Confirmat
       const vote = await ask(member)
       size = Math.max(size, vote.size)
       if (vote.slot?.run === slot.run) confirmed++
-      else if (vote.slot !== null) rivals.push(vote.slot)
-      if (confirmed >= (needed(size) ?? members.length)) resolve({ isEnough: true, rivals })
+      else if (vote.slot !== null) onRival?.(vote.slot)
+      if (confirmed >= (needed(size) ?? members.length)) resolve(true)
     })
-    void Promise.allSettled(asked).then(() => resolve({ isEnough: false, rivals }))
+    void Promise.allSettled(asked).then(() => resolve(false))
   })
 }

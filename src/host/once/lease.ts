@@ -1,10 +1,10 @@
 // Renews the key of a running job, and aborts the job's signal when the key is lost. With a quorum, that
-// is before the voters let the key expire. Without one, it is when a voter reports another run.
+// is before the voters let the key expire. Where two runs have begun, one aborts when a voter reports the other.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../clock.ts'
 import type { Attempt } from './attempt.ts'
-import { replaces, type Slot } from './slots.ts'
+import { mustYield, type Slot } from './slots.ts'
 
 /** Shares of the lease time: between two renewals, and until a failed one is repeated. */
 const RENEW_SHARE = 1 / 3
@@ -71,19 +71,21 @@ export class Lease {
   }
 
   async renew(): Promise<void> {
-    const { attempt, clock, leaseMs, slot } = this.#parts
+    const { attempt, clock, leaseMs } = this.#parts
     if (!this.#checkTime()) return
     const [startMs, wallOffsetMs] = [clock.now(), clock.wallOffset()]
     this.#renewal.set(startMs + leaseMs * RENEW_SHARE)
-    const { isEnough, rivals } = await attempt.renew(leaseMs)
+    const isEnough = await attempt.renew(leaseMs, (rival) => this.#meet(rival))
     if (!this.#checkTime()) return
-    if (isEnough) return this.#extend(startMs, wallOffsetMs)
-    const rival = slot.hasQuorum ? undefined : rivals.find((one) => replaces(one, slot))
-    if (rival !== undefined)
-      this.#lose(
-        `${rival.holder} took the key while this node was unreachable; use a quorum to prevent two runs`,
-      )
+    if (isEnough) this.#extend(startMs, wallOffsetMs)
     else this.#renewal.set(clock.now() + leaseMs * RETRY_SHARE)
+  }
+
+  #meet(rival: Slot): void {
+    if (!mustYield(this.#parts.slot, rival)) return
+    this.#lose(
+      `${rival.holder} has taken the key too; a quorum above half of all members prevents that`,
+    )
   }
 
   /** Counts from the time of the request, since each voter counts from a later moment. */

@@ -102,15 +102,21 @@ function isSafeLease({ hasQuorum, stage }: Slot): boolean {
   return hasQuorum && stage === 'running'
 }
 
-/**
- * Whether a slot takes the place of another. Of two running ones the later wins, since the earlier
- * one may be left over from a process that has ended.
- */
-export function replaces(slot: Slot, held: Slot): boolean {
+/** Whether a slot takes the place of another at a voter. */
+function replaces(slot: Slot, held: Slot): boolean {
   if (slot.stage !== held.stage) return RANK[slot.stage] > RANK[held.stage]
   if (slot.stage === 'done') return false
   if (slot.run === held.run) return slot.untilMs > held.untilMs
   if (slot.stage === 'asked' || held.hasQuorum) return false
-  if (slot.hasQuorum) return true
+  return slot.hasQuorum || isLater(slot, held)
+}
+
+/** Whether a running job must abort because a voter has another run. Voters keep each of two leases with a quorum. */
+export function mustYield(own: Slot, rival: Slot): boolean {
+  return own.hasQuorum ? isSafeLease(rival) && isLater(rival, own) : replaces(rival, own)
+}
+
+/** The later of two runs wins, since the earlier one may be left over from a process that has ended. */
+function isLater(slot: Slot, held: Slot): boolean {
   return slot.sinceMs === held.sinceMs ? slot.run > held.run : slot.sinceMs > held.sinceMs
 }

@@ -35,16 +35,19 @@ test.each([undefined, 'majority'] as const)(
   },
 )
 
-test('one of two runs aborts after a partition', async () => {
-  await using cluster = await simCluster({ nodes: 5 })
-  const { running, holder } = await poll(cluster)
-  cluster.partition([holder()])
-  await cluster.until(() => running().length === 2)
-  cluster.heal()
-  await cluster.until(() => cluster.viewsAgree())
-  await cluster.run(3000)
-  expect(running()).toHaveLength(1)
-})
+test.each([undefined, 1])(
+  'one of two runs aborts after a partition, with quorum %s',
+  async (quorum) => {
+    await using cluster = await simCluster({ nodes: 5 })
+    const { running, holder } = await poll(cluster, { quorum })
+    cluster.partition([holder()])
+    await cluster.until(() => running().length === 2)
+    cluster.heal()
+    await cluster.until(() => cluster.viewsAgree())
+    await cluster.run(3000)
+    expect(running()).toHaveLength(1)
+  },
+)
 
 test('it runs only on a member with the tags', async () => {
   await using cluster = await simCluster({ nodes: 3 })
