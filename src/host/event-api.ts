@@ -176,9 +176,15 @@ export type NodeEvent =
     }
   /**
    * Events are missing: this reader was too slow, or this node was away until no member held them. Read `members()`
-   * again, and clear caches that depend on events of the application.
+   * again, and clear caches that depend on events of the application. With `topics`, messages of these topics may be
+   * missing instead. Their number is unknown, so `missed` is 0.
    */
-  | { readonly kind: 'gap'; readonly atMs: number; readonly missed: number }
+  | {
+      readonly kind: 'gap'
+      readonly atMs: number
+      readonly missed: number
+      readonly topics?: readonly string[]
+    }
 
 /** The kinds of events, for `on` and `events`. */
 export type NodeEventKind = NodeEvent['kind']

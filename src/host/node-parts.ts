@@ -5,6 +5,7 @@ import type { Address, Config, Input, Machine, Millis, Reads } from '../core/ind
 import type { Logger } from './api.ts'
 import type { Clock } from './clock.ts'
 import type { OpenedDisk } from './disk.ts'
+import type { MessageLimits } from './links/limits.ts'
 import type { BindContext } from './listeners.ts'
 import type { ResolveSeeds } from './seeds.ts'
 import type { Transport } from './transport.ts'
@@ -35,6 +36,8 @@ export interface NodeParts {
   /** Left out if the address in the configuration never changes. */
   readonly told?: ToldAddress | undefined
   readonly leaveTimeoutMs: Millis
+  /** Replaces some of the usual limits. */
+  readonly limits?: Partial<MessageLimits> | undefined
   /** Nothing is logged if left out. */
   readonly logger?: Logger | undefined
   /** Whether changes of members are logged, too; by default wherever there is a logger. */

@@ -1,6 +1,7 @@
 // Entry point `hearsay/testing`: virtual clusters for the tests of applications, test cases for
 // custom transports, and a fake clock.
 
+export type { MessageLimits } from '../host/index.ts'
 export { ManualClock } from './manual-clock.ts'
 export type { SimClusterOptions, SimNodeOptions } from './sim-cluster/options.ts'
 export { type SimCluster, simCluster } from './sim-cluster/sim-cluster.ts'

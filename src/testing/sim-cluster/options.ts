@@ -13,6 +13,8 @@ import {
   type Logger,
   loggerOf,
   loggerProblem,
+  MESSAGE_LIMITS,
+  type MessageLimits,
   type NodeOptions,
   show,
   tagProblem,
@@ -31,6 +33,8 @@ export interface SimNodeOptions
    * Default: no encryption.
    */
   readonly keyring?: readonly Uint8Array[] | undefined
+  /** Smaller tables and queues for messages, to test overload with little data. Default: those of production. */
+  readonly limits?: Partial<MessageLimits> | undefined
 }
 
 /** Options of `simCluster`. */
@@ -93,6 +97,27 @@ export function checkLoss(share: unknown): void {
   if (!isLoss(share)) throw wrongOptions([lossProblem(share)])
 }
 
+/** Throws `HEARSAY_CONFIG` for anything but `tcp` or `udp`. */
+export function checkProtocol(protocol: unknown): void {
+  if (protocol === 'tcp' || protocol === 'udp') return
+  throw wrongOptions([`protocol: 'tcp' or 'udp' expected, got ${show(protocol)}`])
+}
+
+/** Throws `HEARSAY_CONFIG` for anything but a finite number. */
+export function checkOffset(offsetMs: unknown): void {
+  if (Number.isFinite(offsetMs)) return
+  throw wrongOptions([`offsetMs: a number expected, got ${show(offsetMs)}`])
+}
+
+function limitProblems(limits: Partial<MessageLimits> = {}): readonly string[] {
+  const names = Object.keys(MESSAGE_LIMITS)
+  return Object.entries(limits).flatMap(([name, value]) => {
+    if (!names.includes(name)) return `limits.${name}: unknown; the limits are ${names.join(', ')}`
+    if (Number.isInteger(value) && value > 0) return []
+    return `limits.${name}: a whole number from 1 expected, got ${show(value)}`
+  })
+}
+
 const isLoss = (share: unknown) => typeof share === 'number' && share >= 0 && share < 1
 const lossProblem = (share: unknown) => `loss: 0 to below 1 expected, got ${show(share)}`
 
@@ -104,9 +129,9 @@ function namesOf(nodes: SimClusterOptions['nodes']): readonly string[] {
 
 /** The configuration of one node's core. Throws `HEARSAY_CONFIG` with all problems. */
 export function configOf(name: string, advertise: Address, options: SimNodeOptions) {
-  const { logger, leaveTimeoutMs: _leaveTimeoutMs, tags, ...core } = options
+  const { logger, leaveTimeoutMs: _leaveTimeoutMs, limits, tags, ...core } = options
   const wrongTags = Object.entries(tags ?? {}).flatMap(([key, text]) => tagProblem(key, text) ?? [])
-  const problems = [...wrongTags, ...[loggerProblem(logger) ?? []].flat()]
+  const problems = [...wrongTags, ...limitProblems(limits), ...[loggerProblem(logger) ?? []].flat()]
   if (problems.length > 0) throw wrongOptions(problems)
   const own: CoreOptions = { ...core, name, advertise }
   return makeConfig(tags === undefined ? own : { ...own, tags: new Map(Object.entries(tags)) })

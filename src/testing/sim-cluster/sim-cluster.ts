@@ -1,45 +1,23 @@
 // A cluster for the tests of applications: nodes of the real library, as `createNode` gives them,
 // on the simulator's network and clock. Tests of the protocol use `Cluster` of `hearsay/sim`.
 
-import { Core, type CoreParts, HearsayError, type Millis, Random } from '../../core/index.ts'
-import {
-  isObject,
-  loggerOf,
-  type Node,
-  type NodeParts,
-  type ResolveSeeds,
-  startNode,
-} from '../../host/index.ts'
-import { inWaves, Network, toyCipher } from '../../sim/index.ts'
+import { HearsayError, type Millis, Random } from '../../core/index.ts'
+import type { Node } from '../../host/index.ts'
+import { inWaves, Network } from '../../sim/index.ts'
 import { Diary } from './diary.ts'
 import {
-  addressAt,
   checkLoss,
-  configOf,
-  errorsOnly,
+  checkOffset,
+  checkProtocol,
   readSimOptions,
   type SimClusterOptions,
   type SimNodeOptions,
   type SimPlan,
 } from './options.ts'
-import { VirtualProcess } from './virtual-process.ts'
+import { VirtualNodes } from './virtual-nodes.ts'
 import { VirtualTime } from './virtual-time.ts'
 
-/** A node by name; it keeps its entry when it stops and starts again. */
-interface NodeEntry {
-  readonly name: string
-  readonly index: number
-  readonly options: SimNodeOptions
-  readonly node: Node
-  readonly core: Core
-  readonly process: VirtualProcess
-  fate: 'runs' | 'ended' | 'crashed'
-  frozenUntilMs: Millis
-}
-
 const WITHIN_MS = 60_000
-const LEAVE_TIMEOUT_MS = 5000
-const SEEDS = 3 // other nodes that each node joins
 
 /**
  * Starts nodes that join each other, and resolves when all know each other. Rejects with `HEARSAY_CONFIG`, which lists
@@ -61,13 +39,6 @@ export async function simCluster(options: SimClusterOptions): Promise<SimCluster
   return cluster
 }
 
-/** Cipher and nonces of a node with keys. Nonces have their own random source. */
-function sealingBy(seed: number): Pick<CoreParts, 'cipher' | 'nonce'> {
-  const random = new Random(seed + 1)
-  const nonce = () => Uint8Array.from({ length: 12 }, () => random.below(256))
-  return { cipher: toyCipher, nonce }
-}
-
 /**
  * A virtual cluster: nodes of the real library on a simulated network and clock.
  * @example
@@ -76,22 +47,26 @@ function sealingBy(seed: number): Pick<CoreParts, 'cipher' | 'nonce'> {
 export class SimCluster {
   /** The seed of every random choice. The same seed gives the same run. */
   readonly seed: number
-  readonly #plan: SimPlan
   readonly #time = new VirtualTime()
-  readonly #random: Random
   readonly #network: Network
   readonly #diary: Diary
-  readonly #entries = new Map<string, NodeEntry>()
+  readonly #nodes: VirtualNodes
   #splits = 0
 
   /** Used by `simCluster`, which also waits until all nodes have joined. */
   constructor(plan: SimPlan) {
     this.seed = plan.seed
-    this.#plan = plan
-    this.#random = new Random(plan.seed)
-    this.#network = new Network(this.#time.agenda, new Random(this.#random.bits()))
+    const random = new Random(plan.seed)
+    this.#network = new Network(this.#time.agenda, new Random(random.bits()))
     this.#network.change({ delayMinMs: plan.delayMs * 0.4, delayMeanMs: plan.delayMs * 0.6 })
     this.#diary = new Diary(this.#time.agenda)
+    this.#nodes = new VirtualNodes({
+      plan,
+      random,
+      time: this.#time,
+      network: this.#network,
+      diary: this.#diary,
+    })
     inWaves(this.#time.agenda, plan.names, (name) => this.start(name))
   }
 
@@ -99,12 +74,12 @@ export class SimCluster {
 
   /** Names of the running nodes. */
   get names(): readonly string[] {
-    return this.#running().map(({ name }) => name)
+    return this.#nodes.running().map(({ name }) => name)
   }
 
   /** The running nodes. */
   get nodes(): readonly Node[] {
-    return this.#running().map(({ node }) => node)
+    return this.#nodes.running().map(({ node }) => node)
   }
 
   /**
@@ -113,53 +88,23 @@ export class SimCluster {
    * await cluster.node('n1').broadcast('hello')
    */
   node(name: string): Node {
-    return this.#entry(name).node
+    return this.#nodes.entry(name).node
   }
 
   /**
-   * Starts one more node, or one that has crashed or left. It joins the others by itself.
+   * Starts one more node, or one that has crashed or left. It joins the others by itself. With `newAddress` it
+   * returns on another machine, as a pod does.
    * @example
    * cluster.start('n5')
    * await cluster.until(() => cluster.viewsAgree())
    * console.log(cluster.names.length) // 5
    */
-  start(name: string, options?: SimNodeOptions): Node {
-    const before = this.#entries.get(name)
-    if (before?.fate === 'runs') {
-      throw new HearsayError(
-        'HEARSAY_CONFIG',
-        `${name} is running: crash it, or complete its leave, before you start it again`,
-      )
-    }
-    const index = before?.index ?? this.#entries.size
-    const own = options ?? before?.options ?? this.#plan.optionsOf(name)
-    const address = addressAt(index)
-    const config = configOf(name, address, own)
-    const seed = this.#random.bits()
-    const process = new VirtualProcess({ network: this.#network, address, seed })
-    const core = new Core(config, { random: new Random(seed), ...sealingBy(seed) })
-    const isDevelopment = true
-    const node = startNode({
-      ...this.#partsOf(name, own),
-      isDevelopment,
-      config,
-      machine: core,
-      ...process,
-    })
-    const entry: NodeEntry = {
-      name,
-      index,
-      options: own,
-      node,
-      core,
-      process,
-      fate: 'runs',
-      frozenUntilMs: 0,
-    }
-    this.#entries.set(name, entry)
-    this.#diary.follow(node)
-    void node.closed.then((error) => this.#ended(entry, error))
-    return node
+  start(
+    name: string,
+    options?: SimNodeOptions,
+    { newAddress = false }: { readonly newAddress?: boolean } = {},
+  ): Node {
+    return this.#nodes.start(name, options, newAddress)
   }
 
   /**
@@ -169,13 +114,28 @@ export class SimCluster {
    * await cluster.until(() => cluster.viewsAgree())
    */
   crash(name: string): void {
-    const entry = this.#entry(name)
-    if (entry.fate !== 'runs') return
-    entry.fate = 'crashed'
-    entry.process.kill()
-    this.#network.detach(addressAt(entry.index), 'silent')
-    this.#diary.note(`${name} crashes`)
-    void entry.node.close()
+    this.#nodes.crash(name, 'silent')
+  }
+
+  /**
+   * Kills only the process of a node, as `kill -9` does. Its machine resets its connections and refuses new ones.
+   * @example
+   * cluster.kill('n4')
+   * cluster.start('n4')
+   */
+  kill(name: string): void {
+    this.#nodes.crash(name, 'refuses')
+  }
+
+  /**
+   * Sets the wall clock of a node ahead of the true time, or behind it if negative, until the node restarts.
+   * @example
+   * cluster.skewClock('n2', -30_000)
+   */
+  skewClock(name: string, offsetMs: Millis): void {
+    checkOffset(offsetMs)
+    this.#nodes.entry(name).process.wallOffsetMs = offsetMs
+    this.#diary.note(`the clock of ${name} is off by ${offsetMs} ms`)
   }
 
   /**
@@ -186,7 +146,7 @@ export class SimCluster {
    * console.log(cluster.viewsAgree()) // true
    */
   freeze(name: string, ms: Millis): void {
-    const entry = this.#entry(name)
+    const entry = this.#nodes.entry(name)
     this.after(ms, () => {
       if (this.nowMs >= entry.frozenUntilMs) entry.process.thaw()
     })
@@ -205,18 +165,42 @@ export class SimCluster {
    * console.log(cluster.viewsAgree()) // true
    */
   partition(names: readonly string[], { healMs }: { readonly healMs?: Millis } = {}): void {
-    const keys = names.map((name) => addressAt(this.#entry(name).index).key)
+    const keys = names.map((name) => this.#keyOf(name))
     this.#network.partition([keys])
     this.#diary.note(`${names.join(', ')} partitioned from the other nodes`)
     const split = ++this.#splits
     if (healMs === undefined) return
     this.after(healMs, () => {
-      if (split === this.#splits) this.heal()
+      if (split !== this.#splits) return
+      this.#network.partition([])
+      this.#diary.note('the partition has healed')
     })
   }
 
   /**
-   * Ends the partition. Random loss goes on.
+   * Drops all TCP or all UDP traffic of these nodes, until `heal`. It replaces an earlier block of that protocol.
+   * @example
+   * cluster.block('tcp', ['n2'])
+   */
+  block(protocol: 'tcp' | 'udp', names: readonly string[]): void {
+    checkProtocol(protocol)
+    const keys = names.map((name) => this.#keyOf(name))
+    this.#network.block(protocol, keys)
+    this.#diary.note(`${protocol} is blocked for ${names.join(', ')}`)
+  }
+
+  /**
+   * Drops everything that one node sends to another, until `heal`. The other direction still works.
+   * @example
+   * cluster.cut('n1', 'n2')
+   */
+  cut(from: string, to: string): void {
+    this.#network.cut(this.#keyOf(from), this.#keyOf(to))
+    this.#diary.note(`traffic from ${from} to ${to} is dropped`)
+  }
+
+  /**
+   * Ends partitions, blocks and cuts. Random loss and resets go on.
    * @example
    * cluster.partition(['n1'])
    * await cluster.run(10_000)
@@ -235,6 +219,16 @@ export class SimCluster {
   lose(share: number): void {
     checkLoss(share)
     this.#network.change({ loss: share, streamLoss: share })
+  }
+
+  /**
+   * From now on, this share of the writes to a TCP connection resets it, as a restarting proxy does: 0 to below 1.
+   * @example
+   * cluster.resetStreams(0.05)
+   */
+  resetStreams(share: number): void {
+    checkLoss(share)
+    this.#network.change({ streamReset: share })
   }
 
   // ---- time -----------------------------------------------------------------------------
@@ -309,7 +303,7 @@ export class SimCluster {
   viewsAgree(names: readonly string[] = this.names): boolean {
     const isWanted = new Set(names)
     return names.every((name) => {
-      const { core } = this.#entry(name)
+      const { core } = this.#nodes.entry(name)
       if (core.size !== names.length) return false
       return core
         .memberViews()
@@ -323,7 +317,7 @@ export class SimCluster {
    * console.log(cluster.explain())
    */
   explain(): string {
-    const entries = [...this.#entries.values()]
+    const entries = this.#nodes.all()
     return this.#diary.text({
       seed: this.seed,
       nodes: entries.map(({ name, fate, core, process }) => ({
@@ -347,57 +341,8 @@ export class SimCluster {
     await this.close()
   }
 
-  #running(): readonly NodeEntry[] {
-    return [...this.#entries.values()].filter(({ fate }) => fate === 'runs')
-  }
-
-  #entry(name: string): NodeEntry {
-    const entry = this.#entries.get(name)
-    if (entry !== undefined) return entry
-    const known = [...this.#entries.keys()].slice(0, 10).join(', ')
-    throw new HearsayError(
-      'HEARSAY_NO_SUCH_MEMBER',
-      `${name}: no node of the cluster has this name; the nodes are ${known}`,
-    )
-  }
-
-  #ended(entry: NodeEntry, error: Error | undefined): void {
-    if (entry.fate === 'crashed') return
-    entry.fate = 'ended'
-    this.#diary.note(`${entry.name} ends`)
-    // An internal error of the core must reach the test; it is not a normal close.
-    if (error !== undefined) this.#time.fail(error)
-  }
-
-  #partsOf(
-    name: string,
-    { logger, leaveTimeoutMs }: SimNodeOptions,
-  ): Pick<NodeParts, 'leaveTimeoutMs' | 'logger' | 'logsMembers' | 'resolve' | 'seeds'> {
-    const seeds = this.names.slice(0, SEEDS)
-    return {
-      logger: logger === undefined ? errorsOnly(name) : loggerOf(logger, () => name),
-      logsMembers: isObject(logger),
-      leaveTimeoutMs: leaveTimeoutMs ?? LEAVE_TIMEOUT_MS,
-      seeds,
-      resolve: this.#resolve,
-    }
-  }
-
-  /** Resolves seeds, which are the names of nodes, whether these run or not. */
-  readonly #resolve: ResolveSeeds = async (seeds) => {
-    const known = seeds.map((seed) => ({ seed, entry: this.#entries.get(seed) }))
-    return {
-      targets: known.flatMap(({ seed, entry }) =>
-        entry === undefined ? [] : [{ seed, address: addressAt(entry.index) }],
-      ),
-      failures: known
-        .filter(({ entry }) => entry === undefined)
-        .map(({ seed }) => ({
-          seed,
-          reason: 'name',
-          detail: 'no node of the cluster has this name',
-        })),
-    }
+  #keyOf(name: string) {
+    return this.#nodes.entry(name).address.key
   }
 
   #tooLate(what: string, withinMs: Millis): HearsayError {

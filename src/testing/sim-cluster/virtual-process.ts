@@ -30,6 +30,8 @@ interface Held {
 export class VirtualProcess {
   readonly clock: Clock
   readonly transport: Transport
+  /** How far the wall clock is ahead of the true time. */
+  wallOffsetMs: Millis = 0
   readonly #agenda: Agenda
   // A process that continues runs its overdue timers first, then reads its sockets, then runs the
   // callbacks of both, as in libuv.
@@ -45,7 +47,7 @@ export class VirtualProcess {
     )
     this.clock = {
       now: () => EPOCH_MS + this.#agenda.nowMs,
-      wallOffset: () => 0,
+      wallOffset: () => this.wallOffsetMs,
       alarm: (ring) => this.#makeAlarm(ring),
       soon: (run) => this.#soon(run),
       seed: () => seed,

@@ -1,0 +1,173 @@
+// The nodes of a virtual cluster by name: starts them on virtual processes, and notes how they end.
+
+import {
+  type Address,
+  Core,
+  type CoreParts,
+  HearsayError,
+  type Millis,
+  Random,
+} from '../../core/index.ts'
+import {
+  isObject,
+  loggerOf,
+  type Node,
+  type NodeParts,
+  type ResolveSeeds,
+  startNode,
+} from '../../host/index.ts'
+import { type Network, toyCipher } from '../../sim/index.ts'
+import type { Diary } from './diary.ts'
+import { addressAt, configOf, errorsOnly, type SimNodeOptions, type SimPlan } from './options.ts'
+import { VirtualProcess } from './virtual-process.ts'
+import type { VirtualTime } from './virtual-time.ts'
+
+/** The latest run of a node. */
+export interface NodeEntry {
+  readonly name: string
+  readonly address: Address
+  readonly options: SimNodeOptions
+  readonly node: Node
+  readonly core: Core
+  readonly process: VirtualProcess
+  fate: 'runs' | 'ended' | 'crashed'
+  frozenUntilMs: Millis
+}
+
+export interface VirtualNodesParts {
+  readonly plan: SimPlan
+  readonly random: Random
+  readonly time: VirtualTime
+  readonly network: Network
+  readonly diary: Diary
+}
+
+const LEAVE_TIMEOUT_MS = 5000
+const SEEDS = 3 // other nodes that each node joins
+
+export class VirtualNodes {
+  readonly #parts: VirtualNodesParts
+  readonly #entries = new Map<string, NodeEntry>()
+  #machines = 0
+
+  constructor(parts: VirtualNodesParts) {
+    this.#parts = parts
+  }
+
+  start(name: string, options: SimNodeOptions | undefined, isMoved: boolean): Node {
+    const before = this.#entries.get(name)
+    if (before?.fate === 'runs') {
+      throw new HearsayError(
+        'HEARSAY_CONFIG',
+        `${name} is running: crash it, or complete its leave, before you start it again`,
+      )
+    }
+    const own = options ?? before?.options ?? this.#parts.plan.optionsOf(name)
+    const address = before === undefined || isMoved ? addressAt(this.#machines++) : before.address
+    const config = configOf(name, address, own)
+    const seed = this.#parts.random.bits()
+    const process = new VirtualProcess({ network: this.#parts.network, address, seed })
+    const core = new Core(config, { random: new Random(seed), ...sealingBy(seed) })
+    const isDevelopment = true
+    const node = startNode({
+      ...this.#partsOf(name, own),
+      isDevelopment,
+      config,
+      machine: core,
+      limits: own.limits,
+      clock: process.clock,
+      transport: process.transport,
+    })
+    const entry: NodeEntry = {
+      name,
+      address,
+      options: own,
+      node,
+      core,
+      process,
+      fate: 'runs',
+      frozenUntilMs: 0,
+    }
+    this.#entries.set(name, entry)
+    this.#parts.diary.follow(node)
+    void node.closed.then((error) => this.#ended(entry, error))
+    return node
+  }
+
+  /** Ends a process at once. Afterwards its machine refuses connections, or is silent. */
+  crash(name: string, machine: 'refuses' | 'silent'): void {
+    const entry = this.entry(name)
+    if (entry.fate !== 'runs') return
+    entry.fate = 'crashed'
+    entry.process.kill()
+    this.#parts.network.detach(entry.address, machine)
+    this.#parts.diary.note(`${name} crashes`)
+    void entry.node.close()
+  }
+
+  all(): readonly NodeEntry[] {
+    return [...this.#entries.values()]
+  }
+
+  running(): readonly NodeEntry[] {
+    return this.all().filter(({ fate }) => fate === 'runs')
+  }
+
+  entry(name: string): NodeEntry {
+    const entry = this.#entries.get(name)
+    if (entry !== undefined) return entry
+    const known = [...this.#entries.keys()].slice(0, 10).join(', ')
+    throw new HearsayError(
+      'HEARSAY_NO_SUCH_MEMBER',
+      `${name}: no node of the cluster has this name; the nodes are ${known}`,
+    )
+  }
+
+  #ended(entry: NodeEntry, error: Error | undefined): void {
+    if (entry.fate === 'crashed') return
+    entry.fate = 'ended'
+    this.#parts.diary.note(`${entry.name} ends`)
+    // An internal error of the core must reach the test; it is not a normal close.
+    if (error !== undefined) this.#parts.time.fail(error)
+  }
+
+  #partsOf(
+    name: string,
+    { logger, leaveTimeoutMs }: SimNodeOptions,
+  ): Pick<NodeParts, 'leaveTimeoutMs' | 'logger' | 'logsMembers' | 'resolve' | 'seeds'> {
+    const seeds = this.running()
+      .slice(0, SEEDS)
+      .map((entry) => entry.name)
+    return {
+      logger: logger === undefined ? errorsOnly(name) : loggerOf(logger, () => name),
+      logsMembers: isObject(logger),
+      leaveTimeoutMs: leaveTimeoutMs ?? LEAVE_TIMEOUT_MS,
+      seeds,
+      resolve: this.#resolve,
+    }
+  }
+
+  /** Resolves seeds, which are the names of nodes, whether these run or not. */
+  readonly #resolve: ResolveSeeds = async (seeds) => {
+    const known = seeds.map((seed) => ({ seed, entry: this.#entries.get(seed) }))
+    return {
+      targets: known.flatMap(({ seed, entry }) =>
+        entry === undefined ? [] : [{ seed, address: entry.address }],
+      ),
+      failures: known
+        .filter(({ entry }) => entry === undefined)
+        .map(({ seed }) => ({
+          seed,
+          reason: 'name',
+          detail: 'no node of the cluster has this name',
+        })),
+    }
+  }
+}
+
+/** Cipher and nonces of a node with keys. Nonces have their own random source. */
+function sealingBy(seed: number): Pick<CoreParts, 'cipher' | 'nonce'> {
+  const random = new Random(seed + 1)
+  const nonce = () => Uint8Array.from({ length: 12 }, () => random.below(256))
+  return { cipher: toyCipher, nonce }
+}
