@@ -1,0 +1,94 @@
+// `npm run storm:api`: runs whole nodes under random faults, and checks their calls against
+// docs/guarantees.md. Shortens failing plans. The exit code is 0 only if every storm holds.
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { drawPlan, type Plan } from './api-storm/plan.ts'
+import type { Outcome } from './api-storm/run.ts'
+import { shrink } from './api-storm/shrink.ts'
+import { WORKLOADS } from './api-storm/workloads/all.ts'
+import { wholeWord, word } from './support/lines.ts'
+import { spreadOver } from './support/pool.ts'
+import { Progress } from './support/progress.ts'
+import { expectWords } from './support/words.ts'
+
+const PLANS = 'build/storms'
+const SHRUNK_MAX = 3
+const NAMES = Object.keys(WORKLOADS)
+const TEXT = { type: 'string' } as const
+
+expectWords(
+  'npm run storm:api -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B] [--workers 2]',
+  { seeds: TEXT, from: TEXT, seed: TEXT, plan: TEXT, only: TEXT, workers: TEXT },
+  `Checks the guarantees of the public API under random faults. --only takes ${NAMES.join(', ')}.`,
+)
+
+const plans = readPlans()
+const unknown = plans[0]?.workloads.find((name) => !NAMES.includes(name))
+if (unknown !== undefined)
+  refuse(`no workload is called "${unknown}"; there are ${NAMES.join(', ')}`)
+
+const startMs = performance.now()
+const progress = new Progress(plans.length, 'storms')
+const failures: Outcome[] = []
+const counts = new Map<string, number>()
+let played = 0
+await spreadOver<Plan, Outcome>({
+  module: new URL('./api-storm-worker.js', import.meta.url),
+  items: plans,
+  taskOf: (plan) => plan,
+  workers: wholeWord('workers', 2),
+  onResult: (outcome) => {
+    const [first] = outcome.violations
+    if (first !== undefined) {
+      failures.push(outcome)
+      progress.say(`--seed ${outcome.plan.seed} fails ${first.rule}: ${first.what}`)
+    }
+    for (const [name, count] of Object.entries(outcome.counts))
+      counts.set(name, count + (counts.get(name) ?? 0))
+    progress.show(++played, failures.length)
+  },
+})
+progress.end()
+for (const failure of failures.slice(0, SHRUNK_MAX)) printFailure(await shrink(failure))
+for (const [name, count] of [...counts].sort()) console.log(`${String(count).padStart(8)}  ${name}`)
+const seconds = Math.round((performance.now() - startMs) / 1000)
+console.log(`${played - failures.length} of ${played} storms of the API hold; ${seconds} s`)
+process.exitCode = failures.length === 0 ? 0 : 1
+
+function readPlans(): readonly Plan[] {
+  const file = word('plan', '')
+  if (file !== '') return [readPlan(file)]
+  const workloads = word('only', NAMES.join()).split(',')
+  if (word('seed', '') !== '') return [drawPlan(wholeWord('seed', 1, 0), workloads)]
+  const from = wholeWord('from', 1, 0)
+  return Array.from({ length: wholeWord('seeds', 200) }, (_, at) => drawPlan(from + at, workloads))
+}
+
+function readPlan(file: string): Plan {
+  try {
+    const plan = JSON.parse(readFileSync(file, 'utf8').trim())
+    const missing = Object.keys(drawPlan(1, [])).filter((key) => plan?.[key] === undefined)
+    if (missing.length > 0) throw new Error(`it lacks ${missing.join(', ')}`)
+    return plan
+  } catch (error) {
+    return refuse(
+      `--plan takes a file that a failed storm has written; ${file}: ${(error as Error).message}`,
+    )
+  }
+}
+
+function printFailure({ plan, violations }: Outcome): void {
+  const file = `${PLANS}/api-${plan.seed}.json`
+  mkdirSync(PLANS, { recursive: true })
+  writeFileSync(file, `${JSON.stringify(plan, undefined, 2)}\n`)
+  console.log(`storm ${plan.seed}, shortened: ${plan.nodes} nodes, ${plan.workloads.join(', ')}`)
+  for (const { atMs, kind, forMs } of plan.faults)
+    console.log(`  at ${atMs} ms: ${kind}, ${forMs} ms`)
+  for (const { rule, what } of violations.slice(0, 3)) console.log(`  ${rule}: ${what}`)
+  console.log(`  again: npm run storm:api -- --plan ${file}`)
+}
+
+function refuse(text: string): never {
+  console.error(text)
+  process.exit(2)
+}

@@ -1,0 +1,74 @@
+// The plan of a storm of the public API: a cluster, its faults and its workloads, drawn from a seed.
+// A plan is JSON, so a shortened one can be kept as a test.
+
+import { Random } from 'hearsay/core'
+
+/** Faults of processes. They leave the network healthy. */
+const PROCESS_FAULTS = [
+  'kill',
+  'crash',
+  'move',
+  'redeploy',
+  'scale-up',
+  'scale-down',
+  'script',
+  'clock',
+] as const
+/** Faults that can make a living member unreachable. */
+const OUTAGES = ['pause', 'tcp', 'udp', 'one-way', 'partition', 'loss', 'resets'] as const
+
+export type FaultKind = (typeof PROCESS_FAULTS)[number] | (typeof OUTAGES)[number]
+
+export interface Fault {
+  readonly kind: FaultKind
+  readonly atMs: number
+  /** How long it lasts, or how long the process stays down. */
+  readonly forMs: number
+  /** Chooses the members that it strikes. */
+  readonly seed: number
+}
+
+export interface Plan {
+  readonly seed: number
+  readonly nodes: number
+  readonly delayMs: number
+  readonly isEncrypted: boolean
+  readonly hasTinyLimits: boolean
+  readonly workloads: readonly string[]
+  readonly faults: readonly Fault[]
+}
+
+/** Below and above each time-out: subscribe 0.5 s, stall 5 s, request 10 s, link 15 s, fetch 30 s, idle 60 s. */
+const DURATIONS_MS = [0, 200, 1000, 3000, 7000, 12_000, 20_000, 40_000, 70_000]
+const DOWNTIMES_MS = [0, 0, 200, 1000, 1000, 3000, 20_000]
+
+export function isOutage({ kind }: Pick<Fault, 'kind'>): boolean {
+  return OUTAGES.some((outage) => outage === kind)
+}
+
+/** A third of the plans have only faults of processes. Calls between the other members must succeed there. */
+export function drawPlan(seed: number, workloads: readonly string[]): Plan {
+  const random = new Random(seed)
+  const kinds = random.chance(1 / 3) ? PROCESS_FAULTS : [...PROCESS_FAULTS, ...OUTAGES, ...OUTAGES]
+  let atMs = 2000
+  const faults = Array.from({ length: 1 + random.below(7) }, (): Fault => {
+    const kind = pick(random, kinds)
+    atMs += random.below(pick(random, [500, 5000, 20_000]))
+    const forMs = pick(random, isOutage({ kind }) ? DURATIONS_MS : DOWNTIMES_MS)
+    return { kind, atMs, forMs, seed: random.bits() }
+  })
+  return {
+    seed,
+    nodes: 3 + random.below(4),
+    delayMs: pick(random, [0.5, 0.5, 5, 20]),
+    isEncrypted: random.chance(0.2),
+    hasTinyLimits: random.chance(0.25),
+    workloads,
+    faults,
+  }
+}
+
+/** One of the items, which must not be empty. */
+export function pick<T>(random: Random, items: readonly T[]): T {
+  return items[random.below(items.length)] as T
+}

@@ -1,0 +1,57 @@
+// Checks the row of `broadcast`, with events that fit a packet and events that members must fetch.
+
+import { pick } from '../plan.ts'
+import { type Call, type MakeWorkload, NEVER, type Run } from '../world.ts'
+import { Arrivals, textOf } from './arrivals.ts'
+
+const SIZES = [20, 600, 600, 9000]
+
+export const events: MakeWorkload = (world, random) => {
+  const arrivals = new Arrivals(world)
+  const gapMsByRun = new Map<Run, number>()
+  /** Each event, with the processes that were in one cluster with its author by then. */
+  const sent: { call: Call<unknown>; audience: readonly Run[] }[] = []
+  const knows = (run: Run, other: Run) => run.node.members().some(({ name }) => name === other.name)
+
+  function checkMiss(call: Call<unknown>, run: Run, isAudience: boolean): void {
+    if (world.mustReach(call, run) && run.stopMs === NEVER && !call.run.isKilled) {
+      return world.report('recovers', call, `does not reach ${run.id}: ${call.error?.message}`)
+    }
+    const holder = arrivals.of(call).find(({ stopMs }) => stopMs === NEVER)
+    if (holder === undefined || !isAudience || run.stopMs < NEVER) return
+    const hasGap = (gapMsByRun.get(run) ?? -1) >= call.atMs
+    if (hasGap && world.plan.hasTinyLimits) return
+    const rule = world.plan.hasTinyLimits ? 'overload' : 'partition'
+    world.report(
+      rule,
+      call,
+      `reaches ${holder.id}, but not ${run.id}, which has ${hasGap ? 'a' : 'no'} gap`,
+    )
+  }
+
+  return {
+    start(run) {
+      run.node.on('user', ({ name, author, text }) => {
+        if (name === 'e') arrivals.noteEvent(run, author, text)
+      })
+      run.node.on('gap', ({ topics }) => {
+        if (topics !== undefined) return
+        gapMsByRun.set(run, world.nowMs)
+        world.count('gap in events')
+      })
+    },
+    act(run) {
+      const size = pick(random, SIZES)
+      const what = size > 512 ? 'large broadcast' : 'broadcast'
+      const call = world.call(run, what, (id) => run.node.broadcast('e', textOf(id, size)))
+      const joined = world.runs.filter(({ readyMs, stopMs }) => readyMs < NEVER && stopMs === NEVER)
+      sent.push({ call, audience: joined.filter((other) => knows(other, run)) })
+    },
+    check() {
+      for (const { call, audience } of sent) {
+        const lacking = world.runs.filter((run) => !arrivals.of(call).includes(run))
+        for (const run of lacking) checkMiss(call, run, audience.includes(run))
+      }
+    },
+  }
+}

@@ -1,0 +1,133 @@
+// Checks the rows of `publish`, `subscribe` and `subscribers`.
+
+import type { Delivery } from 'hearsay'
+import { pick } from '../plan.ts'
+import { type Call, causeOf, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { Arrivals, drawSizes, textOf } from './arrivals.ts'
+
+const TOPICS = ['a', 'b', 'c', 'd']
+const JOIN_MS = 5000
+const SUBSCRIBE_MS = 500
+/** A message may be under way for so long, so a subscription that ends sooner can miss it. */
+const UNDER_WAY_MS = 40_000
+
+interface Subscription {
+  readonly topic: string
+  readonly call: Call<() => void>
+  stopMs: number
+  /** The time of the last `gap` event for the topic. */
+  gapMs: number
+}
+
+interface History {
+  readonly world: World
+  readonly arrivals: Arrivals
+  readonly subscriptions: Subscription[]
+}
+
+export const topics: MakeWorkload = (world, random) => {
+  const history: History = { world, arrivals: new Arrivals(world), subscriptions: [] }
+  const checks: (() => void)[] = []
+  return {
+    start(run) {
+      run.node.on('gap', (gap) => {
+        for (const topic of gap.topics ?? []) noteGap(history, run, topic)
+      })
+      for (const topic of TOPICS) if (random.chance(0.3)) toggle(history, run, topic)
+    },
+    act(run) {
+      const topic = pick(random, TOPICS)
+      const { publish, subscribers } = run.node.topic(topic)
+      if (world.nowMs >= world.recoveredMs) {
+        const call = world.call(run, 'subscribers', () => subscribers())
+        checks.push(() => checkSubscribers(history, call, topic))
+      } else if (random.chance(0.15)) toggle(history, run, pick(random, TOPICS))
+      for (const size of drawSizes(world, random)) {
+        const call = world.call(run, 'publish', (id) => publish(textOf(id, size)))
+        checks.push(() => checkPublish(history, call, topic))
+      }
+    },
+    check() {
+      for (const { call } of history.subscriptions) checkSubscribe(world, call)
+      for (const check of checks) check()
+    },
+  }
+}
+
+function find({ subscriptions }: History, run: Run, topic: string): Subscription | undefined {
+  return subscriptions.find(
+    (one) => one.call.run === run && one.topic === topic && one.stopMs === NEVER && !one.call.error,
+  )
+}
+
+function toggle(history: History, run: Run, topic: string): void {
+  const { world, arrivals, subscriptions } = history
+  const present = find(history, run, topic)
+  if (present === undefined) {
+    const call = world.call(run, 'subscribe', () =>
+      run.node.topic(topic).subscribe((message) => arrivals.note(run, topic, message)),
+    )
+    subscriptions.push({ topic, call, stopMs: NEVER, gapMs: -NEVER })
+  } else if (present.call.value !== undefined) {
+    present.call.value()
+    present.stopMs = world.nowMs
+  }
+}
+
+function noteGap(history: History, run: Run, topic: string): void {
+  const { world } = history
+  const subscription = find(history, run, topic)
+  if (subscription === undefined) return
+  subscription.gapMs = world.nowMs
+  world.count('gap in a topic')
+  if (world.nowMs > world.recoveredMs) world.report('recovers', subscription.call, 'still has gaps')
+}
+
+function checkSubscribe(world: World, call: Call<unknown>): void {
+  const { run, atMs, settledMs, error } = call
+  if (run.stopMs <= settledMs || run.pausedUntilMs >= atMs) return
+  if (error !== undefined && !(world.plan.hasTinyLimits && causeOf(error) === 'HEARSAY_NO_ROOM')) {
+    world.report('delivery', call, `rejects: ${error.message}`)
+  }
+  const tookMs = Math.floor(
+    settledMs - Math.max(atMs, Math.min(run.readyMs, run.startMs + JOIN_MS)),
+  )
+  if (tookMs > SUBSCRIBE_MS) world.report('partition', call, `takes ${tookMs} ms`)
+}
+
+function checkSubscribers(history: History, call: Call<readonly string[]>, topic: string): void {
+  const { world } = history
+  const names = world.active.filter((run) => find(history, run, topic)).map(({ name }) => name)
+  if (String(call.value) === String(names.sort())) return
+  world.report('recovers', call, `lists [${call.value}], not [${names}]`)
+}
+
+function checkPublish(history: History, call: Call<Delivery>, topic: string): void {
+  const { world, arrivals, subscriptions } = history
+  arrivals.checkTaken(call, call.value?.taken ?? [])
+  for (const subscription of subscriptions) {
+    const { run, settledMs, error } = subscription.call
+    const isDue = settledMs < call.atMs && subscription.stopMs > call.atMs + UNDER_WAY_MS
+    if (subscription.topic !== topic || error || !isDue || arrivals.of(call).includes(run)) continue
+    world.count('missed message of a topic')
+    // A subscription that took its whole time was not confirmed by all members.
+    const isConfirmed =
+      settledMs - subscription.call.atMs < SUBSCRIBE_MS || call.atMs > settledMs + JOIN_MS
+    if (isConfirmed && world.mustReach(call, run))
+      world.report('recovers', call, `does not reach ${run.id}`)
+    else if (needsGap(call, subscription))
+      world.report('delivery', call, `is lost, and ${run.id} has no gap`)
+  }
+}
+
+/** Whether a subscriber that has missed this message lacks the `gap` event that it is promised. */
+function needsGap(
+  call: Call<Delivery>,
+  { call: subscribed, stopMs, gapMs }: Subscription,
+): boolean {
+  if (call.error !== undefined || stopMs < NEVER || subscribed.run.stopMs < NEVER) return false
+  if (call.run.stopMs === NEVER) return gapMs < call.atMs
+  // The publisher has ended. If the two were ever connected, the gap came when they lost each other.
+  const wereConnected = call.run.startMs < 0 && subscribed.atMs <= call.run.readyMs
+  return wereConnected && gapMs < 0
+}
