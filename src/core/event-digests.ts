@@ -193,10 +193,13 @@ export function askForRest(parts: Parts, member: Member, last: EventOrigin): voi
  * The highest age at which an event of a feed concerns us: we and its author were in one cluster
  * when it was written.
  */
-function concernMs({ events, members, now }: Parts, { author, sinceMs }: EventFeed): number {
+function concernMs(parts: Parts, { author, sinceMs }: EventFeed): number {
+  const { events, members, now } = parts
   const memberMs = now - (events.memberSinceMs ?? now) + JOIN_SLACK_MS
   const metMs = Math.min(sinceMs, members.find(author)?.metMs ?? now)
-  return Math.round(Math.min(memberMs, now - metMs + FIRST_CONTACT_MS, CONCERN_MS_MAX))
+  // An author may have joined or left while we were apart from its side of the cluster.
+  const fromMs = Math.min(metMs - FIRST_CONTACT_MS, isReunited(parts) ? events.apartSinceMs : now)
+  return Math.round(Math.min(memberMs, now - fromMs, CONCERN_MS_MAX))
 }
 
 function giveUpLost(parts: Parts, feed: EventFeed): void {

@@ -1,6 +1,7 @@
 // Runs the probe rounds of the failure detector (SWIM §4.1, Lifeguard §4, memberlist `probeNode`):
 // a direct ping, then indirect pings and a stream, then a suspicion.
 
+import { noteReunion, scheduleDigest } from './event-digests.ts'
 import { log, type Parts } from './parts.ts'
 import { askRelays, pingByStream } from './pings.ts'
 import { gossipToLastContacts } from './rumors.ts'
@@ -88,7 +89,9 @@ export function endRound(parts: Parts): void {
     const { name } = probe.member
     const text = 'a member answers by TCP but not by UDP: check its UDP port and firewall'
     log(parts, 'warn', `udp:${name}`, text, { name })
-    return
+    // Events travel by UDP, so digests must name them until this member receives packets again.
+    noteReunion(parts, parts.now)
+    return scheduleDigest(parts)
   }
   const health = parts.awareness.score
   parts.awareness.add(probe.missedNacks)
