@@ -2,7 +2,7 @@
 
 import { HearsayError } from '../core/index.ts'
 import type { Topic } from '../host/api.ts'
-import { PAYLOAD_BYTES_MAX } from '../host/links/incoming.ts'
+import { PAYLOAD_BYTES_MAX } from '../host/links/parcel.ts'
 import { warn } from './warn.ts'
 
 /**

@@ -109,6 +109,10 @@ export class Core implements Machine, Reads {
     return this.#parts.viewChecksum.value
   }
 
+  get unsent(): number {
+    return this.#parts.outbox.backlog.size
+  }
+
   queued(): { readonly membership: number; readonly user: number } {
     const { membership, queuedUser } = this.#parts.outbox
     return { membership: membership.size, user: queuedUser }

@@ -100,6 +100,8 @@ export interface Reads {
   readonly health: number
   /** CRC-32 of our view, as in `ViewAnswer`. */
   viewChecksum(): number
+  /** Our own user messages that have not entered the transmit queue. */
+  readonly unsent?: number | undefined
   /** Messages that wait to be sent: about membership, and user messages. */
   queued(): { readonly membership: number; readonly user: number }
   readonly state: StateReads

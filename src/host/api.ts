@@ -19,7 +19,7 @@ import type { NodeMessages } from './messages/messages-api.ts'
 import type { NodeOnce } from './once/once-api.ts'
 import type { NodeOwnership } from './ownership-api.ts'
 import type { NodeState } from './state-api.ts'
-import type { Waiting } from './waiting-api.ts'
+import type { LeaveOptions, Waiting } from './waiting-api.ts'
 
 export type * from './event-api.ts'
 export type * from './keys-api.ts'
@@ -210,7 +210,7 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    * Sends an event to every living member, this node included. Each receives it once. Bytes and text arrive as they are,
    * anything else as JSON. Up to 512 bytes travel by gossip. Larger payloads, of up to 32 MiB, take longer, since members
    * fetch them from each other. Resolves when the event is on its way, before the listeners receive it. Rejects with
-   * `HEARSAY_QUEUE_FULL` while 4096 events of this node wait to be sent.
+   * `HEARSAY_QUEUE_FULL` while 4096 events of this node wait to be sent. Waits while members fetch 64 MiB of earlier ones.
    * @example
    * await node.broadcast('price-changed', { article: 'tea', price: 4 })
    */
@@ -332,12 +332,12 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    */
   readonly config: () => Readonly<Record<string, unknown>>
   /**
-   * Passes on waiting events and writes, announces that the node leaves, then closes it. If it has written shared
-   * values or sent events while joining, it first waits for the join. Takes `leaveTimeoutMs` at most.
+   * Finishes handlers and requests, passes on waiting messages, events and writes, announces that the node leaves, then
+   * closes it. Takes `leaveTimeoutMs` at most, and logs a warning with the work that it could not finish.
    * @example
    * process.on('SIGTERM', () => node.leave())
    */
-  readonly leave: (options?: Waiting) => Promise<void>
+  readonly leave: (options?: LeaveOptions) => Promise<void>
   /**
    * Closes the sockets without announcing it. Other members see a crash.
    * @example

@@ -6,20 +6,19 @@ import type { Logger } from './api.ts'
 import type { Commands, OutcomeOf } from './commands.ts'
 import { errorFor } from './commands.ts'
 import type { Hub } from './hub.ts'
-import { PAYLOAD_BYTES_MAX } from './links/incoming.ts'
-import { LARGE_EVENT, type LargeEvents } from './messages/large-events.ts'
+import { LARGE_EVENT, LargeEvents, type LargeEventsParts } from './large-events/large-events.ts'
+import { PAYLOAD_BYTES_MAX } from './links/parcel.ts'
 import { TRACE_EVENT, userEvent } from './node-events.ts'
 import { eventIdText } from './payload.ts'
 import type { Reader } from './reader.ts'
 
 type Heard = Extract<Notice, { kind: 'event' }>
 
-export interface BroadcastingParts {
+export interface BroadcastingParts extends Omit<LargeEventsParts, 'onMissed'> {
   readonly commands: Commands
   readonly hub: Hub
   readonly reader: Reader
   readonly logger: Logger
-  readonly large: LargeEvents
   /** Beside Serf agents there are only small events: they could not fetch a large one. */
   readonly isBesideSerf: boolean
 }
@@ -31,14 +30,38 @@ export interface Told {
 }
 
 export class Broadcasting {
+  readonly large: LargeEvents
   readonly #parts: BroadcastingParts
+  /** Events without a payload that are not reported yet. */
+  #missed = 0
+  /** Calls that have not given their event to the core yet. */
+  #calls = 0
 
   constructor(parts: BroadcastingParts) {
     this.#parts = parts
+    this.large = new LargeEvents({ ...parts, onMissed: (count) => this.#noteMissed(count) })
   }
 
   /** Resolves when the event is on its way. */
   async broadcast(event: Told): Promise<{ readonly id: string }> {
+    this.#calls++
+    try {
+      return await this.#send(event)
+    } finally {
+      this.#calls--
+    }
+  }
+
+  get isBusy(): boolean {
+    return this.#calls > 0
+  }
+
+  /** Drives the hand-over of a leaving node on. Returns how many events still depend on this node. */
+  drain(): number {
+    return this.#calls + this.large.drain()
+  }
+
+  async #send(event: Told): Promise<{ readonly id: string }> {
     const command = { kind: 'broadcast', ...event } as const
     const outcome = await this.#parts.commands.outcome(command)
     if (outcome.kind === 'event') return { id: eventIdText(outcome.event) }
@@ -49,14 +72,14 @@ export class Broadcasting {
   }
 
   async #announce(event: Told): Promise<{ readonly id: string }> {
-    const { commands, large, logger, reader } = this.#parts
+    const { commands, logger, reader } = this.#parts
     const deaf = reader.withoutLinks()
     if (deaf.length > 0) {
       const text =
         'these members run an earlier release, which cannot fetch large events; update them'
       logger.warn({ members: deaf.slice(0, 8).join(', '), bytes: event.payload.length }, text)
     }
-    const payload = large.announce(event)
+    const payload = await this.large.announce(event)
     const command = { kind: 'broadcast', name: LARGE_EVENT, payload, coalesce: false } as const
     const told: OutcomeOf<'event'> = await commands.ask(command, 'event')
     return { id: eventIdText(told.event) }
@@ -66,16 +89,31 @@ export class Broadcasting {
   hear(notice: Heard): void {
     const { hub, reader } = this.#parts
     if (notice.event.name === TRACE_EVENT) return
-    if (notice.event.name === LARGE_EVENT) void this.#fetch(notice)
+    if (notice.event.name === LARGE_EVENT) this.#fetch(notice)
     else hub.emit(userEvent(notice, reader.unixMs()))
   }
 
-  async #fetch(notice: Heard): Promise<void> {
-    const { hub, large, logger, reader } = this.#parts
+  #fetch(notice: Heard): void {
+    const { hub, reader } = this.#parts
     const from = [notice.from, notice.author ?? ''].filter((name) => name !== '')
-    const event = await large.fetch(notice.payload, [...new Set(from)])
-    if (event !== undefined) return hub.emit(userEvent({ ...notice, ...event }, reader.unixMs()))
-    logger.warn({ author: notice.author }, 'missed a large event: no member could send its payload')
-    hub.emit({ kind: 'gap', atMs: reader.unixMs(), missed: 1 })
+    this.large.receive(notice.payload, [...new Set(from)], (event) => {
+      hub.emit(userEvent({ ...notice, ...event }, reader.unixMs()))
+    })
+  }
+
+  /** Reports the missed events of one turn together. */
+  #noteMissed(count: number): void {
+    const { clock, hub, logger, reader } = this.#parts
+    this.#missed += count
+    if (this.#missed > count) return
+    clock.soon(() => {
+      const missed = this.#missed
+      this.#missed = 0
+      logger.warn(
+        { missed },
+        'missed large events: no member has sent their payloads; check TCP between members',
+      )
+      hub.emit({ kind: 'gap', atMs: reader.unixMs(), missed })
+    })
   }
 }

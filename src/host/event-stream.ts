@@ -7,7 +7,7 @@ import { DONE, Reading } from './reading.ts'
 export const EVENTS_MAX = 1024
 
 export interface EventStreamOptions {
-  /** Kinds to deliver; all but `owners-change` if left out. A `gap` is always delivered. */
+  /** Kinds to deliver; all but `owners-change` if left out. A `gap` in events is always delivered. */
   readonly kinds?: readonly NodeEventKind[] | undefined
   /** Aborting ends the stream. */
   readonly signal?: AbortSignal | undefined
@@ -36,7 +36,8 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
   /** Gives an event to a waiting reader, or stores it. */
   push(event: NodeEvent): void {
     const isWanted = this.#kinds?.has(event.kind) ?? event.kind !== 'owners-change'
-    if (this.#reading.ended || !isWanted) return
+    const isGapInEvents = event.kind === 'gap' && event.topics === undefined
+    if (this.#reading.ended || !(isWanted || isGapInEvents)) return
     if (this.#reading.hand(event)) return
     this.#events.push(event)
     if (this.#events.length > EVENTS_MAX) this.#dropOldest()

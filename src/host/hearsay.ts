@@ -64,8 +64,8 @@ class Hearsay implements Node {
   readonly #runtime: Runtime
 
   constructor(parts: NodeParts, runtime: Runtime) {
-    const { clock, config, transport } = parts
-    const { commands, reader } = runtime
+    const { config, transport } = parts
+    const { clock, commands, reader } = runtime
     const { probeTimeoutMs } = config
     this.#parts = parts
     this.#runtime = runtime
@@ -174,10 +174,11 @@ class Hearsay implements Node {
     checkName('name', name)
     const reliable = readFlag('reliable', options)
     const bytes = copyBytes('payload', payload)
-    if (reliable && this.#runtime.takesLinks(name))
-      return await this.#runtime.messenger.sendRaw(name, bytes)
-    const command = { kind: 'send', to: name, payload: bytes, reliable } as const
-    await this.#runtime.commands.ask(command, 'ok')
+    const { commands, gate, messenger } = this.#runtime
+    await gate.pass<unknown>(bytes.length, {}, () => {
+      if (reliable && this.#runtime.takesLinks(name)) return messenger.sendRaw(name, bytes)
+      return commands.ask({ kind: 'send', to: name, payload: bytes, reliable }, 'ok')
+    })
   }
 
   readonly setMeta: Node['setMeta'] = async (meta) => {
@@ -210,8 +211,11 @@ class Hearsay implements Node {
 
   readonly leave: Node['leave'] = async (waiting = {}) => {
     checkWaiting(waiting)
-    const { signal, timeoutMs } = waiting
-    const leaving = this.#runtime.leave(timeoutMs)
+    const { signal, timeoutMs, onUnfinished } = waiting
+    if (onUnfinished !== undefined) checkFunction('onUnfinished', onUnfinished)
+    const leaving = this.#runtime.leave(timeoutMs).then((unfinished) => {
+      if (unfinished !== undefined) onUnfinished?.(unfinished)
+    })
     await wait({
       clock: this.#parts.clock,
       waiting: { signal },

@@ -26,7 +26,8 @@ export function payloadView(payload: Payload): Uint8Array {
 
 /** The bytes of a shared value. `what` names it in the error if it is refused: `HEARSAY_CONFIG`. */
 export function valueBytes(what: string, value: StateValue): Uint8Array {
-  if (value instanceof Uint8Array) return value.slice()
+  // The `slice` of a Buffer makes no copy.
+  if (value instanceof Uint8Array) return new Uint8Array(value)
   return encoder.encode(typeof value === 'string' ? value : exactJson(what, value))
 }
 

@@ -1,17 +1,22 @@
 // Connects the parts of a running node: passes each notice of the core to the part that it
 // concerns, and starts and ends all parts together. `hearsay.ts` has the methods for applications.
 
-import { type Change, type Config, HearsayError, type Millis, type Notice } from '../core/index.ts'
-import type { Logger, Ready, Waiting } from './api.ts'
+import { type Config, HearsayError, type Millis, type Notice } from '../core/index.ts'
+import type { Logger, Ready, Unfinished, Waiting } from './api.ts'
 import { Broadcasting } from './broadcasting.ts'
+import type { Clock } from './clock.ts'
 import { Commands } from './commands.ts'
 import { Driver } from './driver.ts'
 import { Duties } from './duties.ts'
+import { guardedClock } from './guarded-clock.ts'
 import { Hub } from './hub.ts'
 import { Joining } from './joining.ts'
+import { type LeavingParts, leaveCluster } from './leaving.ts'
+import { MESSAGE_LIMITS, type MessageLimits } from './links/limits.ts'
 import { Links } from './links/links.ts'
 import { guardedLogger } from './logging.ts'
 import { MemberLog } from './member-log.ts'
+import { JoinGate } from './messages/join-gate.ts'
 import { Messenger } from './messages/messenger.ts'
 import { memberEvent } from './node-events.ts'
 import type { NodeParts } from './node-parts.ts'
@@ -20,7 +25,7 @@ import { Reader } from './reader.ts'
 import { Readiness } from './readiness.ts'
 import { StateCommands } from './state-commands.ts'
 import { type Keeper, keeperOf } from './state-keeper.ts'
-import { type Settle, wait } from './waiting.ts'
+import { IGNORED, wait } from './waiting.ts'
 
 /**
  * Alarms may come late by this part of the shortest interval, and at most by `GRID_MS_MAX`. A
@@ -29,11 +34,10 @@ import { type Settle, wait } from './waiting.ts'
 const GRID_PART = 10
 const GRID_MS_MAX = 20
 
-/** An event reaches its listeners after so many turns. */
-const EVENT_TURNS = 3
-
 export class Runtime {
+  readonly clock: Clock
   readonly commands: Commands
+  readonly gate: JoinGate
   readonly hub: Hub
   readonly reader: Reader
   readonly state: StateOfNode
@@ -55,12 +59,16 @@ export class Runtime {
   readonly #joining: Joining
   readonly #links: Links
   readonly #abort = () => void this.close()
+  readonly #ended = new AbortController()
   #resolveClosed: (error: Error | undefined) => void = () => {}
-  #leaving: Promise<void> | undefined
+  #leaving: Promise<Unfinished | undefined> | undefined
   #closing: Promise<void> | undefined
 
-  constructor(parts: NodeParts) {
-    const { clock, config } = parts
+  constructor(given: NodeParts) {
+    const clock = guardedClock(given.clock, (error) => this.#fail(error), given.bindContext)
+    const parts = { ...given, clock }
+    const { config } = parts
+    this.clock = clock
     this.#parts = parts
     this.address = config.advertise.toString()
     this.closed = new Promise((resolve) => {
@@ -90,21 +98,13 @@ export class Runtime {
       isLogged: parts.logsMembers ?? parts.logger !== undefined,
       bindContext: parts.bindContext,
     })
-    this.#links = new Links({
-      ...parts,
-      deliver: (message, from) => this.messenger.deliver(message, from),
-    })
-    this.messenger = this.#makeMessenger()
+    const limits = { ...MESSAGE_LIMITS, ...parts.limits }
+    this.gate = new JoinGate({ clock, logger, limits, lateText: () => this.#lateText(undefined) })
+    this.#links = new Links({ ...parts, limits, user: () => this.messenger })
+    this.messenger = this.#makeMessenger(limits)
     const steady = { now: () => clock.now(), wallOffset: () => this.#driver.wallOffsetMs }
     this.reader = new Reader(parts.machine, steady, config.name)
-    this.broadcasting = new Broadcasting({
-      commands,
-      hub: this.hub,
-      reader: this.reader,
-      logger,
-      large: this.messenger.large,
-      isBesideSerf: config.application === 'serf',
-    })
+    this.broadcasting = this.#makeBroadcasting(limits)
     this.state = this.#stateOf(steady.wallOffset)
     const { hub, reader, messenger } = this
     const ready = (waiting: Waiting) => this.ready(waiting)
@@ -124,12 +124,26 @@ export class Runtime {
     })
   }
 
-  #makeMessenger(): Messenger {
+  #makeBroadcasting(limits: MessageLimits): Broadcasting {
+    const { clock, commands, hub, reader, messenger } = this
+    return new Broadcasting({
+      ...{ clock, commands, hub, reader, limits, logger: this.#logger },
+      requests: messenger.requests,
+      others: () => messenger.post.others(),
+      isBesideSerf: this.#parts.config.application === 'serf',
+    })
+  }
+
+  #makeMessenger(limits: MessageLimits): Messenger {
     const { bindContext, clock, config, machine } = this.#parts
     return new Messenger({
       clock,
       selfName: config.name,
       links: this.#links,
+      gate: this.gate,
+      limits,
+      onGap: (topics) =>
+        this.hub.emit({ kind: 'gap', atMs: this.reader.unixMs(), missed: 0, topics }),
       members: () => machine.memberViews(),
       onRaw: (payload, member) => this.#onRawMessage(payload, member),
       onError: (error, subject) => this.hub.countError(error, subject),
@@ -172,12 +186,19 @@ export class Runtime {
     this.#driver.start()
     this.#keeper.begin()
     this.commands.tell({ kind: 'start' })
+    if (this.#readiness.isJoining) this.#openGateWhenReady()
+    else this.gate.open()
     this.#joining.run()
     this.#parts.told?.start((address) => {
       this.address = address.toString()
       this.commands.tell({ kind: 'move', address })
     })
     this.#parts.signal?.addEventListener('abort', this.#abort, { once: true })
+  }
+
+  #openGateWhenReady(): void {
+    const stop = this.#readiness.await(undefined, { ...IGNORED, resolve: () => this.gate.open() })
+    void this.gate.opened.then(stop)
   }
 
   /** Waits until the node has joined, or `atLeast` members are alive. */
@@ -226,8 +247,8 @@ export class Runtime {
   // ---- ending -------------------------------------------------------------------------
 
   /** Leaves the cluster once, even if called again, then closes the node. */
-  leave(timeoutMs: Millis = this.#parts.leaveTimeoutMs): Promise<void> {
-    this.#leaving ??= this.#announceLeave(timeoutMs)
+  leave(timeoutMs: Millis = this.#parts.leaveTimeoutMs): Promise<Unfinished | undefined> {
+    this.#leaving ??= this.#leaveAndClose(timeoutMs)
     return this.#leaving
   }
 
@@ -235,56 +256,28 @@ export class Runtime {
     return this.#end(undefined)
   }
 
-  async #announceLeave(allowedMs: Millis): Promise<void> {
-    const timeoutMs = this.#hasNewsForJoin() ? await this.#finishJoin(allowedMs) : allowedMs
-    this.#joining.stop()
-    if (this.#closing === undefined) {
-      // The core keeps its time limit. If it does not, this one ends the wait.
-      const waiting = { timeoutMs: timeoutMs * 2 + 1_000 }
-      if (this.duties.ownership.leave()) await this.#listenersCalled()
-      if (this.duties.leave()) await this.duties.drain(timeoutMs / 2)
-      if (this.#links.isBusy) await this.#sendWaiting(timeoutMs)
-      await this.commands.outcome({ kind: 'leave', timeoutMs }, waiting).catch(() => {})
+  async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
+    const { clock, commands, messenger } = this
+    const parts: LeavingParts = {
+      ...{ clock, commands, messenger, logger: this.#logger, joining: this.#joining },
+      signal: this.#ended.signal,
+      needsJoin: () => this.#needsJoin(),
+      duties: this.duties,
+      drainPayloads: () => this.broadcasting.drain(),
+      unsentEvents: () => this.#parts.machine.unsent ?? 0,
     }
+    const unfinished =
+      this.#closing === undefined ? await leaveCluster(parts, timeoutMs) : undefined
     await this.close()
+    return unfinished
   }
 
-  /** Whether this node has written shared values or sent events before its join has ended. */
-  #hasNewsForJoin(): boolean {
+  /** Whether this node has made calls, written shared values or sent events before its join has ended. */
+  #needsJoin(): boolean {
     const { machine } = this.#parts
-    if (!this.#readiness.isJoining || this.#closing !== undefined) return false
+    if (this.gate.isOpen && !this.#readiness.isJoining) return false
+    if (this.gate.waiting.messages > 0 || this.broadcasting.isBusy) return true
     return machine.state.stats().shared !== undefined || machine.queued().user > 0
-  }
-
-  /** Waits for the join for half of the time at most. Returns the time that is left. */
-  async #finishJoin(timeoutMs: Millis): Promise<Millis> {
-    const { clock } = this.#parts
-    const untilMs = clock.now() + timeoutMs
-    await this.ready({ timeoutMs: timeoutMs / 2 }).catch(() => {
-      const text =
-        'this node leaves before it has joined, so no other member has its writes and events; check the option join'
-      if (this.#closing === undefined) this.#logger.warn({ why: this.#joining.lateText }, text)
-    })
-    return Math.max(0, Math.floor(untilMs - clock.now()))
-  }
-
-  /** Lets the application pass on what belongs to the keys that it owned. */
-  async #listenersCalled(): Promise<void> {
-    for (let turn = 0; turn < EVENT_TURNS; turn++) {
-      await new Promise<void>((resolve) => this.#parts.clock.soon(resolve))
-    }
-  }
-
-  /** Gives messages that were sent already the time to arrive. */
-  async #sendWaiting(timeoutMs: Millis): Promise<void> {
-    const { clock } = this.#parts
-    const begin = (settle: Settle<void>) => {
-      this.#links.drained().then(settle.resolve, settle.reject)
-      return () => {}
-    }
-    await wait({ clock, waiting: { timeoutMs: timeoutMs / 2 }, what: 'leave', begin }).catch(
-      () => {},
-    )
   }
 
   #end(error: Error | undefined): Promise<void> {
@@ -294,6 +287,7 @@ export class Runtime {
 
   async #shutdown(error: Error | undefined): Promise<void> {
     this.#parts.signal?.removeEventListener('abort', this.#abort)
+    this.#ended.abort()
     this.#parts.told?.stop()
     this.#joining.stop()
     this.#driver.stop()
@@ -302,7 +296,7 @@ export class Runtime {
         ? new HearsayError('HEARSAY_CLOSED', 'this node has been closed', { cause: error })
         : new HearsayError('HEARSAY_LEFT', 'this node has left the cluster')
     this.commands.close(why)
-    this.#links.close(why)
+    this.broadcasting.large.close(why)
     this.messenger.close(why)
     this.#readiness.close(why)
     this.duties.close(why)
@@ -316,7 +310,7 @@ export class Runtime {
 
   #fail(cause: unknown): void {
     const error = cause instanceof Error ? cause : new Error(String(cause))
-    this.#logger.error({ err: error }, 'internal error in the core; this node has stopped')
+    this.#logger.error({ err: error }, 'internal error; this node has stopped')
     void this.#end(error)
   }
 
@@ -382,12 +376,8 @@ export class Runtime {
   }
 
   #onMemberChange(notice: Extract<Notice, { kind: 'member' }>): void {
-    this.messenger.membersChanged()
-    const gone = GONE_TEXT[notice.change]
-    if (gone !== undefined) {
-      this.#links.memberGone(notice.member.name, gone)
-      this.messenger.memberGone(notice.member.name, gone)
-    }
+    this.messenger.memberChanged(notice.member.name, notice.change)
+    if (notice.change === 'join') this.broadcasting.large.fetcher.memberJoined(notice.member.name)
     this.#readiness.membersChanged()
     this.duties.memberChanged(notice)
     const atMs = this.reader.unixMs()
@@ -400,13 +390,6 @@ export class Runtime {
     const member = this.reader.snapshot(notice.member)
     this.hub.emit({ kind: 'member-refuted', atMs, member, why: why() })
   }
-}
-
-/** The changes after which a member takes no more messages. */
-const GONE_TEXT: Readonly<Partial<Record<Change, string>>> = {
-  failed: 'has failed',
-  leave: 'has left',
-  forget: 'has been removed',
 }
 
 /** The grid to which alarms are delayed. */

@@ -7,3 +7,21 @@ export interface Waiting {
   /** Rejects with `HEARSAY_TIMEOUT` after so long. */
   readonly timeoutMs?: number | undefined
 }
+
+/** The work that a node could not finish within the time limit of its leave. */
+export interface Unfinished {
+  /** Functions of `onRequest` that were still at work. */
+  readonly handlers: number
+  /** Requests of this node without an answer. */
+  readonly requests: number
+  /** Messages without a receipt, counted once for each receiver. */
+  readonly messages: number
+  /** Events that were not sent, or whose payload no remaining member has confirmed. */
+  readonly events: number
+}
+
+/** The options of `leave`. */
+export interface LeaveOptions extends Waiting {
+  /** Called before `leave` resolves, if work was left. Default: none. */
+  readonly onUnfinished?: ((unfinished: Unfinished) => void) | undefined
+}

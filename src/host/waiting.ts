@@ -54,3 +54,60 @@ export function wait<T>({ clock, waiting = {}, what, late, begin }: WaitParts<T>
 export function isTimeout(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'HEARSAY_TIMEOUT'
 }
+
+/** For an outcome that no caller waits for. */
+export const IGNORED: Settle<unknown> & Settle<void> = { resolve: () => {}, reject: () => {} }
+
+/** Passes the outcome of `begin` on to `settle`, unless the time or the signal ends the wait first. */
+export function settleWithin<T>(
+  parts: Omit<WaitParts<T>, 'begin'>,
+  begin: (settle: Settle<T>) => void,
+  settle: Settle<T>,
+): void {
+  const start = (ended: Settle<T>) => {
+    begin(ended)
+    return () => {}
+  }
+  wait({ begin: start, ...parts }).then(
+    (value) => settle.resolve(value),
+    (error) => settle.reject(error),
+  )
+}
+
+/** Resolves when the promise settles, the time is over or the signal aborts. Never rejects. */
+export function waitAtMost(
+  clock: Clock,
+  waiting: Waiting,
+  promise: Promise<unknown>,
+): Promise<unknown> {
+  return new Promise((resolve) => {
+    const begin = (settle: Settle<unknown>) => void promise.then(settle.resolve, settle.reject)
+    settleWithin({ clock, waiting, what: 'wait' }, begin, { resolve, reject: resolve })
+  })
+}
+
+/** Resolves after this time, or when the signal aborts. */
+export function pause(clock: Clock, timeoutMs: number, signal?: AbortSignal): Promise<unknown> {
+  return waitAtMost(clock, { timeoutMs, signal }, new Promise(() => {}))
+}
+
+/** Returns a function that gives the same limits, less the time that has passed since now. */
+export function remaining(clock: Clock, { signal, timeoutMs }: Waiting): () => Waiting {
+  if (timeoutMs === undefined) return () => ({ signal })
+  const endMs = clock.now() + timeoutMs
+  return () => ({ signal, timeoutMs: Math.max(0, Math.round(endMs - clock.now())) })
+}
+
+export interface Deferred {
+  readonly promise: Promise<void>
+  readonly resolve: () => void
+}
+
+/** Stands in for `Promise.withResolvers`, which Node.js 20 lacks. */
+export function deferred(): Deferred {
+  let resolve = () => {}
+  const promise = new Promise<void>((given) => {
+    resolve = given
+  })
+  return { promise, resolve }
+}

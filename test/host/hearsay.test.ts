@@ -368,7 +368,7 @@ describe('the end', () => {
     )
     poke()
     expect(await node.closed).toMatchObject({ message: 'broken' })
-    expect(lines).toContain('error internal error in the core; this node has stopped')
+    expect(lines).toContain('error internal error; this node has stopped')
     await expect(node.ping('b')).rejects.toMatchObject({ code: 'HEARSAY_CLOSED' })
   })
 })

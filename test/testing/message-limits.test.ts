@@ -1,8 +1,6 @@
 // The limits of messages between members: at the limit, over it, and far over it.
 
-import { describe, expect, test } from 'vitest'
-import { Askers } from '../../src/host/messages/askers.ts'
-import { Interests } from '../../src/host/messages/interests.ts'
+import { expect, test } from 'vitest'
 import { simCluster } from '../../src/testing/index.ts'
 
 const MEBIBYTE = 1_048_576
@@ -55,33 +53,4 @@ test('a name has up to 255 bytes', async () => {
       expect(() => open(name)).toThrow(/name: a text of 1 to 255 bytes expected/)
     }
   }
-})
-
-describe('a topic remembers', () => {
-  const clock = { now: () => 0, alarm: () => ({ set: () => {}, clear: () => {} }) } as never
-
-  test('10,000 topics, and asks again about the oldest of more', async () => {
-    const asked: string[] = []
-    const ask = async (_: string, topic: string) => asked.push(topic) > 0
-    const interests = new Interests({ clock, ask })
-    const look = (i: number) =>
-      new Promise((resolve, reject) => interests.look(`t${i}`, 'b', { resolve, reject }))
-    for (let i = 0; i < 10_000; i++) await look(i)
-    await look(0)
-    expect(asked).toHaveLength(10_000)
-    for (let i = 10_000; i < 30_000; i++) await look(i)
-    await look(20_000)
-    expect(asked).toHaveLength(30_000)
-    await look(19_999)
-    expect(asked.at(-1)).toBe('t19999')
-  })
-
-  test('100,000 members that asked, until some are gone', () => {
-    const askers = new Askers({ clock, tell: async () => {} })
-    const added = Array.from({ length: 250_000 }, (_, i) => askers.add(`t${i >> 1}`, `m${i % 2}`))
-    expect(added.lastIndexOf(true)).toBe(99_999)
-    expect(askers.add('t0', 'm0')).toBe(true)
-    askers.memberGone('m1')
-    expect(askers.add('new', 'm0')).toBe(true)
-  })
 })

@@ -110,6 +110,8 @@ describe('a channel', () => {
       .on(() => {})
     const channel = cluster.node('n1').channel('x')
     await cluster.complete(channel.send('n2', 'before'))
+    const lost = Promise.allSettled([channel.send('n2', 'lost')])
+    await cluster.run(0.1)
     cluster.crash('n2')
     const heard: string[] = []
     cluster
@@ -117,8 +119,7 @@ describe('a channel', () => {
       .channel('x')
       .on((message) => heard.push(said(message)))
     await cluster.until(() => cluster.viewsAgree())
-    const lost = channel.send('n2', 'lost')
-    await expect(cluster.complete(lost)).rejects.toMatchObject({ reason: 'restarted' })
+    expect(await cluster.complete(lost)).toMatchObject([{ reason: { reason: 'restarted' } }])
     await cluster.complete(channel.send('n2', 'after'))
     expect(heard).toEqual(['n1: after'])
   })
@@ -308,8 +309,10 @@ describe('a large event', () => {
     // All three are more than members keep for others.
     for (let i = 0; i < 3; i++) {
       await cluster.complete(cluster.node('n1').broadcast('menu', new Uint8Array(25 * 1_048_576)))
+      // So n2 gets them in order, and drops the same one as n1.
+      await cluster.run(1000)
     }
-    await cluster.run(60_000)
+    await cluster.run(90_000)
     expect(missed).toEqual([1])
   })
 })

@@ -30,7 +30,10 @@ export interface Greeting {
   readonly session: number
   /** The session of the other side that `taken` refers to; 0 if there was none. */
   readonly of: number
-  /** Messages of that session that the sender of this one has received. */
+  /**
+   * Messages of that session that the sender of this one has received. If `of` is 0: for how many milliseconds
+   * it has certainly received none from the other side.
+   */
   readonly taken: number
   /** Numbers of the last messages among them that had no listener. */
   readonly refused: readonly number[]

@@ -18,8 +18,14 @@ const TEXT: Readonly<Record<NotTakenReason, (name: string, detail: string) => st
     `${name} runs another program or an earlier release, which takes no such messages; update it`,
   unreachable: (name, detail) =>
     `${name} could not be reached over TCP (${detail}); check the firewall for its port`,
-  restarted: (name) => `${name} restarted before it confirmed the message; send it again if needed`,
+  restarted: (name) =>
+    `${name} restarted or gave up the connection, and may have received the message; send it again if needed`,
   failed: (name, detail) => `${name} failed to answer: ${detail}`,
+}
+
+/** The `reason` of an error of the library, or else its `code`. */
+export function reasonOf(error: unknown): string | undefined {
+  return error instanceof HearsayError ? (error.reason ?? error.code) : undefined
 }
 
 export function notTaken(reason: NotTakenReason, name: string, detail = ''): HearsayError {

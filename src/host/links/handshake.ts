@@ -15,9 +15,7 @@ import {
 import type { Clock } from '../clock.ts'
 import type { Transport } from '../transport.ts'
 import { Line } from './line.ts'
-
-/** What this side reports about the messages of the other one. */
-export type Progress = Pick<Greeting, 'session' | 'of' | 'taken' | 'refused'>
+import type { Session } from './session.ts'
 
 export interface HandshakeParts {
   readonly selfName: string
@@ -26,7 +24,9 @@ export interface HandshakeParts {
   readonly clock: Clock
   readonly transport: Transport
   readonly wire: WireSettings
-  readonly progress: () => Progress
+  readonly session: () => Session
+  /** For how long this process has run without forgetting a session. */
+  readonly remembersMs: () => Millis
   /** Closes a stream that is not needed. */
   readonly hangUp: (stream: StreamId) => void
 }
@@ -116,6 +116,10 @@ export class Handshake {
     if (this.#dial?.stream === stream) return this.#readWelcome(this.#dial, bytes)
     if (this.#offer?.line.stream !== stream) return undefined
     const offer = this.#offer
+    // Anyone can replay a hello. Only a valid frame may end the present session.
+    const isValid = offer.line.push(bytes)
+    if (isValid === false) this.#dropOffer()
+    if (isValid !== true) return isValid
     this.#offer = undefined
     return offer
   }
@@ -167,16 +171,23 @@ export class Handshake {
     return isOurs && from === this.#parts.name && to === this.#parts.selfName
   }
 
-  #lineOn(stream: StreamId, { session }: Greeting, nonces: Uint8Array, dialled: boolean): Line {
-    const { clock, progress, wire } = this.#parts
-    const { of, taken } = progress()
+  #lineOn(stream: StreamId, greeting: Greeting, nonces: Uint8Array, dialled: boolean): Line {
+    const { clock, session, wire } = this.#parts
+    const taken = session().isContinuedBy(greeting) ? session().taken : 0
     const frames = new LinkFrames(wire, { nonces, dialled })
-    return new Line({ stream, frames, taken: session === of ? taken : 0, nowMs: clock.now() })
+    return new Line({ stream, frames, taken, nowMs: clock.now() })
   }
 
   #greeting(kind: Greeting['kind'], nonce: Uint8Array): Greeting {
-    const { name, progress, selfName } = this.#parts
-    return { kind, from: selfName, to: name, nonce, answers: new Uint8Array(0), ...progress() }
+    const { name, remembersMs, selfName, session } = this.#parts
+    const { ourId, theirId, taken, refused } = session()
+    const progress = {
+      session: ourId,
+      of: theirId,
+      taken: theirId === 0 ? remembersMs() : taken,
+      refused,
+    }
+    return { kind, from: selfName, to: name, nonce, answers: new Uint8Array(0), ...progress }
   }
 
   #write(stream: StreamId, greeting: Greeting): void {

@@ -1,12 +1,11 @@
 // Puts the messages of one stream together again from its bytes: each has its length in front.
 
 import { MESSAGE_LENGTH_BYTES } from './outgoing.ts'
+import { PAYLOAD_BYTES_MAX } from './parcel.ts'
 
 const EMPTY = new Uint8Array(0)
 
-/** The largest payload of a message. */
-export const PAYLOAD_BYTES_MAX = 32 * 1_048_576
-/** The same with the kind, number and name in front. */
+/** The largest payload with the kind, number and name in front. */
 const MESSAGE_BYTES_MAX = PAYLOAD_BYTES_MAX + 1024
 /**
  * Memory for a longer message grows with the bytes that arrive. A payload of 1 MiB fits in with its

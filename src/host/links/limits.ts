@@ -1,5 +1,7 @@
 // The sizes of the tables and queues that hold messages. Tests on a virtual cluster can lower them.
 
+import { HearsayError } from '../../core/index.ts'
+
 /** The sizes of a node's tables and queues for messages. */
 export interface MessageLimits {
   /** Messages that may wait for one member, or for the join. Default 100,000. */
@@ -20,4 +22,37 @@ export const MESSAGE_LIMITS: MessageLimits = {
   topics: 1_000_000,
   payloadBytes: 64 * 1_048_576,
   missingPayloads: 65_536,
+}
+
+/** Counts the messages in one queue against the limits. */
+export class QueueSize {
+  messages = 0
+  bytes = 0
+  readonly #limits: MessageLimits
+  readonly #awaited: string
+
+  /** `awaited` completes the sentence "messages wait for …". */
+  constructor(limits: MessageLimits, awaited: string) {
+    this.#limits = limits
+    this.#awaited = awaited
+  }
+
+  /** Counts one more message, or returns the error that refuses it. An empty queue takes any size. */
+  add(sizeBytes: number): HearsayError | undefined {
+    const { waitingBytes, waitingMessages } = this.#limits
+    const isFull = this.bytes + sizeBytes > waitingBytes || this.messages >= waitingMessages
+    if (isFull && this.messages > 0) {
+      const waiting = `${this.messages} messages with ${this.bytes} bytes wait for ${this.#awaited}`
+      const text = `send: ${waiting}, which is the limit; await earlier ones before you send more`
+      return new HearsayError('HEARSAY_QUEUE_FULL', text)
+    }
+    this.messages++
+    this.bytes += sizeBytes
+    return undefined
+  }
+
+  remove(sizeBytes: number): void {
+    this.messages--
+    this.bytes -= sizeBytes
+  }
 }

@@ -46,7 +46,11 @@ export interface FrameHead {
 
 export class Line {
   readonly stream: StreamId
+  /** Messages of the other side that were taken before this stream began. */
+  readonly takenBefore: number
   readonly #frames: LinkFrames
+  /** The next piece to read. */
+  #piece: ReturnType<LinkFrames['next']>
   readonly #incoming = new Incoming()
   readonly #slab = new Slab()
   #number: number
@@ -64,6 +68,7 @@ export class Line {
 
   constructor({ stream, frames, taken, nowMs }: LineParts) {
     this.stream = stream
+    this.takenBefore = taken
     this.#frames = frames
     this.#number = taken
     this.#toldNumber = taken
@@ -111,7 +116,7 @@ export class Line {
     at = writeNumber(frame, at, this.#receivedBytes)
     frame[at++] = told.length
     for (const number of told) at = writeNumber(frame, at, number)
-    queue.fill(frame, at)
+    queue.fill(frame, at, nowMs)
     const largeMax = Math.min(room, LINK_PLAIN_BYTES_MAX) - headBytes - copiedBytes
     const large = isLarge ? queue.takeLarge(largeMax) : undefined
     const dataBytes = copiedBytes + (large?.length ?? 0)
@@ -124,18 +129,20 @@ export class Line {
     return large === undefined ? [packed] : [packed, large]
   }
 
-  /**
-   * Reads received bytes: confirms messages of the queue, and calls `take` for each new message with
-   * its number. False if the stream must end.
-   */
-  read(
-    bytes: Uint8Array,
-    queue: Outgoing,
-    take: (message: Uint8Array, n: number) => void,
-  ): boolean {
+  /** Adds received bytes. True if a valid frame has arrived, false for an invalid one, else undefined. */
+  push(bytes: Uint8Array): boolean | undefined {
     this.#frames.push(bytes)
-    for (;;) {
-      const piece = this.#frames.next()
+    this.#piece = this.#frames.next()
+    return this.#piece === undefined ? undefined : typeof this.#piece !== 'string'
+  }
+
+  /**
+   * Reads the bytes of the last `push`: confirms messages of the queue, and calls `take` for each new
+   * message with its number. False if the stream must end.
+   */
+  read(queue: Outgoing, take: (message: Uint8Array, n: number) => void): boolean {
+    for (; ; this.#piece = this.#frames.next()) {
+      const piece = this.#piece
       if (piece === undefined) return true
       if (typeof piece === 'string') return false
       const from = piece.isFirst ? this.#readHead(piece.bytes, queue) : 0

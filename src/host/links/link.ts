@@ -1,24 +1,37 @@
-// The link to one member: its messages in both directions, and the stream that carries them. A lost
-// stream is opened again, and continues behind the last message that arrived.
+// The link to one member: its session, and the stream that carries it. A lost stream is opened again,
+// and continues behind the last message that arrived. A link that gives up ends for good; the next
+// message creates another one.
 
 import type { Address, CloseReason, Millis, StreamId } from '../../core/index.ts'
-import { type Greeting, REFUSALS_MAX, type WireSettings } from '../../core/wire/index.ts'
+import type { Greeting, WireSettings } from '../../core/wire/index.ts'
 import type { Alarm, Clock } from '../clock.ts'
 import type { Transport } from '../transport.ts'
-import type { Settle } from '../waiting.ts'
+import { IGNORED, type Settle } from '../waiting.ts'
 import { notTaken } from './errors.ts'
-import { type Agreed, Handshake, type Progress } from './handshake.ts'
+import { Flusher } from './flusher.ts'
+import { type Agreed, Handshake } from './handshake.ts'
+import type { MessageLimits, QueueSize } from './limits.ts'
 import type { Line } from './line.ts'
-import { Outgoing } from './outgoing.ts'
-import type { Parcel } from './parcel.ts'
-import { ReceiptPace } from './receipt-pace.ts'
+import { Outgoing, type Scope } from './outgoing.ts'
+import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
+import { type EndReason, Session, type SessionEnd } from './session.ts'
+
+/** The part of a node that uses its links. */
+export interface LinkUser {
+  /** Passes a message to its listeners; false if there are none. */
+  deliver(message: Uint8Array, from: string): boolean
+  sessionEnded(end: SessionEnd): void
+  /** After how much silence a ping must check the session. Infinity if nothing depends on it. */
+  pingAfterMs(name: string): Millis
+}
 
 /** What the links of a node share. */
-export interface LinkParts {
+export interface LinkParts extends LinkUser {
   readonly selfName: string
   readonly clock: Clock
   readonly transport: Transport
   readonly wire: WireSettings
+  readonly limits: MessageLimits
   /** How long messages wait for a connection. */
   readonly timeoutMs: Millis
   /** The address of a living member. */
@@ -26,64 +39,66 @@ export interface LinkParts {
   /** The id of the next stream that a link opens; its inputs come to that link. */
   readonly claim: (link: Link) => StreamId
   readonly release: (stream: StreamId) => void
+  readonly countSent: () => void
+  /** Forgets a link that has ended. */
+  readonly remove: (name: string) => void
   /** A number that no link of this name had before, in this process or an earlier one. */
-  readonly takeSession: () => number
-  /** Passes a message to its listeners; false if there are none. */
-  readonly deliver: (message: Uint8Array, from: string) => boolean
+  readonly takeSessionId: () => number
+  /** For how long this process has run without forgetting a session. */
+  readonly remembersMs: () => Millis
 }
 
+const NEVER = Number.POSITIVE_INFINITY
 const REDIAL_MS = [50, 250, 1000] as const
 /** Without any answer to a written message for so long, another stream is tried. */
 const STALL_MS = 5000
 const IDLE_MS = 60_000
 const LOOK_MS = 1000
+/** If the wall clock has moved further, this machine may have been suspended. */
+const WALL_STEP_MS = 100
 
 export class Link {
   readonly name: string
+  session: Session
+  /** The member has announced its leave. The link only lasts as long as its present stream. */
+  hasMemberLeft = false
   readonly #parts: LinkParts
   readonly #queue: Outgoing
   readonly #alarm: Alarm
-  readonly #session: number
-  /** The session of the member, and how many of its messages we have taken. */
-  #theirSession = 0
-  #taken = 0
-  /** Refused messages: those not reported on this stream, and the last ones for the next greeting. */
-  #refusalsToTell: number[] = []
-  #refusals: number[] = []
-  #line: Line | undefined
   readonly #handshake: Handshake
+  readonly #flusher: Flusher
+  /** Refused messages that were not reported on this stream. */
+  #refusalsToTell: number[] = []
+  #line: Line | undefined
+  /** The member's address and the offset of the wall clock when the last stream began. */
+  #address: Address | undefined
+  #wallOffsetMs: Millis = 0
   #dials = 0
   #redialAtMs = 0
   #lastReason = 'no answer'
-  /** Since when messages wait without a connection. */
+  /** Since when messages wait without a working connection. */
   #waitingSinceMs: Millis | undefined
-  #isFlushPlanned = false
-  readonly #receiptAlarm: Alarm
-  readonly #receiptPace = new ReceiptPace()
-  #receiptAtMs = Number.POSITIVE_INFINITY
-  #alarmAtMs = Number.POSITIVE_INFINITY
-  #usedMs: Millis
-  #onDrained: (() => void)[] = []
+  #alarmAtMs = NEVER
 
   constructor(name: string, parts: LinkParts) {
+    const { clock } = parts
     this.name = name
+    this.session = this.#newSession(parts.takeSessionId())
     this.#parts = parts
-    this.#queue = new Outgoing(name)
-    this.#alarm = parts.clock.alarm(() => this.#look())
-    this.#receiptAlarm = parts.clock.alarm(() => this.#sendReceipt())
-    this.#session = parts.takeSession()
+    this.#queue = new Outgoing(name, parts.limits)
+    this.#alarm = clock.alarm(() => this.#look())
+    this.#flusher = new Flusher({ clock, line: () => this.#line, flush: () => this.#flush() })
     this.#handshake = new Handshake({
       ...parts,
       name,
-      progress: () => this.#progress(),
+      session: () => this.session,
       hangUp: (stream) => this.#hangUp(stream),
     })
-    this.#usedMs = parts.clock.now()
   }
 
-  /** Messages that the member has not confirmed, and their bytes. */
-  get waiting(): { readonly messages: number; readonly bytes: number } {
-    return { messages: this.#queue.size, bytes: this.#queue.waitingBytes }
+  /** Messages of the application that the member has not confirmed. */
+  get waiting(): QueueSize {
+    return this.#queue.waiting
   }
 
   get isConnected(): boolean {
@@ -91,51 +106,72 @@ export class Link {
   }
 
   /** Sends a message; `settle` resolves when the member has it, and rejects when it does not take it. */
-  send(message: Parcel, settle: Settle<void>): void {
-    if (!this.#queue.add(message, settle)) return
-    if (this.#line !== undefined) return this.#planFlush()
-    this.#waitingSinceMs ??= this.#parts.clock.now()
-    if (!this.#handshake.isRunning) this.#look()
+  send(message: Parcel, settle: Settle<void>, scope: Scope): void {
+    if (!this.#queue.add(message, settle, scope)) return
+    if (message !== EMPTY_PARCEL) this.#parts.countSent()
+    if (this.#line !== undefined) return this.#flusher.plan()
+    this.#connect(this.#parts.clock.now())
   }
 
-  /** Resolves when no message waits any more. */
-  drained(): Promise<void> {
-    if (this.#queue.size === 0) return Promise.resolve()
-    return new Promise((resolve) => this.#onDrained.push(resolve))
-  }
+  // ---- sessions -------------------------------------------------------------------------
 
-  /** Ends the link: rejects what waits, and closes its streams. */
-  end(error: Error): void {
-    if (this.#receiptAtMs < Number.POSITIVE_INFINITY) this.#flush()
+  /** Ends the link and its session. The member sees the stream close, and another id in the next greeting. */
+  end(reason: EndReason, error: Error): void {
+    const end = { name: this.name, reason, error }
+    if (this.#line?.owesReceipt) this.#flush()
+    this.session.end = end
+    this.#parts.remove(this.name)
     this.#alarm.clear()
-    this.#receiptAlarm.clear()
+    this.#flusher.stop()
     this.#handshake.stop()
     this.#dropLine()
     this.#queue.fail(error)
-    this.#noteDrained()
+    this.#parts.sessionEnded(end)
   }
 
-  #noteDrained(): void {
-    if (this.#queue.size > 0) return
-    for (const resolve of this.#onDrained.splice(0)) resolve()
+  /** Ends the link because no stream can carry it any more. */
+  giveUp(): void {
+    if (this.hasMemberLeft) this.end('left', notTaken('gone', this.name, 'has left'))
+    else this.end('unreachable', notTaken('unreachable', this.name, this.#lastReason))
+  }
+
+  #newSession(ourId: number): Session {
+    return new Session(ourId, (message, settle, scope) => this.send(message, settle, scope))
+  }
+
+  /** Replaces a session that the member no longer has. Messages that cannot have arrived go to the new one. */
+  #replaceSession(agreed: Agreed): void {
+    const error = notTaken('restarted', this.name)
+    const end = { name: this.name, reason: 'restarted', error } as const
+    this.session.end = end
+    this.session = this.#newSession(this.session.ourId)
+    this.#queue.restart(error, this.#unreceivedSinceMs(agreed))
+    this.#parts.sessionEnded(end)
+  }
+
+  /**
+   * Messages that were first written after this time have reached no process. The welcome proves that:
+   * its sender has held the address since then, and has no session with us.
+   */
+  #unreceivedSinceMs({ greeting, isDialled }: Agreed): Millis {
+    const { clock } = this.#parts
+    const hasClockStepped = Math.abs(clock.wallOffset() - this.#wallOffsetMs) > WALL_STEP_MS
+    if (!isDialled || greeting.of !== 0 || this.#hasMoved || hasClockStepped) return NEVER
+    return clock.now() - greeting.taken
+  }
+
+  get #hasMoved(): boolean {
+    const address = this.#parts.addressOf(this.name)
+    return address === undefined || this.#address?.equals(address) !== true
   }
 
   // ---- streams --------------------------------------------------------------------------
 
-  #progress(): Progress {
-    return {
-      session: this.#session,
-      of: this.#theirSession,
-      taken: this.#taken,
-      refused: this.#refusals,
-    }
-  }
-
-  #startDial(): void {
-    const address = this.#parts.addressOf(this.name)
-    if (address === undefined) return
-    this.#dials++
-    this.#handshake.dial(this.#parts.claim(this), address, this.#dials)
+  /** Closes the stream if the member has another address now. */
+  checkAddress(): void {
+    if (this.#line === undefined || !this.#hasMoved) return
+    this.#dropLine()
+    this.#look()
   }
 
   opened(stream: StreamId): void {
@@ -150,121 +186,78 @@ export class Link {
   }
 
   received(stream: StreamId, bytes: Uint8Array): void {
+    if (this.#line?.stream === stream) {
+      this.#line.push(bytes)
+      return this.#read(this.#line)
+    }
     const agreed = this.#handshake.received(stream, bytes)
     if (agreed === false) {
       this.#lastReason =
         'its answer was not the expected one: does another process use its address?'
-      return
-    }
-    if (agreed !== undefined) this.#begin(agreed)
-    if (agreed?.isDialled) return this.#flush({ always: true })
-    const line = this.#line
-    if (line?.stream !== stream) return
-    line.heardMs = this.#parts.clock.now()
-    const isGood = line.read(bytes, this.#queue, (message, n) => this.#take(message, n))
-    if (!isGood) {
-      this.#lastReason = 'it sent what could not be read'
-      this.#dropLine()
-      return this.#look()
-    }
-    this.#noteDrained()
-    if (line.owesReceipt) this.#planReceipt(line)
-    if (this.#queue.isUnwritten) this.#planFlush()
+    } else if (agreed !== undefined) this.#begin(agreed)
   }
 
   closed(stream: StreamId, reason: CloseReason): void {
     this.#parts.release(stream)
     if (this.#handshake.closed(stream)) this.#lastReason = REASON_TEXT[reason]
     if (this.#line?.stream === stream) this.#line = undefined
-    // The process has ended: a running member always listens.
-    const isAlone = this.#line === undefined && !this.#handshake.isRunning
-    if (reason === 'refused' && isAlone) this.#fail()
-    this.#planRedial()
+    if (this.#line !== undefined) return
+    // A running member always listens, so a refusal means that its process has ended.
+    if (reason === 'refused' && !this.#handshake.isRunning) return this.giveUp()
+    const delayMs = REDIAL_MS[Math.max(0, this.#dials - 1)] ?? LOOK_MS
+    this.#redialAtMs = this.#parts.clock.now() + delayMs
+    this.#look()
   }
 
-  /** Rejects what waits. */
-  #fail(): void {
-    this.#waitingSinceMs = undefined
-    this.#dials = 0
-    this.#queue.fail(notTaken('unreachable', this.name, this.#lastReason))
-    this.#noteDrained()
-  }
-
-  #planRedial(): void {
-    if (this.#line !== undefined || this.#queue.size === 0) return
-    const nowMs = this.#parts.clock.now()
-    this.#waitingSinceMs ??= nowMs
-    this.#redialAtMs = nowMs + (REDIAL_MS[Math.max(0, this.#dials - 1)] ?? LOOK_MS)
-    this.#lookBy(this.#redialAtMs)
-  }
-
-  #begin({ line, greeting }: Agreed): void {
+  #begin(agreed: Agreed): void {
+    const { line, greeting } = agreed
+    const { addressOf, clock, transport } = this.#parts
     this.#dropLine()
     this.#line = line
-    this.#parts.transport.lend?.(line.stream)
+    transport.lend?.(line.stream)
+    if (this.session.isContinuedBy(greeting)) this.#queue.resume(greeting)
+    else if (this.session.theirId !== 0) this.#replaceSession(agreed)
+    this.session.theirId = greeting.session
+    this.#address = addressOf(this.name)
+    this.#wallOffsetMs = clock.wallOffset()
+    // The earlier stream may have brought more messages since our greeting.
+    this.#refusalsToTell = this.session.refused.filter((number) => number > line.takenBefore)
+    this.#lookBy(clock.now() + LOOK_MS)
+    if (agreed.isDialled) this.#flush({ always: true })
+    else this.#read(line)
+    if (this.#queue.size === 0) this.#noteProgress()
+  }
+
+  #read(line: Line): void {
+    line.heardMs = this.#parts.clock.now()
+    const isGood = line.read(this.#queue, (message, number) => this.#take(message, number))
+    // A listener may have closed the node.
+    if (this.#line !== line) return
+    if (!isGood) {
+      this.#lastReason = 'it sent what could not be read'
+      this.#dropLine()
+      return this.#look()
+    }
+    this.#noteProgress()
+    if (line.owesReceipt) this.#flusher.planReceipt(line)
+    if (this.#queue.isUnwritten) this.#flusher.plan()
+  }
+
+  /** A handshake alone is no progress: some networks pass greetings, and drop full-sized segments. */
+  #noteProgress(): void {
     this.#dials = 0
     this.#waitingSinceMs = undefined
-    if (greeting.session !== this.#theirSession) {
-      this.#theirSession = greeting.session
-      this.#taken = 0
-      this.#refusals = []
-    }
-    this.#refusalsToTell = []
-    for (const number of greeting.refused) this.#queue.refuse(number)
-    if (greeting.of === this.#session) this.#queue.resume(greeting.taken)
-    else this.#queue.restart(notTaken('restarted', this.name))
-    this.#planFlush()
-    this.#lookBy(this.#parts.clock.now() + LOOK_MS)
   }
 
   #take(message: Uint8Array, number: number): void {
+    const { session } = this
     // A message from before the stream was lost may come again.
-    if (number <= this.#taken) return
-    this.#taken = number
-    if (this.#parts.deliver(message, this.name)) return
+    if (number <= session.taken || session.end !== undefined) return
+    session.taken = number
+    const isPing = message.length === 0
+    if (isPing || this.#parts.deliver(message, this.name)) return
     this.#refusalsToTell.push(number)
-    this.#refusals.push(number)
-    if (this.#refusals.length > 2 * REFUSALS_MAX) this.#refusals.splice(0, REFUSALS_MAX)
-  }
-
-  // ---- writing --------------------------------------------------------------------------
-
-  /** Writes once the present code has sent all its messages. */
-  #planFlush(): void {
-    if (this.#isFlushPlanned) return
-    this.#isFlushPlanned = true
-    void Promise.resolve().then(() => {
-      this.#isFlushPlanned = false
-      this.#flush()
-    })
-  }
-
-  /**
-   * Confirms what has arrived: after the listeners were called, so that the receipt travels with their
-   * answers, or a little later.
-   */
-  #planReceipt(line: Line): void {
-    // One turn of the event loop may read megabytes, and the sender would stand still meanwhile.
-    if (line.owesMuch) return this.#planFlush()
-    const nowMs = line.heardMs
-    const delayMs = this.#receiptPace.arrived(nowMs)
-    if (nowMs + delayMs >= this.#receiptAtMs) return
-    this.#receiptAtMs = nowMs + delayMs
-    if (delayMs > 0) return this.#receiptAlarm.set(this.#receiptAtMs)
-    this.#receiptAlarm.clear()
-    this.#parts.clock.soon(() => {
-      this.#receiptAtMs = Number.POSITIVE_INFINITY
-      this.#flush()
-    })
-  }
-
-  #sendReceipt(): void {
-    this.#receiptAtMs = Number.POSITIVE_INFINITY
-    const nowMs = this.#parts.clock.now()
-    const waitMs = this.#receiptPace.due(nowMs, this.#line?.toldMs ?? nowMs)
-    if (waitMs === 0) return this.#flush()
-    this.#receiptAtMs = nowMs + waitMs
-    this.#receiptAlarm.set(this.#receiptAtMs)
+    session.noteRefused(number)
   }
 
   #flush({ always = false }: { readonly always?: boolean } = {}): void {
@@ -274,14 +267,13 @@ export class Link {
     let isFirst = always
     for (;;) {
       const frame = line.write(this.#queue, {
-        taken: this.#taken,
+        taken: this.session.taken,
         refused: this.#refusalsToTell,
         nowMs,
         always: isFirst,
       })
       isFirst = false
       if (frame === undefined) return
-      this.#usedMs = nowMs
       for (const bytes of frame) this.#parts.transport.write(line.stream, bytes)
       this.#lookBy(nowMs + LOOK_MS)
     }
@@ -295,33 +287,44 @@ export class Link {
     this.#alarm.set(atMs)
   }
 
-  /** Opens, replaces or closes the stream, whatever is due. */
+  /** Opens, checks, replaces or closes the stream, whatever is due. */
   #look(): void {
-    this.#alarmAtMs = Number.POSITIVE_INFINITY
-    const nowMs = this.#parts.clock.now()
-    this.#handshake.expire(this.#parts.timeoutMs)
-    this.#lookAtLine(nowMs)
-    if (this.#line === undefined) this.#lookForLine(nowMs)
-    const isBusy = this.#queue.size > 0 || this.#handshake.isRunning
-    if (isBusy || this.#line !== undefined) this.#lookBy(nowMs + LOOK_MS)
+    const { clock, timeoutMs } = this.#parts
+    const nowMs = clock.now()
+    this.#alarmAtMs = NEVER
+    this.#handshake.expire(timeoutMs)
+    if (this.#line !== undefined) this.#lookAtLine(this.#line, nowMs)
+    const isOverdue = nowMs - (this.#waitingSinceMs ?? nowMs) >= timeoutMs
+    if (this.#line === undefined && (isOverdue || this.hasMemberLeft)) return this.giveUp()
+    if (this.#queue.size === 0) this.#pingIfDue(nowMs)
+    else if (this.#line === undefined) this.#connect(nowMs)
+    if (this.#queue.size > 0 || this.#handshake.isRunning) this.#lookBy(nowMs + LOOK_MS)
   }
 
-  #lookAtLine(nowMs: Millis): void {
-    const line = this.#line
-    if (line === undefined) return
+  #lookAtLine(line: Line, nowMs: Millis): void {
     const isStalled = nowMs - (line.awaitingSinceMs ?? nowMs) >= STALL_MS
-    const isIdle = nowMs - Math.max(line.heardMs, this.#usedMs) >= IDLE_MS
-    if (isStalled || isIdle) this.#dropLine()
+    const idleAtMs = Math.max(line.heardMs, line.toldMs) + IDLE_MS
+    if (isStalled || nowMs >= idleAtMs) this.#dropLine()
+    else this.#lookBy(idleAtMs)
   }
 
-  #lookForLine(nowMs: Millis): void {
-    if (this.#queue.size === 0) return
+  /** Only a message reveals that the member has restarted, or has given the session up. */
+  #pingIfDue(nowMs: Millis): void {
+    const afterMs = this.#parts.pingAfterMs(this.name)
+    if (afterMs === NEVER) return
+    const atMs = this.#line === undefined ? nowMs : this.#line.heardMs + afterMs
+    if (nowMs >= atMs) this.send(EMPTY_PARCEL, IGNORED, 'control')
+    else this.#lookBy(atMs)
+  }
+
+  #connect(nowMs: Millis): void {
     this.#waitingSinceMs ??= nowMs
-    if (nowMs - this.#waitingSinceMs >= this.#parts.timeoutMs) return this.#fail()
-    if (!this.#handshake.isRunning && nowMs >= this.#redialAtMs) this.#startDial()
+    if (this.#handshake.isRunning) return
+    if (nowMs < this.#redialAtMs) return this.#lookBy(this.#redialAtMs)
+    const address = this.#parts.addressOf(this.name)
+    if (address !== undefined) this.#handshake.dial(this.#parts.claim(this), address, ++this.#dials)
+    this.#lookBy(nowMs + LOOK_MS)
   }
-
-  // ---- helpers --------------------------------------------------------------------------
 
   #dropLine(): void {
     if (this.#line !== undefined) this.#hangUp(this.#line.stream)

@@ -2,9 +2,11 @@
 // with the first message and end with the member.
 
 import {
+  type Change,
   type Config,
   HearsayError,
   type MemberView,
+  type Millis,
   type Notice,
   type Reads,
   type StreamId,
@@ -14,17 +16,18 @@ import type { Clock } from '../clock.ts'
 import type { Transport, TransportInput } from '../transport.ts'
 import type { Settle } from '../waiting.ts'
 import { notTaken } from './errors.ts'
-import { PAYLOAD_BYTES_MAX } from './incoming.ts'
-import { Link, type LinkParts } from './link.ts'
+import type { MessageLimits } from './limits.ts'
+import { Link, type LinkParts, type LinkUser } from './link.ts'
 import type { Parcel } from './parcel.ts'
+import type { Session } from './session.ts'
 
 export interface LinksParts {
   readonly clock: Clock
   readonly config: Config
   readonly machine: Reads
   readonly transport: Transport
-  /** Passes a message to its listeners; false if there are none. */
-  readonly deliver: (message: Uint8Array, from: string) => boolean
+  readonly limits: MessageLimits
+  readonly user: () => LinkUser
 }
 
 /** Ids of streams that links open: odd, as for all dialled ones, and far above those of the core. */
@@ -38,27 +41,39 @@ export class Links {
   #nextStream = FIRST_STREAM
   /** Starts at random. Half the range leaves room to count. */
   #lastSession: number
+  /** When this process started, or last forgot a session. */
+  #forgotMs: Millis
   #closed: Error | undefined
   #sent = 0
   #received = 0
 
   constructor(parts: LinksParts) {
-    const { clock, config, machine, transport, deliver } = parts
+    const { clock, config, machine, transport, limits, user } = parts
     this.#parts = parts
     this.#lastSession = Math.floor(clock.seed() / 2)
+    this.#forgotMs = clock.now()
     this.#linkParts = {
       selfName: config.name,
       clock,
       transport,
+      limits,
       wire: machine.wire ?? wireSettings(config, undefined, undefined),
       timeoutMs: config.tcpTimeoutMs,
       addressOf: (name) => machine.memberView(name)?.address,
       claim: (link) => this.#claim(link),
-      takeSession: () => ++this.#lastSession,
+      takeSessionId: () => ++this.#lastSession,
+      remembersMs: () => Math.floor(clock.now() - this.#forgotMs),
+      remove: (name) => void this.#linkByName.delete(name),
+      pingAfterMs: (name) => user().pingAfterMs(name),
+      sessionEnded: (end) => {
+        this.#forgotMs = clock.now()
+        user().sessionEnded(end)
+      },
+      countSent: () => void this.#sent++,
       release: (stream) => void this.#linkByStream.delete(stream),
       deliver: (message, from) => {
         this.#received++
-        return deliver(message, from)
+        return user().deliver(message, from)
       },
     }
   }
@@ -76,13 +91,17 @@ export class Links {
   send(to: string, message: Parcel, settle: Settle<void>): void {
     const link = this.#linkByName.get(to)
     // A link ends with its member, so a message over an existing one needs no look at the table.
-    if (link === undefined || message.body.length > PAYLOAD_BYTES_MAX) {
-      const problem = this.#closed ?? problemWith(to, this.#parts.machine.memberView(to), message)
+    if (link === undefined || link.hasMemberLeft) {
+      const problem = this.#closed ?? problemWith(to, this.#parts.machine.memberView(to))
       if (problem !== undefined) return settle.reject(problem)
     }
-    this.#sent++
     const used = link ?? this.#linkTo(to)
-    used.send(message, settle)
+    used.send(message, settle, 'member')
+  }
+
+  /** The present session with a member that is alive, or whose message is being delivered. */
+  sessionWith(name: string): Session {
+    return this.#linkTo(name).session
   }
 
   /** Handles an input of the transport if it belongs to a link; false if it does not. */
@@ -104,29 +123,27 @@ export class Links {
     this.#parts.transport.keep?.(stream)
   }
 
-  /** Ends the link to a member that has failed, left or been removed. */
-  memberGone(name: string, detail: string): void {
+  /** Follows the member table. A member that leaves may still answer on its open stream. */
+  memberChanged(name: string, change: Change): void {
     const link = this.#linkByName.get(name)
     if (link === undefined) return
-    this.#linkByName.delete(name)
-    link.end(notTaken('gone', name, detail))
+    if (change === 'failed') link.end('gone', notTaken('gone', name, 'has failed'))
+    else if (change === 'forget') link.end('gone', notTaken('gone', name, 'has been removed'))
+    else if (change === 'leave') {
+      link.hasMemberLeft = true
+      if (!link.isConnected) link.giveUp()
+    } else if (link.hasMemberLeft) link.giveUp()
+    else link.checkAddress()
   }
 
-  /** Whether a message waits for its receipt. */
-  get isBusy(): boolean {
-    return [...this.#linkByName.values()].some(({ waiting }) => waiting.messages > 0)
-  }
-
-  /** Resolves when no message waits any more. */
-  async drained(): Promise<void> {
-    const settled = [...this.#linkByName.values()].map((link) => link.drained())
-    await Promise.all(settled)
+  /** The number of messages that wait for their receipts. */
+  get waiting(): number {
+    return [...this.#linkByName.values()].reduce((sum, { waiting }) => sum + waiting.messages, 0)
   }
 
   close(error: Error): void {
     this.#closed ??= error
-    for (const link of this.#linkByName.values()) link.end(error)
-    this.#linkByName.clear()
+    for (const link of this.#linkByName.values()) link.end('closed', error)
   }
 
   counters(): Readonly<Record<string, number>> {
@@ -135,7 +152,7 @@ export class Links {
       links_open: links.filter(({ isConnected }) => isConnected).length,
       link_messages_sent_total: this.#sent,
       link_messages_received_total: this.#received,
-      link_messages_waiting: links.reduce((sum, { waiting }) => sum + waiting.messages, 0),
+      link_messages_waiting: this.waiting,
       link_bytes_waiting: links.reduce((sum, { waiting }) => sum + waiting.bytes, 0),
     }
   }
@@ -160,11 +177,7 @@ function isGone({ status }: MemberView): boolean {
   return status === 'dead' || status === 'left'
 }
 
-function problemWith(
-  to: string,
-  member: MemberView | undefined,
-  message: Parcel,
-): HearsayError | undefined {
+function problemWith(to: string, member: MemberView | undefined): HearsayError | undefined {
   if (member === undefined) {
     const text = `send: no member is called ${to}; members() lists those there are`
     return new HearsayError('HEARSAY_NO_SUCH_MEMBER', text)
@@ -172,9 +185,5 @@ function problemWith(
   if (isGone(member)) {
     return notTaken('gone', to, member.status === 'left' ? 'has left' : 'has failed')
   }
-  if (member.linkable !== true) return notTaken('release', to)
-  const sizeBytes = message.body.length
-  if (sizeBytes <= PAYLOAD_BYTES_MAX) return undefined
-  const text = `send: ${sizeBytes} bytes, but a message has at most ${PAYLOAD_BYTES_MAX}`
-  return new HearsayError('HEARSAY_TOO_LARGE', `${text}; send a reference to it instead`)
+  return member.linkable === true ? undefined : notTaken('release', to)
 }

@@ -2,27 +2,35 @@
 // sequence of bytes, each message with its length in front, and can be written again on a new
 // stream.
 
-import { HearsayError } from '../../core/index.ts'
-import type { Settle } from '../waiting.ts'
+import { HearsayError, type Millis } from '../../core/index.ts'
+import { type Greeting, REFUSALS_MAX } from '../../core/wire/index.ts'
+import { IGNORED, type Settle } from '../waiting.ts'
 import { notTaken } from './errors.ts'
-import { LARGE_BYTES, NO_BYTES, type Parcel, sizeOf } from './parcel.ts'
+import { type MessageLimits, QueueSize } from './limits.ts'
+import { EMPTY_PARCEL, LARGE_BYTES, PAYLOAD_BYTES_MAX, type Parcel, sizeOf } from './parcel.ts'
 
 /** The length in front of each message. */
 export const MESSAGE_LENGTH_BYTES = 4
-/** The most bytes and messages that wait for one member, unless it is a single message. */
-const WAITING_BYTES_MAX = 64 * 1_048_576
-const WAITING_MAX = 100_000
 
-const NOTHING: Parcel = { head: NO_BYTES, body: NO_BYTES }
+/**
+ * `member`: any run of the member may receive the message. `session`: only the present session carries it.
+ * `control`: the same, and a full queue takes it too; its sender limits the number of these.
+ */
+export type Scope = 'member' | 'session' | 'control'
 
 interface Item {
-  /** Empty once the message is confirmed, so that the list does not keep its memory. */
+  /** Both are replaced once the message is confirmed, so that the list does not keep their memory. */
   parcel: Parcel
-  readonly settle: Settle<void>
+  settle: Settle<void>
+  readonly scope: Scope
+  /** When its first byte was written in this session. */
+  writtenMs: Millis | undefined
   isRefused: boolean
 }
 
 export class Outgoing {
+  /** The messages that count against the limits. */
+  readonly waiting: QueueSize
   readonly #to: string
   /** Items before `#head` are confirmed; they are removed from time to time. */
   #items: Item[] = []
@@ -32,10 +40,10 @@ export class Outgoing {
   /** The item that is written next, and how much of it is written, with its length. */
   #next = 0
   #offset = 0
-  #waitingBytes = 0
 
-  constructor(to: string) {
+  constructor(to: string, limits: MessageLimits) {
     this.#to = to
+    this.waiting = new QueueSize(limits, to)
   }
 
   /** Messages that are not confirmed. */
@@ -43,41 +51,26 @@ export class Outgoing {
     return this.#items.length - this.#head
   }
 
-  get waitingBytes(): number {
-    return this.#waitingBytes
-  }
-
   /** Whether a part of a message is not written yet. */
   get isUnwritten(): boolean {
     return this.#next < this.#items.length
   }
 
-  /** Whether a message is written, but not confirmed. */
-  get isUnconfirmed(): boolean {
-    return this.#next > this.#head || this.#offset > 0
-  }
-
-  /** Adds a message. If too many wait, it is rejected with `HEARSAY_QUEUE_FULL`, and the result is false. */
-  add(parcel: Parcel, settle: Settle<void>): boolean {
-    const { size } = this
-    const sizeBytes = sizeOf(parcel)
-    const isFull = this.#waitingBytes + sizeBytes > WAITING_BYTES_MAX || size >= WAITING_MAX
-    if (size > 0 && isFull) {
-      const waiting = `${size} messages with ${this.#waitingBytes} bytes wait for ${this.#to}`
-      const text = `send: ${waiting}, which is the limit; await earlier ones before you send more`
-      settle.reject(new HearsayError('HEARSAY_QUEUE_FULL', text))
-      return false
-    }
-    this.#items.push({ parcel, settle, isRefused: false })
-    this.#waitingBytes += sizeBytes
-    return true
+  /** Adds a message. If it is too large or too many wait, it is rejected, and the result is false. */
+  add(parcel: Parcel, settle: Settle<void>, scope: Scope): boolean {
+    const refusal =
+      scope === 'control' ? undefined : (tooLarge(parcel) ?? this.waiting.add(sizeOf(parcel)))
+    if (refusal === undefined)
+      this.#items.push({ parcel, settle, scope, writtenMs: undefined, isRefused: false })
+    else settle.reject(refusal)
+    return refusal === undefined
   }
 
   /** The bytes left to write, up to `atMost`. Unless `withLarge`, only those before the next large message. */
   unwrittenBytes(atMost: number, withLarge = true): number {
     let bytes = -this.#offset
     for (let i = this.#next; i < this.#items.length && bytes < atMost; i++) {
-      const parcel = this.#items[i]?.parcel ?? NOTHING
+      const parcel = this.#items[i]?.parcel ?? EMPTY_PARCEL
       if (!withLarge && i > this.#next && parcel.body.length > 0) break
       bytes += MESSAGE_LENGTH_BYTES + sizeOf(parcel)
     }
@@ -86,20 +79,20 @@ export class Outgoing {
 
   /** Whether much of the next message is left to write that needs no copy. */
   get isNextLarge(): boolean {
-    const { head, body } = this.#items[this.#next]?.parcel ?? NOTHING
+    const { head, body } = this.#items[this.#next]?.parcel ?? EMPTY_PARCEL
     const written = Math.max(0, this.#offset - MESSAGE_LENGTH_BYTES - head.length)
     return body.length - written >= LARGE_BYTES
   }
 
   /** Bytes of the next message that must be written before its large part. */
   get headBytesLeft(): number {
-    const { head } = this.#items[this.#next]?.parcel ?? NOTHING
+    const { head } = this.#items[this.#next]?.parcel ?? EMPTY_PARCEL
     return Math.max(0, MESSAGE_LENGTH_BYTES + head.length - this.#offset)
   }
 
   /** The next bytes of the large part, once everything before it is written. */
   takeLarge(atMost: number): Uint8Array {
-    const parcel = this.#items[this.#next]?.parcel ?? NOTHING
+    const parcel = this.#items[this.#next]?.parcel ?? EMPTY_PARCEL
     const start = this.#offset - MESSAGE_LENGTH_BYTES - parcel.head.length
     const taken = parcel.body.subarray(start, start + Math.max(1, atMost))
     this.#offset += taken.length
@@ -114,11 +107,12 @@ export class Outgoing {
   }
 
   /** Writes the next bytes of the sequence into `target`, from `from` to its end. */
-  fill(target: Uint8Array, from: number): void {
+  fill(target: Uint8Array, from: number, nowMs: Millis): void {
     let at = from
     while (at < target.length) {
       const item = this.#items[this.#next]
       if (item === undefined) return
+      item.writtenMs ??= nowMs
       at = this.#write(item.parcel, target, at)
     }
   }
@@ -155,56 +149,70 @@ export class Outgoing {
 
   /** The member has received all messages up to this number. */
   confirm(upTo: number): void {
-    while (this.#headNumber <= upTo && this.#head < this.#next) {
-      const item = this.#items[this.#head]
-      if (item === undefined) return
-      this.#headNumber++
-      this.#head++
-      this.#waitingBytes -= sizeOf(item.parcel)
-      item.parcel = NOTHING
-      if (item.isRefused) item.settle.reject(notTaken('no-listener', this.#to))
-      else item.settle.resolve()
-    }
+    // A message that is being written again must stay until its last byte is out.
+    this.#settleUpTo(Math.min(upTo, this.#headNumber - 1 + this.#next - this.#head))
     this.#tidy()
   }
 
-  /** A new stream begins: everything behind message `taken` is written again. */
-  resume(taken: number): void {
-    this.confirm(taken)
+  /** A new stream continues the session: everything behind message `taken` is written again. */
+  resume({ taken, refused }: Greeting): void {
+    // A full list may have lost earlier refusals, so the messages before it cannot count as taken.
+    if (refused.length === REFUSALS_MAX) {
+      const detail = 'the connection broke before its receipt came'
+      this.#settleUpTo((refused[0] ?? 0) - 1, notTaken('unreachable', this.#to, detail))
+    }
+    for (const number of refused) this.refuse(number)
+    this.#settleUpTo(taken)
     this.#next = this.#head
     this.#offset = 0
   }
 
   /**
-   * The member has forgotten us, or its process is another one: messages that may have arrived there
-   * are rejected, the others are numbered from 1.
+   * A new session begins, and numbers its messages from 1. It takes over those that no process can have
+   * received: they were never written, or only after `unreceivedSinceMs`. The others are rejected.
    */
-  restart(error: HearsayError): void {
-    const sent = this.#items.slice(this.#head, this.#next + (this.#offset > 0 ? 1 : 0))
-    this.#items = this.#items.slice(this.#head + sent.length)
-    this.#head = 0
-    this.#headNumber = 1
-    this.#next = 0
-    this.#offset = 0
-    this.#reject(sent, error)
+  restart(error: Error, unreceivedSinceMs: Millis): void {
+    this.#keepOnly(
+      error,
+      ({ scope, writtenMs }) =>
+        scope === 'member' && (writtenMs === undefined || writtenMs > unreceivedSinceMs),
+    )
   }
 
   /** Rejects all messages. */
   fail(error: Error): void {
-    const items = this.#items.slice(this.#head)
-    this.#headNumber += items.length
-    this.#items = []
-    this.#head = 0
-    this.#next = 0
-    this.#offset = 0
-    this.#reject(items, error)
+    this.#keepOnly(error, () => false)
   }
 
-  #reject(items: readonly Item[], error: Error): void {
-    for (const { parcel, settle } of items) {
-      this.#waitingBytes -= sizeOf(parcel)
-      settle.reject(error)
+  #keepOnly(error: Error, isKept: (item: Item) => boolean): void {
+    const items = this.#items.slice(this.#head)
+    const rejected = items.filter((item) => !isKept(item))
+    this.#items = items.filter(isKept)
+    for (const item of this.#items) item.writtenMs = undefined
+    this.#head = 0
+    this.#headNumber = 1
+    this.#next = 0
+    this.#offset = 0
+    for (const item of rejected) this.#settle(item, error)
+  }
+
+  #settleUpTo(number: number, error?: Error): void {
+    while (this.#headNumber <= number) {
+      const item = this.#items[this.#head]
+      if (item?.writtenMs === undefined) return
+      this.#headNumber++
+      this.#head++
+      this.#settle(item, item.isRefused ? notTaken('no-listener', this.#to) : error)
     }
+  }
+
+  #settle(item: Item, error: Error | undefined): void {
+    const { parcel, scope, settle } = item
+    if (scope !== 'control') this.waiting.remove(sizeOf(parcel))
+    item.parcel = EMPTY_PARCEL
+    item.settle = IGNORED
+    if (error === undefined) settle.resolve()
+    else settle.reject(error)
   }
 
   /** Removes confirmed items once they are half of the list, so that each is moved once at most. */
@@ -214,4 +222,10 @@ export class Outgoing {
     this.#next -= this.#head
     this.#head = 0
   }
+}
+
+function tooLarge({ body }: Parcel): HearsayError | undefined {
+  if (body.length <= PAYLOAD_BYTES_MAX) return undefined
+  const text = `send: ${body.length} bytes, but a message has at most ${PAYLOAD_BYTES_MAX}`
+  return new HearsayError('HEARSAY_TOO_LARGE', `${text}; send a reference to it instead`)
 }

@@ -7,9 +7,12 @@ export interface Parcel {
   readonly body: Uint8Array
 }
 
+/** The largest payload of a message. */
+export const PAYLOAD_BYTES_MAX = 32 * 1_048_576
 /** From here on, bytes are sent from where they are. */
 export const LARGE_BYTES = 16_384
 export const NO_BYTES: Uint8Array = new Uint8Array(0)
+export const EMPTY_PARCEL: Parcel = { head: NO_BYTES, body: NO_BYTES }
 
 export function sizeOf({ head, body }: Parcel): number {
   return head.length + body.length

@@ -3,13 +3,14 @@
 
 import type { Waiting } from '../api.ts'
 import { checkFunction, checkName, checkWaiting } from '../arguments.ts'
-import type { Parcel } from '../links/parcel.ts'
+import { type Parcel, sizeOf } from '../links/parcel.ts'
 import type { Listeners } from '../listeners.ts'
 import { payloadView } from '../payload.ts'
 import type { Payload } from '../state-api.ts'
 import { checkMessageName } from './checks.ts'
 import { deliver } from './delivery.ts'
 import { encodeEnvelope, type KIND } from './envelope.ts'
+import type { JoinGate } from './join-gate.ts'
 import { ReceivedMessage } from './message.ts'
 import type { Channel, Delivery, Message } from './messages-api.ts'
 import type { Post } from './post.ts'
@@ -20,6 +21,7 @@ type ChannelKind = typeof KIND.channel | typeof KIND.topic
 
 export interface ChannelsParts {
   readonly post: Post
+  readonly gate: JoinGate
   readonly listeners: Listeners
   /** Keeps channels and topics of the same name apart. */
   readonly kind: ChannelKind
@@ -27,13 +29,15 @@ export interface ChannelsParts {
 
 export class Channels {
   readonly #post: Post
+  readonly #gate: JoinGate
   readonly #listeners: Listeners
   readonly #hearersByName = new Map<string, Set<Hear>>()
 
   readonly #kind: ChannelKind
 
-  constructor({ post, listeners, kind }: ChannelsParts) {
+  constructor({ post, gate, listeners, kind }: ChannelsParts) {
     this.#post = post
+    this.#gate = gate
     this.#listeners = listeners
     this.#kind = kind
   }
@@ -65,7 +69,12 @@ export class Channels {
   async #send(name: string, to: string, message: Payload, options: Waiting = {}): Promise<void> {
     checkName('to', to)
     checkWaiting(options)
-    await this.#post.send(to, this.encode(name, message), options)
+    const bytes = this.encode(name, message)
+    if (this.#gate.isOpen || to === this.#post.selfName) await this.#post.send(to, bytes, options)
+    else
+      await this.#gate.pass(sizeOf(bytes), options, (waiting) =>
+        this.#post.send(to, bytes, waiting),
+      )
   }
 
   /** The bytes of a message, for any number of members. */
@@ -76,8 +85,18 @@ export class Channels {
   async #sendAll(name: string, message: Payload, options: Waiting = {}): Promise<Delivery> {
     checkWaiting(options)
     const bytes = this.encode(name, message)
-    const names = this.#post.others()
-    return await deliver(names, (to, settle) => this.#post.begin(to, bytes, settle, options))
+    return await this.#gate.pass(sizeOf(bytes), options, (waiting) =>
+      deliver(this.#post.others(), (to, settle) => this.#post.begin(to, bytes, settle, waiting)),
+    )
+  }
+
+  /** The number of channels with a listener. */
+  get size(): number {
+    return this.#hearersByName.size
+  }
+
+  names(): Iterable<string> {
+    return this.#hearersByName.keys()
   }
 
   hasListener(name: string): boolean {

@@ -2,7 +2,7 @@
 
 import { checkWhole, show, wrong } from '../arguments.ts'
 
-const NAME_BYTES_MAX = 255
+export const NAME_BYTES_MAX = 255
 const encoder = new TextEncoder()
 
 /** Throws `HEARSAY_CONFIG` for anything but a text of 1 to 255 bytes. */

@@ -5,7 +5,15 @@ import { LARGE_BYTES, NO_BYTES, type Parcel } from '../links/parcel.ts'
 import { payloadText } from '../payload.ts'
 
 /** The first byte. Only append: members of other releases read it. */
-export const KIND = { raw: 0, channel: 1, request: 2, answer: 3, failure: 4, topic: 5 } as const
+export const KIND = {
+  raw: 0,
+  channel: 1,
+  request: 2,
+  answer: 3,
+  failure: 4,
+  topic: 5,
+  subscriptions: 6,
+} as const
 type Kind = (typeof KIND)[keyof typeof KIND]
 
 const NUMBER_BYTES = 4
@@ -27,6 +35,7 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
   [KIND.answer]: { numbered: true, named: false },
   [KIND.failure]: { numbered: true, named: false },
   [KIND.topic]: { numbered: false, named: true },
+  [KIND.subscriptions]: { numbered: false, named: false },
 }
 
 /** A small payload is copied, a large one is sent from where it is. */

@@ -1,60 +1,77 @@
 // Connects links with channels and requests: each received message goes where its envelope says.
+// The end of a session clears all state about its member here.
 
-import type { MemberView } from '../../core/index.ts'
+import { type Change, HearsayError, type MemberView, type Millis } from '../../core/index.ts'
+import type { Unfinished } from '../api.ts'
 import { checkFilter, checkWaiting } from '../arguments.ts'
 import type { Clock } from '../clock.ts'
+import type { MessageLimits } from '../links/limits.ts'
+import type { LinkUser } from '../links/link.ts'
 import type { Links } from '../links/links.ts'
+import type { SessionEnd } from '../links/session.ts'
 import { type BindContext, Listeners } from '../listeners.ts'
 import { payloadBytes } from '../payload.ts'
 import type { Payload } from '../state-api.ts'
+import { isTimeout } from '../waiting.ts'
 import { Channels } from './channels.ts'
 import { checkMessageName } from './checks.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from './envelope.ts'
-import { LargeEvents } from './large-events.ts'
+import type { JoinGate } from './join-gate.ts'
 import type { NodeMessages, Query, QueryOptions } from './messages-api.ts'
 import { Post } from './post.ts'
 import { type Reply, RunningQuery } from './query.ts'
-import { Requests } from './requests.ts'
+import { PING_AWAITED_MS, Requests } from './requests.ts'
+import { TopicGaps } from './topic-gaps.ts'
 import { Topics } from './topics.ts'
 
 export interface MessengerParts {
   readonly selfName: string
   readonly clock: Clock
   readonly links: Links
+  readonly gate: JoinGate
+  readonly limits: MessageLimits
+  readonly onGap: (topics: readonly string[]) => void
   readonly members: () => readonly MemberView[]
   readonly onRaw: (payload: Uint8Array, from: string) => void
   readonly onError: (error: unknown, subject: string) => void
   readonly bindContext?: BindContext | undefined
 }
 
-export class Messenger implements NodeMessages {
+export class Messenger implements NodeMessages, LinkUser {
   readonly channel: NodeMessages['channel']
   readonly topic: NodeMessages['topic']
-  readonly large: LargeEvents
+  readonly post: Post
+  readonly requests: Requests
   readonly request: NodeMessages['request']
   readonly onRequest: NodeMessages['onRequest']
   readonly #parts: MessengerParts
-  readonly #post: Post
   readonly #channels: Channels
-  readonly #requests: Requests
+  readonly #gaps: TopicGaps
   readonly #topicChannels: Channels
   readonly #topics: Topics
 
   constructor(parts: MessengerParts) {
     this.#parts = parts
-    this.#post = new Post({ ...parts, deliver: this.deliver })
-    const post = this.#post
+    this.post = new Post({ ...parts, deliver: this.deliver })
+    const post = this.post
+    const { gate } = parts
     const listeners = new Listeners(parts)
     const requests = new Requests({ ...parts, post })
-    this.#requests = requests
-    this.#channels = new Channels({ post, listeners, kind: KIND.channel })
-    this.#topicChannels = new Channels({ post, listeners, kind: KIND.topic })
-    this.#topics = new Topics({ ...parts, post, requests, channels: this.#topicChannels })
-    this.large = new LargeEvents({ clock: parts.clock, requests })
+    this.requests = requests
+    this.#channels = new Channels({ post, gate, listeners, kind: KIND.channel })
+    this.#topicChannels = new Channels({ post, gate, listeners, kind: KIND.topic })
+    this.#gaps = new TopicGaps(parts)
+    this.#topics = new Topics({
+      ...parts,
+      gaps: this.#gaps,
+      post,
+      requests,
+      channels: this.#topicChannels,
+    })
     this.topic = this.#topics.topic
     this.channel = this.#channels.channel
-    this.request = this.#requests.request
-    this.onRequest = this.#requests.onRequest
+    this.request = this.requests.request
+    this.onRequest = this.requests.onRequest
   }
 
   /** Passes a received message on; false if nobody listens for it. */
@@ -69,17 +86,19 @@ export class Messenger implements NodeMessages {
         return this.#channels.deliver(envelope.name, envelope.payload, from)
       case KIND.topic:
         return this.#topicChannels.deliver(envelope.name, envelope.payload, from)
+      case KIND.subscriptions:
+        return this.#topics.peers.receive(envelope.payload, from)
       case KIND.request:
-        return this.#requests.serve(envelope, from)
+        return this.requests.serve(envelope, from)
       default:
-        this.#requests.answered(envelope, from)
+        this.requests.answered(envelope, from)
         return true
     }
   }
 
   /** Sends bytes for `onMessage`. */
   sendRaw(to: string, payload: Uint8Array): Promise<void> {
-    return this.#post.send(to, encodeEnvelope({ kind: KIND.raw, payload }))
+    return this.post.send(to, encodeEnvelope({ kind: KIND.raw, payload }))
   }
 
   readonly query = (name: string, payload?: Payload, options: QueryOptions = {}): Query => {
@@ -89,8 +108,9 @@ export class Messenger implements NodeMessages {
     const filter = tags === undefined ? {} : { tags }
     checkFilter(filter)
     const bytes = payloadBytes(payload)
-    const names = this.#post.members(filter)
-    return new RunningQuery(names.map((to) => this.#ask(to, name, bytes, waiting)))
+    const askAll = async (rest: typeof waiting) =>
+      this.post.members(filter).map((to) => this.#ask(to, name, bytes, rest))
+    return new RunningQuery(this.#parts.gate.pass(bytes.length, waiting, askAll))
   }
 
   async #ask(
@@ -100,26 +120,47 @@ export class Messenger implements NodeMessages {
     waiting: Omit<QueryOptions, 'tags'>,
   ): Promise<Reply> {
     try {
-      return { message: await this.#requests.ask(to, name, payload, waiting) }
+      return { message: await this.requests.ask(to, name, payload, waiting) }
     } catch (error) {
       if (waiting.signal?.aborted === true) throw error
-      const isLate = error instanceof Error && 'code' in error && error.code === 'HEARSAY_TIMEOUT'
-      return isLate ? { missing: to } : { refusal: { name: to, error: error as Error } }
+      return isTimeout(error) ? { missing: to } : { refusal: { name: to, error: error as Error } }
     }
   }
 
-  membersChanged(): void {
-    this.#post.membersChanged()
+  memberChanged(name: string, change: Change): void {
+    this.post.membersChanged()
+    this.#parts.links.memberChanged(name, change)
+    this.#topics.peers.membersChanged()
+    if (change === 'forget') this.#gaps.forget(name)
   }
 
-  memberGone(name: string, detail: string): void {
-    this.#requests.memberGone(name, detail)
-    this.#topics.memberGone(name)
+  sessionEnded(end: SessionEnd): void {
+    this.requests.sessionEnded(end)
+    this.#topics.peers.sessionEnded(end)
+  }
+
+  pingAfterMs(name: string): Millis {
+    return this.requests.awaits(name) ? PING_AWAITED_MS : this.#topics.peers.pingAfterMs(name)
+  }
+
+  unfinished(): Omit<Unfinished, 'events'> {
+    const { gate, links } = this.#parts
+    const messages = gate.waiting.messages + this.#topics.peers.heldCount + links.waiting
+    return { handlers: this.requests.working, requests: this.requests.open, messages }
+  }
+
+  /** Stops publishing, and resolves when the subscribers know that. */
+  finish(): Promise<unknown> {
+    return this.#topics.peers.finish(
+      new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster'),
+    )
   }
 
   close(error: Error): void {
-    this.#requests.close(error)
-    this.#topics.close()
-    this.large.close()
+    const { gate, links, selfName } = this.#parts
+    this.#topics.peers.close(error)
+    gate.close(error)
+    links.close(error)
+    this.requests.sessionEnded({ name: selfName, error })
   }
 }

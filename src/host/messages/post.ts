@@ -6,8 +6,11 @@ import type { Clock } from '../clock.ts'
 import { notTaken } from '../links/errors.ts'
 import type { Links } from '../links/links.ts'
 import type { Parcel } from '../links/parcel.ts'
+import type { Session } from '../links/session.ts'
 import { passes } from '../snapshots.ts'
-import { type Settle, wait } from '../waiting.ts'
+import { type Settle, settleWithin } from '../waiting.ts'
+
+export type ReturnPath = Pick<Session, 'send'>
 
 export interface PostParts {
   readonly selfName: string
@@ -39,24 +42,20 @@ export class Post {
   /** The same, without a promise of its own unless the wait has a limit. */
   begin(to: string, message: Parcel, settle: Settle<void>, waiting: Waiting): void {
     if (waiting.signal === undefined && waiting.timeoutMs === undefined) {
-      return this.#pass(to, message, settle)
+      return this.pass(to, message, settle)
     }
-    const limited = wait({
-      clock: this.#parts.clock,
-      waiting,
-      what: `send to ${to}`,
-      begin: (ended: Settle<void>) => {
-        this.#pass(to, message, ended)
-        return () => {}
-      },
-    })
-    limited.then(
-      () => settle.resolve(),
-      (error) => settle.reject(error),
-    )
+    const begin = (ended: Settle<void>) => this.pass(to, message, ended)
+    settleWithin({ clock: this.#parts.clock, waiting, what: `send to ${to}` }, begin, settle)
   }
 
-  #pass(to: string, message: Parcel, settle: Settle<void>): void {
+  /** The way back to the process whose message is being delivered. */
+  returnPath(from: string): ReturnPath {
+    if (from !== this.selfName) return this.#parts.links.sessionWith(from)
+    return { send: (message, settle) => this.pass(from, message, settle) }
+  }
+
+  /** Sends without a limit on the wait. */
+  pass(to: string, message: Parcel, settle: Settle<void>): void {
     const { deliver, links, selfName } = this.#parts
     if (to !== selfName) links.send(to, message, settle)
     else if (deliver(concat(message.head, message.body), selfName)) settle.resolve()

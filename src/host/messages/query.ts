@@ -14,8 +14,13 @@ export class RunningQuery implements Query {
   #isOver = false
   #wake: () => void = () => {}
 
-  constructor(replies: readonly Promise<Reply>[]) {
-    this.#result = this.#collect(replies)
+  constructor(asking: Promise<readonly Promise<Reply>[]>) {
+    this.#result = asking
+      .then((replies) => this.#collect(replies))
+      .finally(() => {
+        this.#isOver = true
+        this.#stir()
+      })
     // A caller that only loops over the answers does not await the result.
     this.#result.catch(() => {})
   }
@@ -58,12 +63,7 @@ export class RunningQuery implements Query {
       else missing.push(reply.missing)
       this.#stir()
     })
-    try {
-      await Promise.all(collecting)
-    } finally {
-      this.#isOver = true
-      this.#stir()
-    }
+    await Promise.all(collecting)
     return { answers: this.#answers, failed, missing }
   }
 

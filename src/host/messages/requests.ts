@@ -1,32 +1,36 @@
-// Requests to other members, and the functions that answer theirs.
+// Requests to other members, and the handlers that answer theirs. An answer travels only in the
+// session that brought its request, and a request fails when that session ends.
 
-import { HearsayError } from '../../core/index.ts'
 import type { Waiting } from '../api.ts'
 import { checkFunction, checkName, checkWaiting } from '../arguments.ts'
 import type { Clock } from '../clock.ts'
-import { notTaken } from '../links/errors.ts'
+import { notTaken, reasonOf } from '../links/errors.ts'
+import type { SessionEnd } from '../links/session.ts'
 import type { BindContext } from '../listeners.ts'
 import { payloadBytes, payloadText } from '../payload.ts'
 import type { Payload } from '../state-api.ts'
-import { type Settle, wait } from '../waiting.ts'
+import { IGNORED, type Settle, wait } from '../waiting.ts'
 import { checkMessageName } from './checks.ts'
 import { type Envelope, encodeEnvelope, KIND } from './envelope.ts'
+import type { JoinGate } from './join-gate.ts'
 import { ReceivedMessage } from './message.ts'
 import type { Message } from './messages-api.ts'
-import type { Post } from './post.ts'
+import type { Post, ReturnPath } from './post.ts'
 
 export const ANSWER_WITHIN_MS = 10_000
-const NUMBER_MAX = 0xffff_ffff
+/** While a member owes an answer, a ping checks its session after this much silence. */
+export const PING_AWAITED_MS = 1000
+const NUMBERS = 2 ** 32
 /** The most text of an error that is sent back. */
 const FAILURE_LENGTH_MAX = 1000
-const encoder = new TextEncoder()
 
 type Answer = (message: Message) => Payload | Promise<Payload>
 
 export interface RequestsParts {
   readonly clock: Clock
   readonly post: Post
-  /** Receives the error of a function that failed to answer. */
+  readonly gate: JoinGate
+  /** Receives the error of a handler. */
   readonly onError: (error: unknown, subject: string) => void
   readonly bindContext?: BindContext | undefined
 }
@@ -35,33 +39,39 @@ export interface RequestsParts {
 interface Asked {
   readonly name: string
   readonly number: number
-  readonly from: string
+  readonly message: Message
+  readonly back: ReturnPath
+}
+
+interface Handler {
+  readonly answer: Answer
+  readonly encode: (answer: Payload) => Uint8Array
+  readonly onError: RequestsParts['onError']
 }
 
 interface Pending {
-  readonly to: string
   readonly settle: Settle<Message>
+  /** Until the member confirms the request, the link decides what the end of a session means for it. */
+  isTaken: boolean
 }
 
 export class Requests {
+  /** The number of handlers at work. */
+  working = 0
   readonly #parts: RequestsParts
-  readonly #answerByName = new Map<string, (message: Message) => Promise<Payload>>()
-  readonly #pendingByNumber = new Map<number, Pending>()
-  #lastNumber = 0
+  readonly #serveByName = new Map<string, (request: Asked) => void>()
+  readonly #pendingByMember = new Map<string, Map<number, Pending>>()
+  /** Counts the handlers at work that began since the last `mark`. */
+  #group = { working: 0 }
+  /** Starts at random, because earlier releases send us the answers for our predecessor. */
+  #lastNumber: number
 
   constructor(parts: RequestsParts) {
     this.#parts = parts
+    this.#lastNumber = parts.clock.seed() % NUMBERS
   }
 
-  readonly onRequest = (name: string, answer: Answer): (() => void) => {
-    checkMessageName('name', name)
-    checkFunction('answer', answer)
-    const run = async (message: Message) => await answer(message)
-    this.#answerByName.set(name, run)
-    return () => {
-      if (this.#answerByName.get(name) === run) this.#answerByName.delete(name)
-    }
-  }
+  // ---- asking ---------------------------------------------------------------------------
 
   readonly request = async (
     to: string,
@@ -72,87 +82,141 @@ export class Requests {
     checkName('to', to)
     checkMessageName('name', name)
     checkWaiting(options)
-    return await this.ask(to, name, payloadBytes(payload), options)
+    const { gate, post } = this.#parts
+    const bytes = payloadBytes(payload)
+    if (gate.isOpen || to === post.selfName) return await this.ask(to, name, bytes, options)
+    return await gate.pass(bytes.length, options, (waiting) => this.ask(to, name, bytes, waiting))
   }
 
-  /** The same, with checked arguments. */
+  /** The same with checked arguments, and without waiting for the join. */
   ask(to: string, name: string, payload: Uint8Array, options: Waiting): Promise<Message> {
-    const number = this.#takeNumber()
-    const request = encodeEnvelope({ kind: KIND.request, number, name, payload })
     return wait({
       clock: this.#parts.clock,
-      waiting: { timeoutMs: ANSWER_WITHIN_MS, ...options },
+      waiting: { signal: options.signal, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS },
       what: `request ${name}`,
       late: () => `no answer from ${to}`,
-      begin: (settle: Settle<Message>) => {
-        this.#pendingByNumber.set(number, { to, settle })
-        this.#parts.post.send(to, request).catch(settle.reject)
-        return () => this.#pendingByNumber.delete(number)
-      },
+      begin: (settle: Settle<Message>) => this.#begin(to, { name, payload }, settle),
     })
   }
 
-  #takeNumber(): number {
-    do this.#lastNumber = this.#lastNumber === NUMBER_MAX ? 1 : this.#lastNumber + 1
-    while (this.#pendingByNumber.has(this.#lastNumber))
-    return this.#lastNumber
+  #begin(
+    to: string,
+    { name, payload }: { name: string; payload: Uint8Array },
+    settle: Settle<Message>,
+  ): () => void {
+    const open = this.#pendingByMember.get(to) ?? new Map<number, Pending>()
+    do this.#lastNumber = (this.#lastNumber + 1) % NUMBERS
+    while (open.has(this.#lastNumber))
+    const number = this.#lastNumber
+    const pending = { settle, isTaken: false }
+    const resolve = () => {
+      pending.isTaken = true
+    }
+    this.#pendingByMember.set(to, open.set(number, pending))
+    const request = encodeEnvelope({ kind: KIND.request, number, name, payload })
+    this.#parts.post.pass(to, request, { resolve, reject: settle.reject })
+    return () => {
+      open.delete(number)
+      if (open.size === 0) this.#pendingByMember.delete(to)
+    }
   }
 
-  /** Answers a request; false if there is no function for its name. */
+  /** Handles an answer, or the reason why there is none. Late ones are ignored. */
+  answered({ kind, number, payload }: Required<Envelope>, from: string): void {
+    const settle = this.#pendingByMember.get(from)?.get(number)?.settle
+    if (kind === KIND.answer) settle?.resolve(new ReceivedMessage(from, payload))
+    else settle?.reject(notTaken('failed', from, payloadText(payload)))
+  }
+
+  awaits(member: string): boolean {
+    return this.#pendingByMember.has(member)
+  }
+
+  /** The number of requests without an answer. */
+  get open(): number {
+    return [...this.#pendingByMember.values()].reduce((sum, { size }) => sum + size, 0)
+  }
+
+  sessionEnded({ name, error }: Pick<SessionEnd, 'name' | 'error'>): void {
+    for (const { isTaken, settle } of this.#pendingByMember.get(name)?.values() ?? []) {
+      if (isTaken) settle.reject(error)
+    }
+  }
+
+  // ---- answering ------------------------------------------------------------------------
+
+  readonly onRequest = (name: string, answer: Answer): (() => void) => {
+    checkMessageName('name', name)
+    checkFunction('answer', answer)
+    return this.#register(name, { answer, encode: payloadBytes, onError: this.#parts.onError })
+  }
+
+  /** Answers with bytes that never change, so they need no copy. Only the member that asked receives an error. */
+  onFetch(name: string, answer: (message: Message) => Promise<Uint8Array>): void {
+    this.#register(name, { answer, encode: (bytes) => bytes as Uint8Array, onError: () => {} })
+  }
+
+  #register(name: string, handler: Handler): () => void {
+    const run = (request: Asked) => void this.#answer(handler, request)
+    const serve = this.#parts.bindContext?.(run) ?? run
+    this.#serveByName.set(name, serve)
+    return () => {
+      if (this.#serveByName.get(name) === serve) this.#serveByName.delete(name)
+    }
+  }
+
+  /** Answers a request; false if there is no handler for its name. */
   serve({ name, number, payload }: Required<Envelope>, from: string): boolean {
-    const answer = this.#answerByName.get(name)
-    if (answer === undefined) return false
-    void this.#answer(answer(new ReceivedMessage(from, payload)), { name, number, from })
+    const serve = this.#serveByName.get(name)
+    if (serve === undefined) return false
+    const message = new ReceivedMessage(from, payload)
+    serve({ name, number, message, back: this.#parts.post.returnPath(from) })
     return true
   }
 
-  async #answer(coming: Promise<Payload>, request: Asked): Promise<void> {
-    const { from, number } = request
-    let payload: Uint8Array
+  /** Returns a count of the handlers that are at work now, which falls as they end. */
+  mark(): { readonly working: number } {
+    const group = this.#group
+    this.#group = { working: 0 }
+    return group
+  }
+
+  async #answer({ answer, encode, onError }: Handler, request: Asked): Promise<void> {
+    const { name, number, message, back } = request
+    const fail = (error: unknown) => {
+      onError(error, `request ${name}`)
+      const payload = payloadBytes(textOf(error).slice(0, FAILURE_LENGTH_MAX))
+      back.send(encodeEnvelope({ kind: KIND.failure, number, payload }), IGNORED, 'control')
+    }
+    const group = this.#group
+    group.working++
+    this.working++
     try {
-      payload = payloadBytes(await coming)
+      const payload = encode(await answer(message))
+      const reject = (error: unknown) => isUnsendable(error) && fail(error)
+      back.send(
+        encodeEnvelope({ kind: KIND.answer, number, payload }),
+        { resolve: IGNORED.resolve, reject },
+        'session',
+      )
     } catch (error) {
-      return await this.#refuse(error, request)
+      fail(error)
     }
-    try {
-      await this.#parts.post.send(from, encodeEnvelope({ kind: KIND.answer, number, payload }))
-    } catch (error) {
-      // If the member is gone, nobody waits for the answer.
-      if (isUnsendable(error)) await this.#refuse(error, request)
-    }
-  }
-
-  /** Tells the member that asked why it gets no answer. */
-  async #refuse(error: unknown, { name, number, from }: Asked): Promise<void> {
-    this.#parts.onError(error, `request ${name}`)
-    const text = error instanceof Error ? error.message : String(error)
-    const payload = encoder.encode(text.slice(0, FAILURE_LENGTH_MAX))
-    const failure = encodeEnvelope({ kind: KIND.failure, number, payload })
-    await this.#parts.post.send(from, failure).catch(() => {})
-  }
-
-  /** An answer, or the reason why there is none. Late ones are ignored. */
-  answered({ kind, number, payload }: Required<Envelope>, from: string): void {
-    const pending = this.#pendingByNumber.get(number)
-    if (pending?.to !== from) return
-    if (kind === KIND.answer) pending.settle.resolve(new ReceivedMessage(from, payload))
-    else pending.settle.reject(notTaken('failed', from, payloadText(payload)))
-  }
-
-  /** Rejects the requests to a member that will not answer any more. */
-  memberGone(name: string, detail: string): void {
-    for (const { to, settle } of [...this.#pendingByNumber.values()]) {
-      if (to === name) settle.reject(notTaken('gone', name, detail))
-    }
-  }
-
-  close(error: Error): void {
-    for (const { settle } of [...this.#pendingByNumber.values()]) settle.reject(error)
+    group.working--
+    this.working--
   }
 }
 
-/** Whether an answer is too large, or has no room beside others that wait. */
+/** Whether an answer is too large, or has no room beside others. After any other error, its session has ended. */
 function isUnsendable(error: unknown): boolean {
-  if (!(error instanceof HearsayError)) return false
-  return error.code === 'HEARSAY_TOO_LARGE' || error.code === 'HEARSAY_QUEUE_FULL'
+  return reasonOf(error) === 'HEARSAY_TOO_LARGE' || reasonOf(error) === 'HEARSAY_QUEUE_FULL'
+}
+
+/** A handler can throw anything, even a value that cannot become text. */
+function textOf(error: unknown): string {
+  try {
+    return String(error instanceof Error ? error.message : error)
+  } catch {
+    return 'its handler threw a value that is no error'
+  }
 }

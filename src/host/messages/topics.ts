@@ -1,61 +1,45 @@
-// Publish and subscribe. A message goes only to members that subscribe to its topic.
+// Publish and subscribe, as applications call them. A message goes only to members that subscribe to
+// its topic; `topic-peers.ts` knows which these are.
 
 import { HearsayError } from '../../core/index.ts'
 import type { Waiting } from '../api.ts'
-import { checkWaiting } from '../arguments.ts'
-import type { Clock } from '../clock.ts'
-import type { Parcel } from '../links/parcel.ts'
+import { checkWaiting, show } from '../arguments.ts'
+import { type Parcel, sizeOf } from '../links/parcel.ts'
+import { payloadBytes } from '../payload.ts'
 import type { Payload } from '../state-api.ts'
-import { type Settle, wait } from '../waiting.ts'
-import { Askers } from './askers.ts'
-import type { Channels } from './channels.ts'
+import { remaining, type Settle, settleWithin, waitAtMost } from '../waiting.ts'
 import { checkMessageName } from './checks.ts'
-import { deliver } from './delivery.ts'
-import { Interests } from './interests.ts'
+import { deliver, type Ended } from './delivery.ts'
+import type { JoinGate } from './join-gate.ts'
 import type { Delivery, Message, Topic } from './messages-api.ts'
-import type { Post } from './post.ts'
-import type { Requests } from './requests.ts'
+import { ANSWER_WITHIN_MS, type Requests } from './requests.ts'
+import { TopicPeers, type TopicPeersParts } from './topic-peers.ts'
 
-/** Asks whether a member subscribes, and informs a member that this has changed. */
+/** Earlier releases exchange no lists. They ask about each topic, and expect to receive its changes. */
 const ASK = 'hearsay:subscribes'
 const TELL = 'hearsay:subscribed'
-const encoder = new TextEncoder()
+/** How long `subscribe` waits for a member. A later confirmation causes a `gap` event. */
+const SUBSCRIBE_MS = 500
 
-export interface TopicsParts {
+export interface TopicsParts extends Omit<TopicPeersParts, 'tell'> {
   readonly selfName: string
-  readonly clock: Clock
-  readonly post: Post
+  readonly gate: JoinGate
   readonly requests: Requests
-  /** Carries the messages: a channel for each topic, apart from those of the application. */
-  readonly channels: Channels
 }
 
 export class Topics {
+  readonly peers: TopicPeers
   readonly #parts: TopicsParts
-  readonly #interests: Interests
-  readonly #askers: Askers
 
   constructor(parts: TopicsParts) {
-    const { channels, clock, requests } = parts
+    const { channels, requests } = parts
+    const tell = (member: string, topic: string) =>
+      requests.ask(member, TELL, payloadBytes({ topic, isOn: channels.hasListener(topic) }), {})
     this.#parts = parts
-    const ask = async (member: string, topic: string) => {
-      const { text } = await requests.ask(member, ASK, encoder.encode(topic), {})
-      return text === 'true'
-    }
-    this.#interests = new Interests({ clock, ask })
-    const tell = (member: string, topic: string) => {
-      const told = JSON.stringify({ topic, isOn: channels.hasListener(topic) })
-      return requests.ask(member, TELL, encoder.encode(told), {})
-    }
-    this.#askers = new Askers({ clock, tell })
-    requests.onRequest(ASK, ({ text, from }) => {
-      return !this.#askers.add(text, from) || channels.hasListener(text)
-    })
-    requests.onRequest(TELL, ({ text, from }) => {
-      const { topic, isOn } = JSON.parse(text) as { topic: string; isOn: boolean }
-      this.#interests.learn(topic, from, isOn)
-      return ''
-    })
+    this.peers = new TopicPeers({ ...parts, tell })
+    requests.onRequest(ASK, ({ text }) => channels.hasListener(text))
+    // Without an answer, an earlier release repeats this request every second.
+    requests.onRequest(TELL, () => '')
   }
 
   readonly topic = (name: string): Topic => {
@@ -70,102 +54,78 @@ export class Topics {
 
   async #publish(topic: string, message: Payload, options: Waiting = {}): Promise<Delivery> {
     checkWaiting(options)
-    const bytes = this.#parts.channels.encode(topic, message)
-    const isLimited = options.signal !== undefined || options.timeoutMs !== undefined
-    return await deliver(this.#members, (to, settle) => {
-      const begin = (ended: Settle<boolean>) => this.#send(topic, to, bytes, ended)
-      if (!isLimited) return begin(settle)
-      this.#within(`send to ${to}`, options, begin).then(
-        (isTaken) => settle.resolve(isTaken),
-        (error) => settle.reject(error),
-      )
-    })
+    const { channels, gate } = this.#parts
+    const bytes = channels.encode(topic, message)
+    return await gate.pass(sizeOf(bytes), options, (waiting) =>
+      this.#sendAll(topic, bytes, waiting),
+    )
   }
 
-  /** Settles with false if the member does not subscribe. */
-  #send(topic: string, to: string, bytes: Parcel, settle: Settle<boolean>): void {
-    const send = (isOn: boolean) => {
-      if (!isOn) return settle.resolve(false)
-      this.#parts.post.begin(to, bytes, this.#sent(topic, to, settle), {})
+  #sendAll(topic: string, bytes: Parcel, waiting: Waiting): Promise<Delivery> {
+    const { channels, clock, post, selfName } = this.#parts
+    const isLimited = waiting.signal !== undefined || waiting.timeoutMs !== undefined
+    const send = (to: string, settle: Ended) => {
+      if (to === selfName) return post.begin(to, bytes, settle, waiting)
+      if (!isLimited) return this.peers.send(to, topic, bytes, settle)
+      const begin = (ended: Settle<boolean>) => this.peers.send(to, topic, bytes, ended)
+      settleWithin<boolean>({ clock, waiting, what: `send to ${to}` }, begin, settle)
     }
-    this.#look(topic, to, { resolve: send, reject: (error) => settle.reject(error) })
-  }
-
-  get #members(): readonly string[] {
-    return [this.#parts.selfName, ...this.#parts.post.others()]
-  }
-
-  #look(topic: string, member: string, settle: Settle<boolean>): void {
-    const { channels, selfName } = this.#parts
-    if (member === selfName) settle.resolve(channels.hasListener(topic))
-    else this.#interests.look(topic, member, settle)
-  }
-
-  /** A member that has just ended its subscription is not concerned. */
-  #sent(topic: string, to: string, settle: Settle<boolean>): Settle<void> {
-    return {
-      resolve: () => settle.resolve(true),
-      reject: (error) => {
-        const reason = error instanceof HearsayError ? error.reason : undefined
-        // Its process may have ended.
-        if (reason === 'unreachable' || reason === 'restarted') this.#interests.forget(topic, to)
-        if (reason === 'no-listener') settle.resolve(false)
-        else settle.reject(error)
-      },
-    }
+    const names = channels.hasListener(topic) ? [selfName, ...post.others()] : post.others()
+    const delivery = deliver(names, send)
+    this.peers.hasPublished = true
+    return delivery
   }
 
   async #subscribe(topic: string, listener: (message: Message) => void): Promise<() => void> {
-    const { channels } = this.#parts
+    const { channels, gaps, limits } = this.#parts
     const isFirst = !channels.hasListener(topic)
+    if (isFirst && channels.size >= limits.topics) {
+      const text = `subscribe ${show(topic)}: this node subscribes to ${limits.topics} topics, which is the limit; end unused subscriptions first`
+      throw new HearsayError('HEARSAY_NO_ROOM', text)
+    }
     const stop = channels.listen(topic, listener)
-    if (isFirst) await this.#askers.tell(topic)
+    if (isFirst) this.peers.toggle(topic)
+    if (!gaps.promised.has(topic)) await this.#announced()
+    gaps.promised.add(topic)
     return () => {
       stop()
-      if (!channels.hasListener(topic)) void this.#askers.tell(topic)
+      if (!channels.hasListener(topic) && gaps.promised.delete(topic)) this.peers.toggle(topic)
     }
+  }
+
+  /** Waits until the members have our subscriptions, except for those that are slow. */
+  async #announced(): Promise<void> {
+    const { clock, gate } = this.#parts
+    if (!gate.isOpen) await gate.opened
+    const prompt = this.peers.all().filter(({ silentMs }) => silentMs < SUBSCRIBE_MS)
+    const confirmed = Promise.all(prompt.flatMap(({ known, updated }) => [known, updated]))
+    await waitAtMost(clock, { timeoutMs: SUBSCRIBE_MS }, confirmed)
   }
 
   async #subscribers(topic: string, options: Waiting = {}): Promise<readonly string[]> {
     checkWaiting(options)
-    const { signal, timeoutMs } = options
-    const { taken } = await deliver(this.#members, (member, settle) => {
-      const begin = (ended: Settle<boolean>) => this.#look(topic, member, ended)
-      if (signal === undefined && timeoutMs === undefined) return begin(settle)
+    const { channels, clock, gate, post, selfName } = this.#parts
+    const rest = remaining(clock, { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS })
+    if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)
+    const others = post.others()
+    const answers = await Promise.all(others.map((name) => this.#subscribes(name, topic, rest)))
+    options.signal?.throwIfAborted()
+    const own = channels.hasListener(topic) ? [selfName] : []
+    return [...own, ...others.filter((_, at) => answers[at])].sort()
+  }
+
+  async #subscribes(name: string, topic: string, rest: () => Waiting): Promise<boolean> {
+    const { clock, requests } = this.#parts
+    const peer = this.peers.of(name)
+    if (peer === undefined) return false
+    if (!peer.isKnown) {
       // A member that has been silent for so long is not waited for again.
-      const leftMs = timeoutMs && timeoutMs - this.#interests.waitedMs(topic, member)
-      if (leftMs !== undefined && leftMs <= 0) return settle.resolve(false)
-      this.#within('subscribers', { signal, timeoutMs: leftMs }, begin).then(
-        (isOn) => settle.resolve(isOn),
-        (error) => settle.reject(error),
-      )
-    })
-    signal?.throwIfAborted()
-    return [...taken].sort()
-  }
-
-  #within(
-    what: string,
-    waiting: Waiting,
-    begin: (settle: Settle<boolean>) => void,
-  ): Promise<boolean> {
-    return wait<boolean>({
-      clock: this.#parts.clock,
-      waiting,
-      what,
-      begin: (ended) => {
-        begin(ended)
-        return () => {}
-      },
-    })
-  }
-
-  memberGone(name: string): void {
-    this.#interests.memberGone(name)
-    this.#askers.memberGone(name)
-  }
-
-  close(): void {
-    this.#askers.close()
+      const { signal, timeoutMs = 0 } = rest()
+      const leftMs = timeoutMs - peer.silentMs
+      if (leftMs > 0) await waitAtMost(clock, { signal, timeoutMs: leftMs }, peer.known)
+    }
+    if (peer.topics !== undefined) return peer.topics.has(topic)
+    const answer = await requests.ask(name, ASK, payloadBytes(topic), rest()).catch(() => undefined)
+    return answer?.text === 'true'
   }
 }

@@ -1,0 +1,181 @@
+// Fetches the payloads that this node lacks. It first asks the members that are likely to hold one.
+// If they fail, it asks one member after the other which of the missing payloads it holds.
+
+import { type Millis, Random } from '../../core/index.ts'
+import type { Alarm, Clock } from '../clock.ts'
+import type { MessageLimits } from '../links/limits.ts'
+import type { Requests } from '../messages/requests.ts'
+import { decodeIds, encodeIds, FETCH, HOLDS } from './payload-requests.ts'
+import { KEPT_MS } from './payload-store.ts'
+
+const FETCH_MS = 30_000
+/** A payload that is missing for this long is reported, as a small event is. The search goes on. */
+const REPORT_MS = 30_000
+/** The pause between two members grows from the first time to the second. */
+const SEARCH_MS_MIN = 100
+const SEARCH_MS_MAX = 5000
+const SEARCH_GROWTH = 1.2
+
+export interface PayloadFetcherParts {
+  readonly clock: Clock
+  readonly limits: MessageLimits
+  readonly requests: Requests
+  /** The other living members. */
+  readonly others: () => readonly string[]
+  readonly onFetched: (id: string, payload: Uint8Array) => void
+  /** Called with the number of announced events whose payloads did not come. */
+  readonly onMissed: (count: number) => void
+}
+
+interface Missing {
+  readonly sinceMs: Millis
+  /** Undefined until the announcement has arrived. */
+  deliver: ((payload: Uint8Array) => void) | undefined
+  firstAttempt: Promise<boolean> | undefined
+  attempts: number
+  isReported: boolean
+}
+
+export class PayloadFetcher {
+  readonly #parts: PayloadFetcherParts
+  readonly #missingById = new Map<string, Missing>()
+  readonly #alarm: Alarm
+  readonly #random: Random
+  /** The members that this pass of the search has not asked yet. */
+  #unasked: string[] = []
+  #pauseMs = SEARCH_MS_MIN
+  #searchAtMs = Number.POSITIVE_INFINITY
+
+  constructor(parts: PayloadFetcherParts) {
+    this.#parts = parts
+    this.#alarm = parts.clock.alarm(() => this.#search())
+    this.#random = new Random(parts.clock.seed())
+  }
+
+  /** Asks these members in turn; resolves with whether the payload has come by then. `deliver` may follow later. */
+  async fetch(id: string, from: readonly string[], deliver?: Missing['deliver']): Promise<boolean> {
+    const missing = this.#missingById.get(id) ?? this.#add(id)
+    if (missing === undefined) {
+      if (deliver !== undefined) this.#parts.onMissed(1)
+      return false
+    }
+    missing.deliver ??= deliver
+    for (const name of from) {
+      const attempt = this.#attempt(id, missing, name)
+      missing.firstAttempt ??= attempt
+      if (await attempt) return true
+    }
+    this.#hurry()
+    return false
+  }
+
+  /**
+   * The first attempt to fetch a missing payload. Other members may wait for it: it asks a member that had
+   * the event earlier, so the waits form no cycle.
+   */
+  firstAttempt(id: string): Promise<boolean> | undefined {
+    return this.#missingById.get(id)?.firstAttempt
+  }
+
+  /** A member that returns from a partition is the most likely holder. */
+  memberJoined(name: string): void {
+    if (this.#missingById.size === 0) return
+    this.#unasked.push(name)
+    this.#hurry()
+  }
+
+  close(): void {
+    this.#alarm.clear()
+    this.#missingById.clear()
+  }
+
+  #add(id: string): Missing | undefined {
+    const { clock, limits } = this.#parts
+    if (this.#missingById.size >= limits.missingPayloads) return undefined
+    const sinceMs = clock.now()
+    const missing: Missing = {
+      sinceMs,
+      deliver: undefined,
+      firstAttempt: undefined,
+      attempts: 0,
+      isReported: false,
+    }
+    this.#missingById.set(id, missing)
+    return missing
+  }
+
+  async #attempt(id: string, missing: Missing, name: string): Promise<boolean> {
+    const { onFetched, requests } = this.#parts
+    missing.attempts++
+    const answer = await requests
+      .ask(name, FETCH, encodeIds([id]), { timeoutMs: FETCH_MS })
+      .catch(() => undefined)
+    missing.attempts--
+    if (this.#missingById.get(id) !== missing) return true
+    if (answer === undefined) return false
+    this.#missingById.delete(id)
+    onFetched(id, answer.payload)
+    missing.deliver?.(answer.payload)
+    return true
+  }
+
+  #hurry(): void {
+    this.#pauseMs = SEARCH_MS_MIN
+    this.#planSearch()
+  }
+
+  #planSearch(): void {
+    const atMs = this.#parts.clock.now() + this.#pauseMs
+    if (this.#missingById.size === 0 || atMs >= this.#searchAtMs) return
+    this.#searchAtMs = atMs
+    this.#alarm.set(atMs)
+  }
+
+  #search(): void {
+    this.#searchAtMs = Number.POSITIVE_INFINITY
+    this.#reportOverdue()
+    const ids = [...this.#missingById]
+      .filter(([, { attempts }]) => attempts === 0)
+      .map(([id]) => id)
+    const name = ids.length > 0 ? this.#nextMember() : undefined
+    if (name !== undefined) void this.#fetchHeld(name, ids)
+    this.#pauseMs = Math.min(this.#pauseMs * SEARCH_GROWTH, SEARCH_MS_MAX)
+    this.#planSearch()
+  }
+
+  #nextMember(): string | undefined {
+    if (this.#unasked.length === 0) {
+      this.#unasked = [...this.#parts.others()]
+      this.#random.shuffle(this.#unasked)
+    }
+    return this.#unasked.pop()
+  }
+
+  async #fetchHeld(name: string, ids: readonly string[]): Promise<void> {
+    const answer = await this.#parts.requests
+      .ask(name, HOLDS, encodeIds(ids), {})
+      .catch(() => undefined)
+    for (const id of decodeIds(answer?.text ?? '')) {
+      const missing = this.#missingById.get(id)
+      if (missing?.attempts === 0) void this.#attempt(id, missing, name)
+    }
+  }
+
+  /** Reported payloads are given up when no member keeps them any more, or when new ones need the room. */
+  #reportOverdue(): void {
+    const { clock, limits, onMissed } = this.#parts
+    const nowMs = clock.now()
+    let count = 0
+    for (const [id, missing] of this.#missingById) {
+      const ageMs = nowMs - missing.sinceMs
+      if (ageMs < REPORT_MS) break
+      if (missing.deliver !== undefined && !missing.isReported) {
+        missing.isReported = true
+        count++
+      }
+      const isCrowded = 2 * this.#missingById.size > limits.missingPayloads
+      if (missing.attempts === 0 && (ageMs >= KEPT_MS || isCrowded)) this.#missingById.delete(id)
+    }
+    if (count > 0) onMissed(count)
+  }
+}

@@ -1,0 +1,104 @@
+// The steps of `leave()`, all within one time limit. The node finishes the work that it has begun,
+// announces its leave, and then answers the requests that came before the others knew.
+
+import type { Millis } from '../core/index.ts'
+import type { Logger, Unfinished } from './api.ts'
+import type { Clock } from './clock.ts'
+import type { Commands } from './commands.ts'
+import type { Duties } from './duties.ts'
+import type { Messenger } from './messages/messenger.ts'
+import { pause, waitAtMost } from './waiting.ts'
+
+/** Work is counted at this interval, which costs calls nothing while the node is not leaving. */
+const POLL_MS = 5
+/** How long subscribers get to confirm that this node has stopped publishing. */
+const FINISH_MS = 200
+/** An event reaches its listeners after so many turns. */
+const EVENT_TURNS = 3
+
+export interface LeavingParts {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly commands: Commands
+  readonly messenger: Messenger
+  /** Aborts when the node is closed. */
+  readonly signal: AbortSignal
+  /** Whether writes, events or calls wait for the join. */
+  readonly needsJoin: () => boolean
+  readonly joining: { readonly lateText: string; stop(): void }
+  readonly duties: Duties
+  /** Drives the hand-over of large events on, and returns how many payloads are left. */
+  readonly drainPayloads: () => number
+  /** Events of this node that it has not begun to send. */
+  readonly unsentEvents: () => number
+}
+
+/** Resolves with the work that is left when the node may close; undefined if there is none. */
+export async function leaveCluster(
+  parts: LeavingParts,
+  timeoutMs: Millis,
+): Promise<Unfinished | undefined> {
+  const { clock, commands, duties, messenger, signal } = parts
+  const endMs = clock.now() + timeoutMs
+  const leftMs = () => Math.max(0, Math.floor(endMs - clock.now()))
+  const earlier = messenger.requests.mark()
+  if (parts.needsJoin()) await finishJoin(parts, leftMs() / 2)
+  parts.joining.stop()
+  if (duties.ownership.leave()) await listenersCalled(clock)
+  if (duties.leave()) await duties.drain(leftMs() / 2)
+  // A busy node always has handlers at work until the others know that it leaves.
+  const isDrained = () => isNone({ ...count(parts), handlers: earlier.working })
+  if (!isDrained()) await poll(parts, leftMs() / 2, isDrained)
+  // The core keeps its time limit. If it does not, this one ends the wait.
+  const waiting = { timeoutMs: leftMs() + 1000 }
+  await commands.outcome({ kind: 'leave', timeoutMs: leftMs() }, waiting).catch(() => {})
+  await poll(parts, leftMs(), () => isNone(count(parts)))
+  if (signal.aborted) return undefined
+  await waitAtMost(clock, { timeoutMs: Math.min(FINISH_MS, leftMs()) }, messenger.finish())
+  return signal.aborted ? undefined : report(parts, timeoutMs)
+}
+
+async function finishJoin(parts: LeavingParts, timeoutMs: Millis): Promise<void> {
+  await poll(parts, timeoutMs, () => !parts.needsJoin())
+  if (parts.signal.aborted || !parts.needsJoin()) return
+  const text =
+    'this node leaves before it has joined, so no other member has its writes and events; check the option join'
+  parts.logger.warn({ why: parts.joining.lateText }, text)
+}
+
+/** Lets the application pass on the data of the keys that this node owned. */
+async function listenersCalled(clock: Clock): Promise<void> {
+  for (let turn = 0; turn < EVENT_TURNS; turn++)
+    await new Promise<void>((resolve) => clock.soon(resolve))
+}
+
+async function poll(
+  { clock, signal }: LeavingParts,
+  timeoutMs: Millis,
+  isDone: () => boolean,
+): Promise<void> {
+  const endMs = clock.now() + timeoutMs
+  while (!signal.aborted && !isDone() && clock.now() < endMs) {
+    await pause(clock, Math.min(POLL_MS, endMs - clock.now()), signal)
+  }
+}
+
+function count({ messenger, drainPayloads }: LeavingParts): Unfinished {
+  return { events: drainPayloads(), ...messenger.unfinished() }
+}
+
+function isNone(unfinished: Unfinished): boolean {
+  return Object.values(unfinished).every((number) => number === 0)
+}
+
+function report(parts: LeavingParts, timeoutMs: Millis): Unfinished | undefined {
+  const unfinished = {
+    ...parts.messenger.unfinished(),
+    events: parts.drainPayloads() + parts.unsentEvents(),
+  }
+  if (isNone(unfinished)) return undefined
+  const text =
+    'this node leaves with unfinished work; stop new work before leave(), or raise leaveTimeoutMs'
+  parts.logger.warn({ ...unfinished, timeoutMs }, text)
+  return unfinished
+}
