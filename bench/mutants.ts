@@ -3,8 +3,9 @@
 // seed at which the intended invariant did. Fails if a defect is not found, or if the correct core
 // fails one of the seeds.
 //
-//   npm run mutants -- [--state] [--seeds 200] [--only NAME,…] [--quick] [--jobs 2]
+//   npm run mutants -- [--state | --api] [--seeds 200] [--only NAME,…] [--quick] [--jobs 2]
 //
+// With --api it uses defects of the host, which `npm run storm:api` must find.
 // With --state it uses defects of replicated state. Up to 6,000 schedules of `npm run prove:state`
 // must find them, or storms with replicated state if only these check the invariant. The seeds are
 // 1, 2, 3 … as in `npm run storm`. With --quick the seed that is known to find a defect runs first,
@@ -12,7 +13,8 @@
 // `--only tests` runs these alone.
 
 import { availableParallelism } from 'node:os'
-import { buildMutants, SOUND } from './mutants/build.ts'
+import { apiMutants } from './mutants/api-table.ts'
+import { buildMutants, bundleApiMutants, SOUND } from './mutants/build.ts'
 import { runTests } from './mutants/by-tests.ts'
 import { type Caught, hunt } from './mutants/hunt.ts'
 import type { Hunters, Mutant } from './mutants/mutant.ts'
@@ -23,8 +25,9 @@ import { progress, wholeWord, word } from './support/lines.ts'
 import { expectWords } from './support/words.ts'
 
 expectWords(
-  'npm run mutants -- [--state] [--seeds N] [--only NAME,…] [--quick] [--jobs 2]',
+  'npm run mutants -- [--state | --api] [--seeds N] [--only NAME,…] [--quick] [--jobs 2]',
   {
+    api: { type: 'boolean' },
     state: { type: 'boolean' },
     seeds: { type: 'string' },
     only: { type: 'string' },
@@ -34,14 +37,16 @@ expectWords(
   'Breaks the core on purpose, one defect at a time, and asks whether the storms notice.',
 )
 const isState = process.argv.includes('--state')
-const usual: Hunters = isState ? 'proofs' : 'storms'
+const isApi = process.argv.includes('--api')
+const usual: Hunters = isApi ? 'storms of the API' : isState ? 'proofs' : 'storms'
 const seedsMax = wholeWord('seeds', isState ? 6000 : 200)
 /** One storm with replicated state takes as long as dozens of schedules. */
 const STORMS_MAX = 200
 const jobs = wholeWord('jobs', Math.min(2, availableParallelism()))
 const only = word('only', '').split(',').filter(Boolean)
 const isQuick = process.argv.includes('--quick')
-const table = isState ? [...stateMutants, ...(isQuick ? [] : testedStateMutants)] : mutants
+const ofCore = isState ? [...stateMutants, ...(isQuick ? [] : testedStateMutants)] : mutants
+const table = isApi ? apiMutants : ofCore
 const isCalled = ({ name, by }: Mutant, given: string) => name === given || by === given
 const wanted = table.filter((one) => only.length === 0 || only.some((name) => isCalled(one, name)))
 const unknown = only.find((name) => !table.some((one) => isCalled(one, name)))
@@ -53,7 +58,8 @@ if (unknown !== undefined) {
 
 const startMs = performance.now()
 progress(`compiling ${wanted.length} mutants …`)
-buildMutants([SOUND, ...wanted.filter(({ by }) => by !== 'tests')])
+if (isApi) await bundleApiMutants([SOUND, ...wanted])
+else buildMutants([SOUND, ...wanted.filter(({ by }) => by !== 'tests')])
 const hunts = await inTurns(wanted, huntOne)
 const sound: Caught[] = []
 for (const by of new Set(wanted.map(huntersOf))) {

@@ -3,8 +3,9 @@
 
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { build } from 'rolldown'
 import type { Mutant, Patch } from './mutant.ts'
 
 /** The name of the core without defects, built in the same way. */
@@ -30,7 +31,35 @@ export function buildMutants(wanted: readonly Mutant[]): void {
   if (compiled.status !== 0) throw new Error(`mutants do not compile:\n${compiled.stdout}`)
 }
 
-/** The module that exports `runStorm` for a defect. */
+/** Bundles the storms of the API with the whole library, once for each defect. */
+export async function bundleApiMutants(wanted: readonly Mutant[]): Promise<void> {
+  rmSync(place, { recursive: true, force: true })
+  for (const mutant of wanted) {
+    const textByPath = new Map<string, string>()
+    for (const patch of mutant.patches) {
+      const path = join(root, 'src', patch.file)
+      textByPath.set(
+        path,
+        patched(textByPath.get(path) ?? readFileSync(path, 'utf8'), patch, mutant.name),
+      )
+    }
+    await build({
+      input: join(root, 'bench/api-storm/run.ts'),
+      platform: 'node',
+      plugins: [{ name: 'mutant', resolveId: sourceOf, load: (path) => textByPath.get(path) }],
+      output: { file: moduleOf(mutant), codeSplitting: false },
+    })
+  }
+}
+
+/** The source file of an entry point such as `hearsay/testing`. */
+function sourceOf(specifier: string): string | undefined {
+  if (specifier.split('/')[0] !== 'hearsay') return undefined
+  const built = relative(join(root, 'dist'), fileURLToPath(import.meta.resolve(specifier)))
+  return join(root, 'src', built.replace(/\.js$/, '.ts'))
+}
+
+/** The module that exports `runStorm` or `runSeed` for a defect. */
 export function moduleOf({ name }: Mutant): string {
   return join(place, name, 'build', 'types', 'sim', 'index.js')
 }

@@ -3,7 +3,7 @@
 // is an error, since the defect would change nothing.
 
 export interface Patch {
-  /** Path below `src/core`. */
+  /** Path below `src/core`; below `src` for the storms of the API. */
   readonly file: string
   readonly find: string
   readonly replace: string
@@ -25,7 +25,7 @@ export interface Mutant {
 }
 
 /** The checks that can find a defect; `proofs` is `npm run prove:state`, `tests` one test file. */
-export type Hunters = 'storms' | 'storms of state' | 'proofs' | 'tests'
+export type Hunters = 'storms' | 'storms of state' | 'storms of the API' | 'proofs' | 'tests'
 
 /** A mutant of one patch, whose `aim` is the test file that must fail. */
 export type TestedRow = Pick<Mutant, 'name' | 'defect' | 'aim'> & Patch

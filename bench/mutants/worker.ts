@@ -3,6 +3,7 @@
 
 import { parentPort, workerData } from 'node:worker_threads'
 import type { proveSchedule, runStorm } from 'hearsay/sim'
+import type { runSeed } from '../api-storm/run.ts'
 import type { Hunters } from './mutant.ts'
 
 /** The task of a worker. */
@@ -29,6 +30,7 @@ export interface Storm {
 
 interface Simulator {
   readonly runStorm: typeof runStorm
+  readonly runSeed: typeof runSeed
   readonly proveSchedule: typeof proveSchedule
 }
 
@@ -38,7 +40,8 @@ const OF_STATE = { state: true, membersMax: 8 } as const
 const { module, seeds, by, aim, twice, secondOpinion }: Hunt = workerData
 const simulator: Simulator = await import(module)
 for (const seed of seeds) {
-  const storm = by === 'proofs' ? prove(seed) : rage(seed)
+  const play = by === 'storms of the API' ? callApi : by === 'proofs' ? prove : rage
+  const storm = await play(seed)
   parentPort?.postMessage(storm)
   if (storm.id !== undefined && (aim === undefined || storm.id === aim)) break
 }
@@ -47,6 +50,12 @@ function rage(seed: number): Storm {
   const options = by === 'storms of state' ? OF_STATE : { secondOpinion }
   const { failure } = simulator.runStorm(seed, { twice, ...options })
   return { seed, id: failure?.id, what: failure?.what ?? '' }
+}
+
+async function callApi(seed: number): Promise<Storm> {
+  const { violations } = await simulator.runSeed(seed)
+  const violation = violations.find(({ rule }) => rule === aim) ?? violations[0]
+  return { seed, id: violation?.rule, what: violation?.what ?? '' }
 }
 
 function prove(seed: number): Storm {

@@ -113,7 +113,7 @@ export const floors: readonly Floor[] = [
     folder: 'bench',
     // Benchmarks are compiled, and use the built package by its own name, as its users do.
     may: [],
-    npm: ['hearsay', 'ioredis', 'vitest'],
+    npm: ['hearsay', 'ioredis', 'rolldown', 'vitest'],
     node: true,
   },
   // Drives built agents from outside, as their users do.

@@ -45,7 +45,8 @@ export class Arrivals {
     if (call === undefined) return
     const earlier = this.of(call).find((other) => other !== run && other.name === run.name)
     if (earlier) this.#world.report('duplicates', call, `arrives at ${earlier.id} and ${run.id}`)
-    const sequence = `${call.run.id} ${run.id} ${name}`
+    // A request to the node itself does not wait for the join, so it can overtake a query.
+    const sequence = `${call.run.id} ${run === call.run ? call.what : run.id} ${name}`
     const lastId = this.#lastIdBySequence.get(sequence) ?? -1
     if (call.id < lastId) this.#world.report('order', call, `arrives at ${run.id} after ${lastId}`)
     this.#lastIdBySequence.set(sequence, call.id)
