@@ -19,6 +19,8 @@ export interface JoiningParts {
   readonly hasOthers: () => boolean
   /** Called after each round; `alone` if no other node was there to be joined. */
   readonly onRound: (result: { readonly joined: boolean; readonly alone: boolean }) => void
+  /** Called when every seed of a round has answered or failed. */
+  readonly onAllTried: () => void
 }
 
 const RETRY_FIRST_MS = 1_000
@@ -101,6 +103,7 @@ export class Joining {
     this.#last = { reached, failures, unresolved: resolved.failures }
     const alone = resolved.failures.length === 0 && failures.every(isNobody)
     this.#parts.onRound({ joined, alone })
+    this.#parts.onAllTried()
     // A seed may have left for good, which is no problem while other members are alive.
     if (!joined && !this.#parts.hasOthers()) this.#logFailed(failures)
   }

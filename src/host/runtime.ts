@@ -121,6 +121,7 @@ export class Runtime {
       logger,
       hasOthers: () => this.reader.alive() > 1,
       onRound: (result) => this.#readiness.roundEnded(result),
+      onAllTried: () => this.gate.allSeedsTried(),
     })
   }
 
@@ -197,7 +198,10 @@ export class Runtime {
   }
 
   #openGateWhenReady(): void {
-    const stop = this.#readiness.await(undefined, { ...IGNORED, resolve: () => this.gate.open() })
+    const stop = this.#readiness.await(undefined, {
+      ...IGNORED,
+      resolve: () => this.gate.nodeReady(),
+    })
     void this.gate.opened.then(stop)
   }
 

@@ -20,7 +20,9 @@ export const events: MakeWorkload = (world, random) => {
     const holder = arrivals.of(call).find(({ stopMs }) => stopMs === NEVER)
     if (holder === undefined || !isAudience || run.stopMs < NEVER) return
     const hasGap = (gapMsByRun.get(run) ?? -1) >= call.atMs
-    if (hasGap && world.plan.hasTinyLimits) return
+    // Gossip gives a small event or an announcement up after 30 s. A payload must come however long it takes.
+    const hasGivenUp = (run.node.metrics().events_missed_total ?? 0) > 0
+    if (hasGap && (world.plan.hasTinyLimits || hasGivenUp)) return
     const rule = world.plan.hasTinyLimits ? 'overload' : 'partition'
     world.report(
       rule,

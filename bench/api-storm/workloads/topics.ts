@@ -7,6 +7,7 @@ import { Arrivals, drawSizes, textOf } from './arrivals.ts'
 
 const TOPICS = ['a', 'b', 'c', 'd']
 const JOIN_MS = 5000
+const OTHER_SEEDS_MS = 250
 const SUBSCRIBE_MS = 500
 /** A message may be under way for so long, so a subscription that ends sooner can miss it. */
 const UNDER_WAY_MS = 40_000
@@ -90,7 +91,7 @@ function checkSubscribe(world: World, call: Call<unknown>): void {
     world.report('delivery', call, `rejects: ${error.message}`)
   }
   const tookMs = Math.floor(
-    settledMs - Math.max(atMs, Math.min(run.readyMs, run.startMs + JOIN_MS)),
+    settledMs - Math.max(atMs, Math.min(run.readyMs + OTHER_SEEDS_MS, run.startMs + JOIN_MS)),
   )
   if (tookMs > SUBSCRIBE_MS) world.report('partition', call, `takes ${tookMs} ms`)
 }

@@ -8,6 +8,8 @@ import { deferred, remaining, type Settle, wait } from '../waiting.ts'
 
 /** The first member of a cluster may never find a seed, and must work too. */
 const JOIN_MS = 5000
+/** The first seed to answer may have just started itself, and know nobody. The others get this much longer. */
+const OTHER_SEEDS_MS = 250
 
 export interface JoinGateParts {
   readonly clock: Clock
@@ -24,12 +26,16 @@ export class JoinGate {
   readonly #alarm: Alarm
   readonly #held = new Set<Settle<void>>()
   readonly #opened = deferred()
+  readonly #untilMs: number
+  #isReady = false
+  #hasTriedAllSeeds = false
 
   constructor(parts: JoinGateParts) {
     this.#parts = parts
     this.waiting = new QueueSize(parts.limits, 'the join')
     this.#alarm = parts.clock.alarm(() => this.#expire())
-    this.#alarm.set(parts.clock.now() + JOIN_MS)
+    this.#untilMs = parts.clock.now() + JOIN_MS
+    this.#alarm.set(this.#untilMs)
   }
 
   /** Resolves when calls are no longer held. */
@@ -63,6 +69,18 @@ export class JoinGate {
     return wait({ clock, waiting, what, late: lateText, begin }).then((result) => result)
   }
 
+  nodeReady(): void {
+    if (this.#isReady || this.isOpen) return
+    this.#isReady = true
+    if (this.#hasTriedAllSeeds) this.open()
+    else this.#alarm.set(Math.min(this.#untilMs, this.#parts.clock.now() + OTHER_SEEDS_MS))
+  }
+
+  allSeedsTried(): void {
+    this.#hasTriedAllSeeds = true
+    if (this.#isReady) this.open()
+  }
+
   open(): void {
     this.isOpen = true
     this.#alarm.clear()
@@ -79,7 +97,8 @@ export class JoinGate {
   #expire(): void {
     const { lateText, logger } = this.#parts
     const text = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
-    if (this.#held.size > 0) logger.warn({ calls: this.#held.size, why: lateText() }, text)
+    if (this.#held.size > 0 && !this.#isReady)
+      logger.warn({ calls: this.#held.size, why: lateText() }, text)
     this.open()
   }
 }
