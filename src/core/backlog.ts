@@ -36,6 +36,8 @@ export interface Draining {
   readonly id: CommandId
   /** When the command must be answered. */
   readonly untilMs: Millis
+  /** When the node leaves at the earliest. */
+  readonly leaveFromMs: Millis
   /** When the node leaves at the latest, even if messages still wait. */
   readonly leaveByMs: Millis
 }

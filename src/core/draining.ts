@@ -7,23 +7,34 @@ import { leave } from './leaving.ts'
 import type { Parts } from './parts.ts'
 
 const LOOK_EVERY_MS = 50
-
 /**
- * Leaves at once if the backlog is empty, else when all of it was sent or half of the time is over.
+ * Every copy of a recent event may have been lost, or sent to a dead member. Its author therefore sends
+ * digests for some gossip intervals, and answers the members that lack it.
  */
+const RECENT_MS = 10_000
+const DIGEST_TICKS = 1.5
+
+/** Leaves when the backlog is sent and digests have named our recent events, or half of the time is over. */
 export function drainAndLeave(parts: Parts, timeoutMs: Millis, id: CommandId): void {
-  const { outbox, now } = parts
-  if (outbox.backlog.size === 0) return leave(parts, timeoutMs, id)
-  continueDraining(parts, { id, untilMs: now + timeoutMs, leaveByMs: now + timeoutMs / 2 })
+  const { config, events, outbox, now } = parts
+  const needsDigests = !config.strict && now - events.writtenMs < RECENT_MS
+  if (outbox.backlog.size === 0 && !needsDigests) return leave(parts, timeoutMs, id)
+  const leaveFromMs = needsDigests ? now + DIGEST_TICKS * config.gossipIntervalMs : now
+  continueDraining(parts, {
+    id,
+    untilMs: now + timeoutMs,
+    leaveFromMs,
+    leaveByMs: now + timeoutMs / 2,
+  })
 }
 
 /** Checks the backlog again. */
 export function continueDraining(parts: Parts, draining: Draining): void {
   const { outbox, members, timers, now } = parts
-  const { id, untilMs, leaveByMs } = draining
-  if (outbox.backlog.isSent || !members.hasCompany || now >= leaveByMs)
-    return leave(parts, untilMs - now, id)
+  const { id, untilMs, leaveFromMs, leaveByMs } = draining
+  const isSent = outbox.backlog.isSent && now >= leaveFromMs
+  if (isSent || !members.hasCompany || now >= leaveByMs) return leave(parts, untilMs - now, id)
   // After a digest, members ask us for the events that they still lack.
   scheduleDigest(parts, { isCrowded: true })
-  timers.set(`drain:${id}`, now + LOOK_EVERY_MS, { kind: 'drain', draining })
+  timers.set(`drain:${id}`, Math.min(now + LOOK_EVERY_MS, leaveByMs), { kind: 'drain', draining })
 }

@@ -81,6 +81,11 @@ export class EventLog {
     if (origin !== undefined) this.#sentSeq = origin.seq
   }
 
+  /** When this node wrote its last event. */
+  get writtenMs(): number {
+    return this.#ownFeed?.lastMs ?? Number.NEGATIVE_INFINITY
+  }
+
   /** Number of our last event that was sent to other members. */
   get sentSeq(): number {
     return this.#sentSeq
