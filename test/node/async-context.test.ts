@@ -1,32 +1,33 @@
-// Tests that a connection does not keep the async context of the request that caused its dial.
+// On real sockets, listeners and handlers run in the async context of their registration.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { expect, onTestFinished, test } from 'vitest'
-import { realClock, type Transport } from '../../src/host/index.ts'
-import { bindNodeTransport } from '../../src/node/transport.ts'
+import { expect, test } from 'vitest'
+import { createNode } from '../../src/index.ts'
 
-async function bind(): Promise<Transport> {
-  const transport = await bindNodeTransport({ host: '127.0.0.1', port: 0, now: realClock().now })
-  onTestFinished(() => transport.shutdown())
-  return transport
-}
-
-test('the inputs of a dialled stream arrive outside the context of the caller', async () => {
-  const storage = new AsyncLocalStorage<string>()
-  const [client, server] = [await bind(), await bind()]
-  server.listen((input) => {
-    if (input.kind !== 'received') return
-    server.write(input.stream, input.bytes)
-    server.close(input.stream)
+test('no listener runs in the context of the request that opened the connection', async () => {
+  const context = new AsyncLocalStorage<string>()
+  await using a = await createNode({ name: 'a', bind: '127.0.0.1:0', logger: false })
+  await using b = await createNode({
+    name: 'b',
+    bind: '127.0.0.1:0',
+    join: a.address,
+    logger: false,
   })
-  const seen: string[] = []
-  await new Promise<void>((resolve) => {
-    client.listen(({ kind }) => {
-      seen.push(`${kind}: ${storage.getStore() ?? 'none'}`)
-      if (kind === 'opened') storage.run('second request', () => client.write(1, Uint8Array.of(7)))
-      if (kind === 'closed') resolve()
-    })
-    storage.run('first request', () => client.open(1, server.bound))
+  await a.ready({ atLeast: 2 })
+  const seen: unknown[] = []
+  const note = () => void seen.push(context.getStore())
+  b.onRequest('x', () => '')
+  await context.run('request', () => a.request('b', 'x'))
+  await context.run('registration', () => {
+    a.onRequest('x', note)
+    a.channel('x').on(note)
+    return a.topic('x').subscribe(note)
   })
-  expect(seen).toEqual(['opened: none', 'received: none', 'closed: none'])
+  await context.run('request', async () => {
+    await a.request('a', 'x')
+    await b.request('a', 'x')
+    await b.channel('x').send('a', '')
+    await b.topic('x').publish('')
+  })
+  expect(seen).toEqual(Array(4).fill('registration'))
 })

@@ -82,6 +82,16 @@ function noteGap(history: History, run: Run, topic: string): void {
   subscription.gapMs = world.nowMs
   world.count('gap in a topic')
   if (world.nowMs > world.recoveredMs) world.report('recovers', subscription.call, 'still has gaps')
+  else if (run.stopMs === NEVER && hasOnlyLeaves(world))
+    world.report('leave', subscription.call, `has a gap at ${Math.round(world.nowMs)} ms`)
+}
+
+/** Whether nothing but a leave can have caused a gap now. Members that have just started may not know each other. */
+function hasOnlyLeaves({ runs, plan, nowMs, outageMs }: World): boolean {
+  const isSettled = runs.every(
+    ({ isKilled, startMs }) => !isKilled && startMs + 2 * JOIN_MS < nowMs,
+  )
+  return isSettled && nowMs < outageMs && !plan.hasTinyLimits
 }
 
 function checkSubscribe(world: World, call: Call<unknown>): void {
