@@ -19,7 +19,7 @@ const EVENTS = `| kind | further fields |
 | \`state-silent\` | \`node\`, \`phi\`, \`silentMs\`: the member is alive, but has sent no heartbeat of replicated state for long. Needs \`stateBeat\`. |
 | \`evicted\` | \`node\`, \`generation\`, \`by\`, \`reason\`: another member took over what an earlier run of this one had written. [Reasons](api.md#evictionreason) |
 | \`resync\` | \`kept\`, \`dropped\`: how many of its own writes to shared maps this node kept after a long absence |
-| \`gap\` | \`missed\`: how many events are missing. Read \`/v1/members\` again. |`
+| \`gap\` | \`missed\`: how many events are missing. Read \`/v1/members\` again. With \`topics\`, the application may have missed messages of these topics instead. |`
 
 export const routes = {
   live: {

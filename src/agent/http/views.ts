@@ -94,7 +94,7 @@ export function eventJson(event: NodeEvent, seenBy: string): StreamItem {
         payloadBase64: Buffer.from(event.payload).toString('base64'),
       }
     case 'gap':
-      return { ...base, missed: event.missed }
+      return { ...base, missed: event.missed, ...(event.topics && { topics: event.topics }) }
     case 'evicted': {
       const { node, generation, reason, by } = event
       return { ...base, node, generation, reason, by }
