@@ -55,8 +55,10 @@ export class TopicPeers {
     return this.#peerByName.get(name) ?? this.#begin(name)
   }
 
+  /** The peers of all living members, and of those that have left but still finish their work. */
   all(): readonly TopicPeer[] {
-    return this.#parts.post.others().flatMap((name) => this.of(name) ?? [])
+    for (const name of this.#parts.post.others()) this.of(name)
+    return [...this.#peerByName.values()]
   }
 
   /** This node has subscribed to a topic, or has ended its subscription. */
