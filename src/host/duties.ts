@@ -9,6 +9,7 @@ import {
   type Notice,
   type Reads,
 } from '../core/index.ts'
+import type { Unfinished } from './api.ts'
 import type { TableHost } from './hand-over/table.ts'
 import { Tables } from './hand-over/tables.ts'
 import type { Hub } from './hub.ts'
@@ -33,6 +34,7 @@ export class Duties {
   readonly once: Once
   readonly singletons: Singletons
   readonly #leases: Leases
+  #abandoned = 0
   #others: readonly string[] | undefined
 
   constructor({ clock, config, hub, logger, machine, messenger, reader, ready }: DutiesParts) {
@@ -89,17 +91,17 @@ export class Duties {
 
   /** Waits for that work, for this time at most. Then frees the keys of jobs that still run. */
   async drain(withinMs: Millis): Promise<void> {
-    const { clock, logger } = this.tables.host
-    const untilMs = clock.now() + withinMs
+    const untilMs = this.tables.host.clock.now() + withinMs
     await this.#leases.ended(untilMs)
     await this.tables.placed(untilMs)
-    const open = { jobs: this.#leases.size, tables: this.tables.unplaced }
+    this.#abandoned = this.#leases.size
     this.#leases.releaseAll()
-    if (open.jobs + open.tables === 0) return
-    logger.warn(
-      open,
-      'this node leaves before its jobs have stopped or its keys and counts have moved; raise leaveTimeoutMs',
-    )
+  }
+
+  /** The work that `drain` could not finish; undefined if there is none. */
+  unfinished(): Pick<Unfinished, 'jobs' | 'tables'> | undefined {
+    const [jobs, tables] = [this.#abandoned, this.tables.unplaced]
+    return jobs + tables > 0 ? { jobs, tables } : undefined
   }
 
   close(error: Error): void {

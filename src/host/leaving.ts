@@ -52,7 +52,7 @@ export async function leaveCluster(
   // The core keeps its time limit. If it does not, this one ends the wait.
   const waiting = { timeoutMs: leftMs() + 1000 }
   await commands.outcome({ kind: 'leave', timeoutMs: leftMs() }, waiting).catch(() => {})
-  await poll(parts, leftMs(), () => isNone(count(parts)))
+  await poll(parts, leftMs(), () => isNone(count(parts)) && duties.tables.unplaced === 0)
   if (signal.aborted) return undefined
   await waitAtMost(clock, { timeoutMs: Math.min(FINISH_MS, leftMs()) }, messenger.finish())
   return signal.aborted ? undefined : report(parts, timeoutMs)
@@ -94,6 +94,7 @@ function isNone(unfinished: Unfinished): boolean {
 function report(parts: LeavingParts, timeoutMs: Millis): Unfinished | undefined {
   const unfinished = {
     ...parts.messenger.unfinished(),
+    ...parts.duties.unfinished(),
     events: parts.drainPayloads() + parts.unsentEvents(),
   }
   if (isNone(unfinished)) return undefined

@@ -2,9 +2,11 @@
 // Members exchange their status to learn which processes have the table, and whether rows are still
 // on their way. `mover.ts` chooses the rows to send.
 
-import { HearsayError, type Millis } from '../../core/index.ts'
+import type { Millis } from '../../core/index.ts'
 import type { Alarm } from '../clock.ts'
+import { reasonOf } from '../links/errors.ts'
 import type { Message } from '../messages/messages-api.ts'
+import { pause } from '../waiting.ts'
 import { Condition } from './condition.ts'
 import { fieldsOf, listOf, textOf } from './fields.ts'
 import { type Keeper, Keepers, ownersIn } from './keepers.ts'
@@ -41,7 +43,7 @@ export class HandOver<Row extends Placed> {
   readonly #isSourceByName = new Map<string, boolean>()
   readonly #filled: Condition
   readonly #placed: Condition
-  readonly #closed: Condition
+  readonly #closed = new AbortController()
   #phase: 'unused' | 'joining' | 'open' | 'closed' = 'unused'
   #isLeaving = false
   #fillingSinceMs: Millis = 0
@@ -61,7 +63,6 @@ export class HandOver<Row extends Placed> {
     this.#poll = clock.alarm(() => this.#pollMembers())
     this.#filled = new Condition(clock, () => !this.#isOpen || !this.#isFilling)
     this.#placed = new Condition(clock, () => this.isPlaced)
-    this.#closed = new Condition(clock, () => !this.#isOpen)
     host.onRequest(table.name, (message) => this.#answer(message))
   }
 
@@ -163,7 +164,7 @@ export class HandOver<Row extends Placed> {
     this.#phase = 'closed'
     this.#poll.clear()
     this.#mover.close()
-    this.#closed.check()
+    this.#closed.abort()
     this.#check()
   }
 
@@ -209,7 +210,7 @@ export class HandOver<Row extends Placed> {
       this.#note(name, status?.keeper)
       if (!this.#isSourceByName.has(name) || !(status?.isSending || status?.isReceiving)) break
       this.#isSourceByName.set(name, status.isSending === true)
-      await this.#closed.until(this.#host.clock.now() + PROGRESS_EVERY_MS)
+      await pause(this.#host.clock, PROGRESS_EVERY_MS, this.#closed.signal)
     }
     this.#asked.delete(name)
     this.#isSourceByName.delete(name)
@@ -254,7 +255,7 @@ export class HandOver<Row extends Placed> {
       )
       return readStatus(JSON.parse(text))
     } catch (error) {
-      return hasNoListener(error)
+      return reasonOf(error) === 'no-listener'
         ? await this.#exchangeLegacy(to, keys, timeoutMs)
         : this.#silence(to)
     }
@@ -269,7 +270,7 @@ export class HandOver<Row extends Placed> {
       await this.#table.sendLegacy(to, keys, { timeoutMs })
       return { keeper: { state: 'keeps' } }
     } catch (error) {
-      return hasNoListener(error) ? { keeper: { state: 'absent' } } : this.#silence(to)
+      return reasonOf(error) === 'no-listener' ? { keeper: { state: 'absent' } } : this.#silence(to)
     }
   }
 
@@ -306,8 +307,4 @@ function readStatus(value: unknown): Status {
     isSending: isSending === true,
     isReceiving: isReceiving === true,
   }
-}
-
-function hasNoListener(error: unknown): boolean {
-  return error instanceof HearsayError && error.reason === 'no-listener'
 }

@@ -6,7 +6,7 @@ import type { Waiting } from '../waiting-api.ts'
 export interface ClaimOptions extends Waiting {
   /**
    * `majority`: more than half of the cluster size. A number: so many members. Default: the members that can be reached.
-   * See [what a quorum promises](guide.md#what-a-quorum-promises).
+   * See [what a quorum promises](guarantees.md#what-a-quorum-promises).
    */
   readonly quorum?: number | 'majority' | undefined
   /**
@@ -57,7 +57,7 @@ export type OnceResult<T> =
 
 /**
  * Runs a job on one member, although all of them ask to run it. **In a partition each side runs it once**, since neither can
- * ask the other. A `quorum` prevents that, [with one exception](guide.md#what-a-quorum-promises).
+ * ask the other. A `quorum` prevents that, [with one exception](guarantees.md#what-a-quorum-promises).
  *
  * The key names the job and the time it is for, such as `report 2026-12-22`. Three members remember who took it, or all
  * members with a `quorum`. They pass that on when members join, leave or restart.

@@ -58,3 +58,23 @@ test('a cluster without jobs sends no requests for them', async () => {
   await cluster.run(10_000)
   expect(cluster.nodes.map((node) => node.metrics().link_messages_sent_total)).toEqual([0, 0, 0])
 })
+
+test('a leave reports a job that goes on, and keys that no member took', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const node = cluster.node('n1')
+  await cluster.complete(node.claim('done'))
+  void node.once('endless', () => new Promise(() => {}))
+  await cluster.run(100)
+  cluster.block('tcp', ['n2'])
+  const reports: unknown[] = []
+  await cluster.complete(node.leave({ onUnfinished: (work) => reports.push(work) }))
+  expect(reports).toMatchObject([{ jobs: 1, tables: 1 }])
+})
+
+test('members that all leave at once have nothing to wait for', async () => {
+  await using cluster = await simCluster({ nodes: 4 })
+  await cluster.complete(cluster.node('n1').claim('done', { quorum: 3 }))
+  const onUnfinished = (work: unknown) => expect.unreachable(JSON.stringify(work))
+  const left = cluster.nodes.map((node) => node.leave({ onUnfinished }))
+  await cluster.complete(Promise.all(left), { withinMs: 2000 })
+})
