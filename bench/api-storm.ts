@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { drawPlan, type Plan } from './api-storm/plan.ts'
 import type { Outcome } from './api-storm/run.ts'
 import { shrink } from './api-storm/shrink.ts'
-import { WORKLOADS } from './api-storm/workloads/all.ts'
+import { GROUPS, WORKLOADS } from './api-storm/workloads/all.ts'
 import { wholeWord, word } from './support/lines.ts'
 import { spreadOver } from './support/pool.ts'
 import { Progress } from './support/progress.ts'
@@ -58,10 +58,12 @@ process.exitCode = failures.length === 0 ? 0 : 1
 function readPlans(): readonly Plan[] {
   const file = word('plan', '')
   if (file !== '') return [readPlan(file)]
-  const workloads = word('only', NAMES.join()).split(',')
-  if (word('seed', '') !== '') return [drawPlan(wholeWord('seed', 1, 0), workloads)]
+  const only = word('only', '')
+  const groups = only === '' ? Object.values(GROUPS) : [only.split(',')]
+  const plansOf = (seed: number) => groups.map((workloads) => drawPlan(seed, workloads))
+  if (word('seed', '') !== '') return plansOf(wholeWord('seed', 1, 0))
   const from = wholeWord('from', 1, 0)
-  return Array.from({ length: wholeWord('seeds', 200) }, (_, at) => drawPlan(from + at, workloads))
+  return Array.from({ length: wholeWord('seeds', 200) }, (_, at) => plansOf(from + at)).flat()
 }
 
 function readPlan(file: string): Plan {

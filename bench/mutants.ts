@@ -17,6 +17,7 @@ import { apiMutants } from './mutants/api-table.ts'
 import { buildMutants, bundleApiMutants, SOUND } from './mutants/build.ts'
 import { runTests } from './mutants/by-tests.ts'
 import { type Caught, hunt } from './mutants/hunt.ts'
+import { jobMutants } from './mutants/jobs-table.ts'
 import type { Hunters, Mutant } from './mutants/mutant.ts'
 import { stateMutants } from './mutants/state-table.ts'
 import { testedStateMutants } from './mutants/state-tests-table.ts'
@@ -46,7 +47,7 @@ const jobs = wholeWord('jobs', Math.min(2, availableParallelism()))
 const only = word('only', '').split(',').filter(Boolean)
 const isQuick = process.argv.includes('--quick')
 const ofCore = isState ? [...stateMutants, ...(isQuick ? [] : testedStateMutants)] : mutants
-const table = isApi ? apiMutants : ofCore
+const table = isApi ? [...apiMutants, ...jobMutants] : ofCore
 const isCalled = ({ name, by }: Mutant, given: string) => name === given || by === given
 const wanted = table.filter((one) => only.length === 0 || only.some((name) => isCalled(one, name)))
 const unknown = only.find((name) => !table.some((one) => isCalled(one, name)))

@@ -5,7 +5,7 @@ import { Random } from 'hearsay/core'
 import { type SimNodeOptions, simCluster } from 'hearsay/testing'
 import { Faults } from './faults.ts'
 import { drawPlan, type Plan, pick } from './plan.ts'
-import { WORKLOADS } from './workloads/all.ts'
+import { GROUPS, WORKLOADS } from './workloads/all.ts'
 import { NEVER, type Violation, World } from './world.ts'
 
 export interface Outcome {
@@ -25,8 +25,8 @@ const TINY_LIMITS = {
 const TAIL_MS = 6000
 const REST_MS = 40_000
 
-export function runSeed(seed: number, workloads = Object.keys(WORKLOADS)): Promise<Outcome> {
-  return runPlan(drawPlan(seed, workloads))
+export function runSeed(seed: number, group: keyof typeof GROUPS = 'messages'): Promise<Outcome> {
+  return runPlan(drawPlan(seed, GROUPS[group]))
 }
 
 export async function runPlan(plan: Plan): Promise<Outcome> {

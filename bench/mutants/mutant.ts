@@ -25,7 +25,13 @@ export interface Mutant {
 }
 
 /** The checks that can find a defect; `proofs` is `npm run prove:state`, `tests` one test file. */
-export type Hunters = 'storms' | 'storms of state' | 'storms of the API' | 'proofs' | 'tests'
+export type Hunters =
+  | 'storms'
+  | 'storms of state'
+  | 'storms of the API'
+  | 'storms of jobs'
+  | 'proofs'
+  | 'tests'
 
 /** A mutant of one patch, whose `aim` is the test file that must fail. */
 export type TestedRow = Pick<Mutant, 'name' | 'defect' | 'aim'> & Patch

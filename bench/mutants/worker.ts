@@ -40,7 +40,8 @@ const OF_STATE = { state: true, membersMax: 8 } as const
 const { module, seeds, by, aim, twice, secondOpinion }: Hunt = workerData
 const simulator: Simulator = await import(module)
 for (const seed of seeds) {
-  const play = by === 'storms of the API' ? callApi : by === 'proofs' ? prove : rage
+  const play =
+    by === 'storms of the API' || by === 'storms of jobs' ? callApi : by === 'proofs' ? prove : rage
   const storm = await play(seed)
   parentPort?.postMessage(storm)
   if (storm.id !== undefined && (aim === undefined || storm.id === aim)) break
@@ -53,7 +54,10 @@ function rage(seed: number): Storm {
 }
 
 async function callApi(seed: number): Promise<Storm> {
-  const { violations } = await simulator.runSeed(seed)
+  const { violations } = await simulator.runSeed(
+    seed,
+    by === 'storms of jobs' ? 'jobs' : 'messages',
+  )
   const violation = violations.find(({ rule }) => rule === aim) ?? violations[0]
   return { seed, id: violation?.rule, what: violation?.what ?? '' }
 }

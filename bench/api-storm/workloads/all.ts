@@ -3,7 +3,11 @@
 import type { MakeWorkload } from '../world.ts'
 import { channels } from './channels.ts'
 import { events } from './events.ts'
+import { jobs } from './jobs.ts'
+import { limits } from './limits.ts'
+import { owners } from './owners.ts'
 import { requests } from './requests.ts'
+import { singletons } from './singletons.ts'
 import { topics } from './topics.ts'
 
 export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
@@ -11,4 +15,16 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   requests,
   topics,
   events,
+  jobs,
+  singletons,
+  owners,
+  limits,
+}
+
+const OF_JOBS = ['jobs', 'singletons', 'owners', 'limits']
+
+/** Each seed is played once for each group. The steady traffic of jobs would hide faults of idle connections. */
+export const GROUPS = {
+  messages: Object.keys(WORKLOADS).filter((name) => !OF_JOBS.includes(name)),
+  jobs: OF_JOBS,
 }

@@ -1,0 +1,52 @@
+// The conditions that `docs/guarantees.md` attaches to its promises about jobs and counts.
+
+import type { ClaimOptions } from 'hearsay'
+import { NEVER, type Run, type World } from '../world.ts'
+
+export type Quorum = ClaimOptions['quorum']
+
+/** In a healthy network, lost copies of a key are replaced within this time. */
+const REFILL_MS = 10_000
+const COPIES = 3
+
+/** No quorum, a majority, and a fixed one that sometimes allows for more members than the first ones. */
+export function quorumsOf({ plan }: World): readonly Quorum[] {
+  return [undefined, 'majority', Math.floor(plan.nodes / 2) + 1 + (plan.seed % 2)]
+}
+
+/** Whether all members could reach each other. A full queue counts as a partition. */
+export function isConnected(world: World, fromMs: number, toMs: number): boolean {
+  return world.isHealthy(fromMs, toMs) && (!world.plan.hasTinyLimits || fromMs >= world.recoveredMs)
+}
+
+/** The processes that were killed or leaving in this period. */
+export function stopsIn(world: World, fromMs: number, toMs: number): readonly Run[] {
+  return world.runs.filter(
+    ({ stopMs, endMs }) => stopMs < NEVER && stopMs <= toMs && endMs >= fromMs,
+  )
+}
+
+/** Whether a key that was taken at `fromMs` must still exclude other runs at `toMs`. */
+export function mustExclude(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
+  if (mayForget(world, fromMs, toMs)) return false
+  if (isConnected(world, fromMs, toMs)) return true
+  if (quorum === undefined) return false
+  const sinceMs = world.plan.hasTinyLimits ? 0 : world.outageMs - REFILL_MS
+  const counted = world.runs.filter(({ startMs, endMs }) => startMs <= toMs && endMs >= sinceMs)
+  if (quorum !== 'majority') return counted.length < 2 * quorum
+  return counted.every(
+    ({ startMs, stopMs, isKilled }) => startMs < sinceMs && (isKilled || stopMs > toMs),
+  )
+}
+
+/** Whether all copies of a key may have been killed before they were replaced. */
+function mayForget(world: World, fromMs: number, toMs: number): boolean {
+  const kills = stopsIn(world, fromMs - REFILL_MS, toMs).filter(({ isKilled }) => isKilled)
+  return kills.some(({ stopMs }) => {
+    const recent = kills.filter((run) => run.stopMs <= stopMs && run.stopMs > stopMs - REFILL_MS)
+    const hasSurvivor = world.runs.some(
+      (run) => run.startMs < stopMs - REFILL_MS && run.stopMs > stopMs,
+    )
+    return recent.length >= COPIES || !hasSurvivor
+  })
+}

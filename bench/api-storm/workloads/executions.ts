@@ -1,0 +1,66 @@
+// Records the executions of one job or singleton, and checks that they do not overlap.
+
+import { NEVER, type Run, type World } from '../world.ts'
+import { mustExclude, type Quorum } from './conditions.ts'
+
+interface Execution {
+  readonly run: Run
+  readonly signal: AbortSignal
+  readonly fromMs: number
+  untilMs: number
+  isFinished: boolean
+}
+
+export class Executions {
+  readonly all: Execution[] = []
+  readonly key: string
+  readonly quorum: Quorum
+  readonly #world: World
+
+  constructor(world: World, name: string, quorum: Quorum) {
+    this.#world = world
+    this.key = `${name} with quorum ${quorum}`
+    this.quorum = quorum
+  }
+
+  /** Reads the signals as a paused process would on waking. */
+  get running(): readonly Execution[] {
+    return this.all.filter(({ untilMs, signal }) => untilMs === NEVER && !signal.aborted)
+  }
+
+  /** Works for this time, or until the signal aborts. */
+  async execute(run: Run, signal: AbortSignal, workMs: number): Promise<void> {
+    const world = this.#world
+    for (const other of this.running)
+      this.checkExcluded(other, `runs on ${run.id} beside ${other.run.id}`)
+    const execution = { run, signal, fromMs: world.nowMs, untilMs: NEVER, isFinished: false }
+    this.all.push(execution)
+    await new Promise((resolve) => {
+      signal.addEventListener('abort', resolve)
+      if (workMs < NEVER) void world.sleep(run, workMs).then(resolve)
+    })
+    if (run.pausedUntilMs >= world.nowMs) await world.sleep(run, 0)
+    execution.untilMs = world.nowMs
+    execution.isFinished = !signal.aborted
+    world.count(execution.isFinished ? 'run finished' : 'run aborted')
+  }
+
+  /** Reports a second run, unless the guarantees allow it. */
+  checkExcluded({ fromMs }: Pick<Execution, 'fromMs'>, text: string): void {
+    const world = this.#world
+    if (mustExclude(world, this.quorum, fromMs, world.nowMs)) {
+      const what = `${this.key}, taken at ${Math.round(fromMs)} ms, ${text} at ${Math.round(world.nowMs)} ms`
+      world.violations.push({ rule: 'duplicates', what })
+    } else
+      world.count(
+        `allowed second run, quorum: ${typeof this.quorum === 'number' ? 'fixed' : (this.quorum ?? 'none')}`,
+      )
+  }
+
+  /** Whether enough members are left for the quorum, even if all killed ones still count. */
+  get hasQuorum(): boolean {
+    const { active, runs } = this.#world
+    if (this.quorum !== 'majority') return active.length >= (this.quorum ?? 1)
+    return 2 * active.length > new Set(runs.map(({ name }) => name)).size
+  }
+}

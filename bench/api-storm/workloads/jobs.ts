@@ -1,0 +1,104 @@
+// Checks the rows of `once` and `claim`. Several members ask for each new key, and others ask for it later.
+
+import { pick } from '../plan.ts'
+import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { isConnected, quorumsOf, stopsIn } from './conditions.ts'
+import { Executions } from './executions.ts'
+
+const TTL_MS = 3_600_000
+const WAIT_MS = 20_000
+/** The time in which the end of a job reaches its voters. */
+const RECORD_MS = 3000
+
+interface Job {
+  readonly executions: Executions
+  /** Undefined for a claim. */
+  readonly workMs: number | undefined
+  readonly leaseMs: number
+  readonly calls: Call<unknown>[]
+  /** When a call for it succeeded, so that the key must stay taken. */
+  doneMs: number
+}
+
+export const jobs: MakeWorkload = (world, random) => {
+  const all: Job[] = []
+  const ask = (job: Job, run: Run) => {
+    const wait = random.chance(0.2)
+    job.calls.push(
+      job.workMs === undefined
+        ? world.call(run, 'claim', () => claim(world, job, run))
+        : world.call(run, 'once', () => once(world, job, run, wait)),
+    )
+  }
+  return {
+    start() {},
+    act(run) {
+      const repeats = world.recoveredMs === NEVER ? 1 : 6
+      for (let i = 0; i < repeats && all.length > 0; i++) ask(pick(random, all), run)
+      if (random.chance(0.5)) return
+      const job: Job = {
+        executions: new Executions(world, `job ${all.length}`, pick(random, quorumsOf(world))),
+        workMs: pick(random, [undefined, undefined, 0, 300, 12_000]),
+        leaseMs: pick(random, [5000, 30_000]),
+        calls: [],
+        doneMs: NEVER,
+      }
+      all.push(job)
+      for (const asker of new Set([run, pick(random, world.active)])) ask(job, asker)
+    },
+    check() {
+      for (const job of all) checkHasRun(world, job)
+    },
+  }
+}
+
+async function claim(world: World, job: Job, run: Run): Promise<void> {
+  const { key, quorum } = job.executions
+  if (!(await run.node.claim(key, { quorum, ttlMs: TTL_MS }))) return
+  checkNotDone(job, run)
+  job.doneMs = world.nowMs
+}
+
+async function once(world: World, job: Job, run: Run, wait: boolean): Promise<void> {
+  const { executions, leaseMs, workMs = 0 } = job
+  const { all, key, quorum } = executions
+  const { ran } = await run.node.once(
+    key,
+    ({ signal }) => {
+      const recorded = all.findLast((one) => {
+        const recordedMs = one.untilMs + RECORD_MS
+        const isKilled = one.run.isKilled && one.run.stopMs < recordedMs
+        return one.isFinished && !isKilled && isConnected(world, one.untilMs, recordedMs)
+      })
+      job.doneMs = recorded?.untilMs ?? NEVER
+      checkNotDone(job, run)
+      return executions.execute(run, signal, workMs)
+    },
+    { quorum, leaseMs, wait, ttlMs: TTL_MS, timeoutMs: WAIT_MS },
+  )
+  if (!wait || (ran && run.stopMs < NEVER) || all.some(({ isFinished }) => isFinished)) return
+  world.violations.push({
+    rule: 'order',
+    what: `${run.id} stops waiting before ${key} has finished`,
+  })
+}
+
+function checkNotDone({ doneMs, executions }: Job, run: Run): void {
+  if (doneMs < NEVER) executions.checkExcluded({ fromMs: doneMs }, `is taken again by ${run.id}`)
+}
+
+/** Some member takes each key, unless a fault met the calls. */
+function checkHasRun(world: World, { calls, doneMs, executions }: Job): void {
+  const [first] = calls
+  if (first === undefined || doneMs < NEVER || executions.all.length > 0) return
+  const untilMs = first.atMs + WAIT_MS
+  const stops = stopsIn(world, first.atMs, untilMs)
+  const hasCallers = calls.every(
+    ({ run }) => !stops.includes(run) && run.readyMs < first.atMs + RECORD_MS,
+  )
+  const hasVoters =
+    executions.quorum === undefined || (first.atMs >= world.recoveredMs && executions.hasQuorum)
+  if (hasCallers && hasVoters && isConnected(world, first.atMs, untilMs)) {
+    world.report('delivery', first, `leaves ${executions.key} to nobody`)
+  }
+}

@@ -1,0 +1,67 @@
+// Checks the row of rate limits. Each client is active for a few seconds, and its count is read after
+// all faults, so most counts move several times in between.
+
+import { expressStore } from 'hearsay/limits'
+import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { isConnected, stopsIn } from './conditions.ts'
+
+const ACTIVE_MS = 5000
+const CLIENTS = 4
+/** A hit without an answer counts this often at most. */
+const TRIES_MAX = 3
+
+export const limits: MakeWorkload = (world, random) => {
+  const storeByRun = new Map<Run, ReturnType<typeof expressStore>>()
+  const hitsByKey = new Map<string, Call<number | undefined>[]>()
+  const reads: { readonly key: string; readonly call: Call<number> }[] = []
+  const readAll = async (run: Run) => {
+    for (const key of hitsByKey.keys()) {
+      // One after the other, so that tiny queues are enough.
+      const read = storeByRun.get(run)?.get(key)
+      reads.push({ key, call: world.call(run, 'count', async () => (await read)?.totalHits ?? 0) })
+      await read
+    }
+  }
+  return {
+    start(run) {
+      const store = expressStore(run.node, 'storm')
+      store.init({ windowMs: 86_400_000 })
+      storeByRun.set(run, store)
+    },
+    act(run) {
+      for (let i = 0; i < 2; i++) {
+        const key = `client ${Math.floor(world.nowMs / ACTIVE_MS)}.${random.below(CLIENTS)}`
+        const hit = async () => (await storeByRun.get(run)?.increment(key))?.totalHits
+        hitsByKey.set(key, [...(hitsByKey.get(key) ?? []), world.call(run, 'hit', hit)])
+      }
+      if (world.nowMs === world.recoveredMs)
+        world.cluster.after(2000 * world.active.length + 5000, () => void readAll(run))
+    },
+    check() {
+      if (reads.length === 0) world.violations.push({ rule: 'errors', what: 'no count was read' })
+      for (const { key, call } of reads) checkCount(world, key, call, hitsByKey.get(key) ?? [])
+    },
+  }
+}
+
+function checkCount(
+  world: World,
+  key: string,
+  read: Call<number>,
+  hits: readonly Call<unknown>[],
+): void {
+  const stops = stopsIn(world, hits[0]?.atMs ?? 0, NEVER)
+  const mayLose = stops.some((run) => run.isKilled || !isConnected(world, run.stopMs, run.endMs))
+  const isUndisturbed = ({ atMs, settledMs }: Call<unknown>) =>
+    isConnected(world, atMs, settledMs) &&
+    !stopsIn(world, atMs - ACTIVE_MS, settledMs).some(({ isKilled }) => isKilled)
+  const least = mayLose
+    ? 0
+    : hits.filter(({ run, settledMs }) => settledMs < run.endMs && run.readyMs < NEVER).length
+  const most = hits.reduce((sum, hit) => sum + (isUndisturbed(hit) ? 1 : TRIES_MAX), 0)
+  const count = read.value ?? Number.NaN
+  if (least === most) world.count('count that must be exact')
+  if (!(count >= least)) world.report('delivery', read, `is ${count} after ${least} hits of ${key}`)
+  if (count > most)
+    world.report('duplicates', read, `is ${count} after ${hits.length} hits of ${key}`)
+}

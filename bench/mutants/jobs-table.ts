@@ -1,0 +1,80 @@
+// Defects of jobs, owners and counts, each with the rule of `npm run storm:api` that it breaks.
+
+import type { Mutant } from './mutant.ts'
+
+const rows: readonly Mutant[] = [
+  {
+    name: 'verdict-frees-lease',
+    defect: 'frees a lease with a quorum when its holder counts as failed',
+    aim: 'duplicates',
+    patches: [{ file: 'host/once/slots.ts', find: '!isSafeLease(slot) && ', replace: '' }],
+    seed: 40,
+  },
+  {
+    name: 'signal-aborts-late',
+    defect: 'aborts the signal after the lease has ended',
+    aim: 'duplicates',
+    patches: [{ file: 'host/once/lease.ts', find: '(1 - MARGIN_SHARE)', replace: '2' }],
+    seed: 40,
+  },
+  {
+    name: 'aborted-run-finishes',
+    defect: 'records an aborted run as finished',
+    aim: 'order',
+    patches: [
+      { file: 'host/once/once.ts', find: '!hasSignal || !lease.wasAborted', replace: 'true' },
+    ],
+    seed: 1,
+  },
+  {
+    name: 'both-runs-go-on',
+    defect: 'lets two runs continue after a partition',
+    aim: 'recovers',
+    patches: [
+      { file: 'host/once/lease.ts', find: '!mustYield(this.#parts.slot, rival)', replace: 'true' },
+    ],
+    seed: 10,
+  },
+  {
+    name: 'keys-stay-behind',
+    defect: 'hands no key of a job over',
+    aim: 'duplicates',
+    patches: [
+      {
+        file: 'host/once/voter.ts',
+        find: 'get: (key) => this.#won(key)',
+        replace: 'get: () => undefined',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    name: 'leave-keeps-rows',
+    defect: 'leaves without handing counts over',
+    aim: 'delivery',
+    patches: [{ file: 'host/duties.ts', find: 'this.tables.leave()', replace: '' }],
+    seed: 6,
+  },
+  {
+    name: 'transfer-adds-twice',
+    defect: 'adds a count each time that it arrives',
+    aim: 'duplicates',
+    patches: [
+      {
+        file: 'adapters/limits/count-table.ts',
+        find: 'mergeRow(row, other)',
+        replace: 'row.hits += other.hits',
+      },
+    ],
+    seed: 2,
+  },
+  {
+    name: 'owners-stay-cached',
+    defect: 'keeps the owners of keys when members change',
+    aim: 'recovers',
+    patches: [{ file: 'host/ownership.ts', find: 'this.#rendezvousByFilter.clear()', replace: '' }],
+    seed: 1,
+  },
+]
+
+export const jobMutants = rows.map((row): Mutant => ({ by: 'storms of jobs', ...row }))
