@@ -21,6 +21,11 @@ export function checkVersion(name: keyof typeof OLDEST): void {
   throw wrong(`${name} ${version} is too old for hearsay; install ${OLDEST[name]} or later`)
 }
 
+/** False if the version is unknown. */
+export function isAtLeast(name: string, version: string): boolean {
+  return rank(installedVersion(name) ?? '0.0.0') >= rank(version)
+}
+
 /** Undefined in a bundle, which has no manifests. */
 function installedVersion(name: string): string | undefined {
   try {

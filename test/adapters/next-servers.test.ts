@@ -144,9 +144,11 @@ test('a client cannot pass for res.revalidate', async () => {
 
 test('a server that starts later renews the revalidated pages, and keeps the others as built', async () => {
   writeFileSync(DATA, 'late')
+  await post(one, '/api/renew?path=/new/1')
   const late = await start('late')
   const expected = { ...allWith(RENEWED, 'late'), ...allWith(UNTOUCHED, 'built') }
   await expect.poll(() => shown(late), SOON).toEqual(expected)
+  expect(await shown(late, ['/new/1'])).toEqual({ '/new/1': 'late' })
 })
 
 test('on SIGTERM a server leaves, and ends with the status of a server without hearsay', async () => {

@@ -2,6 +2,7 @@
 // build. This is the only file that uses internals of Next.js.
 
 import { readFileSync } from 'node:fs'
+import { isAtLeast } from '../versions.ts'
 import { warn } from '../warn.ts'
 import type { Durations } from './tag-table.ts'
 
@@ -11,7 +12,7 @@ export interface CacheContext {
 }
 
 export interface PageEntry {
-  /** Unix time. With -1, Next.js renders the page again before it answers. */
+  /** Unix time. With -1, Next.js renders the page again; some versions serve the old one meanwhile. */
   readonly lastModified?: number
   readonly value: unknown
 }
@@ -30,7 +31,10 @@ type Preview = { readonly previewModeId?: string }
 const DEFAULTS = Symbol.for('@next/cache-handlers')
 const next = globalThis as {
   [DEFAULTS]?: object
-  __incrementalCache?: { previewProps?: Preview; prerenderManifest?: { preview?: Preview } }
+  __incrementalCache?: {
+    previewProps?: Preview
+    prerenderManifest?: { preview?: Preview; notFoundRoutes?: readonly string[] }
+  }
 }
 
 export class BuiltInCache {
@@ -77,6 +81,21 @@ export function demandOf({
   }
   if (sent !== secret) return 'none'
   return headers?.['x-prerender-revalidate-if-generated'] ? 'if-generated' : 'always'
+}
+
+/**
+ * The answer that makes Next.js render a page again. A miss is best, but it means 404 for a page that
+ * the build did not find, and in early versions for all pages with `fallback: false`.
+ */
+export function asOutdated(key: string, entry: PageEntry | null): PageEntry | null {
+  const canMiss = !isBuiltAsNotFound(key) && (entry === null || isAtLeast('next', '15.5.0'))
+  return canMiss ? null : { value: null, ...entry, lastModified: -1 }
+}
+
+function isBuiltAsNotFound(key: string): boolean {
+  // Recent versions put the route and `/$` before the path.
+  const path = key.replace(/^.*?\/\$(?=\/)/, '').replace(/^\/index$/, '/')
+  return next.__incrementalCache?.prerenderManifest?.notFoundRoutes?.includes(path) ?? false
 }
 
 /** Next.js uses this class if `cacheHandler` names none. A default of the hosting platform stays. */

@@ -2,6 +2,7 @@
 // stores them, and this class shares their revalidations.
 
 import {
+  asOutdated,
   type BuiltInCache,
   type CacheContext,
   demandOf,
@@ -39,8 +40,7 @@ export function pageHandler(
         await revalidations.announce([tagOf(key)])
         return null
       }
-      const isOutdated = table.needsRendering(tagOf(key), entry?.lastModified)
-      return isOutdated ? { value: null, ...entry, lastModified: -1 } : entry
+      return table.needsRendering(tagOf(key), entry?.lastModified) ? asOutdated(key, entry) : entry
     }
 
     async set(key: string, value: unknown, context: { fetchCache?: boolean }): Promise<void> {

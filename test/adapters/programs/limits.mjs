@@ -8,7 +8,7 @@ import { Controller, Get, Module } from '@nestjs/common'
 import { APP_GUARD, NestFactory } from '@nestjs/core'
 import { ThrottlerGuard, ThrottlerModule } from '@nestjs/throttler'
 import express from 'express'
-import rateLimit from 'express-rate-limit'
+import * as expressLimit from 'express-rate-limit'
 import Fastify from 'fastify'
 import { expressStore, fastifyStore, honoStore, nestStorage } from 'hearsay/limits'
 import { flexibleLimiter } from 'hearsay/limits/flexible'
@@ -19,6 +19,8 @@ import { joinedNode, listen } from './server.mjs'
 const LIMIT = 30
 const node = await joinedNode()
 
+// The oldest version has only the default export, and only the option `max`.
+const rateLimit = expressLimit.rateLimit ?? expressLimit.default
 const onExpress = express()
 onExpress.use(rateLimit({ max: LIMIT, store: expressStore(node, 'api') }))
 onExpress.get('/express', (_, response) => response.send('ok'))
