@@ -29,7 +29,9 @@ export type EndPages = (tags: readonly string[], durations?: Durations) => Promi
 
 type Preview = { readonly previewModeId?: string }
 const DEFAULTS = Symbol.for('@next/cache-handlers')
+const HANDLERS = Symbol.for('@next/cache-handlers-set')
 const next = globalThis as {
+  [HANDLERS]?: Set<{ expireTags?: (tag: string) => Promise<void> }>
   [DEFAULTS]?: object
   __incrementalCache?: {
     previewProps?: Preview
@@ -52,6 +54,10 @@ export class BuiltInCache {
   readonly endPages: EndPages = async (tags, durations) => {
     try {
       await (await this.#open(this.#context)).revalidateTag(tags, durations)
+      // The cache of Next.js 15 ignores a tag that it already has, and leaves that to these handlers.
+      for (const handler of next[HANDLERS] ?? []) {
+        await Promise.all(tags.map((tag) => handler.expireTags?.(tag)))
+      }
     } catch (error) {
       warn('Next.js did not revalidate its pages, so they last until their time is over', error)
     }

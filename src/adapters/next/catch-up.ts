@@ -34,7 +34,8 @@ export class CatchUp {
     node.onRequest(DIGEST, () => table.digest)
     node.onRequest(TABLE, ({ text }) => this.#listFor(text))
     node.on('member-join', ({ member }) => this.#with(member.name))
-    node.on('gap', () => this.withAll())
+    // A gap in topics does not concern events.
+    node.on('gap', ({ topics }) => topics === undefined && this.withAll())
   }
 
   /** Never rejects. */
