@@ -79,9 +79,11 @@ test('a stale tag has its values until they expire, and Next.js makes new ones',
 test('a value that fails on the way, or is larger than the cache, is not kept', async () => {
   await using cluster = await simCluster({ nodes: 1 })
   const [handler] = handlersOf(cluster, 10)
+  using warning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
   await handler?.set('price', Promise.reject(new Error('out of tea')))
   expect(await textOf(handler)).toBeUndefined()
   await handler?.set('price', Promise.resolve(entryOf(cluster, 'more than ten bytes')))
+  expect(warning).toHaveBeenCalledWith(expect.stringContaining('raise bytesMax (10)'))
   expect(await textOf(handler)).toBeUndefined()
 })
 

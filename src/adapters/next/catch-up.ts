@@ -1,13 +1,16 @@
 // Fetches the revalidations that this server has missed: before it started, or while it was cut off.
 // It compares digests with each member, and fetches the table of one member at a time.
 
-import { HearsayError, type Millis } from '../../core/index.ts'
+import type { Millis } from '../../core/index.ts'
 import type { Node } from '../../host/api.ts'
+import { reasonOf } from '../../host/links/errors.ts'
 import { warn } from '../warn.ts'
 import type { Revalidation, TagTable } from './tag-table.ts'
 
 const DIGEST = 'next:digest'
 const TABLE = 'next:table'
+/** The member runs another service or is gone, or this node has ended. */
+const NO_TABLE = ['no-listener', 'release', 'gone', 'HEARSAY_CLOSED', 'HEARSAY_LEFT']
 const TRIES = 3
 /** Another build gets only recent revalidations. It was probably made after the older ones. */
 const RECENT_MS = 86_400_000
@@ -64,7 +67,7 @@ export class CatchUp {
       this.#fetching = fetched.catch(() => {})
       await fetched
     } catch (error) {
-      if (hasNoTable(error)) return
+      if (NO_TABLE.includes(reasonOf(error) ?? '')) return
       if (tries > 1) await this.#compare(member, tries - 1)
       else warn('Next.js may have missed revalidations of another server', error)
     }
@@ -85,11 +88,4 @@ export class CatchUp {
     const isOtherBuild = build !== undefined && theirBuild !== '' && theirBuild !== build
     return table.list().filter(({ version }) => !isOtherBuild || version > now() - RECENT_MS)
   }
-}
-
-/** The member runs another service or is gone, or this node has ended. */
-function hasNoTable(error: unknown): boolean {
-  if (!(error instanceof HearsayError)) return false
-  const { code, reason = '' } = error
-  return code === 'HEARSAY_CLOSED' || ['no-listener', 'gone', 'release'].includes(reason)
 }

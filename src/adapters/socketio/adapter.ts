@@ -8,12 +8,15 @@ import { type Data, optionsOf, type ServerMessage, selectionOf, TYPE } from './m
 import { OtherServers, type Reply, type Settings } from './other-servers.ts'
 
 export class HearsayAdapter extends adapters.Adapter {
+  /** Identifies this server, as in the Redis adapter. */
+  readonly uid: string
   readonly #others: OtherServers
   /** With `connectionStateRecovery`: keeps sessions and recent packets. It has no sockets. */
   readonly #sessions: adapters.Adapter | undefined
 
   constructor(namespace: unknown, settings: Settings) {
     super(namespace)
+    this.uid = settings.node.name
     const { name, server } = this.nsp
     this.#others = new OtherServers(settings, name, (...words) => this.#receive(...words))
     if (server.opts?.connectionStateRecovery) {
