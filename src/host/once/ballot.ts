@@ -43,6 +43,8 @@ export async function vote(parts: BallotParts): Promise<Verdict> {
   const ballot = new Ballot(parts)
   let next = 0
   while (ballot.missing > 0 && next < members.length) {
+    // A later run asks only the nearest members, so votes of others would not exclude it.
+    if (next === NEAREST && ballot.isFull && ballot.voters.length === 0) break
     const count = next < NEAREST ? 1 : ballot.missing
     await ballot.ask(members.slice(next, next + count))
     next += count
