@@ -1,7 +1,6 @@
 // Refuses versions of other packages that an adapter does not support. npm checks the ranges of
 // peers itself, but other package managers only warn.
 
-import { createRequire } from 'node:module'
 import { wrong } from '../host/texts.ts'
 
 /** A test compares these with `peerDependencies`, and with the versions in test/adapters/oldest. */
@@ -29,6 +28,8 @@ export function isAtLeast(name: string, version: string): boolean {
 /** Undefined in a bundle, which has no manifests. */
 function installedVersion(name: string): string | undefined {
   try {
+    // With an import, the bundler would also put this module into code that browsers load.
+    const { createRequire } = process.getBuiltinModule('node:module')
     return createRequire(import.meta.url)(`${name}/package.json`).version
   } catch {
     return undefined
