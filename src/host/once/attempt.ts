@@ -26,6 +26,8 @@ export interface AttemptParts {
   readonly pauses: Pauses
   /** Up to `count` members, the nearest to the key first. */
   readonly owners: (key: string, count: number) => readonly string[]
+  /** The other living members, including those that are too new to own keys. */
+  readonly others: () => readonly string[]
   /** The number of members in the cluster. */
   readonly size: () => number
   /** A random whole number below the limit. */
@@ -132,6 +134,6 @@ export class Attempt {
   #members(): readonly string[] {
     const { holder, key } = this.#identity
     const members = this.#parts.owners(key, Number.MAX_SAFE_INTEGER)
-    return members.includes(holder) ? members : [...members, holder]
+    return [...new Set([...members, ...this.#parts.others(), holder])]
   }
 }

@@ -38,12 +38,12 @@ export class Leases {
 
   constructor(parts: LeasesParts) {
     this.host = parts.tables.host
-    const { clock } = this.host
+    const { clock, others } = this.host
     const pauses = new Pauses(clock)
     const random = new Random(clock.seed())
     const voter = new Voter({ ...parts, onRelease: (key) => pauses.released(key) })
     this.pauses = pauses
-    this.#parts = { ...parts, clock, pauses, voter, below: (limit) => random.below(limit) }
+    this.#parts = { ...parts, clock, others, pauses, voter, below: (limit) => random.below(limit) }
     this.#ended = new Condition(clock, () => this.#held.size === 0)
   }
 

@@ -36,11 +36,17 @@ export const SLOTS_MAX = 100_000
  */
 const RELEASED_MS = 60_000
 const RELEASED_MAX = 10_000
+const RIVALS_MAX = 8
 const RANK: Readonly<Record<Stage, number>> = { asked: 0, running: 1, done: 2 }
 
 export class Slots {
   readonly #parts: SlotsParts
   readonly #slots = new ExpiringRows<Slot>(SLOTS_MAX)
+  /**
+   * Leases with a quorum that arrived while another one had their key. That one may be an outdated
+   * copy, so they take its place when it ends.
+   */
+  readonly #rivals = new ExpiringRows<{ untilMs: Millis; slots: readonly Slot[] }>(SLOTS_MAX)
   readonly #released = new ExpiringRows(RELEASED_MAX)
   /** No key is taken after this time. */
   lastUntilMs: Millis = 0
@@ -56,7 +62,10 @@ export class Slots {
   /** The run that has a key now. */
   get(key: string, now: Millis): Slot | undefined {
     const slot = this.#slots.get(key, now)
-    return slot === undefined || this.#hasEnded(slot, now) ? undefined : slot
+    if (slot !== undefined && !this.#hasEnded(slot, now)) return slot
+    const [next] = this.#rivalsOf(key, now)
+    if (next !== undefined) this.#slots.set(key, next, now)
+    return next
   }
 
   /** Takes a key that no other run has won. Returns the run that has it now; undefined without room. */
@@ -69,6 +78,9 @@ export class Slots {
   /** The same for a run that has won already. Of two such runs, all members keep the same one. */
   merge(slot: Slot, now: Millis): Slot | undefined {
     const held = this.get(slot.key, now)
+    if (held?.run !== slot.run && held?.stage === 'running' && isSafeLease(slot))
+      this.#noteRival(slot, now)
+    if (slot.stage === 'done') this.#dropRival(slot.key, slot.run, now)
     if (held !== undefined && (this.#hasEnded(slot, now) || !replaces(slot, held))) return held
     const untilMs =
       held !== undefined && held.run !== slot.run && isSafeLease(held) ? held.untilMs : 0
@@ -81,12 +93,31 @@ export class Slots {
   /** Withdraws the vote for a run that has not won. */
   withdraw(key: string, run: string, now: Millis): void {
     if (this.#slots.get(key, now)?.run === run) this.#slots.delete(key)
+    this.#dropRival(key, run, now)
   }
 
   /** Frees the key of a run that has ended unfinished. */
   release(key: string, run: string, now: Millis): void {
     if (this.#slots.get(key, now)?.stage !== 'done') this.withdraw(key, run, now)
     this.#released.setEvicting(run, { untilMs: now + RELEASED_MS }, now)
+  }
+
+  #rivalsOf(key: string, now: Millis): readonly Slot[] {
+    return this.#rivals.get(key, now)?.slots.filter((slot) => !this.#hasEnded(slot, now)) ?? []
+  }
+
+  /** Keeps the longest lease of each run. */
+  #noteRival(slot: Slot, now: Millis): void {
+    const slots = [slot, ...this.#rivalsOf(slot.key, now)]
+      .sort((one, other) => other.untilMs - one.untilMs)
+      .filter(({ run }, at, all) => all.findIndex((one) => one.run === run) === at)
+      .slice(0, RIVALS_MAX)
+    this.#rivals.set(slot.key, { slots, untilMs: (slots[0] ?? slot).untilMs }, now)
+  }
+
+  #dropRival(key: string, run: string, now: Millis): void {
+    const rivals = this.#rivals.get(key, now)
+    if (rivals !== undefined) rivals.slots = rivals.slots.filter((slot) => slot.run !== run)
   }
 
   #hasEnded(slot: Slot, now: Millis): boolean {

@@ -53,6 +53,14 @@ describe('a taken key', () => {
     expect(slots.take(later, 1000)?.holder).toBe('b')
   })
 
+  test('passes to a lease with a quorum that an outdated copy had hidden', () => {
+    const slots = new Slots({ isGone: () => false })
+    slots.merge(slot('k', { hasQuorum: true }), 0)
+    slots.merge(slot('k', { ...others, hasQuorum: true }), 1)
+    slots.release('k', 'a-1', 2)
+    expect(slots.take(slot('k', { run: 'c-1', holder: 'c' }), 3)?.holder).toBe('b')
+  })
+
   test('stays free when a copy of a released lease arrives late', () => {
     const slots = new Slots({ isGone: () => false })
     slots.release('k', 'a-1', 0)
