@@ -22,7 +22,7 @@ const rows: readonly Row[] = [
     file: 'host/links/outgoing.ts',
     find: 'writtenMs > unreceivedSinceMs',
     replace: 'true',
-    seed: 1,
+    seed: 2,
   },
   {
     name: 'requests-outlive-session',
@@ -31,7 +31,7 @@ const rows: readonly Row[] = [
     file: 'host/messages/messenger.ts',
     find: 'this.requests.sessionEnded(end)',
     replace: "if (end.reason === 'closed') this.requests.sessionEnded(end)",
-    seed: 1,
+    seed: 28,
   },
   {
     name: 'subscriptions-outlive-session',
@@ -49,7 +49,7 @@ const rows: readonly Row[] = [
     file: 'host/messages/topic-peers.ts',
     find: "if (this.hasPublished) peer.report('missed')",
     replace: '',
-    seed: 1,
+    seed: 32,
   },
   {
     name: 'join-not-awaited',
@@ -85,7 +85,7 @@ const rows: readonly Row[] = [
     file: 'host/links/outgoing.ts',
     find: 'else settle.reject(refusal)',
     replace: 'else settle.resolve()',
-    seed: 1,
+    seed: 2,
   },
   {
     name: 'full-table-drops',
@@ -94,7 +94,7 @@ const rows: readonly Row[] = [
     file: 'host/large-events/payload-fetcher.ts',
     find: 'if (deliver !== undefined) this.#parts.onMissed(1)',
     replace: '',
-    seed: 1,
+    seed: 18,
   },
 ]
 
@@ -113,7 +113,7 @@ export const apiMutants: readonly Mutant[] = [
         replace: '{ send: (bytes, settle) => this.#parts.post.pass(from, bytes, settle) }',
       },
     ],
-    seed: 1,
+    seed: 5,
   },
   ...rows.map(({ file, find, replace, ...row }) => ({
     ...row,
