@@ -5,10 +5,14 @@ import { type Call, type MakeWorkload, NEVER, type Run } from '../world.ts'
 import { Arrivals, textOf } from './arrivals.ts'
 
 const SIZES = [20, 600, 600, 9000]
+/** Members that meet for the first time exchange only events up to this age. */
+const FIRST_CONTACT_MS = 30_000
 
 export const events: MakeWorkload = (world, random) => {
   const arrivals = new Arrivals(world)
   const gapMsByRun = new Map<Run, number>()
+  /** When a process first saw a name join. Members of the initial cluster have no entry for each other. */
+  const metMsByPair = new Map<string, number>()
   /** Each event, with the processes that were in one cluster with its author by then. */
   const sent: { call: Call<unknown>; audience: readonly Run[] }[] = []
   const knows = (run: Run, other: Run) => run.node.members().some(({ name }) => name === other.name)
@@ -17,7 +21,9 @@ export const events: MakeWorkload = (world, random) => {
     if (world.mustReach(call, run) && run.stopMs === NEVER && !call.run.isKilled) {
       return world.report('recovers', call, `does not reach ${run.id}: ${call.error?.message}`)
     }
-    const holder = arrivals.of(call).find(({ stopMs }) => stopMs === NEVER)
+    const hasMet = ({ name }: Run) =>
+      (metMsByPair.get(`${run.id} ${name}`) ?? 0) < call.atMs + FIRST_CONTACT_MS
+    const holder = arrivals.of(call).find((other) => other.stopMs === NEVER && hasMet(other))
     if (holder === undefined || !isAudience || run.stopMs < NEVER) return
     const hasGap = (gapMsByRun.get(run) ?? -1) >= call.atMs
     // Gossip gives a small event or an announcement up after 30 s. A payload must come however long it takes.
@@ -35,6 +41,10 @@ export const events: MakeWorkload = (world, random) => {
     start(run) {
       run.node.on('user', ({ name, author, text }) => {
         if (name === 'e') arrivals.noteEvent(run, author, text)
+      })
+      run.node.on('member-join', ({ member, rejoin }) => {
+        const pair = `${run.id} ${member.name}`
+        if (!rejoin && !metMsByPair.has(pair)) metMsByPair.set(pair, world.nowMs)
       })
       run.node.on('gap', ({ topics }) => {
         if (topics !== undefined) return
