@@ -35,7 +35,6 @@ export class Duties {
   readonly singletons: Singletons
   readonly #leases: Leases
   #abandoned = 0
-  #others: readonly string[] | undefined
 
   constructor({ clock, config, hub, logger, machine, messenger, reader, ready }: DutiesParts) {
     const selfName = config.name
@@ -52,12 +51,7 @@ export class Duties {
     this.tables = new Tables({
       ...{ clock, logger, selfName, ready, request, onRequest },
       processId: clock.seed().toString(36),
-      others: () => {
-        this.#others ??= memberViews()
-          .filter((view) => view.name !== selfName && takesRequests(view))
-          .map(({ name }) => name)
-        return this.#others
-      },
+      others: () => messenger.post.others(),
     })
     const leases = new Leases({
       tables: this.tables,
@@ -74,7 +68,6 @@ export class Duties {
   /** Notes a change of a member. */
   memberChanged({ change, member }: Extract<Notice, { kind: 'member' }>): void {
     const { clock, selfName } = this.tables.host
-    this.#others = undefined
     this.ownership.memberChanged(member)
     if (member.name === selfName) return clock.soon(() => this.singletons.tagsChanged())
     if (change === 'join') this.#leases.met()
