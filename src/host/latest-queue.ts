@@ -21,6 +21,19 @@ export class LatestQueue<T> {
     return this.#linkByKey.has(key)
   }
 
+  get(key: string): T | undefined {
+    return this.#linkByKey.get(key)?.value
+  }
+
+  get oldest(): T | undefined {
+    return this.#oldest?.value
+  }
+
+  /** The values, oldest first. */
+  *values(): Generator<T> {
+    for (let link = this.#oldest; link !== undefined; link = link.newer) yield link.value
+  }
+
   /** Adds a value at the end, and removes an earlier one of its key. */
   push(key: string, value: T): void {
     const earlier = this.#linkByKey.get(key)
