@@ -4,7 +4,7 @@ name: hearsay
 services:
   agent:
     build: { context: .., dockerfile: deploy/Dockerfile }
-    image: hearsay:0.3.0
+    image: hearsay:0.4.0
     environment:
       HEARSAY_KEY: ${HEARSAY_KEY:?make one with npx hearsay keygen}
       HEARSAY_LABEL: shop

@@ -28,7 +28,7 @@ spec:
           labelSelector: { matchLabels: { app: hearsay } }
       containers:
         - name: agent
-          image: hearsay:0.3.0
+          image: hearsay:0.4.0
           env:
             - { name: HEARSAY_LABEL, value: shop }
             - { name: HEARSAY_JOIN, value: "dns:gossip" }

@@ -13,7 +13,7 @@ import { decodeTags, encodeTags } from './wire/tags.ts'
 
 /** The reserved tag by which a member announces hearsay's protocol version. */
 export const HEARSAY_TAG = 'hs'
-export const HEARSAY_VERSION = '8'
+export const HEARSAY_VERSION = '9'
 
 const STATE_NUMBER = { alive: 0, suspect: 1, dead: 2, left: 3 } as const
 
@@ -67,6 +67,7 @@ class View implements MemberView {
   readonly sinceMs: number
   readonly hearsay: boolean
   readonly speaksV8: boolean
+  readonly speaksV9: boolean
   readonly linkable: boolean
   readonly hasCrashed: boolean
   readonly rttMs: number | undefined
@@ -86,6 +87,7 @@ class View implements MemberView {
     this.hearsay = member.hearsay
     this.linkable = member.speaksV7
     this.speaksV8 = member.speaksV8
+    this.speaksV9 = member.speaksV9
     this.hasCrashed = member.hasCrashed
     this.rttMs = member.rttMs
     this.seenMs = member.seenMs

@@ -24,6 +24,8 @@ export interface MemberView {
   readonly linkable?: boolean
   /** Runs release 0.3 or later. */
   readonly speaksV8?: boolean
+  /** Runs release 0.4 or later. */
+  readonly speaksV9?: boolean
   /** Dead because its port refused connections, not because of silence alone. */
   readonly hasCrashed?: boolean
   /** Last measured round trip of a direct probe, if any. */

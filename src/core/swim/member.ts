@@ -83,6 +83,11 @@ export class Member {
     return this.hearsayVersion >= 8
   }
 
+  /** Runs release 0.4 or later. */
+  get speaksV9(): boolean {
+    return this.hearsayVersion >= 9
+  }
+
   /** The highest memberlist protocol version that it understands; 0 if never received. */
   get protocolMax(): number {
     return this.vsn[1] ?? 0

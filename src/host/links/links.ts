@@ -120,6 +120,11 @@ export class Links {
     return this.#parts.machine.memberView(name)?.speaksV8 === true
   }
 
+  /** Whether the member runs release 0.4 or later. */
+  speaksV9(name: string): boolean {
+    return this.#parts.machine.memberView(name)?.speaksV9 === true
+  }
+
   /** Whether a member has links, but not version 8. False for one that has connected before its join is known here. */
   isEarlierRelease(name: string): boolean {
     const member = this.#parts.machine.memberView(name)
