@@ -25,7 +25,7 @@ import { JoinFlood } from './tables/join-flood.ts'
 import { Questions } from './tables/open-queries.ts'
 import { Exchanges } from './tables/open-streams.ts'
 import { Seeds } from './tables/seeds.ts'
-import { hearsayVersion, ViewChecksum } from './views.ts'
+import { announcesLeaf, hearsayVersion, ViewChecksum } from './views.ts'
 import { PacketCodec } from './wire/packet.ts'
 import { type Cipher, Keyring } from './wire/sealing.ts'
 import type { CheckContext } from './wire/semantics.ts'
@@ -63,6 +63,7 @@ export function assemble(config: Config, { random, cipher, nonce }: CoreParts): 
     membership: new Membership(members, {
       ...config,
       hearsayVersion,
+      announcesLeaf,
       remembersGone: (name, address, incarnation) => departed.remembers(name, address, incarnation),
     }),
     departed,

@@ -22,7 +22,7 @@ import { deleteOwn, setOwn } from './replication/own-keys.ts'
 import { finishWrite } from './replication/quorum.ts'
 import { defineCustom, putShared } from './replication/shared-writes.ts'
 import { OWN_WAITING_MAX } from './tables/backlog.ts'
-import { metaOfTags, pingMessage, sizeOfTags } from './views.ts'
+import { announcesLeaf, metaOfTags, pingMessage, sizeOfTags, viewOf } from './views.ts'
 import { META_BYTES_MAX } from './wire/limits.ts'
 import { encodeMessage } from './wire/messages.ts'
 import { markRaw } from './wire/raw-messages.ts'
@@ -75,9 +75,16 @@ export const perform: Perform = {
   },
 
   'set-tags'(parts, { tags }, id) {
-    const meta = metaOfTags(tags)
+    const meta = metaOfTags(tags, parts.members.self.isLeaf)
     if (meta !== undefined) return setMeta(parts, meta, id)
     done(parts, id, { kind: 'too-large', sizeBytes: sizeOfTags(tags), maxBytes: META_BYTES_MAX })
+  },
+
+  'set-leaf'(parts, { isLeaf }, id) {
+    const { self } = parts.members
+    const meta = self.hearsay ? metaOfTags(viewOf(self).tags, isLeaf) : undefined
+    if (meta === undefined || announcesLeaf(meta) === self.isLeaf) return done(parts, id, DONE)
+    setMeta(parts, meta, id)
   },
 
   'set-meta'(parts, { meta }, id) {
@@ -217,8 +224,8 @@ function onGrid({ config }: Parts, at: Millis): Millis {
 // ---- meta -----------------------------------------------------------------------------
 
 /** Our meta at the start: raw bytes if given, else our tags with the announcement. */
-export function ourMeta(parts: Parts): Uint8Array {
-  return parts.config.meta ?? metaOfTags(parts.config.tags) ?? new Uint8Array(0)
+export function ourMeta({ config }: Parts): Uint8Array {
+  return config.meta ?? metaOfTags(config.tags, config.outboundOnly) ?? new Uint8Array(0)
 }
 
 function setMeta(parts: Parts, meta: Uint8Array, id: CommandId): void {

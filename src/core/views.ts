@@ -14,13 +14,15 @@ import { decodeTags, encodeTags } from './wire/tags.ts'
 /** The reserved tag by which a member announces hearsay's protocol version. */
 export const HEARSAY_TAG = 'hs'
 export const HEARSAY_VERSION = '9'
+/** Follows the version of a leaf. Earlier releases read only the digits. */
+const LEAF_MARK = 'L'
 
 const STATE_NUMBER = { alive: 0, suspect: 1, dead: 2, left: 3 } as const
 
 /**
  * The last meta and its version. Decoders reuse equal bytes, so the same object often comes again.
  */
-const last: { meta: Uint8Array; version: number } = { meta: EMPTY, version: 0 }
+const last = { meta: EMPTY as Uint8Array, version: 0, isLeaf: false }
 
 /** True if the meta carries the announcement. */
 export function announcesHearsay(meta: Uint8Array): boolean {
@@ -34,14 +36,28 @@ export function hearsayVersion(meta: Uint8Array): number {
     const announced = decodeTags(meta).get(HEARSAY_TAG)
     // Any text counts as an announcement, because the first release checked no more.
     last.version = announced === undefined ? 0 : Math.max(1, Number.parseInt(announced, 10) || 1)
+    last.isLeaf = announced?.includes(LEAF_MARK) === true
     last.meta = meta
   }
   return last.version
 }
 
-/** Tags on the wire, with the one that announces hearsay; undefined beyond 512 bytes. */
-export function metaOfTags(tags: ReadonlyMap<string, string>): Uint8Array | undefined {
-  return encodeTags(new Map([...tags, [HEARSAY_TAG, HEARSAY_VERSION]]))
+/** True if the meta announces a member that accepts no connections. */
+export function announcesLeaf(meta: Uint8Array): boolean {
+  return hearsayVersion(meta) > 0 && last.isLeaf
+}
+
+/**
+ * Tags on the wire, with the one that announces hearsay; undefined beyond 512 bytes. Tags that fill
+ * the last byte stay valid, and go without the mark of a leaf.
+ */
+export function metaOfTags(
+  tags: ReadonlyMap<string, string>,
+  isLeaf = false,
+): Uint8Array | undefined {
+  const announced = isLeaf ? HEARSAY_VERSION + LEAF_MARK : HEARSAY_VERSION
+  const meta = encodeTags(new Map([...tags, [HEARSAY_TAG, announced]]))
+  return meta === undefined && isLeaf ? metaOfTags(tags) : meta
 }
 
 /** About how many bytes of meta tags take, the announcement included. */
@@ -68,6 +84,7 @@ class View implements MemberView {
   readonly hearsay: boolean
   readonly speaksV8: boolean
   readonly speaksV9: boolean
+  readonly isLeaf: boolean
   readonly linkable: boolean
   readonly hasCrashed: boolean
   readonly rttMs: number | undefined
@@ -88,6 +105,7 @@ class View implements MemberView {
     this.linkable = member.speaksV7
     this.speaksV8 = member.speaksV8
     this.speaksV9 = member.speaksV9
+    this.isLeaf = member.isLeaf
     this.hasCrashed = member.hasCrashed
     this.rttMs = member.rttMs
     this.seenMs = member.seenMs

@@ -141,6 +141,7 @@ export class Runtime {
       ...parts,
       logger,
       isSilent,
+      tell: (command) => this.commands.tell(command),
       onFailure: (error) => this.#fail(error),
     })
   }

@@ -68,6 +68,7 @@ function table(strict: boolean): { members: Members; membership: Membership } {
     deadReclaimMs: 30_000,
     membersMax: 100,
     hearsayVersion: () => 0,
+    announcesLeaf: () => false,
     remembersGone: () => false,
   })
   membership.announce(0, new Uint8Array(0))

@@ -209,6 +209,8 @@ export type Command =
   | { readonly kind: 'ping'; readonly name: string; readonly timeoutMs: Millis }
   /** The connection to a `watched` member was closed: checks whether its process has ended. Outcome `ok`, at once. */
   | { readonly kind: 'link-lost'; readonly name: string }
+  /** Announces whether this node only dials out. Outcome `ok` or `leaving`, at once. */
+  | { readonly kind: 'set-leaf'; readonly isLeaf: boolean }
   /** Asks every member that announces hearsay for its view; outcome `views`. */
   | { readonly kind: 'ask-views'; readonly timeoutMs: Millis }
   /** Asks members for their evidence about another one; outcome `case`. */

@@ -26,6 +26,8 @@ export interface MemberView {
   readonly speaksV8?: boolean
   /** Runs release 0.4 or later. */
   readonly speaksV9?: boolean
+  /** It only dials out, so other leaves cannot reach it. Never a witness, relay, voter or keeper. */
+  readonly isLeaf?: boolean
   /** Dead because its port refused connections, not because of silence alone. */
   readonly hasCrashed?: boolean
   /** Last measured round trip of a direct probe, if any. */

@@ -24,6 +24,8 @@ export class Member {
    * The version of hearsay's own messages that it announces in the reserved tag `hs`; 0 if none.
    */
   hearsayVersion = 0
+  /** It only dials out, so other leaves cannot reach it. Never a witness, relay, voter or keeper. */
+  isLeaf = false
   /** Another node last sent from its address, such as a neighbour behind the same gateway. */
   lendsAddress = false
   /** Dead for memberlist, but gone after a leave intent of Serf: shown as left. */

@@ -93,6 +93,7 @@ export interface MembershipRules extends SuspicionRules {
   readonly deadReclaimMs: number
   readonly membersMax: number
   readonly hearsayVersion: (meta: Uint8Array) => number
+  readonly announcesLeaf: (meta: Uint8Array) => boolean
   /**
    * Whether this node remembers that this incarnation, or a later one, left or died at this
    * address.
@@ -158,6 +159,7 @@ export class Membership {
     self.incarnation = Math.min(self.incarnation + 1, INCARNATION_CEILING)
     self.meta = meta
     self.hearsayVersion = this.#rules.hearsayVersion(meta)
+    self.isLeaf = this.#rules.announcesLeaf(meta)
     const { known: returned, sinceMs: beforeMs } = self
     this.#enter(self, 'alive', nowMs)
     return {
@@ -394,6 +396,7 @@ export class Membership {
     member.incarnation = update.incarnation
     if (changed) member.meta = this.#sharedMeta(update.meta)
     member.hearsayVersion = this.#rules.hearsayVersion(member.meta)
+    member.isLeaf = this.#rules.announcesLeaf(member.meta)
     this.#takeVersions(member, update.vsn)
     const movedFrom = reclaimed ? member.address : undefined
     if (movedFrom !== undefined) {

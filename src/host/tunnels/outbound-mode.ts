@@ -3,6 +3,7 @@
 
 import {
   type Address,
+  type Command,
   type Config,
   type MemberView,
   type Millis,
@@ -24,6 +25,7 @@ interface OutboundModeParts {
   readonly peers: TunnelPeers
   readonly pool: TunnelPool
   readonly tickMs: Millis
+  readonly tell: (command: Command) => void
   readonly ownAddress: () => Address
 }
 
@@ -64,6 +66,7 @@ export class OutboundMode {
     if (this.#trial?.hasBroughtPackets === false) this.#trial.end()
     if (!this.isOn) return
     this.isOn = false
+    this.#announce()
     pool.endAll()
     logger.info({}, 'members can connect to this node now')
   }
@@ -76,11 +79,16 @@ export class OutboundMode {
       'members cannot connect to this node, so it keeps a TCP connection to each; check advertise and the firewall, or set outboundOnly'
     logger.warn({ advertise: String(ownAddress()) }, text)
     this.#pinAll()
+    this.#announce()
   }
 
   stop(): void {
     this.#state = 'stopped'
     this.#alarm.clear()
+  }
+
+  #announce(): void {
+    this.#parts.tell({ kind: 'set-leaf', isLeaf: this.isOn })
   }
 
   #tick(): void {

@@ -3,6 +3,7 @@
 
 import {
   type Address,
+  type Command,
   type Config,
   type Millis,
   type Notice,
@@ -31,6 +32,7 @@ interface TunnelTransportParts {
   readonly transport: Transport
   /** Pings a member; true if the time passes without an answer. */
   readonly isSilent: (name: string, timeoutMs: Millis) => Promise<boolean>
+  readonly tell: (command: Command) => void
   readonly onFailure: (error: unknown) => void
 }
 
