@@ -4,5 +4,6 @@
 export type { MessageLimits } from '../host/index.ts'
 export { ManualClock } from './manual-clock.ts'
 export type { SimClusterOptions, SimNodeOptions } from './sim-cluster/options.ts'
-export { type SimCluster, simCluster } from './sim-cluster/sim-cluster.ts'
+export type { SimCluster } from './sim-cluster/sim-cluster.ts'
+export { simCluster } from './sim-cluster/start.ts'
 export { type ContractCase, type TransportPair, transportContract } from './transport-contract.ts'

@@ -49,12 +49,12 @@ test('a resumed process runs late timers first, then reads sockets, then runs ca
   a.transport.listen(({ kind }) => log.push(kind))
   b.transport.listen(() => {})
   a.clock.alarm(() => log.push(`alarm at ${a.clock.now() - EPOCH_MS}`)).set(EPOCH_MS + 500)
-  a.freeze()
+  a.loop.freeze()
   b.transport.send(a.transport.bound, Uint8Array.of(1))
   a.clock.soon(() => log.push('turn'))
   agenda.runUntil(2000)
-  expect([a.isFrozen, log]).toEqual([true, []])
-  a.thaw()
+  expect([a.loop.isFrozen, log]).toEqual([true, []])
+  a.loop.thaw()
   expect(log).toEqual(['alarm at 2000', 'packet', 'turn'])
 })
 
@@ -80,7 +80,29 @@ test('a killed process runs no more callbacks', () => {
   a.clock.alarm(() => log.push('alarm')).set(EPOCH_MS + 10)
   a.clock.soon(() => log.push('turn'))
   b.transport.send(a.transport.bound, Uint8Array.of(1))
-  a.kill()
+  a.loop.kill()
   agenda.runUntil(1000)
   expect(log).toEqual([])
+})
+
+test('a busy process serves timers, 32 datagrams and immediates once a turn', () => {
+  const { agenda, a, b } = makePair()
+  const counts: Record<string, number> = {}
+  const note = (what: string) => {
+    const key = `${what} at ${Math.round(agenda.nowMs)}`
+    counts[key] = (counts[key] ?? 0) + 1
+  }
+  a.transport.listen(({ kind }) => note(kind))
+  b.transport.listen(() => {})
+  a.loop.setTurn(100)
+  a.clock.alarm(() => note('alarm')).set(EPOCH_MS + 110)
+  a.clock.soon(() => a.clock.soon(() => note('second immediate')))
+  for (let sent = 0; sent < 40; sent++) b.transport.send(a.transport.bound, Uint8Array.of(1))
+  agenda.runUntil(1000)
+  expect(counts).toEqual({
+    'packet at 100': 32,
+    'packet at 200': 8,
+    'alarm at 200': 1,
+    'second immediate at 200': 1,
+  })
 })

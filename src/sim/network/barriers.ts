@@ -11,6 +11,7 @@ export class Barriers {
   readonly #blocked = new Map<Carrier, Set<AddressKey> | 'all'>()
   readonly #undialable = new Set<AddressKey>()
   readonly #rejecting = new Set<AddressKey>()
+  #firewalls: (readonly [Set<AddressKey>, Set<AddressKey>])[] = []
   /** Undefined: no partition. Hosts that are in no group form a group of their own. */
   #groupByKey: Map<AddressKey, number> | undefined
 
@@ -44,11 +45,22 @@ export class Barriers {
     for (const host of hosts) this.#rejecting.add(host)
   }
 
+  /** Refuses connections and drops datagrams between two groups. */
+  rejectBetween(ones: Set<AddressKey>, others: Set<AddressKey>): void {
+    this.#firewalls.push([ones, others], [others, ones])
+  }
+
+  #hasFirewall(from: Address, to: Address): boolean {
+    return this.#firewalls.some(([ones, others]) => ones.has(from.key) && others.has(to.key))
+  }
+
   isRejected(from: Address, to: Address): boolean {
+    if (this.#hasFirewall(from, to)) return true
     return this.#rejecting.has(from.key) || this.#rejecting.has(to.key)
   }
 
   heal(): void {
+    this.#firewalls = []
     this.#rejecting.clear()
     this.#cutsFrom.clear()
     this.#blocked.clear()
@@ -57,6 +69,7 @@ export class Barriers {
   }
 
   isCut(carrier: Carrier, from: Address, to: Address): boolean {
+    if (carrier === 'udp' && this.#hasFirewall(from, to)) return true
     const blocked = this.#blocked.get(carrier)
     if (blocked !== undefined) {
       if (blocked === 'all' || blocked.has(from.key) || blocked.has(to.key)) return true

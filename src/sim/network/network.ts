@@ -36,6 +36,7 @@ export class Network implements Links {
   readonly #clogs = new Clogs()
   readonly #uplinks = new Uplinks()
   readonly #sources = new SourceAddresses()
+  #packetLimit: { bytesMax: number; hosts: Set<AddressKey> | undefined } | undefined
   #recording: Recording | undefined
   /** The previous datagram; a damaged one may get its tail. */
   #lastBytes: Uint8Array = NOTHING
@@ -108,6 +109,18 @@ export class Network implements Links {
   /** Refuses new connections to and from these hosts, as a firewall or a stopped proxy does. */
   reject(hosts: readonly AddressKey[]): void {
     this.#barriers.reject(hosts)
+  }
+
+  /** Resets the connections between two groups, refuses new ones, and drops datagrams. */
+  rejectBetween(ones: readonly Address[], others: readonly Address[]): void {
+    const peers = new Set(others.map(({ key }) => key))
+    this.#barriers.rejectBetween(new Set(ones.map(({ key }) => key)), peers)
+    for (const address of ones) this.streams.resetAt(address, peers)
+  }
+
+  /** Drops larger datagrams, everywhere or from and to the given hosts. Replaces earlier limits. */
+  limitPackets(bytesMax: number, hosts?: readonly AddressKey[]): void {
+    this.#packetLimit = { bytesMax, hosts: hosts && new Set(hosts) }
   }
 
   /** Holds datagrams from, or to, a host until `unclog`; stream data waits as well. */
@@ -212,7 +225,7 @@ export class Network implements Links {
 
   #carry(from: Address, to: Address, bytes: Uint8Array): void {
     const conditions = this.conditions(from, to)
-    if (bytes.length > conditions.packetBytesMax) {
+    if (bytes.length > conditions.packetBytesMax || this.#exceedsLimit(from, to, bytes)) {
       this.tally.oversize++
       return
     }
@@ -223,6 +236,12 @@ export class Network implements Links {
       this.tally.duplicated++
       this.#deliverLater({ from, to, bytes }, waitMs)
     }
+  }
+
+  #exceedsLimit(from: Address, to: Address, bytes: Uint8Array): boolean {
+    if (this.#packetLimit === undefined || bytes.length <= this.#packetLimit.bytesMax) return false
+    const { hosts } = this.#packetLimit
+    return hosts === undefined || hosts.has(from.key) || hosts.has(to.key)
   }
 
   /** Time that a datagram waits for its sender's upload limit; undefined if the queue is full. */

@@ -4,6 +4,7 @@
 
 import {
   type Address,
+  type AddressKey,
   assert,
   type CloseReason,
   type Input,
@@ -131,12 +132,13 @@ export class Streams {
     }
   }
 
-  /** Resets both ends of all open connections of the process at this address. */
-  resetAt(address: Address): void {
+  /** Resets both ends of the open connections of a process: all, or those with `peers`. */
+  resetAt(address: Address, peers?: ReadonlySet<AddressKey>): void {
     const receiver = this.#network.listener(address)
     if (typeof receiver === 'string') return
     for (const end of [...(this.#endsByReceiver.get(receiver)?.values() ?? [])]) {
-      if (end.state !== 'open') continue
+      if (end.state !== 'open' || end.other === undefined) continue
+      if (peers?.has(end.other.address.key) === false) continue
       this.#resetOther(end)
       this.#finish(end, 'reset')
     }

@@ -19,7 +19,6 @@ import {
   show,
   tagProblem,
 } from '../../host/index.ts'
-import { hostAddress } from '../../sim/network/index.ts'
 
 /** Options of one virtual node: those of `createNode` that need no sockets. */
 export interface SimNodeOptions
@@ -33,6 +32,8 @@ export interface SimNodeOptions
    * Default: no encryption.
    */
   readonly keyring?: readonly Uint8Array[] | undefined
+  /** The name of its machine. Nodes on one machine share an IP address, and `crash` ends them together. Default: a machine of its own. */
+  readonly host?: string | undefined
   /** Smaller tables and queues for messages, to test overload with little data. Default: those of production. */
   readonly limits?: Partial<MessageLimits> | undefined
 }
@@ -115,6 +116,18 @@ export function checkOffset(offsetMs: unknown): void {
   throw wrongOptions([`offsetMs: a number expected, got ${show(offsetMs)}`])
 }
 
+/** Throws `HEARSAY_CONFIG` for anything but 0, or 1 ms to a minute. */
+export function checkTurn(turnMs: unknown): void {
+  if (turnMs === 0 || (typeof turnMs === 'number' && turnMs >= 1 && turnMs <= DELAY_MS_MAX)) return
+  throw wrongOptions([`turnMs: 0, or 1 to ${DELAY_MS_MAX} expected, got ${show(turnMs)}`])
+}
+
+/** Throws `HEARSAY_CONFIG` for anything but a number from 1. */
+export function checkPacketLimit(bytesMax: unknown): void {
+  if (typeof bytesMax === 'number' && bytesMax >= 1) return
+  throw wrongOptions([`bytesMax: a number from 1, or Infinity expected, got ${show(bytesMax)}`])
+}
+
 function limitProblems(limits: Partial<MessageLimits> = {}): readonly string[] {
   const names = Object.keys(MESSAGE_LIMITS)
   return Object.entries(limits).flatMap(([name, value]) => {
@@ -135,17 +148,15 @@ function namesOf(nodes: SimClusterOptions['nodes']): readonly string[] {
 
 /** The configuration of one node's core. Throws `HEARSAY_CONFIG` with all problems. */
 export function configOf(name: string, advertise: Address, options: SimNodeOptions) {
-  const { logger, leaveTimeoutMs: _leaveTimeoutMs, limits, tags, ...core } = options
+  const { logger, leaveTimeoutMs: _leaveTimeoutMs, host, limits, tags, ...core } = options
   const wrongTags = Object.entries(tags ?? {}).flatMap(([key, text]) => tagProblem(key, text) ?? [])
   const problems = [...wrongTags, ...limitProblems(limits), ...[loggerProblem(logger) ?? []].flat()]
+  if (host !== undefined && typeof host !== 'string') {
+    problems.push(`host: a string expected, got ${show(host)}`)
+  }
   if (problems.length > 0) throw wrongOptions(problems)
   const own: CoreOptions = { ...core, name, advertise }
   return makeConfig(tags === undefined ? own : { ...own, tags: new Map(Object.entries(tags)) })
-}
-
-/** The address of node number `index`, from 0: 10.0.0.1:7946 and on. */
-export function addressAt(index: number): Address {
-  return hostAddress(index + 1)
 }
 
 function wrongOptions(problems: readonly string[]): HearsayError {

@@ -9,9 +9,9 @@ import {
   checkLoss,
   checkNewConnections,
   checkOffset,
+  checkPacketLimit,
   checkProtocol,
-  readSimOptions,
-  type SimClusterOptions,
+  checkTurn,
   type SimNodeOptions,
   type SimPlan,
 } from './options.ts'
@@ -19,26 +19,6 @@ import { VirtualNodes } from './virtual-nodes.ts'
 import { VirtualTime } from './virtual-time.ts'
 
 const WITHIN_MS = 60_000
-
-/**
- * Starts nodes that join each other, and resolves when all know each other. Rejects with `HEARSAY_CONFIG`, which lists
- * every wrong option.
- * @example
- * import { simCluster } from 'hearsay/testing'
- *
- * const cluster = await simCluster({ nodes: 4, seed: 1, loss: 0.1 })
- * console.log(cluster.names) // [ 'n1', 'n2', 'n3', 'n4' ]
- * await cluster.close()
- */
-export async function simCluster(options: SimClusterOptions): Promise<SimCluster> {
-  const plan = readSimOptions(options)
-  const cluster = new SimCluster(plan)
-  // A large cluster starts in waves, and the first members may agree before the last ones start.
-  const isWhole = () => cluster.names.length === plan.names.length && cluster.viewsAgree()
-  await cluster.until(isWhole, { withinMs: 2 * WITHIN_MS })
-  cluster.lose(plan.loss)
-  return cluster
-}
 
 /**
  * A virtual cluster: nodes of the real library on a simulated network and clock.
@@ -94,7 +74,7 @@ export class SimCluster {
 
   /**
    * Starts one more node, or one that has crashed or left. It joins the others by itself. With `newAddress` it
-   * returns on another machine, as a pod does.
+   * returns on another machine, as a pod does, or on another port of its `host`.
    * @example
    * cluster.start('n5')
    * await cluster.until(() => cluster.viewsAgree())
@@ -109,13 +89,13 @@ export class SimCluster {
   }
 
   /**
-   * Kills a node and its machine; it sends no leave message. Promises of the node reject.
+   * Kills a node and its machine, with all nodes of the same `host`. They send no leave message, and their promises reject.
    * @example
    * cluster.crash('n4')
    * await cluster.until(() => cluster.viewsAgree())
    */
   crash(name: string): void {
-    this.#nodes.crash(name, 'silent')
+    for (const one of this.#nodes.onMachineOf(name)) this.#nodes.crash(one, 'silent')
   }
 
   /**
@@ -147,13 +127,19 @@ export class SimCluster {
    * console.log(cluster.viewsAgree()) // true
    */
   freeze(name: string, ms: Millis): void {
-    const entry = this.#nodes.entry(name)
-    this.after(ms, () => {
-      if (this.nowMs >= entry.frozenUntilMs) entry.process.thaw()
-    })
-    entry.frozenUntilMs = Math.max(entry.frozenUntilMs, this.nowMs + ms)
-    entry.process.freeze()
-    this.#clusterLog.note(`${name} freezes for ${ms} ms`)
+    this.#nodes.freeze(name, ms)
+  }
+
+  /**
+   * Makes each turn of a node's event loop take `turnMs`, as under peak load, until it restarts or you pass 0. Its timers
+   * and sockets are served once a turn.
+   * @example
+   * cluster.busy('n2', 100)
+   */
+  busy(name: string, turnMs: Millis): void {
+    checkTurn(turnMs)
+    this.#nodes.entry(name).process.loop.setTurn(turnMs)
+    this.#clusterLog.note(`each turn of ${name} takes ${turnMs} ms`)
   }
 
   // ---- the network ----------------------------------------------------------------------
@@ -211,7 +197,32 @@ export class SimCluster {
   }
 
   /**
-   * Ends partitions, blocks and cuts. Random loss and resets go on.
+   * Puts a rejecting firewall between two groups of nodes, until `heal`. It resets their connections, refuses new ones,
+   * and drops datagrams. Other nodes reach both groups.
+   * @example
+   * cluster.reject(['n1'], ['n2', 'n3'])
+   */
+  reject(names: readonly string[], others: readonly string[]): void {
+    const addressOf = (name: string) => this.#nodes.entry(name).address
+    this.#network.rejectBetween(names.map(addressOf), others.map(addressOf))
+    this.#clusterLog.note(`a firewall separates ${names.join(', ')} from ${others.join(', ')}`)
+  }
+
+  /**
+   * Silently drops datagrams with a larger payload, as some VPNs do: all of them, or those from and to these nodes.
+   * TCP keeps working. It replaces an earlier limit; `Infinity` ends it.
+   * @example
+   * cluster.limitPackets(1252) // an MTU of 1,280 bytes
+   */
+  limitPackets(bytesMax: number, names?: readonly string[]): void {
+    checkPacketLimit(bytesMax)
+    const keys = names?.map((name) => this.#keyOf(name))
+    this.#network.limitPackets(bytesMax, keys)
+    this.#clusterLog.note(`datagrams of ${names?.join(', ') ?? 'all'} pass up to ${bytesMax} bytes`)
+  }
+
+  /**
+   * Ends partitions, blocks, firewalls and cuts. Random loss, resets and the limit on packets go on.
    * @example
    * cluster.partition(['n1'])
    * await cluster.run(10_000)
@@ -327,14 +338,7 @@ export class SimCluster {
    * console.log(cluster.viewsAgree()) // true
    */
   viewsAgree(names: readonly string[] = this.names): boolean {
-    const isWanted = new Set(names)
-    return names.every((name) => {
-      const { core } = this.#nodes.entry(name)
-      if (core.size !== names.length) return false
-      return core
-        .memberViews()
-        .every((view) => isWanted.has(view.name) === (view.status === 'alive'))
-    })
+    return this.#nodes.viewsAgree(names)
   }
 
   /**
@@ -348,7 +352,7 @@ export class SimCluster {
       seed: this.seed,
       nodes: entries.map(({ name, fate, core, process }) => ({
         name,
-        fate: fate === 'runs' && process.isFrozen ? 'frozen' : fate,
+        fate: fate === 'runs' && process.loop.isFrozen ? 'frozen' : fate,
         views: fate === 'runs' ? core.memberViews() : [],
       })),
     })

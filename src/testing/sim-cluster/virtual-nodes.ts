@@ -18,7 +18,8 @@ import {
 } from '../../host/index.ts'
 import { type Network, toyCipher } from '../../sim/network/index.ts'
 import type { ClusterLog } from './cluster-log.ts'
-import { addressAt, configOf, errorsOnly, type SimNodeOptions, type SimPlan } from './options.ts'
+import { Machines } from './machines.ts'
+import { configOf, errorsOnly, type SimNodeOptions, type SimPlan } from './options.ts'
 import { VirtualProcess } from './virtual-process.ts'
 import type { VirtualTime } from './virtual-time.ts'
 
@@ -48,7 +49,7 @@ const SEEDS = 3 // other nodes that each node joins
 export class VirtualNodes {
   readonly #parts: VirtualNodesParts
   readonly #entries = new Map<string, NodeEntry>()
-  #machines = 0
+  readonly #machines = new Machines()
 
   constructor(parts: VirtualNodesParts) {
     this.#parts = parts
@@ -63,7 +64,8 @@ export class VirtualNodes {
       )
     }
     const own = options ?? before?.options ?? this.#parts.plan.optionsOf(name)
-    const address = before === undefined || isMoved ? addressAt(this.#machines++) : before.address
+    const stays = before !== undefined && !isMoved && before.options.host === own.host
+    const address = stays ? before.address : this.#machines.nextAddress(own.host)
     const config = configOf(name, address, own)
     const seed = this.#parts.random.bits()
     const process = new VirtualProcess({ network: this.#parts.network, address, seed })
@@ -99,10 +101,39 @@ export class VirtualNodes {
     const entry = this.entry(name)
     if (entry.fate !== 'runs') return
     entry.fate = 'crashed'
-    entry.process.kill()
+    entry.process.loop.kill()
     this.#parts.network.detach(entry.address, machine)
     this.#parts.clusterLog.note(`${name} crashes`)
     void entry.node.close()
+  }
+
+  freeze(name: string, ms: Millis): void {
+    const { time, clusterLog } = this.#parts
+    const entry = this.entry(name)
+    time.after(ms, () => {
+      if (time.nowMs >= entry.frozenUntilMs) entry.process.loop.thaw()
+    })
+    entry.frozenUntilMs = Math.max(entry.frozenUntilMs, time.nowMs + ms)
+    entry.process.loop.freeze()
+    clusterLog.note(`${name} freezes for ${ms} ms`)
+  }
+
+  viewsAgree(names: readonly string[]): boolean {
+    const isWanted = new Set(names)
+    return names.every((name) => {
+      const { core } = this.entry(name)
+      if (core.size !== names.length) return false
+      return core
+        .memberViews()
+        .every((view) => isWanted.has(view.name) === (view.status === 'alive'))
+    })
+  }
+
+  /** The names of all nodes on the machine of this one. */
+  onMachineOf(name: string): readonly string[] {
+    const { host } = this.entry(name).options
+    if (host === undefined) return [name]
+    return this.all().flatMap((entry) => (entry.options.host === host ? entry.name : []))
   }
 
   all(): readonly NodeEntry[] {

@@ -1,5 +1,5 @@
 // The process of a virtual node: a clock with virtual time, and sockets on the simulated network.
-// It can be frozen, as by SIGSTOP or a hypervisor, and killed.
+// Both run their callbacks in its event loop.
 
 import { type Address, assert, type Millis, type StreamId } from '../../core/index.ts'
 import type {
@@ -9,7 +9,8 @@ import type {
   TransportInput,
   TransportListener,
 } from '../../host/index.ts'
-import { type Agenda, Gate, type Network } from '../../sim/network/index.ts'
+import type { Agenda, Network } from '../../sim/network/index.ts'
+import { EventLoop } from './event-loop.ts'
 
 /** Unix time at virtual time 0: 14 November 2023, 22:13:20 UTC. */
 export const EPOCH_MS = 1_700_000_000_000
@@ -21,29 +22,19 @@ export interface VirtualProcessParts {
   readonly seed: number
 }
 
-/** A callback that waits until the process continues. */
-interface Held {
-  readonly run: () => void
-  readonly sizeBytes: number
-}
-
 export class VirtualProcess {
+  readonly loop: EventLoop
   readonly clock: Clock
   readonly transport: Transport
   /** How far the wall clock is ahead of the true time. */
   wallOffsetMs: Millis = 0
   readonly #agenda: Agenda
-  // A process that continues runs its overdue timers first, then reads its sockets, then runs the
-  // callbacks of both, as in libuv.
-  readonly #alarms = new Gate<Held>(sizeOf)
-  readonly #arrivals = new Gate<Held>(sizeOf)
-  readonly #turns = new Gate<Held>(sizeOf)
-  #isAlive = true
 
   constructor({ network, address, seed }: VirtualProcessParts) {
     this.#agenda = network.agenda
+    this.loop = new EventLoop(network.agenda)
     this.transport = new VirtualTransport(network, address, (run, sizeBytes) =>
-      this.#pass(this.#arrivals, { run, sizeBytes }),
+      this.loop.enqueue('sockets', run, sizeBytes),
     )
     this.clock = {
       now: () => EPOCH_MS + this.#agenda.nowMs,
@@ -54,32 +45,8 @@ export class VirtualProcess {
     }
   }
 
-  get isFrozen(): boolean {
-    return this.#alarms.isShut
-  }
-
-  freeze(): void {
-    for (const gate of [this.#alarms, this.#arrivals, this.#turns]) gate.shut()
-  }
-
-  thaw(): void {
-    for (const gate of [this.#alarms, this.#arrivals, this.#turns]) {
-      for (const { run } of gate.open()) if (this.#isAlive) run()
-    }
-  }
-
-  /** Stops all callbacks of this process for good. */
-  kill(): void {
-    this.#isAlive = false
-  }
-
-  #pass(gate: Gate<Held>, held: Held): void {
-    if (this.#isAlive && !gate.holds(held)) held.run()
-  }
-
   #soon(run: () => void): void {
-    const turn: Held = { run, sizeBytes: 0 }
-    this.#agenda.at(this.#agenda.nowMs, () => this.#pass(this.#turns, turn))
+    this.#agenda.at(this.#agenda.nowMs, () => this.loop.enqueue('immediates', run))
   }
 
   #makeAlarm(ring: () => void): Alarm {
@@ -92,7 +59,7 @@ export class VirtualProcess {
         const run = () => {
           if (own === latest) ring()
         }
-        this.#agenda.at(atMs - EPOCH_MS, () => this.#pass(this.#alarms, { run, sizeBytes: 0 }))
+        this.#agenda.at(atMs - EPOCH_MS, () => this.loop.enqueue('timers', run))
       },
       clear: () => {
         latest++
@@ -171,8 +138,4 @@ class VirtualTransport implements Transport {
   counters(): Readonly<Record<string, number>> {
     return { ...this.#counters }
   }
-}
-
-function sizeOf({ sizeBytes }: Held): number {
-  return sizeBytes
 }
