@@ -49,7 +49,7 @@ export function assemble(config: Config, { random, cipher, nonce }: CoreParts): 
   const codec = new PacketCodec(wire)
   const self = new Member(config.name, config.advertise, 0)
   self.vsn = ourVersions(config)
-  const members = new Members(self, random)
+  const members = new Members(self, random, config)
   const departed = new Departed()
   return {
     config,

@@ -50,7 +50,8 @@ export function sendEagerly(parts: Parts, urgency: Urgency): void {
   const qualifies = receiverTest(parts)
   const copies = urgency === 'urgent' ? eagerCopies(parts) : CALM_COPIES
   const sides = urgency === 'urgent' ? 2 : 1
-  const receivers = ringReceivers(members, qualifies, { sides, copies })
+  const isOnRing = (member: Member) => !member.isLeaf && qualifies(member)
+  const receivers = ringReceivers(members, isOnRing, { sides, copies })
   const more = members.pick(
     Math.max(0, copies - receivers.length),
     (member) => !receivers.includes(member) && qualifies(member),

@@ -23,7 +23,8 @@ export function askRelays(parts: Parts, member: Member, seqNo: number): Relays {
   const { members, config, outbox } = parts
   const { sourceAddr, sourcePort, sourceNode } = pingMessage(members.self, member.name, seqNo)
   const { ip: target, port } = member.address
-  const isRelay = (row: Member) => row.status === 'alive' && row !== members.self && row !== member
+  const isRelay = (row: Member) =>
+    row.status === 'alive' && !row.isLeaf && row !== members.self && row !== member
   const relays = pickRelays(parts, member, isRelay)
   let nacks = 0
   for (const relay of relays) {

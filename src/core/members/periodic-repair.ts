@@ -51,6 +51,7 @@ export function earlyPushPull(parts: Parts): void {
       ? now + AFTER_BATCHES_MS
       : Math.min(parts.changedMs + COMPARE_QUIET_MS, parts.changesSinceMs + COMPARE_LATEST_MS)
   if (restsAt > now) return timers.set('early-push-pull', restsAt, { kind: 'early-push-pull' })
+  for (const leaf of members.ownLeaves()) compareWith(parts, leaf)
   const { plain, successor } = ringNeighbours(parts)
   if (plain.length === 0 && successor === undefined) return
   parts.counters.add('early_push_pulls_total')
@@ -68,7 +69,7 @@ function ringNeighbours(parts: Parts): { plain: readonly Member[]; successor: Me
   const isPartner = partnerTest(parts)
   const plain: Member[] = []
   for (const member of parts.members.fromSelf()) {
-    if (!isPartner(member)) continue
+    if (!isPartner(member) || member.isLeaf) continue
     if (member.hearsay) return { plain, successor: member }
     plain.push(member)
   }

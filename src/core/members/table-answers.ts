@@ -34,7 +34,8 @@ export function referralFor(parts: Parts, request: PushPull): PushPull | undefin
   if (!usesTableMessages(parts) || !isFirstJoin(request)) return undefined
   if (budgets.joinRows.spend(now, members.size)) return undefined
   // A member that has sent us nothing may not have received a table itself yet.
-  const canServe = (row: Member) => row.status === 'alive' && row.speaksV8 && !row.isUnseen
+  const canServe = (row: Member) =>
+    row.status === 'alive' && row.speaksV8 && !row.isUnseen && !row.isLeaf
   const isOther = (row: Member) => row !== members.self && row.name !== request.nodes[0]?.name
   const [member] = members.pick(1, (row) => canServe(row) && isOther(row))
   if (member === undefined) return undefined

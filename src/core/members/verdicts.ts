@@ -200,7 +200,8 @@ const CONFIRMERS = 5
 
 /** Makes some members probe a new suspect next, so that several members judge it themselves. */
 function probeSuspectNext({ config, members, random }: Parts, member: Member): void {
-  if (!config.strict && random.chance(CONFIRMERS / members.size)) members.probeNext(member)
+  const judges = member.isLeaf ? members.innerCount : members.size
+  if (!config.strict && random.chance(CONFIRMERS / judges)) members.probeNext(member)
 }
 
 function applyConfirmation(parts: Parts, { member, by }: Confirmed): void {
@@ -348,6 +349,9 @@ function queueRumor(
   // Another node holds our name: members would take this message as news about that node.
   if (parts.ownNameConflict?.hasName === true && name === parts.members.self.name)
     return finished?.()
+  // A leaf knows of other leaves only through the members that it would send this to.
+  const { self } = parts.members
+  if (self.isLeaf && name !== self.name && parts.members.find(name)?.isLeaf === true) return
   parts.outbox.queueMembership(message, { name, finished, repaired: urgency === 'calm' })
   scheduleEager(parts, urgency)
 }

@@ -1,5 +1,6 @@
 // The member table: rows by name and by address, the shuffled probe order (SWIM §4.3), random picks
 // for gossip, and a fixed ring that gives every member two neighbours. Handles no messages.
+// Probe order, picks and ring leave out the members that this node cannot reach.
 
 import type { AddressKey } from '../base/address.ts'
 import type { Random } from '../base/random.ts'
@@ -13,12 +14,18 @@ export interface ProbeChoice {
   readonly forgotten: readonly Member[]
 }
 
+/** The mean number of partners of a node that needs a connection for each. */
+const PARTNERS = 24
+
 export class Members {
   readonly self: Member
   readonly detours = new Detours()
   readonly #random: Random
   readonly #rowByName = new Map<string, Member>()
   readonly #rowByAddress = new Map<AddressKey, Member>()
+  /** Of any status. While it is empty, the rules for leaves cost nothing. */
+  readonly #leaves = new Set<Member>()
+  readonly #hasFixedPartners: boolean
   #probeOrder: Member[] = []
   #probeIndex = 0
   /** Sorted by `place`. Dead and left members stay in it until they are forgotten. */
@@ -27,7 +34,10 @@ export class Members {
   /** Alive and suspect rows at that revision. */
   #living = { revision: -1, count: 0 }
 
-  constructor(self: Member, random: Random) {
+  #inner = { revision: -1, count: 0 }
+
+  constructor(self: Member, random: Random, { tcpOnly } = { tcpOnly: false }) {
+    this.#hasFixedPartners = tcpOnly
     this.self = self
     this.#random = random
     this.add(self)
@@ -48,6 +58,40 @@ export class Members {
     return this.#living.count
   }
 
+  /** Alive and suspect rows that are no leaves, including ourselves. */
+  get innerCount(): number {
+    if (this.#inner.revision !== this.#revision) {
+      let count = this.livingCount
+      for (const leaf of this.#leaves) if (!leaf.isGone) count--
+      this.#inner = { revision: this.#revision, count }
+    }
+    return this.#inner.count
+  }
+
+  /**
+   * False between two leaves. Once only leaves are left they try each other, or a leaf that is cut
+   * off would list the others as alive for ever.
+   */
+  canReach(member: Member): boolean {
+    return !this.self.isLeaf || !member.isLeaf || member === this.self || this.innerCount === 0
+  }
+
+  /**
+   * The living leaves that get their news from this node: those beside it on the ring, up to the next
+   * member that does the same. So each leaf has two such parents, and one of them may fail.
+   */
+  ownLeaves(): readonly Member[] {
+    if (this.#leaves.size === 0 || this.self.isLeaf) return []
+    const leaves = new Set<Member>()
+    for (const step of [1, -1] as const) {
+      for (const row of this.fromSelf(step)) {
+        if (!row.isLeaf && row.speaksV9 && row.status === 'alive') break
+        if (row.isLeaf && !row.isGone) leaves.add(row)
+      }
+    }
+    return [...leaves]
+  }
+
   /** Whether any other member is alive or suspect. */
   get hasPeers(): boolean {
     for (const row of this.#rowByName.values()) if (row !== this.self && !row.isGone) return true
@@ -63,6 +107,8 @@ export class Members {
   touch(member: Member): void {
     member.checksum = undefined
     this.#revision++
+    if (member.isLeaf) this.#leaves.add(member)
+    else if (this.#leaves.size > 0) this.#leaves.delete(member)
   }
 
   get rows(): IterableIterator<Member> {
@@ -125,7 +171,8 @@ export class Members {
         continue
       }
       this.#probeIndex++
-      if (candidate !== this.self && !candidate.isGone) return { target: candidate, forgotten }
+      if (candidate !== this.self && !candidate.isGone && this.canReach(candidate))
+        return { target: candidate, forgotten }
     }
     return { target: undefined, forgotten }
   }
@@ -139,9 +186,29 @@ export class Members {
     this.#probeOrder.splice(this.#probeIndex, 0, member)
   }
 
-  /** Up to `count` distinct random members that qualify. */
+  /** Up to `count` distinct random members that qualify. Leaves come last, since they pass nothing on. */
   pick(count: number, qualifies: (member: Member) => boolean): readonly Member[] {
     const rows = this.#probeOrder
+    if (this.#leaves.size === 0 && !this.#hasFixedPartners)
+      return this.#draw(rows, count, qualifies)
+    const tiers: [Member[], Member[], Member[]] = [[], [], []]
+    for (const row of rows) {
+      if (this.canReach(row) && qualifies(row)) tiers[this.#tierOf(row)].push(row)
+    }
+    const picked: Member[] = []
+    for (const tier of tiers) picked.push(...this.#draw(tier, count - picked.length, () => true))
+    return picked
+  }
+
+  /** Fixed partners form a random graph. Both sides compute the same pairs, and share a connection. */
+  #tierOf({ isLeaf, place }: Member): 0 | 1 | 2 {
+    if (isLeaf) return 2
+    if (!this.#hasFixedPartners) return 0
+    const share = (Math.imul(place | 1, this.self.place | 1) >>> 0) / 2 ** 32
+    return share * this.innerCount < PARTNERS ? 0 : 1
+  }
+
+  #draw(rows: readonly Member[], count: number, qualifies: (member: Member) => boolean): Member[] {
     const picked: Member[] = []
     if (rows.length < 3 * count) {
       const copy = rows.slice()
@@ -164,7 +231,7 @@ export class Members {
     let last: Member | undefined
     for (const row of this.rows) {
       if (row.seenMs === undefined || row.seenMs <= (last?.seenMs ?? 0)) continue
-      if (row !== this.self && qualifies(row)) last = row
+      if (row !== this.self && this.canReach(row) && qualifies(row)) last = row
     }
     return last
   }
@@ -188,7 +255,7 @@ export class Members {
     const start = this.#ringIndex(this.self)
     for (let distance = 1; distance < length; distance++) {
       const row = this.#ring[(start + step * distance + length * distance) % length]
-      if (row !== undefined && row !== this.self) yield row
+      if (row !== undefined && row !== this.self && this.canReach(row)) yield row
     }
   }
 
@@ -227,6 +294,7 @@ export class Members {
   /** Takes a member out of the indexes by name and by address. */
   #unlist(member: Member): void {
     this.touch(member)
+    this.#leaves.delete(member)
     this.#rowByName.delete(member.name)
     if (this.#rowByAddress.get(member.address.key) === member) {
       this.#rowByAddress.delete(member.address.key)

@@ -211,7 +211,10 @@ export class Membership {
     if (member === this.#members.self) {
       return { kind: 'refute', accused: accusation.incarnation, by: accusation.from }
     }
-    member.suspicion = suspicionAmong(this.#members.size, this.#rules, accusation.from, nowMs)
+    // Only the members that can reach a leaf will confirm its suspicion.
+    const innerCount = member.isLeaf ? this.#members.innerCount : 0
+    const among = innerCount > 0 ? innerCount + 1 : this.#members.size
+    member.suspicion = suspicionAmong(among, this.#rules, accusation.from, nowMs)
     return this.#doubt(member, accusation, nowMs)
   }
 
