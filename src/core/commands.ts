@@ -22,7 +22,7 @@ import { deleteOwn, setOwn } from './replication/own-keys.ts'
 import { finishWrite } from './replication/quorum.ts'
 import { defineCustom, putShared } from './replication/shared-writes.ts'
 import { OWN_WAITING_MAX } from './tables/backlog.ts'
-import { announcesLeaf, metaOfTags, pingMessage, sizeOfTags, viewOf } from './views.ts'
+import { announcesLeaf, marksOf, metaOfTags, pingMessage, sizeOfTags, viewOf } from './views.ts'
 import { META_BYTES_MAX } from './wire/limits.ts'
 import { encodeMessage } from './wire/messages.ts'
 import { markRaw } from './wire/raw-messages.ts'
@@ -75,16 +75,27 @@ export const perform: Perform = {
   },
 
   'set-tags'(parts, { tags }, id) {
-    const meta = metaOfTags(tags, parts.members.self.isLeaf)
+    const { self } = parts.members
+    const meta = metaOfTags(tags, self.isLeaf, marksOf(self.meta))
     if (meta !== undefined) return setMeta(parts, meta, id)
     done(parts, id, { kind: 'too-large', sizeBytes: sizeOfTags(tags), maxBytes: META_BYTES_MAX })
   },
 
   'set-leaf'(parts, { isLeaf }, id) {
     const { self } = parts.members
-    const meta = self.hearsay ? metaOfTags(viewOf(self).tags, isLeaf) : undefined
+    const meta = self.hearsay
+      ? metaOfTags(viewOf(self).tags, isLeaf, marksOf(self.meta))
+      : undefined
     if (meta === undefined || announcesLeaf(meta) === self.isLeaf) return done(parts, id, DONE)
     setMeta(parts, meta, id)
+  },
+
+  'add-marks'(parts, command, id) {
+    const { self } = parts.members
+    const before = marksOf(self.meta)
+    const marks = [...new Set(before + command.marks)].sort().join('')
+    if (!self.hearsay || marks === before) return done(parts, id, DONE)
+    setMeta(parts, metaOfTags(viewOf(self).tags, self.isLeaf, marks) ?? self.meta, id)
   },
 
   'set-meta'(parts, { meta }, id) {

@@ -2,12 +2,13 @@
 // whether two nodes see the same cluster.
 
 import type { Address } from './base/address.ts'
-import { EMPTY } from './base/bytes.ts'
+import { EMPTY, equalBytes } from './base/bytes.ts'
 import { encodeUtf8, utf8Length } from './base/text.ts'
 import type { MemberView, Status } from './contract/io.ts'
 import type { Member } from './swim/member.ts'
 import type { Members } from './swim/members.ts'
 import { crc32 } from './wire/crc32.ts'
+import { META_BYTES_MAX } from './wire/limits.ts'
 import type { Alive, NodeState, Ping } from './wire/messages.ts'
 import { decodeTags, encodeTags } from './wire/tags.ts'
 
@@ -16,13 +17,18 @@ export const HEARSAY_TAG = 'hs'
 export const HEARSAY_VERSION = '9'
 /** Follows the version of a leaf. Earlier releases read only the digits. */
 const LEAF_MARK = 'L'
+/** Further letters behind the version. They say what this run of the process has done with topics. */
+export const MARK = { publishes: 'P', subscribes: 'S', wantsLists: 'W' } as const
+const MARKS = Object.values(MARK)
+/** A longer meta may have had no room for its marks, so it counts as having them all. */
+const MARKED_BYTES_MAX = META_BYTES_MAX - MARKS.length
 
 const STATE_NUMBER = { alive: 0, suspect: 1, dead: 2, left: 3 } as const
 
 /**
  * The last meta and its version. Decoders reuse equal bytes, so the same object often comes again.
  */
-const last = { meta: EMPTY as Uint8Array, version: 0, isLeaf: false }
+const last = { meta: EMPTY as Uint8Array, version: 0, isLeaf: false, marks: '' }
 
 /** True if the meta carries the announcement. */
 export function announcesHearsay(meta: Uint8Array): boolean {
@@ -37,6 +43,8 @@ export function hearsayVersion(meta: Uint8Array): number {
     // Any text counts as an announcement, because the first release checked no more.
     last.version = announced === undefined ? 0 : Math.max(1, Number.parseInt(announced, 10) || 1)
     last.isLeaf = announced?.includes(LEAF_MARK) === true
+    const letters = announced?.match(/^\d+([A-Z]*)/)?.[1] ?? ''
+    last.marks = MARKS.filter((mark) => letters.includes(mark)).join('')
     last.meta = meta
   }
   return last.version
@@ -47,16 +55,31 @@ export function announcesLeaf(meta: Uint8Array): boolean {
   return hearsayVersion(meta) > 0 && last.isLeaf
 }
 
+/** The letters of `MARK` that a meta announces. */
+export function marksOf(meta: Uint8Array): string {
+  if (hearsayVersion(meta) < 9) return ''
+  return meta.length > MARKED_BYTES_MAX ? MARKS.join('') : last.marks
+}
+
+/** Whether two metas have the same tags, version and reach, so that applications see no difference. */
+export function looksAlike(one: Uint8Array, other: Uint8Array): boolean {
+  if (!announcesHearsay(one) || hearsayVersion(one) !== hearsayVersion(other)) return false
+  const plain = (meta: Uint8Array) => metaOfTags(publicTags(meta), announcesLeaf(meta)) ?? meta
+  return equalBytes(plain(one), plain(other))
+}
+
 /**
  * Tags on the wire, with the one that announces hearsay; undefined beyond 512 bytes. Tags that fill
- * the last byte stay valid, and go without the mark of a leaf.
+ * the last byte stay valid, and go without marks.
  */
 export function metaOfTags(
   tags: ReadonlyMap<string, string>,
   isLeaf = false,
+  marks = '',
 ): Uint8Array | undefined {
-  const announced = isLeaf ? HEARSAY_VERSION + LEAF_MARK : HEARSAY_VERSION
+  const announced = HEARSAY_VERSION + (isLeaf ? LEAF_MARK : '') + marks
   const meta = encodeTags(new Map([...tags, [HEARSAY_TAG, announced]]))
+  if (meta === undefined && marks !== '') return metaOfTags(tags, isLeaf)
   return meta === undefined && isLeaf ? metaOfTags(tags) : meta
 }
 
@@ -111,6 +134,10 @@ class View implements MemberView {
     this.seenMs = member.seenMs
     this.phi = member.phi
     this.suspicion = suspicionOf(member)
+  }
+
+  get marks(): string {
+    return marksOf(this.meta)
   }
 
   get tags(): ReadonlyMap<string, string> {

@@ -359,6 +359,9 @@ export class Runtime {
       case 'member':
         this.#onMemberChange(notice)
         break
+      case 'marks':
+        this.messenger.memberChanged(notice.member.name, 'update')
+        break
       case 'obstacle':
         this.#readiness.obstacleChanged(notice.obstacle)
         break

@@ -211,6 +211,8 @@ export type Command =
   | { readonly kind: 'link-lost'; readonly name: string }
   /** Announces whether this node only dials out. Outcome `ok` or `leaving`, at once. */
   | { readonly kind: 'set-leaf'; readonly isLeaf: boolean }
+  /** Announces further letters of `MemberView.marks`, for the rest of this run. */
+  | { readonly kind: 'add-marks'; readonly marks: string }
   /** Asks every member that announces hearsay for its view; outcome `views`. */
   | { readonly kind: 'ask-views'; readonly timeoutMs: Millis }
   /** Asks members for their evidence about another one; outcome `case`. */
@@ -387,6 +389,17 @@ export type Notice =
   | KeyNotice
   /** Events of a member that no other member holds any more. */
   | { readonly kind: 'events-missed'; readonly author: string; readonly missed: number }
+  /** Only the reserved tag of a member has changed, which is no event for applications. */
+  | { readonly kind: 'marks'; readonly member: MemberView }
+  /** An event with messages of topics. Those of one author come in their order. */
+  | {
+      readonly kind: 'topic-event'
+      readonly author: string
+      readonly from: string
+      readonly payload: Uint8Array
+    }
+  /** Such events from before this time will not come. */
+  | { readonly kind: 'topic-events-missed'; readonly beforeMs: Millis }
   /** Changed keys of a member, or of our own. */
   | {
       readonly kind: 'state'

@@ -28,6 +28,8 @@ export interface MemberView {
   readonly speaksV9?: boolean
   /** It only dials out, so other leaves cannot reach it. Never a witness, relay, voter or keeper. */
   readonly isLeaf?: boolean
+  /** Its part in topics: `P` has published, `S` has subscribed, `W` wants lists of subscriptions. */
+  readonly marks?: string
   /** Dead because its port refused connections, not because of silence alone. */
   readonly hasCrashed?: boolean
   /** Last measured round trip of a direct probe, if any. */
