@@ -37,7 +37,12 @@ export function openPing(
 }
 
 /** Sends a user message over a stream. */
-export function openUser(parts: Parts, to: Address, id: number, payload: Uint8Array): void {
+export function openUser(
+  parts: Parts,
+  to: Address,
+  id: number | undefined,
+  payload: Uint8Array,
+): void {
   dial(parts, to, { kind: 'user', id, request: encodeMessage({ kind: 'userStream', payload }) })
 }
 
@@ -63,8 +68,8 @@ export function failed(parts: Parts, exchange: Exchange, reason: CloseReason, de
   const { purpose } = exchange
   if (purpose.kind === 'accepted') return
   if (purpose.kind === 'user') {
-    const outcome = { kind: 'timeout' } as const
-    return exchange.isOpen ? undefined : notify(parts, { kind: 'done', id: purpose.id, outcome })
+    if (exchange.isOpen || purpose.id === undefined) return
+    return notify(parts, { kind: 'done', id: purpose.id, outcome: { kind: 'timeout' } })
   }
   if (purpose.kind === 'pull') {
     interruptPull(parts, purpose.name)

@@ -41,7 +41,8 @@ export function senderOf(
   const resident = members.findByAddress(from.key)
   const message = messages.find(namesSender)
   if (message === undefined) return resident?.lendsAddress === true ? undefined : resident
-  const sender = message.kind === 'ping' ? pinger(members, message) : writer(members, message)
+  const sender =
+    message.kind === 'ping' ? pinger(members, message) : writer(members, message.payload)
   if (resident !== undefined) resident.lendsAddress = sender !== resident
   return sender
 }
@@ -66,7 +67,8 @@ function pinger(
   return member.address.key === addressKey(sourceAddr, sourcePort) ? member : undefined
 }
 
-function writer(members: Members, { payload }: User): Member | undefined {
+/** The member that a user message names as its author. */
+export function writer(members: Members, payload: Uint8Array): Member | undefined {
   const author = authorIn(payload)
   return author && memberNamed(members, author)
 }

@@ -23,6 +23,7 @@ export interface OutboxRules {
   readonly strict: boolean
   readonly retransmitMult: number
   readonly gossipToTheDeadMs: number
+  readonly packetBytesMax: number
 }
 
 interface Draft {
@@ -48,6 +49,10 @@ const LIVING_SHARE = 0.75
 const CRC_PROTOCOL = 5
 /** Bytes that a checksum adds to a packet. */
 const CRC_BYTES = 5
+/** The UDP payload that fits an MTU of 1,280 bytes: the smallest of IPv6, and that of many VPNs. */
+const SAFE_PACKET_BYTES = 1232
+/** memberlist's packet size. A larger `packetBytesMax` states that the network carries more. */
+const USUAL_PACKET_BYTES = 1400
 
 export class Outbox {
   readonly membership = new TransmitQueue(QUEUE_MAX)
@@ -58,6 +63,8 @@ export class Outbox {
   readonly #codec: PacketCodec
   readonly #rules: OutboxRules
   readonly #counters: Counters
+  /** Bytes of a packet that only a single large message may use. */
+  readonly #spareBytes: number
   #drafts: Draft[] = []
   /** Those that take further messages, by address: one step may write to thousands of members. */
   readonly #openByAddress = new Map<AddressKey, Draft[]>()
@@ -69,6 +76,8 @@ export class Outbox {
     this.#codec = codec
     this.#rules = rules
     this.#counters = counters
+    const isCautious = !rules.strict && rules.packetBytesMax <= USUAL_PACKET_BYTES
+    this.#spareBytes = isCautious ? Math.max(0, rules.packetBytesMax - SAFE_PACKET_BYTES) : 0
   }
 
   get isEmpty(): boolean {
@@ -85,14 +94,19 @@ export class Outbox {
     return transmitLimit(this.#rules.retransmitMult, this.#members.size)
   }
 
-  /** The longest single message that fits a packet with its checksum. */
+  /** The size up to which a sender fills a message, so that it fits a packet with its checksum. */
   get messageBytesMax(): number {
-    return this.#codec.budget(0) - CRC_BYTES
+    return this.#room(0) - CRC_BYTES
   }
 
-  /** The longest payload of a user message that fits a packet. */
-  get payloadBytesMax(): number {
+  /** The same for the payload of a user message. */
+  get payloadRoom(): number {
     return this.messageBytesMax - TYPE_BYTES - PART_OVERHEAD_BYTES
+  }
+
+  /** The longest payload of a user message that cannot be cut. */
+  get payloadBytesMax(): number {
+    return this.payloadRoom + this.#spareBytes
   }
 
   /** Sends a message with this step; `bare` keeps rumors out of its packet. */
@@ -154,7 +168,9 @@ export class Outbox {
   gossip(member: Member): boolean {
     const parts: Uint8Array[] = []
     const checksumBytes = understandsCrc(member) ? CRC_BYTES : 0
-    this.#fill(parts, this.#codec.budget(0) - checksumBytes, member)
+    const room = this.#room(0) - checksumBytes
+    const needsSpare = this.user.longestBytes + PART_OVERHEAD_BYTES > room
+    this.#fill(parts, needsSpare ? room + this.#spareBytes : room, member)
     if (parts.length === 0) return false
     this.sendAlone(member, parts)
     return true
@@ -168,7 +184,7 @@ export class Outbox {
     this.#openByAddress.clear()
     for (const draft of drafts) {
       if (draft.takesRumors && !this.isEmpty) {
-        this.#fill(draft.parts, this.#codec.budget(draft.sizeBytes), draft.member)
+        this.#fill(draft.parts, this.#room(draft.sizeBytes), draft.member)
       }
       if (draft.takesRumors && this.#rider.copies > 0) this.#takeRider(draft)
       const bytes = this.#codec.pack(draft.parts, { crc: draft.checksum })
@@ -178,11 +194,15 @@ export class Outbox {
     }
   }
 
+  /** Room in a packet beside a first message of this size. */
+  #room(usedBytes: number): number {
+    return Math.max(0, this.#codec.budget(usedBytes) - this.#spareBytes)
+  }
+
   #takeRider({ parts, member }: Draft): void {
     const { message, copies } = this.#rider
     const isReader = member?.isGone === false && member.speaksV7
-    if (!isReader || this.#codec.budget(sizeOf(parts)) < message.length + PART_OVERHEAD_BYTES)
-      return
+    if (!isReader || this.#room(sizeOf(parts)) < message.length + PART_OVERHEAD_BYTES) return
     parts.push(message)
     this.#rider = { message, copies: copies - 1 }
   }
@@ -190,7 +210,7 @@ export class Outbox {
   #draftFor(to: Address, sizeBytes: number): Draft {
     const open = this.#openByAddress.get(to.key) ?? []
     for (const draft of open) {
-      const fits = this.#codec.budget(draft.sizeBytes) >= sizeBytes + PART_OVERHEAD_BYTES
+      const fits = this.#room(draft.sizeBytes) >= sizeBytes + PART_OVERHEAD_BYTES
       if (draft.takesRumors && fits) return draft
     }
     const member = this.#members.findByAddress(to.key)

@@ -20,6 +20,7 @@ import { receiveAck } from './members/receiving-acks.ts'
 import { referralFor, tableAnswer, tableRequest } from './members/table-answers.ts'
 import { followReferral, sendWanted } from './members/table-digests.ts'
 import { enqueueMerge } from './members/table-merge.ts'
+import { writer } from './message-sender.ts'
 import { isOutside } from './networks.ts'
 import { drop, log, notify, type Parts } from './parts.ts'
 import { answerPull } from './replication/pull-answers.ts'
@@ -27,6 +28,8 @@ import { receiveChunk } from './replication/pulls.ts'
 import { noteJoin } from './replication/sync-schedule.ts'
 import type { Exchange, Purpose, PushPullPurpose } from './tables/open-streams.ts'
 import { announcesHearsay } from './views.ts'
+import { withoutAuthor } from './wire/authors.ts'
+import { isSignedRepair } from './wire/event-messages.ts'
 import { decodeGreeting, isGreeting } from './wire/link-messages.ts'
 import { encodeMessage, type PushPull, type StreamMessage } from './wire/messages.ts'
 import { isStateMessage } from './wire/state-messages.ts'
@@ -76,7 +79,8 @@ function sendRequest(parts: Parts, exchange: Exchange): void {
   limitSilence(parts, stream, parts.config.tcpTimeoutMs)
   if (purpose.kind !== 'user') return
   end(parts, stream)
-  notify(parts, { kind: 'done', id: purpose.id, outcome: { kind: 'ok' } })
+  if (purpose.id !== undefined)
+    notify(parts, { kind: 'done', id: purpose.id, outcome: { kind: 'ok' } })
 }
 
 export function received(parts: Parts, stream: StreamId, bytes: Uint8Array): void {
@@ -208,6 +212,7 @@ function serve(
     case 'userStream': {
       const { payload } = message
       if (isTunnelHello(payload)) return handOverTunnel(parts, stream, payload)
+      if (isSignedRepair(payload)) return takeSigned(parts, exchange, payload)
       if (isStateMessage(payload)) return give(parts, exchange, payload)
       if (isGreeting(payload)) return handOver(parts, stream, payload)
       end(parts, stream)
@@ -220,6 +225,12 @@ function serve(
       drop(parts, 'type')
       return end(parts, stream)
   }
+}
+
+/** Takes a user message that names its sender. */
+function takeSigned(parts: Parts, { stream, peer }: Exchange, payload: Uint8Array): void {
+  end(parts, stream)
+  receiveUser(parts, withoutAuthor(payload), { from: peer, member: writer(parts.members, payload) })
 }
 
 function serveTable(

@@ -32,8 +32,8 @@ describe('a full packet', () => {
     expect(packets.length).toBeGreaterThan(3)
     for (const { user, other } of packets.slice(0, 3)) {
       // The last message that did not fit is less than 50 bytes.
-      expect(user).toBeGreaterThan(0.3 * 1390 - 50)
-      expect(other).toBeGreaterThan(0.7 * 1390 - 100)
+      expect(user).toBeGreaterThan(0.3 * 1222 - 50)
+      expect(other).toBeGreaterThan(0.7 * 1222 - 100)
     }
   })
 

@@ -22,6 +22,7 @@ export interface HeldEvent {
 const RANGES_ASKED_MAX = 64
 /** How long a member has to answer a request. */
 const ASK_AGAIN_MS = 250
+const STALLED_ASKS = 3
 
 /** The most numbers that are looked up for one request. */
 const LOOKS_MAX = 4096
@@ -47,6 +48,8 @@ export class EventFeed {
 
   #askedMs = Number.NEGATIVE_INFINITY
   #asks = 0
+  /** The first missing event, and the number of requests that have named it. */
+  #oldestAsked = { seq: 0, asks: 0 }
   /** When we first received a message about this feed. */
   readonly sinceMs: number
 
@@ -111,7 +114,11 @@ export class EventFeed {
   }
 
   get isIncomplete(): boolean {
-    return this.#had.missing({ from: this.#first, to: this.#last }, 1).length > 0
+    return this.#firstMissing !== undefined
+  }
+
+  get #firstMissing(): number | undefined {
+    return this.#had.missing({ from: this.#first, to: this.#last }, 1)[0]?.from
   }
 
   /** Whether enough time has passed since the last request. */
@@ -122,6 +129,16 @@ export class EventFeed {
   noteAsked(nowMs: number): void {
     this.#askedMs = nowMs
     this.#asks++
+    const seq = this.#firstMissing ?? 0
+    this.#oldestAsked = {
+      seq,
+      asks: seq === this.#oldestAsked.seq ? this.#oldestAsked.asks + 1 : 1,
+    }
+  }
+
+  /** Whether several requests have not brought the first missing event. */
+  get isStalled(): boolean {
+    return this.#oldestAsked.asks >= STALLED_ASKS && this.#oldestAsked.seq === this.#firstMissing
   }
 
   /** The number of requests so far. */

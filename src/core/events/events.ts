@@ -4,6 +4,7 @@
 
 import { equalBytes } from '../base/bytes.ts'
 import type { Random } from '../base/random.ts'
+import { TokenBucket } from '../base/token-bucket.ts'
 import type { EventOrigin } from '../wire/event-origin.ts'
 import { EventBatcher } from './event-batcher.ts'
 import type { EventFeed, HeldEvent } from './event-feed.ts'
@@ -41,6 +42,10 @@ export class EventLog {
   memberSinceMs: number | undefined
   /** Whether events were not gossiped since the last digest, so that members depend on the next. */
   isCrowded = false
+  /** Whether a member's summary has differed from our feeds since our last digest. */
+  wantsSummary = false
+  /** Repairs by TCP that this node asks for, and those that it sends. */
+  readonly tcpBudgets = { requests: new TokenBucket(3, 1), answers: new TokenBucket(16, 16) }
   /** The lowest version among the receivers of events, as of this revision of the table. */
   reach = { revision: -1, version: 0 }
   /** When a failed member last returned. It, or we, may have missed many events. */

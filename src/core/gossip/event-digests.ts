@@ -1,22 +1,31 @@
 // Finds the events that gossip has not brought us. While there are new events, each member sends a
 // digest of those that it has received to some others, in packets that go out anyway. A member that
 // lacks some of them asks for them; event-repairs.ts answers.
+//
+// A digest names about ten authors. With more of them, a member sends a summary of fixed size, and
+// the receiver answers with digests of the feeds that may differ. Digests, summaries and repeated
+// requests stay small, and repeated requests are answered by TCP. So repair also works on a path
+// that drops large packets, where the same full packet would be lost again and again.
 
 import type { Millis } from '../contract/io.ts'
 import type { EventFeed } from '../events/event-feed.ts'
+import { differingItems, summarize } from '../events/feed-summary.ts'
 import { signedFor } from '../message-sender.ts'
 import { log, notify, type Parts } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import {
+  type DigestItem,
   type EventDigest,
-  encodeDigest,
+  type EventSummary,
+  encodeDigests,
   encodeRequest,
+  encodeSummary,
   type RequestItem,
 } from '../wire/event-messages.ts'
 import type { EventOrigin } from '../wire/event-origin.ts'
 import { encodeMessage } from '../wire/messages.ts'
-import { doDigestsSuffice } from './rumors.ts'
+import { doDigestsSuffice, lowestEventVersion } from './rumors.ts'
 
 /** A digest follows after this many gossip intervals. */
 const EVERY_TICKS = 5
@@ -38,6 +47,10 @@ const NOTICED_MS = 60_000
 const COPIES = 3
 /** The largest digest, which leaves room for the other messages of its packet. */
 const DIGEST_BYTES_MAX = 400
+/** The most digests that answer one summary. */
+const ANSWER_DIGESTS_MAX = 4
+/** Quick digests go on for this long after a member has found that it lacks an event. */
+const REPAIR_MS = 1000
 
 /** Schedules a digest after new events. It comes soon if gossip leaves events to digests. */
 export function scheduleDigest(parts: Parts, { isCrowded = false } = {}): void {
@@ -52,15 +65,22 @@ export function scheduleDigest(parts: Parts, { isCrowded = false } = {}): void {
 /** Sends a digest, asks for missing events, and gives up those that no member holds. */
 export function compareEvents(parts: Parts): void {
   if (parts.membership.leaving) return
-  const feeds = [...parts.events.feeds].filter((feed) => isActive(parts, feed))
-  if (feeds.length === 0) return
+  const { events, now } = parts
+  const feeds = activeFeeds(parts)
+  if (feeds.length === 0 && !events.wantsSummary) return
   for (const feed of feeds) giveUpLost(parts, feed)
   askForMissing(parts, feeds)
   sendDigest(parts, feeds)
   // A few quick digests follow the end of a stream, since no later event reveals a loss then.
-  const isCrowded = parts.events.isCrowded && parts.events.batcher.isStream(parts.now)
-  parts.events.isCrowded = false
+  const isRepairing = (feed: EventFeed) => now - feed.movedMs < REPAIR_MS && feed.isIncomplete
+  const isCrowded = events.isCrowded && (events.batcher.isStream(now) || feeds.some(isRepairing))
+  events.isCrowded = false
+  events.wantsSummary = false
   scheduleDigest(parts, { isCrowded })
+}
+
+function activeFeeds(parts: Parts): readonly EventFeed[] {
+  return [...parts.events.feeds].filter((feed) => isActive(parts, feed))
 }
 
 function isActive(parts: Parts, feed: EventFeed): boolean {
@@ -85,19 +105,8 @@ export function noteReunion(parts: Parts, goneSinceMs: Millis): void {
 }
 
 function sendDigest(parts: Parts, feeds: readonly EventFeed[]): void {
-  const { outbox, now, random, members, events } = parts
-  const items = feeds.flatMap((feed) => {
-    const { author, generation, lastMs } = feed
-    const before = feed.announce()
-    // Gossip has brought the events that existed at the last digest, but not those that it leaves
-    // to digests.
-    const latest = events.isCrowded ? feed.last : before
-    const last = Math.min(latest, announcedMax(parts, feed))
-    return last === 0 ? [] : [{ author, generation, last, ageMs: Math.round(now - lastMs) }]
-  })
-  // If not all of them fit, the random order brings others the next time.
-  if (items.length > 1) random.shuffle(items)
-  const digest = encodeDigest(items, DIGEST_BYTES_MAX)
+  const { outbox, members, events } = parts
+  const digest = digestOf(parts, feeds)
   if (digest === undefined) return
   const payload = signedFor(members.self, digest, members.self)
   const left = outbox.piggyback(encodeMessage({ kind: 'user', payload }), COPIES)
@@ -106,6 +115,52 @@ function sendDigest(parts: Parts, feeds: readonly EventFeed[]): void {
   for (const member of members.pick(count, (one) => canRepair(parts, one))) {
     sendEvents(parts, member, digest)
   }
+}
+
+/** Encodes a digest of these feeds, or their summary if one digest cannot name them all. */
+function digestOf(parts: Parts, feeds: readonly EventFeed[]): Uint8Array | undefined {
+  const { events, random } = parts
+  const items = itemsOf(parts, feeds, (feed) => {
+    const before = feed.announce()
+    // Gossip has brought the events that existed at the last digest, but not those that it leaves
+    // to digests.
+    return events.isCrowded ? feed.last : before
+  })
+  const [digest, more] = someDigests(parts, items, 2)
+  const isSummary = (more !== undefined || events.wantsSummary) && lowestEventVersion(parts) >= 9
+  return isSummary ? encodeSummary(summarize(itemsOf(parts, feeds), random.bits())) : digest
+}
+
+/** If not all items fit, the random order brings others the next time. */
+function someDigests(parts: Parts, items: DigestItem[], countMax: number): readonly Uint8Array[] {
+  if (items.length > 1) parts.random.shuffle(items)
+  return encodeDigests(items, { bytesMax: smallRoom(parts), countMax })
+}
+
+function itemsOf(
+  parts: Parts,
+  feeds: readonly EventFeed[],
+  lastOf = (feed: EventFeed) => feed.last,
+): DigestItem[] {
+  const items: DigestItem[] = []
+  for (const feed of feeds) {
+    const { author, generation, lastMs } = feed
+    const last = Math.min(lastOf(feed), announcedMax(parts, feed))
+    if (last > 0) items.push({ author, generation, last, ageMs: Math.round(parts.now - lastMs) })
+  }
+  return items
+}
+
+/** Answers a member's summary with digests of the feeds in which we may be ahead of it. */
+export function takeSummary(parts: Parts, summary: EventSummary, member: Member): void {
+  if (parts.config.strict || !parts.budgets.repairs.spend(parts.now)) return
+  const items = differingItems(itemsOf(parts, activeFeeds(parts)), summary)
+  if (items === undefined) return
+  // We may be behind as well, and know too few feeds to need a summary otherwise.
+  parts.events.wantsSummary = true
+  scheduleDigest(parts)
+  for (const digest of someDigests(parts, items, ANSWER_DIGESTS_MAX))
+    sendEvents(parts, member, digest)
 }
 
 /**
@@ -139,7 +194,8 @@ export function takeDigest(parts: Parts, { items }: EventDigest, member: Member)
     feed.expect(item.last, { heardMs: now - item.ageMs, nowMs: now })
     if (feed.isIncomplete && feed.mayAsk(now)) lacking.push(feed)
   }
-  scheduleDigest(parts)
+  // A member that lacks events of several authors probably lacks more.
+  scheduleDigest(parts, { isCrowded: lacking.length > 1 })
   ask(parts, member, lacking)
 }
 
@@ -171,6 +227,8 @@ function canRepair({ members }: Parts, member: Member): boolean {
  */
 function ask(parts: Parts, member: Member, feeds: readonly EventFeed[], from = 1): void {
   if (parts.config.strict) return
+  const isStalled = member.speaksV9 && feeds.some((feed) => feed.isStalled)
+  const byTcp = isStalled && parts.events.tcpBudgets.requests.spend(parts.now)
   const items = feeds.flatMap((feed, at): readonly RequestItem[] => {
     const missing = feed.missing(at === 0 ? from : 1)
     if (missing.length === 0) return []
@@ -178,7 +236,8 @@ function ask(parts: Parts, member: Member, feeds: readonly EventFeed[], from = 1
     const { author, generation } = feed
     return [{ author, generation, withinMs: concernMs(parts, feed), missing }]
   })
-  const request = encodeRequest(items, eventRoom(parts))
+  const small = isStalled ? encodeRequest(items, smallRoom(parts), { byTcp }) : undefined
+  const request = small ?? encodeRequest(items, eventRoom(parts), { byTcp })
   if (request !== undefined) sendEvents(parts, member, request)
 }
 
@@ -248,7 +307,11 @@ function reportMissed(parts: Parts, { author }: EventFeed, missed: number): void
 
 /** The most bytes of a message about events in a packet. */
 export function eventRoom({ outbox }: Parts): number {
-  return outbox.payloadBytesMax - AUTHOR_BYTES
+  return outbox.payloadRoom - AUTHOR_BYTES
+}
+
+function smallRoom(parts: Parts): number {
+  return Math.min(DIGEST_BYTES_MAX, eventRoom(parts))
 }
 
 export function sendEvents(parts: Parts, member: Member, message: Uint8Array): void {

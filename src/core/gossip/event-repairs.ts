@@ -1,7 +1,10 @@
 // Sends missing events to members that ask for them, and takes the events of repairs and batches.
 
-import { drop, type Parts } from '../parts.ts'
+import { openUser } from '../dialling.ts'
+import { signedFor } from '../message-sender.ts'
+import { drop, log, type Parts } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
+import { AUTHOR_BYTES } from '../wire/authors.ts'
 import {
   decodeEventMessage,
   type EventBatch,
@@ -23,6 +26,7 @@ import {
   sendEvents,
   skipOldEvents,
   takeDigest,
+  takeSummary,
 } from './event-digests.ts'
 import { sendToSubtree } from './event-tree.ts'
 import { lowestEventVersion } from './rumors.ts'
@@ -38,6 +42,7 @@ export function receiveEvents(parts: Parts, payload: Uint8Array, member: Member 
   const message = decodeEventMessage(payload)
   if (typeof message === 'string') return drop(parts, message)
   if (message.kind === 'digest') return takeDigest(parts, message, member)
+  if (message.kind === 'summary') return takeSummary(parts, message, member)
   if (message.kind === 'request') return answer(parts, message, member)
   if (message.kind === 'batch') return takeBatch(parts, message, member)
   takeRepair(parts, message, member)
@@ -45,7 +50,7 @@ export function receiveEvents(parts: Parts, payload: Uint8Array, member: Member 
 
 // ---- answering --------------------------------------------------------------------------
 
-function answer(parts: Parts, { items }: EventRequest, member: Member): void {
+function answer(parts: Parts, { items, byTcp }: EventRequest, member: Member): void {
   const { events, now, budgets } = parts
   if (!budgets.repairs.spend(now)) return
   const starts: FeedStart[] = []
@@ -62,16 +67,35 @@ function answer(parts: Parts, { items }: EventRequest, member: Member): void {
       found.push({ ageMs: Math.round(now - event.heardMs), bytes: event.bytes })
     }
   }
-  const packets = packetsOf(starts, found, eventRoom(parts))
+  parts.counters.add('events_repaired_total', found.length)
+  const repair = { starts, events: found, more: found.length === ANSWER_EVENTS_MAX }
+  const takesTcp = byTcp === true && found.length > 0 && events.tcpBudgets.answers.spend(now)
+  if (takesTcp) repairByTcp(parts, member, repair)
+  else repairByPackets(parts, member, repair)
+}
+
+type Repair = Omit<EventRepair, 'kind'>
+
+const BY_TCP =
+  'sends events by TCP, since a member has asked for them several times; if the network drops large packets, lower packetBytesMax'
+
+function repairByTcp(parts: Parts, member: Member, repair: Repair): void {
+  log(parts, 'info', 'events-by-tcp', BY_TCP, { name: member.name })
+  const payload = signedFor(member, encodeRepair(repair), parts.members.self)
+  openUser(parts, member.address, undefined, payload)
+}
+
+function repairByPackets(parts: Parts, member: Member, repair: Repair): void {
+  const { budgets, now } = parts
+  const packets = packetsOf(parts, repair)
   const sent = packets.slice(0, ANSWER_PACKETS_MAX)
   if (sent.length === 0) return
   budgets.repairs.charge(now, sent.length - 1)
-  const isCut = packets.length > sent.length || found.length === ANSWER_EVENTS_MAX
+  const isCut = packets.length > sent.length || repair.more
   sent.forEach((packet, at) => {
     const more = isCut && at === sent.length - 1
     sendEvents(parts, member, encodeRepair({ ...packet, more }))
   })
-  parts.counters.add('events_repaired_total', found.length)
 }
 
 interface Packet {
@@ -80,11 +104,9 @@ interface Packet {
 }
 
 /** Spreads the parts of an answer over packets; an event that fits no packet is left out. */
-function packetsOf(
-  starts: readonly FeedStart[],
-  events: readonly RepairedEvent[],
-  room: number,
-): readonly Packet[] {
+function packetsOf(parts: Parts, { starts, events }: Repair): readonly Packet[] {
+  const room = eventRoom(parts)
+  const eventBytesMax = parts.outbox.payloadBytesMax - AUTHOR_BYTES - REPAIR_HEAD_BYTES
   const packets: Packet[] = []
   let free = 0
   const packetFor = (sizeBytes: number): Packet => {
@@ -98,7 +120,7 @@ function packetsOf(
   for (const start of starts) packetFor(startBytes(start)).starts.push(start)
   for (const event of events) {
     const sizeBytes = repairedBytes(event)
-    if (sizeBytes <= room - REPAIR_HEAD_BYTES) packetFor(sizeBytes).events.push(event)
+    if (sizeBytes <= eventBytesMax) packetFor(sizeBytes).events.push(event)
   }
   return packets
 }

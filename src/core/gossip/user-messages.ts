@@ -36,8 +36,8 @@ export function receiveUser(parts: Parts, payload: Uint8Array, { from, member }:
   const raw = markedRaw(payload)
   if (raw !== undefined) return takeRaw(parts, { message: payload, payload: raw }, { from, member })
   if (isWitnessMessage(payload)) return receiveWitness(parts, payload, member)
-  if (isStateMessage(payload)) return receiveState(parts, payload, member)
   if (isEventMessage(payload)) return receiveEvents(parts, payload, member)
+  if (isStateMessage(payload)) return receiveState(parts, payload, member)
   if (isCaseMessage(payload)) return receiveCase(parts, payload, member)
   if (isKeyMessage(payload)) return receiveKeys(parts, payload, member)
   if (payload[0] === OWN_TAG && receiveOwn(parts, payload, member)) return

@@ -35,7 +35,8 @@ export type Purpose =
     }
   /** Fetches state that we lack from the member of this name. */
   | { readonly kind: 'pull'; readonly name: string; readonly request: Uint8Array }
-  | { readonly kind: 'user'; readonly id: CommandId; readonly request: Uint8Array }
+  /** Sends a user message; without `id`, no command waits for it. */
+  | { readonly kind: 'user'; readonly id: CommandId | undefined; readonly request: Uint8Array }
 
 export interface Exchange {
   readonly stream: StreamId

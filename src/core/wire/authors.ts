@@ -13,7 +13,7 @@ export interface Author {
 }
 
 /** A flag in the type byte: the author follows. */
-const NAMED = 0x80
+export const NAMED = 0x80
 /** Bytes that an author adds to one of our own messages, and at most to any other payload. */
 export const AUTHOR_BYTES = 8
 export const AUTHOR_BYTES_MAX: number = 2 + AUTHOR_BYTES

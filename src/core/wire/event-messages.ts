@@ -1,12 +1,13 @@
 // The messages that repair events which gossip has missed: a digest of the events that the sender
 // has received, a request for missing ones, and the events themselves. Sent only to members that
-// announce version 7 or later in the tag `hs`. Batches of a stream need version 8.
-// docs/own-messages.md has the bytes.
+// announce version 7 or later in the tag `hs`. Batches of a stream need version 8, summaries and
+// requests for an answer by TCP version 9. docs/own-messages.md has the bytes.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
 import { readList, readToEnd } from '../base/sized.ts'
 import { utf8Length } from '../base/text.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
+import { NAMED } from './authors.ts'
 import type { DropReason } from './limits.ts'
 import {
   beginFrame,
@@ -18,7 +19,14 @@ import {
 import { OWN_TAG } from './own-messages.ts'
 import { readName, writeName } from './state-parts.ts'
 
-const TYPE = { digest: 5, request: 6, repair: 7, batch: 15 } as const
+const TYPE = {
+  digest: 5,
+  request: 6,
+  repair: 7,
+  batch: 15,
+  summary: 0x38,
+  tcpRequest: 0x39,
+} as const
 
 // ---- types ------------------------------------------------------------------------------
 
@@ -40,6 +48,13 @@ export interface EventDigest {
   readonly items: readonly DigestItem[]
 }
 
+/** Stands for a digest that would be too large; events/feed-summary.ts computes it. */
+export interface EventSummary {
+  readonly kind: 'summary'
+  readonly salt: number
+  readonly sums: Uint8Array
+}
+
 /** Numbers of events, both ends included. */
 export interface SeqRange {
   readonly from: number
@@ -58,6 +73,8 @@ export interface RequestItem extends FeedName {
 export interface EventRequest {
   readonly kind: 'request'
   readonly items: readonly RequestItem[]
+  /** Earlier answers have not arrived, so the sender wants this one by TCP. */
+  readonly byTcp?: true
 }
 
 /** Events of a feed before this number are too old to concern the receiver. */
@@ -89,7 +106,7 @@ export interface EventBatch {
   readonly events: readonly Uint8Array[]
 }
 
-export type EventMessage = EventBatch | EventDigest | EventRequest | EventRepair
+export type EventMessage = EventBatch | EventDigest | EventSummary | EventRequest | EventRepair
 
 // ---- writing ----------------------------------------------------------------------------
 
@@ -104,12 +121,41 @@ export function encodeDigest(
   })
 }
 
+/** Cuts items into digests of at most `bytesMax` each, and encodes the first `countMax` of them. */
+export function encodeDigests(
+  items: readonly DigestItem[],
+  { bytesMax, countMax }: { readonly bytesMax: number; readonly countMax: number },
+): readonly Uint8Array[] {
+  const groups: DigestItem[][] = []
+  let free = 0
+  for (const item of items) {
+    const sizeBytes = startBytes(item)
+    if (sizeBytes > free) {
+      if (groups.length === countMax) break
+      groups.push([])
+      free = bytesMax - 2 - FRAME_CRC_BYTES
+    }
+    free -= sizeBytes
+    groups.at(-1)?.push(item)
+  }
+  return groups.flatMap((group) => encodeDigest(group, bytesMax) ?? [])
+}
+
+export function encodeSummary({ salt, sums }: EventSummary): Uint8Array {
+  const writer = beginFrame(TYPE.summary)
+  writer.u32(salt)
+  writer.raw(sums)
+  return endFrame(writer)
+}
+
 /** Encodes as many of these items, from the first, as `bytesMax` allows; undefined if none fits. */
 export function encodeRequest(
   items: readonly RequestItem[],
   bytesMax: number,
+  { byTcp = false } = {},
 ): Uint8Array | undefined {
-  return encodeList(TYPE.request, items, bytesMax, (writer, { withinMs, missing }) => {
+  const type = byTcp ? TYPE.tcpRequest : TYPE.request
+  return encodeList(type, items, bytesMax, (writer, { withinMs, missing }) => {
     writeVarint(writer, withinMs)
     writeVarint(writer, missing.length)
     let before = 0
@@ -146,8 +192,8 @@ function writeFeed(writer: ByteWriter, { author, generation }: FeedName): void {
 /** The most bytes of a repair besides its starts and events. */
 export const REPAIR_HEAD_BYTES = 2 + 1 + 3 + FRAME_CRC_BYTES
 
-/** The most bytes that a start needs in a repair. */
-export function startBytes({ author }: FeedStart): number {
+/** The most bytes that a start needs in a repair, or an item in a digest. */
+export function startBytes({ author }: FeedName): number {
   return 2 + utf8Length(author) + 4 + 8
 }
 
@@ -193,6 +239,11 @@ export function isEventMessage(payload: Uint8Array): boolean {
   return payload[0] === OWN_TAG && READ[payload[1] ?? 0] !== undefined
 }
 
+/** Whether this is a repair that names its sender: the only one of these messages that takes TCP. */
+export function isSignedRepair(payload: Uint8Array): boolean {
+  return payload[0] === OWN_TAG && payload[1] === (NAMED | TYPE.repair)
+}
+
 /** Reads one message, E7 first. Never throws. The result does not refer to `payload`. */
 export function decodeEventMessage(payload: Uint8Array): EventMessage | DropReason {
   return decodeFrame(payload, READ)
@@ -212,14 +263,13 @@ const READ: FrameReaders<EventMessage> = {
       ageMs: readVarint(reader),
     })),
   }),
-  [TYPE.request]: (reader) => ({
-    kind: 'request',
-    items: readToEnd(reader, () => ({
-      ...readFeed(reader),
-      withinMs: readVarint(reader),
-      missing: readRanges(reader),
-    })),
+  [TYPE.summary]: (reader) => ({
+    kind: 'summary',
+    salt: reader.u32(),
+    sums: reader.take(reader.left),
   }),
+  [TYPE.request]: (reader) => ({ kind: 'request', items: readRequested(reader) }),
+  [TYPE.tcpRequest]: (reader) => ({ kind: 'request', items: readRequested(reader), byTcp: true }),
   [TYPE.repair]: (reader) => ({
     kind: 'repair',
     more: (reader.u8() & 1) !== 0,
@@ -232,6 +282,14 @@ const READ: FrameReaders<EventMessage> = {
       bytes: reader.take(readVarint(reader)),
     })),
   }),
+}
+
+function readRequested(reader: ByteReader): readonly RequestItem[] {
+  return readToEnd(reader, () => ({
+    ...readFeed(reader),
+    withinMs: readVarint(reader),
+    missing: readRanges(reader),
+  }))
 }
 
 function readFeed(reader: ByteReader): FeedName {
