@@ -1,5 +1,5 @@
 // Chooses the address to advertise if the sockets are bound to all addresses. The choice depends
-// only on the addresses, not on the order in which the system lists them.
+// only on the addresses and their properties, not on their order.
 
 import { ipKind, parseIp } from './address-text.ts'
 import type { MachineAddress } from './interfaces.ts'
@@ -88,10 +88,15 @@ function rankOf(one: MachineAddress, ip: Uint8Array): readonly number[] {
     ip.length === 4 ? 0 : 1,
     isCarrierGrade(ip) ? 2 : kind === 'private' ? 0 : 1,
     one.gateway === undefined ? 1 : 0,
-    // Addresses that move between machines (keepalived, load balancers) have no network.
-    one.cidr?.endsWith(ip.length === 4 ? '/32' : '/128') ? 1 : 0,
+    floatingSigns(one),
     one.isPassing ? 1 : 0,
   ]
+}
+
+/** Counts the signs of an address that moves between machines (keepalived, load balancers). */
+export function floatingSigns({ address, cidr, isSecondary }: MachineAddress): number {
+  const hasNoNetwork = cidr?.endsWith(address.includes(':') ? '/128' : '/32')
+  return (hasNoNetwork ? 1 : 0) + (isSecondary ? 1 : 0)
 }
 
 /** Doubts about an address; a lower number is better. */

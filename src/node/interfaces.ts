@@ -24,6 +24,8 @@ export interface MachineAddress {
   readonly isBridge?: boolean | undefined
   /** True for an IPv6 address that is temporary or going out of use. */
   readonly isPassing?: boolean | undefined
+  /** True for an IPv4 address that was added to an interface after another of its network. */
+  readonly isSecondary?: boolean | undefined
 }
 
 /** An address as `networkInterfaces` of `node:os` returns it. */
@@ -47,14 +49,35 @@ export function machineAddresses(
 ): readonly MachineAddress[] {
   const routes = defaultRoutes(read)
   const passing = passingAddresses(read('/proc/net/if_inet6'))
+  const secondary = secondaryAddresses(table)
   return Object.entries(table).flatMap(([name, addresses = []]) =>
     addresses.map(({ address, internal, mac, cidr, family }) => ({
       ...{ name, address, internal, mac, cidr },
       gateway: routes.get(`${family} ${name}`),
       isBridge: isBridge(name, mac, read),
       isPassing: family === 'IPv6' && passing.has(hexOf(address)),
+      isSecondary: secondary.has(address),
     })),
   )
+}
+
+/** The interface behind a label such as `eth0:1`. */
+export const deviceOf = (name = '') => name.replace(/:.*/, '')
+
+/** Linux lists the primary address of a network first. Addresses without a network count as one. */
+function secondaryAddresses(table: Table): ReadonlySet<string> {
+  const networks = new Set<string>()
+  const secondary = new Set<string>()
+  for (const [name, addresses = []] of Object.entries(table)) {
+    for (const { address, cidr } of addresses.filter(({ family }) => family === 'IPv4')) {
+      const bits = Number(cidr?.split('/')[1] ?? 32)
+      const prefix = bits === 32 ? 0 : Number.parseInt(hexOf(address), 16) >>> (32 - bits)
+      const network = `${deviceOf(name)} ${prefix}/${bits}`
+      if (networks.has(network)) secondary.add(address)
+      networks.add(network)
+    }
+  }
+  return secondary
 }
 
 /** Returns a text that changes whenever an address changes, and that costs little to make. */

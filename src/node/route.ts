@@ -4,8 +4,8 @@
 import { Address } from '../core/index.ts'
 import { ipKind, parseIp } from './address-text.ts'
 import { nodeDgram } from './builtins.ts'
-import { type Candidate, rankAddresses } from './choose-address.ts'
-import type { MachineAddress } from './interfaces.ts'
+import { type Candidate, floatingSigns, rankAddresses } from './choose-address.ts'
+import { deviceOf, type MachineAddress } from './interfaces.ts'
 
 /** Returns the source address of packets to a target; undefined if there is no route. */
 export type SourceOf = (target: Address) => Promise<string | undefined>
@@ -35,15 +35,23 @@ export async function addressTowards(
         candidates,
         asked.map(({ host }) => host),
       ) ?? among(candidates, sources)
-    if (best === undefined) continue
-    // Systems prefer a temporary IPv6 address as the source.
-    const lasting = candidates.find(
-      ({ name, ip, isPassing }) =>
-        name === best.name && ipKind(ip) === ipKind(best.ip) && !isPassing,
-    )
-    return best.isPassing ? (lasting ?? best) : best
+    if (best !== undefined) return lastingBeside(best, candidates) ?? best
   }
   return undefined
+}
+
+/**
+ * Returns an address of the same interface that will stay longer. Systems prefer a temporary IPv6
+ * address as the source, and a seed may be a floating address that this machine holds just now.
+ */
+function lastingBeside(best: Candidate, candidates: readonly Candidate[]): Candidate | undefined {
+  const doubt = (one: Candidate) => (one.isPassing ? 3 : floatingSigns(one))
+  return candidates.find(
+    (one) =>
+      deviceOf(one.name) === deviceOf(best.name) &&
+      ipKind(one.ip) === ipKind(best.ip) &&
+      doubt(one) < doubt(best),
+  )
 }
 
 function among(
