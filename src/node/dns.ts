@@ -54,6 +54,8 @@ export class Dns {
   readonly #options: DnsOptions
   #resolver: Resolver | undefined
   #conf: string | undefined
+  /** The resolver of each running search. */
+  readonly #busy: Resolver[] = []
   readonly #places = new Places(NAMES_AT_ONCE)
 
   constructor(options: DnsOptions = {}) {
@@ -73,27 +75,22 @@ export class Dns {
 
   /** Cancels all running queries, which would keep the process from exiting. */
   cancel(): void {
-    this.#resolver?.cancel()
+    for (const resolver of [this.#resolver, ...this.#busy]) resolver?.cancel()
   }
 
-  /** Returns the first answer for one of the complete names; else throws the most useful error. */
-  async #search<T>(
-    name: string,
-    ask: (resolver: Resolver, complete: string) => Promise<readonly T[]>,
-  ): Promise<readonly T[]> {
+  async #search<T>(name: string, ask: Ask<T>): Promise<readonly T[]> {
     const conf = this.#readConf()
     const resolver = this.#freshResolver(conf)
-    const codes: string[] = []
-    for (const complete of completeNames(name, searchRules(conf, hostname()))) {
-      try {
-        return await ask(resolver, complete)
-      } catch (error) {
-        codes.push(codeOf(error) || String(error))
-      }
-      // A server that did not answer for one domain will not answer for the next.
-      if (codes.at(-1) === 'ETIMEOUT' || codes.at(-1) === 'ECANCELLED') break
+    this.#busy.push(resolver)
+    try {
+      return await firstAnswer(resolver, completeNames(name, searchRules(conf, hostname())), ask)
+    } catch (error) {
+      // In some releases of Node.js, a resolver keeps an empty answer far beyond its TTL.
+      if (this.#resolver === resolver) this.#resolver = undefined
+      throw error
+    } finally {
+      this.#busy.splice(this.#busy.indexOf(resolver), 1)
     }
-    throw new DnsError(mostUseful(codes), resolver.getServers())
   }
 
   #readConf(): string {
@@ -113,6 +110,31 @@ export class Dns {
     if (servers !== undefined) this.#resolver.setServers(servers())
     return this.#resolver
   }
+}
+
+type Ask<T> = (resolver: Resolver, complete: string) => Promise<readonly T[]>
+
+/** Returns the first answer for one of the complete names; else throws the most useful error. */
+async function firstAnswer<T>(
+  resolver: Resolver,
+  names: readonly string[],
+  ask: Ask<T>,
+): Promise<readonly T[]> {
+  const codes: string[] = []
+  for (const name of names) {
+    try {
+      const records = await ask(resolver, name)
+      if (records.length > 0) return records
+      codes.push('ENODATA')
+    } catch (error) {
+      codes.push(codeOf(error) || String(error))
+    }
+    // A server that did not answer for one domain will not answer for the next.
+    if (codes.at(-1) === 'ETIMEOUT' || codes.at(-1) === 'ECANCELLED') break
+  }
+  // A name with enough dots is tried first as it is. A failing search domain then hides nothing.
+  const isComplete = names.slice(1).every((name) => name.startsWith(`${names[0]}.`))
+  throw new DnsError(mostUseful(isComplete ? codes.slice(0, 1) : codes), resolver.getServers())
 }
 
 /** Prefers the failure of a server, then a name without addresses, then an unknown name. */

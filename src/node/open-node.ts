@@ -133,6 +133,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
       ourselves: (address) => (told.leadsHere(address) ? told.address : undefined),
     })
     logExposure(config, transport, logger)
+    logMissingSeeds(plan, logger)
     const isDevelopment = process.env.NODE_ENV !== 'production'
     const readKey = readKeyText
     const parts = {
@@ -177,6 +178,15 @@ function logExposure(config: Config, { bound }: Transport, logger: Logger): void
   if (isOpen && config.label === '') {
     logger.info({}, 'no label: nodes of another cluster can join by accident; set label')
   }
+}
+
+/** `aloneAfterMs` shows that a cluster was meant, so `join` probably comes from an unset variable. */
+function logMissingSeeds({ seeds, aloneAfterMs }: Plan, logger: Logger): void {
+  if (aloneAfterMs === undefined || seeds.length > 0) return
+  logger.warn(
+    { aloneAfterMs },
+    'aloneAfterMs is set, but join is empty: this node looks for no other member, and runs every job itself; check the variable that join comes from',
+  )
 }
 
 /** Works like `AsyncResource.bind`, whose function has 3 KiB of deprecated accessors in Node 20. */

@@ -24,8 +24,8 @@ import { DEFAULT_PORT, LAST_DEFAULT_PORT } from './transport.ts'
 export type { NameService }
 
 const TIMEOUT_MS = 5_000
-/** A slow target of a service record delays the other targets for at most this long. */
-const SERVICE_TIMEOUT_MS = 2_000
+/** A slow name of a service record or a function delays the others for at most this long. */
+const SLOW_NAME_MS = 2_000
 /** `srv:7946` is a host with a port. */
 const PREFIX = /^(dns:|srv:(?!\d+$))/
 /** Addresses used of one name, so that a wrong name does not make us dial thousands of hosts. */
@@ -83,6 +83,24 @@ export function seedProblem(seed: string): string | undefined {
   return undefined
 }
 
+/** Whether an entry of a list is empty, like the last line of a file or a NULL in a table. */
+function isBlank(entry: unknown): boolean {
+  return entry === undefined || entry === null || (typeof entry === 'string' && entry.trim() === '')
+}
+
+/** Returns the valid seeds of a list, and the problem of the first invalid one. */
+function sortOut(entries: readonly unknown[]) {
+  const seeds: string[] = []
+  let problem: string | undefined
+  for (const entry of entries.filter((one) => !isBlank(one)).slice(0, ADDRESSES_MAX)) {
+    if (typeof entry !== 'string')
+      problem ??= `a list of strings expected, but it has ${show(entry)}`
+    else if (seedProblem(entry.trim()) === undefined) seeds.push(entry.trim())
+    else problem ??= seedProblem(entry.trim())
+  }
+  return { seeds, problem }
+}
+
 function endpointOf(seed: string): Endpoint | undefined {
   return parseEndpoint(seed.replace(PREFIX, ''))
 }
@@ -107,6 +125,8 @@ class SeedNames {
   /** The newest round that takes addresses one by one. */
   #round: ResolveRound | undefined
   #signal: AbortSignal | undefined
+  /** The problem of the first invalid seed in the function's last result. */
+  #entryProblem: string | undefined
 
   constructor(options: ResolverOptions) {
     this.#options = options
@@ -179,16 +199,15 @@ class SeedNames {
     return last ?? { seed, reason: TIMEOUTS.includes(code) ? 'timeout' : 'name', detail }
   }
 
-  /** Resolves the seeds that the function returns. Rejects if one is invalid, or none has an address. */
+  /** Resolves the valid seeds that the function returns. Rejects if it returns only invalid ones. */
   async #call(find: FindSeeds): Promise<readonly Address[]> {
-    const { timeoutMs = TIMEOUT_MS } = this.#options
-    const seeds = (await callSeedFunction(find, timeoutMs)).slice(0, ADDRESSES_MAX)
-    const problem = seeds.map(seedProblem).find((one) => one !== undefined)
-    if (problem !== undefined) throw new Error(problem)
-    const lookUps = seeds.map((seed) => findAddresses(seed, this.#names))
-    const found = (await Promise.all(lookUps.map((one) => one.catch(() => [])))).flat()
-    if (found.length === 0) await Promise.all(lookUps)
-    return found.slice(0, ADDRESSES_MAX)
+    const { timeoutMs = TIMEOUT_MS, logger } = this.#options
+    const { seeds, problem } = sortOut(await callSeedFunction(find, timeoutMs))
+    if (problem !== undefined && seeds.length === 0) throw new Error(problem)
+    if (problem !== undefined && problem !== this.#entryProblem)
+      logger?.warn({ problem }, 'skips an invalid seed of the function in join; correct its source')
+    this.#entryProblem = problem
+    return await gather(seeds.map((seed) => findAddresses(seed, this.#names)))
   }
 
   #remember(seed: string, answer: Answer): void {
@@ -259,20 +278,30 @@ async function findServices(
   names: NameService,
 ): Promise<readonly Address[]> {
   const services = (await names.services(name)).slice(0, ADDRESSES_MAX)
-  const found = await Promise.all(
+  return await gather(
     services.map(async (service) => {
-      const addresses = names.addresses(service.name).catch(() => [])
-      const texts = await Promise.race([addresses, emptyAfter(SERVICE_TIMEOUT_MS)])
+      const texts = await names.addresses(service.name)
       return texts.flatMap((text) => atPorts(parseIp(text), port ?? service.port))
     }),
   )
-  return found.flat().slice(0, ADDRESSES_MAX)
 }
 
-function emptyAfter(ms: number): Promise<readonly string[]> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms, []).unref()
+/**
+ * Joins the addresses of several names, without the names that fail or are slow. If all fail, it
+ * rejects, with the failure of a server rather than an unknown name.
+ */
+async function gather(
+  lookUps: readonly Promise<readonly Address[]>[],
+): Promise<readonly Address[]> {
+  if (lookUps.length === 0) return []
+  const late = new Promise<readonly Address[]>((resolve) => {
+    setTimeout(resolve, SLOW_NAME_MS, []).unref()
   })
+  await Promise.any(lookUps).catch(({ errors }: AggregateError) => {
+    throw errors.find((error) => !ABSENT.includes(codeOf(error))) ?? errors[0]
+  })
+  const found = await Promise.all(lookUps.map((one) => Promise.race([one, late]).catch(() => [])))
+  return found.flat().slice(0, ADDRESSES_MAX)
 }
 
 function atPorts(ip: Uint8Array | undefined, port: number | undefined): readonly Address[] {

@@ -9,7 +9,7 @@ export const FUNCTION_SEED = 'join()'
 export async function callSeedFunction(
   find: FindSeeds,
   timeoutMs: number,
-): Promise<readonly string[]> {
+): Promise<readonly unknown[]> {
   const late = new AbortController()
   let timer: NodeJS.Timeout | undefined
   const timeout = new Promise<never>((_, reject) => {
@@ -20,7 +20,7 @@ export async function callSeedFunction(
   })
   try {
     const seeds: unknown = await Promise.race([find({ signal: late.signal }), timeout])
-    if (Array.isArray(seeds) && seeds.every((seed) => typeof seed === 'string')) return seeds
+    if (Array.isArray(seeds)) return seeds
     throw new Error(`a list of strings expected, got ${show(seeds)}`)
   } catch (cause) {
     // The code of the application's error must not count as an answer of the DNS.

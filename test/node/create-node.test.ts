@@ -132,6 +132,12 @@ test('the log has one warning about plaintext beyond loopback, and one about a m
   expect(lines.filter((text) => text.includes(' no '))).toEqual([])
 })
 
+test('aloneAfterMs without join causes a warning', async () => {
+  const lines: string[] = []
+  await create({ name: 'a', join: undefined, aloneAfterMs: 10_000, logger: loggerInto(lines) })
+  expect(lines).toContainEqual(expect.stringMatching(/^warn .*join is empty/))
+})
+
 describe('invalid options', () => {
   const wrong = async (options: object): Promise<readonly string[]> => {
     const error: unknown = await createNode(options).catch((error: unknown) => error)

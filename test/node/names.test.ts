@@ -1,6 +1,6 @@
 // Tests how names are resolved: by the hosts file, the name servers and the resolver of the system.
 
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { Dns } from '../../src/node/dns.ts'
 import { systemNames } from '../../src/node/names.ts'
 import { Places } from '../../src/node/places.ts'
@@ -44,6 +44,23 @@ test('service records are found with the search domains', async () => {
   await using server = await startNameServer({ '_gossip._udp.api.ns.svc.cluster.local': { srv } })
   const dns = new Dns({ servers: () => [server.place], resolvConf: () => POD })
   expect(await dns.services('_gossip._udp.api')).toMatchObject(srv)
+})
+
+test('a failing search domain counts only for a name that needs it', async () => {
+  await using server = await startNameServer({ 'a.test.corp': 'servfail', 'a.corp': 'servfail' })
+  const dns = new Dns({ servers: () => [server.place], resolvConf: () => 'search corp' })
+  await expect(dns.addresses('a.test')).rejects.toMatchObject({ code: 'ENOTFOUND' })
+  await expect(dns.addresses('a')).rejects.toMatchObject({ code: 'ESERVFAIL' })
+})
+
+test('the resolver is replaced after an empty answer, which it may have cached', async () => {
+  await using server = await startNameServer({ 'a.test': {} })
+  const servers = vi.fn(() => [server.place])
+  const dns = new Dns({ servers, resolvConf: () => 'search .' })
+  await expect(dns.services('a.test')).rejects.toMatchObject({ code: 'ENODATA' })
+  server.entries.set('a.test', { srv: [{ port: 1, name: 'b.test' }] })
+  for (const _ of [1, 2]) expect(await dns.services('a.test')).toHaveLength(1)
+  expect(servers).toHaveBeenCalledTimes(2)
 })
 
 test('a slow answer about IPv6 does not delay the IPv4 addresses', async () => {

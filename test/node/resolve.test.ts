@@ -222,6 +222,26 @@ test('a function gives seeds of every form, and its last result outlasts a logge
   expect(lines).toEqual([expect.stringContaining('its last result')])
 })
 
+test('bad entries of a function spoil no other, and an invalid one is logged once', async () => {
+  const lines: string[] = []
+  const findSeeds = () => ['\ufeff10.0.0.1\r', null as never, 'a b', ' 10.0.0.2:1', '']
+  const resolver = seedResolver({ ipv6: false, names, findSeeds, logger: loggerInto(lines) })
+  await resolver([FUNCTION_SEED])
+  const { targets } = await resolver([FUNCTION_SEED])
+  expect(targets.map(({ address }) => String(address))).toEqual(['10.0.0.1:7946', '10.0.0.2:1'])
+  expect(lines).toEqual([expect.stringContaining('skips an invalid seed')])
+})
+
+test.each([
+  ['ENOTFOUND', true],
+  ['ESERVFAIL', undefined],
+])('a service whose targets all give %s counts as absent: %s', async (code, isAbsent) => {
+  const addresses = () => Promise.reject(Object.assign(new Error(code), { code }))
+  const resolver = seedResolver({ ipv6: false, names: { ...names, addresses } })
+  const { failures } = await resolver(['srv:_gossip._udp.shop'])
+  expect(failures.map((one) => one.isAbsent)).toEqual([isAbsent])
+})
+
 test.each([
   ['no result within', never, undefined],
   ['a list of strings expected', () => [7 as never], undefined],

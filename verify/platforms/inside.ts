@@ -15,7 +15,11 @@ await sh(`mkdir -p /run/netns; mount -t tmpfs hs /run/netns
   echo 'nameserver 127.0.0.1' > /run/netns/resolv; mount --bind /run/netns/resolv /etc/resolv.conf`)
 for (const [index, name] of process.argv.slice(2).entries()) {
   await connectHosts(name, `br${index}`)
-  const problems = await runInstances(name)
+  const problems = [...(await runInstances(name))]
+  if (SHAPES[name]?.failsWith === undefined) {
+    const rolling = await runInstances(name, { isRolling: true })
+    problems.push(...rolling.map((text) => `in a first rolling deployment, ${text}`))
+  }
   console.log(`${name}: ${problems.length === 0 ? 'holds' : `FAILS: ${problems.join('; ')}`}`)
   if (problems.length > 0) process.exitCode = 1
 }
@@ -31,23 +35,30 @@ async function connectHosts(name: string, bridge: string): Promise<void> {
   }
 }
 
-async function runInstances(name: string): Promise<readonly string[]> {
-  const instances = HOSTS.map((host) =>
-    spawn('ip', ['netns', 'exec', `${name}-${host}`, process.execPath, INSTANCE, name, `${host}`], {
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-    }),
-  )
-  const reports = await Promise.all(
-    instances.map(
-      (one): Promise<Report> =>
-        Promise.race([
-          once(one, 'message').then(([report]) => report),
-          once(one, 'exit').then(([status]) => ({ problem: `exit status ${status}` })),
-        ]),
-    ),
-  )
-  for (const instance of instances) instance.kill('SIGKILL')
+function startInstance(name: string, host: number, start: string) {
+  const program = [process.execPath, INSTANCE, name, `${host}`, start]
+  const child = spawn('ip', ['netns', 'exec', `${name}-${host}`, ...program], {
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+  })
+  const exit = once(child, 'exit')
+  const report = new Promise<Report>((resolve) => {
+    child.on('message', (message) => message !== 'ready' && resolve(message as Report))
+    void exit.then(([status]) => resolve({ problem: `exit status ${status}` }))
+  })
+  return { child, exit, report, ready: Promise.race([once(child, 'message'), exit]) }
+}
+
+async function runInstances(name: string, { isRolling = false } = {}): Promise<readonly string[]> {
   const failsWith = SHAPES[name]?.failsWith
+  const instances = []
+  for (const host of HOSTS) {
+    const instance = startInstance(name, host, isRolling ? 'rolling' : 'together')
+    instances.push(instance)
+    if (isRolling) await instance.ready
+  }
+  const reports = await Promise.all(instances.map(({ report }) => report))
+  for (const { child } of instances) child.kill('SIGKILL')
+  await Promise.all(instances.map(({ exit }) => exit))
   if (failsWith !== undefined) {
     return reports
       .map(({ problem = 'became ready' }) => problem)

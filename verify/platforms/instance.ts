@@ -26,6 +26,7 @@ const node = await createNode({
   keyring: [new Uint8Array(16).fill(1)],
   join: 'dns:app.internal',
   logger: false,
+  ...(process.argv[4] === 'rolling' && { aloneAfterMs: 1000 }),
   ...shape?.options?.(host),
 })
 process.send?.(await exchange().catch((error) => ({ problem: `${node.name}: ${error}` })))
@@ -35,6 +36,7 @@ async function exchange(): Promise<Report> {
   node.on('user', (event) => heard.push(event))
   node.onRequest('name', () => node.name)
   await node.ready({ timeoutMs: shape?.failsWith ? NOT_READY_MS : WITHIN_MS })
+  process.send?.('ready')
   for (const [name, entry] of Object.entries(names)) dns.entries.set(name, entry)
   await node.ready({ atLeast: HOSTS.length, timeoutMs: WITHIN_MS })
   await node.topic('t').subscribe((message) => heard.push(message))

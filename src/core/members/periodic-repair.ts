@@ -11,6 +11,8 @@ import { unreachedSeeds } from './joining.ts'
 import { announceForgotten, COMPARE_QUIET_MS } from './verdicts.ts'
 
 const COMPARE_LATEST_MS = 3000
+/** About this many members look the seeds up in a round, which spares the name server. */
+const LOOK_UPS = 8
 const AFTER_BATCHES_MS = 250
 /**
  * The most plain members (without hearsay's own messages) that a node exchanges tables with after a
@@ -91,8 +93,15 @@ export function healTick(parts: Parts): void {
   if (parts.membership.leaving) return
   const departed = chooseLost(parts)
   const seeds = unreachedSeeds(parts)
-  if (departed.length + seeds.length === 0) return
-  parts.counters.add('heal_tries_total')
-  pingLost(parts, departed)
-  if (seeds.length > 0) notify(parts, { kind: 'seeds-wanted' })
+  if (departed.length + seeds.length > 0) {
+    parts.counters.add('heal_tries_total')
+    pingLost(parts, departed)
+  }
+  if (seeds.length > 0 || looksSeedsUp(parts)) notify(parts, { kind: 'seeds-wanted' })
+}
+
+/** A name may list other members later, which have formed a cluster of their own. */
+function looksSeedsUp({ seeds, members, random }: Parts): boolean {
+  if (!seeds.areConfigured || !members.hasPeers) return false
+  return members.livingCount <= LOOK_UPS || random.fraction() < LOOK_UPS / members.livingCount
 }

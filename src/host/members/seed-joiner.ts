@@ -7,7 +7,13 @@ import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../clock.ts'
 import type { Commands } from '../commands.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
-import { FIRST_INSTANCE_HINT, isVacant, lateText, type SeedRound } from './seed-report.ts'
+import {
+  FIRST_INSTANCE_HINT,
+  isVacant,
+  lateText,
+  type SeedRound,
+  showsProcess,
+} from './seed-report.ts'
 
 export interface JoiningParts {
   readonly seeds: readonly string[]
@@ -26,6 +32,9 @@ export interface JoiningParts {
 
 const RETRY_FIRST_MS = 1_000
 const RETRY_MAX_MS = 30_000
+const REJECTIONS_MAX = 1024
+const OTHER_CLUSTER =
+  'a seed runs, but cannot be joined, so there may be two clusters; compare label and keyring, or remove the seed'
 
 export class Joining {
   readonly #parts: JoiningParts
@@ -37,6 +46,8 @@ export class Joining {
   /** The present round. Aborted by the next one, and by `stop`. */
   #round = new AbortController()
   readonly #loggedByMessage = new Map<string, string>()
+  /** How often a running seed could not be joined, by its address. */
+  readonly #rejections = new Map<string, number>()
   #last: SeedRound | undefined
 
   constructor(parts: JoiningParts) {
@@ -118,12 +129,16 @@ export class Joining {
     const reached = dials.flatMap((dialled) => dialled.reached)
     const failures = dials.flatMap((dialled) => dialled.failures)
     const joined = reached.length > 0
-    this.#last = { reached, failures, unresolved: resolved.failures }
+    const hasOthers = this.#parts.hasOthers()
+    // A regular look-up that has found only members says nothing new.
+    if (joined || failures.length > 0 || !hasOthers || this.#last === undefined)
+      this.#last = { reached, failures, unresolved: resolved.failures }
     const alone = resolved.failures.length === 0 && failures.every(isNobody)
     this.#parts.onRound({ joined, alone })
     this.#parts.onAllTried()
     // A seed may have left for good, which is no problem while other members are alive.
-    if (!joined && !this.#parts.hasOthers()) this.#logFailed(failures)
+    if (!joined && !hasOthers) this.#logFailed(failures)
+    else if (!joined) this.#logOtherCluster(failures)
     this.#startAloneIfVacant()
   }
 
@@ -161,6 +176,17 @@ export class Joining {
       telling.map(({ address, detail }) => `${address}: ${detail}`),
       'no other member answers yet; this is normal for the first member, and this node keeps trying',
     )
+  }
+
+  /** A seed that runs and cannot be joined is a second cluster, unless it was just starting or ending. */
+  #logOtherCluster(failures: readonly JoinFailure[]): void {
+    for (const { address, detail } of failures.filter(showsProcess)) {
+      const seed = String(address)
+      const count = (this.#rejections.get(seed) ?? 0) + 1
+      if (this.#rejections.size >= REJECTIONS_MAX) this.#rejections.clear()
+      this.#rejections.set(seed, count)
+      if (count === 2) this.#parts.logger.warn({ seed, detail }, OTHER_CLUSTER)
+    }
   }
 
   /** Logs a line when the reasons change, not in each round. */

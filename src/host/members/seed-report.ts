@@ -18,15 +18,19 @@ const LINES_MAX = 4
 export const FIRST_INSTANCE_HINT =
   'if the seeds list only healthy instances, the first one never becomes ready: set aloneAfterMs (--alone-after)'
 
+const FIRST_DEPLOYMENT_HINT = ', or set aloneAfterMs (--alone-after) if they do not run hearsay yet'
+
 /** Failures that show no running member. After any other, a cluster may exist that this node cannot join. */
 const VACANT: readonly JoinFailure['reason'][] = ['self', 'refused', 'timeout', 'unreachable']
+
+export const showsProcess = ({ reason }: JoinFailure) => !VACANT.includes(reason)
 
 /** Whether a round has found no sign of a cluster, although all its sources have answered. */
 export function isVacant({ reached, failures, unresolved }: SeedRound): boolean {
   return (
     reached.length === 0 &&
     unresolved.every(({ isAbsent }) => isAbsent) &&
-    failures.every(({ reason }) => VACANT.includes(reason))
+    !failures.some(showsProcess)
   )
 }
 
@@ -44,7 +48,7 @@ export function lateText(seeds: readonly string[], round: SeedRound | undefined)
   if (problems.length === 0) return `no other member was found yet; seeds tried: ${listed(seeds)}`
   const next = round.unresolved.some(({ isAbsent }) => isAbsent)
     ? FIRST_INSTANCE_HINT
-    : 'run hearsay doctor on both sides to find the cause'
+    : `run hearsay doctor on both sides to find the cause${isVacant(round) ? FIRST_DEPLOYMENT_HINT : ''}`
   return `could not join any member: ${listed(problems, '; ')}. The node keeps trying; ${next}`
 }
 

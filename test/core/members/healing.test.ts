@@ -51,6 +51,19 @@ test('a failed member is pinged by its name, and joined after it has answered', 
   expect(ping && dialled(answer(rig, ping))).toEqual([String(peerAddress(3))])
 })
 
+test('seeds are looked up in each round although all are members, and a new one is dialled', () => {
+  const rig = rigWithout(0)
+  const resolveTo = (...addresses: (typeof TELLER)[]) => {
+    const seeds = addresses.map((address) => ({ address, seed: 'name' }))
+    return dialled(rig.step({ kind: 'command', id: 1, command: { kind: 'seeds', seeds } }))
+  }
+  for (const _ of [1, 2, 3]) {
+    expect(resolveTo(TELLER)).toEqual([])
+    expect(noticesOf(rig.run(ROUND))).toContainEqual({ kind: 'seeds-wanted' })
+  }
+  expect(resolveTo(TELLER, peerAddress(9))).toEqual([String(peerAddress(9))])
+})
+
 test('several failed members are pinged at the same time, and three that answer are joined', () => {
   const rig = rigWithout(12)
   const round = nextRound(rig)

@@ -3,11 +3,13 @@
 import { describe, expect, test } from 'vitest'
 import { ipv4, type JoinTarget, type Outcome } from '../../../src/core/index.ts'
 import type { Resolved } from '../../../src/host/members/resolver.ts'
+import { Joining } from '../../../src/host/members/seed-joiner.ts'
+import { ManualClock } from '../../../src/testing/manual-clock.ts'
 import { answering, FakeMachine, row } from '../fake-machine.ts'
-import { joined, settled, start, telling, there } from '../fake-node.ts'
+import { joined, loggerInto, settled, start, telling, there } from '../fake-node.ts'
 
 describe('seeds', () => {
-  const round = (reason: 'refused' | 'timeout' | 'self', address = there): Outcome => ({
+  const round = (reason: 'refused' | 'timeout' | 'self' | 'silent', address = there): Outcome => ({
     kind: 'joined',
     reached: [],
     failures: [{ seed: 's', address, reason, detail: reason }],
@@ -69,6 +71,24 @@ describe('seeds', () => {
       { kind: 'seeds', seeds: [target], more: true },
       { kind: 'seeds', seeds: [late], unresolved: ['gone'] },
     ])
+  })
+
+  test.each([
+    ['silent', 1],
+    ['refused', 0],
+  ] as const)('that stay %s beside a cluster cause %i warnings', async (reason, count) => {
+    const lines: string[] = []
+    const joining = new Joining({
+      ...{ seeds: ['s'], clock: new ManualClock(), logger: loggerInto(lines) },
+      resolve: async () => ({ targets: [{ seed: 's', address: there }], failures: [] }),
+      commands: { outcome: async () => round(reason) } as never,
+      ...{ hasOthers: () => true, onRound() {}, onAllTried() {} },
+    })
+    for (const _ of [1, 2, 3]) {
+      joining.run()
+      await settled()
+    }
+    expect(lines).toEqual(Array(count).fill(expect.stringContaining('two clusters')))
   })
 
   test('make a node ready after the first join', async () => {
