@@ -7,11 +7,7 @@ import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 const HIT = { how: 'add', hits: 1, windowMs: 60_000 } as const
 
 function countsOf(cluster: SimCluster): readonly SharedCounts[] {
-  return cluster.nodes.map((node) => new SharedCounts(node, clockOf(cluster)))
-}
-
-function clockOf(cluster: SimCluster) {
-  return { now: () => cluster.nowMs, wallOffset: () => 0 }
+  return cluster.nodes.map((node) => new SharedCounts(node))
 }
 
 /** Returns a function that adds a hit to 2500 keys, and returns the different counts. */
@@ -58,7 +54,7 @@ test('counts move to their new owners when a member joins, and when one leaves',
   const counts = [...countsOf(cluster)]
   const hitAll = hitterOf(cluster, counts)
   expect(await hitAll()).toEqual(new Set([1]))
-  counts.push(new SharedCounts(cluster.start('n4'), clockOf(cluster)))
+  counts.push(new SharedCounts(cluster.start('n4')))
   await cluster.run(5000)
   expect(cluster.nodes.map((node) => node.owners('', 4).length)).toEqual([4, 4, 4, 4])
   expect(await hitAll()).toEqual(new Set([2]))
@@ -70,20 +66,20 @@ test('counts move to their new owners when a member joins, and when one leaves',
 
 test('beside members without limits, counts still move to a member that joins', async () => {
   await using cluster = await simCluster({ nodes: 4 })
-  const counts = cluster.nodes.slice(0, 2).map((node) => new SharedCounts(node, clockOf(cluster)))
+  const counts = cluster.nodes.slice(0, 2).map((node) => new SharedCounts(node))
   const hitAll = hitterOf(cluster, counts)
   expect(await hitAll()).toEqual(new Set([1]))
-  counts.push(new SharedCounts(cluster.start('n5'), clockOf(cluster)))
+  counts.push(new SharedCounts(cluster.start('n5')))
   await cluster.run(5000)
   expect(await hitAll()).toEqual(new Set([2]))
 })
 
 test('counts move to a member that begins to count later than it joined', async () => {
   await using cluster = await simCluster({ nodes: 3 })
-  const counts = cluster.nodes.slice(0, 2).map((node) => new SharedCounts(node, clockOf(cluster)))
+  const counts = cluster.nodes.slice(0, 2).map((node) => new SharedCounts(node))
   const hitAll = hitterOf(cluster, counts)
   expect(await hitAll()).toEqual(new Set([1]))
-  counts.push(new SharedCounts(cluster.node('n3'), clockOf(cluster)))
+  counts.push(new SharedCounts(cluster.node('n3')))
   await cluster.run(1000)
   expect(await hitAll()).toEqual(new Set([2]))
 })
@@ -102,10 +98,7 @@ test.each([1, 2, 3, 4])(
       }
     }
     for (const [i, name] of ['a', 'b', 'c'].entries()) {
-      cluster.after(
-        100 + i * (seed - 1) * 3,
-        () => new SharedCounts(cluster.start(name), clockOf(cluster)),
-      )
+      cluster.after(100 + i * (seed - 1) * 3, () => new SharedCounts(cluster.start(name)))
     }
     for (const [i, name] of ['n2', 'a', 'b'].entries()) {
       cluster.after(1000 + i * (seed - 1), () => void cluster.node(name).leave())

@@ -1,7 +1,8 @@
 // Exchanges counts with members of release 0.2. They find counting members by a topic, and add
 // each count that they receive, so none may be sent to them twice.
 
-import type { Node, Waiting } from '../../host/api/node-api.ts'
+import { hearsayVersion } from '../../core/index.ts'
+import type { Member, Node, Waiting } from '../../host/api/node-api.ts'
 import { isTimeout } from '../../host/async/waiting.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
 import type { CountRow } from './count-row.ts'
@@ -9,6 +10,7 @@ import type { Change, CountTable } from './count-table.ts'
 
 const TOPIC = 'hearsay limits'
 const REQUEST = 'hearsay limits moved'
+const LEGACY_VERSION = 7
 
 export function receiveLegacyCounts(
   node: Node,
@@ -24,6 +26,23 @@ export function receiveLegacyCounts(
     }
     return ''
   })
+  whenLegacyMemberLives(node, () => announce(node, handOver))
+}
+
+/** Calls `begin` once. Without such a member, the topic would connect all members for nothing. */
+function whenLegacyMemberLives(node: Node, begin: () => void): void {
+  const isLegacy = ({ meta }: Member) => hearsayVersion(meta) === LEGACY_VERSION
+  if (node.members({ status: ['alive', 'suspect'] }).some(isLegacy)) return begin()
+  const stops = (['member-join', 'member-update'] as const).map((kind) =>
+    node.on(kind, ({ member }) => {
+      if (stops.length === 0 || !isLegacy(member)) return
+      for (const stop of stops.splice(0)) stop()
+      begin()
+    }),
+  )
+}
+
+function announce(node: Node, handOver: HandOver<CountRow>): void {
   const topic = node.topic(TOPIC)
   topic
     .subscribe(({ from }) => handOver.meet(from))

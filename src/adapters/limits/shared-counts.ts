@@ -5,7 +5,6 @@ import type { Node } from '../../host/api/node-api.ts'
 import { listOf } from '../../host/hand-over/fields.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
-import { type Clock, realClock } from '../../host/index.ts'
 import { shortName } from '../short-name.ts'
 import { BATCH_CHANGES_MAX, Batches, type Outcome } from './batches.ts'
 import { type CountRow, readRow, writeRow } from './count-row.ts'
@@ -23,6 +22,8 @@ const MOVE_WITHIN_MS = 500
 const HOPS_MAX = 4
 /** After so many requests without a count, a member counts by itself. Each of them may have been counted too. */
 const TRIES = 2
+const STOPPED =
+  'this node has stopped, so its rate limits count from zero and for this process alone; stop the server before leave() or close()'
 
 /** A change on its way to the owner. */
 interface Routed extends Change {
@@ -32,19 +33,19 @@ interface Routed extends Change {
   readonly silent?: string | undefined
 }
 
-type CountClock = Pick<Clock, 'now' | 'wallOffset'>
-
 const countsByNode = new WeakMap<Node, SharedCounts>()
 
 export class SharedCounts {
   readonly #node: Node
-  readonly #clock: CountClock
   readonly #table: CountTable
   readonly #handOver: HandOver<CountRow>
   readonly #batches: Batches
+  /** Set once the node has stopped. */
+  #warnOfStop: ((changes: number) => void) | undefined
 
-  constructor(node: Node, clock: CountClock = realClock()) {
+  constructor(node: Node) {
     const tables = tablesOf(node)
+    const { clock } = tables.host
     const onEvicted = tables.overflow(
       `this node keeps ${ROWS_MAX} counts of rate limits and forgets the oldest; use shorter windows or more members`,
     )
@@ -52,7 +53,6 @@ export class SharedCounts {
     let shares = 0
     const newId = () => `${tables.host.processId}-${++shares}`
     this.#node = node
-    this.#clock = clock
     this.#table = table
     this.#handOver = tables.add<CountRow>({
       name: 'hearsay:limit-rows',
@@ -68,7 +68,7 @@ export class SharedCounts {
       drop: (key) => table.drop(key),
       sendLegacy: legacySender(node, table),
     })
-    this.#batches = new Batches(tables.host.clock, (owner, changes) =>
+    this.#batches = new Batches(clock, (owner, changes) =>
       this.#request(owner, BATCH_REQUEST, changes, ANSWER_WITHIN_MS),
     )
     node.onRequest(BATCH_REQUEST, ({ text }) => {
@@ -78,6 +78,9 @@ export class SharedCounts {
     node.onRequest(REQUEST, ({ text }) => this.#answer(JSON.parse(text)).then(JSON.stringify))
     receiveLegacyCounts(node, table, this.#handOver)
     this.#handOver.open()
+    void node.closed.then(() => {
+      this.#warnOfStop = tables.overflow(STOPPED)
+    })
   }
 
   /** The counts of a node, one table for all its limits. */
@@ -87,11 +90,6 @@ export class SharedCounts {
     const counts = new SharedCounts(node)
     countsByNode.set(node, counts)
     return counts
-  }
-
-  /** The wall clock. */
-  unixMs(): number {
-    return this.#clock.now() + this.#clock.wallOffset()
   }
 
   /** Changes a count at its owner. If no other member answers, this one counts by itself. */
@@ -109,7 +107,9 @@ export class SharedCounts {
     // JSON has no Infinity.
     if (windowMs === Number.POSITIVE_INFINITY) checked.windowMs = 0
     if (change.over?.limit === Number.POSITIVE_INFINITY) checked.over = undefined
-    return await this.#applyAnywhere(checked)
+    if (this.#warnOfStop === undefined) return await this.#applyAnywhere(checked)
+    this.#warnOfStop(1)
+    return this.#table.apply(checked)
   }
 
   async #applyAnywhere(change: Change): Promise<Count> {

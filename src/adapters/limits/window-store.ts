@@ -1,6 +1,7 @@
 // The store of express-rate-limit, whose interface hono-rate-limiter shares.
 
 import type { Node } from '../../host/api/node-api.ts'
+import { realClock } from '../../host/clock.ts'
 import type { Change } from './count-table.ts'
 import { SharedCounts } from './shared-counts.ts'
 
@@ -17,6 +18,8 @@ export interface WindowStoreOptions {
 }
 
 const DEFAULT_WINDOW_MS = 60_000
+/** The packages compare `resetTime` with the real date, also if the cluster runs in virtual time. */
+const clock = realClock()
 
 /** What `express-rate-limit` and `hono-rate-limiter` call for each request. */
 export class WindowStore {
@@ -59,6 +62,6 @@ export class WindowStore {
       this.#isRenewed && hits > 0 ? ({ limit: 0, windowMs, at: 'every' } as const) : undefined
     const change = { key: this.prefix + key, how, hits, windowMs, over }
     const { hits: totalHits, leftMs } = await this.#counts.apply(change)
-    return { totalHits, resetTime: new Date(this.#counts.unixMs() + leftMs) }
+    return { totalHits, resetTime: new Date(clock.now() + clock.wallOffset() + leftMs) }
   }
 }

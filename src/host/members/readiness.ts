@@ -53,6 +53,8 @@ export class Readiness {
     const waiter: Waiter = { atLeast, settle }
     this.#waiters.add(waiter)
     if (this.#closed !== undefined) settle.reject(this.#closed)
+    // A node that is alone needs no turn, which a virtual clock would not give by itself.
+    else if (this.#settled && this.#parts.living() === 1) this.#settle()
     else this.membersChanged()
     return () => this.#waiters.delete(waiter)
   }
