@@ -35,8 +35,10 @@ export interface Greeting {
    * it has certainly received none from the other side.
    */
   readonly taken: number
-  /** Numbers of the last messages among them that were refused, plus 2⁴⁷ for invalid ones. */
+  /** Numbers of the last messages among them that were refused, plus 2⁴⁷ for invalid ones, or 2⁴⁶ for expired ones. */
   readonly refused: readonly number[]
+  /** The sender's monotonic clock in milliseconds, modulo 2³². Only for members of version 9. */
+  readonly stamp?: number | undefined
 }
 
 /** One greeting, E7 first. */
@@ -52,6 +54,7 @@ export function encodeGreeting(greeting: Greeting): Uint8Array {
   const refused = greeting.refused.slice(-REFUSALS_MAX)
   writeVarint(writer, refused.length)
   for (const number of refused) writeVarint(writer, number)
+  if (greeting.stamp !== undefined) writeVarint(writer, greeting.stamp)
   return endFrame(writer)
 }
 
@@ -81,6 +84,7 @@ function readGreeting(reader: ByteReader, kind: Greeting['kind']): Greeting {
     of: readVarint(reader),
     taken: readVarint(reader),
     refused: readNumbers(reader),
+    ...(reader.left > 0 && { stamp: readVarint(reader) }),
   }
 }
 

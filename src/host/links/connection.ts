@@ -20,6 +20,8 @@ const NUMBER_BYTES = 6
 /** Messages taken, bytes received, and the number of refusals. */
 const HEAD_BYTES = 2 * NUMBER_BYTES + 1
 const REFUSALS_PER_FRAME = 255
+/** The first piece of a longer frame has at least this much. */
+const LARGE_FRAME_BYTES = 2048
 
 export interface ConnectionParts {
   readonly stream: StreamId
@@ -58,8 +60,10 @@ export class Connection {
   toldMs: Millis
   /** When a frame last arrived, or the stream began. */
   heardMs: Millis
-  /** When the first byte that awaits its receipt was written. */
+  /** Since when written bytes await their receipt without any progress. */
   awaitingSinceMs: Millis | undefined
+  /** Whether this stream has made any progress. */
+  hasProgressed = false
 
   constructor({ stream, frames, taken, nowMs }: ConnectionParts) {
     this.stream = stream
@@ -147,7 +151,7 @@ export class Connection {
     }
   }
 
-  /** Returns where the data begins; undefined if the frame is too short. */
+  /** Returns where the data begins; undefined if the frame is too short, or the stream is out of step. */
   #readHead(content: Uint8Array, queue: Outgoing): number | undefined {
     const refusals = content[HEAD_BYTES - 1] ?? 0
     const from = HEAD_BYTES + refusals * NUMBER_BYTES
@@ -156,8 +160,15 @@ export class Connection {
       queue.refuse(readNumber(content, HEAD_BYTES + i * NUMBER_BYTES))
     }
     queue.confirm(readNumber(content, 0))
-    this.#confirmedBytes = Math.min(readNumber(content, NUMBER_BYTES), this.#writtenBytes)
-    this.awaitingSinceMs = this.#confirmedBytes < this.#writtenBytes ? this.heardMs : undefined
+    const confirmedBytes = Math.min(readNumber(content, NUMBER_BYTES), this.#writtenBytes)
+    // The member has all bytes of a message and still waits for its end, so its length was damaged.
+    if (confirmedBytes >= queue.oldestEndBytes && refusals < REFUSALS_PER_FRAME) return undefined
+    // Small frames without a new receipt are no progress. Behind large ones, a receipt may be on its way.
+    if (confirmedBytes > this.#confirmedBytes || content.length >= LARGE_FRAME_BYTES) {
+      this.hasProgressed = true
+      this.awaitingSinceMs = confirmedBytes < this.#writtenBytes ? this.heardMs : undefined
+    }
+    this.#confirmedBytes = confirmedBytes
     return from
   }
 

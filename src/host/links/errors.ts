@@ -11,6 +11,7 @@ export type NotTakenReason =
   | 'restarted'
   | 'failed'
   | 'invalid'
+  | 'expired'
 
 const TEXT: Readonly<Record<NotTakenReason, (name: string, detail: string) => string>> = {
   'no-listener': (name) => `${name} has no listener for this message; register one there first`,
@@ -23,6 +24,7 @@ const TEXT: Readonly<Record<NotTakenReason, (name: string, detail: string) => st
     `${name} restarted or gave up the connection, and may have received the message; send it again if needed`,
   invalid: (name, detail) =>
     `${name} refused the message as invalid (${detail || 'see its log'}); compare the types on both members`,
+  expired: (name) => `${name} received the request after its deadline; raise timeoutMs`,
   failed: (name, detail) => `${name} failed to answer: ${detail}`,
 }
 

@@ -15,6 +15,7 @@ import {
 import type { Clock } from '../clock.ts'
 import type { Transport } from '../transport.ts'
 import { Connection } from './connection.ts'
+import { stampOf } from './peer-clock.ts'
 import type { Session } from './session.ts'
 
 export interface HandshakeParts {
@@ -24,6 +25,7 @@ export interface HandshakeParts {
   readonly clock: Clock
   readonly transport: Transport
   readonly speaksV8: (name: string) => boolean
+  readonly speaksV9: (name: string) => boolean
   readonly wire: WireSettings
   readonly session: () => Session
   /** For how long this process has run without forgetting a session. */
@@ -91,7 +93,8 @@ export class Handshake {
   opened(stream: StreamId): void {
     if (this.#dial?.stream !== stream) return
     this.#dial.isOpen = true
-    this.#write(stream, this.#greeting('hello', this.#dial.nonce))
+    const { name, speaksV9 } = this.#parts
+    this.#write(stream, this.#greeting('hello', this.#dial.nonce, speaksV9(name)))
   }
 
   /** Answers the hello of the member. False if the stream is not wanted. */
@@ -105,7 +108,8 @@ export class Handshake {
     const nonce = wire.nonce()
     const connection = this.#connectionOn(stream, hello, concat(hello.nonce, nonce), false)
     this.#offer = { connection, greeting: hello, isDialled: false }
-    this.#write(stream, { ...this.#greeting('welcome', nonce), answers: hello.nonce })
+    const welcome = this.#greeting('welcome', nonce, hello.stamp !== undefined)
+    this.#write(stream, { ...welcome, answers: hello.nonce })
     return true
   }
 
@@ -189,14 +193,15 @@ export class Handshake {
     return new Connection({ stream, frames, taken, nowMs: clock.now() })
   }
 
-  #greeting(kind: Greeting['kind'], nonce: Uint8Array): Greeting {
-    const { name, remembersMs, selfName, session } = this.#parts
+  #greeting(kind: Greeting['kind'], nonce: Uint8Array, isStamped: boolean): Greeting {
+    const { clock, name, remembersMs, selfName, session } = this.#parts
     const { ourId, theirId, taken, refused } = session()
     const progress = {
       session: ourId,
       of: theirId,
       taken: theirId === 0 ? remembersMs() : taken,
       refused,
+      stamp: isStamped ? stampOf(clock.now()) : undefined,
     }
     return { kind, from: selfName, to: name, nonce, answers: new Uint8Array(0), ...progress }
   }

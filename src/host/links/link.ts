@@ -33,6 +33,7 @@ export interface LinkParts extends LinkUser {
   readonly clock: Clock
   readonly transport: Transport
   readonly speaksV8: (name: string) => boolean
+  readonly speaksV9: (name: string) => boolean
   readonly wire: WireSettings
   readonly limits: MessageLimits
   /** How long messages wait for a connection. */
@@ -251,7 +252,9 @@ export class Link {
     transport.lend?.(connection.stream)
     if (this.session.isContinuedBy(greeting)) this.#queue.resume(greeting)
     else if (this.session.theirId !== 0) this.#replaceSession(agreed)
+    this.#queue.beginStream()
     this.session.theirId = greeting.session
+    if (greeting.stamp !== undefined) this.session.clock.note(greeting.stamp, connection.heardMs)
     this.#address = addressOf(this.name)
     this.#wallOffsetMs = clock.wallOffset()
     // The earlier stream may have brought more messages since our greeting.
@@ -274,7 +277,7 @@ export class Link {
       this.#dropConnection()
       return this.#look()
     }
-    this.#noteProgress()
+    if (connection.hasProgressed || this.#queue.size === 0) this.#noteProgress()
     if (connection.owesReceipt) this.#flusher.planReceipt(connection)
     if (this.#queue.isUnwritten) this.#flusher.plan()
   }

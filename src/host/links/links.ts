@@ -64,6 +64,7 @@ export class Links {
       timeoutMs: config.tcpTimeoutMs,
       addressOf: (name) => machine.memberView(name)?.address,
       speaksV8: (name) => this.speaksV8(name),
+      speaksV9: (name) => this.speaksV9(name),
       claim: (link) => this.#claim(link),
       takeSessionId: () => ++this.#lastSession,
       remembersMs: () => Math.floor(clock.now() - this.#forgotMs),

@@ -21,10 +21,18 @@ const OWN_SEALED_FRAME_BYTES = 49_152
  */
 export type Scope = 'member' | 'session' | 'control'
 
+/** Receives the outcome of a message. */
+export interface Receipt extends Settle<void> {
+  /** The sender has given the message up, so a new stream does not carry it. */
+  readonly isWithdrawn?: boolean
+  /** Called before `reject` if the message may have arrived all the same. */
+  noteUncertain?(): void
+}
+
 interface Item {
   /** Both are replaced once the message is confirmed, so that the list does not keep their memory. */
   parcel: Parcel
-  settle: Settle<void>
+  settle: Receipt
   readonly scope: Scope
   /** When its first byte was written in this session. */
   writtenMs: Millis | undefined
@@ -43,6 +51,8 @@ export class Outgoing {
   /** The item that is written next, and how much of it is written, with its length. */
   #next = 0
   #offset = 0
+  /** The bytes of the present stream that belong to confirmed messages. */
+  #confirmedBytes = 0
 
   constructor(to: string, limits: MessageLimits) {
     this.#to = to
@@ -57,6 +67,13 @@ export class Outgoing {
   /** When the oldest of them was first written. */
   get oldestWrittenMs(): Millis | undefined {
     return this.#items[this.#head]?.writtenMs
+  }
+
+  /** The place in the present stream at which the oldest of them ends. */
+  get oldestEndBytes(): number {
+    const oldest = this.#items[this.#head]
+    if (oldest === undefined) return Number.POSITIVE_INFINITY
+    return this.#confirmedBytes + MESSAGE_LENGTH_BYTES + sizeOf(oldest.parcel)
   }
 
   /** Whether a part of a message is not written yet. */
@@ -192,6 +209,16 @@ export class Outgoing {
     )
   }
 
+  /** Prepares for a new stream. Withdrawn messages become pings, so that the others keep their numbers. */
+  beginStream(): void {
+    this.#confirmedBytes = 0
+    for (const item of this.#items) {
+      if (item.settle.isWithdrawn !== true) continue
+      if (item.scope !== 'control') this.waiting.bytes -= sizeOf(item.parcel)
+      item.parcel = EMPTY_PARCEL
+    }
+  }
+
   /** Rejects all messages. */
   fail(error: Error): void {
     this.#keepOnly(error, () => false)
@@ -215,6 +242,7 @@ export class Outgoing {
       if (item?.writtenMs === undefined) return
       this.#headNumber++
       this.#head++
+      this.#confirmedBytes += MESSAGE_LENGTH_BYTES + sizeOf(item.parcel)
       this.#settle(item, item.refused ? notTaken(item.refused, this.#to) : error)
     }
   }
@@ -224,8 +252,9 @@ export class Outgoing {
     if (scope !== 'control') this.waiting.remove(sizeOf(parcel))
     item.parcel = EMPTY_PARCEL
     item.settle = IGNORED
-    if (error === undefined) settle.resolve()
-    else settle.reject(error)
+    if (error === undefined) return settle.resolve()
+    if (item.writtenMs !== undefined && item.refused === undefined) settle.noteUncertain?.()
+    settle.reject(error)
   }
 
   /** Removes confirmed items once they are half of the list, so that each is moved once at most. */

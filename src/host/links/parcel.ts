@@ -9,8 +9,8 @@ export interface Parcel {
 
 /** The largest payload of a message. */
 export const PAYLOAD_BYTES_MAX = 32 * 1_048_576
-/** The most bytes of the headers of a message, as JSON. */
-export const HEADERS_BYTES_MAX = 8192
+/** The most bytes of the headers of a message, as JSON. W3C baggage alone may have 8 KiB. */
+export const HEADERS_BYTES_MAX = 32_768
 /** From here on, bytes are sent from where they are. */
 export const LARGE_BYTES = 16_384
 export const NO_BYTES: Uint8Array = new Uint8Array(0)

@@ -6,6 +6,7 @@ import { type Greeting, REFUSALS_MAX } from '../../core/wire/index.ts'
 import type { Settle } from '../async/waiting.ts'
 import type { Scope } from './outgoing.ts'
 import type { Parcel } from './parcel.ts'
+import { PeerClock } from './peer-clock.ts'
 
 /** Why a session has ended. `gone`: the member has failed or was removed. */
 export type EndReason = 'restarted' | 'unreachable' | 'left' | 'gone' | 'closed'
@@ -27,6 +28,7 @@ export class Session {
   taken = 0
   /** The last refusals, in the form of `verdict.ts`. */
   readonly refused: number[] = []
+  readonly clock = new PeerClock()
   end: SessionEnd | undefined
   readonly #send: Send
 

@@ -1,15 +1,20 @@
 // The receiver's verdict on a message, and the form in which a refusal travels.
 
-/** True if a listener has the message, false if there is none, `invalid` if it does not fit its type. */
-export type Verdict = boolean | 'invalid'
+/**
+ * True if a listener has the message, false if there is none, `invalid` if it does not fit its type,
+ * `expired` for a request whose deadline has passed.
+ */
+export type Verdict = boolean | 'invalid' | 'expired'
 
-/** A refusal is the number of the message. The highest of its 48 bits marks an invalid one. */
-const INVALID_BIT = 2 ** 47
+/** A refusal is the number of the message. The highest two of its 48 bits give the reason. */
+const BIT = { invalid: 2 ** 47, expired: 2 ** 46 }
 
 export const refusalOf = (number: number, verdict: Verdict): number =>
-  verdict === 'invalid' ? number + INVALID_BIT : number
+  typeof verdict === 'string' ? number + BIT[verdict] : number
 
-export const refusedNumber = (refusal: number): number => refusal % INVALID_BIT
+export const refusedNumber = (refusal: number): number => refusal % BIT.expired
 
-export const refusedReason = (refusal: number): 'invalid' | 'no-listener' =>
-  refusal >= INVALID_BIT ? 'invalid' : 'no-listener'
+export function refusedReason(refusal: number): 'invalid' | 'expired' | 'no-listener' {
+  if (refusal >= BIT.invalid) return 'invalid'
+  return refusal >= BIT.expired ? 'expired' : 'no-listener'
+}

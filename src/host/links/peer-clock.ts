@@ -1,0 +1,30 @@
+// Tells how late a message of a member arrives, from the time of its own clock that it carries. The
+// two clocks need not agree: the fastest message so far counts as not late at all.
+
+import type { Millis } from '../../core/index.ts'
+
+/** The two clocks may drift apart at this rate, without a message seeming late. */
+const DRIFT = 1e-4
+
+/** The form in which a time travels. It wraps after 49 days. */
+export const stampOf = (nowMs: Millis): number => nowMs >>> 0
+
+export class PeerClock {
+  /** The stamp of the fastest message, and our time of its arrival. */
+  #stamp: number | undefined
+  #arrivedMs: Millis = 0
+
+  /** Notes the stamp of a message that arrives now. Returns for how long it was under way at least. */
+  note(stamp: number, nowMs: Millis): Millis {
+    const passedMs = Math.floor((nowMs - this.#arrivedMs) * (1 - DRIFT))
+    const lateMs = this.#stamp === undefined ? 0 : (this.#stamp + passedMs - stamp) | 0
+    if (lateMs < 0 || this.#stamp === undefined) this.reset(stamp, nowMs)
+    return Math.max(0, lateMs)
+  }
+
+  /** Forgets earlier stamps. The member's clock may have stood still, as in a suspended machine. */
+  reset(stamp: number, nowMs: Millis): void {
+    this.#stamp = stamp
+    this.#arrivedMs = nowMs
+  }
+}
