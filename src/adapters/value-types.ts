@@ -1,6 +1,7 @@
 // The types beyond JSON and buffers that a message can keep. Each adapter chooses those that its
 // Redis counterpart keeps.
 
+import { types } from 'node:util'
 import { isError } from '../host/thrown.ts'
 
 interface ValueType {
@@ -30,7 +31,7 @@ export const VALUE_TYPES: Readonly<Record<TypeName, ValueType>> = {
   binary: {
     describe: (value) => {
       const isView = ArrayBuffer.isView(value) && !Buffer.isBuffer(value)
-      return isView || value instanceof ArrayBuffer ? [value.constructor.name] : undefined
+      return isView || types.isArrayBuffer(value) ? [value.constructor.name] : undefined
     },
     restore: ([name], plain) => {
       const { buffer } = Uint8Array.from(plain as Buffer)
@@ -40,7 +41,7 @@ export const VALUE_TYPES: Readonly<Record<TypeName, ValueType>> = {
     },
   },
   date: {
-    describe: (value) => (value instanceof Date ? [`${value.getTime()}`] : undefined),
+    describe: (value) => (types.isDate(value) ? [`${value.getTime()}`] : undefined),
     restore: ([ms]) => new Date(Number(ms)),
   },
   error: {
@@ -57,7 +58,7 @@ export const VALUE_TYPES: Readonly<Record<TypeName, ValueType>> = {
     restore: ([text]) => Number(text),
   },
   regexp: {
-    describe: (value) => (value instanceof RegExp ? [value.source, value.flags] : undefined),
+    describe: (value) => (types.isRegExp(value) ? [value.source, value.flags] : undefined),
     restore: ([source = '', flags]) => new RegExp(source, flags),
   },
 }

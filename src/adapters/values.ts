@@ -94,7 +94,7 @@ function noteType(value: unknown, { kept, path, typed }: Walk): void {
 
 function bytesOf(value: object): Uint8Array | undefined {
   if (value instanceof Uint8Array) return value
-  if (value instanceof ArrayBuffer) return new Uint8Array(value)
+  if (types.isArrayBuffer(value)) return new Uint8Array(value)
   if (!ArrayBuffer.isView(value)) return undefined
   return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
 }

@@ -15,13 +15,14 @@ import type { LargeMessages } from '../large-events/large-messages.ts'
 import { type Parcel, sizeOf } from '../links/parcel.ts'
 import type { Verdict } from '../links/verdict.ts'
 import type { Listeners } from '../listeners.ts'
-import { checkMessageName } from './checks.ts'
+import { wireName } from './checks.ts'
 import { deliver } from './delivery.ts'
 import { encodeEnvelope, KIND } from './envelope.ts'
 import { checkType, type Format, formatOf } from './format.ts'
 import { encodeHeaders, withHeaders } from './headers.ts'
 import type { JoinGate } from './join-gate.ts'
 import type { ReceivedMessage } from './message.ts'
+import { OwnDeliveries } from './own-deliveries.ts'
 import type { Sender } from './sender.ts'
 import type { MessageWarnings } from './warnings.ts'
 
@@ -29,11 +30,16 @@ export type Hear = (message: TypedMessage<unknown>) => void
 
 /** A channel or topic as the application has opened it. One name can be open with several types. */
 export interface Opened {
+  /** The name on the wire. */
   readonly name: string
+  /** The name that the application gave. */
+  readonly given: string
   readonly format: Format | undefined
 }
 
 interface Hearer {
+  /** Counts the listeners in the order in which they were added. */
+  readonly number: number
   readonly hear: Hear
   readonly format: Format | undefined
 }
@@ -57,8 +63,9 @@ export class Channels {
   readonly #listeners: Listeners
   readonly #warnings: MessageWarnings
   readonly #hearersByName = new Map<string, Set<Hearer>>()
-
   readonly #kind: ChannelKind
+  readonly #own: OwnDeliveries
+  #lastHearer = 0
 
   constructor({ sender, large, gate, listeners, warnings, kind }: ChannelsParts) {
     this.#sender = sender
@@ -67,6 +74,7 @@ export class Channels {
     this.#listeners = listeners
     this.#warnings = warnings
     this.#kind = kind
+    this.#own = new OwnDeliveries(listeners)
   }
 
   readonly channel = (name: string, type?: MessageType<unknown>): Channel<unknown> => {
@@ -79,12 +87,12 @@ export class Channels {
     }
   }
 
-  open(name: string, type: MessageType<unknown> | undefined): Opened {
-    checkMessageName('name', name)
-    if (type === undefined) return { name, format: undefined }
+  open(given: string, type: MessageType<unknown> | undefined): Opened {
+    const name = wireName(given)
+    if (type === undefined) return { name, given, format: undefined }
     checkType('messageType', type)
     const subject = `${this.#kind === KIND.topic ? 'topic' : 'channel'} ${name}`
-    return { name, format: formatOf(subject, type, this.#warnings) }
+    return { name, given, format: formatOf(subject, type, this.#warnings) }
   }
 
   /** Passes a message to those listeners of its channel whose type it fits. */
@@ -93,7 +101,10 @@ export class Channels {
     if (hearers === undefined) return false
     const isOwn = message.from === this.#sender.selfName
     let verdict: Verdict = true
+    const last = this.#lastHearer
     for (const hearer of hearers) {
+      // A listener that another one adds meanwhile begins with the next message.
+      if (hearer.number > last) break
       const decoded = hearer.format?.decode(message) ?? message
       if (typeof decoded === 'string') verdict = 'invalid'
       // A node's own message must not arrive before the call that sends it has returned.
@@ -104,7 +115,7 @@ export class Channels {
   }
 
   #hearLater(hearers: ReadonlySet<Hearer>, hearer: Hearer, message: TypedMessage<unknown>): void {
-    this.#listeners.later(() => hearers.has(hearer) && hearer.hear(message))
+    this.#own.add(() => hearers.has(hearer) && hearer.hear(message))
   }
 
   async #send(
@@ -161,7 +172,8 @@ export class Channels {
   /** Returns a function that ends it. */
   listen({ name, format }: Opened, listener: Hear): () => void {
     checkFunction('listener', listener)
-    const hearer = { format, hear: this.#listeners.bind(`channel ${name}`, listener) }
+    const hear = this.#listeners.bind(`channel ${name}`, listener)
+    const hearer = { number: ++this.#lastHearer, format, hear }
     const hearers = this.#hearersByName.get(name) ?? new Set()
     this.#hearersByName.set(name, hearers.add(hearer))
     return () => {

@@ -1,21 +1,24 @@
 // Converts the values of typed messages to bytes and back, and checks them with their schema.
 
-import { HearsayError } from '../../core/index.ts'
+import { equalBytes, HearsayError } from '../../core/index.ts'
 import type { MessageType } from '../api/messages-api.ts'
 import type { Codec } from '../api/shared-api.ts'
 import type { SchemaIssue, SchemaResult, StandardSchema } from '../api/standard-schema.ts'
-import { checkedCodec, codecOf } from '../codecs.ts'
+import { checkedCodec, codecOf, codecs } from '../codecs.ts'
 import { isThenable } from '../listeners.ts'
 import { checkNames } from '../option-names.ts'
 import { configError, isObject, show } from '../texts.ts'
 import { failureText } from './failure.ts'
 import { DecodedMessage, type ReceivedMessage } from './message.ts'
+import { type StrippingParts, stripped } from './stripping.ts'
 import type { MessageWarnings } from './warnings.ts'
 
 const PROBLEMS_MAX = 10
 const PROBLEM_LENGTH_MAX = 200
 const ASYNC_SCHEMA =
   'the schema returned a promise; move checks that are async or that throw into the listener'
+/** Stands for undefined where a codec cannot. An empty payload does that for JSON, but is a valid text. */
+const UNDEFINED = Uint8Array.of(0xff, ...new TextEncoder().encode('hearsay:undefined'))
 
 /** Checks a type that stands alone as an argument or option. */
 export function checkType(call: 'messageType' | 'requestType', type: unknown): void {
@@ -38,6 +41,7 @@ export class Format {
   readonly #codec: Codec<unknown>
   readonly #schema: StandardSchema['~standard'] | undefined
   readonly #warnings: MessageWarnings
+  readonly #stripping: StrippingParts
 
   constructor(subject: string, { codec, schema }: MessageType<unknown>, warnings: MessageWarnings) {
     if (schema !== undefined && !isSchema(schema)) {
@@ -49,13 +53,19 @@ export class Format {
     this.#codec = checkedCodec(codecOf(codec))
     this.#schema = schema?.['~standard']
     this.#warnings = warnings
+    this.#stripping = {
+      isJson: codecOf(codec).encode === codecs.json().encode,
+      validate: (value) => this.#validate(value),
+    }
   }
 
-  /** Encodes the value as it was given, so that the transforms of a schema apply once, at the receiver. */
+  /** Encodes the input of the schema, so that its transforms apply once, at the receiver. */
   encode(value: unknown): Uint8Array {
     try {
-      this.#validate(value)
-      return this.#codec.encode(value)
+      if (this.#schema === undefined) return this.#codec.encode(value)
+      const output = this.#validate(value)
+      if (value === undefined) return this.#encodeUndefined()
+      return this.#codec.encode(stripped(value, output, this.#stripping))
     } catch (cause) {
       this.#warnings.invalidCount++
       const problems = cause instanceof HearsayError ? cause.problems : []
@@ -67,12 +77,29 @@ export class Format {
   /** The message with its value, or the reason why it is invalid. */
   decode(message: ReceivedMessage): DecodedMessage | string {
     try {
-      return new DecodedMessage(message, this.#validate(this.#codec.decode(message.payload)))
+      return new DecodedMessage(message, this.#validate(this.#decode(message.payload)))
     } catch (error) {
       const problem = failureText(error)
       this.#warnings.invalid(message, this.#subject, problem)
       return problem
     }
+  }
+
+  #encodeUndefined(): Uint8Array {
+    if (this.#stripping.isJson) return new Uint8Array(0)
+    try {
+      const bytes = this.#codec.encode(undefined)
+      return this.#codec.decode(bytes) === undefined ? bytes : UNDEFINED
+    } catch {
+      return UNDEFINED
+    }
+  }
+
+  #decode(payload: Uint8Array): unknown {
+    const isUndefined = this.#stripping.isJson
+      ? payload.length === 0
+      : equalBytes(payload, UNDEFINED)
+    return isUndefined && this.#schema !== undefined ? undefined : this.#codec.decode(payload)
   }
 
   #validate(value: unknown): unknown {

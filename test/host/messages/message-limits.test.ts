@@ -1,6 +1,8 @@
 // The limits of messages between members: at the limit, over it, and far over it.
 
+import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
+import { sha256 } from '../../../src/host/messages/sha256.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const MEBIBYTE = 1_048_576
@@ -43,14 +45,26 @@ test.each([
   expect(heard).toBe(limits.count - limits.refused)
 })
 
-test('a name has up to 255 bytes', async () => {
-  await using cluster = await simCluster({ nodes: 1 })
-  const node = cluster.node('n1')
-  const doors = [node.channel, node.topic, (name: string) => node.onRequest(name, () => '')]
-  for (const open of doors) {
-    expect(() => open(`${'ä'.repeat(127)}x`)).not.toThrow()
-    for (const name of ['', 'ä'.repeat(128), 'x'.repeat(1_000_000)]) {
-      expect(() => open(name)).toThrow(/name: a text of 1 to 255 bytes expected/)
-    }
+test('names of any length stay apart, and only an empty one is refused', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const [a, b] = [cluster.node('n1'), cluster.node('n2')]
+  const names = ['ä'.repeat(128), `${'ä'.repeat(128)}x`, 'x'.repeat(5000), '\ud800', '\ud801']
+  const heard: string[] = []
+  for (const [at, name] of names.entries()) {
+    b.channel(name).on(({ text }) => heard.push(text + at))
+    await cluster.complete(b.topic(name).subscribe(({ text }) => heard.push(text + at)))
+  }
+  for (const name of names) {
+    await cluster.complete(a.channel(name).send('n2', 'c'))
+    await cluster.complete(a.topic(name).publish('t'))
+  }
+  expect(heard.join()).toBe('c0,t0,c1,t1,c2,t2,c3,t3,c4,t4')
+  expect(() => a.topic('')).toThrow(/name: a string that is not empty expected/)
+})
+
+test('the hash of a name is SHA-256 at every length of its last block', () => {
+  for (let length = 0; length < 200; length++) {
+    const bytes = Uint8Array.from({ length }, (_, at) => at * 37)
+    expect(sha256(bytes)).toBe(createHash('sha256').update(bytes).digest('hex'))
   }
 })

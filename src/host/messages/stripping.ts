@@ -1,0 +1,128 @@
+// Removes from a value the fields that its schema strips. The output of the schema cannot be sent
+// instead, because the receiver would apply the transforms a second time. A Standard Schema does not
+// list its fields, so this file finds them by validating copies.
+
+import { isObject } from '../texts.ts'
+
+type Fields = Readonly<Record<string, unknown>>
+
+export interface StrippingParts {
+  /** Returns the output of the schema, or throws. */
+  readonly validate: (value: unknown) => unknown
+  /** JSON sends instances of classes as plain objects. Other codecs may need the class. */
+  readonly isJson: boolean
+}
+
+const REFUSED = Symbol('refused')
+
+/** Never changes `value`. A field that a transform needs stays, even if the output lacks it. */
+export function stripped(value: unknown, output: unknown, parts: StrippingParts): unknown {
+  const shaped = shapedLike(value, output, parts.isJson)
+  if (Object.is(shaped, value) || isSame(outputOf(shaped, parts), output)) return shaped
+  // A transform renames fields, or a default is random. Only fields that the schema reads can matter.
+  const probe = probeOf(value, parts.isJson)
+  const again = outputOf(probe.value, parts)
+  readAll(again)
+  const read = probe.read()
+  const result = outputOf(read, parts)
+  if (result === REFUSED) return value
+  const isRepeatable = () => isSame(outputOf(value, parts), output)
+  return isSame(result, output) || !isRepeatable() ? read : value
+}
+
+function outputOf(value: unknown, { validate }: StrippingParts): unknown {
+  try {
+    return validate(value)
+  } catch {
+    return REFUSED
+  }
+}
+
+/** The value with only the fields that the output has too; the same object if that is all of them. */
+function shapedLike(value: unknown, output: unknown, isJson: boolean): unknown {
+  if (value === output || typeof value !== 'object' || isOpaque(output)) return value
+  const other: Fields = Object(output)
+  if (Array.isArray(value)) {
+    const items = value.map((item, at) => shapedLike(item, other[at], isJson))
+    return items.every((item, at) => item === value[at]) ? value : items
+  }
+  const fields = fieldsOf(value, isJson)
+  if (fields === undefined) return value
+  const keys = Object.keys(fields)
+  const kept = keys
+    .filter((key) => Object.hasOwn(other, key))
+    .map((key) => [key, shapedLike(fields[key], other[key], isJson)] as const)
+  const isWhole = kept.length === keys.length && kept.every(([key, one]) => one === fields[key])
+  return isWhole ? value : Object.fromEntries(kept)
+}
+
+interface Probe {
+  /** A copy that notes which fields are read. */
+  readonly value: unknown
+  /** A copy with those fields. An object that was passed on unread stays whole. */
+  readonly read: () => unknown
+}
+
+function probeOf(value: unknown, isJson: boolean, outer: readonly unknown[] = []): Probe {
+  const whole = { value, read: () => value }
+  if (outer.includes(value)) return whole
+  const probePart = (part: unknown) => probeOf(part, isJson, [...outer, value])
+  if (Array.isArray(value)) {
+    const items = value.map(probePart)
+    return { value: items.map((item) => item.value), read: () => items.map((item) => item.read()) }
+  }
+  const fields = fieldsOf(value, isJson)
+  if (fields === undefined) return whole
+  const probeByKey = new Map<string, Probe>()
+  const copy = {}
+  for (const key of Object.keys(fields)) {
+    const get = () => {
+      if (!probeByKey.has(key)) probeByKey.set(key, probePart(fields[key]))
+      return probeByKey.get(key)?.value
+    }
+    Object.defineProperty(copy, key, { get, enumerable: true, configurable: true })
+  }
+  const entries = () => [...probeByKey].map(([key, probe]) => [key, probe.read()])
+  return { value: copy, read: () => (probeByKey.size > 0 ? Object.fromEntries(entries()) : value) }
+}
+
+/** Parts of a probe that the schema has passed through count as read. */
+function readAll(value: unknown, seen = new Set<unknown>()): void {
+  if (typeof value !== 'object' || !value || ArrayBuffer.isView(value) || seen.has(value)) return
+  seen.add(value)
+  const parts = value instanceof Map || value instanceof Set ? value : Object.values(value)
+  for (const part of parts) readAll(part, seen)
+}
+
+/** The fields that the codec would send; undefined if it does not send the value as fields. */
+function fieldsOf(value: unknown, isJson: boolean): Fields | undefined {
+  if (!isObject(value) || ArrayBuffer.isView(value)) return undefined
+  if (!isJson) return isPlain(value) ? (value as Fields) : undefined
+  const form = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON('') : value
+  return isObject(form) && !isOpaque(form) ? (form as Fields) : undefined
+}
+
+/** Instances of classes may differ in private fields, so only dates among them can be equal. */
+function isSame(one: unknown, other: unknown): boolean {
+  if (Object.is(one, other)) return true
+  if (one instanceof Date && other instanceof Date) return one.getTime() === other.getTime()
+  if (!isData(one) || !isData(other)) return false
+  const keys = Object.keys(one)
+  return (
+    keys.length === Object.keys(other).length && keys.every((key) => isSame(one[key], other[key]))
+  )
+}
+
+function isData(value: unknown): value is Fields {
+  return Array.isArray(value) || (isObject(value) && isPlain(value))
+}
+
+/** An instance whose content cannot be seen. */
+function isOpaque(value: unknown): boolean {
+  return isObject(value) && !isPlain(value) && Object.keys(value).length === 0
+}
+
+function isPlain(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value)
+  return prototype === null || Object.getPrototypeOf(prototype) === null
+}
