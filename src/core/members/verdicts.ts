@@ -16,7 +16,7 @@ import type { Member } from '../swim/member.ts'
 import type { AliveOptions, AliveUpdate, Verdict } from '../swim/membership.ts'
 import type { NameClaim } from '../swim/name-check.ts'
 import { addObstacle } from '../tables/readiness-blockers.ts'
-import { aliveMessage, viewOf } from '../views.ts'
+import { aliveMessage, looksAlike, viewOf } from '../views.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { holdJoin, isBatched } from './join-batches.ts'
 import {
@@ -130,8 +130,12 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
     if (goneSinceMs !== undefined) wakeFeeds(parts, goneSinceMs)
     expectSyncWith(parts, member)
     memberJoined(parts, member, { goneSinceMs })
-  } else if (verdict.changed || before === 'suspect' || verdict.movedFrom !== undefined) {
+  } else if (before === 'suspect' || verdict.movedFrom !== undefined) {
     emitChange(parts, 'update', member)
+  } else if (verdict.changed) {
+    if (looksAlike(verdict.metaBefore, member.meta))
+      notify(parts, { kind: 'marks', member: viewOf(member) })
+    else emitChange(parts, 'update', member)
   }
   const isOwnStart = member === parts.members.self && before !== 'alive'
   if (!isOwnStart) scheduleComparison(parts)

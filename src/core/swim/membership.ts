@@ -70,6 +70,7 @@ export type Verdict =
       readonly beforeMs: number
       /** Its meta has changed. */
       readonly changed: boolean
+      readonly metaBefore: Uint8Array
       /** The previous address, if the name has moved. */
       readonly movedFrom: Address | undefined
       /** It was alive in this table before. */
@@ -155,7 +156,8 @@ export class Membership {
   announce(nowMs: number, meta: Uint8Array): Verdict {
     const self = this.#members.self
     const before = self.status
-    const changed = !equalBytes(self.meta, meta)
+    const metaBefore = self.meta
+    const changed = !equalBytes(metaBefore, meta)
     self.incarnation = Math.min(self.incarnation + 1, INCARNATION_CEILING)
     self.meta = meta
     self.hearsayVersion = this.#rules.hearsayVersion(meta)
@@ -168,6 +170,7 @@ export class Membership {
       before,
       beforeMs,
       changed,
+      metaBefore,
       movedFrom: undefined,
       returned,
     }
@@ -395,6 +398,7 @@ export class Membership {
     reclaimed: boolean,
   ): Verdict {
     const before = member.status
+    const metaBefore = member.meta
     const changed = !equalBytes(member.meta, update.meta)
     member.incarnation = update.incarnation
     if (changed) member.meta = this.#sharedMeta(update.meta)
@@ -412,7 +416,7 @@ export class Membership {
     member.suspicion = undefined
     const { known: returned, sinceMs: beforeMs } = member
     this.#enter(member, 'alive', nowMs)
-    return { kind: 'alive', member, before, beforeMs, changed, movedFrom, returned }
+    return { kind: 'alive', member, before, beforeMs, changed, metaBefore, movedFrom, returned }
   }
 
   #confirm(member: Member, suspicion: Suspicion, accusation: Accusation): Verdict {
