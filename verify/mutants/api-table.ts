@@ -22,8 +22,8 @@ const rows: readonly Row[] = [
     aim: 'recovers',
     by: 'storms of presence',
     file: 'host/presence/roster.ts',
-    find: 'entries?.size === 0',
-    replace: 'true',
+    find: 'held.entries.length + edit.added.length >',
+    replace: 'edit.added.length >=',
     seed: 1,
   },
   {

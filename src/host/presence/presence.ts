@@ -1,5 +1,8 @@
 // Implements `node.presence` on one shared map. Each member writes its connections there as leases, which
 // replicated state hides when the member fails and shows again when it returns.
+//
+// The roster changes only together with the calls of the listeners. Otherwise a list could contain a user
+// whose join is still to come. A change of this node waits for the next turn, or for the next read.
 
 import type { Logger } from '../api/node-api.ts'
 import type { NodePresence, Presence, PresenceChange, Tracked } from '../api/presence-api.ts'
@@ -15,6 +18,7 @@ import { OwnPages, type Page, textOf } from './own-pages.ts'
 import { PageWriter } from './page-writer.ts'
 import { Roster } from './roster.ts'
 
+/** The core gives this map a room of its own (core/state/room.ts). */
 const MAP = 'hearsay.presence'
 
 interface PresenceParts {
@@ -49,6 +53,8 @@ class Rooms {
     isWatched: (room) => this.#listenersByRoom.has(room),
     onInvalid: (member) => this.#warnOfInvalid(member),
   })
+  readonly #waiting: Parameters<Roster['replace']>[] = []
+  #isApplying = false
   #nextId = 0
   #hasWarned = false
 
@@ -66,16 +72,16 @@ class Rooms {
   }
 
   open(room: string): Presence {
-    const roster = this.#roster
+    const roster = () => this.#applyWaiting()
     return {
       track: (user, meta) => this.#track(room, user, meta),
-      list: () => roster.list(room),
+      list: () => roster().list(room),
       get(user) {
         checkText('user', user)
-        return roster.get(room, user)
+        return roster().get(room, user)
       },
       get size() {
-        return roster.size(room)
+        return roster().size(room)
       },
       onChange: (listener) => this.#listen(room, listener),
     }
@@ -109,6 +115,7 @@ class Rooms {
 
   #listen(room: string, listener: Listener): () => void {
     checkFunction('listener', listener)
+    this.#applyWaiting()
     const bound = this.#listeners.bind('presence', listener)
     const all = this.#listenersByRoom.get(room) ?? new Set()
     this.#listenersByRoom.set(room, all.add(bound))
@@ -122,13 +129,14 @@ class Rooms {
     for await (const change of this.#map.watch()) {
       if (change.kind === 'gap') this.#readAll()
       else this.#read(change.key, change.kind === 'set' ? change : undefined)
+      this.#applyWaiting()
     }
     this.#writer.close()
   }
 
   #readAll(): void {
     const entries = new Map(this.#map.entries().map((entry) => [entry.key, entry]))
-    const keys = new Set([...entries.keys(), ...this.#roster.pageKeys()])
+    const keys = new Set([...entries.keys(), ...this.#applyWaiting().pageKeys()])
     for (const key of keys) this.#read(key, entries.get(key))
   }
 
@@ -141,10 +149,22 @@ class Rooms {
   }
 
   #show(key: string, text: string, member: string): void {
-    for (const [room, change] of this.#roster.replace(key, text, member)) {
-      const all = this.#listenersByRoom.get(room) ?? new Set()
-      for (const listener of all) this.#listeners.later(() => all.has(listener) && listener(change))
+    if (this.#waiting.push([key, text, member]) === 1)
+      this.#listeners.later(() => this.#applyWaiting())
+  }
+
+  /** Brings the roster up to date. Inside a listener, it stays as of that listener's change. */
+  #applyWaiting(): Roster {
+    if (this.#isApplying || this.#waiting.length === 0) return this.#roster
+    this.#isApplying = true
+    for (const page of this.#waiting.splice(0)) {
+      for (const [room, change] of this.#roster.replace(...page)) {
+        const all = this.#listenersByRoom.get(room) ?? new Set()
+        for (const listener of [...all]) if (all.has(listener)) listener(change)
+      }
     }
+    this.#isApplying = false
+    return this.#roster
   }
 
   #warnOfInvalid(member: string): void {

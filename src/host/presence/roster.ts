@@ -14,14 +14,20 @@ interface RosterParts {
   readonly onInvalid: (member: string) => void
 }
 
-/** Users of one room by name, as they were before a change. */
-type Before = Map<string, PresentUser | undefined>
+/** The connections of a user, sorted. A list for the application is one copy of `shown`, however long it is. */
+interface Connections {
+  readonly entries: Entry[]
+  readonly shown: PresentUser['connections'][number][]
+}
+
+/** What a new page changes for one user. */
+type Edit = Record<'added' | 'removed', Entry[]>
 
 export class Roster {
   readonly #parts: RosterParts
   /** The entries of each page by their lines, so that only new lines are parsed. */
   readonly #pages = new Map<string, ReadonlyMap<string, Entry>>()
-  readonly #rooms = new Map<string, Map<string, Set<Entry>>>()
+  readonly #rooms = new Map<string, Map<string, Connections>>()
 
   constructor(parts: RosterParts) {
     this.#parts = parts
@@ -41,14 +47,12 @@ export class Roster {
   }
 
   get(room: string, user: string): PresentUser | undefined {
-    const entries = this.#rooms.get(room)?.get(user)
-    if (entries === undefined) return undefined
-    const connections = [...entries].sort(compare).map(({ member, meta }) => ({ member, meta }))
-    return { user, connections }
+    const connections = this.#rooms.get(room)?.get(user)?.shown.slice()
+    return connections && { user, connections }
   }
 
-  /** Replaces a page; an empty text removes it. Returns the changes by room. */
-  replace(key: string, text: string, member: string): readonly [string, PresenceChange][] {
+  /** Replaces a page; an empty text removes it. Yields the change of each room before it touches the next. */
+  *replace(key: string, text: string, member: string): Generator<[string, PresenceChange]> {
     const old = this.#pages.get(key) ?? new Map<string, Entry>()
     const page = new Map<string, Entry>()
     for (const line of text === '' ? [] : text.split('\n')) {
@@ -58,50 +62,72 @@ export class Roster {
     }
     if (page.size === 0) this.#pages.delete(key)
     else this.#pages.set(key, page)
-    const [added, removed] = [without(page, old), without(old, page)]
-    const beforeByRoom = this.#snapshot([...added, ...removed])
-    for (const entry of added) this.#add(entry)
-    for (const entry of removed) this.#remove(entry)
-    return [...beforeByRoom].map(([room, before]) => [room, this.#changeSince(room, before)])
-  }
-
-  #add(entry: Entry): void {
-    const users = this.#rooms.get(entry.room) ?? new Map<string, Set<Entry>>()
-    users.set(entry.user, (users.get(entry.user) ?? new Set<Entry>()).add(entry))
-    this.#rooms.set(entry.room, users)
-  }
-
-  #remove(entry: Entry): void {
-    const users = this.#rooms.get(entry.room)
-    const entries = users?.get(entry.user)
-    entries?.delete(entry)
-    if (entries?.size === 0) users?.delete(entry.user)
-    if (users?.size === 0) this.#rooms.delete(entry.room)
-  }
-
-  #snapshot(entries: readonly Entry[]): ReadonlyMap<string, Before> {
-    const beforeByRoom = new Map<string, Before>()
-    for (const { room, user } of entries) {
-      if (!this.#parts.isWatched(room)) continue
-      const before: Before = beforeByRoom.get(room) ?? new Map()
-      if (!before.has(user)) beforeByRoom.set(room, before.set(user, this.get(room, user)))
+    const edits = editsByRoom({ added: without(page, old), removed: without(old, page) })
+    for (const [room, editByUser] of edits) {
+      const change = this.#edit(room, editByUser)
+      if (this.#parts.isWatched(room)) yield [room, change]
     }
-    return beforeByRoom
   }
 
-  #changeSince(room: string, before: Before): PresenceChange {
+  #edit(room: string, editByUser: ReadonlyMap<string, Edit>): PresenceChange {
     const change: Record<keyof PresenceChange, PresentUser[]> = {
       joins: [],
       leaves: [],
       updates: [],
     }
-    for (const [user, old] of before) {
-      const present = this.get(room, user)
-      if (present !== undefined) change[old === undefined ? 'joins' : 'updates'].push(present)
-      else if (old !== undefined) change.leaves.push(old)
+    const users = this.#rooms.get(room) ?? new Map<string, Connections>()
+    for (const [user, edit] of editByUser) {
+      const held = users.get(user) ?? { entries: [], shown: [] }
+      const stays = held.entries.length + edit.added.length > edit.removed.length
+      const kind = stays ? (users.has(user) ? 'updates' : 'joins') : 'leaves'
+      if (stays) users.set(user, applyEdit(held, edit))
+      else users.delete(user)
+      if (this.#parts.isWatched(room)) change[kind].push({ user, connections: held.shown.slice() })
     }
+    if (users.size === 0) this.#rooms.delete(room)
+    else this.#rooms.set(room, users)
     return change
   }
+}
+
+function editsByRoom(all: Edit): ReadonlyMap<string, ReadonlyMap<string, Edit>> {
+  const edits = new Map<string, Map<string, Edit>>()
+  for (const kind of ['added', 'removed'] as const) {
+    for (const entry of all[kind]) {
+      const editByUser = edits.get(entry.room) ?? new Map<string, Edit>()
+      const edit = editByUser.get(entry.user) ?? { added: [], removed: [] }
+      edit[kind].push(entry)
+      edits.set(entry.room, editByUser.set(entry.user, edit))
+    }
+  }
+  return edits
+}
+
+function applyEdit(held: Connections, { added, removed }: Edit): Connections {
+  const { entries, shown } = held
+  for (const entry of removed) {
+    // Two runs of one member use the same ids.
+    const at = entries.indexOf(entry, indexFor(entries, entry))
+    entries.splice(at, 1)
+    shown.splice(at, 1)
+  }
+  for (const entry of added) {
+    const at = indexFor(entries, entry)
+    entries.splice(at, 0, entry)
+    shown.splice(at, 0, { member: entry.member, meta: entry.meta })
+  }
+  return held
+}
+
+/** The first index whose entry does not come before this one. */
+function indexFor(entries: readonly Entry[], entry: Entry): number {
+  let [low, high] = [0, entries.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (compare(entries[middle] ?? entry, entry) < 0) low = middle + 1
+    else high = middle
+  }
+  return low
 }
 
 function entryOf(line: string, member: string): Entry | undefined {
