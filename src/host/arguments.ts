@@ -165,14 +165,14 @@ export function checkStateOptions(options: unknown): { readonly ttlMs: number | 
 export function checkWriteOptions(options: unknown): void {
   const { acks, timeoutMs } = partsOf('options', options)
   if (timeoutMs !== undefined) checkMs('timeoutMs', timeoutMs)
-  checkCount('acks', acks)
+  if (acks !== 'all') checkCount('acks', acks, "'majority' or 'all'")
 }
 
 /** Checks a number of members, or `majority`; undefined if none is required. */
-export function checkCount(what: string, value: unknown): void {
+export function checkCount(what: string, value: unknown, words = "'majority'"): void {
   if (value === undefined || value === 'majority') return
   if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 1) return
-  throw configError(`${what}: 1 or more members, or 'majority', expected, got ${show(value)}`)
+  throw configError(`${what}: 1 or more members, or ${words}, expected, got ${show(value)}`)
 }
 
 /** Checks for a list of strings. */

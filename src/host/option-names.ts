@@ -15,7 +15,7 @@ const NAMES = {
   watch: WATCH,
   ownWatch: ['node', ...WATCH],
   sync: ['peers', 'timeoutMs', 'signal'],
-  ready: ['keys', 'timeoutMs', 'signal'],
+  ready: ['keys', 'required', 'timeoutMs', 'signal'],
   keys: ['timeoutMs', 'signal'],
   keyStep: ['force', 'timeoutMs', 'signal'],
   messageType: ['codec', 'schema'],

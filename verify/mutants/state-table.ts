@@ -264,7 +264,7 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/leases.ts',
-        find: "run.generation === generation ? undefined : 'restarted'",
+        find: "run.generation === generation ? whyHidden(parts, run) : 'restarted'",
         replace: "run.generation === generation ? 'returned' : 'restarted'",
       },
     ],

@@ -196,7 +196,7 @@ export type Command =
    */
   | {
       readonly kind: 'state-sync'
-      readonly peers: Quorum['needed']
+      readonly peers: number | 'majority'
       readonly timeoutMs: Millis
     }
   /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */
@@ -228,8 +228,8 @@ export type Command =
 
 /** The number of members that must hold a write, including ourselves, and the time limit. */
 export interface Quorum {
-  /** `majority`: more than half of the members that hold state, or the newer of two equal halves. */
-  readonly needed: number | 'majority'
+  /** `majority`: more than half of the members that hold state, or the newer of two equal halves. `all`: the living ones. */
+  readonly needed: number | 'majority' | 'all'
   readonly timeoutMs: Millis
 }
 

@@ -8,7 +8,7 @@ import { ALL_SIXTEENTHS } from '../state/place.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
 import { exchangeWhole } from './full-sync.ts'
-import { findPartner, partnerNames } from './partners.ts'
+import { findPartner, reachablePartners } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { endDueWaits, membersNeeded, SPARE, settleQuorums, waitForQuorum } from './quorum.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
@@ -66,9 +66,10 @@ function addMembers(parts: LocalParts): void {
     else if (parts.now < unansweredMs + UNANSWERED_MS) lacking--
   }
   if (lacking <= 0) return
-  const spare = partnerNames(parts).filter((name) => !askedByName.has(name))
+  const spare = reachablePartners(parts).filter(({ name }) => !askedByName.has(name))
   parts.random.shuffle(spare)
-  for (const name of spare.slice(0, Math.ceil(lacking * SPARE))) askedByName.set(name, new Asked())
+  for (const { name } of spare.slice(0, Math.ceil(lacking * SPARE)))
+    askedByName.set(name, new Asked())
 }
 
 /** Compares with a member, or fetches everything. A pull that cannot start now is tried again. */

@@ -6,6 +6,7 @@ import type { CountedMembers, FailedMember } from '../state/counted-members.ts'
 import type { Member } from '../swim/member.ts'
 import { encodeMissing, type StateMissing } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
+import { giveUpLeases } from './lease-ages.ts'
 import { keepMs, neighbours } from './partners.ts'
 import { reactToEviction } from './reactions.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
@@ -56,6 +57,7 @@ export function removeCounted(parts: LocalParts, name: string): boolean {
   const isMissing = counted.removable.includes(name)
   counted.remove(name)
   if (isMissing) reactToEviction(parts, name, 'removed')
+  giveUpLeases(parts, name)
   store.unpackNewestOf(name)
   return isMissing || store.feedsOf(name).length > 0
 }

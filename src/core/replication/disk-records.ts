@@ -9,6 +9,7 @@ import type { OwnFeed } from '../state/own-feed.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { DiskProgress } from './disk-progress.ts'
 import { openOwned, openShared } from './generations.ts'
+import { dateRestoredLeases } from './lease-ages.ts'
 import { isSharing } from './partners.ts'
 import { react } from './reactions.ts'
 import { isFutureGeneration, latestStamp } from './slot-checks.ts'
@@ -36,6 +37,7 @@ export function restoreFeeds(parts: LocalParts): void {
   const { name } = parts.config
   for (const feed of feeds) restoreShared(parts, { ...feed, name })
   for (const copy of disk.copies.unrestored.values()) restoreShared(parts, copy)
+  dateRestoredLeases(parts)
   expectSync(parts)
   // Its first version tells the others that the leases of the former run have ended.
   if (feeds.length > 0) openShared(parts)

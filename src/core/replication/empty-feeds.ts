@@ -5,8 +5,11 @@
 
 import { log, wallMs } from '../parts.ts'
 import { DAY_MS } from '../state/clock.ts'
+import type { Entry } from '../state/entry.ts'
 import { type FeedId, feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
+import { register } from '../state/lattices/register.ts'
+import { slotPlace } from '../state/lattices/slot-key.ts'
 import { PackedFeeds } from '../state/packed-feeds.ts'
 import { WHOLE_SPACE } from '../state/place.ts'
 import type { Member } from '../swim/member.ts'
@@ -73,14 +76,23 @@ function logEarlierReleases(parts: LocalParts): void {
 }
 
 function updateEmptyDay(parts: LocalParts, feed: Feed): void {
-  const { state, now } = parts
+  const { state } = parts
   const { replica, changedMs } = feed
   const isOver = feed !== state.shared?.feed && !isPresent(parts, feed)
-  const isOld = changedMs <= state.agreedMs && now - changedMs > KEPT_DAYS * DAY_MS
+  const isOld = changedMs <= state.agreedMs && gapAgeMs(parts, feed) > KEPT_DAYS * DAY_MS
   if (isOver && isOld) state.store.update(feed, () => replica.closeGaps())
   const isEmpty = isOver && replica.size === 0
   setEmptyDay(parts, feed, isEmpty ? (feed.emptyDay ?? today(parts)) : undefined)
   if (isOver) replica.shrink()
+}
+
+/** How long a feed has had its gaps, at least. A newcomer reads that from the stamp of the last write. */
+function gapAgeMs(parts: StateFacts, { replica, changedMs }: Feed): number {
+  if (replica.aboveGaps.length === 0) return 0
+  const isStamped = ({ key }: Entry) => slotPlace(key)?.lattice === 'register'
+  const last = [...replica.above(replica.base)].findLast(isStamped)
+  const stamp = last && register.stampOf(last.value)
+  return Math.max(parts.now - changedMs, stamp === undefined ? 0 : wallMs(parts) - stamp.ms)
 }
 
 function setEmptyDay(parts: LocalParts, feed: Feed, day: number | undefined): void {

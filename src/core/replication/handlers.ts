@@ -14,6 +14,7 @@ import { updateDormant } from './dormant-feeds.ts'
 import { retryEarlyFeeds } from './early-feeds.ts'
 import { beatTick, receiveBeats } from './heartbeats.ts'
 import { leaseTick } from './lease-queries.ts'
+import { receiveLeases, reportLeasesTo, reportNewAges } from './lease-reports.ts'
 import { collectTombstones, expireKeys } from './own-keys.ts'
 import { isSharing } from './partners.ts'
 import { retryPulls } from './pulls.ts'
@@ -42,6 +43,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>
     if (partner !== undefined) {
       compareWith(parts, partner)
       sendContent(parts, partner)
+      reportLeasesTo(parts, partner)
       checkClock(parts)
     }
     beatTick(parts)
@@ -56,6 +58,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>
     updateCounted(parts)
     const isDeploying = endDeployment(parts)
     informNewcomers(parts)
+    reportNewAges(parts)
     const isDone = forgetSome(parts)
     if (isDone && isSharing(parts)) compactFeeds(parts)
     updateDormant(parts)
@@ -84,6 +87,7 @@ export function receiveState(parts: PullParts, payload: Uint8Array, member?: Mem
   if (message.kind === 'missing' && message.isDeployed) return receiveDeployed(parts, member)
   if (message.kind === 'missing') return receiveMissing(parts, message, member)
   if (message.kind === 'content') return receiveContent(parts, message, member)
+  if (message.kind === 'leases') return receiveLeases(parts, message, member)
   if (message.kind !== 'sync') return drop(parts, 'type')
   checkClock(parts)
   receiveSync(parts, message, member)

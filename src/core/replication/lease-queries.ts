@@ -1,14 +1,16 @@
 // Asks members that have returned for their generation. Only then are their leases shown again, as another
 // process may have taken the name.
 
-import { askForAcknowledgement } from './anti-entropy.ts'
+import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { findPartner } from './partners.ts'
-import { updateLeases } from './reactions.ts'
+import { reactToLeases, updateLeases } from './reactions.ts'
 import type { PacketParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
 /** Time until the next question without an answer. */
 const ASK_EVERY_MS = 1000
+/** Time for other members to bring the feeds of a member that this node cannot ask. */
+const RELAYED_MS = 3000
 
 /** Decides about the leases that are due, and asks members that have returned. */
 export function leaseTick(parts: PacketParts): void {
@@ -27,10 +29,19 @@ function askIfReturned(parts: PacketParts, name: string): void {
   leases.due.clear(name)
   const member = findPartner(parts, name)
   if (member === undefined) return
+  leases.due.set(name, parts.now + ASK_EVERY_MS, name)
+  if (!parts.members.canReach(member)) {
+    if (parts.now < member.aliveSinceMs + RELAYED_MS) return
+    return reactToLeases(
+      parts,
+      returned.map((run) => [run, undefined]),
+    )
+  }
+  if (returned.every((run) => run.awaitedVersion !== undefined))
+    return void compareWith(parts, member)
   parts.counters.add('state_lease_questions_total')
   // A repeated question keeps its salt, since the answer may take longer than the time between two.
   const isRepeated = returned.every(({ askedSalt }) => askedSalt !== undefined)
   const salt = askForAcknowledgement(parts, member, isRepeated ? returned[0]?.askedSalt : undefined)
   for (const run of returned) run.askedSalt = salt
-  leases.due.set(name, parts.now + ASK_EVERY_MS, name)
 }

@@ -1,15 +1,20 @@
 // Decides about leases: keys of shared maps that readers see only while the run that set them lives.
 // Each node decides by its own member table. It hides the leases of a member some time after a failure, and
 // at once after a leave or a restart. When a member returns, it must first confirm that it is the same run.
+// Its writes up to that moment must be here as well, or leases that it ended meanwhile would reappear.
 
 import type { Feed } from '../state/feed-index.ts'
 import { leaseHolder, slotPlace, withoutLease } from '../state/lattices/index.ts'
+import type { Actor } from '../state/lattices/lattice.ts'
 import type { Hidden, LeaseRun } from '../state/leases.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { DEPARTED_KEPT_MS } from '../tables/departed.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { keepMs } from './partners.ts'
 import type { StateFacts } from './state-parts.ts'
+
+/** A new age of a run goes to the neighbours so often, since packets may be lost. */
+export const REPORTS = 3
 
 /** The leases of a run, and why they are to be hidden; undefined if readers are to see them. */
 export type LeaseVerdict = readonly [run: LeaseRun, hidden: Hidden | undefined]
@@ -19,7 +24,11 @@ export function bindLease(parts: StateFacts, { lattice, slotKey, joined }: SlotR
   const isRegister = lattice === 'register' && joined !== undefined
   const holder = isRegister ? leaseHolder(joined) : undefined
   const run = parts.state.leases.bind(slotKey, holder, parts.now)
-  if (run !== undefined) run.hidden = whyHidden(parts, run)
+  if (run !== undefined) {
+    run.hidden = whyHidden(parts, run)
+    run.wasShown = run.hidden === undefined
+    run.reportsLeft = run.wasShown ? 0 : REPORTS
+  }
   return run !== undefined
 }
 
@@ -34,24 +43,48 @@ export function endsOlderLeases({ state }: StateFacts, { name, generation }: Fee
   return runs.some((run) => run.generation < generation && run.hidden !== 'restarted')
 }
 
+/** Whether the leases of a returned member have waited for the writes that this feed has now. */
+export function hasCaughtUp({ state }: StateFacts, run: Actor): boolean {
+  const version = state.leases.find(run)?.awaitedVersion
+  return version !== undefined && state.store.seen(run.name, run.generation) >= version
+}
+
 /** Judges the leases of a returned member that has answered with its present generation. */
-export function judgeAnswer({ state }: StateFacts, name: string, sync: StateSync): LeaseVerdict[] {
-  const { generation } = sync.acknowledged.written
+export function judgeAnswer(parts: StateFacts, name: string, sync: StateSync): LeaseVerdict[] {
+  const { generation, base } = sync.acknowledged.written
   const isAsked = (run: LeaseRun) => run.hidden === 'returned' && run.askedSalt === sync.salt
-  const runs = state.leases.runsOf(name).filter(isAsked)
-  return runs.map((run) => [run, run.generation === generation ? undefined : 'restarted'])
+  const runs = parts.state.leases.runsOf(name).filter(isAsked)
+  for (const run of runs) run.awaitedVersion ??= base
+  return runs.map((run) => [
+    run,
+    run.generation === generation ? whyHidden(parts, run) : 'restarted',
+  ])
 }
 
 /** Whether a key is a lease that will never be shown again. */
 export function isEndedLease(parts: StateFacts, { slotKey }: SlotRow): boolean {
   const run = parts.state.leases.runOf(slotKey)
-  if (run?.hidden === 'unknown') return parts.now >= keptUntilMs(parts, run)
-  return run?.hidden === 'restarted' || run?.hidden === 'left'
+  return run !== undefined && (isOverdue(parts, run) || isOver(run))
 }
 
-/** An unknown member may be one that others remember as failed, and that returns. */
-function keptUntilMs(parts: StateFacts, { hiddenMs }: LeaseRun): number {
-  return hiddenMs + Math.max(keepMs(parts), DEPARTED_KEPT_MS)
+/** Whether a run is known to have ended. */
+export function isOver({ hidden }: LeaseRun): boolean {
+  return hidden === 'restarted' || hidden === 'left'
+}
+
+/** Whether the member of a run is not here, or is another process now. */
+export function isAbsent({ hidden }: LeaseRun): boolean {
+  return hidden !== undefined && hidden !== 'returned'
+}
+
+/** Whether a run has been absent for too long, or was given up. */
+export function isOverdue(parts: StateFacts, run: LeaseRun): boolean {
+  return isAbsent(run) && parts.now - run.hiddenMs >= leasesKeptMs(parts)
+}
+
+/** How long the leases of an absent member wait for its return. */
+export function leasesKeptMs(parts: StateFacts): number {
+  return Math.max(keepMs(parts), DEPARTED_KEPT_MS)
 }
 
 /** The value of a slot after its run has ended: a lease becomes a deletion. */
@@ -64,25 +97,28 @@ function whyHidden(parts: StateFacts, run: LeaseRun): Hidden | undefined {
   const { state, members, departed, config, now } = parts
   const { name, hidden } = run
   if (hidden === 'restarted') return hidden
+  if (!isAbsent(run)) run.hiddenMs = now
   if (isRunOver(parts, run)) return 'restarted'
   if (name === config.name) return undefined
   const row = members.find(name) ?? departed.find(name)
-  if (hidden === undefined) run.hiddenMs = now
-  if (row === undefined) {
-    const untilMs = keptUntilMs(parts, run)
-    if (now < untilMs && Number.isFinite(untilMs)) state.leases.due.set(name, untilMs, name)
-    return 'unknown'
-  }
+  if (row === undefined) return awaitEnd(parts, run, 'unknown')
   if (row.status === 'left') return 'left'
   if (row.status === 'dead') {
     const untilMs = row.sinceMs + (row.hasCrashed === true ? 0 : config.stateDeadVisibleMs)
-    if (hidden !== undefined || now >= untilMs) return 'failed'
+    if (hidden !== undefined || now >= untilMs) return awaitEnd(parts, run, 'failed')
     state.leases.due.set(name, untilMs, name)
     return undefined
   }
-  if (hidden === undefined) return undefined
+  if (hidden === undefined || hasCaughtUp(parts, run)) return undefined
   state.leases.due.set(name, now, name)
   return 'returned'
+}
+
+function awaitEnd(parts: StateFacts, { name, hiddenMs }: LeaseRun, hidden: Hidden): Hidden {
+  const untilMs = hiddenMs + leasesKeptMs(parts)
+  if (parts.now < untilMs && Number.isFinite(untilMs))
+    parts.state.leases.due.set(name, untilMs, name)
+  return hidden
 }
 
 function isRunOver({ state, config }: StateFacts, { name, generation }: LeaseRun): boolean {

@@ -21,6 +21,12 @@ export function findPartner(parts: StateFacts, name: string): Member | undefined
   return member !== undefined && partnerTest(parts)(member) ? member : undefined
 }
 
+/** The partners that this node can send packets to. */
+export function reachablePartners(parts: StateFacts): Member[] {
+  const isPartner = partnerTest(parts)
+  return [...parts.members.rows].filter((row) => isPartner(row) && parts.members.canReach(row))
+}
+
 /** The two partners beside this node on the ring. */
 export function neighbours(parts: StateFacts): readonly Member[] {
   return parts.members.neighbours(partnerTest(parts))

@@ -4,14 +4,14 @@
 
 import type { CommandId, Millis, Outcome, Quorum } from '../contract/io.ts'
 import { majorityOf } from '../majority.ts'
-import { done } from '../parts.ts'
+import { done, log } from '../parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts'
 import type { Member } from '../swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { recounted } from './counted-members.ts'
 import { isMajority } from './equal-halves.ts'
-import { partnerNames, partnerTest } from './partners.ts'
+import { partnerNames, reachablePartners } from './partners.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask, hurrySpread } from './tasks.ts'
 
@@ -27,23 +27,42 @@ const ASK_SLOWLY_MS = 500
 const HALF_AFTER_MS = 500
 /** More members are asked than needed, in case some are slow. */
 export const SPARE = 1.25
+const ALL = Number.POSITIVE_INFINITY
 
 /** Completes the command of a write: at once, or when as many members hold it as it asks for. */
 export function finishWrite(parts: LocalParts, id: CommandId, owned?: OwnFeed, acks?: Quorum) {
   if (acks === undefined) return done(parts, id, { kind: 'ok' })
   const needed = membersNeeded(parts, acks.needed)
-  const finished = (acked: number, quorum = needed) =>
+  const version = owned?.feed.replica.base ?? 0
+  const finished = (acked: number, quorum = countOf(parts, needed)) => {
+    if (needed === ALL && acked < quorum && owned) warnOfLacking(parts, owned, version)
     done(parts, id, { kind: 'acknowledged', acked, needed: quorum })
+  }
   // This node has written nothing, so all members hold all of it.
-  if (owned === undefined) return finished(needed)
+  if (owned === undefined) {
+    const members = countOf(parts, needed)
+    return finished(members, members)
+  }
   hurrySpread(parts, owned)
   const [sinceMs, untilMs] = [parts.now, parts.now + acks.timeoutMs]
-  const wait = { version: owned.feed.replica.base, sinceMs, untilMs, finished }
+  const wait = { version, sinceMs, untilMs, finished }
   const { waits, asksByName } = parts.state
   if (waits.groups.size === 0) asksByName.clear()
   const group = { progress: owned, needed, isMajority: acks.needed === 'majority' }
   if (!waitForQuorum(parts, waits, group, wait)) return
   expectTask(parts, 'quorum', Math.min(parts.now + FIRST_ASK_MS, untilMs))
+}
+
+/** Callers of `acks: 'all'` seldom read the result. */
+function warnOfLacking(parts: LocalParts, owned: OwnFeed, version: number): void {
+  const lacking = reachablePartners(parts).filter(({ name }) => owned.heldBy(name) < version)
+  const members = lacking
+    .slice(0, 10)
+    .map(({ name }) => name)
+    .join(', ')
+  const text =
+    "a write with acks: 'all' has timed out, so these members may read the old value: check them with hearsay why"
+  log(parts, 'warn', 'state-acks', text, { members })
 }
 
 /** Adds a wait, or finishes it at once. Returns whether it was added. */
@@ -54,7 +73,7 @@ export function waitForQuorum(
   wait: QuorumWait,
 ): boolean {
   const held = heldVersions(parts, group.progress)
-  const isMet = (held[group.needed - 1] ?? 0) >= wait.version
+  const isMet = heldByEnough(held, group) >= wait.version
   if (isMet) finish(wait, held)
   else waits.add(group, wait)
   return !isMet
@@ -72,7 +91,18 @@ function finish({ version, finished }: QuorumWait, held: readonly number[]): voi
 
 /** How many members must hold a write, this node included. */
 export function membersNeeded(parts: LocalParts, needed: Quorum['needed']): number {
+  if (needed === 'all') return ALL
   return needed === 'majority' ? majorityOf(recounted(parts).size) : needed
+}
+
+/** A number for `needed`. That of all members changes while a write waits. */
+function countOf(parts: StateFacts, needed: number): number {
+  return needed === ALL ? reachablePartners(parts).length + 1 : needed
+}
+
+/** The highest version that the needed members hold, given `heldVersions`. */
+function heldByEnough(held: readonly number[], { needed }: Pick<QuorumGroup, 'needed'>): number {
+  return (needed === ALL ? held.at(-1) : held[needed - 1]) ?? 0
 }
 
 // ---- completing -----------------------------------------------------------------------------
@@ -81,8 +111,7 @@ export function membersNeeded(parts: LocalParts, needed: Quorum['needed']): numb
 export function settleQuorums(parts: StateFacts, waits: Waits): void {
   for (const group of waits.groups) {
     const held = heldVersions(parts, group.progress)
-    // The highest version comes first, so this one is held by `needed` members.
-    for (const wait of waits.takeHeld(group, held[group.needed - 1] ?? 0)) finish(wait, held)
+    for (const wait of waits.takeHeld(group, heldByEnough(held, group))) finish(wait, held)
   }
 }
 
@@ -119,7 +148,7 @@ export function endDueWaits(parts: LocalParts, waits: Waits): Millis {
  * need not have a member in common.
  */
 function heldVersions(parts: StateFacts, progress: Progress): readonly number[] {
-  const held = partnerNames(parts).map((name) => progress.heldBy(name))
+  const held = reachablePartners(parts).map(({ name }) => progress.heldBy(name))
   return [Number.POSITIVE_INFINITY, ...held.sort((one, other) => other - one)]
 }
 
@@ -141,9 +170,8 @@ export function quorumTick(parts: PacketParts): void {
 function toAsk(parts: LocalParts, { progress, needed, waits }: QuorumGroup): readonly Member[] {
   // A member that holds the newest write holds all of them.
   const version = waits.at(-1)?.version ?? 0
-  const isPartner = partnerTest(parts)
   const lacks = (name: string) => progress.heldBy(name) < version
-  const silent = [...parts.members.rows].filter((row) => isPartner(row) && lacks(row.name))
+  const silent = reachablePartners(parts).filter(({ name }) => lacks(name))
   parts.random.shuffle(silent)
   const acked = heldVersions(parts, progress).filter((held) => held >= version).length
   return silent.slice(0, Math.ceil((needed - acked) * SPARE) + 1)

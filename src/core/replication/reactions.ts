@@ -17,6 +17,7 @@ import { measureWrite } from './lag.ts'
 import {
   bindLease,
   endsOlderLeases,
+  hasCaughtUp,
   isEndedLease,
   judgeLeases,
   type LeaseVerdict,
@@ -33,7 +34,7 @@ export function react(parts: LocalParts, change: Change): void {
     parts.state.disk?.copies.note(feed, keys)
     traceSlots(parts, change)
     reportRows(parts, parts.state.slots.follow(feed.key, keys, parts.now))
-    if (endsOlderLeases(parts, feed)) updateLeases(parts, node)
+    if (endsOlderLeases(parts, feed) || hasCaughtUp(parts, feed)) updateLeases(parts, node)
     expectTask(parts, 'forget', parts.now + FORGET_EVERY_MS)
   } else if (keys.length > 0) notify(parts, { kind: 'state', node, generation, changes: keys })
   expectExpiry(parts)
@@ -122,7 +123,6 @@ export function endSlots(parts: LocalParts): void {
 /** Shows or hides the leases of a member that has joined, failed, left or restarted. */
 export function updateLeases(parts: LocalParts, name: string): void {
   reactToLeases(parts, judgeLeases(parts, name))
-  expectTask(parts, 'leases', parts.state.leases.due.next)
 }
 
 /** Shows or hides leases as judged. */
@@ -131,11 +131,13 @@ export function reactToLeases(parts: LocalParts, verdicts: readonly LeaseVerdict
   for (const [run, hidden] of verdicts) {
     const isSame = (run.hidden === undefined) === (hidden === undefined)
     run.hidden = hidden
-    if (hidden !== 'returned') run.askedSalt = undefined
+    if (hidden !== 'returned') run.askedSalt = run.awaitedVersion = undefined
+    run.wasShown ||= hidden === undefined
     // A lease of an ended run can be forgotten like a deletion.
     if (hidden !== undefined) for (const key of run.slotKeys) state.slots.unsettle(key, now)
     if (!isSame) reportLeases(parts, run)
   }
+  expectTask(parts, 'leases', state.leases.due.next)
 }
 
 function reportLeases(parts: LocalParts, { slotKeys, hidden }: LeaseRun): void {

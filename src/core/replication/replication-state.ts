@@ -152,6 +152,8 @@ export class ReplicationState {
   /** Members to compare with in this round; newcomers come first. */
   partners: string[] = []
   readonly newcomers = new Set<string>()
+  /** The routine comparisons that this node has begun. */
+  comparisons = 0
   /** When a feed last changed, or a comparison found a difference. */
   differedMs = NEVER
   /** When a member last returned that may lack a feed of own keys. */

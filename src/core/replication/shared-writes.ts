@@ -16,6 +16,7 @@ import {
   slotKey,
 } from '../state/lattices/index.ts'
 import type { Write } from '../state/own-feed.ts'
+import { isPage } from '../state/room.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { KEY_BYTES_MAX } from '../wire/state-limits.ts'
 import { refusedProblem } from './clock-ahead.ts'
@@ -49,10 +50,12 @@ export function putShared(parts: LocalParts, command: Put, id: CommandId): void 
 function put(parts: LocalParts, place: SlotPlace, { op, acks }: Put): Outcome | undefined {
   const { slots, lattices, clock } = parts.state
   const atMs = wallMs(parts)
-  const stamp = op.lattice === 'register' ? clock.next(atMs) : NO_STAMP
+  const key = slotKey(place)
+  // A page has one writer, so versions order its writes, and no clock may stop them.
+  const anyStamp = isPage(key) ? { ms: Math.floor(atMs), counter: 0 } : undefined
+  const stamp = op.lattice === 'register' ? (clock.next(atMs) ?? anyStamp) : NO_STAMP
   if (stamp === undefined) return { kind: 'clock-ahead', aheadMs: clock.last.ms - atMs }
   const { name, generation, replica, key: feedKey } = openShared(parts).feed
-  const key = slotKey(place)
   const row = slots.find(key)
   const rules = lattices.of(place.lattice, place.map)
   const actor = { name, generation }

@@ -7,6 +7,7 @@ import { DAY_MS, DRIFT_MAX_MS, isTooFarAhead, laterOf, type Stamp } from '../sta
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { type Lattice, leaseHolder, slotPlace } from '../state/lattices/index.ts'
 import { decodeLedger, isLedgerKey } from '../state/ledger.ts'
+import { isPage } from '../state/room.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -43,6 +44,8 @@ export function latestStamp(parts: StateFacts, delta: Delta): Stamp | undefined 
       parts.state.feedsToClean.add(feedKeyOf(delta))
     }
     if (rules?.kind === 'register' && isForeignLease(delta, entry)) return 'invalid'
+    // The stamp of a page orders nothing, so presence works with any clock.
+    if (isPage(entry.key) && leaseHolder(entry.value) !== undefined) continue
     latest = laterOf(latest, rules?.stampOf(entry.value))
   }
   return latest

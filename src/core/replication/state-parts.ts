@@ -11,7 +11,16 @@ export interface StateFacts
   extends Pick<Parts, 'config' | 'now' | 'started' | 'state' | 'wallOffsetMs'> {
   readonly members: Some<
     'members',
-    'at' | 'find' | 'neighbours' | 'pick' | 'rows' | 'self' | 'size'
+    | 'at'
+    | 'canReach'
+    | 'find'
+    | 'fromSelf'
+    | 'ownLeaves'
+    | 'neighbours'
+    | 'pick'
+    | 'rows'
+    | 'self'
+    | 'size'
   >
   readonly departed: Some<'departed', 'find' | 'views'>
   readonly membership: Some<'membership', 'leaving'>

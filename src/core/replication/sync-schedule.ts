@@ -3,7 +3,7 @@
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Member } from '../swim/member.ts'
 import { measureStability } from './lag.ts'
-import { findPartner, isSharing, partnerNames } from './partners.ts'
+import { findPartner, isSharing, reachablePartners } from './partners.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -54,7 +54,7 @@ function nextPartner(parts: LocalParts): Member | undefined {
     const member = findPartner(parts, name)
     if (member !== undefined) return member
   }
-  state.partners = partnerNames(parts)
+  state.partners = reachablePartners(parts).map(({ name }) => name)
   parts.random.shuffle(state.partners)
   return state.partners.length === 0 ? undefined : nextPartner(parts)
 }

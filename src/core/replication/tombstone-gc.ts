@@ -12,12 +12,13 @@ import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { type LatticeKind, writesIn } from '../state/lattices/index.ts'
 import { isLedgerKey } from '../state/ledger.ts'
+import { isPage } from '../state/room.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { DELETED_KEYS_PRESSING } from '../wire/state-limits.ts'
 import { agree, isPresent } from './agreeing.ts'
 import { v1Members } from './counted-members.ts'
 import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
-import { isEndedLease } from './leases.ts'
+import { isAbsent, isEndedLease, isOverdue } from './leases.ts'
 import { isSharing, keepMs } from './partners.ts'
 import { reactToContext, reactToForgetting, reportRows } from './reactions.ts'
 import { queueUnsent } from './rumor-packets.ts'
@@ -41,6 +42,7 @@ export function forgetSome(parts: LocalParts): boolean {
     return true
   }
   state.hasLoggedMixed = false
+  if (!freePages(parts, SLICE)) return false
   const [compacted] = state.newlyCompacted
   if (compacted !== undefined) {
     forgetCompacted(parts, compacted)
@@ -79,7 +81,28 @@ function logMixed(parts: LocalParts, names: readonly string[]): void {
 export function makeRoom(parts: LocalParts): void {
   if (v1Members(parts).length > 0) return
   queueUnsent(parts, parts.state.shared)
+  freePages(parts, Number.POSITIVE_INFINITY)
   for (const key of [...parts.state.slots.unsettled.keys()]) forgetNeedless(parts, key, true)
+}
+
+/**
+ * Frees the presence of overdue runs, and of those that are absent for longest while room is short. This needs
+ * no agreement, since a page hides no write of another run. Returns false if there are more than `countMax`.
+ */
+function freePages(parts: LocalParts, countMax: number): boolean {
+  const { leases, slots, store } = parts.state
+  const runs = leases.runs.filter((run) =>
+    store.hasManyPages ? isAbsent(run) : isOverdue(parts, run),
+  )
+  const endSize = leases.size - countMax
+  for (const run of runs.sort((one, other) => one.hiddenMs - other.hiddenMs)) {
+    if (!store.hasManyPages && !isOverdue(parts, run)) break
+    for (const key of [...run.slotKeys].filter(isPage)) {
+      if (leases.size <= endSize) return false
+      forgetCovered(parts, key, store.findAll(slots.find(key)?.bytesByFeed.keys() ?? []))
+    }
+  }
+  return true
 }
 
 /** Forgets the slots of a key that no member needs, or leaves the key for later. */
@@ -199,7 +222,7 @@ function forgetCompacted(parts: LocalParts, compacted: Feed): void {
   }
 }
 
-/** Forgets those of the slots that can go now. Readers see no change, since other slots cover them. */
+/** Forgets those of the slots that can go now. Readers see no change, since they are covered or hidden. */
 function forgetCovered(parts: LocalParts, key: string, feeds: readonly Feed[]): void {
   const needless = feeds.filter((feed) => canForget(parts, feed, key))
   if (needless.length > 0) forgetSlots(parts, key, needless)

@@ -11,6 +11,7 @@ import { register, restamped } from '../state/lattices/register.ts'
 import { TOLERANCE_MS } from '../state/peer-clocks.ts'
 import { correctExpiryClock } from './expiry-clock.ts'
 import { openShared } from './generations.ts'
+import { withoutEndedLease } from './leases.ts'
 import { writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
 import { expiryClockMs, type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
@@ -54,7 +55,8 @@ export function isClockChecked(parts: StateFacts): boolean {
 
 function correct(parts: LocalParts): boolean {
   const { state } = parts
-  const byMs = state.peerClocks.correctionMs(partnerNames(parts).length)
+  const presentMs = parts.wallOffsetMs - state.machineOffsetMs
+  const byMs = state.peerClocks.correctionMs(partnerNames(parts).length, presentMs)
   const offsetMs = state.machineOffsetMs + byMs
   const hasMoved = Math.abs(offsetMs - parts.wallOffsetMs) >= MOVED_MS
   if (hasMoved || byMs === 0) parts.wallOffsetMs = offsetMs
@@ -88,8 +90,10 @@ function restampFuture(parts: LocalParts): void {
     if (stamp === undefined) return
     const { name, generation } = shared.feed
     if (feed !== shared.feed) forgetSlots(parts, key, [feed])
+    // A lease of an earlier run must not become one of this run.
+    const kept = feed === shared.feed ? value : withoutEndedLease(key, value)
     // The write is confirmed already, so no limit may refuse it.
-    const write = { key, value: restamped(value, stamp, { name, generation }) }
+    const write = { key, value: restamped(kept, stamp, { name, generation }) }
     writeEntry(parts, shared, write, 'restoring')
   }
 }

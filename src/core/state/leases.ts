@@ -19,8 +19,14 @@ export interface LeaseRun extends Actor {
   /** A checksum of the keys. */
   sum: number
   hidden?: Hidden | undefined
-  /** Since when they are hidden, if they are. */
+  /** Since when they are hidden, here or at another member. Minus infinity once the run is given up. */
   hiddenMs: number
+  /** This node has shown them, so it knows by itself since when they are hidden. */
+  wasShown?: boolean
+  /** How often this node still reports `hiddenMs` to its neighbours. */
+  reportsLeft?: number
+  /** While `returned`: the version that its member had written when it confirmed the run. */
+  awaitedVersion?: number | undefined
   /** While `returned`: the salt of the question whether this run goes on. */
   askedSalt?: number | undefined
 }
@@ -40,15 +46,15 @@ export class Leases {
 
   /** The number of hidden leases. */
   get hidden(): number {
-    return this.#runs.reduce((sum, run) => sum + (run.hidden ? run.slotKeys.size : 0), 0)
+    return this.runs.reduce((sum, run) => sum + (run.hidden ? run.slotKeys.size : 0), 0)
   }
 
   /** A checksum of the leases that are not hidden. */
   get sum(): number {
-    return this.#runs.reduce((sum, run) => sum + (run.hidden ? 0 : run.sum), 0) >>> 0
+    return this.runs.reduce((sum, run) => sum + (run.hidden ? 0 : run.sum), 0) >>> 0
   }
 
-  get #runs(): readonly LeaseRun[] {
+  get runs(): readonly LeaseRun[] {
     return [...this.#runsByName.values()].flat()
   }
 

@@ -59,10 +59,13 @@ export class PeerClocks {
     return this.#aheadByName.size >= neededOf(others)
   }
 
-  /** The correction of this node's clock; 0 if it is right, or if too few others are known. */
-  correctionMs(others: number): Millis {
+  /**
+   * The correction of this node's clock; 0 if it is right, or if too few others are known. Between two equal
+   * halves it stays near `presentMs`, the correction so far: clocks that have jumped win no tie.
+   */
+  correctionMs(others: number, presentMs: Millis = 0): Millis {
     if (!this.isEnough(others)) return 0
-    const medianMs = nearer(...this.#middle())
+    const medianMs = nearer(...this.#middle(), presentMs)
     return Math.abs(medianMs) > DRIFT_MAX_MS / 2 ? Math.round(medianMs) : 0
   }
 
@@ -90,9 +93,9 @@ export class PeerClocks {
   }
 }
 
-/** The smaller of two corrections. */
-function nearer(low: Millis, high: Millis): Millis {
-  return Math.abs(low) < Math.abs(high) ? low : high
+/** Of two corrections, the one that is nearer to `toMs`. */
+function nearer(low: Millis, high: Millis, toMs: Millis = 0): Millis {
+  return Math.abs(low - toMs) < Math.abs(high - toMs) ? low : high
 }
 
 function neededOf(others: number): number {

@@ -10,6 +10,8 @@ import { type Entry, type KeyChange, type ReceivedEntry, wireEntry } from './ent
 import type { FeedId } from './feed-id.ts'
 import { fnv } from './place.ts'
 import { NO_RANGES, withRange } from './ranges-above-gaps.ts'
+import type { Amount } from './room.ts'
+import { isPage, minus, NO_AMOUNT, plus } from './room.ts'
 import { VersionOrder } from './version-order.ts'
 
 const GAPS_MAX = 64
@@ -42,6 +44,7 @@ export class Replica {
   #gcVersion = 0
   #bytes = 0
   #tombstones = 0
+  #pages = NO_AMOUNT
   #gapChecksum: number | undefined = 0
 
   get base(): number {
@@ -71,6 +74,11 @@ export class Replica {
   /** Bytes of all keys and values. */
   get bytes(): number {
     return this.#bytes
+  }
+
+  /** The part of `size` and `bytes` that is presence. */
+  get pages(): Amount {
+    return this.#pages
   }
 
   get entries(): IterableIterator<Entry> {
@@ -172,6 +180,7 @@ export class Replica {
     this.#entryByKey.set(key, put)
     this.#order.add(put)
     this.#bytes += sizeBytes
+    if (isPageEntry(put)) this.#pages = plus(this.#pages, { size: 1, bytes: sizeBytes })
     if (kind !== 'set') this.#tombstones++
     this.#gapChecksum = undefined
     if (kind === 'set') changes.push({ kind, key, version, value })
@@ -185,6 +194,7 @@ export class Replica {
     this.#entryByKey.delete(entry.key)
     this.#order.retire(entry)
     this.#bytes -= entry.sizeBytes
+    if (isPageEntry(entry)) this.#pages = minus(this.#pages, { size: 1, bytes: entry.sizeBytes })
     if (entry.kind !== 'set') this.#tombstones--
     this.#gapChecksum = undefined
   }
@@ -310,6 +320,11 @@ export class Replica {
   newestAt(version: number): number {
     return this.#order.newestAt(version)
   }
+}
+
+/** An entry that expires changes its size, and is never a slot. */
+function isPageEntry({ key, expiresMs }: Entry): boolean {
+  return isPage(key) && expiresMs === Number.POSITIVE_INFINITY
 }
 
 /** About the most bytes of an entry in a message besides its key and value. */

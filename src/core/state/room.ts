@@ -1,6 +1,17 @@
 // The limits of the store, and how far each kind of change may exceed them. Only new writes stop at
 // the limits. Changes that make room often need some first: a new value arrives before the old one
-// can go, and a deletion is an entry as well.
+// can go, and a deletion is an entry as well. Presence has the same limits once more, for itself.
+
+import { slotKey } from './lattices/slot-key.ts'
+
+/** The map whose leases are the pages of presence. Each page has one writer, which restores it if it is lost. */
+const PRESENCE_MAP = 'hearsay.presence'
+const PAGE_PREFIX = slotKey({ lattice: 'register', map: PRESENCE_MAP, key: '' })
+
+/** Whether the key of a slot is a page of presence. */
+export function isPage(key: string): boolean {
+  return key.startsWith(PAGE_PREFIX)
+}
 
 export interface StoreLimits {
   readonly feedKeysMax: number
@@ -35,6 +46,21 @@ export type Shortage = 'stream-keys' | 'stream-bytes' | 'streams' | 'keys' | 'by
 export interface Amount {
   readonly size: number
   readonly bytes: number
+}
+
+export const NO_AMOUNT: Amount = { size: 0, bytes: 0 }
+
+export function plus(one: Amount, other: Amount): Amount {
+  return { size: one.size + other.size, bytes: one.bytes + other.bytes }
+}
+
+export function minus(one: Amount, other: Amount): Amount {
+  return { size: one.size - other.size, bytes: one.bytes - other.bytes }
+}
+
+/** An amount, cut to a number of keys and of bytes. */
+export function atMost({ size, bytes }: Amount, keysMax: number, bytesMax: number): Amount {
+  return { size: Math.min(size, keysMax), bytes: Math.min(bytes, bytesMax) }
 }
 
 /** A feed before and after a change, and all feeds before it. */

@@ -12,7 +12,18 @@ import { channelOf, type FeedId, feedKeyOf, OWN_CHANNEL } from './feed-id.ts'
 import { type Feed, FeedIndex } from './feed-index.ts'
 import { comparePlaces, placeOf } from './place.ts'
 import { Replica } from './replica.ts'
-import { type Amount, exceeded, type RoomFor, type Shortage, type StoreLimits } from './room.ts'
+import {
+  type Amount,
+  atMost,
+  exceeded,
+  isPage,
+  minus,
+  NO_AMOUNT,
+  plus,
+  type RoomFor,
+  type Shortage,
+  type StoreLimits,
+} from './room.ts'
 
 /** Other members do not send a feed that had no room here for this long. */
 const REFUSED_MS = 60_000
@@ -45,6 +56,7 @@ export class Store extends FeedIndex {
   #keys = 0
   #bytes = 0
   #gaps = 0
+  #pages = NO_AMOUNT
 
   constructor(limits: StoreLimits) {
     super()
@@ -66,8 +78,20 @@ export class Store extends FeedIndex {
   }
 
   get isCrowded(): boolean {
-    const { keysMax, bytesMax } = this.#limits
-    return this.#keys > CROWDED * keysMax || this.#bytes > CROWDED * bytesMax
+    return this.#fills(minus(this.#total, this.#pages), CROWDED)
+  }
+
+  /** Whether presence fills more than half of its room. */
+  get hasManyPages(): boolean {
+    return this.#fills(this.#pages, 0.5)
+  }
+
+  get #total(): Amount {
+    return { size: this.#keys, bytes: this.#bytes }
+  }
+
+  #fills({ size, bytes }: Amount, share: number): boolean {
+    return size > share * this.#limits.keysMax || bytes > share * this.#limits.bytesMax
   }
 
   get hasManyFeeds(): boolean {
@@ -160,6 +184,7 @@ export class Store extends FeedIndex {
     this.remove(feed)
     this.#keys -= feed.replica.size
     this.#bytes -= feed.replica.bytes
+    this.#pages = minus(this.#pages, feed.replica.pages)
     this.#gaps -= feed.replica.aboveGaps.length
     for (const { key } of feed.replica.entries) this.#expiries.clear(expiryKey(feed.key, key))
     return { feed, keys: lostOf(feed, undefined) }
@@ -169,11 +194,12 @@ export class Store extends FeedIndex {
   update<T>(feed: Feed, change: (replica: Replica) => T): T {
     const { key, replica } = feed
     assert(this.find(key)?.replica === replica, 'a feed that changes is in the store')
-    const { size, bytes, base } = replica
+    const { size, bytes, base, pages } = replica
     const gaps = replica.aboveGaps.length
     const result = change(replica)
     this.#keys += replica.size - size
     this.#bytes += replica.bytes - bytes
+    if (replica.pages !== pages) this.#pages = plus(this.#pages, minus(replica.pages, pages))
     this.#gaps += replica.aboveGaps.length - gaps
     if (replica.size > 0 || replica.base > base) feed.emptyDay = undefined
     return result
@@ -209,10 +235,12 @@ export class Store extends FeedIndex {
 
   /** The limit that writing a key would exceed; `sizeBytes` is that of key and value. */
   shortageOf(feed: Feed, key: string, sizeBytes: number, roomFor: RoomFor): Shortage | undefined {
-    const held = feed.replica.find(key)
-    const size = feed.replica.size + (held === undefined ? 1 : 0)
-    const bytes = feed.replica.bytes + sizeBytes - (held?.sizeBytes ?? 0)
-    return this.#excess(feed, { size, bytes }, roomFor)
+    const { replica } = feed
+    const held = replica.find(key)
+    const added = { size: held === undefined ? 1 : 0, bytes: sizeBytes - (held?.sizeBytes ?? 0) }
+    const before = isPage(key) ? replica.pages : minus(replica, replica.pages)
+    const total = isPage(key) ? this.#pages : minus(this.#total, this.#pages)
+    return exceeded(this.#limits, { before, after: plus(before, added), total }, roomFor)
   }
 
   #shortage(delta: Delta, held: Feed | undefined, roomFor: RoomFor): Shortage | undefined {
@@ -222,10 +250,13 @@ export class Store extends FeedIndex {
     return this.#excess(held, replica.forecast(delta), roomFor)
   }
 
-  /** The limit that is exceeded once `held` has this size. */
-  #excess(held: Feed | undefined, after: Amount, roomFor: RoomFor): Shortage | undefined {
-    const before = held?.replica ?? EMPTY_REPLICA
-    const total = { size: this.#keys, bytes: this.#bytes }
+  /** The limit that is exceeded once `held` has this size. Presence counts only beyond its own room. */
+  #excess(held: Feed | undefined, size: Amount, roomFor: RoomFor): Shortage | undefined {
+    const { feedKeysMax, feedBytesMax, keysMax, bytesMax } = this.#limits
+    const replica = held?.replica ?? EMPTY_REPLICA
+    const pages = atMost(replica.pages, feedKeysMax, feedBytesMax)
+    const [before, after] = [minus(replica, pages), minus(size, pages)]
+    const total = minus(this.#total, atMost(this.#pages, keysMax, bytesMax))
     return exceeded(this.#limits, { before, after, total }, roomFor)
   }
 }

@@ -19,7 +19,7 @@ export interface QuorumWait {
 /** The waits for the same progress of the same number of members, ascending by version. */
 export interface QuorumGroup {
   readonly progress: Progress
-  /** Members, including this node. */
+  /** Members, including this node; Infinity for all that are alive. */
   readonly needed: number
   readonly isMajority: boolean
   waits: QuorumWait[]

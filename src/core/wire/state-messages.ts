@@ -16,6 +16,8 @@ import {
 } from './own-frame.ts'
 import { OWN_TAG } from './own-messages.ts'
 import { readContent, type StateContent } from './state-content.ts'
+import type { StateLeases } from './state-leases.ts'
+import { readLeases } from './state-leases.ts'
 import { CHUNK_MESSAGE_BYTES_MAX, FEEDS_HELD_MAX } from './state-limits.ts'
 import {
   type Delta,
@@ -72,6 +74,7 @@ export type StateMessage =
   | StateContent
   | StatePull
   | StateChunk
+  | StateLeases
 
 // ---- writing ----------------------------------------------------------------------------
 
@@ -163,6 +166,7 @@ const READ: FrameReaders<StateMessage> = {
   [TYPE.content]: readContent,
   [TYPE.pull]: readPull,
   [TYPE.chunk]: readChunk,
+  [TYPE.leases]: readLeases,
 }
 
 function readBeats(reader: ByteReader): StateBeats {

@@ -24,6 +24,7 @@ export const TYPE = {
   content: 0x15,
   pull: 0x16,
   chunk: 0x17,
+  leases: 0x4c,
 } as const
 
 // ---- types ------------------------------------------------------------------------------

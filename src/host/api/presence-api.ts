@@ -56,7 +56,7 @@ export interface Presence<Meta = unknown> {
     ...meta: undefined extends Meta ? [meta?: Meta] : [meta: Meta]
   ) => Tracked<Meta>
   /**
-   * All users, sorted by name.
+   * All users, sorted by name. Listeners first get the changes that still wait, so the list and all later changes add up.
    * @example
    * for (const { user, connections } of room.list()) console.log(user, connections.length)
    */

@@ -46,6 +46,8 @@ export interface StateReadyOptions {
   readonly timeoutMs?: number | undefined
   /** Aborting it ends the wait. */
   readonly signal?: AbortSignal | undefined
+  /** Rejects with `HEARSAY_TIMEOUT` when the time is over. Default: logs a warning, and resolves. */
+  readonly required?: boolean | undefined
   /** Keys of shared maps that must be there, as `map/key`. */
   readonly keys?: readonly string[] | undefined
 }

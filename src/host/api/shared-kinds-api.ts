@@ -5,9 +5,9 @@
 export interface WriteOptions {
   /**
    * Waits until so many members hold the write, this node included: a number, or a majority of all members
-   * that hold state. Default: does not wait.
+   * that hold state. `all` waits for each living member that this node can reach. Default: does not wait.
    */
-  readonly acks?: number | 'majority' | undefined
+  readonly acks?: number | 'majority' | 'all' | undefined
   /** How long to wait for them. Default 5000. The write stays, even if the time is over. */
   readonly timeoutMs?: number | undefined
 }

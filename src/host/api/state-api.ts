@@ -183,11 +183,10 @@ export interface NodeState extends SharedValues {
   ) => Promise<KeyComparison>
   /**
    * Resolves once this node has joined and has the values of a few other members; the first node of a cluster
-   * is ready at once. Wait for it after the start, before the first read. It does not reject when the time is over:
-   * `settled` is false then.
+   * is ready at once. Wait for it after the start, before the first read. With `required` it rejects when the time is over.
+   * Without, it logs a warning, and `settled` is false.
    * @example
-   * const { settled } = await node.state.ready()
-   * console.log(settled) // true
+   * await node.state.ready({ required: true })
    */
   readonly ready: (options?: StateReadyOptions) => Promise<StateReady>
 }

@@ -94,19 +94,23 @@ export class StateCommands implements StateAsker {
       await commands.ask(command, 'ok')
       return { acked: 1, needed: 1 }
     }
-    if (acks === 'majority' && this.#parts.isJoining())
-      return await this.#writtenEarly(command, timeoutMs)
+    if (typeof acks === 'string' && this.#parts.isJoining())
+      return await this.#writtenEarly(command, acks, timeoutMs)
     const asking = { acks: { needed: acks, timeoutMs }, ...command }
     const { acked, needed } = await commands.ask(asking, 'acknowledged')
     return { acked, needed }
   }
 
-  /** Writes at once, to keep the order of writes, and waits for a majority after the join. */
-  async #writtenEarly(command: StateWrite, timeoutMs: number): Promise<Written> {
+  /** Writes at once, to keep the order of writes, and waits for the members after the join. */
+  async #writtenEarly(
+    command: StateWrite,
+    quorum: 'majority' | 'all',
+    timeoutMs: number,
+  ): Promise<Written> {
     const { commands } = this.#parts
     await commands.ask({ ...command, acks: { needed: 1, timeoutMs } }, 'acknowledged')
     try {
-      const acks = { needed: 'majority', timeoutMs: await this.#join(timeoutMs) } as const
+      const acks = { needed: quorum, timeoutMs: await this.#join(timeoutMs) } as const
       const keys = command.kind === 'state-put' ? 'shared' : 'own'
       const { acked, needed } = await commands.ask(
         { kind: 'state-wait', keys, acks },

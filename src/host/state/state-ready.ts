@@ -1,15 +1,21 @@
 // Waits until a node that has just started can answer reads: it has caught up with a few members,
 // and holds the keys that the application needs.
 
+import { HearsayError, type MemberView } from '../../core/index.ts'
+import type { Logger } from '../api/node-api.ts'
 import type { SharedMap, StateReady, StateReadyOptions } from '../api/shared-api.ts'
-import { checkListOfTexts, checkWaiting, configError, show } from '../arguments.ts'
+import { checkListOfTexts, checkWaiting, configError, readFlag, show } from '../arguments.ts'
 import { isTimeout, wait } from '../async/waiting.ts'
 import type { Clock } from '../clock.ts'
 import { checkNames } from '../option-names.ts'
+import { messageOf } from '../thrown.ts'
 import type { StateAsker } from './state-commands.ts'
 
 export interface StateReadyParts extends Pick<StateAsker, 'sync'> {
   readonly clock: Clock
+  readonly logger: Logger
+  readonly selfName: string
+  readonly memberView: (name: string) => MemberView | undefined
   /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
   /** Why this node has ended; undefined while it runs. */
@@ -26,7 +32,10 @@ const READY_MS = 10_000
  */
 const PEERS = 3
 
-/** Resolves with `settled: false` after a timeout; rejects only if aborted, or if the node ends. */
+const UNSETTLED =
+  'state.ready() has timed out, so reads may miss shared values; pass { required: true } to reject instead'
+
+/** After a timeout it warns and resolves with `settled: false`, or rejects if the values are `required`. */
 export async function stateReady(
   parts: StateReadyParts,
   options: StateReadyOptions = {},
@@ -35,20 +44,31 @@ export async function stateReady(
   checkNames('ready', options)
   const { timeoutMs = READY_MS, keys = [], signal } = options
   checkListOfTexts('keys', keys)
+  const isRequired = readFlag('required', options)
   const wanted = keys.map(wantedOf)
   const endMs = parts.clock.now() + timeoutMs
   const left = () => ({ signal, timeoutMs: Math.max(0, endMs - parts.clock.now()) })
   let peersSynced = 0
   try {
     await parts.joined(left())
-    const peers = Math.min(PEERS, parts.peerNames().length)
+    const peers = Math.min(PEERS, reachablePeers(parts))
     if (peers > 0) peersSynced = (await parts.sync({ ...left(), peers })).synced
     for (const one of wanted) await present(parts, one, left())
     return { settled: true, peersSynced }
   } catch (error) {
-    if (isTimeout(error)) return { settled: false, peersSynced }
-    throw error
+    if (!isTimeout(error)) throw error
+    const reason = messageOf(error)
+    const text = `state.ready: this node lacks the shared values after ${timeoutMs} ms: ${reason}`
+    if (isRequired) throw new HearsayError('HEARSAY_TIMEOUT', text, { cause: error })
+    parts.logger.warn({ timeoutMs, reason }, UNSETTLED)
+    return { settled: false, peersSynced }
   }
+}
+
+/** Two workers that only dial out cannot reach each other. */
+function reachablePeers({ peerNames, memberView, selfName }: StateReadyParts): number {
+  const isLeaf = (name: string) => memberView(name)?.isLeaf === true
+  return peerNames().filter((name) => !(isLeaf(selfName) && isLeaf(name))).length
 }
 
 interface Wanted {

@@ -66,7 +66,7 @@ export class FakeState {
       memberView: () => undefined,
       write: async (command, { acks = 1 }) => {
         this.perform(selfName, command)
-        const needed = acks === 'majority' ? HOLDERS : acks
+        const needed = typeof acks === 'string' ? HOLDERS : acks
         return { acked: Math.min(needed, HOLDERS), needed }
       },
       tell: () => {},

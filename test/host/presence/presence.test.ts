@@ -169,17 +169,74 @@ test('track refuses connections above 2 MiB, until others go', async () => {
   expect(track).not.toThrow()
 })
 
-test('with full state, a connection waits with a warning, and further ones are refused', async () => {
+test('with its room full, a connection waits with a warning, and further ones are refused', async () => {
   const { cluster, lobby, stored, warnings } = await start(1)
-  const filler = cluster.node('n1').state.map('filler', { codec: codecs.bytes() })
+  const filler = cluster.node('n1').state.map('hearsay.presence', { codec: codecs.bytes() })
   const sizes = [...Array(128).fill(65_536), ...Array(200).fill(400)]
   await Promise.allSettled(sizes.map((size, at) => filler.set(`${at}`, new Uint8Array(size))))
   lobby('n1').track('ann', 'x'.repeat(900))
   await cluster.run(3000)
-  expect(warnings()).toEqual([expect.stringContaining('retries')])
+  expect(warnings()).toContainEqual(expect.stringContaining('retries'))
   expect(() => lobby('n1').track('bob')).toThrow(errorOf('HEARSAY_NO_ROOM', '8 MiB'))
+  await cluster.node('n1').state.map('flags').set('sale', 'x'.repeat(2000))
   await filler.delete('0')
   await cluster.run(2000)
-  expect(stored('n1').keys()).toHaveLength(1)
+  expect(
+    stored('n1')
+      .keys()
+      .filter((key) => key.includes('/')),
+  ).toHaveLength(1)
   expect(() => lobby('n1').track('bob')).not.toThrow()
+})
+
+test('a list and the changes after it add up, also inside a listener', async () => {
+  const { cluster, lobby } = await start(1)
+  const room = lobby('n1')
+  const clients: string[][] = []
+  room.onChange(({ joins }) => {
+    for (const online of clients) online.push(...joins.map(({ user }) => user))
+    clients.push(usersOf(room))
+  })
+  for (const user of ['ann', 'bob']) room.track(user)
+  clients.push(usersOf(room))
+  room.track('cy')
+  await cluster.run(100)
+  expect(clients).toEqual(Array(4).fill(['ann', 'bob', 'cy']))
+})
+
+test('a further connection of a user reuses the others, and leaves earlier lists as they were', async () => {
+  const room = (await start(1)).lobby('n1')
+  room.track('guest', 1)
+  const before = room.get('guest')?.connections
+  room.track('guest', 2)
+  expect(room.get('guest')?.connections[0]).toBe(before?.[0])
+  expect(before).toHaveLength(1)
+})
+
+test('users who left during a partition do not join after it', async () => {
+  const { cluster, lobby } = await start()
+  const gone = lobby('n1').track('ann')
+  lobby('n1').track('bob')
+  await cluster.run(1000)
+  cluster.partition(['n1'])
+  await cluster.run(40_000)
+  gone.untrack()
+  await cluster.run(10_000)
+  const changes = [changesOf(lobby('n2')), changesOf(lobby('n3'))]
+  cluster.heal()
+  await cluster.run(40_000)
+  expect(changes).toEqual([['bob joins'], ['bob joins']])
+})
+
+test.each([2, 4])('users come and go after half of %i clocks went back an hour', async (nodes) => {
+  const { cluster, lobby } = await start(nodes)
+  const first = cluster.names.map((name) => lobby(name).track('ann'))
+  for (const node of cluster.nodes) await node.state.map('flags').set('sale', true)
+  await cluster.run(5000)
+  for (const name of cluster.names.slice(nodes / 2)) cluster.skewClock(name, -3_600_000)
+  await cluster.run(70_000)
+  for (const { untrack } of first) untrack()
+  await cluster.run(1000)
+  expect(cluster.names.flatMap((name) => usersOf(lobby(name)))).toEqual([])
+  if (nodes === 4) await cluster.node('n4').state.map('flags').set('sale', false)
 })

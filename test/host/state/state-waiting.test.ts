@@ -333,3 +333,46 @@ test('after half of the members were killed, sync() names the way out', async ()
   for (const name of node.state.stats().waitingFor) await node.remove(name)
   expect(await settled(cluster, node.state.sync())).toEqual({ synced: 1, needed: 1 })
 })
+
+describe("a write with acks: 'all'", () => {
+  test.each([10, 2000])('of %i bytes is read everywhere when it resolves', async (bytes) => {
+    await using cluster = await simCluster({ nodes: 6, loss: 0.2 })
+    const write = cluster.node('n1').state.map('m').set('k', 'x'.repeat(bytes), { acks: 'all' })
+    const seen = await cluster.complete(write.then((written) => [written, held(cluster)]))
+    expect(seen).toEqual([{ acked: 6, needed: 6 }, cluster.names])
+  })
+
+  test('names a silent member in the log, and stops waiting once it has failed', async () => {
+    const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
+    await using cluster = await simCluster({ nodes: 3, options: { logger } })
+    cluster.crash('n3')
+    const set = (timeoutMs: number) =>
+      cluster.complete(map(cluster, 'n1').set('k', 1, { acks: 'all', timeoutMs }))
+    expect(await set(500)).toEqual({ acked: 2, needed: 3 })
+    expect(logger.warn).toHaveBeenCalledWith(
+      { members: 'n3' },
+      expect.stringContaining('timed out'),
+    )
+    expect(await set(600_000)).toEqual({ acked: 2, needed: 2 })
+  })
+
+  test('on a worker that only dials out does not wait for other such workers, nor does ready', async () => {
+    const options = (name: string) => ({ outboundOnly: name !== 'n1' })
+    await using cluster = await simCluster({ nodes: 3, options })
+    await cluster.run(5000)
+    await cluster.complete(cluster.node('n2').state.ready({ required: true }))
+    const written = await cluster.complete(map(cluster, 'n2').set('k', 1, { acks: 'all' }))
+    expect([written, held(cluster)]).toEqual([{ acked: 2, needed: 2 }, cluster.names])
+  })
+})
+
+test('ready warns on a node that cannot join, or rejects if the values are required', async () => {
+  const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
+  await using cluster = await simCluster({ nodes: 1 })
+  const { state } = cluster.start('late', { logger, keyring: [new Uint8Array(16).fill(7)] })
+  expect(await cluster.complete(state.ready())).toEqual({ settled: false, peersSynced: 0 })
+  expect(logger.warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('required'))
+  await expect(cluster.complete(state.ready({ required: true }))).rejects.toMatchObject({
+    code: 'HEARSAY_TIMEOUT',
+  })
+})

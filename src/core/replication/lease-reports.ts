@@ -1,0 +1,108 @@
+// Gives all members one clock for the leases of absent runs. A member that never saw a run alive asks others
+// how long it has been absent. Otherwise each newcomer would start the day anew, and a cluster that deploys
+// daily would never free a lease. No report changes a run whose member is alive here.
+//
+// The same message tells a living member how many of its leases the sender holds. If some were freed during
+// a partition, it makes a whole exchange, which ends them there too and emits `resync`.
+
+import { drop } from '../parts.ts'
+import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
+import type { Feed } from '../state/feed-index.ts'
+import { register } from '../state/lattices/register.ts'
+import type { LeaseRun } from '../state/leases.ts'
+import type { Member } from '../swim/member.ts'
+import type { AbsentRun, StateLeases } from '../wire/state-leases.ts'
+import { encodeLeases } from '../wire/state-leases.ts'
+import { exchangeWhole } from './full-sync.ts'
+import { backdate } from './lease-ages.ts'
+import { isAbsent, isOver } from './leases.ts'
+import { isSharing, neighbours } from './partners.ts'
+import { payloadRoom, sendState } from './rumor-packets.ts'
+import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
+
+/** Ages that differ by less count as equal. */
+const SAME_AGE_MS = 60_000
+/** For so long after a member has returned, each comparison with it brings a report; later one in `SELDOM`. */
+const RETURNED_MS = 120_000
+const SELDOM = 32
+
+/** Sends the neighbours the runs that are new here, or have a new age. */
+export function reportNewAges(parts: PacketParts): void {
+  const runs = parts.state.leases.runs.filter((run) => run.reportsLeft && isAbsent(run))
+  const receivers = runs.length > 0 && isSharing(parts) ? neighbours(parts) : []
+  for (const member of receivers) send(parts, member, reportsOf(parts, runs), true)
+  if (receivers.length > 0) for (const run of runs) run.reportsLeft = (run.reportsLeft ?? 1) - 1
+}
+
+/** Sends a report beside a comparison, if one is due. */
+export function reportLeasesTo(parts: PacketParts, member: Member): void {
+  const { state, now } = parts
+  if (++state.comparisons % SELDOM !== 0 && now > member.aliveSinceMs + RETURNED_MS) return
+  const runs = state.leases.runs.filter(isAbsent)
+  const hasForgotten = (state.store.feedsOf(member.name).at(-1)?.replica.gcVersion ?? 0) > 0
+  if (runs.length > 0 || hasForgotten) send(parts, member, reportsOf(parts, runs), true)
+}
+
+/** Shuffled, since not all may fit into a packet. */
+function reportsOf(parts: LocalParts, runs: readonly LeaseRun[]): readonly AbsentRun[] {
+  const reports = runs.flatMap((run) => {
+    const feed = feedOf(parts, run)
+    return feed
+      ? { place: feed.place, base: feed.replica.base, absentMs: absentMsOf(parts, run) }
+      : []
+  })
+  parts.random.shuffle(reports)
+  return reports
+}
+
+function absentMsOf({ now }: StateFacts, run: LeaseRun | undefined): number {
+  if (run === undefined || isOver(run)) return Number.POSITIVE_INFINITY
+  return isAbsent(run) ? now - run.hiddenMs : 0
+}
+
+function feedOf({ state }: StateFacts, { name, generation }: LeaseRun): Feed | undefined {
+  return state.store.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))
+}
+
+function send(parts: PacketParts, member: Member, absent: readonly AbsentRun[], asks: boolean) {
+  if (!member.speaksV9) return
+  const feed = parts.state.store.feedsOf(member.name).at(-1)
+  const gcVersion = feed?.replica.gcVersion ?? 0
+  const count = feed === undefined ? 0 : leasesUpTo(parts, feed, gcVersion)
+  const held = { generation: feed?.generation ?? 0, gcVersion, count }
+  sendState(parts, member, encodeLeases({ asks, held, absent }, payloadRoom(parts)))
+}
+
+/** Without those that expire: members forget them at different times. */
+function leasesUpTo({ state }: StateFacts, feed: Feed, version: number): number {
+  const keys = version === 0 ? [] : [...(state.leases.find(feed)?.slotKeys ?? [])]
+  const entries = keys.flatMap((key) => feed.replica.find(key) ?? [])
+  return entries.filter(
+    (one) => one.version <= version && !Number.isFinite(register.endsAt(one.value)),
+  ).length
+}
+
+/** Takes over greater ages, answers with ours, and looks for lost leases of this node. */
+export function receiveLeases(parts: PullParts, { asks, held, absent }: StateLeases, from: Member) {
+  const { state, now } = parts
+  if (!state.answers.spend(now)) return drop(parts, 'state_answers')
+  const older = absent.flatMap((theirs) => compareAges(parts, theirs) ?? [])
+  if (asks && older.length > 0) send(parts, from, older, false)
+  const own = state.shared?.feed
+  if (own?.generation !== held.generation) return
+  const areSomeLost = held.count < leasesUpTo(parts, own, held.gcVersion)
+  if (areSomeLost && state.repairs.spend(now)) exchangeWhole(parts, from)
+}
+
+/** Returns our report if it has the greater age. A report counts only with all writes that its receiver has. */
+function compareAges(parts: LocalParts, theirs: AbsentRun): AbsentRun | undefined {
+  const feed = parts.state.store.at(theirs.place)
+  if (feed?.channel !== SHARED_CHANNEL) return undefined
+  const run = parts.state.leases.find(feed)
+  const [base, absentMs] = [feed.replica.base, absentMsOf(parts, run)]
+  if (absentMs > theirs.absentMs + SAME_AGE_MS) return { place: feed.place, base, absentMs }
+  const isNews = theirs.absentMs > absentMs + SAME_AGE_MS && theirs.base >= base
+  const knowsBetter = run?.wasShown === true && Number.isFinite(theirs.absentMs)
+  if (run !== undefined && isNews && !knowsBetter) backdate(parts, run, theirs.absentMs)
+  return undefined
+}
