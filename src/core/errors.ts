@@ -20,6 +20,8 @@ export type HearsayErrorCode =
   | 'HEARSAY_KEYS' // encryption keys stay as they are: the step would cut members off, or gossip is not encrypted
   | 'HEARSAY_NOT_TAKEN' // the other member did not take a message; `reason` says why
   | 'HEARSAY_QUEUE_FULL' // too many messages wait to be sent; try again
+  | 'HEARSAY_NO_QUORUM' // too few members could vote on a job, so it did not run here
+  | 'HEARSAY_JOB_FAILED' // the awaited job threw on another member, and its key stays taken
 
 /** The details of an error besides its code and message. */
 export interface HearsayErrorDetails {

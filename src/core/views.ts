@@ -20,6 +20,8 @@ const LEAF_MARK = 'L'
 /** Further letters behind the version. They say what this run of the process has done with topics. */
 export const MARK = { publishes: 'P', subscribes: 'S', wantsLists: 'W' } as const
 const MARKS = Object.values(MARK)
+/** Random small letters behind the marks tell one run of a process from the next. */
+const STAMP = /[a-z]+/
 /** A longer meta may have had no room for its marks, so it counts as having them all. */
 const MARKED_BYTES_MAX = META_BYTES_MAX - MARKS.length
 
@@ -43,8 +45,9 @@ export function hearsayVersion(meta: Uint8Array): number {
     // Any text counts as an announcement, because the first release checked no more.
     last.version = announced === undefined ? 0 : Math.max(1, Number.parseInt(announced, 10) || 1)
     last.isLeaf = announced?.includes(LEAF_MARK) === true
-    const letters = announced?.match(/^\d+([A-Z]*)/)?.[1] ?? ''
+    const letters = announced?.match(/^\d+([A-Za-z]*)/)?.[1] ?? ''
     last.marks = MARKS.filter((mark) => letters.includes(mark)).join('')
+    last.marks += letters.match(STAMP)?.[0] ?? ''
     last.meta = meta
   }
   return last.version
@@ -55,7 +58,7 @@ export function announcesLeaf(meta: Uint8Array): boolean {
   return hearsayVersion(meta) > 0 && last.isLeaf
 }
 
-/** The letters of `MARK` that a meta announces. */
+/** The letters of `MARK` that a meta announces, and its stamp. */
 export function marksOf(meta: Uint8Array): string {
   if (hearsayVersion(meta) < 9) return ''
   return meta.length > MARKED_BYTES_MAX ? MARKS.join('') : last.marks
@@ -79,6 +82,8 @@ export function metaOfTags(
 ): Uint8Array | undefined {
   const announced = HEARSAY_VERSION + (isLeaf ? LEAF_MARK : '') + marks
   const meta = encodeTags(new Map([...tags, [HEARSAY_TAG, announced]]))
+  const isTight = meta === undefined || meta.length > MARKED_BYTES_MAX
+  if (isTight && STAMP.test(marks)) return metaOfTags(tags, isLeaf, marks.replace(STAMP, ''))
   if (meta === undefined && marks !== '') return metaOfTags(tags, isLeaf)
   return meta === undefined && isLeaf ? metaOfTags(tags) : meta
 }

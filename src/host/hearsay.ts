@@ -55,6 +55,7 @@ class Hearsay implements Node {
   readonly once: Node['once']
   readonly claim: Node['claim']
   readonly singleton: Node['singleton']
+  readonly lock: Node['lock']
   readonly presence: Node['presence']
   readonly [TABLES]: Tables
   readonly [ACTIVITY]: Activity
@@ -97,13 +98,14 @@ class Hearsay implements Node {
     this.ping = ping
     this.views = views
     this.coverage = coverage
-    const { ownership, once, singletons, tables } = runtime.coordination
+    const { ownership, lock, once, singletons, tables } = runtime.coordination
     this.owner = ownership.owner
     this.owners = ownership.owners
     this.onOwner = ownership.onOwner
     this.once = once.once
     this.claim = once.claim
     this.singleton = singletons.singleton
+    this.lock = lock
     this[TABLES] = tables
     this[ACTIVITY] = messenger.activity
     this.presence = runtime.presence

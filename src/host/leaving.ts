@@ -56,6 +56,8 @@ export async function leaveCluster(
   // The core keeps its time limit. If it does not, this one ends the wait.
   const waiting = { timeoutMs: leftMs() + 1000 }
   await commands.outcome({ kind: 'leave', timeoutMs: leftMs() }, waiting).catch(() => {})
+  // A job that ends in this time can still free its key.
+  await poll(parts, leftMs() - 2 * FINISH_MS, () => coordination.runningJobs === 0)
   await poll(parts, leftMs(), () => isNone(count(parts)) && coordination.tables.unplaced === 0)
   if (signal.aborted) return undefined
   await waitAtMost(clock, { timeoutMs: Math.min(FINISH_MS, leftMs()) }, messenger.finish())

@@ -118,7 +118,15 @@ export class Runtime {
     this.state = this.#stateOf(steady.wallOffset)
     const { hub, reader, messenger } = this
     const ready = (waiting: Waiting) => this.ready(waiting)
-    this.coordination = new Coordination({ ...parts, hub, logger, reader, messenger, ready })
+    this.coordination = new Coordination({
+      ...parts,
+      commands,
+      hub,
+      logger,
+      reader,
+      messenger,
+      ready,
+    })
     this.presence = presenceOf({ ...parts, hub, logger, state: this.state, selfName: config.name })
     const { contact, readiness, joining } = makeJoinParts({
       ...{ ...parts, commands, logger },
@@ -361,6 +369,7 @@ export class Runtime {
         break
       case 'marks':
         this.messenger.memberChanged(notice.member.name, 'update')
+        this.coordination.marksChanged(notice.member)
         break
       case 'obstacle':
         this.#readiness.obstacleChanged(notice.obstacle)

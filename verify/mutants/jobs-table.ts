@@ -7,7 +7,10 @@ const rows: readonly Mutant[] = [
     name: 'verdict-frees-lease',
     defect: 'frees a lease with a quorum when its holder counts as failed',
     aim: 'duplicates',
-    patches: [{ file: 'host/once/claims.ts', find: '!isSafeLease(claim) && ', replace: '' }],
+    patches: [
+      { file: 'host/once/claims.ts', find: ' || isSafeLease(claim)) return', replace: ') return' },
+      { file: 'host/once/claims.ts', find: ' && !claim.isFirm', replace: '' },
+    ],
     seed: 40,
   },
   {

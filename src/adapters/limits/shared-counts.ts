@@ -22,6 +22,8 @@ const MOVE_WITHIN_MS = 500
 const HOPS_MAX = 4
 /** After so many requests without a count, a member counts by itself. Each of them may have been counted too. */
 const TRIES = 2
+const NO_KEEPER =
+  'this node only dials out, and reaches no member with a rate limit, so it counts alone; create a limiter on a member that accepts connections'
 const STOPPED =
   'this node has stopped, so its rate limits count from zero and for this process alone; stop the server before leave() or close()'
 
@@ -40,6 +42,7 @@ export class SharedCounts {
   readonly #table: CountTable
   readonly #handOver: HandOver<CountRow>
   readonly #batches: Batches
+  readonly #warnOfNoKeeper: (changes: number) => void
   /** Set once the node has stopped. */
   #warnOfStop: ((changes: number) => void) | undefined
 
@@ -53,6 +56,7 @@ export class SharedCounts {
     let shares = 0
     const newId = () => `${tables.host.processId}-${++shares}`
     this.#node = node
+    this.#warnOfNoKeeper = tables.overflow(NO_KEEPER)
     this.#table = table
     this.#handOver = tables.add<CountRow>({
       name: 'hearsay:limit-rows',
@@ -139,7 +143,7 @@ export class SharedCounts {
 
   /** Waits if this node is the owner, and the count may be on its way here. */
   #ownerOf(key: string): string | Promise<string> {
-    const owner = this.#handOver.owner(key)
+    const owner = this.#handOver.confirmedOwner(key)
     if (owner !== this.#node.name || this.#table.get(key) !== undefined) return owner
     return this.#handOver.filled(MOVE_WITHIN_MS)?.then(() => this.#handOver.owner(key)) ?? owner
   }
@@ -150,6 +154,7 @@ export class SharedCounts {
   }
 
   #applyHere(change: Change): Count {
+    if (this.#handOver.lacksKeepers) this.#warnOfNoKeeper(1)
     const count = this.#table.apply(change)
     this.#handOver.changed(change.key, 1)
     return count

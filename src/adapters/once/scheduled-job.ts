@@ -1,9 +1,15 @@
 // Decides whether this member runs a job that its scheduler has started. One member gets the key of
 // the planned time, and then applies the rules that the scheduler can only apply to one process.
+// The others wait for the end of its run, so that one of them notices if the run is cut off.
 
 import { HearsayError } from '../../core/index.ts'
+import { activityOf } from '../../host/activity/activity.ts'
+import { UNCOUNTED } from '../../host/activity/jobs.ts'
 import type { ClaimOptions, Node } from '../../host/api/node-api.ts'
 import { realClock } from '../../host/clock.ts'
+import { tablesOf } from '../../host/hand-over/tables.ts'
+import { warnOfNames } from '../../host/once/job-options.ts'
+import { codeOf } from '../../host/thrown.ts'
 import { shortName } from '../short-name.ts'
 import { warn } from '../warn.ts'
 import { mayBeTooLate, plannedMs } from './planned-time.ts'
@@ -21,6 +27,13 @@ export interface ScheduleOptions {
    */
   readonly noOverlap?: boolean | undefined
   /**
+   * True: another member repeats a run that a crash or a deployment has cut off. A run that throws is not repeated.
+   * Default: another member logs the loss, and counts it in `jobs_lost_total`.
+   */
+  readonly takeOver?: boolean | undefined
+  /** As for `node.once`. If a process leaves during a run, the others wait up to this time. Default 30 seconds. */
+  readonly leaseMs?: number | undefined
+  /**
    * Called when a run is left out because the members could not be asked: this node has not joined yet, for example.
    * Default: a warning on the console.
    */
@@ -33,6 +46,8 @@ const REMEMBERED_MS = 300_000
 const INTERVAL_SLACK_MS = 500
 /** Leaves room for the time in a key. */
 const NAME_LENGTH_MAX = 999
+/** A wait ends with these if this node stops, or the other member has reported the error. */
+const QUIET_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED', 'HEARSAY_JOB_FAILED']
 
 const clock = realClock()
 
@@ -47,6 +62,7 @@ export class ScheduledJob {
     this.#node = node
     this.#name = name.length > NAME_LENGTH_MAX ? shortName(name) : name
     this.#options = options
+    warnOfNames('runOnce', options, tablesOf(node).host.logger)
   }
 
   /** Errors of the job reach the scheduler, and those of the cluster go to `onSkip`. */
@@ -55,17 +71,29 @@ export class ScheduledJob {
     const nowMs = clock.now() + clock.wallOffset()
     this.#warnOfExtraRuns(schedule, nowMs)
     const time = new Date(this.#timeOf(schedule, nowMs)).toISOString()
-    let isStarted = false
-    const start = () => {
-      isStarted = true
-      return job()
+    const errors: unknown[] = []
+    const start = async () => {
+      const end = activityOf(this.#node)?.jobs.beginRun('once', `${this.#name} ${time}`)
+      try {
+        await job()
+      } catch (error) {
+        errors.push(error)
+      }
+      end?.(errors.length > 0 ? 'failed' : 'succeeded')
     }
     try {
-      await this.#once(time, REMEMBERED_MS, () => this.#applyRules(schedule, start))
+      const ran = await this.#once(time, () => this.#applyRules(schedule, start))
+      if (!ran && this.#options.takeOver)
+        await this.#ifCutOff(time, () => this.#repeat(schedule, time, start))
+      else if (!ran)
+        this.#ifCutOff(time, () => this.#reportLoss(time)).catch((error) =>
+          warn('a lost run of a job may go unreported', error),
+        )
     } catch (error) {
-      if (isStarted || !(error instanceof HearsayError)) throw error
+      if (!(error instanceof HearsayError)) throw error
       this.#skip(error)
     }
+    if (errors.length > 0) throw errors[0]
   }
 
   /** Reports why the cluster may run this job more often than one process would. */
@@ -102,16 +130,46 @@ export class ScheduledJob {
     const ttlMs = (schedule.intervalMs ?? 0) - INTERVAL_SLACK_MS
     if (ttlMs > 0 && !(await this.#node.claim(`${this.#name} interval`, { quorum, ttlMs }))) return
     if (!noOverlap) await start()
-    else if ((await this.#once('running', 1, start)) === 'taken') await schedule.onOverlap?.()
+    else if (!(await this.#once('running', start, { ttlMs: 1 }))) await schedule.onOverlap?.()
   }
 
-  async #once(what: string, ttlMs: number, job: () => unknown): Promise<'taken' | undefined> {
-    const { quorum } = this.#options
-    const key = `${this.#name} ${what}`
-    const { ran, by } = await this.#node.once(key, job, { quorum, ttlMs })
-    if (by !== undefined) return ran ? undefined : 'taken'
-    this.#skip(new Error(`${key}: too few members answered; check them with \`hearsay doctor\``))
-    return undefined
+  /** Waits for the run of another member. If that never ends, one of the waiting members calls `react`. */
+  async #ifCutOff(time: string, react: () => unknown): Promise<void> {
+    try {
+      await this.#once(time, react, { wait: true })
+    } catch (error) {
+      if (!QUIET_CODES.includes(codeOf(error))) throw error
+    }
+  }
+
+  async #repeat(schedule: Schedule, time: string, start: () => unknown): Promise<void> {
+    const { noOverlap = schedule.noOverlap } = this.#options
+    this.#log(time, 'a scheduled job was cut off on another member, and runs again here')
+    await (noOverlap ? this.#once('running', start, { ttlMs: 1, wait: true }) : start())
+  }
+
+  #reportLoss(time: string): void {
+    const activity = activityOf(this.#node)
+    if (activity !== undefined) activity.jobs.lostCount++
+    this.#log(
+      time,
+      'a scheduled job was cut off on another member; run it by hand, or set takeOver to have it repeated',
+    )
+  }
+
+  #log(time: string, text: string): void {
+    tablesOf(this.#node).host.logger.warn({ job: this.#name, plannedFor: time }, text)
+  }
+
+  /** Resolves with whether the job ran here. */
+  async #once(
+    what: string,
+    job: () => unknown,
+    { ttlMs = REMEMBERED_MS, wait = false } = {},
+  ): Promise<boolean> {
+    const { quorum, leaseMs } = this.#options
+    const options = { quorum, leaseMs, ttlMs, wait, [UNCOUNTED]: true }
+    return (await this.#node.once(`${this.#name} ${what}`, job, options)).ran
   }
 
   #skip(error: Error): void {

@@ -12,9 +12,14 @@ export const jobs: RunCommand = (context) =>
     field: 'jobs',
     more: 'moreRunning',
     rowsOf: jobsOf,
-    columns: ['JOB', 'MEMBER', 'ENDED', 'ERRORS', 'RUNNING'],
-    cellsOf: ({ name, member, count, errors, running }) => {
+    columns: ['JOB', 'MEMBER', 'ENDED', 'ERRORS', 'LAST SUCCESS', 'RUNNING'],
+    cellsOf: ({ name, member, count, errors, lastSuccessMs, running }) => {
       const runs = running.map(({ key, forMs }) => `${key} for ${ageText(forMs)}`)
-      return [name, member, count, errors, listed(runs, 3)]
+      return [name, member, count, errors, timeText(lastSuccessMs), listed(runs, 3)]
     },
   })
+
+/** In UTC, to the second. A time that is missing or out of range has no text. */
+function timeText(unixMs = Number.NaN): string {
+  return new Date(unixMs).toJSON()?.replace(/\.\d+/, '') ?? '-'
+}

@@ -11,6 +11,7 @@ import type { Finding } from '../http/shapes.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
 import { broken, good, note, warning } from './findings.ts'
+import { checkJobs } from './job-check.ts'
 import { checkLinks } from './link-check.ts'
 import { type AgentFacts, checkFacts } from './member-checks.ts'
 
@@ -39,7 +40,10 @@ export async function checkAgent(agent: AgentToCheck): Promise<readonly Finding[
     pingAll(node, others.slice(0, PINGED_MAX)),
     dialSome(node, others.slice(0, DIALLED_MAX)),
     compareViews(node),
-    surveyOf(node, '', { timeoutMs: WAIT_MS }).then(checkLinks),
+    surveyOf(node, '', { timeoutMs: WAIT_MS }).then((survey) => [
+      ...checkLinks(survey),
+      ...checkJobs(survey),
+    ]),
     members.length > 1 ? checkReady(node) : [],
     resolveSeeds(agent.seeds),
     others.length === 0 ? joinSeeds(node, listOf(agent.seeds)) : [],

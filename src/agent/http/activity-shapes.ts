@@ -5,15 +5,16 @@ import * as v from 'valibot'
 const text = v.string()
 const number = v.pipe(v.number(), v.finite())
 const names = v.array(text)
-const calls = v.array(v.object({ name: text, count: number, errors: number, totalMs: number }))
+const call = v.object({ name: text, count: number, errors: number, totalMs: number })
 
 export const report = v.object({
   uptimeMs: number,
-  requests: calls,
+  requests: v.array(call),
   topics: v.array(v.object({ name: text, published: number, received: number, errors: number })),
   subscriptions: names,
   moreSubscriptions: v.boolean(),
-  jobs: calls,
+  jobs: v.array(v.object({ ...call.entries, lastSuccessMs: v.optional(number) })),
+  stalls: v.optional(v.array(v.object({ name: text, reached: number, needed: number }))),
   running: v.array(v.object({ name: text, key: text, kind: text, forMs: number })),
   moreRunning: v.boolean(),
   queues: v.array(v.object({ to: text, messages: number, bytes: number, waitMs: number })),

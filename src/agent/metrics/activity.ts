@@ -18,6 +18,8 @@ export const activityGroups: readonly MetricGroup[] = [
       jobs_total: 'Runs of `once` and `singleton` that have ended on this member.',
       job_errors_total: 'Of these, those that threw.',
       jobs_running: 'Jobs and singletons that run on this member now.',
+      jobs_lost_total: 'Scheduled runs that were cut off on another member, and not repeated.',
+      jobs_without_quorum: 'Jobs, singletons and locks for which this member gets too few votes.',
     },
   },
   {
@@ -29,6 +31,8 @@ export const activityGroups: readonly MetricGroup[] = [
       handler_errors_by_name_total: 'Requests that were invalid, or whose handler threw.',
       job_duration_seconds: 'Histogram of the time that a job ran.',
       job_errors_by_name_total: 'Runs that threw.',
+      job_last_success_timestamp_seconds:
+        'When the last successful run ended on this member, as Unix time.',
       topic_published_by_name_total: 'Messages that this member has published.',
       topic_errors_by_name_total: 'Published messages that failed for at least one member.',
       topic_received_by_name_total: 'Messages that arrived for subscribers on this member.',

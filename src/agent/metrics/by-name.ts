@@ -8,11 +8,13 @@ import { metricWords } from './table.ts'
 
 export function textByName({ requests, handlers, jobs, topics }: Activity): string {
   const calls = Object.entries({ request: requests, handler: handlers, job: jobs })
+  const successes = [...jobs.successMsByName].map(([name, ms]) => `{${labelOf(name)}} ${ms / 1000}`)
   return [
     ...calls.flatMap(([subject, rows]) => [
       family(`${subject}_duration_seconds`, 'histogram', rows.list().flatMap(histogram)),
       counter(subject, 'errors', rows.list()),
     ]),
+    family('job_last_success_timestamp_seconds', 'gauge', successes),
     ...(['published', 'errors', 'received'] as const).map((field) =>
       counter('topic', field, topics.list()),
     ),

@@ -28,7 +28,10 @@ export interface MemberView {
   readonly speaksV9?: boolean
   /** It only dials out, so other leaves cannot reach it. Never a witness, relay, voter or keeper. */
   readonly isLeaf?: boolean
-  /** Its part in topics: `P` has published, `S` has subscribed, `W` wants lists of subscriptions. */
+  /**
+   * Its part in topics: `P` has published, `S` has subscribed, `W` wants lists of subscriptions. Small letters
+   * are the stamp of a process that takes part in jobs.
+   */
   readonly marks?: string
   /** Dead because its port refused connections, not because of silence alone. */
   readonly hasCrashed?: boolean

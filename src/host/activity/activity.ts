@@ -5,37 +5,26 @@ import type { Change, Millis } from '../../core/index.ts'
 import type { Clock } from '../clock.ts'
 import type { Links } from '../links/links.ts'
 import type { SessionEnd } from '../links/session.ts'
-import { Calls, type EndCall, NAMES_MAX, Rows } from './rows.ts'
+import { Jobs } from './jobs.ts'
+import { Calls, NAMES_MAX, Rows } from './rows.ts'
 
 /** The property of a node that holds its activity. All copies of the package share the symbol. */
 export const ACTIVITY: unique symbol = Symbol.for('hearsay.activity')
 /** Its payload is a prefix of the names of topics and jobs. */
 export const REPORT_REQUEST = 'hearsay:activity'
 
-/** UUIDs, hashes, numbers and times: the parts of a key that differ from run to run. */
-const RUN_IDS = /\b(?:[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|\d+(?:[:.T-]\d+)*Z?)\b/g
-const KEY_LENGTH_MAX = 255
 /** A link that has given up stays in reports for this time, unless a new one works. */
 const FAILURE_KEPT_MS = 60_000
-
-interface Run {
-  /** The name of its row in `jobs`. */
-  readonly name: string
-  readonly key: string
-  readonly kind: 'once' | 'singleton'
-  readonly startMs: Millis
-}
 
 export class Activity {
   readonly requests: Calls
   readonly handlers: Calls
-  readonly jobs: Calls
+  readonly jobs: Jobs
   readonly topics = new Rows((name) => ({ name, published: 0, received: 0, errors: 0 }))
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: Links
   readonly #subscribed: () => Iterable<string>
-  readonly #runs = new Set<Run>()
   readonly #failedMsByMember = new Map<string, Millis>()
   #linkFailures = 0
 
@@ -46,19 +35,7 @@ export class Activity {
     this.#subscribed = subscribed
     this.requests = new Calls(clock)
     this.handlers = new Calls(clock)
-    this.jobs = new Calls(clock)
-  }
-
-  beginJob(kind: Run['kind'], wholeKey: string): EndCall {
-    const key = wholeKey.slice(0, KEY_LENGTH_MAX)
-    const { name } = this.jobs.of(kind === 'once' ? key.replace(RUN_IDS, '*') : key)
-    const run = { name, key, kind, startMs: this.#clock.now() }
-    const end = this.jobs.begin(name)
-    this.#runs.add(run)
-    return (hasFailed) => {
-      this.#runs.delete(run)
-      end(hasFailed)
-    }
+    this.jobs = new Jobs(clock)
   }
 
   sessionEnded({ name, reason }: SessionEnd): void {
@@ -84,7 +61,9 @@ export class Activity {
       topic_errors_total: topics.sum((row) => row.errors),
       jobs_total: jobs.sum((row) => row.count),
       job_errors_total: jobs.sum((row) => row.errors),
-      jobs_running: this.#runs.size,
+      jobs_running: jobs.running.size,
+      jobs_lost_total: jobs.lostCount,
+      jobs_without_quorum: jobs.stalls().length,
       link_failures_total: this.#linkFailures,
       link_wait_seconds: Math.max(0, ...this.#links.queues().map(({ waitMs }) => waitMs)) / 1000,
     }
@@ -95,7 +74,7 @@ export class Activity {
     const matches = ({ name }: { readonly name: string }) => name.startsWith(prefix)
     const totals = (calls: Calls) => calls.list().map(({ buckets: _, ...row }) => row)
     const subscriptions = firstOf(this.#subscribed(), (name) => name.startsWith(prefix))
-    const runs = firstOf(this.#runs, (run) => matches(run) || run.key.startsWith(prefix))
+    const runs = firstOf(this.jobs.running, (run) => matches(run) || run.key.startsWith(prefix))
     return {
       uptimeMs: nowMs - this.#startMs,
       requests: totals(this.requests),
@@ -105,9 +84,10 @@ export class Activity {
         .map((row) => ({ ...row })),
       subscriptions: subscriptions.items,
       moreSubscriptions: subscriptions.hasMore,
-      jobs: totals(this.jobs).filter(
-        (job) => matches(job) || runs.items.some(({ name }) => name === job.name),
-      ),
+      jobs: totals(this.jobs)
+        .filter((job) => matches(job) || runs.items.some(({ name }) => name === job.name))
+        .map((job) => ({ ...job, lastSuccessMs: this.jobs.successMsByName.get(job.name) })),
+      stalls: [...this.jobs.stalls()],
       running: runs.items.map(({ startMs, ...run }) => ({ ...run, forMs: nowMs - startMs })),
       moreRunning: runs.hasMore,
       queues: this.#links

@@ -1,4 +1,4 @@
-// The types for jobs that run on one member alone. `once.ts` and `singleton.ts` implement them.
+// The types for jobs that run on one member alone. The folder `once` implements them.
 
 import type { Waiting } from './waiting-api.ts'
 
@@ -6,7 +6,7 @@ import type { Waiting } from './waiting-api.ts'
 export interface ClaimOptions extends Waiting {
   /**
    * `majority`: more than half of the cluster size. A number: so many members. Default: the members that can be reached.
-   * See [what a quorum promises](guarantees.md#what-a-quorum-promises).
+   * Workers that only dial out do not count. See [what a quorum promises](guarantees.md#what-a-quorum-promises).
    */
   readonly quorum?: number | 'majority' | undefined
   /**
@@ -19,8 +19,8 @@ export interface ClaimOptions extends Waiting {
 /** How a job keeps its key while it runs. */
 export interface LeaseOptions extends Pick<ClaimOptions, 'quorum'> {
   /**
-   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. With a `quorum`, others wait up
-   * to this time after a crash, and the signal may abort if the process is blocked for more than half of it.
+   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. If you set it, or a `quorum`, a
+   * blocked or silent process keeps its key for this time. Choose more than twice the longest time for which it may block.
    */
   readonly leaseMs?: number | undefined
 }
@@ -31,16 +31,25 @@ export interface SingletonOptions extends LeaseOptions {
   readonly tags?: Readonly<Record<string, string>> | undefined
 }
 
+/** Options of `lock`. */
+export interface LockOptions extends LeaseOptions {
+  /** Ends the wait for the lock. A section that has begun goes on. */
+  readonly signal?: AbortSignal | undefined
+  /** How long to wait for the lock. With 0, the call asks once. Default 60 seconds. */
+  readonly timeoutMs?: number | undefined
+}
+
 /** Options of `once`. */
 export interface OnceOptions extends ClaimOptions, LeaseOptions {
   /**
-   * True: the call waits until some member has finished the job. After a crash or an aborted run, one of the waiting members
-   * runs it again from the start. The call rejects after three aborted runs of its own. Default false.
+   * True: the call resolves only after some member has finished the job without an error. After a crash, an abort or an error,
+   * a waiting member runs it again from the start. The call rejects if its own run throws, or aborts three times. It rejects
+   * with `HEARSAY_JOB_FAILED` if the job threw in a call without `wait`. Default false.
    */
   readonly wait?: boolean | undefined
 }
 
-/** The argument of a job that `once` or `singleton` runs. */
+/** The argument of a job that `once`, `singleton` or `lock` runs. */
 export interface OnceRun {
   /**
    * Aborts when this node leaves or closes, or loses the key. If a job has taken the signal and ends after it has aborted,
@@ -52,7 +61,7 @@ export interface OnceRun {
 /** Whether the job ran here. */
 export type OnceResult<T> =
   | { readonly ran: true; readonly by: string; readonly value: T }
-  /** `by` is the member that ran it or still runs it; undefined if too few members could be reached. */
+  /** `by` is the member that ran it or still runs it. */
   | { readonly ran: false; readonly by: string | undefined }
 
 /**
@@ -64,9 +73,9 @@ export type OnceResult<T> =
  */
 export interface NodeOnce {
   /**
-   * Runs a job if no other member has taken the key. If this process fails during the run, the key becomes free again. A job
-   * that throws has run: the call rejects, and the key stays taken. Rejects with `HEARSAY_TIMEOUT` if this node has not
-   * joined within `timeoutMs` (10 seconds).
+   * Runs a job if no other member has taken the key. If this process fails during the run, the key becomes free again. If the
+   * job throws, the call rejects, and without `wait` the key stays taken. Rejects with `HEARSAY_NO_QUORUM` if too few members
+   * vote, and with `HEARSAY_TIMEOUT` if the vote stays undecided, or this node has not joined within `timeoutMs` (10 seconds).
    * @example
    * const { ran, by } = await node.once('report 2026-12-22', () => console.log('writing the report'))
    * console.log(ran ? 'done' : `${by} does it`)
@@ -78,7 +87,7 @@ export interface NodeOnce {
   ) => Promise<OnceResult<T>>
   /**
    * Takes a key, without a job: true for one member, false for all others until `ttlMs` is over. It stays taken if this
-   * member fails, so its job runs once or not at all.
+   * member fails, so its job runs once or not at all. Rejects as `once` does.
    * @example
    * if (await node.claim('cleanup 12:00')) console.log('cleaning up')
    */
@@ -99,4 +108,17 @@ export interface NodeOnce {
     run: (run: OnceRun) => unknown,
     options?: SingletonOptions,
   ) => () => Promise<void>
+  /**
+   * Waits until no other section with this key runs in the cluster, runs this one, and resolves with its result. Rejects with
+   * `HEARSAY_TIMEOUT` if the wait takes too long, or the lock was lost during the section. It is not reentrant.
+   * **In a partition each side has its own lock**, unless it has a [quorum](guarantees.md#locks).
+   * @example
+   * const token = await node.lock('refresh token', async () => 'a new token', { timeoutMs: 5000 })
+   * console.log(token)
+   */
+  readonly lock: <T>(
+    key: string,
+    section: (run: OnceRun) => T | Promise<T>,
+    options?: LockOptions,
+  ) => Promise<T>
 }

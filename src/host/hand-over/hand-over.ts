@@ -1,35 +1,33 @@
 // Keeps the rows of a table at the owners of their keys, while members join, leave and restart.
 // Members exchange their status to learn which processes have the table, and whether rows are still
 // on their way. `mover.ts` chooses the rows to send.
+//
+// Among few members, each one asks all others. Among many, it presumes that each member has the table,
+// and asks only those that it needs. A newcomer then waits for its rows instead of asking for them.
 
 import type { Millis } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
 import { Condition } from '../async/condition.ts'
 import { pause } from '../async/waiting.ts'
 import type { Alarm } from '../clock.ts'
-import { reasonOf } from '../links/errors.ts'
-import { fieldsOf, listOf, textOf } from './fields.ts'
+import { exchange, readStatus } from './exchange.ts'
+import { fieldsOf, listOf } from './fields.ts'
 import { type Keeper, Keepers, ownersIn } from './keepers.ts'
 import { BATCH_ROWS, Mover } from './mover.ts'
+import { FEW } from './roster.ts'
 import type { Placed, Table, TableHost } from './table.ts'
 
 /** A member that does not answer in this time owns no keys until it answers again. */
 const STATUS_MS = 1000
 const TRANSFER_MS = 2000
-/** How often silent members are asked again, and one of the others for a restart. */
+/** How often silent members are asked again, and one without a stamp for a restart. */
 const POLL_EVERY_MS = 1000
 /** How often a member is asked whether it has sent all rows. */
 const PROGRESS_EVERY_MS = 20
 /** For this time after its start, a table expects rows from each member that it learns of. */
 const NEW_MS = 1000
-
-/** What each request and each answer says about its sender. */
-interface Status {
-  readonly keeper: Keeper
-  readonly isSending?: boolean
-  /** It expects rows, which it may have to pass on. */
-  readonly isReceiving?: boolean
-}
+/** Among many members, the time in which they learn of a newcomer and begin to send its rows. */
+const ANNOUNCE_MS = 2000
 
 export class HandOver<Row extends Placed> {
   readonly #host: TableHost
@@ -37,6 +35,11 @@ export class HandOver<Row extends Placed> {
   readonly #keepers: Keepers
   readonly #mover: Mover<Row>
   readonly #poll: Alarm
+  readonly #announced: Alarm
+  /** The members that found no table here, and so may keep rows of this node. */
+  readonly #askers: string[]
+  readonly #unstamped = new Set<string>()
+  readonly #confirmingByName = new Map<string, Promise<unknown>>()
   /** The members that are being asked for their status. */
   readonly #asked = new Set<string>()
   /** The members from which rows are expected; false if one only passes on those of others. */
@@ -46,14 +49,17 @@ export class HandOver<Row extends Placed> {
   readonly #closed = new AbortController()
   #phase: 'unused' | 'joining' | 'open' | 'closed' = 'unused'
   #isLeaving = false
+  #isLeaf = false
+  #isAnnouncing = false
   #fillingSinceMs: Millis = 0
   #newUntilMs = Number.POSITIVE_INFINITY
   #polls = 0
 
-  constructor(host: TableHost, table: Table<Row>) {
+  constructor(host: TableHost, table: Table<Row>, askers: string[]) {
     const { clock, selfName } = host
     this.#host = host
     this.#table = table
+    this.#askers = askers
     this.#keepers = new Keepers(selfName, () => this.#mover.scan())
     this.#mover = new Mover({
       ...{ clock, selfName, table, keepers: this.#keepers },
@@ -61,6 +67,10 @@ export class HandOver<Row extends Placed> {
       onIdle: () => this.#check(),
     })
     this.#poll = clock.alarm(() => this.#pollMembers())
+    this.#announced = clock.alarm(() => {
+      this.#isAnnouncing = false
+      this.#check()
+    })
     this.#filled = new Condition(clock, () => !this.#isOpen || !this.#isFilling)
     this.#placed = new Condition(clock, () => this.isPlaced)
     host.onRequest(table.name, (message) => this.#answer(message))
@@ -68,21 +78,20 @@ export class HandOver<Row extends Placed> {
 
   // ---- for the table ----------------------------------------------------------------------
 
-  /** Asks all members for the rows of this node. Until then the table sends nothing and has no timer. */
+  /** Begins to collect the rows of this node. Until then the table sends nothing and has no timer. */
   open(): void {
     if (this.#phase !== 'unused') return
-    const { clock, others, ready } = this.#host
+    const { clock, ready } = this.#host
     this.#phase = 'joining'
     this.#fillingSinceMs = clock.now()
-    const begin = () => {
-      if (!this.#isOpen) return
-      this.#phase = 'open'
-      this.#newUntilMs = clock.now() + NEW_MS
-      for (const name of others()) this.meet(name)
-      this.#check()
-    }
+    this.selfChanged()
+    const begin = () => this.#begin(this.#host.roster.metMs)
     ready({}).then(begin, begin)
     this.#poll.set(clock.now() + POLL_EVERY_MS)
+  }
+
+  get name(): string {
+    return this.#table.name
   }
 
   get isLeaving(): boolean {
@@ -92,6 +101,24 @@ export class HandOver<Row extends Placed> {
   /** The first owner of a key, among the members that have the table and answer. */
   owner(key: string): string {
     return this.#keepers.placement.rendezvous.first(key) ?? this.#host.selfName
+  }
+
+  /** The same, after a presumed owner has said whether it has the table. */
+  confirmedOwner(key: string, untilMs?: Millis): string | Promise<string> {
+    const owner = this.owner(key)
+    if (!this.#keepers.get(owner)?.isPresumed) return owner
+    const nowMs = this.#host.clock.now()
+    if (untilMs !== undefined && nowMs >= untilMs) return owner
+    const confirming =
+      this.#confirmingByName.get(owner) ??
+      this.#send(owner, [], STATUS_MS).then(() => this.#confirmingByName.delete(owner))
+    this.#confirmingByName.set(owner, confirming)
+    return confirming.then(() => this.confirmedOwner(key, untilMs ?? nowMs + STATUS_MS))
+  }
+
+  /** Whether this node is a leaf, and no member keeps its rows. */
+  get lacksKeepers(): boolean {
+    return this.#isLeaf && !this.#isFilling && this.#keepers.placement.keeperByName.size === 0
   }
 
   /** Resolves when the expected rows have arrived, or this long after the first were expected. Undefined if none are. */
@@ -122,7 +149,8 @@ export class HandOver<Row extends Placed> {
 
   /** Whether another owner runs release 0.2.0, which sends no status. */
   isLegacy(owner: string): boolean {
-    return this.#keepers.get(owner)?.processId === undefined
+    const keeper = this.#keepers.get(owner)
+    return keeper?.processId === undefined && !keeper?.isPresumed
   }
 
   /** Notes that a member of release 0.2 leaves; it has no status that says so. */
@@ -132,14 +160,29 @@ export class HandOver<Row extends Placed> {
 
   // ---- for the node -----------------------------------------------------------------------
 
-  /** Asks a member for its status, since it is new or may have changed. */
-  meet(name: string): void {
-    if (!this.#isOpen || name === this.#host.selfName) return
-    if (this.#host.clock.now() < this.#newUntilMs) this.#expectRows(name)
-    void this.#follow(name)
+  /** Notes a member that is new or may have changed. */
+  meet(name: string, hasRestarted = false): void {
+    const { roster, selfName } = this.#host
+    if (!this.#isOpen || name === selfName) return
+    if (roster.canStamp(name)) this.#unstamped.delete(name)
+    else this.#unstamped.add(name)
+    if (roster.isFew || this.#unstamped.has(name)) this.#ask(name)
+    else if (hasRestarted || this.#keepers.get(name) === undefined)
+      this.#keepers.set(name, { state: 'keeps', isPresumed: true })
+    else if (this.isLegacy(name)) this.#ask(name)
+  }
+
+  /** A node gives its rows away when it becomes a leaf, and collects them when it accepts connections again. */
+  selfChanged(): void {
+    const { clock, roster, selfName } = this.#host
+    if (this.#isLeaving || this.#isLeaf === roster.leaves.has(selfName)) return
+    this.#isLeaf = !this.#isLeaf
+    this.#keepers.set(selfName, this.#isLeaf ? undefined : { state: 'keeps' })
+    if (this.#phase === 'open') this.#begin(clock.now())
   }
 
   memberGone(name: string): void {
+    this.#unstamped.delete(name)
     this.#keepers.set(name, undefined)
     this.#check()
   }
@@ -148,7 +191,8 @@ export class HandOver<Row extends Placed> {
   leave(): void {
     this.#isLeaving = true
     this.#keepers.set(this.#host.selfName, undefined)
-    for (const name of this.#keepers.placement.keeperByName.keys()) void this.#follow(name)
+    for (const [name, { isPresumed }] of this.#keepers.placement.keeperByName)
+      if (!isPresumed || this.#host.roster.isFew) void this.#follow(name)
   }
 
   /** Whether all rows are at their owners, or no member is left to take them. */
@@ -168,6 +212,7 @@ export class HandOver<Row extends Placed> {
   close(): void {
     this.#phase = 'closed'
     this.#poll.clear()
+    this.#announced.clear()
     this.#mover.close()
     this.#closed.abort()
     this.#check()
@@ -180,7 +225,24 @@ export class HandOver<Row extends Placed> {
   }
 
   get #isFilling(): boolean {
-    return this.#phase === 'joining' || this.#isSourceByName.size > 0
+    return this.#phase === 'joining' || this.#isAnnouncing || this.#isSourceByName.size > 0
+  }
+
+  #begin(joinedMs: Millis): void {
+    const { clock, roster } = this.#host
+    if (!this.#isOpen) return
+    this.#phase = 'open'
+    this.#isAnnouncing = !roster.isFew && clock.now() < joinedMs + ANNOUNCE_MS
+    if (this.#isAnnouncing) this.#announced.set(joinedMs + ANNOUNCE_MS)
+    this.#newUntilMs = clock.now() + NEW_MS
+    for (const name of roster.names) this.meet(name)
+    for (const name of this.#askers.splice(0)) this.#ask(name)
+    this.#check()
+  }
+
+  #ask(name: string): void {
+    if (this.#isAnnouncing || this.#host.clock.now() < this.#newUntilMs) this.#expectRows(name)
+    void this.#follow(name)
   }
 
   #check(): void {
@@ -194,11 +256,11 @@ export class HandOver<Row extends Placed> {
   }
 
   #pollMembers(): void {
-    const { clock, others } = this.#host
+    const { clock } = this.#host
     this.#poll.set(clock.now() + POLL_EVERY_MS)
     for (const name of this.#keepers.silent()) void this.#follow(name)
     if (this.#isLeaving || this.#table.isPolling?.() !== true) return
-    const names = others()
+    const names = [...this.#unstamped]
     const next = names[this.#polls++ % names.length]
     if (next !== undefined) void this.#follow(next)
   }
@@ -208,10 +270,11 @@ export class HandOver<Row extends Placed> {
     if (this.#asked.has(name)) return
     this.#asked.add(name)
     while (this.#isOpen) {
-      const before = this.#keepers.get(name)
-      const status = await this.#exchange(name, [], STATUS_MS)
+      const hasNews = this.#keepers.watch(name)
+      const transfer = { to: name, keys: [], timeoutMs: STATUS_MS, ownStatus: this.#status() }
+      const status = await exchange(this.#host, this.#table, transfer)
       // Other news of this member has come meanwhile, so the answer may be out of date.
-      if (status !== undefined && this.#keepers.get(name) !== before) continue
+      if (status !== undefined && hasNews()) continue
       this.#note(name, status?.keeper)
       if (!this.#isSourceByName.has(name) || !(status?.isSending || status?.isReceiving)) break
       this.#isSourceByName.set(name, status.isSending === true)
@@ -223,93 +286,49 @@ export class HandOver<Row extends Placed> {
   }
 
   #note(name: string, keeper: Keeper | undefined): void {
+    if (this.#host.roster.leaves.has(name)) return this.memberGone(name)
     if (!this.#keepers.set(name, keeper) || keeper === undefined) return
     if (keeper.state === 'leaving' && !this.#isLeaving) this.#expectRows(name)
-    if (keeper.processId !== undefined) this.meet(name)
+    if (keeper.processId !== undefined) this.#ask(name)
   }
 
   // ---- messages ---------------------------------------------------------------------------
 
-  async #send(to: string, keys: readonly string[]): Promise<boolean> {
-    const before = this.#keepers.get(to)
-    const status =
-      before?.processId === undefined
-        ? await this.#exchangeLegacy(to, keys, TRANSFER_MS)
-        : await this.#exchange(to, keys, TRANSFER_MS)
-    if (this.#keepers.get(to) === before) this.#note(to, status?.keeper)
-    return status?.keeper.state === 'keeps'
-  }
-
-  /** Sends our status and these rows. Returns the status of the member; undefined if it is gone. */
-  async #exchange(
-    to: string,
-    keys: readonly string[],
-    timeoutMs: Millis,
-  ): Promise<Status | undefined> {
-    const { get, name, write } = this.#table
-    const rows = keys.flatMap((key) => {
-      const row = get(key)
-      return row === undefined ? [] : [write(key, row)]
-    })
-    try {
-      const { text } = await this.#host.request(
-        to,
-        name,
-        { rows, ...this.#status() },
-        { timeoutMs },
-      )
-      return readStatus(JSON.parse(text))
-    } catch (error) {
-      return reasonOf(error) === 'no-listener'
-        ? await this.#exchangeLegacy(to, keys, timeoutMs)
-        : this.#silence(to)
-    }
-  }
-
-  async #exchangeLegacy(
-    to: string,
-    keys: readonly string[],
-    timeoutMs: Millis,
-  ): Promise<Status | undefined> {
-    try {
-      await this.#table.sendLegacy(to, keys, { timeoutMs })
-      return { keeper: { state: 'keeps' } }
-    } catch (error) {
-      return reasonOf(error) === 'no-listener' ? { keeper: { state: 'absent' } } : this.#silence(to)
-    }
-  }
-
-  #silence(name: string): Status | undefined {
-    return this.#host.others().includes(name) ? { keeper: { state: 'silent' } } : undefined
+  async #send(to: string, keys: readonly string[], timeoutMs = TRANSFER_MS): Promise<boolean> {
+    const hasNews = this.#keepers.watch(to)
+    const transfer = { to, keys, timeoutMs, ownStatus: this.#status(), isLegacy: this.isLegacy(to) }
+    const status = await exchange(this.#host, this.#table, transfer)
+    const isTaken = status?.keeper.state === 'keeps'
+    if (!hasNews()) this.#note(to, status?.keeper)
+    else if (!isTaken) this.#mover.scan()
+    return isTaken
   }
 
   #answer({ from, text }: Message): object {
     const fields = fieldsOf(JSON.parse(text))
-    const rows = this.#isLeaving ? [] : listOf(fields.rows, BATCH_ROWS)
+    const rows = this.#isLeaving || this.#isLeaf ? [] : listOf(fields.rows, BATCH_ROWS)
     if (rows.length > 0) this.open()
     if (this.#isOpen) this.#note(from, readStatus(fields).keeper)
     for (const row of rows) {
       const key = this.#table.merge(row)
-      if (key !== undefined) this.spread(key)
+      if (key !== undefined) this.#mover.changed(key, this.#isCommon(key))
     }
     return this.#status()
   }
 
+  /** Whether many members keep a row. They would all connect to each other if each passed it on. */
+  #isCommon(key: string): boolean {
+    const row = this.#table.get(key)
+    return row !== undefined && this.#table.copies(row) > FEW && !this.#host.roster.isFew
+  }
+
+  /** Release 0.3 knows no leaves. To it, a leaf is another process that is leaving. */
   #status(): object {
     return {
-      processId: this.#host.processId,
-      isLeaving: this.#isLeaving,
+      processId: this.#isLeaf ? `${this.#host.processId} leaf` : this.#host.processId,
+      isLeaving: this.#isLeaving || this.#isLeaf,
       isSending: this.#mover.isBusy,
       isReceiving: [...this.#isSourceByName.values()].includes(true),
     }
-  }
-}
-
-function readStatus(value: unknown): Status {
-  const { processId, isLeaving, isSending, isReceiving } = fieldsOf(value)
-  return {
-    keeper: { state: isLeaving === true ? 'leaving' : 'keeps', processId: textOf(processId) },
-    isSending: isSending === true,
-    isReceiving: isReceiving === true,
   }
 }

@@ -7,7 +7,9 @@ export interface Keeper {
   /** `silent`: it did not answer. `absent`: it does not have this table. */
   readonly state: 'keeps' | 'leaving' | 'silent' | 'absent'
   /** Undefined for release 0.2, and for members that have not answered. */
-  readonly processId?: string | undefined
+  processId?: string | undefined
+  /** It is known only from the member table. */
+  isPresumed?: boolean
 }
 
 /** The owners of all keys at one moment. */
@@ -38,6 +40,13 @@ export class Keepers {
     return this.#keeperByName.get(name)
   }
 
+  /** Returns a test of whether the state of a member has changed since now. */
+  watch(name: string): () => boolean {
+    const before = this.get(name)
+    const processId = before?.processId
+    return () => this.get(name) !== before || before?.processId !== processId
+  }
+
   silent(): readonly string[] {
     return [...this.#keeperByName].filter(([, one]) => one.state === 'silent').map(([name]) => name)
   }
@@ -45,6 +54,11 @@ export class Keepers {
   /** Notes the state of a member; undefined if it is gone. Returns whether that is a change. */
   set(name: string, next: Keeper | undefined): boolean {
     const known = this.#keeperByName.get(name)
+    if (known?.isPresumed && next?.state === 'keeps' && !next.isPresumed) {
+      known.isPresumed = false
+      known.processId = next.processId
+      return true
+    }
     if (known !== undefined && next !== undefined && isCovered(known, next)) return false
     if (next === undefined) this.#keeperByName.delete(name)
     else this.#keeperByName.set(name, next)
@@ -58,7 +72,7 @@ export class Keepers {
 
 /** A process that leaves never returns, although an earlier answer of it may be read later. */
 function isCovered(known: Keeper, next: Keeper): boolean {
-  if (known.processId !== next.processId) return false
+  if (next.isPresumed || known.processId !== next.processId) return false
   return known.state === next.state || (known.state === 'leaving' && next.processId !== undefined)
 }
 

@@ -2,6 +2,7 @@
 // only when all of them have confirmed it.
 
 import { type Keepers, ownersIn, type Placement } from './keepers.ts'
+import { FEW } from './roster.ts'
 import type { Placed, Table, TableHost } from './table.ts'
 
 /** The most rows that are looked at in one turn, and travel in one message. */
@@ -107,7 +108,11 @@ export class Mover<Row extends Placed> {
     const { placed } = row
     const others = owners.filter((owner) => owner !== selfName)
     if (placed === undefined) return others
-    if (placed.keeperByName.has(selfName) && !now.keeperByName.has(selfName)) return others
+    // If many members have the row, only the nearest ones pass it on.
+    const isCommon = Math.min(table.copies(row), placed.keeperByName.size) > FEW
+    if (isCommon && !ownersIn(placed, key, FEW).includes(selfName)) return []
+    if (!isCommon && placed.keeperByName.has(selfName) && !now.keeperByName.has(selfName))
+      return others
     const before = new Set(ownersIn(placed, key, table.copies(row)))
     const isSame = (name: string) => placed.keeperByName.get(name) === now.keeperByName.get(name)
     return others.filter((owner) => !before.has(owner) || !isSame(owner))

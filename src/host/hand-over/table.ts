@@ -5,6 +5,7 @@ import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../clock.ts'
 import type { Placement } from './keepers.ts'
+import type { Roster } from './roster.ts'
 
 export interface Placed {
   /** The placement whose owners have this row. Only the hand-over uses it. */
@@ -26,7 +27,7 @@ export interface Table<Row extends Placed> {
   readonly merge: (written: unknown) => string | undefined
   /** Removes a row that its owners have confirmed. Without it, rows stay until they expire. */
   readonly drop?: (key: string) => void
-  /** Whether to look for members that have restarted. Not needed if each process opens the table by itself. */
+  /** Whether to look for restarts of earlier releases, which have no stamp. Not needed if each process opens the table by itself. */
   readonly isPolling?: () => boolean
   /** Sends rows to a member of release 0.2. Also without keys, it rejects if the member has no such table. */
   readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>
@@ -38,8 +39,7 @@ export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly selfName: string
   /** Identifies this run of the process. */
   readonly processId: string
-  /** The other living members that take requests. */
-  readonly others: () => readonly string[]
+  readonly roster: Roster
   /** Resolves once this node has joined, or is alone by design. */
   readonly ready: (waiting: Waiting) => Promise<unknown>
 }

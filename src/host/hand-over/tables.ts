@@ -1,9 +1,12 @@
 // The tables of a node whose rows live at the owners of their keys. Passes changes of members and the
 // end of the node on to their hand-overs.
 
-import { HearsayError, type Millis } from '../../core/index.ts'
+import { HearsayError, type MemberView, type Millis } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
+import { AWAIT_REQUEST } from './exchange.ts'
+import { textOf } from './fields.ts'
 import { HandOver } from './hand-over.ts'
+import { mayKeep } from './roster.ts'
 import type { Placed, Table, TableHost } from './table.ts'
 
 /** The property of a node with its tables. A bundler may give an adapter another copy of this file. */
@@ -11,23 +14,30 @@ export const TABLES: unique symbol = Symbol.for('hearsay.tables')
 
 /** How often a full table is reported at most. */
 const WARN_EVERY_MS = 60_000
+const AWAITED_TABLES_MAX = 16
 
 type Followed = Pick<
   HandOver<Placed>,
-  'meet' | 'memberGone' | 'leave' | 'placed' | 'isPlaced' | 'close'
+  'name' | 'meet' | 'selfChanged' | 'memberGone' | 'leave' | 'placed' | 'isPlaced' | 'close'
 >
 
 export class Tables {
   readonly host: TableHost
   readonly #handOvers: Followed[] = []
+  /** For each table that this node lacks, the members that have asked for it. */
+  readonly #askersByTable = new Map<string, Set<string>>()
   #end: 'leave' | 'close' | undefined
 
   constructor(host: TableHost) {
     this.host = host
+    host.onRequest(AWAIT_REQUEST, ({ from, text }) => String(this.#await(textOf(text), from)))
   }
 
   add<Row extends Placed>(table: Table<Row>): HandOver<Row> {
-    const handOver = new HandOver(this.host, table)
+    const handOver = new HandOver(this.host, table, [
+      ...(this.#askersByTable.get(table.name) ?? []),
+    ])
+    this.#askersByTable.delete(table.name)
     this.#handOvers.push(handOver)
     if (this.#end !== undefined) handOver[this.#end]()
     return handOver
@@ -46,12 +56,25 @@ export class Tables {
     }
   }
 
-  meet(name: string): void {
-    for (const one of this.#handOvers) one.meet(name)
+  memberChanged(member: MemberView, hasRestarted: boolean): void {
+    const { name } = member
+    for (const askers of this.#askersByTable.values())
+      if (member.status === 'left' || this.host.roster.view(name) === undefined) askers.delete(name)
+    for (const one of this.#handOvers) {
+      if (name === this.host.selfName) one.selfChanged()
+      else if (mayKeep(member)) one.meet(name, hasRestarted)
+      else one.memberGone(name)
+    }
   }
 
-  memberGone(name: string): void {
-    for (const one of this.#handOvers) one.memberGone(name)
+  /** Returns whether this node has the table. */
+  #await(table: string, asker: string): boolean {
+    if (this.#handOvers.some(({ name }) => name === table)) return true
+    const askers = this.#askersByTable.get(table) ?? new Set()
+    askers.add(asker)
+    if (this.#askersByTable.size < AWAITED_TABLES_MAX) this.#askersByTable.set(table, askers)
+    this.host.roster.stamp()
+    return false
   }
 
   leave(): void {

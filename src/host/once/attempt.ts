@@ -1,14 +1,20 @@
-// One attempt to take a key, and all that it asks of the voters: it collects votes, has the result
-// confirmed, and then renews, finishes or releases the key.
+// One attempt to take a key, and all that it asks of the voters. The run collects votes (`asked`), has
+// the result confirmed (tentative), reports that it begins, and then renews, finishes or releases the key.
+//
+// Invariant: a run begins only after its voters have confirmed it, and a voter confirms one run at a time.
+// Votes and tentative claims may still be withdrawn. If a run gave up because of those, two runs could
+// each leave the job to the other.
 
 import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
 import type { ClaimOptions } from '../api/once-api.ts'
-import type { Clock } from '../clock.ts'
-import { type BallotParts, type Verdict, vote } from './ballot.ts'
-import type { Claim, Stage } from './claims.ts'
+import { FEW } from '../hand-over/roster.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import { type BallotParts, NEAREST, type Shortfall, type Verdict, vote } from './ballot.ts'
+import { type Claim, endsWithSuccessor, hasBegun, type Stage } from './claims.ts'
 import { confirm } from './confirmation.ts'
-import { LOOK_EVERY_MS, type Pauses } from './pauses.ts'
-import { copiesOf, type Voter } from './voter.ts'
+import type { Pauses } from './pauses.ts'
+import type { OwnRun } from './runs.ts'
+import { ASK_MS, type Asking, copiesOf, type Voter } from './voter.ts'
 
 /** How long a vote lasts that is neither confirmed nor withdrawn. */
 const VOTE_MS = 30_000
@@ -16,124 +22,273 @@ const VOTE_MS = 30_000
  * If too many members are silent, a run without a quorum asks again until they have answered or failed,
  * and starts after this time in any case.
  */
-const UNSURE_MS = 15_000
-/** The longest pause after two runs have each got some of the votes. */
-const SPLIT_MS = 200
+export const UNSURE_MS = 15_000
+/** The time for an answer doubles up to this after each round with too few, since members may only be busy. */
+const ASK_MS_MAX = 4 * ASK_MS
+/** The pause between two rounds doubles between these times. */
+const PAUSE_MS_MIN = 4
+const PAUSE_MS_MAX = 1000
+/** On its turn, a lock asks so often. The release may not have reached all voters yet. */
+const TURN_TRIES = 4
 
 export interface AttemptParts {
-  readonly clock: Clock
+  readonly host: TableHost
   readonly voter: Voter
   readonly pauses: Pauses
-  /** Up to `count` members, the nearest to the key first. */
+  /** Up to `count` members, the nearest to the key first. Leaves out those that have just joined. */
   readonly owners: (key: string, count: number) => readonly string[]
-  /** The other living members, including those that are too new to own keys. */
-  readonly others: () => readonly string[]
-  /** The number of members in the cluster. */
-  readonly size: () => number
   /** A random whole number below the limit. */
   readonly below: (limit: number) => number
 }
 
-type Identity = Omit<Claim, 'stage' | 'untilMs' | 'hasQuorum'>
+/** A call of the application. */
+export interface Call extends Omit<ClaimOptions, 'ttlMs'> {
+  readonly kind: 'once' | 'claim' | 'singleton' | 'lock'
+  /** The key as the application knows it. */
+  readonly name: string
+  readonly key: string
+  readonly leaseMs?: Millis | undefined
+}
+
+export interface Terms {
+  readonly stage: Stage
+  /** For how long the key is taken. */
+  readonly ms: Millis
+  /** No further round begins after this time. */
+  readonly withinMs: Millis
+  /** Given if the call waits in a line when another run is ahead. */
+  readonly line?: 'arriving' | 'turn' | undefined
+}
 
 export type Outcome =
   /** The voters keep the key at least until the time of `claim`. */
-  | { readonly isWon: true; readonly claim: Claim }
-  /** `claim` is the run that has the key; undefined if too few members could be reached. */
-  | { readonly isWon: false; readonly claim: Claim | undefined }
+  | { readonly kind: 'won'; readonly claim: Claim }
+  /** The run of `claim` has begun, unless the call waits in a line. */
+  | { readonly kind: 'lost'; readonly claim: Claim }
+  | ({ readonly kind: 'alone' } & Shortfall)
+  | { readonly kind: 'undecided' }
+
+const WON: Asking = { hasWon: true }
 
 export class Attempt {
   readonly #parts: AttemptParts
-  readonly #identity: Identity
-  readonly #quorum: ClaimOptions['quorum']
+  readonly #call: Call
+  readonly #run: OwnRun
+  readonly #address: string
+  readonly #sinceMs: Millis
 
-  constructor(parts: AttemptParts, identity: Identity, quorum: ClaimOptions['quorum']) {
+  constructor(parts: AttemptParts, call: Call) {
+    const { clock, roster, selfName } = parts.host
     this.#parts = parts
-    this.#identity = identity
-    this.#quorum = quorum
+    this.#call = call
+    this.#run = parts.voter.runs.begin()
+    this.#address = String(roster.view(selfName)?.address)
+    this.#sinceMs = Math.round(clock.now() + clock.wallOffset())
   }
 
-  /** Takes the key in this stage and for this time. Asks until the answer is clear. */
-  async acquire(stage: Stage, ms: Millis): Promise<Outcome> {
-    const { below, clock, pauses } = this.#parts
-    const lastMs = clock.now() + UNSURE_MS
-    const voters = new Set<string>()
+  /** Asks until the answer is clear, or the time of the terms is over. */
+  async acquire(terms: Terms): Promise<Outcome> {
+    const { kind, quorum } = this.#call
+    let outcome: Outcome | undefined
     try {
-      for (;;) {
-        const verdict = await this.#vote()
-        const isLast = clock.now() >= lastMs
-        if (verdict.kind === 'won') {
-          const claim = this.#claim(stage, ms)
-          const members = claim.hasQuorum ? this.#members() : verdict.voters
-          for (const member of members) voters.add(member)
-          if (pauses.ended !== undefined) throw pauses.ended
-          const isSure = verdict.isSure || claim.hasQuorum || isLast
-          if (isSure && (await confirm(this.#round(claim, members)))) {
-            voters.clear()
-            return { isWon: true, claim }
-          }
-        }
-        const rival = verdict.kind === 'lost' ? verdict.to : undefined
-        const isSplit = verdict.kind === 'lost' && verdict.isSplit
-        if (isLast || !(isSplit || verdict.kind === 'won')) return { isWon: false, claim: rival }
-        await pauses.pause(isSplit ? below(SPLIT_MS) : LOOK_EVERY_MS, {})
-      }
+      if (kind === 'lock' && quorum === undefined) outcome = await this.#seize(terms)
+      outcome ??= await this.#decide(terms)
+      return outcome
     } finally {
-      for (const member of voters) void this.#parts.voter.free(member, this.#claim(stage, ms))
+      if (outcome?.kind !== 'won') {
+        this.#withdraw()
+        this.#parts.voter.runs.end(this.#run)
+      }
     }
   }
 
-  /** Resolves with whether enough members have confirmed. */
+  /** Resolves with whether enough members have confirmed. The first renewal also reports that the run begins. */
   renew(leaseMs: Millis, onRival: (rival: Claim) => void): Promise<boolean> {
-    return this.#update(this.#claim('running', leaseMs), onRival)
+    const { host } = this.#parts
+    const { keepers } = this.#run
+    const claim = this.#claim('running', leaseMs)
+    for (const member of keepers) if (host.roster.view(member) === undefined) keepers.delete(member)
+    this.#run.claim = claim
+    const round = this.#round(claim, this.#members(copiesOf(claim)), WON)
+    // A lock expires also without a quorum, and one silent voter must not cause that.
+    const needsOne = this.#call.kind === 'lock' && !claim.hasQuorum
+    return confirm(needsOne ? { ...round, needed: () => 1 } : round, onRival)
   }
 
   /** Notes that the job has ended: its key stays taken for this time. */
-  async finish(ttlMs: Millis): Promise<void> {
-    const claim = this.#claim('done', ttlMs)
-    const isEnough = await this.#update(claim)
-    if (!isEnough || claim.hasQuorum) this.#parts.voter.spread(claim)
+  async finish(ttlMs: Millis, hasFailed = false): Promise<void> {
+    const { host, voter } = this.#parts
+    const claim = { ...this.#claim('done', ttlMs), hasFailed: hasFailed || undefined }
+    const members = this.#members(copiesOf(claim))
+    voter.runs.end(this.#run, claim)
+    const confirming = confirm(this.#round(claim, members, WON))
+    for (const member of this.#audience()) {
+      if (!members.includes(member)) voter.ask(member, claim, WON).catch(() => {})
+      // Release 0.3 keeps the lease if this time is over on arrival.
+      if (ttlMs < PAUSE_MS_MAX && isRelease03(host, member)) void voter.free(member, claim, true)
+    }
+    if (!(await confirming) || claim.hasQuorum) voter.spread(claim)
   }
 
-  /** Frees the key of a run, by default this one. All members learn that, since any of them may wait for it. */
-  release(claim: Claim = this.#claim('running', 0)): void {
-    for (const member of this.#members()) void this.#parts.voter.free(member, claim, true)
+  /** Frees the key. */
+  release(): void {
+    this.#parts.voter.runs.end(this.#run)
+    this.#release(this.#run.id)
   }
 
-  async #vote(): Promise<Verdict> {
-    const claim = this.#claim('asked', VOTE_MS)
-    const verdict = await vote(this.#round(claim, this.#members()))
-    if (verdict.kind !== 'full') return verdict
-    const text = `${claim.key}: the members remember too many keys; use a shorter ttlMs`
-    throw new HearsayError('HEARSAY_NO_ROOM', text)
+  // ---- deciding ---------------------------------------------------------------------------
+
+  /**
+   * Asks for the confirmation without a vote, in one round trip. Runs that meet may all fail, and the
+   * line then orders them. Undefined if a vote must decide.
+   */
+  async #seize({ ms, line }: Terms): Promise<Outcome | undefined> {
+    for (let tries = 1; ; tries++) {
+      const claim = this.#claim('running', ms, true)
+      const asking = { hasWon: false, yields: line === 'arriving' }
+      const rivals: Claim[] = []
+      const round = this.#round(claim, this.#members(NEAREST), asking)
+      if (await confirm(round, (rival) => rivals.push(rival))) return this.#won(claim)
+      const [rival] = rivals
+      if (rival === undefined || this.#isOfPredecessor(rival)) return undefined
+      if (line !== 'turn' || tries === TURN_TRIES) return { kind: 'lost', claim: rival }
+      await this.#parts.pauses.pause(tries, this.#call)
+    }
   }
 
-  #update(claim: Claim, onRival?: (rival: Claim) => void): Promise<boolean> {
-    return confirm(this.#round(claim, this.#members().slice(0, copiesOf(claim)), true), onRival)
+  async #decide({ stage, ms, withinMs, line }: Terms): Promise<Outcome> {
+    const { below, host, pauses } = this.#parts
+    const startMs = host.clock.now()
+    const yields = line === 'arriving' && this.#call.kind === 'lock'
+    let timeoutMs = ASK_MS
+    for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+      const verdict = await this.#vote({ hasWon: false, yields, timeoutMs })
+      const tookMs = host.clock.now() - startMs
+      const isPatient = timeoutMs === ASK_MS_MAX
+      const isLast = tookMs >= withinMs && (isPatient || verdict.kind !== 'won')
+      pauses.throwIfEnded()
+      if (verdict.kind === 'won') {
+        const claim = this.#claim(stage, ms, true)
+        const members = claim.hasQuorum ? this.#members() : verdict.voters
+        const isSure = verdict.isSure || claim.hasQuorum || (isPatient && tookMs >= UNSURE_MS)
+        const round = this.#round(claim, members, { hasWon: false, timeoutMs })
+        if (isSure && (await confirm(round))) return this.#won(claim)
+      } else {
+        this.#withdraw()
+        const outcome = this.#judge(verdict, line !== undefined, isLast)
+        if (outcome !== undefined) return outcome
+      }
+      if (isLast) return { kind: 'undecided' }
+      if (verdict.kind !== 'lost') timeoutMs = Math.min(2 * timeoutMs, ASK_MS_MAX)
+      await pauses.pause(pauseMs / 2 + below(pauseMs / 2), this.#call)
+    }
   }
 
-  #round(claim: Claim, members: readonly string[], hasWon = false): BallotParts {
-    const { size, voter } = this.#parts
-    const quorum = this.#quorum
+  /** The outcome of a vote that was not won; undefined if another round may change it. */
+  #judge(
+    verdict: Exclude<Verdict, { kind: 'won' }>,
+    waits: boolean,
+    isLast: boolean,
+  ): Outcome | undefined {
+    if (verdict.kind === 'full') {
+      const text = `${this.#call.name}: the members remember too many keys; use a shorter ttlMs`
+      throw new HearsayError('HEARSAY_NO_ROOM', text)
+    }
+    if (verdict.kind === 'alone')
+      return isLast || this.#parts.host.roster.names.size < verdict.needed ? verdict : undefined
+    const claim = verdict.to
+    if (this.#isOfPredecessor(claim)) return void this.#release(claim.run, this.#members())
+    return waits || hasBegun(claim) ? { kind: 'lost', claim } : undefined
+  }
+
+  #vote(asking: Asking): Promise<Verdict> {
+    return vote(this.#round(this.#claim('asked', VOTE_MS), this.#members(), asking))
+  }
+
+  #won(claim: Claim): Outcome {
+    return { kind: 'won', claim: { ...claim, isTentative: undefined } }
+  }
+
+  #isOfPredecessor(claim: Claim): boolean {
+    const { host, voter } = this.#parts
+    if (claim.holder !== host.selfName || voter.runs.isOwn(claim.run)) return false
+    return endsWithSuccessor(claim, this.#address)
+  }
+
+  // ---- asking members ---------------------------------------------------------------------
+
+  #withdraw(members: Iterable<string> = this.#run.keepers): void {
+    const { id: run, keepers } = this.#run
+    for (const member of members) {
+      keepers.delete(member)
+      void this.#parts.voter.free(member, { key: this.#call.key, run })
+    }
+  }
+
+  #release(run: string, members: Iterable<string> = this.#audience()): void {
+    for (const member of members)
+      void this.#parts.voter.free(member, { key: this.#call.key, run }, true)
+  }
+
+  /** The members that must learn of the end of the run. */
+  #audience(): ReadonlySet<string> {
+    const { keepers } = this.#run
+    for (const member of this.#parts.host.roster.nearest(this.#call.key, NEAREST))
+      keepers.add(member)
+    return keepers
+  }
+
+  #round(claim: Claim, members: readonly string[], asking: Asking): BallotParts {
+    const { host, voter } = this.#parts
+    const { quorum } = this.#call
     return {
       claim,
       members,
-      size: size(),
-      ask: (member) => voter.ask(member, claim, hasWon),
-      withdraw: (member) => void voter.free(member, claim),
+      size: host.roster.size,
+      ask: (member) => {
+        this.#run.keepers.add(member)
+        return voter.ask(member, claim, asking)
+      },
+      withdraw: (member) => this.#withdraw([member]),
       needed: (count) => (quorum === 'majority' ? majorityOf(count) : quorum),
     }
   }
 
-  #claim(stage: Stage, ms: Millis): Claim {
-    const untilMs = this.#parts.clock.now() + ms
-    return { stage, untilMs, hasQuorum: this.#quorum !== undefined, ...this.#identity }
+  #claim(stage: Stage, ms: Millis, isTentative?: true): Claim {
+    const { clock, selfName } = this.#parts.host
+    const { key, kind, leaseMs, quorum } = this.#call
+    return {
+      key,
+      run: this.#run.id,
+      holder: selfName,
+      address: this.#address,
+      stage,
+      hasQuorum: quorum !== undefined,
+      isFirm: leaseMs !== undefined || kind === 'lock' || undefined,
+      isTentative,
+      hasFailed: undefined,
+      sinceMs: this.#sinceMs,
+      untilMs: clock.now() + ms,
+      placed: undefined,
+    }
   }
 
-  /** All members, the nearest to the key first. This node is always one of them. */
-  #members(): readonly string[] {
-    const { holder, key } = this.#identity
-    const members = this.#parts.owners(key, Number.MAX_SAFE_INTEGER)
-    return [...new Set([...members, ...this.#parts.others(), holder])]
+  /** Up to `count` voters, the nearest to the key first. Members that have just joined come last. */
+  #members(
+    count = this.#call.quorum === undefined ? FEW : Number.MAX_SAFE_INTEGER,
+  ): readonly string[] {
+    const { host, owners } = this.#parts
+    const { leaves, names, isSelfLeaf } = host.roster
+    const nearest = owners(this.#call.key, Math.min(count + leaves.size, Number.MAX_SAFE_INTEGER))
+    const voters = nearest.filter((name) => !leaves.has(name))
+    if (voters.length >= count) return voters.slice(0, count)
+    return [...new Set([...voters, ...names, ...(isSelfLeaf ? [] : [host.selfName])])].slice(
+      0,
+      count,
+    )
   }
+}
+
+function isRelease03({ roster }: TableHost, member: string): boolean {
+  return roster.view(member)?.speaksV8 === true && !roster.speaksV9(member)
 }

@@ -2,7 +2,7 @@
 // three members one after the other, so that one of several runs wins. A run that finds the key taken
 // withdraws the votes that it has.
 
-import type { Claim } from './claims.ts'
+import { type Claim, hasBegun } from './claims.ts'
 
 /** The answer of one member. */
 export interface Vote {
@@ -10,6 +10,8 @@ export interface Vote {
   readonly claim: Claim | null
   /** The number of members in the cluster, as it counts. */
   readonly size: number
+  /** Taken keys may still be on their way to it. */
+  readonly isNew?: boolean | undefined
 }
 
 export interface BallotParts {
@@ -25,13 +27,18 @@ export interface BallotParts {
   readonly size: number
 }
 
+export interface Shortfall {
+  readonly reached: number
+  readonly needed: number
+}
+
 export type Verdict =
   /** `isSure` is false if as many members were silent as agreed: another run may have won among them. */
   | { readonly kind: 'won'; readonly isSure: boolean; readonly voters: readonly string[] }
-  /** Another run has the key. `isSplit`: both had only votes, so the other one may give up too. */
-  | { readonly kind: 'lost'; readonly to: Claim; readonly isSplit: boolean }
+  /** Another run has the key, or a vote for it. */
+  | { readonly kind: 'lost'; readonly to: Claim }
   /** Too few members could be reached. */
-  | { readonly kind: 'alone' }
+  | ({ readonly kind: 'alone' } & Shortfall)
   /** The members that were reached have no room for another key. */
   | { readonly kind: 'full' }
 
@@ -42,25 +49,29 @@ export async function vote(parts: BallotParts): Promise<Verdict> {
   const { members } = parts
   const ballot = new Ballot(parts)
   let next = 0
-  while (ballot.missing > 0 && next < members.length) {
+  while (ballot.missing > 0 && next < members.length && ballot.lostTo === undefined) {
     // A later run asks only the nearest members, so votes of others would not exclude it.
     if (next === NEAREST && ballot.isFull && ballot.voters.length === 0) break
     const count = next < NEAREST ? 1 : ballot.missing
     await ballot.ask(members.slice(next, next + count))
     next += count
-    const to = ballot.lostTo
-    if (to === undefined) continue
-    const isSplit = to.stage === 'asked' && ballot.voters.length > 0
-    return ballot.giveUp({ kind: 'lost', to, isSplit })
   }
-  if (ballot.isEnough) return { kind: 'won', isSure: ballot.isSure, voters: ballot.voters }
-  return ballot.giveUp({ kind: ballot.isFull ? 'full' : 'alone' })
+  const { isSure, needed } = ballot
+  const reached = ballot.voters.length
+  // The nearest member that is not new knows whether the key was taken before the new ones came.
+  if (ballot.areAllNew && ballot.lostTo === undefined) await ballot.ask(members.slice(next))
+  if (ballot.lostTo !== undefined) return ballot.giveUp({ kind: 'lost', to: ballot.lostTo })
+  if (reached < needed)
+    return ballot.giveUp(ballot.isFull ? { kind: 'full' } : { kind: 'alone', reached, needed })
+  for (const member of ballot.voters.splice(reached)) parts.withdraw(member)
+  return { kind: 'won', isSure, voters: ballot.voters }
 }
 
 class Ballot {
   readonly voters: string[] = []
   lostTo: Claim | undefined
   isFull = false
+  areAllNew = true
   readonly #parts: BallotParts
   /** Members that did not answer; the question may have reached them. */
   readonly #silent: string[] = []
@@ -76,8 +87,8 @@ class Ballot {
     return (this.#parts.needed(this.#size) ?? NEAREST) - this.voters.length
   }
 
-  get isEnough(): boolean {
-    return this.voters.length >= (this.#parts.needed(this.#size) ?? 1)
+  get needed(): number {
+    return this.#parts.needed(this.#size) ?? 1
   }
 
   get isSure(): boolean {
@@ -94,11 +105,12 @@ class Ballot {
     )
   }
 
-  #count(member: string, { claim, size }: Vote): void {
+  #count(member: string, { claim, size, isNew }: Vote): void {
+    this.areAllNew &&= isNew === true
     this.#size = Math.max(this.#size, size)
     if (claim === null) this.isFull = true
     else if (claim.run === this.#parts.claim.run) this.voters.push(member)
-    else this.lostTo = claim
+    else if (this.lostTo === undefined || hasBegun(claim)) this.lostTo = claim
   }
 
   giveUp(verdict: Verdict): Verdict {

@@ -1,6 +1,12 @@
-// Checks the arguments of `once`, `claim` and `singleton`.
+// Checks the arguments of `once`, `claim`, `lock` and `singleton`.
 
-import type { ClaimOptions, LeaseOptions, OnceOptions, SingletonOptions } from '../api/once-api.ts'
+import type {
+  ClaimOptions,
+  LeaseOptions,
+  LockOptions,
+  OnceOptions,
+  SingletonOptions,
+} from '../api/once-api.ts'
 import {
   checkCount,
   checkFilter,
@@ -12,8 +18,11 @@ import {
   show,
 } from '../arguments.ts'
 import { KEY_LENGTH_MAX, TTL_MS_MAX } from './claim-messages.ts'
+import { checkNames } from './job-options.ts'
 
 const NAME_LENGTH_MAX = 255
+/** Leaves room for the prefix that keeps locks apart from jobs. */
+const LOCK_LENGTH_MAX = 1000
 const LEASE_MS_MIN = 1000
 const LEASE_MS_MAX = 86_400_000
 
@@ -34,14 +43,21 @@ export function checkOnce(key: unknown, job: unknown, options: OnceOptions): voi
   readFlag('wait', options)
 }
 
+export function checkLock(key: unknown, section: unknown, options: LockOptions): void {
+  checkLength('key', key, LOCK_LENGTH_MAX)
+  checkFunction('section', section)
+  checkWaiting(options)
+  checkNames('lock', options)
+  checkCount('quorum', options.quorum)
+  checkLease(options)
+}
+
 export function checkSingleton(name: unknown, run: unknown, options: SingletonOptions): void {
   checkLength('name', name, NAME_LENGTH_MAX)
   checkFunction('run', run)
   checkWaiting(options)
-  const { quorum, leaseMs, tags, ...others } = options
-  const [unknown] = Object.keys(others)
-  if (unknown !== undefined)
-    throw configError(`${unknown}: unknown option; a singleton has quorum, leaseMs and tags`)
+  checkNames('singleton', options)
+  const { quorum, leaseMs, tags } = options
   checkCount('quorum', quorum)
   checkLease({ leaseMs })
   if (tags !== undefined) checkFilter({ tags })

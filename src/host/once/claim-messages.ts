@@ -1,5 +1,5 @@
 // The messages between members about taken keys, as JSON. They contain the time that is left, because
-// the clocks of members differ. Release 0.2 ignores the fields that it does not know, and sends none
+// the clocks of members differ. Earlier releases ignore the fields that they do not know, and send none
 // of them.
 
 import type { Millis } from '../../core/index.ts'
@@ -12,12 +12,16 @@ export interface ClaimRequest {
   readonly put: readonly Claim[]
   /** The run has won its key before: it renews, finishes or releases it. */
   readonly hasWon: boolean
+  /** The run gets no vote while others wait for the key. */
+  readonly yields?: boolean | undefined
 }
 
 /** For each key the run that has it now; null where there was no room. */
 export interface ClaimReply {
   /** The number of members in the cluster, as the answering member counts. */
   readonly size: number
+  /** Taken keys may still be on their way to the member. */
+  readonly isNew?: boolean | undefined
   readonly claims: readonly (Claim | null)[]
 }
 
@@ -27,27 +31,30 @@ export const KEY_LENGTH_MAX = 1024
 export const TTL_MS_MAX = 31 * 24 * 3_600_000
 const SIZE_MAX = 1_000_000
 
-export function writeRequest({ free, put, hasWon }: ClaimRequest, now: Millis): object {
-  return { hasWon, put: put.map((claim) => writeClaim(claim, now)), ...(free && { free }) }
+export function writeRequest({ free, put, hasWon, yields }: ClaimRequest, now: Millis): object {
+  return { hasWon, yields, free, put: put.map((claim) => writeClaim(claim, now)) }
 }
 
 /** On the wire, the claims are called `slots`. */
-export function writeReply({ size, claims }: ClaimReply, now: Millis): object {
-  return { size, slots: claims.map((claim) => claim && writeClaim(claim, now)) }
+export function writeReply({ size, isNew, claims }: ClaimReply, now: Millis): object {
+  return { size, isNew, slots: claims.map((claim) => claim && writeClaim(claim, now)) }
 }
 
 export function writeClaim(claim: Claim, now: Millis): object {
-  const { key, run, holder, address, stage, hasQuorum, sinceMs } = claim
+  const { key, run, holder, address, stage, hasQuorum, sinceMs, isFirm, isTentative, hasFailed } =
+    claim
   const ttlMs = Math.min(Math.max(0, Math.ceil(claim.untilMs - now)), TTL_MS_MAX)
-  if (stage === 'done') return { key, run, holder, hasQuorum, ttlMs, isDone: true }
-  return { key, run, holder, hasQuorum, ttlMs, address, sinceMs, isAsked: stage === 'asked' }
+  if (stage === 'done')
+    return { key, run, holder, hasQuorum, ttlMs, isTentative, hasFailed, isDone: true }
+  const isAsked = flagOf(stage === 'asked')
+  return { key, run, holder, hasQuorum, ttlMs, address, sinceMs, isAsked, isFirm, isTentative }
 }
 
 /** Throws if the text is not a request. */
 export function readRequest(text: string, now: Millis): ClaimRequest {
-  const { free, put, hasWon } = fieldsOf(JSON.parse(text))
+  const { free, put, hasWon, yields } = fieldsOf(JSON.parse(text))
   const claims = listOf(put, BATCH_MAX).map((claim) => readClaim(claim, now))
-  const request = { put: claims, hasWon: hasWon === true }
+  const request = { put: claims, hasWon: hasWon === true, yields: flagOf(yields) }
   if (free === undefined) return request
   const { key, run } = fieldsOf(free)
   return { free: { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run) }, ...request }
@@ -55,9 +62,10 @@ export function readRequest(text: string, now: Millis): ClaimRequest {
 
 /** Throws if the text is not a reply. */
 export function readReply(text: string, now: Millis): ClaimReply {
-  const { size, slots } = fieldsOf(JSON.parse(text))
+  const { size, isNew, slots } = fieldsOf(JSON.parse(text))
   return {
     size: numberOf(size, 0, SIZE_MAX),
+    isNew: flagOf(isNew),
     claims: listOf(slots, BATCH_MAX).map((claim) =>
       claim === null ? null : readClaim(claim, now),
     ),
@@ -66,6 +74,7 @@ export function readReply(text: string, now: Millis): ClaimReply {
 
 export function readClaim(value: unknown, now: Millis): Claim {
   const { key, run, holder, address, isAsked, isDone, hasQuorum, sinceMs, ttlMs } = fieldsOf(value)
+  const { isFirm, isTentative, hasFailed } = fieldsOf(value)
   const unfinished = isAsked === true ? 'asked' : 'running'
   return {
     key: textOf(key, KEY_LENGTH_MAX),
@@ -74,8 +83,16 @@ export function readClaim(value: unknown, now: Millis): Claim {
     address: textOf(address ?? ''),
     stage: isDone === true ? 'done' : unfinished,
     hasQuorum: hasQuorum === true,
+    isFirm: flagOf(isFirm),
+    isTentative: flagOf(isTentative),
+    hasFailed: flagOf(hasFailed),
     sinceMs: numberOf(sinceMs ?? 0),
     untilMs: now + numberOf(ttlMs, 0, TTL_MS_MAX),
     placed: undefined,
   }
+}
+
+/** A flag that is not set takes no room in JSON. */
+function flagOf(value: unknown): true | undefined {
+  return value === true || undefined
 }

@@ -18,14 +18,22 @@ export interface Claim extends Placed {
   readonly address: string
   readonly stage: Stage
   readonly hasQuorum: boolean
+  /** The lease lasts while its holder is silent, also without a quorum. */
+  readonly isFirm?: boolean | undefined
+  /** The key is taken, but the run may still give up before it begins. */
+  readonly isTentative?: boolean | undefined
+  /** The job has ended with an error. */
+  readonly hasFailed?: boolean | undefined
   /** When the run began, by the clock of its holder. It only decides which of two runs aborts. */
   readonly sinceMs: Millis
   readonly untilMs: Millis
 }
 
+/** `ended`: the runs of the member are over. After `left` and `silent` they may go on. */
+export type Fate = 'alive' | 'silent' | 'left' | 'ended'
+
 export interface ClaimsParts {
-  /** Whether a member has failed or left. */
-  readonly isGone: (member: string) => boolean
+  readonly fateOf: (member: string) => Fate
 }
 
 /** The most keys that a member remembers. */
@@ -77,6 +85,9 @@ export class Claims {
 
   /** The same for a run that has won already. Of two such runs, all members keep the same one. */
   merge(claim: Claim, now: Millis): Claim | undefined {
+    // A short `ttlMs` may be over on arrival, or before a late copy of the lease comes.
+    if (claim.stage === 'done' && hasBegun(claim) && claim.untilMs < now + RELEASED_MS)
+      this.release(claim.key, claim.run, now)
     const held = this.get(claim.key, now)
     if (held?.run !== claim.run && held?.stage === 'running' && isSafeLease(claim))
       this.#noteRival(claim, now)
@@ -98,7 +109,7 @@ export class Claims {
 
   /** Frees the key of a run that has ended unfinished. */
   release(key: string, run: string, now: Millis): void {
-    if (this.#claims.get(key, now)?.stage !== 'done') this.withdraw(key, run, now)
+    if (!isFinished(this.#claims.get(key, now))) this.withdraw(key, run, now)
     this.#released.setEvicting(run, { untilMs: now + RELEASED_MS }, now)
   }
 
@@ -122,10 +133,30 @@ export class Claims {
 
   #hasEnded(claim: Claim, now: Millis): boolean {
     if (claim.untilMs <= now) return true
-    if (claim.stage === 'done') return false
+    if (isFinished(claim)) return false
     if (this.#released.get(claim.run, now) !== undefined) return true
-    return !isSafeLease(claim) && this.#parts.isGone(claim.holder)
+    if (claim.stage === 'done' || isSafeLease(claim)) return false
+    const fate = this.#parts.fateOf(claim.holder)
+    if (claim.stage === 'asked') return fate !== 'alive'
+    return fate === 'ended' || (fate === 'silent' && !claim.isFirm)
   }
+}
+
+export function hasBegun({ stage, isTentative }: Claim): boolean {
+  return stage !== 'asked' && !isTentative
+}
+
+export function isFinished(claim: Claim | undefined): boolean {
+  return claim?.stage === 'done' && hasBegun(claim)
+}
+
+/**
+ * Whether a run is over because another process has the name of its holder, at this address. The same address
+ * proves that the holder has ended. Another one shows only that it was silent.
+ */
+export function endsWithSuccessor(claim: Claim, address: string): boolean {
+  if (claim.stage !== 'running') return claim.stage === 'asked'
+  return claim.address === address || !(claim.hasQuorum || claim.isFirm)
 }
 
 /** Such a lease lasts although its holder counts as failed, since the holder may only be slow. */
@@ -135,7 +166,10 @@ function isSafeLease({ hasQuorum, stage }: Claim): boolean {
 
 /** Whether a claim takes the place of another at a voter. */
 function replaces(claim: Claim, held: Claim): boolean {
+  if (claim.isTentative && held.stage !== 'asked')
+    return claim.run === held.run && held.isTentative === true && claim.untilMs > held.untilMs
   if (claim.stage !== held.stage) return RANK[claim.stage] > RANK[held.stage]
+  if (held.isTentative && (claim.run === held.run || !isSafeLease(held))) return true
   if (claim.stage === 'done') return false
   if (claim.run === held.run) return claim.untilMs > held.untilMs
   if (claim.stage === 'asked' || held.hasQuorum) return false
@@ -144,6 +178,7 @@ function replaces(claim: Claim, held: Claim): boolean {
 
 /** Whether a running job must abort because a voter has another run. Voters keep each of two leases with a quorum. */
 export function mustYield(own: Claim, rival: Claim): boolean {
+  if (!hasBegun(rival)) return false
   return own.hasQuorum ? isSafeLease(rival) && isLater(rival, own) : replaces(rival, own)
 }
 

@@ -18,13 +18,13 @@ export interface LeaseParts {
   /** What the voters have confirmed. */
   readonly claim: Claim
   readonly leaseMs: Millis
+  /** Whether the key counts as lost when no renewal is confirmed in time. */
+  readonly expires: boolean
   readonly onLost: (reason: Error) => void
   readonly onEnd: () => void
 }
 
 export class Lease {
-  /** Aborts when the job must stop. */
-  readonly signal: AbortSignal
   readonly #parts: LeaseParts
   readonly #renewal: Alarm
   readonly #expiry: Alarm
@@ -33,19 +33,32 @@ export class Lease {
   #wallOffsetMs: Millis = 0
   #state: 'held' | 'lost' | 'ended' = 'held'
   #isAborted = false
+  #loss: Error | undefined
+  #signal: AbortSignal | undefined
 
   constructor(parts: LeaseParts) {
     const { clock, leaseMs, claim } = parts
     this.#parts = parts
-    this.signal = checkedSignal(this.#abort.signal, () => this.#checkTime())
     this.#renewal = clock.alarm(() => void this.renew())
     this.#expiry = clock.alarm(() => this.#expire())
     this.#extend(claim.untilMs - leaseMs, clock.wallOffset())
   }
 
+  /** Aborts when the job must stop. */
+  get signal(): AbortSignal {
+    this.#signal ??= checkedSignal(this.#abort.signal, () => this.#checkTime())
+    return this.#signal
+  }
+
   /** Whether the signal has aborted so far. Unlike the signal, it does not read the clock. */
   get wasAborted(): boolean {
     return this.#isAborted
+  }
+
+  /** Why another run may have the key by now; undefined while it is held. */
+  get loss(): Error | undefined {
+    this.#checkTime()
+    return this.#loss
   }
 
   /** Asks the job to stop. The key stays taken until it has. */
@@ -56,9 +69,9 @@ export class Lease {
   }
 
   /** Notes that the job has finished: its key stays taken for this time. */
-  async finish(ttlMs: Millis): Promise<void> {
+  async finish(ttlMs: Millis, hasFailed: boolean): Promise<void> {
     this.#stop('ended')
-    await this.#parts.attempt.finish(ttlMs)
+    await this.#parts.attempt.finish(ttlMs, hasFailed)
     this.#parts.onEnd()
   }
 
@@ -67,6 +80,12 @@ export class Lease {
     if (this.#state === 'ended') return
     this.#stop('ended')
     this.#parts.attempt.release()
+    this.#parts.onEnd()
+  }
+
+  /** Stops renewing, and leaves the key to expire. */
+  abandon(): void {
+    this.#stop('ended')
     this.#parts.onEnd()
   }
 
@@ -90,33 +109,34 @@ export class Lease {
 
   /** Counts from the time of the request, since each voter counts from a later moment. */
   #extend(askedMs: Millis, wallOffsetMs: Millis): void {
-    const { leaseMs, claim } = this.#parts
+    const { leaseMs, expires } = this.#parts
     const safeUntilMs = askedMs + leaseMs * (1 - MARGIN_SHARE)
     if (safeUntilMs <= this.#safeUntilMs) return
     this.#safeUntilMs = safeUntilMs
     this.#wallOffsetMs = wallOffsetMs
     this.#renewal.set(askedMs + leaseMs * RENEW_SHARE)
-    if (claim.hasQuorum) this.#expiry.set(safeUntilMs)
+    if (expires) this.#expiry.set(safeUntilMs)
   }
 
   /** Aborts the signal if the time is over. Returns whether the key is still held. */
   #checkTime(): boolean {
-    const { clock, claim } = this.#parts
+    const { clock, expires } = this.#parts
     // The monotonic clock may stop while a machine is suspended; the wall clock shows that time.
     const suspendedMs = Math.max(0, clock.wallOffset() - this.#wallOffsetMs)
-    if (claim.hasQuorum && clock.now() + suspendedMs >= this.#safeUntilMs) this.#expire()
+    if (expires && clock.now() + suspendedMs >= this.#safeUntilMs) this.#expire()
     return this.#state === 'held'
   }
 
   #expire(): void {
     this.#lose(
-      `no quorum renewed the lease of ${this.#parts.leaseMs} ms in time; check the network, or raise leaseMs if the process was blocked`,
+      `too few members renewed the lease of ${this.#parts.leaseMs} ms in time; check the network, or raise leaseMs if the process was blocked`,
     )
   }
 
   #lose(why: string): void {
     if (this.#state !== 'held') return
     const reason = new HearsayError('HEARSAY_TIMEOUT', `${this.#parts.claim.key}: ${why}`)
+    this.#loss = reason
     this.#stop('lost')
     this.#parts.onLost(reason)
     this.abort(reason)

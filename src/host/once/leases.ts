@@ -1,81 +1,188 @@
-// Takes keys for `once`, `claim` and `singleton`, and keeps the leases of this node until their jobs
-// or the node have ended.
+// Takes keys for `once`, `claim`, `singleton` and `lock`, at once or after waiting in line. Keeps the
+// leases of this node until their jobs or the node have ended.
 
-import { type Millis, Random } from '../../core/index.ts'
-import type { ClaimOptions, LeaseOptions } from '../api/once-api.ts'
+import { HearsayError, type Millis, Random } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { Condition } from '../async/condition.ts'
+import { remaining } from '../async/waiting.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import { Attempt, type AttemptParts } from './attempt.ts'
-import type { Claim } from './claims.ts'
+import type { Tables } from '../hand-over/tables.ts'
+import {
+  Attempt,
+  type AttemptParts,
+  type Call,
+  type Outcome,
+  type Terms,
+  UNSURE_MS,
+} from './attempt.ts'
+import { type Claim, isFinished } from './claims.ts'
 import { Lease } from './lease.ts'
 import { Pauses } from './pauses.ts'
-import { Voter, type VoterParts } from './voter.ts'
+import { noQuorumText, Stalls } from './stalls.ts'
+import { Voter } from './voter.ts'
 
 const LEASE_MS = 30_000
+/** How long `once` and `claim` wait by default until this node has joined. */
+const JOIN_MS = 10_000
 /** A node waits this long after it has met its first other member, so that members that start together know each other. */
 const SETTLE_MS = 2000
+/** How long a vote may stay undecided by default. */
+const DECIDE_MS = 60_000
 
-export interface LeasesParts extends Omit<VoterParts, 'onRelease'>, Pick<AttemptParts, 'owners'> {
-  /** The address that this node announces. */
-  readonly address: () => string
-}
-
-/** The lease, or else the run that has the key. Neither if too few members could be reached. */
-interface Acquired {
-  readonly lease?: Lease
-  readonly other?: Claim | undefined
-}
+type Miss = Exclude<Outcome, { kind: 'won' }>
 
 export class Leases {
   readonly pauses: Pauses
+  readonly stalls: Stalls
   readonly host: TableHost
-  readonly #parts: LeasesParts & AttemptParts
+  readonly #parts: AttemptParts
   readonly #held = new Set<Lease>()
   readonly #ended: Condition
-  #attempts = 0
-  #metMs: Millis | undefined
 
-  constructor(parts: LeasesParts) {
-    this.host = parts.tables.host
-    const { clock, others } = this.host
-    const pauses = new Pauses(clock)
-    const random = new Random(clock.seed())
-    const voter = new Voter({ ...parts, onRelease: (key) => pauses.released(key) })
+  constructor(tables: Tables, owners: AttemptParts['owners']) {
+    const { host } = tables
+    const pauses = new Pauses(host.clock)
+    const random = new Random(host.clock.seed())
+    const voter = new Voter(tables)
+    this.host = host
     this.pauses = pauses
-    this.#parts = { ...parts, clock, others, pauses, voter, below: (limit) => random.below(limit) }
-    this.#ended = new Condition(clock, () => this.#held.size === 0)
+    this.stalls = new Stalls(host)
+    this.#parts = { host, owners, pauses, voter, below: (limit) => random.below(limit) }
+    this.#ended = new Condition(host.clock, () => this.#held.size === 0)
   }
 
-  /** Takes a key for a fixed time. `timeoutMs` limits the wait for the join. */
-  async claim(key: string, ttlMs: Millis, options: ClaimOptions): Promise<boolean> {
-    const attempt = await this.#begin(key, options)
-    const { isWon, claim } = await attempt.acquire('done', ttlMs)
-    if (!isWon) this.#throwIfEnded()
-    else if (claim.hasQuorum) this.#parts.voter.spread(claim)
+  // ---- taking keys ------------------------------------------------------------------------
+
+  /** Takes a key for a fixed time. False if another run has it. */
+  async claim(call: Call, ttlMs: Millis): Promise<boolean> {
+    const { clock } = this.host
+    await this.#joined(call)
+    const attempt = new Attempt(this.#parts, call)
+    const outcome = await attempt.acquire({
+      stage: 'done',
+      ms: ttlMs,
+      withinMs: decideMs(call, ttlMs),
+    })
+    this.stalls.note(call, outcome)
+    if (outcome.kind === 'lost') return false
+    if (outcome.kind !== 'won') throw errorOf(call, outcome)
+    void attempt.finish(outcome.claim.untilMs - clock.now())
+    await this.#sent()
     // If this process was paused in between, another node may have the key now.
-    return isWon && this.host.clock.now() < claim.untilMs
+    if (clock.now() < outcome.claim.untilMs) return true
+    const text = `${call.name}: its ttlMs of ${ttlMs} was over before the members had answered; use a longer one`
+    throw new HearsayError('HEARSAY_TIMEOUT', text)
   }
 
-  /** Takes a key until its lease is finished, released or lost. */
-  async acquire(key: string, options: LeaseOptions & Waiting): Promise<Acquired> {
-    const { leaseMs = LEASE_MS } = options
-    const released = new Set<string>()
+  /** Resolves with the lease, or with the run that has begun in its place. */
+  async acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
+    await this.#joined(call)
+    const taken = await this.#try(call, { withinMs: decideMs(call, ttlMs) })
+    if (taken instanceof Lease) return taken
+    if (taken.kind === 'lost') return taken.claim
+    throw errorOf(call, taken)
+  }
+
+  /** Waits for the lease, or until another run has finished. `onMiss` receives the reason for each wait. */
+  async awaitEnd(call: Call, onMiss?: (why: string) => void): Promise<Lease | Claim> {
+    const waiting = remaining(this.host.clock, call)
+    await this.#joined(call)
+    let why = this.#entersFirst(call) ? 'other calls wait for the key' : undefined
     for (;;) {
-      const attempt = await this.#begin(key, options)
-      const { isWon, claim } = await attempt.acquire('running', leaseMs)
-      if (isWon) return this.#hold(attempt, claim, leaseMs)
-      this.#throwIfEnded()
-      if (claim === undefined || released.has(claim.run) || !this.#isOfPredecessor(claim))
-        return { other: claim }
-      released.add(claim.run)
-      attempt.release(claim)
+      if (why !== undefined) {
+        onMiss?.(why)
+        await this.#turn(call, waiting(), why)
+      }
+      const taken = await this.#try(call, { withinMs: UNSURE_MS, line: why ? 'turn' : 'arriving' })
+      if (taken instanceof Lease) return taken
+      if (taken.kind === 'lost' && isFinished(taken.claim)) return taken.claim
+      why = textOf(taken)
     }
   }
 
-  /** Notes that another member has joined. */
-  met(): void {
-    this.#metMs ??= this.host.clock.now()
+  /** The same for a key that is released after each run. */
+  async awaitLease(call: Call, onMiss?: (why: string) => void): Promise<Lease> {
+    const taken = await this.awaitEnd(call, onMiss)
+    if (taken instanceof Lease) return taken
+    const text = `${call.key}: ${taken.holder} has used this key for a job; rename that job`
+    throw new HearsayError('HEARSAY_CONFIG', text)
+  }
+
+  /** All members of a large cluster may offer a singleton. They must not all connect to its first voter. */
+  #entersFirst({ key, kind }: Call): boolean {
+    if (kind === 'singleton') return !this.host.roster.isFew
+    return kind === 'lock' && this.#parts.voter.lines.isAwaited(key)
+  }
+
+  #turn({ key, kind, name }: Call, waiting: Waiting, why: string): Promise<void> {
+    return this.pauses.until({
+      waiting,
+      what: `${kind} ${name}`,
+      late: () => why,
+      begin: (settle) => this.#parts.voter.lines.enter(key, () => settle.resolve()),
+    })
+  }
+
+  /** Waits until this node has joined and the others know it. */
+  async #joined({ kind, signal, timeoutMs }: Call): Promise<void> {
+    const { clock, ready, roster } = this.host
+    await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : timeoutMs || JOIN_MS })
+    const restMs = roster.metMs + SETTLE_MS - clock.now()
+    if (restMs > 0) await this.pauses.pause(restMs, { signal })
+    this.pauses.throwIfEnded()
+  }
+
+  async #try(call: Call, { withinMs, line }: Omit<Terms, 'stage' | 'ms'>): Promise<Lease | Miss> {
+    const { leaseMs = LEASE_MS } = call
+    const attempt = new Attempt(this.#parts, call)
+    const outcome = await attempt.acquire({ stage: 'running', ms: leaseMs, withinMs, line })
+    this.stalls.note(call, outcome)
+    if (outcome.kind !== 'won') return outcome
+    const lease = this.#hold(call, attempt, outcome.claim)
+    const mayBegin = () => lease.loss === undefined && this.host.clock.now() < outcome.claim.untilMs
+    if (mayBegin() && this.pauses.ended === undefined) {
+      // No call gives up because of a lock, so its voters need not know that it begins.
+      if (call.kind === 'lock') return lease
+      void lease.renew()
+      await this.#sent()
+      if (mayBegin()) return lease
+    }
+    lease.release()
+    this.pauses.throwIfEnded()
+    return { kind: 'undecided' }
+  }
+
+  /** Lets messages leave the process, which the job may block. */
+  #sent(): Promise<void> {
+    return new Promise((resolve) => this.host.clock.soon(resolve))
+  }
+
+  #hold({ kind, leaseMs = LEASE_MS }: Call, attempt: Attempt, claim: Claim): Lease {
+    const { clock, logger, roster } = this.host
+    const lease: Lease = new Lease({
+      attempt,
+      clock,
+      leaseMs,
+      claim,
+      expires: claim.hasQuorum || kind === 'lock',
+      onLost: ({ message }) =>
+        logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts'),
+      onEnd: () => {
+        this.#held.delete(lease)
+        this.#ended.check()
+      },
+    })
+    this.#held.add(lease)
+    roster.stamp()
+    return lease
+  }
+
+  // ---- following the node -----------------------------------------------------------------
+
+  memberChanged(name: string, hasRestarted: boolean): void {
+    const { voter } = this.#parts
+    voter.lines.memberChanged(name)
+    if (hasRestarted) voter.memberRestarted(name)
   }
 
   /** Renews all leases at their new voters, which may know of a second run. */
@@ -99,51 +206,26 @@ export class Leases {
     await this.#ended.until(untilMs)
   }
 
-  /** Frees the keys of jobs that have not stopped after `abort`. */
-  releaseAll(): void {
-    for (const lease of this.#held) lease.release()
+  /** Stops all timers. Jobs may go on, so the voters keep their keys. */
+  close(error: Error): void {
+    this.abort(error)
+    this.#parts.voter.lines.close()
+    for (const lease of this.#held) lease.abandon()
   }
+}
 
-  /** Waits until this node has joined and the others know it. */
-  async #begin(key: string, { quorum, signal, timeoutMs }: ClaimOptions): Promise<Attempt> {
-    const { clock, processId, ready, selfName } = this.host
-    await ready({ signal, timeoutMs })
-    const restMs = (this.#metMs ?? Number.NEGATIVE_INFINITY) + SETTLE_MS - clock.now()
-    if (restMs > 0) await this.pauses.pause(restMs, { signal })
-    this.#throwIfEnded()
-    const run = `${processId}-${++this.#attempts}`
-    const sinceMs = Math.round(clock.now() + clock.wallOffset())
-    const identity = { key, run, holder: selfName, address: this.#parts.address(), sinceMs }
-    return new Attempt(this.#parts, identity, quorum)
-  }
+/** A vote that outlasts `ttlMs` could win a key whose job has run meanwhile. */
+function decideMs({ timeoutMs = DECIDE_MS }: Call, ttlMs: Millis): Millis {
+  return Math.max(UNSURE_MS, Math.min(timeoutMs, ttlMs / 2))
+}
 
-  #hold(attempt: Attempt, claim: Claim, leaseMs: Millis): Acquired {
-    const { clock, logger } = this.host
-    const lease: Lease = new Lease({
-      ...{ attempt, clock, leaseMs, claim },
-      onLost: ({ message }) =>
-        logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts'),
-      onEnd: () => {
-        this.#held.delete(lease)
-        this.#ended.check()
-      },
-    })
-    this.#held.add(lease)
-    const isLate = lease.signal.aborted || clock.now() >= claim.untilMs
-    if (!isLate && this.pauses.ended === undefined) return { lease }
-    lease.release()
-    this.#throwIfEnded()
-    return {}
-  }
+function textOf(miss: Miss): string {
+  if (miss.kind === 'alone') return noQuorumText(miss)
+  if (miss.kind === 'lost') return `${miss.claim.holder || 'another member'} had the key`
+  return 'the members did not decide in time who runs it; try again, and check their load with `hearsay doctor`'
+}
 
-  /** Whether an earlier process with our name and address had the key. It has ended, since we have its port. */
-  #isOfPredecessor({ address, holder, run, stage }: Claim): boolean {
-    const { processId, selfName } = this.host
-    const isHere = holder === selfName && address === this.#parts.address()
-    return isHere && stage !== 'done' && !run.startsWith(`${processId}-`)
-  }
-
-  #throwIfEnded(): void {
-    if (this.pauses.ended !== undefined) throw this.pauses.ended
-  }
+function errorOf({ name }: Call, miss: Miss): HearsayError {
+  const code = miss.kind === 'alone' ? 'HEARSAY_NO_QUORUM' : 'HEARSAY_TIMEOUT'
+  return new HearsayError(code, `${name}: ${textOf(miss)}`)
 }

@@ -1,20 +1,21 @@
 // `once` and `claim`: runs a job on one of all members that ask to run it.
 
-import type { Millis } from '../../core/index.ts'
+import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Activity } from '../activity/activity.ts'
-import type { EndCall } from '../activity/rows.ts'
-import type { NodeOnce, OnceRun } from '../api/once-api.ts'
+import type { EndJob } from '../activity/jobs.ts'
+import { UNCOUNTED } from '../activity/jobs.ts'
+import type { NodeOnce, OnceOptions, OnceRun } from '../api/once-api.ts'
 import { isEventKind } from '../arguments.ts'
+import { remaining } from '../async/waiting.ts'
 import { checkClaim, checkOnce } from './checks.ts'
-import type { Lease } from './lease.ts'
+import type { Claim } from './claims.ts'
+import { warnOfNames } from './job-options.ts'
+import { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
-import { LOOK_EVERY_MS } from './pauses.ts'
 
 /** How long a key stays taken by default: after `claim`, and after the end of a job. */
 const CLAIM_MS = 30_000
 const DONE_MS = 3_600_000
-/** How long a call waits by default until this node has joined. */
-const JOIN_MS = 10_000
 /** A call with `wait` rejects after so many aborted runs. A job that outlasts each lease would never end otherwise. */
 const ABORTED_RUNS_MAX = 3
 
@@ -30,8 +31,12 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
 
   readonly claim: NodeOnce['claim'] = async (key, options = {}) => {
     checkClaim(key, options)
-    const { ttlMs = CLAIM_MS, timeoutMs = JOIN_MS } = options
-    return await this.#leases.claim(key, ttlMs, { ...options, timeoutMs })
+    warnOfNames('claim', options, this.#leases.host.logger)
+    const { ttlMs = CLAIM_MS, quorum, signal, timeoutMs } = options
+    return await this.#leases.claim(
+      { kind: 'claim', name: key, key, quorum, signal, timeoutMs },
+      ttlMs,
+    )
   }
 
   /** Users of `EventEmitter` expect `once` to add a listener. */
@@ -47,35 +52,40 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
   readonly once: NodeOnce['once'] = async (key, job, options = {}) => {
     checkOnce(key, job, options)
     this.#warnOfEventKind(key)
-    const { ttlMs = DONE_MS, wait = false, timeoutMs, signal } = options
     const { host, pauses } = this.#leases
-    const startMs = host.clock.now()
-    for (let abortedRuns = 0; ; ) {
-      const { lease, other } = await this.#leases.acquire(key, {
-        ...options,
-        timeoutMs: timeoutMs ?? JOIN_MS,
-      })
-      if (lease !== undefined) {
-        const end = this.#activity.beginJob('once', key)
-        const { value, isFinished } = await runJob(job, lease, ttlMs, end)
-        if (isFinished || !wait || pauses.ended !== undefined)
-          return { ran: true, by: host.selfName, value }
-        if (++abortedRuns === ABORTED_RUNS_MAX) throw lease.signal.reason
-      } else if (!wait || other?.stage === 'done') return { ran: false, by: other?.holder }
-      const leftMs = timeoutMs && Math.max(0, startMs + timeoutMs - host.clock.now())
-      await pauses.pause(LOOK_EVERY_MS, { signal, timeoutMs: leftMs }, key)
+    warnOfNames('once', options, host.logger)
+    const { ttlMs = DONE_MS, wait = false } = options
+    const waiting = remaining(host.clock, options)
+    for (let abortedRuns = 1; ; abortedRuns++) {
+      const call = { ...options, ...waiting(), kind: 'once', name: key, key } as const
+      const taken = await (wait ? this.#leases.awaitEnd(call) : this.#leases.acquire(call, ttlMs))
+      if (!(taken instanceof Lease)) {
+        if (wait && taken.hasFailed) throw failedElsewhere(taken, host.clock.now())
+        return { ran: false, by: taken.holder }
+      }
+      const end = UNCOUNTED in options ? () => {} : this.#activity.jobs.beginRun('once', key)
+      const { value, isFinished } = await runJob(job, taken, { ttlMs, wait }, end)
+      if (isFinished || !wait) return { ran: true, by: host.selfName, value }
+      if (abortedRuns === ABORTED_RUNS_MAX || pauses.ended !== undefined) throw taken.signal.reason
     }
   }
+}
+
+function failedElsewhere({ key, holder, untilMs }: Claim, nowMs: Millis): HearsayError {
+  const seconds = Math.ceil((untilMs - nowMs) / 1000)
+  const text = `${key}: the job threw on ${holder}, and its key stays taken for ${seconds} s; see the log there, and pass wait in all calls to have it repeated`
+  return new HearsayError('HEARSAY_JOB_FAILED', text)
 }
 
 /** Runs a job and ends its lease. An abort cannot have shortened a job that never took its signal. */
 async function runJob<T>(
   job: (run: OnceRun) => T | Promise<T>,
   lease: Lease,
-  ttlMs: Millis,
-  end: EndCall,
+  { ttlMs, wait }: Pick<OnceOptions, 'wait'> & { readonly ttlMs: Millis },
+  end: EndJob,
 ): Promise<{ readonly value: T; readonly isFinished: boolean }> {
   let hasSignal = false
+  let hasFailed = true
   const isFinished = () => !hasSignal || !lease.wasAborted
   try {
     const value = await job({
@@ -84,13 +94,12 @@ async function runJob<T>(
         return lease.signal
       },
     })
-    end(false)
+    hasFailed = false
     return { value, isFinished: isFinished() }
-  } catch (error) {
-    end(true)
-    throw error
   } finally {
-    if (isFinished()) await lease.finish(ttlMs)
+    if (hasFailed) end('failed')
+    else end(isFinished() ? 'succeeded' : 'interrupted')
+    if (isFinished() && !(wait && hasFailed)) await lease.finish(ttlMs, hasFailed)
     else lease.release()
   }
 }

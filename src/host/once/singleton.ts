@@ -1,4 +1,4 @@
-// `singleton`: keeps one task running in the cluster. Each member that may run it asks for its lease
+// `singleton`: keeps one task running in the cluster. Each member that may run it waits for its lease
 // until it is stopped.
 
 import type { Millis } from '../../core/index.ts'
@@ -8,13 +8,14 @@ import { onAbort } from '../async/on-abort.ts'
 import { checkSingleton } from './checks.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
-import { LOOK_EVERY_MS } from './pauses.ts'
 
 /** The pause after a task has thrown doubles between these times. A run that lasted the longer one resets it. */
 const BACK_OFF_MS_MIN = 1000
 const BACK_OFF_MS_MAX = 30_000
 /** After a task has thrown, other members get the first chance to run it. */
 const YIELD_MS = 200
+/** How often a node without the tags reads its own again. */
+const TAGS_EVERY_MS = 1000
 
 export interface SingletonsParts {
   readonly leases: Leases
@@ -73,11 +74,10 @@ export class Singletons {
     const isOver = () => signal.aborted || leases.pauses.ended !== undefined
     while (!isOver()) {
       try {
-        const { lease } = this.#mayRun(task)
-          ? await leases.acquire(key, { ...options, signal })
-          : {}
-        if (lease === undefined) await leases.pauses.pause(LOOK_EVERY_MS, { signal }, key)
-        else await this.#hold(task, lease)
+        if (this.#mayRun(task)) {
+          const call = { ...options, kind: 'singleton', name, key, signal } as const
+          await this.#hold(task, await leases.awaitLease(call))
+        } else await leases.pauses.pause(TAGS_EVERY_MS, { signal })
       } catch (error) {
         if (!isOver()) await this.#backOff(task, error)
       }
@@ -96,13 +96,13 @@ export class Singletons {
     const { clock } = this.#parts.leases.host
     const { signal } = lease
     const startMs = clock.now()
-    const end = this.#parts.activity.beginJob('singleton', task.name)
+    const end = this.#parts.activity.jobs.beginRun('singleton', task.name)
     try {
       await task.run({ signal })
       if (!signal.aborted) await new Promise<void>((resolve) => onAbort(signal, resolve))
-      end(false)
+      end(lease.loss === undefined ? 'succeeded' : 'interrupted')
     } catch (error) {
-      end(!signal.aborted)
+      end(signal.aborted ? 'interrupted' : 'failed')
       if (signal.aborted) return
       lease.abort(error)
       if (clock.now() - startMs >= BACK_OFF_MS_MAX) task.backOffMs = BACK_OFF_MS_MIN

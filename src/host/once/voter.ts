@@ -1,5 +1,6 @@
 // Remembers for other members which keys are taken, and carries the requests between runs and voters.
 
+import type { Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
@@ -16,36 +17,36 @@ import {
   writeReply,
   writeRequest,
 } from './claim-messages.ts'
-import { CLAIMS_MAX, type Claim, Claims, type ClaimsParts } from './claims.ts'
+import { CLAIMS_MAX, type Claim, Claims, type Fate, isFinished } from './claims.ts'
+import { Lines } from './lines.ts'
+import { Runs } from './runs.ts'
 
 /** The name of the requests. Applications see none of them. */
 const REQUEST = 'hearsay:once'
 /** A member that does not answer in this time is passed over. */
-const ASK_MS = 2000
+export const ASK_MS = 2000
 /** A member gives no vote while taken keys are on their way to it, for this time at most. */
 const FILL_MS = 10_000
 
-export interface VoterParts extends ClaimsParts {
-  readonly tables: Tables
-  /** The number of members in the cluster. */
-  readonly size: () => number
-  /** Called when a run has released this key. */
-  readonly onRelease: (key: string) => void
+/** How a run asks. */
+export interface Asking extends Pick<ClaimRequest, 'hasWon' | 'yields'> {
+  readonly timeoutMs?: Millis
 }
 
 export class Voter {
-  readonly #parts: VoterParts
+  readonly lines: Lines
+  readonly runs: Runs
   readonly #host: TableHost
   readonly #claims: Claims
   readonly #handOver: HandOver<Claim>
   readonly #onFull: (rows: number) => void
 
-  constructor(parts: VoterParts) {
-    const { tables } = parts
+  constructor(tables: Tables) {
     const { clock, onRequest } = tables.host
-    this.#parts = parts
     this.#host = tables.host
-    this.#claims = new Claims(parts)
+    this.#claims = new Claims({ fateOf: (member) => this.#fateOf(member) })
+    this.lines = new Lines(tables.host, (key) => this.#claims.get(key, clock.now()))
+    this.runs = new Runs(tables.host)
     this.#onFull = tables.overflow(
       `this node remembers ${CLAIMS_MAX} keys of jobs and refuses further ones; use a shorter ttlMs`,
     )
@@ -66,15 +67,21 @@ export class Voter {
   }
 
   /** Asks a member, or this node itself, to note that a key is taken. */
-  async ask(member: string, claim: Claim, hasWon = false): Promise<Vote> {
-    const { size, claims } = await this.#send(member, { put: [claim], hasWon })
+  async ask(member: string, claim: Claim, asking: Asking): Promise<Vote> {
+    const { hasWon, yields, timeoutMs = ASK_MS } = asking
+    const request = { put: [claim], hasWon, yields }
+    const { size, isNew, claims } = await this.#send(member, request, { timeoutMs })
     const [held] = claims
     if (held === undefined) throw new Error(`${member} did not answer for the key`)
-    return { size, claim: held }
+    return { size, isNew, claim: held }
   }
 
   /** Frees a key at a member. If that fails, the key expires there. */
-  async free(member: string, { key, run }: Claim, hasWon = false): Promise<void> {
+  async free(
+    member: string,
+    { key, run }: Pick<Claim, 'key' | 'run'>,
+    hasWon = false,
+  ): Promise<void> {
     await this.#send(member, { free: { key, run }, put: [], hasWon }).catch(() => {})
   }
 
@@ -83,6 +90,23 @@ export class Voter {
     this.#handOver.open()
     this.#receive(claim)
     this.#handOver.spread(claim.key)
+  }
+
+  /** Checks the runs of a member that is another process now. */
+  memberRestarted(name: string): void {
+    const nowMs = this.#host.clock.now()
+    for (const key of this.#claims.keys(nowMs)) {
+      const claim = this.#claims.get(key, nowMs)
+      if (claim?.holder === name) void this.#verify(claim)
+    }
+  }
+
+  #fateOf(member: string): Fate {
+    const view = this.#host.roster.view(member)
+    // Earlier releases give up their keys when they leave.
+    if (view?.status === 'left') return view.speaksV9 ? 'left' : 'ended'
+    if (view?.status !== 'dead') return 'alive'
+    return view.hasCrashed ? 'ended' : 'silent'
   }
 
   async #send(
@@ -97,26 +121,56 @@ export class Voter {
     return readReply(text, clock.now())
   }
 
-  async #answer({ free, put, hasWon }: ClaimRequest): Promise<ClaimReply> {
-    const { clock } = this.#host
+  async #answer(request: ClaimRequest): Promise<ClaimReply> {
+    const { free, put, hasWon } = request
+    const { clock, roster } = this.#host
     const handOver = this.#handOver
+    // Earlier releases ask leaves too. They go on to the next member after an answer without a vote.
+    if (!hasWon && put.length > 0 && roster.isSelfLeaf) return { size: roster.size, claims: [] }
     if (put.length > 0) handOver.open()
-    if (!hasWon) await handOver.filled(FILL_MS)
-    if (free !== undefined) {
-      this.#claims[hasWon ? 'release' : 'withdraw'](free.key, free.run, clock.now())
-      if (hasWon) this.#parts.onRelease(free.key)
-    }
-    const claims = put.map((claim) => this.#put(claim, hasWon))
+    const filling = hasWon ? undefined : handOver.filled(FILL_MS)
+    if (filling !== undefined) await filling
+    if (free !== undefined) this.#free(free, hasWon)
+    const claims = put.map((claim) => this.#put(claim, request))
     // The vote of a member that leaves must outlast it.
     if (handOver.isLeaving) await handOver.placed(clock.now() + ASK_MS / 2)
-    return { size: this.#parts.size(), claims }
+    const isNew = !roster.isFew && clock.now() < roster.metMs + FILL_MS
+    return { size: roster.size, isNew: isNew || undefined, claims }
   }
 
-  #put(claim: Claim, hasWon: boolean): Claim | null {
-    const held = this.#claims[hasWon ? 'merge' : 'acquire'](claim, this.#host.clock.now())
+  #free({ key, run }: Pick<Claim, 'key' | 'run'>, hasWon: boolean): void {
+    const nowMs = this.#host.clock.now()
+    const wasHeld = this.#claims.get(key, nowMs)?.run === run
+    this.#claims[hasWon ? 'release' : 'withdraw'](key, run, nowMs)
+    if (wasHeld) this.lines.keyChanged(key, hasWon ? 'ended' : 'withdrawn')
+  }
+
+  #put(claim: Claim, { hasWon, yields }: ClaimRequest): Claim | null {
+    const { key, run } = claim
+    const nowMs = this.#host.clock.now()
+    if (yields && this.lines.isAwaited(key) && this.#claims.get(key, nowMs) === undefined)
+      return { ...claim, run: 'waiting', holder: '', stage: 'asked' }
+    const held = this.#claims[hasWon ? 'merge' : 'acquire'](claim, nowMs)
     if (held === undefined) this.#onFull(1)
-    else if (held.run === claim.run) this.#handOver.changed(claim.key, copiesOf(held))
+    else if (held.run === run) {
+      this.#handOver.changed(key, copiesOf(held))
+      this.#noteKept(held)
+    } else if (held.stage === 'done') void this.#verify(held)
     return held ?? null
+  }
+
+  #noteKept(claim: Claim): void {
+    if (claim.stage === 'asked') return
+    this.#host.roster.stamp()
+    this.lines.keyChanged(claim.key, isFinished(claim) ? 'ended' : 'taken')
+  }
+
+  /** Asks the holder about a run whose end this node may have missed, or would miss. */
+  async #verify(claim: Claim): Promise<void> {
+    if (isFinished(claim)) return
+    const news = await this.runs.ask(claim)
+    if (news === 'over') this.#free(claim, true)
+    else if (news !== undefined) this.#put(news, { put: [], hasWon: true })
   }
 
   // ---- handing over -----------------------------------------------------------------------
@@ -132,7 +186,10 @@ export class Voter {
     const before = this.#won(claim.key)
     const held = this.#claims.merge(claim, this.#host.clock.now())
     if (held === undefined) this.#onFull(1)
-    return held?.run === before?.run && held?.stage === before?.stage ? undefined : claim.key
+    if (held === undefined || isSameStep(held, before)) return undefined
+    this.#noteKept(held)
+    void this.#verify(held)
+    return claim.key
   }
 
   async #sendLegacy(to: string, keys: readonly string[], waiting: Waiting): Promise<void> {
@@ -140,6 +197,10 @@ export class Voter {
     do await this.#send(to, { put: claims.splice(0, BATCH_MAX), hasWon: true }, waiting)
     while (claims.length > 0)
   }
+}
+
+function isSameStep({ run, stage, isTentative }: Claim, other: Claim | undefined): boolean {
+  return run === other?.run && stage === other.stage && isTentative === other.isTentative
 }
 
 /** All members keep a key with a quorum, so that any later quorum finds it. */

@@ -9,18 +9,22 @@ import {
   type Notice,
   type Reads,
 } from '../../core/index.ts'
-import type { Unfinished } from '../api/node-api.ts'
+import type { NodeOnce, Unfinished } from '../api/node-api.ts'
+import type { Commands } from '../commands.ts'
 import type { Hub } from '../events/hub.ts'
+import { Roster } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { Tables } from '../hand-over/tables.ts'
 import type { Reader } from '../members/member-reads.ts'
 import type { Messenger } from '../messages/messenger.ts'
 import { Leases } from '../once/leases.ts'
+import { lockOf } from '../once/lock.ts'
 import { Once } from '../once/once.ts'
 import { Singletons } from '../once/singleton.ts'
 import { Ownership } from './ownership.ts'
 
 export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 'ready'> {
+  readonly commands: Commands
   readonly config: Config
   readonly hub: Hub
   readonly machine: Reads
@@ -32,12 +36,13 @@ export class Coordination {
   readonly ownership: Ownership
   readonly tables: Tables
   readonly once: Once
+  readonly lock: NodeOnce['lock']
   readonly singletons: Singletons
   readonly #leases: Leases
-  #abandoned = 0
 
   constructor({
     clock,
+    commands,
     config,
     hub,
     logger,
@@ -57,18 +62,15 @@ export class Coordination {
         this.#leases.ownersChanged()
       },
     })
+    const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
     this.tables = new Tables({
       ...{ clock, logger, selfName, ready, request, onRequest },
       processId: clock.seed().toString(36),
-      others: () => messenger.sender.others(),
+      roster: new Roster({ clock, machine, selfName, announce }),
     })
-    const leases = new Leases({
-      tables: this.tables,
-      owners: this.ownership.owners,
-      isGone: (name) => isGone(memberView(name)),
-      size: () => machine.clusterSize ?? machine.size,
-      address: () => String(memberView(selfName)?.address),
-    })
+    const leases = new Leases(this.tables, this.ownership.owners)
+    activity.jobs.stalls = () => leases.stalls.list()
+    this.lock = lockOf(leases)
     this.#leases = leases
     this.once = new Once(leases, activity)
     this.singletons = new Singletons({
@@ -80,13 +82,24 @@ export class Coordination {
 
   /** Notes a change of a member. */
   memberChanged({ change, member }: Extract<Notice, { kind: 'member' }>): void {
-    const { clock, selfName } = this.tables.host
+    const { clock, roster, selfName } = this.tables.host
     this.ownership.memberChanged(member)
-    if (member.name === selfName) return clock.soon(() => this.singletons.tagsChanged())
-    if (change === 'join') this.#leases.met()
-    if (change === 'failed' && member.hasCrashed === true) this.#leases.pauses.memberCrashed()
-    if (takesRequests(member)) this.tables.meet(member.name)
-    else this.tables.memberGone(member.name)
+    this.#follow(member, roster.memberChanged(member, change))
+    if (member.name === selfName) clock.soon(() => this.singletons.tagsChanged())
+  }
+
+  /** Other marks may mean that the member has restarted. */
+  marksChanged(member: MemberView): void {
+    if (this.tables.host.roster.memberChanged(member, 'update')) this.#follow(member, true)
+  }
+
+  #follow(member: MemberView, hasRestarted: boolean): void {
+    this.tables.memberChanged(member, hasRestarted)
+    this.#leases.memberChanged(member.name, hasRestarted)
+  }
+
+  get runningJobs(): number {
+    return this.#leases.size
   }
 
   /** Aborts the jobs of this node, and begins to hand its rows over. Returns whether there is work to wait for. */
@@ -96,33 +109,22 @@ export class Coordination {
     return this.#leases.size + this.tables.unplaced > 0
   }
 
-  /** Waits for that work, for this time at most. Then frees the keys of jobs that still run. */
+  /** Waits for that work, for this time at most. */
   async drain(withinMs: Millis): Promise<void> {
     const untilMs = this.tables.host.clock.now() + withinMs
     await this.#leases.ended(untilMs)
     await this.tables.placed(untilMs)
-    this.#abandoned = this.#leases.size
-    this.#leases.releaseAll()
   }
 
-  /** The work that `drain` could not finish; undefined if there is none. */
+  /** The work that is not finished; undefined if there is none. */
   unfinished(): Pick<Unfinished, 'jobs' | 'tables'> | undefined {
-    const [jobs, tables] = [this.#abandoned, this.tables.unplaced]
+    const [jobs, tables] = [this.runningJobs, this.tables.unplaced]
     return jobs + tables > 0 ? { jobs, tables } : undefined
   }
 
   close(error: Error): void {
     this.ownership.close()
     this.tables.close()
-    this.#leases.abort(error)
-    this.#leases.releaseAll()
+    this.#leases.close(error)
   }
-}
-
-function isGone(view: MemberView | undefined): boolean {
-  return view?.status === 'dead' || view?.status === 'left'
-}
-
-function takesRequests(view: MemberView): boolean {
-  return view.linkable === true && !isGone(view)
 }

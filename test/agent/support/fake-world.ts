@@ -205,6 +205,7 @@ function tellings(world: FakeWorld, name: string) {
     onOwner: () => () => undefined,
     claim: async () => true,
     singleton: notUsed,
+    lock: notUsed,
     presence: notUsed,
     once: async () => ({ ran: false as const, by: undefined }),
     onRequest: () => () => undefined,

@@ -25,14 +25,14 @@ const others = { run: 'b-1', holder: 'b' }
 
 describe('a taken key', () => {
   test('belongs to the first run until its time is over', () => {
-    const claims = new Claims({ isGone: () => false })
+    const claims = new Claims({ fateOf: () => 'alive' })
     expect(claims.acquire(claim('k'), 0)?.holder).toBe('a')
     expect(claims.acquire(claim('k', others), 999)?.holder).toBe('a')
     expect(claims.acquire(claim('k', others), 1000)?.holder).toBe('b')
   })
 
   test('is free once its holder is gone, unless the job has ended', () => {
-    const claims = new Claims({ isGone: (name) => name === 'a' })
+    const claims = new Claims({ fateOf: (name) => (name === 'a' ? 'silent' : 'alive') })
     claims.acquire(claim('running'), 0)
     claims.acquire(claim('ended', { stage: 'done' }), 0)
     expect(claims.acquire(claim('running', others), 1)?.holder).toBe('b')
@@ -40,13 +40,13 @@ describe('a taken key', () => {
   })
 
   test('stays ended when a renewal of the running job arrives late', () => {
-    const claims = new Claims({ isGone: () => false })
+    const claims = new Claims({ fateOf: () => 'alive' })
     claims.acquire(claim('k', { stage: 'done' }), 0)
     expect(claims.acquire(claim('k'), 1)?.stage).toBe('done')
   })
 
   test('stays with a failed holder until its lease ends, if it has a quorum', () => {
-    const claims = new Claims({ isGone: (name) => name === 'a' })
+    const claims = new Claims({ fateOf: (name) => (name === 'a' ? 'silent' : 'alive') })
     const later = claim('k', { ...others, hasQuorum: true, sinceMs: 5, untilMs: 2000 })
     claims.acquire(claim('k', { hasQuorum: true }), 0)
     expect(claims.merge(later, 999)?.holder).toBe('a')
@@ -54,7 +54,7 @@ describe('a taken key', () => {
   })
 
   test('passes to a lease with a quorum that an outdated copy had hidden', () => {
-    const claims = new Claims({ isGone: () => false })
+    const claims = new Claims({ fateOf: () => 'alive' })
     claims.merge(claim('k', { hasQuorum: true }), 0)
     claims.merge(claim('k', { ...others, hasQuorum: true }), 1)
     claims.release('k', 'a-1', 2)
@@ -62,14 +62,22 @@ describe('a taken key', () => {
   })
 
   test('stays free when a copy of a released lease arrives late', () => {
-    const claims = new Claims({ isGone: () => false })
+    const claims = new Claims({ fateOf: () => 'alive' })
     claims.release('k', 'a-1', 0)
     claims.merge(claim('k'), 1)
     expect(claims.acquire(claim('k', others), 2)?.holder).toBe('b')
   })
 
+  test('is free if the time after its job is over on arrival, also after a late renewal', () => {
+    const claims = new Claims({ fateOf: () => 'alive' })
+    claims.merge(claim('k'), 0)
+    claims.merge(claim('k', { stage: 'done', untilMs: 5 }), 5)
+    claims.merge(claim('k'), 6)
+    expect(claims.get('k', 6)).toBeUndefined()
+  })
+
   test('is given back only by the run that has it', () => {
-    const claims = new Claims({ isGone: () => false })
+    const claims = new Claims({ fateOf: () => 'alive' })
     claims.acquire(claim('k'), 0)
     claims.withdraw('k', 'b-1', 0)
     expect(claims.keys(1)).toHaveLength(1)
@@ -79,7 +87,7 @@ describe('a taken key', () => {
 })
 
 test('a member remembers 100,000 keys and not one more, until some have ended', () => {
-  const claims = new Claims({ isGone: () => false })
+  const claims = new Claims({ fateOf: () => 'alive' })
   for (let i = 0; i < CLAIMS_MAX; i++) claims.acquire(claim(`k${i}`), 0)
   expect(claims.acquire(claim('more'), 0)).toBeUndefined()
   expect(claims.acquire(claim('k7'), 0)?.key).toBe('k7')

@@ -100,7 +100,24 @@ test.each([
     await cluster.run(40_000)
     cluster.start('n6')
     await cluster.run(20_000)
-    const claims = cluster.nodes.map((node) => node.claim('job', { quorum }))
+    const claims = cluster.nodes.map((node) => node.claim('job', { quorum }).catch(() => false))
     expect((await cluster.complete(Promise.all(claims))).filter(Boolean)).toHaveLength(sides)
   },
 )
+
+test('a lease that the caller has set holds against silence without a quorum', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  const { runs, first } = await migrate(cluster, { leaseMs: 60_000 })
+  cluster.freeze(first.name, 30_000)
+  await cluster.run(70_000)
+  expect([runs.length, first.signal.aborted]).toEqual([1, false])
+})
+
+test('a holder that restarts at another address loses its key without asking for it', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  const { runs, first } = await migrate(cluster, {})
+  await cluster.run(1000)
+  cluster.crash(first.name)
+  cluster.start(first.name, undefined, { newAddress: true })
+  await cluster.until(() => runs.length === 2, { withinMs: 10_000 })
+})

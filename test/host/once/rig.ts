@@ -69,3 +69,20 @@ export function recordedJob(cluster: SimCluster, runs: Run[], name: string, took
     run.untilMs = cluster.nowMs
   }
 }
+
+/** A cluster whose members have known each other for some seconds. */
+export async function settled(options: SimClusterOptions): Promise<SimCluster> {
+  const cluster = await simCluster(options)
+  await cluster.run(3000)
+  return cluster
+}
+
+export function messagesOf({ nodes }: SimCluster): number {
+  return nodes.reduce((sum, node) => sum + (node.metrics().link_messages_sent_total ?? 0), 0)
+}
+
+/** A logger that adds its warnings to `lines`. */
+export function loggerTo(lines: string[]) {
+  const warn = (fields: unknown, text: string) => lines.push(`${text} ${JSON.stringify(fields)}`)
+  return { debug() {}, info() {}, error() {}, warn }
+}

@@ -82,19 +82,29 @@ test('a task that throws is logged, and starts again after growing pauses', asyn
 })
 
 test.each([
-  ['returns at once', () => {}],
-  ['ignores its signal', () => new Promise(() => {})],
-])('a task that %s stays on its member until that leaves', async (_, task) => {
-  await using cluster = await simCluster({ nodes: 3 })
-  const names: string[] = []
-  for (const { name, singleton } of cluster.nodes)
-    singleton('poller', () => names.push(name) && task(), { quorum: 2 })
-  await cluster.run(60_000)
-  expect(names).toHaveLength(1)
-  await cluster.complete(cluster.node(names[0] ?? '').leave())
-  await cluster.run(200)
-  expect(names).toHaveLength(2)
-})
+  [0, 200],
+  [4000, 4200],
+  [15_000, 31_000],
+])(
+  'a task that goes on for %i ms after a leave moves afterwards, within %i ms',
+  async (restMs, withinMs) => {
+    await using cluster = await simCluster({ nodes: 3 })
+    const names: string[] = []
+    for (const { name, singleton } of cluster.nodes) {
+      singleton('poller', async ({ signal }) => {
+        names.push(name)
+        if (restMs > 0)
+          await new Promise<void>((done) =>
+            signal.addEventListener('abort', () => cluster.after(restMs, done)),
+          )
+      })
+    }
+    await cluster.run(60_000)
+    expect(names).toHaveLength(1)
+    void cluster.node(names[0] ?? '').leave()
+    expect(await cluster.until(() => names.length === 2, { withinMs })).toBeGreaterThan(restMs)
+  },
+)
 
 test('wrong arguments and a closed node are refused', async () => {
   await using cluster = await simCluster({ nodes: 1 })

@@ -1,0 +1,65 @@
+// Counts the runs of jobs and singletons by name, with the time of the last success.
+
+import type { Millis } from '../../core/index.ts'
+import type { Clock } from '../clock.ts'
+import { Calls } from './rows.ts'
+
+/** An option of `once` for a caller that counts its runs itself. */
+export const UNCOUNTED: unique symbol = Symbol.for('hearsay.uncounted')
+
+/** UUIDs, hashes, numbers and times: the parts of a key that differ from run to run. */
+const RUN_IDS = /\b(?:[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|\d+(?:[:.T-]\d+)*Z?)\b/g
+const KEY_LENGTH_MAX = 255
+
+interface Run {
+  /** The name of its row. */
+  readonly name: string
+  readonly key: string
+  readonly kind: 'once' | 'singleton'
+  readonly startMs: Millis
+}
+
+/** A job that got fewer votes than it needs. */
+export interface Stall {
+  readonly name: string
+  readonly reached: number
+  readonly needed: number
+}
+
+export type EndJob = (result: 'succeeded' | 'failed' | 'interrupted') => void
+
+export class Jobs extends Calls {
+  readonly running = new Set<Run>()
+  /** As Unix time. */
+  readonly successMsByName = new Map<string, number>()
+  /** Scheduled runs that another member began and did not finish. */
+  lostCount = 0
+  /** The node sets this when it has its leases. */
+  stalls: () => readonly Stall[] = () => []
+  readonly #clock: Clock
+
+  constructor(clock: Clock) {
+    super(clock)
+    this.#clock = clock
+  }
+
+  beginRun(kind: Run['kind'], key: string): EndJob {
+    const clock = this.#clock
+    const { name } = this.of(jobNameOf(kind, key))
+    const run = { name, key: key.slice(0, KEY_LENGTH_MAX), kind, startMs: clock.now() }
+    const end = this.begin(name)
+    this.running.add(run)
+    return (result) => {
+      this.running.delete(run)
+      end(result === 'failed')
+      if (result === 'succeeded')
+        this.successMsByName.set(name, Math.round(clock.now() + clock.wallOffset()))
+    }
+  }
+}
+
+/** The name that all runs of a job share. */
+export function jobNameOf(kind: string, wholeKey: string): string {
+  const key = wholeKey.slice(0, KEY_LENGTH_MAX)
+  return kind === 'singleton' ? key : key.replace(RUN_IDS, '*')
+}

@@ -1,0 +1,69 @@
+// The message of the hand-over: rows and the status of their sender, answered with the status of the
+// receiver. Turns each failure into a status as well.
+
+import type { Millis } from '../../core/index.ts'
+import { reasonOf } from '../links/errors.ts'
+import { fieldsOf, textOf } from './fields.ts'
+import type { Keeper } from './keepers.ts'
+import type { Placed, Table, TableHost } from './table.ts'
+
+/** Asks a member to send its status once it has the table of this name. It answers whether it has it already. */
+export const AWAIT_REQUEST = 'hearsay:await-table'
+
+/** What each request and each answer says about its sender. */
+export interface Status {
+  readonly keeper: Keeper
+  readonly isSending?: boolean
+  /** It expects rows, which it may have to pass on. */
+  readonly isReceiving?: boolean
+}
+
+interface Transfer {
+  readonly to: string
+  readonly keys: readonly string[]
+  readonly timeoutMs: Millis
+  readonly ownStatus: object
+  readonly isLegacy?: boolean
+}
+
+/** Returns the status of the member; undefined if it is gone. */
+export async function exchange<Row extends Placed>(
+  { request, roster }: TableHost,
+  table: Table<Row>,
+  { to, keys, timeoutMs, ownStatus, isLegacy }: Transfer,
+): Promise<Status | undefined> {
+  const send = async (): Promise<Status> => {
+    const rows = keys.flatMap((key) => {
+      const row = table.get(key)
+      return row === undefined ? [] : [table.write(key, row)]
+    })
+    const { text } = await request(to, table.name, { rows, ...ownStatus }, { timeoutMs })
+    return readStatus(JSON.parse(text))
+  }
+  const sendWithoutTable = async (): Promise<Status> => {
+    if (roster.speaksV9(to)) {
+      const { text } = await request(to, AWAIT_REQUEST, table.name, { timeoutMs })
+      return text === 'true' ? await send() : { keeper: { state: 'absent' } }
+    }
+    await table.sendLegacy(to, keys, { timeoutMs })
+    return { keeper: { state: 'keeps' } }
+  }
+  for (const way of isLegacy ? [sendWithoutTable] : [send, sendWithoutTable]) {
+    try {
+      return await way()
+    } catch (error) {
+      if (reasonOf(error) === 'no-listener') continue
+      return roster.names.has(to) ? { keeper: { state: 'silent' } } : undefined
+    }
+  }
+  return { keeper: { state: 'absent' } }
+}
+
+export function readStatus(value: unknown): Status {
+  const { processId, isLeaving, isSending, isReceiving } = fieldsOf(value)
+  return {
+    keeper: { state: isLeaving === true ? 'leaving' : 'keeps', processId: textOf(processId) },
+    isSending: isSending === true,
+    isReceiving: isReceiving === true,
+  }
+}

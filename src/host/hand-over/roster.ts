@@ -1,0 +1,150 @@
+// The members that may vote and keep rows: all that take requests, except leaves. Reads the member
+// table, and so needs no connection to any of them.
+//
+// A process that restarts quickly looks unchanged in that table, although it has lost its rows. So
+// a process adds a random stamp to its entry once others depend on its memory. Its successor lacks that stamp.
+
+import { type Change, type MemberView, type Millis, Random, type Reads } from '../../core/index.ts'
+import type { Clock } from '../clock.ts'
+import { Rendezvous } from '../ownership/rendezvous.ts'
+
+/** Up to so many members may all connect to each other. */
+export const FEW = 16
+const STAMP_LENGTH = 6
+/** A longer meta may have no room for a stamp. */
+const STAMPED_BYTES_MAX = 500
+
+export interface RosterParts {
+  readonly clock: Clock
+  readonly machine: Reads
+  readonly selfName: string
+  readonly announce: (marks: string) => void
+}
+
+export class Roster {
+  /** When this node met its first other member. */
+  metMs: Millis = Number.NEGATIVE_INFINITY
+  readonly #parts: RosterParts
+  readonly #leaves = new Set<string>()
+  readonly #stampByName = new Map<string, string>()
+  /** Made on first use, so that a node without jobs and counts has no cost. */
+  #names: Set<string> | undefined
+  #rendezvous: Rendezvous | undefined
+  /** Voters that have failed, and that no new one has replaced. */
+  #failedCount = 0
+  #hasMetLeaves = false
+  #isStamped = false
+
+  constructor(parts: RosterParts) {
+    this.#parts = parts
+  }
+
+  get names(): ReadonlySet<string> {
+    this.#names ??= new Set(
+      this.#parts.machine
+        .memberViews()
+        .filter(mayKeep)
+        .map(({ name }) => name),
+    )
+    return this.#names
+  }
+
+  /** The living members that only dial out. */
+  get leaves(): ReadonlySet<string> {
+    return this.#leaves
+  }
+
+  get isFew(): boolean {
+    return this.#parts.machine.size - this.#leaves.size <= FEW
+  }
+
+  /** A leaf decides for itself only while it is the whole cluster. */
+  get isSelfLeaf(): boolean {
+    return this.#leaves.has(this.#parts.selfName) && this.#clusterSize > 1
+  }
+
+  /** The number of members of which a majority is more than half. */
+  get size(): number {
+    if (!this.#hasMetLeaves) return this.#clusterSize
+    return this.names.size + Math.min(this.#failedCount, this.#missingCount)
+  }
+
+  nearest(key: string, count: number): readonly string[] {
+    this.#rendezvous ??= new Rendezvous(this.names)
+    return this.#rendezvous.nearest(key, count)
+  }
+
+  view(name: string): MemberView | undefined {
+    return this.#parts.machine.memberView(name)
+  }
+
+  /** False for a member that has connected before its join is known here. */
+  isGone(name: string): boolean {
+    return isGone(this.view(name))
+  }
+
+  speaksV9(name: string): boolean {
+    return this.view(name)?.speaksV9 === true
+  }
+
+  /** Makes a restart of this process visible to all members. */
+  stamp(): void {
+    if (this.#isStamped) return
+    this.#isStamped = true
+    const random = new Random(this.#parts.clock.seed())
+    const letters = Array.from({ length: STAMP_LENGTH }, () => (10 + random.below(26)).toString(36))
+    this.#parts.announce(letters.join(''))
+  }
+
+  /** If not, only a request shows that the member has restarted. */
+  canStamp(name: string): boolean {
+    const view = this.view(name)
+    return view?.speaksV9 === true && view.meta.length <= STAMPED_BYTES_MAX
+  }
+
+  /** Returns whether a new process has replaced a stamped one. */
+  memberChanged(member: MemberView, change: Change): boolean {
+    const { name } = member
+    const stamp = member.marks?.match(/[a-z]+/)?.[0]
+    const { clock, selfName } = this.#parts
+    if (name !== selfName && !Number.isFinite(this.metMs)) this.metMs = clock.now()
+    this.#countFailures(member, change)
+    this.#hasMetLeaves ||= member.isLeaf === true
+    include(this.#leaves, name, member.isLeaf === true && !isGone(member))
+    if (this.#names && include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
+    const before = this.#stampByName.get(name)
+    if (stamp === undefined || change === 'forget') this.#stampByName.delete(name)
+    else this.#stampByName.set(name, stamp)
+    return before !== undefined && before !== stamp
+  }
+
+  #countFailures({ isLeaf, linkable }: MemberView, change: Change): void {
+    // The cluster size may have fallen since the last failure.
+    if (change === 'failed' && this.#hasMetLeaves)
+      this.#failedCount = Math.min(this.#failedCount, this.#missingCount)
+    if (isLeaf || !linkable) return
+    if (change === 'failed') this.#failedCount++
+    else if (change === 'join' && this.#failedCount > 0) this.#failedCount--
+  }
+
+  get #clusterSize(): number {
+    return this.#parts.machine.clusterSize ?? this.#parts.machine.size
+  }
+
+  get #missingCount(): number {
+    return Math.max(0, this.#clusterSize - this.names.size - this.#leaves.size)
+  }
+}
+
+/** Returns whether the set has changed. */
+function include(names: Set<string>, name: string, isIncluded: boolean): boolean {
+  return isIncluded ? names.size < names.add(name).size : names.delete(name)
+}
+
+function isGone(view: MemberView | undefined): boolean {
+  return view?.status === 'dead' || view?.status === 'left'
+}
+
+export function mayKeep(view: MemberView): boolean {
+  return view.linkable === true && view.isLeaf !== true && !isGone(view)
+}

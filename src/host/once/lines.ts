@@ -1,0 +1,251 @@
+// The lines in which calls wait for a taken key. A line holds calls of this node, and members that have
+// a line of their own. It takes one place in the line of its parent. The root is a voter: when the key
+// becomes free there, it passes one turn down the tree, and the call that gets it asks for the key.
+//
+// Invariant: a line with waiters has a place at its parent, or gives turns itself. A turn is only a hint,
+// and the voters still decide, so a doubled turn is harmless. The root gives the next one if a turn is
+// not used. It reads the key whenever a waiter enters, so a release just before that is not missed.
+// No request stays open, and so the links may close meanwhile.
+
+import type { Millis } from '../../core/index.ts'
+import type { Alarm } from '../clock.ts'
+import { fieldsOf, textOf } from '../hand-over/fields.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import { NEAREST } from './ballot.ts'
+import { KEY_LENGTH_MAX } from './claim-messages.ts'
+import { CLAIMS_MAX, type Claim, isFinished } from './claims.ts'
+import { parentsOf } from './line-tree.ts'
+
+const ENTER_REQUEST = 'hearsay:once-wait'
+const TURN_REQUEST = 'hearsay:once-turn'
+/** A parent that does not answer in this time is passed over. */
+const ENTER_MS = 3000
+/** The time in which a call should use its turn. */
+const TURN_MS = 1000
+/** After a turn that won nothing, the pause doubles from this time to `TURN_MS`. */
+const RETRY_MS_MIN = 2
+/** A place ends unless it is renewed, because a call that stops waiting sends nothing. */
+const RENEW_MS = 30_000
+const PLACE_MS = 3 * RENEW_MS
+
+/** A member, or the function that wakes a call. */
+type Waiter = string | (() => void)
+
+interface Line {
+  readonly key: string
+  /** In the order of arrival. */
+  readonly untilMsByWaiter: Map<Waiter, Millis>
+  readonly alarm: Alarm
+  /** Parents that did not answer since the last renewal. */
+  readonly silent: Set<string>
+  /** Where this line has its place. */
+  parent: string | undefined
+  renewMs: Millis
+  /** The root gives no further turn before this time. */
+  nextTurnMs: Millis
+  retryMs: Millis
+}
+
+export class Lines {
+  readonly #host: TableHost
+  readonly #claimOf: (key: string) => Claim | undefined
+  readonly #lineByKey = new Map<string, Line>()
+  /** The members that have changed in this turn of the event loop. */
+  readonly #changed = new Set<string>()
+  #isClosed = false
+
+  constructor(host: TableHost, claimOf: (key: string) => Claim | undefined) {
+    this.#host = host
+    this.#claimOf = claimOf
+    host.onRequest(ENTER_REQUEST, ({ from, text }) => String(this.#admit(read(text).key, from)))
+    host.onRequest(TURN_REQUEST, async ({ text }) => String(await this.#takeTurn(read(text))))
+  }
+
+  /** Calls `wake` when it is worth asking for the key. Returns a function that leaves the line. */
+  enter(key: string, wake: () => void): () => void {
+    const line = this.#add(key, wake, Number.POSITIVE_INFINITY)
+    return () => void line.untilMsByWaiter.delete(wake)
+  }
+
+  /** Whether a call waits for this key, or has its turn. */
+  isAwaited(key: string): boolean {
+    const line = this.#lineByKey.get(key)
+    if (line === undefined) return false
+    return this.#first(line) !== undefined || this.#host.clock.now() < line.nextTurnMs
+  }
+
+  /** Follows the keys that this node keeps as a voter. */
+  keyChanged(key: string, change: 'taken' | 'ended' | 'withdrawn'): void {
+    const line = this.#lineByKey.get(key)
+    if (line === undefined || line.parent !== undefined) return
+    line.nextTurnMs = 0
+    if (change === 'withdrawn') this.#backOff(line)
+    else if (change === 'ended') line.retryMs = RETRY_MS_MIN
+    this.#update(line)
+  }
+
+  /** The member may be a parent that has lost its lines, a new root, or a holder that is gone. */
+  memberChanged(name: string): void {
+    if (this.#lineByKey.size === 0) return
+    if (this.#changed.size === 0) this.#host.clock.soon(() => this.#followMembers())
+    this.#changed.add(name)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const { alarm } of this.#lineByKey.values()) alarm.clear()
+    this.#lineByKey.clear()
+  }
+
+  // ---- places -----------------------------------------------------------------------------
+
+  /** Returns false without room. The member then waits elsewhere. */
+  #admit(key: string, member: string): boolean {
+    if (this.#lineByKey.size >= CLAIMS_MAX && !this.#lineByKey.has(key)) return false
+    this.#host.roster.stamp()
+    this.#add(key, member, this.#host.clock.now() + PLACE_MS)
+    return true
+  }
+
+  #add(key: string, waiter: Waiter, untilMs: Millis): Line {
+    const line: Line = this.#lineByKey.get(key) ?? {
+      key,
+      untilMsByWaiter: new Map(),
+      alarm: this.#host.clock.alarm(() => this.#ring(line)),
+      silent: new Set(),
+      parent: undefined,
+      renewMs: 0,
+      nextTurnMs: 0,
+      retryMs: RETRY_MS_MIN,
+    }
+    this.#lineByKey.set(key, line)
+    line.untilMsByWaiter.set(waiter, untilMs)
+    this.#update(line)
+    return line
+  }
+
+  /** A member that counts as failed keeps its place, since it may not know of that verdict. */
+  #first({ untilMsByWaiter }: Line): Waiter | undefined {
+    for (const waiter of untilMsByWaiter.keys())
+      if (typeof waiter !== 'string' || !this.#host.roster.isGone(waiter)) return waiter
+    return undefined
+  }
+
+  #ring(line: Line): void {
+    const { key, untilMsByWaiter } = line
+    const nowMs = this.#host.clock.now()
+    for (const [waiter, untilMs] of untilMsByWaiter)
+      if (untilMs <= nowMs) untilMsByWaiter.delete(waiter)
+    if (untilMsByWaiter.size === 0) this.#lineByKey.delete(key)
+    else this.#update(line)
+  }
+
+  #followMembers(): void {
+    for (const line of this.#lineByKey.values()) {
+      for (const name of this.#changed)
+        if (line.silent.delete(name) || line.parent === name) line.parent = undefined
+      if (line.untilMsByWaiter.size > 0) this.#update(line)
+    }
+    this.#changed.clear()
+  }
+
+  /** Restores the invariant, and sets the alarm. */
+  #update(line: Line): void {
+    if (this.#isClosed || this.#lineByKey.get(line.key) !== line) return
+    const nowMs = this.#host.clock.now()
+    // An empty line stays for a moment, so that a call that returns finds the same pause.
+    if (this.#first(line) === undefined) return line.alarm.set(nowMs + TURN_MS)
+    if (nowMs >= line.renewMs) {
+      line.renewMs = nowMs + RENEW_MS
+      line.silent.clear()
+      line.parent = undefined
+    }
+    if (line.parent === undefined) void this.#takePlace(line)
+    const nextMs = line.parent === undefined ? this.#serve(line, nowMs) : line.renewMs
+    line.alarm.set(Math.min(nextMs, line.renewMs))
+  }
+
+  async #takePlace(line: Line): Promise<void> {
+    const { key, silent } = line
+    const parent = parentsOf(this.#host, key).find((name) => !silent.has(name))
+    if (parent === undefined) return
+    line.parent = parent
+    const asking = this.#host.request(parent, ENTER_REQUEST, { key }, { timeoutMs: ENTER_MS })
+    const answer = await asking.catch(() => undefined)
+    if (answer?.text === 'true' || line.parent !== parent) return
+    silent.add(parent)
+    line.parent = undefined
+    this.#update(line)
+  }
+
+  // ---- turns ------------------------------------------------------------------------------
+
+  /** Gives a turn as the root, if one is due. Returns when to look again. */
+  #serve(line: Line, nowMs: Millis): Millis {
+    const { roster, selfName } = this.#host
+    if (nowMs < line.nextTurnMs) return line.nextTurnMs
+    // Beside earlier releases, or without a reachable parent, the root may be no voter. It then tries each second.
+    const isVoter = roster.nearest(line.key, NEAREST).includes(selfName)
+    const claim = isVoter ? this.#claimOf(line.key) : undefined
+    if (claim === undefined) {
+      line.nextTurnMs = nowMs + TURN_MS
+      void this.#passTurn(line).then((isUsed) => isUsed || this.keyChanged(line.key, 'ended'))
+      return line.nextTurnMs
+    }
+    // Calls wait for the end of a short `ttlMs`, and then run the job themselves.
+    if (!isFinished(claim) || claim.untilMs < nowMs + TURN_MS) return claim.untilMs
+    this.#backOff(line)
+    this.#wakeAll(line)
+    return nowMs + TURN_MS
+  }
+
+  #backOff(line: Line): void {
+    line.nextTurnMs = this.#host.clock.now() + line.retryMs
+    line.retryMs = Math.min(2 * line.retryMs, TURN_MS)
+  }
+
+  /** A turn uses up the place. Further waiters get a new one, behind those of other members. */
+  async #takeTurn({ key, isForAll }: ReturnType<typeof read>): Promise<boolean> {
+    const line = this.#lineByKey.get(key)
+    if (line === undefined) return false
+    line.parent = undefined
+    if (isForAll) this.#wakeAll(line)
+    const passing = this.#passTurn(line)
+    this.#update(line)
+    return await passing
+  }
+
+  /** Resolves with false if no call waits any more. */
+  async #passTurn(line: Line): Promise<boolean> {
+    for (let waiter = this.#first(line); waiter !== undefined; waiter = this.#first(line))
+      if (await this.#wake(line, waiter, false)) return true
+    return false
+  }
+
+  #wakeAll(line: Line): void {
+    for (const waiter of [...line.untilMsByWaiter.keys()]) void this.#wake(line, waiter, true)
+  }
+
+  /** Resolves with whether a call may have woken. */
+  async #wake({ key, untilMsByWaiter }: Line, waiter: Waiter, isForAll: boolean): Promise<boolean> {
+    const untilMs = untilMsByWaiter.get(waiter) ?? 0
+    untilMsByWaiter.delete(waiter)
+    if (typeof waiter !== 'string') {
+      waiter()
+      return true
+    }
+    try {
+      return (await this.#host.request(waiter, TURN_REQUEST, { key, isForAll })).text === 'true'
+    } catch {
+      // The member still counts on its place.
+      if (this.#host.clock.now() < untilMs) this.#add(key, waiter, untilMs)
+      return true
+    }
+  }
+}
+
+/** Throws if the text is no message of a line. */
+function read(text: string) {
+  const { key, isForAll } = fieldsOf(JSON.parse(text))
+  return { key: textOf(key, KEY_LENGTH_MAX), isForAll: isForAll === true }
+}

@@ -1,0 +1,69 @@
+// Reports the jobs that cannot run because too few members vote: in the log, and to `hearsay doctor`.
+
+import type { Millis } from '../../core/index.ts'
+import { jobNameOf, type Stall } from '../activity/jobs.ts'
+import { NAMES_MAX } from '../activity/rows.ts'
+import { ExpiringRows } from '../hand-over/expiring-rows.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import type { Call, Outcome } from './attempt.ts'
+import type { Shortfall } from './ballot.ts'
+
+const WARN_EVERY_MS = 60_000
+/** A nightly job is still reported on the next day, unless the members have changed. */
+const KEPT_MS = 86_400_000
+
+interface Row {
+  readonly stall: Stall
+  readonly warnedMs: Millis
+  readonly untilMs: Millis
+  /** The cluster as it was then. */
+  readonly living: number
+  readonly size: number
+}
+
+export class Stalls {
+  readonly #host: TableHost
+  readonly #rows = new ExpiringRows<Row>(NAMES_MAX)
+  #quietUntilMs = 0
+
+  constructor(host: TableHost) {
+    this.#host = host
+  }
+
+  note(call: Call, outcome: Outcome): void {
+    if (outcome.kind === 'alone') this.#add(jobNameOf(call.kind, call.name), outcome)
+    else if (outcome.kind === 'won' && this.#rows.size > 0)
+      this.#rows.delete(jobNameOf(call.kind, call.name))
+  }
+
+  list(): readonly Stall[] {
+    const { clock, roster } = this.#host
+    const nowMs = clock.now()
+    const lasts = ({ living, size, stall }: Row) =>
+      roster.size >= size && (roster.names.size <= living || roster.names.size < stall.needed)
+    const rows = this.#rows.keys(nowMs).flatMap((name) => this.#rows.get(name, nowMs) ?? [])
+    return rows.filter(lasts).map(({ stall }) => stall)
+  }
+
+  #add(name: string, { reached, needed }: Shortfall): void {
+    const { clock, logger, roster } = this.#host
+    const nowMs = clock.now()
+    const stall = { name, reached, needed }
+    const living = roster.names.size
+    let warnedMs = this.#rows.get(name, nowMs)?.warnedMs ?? Number.NEGATIVE_INFINITY
+    if (nowMs >= Math.max(warnedMs + WARN_EVERY_MS, this.#quietUntilMs)) {
+      warnedMs = nowMs
+      if (this.#rows.size === NAMES_MAX) this.#quietUntilMs = nowMs + WARN_EVERY_MS
+      logger.warn(
+        { job: name, why: noQuorumText(stall) },
+        'a job lacks its quorum, and does not run',
+      )
+    }
+    const untilMs = nowMs + (living < needed ? KEPT_MS : WARN_EVERY_MS)
+    this.#rows.setEvicting(name, { stall, warnedMs, untilMs, living, size: roster.size }, nowMs)
+  }
+}
+
+export function noQuorumText({ reached, needed }: Shortfall): string {
+  return `it has ${reached} of the ${needed} votes that it needs; start members that accept connections, or remove failed ones with \`hearsay remove\``
+}

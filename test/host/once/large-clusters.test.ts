@@ -1,0 +1,117 @@
+// Jobs and counts where members must not all connect to each other: among many, and among workers.
+
+import { expect, test } from 'vitest'
+import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
+import type { Node } from '../../../src/index.ts'
+import type { SimCluster } from '../../../src/testing/index.ts'
+import { loggerTo, type Run, recordedJob, settled } from './rig.ts'
+
+const KEYS = Array.from({ length: 40 }, (_, i) => `key ${i}`)
+const linksOf = ({ nodes }: SimCluster) =>
+  nodes.map((node) => node.metrics().links_open ?? 0).sort((a, b) => b - a)
+const hit = (node: Node, key: string) =>
+  SharedCounts.of(node).apply({ key, how: 'add', hits: 1, windowMs: 600_000 })
+
+async function hitAll(cluster: SimCluster, name: string): Promise<number[]> {
+  const counts = await cluster.complete(
+    Promise.all(KEYS.map((key) => hit(cluster.node(name), key))),
+  )
+  return [...new Set(counts.map(({ hits }) => hits))]
+}
+
+test('a singleton and a rate limit on each of 50 members connect no member to half of them', async () => {
+  await using cluster = await settled({ nodes: 50 })
+  await cluster.run(8000)
+  const runs: Run[] = []
+  for (const node of cluster.nodes) {
+    node.singleton('poller', recordedJob(cluster, runs, node.name))
+    void hit(node, node.name)
+  }
+  await cluster.run(3000)
+  expect(linksOf(cluster)[0]).toBeLessThan(25)
+  for (const count of [1, 2, 3]) {
+    expect(runs).toHaveLength(count)
+    void cluster.node(runs.at(-1)?.name ?? '').leave()
+    await cluster.run(200)
+  }
+})
+
+test('among many members, keys and counts outlast quick restarts and a deployment', async () => {
+  await using cluster = await settled({ nodes: 18 })
+  const claimAll = async (name: string) => {
+    const claims = KEYS.map((key, i) =>
+      cluster.node(name).claim(key, { ttlMs: 600_000, quorum: i > 35 ? 'majority' : undefined }),
+    )
+    return (await cluster.complete(Promise.all(claims))).filter(Boolean).length
+  }
+  expect(await claimAll('n1')).toBe(KEYS.length)
+  await cluster.run(1000)
+  expect(linksOf(cluster)[1]).toBeLessThan(8)
+  for (const name of cluster.names) {
+    cluster.crash(name)
+    SharedCounts.of(cluster.start(name))
+    await cluster.run(1500)
+  }
+  expect([await claimAll('n2'), await hitAll(cluster, 'n2')]).toEqual([0, [1]])
+  const blue = cluster.nodes
+  for (const { name } of blue) SharedCounts.of(cluster.start(`new-${name}`))
+  expect([await claimAll('new-n1'), await hitAll(cluster, 'new-n1')]).toEqual([0, [2]])
+  await cluster.complete(Promise.all(blue.map((node) => node.leave())))
+  expect([await claimAll('new-n2'), await hitAll(cluster, 'new-n2')]).toEqual([0, [3]])
+})
+
+test('among many members, the few with a rate limit find each other', async () => {
+  await using cluster = await settled({ nodes: 18 })
+  for (const [i, name] of ['n1', 'n2', 'n3', 'n1', 'n2'].entries())
+    expect(await hitAll(cluster, name)).toEqual([i + 1])
+})
+
+async function withWorkers(lines: string[] = []) {
+  const cluster = await settled({ nodes: 3 })
+  const names = ['w1', 'w2', 'w3', 'w4']
+  const workers = names.map((name) =>
+    cluster.start(name, { outboundOnly: true, logger: loggerTo(lines) }),
+  )
+  cluster.blockInbound(names)
+  await cluster.run(5000)
+  return Object.assign(cluster, { workers })
+}
+
+test.each([undefined, 'majority'] as const)(
+  'with quorum %s, each task of workers runs once, also after most of them have failed',
+  async (quorum) => {
+    await using cluster = await withWorkers()
+    const runs: Run[] = []
+    for (const { name, singleton } of cluster.workers)
+      for (const task of 'abcd')
+        singleton(task, recordedJob(cluster, runs, name), { quorum, leaseMs: 5000 })
+    await cluster.run(20_000)
+    expect(runs).toHaveLength(4)
+    for (const name of ['w1', 'w2', 'w3']) cluster.crash(name)
+    await cluster.run(30_000)
+    expect(cluster.node('w4').metrics().jobs_running).toBe(4)
+  },
+)
+
+test('workers make no majority of one voter in three', async () => {
+  await using cluster = await withWorkers()
+  cluster.partition(['n1', 'n2'])
+  await cluster.run(40_000)
+  const claims = ['w1', 'n1'].map((name) =>
+    cluster
+      .node(name)
+      .claim('k', { quorum: 'majority' })
+      .catch(({ code }) => code),
+  )
+  expect(await cluster.complete(Promise.all(claims))).toEqual(['HEARSAY_NO_QUORUM', true])
+})
+
+test('workers warn while they count alone, and count together once a member keeps their counts', async () => {
+  const lines: string[] = []
+  await using cluster = await withWorkers(lines)
+  await hitAll(cluster, 'w1')
+  expect(lines.join()).toContain('counts alone')
+  SharedCounts.of(cluster.node('n1'))
+  await cluster.run(100)
+  expect([await hitAll(cluster, 'w2'), await hitAll(cluster, 'w1')]).toEqual([[2], [3]])
+})

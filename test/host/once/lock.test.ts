@@ -1,0 +1,115 @@
+// Sections under one lock: in order, without delay, and never two at a time.
+
+import { expect, test } from 'vitest'
+import { simCluster } from '../../../src/testing/index.ts'
+import { messagesOf, type Run, recordedJob, settled } from './rig.ts'
+
+test.each([undefined, 'majority'] as const)(
+  'with quorum %s, three members take turns without overlap or polling',
+  async (quorum) => {
+    await using cluster = await settled({ nodes: 3 })
+    const runs: Run[] = []
+    const loops = cluster.nodes.map(async ({ lock, name }) => {
+      for (let i = 0; i < 10; i++) await lock('k', recordedJob(cluster, runs, name, 20), { quorum })
+    })
+    await cluster.complete(Promise.all(loops), { withinMs: 1000 })
+    expect(runs.filter(({ fromMs }, i) => fromMs < (runs[i - 1]?.untilMs ?? 0))).toEqual([])
+    expect(new Set(runs.slice(0, 5).map(({ name }) => name)).size).toBe(3)
+  },
+)
+
+test('a section that throws frees the lock, and its key is not that of a job', async () => {
+  await using cluster = await settled({ nodes: 2 })
+  await cluster.complete(cluster.node('n1').claim('k'))
+  const failing = cluster.node('n1').lock('k', () => Promise.reject(new Error('no paper')))
+  await expect(cluster.complete(failing)).rejects.toThrow('no paper')
+  expect(
+    await cluster.complete(
+      cluster.node('n2').lock('k', () => 7),
+      { withinMs: 50 },
+    ),
+  ).toBe(7)
+})
+
+test('calls that give up name the holder, never run, and delay no other call', async () => {
+  await using cluster = await settled({ nodes: 4 })
+  const held = cluster.node('n1').lock('k', recordedJob(cluster, [], 'n1', 2000))
+  await cluster.run(100)
+  for (const timeoutMs of [0, 300]) {
+    const late = cluster.node('n2').lock('k', () => expect.unreachable(), { timeoutMs })
+    await expect(cluster.complete(late, { withinMs: 400 })).rejects.toThrow(
+      /lock k: .*n1 had the key/,
+    )
+  }
+  const abort = new AbortController()
+  cluster.after(100, () => abort.abort(new Error('enough')))
+  const aborted = cluster.node('n3').lock('k', () => expect.unreachable(), { signal: abort.signal })
+  await expect(cluster.complete(aborted)).rejects.toThrow('enough')
+  const next = cluster.node('n4').lock('k', () => {})
+  await cluster.complete(held)
+  await cluster.complete(next, { withinMs: 50 })
+})
+
+test('a blocked holder keeps the lock for its lease, and rejects if it was blocked for longer', async () => {
+  await using cluster = await settled({ nodes: 3 })
+  const runs: Run[] = []
+  const first = cluster
+    .node('n1')
+    .lock('k', recordedJob(cluster, runs, 'n1', 50_000))
+    .catch(String)
+  await cluster.run(100)
+  cluster.freeze('n1', 40_000)
+  void cluster.node('n2').lock('k', recordedJob(cluster, runs, 'n2', 10))
+  expect(Math.round((await cluster.until(() => runs.length === 2)) / 1000)).toBe(30)
+  expect(await cluster.complete(first)).toContain('raise leaseMs')
+})
+
+test('the lock of a killed process moves within a second', async () => {
+  await using cluster = await settled({ nodes: 3 })
+  cluster
+    .node('n1')
+    .lock('k', recordedJob(cluster, [], 'n1'))
+    .catch(() => {})
+  await cluster.run(100)
+  cluster.kill('n1')
+  await cluster.complete(
+    cluster.node('n2').lock('k', () => {}),
+    { withinMs: 1000 },
+  )
+})
+
+test.each(['restart', 'leave', 'join'] as const)(
+  'a waiting call sends nothing, and still wakes after a %s of voters',
+  async (change) => {
+    await using cluster = await settled({ nodes: 5 })
+    const [root = '', , , holder = '', waiter = ''] = cluster.node('n1').owners('hearsay:lock k', 5)
+    const held = cluster.node(holder).lock('k', recordedJob(cluster, [], holder, 15_000))
+    await cluster.run(100)
+    const next = cluster.node(waiter).lock('k', () => {})
+    await cluster.run(1000)
+    const before = messagesOf(cluster)
+    await cluster.run(8000)
+    expect(messagesOf(cluster)).toBe(before)
+    if (change === 'leave') void cluster.node(root).leave()
+    else if (change === 'join') for (const name of 'abcdefgh') cluster.start(name)
+    else {
+      cluster.crash(root)
+      cluster.start(root)
+    }
+    await cluster.complete(held)
+    await cluster.complete(next, { withinMs: 50 })
+  },
+)
+
+test('wrong arguments are refused, and a leave ends waiting calls', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  const { lock, leave } = cluster.node('n1')
+  await expect(lock('', () => {})).rejects.toThrow('key: ')
+  await expect(lock('k', 7 as never)).rejects.toThrow('section: ')
+  await expect(lock('k', () => {}, { qourum: 1 } as never)).rejects.toThrow('qourum: unknown')
+  void lock('k', recordedJob(cluster, [], 'n1'))
+  const waiting = lock('k', () => expect.unreachable()).catch((error) => error)
+  await cluster.run(100)
+  await cluster.complete(leave())
+  expect(await waiting).toMatchObject({ code: 'HEARSAY_LEFT' })
+})
