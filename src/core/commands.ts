@@ -9,6 +9,7 @@ import { moveTo } from './members/address-change.ts'
 import { checkForCrash } from './members/crash-checks.ts'
 import { drainAndLeave } from './members/draining.ts'
 import { join, takeSeeds } from './members/joining.ts'
+import { tunnelLost, tunnelRenewed } from './members/leaves.ts'
 import { remove } from './members/removing.ts'
 import { applyVerdict } from './members/verdicts.ts'
 import { done, type Parts } from './parts.ts'
@@ -165,6 +166,16 @@ export const perform: Perform = {
 
   'link-lost'(parts, { name }, id) {
     checkForCrash(parts, name)
+    done(parts, id, DONE)
+  },
+
+  'tunnel-lost'(parts, command, id) {
+    tunnelLost(parts, command)
+    done(parts, id, DONE)
+  },
+
+  'tunnel-renewed'(parts, { name }, id) {
+    tunnelRenewed(parts, name)
     done(parts, id, DONE)
   },
 

@@ -209,6 +209,15 @@ export type Command =
   | { readonly kind: 'ping'; readonly name: string; readonly timeoutMs: Millis }
   /** The connection to a `watched` member was closed: checks whether its process has ended. Outcome `ok`, at once. */
   | { readonly kind: 'link-lost'; readonly name: string }
+  /** The tunnel of a leaf has been silent or closed for too long. Outcome `ok`, at once. */
+  | {
+      readonly kind: 'tunnel-lost'
+      readonly name: string
+      readonly address: Address
+      readonly silentMs: Millis
+    }
+  /** This leaf has a tunnel to a member again. Outcome `ok`, at once. */
+  | { readonly kind: 'tunnel-renewed'; readonly name: string }
   /** Announces whether this node only dials out. Outcome `ok` or `leaving`, at once. */
   | { readonly kind: 'set-leaf'; readonly isLeaf: boolean }
   /** Announces further letters of `MemberView.marks`, for the rest of this run. */

@@ -155,7 +155,7 @@ function compare(parts: Parts, { checksum }: ViewReply, member: Member): void {
 }
 
 /** Opens a stream if the budget allows it; otherwise schedules another comparison. */
-function syncSoon(parts: Parts, member: Member): void {
+export function syncSoon(parts: Parts, member: Member): void {
   const { budgets, timers, now } = parts
   if (budgets.earlyPushPull.spend(now)) return reconcileWith(parts, member)
   timers.set('early-push-pull', budgets.earlyPushPull.nextAt(now), { kind: 'early-push-pull' })

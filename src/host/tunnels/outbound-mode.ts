@@ -1,15 +1,11 @@
-// Keeps a tunnel to every member while this node accepts no connections. Without the option `outboundOnly`,
-// a node that was never dialled asks a member to try it.
+// The side of a leaf: while this node accepts no connections, it keeps a tunnel to each member that does.
+//
+// A NAT gateway can forget all connections without a reset, and the members then fail this node within
+// seconds. So any missed ping leads to a ping in every tunnel, and silence to a spare tunnel. The spare
+// replaces the old one only if it opens first, so a slow member does not lose its connections.
 
-import {
-  type Address,
-  type Command,
-  type Config,
-  type MemberView,
-  type Millis,
-  Random,
-  type Reads,
-} from '../../core/index.ts'
+import type { Address, Command, Config, MemberView, Millis, Reads } from '../../core/index.ts'
+import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../clock.ts'
 import { payloadBytes } from '../events/payload.ts'
@@ -27,105 +23,144 @@ interface OutboundModeParts {
   readonly tickMs: Millis
   readonly tell: (command: Command) => void
   readonly ownAddress: () => Address
+  /** The other connections that were open to this address at that time are probably dead too. */
+  readonly onForgotten: (address: Address, sinceMs: Millis) => void
 }
 
-/** Trials take place at the ticks 1, 4 and 16, and then at this interval. */
-const TRIAL_TICKS_MAX = 15
-const TRIAL_GROWTH = 4
-/** Large clusters wait longer, so that trials add no load to a start of many members. */
-const MEMBERS_PER_TICK = 25
+const UNREACHABLE =
+  'members cannot connect to this node, so it keeps a TCP connection to each; check advertise and the firewall, or set outboundOnly'
+const EARLIER_RELEASE =
+  'this member runs an earlier release, and takes this worker for a relay and voter; update it'
+const NO_MARK =
+  'tags fill all 512 bytes, so members take this worker for a relay and voter; shorten them by one byte'
 
 export class OutboundMode {
   isOn: boolean
   readonly #parts: OutboundModeParts
   readonly #alarm: Alarm
-  readonly #random: Random
-  #state: 'alone' | 'ticking' | 'stopped' = 'alone'
-  #ticks = 0
-  #trialAtTick = 1
-  /** The tunnel that was opened for the last trial alone. */
-  #trial: Tunnel | undefined
+  /** The silent tunnel that each spare may replace. */
+  readonly #spares = new Map<Tunnel, Tunnel>()
+  /** Living members to which a tunnel has been open. */
+  readonly #connected = new Set<string>()
+  readonly #warned = new Set<string>()
+  #tickAtMs = Number.POSITIVE_INFINITY
+  #isStopped = false
 
   constructor(parts: OutboundModeParts) {
     this.#parts = parts
     this.isOn = parts.config.outboundOnly
     this.#alarm = parts.clock.alarm(() => this.#tick())
-    this.#random = new Random(parts.clock.seed())
   }
 
-  memberJoined(member: MemberView): void {
-    if (this.#state === 'stopped') return
-    if (this.#state === 'alone') this.#tickLater()
-    if (this.isOn) this.#pin(member)
+  switchOn(): void {
+    const { logger, ownAddress } = this.#parts
+    this.isOn = true
+    logger.warn({ advertise: String(ownAddress()) }, UNREACHABLE)
+    this.#tick()
   }
 
-  connectionAccepted(): void {
-    const { config, logger, pool } = this.#parts
-    if (config.outboundOnly || this.#state === 'stopped') return
-    this.stop()
-    if (this.#trial?.hasBroughtPackets === false) this.#trial.end()
-    if (!this.isOn) return
+  switchOff(): void {
+    const { logger, pool, tell } = this.#parts
     this.isOn = false
-    this.#announce()
+    this.#connected.clear()
+    tell({ kind: 'set-leaf', isLeaf: false })
     pool.endAll()
     logger.info({}, 'members can connect to this node now')
   }
 
-  trialFailed(): void {
-    const { logger, ownAddress } = this.#parts
-    if (this.isOn || this.#state === 'stopped') return
-    this.isOn = true
-    const text =
-      'members cannot connect to this node, so it keeps a TCP connection to each; check advertise and the firewall, or set outboundOnly'
-    logger.warn({ advertise: String(ownAddress()) }, text)
-    this.#pinAll()
-    this.#announce()
+  memberChanged(member: MemberView): void {
+    if (!this.isOn || this.#isStopped) return
+    if (member.status === 'alive') this.#keepTunnel(member)
+    else if (member.status !== 'suspect') this.#connected.delete(member.name)
+    this.#tickWithin(this.#parts.tickMs)
+  }
+
+  pingMissed(): void {
+    if (!this.isOn) return
+    for (const tunnel of this.#parts.pool.all) if (tunnel.isPinned) tunnel.ping()
+    this.#tickWithin(this.#parts.config.probeTimeoutMs)
+  }
+
+  onOpen(tunnel: Tunnel): void {
+    const { logger, onForgotten, peers, tell } = this.#parts
+    const member = this.isOn && tunnel.isDialled ? peers.at(tunnel.address) : undefined
+    if (member === undefined || member.isLeaf) return
+    const { address, name } = member
+    this.#pin(tunnel)
+    const silent = this.#spares.get(tunnel)
+    this.#spares.delete(tunnel)
+    silent?.close()
+    if (silent?.pingedMs !== undefined) {
+      logger.info({ name }, 'replaced a silent connection to a member')
+      onForgotten(address, silent.pingedMs)
+    }
+    if (this.#connected.has(name)) tell({ kind: 'tunnel-renewed', name })
+    this.#connected.add(name)
+  }
+
+  /** Gives up the spare of a tunnel that has answered after all. */
+  onMessage(tunnel: Tunnel): void {
+    for (const [spare, silent] of this.#spares) if (silent === tunnel) spare.close()
+  }
+
+  onClose(tunnel: Tunnel): void {
+    this.#spares.delete(tunnel)
   }
 
   stop(): void {
-    this.#state = 'stopped'
+    this.#isStopped = true
     this.#alarm.clear()
   }
 
-  #announce(): void {
-    this.#parts.tell({ kind: 'set-leaf', isLeaf: this.isOn })
-  }
-
   #tick(): void {
-    if (this.isOn) this.#pinAll()
-    const { config, machine } = this.#parts
-    const dueTick = Math.max(this.#trialAtTick, machine.size / MEMBERS_PER_TICK)
-    if (++this.#ticks >= dueTick && !config.outboundOnly) this.#askForTrial()
-    this.#tickLater()
+    const { config, machine, peers, tell, tickMs } = this.#parts
+    this.#tickAtMs = Number.POSITIVE_INFINITY
+    if (!this.isOn) return
+    for (const member of peers.living()) this.#keepTunnel(member)
+    const self = machine.memberView(config.name)
+    if (self?.hearsay === true && !self.isLeaf) {
+      if (self.meta.length < META_BYTES_MAX) tell({ kind: 'set-leaf', isLeaf: true })
+      else this.#warnOnce({}, NO_MARK)
+    }
+    this.#tickWithin(tickMs)
   }
 
-  #tickLater(): void {
-    this.#state = 'ticking'
-    this.#alarm.set(this.#parts.clock.now() + this.#parts.tickMs)
+  #tickWithin(delayMs: Millis): void {
+    const atMs = this.#parts.clock.now() + delayMs
+    if (atMs >= this.#tickAtMs || this.#isStopped) return
+    this.#tickAtMs = atMs
+    this.#alarm.set(atMs)
   }
 
-  #askForTrial(): void {
-    const { config, pool } = this.#parts
-    this.#trialAtTick = Math.min(this.#ticks * TRIAL_GROWTH, this.#ticks + TRIAL_TICKS_MAX)
-    // A member that has never answered may accept no connections either.
-    const members = this.#members().filter(({ seenMs }) => seenMs !== undefined)
-    this.#random.shuffle(members)
-    const address = members[0]?.address
-    if (address === undefined) return
-    if (pool.find(address) === undefined) this.#trial = pool.reach(address)
-    pool.find(address)?.send('dial-me', payloadBytes(config.name))
+  #keepTunnel({ address, isLeaf, name, speaksV8, speaksV9 }: MemberView): void {
+    const { pool } = this.#parts
+    if (!speaksV8 || isLeaf) return
+    if (!speaksV9) this.#warnOnce({ name }, EARLIER_RELEASE)
+    // Members open their streams only in a tunnel that this node has dialled.
+    const present = pool.find(address)
+    if (present?.isDialled === false && !present.isPinned) present.end()
+    const tunnel = pool.reach(address)
+    if (tunnel?.isDialled !== true) return
+    this.#pin(tunnel)
+    // Earlier releases are also silent while they receive a large message.
+    if (speaksV9) this.#dialSpareIfSilent(tunnel)
   }
 
-  #members(): readonly MemberView[] {
-    return this.#parts.peers.living().filter(({ speaksV8 }) => speaksV8)
+  #pin(tunnel: Tunnel): void {
+    tunnel.isPinned ||= tunnel.send('outbound-only', payloadBytes(this.#parts.config.name))
   }
 
-  #pinAll(): void {
-    for (const member of this.#members()) this.#pin(member)
+  #dialSpareIfSilent(tunnel: Tunnel): void {
+    const { clock, config, pool } = this.#parts
+    if (tunnel.pingedMs === undefined || [...this.#spares.values()].includes(tunnel)) return
+    const leftMs = tunnel.pingedMs + config.probeTimeoutMs - clock.now()
+    if (leftMs >= 1) return this.#tickWithin(leftMs)
+    const spare = pool.dial(tunnel.address)
+    if (spare !== undefined) this.#spares.set(spare, tunnel)
   }
 
-  #pin({ address }: MemberView): void {
-    const tunnel = this.#parts.pool.reach(address)
-    if (tunnel?.isDialled === true) tunnel.isPinned ||= tunnel.send('outbound-only')
+  #warnOnce(fields: { readonly name?: string }, text: string): void {
+    if (!this.#warned.has(text)) this.#parts.logger.warn(fields, text)
+    this.#warned.add(text)
   }
 }

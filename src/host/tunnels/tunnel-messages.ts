@@ -14,8 +14,9 @@ const KINDS = [
   /** The results of a check of UDP. */
   'udp-blocked',
   'udp-works',
-  /** The sender wants all packets by TCP; with `outbound-only` all streams through this tunnel, too. */
+  /** The sender wants all packets by TCP. */
   'tcp-only',
+  /** The sender, whose name is the body, also wants all streams through this tunnel. */
   'outbound-only',
   /** Asks for a trial connection to the sender, whose name is the body. Only a failure is answered. */
   'dial-me',
@@ -23,6 +24,8 @@ const KINDS = [
   'stream-open',
   'stream-data',
   'stream-close',
+  /** Another leaf, whose name is the body, advertises the address of the receiver. */
+  'address-shared',
 ] as const
 
 export type TunnelMessageKind = (typeof KINDS)[number]

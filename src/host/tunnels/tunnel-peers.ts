@@ -6,6 +6,7 @@ import type { Address, AddressKey, MemberView, Reads } from '../../core/index.ts
 export class TunnelPeers {
   readonly #machine: Reads
   readonly #selfName: string
+  readonly #leafNames = new Set<string>()
   #byAddress: ReadonlyMap<AddressKey, MemberView> | undefined
 
   constructor(machine: Reads, selfName: string) {
@@ -13,8 +14,15 @@ export class TunnelPeers {
     this.#selfName = selfName
   }
 
-  membersChanged(): void {
+  memberChanged(member: MemberView): void {
     this.#byAddress = undefined
+    if (member.isLeaf && isLiving(member)) this.#leafNames.add(member.name)
+    else this.#leafNames.delete(member.name)
+  }
+
+  /** Whether a living leaf has this address. */
+  isLeaf(address: Address): boolean {
+    return this.#leafNames.size > 0 && this.#leafNames.has(this.at(address)?.name ?? '')
   }
 
   /** The other members that are alive or suspect. */
@@ -25,9 +33,13 @@ export class TunnelPeers {
   at({ key }: Address): MemberView | undefined {
     if (this.#byAddress === undefined) {
       const views = this.#machine.memberViews()
-      // A living member replaces an earlier one at its address.
+      // A living member replaces an earlier one at its address, and one that can be dialled a leaf.
+      const living = views.filter(isLiving)
       this.#byAddress = new Map(
-        [...views, ...views.filter(isLiving)].map((one) => [one.address.key, one]),
+        [...views, ...living, ...living.filter(({ isLeaf }) => !isLeaf)].map((one) => [
+          one.address.key,
+          one,
+        ]),
       )
     }
     return this.#byAddress.get(key)

@@ -13,13 +13,15 @@ interface TunnelPoolParts extends TunnelListener {
   readonly transport: Transport
   readonly wire: WireSettings
   readonly isTcpOnly: () => boolean
+  /** Whether a leaf has this address, and opens the tunnel itself. */
+  readonly isAwaited: (address: Address) => boolean
   readonly tickMs: Millis
   readonly ownAddress: () => Address
   readonly takeStreamId: () => StreamId
 }
 
 /** Each tick ends the tunnels beyond this number that were idle longest, unless they are pinned. */
-export const TUNNELS_KEPT = 64
+export const TUNNELS_KEPT = 128
 /** The limit between two ticks, as when a question goes to all members. */
 const TUNNELS_MAX = 1024
 
@@ -57,12 +59,19 @@ export class TunnelPool {
     return tunnel?.isEnding === true ? undefined : tunnel
   }
 
-  /** Returns the present tunnel to an address, or dials one; undefined at the limit. */
+  /** Returns the present tunnel to an address, or dials one; undefined at the limit, or for a leaf. */
   reach(address: Address): Tunnel | undefined {
     const present = this.find(address)
-    if (present !== undefined || !this.#hasRoom()) return present
+    if (present !== undefined || this.#parts.isAwaited(address)) return present
+    const tunnel = this.dial(address)
+    if (tunnel !== undefined) this.#byAddress.set(address.key, tunnel)
+    return tunnel
+  }
+
+  /** Dials a tunnel that takes the place of the present one when it opens. */
+  dial(address: Address): Tunnel | undefined {
+    if (!this.#hasRoom()) return undefined
     const tunnel = this.#add(new Tunnel(this.#parts, this.#parts.takeStreamId(), address))
-    this.#byAddress.set(address.key, tunnel)
     this.#parts.transport.open(tunnel.stream, address)
     return tunnel
   }
@@ -107,7 +116,7 @@ export class TunnelPool {
 
   /**
    * Sends through the newest tunnel, since an older one may lead to an earlier process. If both sides
-   * have dialled, the one with the greater address ends the older tunnel.
+   * have dialled, the one with the greater address ends the older tunnel, unless it is that of a leaf.
    */
   #prefer(tunnel: Tunnel): void {
     const { ownAddress, transport } = this.#parts
@@ -116,7 +125,8 @@ export class TunnelPool {
     this.#opened.add(tunnel)
     if (tunnel.isEnding) return
     this.#byAddress.set(tunnel.address.key, tunnel)
-    if (older !== tunnel && String(ownAddress()) > String(tunnel.address)) older?.end()
+    if (older === tunnel || older?.isPinned === true) return
+    if (String(ownAddress()) > String(tunnel.address)) older?.end()
   }
 
   #remove(tunnel: Tunnel): void {

@@ -15,8 +15,10 @@ import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../clock.ts'
 import { payloadText } from '../events/payload.ts'
 import type { Transport, TransportInput, TransportListener } from '../transport.ts'
+import { LeafTunnels } from './leaf-tunnels.ts'
 import { OutboundMode } from './outbound-mode.ts'
 import { PacketRouter } from './packet-router.ts'
+import { Reachability } from './reachability.ts'
 import { TrialDials } from './trial-dials.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
@@ -47,6 +49,10 @@ export class TunnelTransport implements Required<Transport> {
   readonly #pool: TunnelPool
   readonly #router: PacketRouter
   readonly #outbound: OutboundMode
+  readonly #reachability: Reachability
+  readonly #leaves: LeafTunnels
+  /** The connections that this node has dialled as a leaf, beside its tunnels. */
+  readonly #direct = new Map<StreamId, { readonly to: Address; readonly sinceMs: Millis }>()
   readonly #trials: TrialDials
   readonly #streams = new TunnelledStreams((input) => this.#listener(input))
   #listener: TransportListener = () => {}
@@ -68,15 +74,32 @@ export class TunnelTransport implements Required<Transport> {
     const pool = new TunnelPool({
       ...shared,
       wire: machine.wire ?? wireSettings(config, undefined, undefined),
-      onOpen: (tunnel) => this.#router.onOpen(tunnel),
+      isAwaited: (address) => this.#isAwaited(address),
+      onOpen: (tunnel) => {
+        this.#reachability.authenticated(tunnel.stream)
+        this.#router.onOpen(tunnel)
+        this.#outbound.onOpen(tunnel)
+      },
       onMessage: (tunnel, message) => this.#onMessage(tunnel, message),
       onClose: (tunnel) => {
-        for (const part of [this.#router, this.#trials, this.#streams]) part.onClose(tunnel)
+        for (const part of [this.#router, this.#trials, this.#outbound, this.#streams])
+          part.onClose(tunnel)
       },
     })
     this.#pool = pool
     this.#trials = new TrialDials(shared)
-    this.#outbound = new OutboundMode({ ...shared, pool })
+    this.#outbound = new OutboundMode({
+      ...shared,
+      pool,
+      onForgotten: (to, sinceMs) => this.#resetDirect(to, sinceMs),
+    })
+    this.#reachability = new Reachability({
+      ...shared,
+      pool,
+      onChange: (isReachable) =>
+        isReachable ? this.#outbound.switchOff() : this.#outbound.switchOn(),
+    })
+    this.#leaves = new LeafTunnels({ ...shared, pool, open: (stream, to) => this.open(stream, to) })
     this.#router = new PacketRouter({ ...shared, pool })
   }
 
@@ -101,7 +124,11 @@ export class TunnelTransport implements Required<Transport> {
   open(stream: StreamId, to: Address): void {
     const tunnel = this.#pool.find(to)
     if (tunnel?.isPinned === true && !tunnel.isDialled) this.#streams.open(stream, tunnel)
-    else this.#parts.transport.open(stream, to)
+    else if (this.#isAwaited(to)) this.#leaves.waiting.set(stream, to)
+    else {
+      if (this.#outbound.isOn) this.#direct.set(stream, { to, sinceMs: this.#parts.clock.now() })
+      this.#parts.transport.open(stream, to)
+    }
   }
 
   write(stream: StreamId, bytes: Uint8Array): void {
@@ -115,6 +142,7 @@ export class TunnelTransport implements Required<Transport> {
   }
 
   keep(stream: StreamId): void {
+    this.#reachability.authenticated(stream)
     this.#parts.transport.keep?.(stream)
   }
 
@@ -123,11 +151,13 @@ export class TunnelTransport implements Required<Transport> {
   }
 
   close(stream: StreamId): void {
+    this.#direct.delete(stream)
+    if (this.#leaves.waiting.delete(stream)) return
     if (!this.#streams.close(stream)) this.#parts.transport.close(stream)
   }
 
   shutdown(): Promise<void> {
-    this.#outbound.stop()
+    for (const part of [this.#reachability, this.#outbound, this.#leaves]) part.stop()
     this.#pool.close()
     return this.#parts.transport.shutdown()
   }
@@ -156,15 +186,17 @@ export class TunnelTransport implements Required<Transport> {
   pingMissed(name: string): void {
     const { config, machine, onFailure } = this.#parts
     const member = machine.memberView(name)
+    this.#outbound.pingMissed()
     if (config.strict || !config.tcpPings || member?.speaksV8 !== true) return
     this.#router.pingMissed(member).catch(onFailure)
   }
 
-  memberChanged({ change, member }: Extract<Notice, { kind: 'member' }>): void {
-    const { name, strict } = this.#parts.config
-    this.#peers.membersChanged()
-    if (change === 'join' && member.speaksV8 && member.name !== name && !strict)
-      this.#outbound.memberJoined(member)
+  memberChanged({ member }: Extract<Notice, { kind: 'member' }>): void {
+    this.#peers.memberChanged(member)
+    this.#leaves.retryWaiting()
+    if (member.name === this.#parts.config.name) return
+    this.#reachability.memberChanged(member)
+    this.#outbound.memberChanged(member)
   }
 
   /** Ends the present tunnels in good order. Returns a test of whether their packets have arrived. */
@@ -174,27 +206,40 @@ export class TunnelTransport implements Required<Transport> {
     return () => tunnels.every(({ state }) => state === 'closed')
   }
 
+  /** Two leaves dial each other when a call needs it, which works on one host. */
+  #isAwaited(address: Address): boolean {
+    return !this.#outbound.isOn && this.#peers.isLeaf(address)
+  }
+
+  #resetDirect(address: Address, beforeMs: Millis): void {
+    for (const [stream, { to, sinceMs }] of [...this.#direct]) {
+      if (!to.equals(address) || sinceMs >= beforeMs) continue
+      this.close(stream)
+      this.#listener({ kind: 'closed', stream, reason: 'reset' })
+    }
+  }
+
   #take(input: TransportInput): boolean {
     if (input.kind === 'packet') return this.#router.take(input.from, input.bytes)
     // The packet has taken the tunnel, and only its copy has failed.
     if (input.kind === 'sendFailed') return this.#router.usesTcp(input.to)
-    if (input.kind === 'opened' && input.stream % 2 === 0) this.#outbound.connectionAccepted()
+    if (input.kind === 'opened' && input.stream % 2 === 0) this.#reachability.accepted(input)
+    if (input.kind === 'closed') this.#direct.delete(input.stream)
     return this.#pool.take(input) || this.#trials.take(input)
   }
 
   #onMessage(tunnel: Tunnel, message: TunnelMessage): void {
     const { address: from } = tunnel
     const { kind, body: bytes } = message
+    this.#outbound.onMessage(tunnel)
     if (kind === 'packet') return this.#listener({ kind, from, bytes })
-    if (kind === 'outbound-only') tunnel.isPinned = true
-    if (kind === 'dial-failed') this.#outbound.trialFailed()
     // Only members are dialled, or any host could use this node to scan a network.
     if (
       kind === 'dial-me' &&
       this.#parts.machine.memberView(payloadText(bytes))?.address.equals(from)
     )
       this.#trials.start(tunnel)
-    this.#router.onMessage(tunnel, message)
-    this.#streams.onMessage(tunnel, message)
+    for (const part of [this.#reachability, this.#leaves, this.#router, this.#streams])
+      part.onMessage(tunnel, message)
   }
 }

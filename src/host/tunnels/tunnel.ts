@@ -42,6 +42,9 @@ const CONNECT_TICKS = 2
 const PING_TICKS = 4
 const SILENT_TICKS = 8
 const IDLE_TICKS = 30
+const PROGRESS_MS = 100
+/** TCP cuts a large message into pieces of at least this size. */
+const SEGMENT_BYTES_MIN = 536
 
 export class Tunnel {
   readonly stream: StreamId
@@ -57,6 +60,9 @@ export class Tunnel {
   isPinned = false
   hasBroughtPackets = false
   idleTicks = 0
+  silentTicks = 0
+  /** When `ping` was called, until the next received byte. */
+  pingedMs: Millis | undefined
   /** When the first packet was sent after the last received byte. */
   unansweredSinceMs: Millis | undefined
   readonly #parts: TunnelParts
@@ -65,7 +71,7 @@ export class Tunnel {
   #frames: LinkFrames | undefined
   /** The start of the answer to our hello. */
   #answer = NO_BYTES
-  #silentTicks = 0
+  #wroteMs = 0
 
   /** With the nonce of a received hello, the other side has dialled. */
   constructor(parts: TunnelParts, stream: StreamId, address: Address, nonce?: Uint8Array) {
@@ -113,14 +119,20 @@ export class Tunnel {
     return this.send('packet', bytes)
   }
 
+  ping(): void {
+    if (this.state === 'open' && this.send('ping')) this.pingedMs ??= this.#parts.clock.now()
+  }
+
   received(bytes: Uint8Array): void {
+    this.pingedMs = undefined
+    if (bytes.length >= SEGMENT_BYTES_MIN) this.#showProgress()
     const framed = this.#frames === undefined ? this.#readAnswer(bytes) : bytes
     this.#frames?.push(framed)
     while (this.state !== 'closed') {
       const piece = this.#frames?.next()
       if (piece === undefined) return
       if (typeof piece === 'string') return this.close()
-      this.#silentTicks = 0
+      this.silentTicks = 0
       this.unansweredSinceMs = undefined
       if (this.state === 'greeting') this.#open()
       if (!this.#incoming.push(piece.bytes, (message) => this.#take(message))) this.close()
@@ -130,9 +142,9 @@ export class Tunnel {
   /** Checks a silent tunnel, and ends a dead or idle one. */
   tick(): void {
     const ticksMax = this.state === 'connecting' ? CONNECT_TICKS : SILENT_TICKS
-    if (++this.#silentTicks >= ticksMax) this.close()
+    if (++this.silentTicks >= ticksMax) this.close()
     else if (++this.idleTicks >= IDLE_TICKS && !this.isPinned) this.end()
-    else if (this.#silentTicks === PING_TICKS) this.send('ping')
+    else if (this.silentTicks === PING_TICKS) this.ping()
   }
 
   /** Closes without losing the messages that are under way in either direction. */
@@ -163,6 +175,12 @@ export class Tunnel {
     if (this.#parts.isTcpOnly()) this.#write(encodeTunnelMessage('tcp-only'))
   }
 
+  /** The ping of a leaf may wait behind its own large message, and it would take the tunnel for dead. */
+  #showProgress(): void {
+    if (this.isPinned && !this.isDialled && this.#parts.clock.now() - this.#wroteMs >= PROGRESS_MS)
+      this.send('pong')
+  }
+
   #open(): void {
     this.state = 'open'
     for (const message of this.#waiting.splice(0)) this.#write(message)
@@ -183,6 +201,7 @@ export class Tunnel {
 
   #write(message: Uint8Array): void {
     if (this.#frames === undefined) return
+    this.#wroteMs = this.#parts.clock.now()
     for (const frame of framesOf(message, this.#frames))
       this.#parts.transport.write(this.stream, frame)
   }

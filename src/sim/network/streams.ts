@@ -67,6 +67,7 @@ const STALLED_MS = 30_000
 export class Streams {
   #network: Links
   #endsByReceiver = new Map<Receiver, Map<StreamId, End>>()
+  #forgotten = new WeakSet<End>()
   #acceptedByReceiver = new Map<Receiver, number>()
 
   constructor(network: Links) {
@@ -144,6 +145,15 @@ export class Streams {
     }
   }
 
+  /** Drops all further segments of the open connections of a process, without a reset. */
+  forgetAt(address: Address): void {
+    const receiver = this.#network.listener(address)
+    if (typeof receiver === 'string') return
+    for (const end of this.#endsByReceiver.get(receiver)?.values() ?? []) {
+      if (end.other !== undefined) this.#forgotten.add(end).add(end.other)
+    }
+  }
+
   // ---- dialling ---------------------------------------------------------------------
 
   #sendSyn(end: End, to: Address): void {
@@ -218,7 +228,7 @@ export class Streams {
     if (end.state === 'closed' || other === undefined) return
     const { agenda } = this.#network
     const isThere = this.#network.listener(other.address) !== 'silent'
-    if (isThere && this.#passes(end.address, other.address)) {
+    if (isThere && !this.#forgotten.has(end) && this.#passes(end.address, other.address)) {
       end.isDelivering = false
       this.#deliver(end, other, batch.pieces)
       this.#deliverLater(end)

@@ -268,6 +268,12 @@ export class SimCluster {
     this.#clusterLog.note(`the connections of ${name} are reset; new ones are ${newOnes}`)
   }
 
+  /** Silently drops the open connections of a node, as a NAT gateway that fails over. New ones work. */
+  forgetConnections(name: string): void {
+    this.#network.streams.forgetAt(this.#nodes.entry(name).address)
+    this.#clusterLog.note(`a gateway forgets the connections of ${name}`)
+  }
+
   // ---- time -----------------------------------------------------------------------------
 
   /** Virtual time since the start. */
