@@ -1,6 +1,6 @@
 // Builds all datagrams: joins the messages of one step for each destination, and fills free space
 // with rumors. Owns the two transmit queues, for membership and for user messages, and limits how
-// often a rumor is sent.
+// often a rumor is sent. The leaves of this node get one copy of each rumor beyond that limit.
 
 import type { Address, AddressKey } from './base/address.ts'
 import { EMPTY } from './base/bytes.ts'
@@ -41,6 +41,8 @@ const PART_OVERHEAD_BYTES = 2
 /** The type byte in front of each message. */
 const TYPE_BYTES = 1
 const QUEUE_MAX = 4096
+/** Below the 255 parts of a compound packet. */
+const LEAF_PARTS_MAX = 120
 /** The share of a packet that is reserved for user rumors when membership rumors could fill it. */
 const USER_SHARE = 0.3
 /** The share of a user rumor's copies that only members that have not failed may get. */
@@ -55,8 +57,8 @@ const SAFE_PACKET_BYTES = 1232
 const USUAL_PACKET_BYTES = 1400
 
 export class Outbox {
-  readonly membership = new TransmitQueue(QUEUE_MAX)
-  readonly user = new TransmitQueue(QUEUE_MAX)
+  readonly membership = new TransmitQueue(QUEUE_MAX, ({ message }) => this.#news.push(message))
+  readonly user = new TransmitQueue(QUEUE_MAX, ({ message }) => this.#news.push(message))
   /** Our own user messages that wait for room in the user queue. */
   readonly backlog = new Backlog(this.user)
   readonly #members: Members
@@ -66,6 +68,8 @@ export class Outbox {
   /** Bytes of a packet that only a single large message may use. */
   readonly #spareBytes: number
   #drafts: Draft[] = []
+  /** The rumors and digests that this step has begun to send. */
+  readonly #news: Uint8Array[] = []
   /** Those that take further messages, by address: one step may write to thousands of members. */
   readonly #openByAddress = new Map<AddressKey, Draft[]>()
   #rider: { readonly message: Uint8Array; readonly copies: number } = { message: EMPTY, copies: 0 }
@@ -140,11 +144,12 @@ export class Outbox {
   }
 
   /**
-   * Adds a message to the next `copies` packets to members that compare events. Causes no packets
-   * of its own. Returns the unsent copies of the previous message.
+   * Adds a message to the next `copies` packets to members that compare events. Only leaves get
+   * it in a packet of its own. Returns the unsent copies of the previous message.
    */
   piggyback(message: Uint8Array, copies: number): number {
     const left = this.#rider.copies
+    this.#news.push(message)
     this.#rider = { message, copies }
     return left
   }
@@ -178,6 +183,27 @@ export class Outbox {
 
   /** Builds the datagrams of this step. */
   flush(effects: Effect[]): void {
+    this.#packDrafts(effects)
+    if (this.#news.length === 0) return
+    this.#sendToLeaves(this.#news.splice(0))
+    this.#packDrafts(effects)
+  }
+
+  #sendToLeaves(messages: readonly Uint8Array[]): void {
+    const leaves = this.#members.ownLeaves()
+    if (leaves.length === 0) return
+    const packets: Uint8Array[][] = []
+    for (const message of messages) {
+      const fits = (parts: readonly Uint8Array[]) =>
+        parts.length < LEAF_PARTS_MAX && sizeOf([...parts, message]) <= this.messageBytesMax
+      const last = packets.at(-1)
+      if (last !== undefined && fits(last)) last.push(message)
+      else packets.push(fits([this.#ourName()]) ? [this.#ourName(), message] : [message])
+    }
+    for (const parts of packets) for (const leaf of leaves) this.sendAlone(leaf, parts)
+  }
+
+  #packDrafts(effects: Effect[]): void {
     if (this.#drafts.length === 0) return
     const drafts = this.#drafts
     this.#drafts = []

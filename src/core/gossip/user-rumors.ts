@@ -5,9 +5,10 @@ import type { OwnOptions } from '../tables/backlog.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { refill, scheduleEager } from './rumors.ts'
 
-/** Sends all members `payload`; false if too many messages wait already. */
+/** Sends all members `payload`; false if too many messages wait already. A leaf passes no event on. */
 export function queueUserRumor(parts: Parts, payload: Uint8Array, options: OwnOptions): boolean {
   const { outbox, members, now } = parts
+  if (members.self.isLeaf && options.inDigests === true && options.own !== true) return true
   const message = encodeMessage({ kind: 'user', payload })
   if (!members.hasPeers) outbox.backlog.makeRoom()
   const isQueued =

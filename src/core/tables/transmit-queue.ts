@@ -35,13 +35,15 @@ export class TransmitQueue {
   readonly #tiers: Rumor[][] = []
   readonly #rumorByName = new Map<string, Rumor>()
   readonly #max: number
+  readonly #onFirstCopy: ((rumor: Rumor) => void) | undefined
   #size = 0
   #bytes = 0
   #exclusive = 0
   #order = 0
 
   /** `max` is the number of rumors kept. Beyond it, the most sent ones are dropped. */
-  constructor(max: number) {
+  constructor(max: number, onFirstCopy?: (rumor: Rumor) => void) {
+    this.#onFirstCopy = onFirstCopy
     this.#max = max
   }
 
@@ -161,7 +163,7 @@ export class TransmitQueue {
 
   #countTransmission(rumor: Rumor, limit: number): void {
     this.#discount(rumor)
-    rumor.transmissions++
+    if (++rumor.transmissions === 1) this.#onFirstCopy?.(rumor)
     if (rumor.transmissions < limit) {
       this.#insert(rumor)
       return

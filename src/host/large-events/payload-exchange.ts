@@ -52,6 +52,8 @@ export class PayloadExchange {
   readonly #kind: PayloadKind
   /** The members that got the last copies of each payload. */
   readonly #relaysByPayload = new WeakMap<Uint8Array, string[]>()
+  /** The copies that went to leaves, which are no relays. */
+  readonly #leafCopiesByPayload = new WeakMap<Uint8Array, number>()
   /** The open requests of this node, by the id followed by the name of the holder. */
   readonly #asking = new Map<string, Promise<unknown>>()
 
@@ -110,7 +112,8 @@ export class PayloadExchange {
     await (text === id ? this.#kind.coming?.(id) : this.#asking.get(text))
     const payload = this.#held(id)
     const relays = this.#relaysByPayload.get(payload) ?? []
-    const isSpent = relays.length >= this.#relaysMax
+    const copies = relays.length + (this.#leafCopiesByPayload.get(payload) ?? 0)
+    const isSpent = relays.length > 0 && copies >= this.#relaysMax
     if (!isSpent || relays.includes(from)) return this.#noteCopy(payload, from)
     // Each referral begins with another relay, which balances the tree.
     relays.push(...relays.splice(0, 1))
@@ -124,6 +127,10 @@ export class PayloadExchange {
   }
 
   #noteCopy(payload: Uint8Array, member: string): Uint8Array {
+    if (this.#parts.links.isLeaf(member)) {
+      this.#leafCopiesByPayload.set(payload, (this.#leafCopiesByPayload.get(payload) ?? 0) + 1)
+      return payload
+    }
     const relays = new Set(this.#relaysByPayload.get(payload)).add(member)
     this.#relaysByPayload.set(payload, [...relays].slice(-this.#parts.limits.payloadCopies))
     return payload

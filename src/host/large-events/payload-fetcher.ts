@@ -65,7 +65,7 @@ export class PayloadFetcher {
       return false
     }
     missing.deliver ??= deliver
-    for (const name of from) {
+    for (const name of this.#reachable(from)) {
       const attempt = this.#attempt(id, missing, name)
       missing.firstAttempt ??= attempt
       if (await attempt) return true
@@ -123,6 +123,10 @@ export class PayloadFetcher {
     return !isMissing()
   }
 
+  #reachable(names: readonly string[]): string[] {
+    return names.filter((name) => this.#parts.links.canReach(name))
+  }
+
   #hurry(): void {
     this.#pauseMs = SEARCH_MS_MIN
     this.#planSearch()
@@ -149,7 +153,7 @@ export class PayloadFetcher {
 
   #nextMember(): string | undefined {
     if (this.#unasked.length === 0) {
-      this.#unasked = [...this.#parts.others()]
+      this.#unasked = this.#reachable(this.#parts.others())
       this.#random.shuffle(this.#unasked)
     }
     return this.#unasked.pop()

@@ -4,6 +4,7 @@
 import { pause, waitAtMost } from '../async/waiting.ts'
 import type { Clock } from '../clock.ts'
 import { reasonOf } from '../links/errors.ts'
+import type { Links } from '../links/links.ts'
 import type { Requests } from '../messages/requests.ts'
 import { encodeIds, KEEP } from './payload-requests.ts'
 
@@ -14,6 +15,7 @@ const EARLIER_RELEASE_MS = 500
 
 export interface PayloadHandOverParts {
   readonly clock: Clock
+  readonly links: Links
   readonly requests: Requests
   readonly others: () => readonly string[]
 }
@@ -30,7 +32,11 @@ export async function handOver(
     if (outcome === 'kept') stop.abort()
     return outcome === 'leaves'
   }
-  for (const name of parts.others()) {
+  const { links, others } = parts
+  const names = others().filter((name) => links.canReach(name))
+  // Other leaves could not fetch from a leaf, so those come last.
+  names.sort((one, other) => Number(links.isLeaf(one)) - Number(links.isLeaf(other)))
+  for (const name of names) {
     const asking = ask(name)
     asked.push(asking)
     await waitAtMost(parts.clock, { timeoutMs: NEXT_MS }, asking)

@@ -126,6 +126,15 @@ export class Links {
     return this.#parts.machine.memberView(name)?.speaksV9 === true
   }
 
+  isLeaf(name: string): boolean {
+    return this.#parts.machine.memberView(name)?.isLeaf === true
+  }
+
+  /** False if both this node and the member only dial out. */
+  canReach(name: string): boolean {
+    return !this.isLeaf(this.#parts.config.name) || !this.isLeaf(name)
+  }
+
   /** Whether a member has links, but not version 8. False for one that has connected before its join is known here. */
   isEarlierRelease(name: string): boolean {
     const member = this.#parts.machine.memberView(name)
