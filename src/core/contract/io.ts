@@ -18,6 +18,7 @@ import type { WireSettings } from '../wire/settings.ts'
 import type { TunnelHello } from '../wire/tunnel-hello.ts'
 import type { Evidence } from './evidence.ts'
 import type { KeyCommand, KeyNotice, KeyOutcome } from './key-io.ts'
+import type { LeafCommand } from './leaf-commands.ts'
 import type { Change, MemberView, Status } from './member-view.ts'
 import type { SharedChange, StateReads } from './state-io.ts'
 
@@ -209,17 +210,7 @@ export type Command =
   | { readonly kind: 'ping'; readonly name: string; readonly timeoutMs: Millis }
   /** The connection to a `watched` member was closed: checks whether its process has ended. Outcome `ok`, at once. */
   | { readonly kind: 'link-lost'; readonly name: string }
-  /** The tunnel of a leaf has been silent or closed for too long. Outcome `ok`, at once. */
-  | {
-      readonly kind: 'tunnel-lost'
-      readonly name: string
-      readonly address: Address
-      readonly silentMs: Millis
-    }
-  /** This leaf has a tunnel to a member again. Outcome `ok`, at once. */
-  | { readonly kind: 'tunnel-renewed'; readonly name: string }
-  /** Announces whether this node only dials out. Outcome `ok` or `leaving`, at once. */
-  | { readonly kind: 'set-leaf'; readonly isLeaf: boolean }
+  | LeafCommand
   /** Announces further letters of `MemberView.marks`, for the rest of this run. */
   | { readonly kind: 'add-marks'; readonly marks: string }
   /** Asks every member that announces hearsay for its view; outcome `views`. */
