@@ -1,24 +1,28 @@
 // `npm run verify api-storm`: runs whole nodes under random faults, and checks their calls against
-// docs/guarantees.md. Shortens failing plans. The exit code is 0 only if every storm holds.
+// docs/guarantees.md. Shortens failing plans. The exit code is 0 only if every storm holds, and
+// every rule has judged enough cases.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { readFlags } from '../bench/support/flags.ts'
 import { Progress } from '../bench/support/progress.ts'
-import { drawPlan, type Plan } from './api-storm/plan.ts'
+import { shortfalls } from './api-storm/coverage.ts'
+import { drawLargePlan, drawPlan, type Plan } from './api-storm/plan.ts'
 import type { Outcome } from './api-storm/run.ts'
 import { shrink } from './api-storm/shrink.ts'
-import { groupsOf, WORKLOADS } from './api-storm/workloads/all.ts'
+import { groupsOf, planOf, WORKLOADS } from './api-storm/workloads/all.ts'
 import { spreadOver } from './support/pool.ts'
 
 const PLANS = 'build/storms'
-const SHRUNK_MAX = 3
+const REQUIRED: readonly (keyof Plan)[] = ['seed', 'nodes', 'delayMs', 'workloads', 'faults']
 const NAMES = Object.keys(WORKLOADS)
 
 const flags = readFlags(
-  'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B] [--workers 2]',
+  'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B [--large]] [--shrink 3] [--workers 2]',
   `Checks the guarantees of the public API under random faults. --only takes ${NAMES.join(', ')}.`,
 )
 
+const only = flags.text('only', '')
+const draw = flags.has('large') ? drawLargePlan : drawPlan
 const plans = readPlans()
 const unknown = plans[0]?.workloads.find((name) => !NAMES.includes(name))
 if (unknown !== undefined)
@@ -46,18 +50,20 @@ await spreadOver<Plan, Outcome>({
   },
 })
 progress.end()
-for (const failure of failures.slice(0, SHRUNK_MAX)) printFailure(await shrink(failure))
+for (const failure of failures.slice(0, flags.integer('shrink', 3, 0)))
+  printFailure(await shrink(failure))
 for (const [name, count] of [...counts].sort()) console.log(`${String(count).padStart(8)}  ${name}`)
+const lacking = only === '' ? shortfalls(counts, new Set(plans.map(({ seed }) => seed)).size) : []
+for (const line of lacking) console.log(line)
 const seconds = Math.round((performance.now() - startMs) / 1000)
 console.log(`${played - failures.length} of ${played} storms of the API hold; ${seconds} s`)
-process.exitCode = failures.length === 0 ? 0 : 1
+process.exitCode = failures.length + lacking.length === 0 ? 0 : 1
 
 function readPlans(): readonly Plan[] {
   const file = flags.text('plan', '')
   if (file !== '') return [readPlan(file)]
-  const only = flags.text('only', '')
-  const groups = (seed: number) => (only === '' ? groupsOf(seed) : [only.split(',')])
-  const plansOf = (seed: number) => groups(seed).map((workloads) => drawPlan(seed, workloads))
+  const plansOf = (seed: number) =>
+    only === '' ? groupsOf(seed).map((group) => planOf(seed, group)) : [draw(seed, only.split(','))]
   if (flags.text('seed', '') !== '') return plansOf(flags.integer('seed', 1, 0))
   const from = flags.integer('from', 1, 0)
   return Array.from({ length: flags.integer('seeds', 200) }, (_, at) => plansOf(from + at)).flat()
@@ -66,7 +72,7 @@ function readPlans(): readonly Plan[] {
 function readPlan(file: string): Plan {
   try {
     const plan = JSON.parse(readFileSync(file, 'utf8').trim())
-    const missing = Object.keys(drawPlan(1, [])).filter((key) => plan?.[key] === undefined)
+    const missing = REQUIRED.filter((key) => plan?.[key] === undefined)
     if (missing.length > 0) throw new Error(`it lacks ${missing.join(', ')}`)
     return plan
   } catch (error) {

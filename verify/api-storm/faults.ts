@@ -1,108 +1,167 @@
-// Applies the faults of a plan to the cluster.
+// Applies the faults of a plan to the cluster, and records which members each outage touches.
 
 import { Random } from 'hearsay/core'
-import { type Fault, type FaultKind, isOutage, isSilence, pick } from './plan.ts'
+import { type Outage, retryMsAfter, touches } from './outages.ts'
+import { type Fault, type FaultKind, pick } from './plan.ts'
+import { firstHostOf, optionsOf, roleOf } from './processes.ts'
 import { NEVER, type Run, type World } from './world.ts'
 
-const LEAVE_MS = 5000
+/** Timers of the core ring up to 20 ms late. */
+const LEAVE_MS = 5020
 const SKEWS_MS = [-3_600_000, -30_000, 30_000, 3_600_000]
+/** Members try to reach failed ones every 30 s. One try may have begun just before the outage ended. */
+const MEET_AGAIN_MS = 60_000
+const LOOK_EVERY_MS = 500
 
-interface Strike {
-  readonly forMs: number
+interface Strike extends Pick<Fault, 'kind' | 'forMs'> {
   readonly random: Random
   readonly victim: Run
-  /** The victim, and sometimes more members, but never all. */
+  /** The victim, and any share of the other members, but never all. */
   readonly victims: readonly Run[]
-  /** A member that is no victim. */
+  /** A service that is no victim. */
   readonly other: Run
 }
+
+type Pairs = Outage['separates']
+
+const namesOf = (runs: readonly Run[]) => runs.map(({ name }) => name)
+const allPairs: Pairs = () => true
+const around =
+  (runs: readonly Run[]): Pairs =>
+  (one, other) =>
+    runs.some(({ name }) => name === one || name === other)
+const across =
+  (names: readonly string[]): Pairs =>
+  (one, other) =>
+    names.includes(one) !== names.includes(other)
 
 export class Faults {
   readonly #world: World
   /** Each entry applies one of the present network faults. */
-  readonly #outages = new Set<() => void>()
+  readonly #present = new Set<() => void>()
+  #withoutUdp: readonly string[] = []
   readonly #strike: Readonly<Record<FaultKind, (strike: Strike) => void>>
 
   constructor(world: World) {
     const { cluster } = world
-    const namesOf = ({ victims }: Strike) => victims.map(({ name }) => name)
     this.#world = world
     this.#strike = {
-      kill: (strike) => this.#restart(strike, 'kill', false),
-      crash: (strike) => this.#restart(strike, 'crash', false),
-      move: (strike) => this.#restart(strike, 'crash', true),
+      kill: ({ victim, forMs }) => this.#restart([victim], 'kill', forMs),
+      'kill-many': ({ victims, forMs }) => this.#restart(victims, 'kill', forMs),
+      crash: (strike) => this.#loseHosts(strike, [strike.victim]),
+      'crash-many': (strike) => this.#loseHosts(strike, strike.victims),
+      move: (strike) => this.#loseHosts(strike, [strike.victim]),
       redeploy: ({ victim, forMs }) => {
-        void this.#leave(victim).then(() => cluster.after(forMs, () => this.#start(victim.name)))
+        const start = () => this.#start(victim.name, victim.host)
+        void this.#leave(victim).then(() => cluster.after(forMs, start))
       },
       'scale-up': ({ victims }) => victims.slice(0, 3).map(() => this.#start()),
       'scale-down': ({ victims }) => victims.map((run) => this.#leave(run)),
       script: () => this.#leave(this.#start()),
-      clock: ({ victim, random }) => cluster.skewClock(victim.name, pick(random, SKEWS_MS)),
-      pause: ({ victim, forMs }) => {
-        victim.pausedUntilMs = world.nowMs + forMs
-        cluster.freeze(victim.name, forMs)
+      clock: ({ victim, random }) => {
+        world.skewMs = Math.min(world.skewMs, world.nowMs)
+        cluster.skewClock(victim.name, pick(random, SKEWS_MS))
       },
-      tcp: (strike) => this.#during(strike, () => cluster.block('tcp', namesOf(strike))),
-      udp: (strike) => this.#during(strike, () => cluster.block('udp', namesOf(strike))),
-      'one-way': (strike) =>
-        this.#during(strike, () => cluster.cut(strike.victim.name, strike.other.name)),
-      partition: (strike) => this.#during(strike, () => cluster.partition(namesOf(strike))),
-      loss: (strike) => this.#during(strike, () => cluster.lose(0.25)),
-      resets: (strike) => this.#during(strike, () => cluster.resetStreams(0.2)),
-      disconnect: ({ victims }) => victims.map(({ name }) => cluster.disconnect(name)),
-      reject: (strike) =>
-        this.#during(strike, () => cluster.disconnect(strike.victim.name, 'refused')),
-      backlog: (strike) =>
-        this.#during(strike, () => cluster.disconnect(strike.victim.name, 'dropped')),
+      pause: (strike) => {
+        strike.victim.pausedUntilMs = world.nowMs + strike.forMs
+        cluster.freeze(strike.victim.name, strike.forMs)
+        this.#record(strike, around([strike.victim]))
+      },
+      tcp: (strike) =>
+        this.#during(strike, around(strike.victims), () =>
+          cluster.block('tcp', namesOf(strike.victims)),
+        ),
+      udp: (strike) =>
+        this.#during(strike, around(strike.victims), () => {
+          this.#withoutUdp = namesOf(strike.victims)
+        }),
+      'one-way': (strike) => this.#cut(strike),
+      partition: (strike) => {
+        const names = namesOf(strike.victims)
+        this.#during(strike, across(names), () => cluster.partition(names))
+      },
+      firewall: (strike) => this.#rejectHost(strike),
+      loss: (strike) => this.#during(strike, allPairs, () => cluster.lose(0.25)),
+      resets: (strike) => this.#during(strike, allPairs, () => cluster.resetStreams(0.2)),
+      disconnect: (strike) => {
+        this.#record({ ...strike, forMs: 0 }, around(strike.victims))
+        for (const { name } of strike.victims) cluster.disconnect(name)
+      },
+      reject: (strike) => this.#disconnect(strike, 'refused'),
+      backlog: (strike) => this.#disconnect(strike, 'dropped'),
     }
   }
 
-  /** Strikes members that have joined. With fewer than two of them, it starts one instead. */
-  apply(fault: Fault): void {
+  /** Strikes members that have joined. With too few of them, it starts one instead. */
+  apply({ kind, forMs, seed }: Fault): void {
     const world = this.#world
-    const random = new Random(fault.seed)
+    const random = new Random(seed)
     const runs = world.active.filter(({ readyMs }) => readyMs < NEVER)
     random.shuffle(runs)
-    const [other, victim, ...rest] = runs
+    const other = runs.find(({ role }) => role === 'service')
+    // The oldest members tend to be the seeds, and to hold the singletons.
+    if (random.chance(0.4))
+      runs.sort((one, next) => world.runs.indexOf(one) - world.runs.indexOf(next))
+    const [victim, ...rest] = runs.filter((run) => run !== other)
     if (other === undefined || victim === undefined) return void this.#start()
     const victims = [victim, ...rest.slice(0, random.below(rest.length + 1))]
-    if (isOutage(fault)) world.outageMs = Math.min(world.outageMs, world.nowMs)
-    // Without UDP, a fault of TCP silences a member.
-    if (world.plan.network === undefined ? isSilence(fault) : isOutage(fault))
-      world.silenceMs = Math.min(world.silenceMs, world.nowMs)
-    world.count(`fault: ${fault.kind}`)
     // The fault meets calls that are under way.
     world.act(victim)
     // The victim may be a relay for the payloads of this member.
     if (world.plan.payloadCopies !== undefined && world.plan.workloads.includes('channels'))
       world.act(other)
     world.cluster.after(random.fraction() * 6 * world.plan.delayMs, () => {
-      if (!victims.every((run) => world.active.includes(run))) return
-      this.#strike[fault.kind]({ forMs: fault.forMs, random, victim, victims, other })
+      if (![other, ...victims].every((run) => world.active.includes(run))) return
+      world.count(`fault: ${kind}`)
+      this.#strike[kind]({ kind, forMs, random, victim, victims, other })
     })
   }
 
-  /** Blocks UDP for all present processes, if the plan has none. */
+  /** Applies the lasting conditions of the network to all present processes. */
   shapeNetwork(): void {
     const { cluster, plan } = this.#world
-    if (plan.network !== undefined) cluster.block('udp', cluster.names)
+    const workers = cluster.names.filter((name) => roleOf(plan, name) === 'worker')
+    const withoutUdp =
+      plan.network === undefined ? [...workers, ...this.#withoutUdp] : cluster.names
+    if (withoutUdp.length > 0) cluster.block('udp', withoutUdp)
+    if (workers.length > 0) cluster.blockInbound(workers)
   }
 
+  // ---- processes ----------------------------------------------------------------------
+
   /** Starts a process that makes calls at once, while it joins. */
-  #start(name = `n${this.#world.runs.length + 1}`, newAddress = false): Run {
-    const run = this.#world.add(this.#world.cluster.start(name, undefined, { newAddress }))
+  #start(
+    name = `n${this.#world.runs.length + 1}`,
+    host = firstHostOf(this.#world.plan, name),
+  ): Run {
+    const world = this.#world
+    const run = world.add(world.cluster.start(name, optionsOf(world.plan, name, host)), host)
     this.shapeNetwork()
-    this.#world.act(run)
+    world.act(run)
     return run
   }
 
-  #restart({ victim, forMs }: Strike, how: 'kill' | 'crash', newAddress: boolean): void {
+  /** The processes on the hosts of these victims. The host of `other` is spared. */
+  #onHostsOf(victims: readonly Run[], other: Run): readonly Run[] {
+    const hosts = victims.map(({ host }) => host).filter((host) => host !== other.host)
+    return this.#world.runs.filter(({ host, endMs }) => hosts.includes(host) && endMs === NEVER)
+  }
+
+  #loseHosts({ kind, forMs, other }: Strike, victims: readonly Run[]): void {
+    this.#restart(this.#onHostsOf(victims, other), kind === 'move' ? 'move' : 'crash', forMs)
+  }
+
+  #restart(victims: readonly Run[], how: 'kill' | 'crash' | 'move', downMs: number): void {
     const { cluster, nowMs } = this.#world
-    victim.stopMs = nowMs
-    victim.isKilled = true
-    victim.isRefusing = how === 'kill'
-    cluster[how](victim.name)
-    cluster.after(forMs, () => this.#start(victim.name, newAddress))
+    for (const victim of victims) {
+      const host = how === 'move' ? `${victim.host} at ${nowMs}` : victim.host
+      // The fault that made a process leave also decides whether it returns.
+      if (victim.stopMs === NEVER) cluster.after(downMs, () => this.#start(victim.name, host))
+      victim.stopMs = Math.min(victim.stopMs, nowMs)
+      victim.isKilled = true
+      victim.isRefusing = how === 'kill'
+      cluster[how === 'kill' ? 'kill' : 'crash'](victim.name)
+    }
   }
 
   /** Makes some last calls, and leaves without awaiting them. */
@@ -112,23 +171,80 @@ export class Faults {
     run.stopMs = world.nowMs
     const call = world.call(run, 'leave', () => run.node.leave())
     await run.node.closed
-    const tookMs = Math.round(world.nowMs - call.atMs)
-    // Timers of the core ring up to 20 ms late.
-    if (tookMs > LEAVE_MS + 20) world.report('leave', call, `took ${tookMs} ms`)
+    world.checkTime('leave ends in time', call, world.nowMs, LEAVE_MS + 3 * run.turnMs)
   }
 
-  #during({ forMs }: Strike, apply: () => void): void {
+  // ---- outages ------------------------------------------------------------------------
+
+  #cut(strike: Strike): void {
+    const [from, to] = [strike.victim.name, strike.other.name]
+    const pair: Pairs = (...names) => names.includes(from) && names.includes(to)
+    this.#during(strike, pair, () => this.#world.cluster.cut(from, to))
+  }
+
+  #disconnect(strike: Strike, newOnes: 'refused' | 'dropped'): void {
+    const { victim } = strike
+    this.#during(strike, around([victim]), () =>
+      this.#world.cluster.disconnect(victim.name, newOnes),
+    )
+  }
+
+  /** All hosts but one reject the host of the victim, so its accusations still reach the others. */
+  #rejectHost(strike: Strike): void {
+    const { cluster, active } = this.#world
+    const rejected = this.#onHostsOf([strike.victim], strike.other)
+    const rejecting = active.filter(
+      (run) => !rejected.includes(run) && run.host !== strike.other.host,
+    )
+    this.#during(strike, around(rejected), () =>
+      cluster.reject(namesOf(rejected), namesOf(rejecting)),
+    )
+  }
+
+  #during(strike: Strike, pairs: Pairs, apply: () => void): void {
     const { cluster } = this.#world
-    this.#outages.add(apply)
+    this.#record(strike, pairs)
+    this.#present.add(apply)
     apply()
     this.shapeNetwork()
-    cluster.after(forMs, () => {
-      this.#outages.delete(apply)
+    cluster.after(strike.forMs, () => {
+      this.#present.delete(apply)
+      this.#withoutUdp = []
       cluster.heal()
       cluster.lose(0)
       cluster.resetStreams(0)
-      for (const applyAgain of this.#outages) applyAgain()
+      for (const applyAgain of this.#present) applyAgain()
       this.shapeNetwork()
     })
+  }
+
+  #record({ kind, forMs }: Strike, separates: Pairs): void {
+    const { cluster, outages, nowMs } = this.#world
+    const outage = { kind, separates, fromMs: nowMs, toMs: nowMs + forMs, overMs: NEVER }
+    outages.push(outage)
+    cluster.after(forMs, () => this.#awaitEnd(outage))
+  }
+
+  /** Ends the excuse of an outage when the members that it touched hold each other alive. */
+  #awaitEnd(outage: Outage): void {
+    const world = this.#world
+    const runs = world.runs.filter(({ stopMs }) => stopMs === NEVER)
+    const haveMet = runs.every((run) => {
+      const alive = run.node.members({ status: 'alive' }).map(({ name }) => name)
+      return runs.every((other) => alive.includes(other.name) || !touches(outage, run, other))
+    })
+    if (!haveMet) return world.cluster.after(LOOK_EVERY_MS, () => this.#awaitEnd(outage))
+    outage.overMs = Math.max(world.nowMs + 1500, outage.toMs + retryMsAfter(outage)) + world.slackMs
+    const atMs = Math.max(
+      ...world.outages.map(({ toMs }) => toMs),
+      ...runs.map(({ startMs }) => startMs),
+    )
+    if (world.wasJoinedByHand || atMs > world.nowMs) return
+    world.checkTime(
+      'members meet again in time',
+      { what: `the end of ${outage.kind}`, atMs },
+      world.nowMs,
+      MEET_AGAIN_MS,
+    )
   }
 }

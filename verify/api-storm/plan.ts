@@ -6,7 +6,9 @@ import { Random } from 'hearsay/core'
 /** Faults of processes. They leave the network healthy. */
 const PROCESS_FAULTS = [
   'kill',
+  'kill-many',
   'crash',
+  'crash-many',
   'move',
   'redeploy',
   'scale-up',
@@ -15,7 +17,16 @@ const PROCESS_FAULTS = [
   'clock',
 ] as const
 /** Faults that can make a living member unreachable. */
-const OUTAGES = ['pause', 'tcp', 'udp', 'one-way', 'partition', 'loss', 'resets'] as const
+const OUTAGES = [
+  'pause',
+  'tcp',
+  'udp',
+  'one-way',
+  'partition',
+  'firewall',
+  'loss',
+  'resets',
+] as const
 /**
  * Outages that reset the connections of members while UDP works. New connections then succeed, are refused as by a
  * restarting sidecar or a firewall, or meet a full accept queue.
@@ -33,6 +44,12 @@ export interface Fault {
   readonly seed: number
 }
 
+/**
+ * A `service` makes and answers all calls. A `worker` does too, but only dials out. A `client` has no handlers or
+ * subscriptions. An `agent` runs no application.
+ */
+export type Role = 'service' | 'worker' | 'client' | 'agent'
+
 export interface Plan {
   readonly seed: number
   readonly nodes: number
@@ -42,22 +59,37 @@ export interface Plan {
   /** A limit so low that these few members relay large payloads. */
   readonly payloadCopies?: number | undefined
   /** UDP is blocked for the whole storm, which excuses no failure. With `tcp-only` the nodes know that. */
-  readonly network?: 'no-udp' | 'tcp-only'
+  readonly network?: 'no-udp' | 'tcp-only' | undefined
+  /** Larger datagrams are dropped for the whole storm, which excuses no failure. */
+  readonly packetBytesMax?: number | undefined
+  readonly membersPerHost?: number | undefined
+  /** The roles of the members, repeated as often as needed. Default: services only. */
+  readonly roles?: readonly Role[] | undefined
+  /** How long each turn of their event loops takes, repeated in the same way. */
+  readonly turnsMs?: readonly number[] | undefined
   readonly workloads: readonly string[]
   readonly faults: readonly Fault[]
 }
 
 /** Below and above each time-out: subscribe 0.5 s, stall 5 s, request 10 s, link 15 s, fetch 30 s, idle 60 s. */
 const DURATIONS_MS = [0, 200, 1000, 3000, 7000, 12_000, 20_000, 40_000, 70_000]
-const DOWNTIMES_MS = [0, 0, 200, 1000, 1000, 3000, 20_000]
+const DOWNTIMES_MS = [0, 0, 200, 1000, 3000, 3000, 20_000, 50_000]
+const ROLES: readonly Role[] = ['service', 'service', 'worker', 'worker', 'client', 'agent']
+/** The payload of a datagram on a path with an MTU of 1,280 bytes. */
+const VPN_PACKET_BYTES = 1252
+/** The faults that test failure detection, which large clusters get more often. */
+const LOSSES = [
+  'kill',
+  'kill',
+  'kill-many',
+  'kill-many',
+  'crash',
+  'crash-many',
+  'firewall',
+] as const
 
-export function isOutage({ kind }: Pick<Fault, 'kind'>): boolean {
+function isOutage({ kind }: Pick<Fault, 'kind'>): boolean {
   return [...OUTAGES, ...DISCONNECTS].some((outage) => outage === kind)
-}
-
-/** Whether a fault can keep a running member from answering by UDP. */
-export function isSilence({ kind }: Fault): boolean {
-  return kind !== 'tcp' && kind !== 'resets' && OUTAGES.some((outage) => outage === kind)
 }
 
 /** A third of the plans have only faults of processes. Calls between the other members must succeed there. */
@@ -79,8 +111,35 @@ export function drawPlan(seed: number, workloads: readonly string[]): Plan {
     hasTinyLimits: random.chance(0.25),
     payloadCopies: pick(random, [undefined, undefined, 2, 2, 3]),
     ...([3, 9].includes(seed % 10) && { network: seed % 3 === 0 ? 'tcp-only' : 'no-udp' }),
+    ...drawConditions(random),
     workloads,
     faults: kinds === PROCESS_FAULTS ? faults : withDisconnects(random, faults),
+  }
+}
+
+/** A plan for 8 to 20 members. It begins with two losses, whose victims stay down until all must know. */
+export function drawLargePlan(seed: number, workloads: readonly string[]): Plan {
+  const plan = drawPlan(seed, workloads)
+  const random = new Random(-seed)
+  let endMs = 0
+  const losses = [pick(random, LOSSES), pick(random, LOSSES)].map((kind): Fault => {
+    const atMs = endMs + 6000
+    const forMs = kind.startsWith('crash') ? 25_000 : 5000
+    endMs = atMs + forMs
+    return { kind, atMs, forMs, seed: random.bits() }
+  })
+  const later = plan.faults.slice(0, 2).map((fault) => ({ ...fault, atMs: endMs + fault.atMs }))
+  return { ...plan, nodes: 8 + random.below(13), faults: [...losses, ...later] }
+}
+
+/** The conditions of production. They last for the whole storm. */
+function drawConditions(random: Random): Partial<Plan> {
+  const roles: Role[] = ['service', ...Array.from({ length: 5 }, () => pick(random, ROLES))]
+  return {
+    ...(random.chance(0.4) && { roles }),
+    ...(random.chance(0.4) && { membersPerHost: 2 + random.below(3) }),
+    ...(random.chance(0.3) && { turnsMs: pick(random, [[100], [100, 0], [0, 30, 100]]) }),
+    ...(random.chance(0.25) && { packetBytesMax: VPN_PACKET_BYTES }),
   }
 }
 

@@ -2,10 +2,11 @@
 // the checks of the history.
 
 import { Random } from 'hearsay/core'
-import { type SimNodeOptions, simCluster } from 'hearsay/testing'
+import { simCluster } from 'hearsay/testing'
 import { Faults } from './faults.ts'
-import { drawPlan, type Plan, pick } from './plan.ts'
-import { GROUPS, WORKLOADS } from './workloads/all.ts'
+import { type Plan, pick } from './plan.ts'
+import { firstHostOf, optionsOf } from './processes.ts'
+import { type Group, planOf, WORKLOADS } from './workloads/all.ts'
 import { NEVER, type Violation, World } from './world.ts'
 
 export interface Outcome {
@@ -14,26 +15,24 @@ export interface Outcome {
   readonly counts: Readonly<Record<string, number>>
 }
 
-const TINY_LIMITS = {
-  waitingMessages: 8,
-  waitingBytes: 30_000,
-  topics: 3,
-  payloadBytes: 30_000,
-  missingPayloads: 4,
-}
 /** The time for the last fault to end: a process may leave, stay down and join again. */
 const TAIL_MS = 6000
 /** The time in which packets change to TCP. */
 const FALLBACK_MS = 5000
+/** Rounds of calls between the faults, on average, and members that call afterwards. They bound the cost of a storm. */
+const ROUNDS_MAX = 25
+const LAST_CALLERS = 3
+const AGREE_MS = 90_000
 const REST_MS = 40_000
 
-export function runSeed(seed: number, group: keyof typeof GROUPS = 'messages'): Promise<Outcome> {
-  return runPlan(drawPlan(seed, GROUPS[group]))
+export function runSeed(seed: number, group: Group = 'messages'): Promise<Outcome> {
+  return runPlan(planOf(seed, group))
 }
 
 export async function runPlan(plan: Plan): Promise<Outcome> {
   const { nodes, seed, delayMs } = plan
-  const cluster = await simCluster({ nodes, seed, delayMs, options: optionsOf(plan) })
+  const options = (name: string) => optionsOf(plan, name, firstHostOf(plan, name))
+  const cluster = await simCluster({ nodes, seed, delayMs, options })
   const world = new World(cluster, plan)
   // Each workload has its own random numbers, so leaving one out changes little for the others.
   for (const [index, [name, make]] of Object.entries(WORKLOADS).entries()) {
@@ -43,8 +42,9 @@ export async function runPlan(plan: Plan): Promise<Outcome> {
   try {
     const faults = new Faults(world)
     faults.shapeNetwork()
+    if (plan.packetBytesMax !== undefined) cluster.limitPackets(plan.packetBytesMax)
     if (plan.network === 'no-udp') await cluster.run(FALLBACK_MS)
-    for (const node of cluster.nodes) world.add(node, -NEVER)
+    for (const node of cluster.nodes) world.add(node, firstHostOf(plan, node.name), -NEVER)
     await playFaults(world, faults)
     await recover(world)
     check(world)
@@ -55,18 +55,6 @@ export async function runPlan(plan: Plan): Promise<Outcome> {
   return { plan, violations: world.violations, counts: world.counts }
 }
 
-function optionsOf({ isEncrypted, hasTinyLimits, payloadCopies, network }: Plan): SimNodeOptions {
-  return {
-    logger: false,
-    tcpOnly: network === 'tcp-only',
-    ...(isEncrypted && { keyring: [new Uint8Array(16).fill(1)] }),
-    limits: {
-      ...(hasTinyLimits && TINY_LIMITS),
-      ...(payloadCopies !== undefined && { payloadCopies, relayedBytes: 1 }),
-    },
-  }
-}
-
 async function playFaults(world: World, faults: Faults): Promise<void> {
   const { cluster, plan } = world
   for (const fault of plan.faults) cluster.after(fault.atMs, () => faults.apply(fault))
@@ -74,7 +62,10 @@ async function playFaults(world: World, faults: Faults): Promise<void> {
     world.nowMs + Math.max(0, ...plan.faults.map(({ atMs, forMs }) => atMs + forMs)) + TAIL_MS
   const random = new Random(-plan.seed)
   // Steady traffic repairs much by itself, so some storms have long silences.
-  const apartMs = pick(random, [500, 1500, 15_000])
+  const apartMs = Math.max(
+    pick(random, [500, 1500, 15_000]),
+    (2 * (endMs - world.nowMs)) / ROUNDS_MAX,
+  )
   while (world.nowMs < endMs) {
     if (world.active.length > 0) world.act(pick(random, world.active))
     await cluster.run(random.below(apartMs))
@@ -83,17 +74,29 @@ async function playFaults(world: World, faults: Faults): Promise<void> {
 
 async function recover(world: World): Promise<void> {
   const { cluster } = world
-  // Stands for service discovery: all seeds of a virtual node may have left.
-  if (!cluster.viewsAgree())
+  const agree = () => cluster.until(() => cluster.viewsAgree(), { withinMs: AGREE_MS })
+  await agree().catch((error: Error) => {
+    if (!mayLackSeeds(world)) throw error
+    world.wasJoinedByHand = true
+    world.count('joined by hand')
     for (const node of cluster.nodes) node.join(cluster.names).catch(() => {})
-  await cluster.until(() => cluster.viewsAgree(), { withinMs: 180_000 })
+    return agree()
+  })
   await cluster.run(REST_MS)
   world.recoveredMs = world.nowMs
-  for (const run of [...world.active, ...world.active]) {
+  const callers = [...world.callers]
+  new Random(world.plan.seed).shuffle(callers)
+  callers.splice(LAST_CALLERS)
+  for (const run of [...callers, ...callers]) {
     world.act(run)
     await cluster.run(1000)
   }
   await cluster.run(REST_MS)
+}
+
+/** The seeds of a virtual node are fixed names, and all of them may have left for good. */
+function mayLackSeeds({ cluster, runs }: World): boolean {
+  return runs.some(({ name }) => !cluster.names.includes(name))
 }
 
 function check(world: World): void {

@@ -1,10 +1,13 @@
 // What workloads and faults share during a storm: the cluster, each run of a process, the open calls
 // and the violations.
 
-import type { Node } from 'hearsay'
+import type { Node, Refusal } from 'hearsay'
 import type { Random } from 'hearsay/core'
 import type { SimCluster } from 'hearsay/testing'
-import type { Plan } from './plan.ts'
+import type { Check } from './coverage.ts'
+import { isShort, KNOWN_MS, meetsJoin, type Outage, touches } from './outages.ts'
+import type { Plan, Role } from './plan.ts'
+import { roleOf, turnMsOf } from './processes.ts'
 
 /** The columns of `docs/guarantees.md`, and the rules that hold for every call. */
 export type Rule =
@@ -17,6 +20,7 @@ export type Rule =
   | 'copies'
   | 'network'
   | 'types'
+  | 'time'
   | 'settles'
   | 'recovers'
   | 'leave'
@@ -33,6 +37,10 @@ export interface Run {
   readonly id: string
   readonly name: string
   readonly node: Node
+  readonly role: Role
+  readonly host: string
+  /** How long each turn of its event loop takes. */
+  readonly turnMs: number
   readonly startMs: number
   /** When `ready()` resolved. */
   readyMs: number
@@ -56,8 +64,16 @@ export interface Call<T> {
   error?: Error
 }
 
+/** Something other than a call, from which a time counts. */
+interface Moment {
+  readonly what: string
+  readonly atMs: number
+}
+
 /** Makes calls of one kind, and checks their history. */
 export interface Workload {
+  /** It runs on agents too. */
+  readonly includesAgents?: boolean
   /** Registers the listeners of a new process. */
   start(run: Run): void
   /** Makes some calls. */
@@ -69,8 +85,10 @@ export interface Workload {
 export type MakeWorkload = (world: World, random: Random) => Workload
 
 export const NEVER = Number.POSITIVE_INFINITY
-/** In a healthy network, all members know a new process after this time. */
-const KNOWN_MS = 5000
+/** A bound on time grows by this many turns of the busiest process: some exchanges, with two turns at each end. */
+const SLACK_TURNS = 20
+/** The causes with which a call fails at a full queue or table. An answer that finds no room has `failed`. */
+const OVERLOADS = ['HEARSAY_QUEUE_FULL', 'HEARSAY_NO_ROOM', 'failed']
 
 export class World {
   readonly cluster: SimCluster
@@ -81,15 +99,20 @@ export class World {
   readonly violations: Violation[] = []
   /** How often each situation occurred, to show that the storms reach it. */
   readonly counts: Record<string, number> = {}
-  /** When the first outage began, and when the cluster had recovered from the last one. */
-  outageMs = NEVER
+  readonly outages: Outage[] = []
+  /** The time that busy processes may add to a bound. */
+  readonly slackMs: number
+  /** When the cluster had rested after the last fault. */
   recoveredMs = NEVER
-  /** When the first outage began that affects more than TCP. */
-  silenceMs = NEVER
+  /** When the first clock was set wrong. */
+  skewMs = NEVER
+  /** The storm had to stand in for service discovery. */
+  wasJoinedByHand = false
 
   constructor(cluster: SimCluster, plan: Plan) {
     this.cluster = cluster
     this.plan = plan
+    this.slackMs = SLACK_TURNS * Math.max(0, ...(plan.turnsMs ?? []))
   }
 
   get nowMs(): number {
@@ -101,18 +124,27 @@ export class World {
     return this.runs.filter((run) => run.stopMs === NEVER && run.pausedUntilMs < this.nowMs)
   }
 
+  /** The active processes that run an application. */
+  get callers(): readonly Run[] {
+    return this.active.filter(({ role }) => role !== 'agent')
+  }
+
   /** Records a new process, and starts the workloads on it. */
-  add(node: Node, startMs = this.nowMs): Run {
+  add(node: Node, host: string, startMs = this.nowMs): Run {
     const { name } = node
     const times = { startMs, readyMs: NEVER, stopMs: NEVER, endMs: NEVER, pausedUntilMs: -1 }
     const run: Run = {
       id: `${name}#${this.runs.length + 1}`,
       name,
       node,
+      host,
+      role: roleOf(this.plan, name),
+      turnMs: turnMsOf(this.plan, name),
       isKilled: false,
       ...times,
     }
     this.runs.push(run)
+    if (run.turnMs > 0) this.cluster.busy(name, run.turnMs)
     const noteReady = () => {
       run.readyMs = this.nowMs
     }
@@ -120,13 +152,17 @@ export class World {
     void node.closed.then(() => {
       run.endMs = this.nowMs
     })
-    for (const workload of this.workloads) workload.start(run)
+    for (const workload of this.#workloadsOf(run)) workload.start(run)
     return run
   }
 
   /** Makes one round of calls of every workload. */
   act(run: Run): void {
-    for (const workload of this.workloads) workload.act(run)
+    for (const workload of this.#workloadsOf(run)) workload.act(run)
+  }
+
+  #workloadsOf({ role }: Run): readonly Workload[] {
+    return this.workloads.filter(({ includesAgents }) => role !== 'agent' || includesAgents)
   }
 
   /** Records a call. `make` receives its id; ids rise in the order of the calls. */
@@ -158,31 +194,83 @@ export class World {
     })
   }
 
-  /** Whether no outage or pause could affect this period. */
-  isHealthy(fromMs: number, toMs: number): boolean {
-    return toMs < this.outageMs || fromMs >= this.recoveredMs
+  /** The outages of a period: all, or those that touch a pair of processes. */
+  outagesIn(fromMs: number, toMs: number, ...pair: [] | [Run, Run]): readonly Outage[] {
+    const outages = this.outages.filter((one) => one.fromMs <= toMs && one.overMs >= fromMs)
+    // All that two workers know of each other comes through third members.
+    if (pair.length === 0 || areWorkers(...pair)) return outages
+    return outages.filter((outage) => touches(outage, ...pair))
   }
 
-  /** Whether nothing excuses a failure of the call at `to`. The caller may be joining or about to leave. */
-  mustReach(call: Call<unknown>, to: Run): boolean {
+  /** Whether no outage could delay anything in this period: anywhere, or between two processes. */
+  isHealthy(fromMs: number, toMs: number, ...pair: [] | [Run, Run]): boolean {
+    return this.outagesIn(fromMs, toMs, ...pair).length === 0
+  }
+
+  /**
+   * Whether nothing excuses a failure of the call at `to`. The caller may be joining or about to leave. With `check`
+   * it counts the case, so ask before you look at the outcome.
+   */
+  mustReach(call: Call<unknown>, to: Run, check?: Check): boolean {
     const { run, atMs } = call
     const untilMs = Math.max(call.settledMs, atMs + KNOWN_MS)
     const isSteady = to.startMs + KNOWN_MS <= atMs && to.stopMs > untilMs
-    const isCallerKilled = run.isKilled && run.stopMs <= untilMs
-    const isOverloaded = this.plan.hasTinyLimits && atMs < this.recoveredMs
-    return isSteady && !isCallerKilled && !isOverloaded && this.isHealthy(atMs, untilMs)
+    if (!isSteady || (run.isKilled && run.stopMs <= untilMs)) return false
+    const excuse = this.#excuseOf(call, to, untilMs)
+    if (check !== undefined) {
+      this.count(`deliveries ${excuse === undefined ? 'due' : `excused by ${excuse}`}`)
+      if (excuse === undefined) this.judge(check)
+    }
+    return excuse === undefined
+  }
+
+  #excuseOf(call: Call<unknown>, to: Run, untilMs: number): string | undefined {
+    const { run, atMs } = call
+    const isFull = OVERLOADS.includes(causeOf(errorAt(call, to)) ?? '')
+    if (isFull && this.plan.hasTinyLimits && atMs < this.recoveredMs) return 'a full queue'
+    // A leave and a join have their own time limits, which a short outage can use up.
+    const mayFail = (outage: Outage) =>
+      !isShort(outage) || run.stopMs <= untilMs || meetsJoin(outage, run)
+    return this.outagesIn(atMs, untilMs, run, to).some(mayFail) ? 'an outage' : undefined
+  }
+
+  /** Counts a case to which a rule applied. `coverage.ts` has the least numbers. */
+  judge(check: Check): void {
+    this.count(`judged: ${check}`)
+  }
+
+  /** Judges that something had happened at `doneMs`, at most `limitMs` after its cause. */
+  checkTime(check: Check, cause: Call<unknown> | Moment, doneMs: number, limitMs: number): void {
+    this.judge(check)
+    const tookMs = Math.floor(doneMs - cause.atMs)
+    if (tookMs > limitMs)
+      this.report('time', cause, `takes ${tookMs} ms; "${check}" allows ${Math.round(limitMs)}`)
   }
 
   count(situation: string): void {
     this.counts[situation] = (this.counts[situation] ?? 0) + 1
   }
 
-  report(rule: Rule, { id, what, run, atMs }: Call<unknown>, text: string): void {
-    this.violations.push({
-      rule,
-      what: `${what} ${id} of ${run.id} at ${Math.round(atMs)} ms ${text}`,
-    })
+  report(rule: Rule, cause: Call<unknown> | Moment, text: string): void {
+    const subject = 'run' in cause ? `${cause.what} ${cause.id} of ${cause.run.id}` : cause.what
+    this.violations.push({ rule, what: `${subject} at ${Math.round(cause.atMs)} ms ${text}` })
   }
+}
+
+/** Two workers get each other's events and values, but no messages. */
+export function areWorkers(one: Run, other: Run): boolean {
+  return one !== other && one.role === 'worker' && other.role === 'worker'
+}
+
+/** Whether a process has handlers and subscriptions. */
+export function serves({ role }: Run): boolean {
+  return role === 'service' || role === 'worker'
+}
+
+/** The error of a call, or of its part for one member. */
+export function errorAt({ error, value }: Call<unknown>, to: Run): Error | undefined {
+  const { failed } = (value ?? {}) as { failed?: readonly Refusal[] }
+  return error ?? failed?.find(({ name }) => name === to.name)?.error
 }
 
 /** The `reason` of an error, or else its `code`. */

@@ -167,6 +167,7 @@ export class VirtualNodes {
     { logger, leaveTimeoutMs }: SimNodeOptions,
   ): Pick<NodeParts, 'leaveTimeoutMs' | 'logger' | 'logsMembers' | 'resolve' | 'seeds'> {
     const seeds = this.running()
+      .filter(({ options }) => options.outboundOnly !== true)
       .slice(0, SEEDS)
       .map((entry) => entry.name)
     return {

@@ -1,5 +1,6 @@
 // The workloads by name. Append new ones: the place of a row decides its random numbers.
 
+import { drawLargePlan, drawPlan, type Plan } from '../plan.ts'
 import type { MakeWorkload } from '../world.ts'
 import { channels } from './channels.ts'
 import { copies } from './copies.ts'
@@ -31,14 +32,26 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
 
 const OF_JOBS = ['jobs', 'singletons', 'owners', 'limits']
 
-/** Each group has storms of its own. The steady traffic of jobs would hide faults of idle connections. */
-export const GROUPS = {
+/** The smaller groups have storms of their own, because steady traffic hides faults of idle connections. */
+const GROUPS = {
+  all: Object.keys(WORKLOADS),
   messages: Object.keys(WORKLOADS).filter((name) => ![...OF_JOBS, 'presence'].includes(name)),
   jobs: OF_JOBS,
   presence: ['presence'],
+  large: ['members', 'owners'],
 }
 
-/** Presence gets every fourth seed, because the storms of state already check the leases below it. */
-export function groupsOf(seed: number): readonly (readonly string[])[] {
-  return Object.values(GROUPS).filter((group) => group !== GROUPS.presence || seed % 4 === 0)
+export type Group = keyof typeof GROUPS
+
+/** The length is prime to 10, since the last digit of a seed decides its network. */
+const IN_TURN: readonly Group[] = ['all', 'messages', 'all', 'jobs', 'all', 'messages', 'jobs']
+
+/** Each seed is played with one group on a small cluster, and two seeds of three on a large one too. */
+export function groupsOf(seed: number): readonly Group[] {
+  const group = IN_TURN[seed % IN_TURN.length] ?? 'all'
+  return seed % 3 === 0 ? [group] : [group, 'large']
+}
+
+export function planOf(seed: number, group: Group): Plan {
+  return (group === 'large' ? drawLargePlan : drawPlan)(seed, GROUPS[group])
 }

@@ -1,14 +1,20 @@
 // Records which process received which message. Checks content, duplicates and order on arrival.
 
 import type { TypedMessage } from 'hearsay'
-import type { Random } from 'hearsay/core'
+import { Random } from 'hearsay/core'
 import { pick } from '../plan.ts'
-import type { Call, Run, World } from '../world.ts'
+import { type Call, NEVER, type Run, type World } from '../world.ts'
 import { checkTyped } from './types.ts'
+
+const noise = new Random(1)
+/** Text that does not compress, so that packets reach their full size. */
+const NOISE = Array.from({ length: 30_000 }, () => String.fromCharCode(40 + noise.below(50))).join(
+  '',
+)
 
 /** The text of a message: the id of its call, padded to a size that it states. */
 export function textOf(id: number, sizeBytes: number): string {
-  return `${id} ${sizeBytes} `.padEnd(sizeBytes, String(id))
+  return `${id} ${sizeBytes} `.padEnd(sizeBytes, NOISE.slice((id * 601) % 10_000))
 }
 
 /** Draws the sizes of the next messages: mostly a single small one, and during the faults also bursts. */
@@ -22,6 +28,7 @@ export function drawSizes(world: World, random: Random): readonly number[] {
 export class Arrivals {
   readonly #world: World
   readonly #receiversById = new Map<number, Run[]>()
+  readonly #msByArrival = new Map<string, number>()
   readonly #lastIdBySequence = new Map<string, number>()
 
   constructor(world: World) {
@@ -39,6 +46,7 @@ export class Arrivals {
     }
     if (this.of(call).includes(run)) world.report('duplicates', call, `arrives twice at ${run.id}`)
     this.#receiversById.set(id, [...this.of(call), run])
+    this.#msByArrival.set(`${id} ${run.id}`, world.nowMs)
     return call
   }
 
@@ -64,6 +72,11 @@ export class Arrivals {
   /** The processes that received the message of a call. */
   of(call: Call<unknown>): readonly Run[] {
     return this.#receiversById.get(call.id) ?? []
+  }
+
+  /** When a process received the message of a call. */
+  timeOf({ id }: Call<unknown>, run: Run): number {
+    return this.#msByArrival.get(`${id} ${run.id}`) ?? NEVER
   }
 
   /** Checks that each member that the call reports as a receiver has the message. */

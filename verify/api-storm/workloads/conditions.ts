@@ -31,7 +31,8 @@ export function mustExclude(world: World, quorum: Quorum, fromMs: number, toMs: 
   if (mayForget(world, fromMs, toMs)) return false
   if (isConnected(world, fromMs, toMs)) return true
   if (quorum === undefined) return false
-  const sinceMs = world.plan.hasTinyLimits ? 0 : world.outageMs - REFILL_MS
+  const [outage] = world.outagesIn(fromMs, toMs)
+  const sinceMs = world.plan.hasTinyLimits ? 0 : (outage?.fromMs ?? 0) - REFILL_MS
   const counted = world.runs.filter(({ startMs, endMs }) => startMs <= toMs && endMs >= sinceMs)
   if (quorum !== 'majority') return counted.length < 2 * quorum
   return counted.every(
@@ -45,7 +46,7 @@ function mayForget(world: World, fromMs: number, toMs: number): boolean {
   return kills.some(({ stopMs }) => {
     const recent = kills.filter((run) => run.stopMs <= stopMs && run.stopMs > stopMs - REFILL_MS)
     const hasSurvivor = world.runs.some(
-      (run) => run.startMs < stopMs - REFILL_MS && run.stopMs > stopMs,
+      (run) => run.role !== 'worker' && run.startMs < stopMs - REFILL_MS && run.stopMs > stopMs,
     )
     return recent.length >= COPIES || !hasSurvivor
   })

@@ -1,10 +1,15 @@
 // Checks the row of `broadcast`, with events that fit a packet and events that members must fetch.
 
+import { KNOWN_MS } from '../outages.ts'
 import { pick } from '../plan.ts'
 import { type Call, type MakeWorkload, NEVER, type Run } from '../world.ts'
 import { Arrivals, textOf } from './arrivals.ts'
+import { stopsIn } from './conditions.ts'
 
-const SIZES = [20, 600, 600, 9000]
+const SIZES = [20, 300, 600, 600, 9000]
+/** A few rounds of repair. After members have ended, an event may also meet four silent relays, of 2 s each. */
+const ARRIVES_MS = 5000
+const SILENT_RELAYS_MS = 8000
 /** Of so many events in a row, the later ones take the tree. */
 const STREAM_EVENTS = 6
 /** Members that meet for the first time exchange only events up to this age. */
@@ -19,10 +24,36 @@ export const events: MakeWorkload = (world, random) => {
   const sent: { call: Call<unknown>; audience: readonly Run[] }[] = []
   const knows = (run: Run, other: Run) => run.node.members().some(({ name }) => name === other.name)
 
+  function checkEvent(call: Call<unknown>, run: Run, isAudience: boolean): void {
+    const arrivedMs = arrivals.timeOf(call, run)
+    const isLarge = call.what === 'large broadcast'
+    const mayOverflow = isLarge && world.plan.hasTinyLimits && call.atMs < world.recoveredMs
+    const isDue =
+      !mayOverflow &&
+      run.stopMs === NEVER &&
+      !call.run.isKilled &&
+      world.mustReach(call, run, 'event arrives')
+    if (arrivedMs < NEVER) {
+      if (isDue) checkArrival(call, run, arrivedMs)
+    } else if (isDue)
+      world.report('recovers', call, `does not reach ${run.id}: ${call.error?.message}`)
+    else checkMiss(call, run, isAudience)
+  }
+
+  function checkArrival(call: Call<unknown>, run: Run, arrivedMs: number): void {
+    const { atMs, what } = call
+    if (call.run.startMs + KNOWN_MS > atMs || !world.isHealthy(atMs, arrivedMs)) return
+    const hasLosses = stopsIn(world, atMs - FIRST_CONTACT_MS, arrivedMs).length > 0
+    const limitMs = ARRIVES_MS + world.slackMs + (hasLosses ? SILENT_RELAYS_MS : 0)
+    world.checkTime(
+      'event arrives in time',
+      { ...call, what: `to ${run.id}, ${what}` },
+      arrivedMs,
+      limitMs,
+    )
+  }
+
   function checkMiss(call: Call<unknown>, run: Run, isAudience: boolean): void {
-    if (world.mustReach(call, run) && run.stopMs === NEVER && !call.run.isKilled) {
-      return world.report('recovers', call, `does not reach ${run.id}: ${call.error?.message}`)
-    }
     const hasMet = ({ name }: Run) =>
       (metMsByPair.get(`${run.id} ${name}`) ?? 0) < call.atMs + FIRST_CONTACT_MS
     const holder = arrivals.of(call).find((other) => other.stopMs === NEVER && hasMet(other))
@@ -40,6 +71,7 @@ export const events: MakeWorkload = (world, random) => {
   }
 
   return {
+    includesAgents: true,
     start(run) {
       run.node.on('user', ({ name, author, text }) => {
         if (name === 'e') arrivals.noteEvent(run, author, text)
@@ -59,7 +91,7 @@ export const events: MakeWorkload = (world, random) => {
       const what = size > 512 ? 'large broadcast' : 'broadcast'
       const joined = world.runs.filter(({ readyMs, stopMs }) => readyMs < NEVER && stopMs === NEVER)
       const audience = joined.filter((other) => knows(other, run))
-      const isStream = size === SIZES[0] && sent.length % 2 === 0
+      const isStream = size < 512 && sent.length % 2 === 0
       for (let left = isStream ? STREAM_EVENTS : 1; left > 0; left--) {
         const call = world.call(run, what, (id) => run.node.broadcast('e', textOf(id, size)))
         sent.push({ call, audience })
@@ -67,8 +99,7 @@ export const events: MakeWorkload = (world, random) => {
     },
     check() {
       for (const { call, audience } of sent) {
-        const lacking = world.runs.filter((run) => !arrivals.of(call).includes(run))
-        for (const run of lacking) checkMiss(call, run, audience.includes(run))
+        for (const run of world.runs) checkEvent(call, run, audience.includes(run))
       }
     },
   }

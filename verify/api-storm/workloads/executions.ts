@@ -59,7 +59,9 @@ export class Executions {
 
   /** Whether enough members are left for the quorum, even if all killed ones still count. */
   get hasQuorum(): boolean {
-    const { active, runs } = this.#world
+    const isVoter = ({ role }: Run) => role !== 'worker'
+    const active = this.#world.active.filter(isVoter)
+    const runs = this.#world.runs.filter(isVoter)
     if (this.quorum !== 'majority') return active.length >= (this.quorum ?? 1)
     return 2 * active.length > new Set(runs.map(({ name }) => name)).size
   }

@@ -2,7 +2,7 @@
 
 import { pick } from '../plan.ts'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
-import { isConnected, quorumsOf, stopsIn } from './conditions.ts'
+import { isConnected, mustExclude, quorumsOf, stopsIn } from './conditions.ts'
 import { Executions } from './executions.ts'
 
 const TTL_MS = 3_600_000
@@ -24,6 +24,9 @@ export const jobs: MakeWorkload = (world, random) => {
   const all: Job[] = []
   const ask = (job: Job, run: Run) => {
     const wait = random.chance(0.2)
+    const takenMs = job.executions.all[0]?.fromMs ?? job.doneMs
+    if (takenMs < NEVER && mustExclude(world, job.executions.quorum, takenMs, world.nowMs))
+      world.judge('job does not run again')
     job.calls.push(
       job.workMs === undefined
         ? world.call(run, 'claim', () => claim(world, job, run))
@@ -44,7 +47,7 @@ export const jobs: MakeWorkload = (world, random) => {
         doneMs: NEVER,
       }
       all.push(job)
-      for (const asker of new Set([run, pick(random, world.active)])) ask(job, asker)
+      for (const asker of new Set([run, pick(random, world.callers)])) ask(job, asker)
     },
     check() {
       for (const job of all) checkHasRun(world, job)
@@ -90,7 +93,7 @@ function checkNotDone({ doneMs, executions }: Job, run: Run): void {
 /** Some member takes each key, unless a fault met the calls. */
 function checkHasRun(world: World, { calls, doneMs, executions }: Job): void {
   const [first] = calls
-  if (first === undefined || doneMs < NEVER || executions.all.length > 0) return
+  if (first === undefined) return
   const untilMs = first.atMs + WAIT_MS
   const stops = stopsIn(world, first.atMs, untilMs)
   const hasCallers = calls.every(
@@ -99,6 +102,8 @@ function checkHasRun(world: World, { calls, doneMs, executions }: Job): void {
   const hasVoters =
     executions.quorum === undefined || (first.atMs >= world.recoveredMs && executions.hasQuorum)
   if (hasCallers && hasVoters && isConnected(world, first.atMs, untilMs)) {
-    world.report('delivery', first, `leaves ${executions.key} to nobody`)
+    world.judge('job runs')
+    if (doneMs === NEVER && executions.all.length === 0)
+      world.report('delivery', first, `leaves ${executions.key} to nobody`)
   }
 }

@@ -6,6 +6,8 @@ import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../wo
 import { isConnected, stopsIn } from './conditions.ts'
 
 const ACTIVE_MS = 5000
+/** The last calls have ended by then. */
+const READ_AFTER_MS = 15_000
 const CLIENTS = 4
 /** A hit without an answer counts this often at most. */
 const TRIES_MAX = 3
@@ -14,6 +16,7 @@ export const limits: MakeWorkload = (world, random) => {
   const storeByRun = new Map<Run, ReturnType<typeof expressStore>>()
   const hitsByKey = new Map<string, Call<number | undefined>[]>()
   const reads: { readonly key: string; readonly call: Call<number> }[] = []
+  let hasReader = false
   const readAll = async (run: Run) => {
     for (const key of hitsByKey.keys()) {
       // One after the other, so that tiny queues are enough.
@@ -34,8 +37,9 @@ export const limits: MakeWorkload = (world, random) => {
         const hit = async () => (await storeByRun.get(run)?.increment(key))?.totalHits
         hitsByKey.set(key, [...(hitsByKey.get(key) ?? []), world.call(run, 'hit', hit)])
       }
-      if (world.nowMs === world.recoveredMs)
-        world.cluster.after(2000 * world.active.length + 5000, () => void readAll(run))
+      if (world.recoveredMs === NEVER || hasReader) return
+      hasReader = true
+      world.cluster.after(READ_AFTER_MS, () => void readAll(run))
     },
     check() {
       if (reads.length === 0) world.violations.push({ rule: 'errors', what: 'no count was read' })
@@ -60,6 +64,7 @@ function checkCount(
     : hits.filter(({ run, settledMs }) => settledMs < run.endMs && run.readyMs < NEVER).length
   const most = hits.reduce((sum, hit) => sum + (isUndisturbed(hit) ? 1 : TRIES_MAX), 0)
   const count = read.value ?? Number.NaN
+  if (least > 0) world.judge('count loses no hit')
   if (least === most) world.count('count that must be exact')
   if (!(count >= least)) world.report('delivery', read, `is ${count} after ${least} hits of ${key}`)
   if (count > most)

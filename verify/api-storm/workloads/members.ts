@@ -1,52 +1,126 @@
-// Checks the table of failure detection: a killed process is known within a second, faults of TCP alone
-// fail no running member, and a suspicion precedes each failure.
+// Checks the table of failure detection: how soon all members know of a killed process and of a lost host,
+// that a suspicion precedes each failure, and that no member fails unless an outage has silenced it.
 
-import { type MakeWorkload, NEVER, type Rule, type Run } from '../world.ts'
-import { stopsIn } from './conditions.ts'
+import { isShort, KNOWN_MS, type Outage } from '../outages.ts'
+import { type MakeWorkload, NEVER, type Rule, type Run, type World } from '../world.ts'
 
 const KILL_KNOWN_MS = 1000
-/** After a start or an end, all members agree and watch their neighbours within this time. */
-const SETTLED_MS = 30_000
+/** Probes reach a lost host within a few rounds, and an unconfirmed suspicion among 20 members lasts 31 s. */
+const SILENCE_KNOWN_MS = 45_000
+const SILENCE_MS_MIN = 4000
+const FIRST_TO_LAST_MS = 3000
+/** Neighbours are connected this long after a join, and after an outage. */
+const WATCHED_MS = 1000
+const WATCHED_AGAIN_MS = 30_000
+const OF_TCP: readonly Outage['kind'][] = ['tcp', 'resets', 'disconnect', 'reject', 'backlog']
+
+interface Failure {
+  readonly by: Run
+  readonly name: string
+  readonly atMs: number
+}
 
 export const members: MakeWorkload = (world) => {
-  const failures: { readonly by: Run; readonly name: string; readonly atMs: number }[] = []
-  const report = (rule: Rule, what: string) => world.violations.push({ rule, what })
-
-  function checkFailure(by: Run, name: string): void {
-    const { nowMs, runs, silenceMs } = world
-    const isSteady = (run: Run) => run.stopMs === NEVER && run.startMs < nowMs - SETTLED_MS
-    if (nowMs < silenceMs && runs.some((run) => run.name === name && isSteady(run)))
-      report('partition', `${by.id} fails the running ${name} at ${Math.round(nowMs)} ms`)
-  }
-
-  function checkKill({ id, name, stopMs }: Run): void {
-    const [fromMs, toMs] = [stopMs - SETTLED_MS, stopMs + KILL_KNOWN_MS]
-    const hasStarts = world.runs.some(({ startMs }) => startMs > fromMs && startMs < toMs)
-    const isOnly = !hasStarts && stopsIn(world, fromMs, toMs).length === 1
-    if (!isOnly || !world.isHealthy(fromMs, toMs)) return
-    world.count('kill that must be known at once')
-    const timely = failures.filter((one) => one.atMs >= stopMs && one.atMs <= toMs)
-    for (const run of world.runs.filter((one) => one.startMs < stopMs && one.stopMs > toMs)) {
-      if (!timely.some((one) => one.by === run && one.name === name))
-        report('restart', `${run.id} has not failed ${id} a second after its kill`)
-    }
-  }
-
+  const failures: Failure[] = []
   return {
+    includesAgents: true,
     start(run) {
       const suspects = new Set<string>()
       run.node.on('member-suspect', ({ member }) => suspects.add(member.name))
       run.node.on('member-refuted', ({ member }) => suspects.delete(member.name))
       run.node.on('member-failed', ({ member: { name } }) => {
-        if (!suspects.delete(name)) report('order', `${run.id} fails ${name} without a suspicion`)
-        failures.push({ by: run, name, atMs: world.nowMs })
-        checkFailure(run, name)
+        const failure = { by: run, name, atMs: world.nowMs }
+        if (!suspects.delete(name)) report(world, 'order', failure, 'without a suspicion')
+        failures.push(failure)
       })
     },
     act() {},
     check() {
-      if (world.plan.network === 'tcp-only') return
-      for (const run of world.runs) if (run.isRefusing === true) checkKill(run)
+      for (const failure of failures) checkCause(world, failure)
+      for (const run of world.runs.filter(({ isKilled }) => isKilled)) {
+        const own = failures.filter(({ name, atMs }) => name === run.name && atMs >= run.stopMs)
+        checkDetection(world, run, own)
+      }
     },
   }
+}
+
+/** A running member fails only where an outage has silenced it. */
+function checkCause(world: World, failure: Failure): void {
+  const { by, name, atMs } = failure
+  const run = world.runs.findLast((one) => one.name === name && one.startMs <= atMs)
+  // The verdict may be about its predecessor.
+  if (run === undefined || run.stopMs <= atMs || run.startMs + KNOWN_MS > atMs) return
+  const outages = world.outagesIn(atMs, atMs, by, run)
+  const hasUdp = world.plan.network === undefined && ![by.role, run.role].includes('worker')
+  const isHarmless = ({ kind }: Outage) => hasUdp && OF_TCP.includes(kind)
+  if (outages.every(isHarmless) || outages.every(isShort))
+    report(world, 'partition', failure, 'while it runs and can be reached')
+}
+
+function checkDetection(world: World, victim: Run, failures: readonly Failure[]): void {
+  const { id, name, stopMs, endMs, readyMs, isRefusing } = victim
+  world.count(isRefusing === true ? 'process killed' : 'process lost with its host')
+  if (stopMs < endMs || readyMs + WATCHED_MS + world.slackMs > stopMs) return
+  const nextMs =
+    world.runs.find((run) => run.name === name && run.startMs >= stopMs)?.startMs ?? NEVER
+  const knownMsOf = (run: Run) => failures.find(({ by }) => by === run)?.atMs ?? NEVER
+  const checkAllKnow = (
+    check: Parameters<World['checkTime']>[0],
+    atMs: number,
+    withinMs: number,
+  ) => {
+    const limitMs = withinMs + world.slackMs
+    const [last] = observersOf(world, stopMs, atMs + limitMs).toSorted(
+      (one, other) => knownMsOf(other) - knownMsOf(one),
+    )
+    if (last === undefined) return
+    const untilMs = Math.min(knownMsOf(last), atMs + limitMs)
+    if (nextMs <= untilMs || !world.isHealthy(stopMs, untilMs)) return
+    world.checkTime(
+      check,
+      { what: `the end of ${id}, for ${last.id},`, atMs },
+      knownMsOf(last),
+      limitMs,
+    )
+  }
+  if (hasEvidence(world, victim)) {
+    const isAlone = world.runs.every((run) => run === victim || run.stopMs !== stopMs)
+    return checkAllKnow(
+      isAlone ? 'kill is known in time' : 'kill of several is known in time',
+      stopMs,
+      KILL_KNOWN_MS,
+    )
+  }
+  checkAllKnow('lost host is known in time', stopMs, SILENCE_KNOWN_MS)
+  const [first] = failures
+  if (first === undefined || first.atMs >= nextMs || !world.isHealthy(stopMs, first.atMs)) return
+  checkAllKnow('last member learns soon after the first', first.atMs, FIRST_TO_LAST_MS)
+  if (isRefusing === true) return
+  world.judge('failure follows four seconds of silence')
+  if (first.atMs < stopMs + SILENCE_MS_MIN)
+    report(world, 'time', first, 'too soon after its host was lost')
+}
+
+/** The processes that knew the cluster at `fromMs`, and still run at `toMs`. */
+function observersOf({ runs, slackMs }: World, fromMs: number, toMs: number): readonly Run[] {
+  return runs.filter(
+    ({ readyMs, stopMs }) => readyMs + WATCHED_MS + slackMs <= fromMs && stopMs > toMs,
+  )
+}
+
+/** Whether none of the listed cases applies in which a crash is detected as slowly as silence. */
+function hasEvidence(world: World, { isRefusing, role, stopMs }: Run): boolean {
+  if (isRefusing !== true || role === 'worker' || world.plan.network === 'tcp-only') return false
+  const witnesses = observersOf(world, stopMs, stopMs + KILL_KNOWN_MS).filter(
+    (run) => run.role !== 'worker',
+  )
+  const isWatched = world.outages.every(
+    (one) => isShort(one) || one.fromMs > stopMs || one.toMs + WATCHED_AGAIN_MS < stopMs,
+  )
+  return isWatched && witnesses.length >= 2
+}
+
+function report(world: World, rule: Rule, { by, name, atMs }: Failure, text: string): void {
+  world.violations.push({ rule, what: `${by.id} fails ${name} at ${Math.round(atMs)} ms ${text}` })
 }

@@ -1,16 +1,51 @@
-// Checks the row of `owner` and `onOwner`: members that agree on who is alive agree on the owners, and
-// listeners receive each change in order.
+// Checks the row of `owner` and `onOwner`: members that agree on who is alive agree on the owners a second
+// later, and listeners receive each change in order.
 
 import type { MakeWorkload, Rule, Run } from '../world.ts'
+import { stopsIn } from './conditions.ts'
 
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f']
+/** A second, and the delay of a timer. */
+const AGREED_MS = 1020
+
+const livingOf = ({ node }: Run) =>
+  node
+    .members()
+    .filter(({ status }) => status === 'alive' || status === 'suspect')
+    .map(({ name }) => name)
+    .sort()
+    .join()
 
 export const owners: MakeWorkload = (world) => {
   const reported = new Map<string, string | undefined>()
   const report = (rule: Rule, run: Run, text: string) =>
     world.violations.push({ rule, what: `${run.id} at ${Math.round(world.nowMs)} ms ${text}` })
+  const changedMsByRun = new Map<Run, number>()
+  const waitMs = AGREED_MS + world.slackMs
+  const isSteady = (run: Run) =>
+    Math.max(changedMsByRun.get(run) ?? 0, run.pausedUntilMs) + waitMs <= world.nowMs
+
+  function checkAgreement(run: Run): void {
+    const steady = world.active.filter(isSteady)
+    // A member that leaves gives its keys away before the tables show it.
+    if (!steady.includes(run) || stopsIn(world, world.nowMs, world.nowMs).length > 0) return
+    const living = livingOf(run)
+    const other = steady.find((one) => one !== run && livingOf(one) === living)
+    if (other === undefined) return
+    world.judge('owners agree in time')
+    const key = KEYS.find((one) => run.node.owner(one) !== other.node.owner(one))
+    if (key !== undefined) report('time', run, `and ${other.id} have different owners for ${key}`)
+  }
+
   return {
+    includesAgents: true,
     start(run) {
+      for (const kind of ['member-join', 'member-failed', 'member-leave'] as const) {
+        run.node.on(kind, () => {
+          changedMsByRun.set(run, world.nowMs)
+          world.cluster.after(waitMs, () => checkAgreement(run))
+        })
+      }
       for (const key of KEYS) {
         const id = `${run.id} ${key}`
         reported.set(id, run.node.owner(key))

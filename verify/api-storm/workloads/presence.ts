@@ -11,7 +11,9 @@ const USERS = ['ann', 'bob', 'cy', 'di', 'ed', 'flo', 'gus', 'hal']
 const TEXT_LENGTHS = [0, 0, 200, 950]
 /** In a healthy network, all members have a change after this time, and have noticed a crash after that one. */
 const SPREAD_MS = 10_000
-const DETECT_MS = 40_000
+const DETECT_MS = 50_000
+/** `stateDeadVisibleMs`, and the delay of timers. */
+const VISIBLE_MS = 5100
 
 /** `id` is the index of a `Version`. */
 interface Meta {
@@ -47,20 +49,20 @@ export const presence: MakeWorkload = (world, random) => {
     old.tracked.update(meta)
     versions.push({ ...old, ...times })
   }
-  // Writes with a clock that is ahead wait until the members have compared their times.
-  const hasSkew = world.plan.faults.some(({ kind }) => kind === 'clock')
   return {
     start(run) {
       for (const room of ROOMS) listenerChecks.push(listen(world, run, room))
+      run.node.on('member-failed', ({ member }) => void checkEnd(world, run, member.name))
     },
     act(run) {
       const sinceMs = world.nowMs - SPREAD_MS
-      if (!hasSkew && run.readyMs < sinceMs && world.isHealthy(sinceMs, world.nowMs))
+      // Writes with a clock that is ahead wait until the members have compared their times.
+      if (world.skewMs === NEVER && run.readyMs < sinceMs && world.isHealthy(sinceMs, world.nowMs))
         checkLists(world, 'delivery', run, versions)
       for (let left = 1 + random.below(3); left > 0; left--) change(run)
     },
     check() {
-      for (const run of world.active) checkLists(world, 'recovers', run, versions)
+      for (const run of world.callers) checkLists(world, 'recovers', run, versions)
       for (const check of listenerChecks) check()
     },
   }
@@ -88,6 +90,18 @@ function listen(world: World, run: Run, name: string): () => void {
   }
 }
 
+/** The connections of a member go 5 s after it has failed. */
+async function checkEnd(world: World, reader: Run, name: string): Promise<void> {
+  const { nowMs: failedMs } = world
+  await world.sleep(reader, VISIBLE_MS + world.slackMs)
+  const hasRun = world.runs.some((run) => run.name === name && run.endMs > failedMs)
+  if (hasRun || reader.stopMs < NEVER || reader.pausedUntilMs > failedMs) return
+  world.judge('presence ends in time')
+  const users = ROOMS.flatMap((room) => reader.node.presence(room).list())
+  if (users.some(({ connections }) => connections.some(({ member }) => member === name)))
+    report(world, 'time', reader, `still lists users of the failed ${name}`)
+}
+
 function checkLists(world: World, rule: Rule, reader: Run, versions: readonly Version[]): void {
   const listed = ROOMS.flatMap((room) =>
     reader.node
@@ -97,6 +111,7 @@ function checkLists(world: World, rule: Rule, reader: Run, versions: readonly Ve
         connections.map(({ member, meta }) => `${meta.id}: ${user} in ${room} at ${member}`),
       ),
   )
+  world.judge('presence lists the connections')
   if (new Set(listed).size < listed.length) report(world, 'duplicates', reader, `lists ${listed}`)
   for (const [id, version] of versions.entries()) {
     const text = `${id}: ${version.user} in ${version.room} at ${version.run.name}`

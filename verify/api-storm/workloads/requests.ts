@@ -2,7 +2,16 @@
 
 import type { Message, QueryResult } from 'hearsay'
 import { pick } from '../plan.ts'
-import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import {
+  areWorkers,
+  type Call,
+  errorAt,
+  type MakeWorkload,
+  NEVER,
+  type Run,
+  serves,
+  type World,
+} from '../world.ts'
 import { Arrivals, drawSizes, textOf } from './arrivals.ts'
 import { checkRefusals, echo, optionsOf, TYPE } from './types.ts'
 
@@ -24,6 +33,7 @@ export const requests: MakeWorkload = (world, random) => {
   const asked: Asked[] = []
   return {
     start(run) {
+      if (!serves(run)) return
       for (const [name, workMs] of Object.entries(WORK_MS)) {
         run.node.onRequest(
           name,
@@ -53,7 +63,9 @@ export const requests: MakeWorkload = (world, random) => {
         answered.push(...checkRefusals(world, one.call, one.to))
         for (const run of world.runs) {
           const isMeant = (one.to ?? run.name) === run.name
-          if (isMeant && !answered.includes(run.name)) checkSilence(world, arrivals, one, run)
+          if (!isMeant || !serves(run) || areWorkers(one.call.run, run)) continue
+          world.mustReach(one.call, run, 'request is answered')
+          if (!answered.includes(run.name)) checkSilence(world, arrivals, one, run)
         }
       }
     },
@@ -90,10 +102,11 @@ function checkSilence(world: World, arrivals: Arrivals, { call, name, to }: Aske
   const hasCallerStopped = call.run.stopMs <= call.settledMs
   if (hasCallerStopped && name === 'long') return
   if (world.mustReach(call, run)) {
-    world.report('recovers', call, `has no answer of ${run.id}: ${call.error?.message}`)
+    world.report('recovers', call, `has no answer of ${run.id}: ${errorAt(call, run)?.message}`)
   }
   const hasBegun = arrivals.of(call).includes(run)
-  if (!hasBegun || hasCallerStopped || !world.isHealthy(call.atMs, call.settledMs)) return
+  if (!hasBegun || hasCallerStopped || !world.isHealthy(call.atMs, call.settledMs, call.run, run))
+    return
   const hasLeft = run.stopMs < NEVER && !run.isKilled
   if (hasLeft && name !== 'long' && !world.plan.hasTinyLimits) {
     world.report('leave', call, `had begun at ${run.id}, which left without an answer`)

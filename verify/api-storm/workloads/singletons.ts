@@ -1,9 +1,12 @@
 // Checks the row of `singleton`: never two runs where one is promised, and exactly one after the faults.
 
 import { pick } from '../plan.ts'
-import { type MakeWorkload, NEVER } from '../world.ts'
-import { quorumsOf } from './conditions.ts'
+import { type MakeWorkload, NEVER, type World } from '../world.ts'
+import { isConnected, quorumsOf, stopsIn } from './conditions.ts'
 import { Executions } from './executions.ts'
+
+/** A kill is known within a second. A waiting member then has to ask, and to win the vote. */
+const MOVES_MS = 3000
 
 export const singletons: MakeWorkload = (world, random) => {
   const tasks = quorumsOf(world).map((quorum) => new Executions(world, 'singleton', quorum))
@@ -20,6 +23,7 @@ export const singletons: MakeWorkload = (world, random) => {
     },
     act() {},
     check() {
+      for (const task of tasks) checkMoves(world, task, leaseMs)
       for (const { hasQuorum, key, running } of tasks) {
         const isSteady =
           running.length === 1 && running.every(({ fromMs }) => fromMs < world.recoveredMs)
@@ -28,5 +32,36 @@ export const singletons: MakeWorkload = (world, random) => {
         world.violations.push({ rule: 'recovers', what: `${key} runs on [${runs}] at the end` })
       }
     },
+  }
+}
+
+/** After its holder has left, or the lease of a killed one has ended, another member runs the task. */
+function checkMoves(world: World, { all, key, quorum }: Executions, leaseMs: number): void {
+  for (const [index, { run, untilMs }] of all.entries()) {
+    if (run.stopMs > untilMs || run.stopMs === NEVER) continue
+    const atMs = run.stopMs
+    const limitMs = MOVES_MS + world.slackMs + (run.isKilled ? leaseMs : 0)
+    const nextMs = all[index + 1]?.fromMs ?? NEVER
+    const toMs = Math.min(nextMs, atMs + limitMs)
+    const voters = world.runs.filter(({ role, startMs }) => role !== 'worker' && startMs < toMs)
+    const steady = voters.filter(({ readyMs, stopMs }) => readyMs < atMs && stopMs > toMs)
+    const needed = quorum === 'majority' ? Math.floor(voters.length / 2) + 1 : (quorum ?? 1)
+    const hasSilentVoter = stopsIn(world, atMs - 45_000, toMs).some(
+      (one) => one.isKilled && one.isRefusing !== true && one !== run,
+    )
+    const hasRival = all.slice(0, index).some((one) => one.untilMs > atMs)
+    if (
+      steady.length < needed ||
+      hasSilentVoter ||
+      hasRival ||
+      !isConnected(world, atMs - leaseMs, toMs)
+    )
+      continue
+    world.checkTime(
+      'singleton moves in time',
+      { what: `${key} of ${run.id}`, atMs },
+      nextMs,
+      limitMs,
+    )
   }
 }

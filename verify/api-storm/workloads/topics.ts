@@ -2,7 +2,16 @@
 
 import type { Delivery, Message, Topic } from 'hearsay'
 import { pick } from '../plan.ts'
-import { type Call, causeOf, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import {
+  areWorkers,
+  type Call,
+  causeOf,
+  type MakeWorkload,
+  NEVER,
+  type Run,
+  serves,
+  type World,
+} from '../world.ts'
 import { Arrivals, drawSizes, textOf } from './arrivals.ts'
 import { checkRefusals, optionsOf, TYPE } from './types.ts'
 
@@ -68,6 +77,7 @@ function find({ subscriptions }: History, run: Run, topic: string): Subscription
 
 function toggle(history: History, run: Run, topic: string): void {
   const { world, subscriptions } = history
+  if (!serves(run)) return
   const present = find(history, run, topic)
   if (present === undefined) {
     const call = world.call(run, 'subscribe', () => subscribe(history, run, topic))
@@ -101,18 +111,18 @@ function noteGap(history: History, run: Run, topic: string): void {
   if (subscription === undefined) return
   subscription.gapMs = world.nowMs
   world.count('gap in a topic')
-  if (topic === TYPED) return
+  if (topic === TYPED || world.runs.some((other) => areWorkers(run, other))) return
   if (world.nowMs > world.recoveredMs) world.report('recovers', subscription.call, 'still has gaps')
   else if (run.stopMs === NEVER && hasOnlyLeaves(world))
     world.report('leave', subscription.call, `has a gap at ${Math.round(world.nowMs)} ms`)
 }
 
 /** Whether nothing but a leave can have caused a gap now. Members that have just started may not know each other. */
-function hasOnlyLeaves({ runs, plan, nowMs, outageMs }: World): boolean {
+function hasOnlyLeaves({ runs, plan, nowMs, outages }: World): boolean {
   const isSettled = runs.every(
     ({ isKilled, startMs }) => !isKilled && startMs + 2 * JOIN_MS < nowMs,
   )
-  return isSettled && nowMs < outageMs && !plan.hasTinyLimits
+  return isSettled && outages.length === 0 && !plan.hasTinyLimits
 }
 
 function checkSubscribe(world: World, call: Call<unknown>): void {
@@ -124,11 +134,13 @@ function checkSubscribe(world: World, call: Call<unknown>): void {
   const tookMs = Math.floor(
     settledMs - Math.max(atMs, Math.min(run.readyMs + OTHER_SEEDS_MS, run.startMs + JOIN_MS)),
   )
-  if (tookMs > SUBSCRIBE_MS) world.report('partition', call, `takes ${tookMs} ms`)
+  world.judge('subscribe resolves in time')
+  if (tookMs > SUBSCRIBE_MS + 4 * run.turnMs) world.report('partition', call, `takes ${tookMs} ms`)
 }
 
 function checkSubscribers(history: History, call: Call<readonly string[]>, topic: string): void {
   const { world } = history
+  if (world.active.some((run) => areWorkers(call.run, run))) return
   const names = world.active.filter((run) => find(history, run, topic)).map(({ name }) => name)
   if (String(call.value) === String(names.sort())) return
   world.report('recovers', call, `lists [${call.value}], not [${names}]`)
@@ -142,12 +154,14 @@ function checkPublish(history: History, call: Call<Delivery>, topic: string): vo
   for (const subscription of subscriptions) {
     const { run, settledMs, error } = subscription.call
     const isDue = settledMs < call.atMs && subscription.stopMs > call.atMs + UNDER_WAY_MS
-    if (subscription.topic !== topic || error || !isDue || arrivals.of(call).includes(run)) continue
-    world.count('missed message of a topic')
+    if (subscription.topic !== topic || error || !isDue || areWorkers(call.run, run)) continue
     // A subscription that took its whole time was not confirmed by all members.
     const isConfirmed =
       settledMs - subscription.call.atMs < SUBSCRIBE_MS || call.atMs > settledMs + JOIN_MS
-    if (isConfirmed && world.mustReach(call, run) && !refusing.includes(run.name))
+    const mustReach = isConfirmed && world.mustReach(call, run, 'subscriber is reached')
+    if (arrivals.of(call).includes(run)) continue
+    world.count('missed message of a topic')
+    if (mustReach && !refusing.includes(run.name))
       world.report('recovers', call, `does not reach ${run.id}`)
     else if (needsGap(call, subscription))
       world.report('delivery', call, `is lost, and ${run.id} has no gap`)

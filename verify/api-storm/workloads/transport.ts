@@ -1,40 +1,56 @@
-// Checks the rows about networks: shared values spread without UDP, and packets return to UDP where it works.
+// Checks the rows about networks: shared values spread on each of them, and packets return to UDP where it works.
 
-import { type Call, type MakeWorkload, NEVER, type Run } from '../world.ts'
+import { pick } from '../plan.ts'
+import { areWorkers, type Call, type MakeWorkload, type Run } from '../world.ts'
+import { textOf } from './arrivals.ts'
 
 const SPREAD_MS = 5000
+/** Members check every 5 s whether UDP works again, or every 15 s if they accepted no connections. */
+const RETURN_MS = 15_000
 
 export const transport: MakeWorkload = (world, random) => {
   const { cluster, plan } = world
-  const misses: { call: Call<unknown>; run: Run }[] = []
-  const pings: Call<{ readonly protocol?: string }>[] = []
+  const spreadMs = SPREAD_MS + world.slackMs
+  const reads: { call: Call<unknown>; run: Run; hasValue: boolean }[] = []
+  const pings: { call: Call<{ readonly protocol?: string }>; to: Run }[] = []
 
   function write(run: Run): void {
-    const value = 'x'.repeat(random.chance(0.2) ? 5000 : 5)
+    const value = textOf(world.calls.length, pick(random, [5, 5, 5, 1150, 5000]))
     const call = world.call(run, 'write', (id) => run.node.state.map('m').set(`${id}`, value))
-    cluster.after(SPREAD_MS, () => {
+    cluster.after(spreadMs, () => {
       for (const other of world.active)
-        if (!other.node.state.map('m').has(`${call.id}`)) misses.push({ call, run: other })
+        reads.push({ call, run: other, hasValue: other.node.state.map('m').has(`${call.id}`) })
     })
   }
 
   return {
     start() {},
     act(run) {
-      if (plan.network !== undefined) write(run)
-      if (world.recoveredMs === NEVER) return
-      for (const { name } of world.active.filter((other) => other !== run))
-        pings.push(world.call(run, 'ping', () => run.node.ping(name)))
+      write(run)
+      const to = pick(random, world.active)
+      if (to === run || areWorkers(run, to)) return
+      pings.push({ to, call: world.call(run, 'ping', () => run.node.ping(to.name)) })
     },
     check() {
-      // A wrong clock delays writes on any network.
-      const hasSkew = plan.faults.some(({ kind }) => kind === 'clock')
-      for (const { call, run } of hasSkew ? [] : misses) {
-        if (world.mustReach(call, run)) world.report('network', call, `does not reach ${run.id}`)
+      for (const { call, run, hasValue } of reads) {
+        const readMs = call.atMs + spreadMs
+        // A wrong clock delays writes on any network.
+        if (world.skewMs < readMs || !world.isHealthy(call.atMs, readMs)) continue
+        if (world.mustReach(call, run, 'write arrives in time') && !hasValue)
+          world.report('network', call, `does not reach ${run.id}`)
       }
-      const expected = plan.network === undefined ? 'udp' : 'tcp'
-      for (const call of pings.filter(({ value }) => value?.protocol !== expected)) {
-        world.report('network', call, `is not answered by ${expected}`)
+      for (const { call, to } of pings) {
+        const sinceMs = call.atMs - RETURN_MS
+        const pair = [call.run, to]
+        const isSteady = pair.every(
+          ({ startMs, stopMs }) => startMs < sinceMs && stopMs > call.settledMs,
+        )
+        if (!isSteady || !world.isHealthy(sinceMs, call.settledMs)) continue
+        const hasUdp = plan.network === undefined && pair.every(({ role }) => role !== 'worker')
+        const expected = hasUdp ? 'udp' : 'tcp'
+        world.judge('ping takes the right protocol')
+        if (call.value?.protocol !== expected)
+          world.report('network', call, `is not answered by ${to.id} over ${expected}`)
       }
     },
   }

@@ -1,0 +1,48 @@
+// The outages of a storm, and what each one excuses.
+//
+// An outage touches some pairs of processes, and excuses nothing between the others. It lasts until its
+// fault has ended, those pairs hold each other alive, and TCP had time to send again. A short outage
+// excuses a delay, but no failure.
+
+import type { FaultKind } from './plan.ts'
+import type { Run } from './world.ts'
+
+export interface Outage {
+  readonly kind: FaultKind
+  readonly fromMs: number
+  /** When its fault ends. */
+  readonly toMs: number
+  /** When its effects must have ended; Infinity until that is known. */
+  overMs: number
+  /** Whether it strikes the traffic between these two names. */
+  readonly separates: (one: string, other: string) => boolean
+}
+
+/** In a healthy network, all members know a new process after this time. */
+export const KNOWN_MS = 5000
+const SHORT_MS = 1000
+/** These end sessions at once. */
+const REFUSING: readonly FaultKind[] = ['reject', 'firewall']
+
+/** An outage also touches a process that joins meanwhile, since it may strike its seeds. */
+export function touches(outage: Outage, one: Run, other: Run): boolean {
+  return (
+    outage.separates(one.name, other.name) || meetsJoin(outage, one) || meetsJoin(outage, other)
+  )
+}
+
+export function meetsJoin({ fromMs, overMs }: Outage, { startMs }: Run): boolean {
+  return startMs + KNOWN_MS > fromMs && startMs < overMs
+}
+
+/** Whether all calls must outlast it. */
+export function isShort({ kind, fromMs, toMs }: Outage): boolean {
+  return (
+    kind === 'disconnect' || (Math.round(toMs - fromMs) <= SHORT_MS && !REFUSING.includes(kind))
+  )
+}
+
+/** Retries double their distance, so the next one comes as late as the outage was long, and within a dial's 10 s. */
+export function retryMsAfter({ fromMs, toMs }: Outage): number {
+  return Math.min(toMs - fromMs, 10_000) + 1500
+}

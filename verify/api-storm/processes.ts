@@ -1,0 +1,43 @@
+// The role, host, load and options that a plan gives to each member.
+
+import type { SimNodeOptions } from 'hearsay/testing'
+import type { Plan, Role } from './plan.ts'
+
+const TINY_LIMITS = {
+  waitingMessages: 8,
+  waitingBytes: 30_000,
+  topics: 3,
+  payloadBytes: 30_000,
+  missingPayloads: 4,
+}
+
+const indexOf = (name: string) => Number(name.slice(1)) - 1
+
+export function roleOf({ roles = [] }: Plan, name: string): Role {
+  return roles[indexOf(name) % roles.length] ?? 'service'
+}
+
+export function turnMsOf({ turnsMs = [] }: Plan, name: string): number {
+  return turnsMs[indexOf(name) % turnsMs.length] ?? 0
+}
+
+/** The host on which a member starts first. Workers run outside the network of the others. */
+export function firstHostOf(plan: Plan, name: string): string {
+  if (roleOf(plan, name) === 'worker') return `host of ${name}`
+  return `host ${Math.floor(indexOf(name) / (plan.membersPerHost ?? 1))}`
+}
+
+export function optionsOf(plan: Plan, name: string, host: string): SimNodeOptions {
+  const { isEncrypted, hasTinyLimits, payloadCopies, network } = plan
+  return {
+    host,
+    logger: false,
+    tcpOnly: network === 'tcp-only',
+    outboundOnly: roleOf(plan, name) === 'worker',
+    ...(isEncrypted && { keyring: [new Uint8Array(16).fill(1)] }),
+    limits: {
+      ...(hasTinyLimits && TINY_LIMITS),
+      ...(payloadCopies !== undefined && { payloadCopies, relayedBytes: 1 }),
+    },
+  }
+}
