@@ -5,7 +5,7 @@
 //
 //   npm run verify mutants -- [--state | --api] [--seeds 200] [--only NAME,…] [--quick] [--jobs 2]
 //
-// With --api it uses defects of the host, which `npm run verify api-storm` must find.
+// With --api it uses defects of the host, which `npm run verify api-storm` must find in the situation of each.
 // With --state it uses defects of replicated state. Up to 6,000 schedules of `npm run verify prove`
 // must find them, or storms with replicated state if only these check the invariant. The seeds are
 // 1, 2, 3 … as in `npm run verify storm`. With --quick the seed that is known to find a defect runs first,
@@ -21,6 +21,7 @@ import { runTests } from './mutants/by-tests.ts'
 import { type Caught, hunt } from './mutants/hunt.ts'
 import { jobMutants } from './mutants/jobs-table.ts'
 import type { Hunters, Mutant } from './mutants/mutant.ts'
+import { planFor } from './mutants/situation.ts'
 import { stateMutants } from './mutants/state-table.ts'
 import { testedStateMutants } from './mutants/state-tests-table.ts'
 import { mutants } from './mutants/table.ts'
@@ -66,6 +67,12 @@ function huntersOf(mutant: Mutant): Hunters {
 
 /** Runs the checks that found defects against the core without any. */
 function checkSound(by: Hunters): Promise<Caught> {
+  if (isApi && by !== 'tests') {
+    const plans = hunts.flatMap(({ mutant, first, aimed = first }) =>
+      aimed !== undefined && huntersOf(mutant) === by ? planFor(mutant, aimed.seed) : [],
+    )
+    return hunt(SOUND, { by, seeds: plans.map(({ seed }) => seed), plans, aim: undefined })
+  }
   if (by !== 'tests') return hunt(SOUND, { by, seeds: seedsThatCount(by), aim: undefined })
   const files = wanted.filter((mutant) => mutant.by === by).map(({ aim }) => aim)
   return runTests(SOUND, [...new Set(files)])
@@ -76,7 +83,11 @@ function huntOne(mutant: Mutant): Promise<Caught> {
   if (by === 'tests') return runTests(mutant, [mutant.aim])
   const count = by === 'proofs' ? seedsMax : Math.min(STORMS_MAX, seedsMax)
   const all = Array.from({ length: count }, (_, index) => index + 1)
-  const seeds = [mutant.seed, ...all.filter((seed) => seed !== mutant.seed)]
+  if (isApi) {
+    const plans = all.map((seed) => planFor(mutant, seed))
+    return hunt(mutant, { by, seeds: all, plans, aim: isQuick ? undefined : mutant.aim })
+  }
+  const seeds = [...new Set([mutant.seed ?? 1, ...all])]
   if (isQuick) return hunt(mutant, { by, seeds, aim: undefined })
   return hunt(mutant, { by, seeds: mutant.isRare === true ? seeds : all, aim: mutant.aim })
 }

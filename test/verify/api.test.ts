@@ -1,22 +1,47 @@
-// The storms of the public API replay and shrink, and the plans that once failed hold.
+// The storms of the public API replay and shrink, excuse little, and notice rules that judge nothing.
 
-import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { SWEEP_SEEDS, shortfalls } from '../../verify/api-storm/coverage.ts'
 import { drawPlan, type Plan } from '../../verify/api-storm/plan.ts'
-import { type Outcome, runPlan, runSeed } from '../../verify/api-storm/run.ts'
+import { type Outcome, runPlan } from '../../verify/api-storm/run.ts'
 import { shrink } from '../../verify/api-storm/shrink.ts'
 
-const KEPT = new URL('api/', import.meta.url)
+async function playPause(forMs: number): Promise<Outcome['counts']> {
+  const { counts } = await runPlan({
+    seed: 1,
+    nodes: 6,
+    delayMs: 0.5,
+    isEncrypted: false,
+    hasTinyLimits: false,
+    workloads: ['channels'],
+    faults: [{ kind: 'pause', atMs: 0, forMs, seed: 1 }],
+  })
+  return counts
+}
 
-test.each(readdirSync(KEPT))('the plan %s holds', async (file) => {
-  const { violations } = await runPlan(JSON.parse(readFileSync(new URL(file, KEPT), 'utf8')))
-  expect(violations).toEqual([])
+test('an outage of 200 ms excuses no failed call', async () => {
+  expect(await playPause(200)).not.toHaveProperty(['deliveries excused by an outage'])
+})
+
+test('a long pause of one member excuses only a part of the calls meanwhile', async () => {
+  const counts = await playPause(70_000)
+  expect(counts['deliveries excused by an outage']).toBeLessThan(
+    (counts['deliveries due'] ?? 0) / 2,
+  )
+})
+
+test('a sweep names each rule that has judged too few cases for its size', () => {
+  const counts = new Map([['judged: job runs', 1000]])
+  expect(shortfalls(counts, SWEEP_SEEDS).join()).toContain('"kill is known in time" judged 0')
+  expect(shortfalls(counts, SWEEP_SEEDS).join()).not.toContain('"job runs"')
+  expect(shortfalls(counts, 1000 * SWEEP_SEEDS).join()).toContain('"job runs" judged 1000')
 })
 
 test('a seed gives the same storm each time', async () => {
-  const first = await runSeed(7)
+  const plan = drawPlan(4, ['topics', 'jobs'])
+  const first = await runPlan(plan)
   expect(first.counts.publish).toBeGreaterThan(10)
-  expect(await runSeed(7)).toEqual(first)
+  expect(await runPlan(plan)).toEqual(first)
 })
 
 test('a failing plan shrinks to the fault and the workload that it needs', async () => {

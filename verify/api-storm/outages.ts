@@ -5,7 +5,11 @@
 // excuses a delay, but no failure.
 
 import type { FaultKind } from './plan.ts'
-import type { Run } from './world.ts'
+
+interface Process {
+  readonly name: string
+  readonly startMs: number
+}
 
 export interface Outage {
   readonly kind: FaultKind
@@ -25,13 +29,13 @@ const SHORT_MS = 1000
 const REFUSING: readonly FaultKind[] = ['reject', 'firewall']
 
 /** An outage also touches a process that joins meanwhile, since it may strike its seeds. */
-export function touches(outage: Outage, one: Run, other: Run): boolean {
+export function touches(outage: Outage, one: Process, other: Process): boolean {
   return (
     outage.separates(one.name, other.name) || meetsJoin(outage, one) || meetsJoin(outage, other)
   )
 }
 
-export function meetsJoin({ fromMs, overMs }: Outage, { startMs }: Run): boolean {
+export function meetsJoin({ fromMs, overMs }: Outage, { startMs }: Process): boolean {
   return startMs + KNOWN_MS > fromMs && startMs < overMs
 }
 

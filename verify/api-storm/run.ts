@@ -6,7 +6,7 @@ import { simCluster } from 'hearsay/testing'
 import { Faults } from './faults.ts'
 import { type Plan, pick } from './plan.ts'
 import { firstHostOf, optionsOf } from './processes.ts'
-import { type Group, planOf, WORKLOADS } from './workloads/all.ts'
+import { WORKLOADS } from './workloads/all.ts'
 import { NEVER, type Violation, World } from './world.ts'
 
 export interface Outcome {
@@ -24,10 +24,6 @@ const ROUNDS_MAX = 25
 const LAST_CALLERS = 3
 const AGREE_MS = 90_000
 const REST_MS = 40_000
-
-export function runSeed(seed: number, group: Group = 'messages'): Promise<Outcome> {
-  return runPlan(planOf(seed, group))
-}
 
 export async function runPlan(plan: Plan): Promise<Outcome> {
   const { nodes, seed, delayMs } = plan

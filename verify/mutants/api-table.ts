@@ -8,6 +8,7 @@ type Row = Omit<Mutant, 'patches'> & Patch
 const rows: readonly Row[] = [
   {
     name: 'presence-outlives-process',
+    situation: { workloads: ['presence'], faults: [['scale-down', 5000, 0]] },
     defect: 'keeps the users of a process that has ended',
     aim: 'recovers',
     by: 'storms of presence',
@@ -18,6 +19,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'first-connection-ends-presence',
+    situation: { workloads: ['presence'], faults: [] },
     defect: 'removes a user who still has another connection',
     aim: 'recovers',
     by: 'storms of presence',
@@ -28,6 +30,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'closed-link-ignored',
+    situation: { workloads: ['members'], faults: [['kill', 5000, 20_000]] },
     defect: 'does not check a neighbour whose connection has closed',
     aim: 'restart',
     file: 'host/links/watch.ts',
@@ -37,6 +40,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'refusal-outweighs-ack',
+    situation: { workloads: ['members'], faults: [['reject', 5000, 7000]] },
     defect: 'fails a member whose port refuses connections, although it answers pings',
     aim: 'partition',
     file: 'core/members/receiving-acks.ts',
@@ -46,6 +50,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'never-falls-back',
+    situation: { workloads: ['transport'], faults: [], network: 'no-udp' },
     defect: 'keeps sending by UDP where it is blocked',
     aim: 'network',
     file: 'host/tunnels/packet-router.ts',
@@ -55,6 +60,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'never-returns-to-udp',
+    situation: { workloads: ['transport'], faults: [['udp', 2000, 20_000]] },
     defect: 'keeps sending by TCP when UDP works again',
     aim: 'network',
     file: 'host/tunnels/packet-router.ts',
@@ -64,6 +70,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'numbers-outlive-session',
+    situation: { workloads: ['channels'], faults: [['kill', 5000, 0]] },
     defect: 'goes on counting messages in a new session',
     aim: 'settles',
     file: 'host/links/outgoing.ts',
@@ -73,6 +80,14 @@ const rows: readonly Row[] = [
   },
   {
     name: 'sent-again-after-restart',
+    situation: {
+      workloads: ['channels', 'requests'],
+      faults: [
+        ['kill', 3000, 0],
+        ['crash', 6000, 0],
+        ['kill', 9000, 0],
+      ],
+    },
     defect: 'sends the new process messages that the old one may have received',
     aim: 'duplicates',
     file: 'host/links/outgoing.ts',
@@ -82,6 +97,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'requests-outlive-session',
+    situation: { workloads: ['requests'], faults: [['kill', 5000, 0]] },
     defect: 'lets requests to an ended process wait for their time limit',
     aim: 'restart',
     file: 'host/messages/messenger.ts',
@@ -91,6 +107,13 @@ const rows: readonly Row[] = [
   },
   {
     name: 'subscriptions-outlive-session',
+    situation: {
+      workloads: ['topics'],
+      faults: [
+        ['kill', 3000, 0],
+        ['crash', 6000, 0],
+      ],
+    },
     defect: 'keeps the subscriptions of a process that has restarted',
     aim: 'recovers',
     file: 'host/messages/messenger.ts',
@@ -100,6 +123,13 @@ const rows: readonly Row[] = [
   },
   {
     name: 'late-subscriber-not-told',
+    situation: {
+      workloads: ['topics'],
+      faults: [
+        ['partition', 1000, 40_000],
+        ['scale-up', 20_000, 0],
+      ],
+    },
     defect: 'does not report messages from before a session',
     aim: 'delivery',
     file: 'host/messages/topic-peers.ts',
@@ -109,6 +139,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'join-not-awaited',
+    situation: { workloads: ['channels'], faults: [['scale-up', 2000, 0]] },
     defect: 'sends calls to nobody while the node joins',
     aim: 'recovers',
     file: 'host/messages/join-gate.ts',
@@ -118,6 +149,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'handlers-not-drained',
+    situation: { workloads: ['requests'], faults: [['scale-down', 3000, 0]] },
     defect: 'leaves while handlers are at work',
     aim: 'leave',
     file: 'host/leaving.ts',
@@ -127,6 +159,14 @@ const rows: readonly Row[] = [
   },
   {
     name: 'no-search-for-payloads',
+    situation: {
+      workloads: ['events'],
+      faults: [
+        ['partition', 2000, 40_000],
+        ['scale-down', 25_000, 0],
+      ],
+      nodes: 6,
+    },
     defect: 'asks only the announcer and the author for a payload',
     aim: 'partition',
     file: 'host/large-events/payload-fetcher.ts',
@@ -136,6 +176,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'full-queue-drops',
+    situation: { workloads: ['channels'], faults: [['pause', 2000, 3000]], hasTinyLimits: true },
     defect: 'drops a message at a full queue, and reports success',
     aim: 'delivery',
     file: 'host/links/outgoing.ts',
@@ -145,6 +186,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'full-table-drops',
+    situation: { workloads: ['events'], faults: [['tcp', 1000, 20_000]], hasTinyLimits: true },
     defect: 'drops a large event without a gap when too many are missing',
     aim: 'overload',
     file: 'host/large-events/payload-fetcher.ts',
@@ -154,6 +196,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'holder-never-refers',
+    situation: { workloads: ['copies'], faults: [], nodes: 6, payloadCopies: 2 },
     defect: 'sends a large payload to every member that asks',
     aim: 'copies',
     file: 'host/large-events/payload-exchange.ts',
@@ -163,6 +206,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'relayed-message-overtaken',
+    situation: { workloads: ['channels'], faults: [], nodes: 6, payloadCopies: 2 },
     defect: 'sends later messages while a member fetches the payload of an earlier one',
     aim: 'order',
     file: 'host/messages/backlogs.ts',
@@ -177,6 +221,13 @@ const REQUESTS = 'host/messages/requests.ts'
 export const apiMutants: readonly Mutant[] = [
   {
     name: 'answers-by-name',
+    situation: {
+      workloads: ['requests'],
+      faults: [
+        ['kill', 1000, 0],
+        ['kill', 2000, 0],
+      ],
+    },
     defect: 'sends answers to a name, where each run numbers its requests from 1',
     aim: 'restart',
     patches: [

@@ -59,7 +59,7 @@ function sourceOf(specifier: string): string | undefined {
   return join(root, 'src', built.replace(/\.js$/, '.ts'))
 }
 
-/** The module that exports `runStorm` or `runSeed` for a defect. */
+/** The module that exports `runStorm` or `runPlan` for a defect. */
 export function moduleOf({ name }: Mutant): string {
   return join(place, name, 'build', 'types', 'sim', 'index.js')
 }

@@ -21,20 +21,21 @@ export interface Caught {
 export interface Plan {
   readonly by: Hunters
   readonly seeds: readonly number[]
+  readonly plans?: Hunt['plans']
   readonly aim: string | undefined
 }
 
 /**
  * Runs storms or schedules of `seeds` until `aim` breaks; until any invariant breaks without it.
  */
-export function hunt(mutant: Mutant, { by, seeds, aim }: Plan): Promise<Caught> {
+export function hunt(mutant: Mutant, { by, seeds, plans, aim }: Plan): Promise<Caught> {
   const startMs = performance.now()
   const storms: Storm[] = []
   // S18 and S21 compare two runs of a storm; the first run is enough for all others.
   const twice = mutant.name === 'sound' || mutant.aim === 'S18' || mutant.aim === 'S21'
   // The naive model can find defects that the checkers cannot.
   const secondOpinion = mutant.name === 'sound' || mutant.aim === 'model'
-  const workerData: Hunt = { module: moduleOf(mutant), seeds, by, aim, twice, secondOpinion }
+  const workerData: Hunt = { module: moduleOf(mutant), seeds, plans, by, aim, twice, secondOpinion }
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData })
   return new Promise((resolve, reject) => {
     const stop = (): void => {

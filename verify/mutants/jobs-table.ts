@@ -5,6 +5,7 @@ import type { Mutant } from './mutant.ts'
 const rows: readonly Mutant[] = [
   {
     name: 'verdict-frees-lease',
+    situation: { workloads: ['singletons'], faults: [['partition', 5000, 40_000]] },
     defect: 'frees a lease with a quorum when its holder counts as failed',
     aim: 'duplicates',
     patches: [
@@ -15,6 +16,7 @@ const rows: readonly Mutant[] = [
   },
   {
     name: 'signal-aborts-late',
+    situation: { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] },
     defect: 'aborts the signal after the lease has ended',
     aim: 'duplicates',
     patches: [{ file: 'host/once/lease.ts', find: '(1 - MARGIN_SHARE)', replace: '2' }],
@@ -22,6 +24,13 @@ const rows: readonly Mutant[] = [
   },
   {
     name: 'aborted-run-finishes',
+    situation: {
+      workloads: ['jobs'],
+      faults: [
+        ['redeploy', 3000, 0],
+        ['scale-down', 6000, 0],
+      ],
+    },
     defect: 'records an aborted run as finished',
     aim: 'order',
     patches: [
@@ -31,6 +40,7 @@ const rows: readonly Mutant[] = [
   },
   {
     name: 'both-runs-go-on',
+    situation: { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] },
     defect: 'lets two runs continue after a partition',
     aim: 'recovers',
     patches: [
@@ -40,6 +50,13 @@ const rows: readonly Mutant[] = [
   },
   {
     name: 'keys-stay-behind',
+    situation: {
+      workloads: ['jobs'],
+      faults: [
+        ['scale-up', 5000, 0],
+        ['scale-down', 9000, 0],
+      ],
+    },
     defect: 'hands no key of a job over',
     aim: 'duplicates',
     patches: [
@@ -53,6 +70,7 @@ const rows: readonly Mutant[] = [
   },
   {
     name: 'leave-keeps-rows',
+    situation: { workloads: ['limits'], faults: [['scale-down', 5000, 0]] },
     defect: 'leaves without handing counts over',
     aim: 'delivery',
     patches: [{ file: 'host/ownership/coordination.ts', find: 'this.tables.leave()', replace: '' }],
@@ -60,6 +78,14 @@ const rows: readonly Mutant[] = [
   },
   {
     name: 'transfer-adds-twice',
+    situation: {
+      workloads: ['limits'],
+      faults: [
+        ['resets', 4000, 7000],
+        ['scale-up', 5000, 0],
+        ['scale-down', 8000, 0],
+      ],
+    },
     defect: 'adds a count each time that it arrives',
     aim: 'duplicates',
     patches: [
@@ -73,6 +99,7 @@ const rows: readonly Mutant[] = [
   },
   {
     name: 'owners-stay-cached',
+    situation: { workloads: ['owners'], faults: [['scale-up', 2000, 0]] },
     defect: 'keeps the owners of keys when members change',
     aim: 'recovers',
     patches: [

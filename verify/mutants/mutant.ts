@@ -2,6 +2,13 @@
 // separately, so that production code has no switches for it. Text that does not occur exactly once
 // is an error, since the defect would change nothing.
 
+import type { FaultKind, Plan } from '../api-storm/plan.ts'
+
+interface Situation extends Partial<Omit<Plan, 'faults' | 'seed'>> {
+  readonly workloads: readonly string[]
+  readonly faults: readonly (readonly [kind: FaultKind, atMs: number, forMs: number])[]
+}
+
 export interface Patch {
   /** Path below `src/core`; below `src` for the storms of the API. */
   readonly file: string
@@ -17,7 +24,9 @@ export interface Mutant {
   readonly aim: string
   readonly patches: readonly Patch[]
   /** A seed that is known to find it; it runs first. */
-  readonly seed: number
+  readonly seed?: number
+  /** For the storms of the API: the workloads and faults that expose it. */
+  readonly situation?: Situation
   /** Random seeds find it so seldom that the known one runs first in a full search, too. */
   readonly isRare?: boolean
   /** The tests that must find it, if not those of the other defects in its table. */

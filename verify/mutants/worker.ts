@@ -3,7 +3,8 @@
 
 import { parentPort, workerData } from 'node:worker_threads'
 import type { proveSchedule, runStorm } from 'hearsay/sim'
-import type { runSeed } from '../api-storm/run.ts'
+import type { Plan } from '../api-storm/plan.ts'
+import type { runPlan } from '../api-storm/run.ts'
 import type { Hunters } from './mutant.ts'
 
 /** The task of a worker. */
@@ -11,6 +12,8 @@ export interface Hunt {
   /** Path of the mutant's simulator. */
   readonly module: string
   readonly seeds: readonly number[]
+  /** For the storms of the API: the plan of each seed. */
+  readonly plans: readonly Plan[] | undefined
   readonly by: Hunters
   /** Stop when this invariant breaks; any invariant if left out. */
   readonly aim: string | undefined
@@ -30,23 +33,19 @@ export interface Storm {
 
 interface Simulator {
   readonly runStorm: typeof runStorm
-  readonly runSeed: typeof runSeed
+  readonly runPlan: typeof runPlan
   readonly proveSchedule: typeof proveSchedule
 }
 
 /** Storms with replicated state take long, so a few members must do. */
 const OF_STATE = { state: true, membersMax: 8 } as const
-const GROUP_BY_HUNTERS: Partial<Record<Hunters, Parameters<typeof runSeed>[1]>> = {
-  'storms of the API': 'messages',
-  'storms of jobs': 'jobs',
-  'storms of presence': 'presence',
-}
 
-const { module, seeds, by, aim, twice, secondOpinion }: Hunt = workerData
+const { module, seeds, plans, by, aim, twice, secondOpinion }: Hunt = workerData
 const simulator: Simulator = await import(module)
-for (const seed of seeds) {
-  const play = by in GROUP_BY_HUNTERS ? callApi : by === 'proofs' ? prove : rage
-  const storm = await play(seed)
+for (const [index, seed] of seeds.entries()) {
+  const play = by === 'proofs' ? prove : rage
+  const plan = plans?.[index]
+  const storm = plan === undefined ? play(seed) : await callApi(plan)
   parentPort?.postMessage(storm)
   if (storm.id !== undefined && (aim === undefined || storm.id === aim)) break
 }
@@ -57,10 +56,10 @@ function rage(seed: number): Storm {
   return { seed, id: failure?.id, what: failure?.what ?? '' }
 }
 
-async function callApi(seed: number): Promise<Storm> {
-  const { violations } = await simulator.runSeed(seed, GROUP_BY_HUNTERS[by])
+async function callApi(plan: Plan): Promise<Storm> {
+  const { violations } = await simulator.runPlan(plan)
   const violation = violations.find(({ rule }) => rule === aim) ?? violations[0]
-  return { seed, id: violation?.rule, what: violation?.what ?? '' }
+  return { seed: plan.seed, id: violation?.rule, what: violation?.what ?? '' }
 }
 
 function prove(seed: number): Storm {

@@ -37,11 +37,10 @@ const GROUPS = {
   all: Object.keys(WORKLOADS),
   messages: Object.keys(WORKLOADS).filter((name) => ![...OF_JOBS, 'presence'].includes(name)),
   jobs: OF_JOBS,
-  presence: ['presence'],
   large: ['members', 'owners'],
 }
 
-export type Group = keyof typeof GROUPS
+type Group = keyof typeof GROUPS
 
 /** The length is prime to 10, since the last digit of a seed decides its network. */
 const IN_TURN: readonly Group[] = ['all', 'messages', 'all', 'jobs', 'all', 'messages', 'jobs']

@@ -2,7 +2,7 @@
 
 import { KNOWN_MS } from '../outages.ts'
 import { pick } from '../plan.ts'
-import { type Call, type MakeWorkload, NEVER, type Run } from '../world.ts'
+import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { Arrivals, textOf } from './arrivals.ts'
 import { stopsIn } from './conditions.ts'
 
@@ -15,60 +15,25 @@ const STREAM_EVENTS = 6
 /** Members that meet for the first time exchange only events up to this age. */
 const FIRST_CONTACT_MS = 30_000
 
-export const events: MakeWorkload = (world, random) => {
-  const arrivals = new Arrivals(world)
-  const gapMsByRun = new Map<Run, number>()
+interface History {
+  readonly world: World
+  readonly arrivals: Arrivals
+  readonly gapMsByRun: Map<Run, number>
   /** When a process first saw a name join. Members of the initial cluster have no entry for each other. */
-  const metMsByPair = new Map<string, number>()
+  readonly metMsByPair: Map<string, number>
+}
+
+export const events: MakeWorkload = (world, random) => {
+  const history: History = {
+    world,
+    arrivals: new Arrivals(world),
+    gapMsByRun: new Map(),
+    metMsByPair: new Map(),
+  }
+  const { arrivals, gapMsByRun, metMsByPair } = history
   /** Each event, with the processes that were in one cluster with its author by then. */
   const sent: { call: Call<unknown>; audience: readonly Run[] }[] = []
   const knows = (run: Run, other: Run) => run.node.members().some(({ name }) => name === other.name)
-
-  function checkEvent(call: Call<unknown>, run: Run, isAudience: boolean): void {
-    const arrivedMs = arrivals.timeOf(call, run)
-    const isLarge = call.what === 'large broadcast'
-    const mayOverflow = isLarge && world.plan.hasTinyLimits && call.atMs < world.recoveredMs
-    const isDue =
-      !mayOverflow &&
-      run.stopMs === NEVER &&
-      !call.run.isKilled &&
-      world.mustReach(call, run, 'event arrives')
-    if (arrivedMs < NEVER) {
-      if (isDue) checkArrival(call, run, arrivedMs)
-    } else if (isDue)
-      world.report('recovers', call, `does not reach ${run.id}: ${call.error?.message}`)
-    else checkMiss(call, run, isAudience)
-  }
-
-  function checkArrival(call: Call<unknown>, run: Run, arrivedMs: number): void {
-    const { atMs, what } = call
-    if (call.run.startMs + KNOWN_MS > atMs || !world.isHealthy(atMs, arrivedMs)) return
-    const hasLosses = stopsIn(world, atMs - FIRST_CONTACT_MS, arrivedMs).length > 0
-    const limitMs = ARRIVES_MS + world.slackMs + (hasLosses ? SILENT_RELAYS_MS : 0)
-    world.checkTime(
-      'event arrives in time',
-      { ...call, what: `to ${run.id}, ${what}` },
-      arrivedMs,
-      limitMs,
-    )
-  }
-
-  function checkMiss(call: Call<unknown>, run: Run, isAudience: boolean): void {
-    const hasMet = ({ name }: Run) =>
-      (metMsByPair.get(`${run.id} ${name}`) ?? 0) < call.atMs + FIRST_CONTACT_MS
-    const holder = arrivals.of(call).find((other) => other.stopMs === NEVER && hasMet(other))
-    if (holder === undefined || !isAudience || run.stopMs < NEVER) return
-    const hasGap = (gapMsByRun.get(run) ?? -1) >= call.atMs
-    // Gossip gives a small event or an announcement up after 30 s. A payload must come however long it takes.
-    const hasGivenUp = (run.node.metrics().events_missed_total ?? 0) > 0
-    if (hasGap && (world.plan.hasTinyLimits || hasGivenUp)) return
-    const rule = world.plan.hasTinyLimits ? 'overload' : 'partition'
-    world.report(
-      rule,
-      call,
-      `reaches ${holder.id}, but not ${run.id}, which has ${hasGap ? 'a' : 'no'} gap`,
-    )
-  }
 
   return {
     includesAgents: true,
@@ -99,8 +64,56 @@ export const events: MakeWorkload = (world, random) => {
     },
     check() {
       for (const { call, audience } of sent) {
-        for (const run of world.runs) checkEvent(call, run, audience.includes(run))
+        for (const run of world.runs) checkEvent(history, call, run, audience.includes(run))
       }
     },
   }
+}
+
+function checkEvent(history: History, call: Call<unknown>, run: Run, isAudience: boolean): void {
+  const { world, arrivals } = history
+  const arrivedMs = arrivals.timeOf(call, run)
+  const isLarge = call.what === 'large broadcast'
+  const mayOverflow = isLarge && world.plan.hasTinyLimits && call.atMs < world.recoveredMs
+  const isDue =
+    !mayOverflow &&
+    run.stopMs === NEVER &&
+    !call.run.isKilled &&
+    world.mustReach(call, run, 'event arrives')
+  if (arrivedMs < NEVER) {
+    if (isDue) checkArrival(world, call, run, arrivedMs)
+  } else if (isDue)
+    world.report('recovers', call, `does not reach ${run.id}: ${call.error?.message}`)
+  else checkMiss(history, call, run, isAudience)
+}
+
+function checkArrival(world: World, call: Call<unknown>, run: Run, arrivedMs: number): void {
+  const { atMs, what } = call
+  if (call.run.startMs + KNOWN_MS > atMs || !world.isHealthy(atMs, arrivedMs)) return
+  const hasLosses = stopsIn(world, atMs - FIRST_CONTACT_MS, arrivedMs).length > 0
+  const limitMs = ARRIVES_MS + world.slackMs + (hasLosses ? SILENT_RELAYS_MS : 0)
+  world.checkTime(
+    'event arrives in time',
+    { ...call, what: `to ${run.id}, ${what}` },
+    arrivedMs,
+    limitMs,
+  )
+}
+
+function checkMiss(history: History, call: Call<unknown>, run: Run, isAudience: boolean): void {
+  const { world, arrivals, gapMsByRun, metMsByPair } = history
+  const hasMet = ({ name }: Run) =>
+    (metMsByPair.get(`${run.id} ${name}`) ?? 0) < call.atMs + FIRST_CONTACT_MS
+  const holder = arrivals.of(call).find((other) => other.stopMs === NEVER && hasMet(other))
+  if (holder === undefined || !isAudience || run.stopMs < NEVER) return
+  const hasGap = (gapMsByRun.get(run) ?? -1) >= call.atMs
+  // Gossip gives a small event or an announcement up after 30 s. A payload must come however long it takes.
+  const hasGivenUp = (run.node.metrics().events_missed_total ?? 0) > 0
+  if (hasGap && (world.plan.hasTinyLimits || hasGivenUp)) return
+  const rule = world.plan.hasTinyLimits ? 'overload' : 'partition'
+  world.report(
+    rule,
+    call,
+    `reaches ${holder.id}, but not ${run.id}, which has ${hasGap ? 'a' : 'no'} gap`,
+  )
 }

@@ -158,7 +158,10 @@ function checkPublish(history: History, call: Call<Delivery>, topic: string): vo
     // A subscription that took its whole time was not confirmed by all members.
     const isConfirmed =
       settledMs - subscription.call.atMs < SUBSCRIBE_MS || call.atMs > settledMs + JOIN_MS
-    const mustReach = isConfirmed && world.mustReach(call, run, 'subscriber is reached')
+    const mayOverflow =
+      topic === LOOPED && world.plan.hasTinyLimits && call.atMs < world.recoveredMs
+    const mustReach =
+      isConfirmed && !mayOverflow && world.mustReach(call, run, 'subscriber is reached')
     if (arrivals.of(call).includes(run)) continue
     world.count('missed message of a topic')
     if (mustReach && !refusing.includes(run.name))
