@@ -1,6 +1,7 @@
 // The table that connects each command of the application to its code. Outcomes come back as `done`
 // notices with the command's id, some at once, some after answers of other members.
 
+import { equalBytes } from './base/bytes.ts'
 import type { Command, CommandId, Millis, Outcome } from './contract/io.ts'
 import { openUser } from './dialling.ts'
 import { sendOwnEvent } from './gossip/user-events.ts'
@@ -23,7 +24,16 @@ import { deleteOwn, setOwn } from './replication/own-keys.ts'
 import { finishWrite } from './replication/quorum.ts'
 import { defineCustom, putShared } from './replication/shared-writes.ts'
 import { OWN_WAITING_MAX } from './tables/backlog.ts'
-import { announcesLeaf, marksOf, metaOfTags, pingMessage, sizeOfTags, viewOf } from './views.ts'
+import {
+  announcesLeaf,
+  marksOf,
+  metaOfTags,
+  offersOf,
+  pingMessage,
+  sizeOfTags,
+  viewOf,
+  withOffers,
+} from './views.ts'
 import { META_BYTES_MAX } from './wire/limits.ts'
 import { encodeMessage } from './wire/messages.ts'
 import { markRaw } from './wire/raw-messages.ts'
@@ -78,7 +88,7 @@ export const perform: Perform = {
   'set-tags'(parts, { tags }, id) {
     const { self } = parts.members
     const meta = metaOfTags(tags, self.isLeaf, marksOf(self.meta))
-    if (meta !== undefined) return setMeta(parts, meta, id)
+    if (meta !== undefined) return setTagged(parts, meta, id)
     done(parts, id, { kind: 'too-large', sizeBytes: sizeOfTags(tags), maxBytes: META_BYTES_MAX })
   },
 
@@ -88,7 +98,7 @@ export const perform: Perform = {
       ? metaOfTags(viewOf(self).tags, isLeaf, marksOf(self.meta))
       : undefined
     if (meta === undefined || announcesLeaf(meta) === self.isLeaf) return done(parts, id, DONE)
-    setMeta(parts, meta, id)
+    setTagged(parts, meta, id)
   },
 
   'add-marks'(parts, command, id) {
@@ -96,7 +106,14 @@ export const perform: Perform = {
     const before = marksOf(self.meta)
     const marks = [...new Set(before + command.marks)].sort().join('')
     if (!self.hearsay || marks === before) return done(parts, id, DONE)
-    setMeta(parts, metaOfTags(viewOf(self).tags, self.isLeaf, marks) ?? self.meta, id)
+    setTagged(parts, metaOfTags(viewOf(self).tags, self.isLeaf, marks) ?? self.meta, id)
+  },
+
+  'set-offers'(parts, { offers }, id) {
+    const { self } = parts.members
+    const meta = withOffers(self.meta, offers)
+    if (equalBytes(meta, self.meta)) return done(parts, id, DONE)
+    setMeta(parts, meta, id)
   },
 
   'set-meta'(parts, { meta }, id) {
@@ -248,6 +265,11 @@ function onGrid({ config }: Parts, at: Millis): Millis {
 /** Our meta at the start: raw bytes if given, else our tags with the announcement. */
 export function ourMeta({ config }: Parts): Uint8Array {
   return config.meta ?? metaOfTags(config.tags, config.outboundOnly) ?? new Uint8Array(0)
+}
+
+/** Keeps the filter of handlers. */
+function setTagged(parts: Parts, meta: Uint8Array, id: CommandId): void {
+  setMeta(parts, withOffers(meta, offersOf(parts.members.self.meta)), id)
 }
 
 function setMeta(parts: Parts, meta: Uint8Array, id: CommandId): void {

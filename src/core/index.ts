@@ -12,6 +12,7 @@ export {
   phiNormal,
 } from './base/phi.ts'
 export { Random } from './base/random.ts'
+export { Timers } from './base/timers.ts'
 export { ClusterSize, type Headcount } from './cluster-size.ts'
 export {
   type Application,
@@ -72,7 +73,14 @@ export { stateMetrics } from './state-figures.ts'
 export { crashCheckMs } from './swim/crash-check.ts'
 export { confirmationsNeeded, suspicionLengthMs, suspicionMinMs } from './swim/suspicion.ts'
 export { transmitLimit } from './tables/transmit-queue.ts'
-export { announcesHearsay, HEARSAY_TAG, hearsayVersion, metaOfTags, sizeOfTags } from './views.ts'
+export {
+  announcesHearsay,
+  HEARSAY_TAG,
+  hearsayVersion,
+  metaOfTags,
+  sizeOfTags,
+  withOffers,
+} from './views.ts'
 export type { Cipher } from './wire/sealing.ts'
 export { encodeTunnelHello } from './wire/tunnel-hello.ts'
 export { type Turn, turnsOf, withStep } from './with-step.ts'

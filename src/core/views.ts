@@ -24,13 +24,17 @@ const MARKS = Object.values(MARK)
 const STAMP = /[a-z]+/
 /** A longer meta may have had no room for its marks, so it counts as having them all. */
 const MARKED_BYTES_MAX = META_BYTES_MAX - MARKS.length
+/** Precedes the filter of a member's handlers, which ends the announcement. */
+const OFFERS_MARK = ':'
+/** A meta and its filter have at most this size together. The rest is for the mark, and a longer length. */
+const OFFERED_BYTES_MAX = MARKED_BYTES_MAX - 3
 
 const STATE_NUMBER = { alive: 0, suspect: 1, dead: 2, left: 3 } as const
 
 /**
  * The last meta and its version. Decoders reuse equal bytes, so the same object often comes again.
  */
-const last = { meta: EMPTY as Uint8Array, version: 0, isLeaf: false, marks: '' }
+const last = { meta: EMPTY as Uint8Array, version: 0, isLeaf: false, marks: '', offers: '' }
 
 /** True if the meta carries the announcement. */
 export function announcesHearsay(meta: Uint8Array): boolean {
@@ -41,7 +45,8 @@ export function announcesHearsay(meta: Uint8Array): boolean {
 export function hearsayVersion(meta: Uint8Array): number {
   if (meta[0] !== 0xff) return 0
   if (meta !== last.meta) {
-    const announced = decodeTags(meta).get(HEARSAY_TAG)
+    const [announced, offers = ''] = decodeTags(meta).get(HEARSAY_TAG)?.split(OFFERS_MARK) ?? []
+    last.offers = offers
     // Any text counts as an announcement, because the first release checked no more.
     last.version = announced === undefined ? 0 : Math.max(1, Number.parseInt(announced, 10) || 1)
     last.isLeaf = announced?.includes(LEAF_MARK) === true
@@ -62,6 +67,23 @@ export function announcesLeaf(meta: Uint8Array): boolean {
 export function marksOf(meta: Uint8Array): string {
   if (hearsayVersion(meta) < 9) return ''
   return meta.length > MARKED_BYTES_MAX ? MARKS.join('') : last.marks
+}
+
+/** The filter of handlers in a meta; undefined for an earlier release, or if the tags leave no room. */
+export function offersOf(meta: Uint8Array): string | undefined {
+  if (hearsayVersion(meta) < 9) return undefined
+  return last.offers === '' && meta.length >= OFFERED_BYTES_MAX ? undefined : last.offers
+}
+
+/** The same meta with as much of this filter as the tags leave room for. */
+export function withOffers(meta: Uint8Array, offers = ''): Uint8Array {
+  if (!announcesHearsay(meta) || offers === last.offers) return meta
+  const tags = new Map(decodeTags(meta))
+  const [announced = ''] = tags.get(HEARSAY_TAG)?.split(OFFERS_MARK) ?? []
+  const bare = encodeTags(tags.set(HEARSAY_TAG, announced)) ?? meta
+  const fitting = offers.slice(0, Math.max(0, OFFERED_BYTES_MAX - bare.length))
+  if (fitting === '') return bare
+  return encodeTags(tags.set(HEARSAY_TAG, announced + OFFERS_MARK + fitting)) ?? bare
 }
 
 /** Whether two metas have the same tags, version and reach, so that applications see no difference. */
@@ -143,6 +165,10 @@ class View implements MemberView {
 
   get marks(): string {
     return marksOf(this.meta)
+  }
+
+  get offers(): string | undefined {
+    return offersOf(this.meta)
   }
 
   get tags(): ReadonlyMap<string, string> {

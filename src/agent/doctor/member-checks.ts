@@ -1,7 +1,7 @@
 // Checks of data that the agent already has: members, options, counters. All are pure functions
 // from facts to findings.
 
-import { hearsayVersion } from '../../core/index.ts'
+import { hearsayVersion, withOffers } from '../../core/index.ts'
 import type { Member } from '../../host/api/node-api.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
@@ -227,6 +227,7 @@ const EFFECTS_BELOW = [
   [8, 'those members relay no large messages, so the sender sends each of them a copy'],
   [8, 'those members report no topics, jobs or stuck links'],
   [8, 'streams of events are slower, and need more packets'],
+  [9, 'those members announce no handlers, and run requests after their deadline'],
 ] as const
 
 /** What members of different releases cannot share yet. */
@@ -245,7 +246,7 @@ function releases({ self, members }: AgentFacts): readonly Finding[] {
 }
 
 function tagSize({ self }: AgentFacts): readonly Finding[] {
-  const used = self.meta.length
+  const used = withOffers(self.meta, '').length
   if (used < META_BYTES_MAX * 0.8) return [good('tags', `${used} of ${META_BYTES_MAX} bytes`)]
   const message = `tags use ${used} of ${META_BYTES_MAX} bytes`
   return [warning('tags', message, 'shorten the tags; store large values elsewhere')]

@@ -213,6 +213,8 @@ export type Command =
   | LeafCommand
   /** Announces further letters of `MemberView.marks`, for the rest of this run. */
   | { readonly kind: 'add-marks'; readonly marks: string }
+  /** Announces the filter of this node's handlers. Outcome `ok` or `leaving`, at once. */
+  | { readonly kind: 'set-offers'; readonly offers: string }
   /** Asks every member that announces hearsay for its view; outcome `views`. */
   | { readonly kind: 'ask-views'; readonly timeoutMs: Millis }
   /** Asks members for their evidence about another one; outcome `case`. */

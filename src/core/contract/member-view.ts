@@ -28,6 +28,8 @@ export interface MemberView {
   readonly speaksV9?: boolean
   /** It only dials out, so other leaves cannot reach it. Never a witness, relay, voter or keeper. */
   readonly isLeaf?: boolean
+  /** The filter of its request handlers; undefined if it may have any. */
+  readonly offers?: string | undefined
   /**
    * Its part in topics: `P` has published, `S` has subscribed, `W` wants lists of subscriptions. Small letters
    * are the stamp of a process that takes part in jobs.

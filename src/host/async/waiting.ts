@@ -1,16 +1,12 @@
 // Promises that can be cancelled: by an AbortSignal (rejects with its reason) or after a time
 // (rejects with `HEARSAY_TIMEOUT`). Every end of a wait removes its listeners and alarms.
 
-import { HearsayError } from '../../core/index.ts'
 import type { Waiting } from '../api/node-api.ts'
 import type { Clock } from '../clock.ts'
 import { codeOf } from '../thrown.ts'
-import { onAbort } from './on-abort.ts'
+import { LimitedWait, type Settle } from './limited-wait.ts'
 
-export interface Settle<T> {
-  readonly resolve: (value: T) => void
-  readonly reject: (error: unknown) => void
-}
+export type { Settle }
 
 export interface WaitParts<T> {
   readonly clock: Clock
@@ -23,32 +19,40 @@ export interface WaitParts<T> {
   readonly begin: (settle: Settle<T>) => () => void
 }
 
-export function wait<T>({ clock, waiting = {}, what, late, begin }: WaitParts<T>): Promise<T> {
-  const { signal, timeoutMs } = waiting
-  if (signal?.aborted) return Promise.reject(signal.reason)
+class NamedWait<T> extends LimitedWait<T> {
+  onEnd: (() => void) | undefined
+  readonly #what: string
+  readonly #late: (() => string) | undefined
+
+  constructor({ what, late }: Omit<WaitParts<T>, 'begin'>, settle: Settle<T>) {
+    super(settle)
+    this.#what = what
+    this.#late = late
+  }
+
+  protected describe() {
+    return [this.#what, this.#late?.()] as const
+  }
+
+  protected undo(): void {
+    this.onEnd?.()
+  }
+}
+
+export function wait<T>(parts: WaitParts<T>): Promise<T> {
+  const { clock, waiting = {}, begin } = parts
+  if (waiting.signal?.aborted) return Promise.reject(waiting.signal.reason)
   return new Promise((resolve, reject) => {
-    const undo: (() => void)[] = []
-    let settled = false
-    const end = (then: () => void) => {
-      settled = true
-      for (const one of undo.splice(0)) one()
-      then()
-    }
-    const fail = (error: unknown) => end(() => reject(error))
-    undo.push(begin({ resolve: (value) => end(() => resolve(value)), reject: fail }))
-    if (settled) return end(() => {})
-    if (signal !== undefined) undo.push(onAbort(signal, () => fail(signal.reason)))
-    if (timeoutMs === undefined) return
-    const expire = () => {
-      if (settled) return
-      const more = late === undefined ? '' : `: ${late()}`
-      fail(new HearsayError('HEARSAY_TIMEOUT', `${what}: not within ${timeoutMs} ms${more}`))
-    }
-    // If this process stood still, what it waits for may have arrived already.
-    const alarm = clock.alarm(() => clock.soon(expire))
-    alarm.set(clock.now() + timeoutMs)
-    undo.push(() => alarm.clear())
+    const one = new NamedWait<T>(parts, { resolve, reject })
+    one.onEnd = begin(bound(one))
+    if (one.hasEnded) one.onEnd()
+    else one.limit(clock, waiting)
   })
+}
+
+/** Callers may pass `resolve` and `reject` on alone. */
+function bound<T>(settle: Settle<T>): Settle<T> {
+  return { resolve: (value) => settle.resolve(value), reject: (error) => settle.reject(error) }
 }
 
 /** Whether a wait has ended because its time was over. */
@@ -65,14 +69,9 @@ export function settleWithin<T>(
   begin: (settle: Settle<T>) => void,
   settle: Settle<T>,
 ): void {
-  const start = (ended: Settle<T>) => {
-    begin(ended)
-    return () => {}
-  }
-  wait({ begin: start, ...parts }).then(
-    (value) => settle.resolve(value),
-    (error) => settle.reject(error),
-  )
+  const one = new NamedWait(parts, settle)
+  one.limit(parts.clock, parts.waiting ?? {})
+  if (!one.hasEnded) begin(bound(one))
 }
 
 /** Resolves when the promise settles, the time is over or the signal aborts. Never rejects. */

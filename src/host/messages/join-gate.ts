@@ -2,7 +2,8 @@
 // member. They go on in their order when the node is ready, or after a few seconds without a join.
 
 import type { Logger, Waiting } from '../api/node-api.ts'
-import { deferred, remaining, type Settle, wait } from '../async/waiting.ts'
+import { LimitedWait } from '../async/limited-wait.ts'
+import { deferred, type Settle } from '../async/waiting.ts'
 import type { Alarm, Clock } from '../clock.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 
@@ -24,7 +25,8 @@ export class JoinGate {
   readonly waiting: QueueSize
   readonly #parts: JoinGateParts
   readonly #alarm: Alarm
-  readonly #held = new Set<Settle<void>>()
+  readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject'>>()
+  readonly #heldParts: HeldParts
   readonly #opened = deferred()
   readonly #untilMs: number
   #isReady = false
@@ -33,6 +35,7 @@ export class JoinGate {
   constructor(parts: JoinGateParts) {
     this.#parts = parts
     this.waiting = new QueueSize(parts.limits, 'the join')
+    this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
     this.#alarm = parts.clock.alarm(() => this.#expire())
     this.#untilMs = parts.clock.now() + JOIN_MS
     this.#alarm.set(this.#untilMs)
@@ -53,20 +56,13 @@ export class JoinGate {
     waiting: Waiting,
     call: (waiting: Waiting) => Promise<T>,
   ): Promise<T> {
-    const { clock, lateText } = this.#parts
-    const rest = remaining(clock, waiting)
-    const begin = ({ resolve, reject }: Settle<Promise<T>>) => {
-      const refusal = this.waiting.add(sizeBytes)
-      if (refusal !== undefined) throw refusal
-      const held = { resolve: () => resolve(call(rest())), reject }
+    const refusal = this.waiting.add(sizeBytes)
+    if (refusal !== undefined) return Promise.reject(refusal)
+    return new Promise((resolve, reject) => {
+      const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
       this.#held.add(held)
-      return () => {
-        this.#held.delete(held)
-        this.waiting.remove(sizeBytes)
-      }
-    }
-    const what = 'send: joining the cluster'
-    return wait({ clock, waiting, what, late: lateText, begin }).then((result) => result)
+      held.limit(this.#parts.clock, waiting)
+    })
   }
 
   nodeReady(): void {
@@ -85,7 +81,7 @@ export class JoinGate {
     this.isOpen = true
     this.#alarm.clear()
     this.#opened.resolve()
-    for (const held of this.#held) held.resolve()
+    for (const held of this.#held) held.release()
   }
 
   /** Rejects the held calls. */
@@ -100,5 +96,47 @@ export class JoinGate {
     if (this.#held.size > 0 && !this.#isReady)
       logger.warn({ calls: this.#held.size, why: lateText() }, text)
     this.open()
+  }
+}
+
+interface HeldParts extends JoinGateParts {
+  readonly held: Set<unknown>
+  readonly size: QueueSize
+}
+
+interface Call<T> {
+  readonly sizeBytes: number
+  readonly waiting: Waiting
+  readonly call: (waiting: Waiting) => Promise<T>
+}
+
+class HeldCall<T> extends LimitedWait<Promise<T>> {
+  readonly #parts: HeldParts
+  readonly #sinceMs: number
+  #call: Call<T> | undefined
+
+  constructor(parts: HeldParts, call: Call<T>, settle: Settle<Promise<T>>) {
+    super(settle)
+    this.#parts = parts
+    this.#call = call
+    this.#sinceMs = parts.clock.now()
+  }
+
+  release(): void {
+    if (this.#call === undefined) return
+    const { signal, timeoutMs } = this.#call.waiting
+    const heldMs = this.#parts.clock.now() - this.#sinceMs
+    const restMs = timeoutMs && Math.max(0, Math.round(timeoutMs - heldMs))
+    this.resolve(this.#call.call({ signal, timeoutMs: restMs }))
+  }
+
+  protected describe() {
+    return ['send: joining the cluster', this.#parts.lateText()] as const
+  }
+
+  protected undo(): void {
+    this.#parts.held.delete(this)
+    this.#parts.size.remove(this.#call?.sizeBytes ?? 0)
+    this.#call = undefined
   }
 }
