@@ -224,10 +224,12 @@ export function checkFilter(filter: unknown): void {
 
 /** Checks a filter for the owners of keys. */
 export function checkOwnerFilter(filter: unknown): void {
-  const [unknown] = Object.keys(partsOf('filter', filter)).filter((name) => name !== 'tags')
+  const { handler, tags, ...rest } = partsOf('filter', filter)
+  const [unknown] = Object.keys(rest)
   if (unknown !== undefined)
-    throw configError(`filter.${unknown}: unknown filter; the only filter here is tags`)
-  checkFilter(filter)
+    throw configError(`filter.${unknown}: unknown filter; the filters here are handler and tags`)
+  if (handler !== undefined) checkText('handler', handler)
+  checkFilter({ tags })
 }
 
 /** Checks for one of the keys of a table. */

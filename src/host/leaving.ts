@@ -45,7 +45,7 @@ export async function leaveCluster(
   const { clock, commands, coordination, messenger, signal } = parts
   const endMs = clock.now() + timeoutMs
   const leftMs = () => Math.max(0, Math.floor(endMs - clock.now()))
-  const earlier = messenger.requests.mark()
+  const earlier = messenger.requests.leave()
   if (parts.needsJoin()) await finishJoin(parts, leftMs() / 2)
   parts.joining.stop()
   if (coordination.ownership.leave()) await listenersCalled(clock)

@@ -177,6 +177,7 @@ export class Runtime {
       onGap: (topics) =>
         this.hub.emit({ kind: 'gap', atMs: this.reader.unixMs(), missed: 0, topics }),
       members: () => machine.memberViews(),
+      announceOffers: (offers) => this.commands.tell({ kind: 'set-offers', offers }),
       onRaw: (payload, member) => this.#onRawMessage(payload, member),
       onError: (error, subject) => this.hub.countError(error, subject),
       bindContext,

@@ -1,5 +1,6 @@
 // Values of adapters on the wire: JSON with bytes at any depth, and messages that are none.
 
+import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { packValue, unpackValue } from '../../src/adapters/values.ts'
@@ -62,4 +63,10 @@ describe('a message', () => {
   ])('with %s is refused', (_, bytes) => {
     expect(() => unpackValue(bytes)).toThrow()
   })
+})
+
+test('values of another realm keep their types, as under Jest', () => {
+  const value = runInNewContext('[new Date(5), /a/g, new ArrayBuffer(2)]')
+  const packed = packValue(value, ['date', 'regexp', 'binary'])
+  expect(unpackValue(packed)).toStrictEqual([new Date(5), /a/g, new ArrayBuffer(2)])
 })

@@ -32,7 +32,7 @@ export type MessageHeaders = Readonly<Record<string, string | undefined>>
 
 /** The options of a call that sends a message. */
 export interface MessageOptions extends Waiting {
-  /** Up to 8 KiB as JSON. Undefined values are left out. */
+  /** Up to 32 KiB as JSON. Undefined values are left out. */
   readonly headers?: MessageHeaders | undefined
 }
 
@@ -150,6 +150,14 @@ export interface Topic<In = Payload, T = In> {
   readonly subscribers: (options?: Waiting) => Promise<readonly string[]>
 }
 
+/** Chooses among the members that have the handler of a request. `{}` takes each of them in turn. */
+export interface RequestTarget {
+  /** Asks the owner of this key among them. */
+  readonly key?: string
+  /** Asks only members with these tags. Default: all. */
+  readonly tags?: Readonly<Record<string, string>> | undefined
+}
+
 /** What `query` asks, besides the limits of its wait. */
 export interface QueryOptions extends MessageOptions {
   /** Asks only members with these tags. Default: all. */
@@ -194,16 +202,17 @@ export interface NodeMessages {
     (name: string): Topic
   }
   /**
-   * Asks one member, and resolves with its answer. Waits 10 s at most if `timeoutMs` is not given. Rejects with
+   * Asks one member: by its name, any that has the handler (`{}`), or the owner of a key among those (`{ key }`).
+   * Resolves with its answer. Waits 10 s at most if `timeoutMs` is not given. Rejects with
    * `HEARSAY_NOT_TAKEN` if the member is gone, has no `onRequest` for the name, or its function failed. The `cause`
    * then has the `message` and the `code` of that function's error.
    * @example
    * node.onRequest<number[], number>('add', ({ value }) => value.reduce((sum, one) => sum + one))
-   * const { value } = await node.request<number[], number>(node.name, 'add', [1, 2, 3])
+   * const { value } = await node.request<number[], number>({}, 'add', [1, 2, 3])
    * console.log(value) // 6
    */
   readonly request: <In = Payload, AnswerIn = Payload, T = In, Answer = AnswerIn>(
-    to: string,
+    to: string | RequestTarget,
     name: string,
     payload?: Uninferred<In>,
     options?: MessageOptions & RequestType<In, AnswerIn, T, Answer>,
@@ -223,14 +232,16 @@ export interface NodeMessages {
   ) => Query<TypedMessage<Answer>>
   /**
    * Answers requests of this name with what the function returns. Returns a function that ends it. Each name has one
-   * function; another one replaces it.
+   * function; another one replaces it. The `signal` of a request aborts when its caller no longer waits.
    * @example
    * const stop = node.onRequest('version', () => '1.2.3')
    * stop()
    */
   readonly onRequest: <In = Payload, AnswerIn = Payload, T = In, Answer = AnswerIn>(
     name: string,
-    answer: (message: TypedMessage<T>) => Uninferred<AnswerIn> | Promise<Uninferred<AnswerIn>>,
+    answer: (
+      message: TypedMessage<T> & { readonly signal: AbortSignal },
+    ) => Uninferred<AnswerIn> | Promise<Uninferred<AnswerIn>>,
     type?: RequestType<In, AnswerIn, T, Answer>,
   ) => () => void
 }

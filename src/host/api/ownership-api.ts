@@ -4,6 +4,8 @@
 export interface OwnerFilter {
   /** Tags that the member must have, with these values. Default: none. */
   readonly tags?: Readonly<Record<string, string>>
+  /** The name of a request that the member must answer, as for `request({ key }, name)`. Keys then move without a delay. */
+  readonly handler?: string
 }
 
 /** A key has another owner. */

@@ -1,15 +1,18 @@
 // Checks the names of channels, topics and requests, and gives them a form that fits the wire.
 
-import { configError, show } from '../arguments.ts'
+import type { RequestTarget } from '../api/messages-api.ts'
+import { checkFilter, checkName, checkText, configError, isObject, show } from '../arguments.ts'
 import { sha256 } from './sha256.ts'
 
+/** The library's own requests never wait for a relay: fetches would block each other, and leases could expire. */
+export const OWN_PREFIX = 'hearsay:'
 export const NAME_BYTES_MAX = 255
 /** So much of a hashed name stays readable in metrics and logs. */
 const READABLE_LENGTH = 40
 const encoder = new TextEncoder()
 
 /** Throws `HEARSAY_CONFIG` for anything but a string with content. */
-export function checkMessageName(what: string, name: unknown): void {
+function checkMessageName(what: string, name: unknown): void {
   if (typeof name === 'string' && name !== '') return
   throw configError(`${what}: a string that is not empty expected, got ${show(name)}`)
 }
@@ -25,4 +28,26 @@ export function wireName(name: string): string {
   const start = name.slice(0, READABLE_LENGTH).replace(/\p{Cs}/gu, '')
   // JSON keeps halves of surrogate pairs apart, which UTF-8 alone would not.
   return `${start}#${sha256(encoder.encode(JSON.stringify(name)))}`
+}
+
+/** Handlers of the library are not announced, and run late too: a late release or hit still counts. */
+export function isInternal(name: string): boolean {
+  return name.startsWith(OWN_PREFIX) || name.startsWith('hearsay limits')
+}
+
+/** Checks and copies the first argument of `request`. A missing key must not mean any member by mistake. */
+export function readTarget(to: string | RequestTarget): string | RequestTarget {
+  if (!isObject(to)) {
+    checkName('to', to)
+    return to
+  }
+  const unknown = Object.keys(to).find((field) => field !== 'key' && field !== 'tags')
+  if (unknown !== undefined || 'then' in to) {
+    const got = unknown === undefined ? 'a promise' : `an object with ${unknown}`
+    throw configError(`to: the name of a member or { key, tags } expected, got ${got}`)
+  }
+  const { key, tags } = to
+  if ('key' in to) checkText('to.key', key)
+  if (tags !== undefined) checkFilter({ tags })
+  return { ...to }
 }

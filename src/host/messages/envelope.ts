@@ -16,6 +16,9 @@ export const KIND = {
   subscriptions: 6,
   prefetched: 7,
   error: 9,
+  timedRequest: 14,
+  cancel: 15,
+  clock: 16,
 } as const
 type Kind = (typeof KIND)[keyof typeof KIND]
 /** The first byte of the headers that may stand before an envelope. */
@@ -28,6 +31,9 @@ const encoder = new TextEncoder()
 export interface Envelope {
   readonly kind: Kind
   readonly number?: number
+  /** Only in a timed request: the sender's clock, and how long it waits from then on. */
+  readonly stamp?: number
+  readonly timeoutMs?: number
   readonly name?: string
   readonly payload: Uint8Array
 }
@@ -37,6 +43,9 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
   [KIND.raw]: { numbered: false, named: false },
   [KIND.channel]: { numbered: false, named: true },
   [KIND.request]: { numbered: true, named: true },
+  [KIND.timedRequest]: { numbered: true, named: true },
+  [KIND.cancel]: { numbered: true, named: false },
+  [KIND.clock]: { numbered: true, named: false },
   [KIND.answer]: { numbered: true, named: false },
   [KIND.failure]: { numbered: true, named: false },
   [KIND.error]: { numbered: true, named: false },
@@ -46,15 +55,19 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
 }
 
 /** A small payload is copied, a large one is sent from where it is. */
-export function encodeEnvelope({ kind, number = 0, name = '', payload }: Envelope): Parcel {
+export function encodeEnvelope(envelope: Envelope): Parcel {
+  const { kind, number = 0, stamp = 0, timeoutMs = 0, name = '', payload } = envelope
+  const isTimed = kind === KIND.timedRequest
   const { numbered, named } = FORM[kind]
   const nameBytes = named ? bytesOf(name) : undefined
-  const headBytes = 1 + (numbered ? NUMBER_BYTES : 0) + (nameBytes ? 1 + nameBytes.length : 0)
+  const numbers = isTimed ? 3 : Number(numbered)
+  const headBytes = 1 + numbers * NUMBER_BYTES + (nameBytes ? 1 + nameBytes.length : 0)
   const isLarge = payload.length >= LARGE_BYTES
   const bytes = cutBytes(headBytes + (isLarge ? 0 : payload.length))
   bytes[0] = kind
   let at = 1
-  if (numbered) for (let i = 3; i >= 0; i--) bytes[at++] = number >>> (8 * i)
+  if (numbered) at = writeNumber(bytes, at, number)
+  if (isTimed) at = writeNumber(bytes, writeNumber(bytes, at, stamp), timeoutMs)
   if (nameBytes !== undefined) {
     bytes[at] = nameBytes.length
     bytes.set(nameBytes, at + 1)
@@ -69,17 +82,31 @@ export function decodeEnvelope(bytes: Uint8Array): Required<Envelope> | undefine
   const kind = bytes[0] as Kind
   const form = FORM[kind] as (typeof FORM)[Kind] | undefined
   if (form === undefined) return undefined
-  let at = 1
-  let number = 0
-  if (form.numbered)
-    for (let i = 0; i < NUMBER_BYTES; i++) number = number * 256 + (bytes[at++] ?? 0)
+  const isTimed = kind === KIND.timedRequest
+  const number = form.numbered ? numberAt(bytes, 1) : 0
+  const stamp = isTimed ? numberAt(bytes, 1 + NUMBER_BYTES) : 0
+  const timeoutMs = isTimed ? numberAt(bytes, 1 + 2 * NUMBER_BYTES) : 0
+  let at = 1 + (isTimed ? 3 : Number(form.numbered)) * NUMBER_BYTES
   let name = ''
   if (form.named) {
     const length = bytes[at++] ?? 0
     name = nameAt(bytes, at, at + length)
     at += length
   }
-  return at > bytes.length ? undefined : { kind, number, name, payload: bytes.subarray(at) }
+  return at > bytes.length
+    ? undefined
+    : { kind, number, stamp, timeoutMs, name, payload: bytes.subarray(at) }
+}
+
+function writeNumber(bytes: Uint8Array, at: number, number: number): number {
+  for (let i = 0; i < NUMBER_BYTES; i++) bytes[at + i] = number >>> (24 - 8 * i)
+  return at + NUMBER_BYTES
+}
+
+function numberAt(bytes: Uint8Array, at: number): number {
+  let number = 0
+  for (let i = 0; i < NUMBER_BYTES; i++) number = number * 256 + (bytes[at + i] ?? 0)
+  return number
 }
 
 // ---- names --------------------------------------------------------------------------------

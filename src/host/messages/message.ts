@@ -9,6 +9,7 @@ class RawMessage implements Message {
   readonly payload: Uint8Array
   readonly #headers: MessageHeaders
   #text: string | undefined
+  #run: { readonly signal: AbortSignal } | undefined
 
   constructor(from: string, payload: Uint8Array, headers: MessageHeaders) {
     this.from = from
@@ -18,6 +19,16 @@ class RawMessage implements Message {
 
   get headers(): MessageHeaders {
     return this.#headers
+  }
+
+  /** Only requests have one. */
+  get signal(): AbortSignal | undefined {
+    return this.#run?.signal
+  }
+
+  withSignalOf(run: { readonly signal: AbortSignal }): this {
+    this.#run = run
+    return this
   }
 
   get text(): string {

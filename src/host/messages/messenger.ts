@@ -16,11 +16,11 @@ import type { SessionEnd } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { type BindContext, Listeners } from '../listeners.ts'
 import { Channels } from './channels.ts'
-import { checkMessageName } from './checks.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from './envelope.ts'
 import { decodeHeaders, withoutHeaders } from './headers.ts'
 import type { JoinGate } from './join-gate.ts'
 import { ReceivedMessage } from './message.ts'
+import { bytesOf } from './open-request.ts'
 import { type Reply, RunningQuery } from './query.ts'
 import { PING_AWAITED_MS, type Question, type RequestOptions, Requests } from './requests.ts'
 import { Sender } from './sender.ts'
@@ -37,6 +37,7 @@ export interface MessengerParts {
   readonly limits: MessageLimits
   readonly onGap: (topics: readonly string[]) => void
   readonly members: () => readonly MemberView[]
+  readonly announceOffers: (filter: string) => void
   readonly onRaw: (payload: Uint8Array, from: string) => void
   readonly onError: (error: unknown, subject: string) => void
   readonly bindContext?: BindContext | undefined
@@ -127,15 +128,12 @@ export class Messenger implements NodeMessages, LinkUser {
       }
       case KIND.subscriptions:
         return this.#topics.peers.receive(envelope.payload, from)
-      case KIND.request:
-        return this.requests.serve(envelope, message)
       case KIND.prefetched: {
         const whole = this.#large.restore(envelope, from)
         return whole !== undefined && this.#route(whole, from)
       }
       default:
-        this.requests.answered(envelope, message)
-        return true
+        return this.requests.receive(envelope, message)
     }
   }
 
@@ -150,21 +148,18 @@ export class Messenger implements NodeMessages, LinkUser {
     options: QueryOptions & RequestOptions = {},
   ) => {
     const { tags, ...waiting } = options
-    checkMessageName('name', name)
     checkWaiting(waiting)
     const filter = tags === undefined ? {} : { tags }
     checkFilter(filter)
     const question = this.requests.question(name, payload, options)
     const askAll = async (rest: Waiting) =>
       this.sender.members(filter).map((to) => this.#ask(to, question, rest))
-    return new RunningQuery(this.#parts.gate.pass(question.sizeBytes, waiting, askAll))
+    return new RunningQuery(this.#parts.gate.pass(bytesOf(question), waiting, askAll))
   }
 
   async #ask(to: string, question: Question, waiting: Waiting): Promise<Reply> {
     try {
-      return {
-        message: await this.requests.counted(question.name, () => question.ask(to, waiting)),
-      }
+      return { message: await this.requests.put(to, question, waiting) }
     } catch (error) {
       if (waiting.signal?.aborted === true) throw error
       return isTimeout(error) ? { missing: to } : { refusal: { name: to, error: error as Error } }
@@ -174,6 +169,7 @@ export class Messenger implements NodeMessages, LinkUser {
   memberChanged(name: string, change: Change): void {
     this.activity.memberChanged(name, change)
     this.sender.membersChanged()
+    this.requests.memberChanged(name)
     this.#parts.links.memberChanged(name, change)
     this.#topics.peers.membersChanged()
     if (change === 'forget') this.#gaps.forget(name)
@@ -204,11 +200,11 @@ export class Messenger implements NodeMessages, LinkUser {
   }
 
   close(error: Error): void {
-    const { gate, links, selfName } = this.#parts
+    const { gate, links } = this.#parts
     this.#topics.close(error)
     gate.close(error)
+    this.requests.close(error)
     links.close(error)
     this.#large.close()
-    this.requests.sessionEnded({ name: selfName, error })
   }
 }

@@ -1,147 +1,138 @@
-// Requests to other members, and the handlers that answer theirs. An answer travels only in the
-// session that brought its request, and a request fails when that session ends.
+// Requests as applications call them: checks and encodes the arguments. `asker.ts` sends requests,
+// `handlers.ts` answers them, and `offers.ts` announces which handlers this node has.
 
-import type { Activity } from '../activity/activity.ts'
-import type { Message, MessageOptions, RequestType, TypedMessage } from '../api/messages-api.ts'
+import type { MemberView } from '../../core/index.ts'
+import type {
+  Message,
+  MessageOptions,
+  RequestTarget,
+  RequestType,
+  TypedMessage,
+} from '../api/messages-api.ts'
 import type { Waiting } from '../api/node-api.ts'
 import type { Payload } from '../api/state-api.ts'
-import { checkFunction, checkName, checkWaiting } from '../arguments.ts'
-import { IGNORED, type Settle, wait } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
+import { checkFunction, checkWaiting } from '../arguments.ts'
 import { payloadBytes } from '../events/payload.ts'
-import { notTaken, reasonOf } from '../links/errors.ts'
-import type { Links } from '../links/links.ts'
+import { notTaken } from '../links/errors.ts'
 import type { SessionEnd } from '../links/session.ts'
-import type { BindContext } from '../listeners.ts'
-import { checkMessageName } from './checks.ts'
-import { type Envelope, encodeEnvelope, KIND } from './envelope.ts'
-import { type Failure, failureOf, remoteError } from './failure.ts'
+import type { Verdict } from '../links/verdict.ts'
+import { Asker, type AskerParts } from './asker.ts'
+import { isInternal, OWN_PREFIX, readTarget, wireName } from './checks.ts'
+import { type Envelope, KIND } from './envelope.ts'
 import { checkType, type Format, formatOf } from './format.ts'
-import { encodeHeaders, withHeaders } from './headers.ts'
+import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
+import { encodeHeaders } from './headers.ts'
 import type { JoinGate } from './join-gate.ts'
 import type { ReceivedMessage } from './message.ts'
-import type { ReturnPath, Sender } from './sender.ts'
-import type { MessageWarnings } from './warnings.ts'
+import { Offers, type OffersParts } from './offers.ts'
+import { bytesOf, type Content } from './open-request.ts'
+import { Providers } from './providers.ts'
 
-export const ANSWER_WITHIN_MS = 10_000
+export { ANSWER_WITHIN_MS } from './asker.ts'
 /** While a member owes an answer, a ping checks its session after this much silence. */
 export const PING_AWAITED_MS = 1000
-const NUMBERS = 2 ** 32
-/** The library's own requests never wait for a relay: fetches would block each other, and leases could expire. */
-const OWN_PREFIX = 'hearsay:'
 
-interface Priority {
-  /** A full queue takes the message too. The caller limits the number of these. */
-  readonly isControl?: boolean | undefined
-}
-
-interface Extras extends Priority {
-  readonly encodedHeaders?: Uint8Array | undefined
-}
-
-type Answer = (message: TypedMessage<unknown>) => unknown
+type Priority = Pick<Content, 'isControl'>
 type AnyType = RequestType<unknown, unknown>
 export type RequestOptions = MessageOptions & AnyType
 
 /** A request that is checked and encoded, for any number of members. */
-export interface Question {
-  readonly name: string
-  readonly sizeBytes: number
-  readonly ask: (to: string, waiting: Waiting) => Promise<TypedMessage<unknown>>
+export interface Question extends Content {
+  readonly answerFormat: Format | undefined
 }
 
-export interface RequestsParts {
-  readonly activity: Activity
-  readonly clock: Clock
-  readonly sender: Sender
+export interface RequestsParts extends AskerParts, HandlersParts, OffersParts {
   readonly gate: JoinGate
-  readonly links: Links
-  readonly warnings: MessageWarnings
+  readonly members: () => readonly MemberView[]
   /** Receives the error of a handler. */
-  readonly onError: (error: unknown, subject: string) => void
-  readonly bindContext?: BindContext | undefined
-}
-
-/** A request of another member. */
-interface Asked {
-  readonly name: string
-  readonly number: number
-  readonly message: ReceivedMessage
-  readonly back: ReturnPath
-}
-
-interface Handler extends Priority {
-  readonly answer: Answer
-  readonly format?: Format | undefined
-  readonly encode: (answer: unknown) => Uint8Array
-  readonly onError: RequestsParts['onError']
-}
-
-interface Pending {
-  readonly settle: Settle<ReceivedMessage>
-  /** Until the member confirms the request, the link decides what the end of a session means for it. */
-  isTaken: boolean
+  readonly onError: Handler['onError']
 }
 
 export class Requests {
-  /** The number of handlers at work. */
-  working = 0
+  readonly providers: Providers
   readonly #parts: RequestsParts
-  readonly #serveByName = new Map<string, (request: Asked) => void>()
-  readonly #pendingByMember = new Map<string, Map<number, Pending>>()
-  /** Counts the handlers at work that began since the last `mark`. */
-  #group = { working: 0 }
-  /** Starts at random, because earlier releases send us the answers for our predecessor. */
-  #lastNumber: number
+  readonly #asker: Asker
+  readonly #handlers: Handlers
+  readonly #offers: Offers
 
   constructor(parts: RequestsParts) {
+    const { selfName } = parts.sender
     this.#parts = parts
-    this.#lastNumber = parts.clock.seed() % NUMBERS
+    this.#handlers = new Handlers(parts, (name) => {
+      this.#providerChanged(selfName)
+      if (!isInternal(name)) this.#offers.namesChanged()
+    })
+    this.#offers = new Offers(parts, () =>
+      this.#handlers.names().filter((name) => !isInternal(name)),
+    )
+    this.providers = new Providers({
+      selfName,
+      members: parts.members,
+      isOffered: (name) => this.#handlers.has(name) && !this.#offers.hasEnded,
+      firstTurn: parts.clock.seed() % 2 ** 20,
+    })
+    this.#asker = new Asker(parts, this.providers)
   }
 
   // ---- asking ---------------------------------------------------------------------------
 
-  readonly request = async (
-    to: string,
+  /** Not an async function, which would keep all its variables for as long as the request waits. */
+  readonly request = (
+    to: string | RequestTarget,
     name: string,
     payload?: unknown,
     options: RequestOptions = {},
   ): Promise<TypedMessage<unknown>> => {
-    checkName('to', to)
-    checkMessageName('name', name)
-    checkWaiting(options)
-    const { gate, sender } = this.#parts
-    const { sizeBytes, ask } = this.question(name, payload, options)
-    return await this.counted(name, () => {
-      if (gate.isOpen || to === sender.selfName) return ask(to, options)
-      return gate.pass(sizeBytes, options, (waiting) => ask(to, waiting))
-    })
+    try {
+      const target = readTarget(to)
+      checkWaiting(options)
+      return this.put(target, this.question(name, payload, options), options)
+    } catch (error) {
+      return Promise.reject(error)
+    }
   }
 
-  /** Counts a request in the metrics, unless it is one of the library. */
-  counted<T>(name: string, ask: () => Promise<T>): Promise<T> {
-    if (name.startsWith(OWN_PREFIX)) return ask()
-    const end = this.#parts.activity.requests.begin(name)
-    const asking = ask()
-    asking.then(
-      () => end(false),
-      () => end(true),
-    )
-    return asking
-  }
-
-  question(name: string, value: unknown, options: RequestOptions): Question {
+  question(given: string, value: unknown, options: RequestOptions): Question {
+    const name = wireName(given)
     const { format, answerFormat } = this.#formatsOf(name, options)
     const payload = encodeWith(format, value)
-    const encodedHeaders = encodeHeaders(options.headers)
-    return {
-      name,
-      sizeBytes: payload.length + (encodedHeaders?.length ?? 0),
-      ask: (to, { signal, timeoutMs }) => {
-        const asking = this.ask(to, name, payload, { signal, timeoutMs, encodedHeaders })
-        return answerFormat ? asking.then((answer) => decodeAnswer(answerFormat, answer)) : asking
-      },
-    }
+    return { name, payload, answerFormat, encodedHeaders: encodeHeaders(options.headers) }
+  }
+
+  /** Asks after the join. Counts the request in the metrics, unless it is one of the library. */
+  put(
+    to: string | RequestTarget,
+    question: Question,
+    waiting: Waiting,
+  ): Promise<TypedMessage<unknown>> {
+    const { activity, gate, sender } = this.#parts
+    const { name, answerFormat } = question
+    const end = name.startsWith(OWN_PREFIX) ? undefined : activity.requests.begin(name)
+    const asking =
+      gate.isOpen || to === sender.selfName
+        ? this.#asker.ask(to, question, waiting)
+        : gate.pass(bytesOf(question), waiting, (rest) => this.#asker.ask(to, question, rest))
+    const answer = answerFormat ? decoded(asking, answerFormat) : asking
+    return end ? counted(answer, end) : answer
+  }
+
+  /** Sends a request with checked arguments, without waiting for the join. */
+  ask(
+    to: string,
+    name: string,
+    payload: Uint8Array,
+    options: Waiting & Priority,
+  ): Promise<ReceivedMessage> {
+    return this.#asker.ask(to, { name, payload, isControl: options.isControl }, options)
+  }
+
+  awaits(member: string): boolean {
+    return this.#asker.awaits(member)
+  }
+
+  /** The number of requests without an answer. */
+  get open(): number {
+    return this.#asker.open
   }
 
   #formatsOf(name: string, type: AnyType | undefined) {
@@ -153,84 +144,15 @@ export class Requests {
     }
   }
 
-  /** Sends a request with checked arguments, without waiting for the join. */
-  ask(
-    to: string,
-    name: string,
-    payload: Uint8Array,
-    options: Waiting & Extras,
-  ): Promise<ReceivedMessage> {
-    return wait({
-      clock: this.#parts.clock,
-      waiting: { signal: options.signal, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS },
-      what: `request ${name}`,
-      late: () => `no answer from ${to}`,
-      begin: (settle: Settle<ReceivedMessage>) =>
-        this.#begin(
-          to,
-          { name, payload, isControl: options.isControl, encodedHeaders: options.encodedHeaders },
-          settle,
-        ),
-    })
-  }
-
-  #begin(
-    to: string,
-    { name, payload, isControl, encodedHeaders }: { name: string; payload: Uint8Array } & Extras,
-    settle: Settle<ReceivedMessage>,
-  ): () => void {
-    const open = this.#pendingByMember.get(to) ?? new Map<number, Pending>()
-    do this.#lastNumber = (this.#lastNumber + 1) % NUMBERS
-    while (open.has(this.#lastNumber))
-    const number = this.#lastNumber
-    const pending = { settle, isTaken: false }
-    const resolve = () => {
-      pending.isTaken = true
-    }
-    this.#pendingByMember.set(to, open.set(number, pending))
-    const envelope = encodeEnvelope({ kind: KIND.request, number, name, payload })
-    const request = withHeaders(encodedHeaders, envelope)
-    const { sender } = this.#parts
-    const taken = { resolve, reject: settle.reject }
-    if (!name.startsWith(OWN_PREFIX)) sender.pass(to, request, taken)
-    else sender.passAhead(to, request, taken, isControl ? 'control' : 'member')
-    return () => {
-      open.delete(number)
-      if (open.size === 0) this.#pendingByMember.delete(to)
-    }
-  }
-
-  /** Handles an answer, or the reason why there is none. Late ones are ignored. */
-  answered(envelope: Required<Envelope>, message: ReceivedMessage): void {
-    const settle = this.#pendingByMember.get(message.from)?.get(envelope.number)?.settle
-    if (envelope.kind === KIND.answer) settle?.resolve(message)
-    else settle?.reject(remoteError(envelope, message.from))
-  }
-
-  awaits(member: string): boolean {
-    return this.#pendingByMember.has(member)
-  }
-
-  /** The number of requests without an answer. */
-  get open(): number {
-    return [...this.#pendingByMember.values()].reduce((sum, { size }) => sum + size, 0)
-  }
-
-  sessionEnded({ name, error }: Pick<SessionEnd, 'name' | 'error'>): void {
-    for (const { isTaken, settle } of this.#pendingByMember.get(name)?.values() ?? []) {
-      if (isTaken) settle.reject(error)
-    }
-  }
-
   // ---- answering ------------------------------------------------------------------------
 
-  readonly onRequest = (name: string, answer: Answer, type?: AnyType): (() => void) => {
-    checkMessageName('name', name)
+  readonly onRequest = (given: string, answer: Handler['answer'], type?: AnyType): (() => void) => {
+    const name = wireName(given)
     checkFunction('answer', answer)
     checkType('requestType', type)
     const { format, answerFormat } = this.#formatsOf(name, type)
     const encode = (value: unknown) => encodeWith(answerFormat, value)
-    return this.#register(name, { answer, format, encode, onError: this.#parts.onError })
+    return this.#handlers.register(name, { answer, format, encode, onError: this.#parts.onError })
   }
 
   /** Answers with bytes that never change, so they need no copy. Only the member that asked receives an error. */
@@ -239,7 +161,7 @@ export class Requests {
     answer: (message: Message) => Promise<Uint8Array>,
     { isControl }: Priority = {},
   ): void {
-    this.#register(name, {
+    this.#handlers.register(name, {
       answer,
       isControl,
       encode: (bytes) => bytes as Uint8Array,
@@ -247,78 +169,51 @@ export class Requests {
     })
   }
 
-  #register(name: string, handler: Handler): () => void {
-    const run = (request: Asked) => void this.#answer(handler, request)
-    const serve = this.#parts.bindContext?.(run) ?? run
-    this.#serveByName.set(name, serve)
-    return () => {
-      if (this.#serveByName.get(name) === serve) this.#serveByName.delete(name)
-    }
+  /** The number of handlers at work. */
+  get working(): number {
+    return this.#handlers.working
   }
 
-  /** Answers a request; false if there is no handler for its name. */
-  serve({ name, number }: Required<Envelope>, message: ReceivedMessage): boolean {
-    const serve = this.#serveByName.get(name)
-    if (serve === undefined) return false
-    const { from } = message
-    serve({ name, number, message, back: this.#parts.sender.returnPath(from) })
+  // ---- for the node ---------------------------------------------------------------------
+
+  receive(envelope: Required<Envelope>, message: ReceivedMessage): Verdict {
+    const { clock, links } = this.#parts
+    const { kind, number } = envelope
+    if (kind === KIND.request || kind === KIND.timedRequest)
+      return this.#handlers.serve(envelope, message)
+    if (kind === KIND.cancel) this.#handlers.cancel(message.from, number)
+    else if (kind === KIND.clock) links.sessionWith(message.from).clock.reset(number, clock.now())
+    else this.#asker.answered(envelope, message)
     return true
   }
 
-  /** Returns a count of the handlers that are at work now, which falls as they end. */
-  mark(): { readonly working: number } {
-    const group = this.#group
-    this.#group = { working: 0 }
-    return group
+  memberChanged(name: string): void {
+    this.#providerChanged(name)
+    if (name !== this.#parts.sender.selfName) return
+    this.#offers.metaChanged(() => this.#parts.members().find((view) => view.name === name)?.offers)
   }
 
-  async #answer(handler: Handler, request: Asked): Promise<void> {
-    const { answer, format, encode, isControl, onError } = handler
-    const { name, number, back } = request
-    const end = name.startsWith(OWN_PREFIX) ? undefined : this.#parts.activity.handlers.begin(name)
-    const message = format?.decode(request.message) ?? request.message
-    if (typeof message === 'string') {
-      end?.(true)
-      return this.#fail(request, { message, invalid: true })
-    }
-    let hasFailed = false
-    const fail = (error: unknown) => {
-      hasFailed = true
-      onError(error, `request ${name}`)
-      this.#fail(request, failureOf(error))
-    }
-    const group = this.#group
-    group.working++
-    this.working++
-    try {
-      const payload = encode(await answer(message))
-      const reject = (error: unknown) => isUnsendable(error) && fail(error)
-      back.send(
-        encodeEnvelope({ kind: KIND.answer, number, payload }),
-        { resolve: IGNORED.resolve, reject },
-        isControl ? 'control' : 'session',
-      )
-    } catch (error) {
-      fail(error)
-    }
-    end?.(hasFailed)
-    group.working--
-    this.working--
+  sessionEnded({ name, error }: Pick<SessionEnd, 'name' | 'error'>): void {
+    this.#asker.sessionEnded(name, error)
+    this.#handlers.sessionEnded(name, error)
   }
 
-  /** A member whose release is not known yet gets both forms. It takes the first one that it can read. */
-  #fail({ number, message: { from }, back }: Asked, failure: Failure): void {
-    const { links, warnings } = this.#parts
-    const send = (kind: Envelope['kind'], content: Payload) =>
-      back.send(
-        encodeEnvelope({ kind, number, payload: payloadBytes(content) }),
-        IGNORED,
-        'control',
-      )
-    if (failure.code === undefined && !failure.invalid) return send(KIND.failure, failure.message)
-    if (links.isEarlierRelease(from)) warnings.warn('code', { member: from })
-    else send(KIND.error, failure)
-    if (!links.speaksV8(from)) send(KIND.failure, failure.message)
+  /** Stops offering handlers. Returns a count of those that are at work now, which falls as they end. */
+  leave(): { readonly working: number } {
+    this.#offers.leave()
+    this.#providerChanged(this.#parts.sender.selfName)
+    return this.#handlers.mark()
+  }
+
+  close(error: Error): void {
+    this.#offers.close()
+    this.#asker.close(error)
+    this.sessionEnded({ name: this.#parts.sender.selfName, error })
+  }
+
+  #providerChanged(name: string): void {
+    this.providers.changed(name)
+    this.#asker.unplaced.memberChanged(name)
   }
 }
 
@@ -326,14 +221,24 @@ function encodeWith(format: Format | undefined, value: unknown): Uint8Array {
   return format?.encode(value) ?? payloadBytes(value as Payload)
 }
 
-function decodeAnswer(format: Format, answer: ReceivedMessage): TypedMessage<unknown> {
-  const decoded = format.decode(answer)
-  if (typeof decoded !== 'string') return decoded
-  const detail = `its answer is invalid (${decoded}); compare the types on both members`
-  throw notTaken('failed', answer.from, detail)
+function decoded(asking: Promise<ReceivedMessage>, format: Format): Promise<TypedMessage<unknown>> {
+  return asking.then((answer) => {
+    const result = format.decode(answer)
+    if (typeof result !== 'string') return result
+    const detail = `its answer is invalid (${result}); compare the types on both members`
+    throw notTaken('failed', answer.from, detail)
+  })
 }
 
-/** Whether an answer is too large, or has no room beside others. After any other error, its session has ended. */
-function isUnsendable(error: unknown): boolean {
-  return reasonOf(error) === 'HEARSAY_TOO_LARGE' || reasonOf(error) === 'HEARSAY_QUEUE_FULL'
+function counted<T>(asking: Promise<T>, end: (hasFailed: boolean) => void): Promise<T> {
+  return asking.then(
+    (answer) => {
+      end(false)
+      return answer
+    },
+    (error) => {
+      end(true)
+      throw error
+    },
+  )
 }

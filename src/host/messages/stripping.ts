@@ -17,6 +17,7 @@ const REFUSED = Symbol('refused')
 
 /** Never changes `value`. A field that a transform needs stays, even if the output lacks it. */
 export function stripped(value: unknown, output: unknown, parts: StrippingParts): unknown {
+  if (isKeptWhole(value, output)) return value
   const shaped = shapedLike(value, output, parts.isJson)
   if (Object.is(shaped, value) || isSame(outputOf(shaped, parts), output)) return shaped
   // A transform renames fields, or a default is random. Only fields that the schema reads can matter.
@@ -28,6 +29,21 @@ export function stripped(value: unknown, output: unknown, parts: StrippingParts)
   if (result === REFUSED) return value
   const isRepeatable = () => isSame(outputOf(value, parts), output)
   return isSame(result, output) || !isRepeatable() ? read : value
+}
+
+/** The usual case, decided without a copy. */
+function isKeptWhole(value: unknown, output: unknown): boolean {
+  if (typeof value !== 'object' || value === null || value === output) return true
+  if (typeof output !== 'object' || output === null) return false
+  if (Array.isArray(value))
+    return value.every((item, at) => isKeptWhole(item, (output as Fields)[at]))
+  if ('toJSON' in value || ArrayBuffer.isView(value)) return false
+  for (const key in value) {
+    const kept = (output as Fields)[key]
+    const given = (value as Fields)[key]
+    if (kept !== given && !(Object.hasOwn(output, key) && isKeptWhole(given, kept))) return false
+  }
+  return true
 }
 
 function outputOf(value: unknown, { validate }: StrippingParts): unknown {

@@ -10,6 +10,8 @@ const TEXT = {
   invalid: 'refused a message that does not fit its type; compare the types on both members',
   headers: 'this member runs an earlier release, so it gets messages without headers; update it',
   code: 'this member runs an earlier release, so it gets errors without their code; update it',
+  deadline:
+    'this member runs an earlier release, so it gets requests without their deadline, and may run them late; update it',
   overflow: 'a subscription dropped unread messages; read faster, or raise its bufferSize',
 } as const
 

@@ -57,6 +57,7 @@ export class Coordination {
     const memberView = (name: string) => machine.memberView(name)
     this.ownership = new Ownership({
       ...{ clock, hub, selfName, memberViews, memberView },
+      providers: messenger.requests.providers,
       onChange: (members) => {
         hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members })
         this.#leases.ownersChanged()

@@ -6,6 +6,8 @@ import type { NodeOwnership, OwnerFilter } from '../api/ownership-api.ts'
 import { checkFunction, checkNumber, checkOwnerFilter, checkText } from '../arguments.ts'
 import type { Clock } from '../clock.ts'
 import type { Hub } from '../events/hub.ts'
+import { wireName } from '../messages/checks.ts'
+import type { Providers } from '../messages/providers.ts'
 import { Rendezvous } from './rendezvous.ts'
 import { SteadyMembers } from './steady-members.ts'
 
@@ -17,6 +19,7 @@ const FILTERS_MAX = 16
 export interface OwnershipParts {
   readonly clock: Clock
   readonly hub: Hub
+  readonly providers: Providers
   readonly selfName: string
   readonly memberViews: () => readonly MemberView[]
   readonly memberView: (name: string) => MemberView | undefined
@@ -88,8 +91,13 @@ export class Ownership implements NodeOwnership {
 
   #rendezvousOf(filter: OwnerFilter | undefined): Rendezvous {
     if (filter !== undefined) checkOwnerFilter(filter)
-    const entries = Object.entries(filter?.tags ?? {})
     const { tagsByName } = this.begin()
+    if (filter?.handler !== undefined) {
+      const { providers } = this.#parts
+      providers.onChange ??= (name) => this.#noteChange(name)
+      return providers.rendezvous(wireName(filter.handler), filter.tags)
+    }
+    const entries = Object.entries(filter?.tags ?? {})
     const text = entries.length === 0 ? '' : JSON.stringify(entries)
     const known = this.#rendezvousByFilter.get(text)
     if (known !== undefined) return known

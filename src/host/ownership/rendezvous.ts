@@ -9,7 +9,7 @@ interface Hash {
 }
 
 /** Hashes UTF-16 code units, which are the same on every platform. */
-function hashOf(text: string): Hash {
+export function hashOf(text: string): Hash {
   let low = 0x2f0b4c47
   let high = 0x6a09e667
   for (let i = 0; i < text.length; i++) {
@@ -21,7 +21,7 @@ function hashOf(text: string): Hash {
 }
 
 /** Makes every bit of the result depend on every bit of the value. */
-function mix(value: number): number {
+export function mix(value: number): number {
   let mixed = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)
   return mixed ^ (mixed >>> 16)

@@ -223,7 +223,7 @@ describe('headers', () => {
       cluster.a.topic('x').publish('', { headers: given as never })
     await expect(publish({ id: 1 })).rejects.toThrow('headers.id: a string expected')
     await expect(publish(new Map([['a', 'b']]))).rejects.toThrow('a plain object')
-    await expect(publish({ a: 'é'.repeat(4096) })).rejects.toThrow('the limit is 8192')
+    await expect(publish({ a: 'é'.repeat(16_384) })).rejects.toThrow('the limit is 32768')
   })
 
   test.each(['', '{', 'null', '[]', '{"a":1}'])('are not read from "%s"', (text) => {

@@ -1,0 +1,219 @@
+// Sends requests, and matches their answers.
+//
+// A request is unplaced while no member is known to have its handler. Otherwise it has one attempt,
+// which is sent, then taken, then over. Invariant: another attempt begins only if the last one
+// provably ran no handler, because it was refused or never written. So a member that crashes between
+// running the handler and sending its receipt causes an error, and no second run.
+
+import { HearsayError } from '../../core/index.ts'
+import type { RequestTarget } from '../api/messages-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import { IGNORED } from '../async/waiting.ts'
+import { reasonOf } from '../links/errors.ts'
+import { MESSAGE_LIMITS } from '../links/limits.ts'
+import type { Links } from '../links/links.ts'
+import { NO_BYTES } from '../links/parcel.ts'
+import { stampOf } from '../links/peer-clock.ts'
+import { isInternal, OWN_PREFIX } from './checks.ts'
+import { type Envelope, encodeEnvelope, KIND } from './envelope.ts'
+import { remoteError } from './failure.ts'
+import { MARGIN_MS } from './handlers.ts'
+import { withHeaders } from './headers.ts'
+import type { ReceivedMessage } from './message.ts'
+import { Attempt, type Content, OpenRequest, type RequestEvents } from './open-request.ts'
+import type { Providers } from './providers.ts'
+import type { Sender } from './sender.ts'
+import { Unplaced, type UnplacedParts } from './unplaced.ts'
+import type { MessageWarnings } from './warnings.ts'
+
+export const ANSWER_WITHIN_MS = 10_000
+const NUMBERS = 2 ** 30
+
+export interface AskerParts extends UnplacedParts {
+  readonly sender: Sender
+  readonly links: Links
+  readonly warnings: MessageWarnings
+}
+
+export class Asker implements RequestEvents {
+  readonly unplaced: Unplaced
+  readonly #parts: AskerParts
+  readonly #providers: Providers
+  readonly #attemptsByMember = new Map<string, Map<number, Attempt>>()
+  /** Starts at random, because earlier releases send us the answers for our predecessor. */
+  #lastNumber: number
+  #closed: Error | undefined
+
+  constructor(parts: AskerParts, providers: Providers) {
+    this.#parts = parts
+    this.#providers = providers
+    this.#lastNumber = parts.clock.seed() % NUMBERS
+    this.unplaced = new Unplaced(parts, (request) => this.#place(request))
+  }
+
+  ask(to: string | RequestTarget, content: Content, waiting: Waiting): Promise<ReceivedMessage> {
+    const { clock } = this.#parts
+    const { signal, timeoutMs = ANSWER_WITHIN_MS } = waiting
+    return new Promise((resolve, reject) => {
+      const request = new OpenRequest(this, to, content, { resolve, reject })
+      request.deadlineMs = clock.now() + timeoutMs
+      request.limit(clock, { signal, timeoutMs })
+      if (!request.hasEnded) this.#place(request)
+    })
+  }
+
+  /** Handles an answer, or the reason why there is none. Late ones are ignored. */
+  answered(envelope: Required<Envelope>, message: ReceivedMessage): void {
+    const attempt = this.#attemptsByMember.get(message.from)?.get(envelope.number)
+    if (attempt === undefined) return
+    attempt.state = 'over'
+    if (envelope.kind === KIND.answer) attempt.request.resolve(message)
+    else attempt.request.reject(remoteError(envelope, message.from))
+  }
+
+  awaits(member: string): boolean {
+    return this.#attemptsByMember.has(member)
+  }
+
+  /** The number of requests without an answer. */
+  get open(): number {
+    return [...this.#attemptsByMember.values()].reduce(
+      (sum, { size }) => sum + size,
+      this.unplaced.size,
+    )
+  }
+
+  /** Until the member has taken a request, the link decides what the end of a session means for it. */
+  sessionEnded(member: string, error: Error): void {
+    for (const attempt of this.#attemptsByMember.get(member)?.values() ?? []) {
+      if (attempt.state !== 'taken') continue
+      attempt.state = 'over'
+      attempt.request.reject(error)
+    }
+  }
+
+  close(error: Error): void {
+    this.#closed = error
+    this.unplaced.close(error)
+  }
+
+  taken(attempt: Attempt): void {
+    if (attempt.state !== 'sent') return
+    attempt.state = 'taken'
+    const { request, isTimed, to } = attempt
+    request.content = undefined
+    if (typeof request.target !== 'string' && !isTimed)
+      this.#parts.warnings.warn('deadline', { member: to })
+    if (request.hasEnded) this.#cancel(attempt)
+  }
+
+  refused(attempt: Attempt, error: unknown): void {
+    const { request, to } = attempt
+    if (request.hasEnded) return
+    const reason = reasonOf(error)
+    if (attempt.state === 'uncertain') return request.reject(error)
+    if (reason === 'expired') return this.#repeatIfEarly(attempt)
+    // A process of an earlier release has replaced the member, and cannot read a deadline.
+    if (reason === 'no-listener' && attempt.isTimed && !this.#readsDeadlines(to))
+      return this.#send(request, to)
+    if (!movesOn(request.target, reason)) return request.reject(error)
+    this.#forgetAttempt(request)
+    request.tried = (request.tried ?? new Set()).add(to)
+    if (reason !== 'no-listener') request.lastError = error
+    this.#place(request)
+  }
+
+  ended(request: OpenRequest): void {
+    const { attempt } = request
+    if (attempt === undefined) return this.unplaced.delete(request)
+    this.#forgetAttempt(request)
+    if (attempt.state === 'taken') this.#cancel(attempt)
+  }
+
+  #place(request: OpenRequest): void {
+    const { lastError, name, target, tried } = request
+    if (typeof target === 'string') return this.#send(request, target)
+    if (this.#closed !== undefined) return request.reject(this.#closed)
+    const to = this.#providers.choose(name, target, tried)
+    if (to !== undefined) {
+      this.unplaced.delete(request)
+      this.#send(request, to)
+    } else if (reasonOf(lastError) === 'HEARSAY_QUEUE_FULL') request.reject(lastError)
+    else this.unplaced.add(request)
+  }
+
+  #send(request: OpenRequest, to: string): void {
+    if (request.content === undefined) return
+    const { name, payload, encodedHeaders, isControl } = request.content
+    const { clock, sender } = this.#parts
+    const attempt = this.#beginAttempt(request, to)
+    const isOwn = name.startsWith(OWN_PREFIX)
+    const open = this.#attemptsByMember.get(to)?.size ?? 0
+    if (open > MESSAGE_LIMITS.waitingMessages && !isOwn) return attempt.reject(tooManyOpen(to))
+    attempt.isTimed = !isInternal(name) && this.#readsDeadlines(to)
+    const nowMs = clock.now()
+    const envelope = encodeEnvelope({
+      kind: attempt.isTimed ? KIND.timedRequest : KIND.request,
+      number: attempt.number,
+      stamp: stampOf(nowMs),
+      timeoutMs: Math.max(0, Math.ceil(request.deadlineMs - nowMs)),
+      name,
+      payload,
+    })
+    const message = withHeaders(encodedHeaders, envelope)
+    if (isOwn) sender.passAhead(to, message, attempt, isControl ? 'control' : 'member')
+    else sender.pass(to, message, attempt)
+  }
+
+  #readsDeadlines(member: string): boolean {
+    return member === this.#parts.sender.selfName || this.#parts.links.speaksV9(member)
+  }
+
+  #beginAttempt(request: OpenRequest, to: string): Attempt {
+    this.#forgetAttempt(request)
+    const attempts = this.#attemptsByMember.get(to) ?? new Map<number, Attempt>()
+    do this.#lastNumber = (this.#lastNumber + 1) % NUMBERS
+    while (attempts.has(this.#lastNumber))
+    request.attempt = new Attempt(request, to, this.#lastNumber)
+    this.#attemptsByMember.set(to, attempts.set(this.#lastNumber, request.attempt))
+    return request.attempt
+  }
+
+  #forgetAttempt(request: OpenRequest): void {
+    if (request.attempt === undefined) return
+    const { to, number } = request.attempt
+    const attempts = this.#attemptsByMember.get(to)
+    request.attempt = undefined
+    if (attempts?.delete(number) && attempts.size === 0) this.#attemptsByMember.delete(to)
+  }
+
+  /** If time is left, the member misjudges our clock. Otherwise the request is about to time out. */
+  #repeatIfEarly({ request, to }: Attempt): void {
+    const nowMs = this.#parts.clock.now()
+    if (request.deadlineMs - nowMs <= MARGIN_MS + 1) return
+    this.#tell(to, KIND.clock, stampOf(nowMs))
+    this.#send(request, to)
+  }
+
+  #cancel({ isTimed, to, number, request }: Attempt): void {
+    if (isTimed) this.#tell(to, KIND.cancel, number)
+    else if (!isInternal(request.name)) this.#parts.warnings.warn('deadline', { member: to })
+  }
+
+  /** At most one of these follows each request that the member has received. */
+  #tell(to: string, kind: Envelope['kind'], number: number): void {
+    const message = encodeEnvelope({ kind, number, payload: NO_BYTES })
+    this.#parts.sender.returnPath(to).send(message, IGNORED, 'control')
+  }
+}
+
+/** Whether a request that did not arrive goes to another member. Overload does not move a key. */
+function movesOn(target: string | RequestTarget, reason: string | undefined): boolean {
+  if (typeof target === 'string' || reason === 'HEARSAY_TOO_LARGE') return false
+  return reason !== 'HEARSAY_QUEUE_FULL' || target.key === undefined
+}
+
+function tooManyOpen(to: string): HearsayError {
+  const text = `request: ${MESSAGE_LIMITS.waitingMessages} requests wait for ${to}, which is the limit; await earlier ones before you send more`
+  return new HearsayError('HEARSAY_QUEUE_FULL', text)
+}

@@ -1,0 +1,96 @@
+// The data of a request that waits for its answer, and of its attempt at one member. `asker.ts` acts on them.
+
+import type { Millis } from '../../core/index.ts'
+import type { RequestTarget } from '../api/messages-api.ts'
+import { LimitedWait, type Settle } from '../async/limited-wait.ts'
+import type { Receipt } from '../links/outgoing.ts'
+import { isInternal } from './checks.ts'
+import type { ReceivedMessage } from './message.ts'
+
+/** A request that is checked and encoded. */
+export interface Content {
+  readonly name: string
+  readonly payload: Uint8Array
+  readonly encodedHeaders?: Uint8Array | undefined
+  /** A full queue takes the message too. The caller limits the number of these. */
+  readonly isControl?: boolean | undefined
+}
+
+export const bytesOf = ({ payload, encodedHeaders }: Content): number =>
+  payload.length + (encodedHeaders?.length ?? 0)
+
+export interface RequestEvents {
+  taken(attempt: Attempt): void
+  refused(attempt: Attempt, error: unknown): void
+  ended(request: OpenRequest): void
+}
+
+export class OpenRequest extends LimitedWait<ReceivedMessage> {
+  readonly events: RequestEvents
+  readonly target: string | RequestTarget
+  readonly name: string
+  /** Kept for another attempt, until a member has taken the request. */
+  content: Content | undefined
+  deadlineMs: Millis = 0
+  attempt: Attempt | undefined
+  /** The members at which it did not arrive, and the last of their errors. */
+  tried: Set<string> | undefined
+  lastError: unknown
+
+  constructor(
+    events: RequestEvents,
+    target: string | RequestTarget,
+    content: Content,
+    settle: Settle<ReceivedMessage>,
+  ) {
+    super(settle)
+    this.events = events
+    this.target = target
+    this.name = content.name
+    this.content = content
+  }
+
+  protected describe() {
+    const late = this.attempt
+      ? `no answer from ${this.attempt.to}`
+      : 'no member has a handler for it'
+    return [`request ${this.name}`, late] as const
+  }
+
+  protected undo(): void {
+    this.events.ended(this)
+    this.content = undefined
+  }
+}
+
+export class Attempt implements Receipt {
+  readonly request: OpenRequest
+  readonly to: string
+  readonly number: number
+  /** It carries its deadline, and can be cancelled. */
+  isTimed = false
+  /** `over`: it was answered, or its session has ended. */
+  state: 'sent' | 'uncertain' | 'taken' | 'over' = 'sent'
+
+  constructor(request: OpenRequest, to: string, number: number) {
+    this.request = request
+    this.to = to
+    this.number = number
+  }
+
+  get isWithdrawn(): boolean {
+    return this.request.hasEnded && !isInternal(this.request.name)
+  }
+
+  noteUncertain(): void {
+    this.state = 'uncertain'
+  }
+
+  resolve(): void {
+    this.request.events.taken(this)
+  }
+
+  reject(error: unknown): void {
+    this.request.events.refused(this, error)
+  }
+}

@@ -1,0 +1,121 @@
+// Chooses among the members that have a handler. Reads only the member table, and sends nothing. The
+// table may name a member too many; that one refuses the request, which then asks here again.
+
+import type { MemberView } from '../../core/index.ts'
+import type { RequestTarget } from '../api/messages-api.ts'
+import { passes } from '../members/snapshots.ts'
+import { Rendezvous } from '../ownership/rendezvous.ts'
+import { isInternal } from './checks.ts'
+import { mayContain } from './name-filter.ts'
+
+/** Pairs of a name and tags whose members are remembered. Beyond that, the oldest goes. */
+const GROUPS_MAX = 256
+
+export interface ProvidersParts {
+  readonly selfName: string
+  readonly members: () => readonly MemberView[]
+  readonly isOffered: (name: string) => boolean
+  /** Callers begin their rounds at different members. */
+  readonly firstTurn: number
+}
+
+interface Group {
+  readonly revision: number
+  readonly rendezvous: Rendezvous
+  readonly views: readonly MemberView[]
+  /** Workers that only dial out cannot reach each other. */
+  readonly unreachable: ReadonlySet<string>
+  turn: number
+}
+
+export class Providers {
+  /** Set once the application has asked for owners among them. */
+  onChange: ((member: string) => void) | undefined
+  readonly #parts: ProvidersParts
+  readonly #groupByKey = new Map<string, Group>()
+  #revision = 0
+  #groupsMade = 0
+
+  constructor(parts: ProvidersParts) {
+    this.#parts = parts
+  }
+
+  /** A member or a handler of this node has changed. */
+  changed(member: string): void {
+    this.#revision++
+    this.onChange?.(member)
+  }
+
+  rendezvous(name: string, tags: RequestTarget['tags']): Rendezvous {
+    return this.#groupOf(name, tags).rendezvous
+  }
+
+  /** The next member to ask; undefined if there is none besides those that were tried. */
+  choose(
+    name: string,
+    { key, tags }: RequestTarget,
+    tried?: ReadonlySet<string>,
+  ): string | undefined {
+    const group = this.#groupOf(name, tags)
+    const { rendezvous, unreachable } = group
+    const isOpen = (member: string) => !tried?.has(member) && !unreachable.has(member)
+    if (key !== undefined) {
+      return rendezvous.nearest(key, 1 + (tried?.size ?? 0) + unreachable.size).find(isOpen)
+    }
+    return nextInTurn(group, 'alive', isOpen) ?? nextInTurn(group, 'suspect', isOpen)
+  }
+
+  #groupOf(name: string, tags: RequestTarget['tags']): Group {
+    const key = `${JSON.stringify(tags) ?? ''}\n${name}`
+    const known = this.#groupByKey.get(key)
+    if (known?.revision === this.#revision) return known
+    const group = this.#gather(
+      name,
+      tags,
+      known?.turn ?? this.#parts.firstTurn + this.#groupsMade++,
+    )
+    this.#groupByKey.set(key, group)
+    const [oldest = ''] = this.#groupByKey.keys()
+    if (this.#groupByKey.size > GROUPS_MAX) this.#groupByKey.delete(oldest)
+    return group
+  }
+
+  #gather(name: string, tags: RequestTarget['tags'] = {}, turn: number): Group {
+    const { isOffered, members, selfName } = this.#parts
+    const all = members()
+    const mayOffer = testFor(name)
+    const views = all
+      .filter((view) => (view.name === selfName ? isOffered(name) : mayOffer(view)))
+      .filter((view) => passes(view, { status: ['alive', 'suspect'], tags }))
+      .sort((one, other) => (one.name < other.name ? -1 : 1))
+    const isLeaf = all.some((view) => view.name === selfName && view.isLeaf)
+    const leaves = views.filter((view) => isLeaf && view.isLeaf && view.name !== selfName)
+    return {
+      ...{ views, turn, revision: this.#revision },
+      rendezvous: new Rendezvous(views.map((view) => view.name)),
+      unreachable: new Set(leaves.map((view) => view.name)),
+    }
+  }
+}
+
+/** Most members have the same filter, so the test reads each filter once. */
+function testFor(name: string): (view: MemberView) => boolean {
+  const verdictByFilter = new Map<string, boolean>()
+  return ({ linkable, offers }) => {
+    if (offers === undefined || isInternal(name)) return linkable === true
+    if (!verdictByFilter.has(offers)) verdictByFilter.set(offers, mayContain(offers, name))
+    return verdictByFilter.get(offers) === true
+  }
+}
+
+function nextInTurn(
+  group: Group,
+  status: MemberView['status'],
+  isOpen: (member: string) => boolean,
+): string | undefined {
+  for (let left = group.views.length; left > 0; left--) {
+    const view = group.views[group.turn++ % group.views.length]
+    if (view?.status === status && isOpen(view.name)) return view.name
+  }
+  return undefined
+}
