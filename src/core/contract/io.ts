@@ -20,6 +20,7 @@ import type { Evidence } from './evidence.ts'
 import type { KeyCommand, KeyNotice, KeyOutcome } from './key-io.ts'
 import type { LeafCommand } from './leaf-commands.ts'
 import type { Change, MemberView, Status } from './member-view.ts'
+import type { MetaCommand } from './meta-commands.ts'
 import type { SharedChange, StateReads } from './state-io.ts'
 
 export type * from './key-io.ts'
@@ -147,9 +148,6 @@ export type Command =
   | { readonly kind: 'join'; readonly targets: readonly JoinTarget[] }
   /** Announces our leave and waits until it was sent often enough; outcome `ok` or `timeout`. */
   | { readonly kind: 'leave'; readonly timeoutMs: Millis }
-  /** Replaces our tags (or raw meta bytes); outcome `ok`, `too-large`. */
-  | { readonly kind: 'set-tags'; readonly tags: ReadonlyMap<string, string> }
-  | { readonly kind: 'set-meta'; readonly meta: Uint8Array }
   /** Sends a Serf user event to all members; outcome `event` or `too-large`. */
   | {
       readonly kind: 'broadcast'
@@ -211,10 +209,7 @@ export type Command =
   /** The connection to a `watched` member was closed: checks whether its process has ended. Outcome `ok`, at once. */
   | { readonly kind: 'link-lost'; readonly name: string }
   | LeafCommand
-  /** Announces further letters of `MemberView.marks`, for the rest of this run. */
-  | { readonly kind: 'add-marks'; readonly marks: string }
-  /** Announces the filter of this node's handlers. Outcome `ok` or `leaving`, at once. */
-  | { readonly kind: 'set-offers'; readonly offers: string }
+  | MetaCommand
   /** Asks every member that announces hearsay for its view; outcome `views`. */
   | { readonly kind: 'ask-views'; readonly timeoutMs: Millis }
   /** Asks members for their evidence about another one; outcome `case`. */

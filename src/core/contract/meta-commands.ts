@@ -1,0 +1,10 @@
+// The commands that change what a node announces in its meta.
+
+export type MetaCommand =
+  /** Replaces our tags (or raw meta bytes); outcome `ok`, `too-large`. */
+  | { readonly kind: 'set-tags'; readonly tags: ReadonlyMap<string, string> }
+  | { readonly kind: 'set-meta'; readonly meta: Uint8Array }
+  /** Announces further letters of `MemberView.marks`, for the rest of this run. */
+  | { readonly kind: 'add-marks'; readonly marks: string }
+  /** Announces the filter of this node's handlers. Outcome `ok` or `leaving`, at once. */
+  | { readonly kind: 'set-offers'; readonly offers: string }
