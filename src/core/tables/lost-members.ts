@@ -34,6 +34,13 @@ export interface Choice {
  * outside this cluster.
  */
 const UNSEEN_TRIES = 2
+/**
+ * If several members that we have seen were lost at about the same time, a partition may hide them all.
+ * The tries are then saved, or they would be used up before it heals. One is not enough: it may have
+ * invented the other.
+ */
+const SAME_TIME_MS = 60_000
+const TRIES_SAVED_MS = 3_600_000
 const DAY_MS = 24 * 3_600_000
 const KEPT_MS = 30 * DAY_MS
 /** A member that lived for less than this is short-lived. */
@@ -124,9 +131,17 @@ export class LostMembers {
     const chosen = [...likely, ...inTurn]
     for (const lost of chosen) {
       lost.askedMs = now
-      lost.triesLeft--
+      if (hasFewTries(lost) && !this.#mayBePartitioned(lost, now)) lost.triesLeft--
     }
     return chosen
+  }
+
+  #mayBePartitioned({ sinceMs }: Lost, now: Millis): boolean {
+    if (now - sinceMs > TRIES_SAVED_MS) return false
+    const together = [...this.#lostByName.values()].filter(
+      (other) => !hasFewTries(other) && Math.abs(other.sinceMs - sinceMs) <= SAME_TIME_MS,
+    )
+    return together.length > 1
   }
 
   #cutBack(): void {
@@ -134,6 +149,10 @@ export class LostMembers {
     const dropped = older.sort(lastingFirst).slice(LOST_MAX - NEWEST_KEPT)
     for (const { name } of dropped) this.#lostByName.delete(name)
   }
+}
+
+function hasFewTries({ triesLeft }: Lost): boolean {
+  return triesLeft <= UNSEEN_TRIES
 }
 
 function isDue({ askedMs, sinceMs, triesLeft }: Lost, now: Millis, everyMs: Millis): boolean {

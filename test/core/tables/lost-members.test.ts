@@ -119,3 +119,14 @@ test('short-lived members are forgotten after a day, except the four that lived 
   lost.expireShortLived(START + DAY + 1)
   expect([lost.size, lost.has('job-97'), lost.has('job-96')]).toEqual([14, true, false])
 })
+
+test.each([
+  ['for an hour if it was lost together with known ones', 5000, 121],
+  ['twice if it was lost alone', HOUR, 2],
+])('a member that never sent anything is searched %s', (_, apartMs, tries) => {
+  const lost = many(2, { sinceMs: START - apartMs })
+  lost.add({ ...failed('unseen'), isUnseen: true })
+  const choose = chooser(lost)
+  const chosen = Array.from({ length: 200 }, (_, round) => choose(START + (round + 1) * ROUND))
+  expect(chosen.filter((names) => names.includes('unseen'))).toHaveLength(tries)
+})
