@@ -22,7 +22,7 @@ import { due, receive, type Source } from './handlers.ts'
 import { keyUse, warnOfKeyUse } from './key-use.ts'
 import { watchedMembers } from './members/crash-checks.ts'
 import { endLeaveIfSent } from './members/leaving.ts'
-import { handlePause, probeIndirectly } from './members/probing.ts'
+import { handleLateTick, probeIndirectly } from './members/probing.ts'
 import { senderOf } from './message-sender.ts'
 import { isOutside } from './networks.ts'
 import { drop, type Parts, type Timer } from './parts.ts'
@@ -40,10 +40,6 @@ import type { WireSettings } from './wire/settings.ts'
 
 /** Beyond the budget, one packet in this many is still decrypted. */
 const OVERLOAD_SAMPLE = 16
-/**
- * After a wake-up that is later than this many probe intervals, the verdicts then due are dropped.
- */
-const LATE_INTERVALS = 2
 
 /** The protocol as a state machine: inputs with their time go in, effects come out. */
 export class Core implements Machine, Reads {
@@ -237,8 +233,7 @@ function noteLateness(parts: Parts): void {
   parts.lagMs = Math.max(0, now - timers.next)
   noteOverload(parts, parts.lagMs)
   if (config.strict || !parts.started || config.probeIntervalMs === 0) return
-  if (parts.lagMs > LATE_INTERVALS * config.probeIntervalMs) handlePause(parts, parts.lagMs)
-  else if (parts.lagMs > config.probeTimeoutMs) parts.awareness.add(1)
+  handleLateTick(parts, parts.lagMs)
 }
 
 function runTimers(parts: Parts): void {

@@ -8,8 +8,7 @@ import { sendBatches } from './gossip/event-tree.ts'
 import { gossipRound, sendEagerly } from './gossip/rumors.ts'
 import { receiveUser } from './gossip/user-messages.ts'
 import { receiveIndirectPing, receivePing } from './members/answering-pings.ts'
-import { endCrashRound } from './members/crash-checks.ts'
-import { takeCrashReport } from './members/crash-verdicts.ts'
+import { endCrashRound, takeCrashReport } from './members/crash-checks.ts'
 import { continueDraining } from './members/draining.ts'
 import { awaitRestart } from './members/healing.ts'
 import { runBatchRound } from './members/join-batches.ts'
@@ -67,7 +66,7 @@ export const receive: Receive = {
     )
   },
   dead: (parts, dead, source) => {
-    if (takeCrashReport(parts, dead, originOf(source))) return
+    if (takeCrashReport(parts, dead)) return
     applyVerdict(parts, parts.membership.dead(dead, parts.now), dead.node, originOf(source))
   },
   user: (parts, { payload }, source) => receiveUser(parts, withoutAuthor(payload), source),
@@ -109,7 +108,7 @@ export const due: DueTable = {
   gossip: (parts) => gossipRound(parts),
   eager: (parts, { urgency }) => sendEagerly(parts, urgency),
   'push-pull': (parts) => pushPullTick(parts),
-  compare: (parts, { name }) => compareTimedOut(parts, name),
+  compare: (parts, { name, skipped }) => compareTimedOut(parts, name, skipped),
   'early-push-pull': (parts) => earlyPushPull(parts),
   'join-batch': (parts) => runBatchRound(parts),
   heal: (parts) => healTick(parts),

@@ -19,7 +19,7 @@ import { receiveUser } from './gossip/user-messages.ts'
 import { receiveAck } from './members/receiving-acks.ts'
 import { referralFor, tableAnswer, tableRequest } from './members/table-answers.ts'
 import { followReferral, sendWanted } from './members/table-digests.ts'
-import { enqueueMerge } from './members/table-merge.ts'
+import { checkMissingRows, enqueueMerge } from './members/table-merge.ts'
 import { writer } from './message-sender.ts'
 import { isOutside } from './networks.ts'
 import { drop, log, notify, type Parts } from './parts.ts'
@@ -348,6 +348,7 @@ function takeTable(parts: Parts, purpose: PushPullPurpose, message: PushPull): v
           )
         const teller = parts.members.findByAddress(purpose.target.address.key)
         if (teller !== undefined) teller.seenMs = parts.now
+        if (!purpose.join) checkMissingRows(parts, message.nodes, own?.checksums)
         if (own?.kind === 'wanted' && sendWanted(parts, purpose, own.checksums)) return
         purpose.ended?.({ nodes: message.nodes })
       },

@@ -29,6 +29,8 @@ export interface DriverParts {
 const LATE_MS = 20
 /** The most turns that a late tick waits while packets keep arriving. */
 const LATE_TURNS_MAX = 32
+/** The longest such wait. In a busy process every tick is late, and every turn brings packets. */
+const LATE_WAIT_MS = 100
 const WALL_CHECK_MS = 60_000
 const WALL_STEP_MS = 10
 const TICK: Input = { kind: 'tick' }
@@ -45,6 +47,7 @@ export class Driver {
   /** A turn that will tick is scheduled. */
   #turnPending = false
   #lateTurnsLeft = 0
+  #lateUntilMs = 0
   #fedSinceTurn = 0
   #wallOffsetMs = 0
   #wallCheckAtMs = Number.NEGATIVE_INFINITY
@@ -87,7 +90,7 @@ export class Driver {
   /** Applies one input, or queues it while another is being applied. */
   feed(input: Input): void {
     if (this.#stopped) return
-    this.#fedSinceTurn++
+    if (input.kind !== 'command') this.#fedSinceTurn++
     if (this.#busy) {
       this.#waiting.push(input)
       return
@@ -185,7 +188,10 @@ export class Driver {
   #tickNextTurn(lateMs: Millis): void {
     this.#lateMs = lateMs
     this.#lateMsMax = Math.max(this.#lateMsMax, lateMs)
-    if (lateMs > LATE_MS) this.#lateTurnsLeft = LATE_TURNS_MAX
+    if (lateMs > LATE_MS) {
+      this.#lateTurnsLeft = LATE_TURNS_MAX
+      this.#lateUntilMs = this.#parts.clock.now() + LATE_WAIT_MS
+    }
     this.#awaitTurn()
   }
 
@@ -201,14 +207,15 @@ export class Driver {
   #turn(): void {
     this.#turnPending = false
     if (this.#stopped) return
-    if (this.#lateTurnsLeft > 0 && this.#fedSinceTurn > 0) {
+    const now = this.#parts.clock.now()
+    if (this.#lateTurnsLeft > 0 && this.#fedSinceTurn > 0 && now < this.#lateUntilMs) {
       this.#lateTurnsLeft--
       this.#awaitTurn()
       return
     }
     this.#lateTurnsLeft = 0
     this.#ticks++
-    this.#checkWall(this.#parts.clock.now())
+    this.#checkWall(now)
     this.feed(TICK)
   }
 

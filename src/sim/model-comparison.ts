@@ -166,9 +166,7 @@ class SecondOpinion {
   /** Whether the message counts as the report of a crash. The model reads no versions from tags. */
   #hearOfCrash({ node: name, incarnation, from, witness }: Dead): boolean {
     if (witness === undefined || this.#core.memberView(name)?.speaksV8 !== true) return false
-    const predictions = this.#model.crashed({ name, incarnation, from }, witness, this.#nowMs)
-    for (const prediction of predictions) this.#expect(prediction)
-    return predictions.length > 0
+    return this.#model.startsCheck({ name, incarnation, from })
   }
 
   #merge(row: NodeState): void {
@@ -219,7 +217,7 @@ class SecondOpinion {
       if (cause === 'own') return this.#announced()
       return model.answerLate(Number(cause.replace(REFUTATION, '')), this.#nowMs)
     }
-    if (cause === 'own' && (to === 'suspect' || to === 'dead'))
+    if ((cause === 'own' || cause === 'check') && (to === 'suspect' || to === 'dead'))
       return model.accuse(subject, to, this.#nowMs)
     return this.#resolved(turn)
   }

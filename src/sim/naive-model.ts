@@ -98,14 +98,12 @@ export class NaiveModel {
     return this.#put({ ...row, status: to, incarnation, goneMs: nowMs })
   }
 
-  /** The effects of a dead message with a witness; none unless two other living members report a crash. */
-  crashed({ name, incarnation, from }: Accused, witness: string, nowMs: Millis): Prediction[] {
+  /** Whether a dead message with a witness only starts a check, and so changes no row. */
+  startsCheck({ name, incarnation, from }: Accused): boolean {
     const { fastCrashDetection, probeIntervalMs, strict } = this.#rules
-    if (!fastCrashDetection || strict || probeIntervalMs === 0) return []
-    const living = [from, witness].filter((by) => this.#rows.get(by)?.status === 'alive')
-    if (new Set([name, ...living]).size < 3) return []
-    if (this.#rows.get(name)?.incarnation !== incarnation) return []
-    return (['suspect', 'dead'] as const).flatMap((to) => this.accuse(name, to, nowMs) ?? [])
+    if (!fastCrashDetection || strict || probeIntervalMs === 0) return false
+    if (name === from || name === this.#rules.name) return false
+    return this.#rows.get(name)?.incarnation === incarnation
   }
 
   /** A reported death counts after two probe intervals of suspicion, or with a second reporter. */

@@ -38,6 +38,11 @@ export class Address {
     return this.#ipv6 === undefined ? ipv4Text(Number(this.key)) : ipText(this.#ipv6)
   }
 
+  /** Whether both have the same IP address, whatever their ports. */
+  hasHostOf({ key }: Address): boolean {
+    return hostKey(this.key) === hostKey(key)
+  }
+
   equals(other: Address): boolean {
     return this.key === other.key
   }
@@ -60,6 +65,10 @@ export function addressKey(ip: Uint8Array, port: number): AddressKey {
   let text = ''
   for (const byte of ip) text += String.fromCharCode(byte)
   return text + String.fromCharCode(port)
+}
+
+function hostKey(key: AddressKey): AddressKey {
+  return typeof key === 'number' ? Math.floor(key / 65_536) : key.slice(0, -1)
 }
 
 function ipv4Bytes(key: number): Uint8Array {

@@ -2,7 +2,7 @@
 // answers, and raw bytes of applications. Passes each kind to the file that handles it.
 
 import type { Address } from '../base/address.ts'
-import { receiveWitness } from '../members/crash-checks.ts'
+import { receiveWitness } from '../members/witnesses.ts'
 import { notify, type Parts } from '../parts.ts'
 import { receiveCase } from '../queries/evidence-queries.ts'
 import { receiveKeys } from '../queries/key-queries.ts'

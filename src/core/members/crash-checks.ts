@@ -1,119 +1,145 @@
-// Checks a ring neighbour whose connection has closed, and acts as a witness in the checks of others.
-// Any ack ends a check without a suspicion, so a reset connection usually costs one ping.
+// Runs the checks of members that may have crashed; swim/crash-check.ts has the states and judges.
+// A check begins when the connection to a ring neighbour closes, when a member nearer on the ring
+// refuses, or when another member reports a crash or has a table without the member.
+// Any ack ends it without an event, so a reset connection or a wrong report usually costs one ping.
 
-import { EMPTY } from '../base/bytes.ts'
 import { openPing } from '../dialling.ts'
-import { drop, type Parts } from '../parts.ts'
-import { sendBytes } from '../queries/view-queries.ts'
-import { CrashCheck, detectsCrashes, ROUND_SHARE } from '../swim/crash-check.ts'
+import type { Parts } from '../parts.ts'
+import { CrashCheck, detectsCrashes, mayCrash } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
-import { pingMessage } from '../views.ts'
-import { encodeMessage } from '../wire/messages.ts'
-import {
-  decodeWitnessMessage,
-  encodeWitnessMessage,
-  type WitnessMessage,
-} from '../wire/witness-messages.ts'
-import { declareCrash } from './crash-verdicts.ts'
+import type { Dead } from '../wire/messages.ts'
+import { declareCrash, declareSilence, spreadReport } from './crash-verdicts.ts'
 import { awaitRestart } from './healing.ts'
 import { askRelays } from './indirect-pings.ts'
+import { askWitnesses, pingFor } from './witnesses.ts'
 
-/** Witnesses that are asked in one round. One answer is enough, but they may have crashed too. */
-const WITNESSES = 2
+/** Relays are asked in this many rounds of a check. */
+const RELAY_ROUNDS = 2
+/** For each crashed member in a row on the ring, this many members behind the row are checked. */
+const REACH_PER_CRASH = 2
 
 /** The members to which the host keeps a connection, so that it notices their end. */
 export function watchedMembers({ config, members, membership }: Parts): readonly Member[] {
-  if (!detectsCrashes(config) || membership.leaving || !members.self.speaksV8) return []
-  return members.neighbours((member) => !member.isGone && member.speaksV8)
+  if (!detectsCrashes(config) || membership.leaving || !mayCrash(members.self)) return []
+  return members.neighbours((member) => !member.isGone && mayCrash(member))
 }
 
-/** Begins to check whether the process of a member has ended. */
+/** Checks a member whose connection has closed. */
 export function checkForCrash(parts: Parts, name: string): void {
   const member = parts.members.find(name)
-  if (member === undefined || member.isGone || !member.speaksV8) return
-  if (!detectsCrashes(parts.config) || parts.timers.has(`crash:${name}`)) return
-  const seqNo = parts.pendingPings.expect(new CrashCheck(member, parts.now))
-  if (seqNo === undefined) return
+  if (member !== undefined && mayCrash(member) && detectsCrashes(parts.config)) begin(parts, member)
+}
+
+/** Checks a member that another member holds dead, or has forgotten. */
+export function checkReported(parts: Parts, member: Member): CrashCheck | undefined {
+  const check = begin(parts, member)
+  if (check !== undefined) check.isReported = true
+  return check
+}
+
+/** Checks the subject of a dead message with a witness. False if the usual rules must judge it. */
+export function takeCrashReport(parts: Parts, { witness, ...dead }: Dead): boolean {
+  const { config, members, outbox, pendingPings } = parts
+  const member = members.find(dead.node)
+  if (witness === undefined || !detectsCrashes(config) || dead.from === dead.node) return false
+  if (member?.incarnation !== dead.incarnation || !mayCrash(member)) return false
+  if (member.isGone || member === members.self) return false
+  if (pendingPings.crashCheckOf(member)?.report !== undefined) {
+    outbox.echo(outbox.membership, member.name)
+    return true
+  }
+  const check = checkReported(parts, member)
+  if (check === undefined) return true
+  for (const name of [dead.from, witness]) check.addRefused(members.find(name))
+  if (check.prove(members)) {
+    spreadReport(parts, check)
+    if (check.startMs < parts.now && !check.isQuick) startRound(parts, check)
+  }
+  return true
+}
+
+/** Returns the running check of a member, or a new one; undefined if this node cannot check it. */
+function begin(parts: Parts, member: Member): CrashCheck | undefined {
+  const { config, members, pendingPings } = parts
+  if (config.strict || config.probeIntervalMs === 0) return undefined
+  if (member.isGone || member === members.self) return undefined
+  if (!members.canReach(member)) return undefined
+  const running = pendingPings.crashCheckOf(member)
+  if (running?.isAnswered === false) return running
+  const check = new CrashCheck(member, parts.now, config)
+  if (!pendingPings.expectCrash(check)) return undefined
   parts.counters.add('crash_checks_total')
-  startRound(parts, member, seqNo)
+  startRound(parts, check)
+  return check
 }
 
-function startRound(parts: Parts, member: Member, seqNo: number): void {
-  parts.outbox.send(member.address, pingFor(parts, member, seqNo), { bare: true })
-  const roundMs = parts.awareness.scale(parts.config.probeIntervalMs) * ROUND_SHARE
-  parts.timers.set(`crash:${member.name}`, parts.now + roundMs, { kind: 'crash', seqNo })
+function startRound(parts: Parts, check: CrashCheck): void {
+  const { member, seqNo } = check
+  if (!check.isAnswered) {
+    parts.outbox.send(member.address, pingFor(parts, member, seqNo), { bare: true })
+  }
+  const endMs = parts.now + (check.hasNack ? check.roundMs : parts.awareness.scale(check.roundMs))
+  parts.timers.set(`crash:${member.name}`, endMs, { kind: 'crash', seqNo })
 }
 
-/** Takes the next step of a check after a round without an ack. */
+/** Takes the next step of a check at the end of a round. */
 export function endCrashRound(parts: Parts, seqNo: number): void {
   const check = parts.pendingPings.find(seqNo)
   if (check?.kind !== 'crash') return
-  const step = parts.membership.leaving ? 'end' : check.next()
-  if (step === 'dial') dial(parts, check, seqNo)
-  if (step === 'ask') askOthers(parts, check, seqNo)
-  if (step !== 'end' && step !== 'crashed') return startRound(parts, check.member, seqNo)
+  const step = parts.membership.leaving ? 'end' : check.next(parts.members)
+  if (step === 'dial') dial(parts, check)
+  if (step === 'ask') askOthers(parts, check)
+  if (step === 'report' && doAllCheck(parts)) spreadReport(parts, check)
+  if (step !== 'end' && step !== 'crashed' && step !== 'silent') return startRound(parts, check)
   parts.pendingPings.take(seqNo)
-  if (step === 'crashed') conclude(parts, check)
-}
-
-function conclude(parts: Parts, check: CrashCheck): void {
-  const before = watchedMembers(parts)
+  if (step === 'silent') declareSilence(parts, check)
+  if (step !== 'crashed') return
   declareCrash(parts, check)
-  awaitRestart(parts, check.member.name)
-  // Processes often end together, and then the next one on the ring may have no watcher left.
-  for (const next of watchedMembers(parts)) {
-    if (!before.includes(next)) checkForCrash(parts, next.name)
-  }
+  if (check.stream === 'refused') awaitRestart(parts, check.member.name)
+  checkAlongRing(parts)
 }
 
-function dial(parts: Parts, check: CrashCheck, seqNo: number): void {
+/** Earlier releases and other programs act on a report at once, so they must get only verdicts. */
+function doAllCheck({ members }: Parts): boolean {
+  return [...members.rows].every((row) => row.isGone || row.speaksV9)
+}
+
+function dial(parts: Parts, check: CrashCheck): void {
+  const { member, seqNo } = check
   check.stream = 'pending'
-  openPing(parts, check.member.address, seqNo, pingFor(parts, check.member, seqNo), (outcome) => {
+  openPing(parts, member.address, seqNo, pingFor(parts, member, seqNo), (outcome) => {
     check.stream = outcome
-    const isRunning = parts.pendingPings.find(seqNo) === check
-    if (outcome === 'refused' && isRunning) askOthers(parts, check, seqNo)
+    check.isAnswered ||= outcome === 'answered'
+    if (!check.isRefused || parts.pendingPings.find(seqNo) !== check) return
+    check.addRefused(parts.members.self)
+    askOthers(parts, check)
+    checkAlongRing(parts)
   })
 }
 
 /** Asks relays to ping the member, and witnesses to connect to it. */
-function askOthers(parts: Parts, check: CrashCheck, seqNo: number): void {
-  const { members } = parts
-  const { member, incarnation } = check
-  askRelays(parts, member, seqNo)
-  if (members.livingCount === 2) check.witness ??= members.self.name
-  if (check.witness !== undefined) return
-  const request = encodeWitnessMessage({ kind: 'request', seqNo, incarnation, node: member.name })
-  const isWitness = (row: Member) =>
-    row.status === 'alive' && row.speaksV8 && row !== members.self && row !== member
-  for (const witness of members.pick(WITNESSES, isWitness)) sendBytes(parts, witness, request)
+function askOthers(parts: Parts, check: CrashCheck): void {
+  if (check.asks < RELAY_ROUNDS) askRelays(parts, check.member, check.seqNo)
+  if (check.takesRefusals) askWitnesses(parts, check)
+  check.asks++
 }
 
-/** Handles a request to this node as a witness, or the answer of a witness. */
-export function receiveWitness(parts: Parts, payload: Uint8Array, from: Member | undefined): void {
-  if (from === undefined || from.isGone) return drop(parts, 'stranger')
-  const message = decodeWitnessMessage(payload)
-  if (typeof message === 'string') return drop(parts, message)
-  if (message.kind === 'request') return dialAsWitness(parts, message, from)
-  const check = parts.pendingPings.find(message.seqNo)
-  if (check?.kind === 'crash' && check.member.name === message.node) check.witness ??= from.name
-}
-
-function dialAsWitness(parts: Parts, request: WitnessMessage, asker: Member): void {
-  const { incarnation, node, seqNo } = request
-  const member = parts.members.find(node)
-  // With another incarnation, the asker may mean another address.
-  if (member?.incarnation !== incarnation || member.status === 'left') return
-  if (!detectsCrashes(parts.config)) return
-  if (!parts.budgets.answers.spend(parts.now)) return drop(parts, 'answers')
-  openPing(parts, member.address, seqNo, pingFor(parts, member, seqNo), (outcome) => {
-    if (outcome === 'refused') {
-      sendBytes(parts, asker, encodeWitnessMessage({ ...request, kind: 'refused' }))
-    } else if (outcome === 'answered') {
-      parts.outbox.send(asker.address, encodeMessage({ kind: 'ack', seqNo, payload: EMPTY }))
+/**
+ * Checks the members behind crashed neighbours, up to the first that answers. Processes often end
+ * together, and those in the middle of a row have no watcher left.
+ */
+function checkAlongRing(parts: Parts): void {
+  const { config, members, now, pendingPings } = parts
+  if (members.self.isLeaf) return
+  for (const direction of [1, -1] as const) {
+    let reach = 0
+    for (const row of members.fromSelf(direction)) {
+      const check = pendingPings.crashCheckOf(row)
+      const hasJustCrashed = row.hasCrashed && now - row.sinceMs < config.probeIntervalMs
+      if (hasJustCrashed || check?.isRefused === true) reach += REACH_PER_CRASH
+      else if (row.isGone || !mayCrash(row)) continue
+      else if (check?.isAnswered === true || reach-- === 0) break
+      else begin(parts, row)
     }
-  })
-}
-
-function pingFor({ members }: Parts, { name }: Member, seqNo: number): Uint8Array {
-  return encodeMessage(pingMessage(members.self, name, seqNo))
+  }
 }

@@ -1,12 +1,11 @@
-// Fails a member whose process has ended, after our own check or that of another member. The member
-// becomes suspect and then failed in one step, because the check gave it time to answer.
+// Applies the results of crash checks. A crashed member becomes suspect and then failed in one step,
+// because the check gave it time to answer.
 
 import { log, type Parts } from '../parts.ts'
 import { type CrashCheck, detectsCrashes } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
-import type { CrashReport } from '../swim/membership.ts'
-import type { Dead } from '../wire/messages.ts'
-import { addEvidence, applyVerdict, type Origin } from './verdicts.ts'
+import { encodeMessage } from '../wire/messages.ts'
+import { addEvidence, applyVerdict, type Origin, queueRumor } from './verdicts.ts'
 
 /** Explains the slow detection if a member with a closed port runs an earlier release. */
 export function logEarlierRelease(parts: Parts, { hearsay, name, speaksV8 }: Member): void {
@@ -16,32 +15,44 @@ export function logEarlierRelease(parts: Parts, { hearsay, name, speaksV8 }: Mem
   log(parts, 'info', 'slow-crash', text, { name })
 }
 
-/** Applies the result of our own check. */
+/** Gossips the report before the verdict, so that all members send their last ping at the same time. */
+export function spreadReport(parts: Parts, check: CrashCheck): void {
+  const { member, report } = check
+  if (report === undefined || !parts.membership.noteCrashReport(member)) return
+  check.isSpread = true
+  queueRumor(parts, member.name, encodeMessage({ kind: 'dead', ...report }))
+}
+
+/** Fails the member of a check that has proved its crash. */
 export function declareCrash(parts: Parts, check: CrashCheck): void {
-  const from = parts.members.self.name
-  const { member, incarnation, startMs, witness = from } = check
-  addEvidence(parts, member, { kind: 'no-ack', timeoutMs: parts.now - startMs })
-  applyCrash(parts, member, { node: member.name, incarnation, from, witness }, { how: 'own' })
-}
-
-/** Applies a dead message if it is a valid report of a crash. False if the usual rules must judge it. */
-export function takeCrashReport(parts: Parts, dead: Dead, origin: Origin): boolean {
-  const { witness } = dead
-  if (witness === undefined || !detectsCrashes(parts.config)) return false
-  const report = { ...dead, witness }
-  const member = parts.membership.subjectOf(report)
-  if (member !== undefined) applyCrash(parts, member, report, origin)
-  return member !== undefined
-}
-
-function applyCrash(parts: Parts, member: Member, report: CrashReport, origin: Origin): void {
-  const { membership, now } = parts
+  const { members, membership, now } = parts
+  const { member, report, isSpread } = check
+  if (report === undefined) return
   const { from, incarnation, node, witness } = report
+  const isOwn = from === members.self.name && !check.isReported
+  const origin: Origin = { how: isOwn ? 'own' : 'check', isSpread }
+  addEvidence(parts, member, { kind: 'no-ack', timeoutMs: now - check.startMs })
   for (const by of new Set([from, witness])) {
     addEvidence(parts, member, { kind: 'stream', outcome: 'refused' }, { by })
   }
   applyVerdict(parts, membership.suspectCrashed(member, report, now), node, origin)
-  if (origin.how === 'own') addEvidence(parts, member, { kind: 'dead', incarnation, heldMs: 0 })
+  if (isOwn) addEvidence(parts, member, { kind: 'dead', incarnation, heldMs: 0 })
   parts.counters.add('crashes_total')
   applyVerdict(parts, membership.crashed(member, report, now), node, origin)
+}
+
+/**
+ * Gives a member that was silent throughout a check the shortest suspicion. No confirmation would
+ * shorten it: the other members have finished with this one, or have crashed too.
+ */
+export function declareSilence(parts: Parts, check: CrashCheck): void {
+  const { members, membership, now } = parts
+  const { member, incarnation, stream } = check
+  const { name: node } = member
+  addEvidence(parts, member, { kind: 'no-ack', timeoutMs: now - check.startMs })
+  if (stream !== undefined && stream !== 'pending') {
+    addEvidence(parts, member, { kind: 'stream', outcome: stream })
+  }
+  const accusation = { node, incarnation, from: members.self.name }
+  applyVerdict(parts, membership.silent(member, accusation, now), node, { how: 'own' })
 }

@@ -6,9 +6,10 @@ import { syncWith } from '../dialling.ts'
 import { notify, type Parts } from '../parts.ts'
 import { compareWith } from '../queries/view-queries.ts'
 import type { Member } from '../swim/member.ts'
+import { COMPARE_QUIET_MS } from './comparison-timer.ts'
 import { chooseLost, pingLost } from './healing.ts'
 import { unreachedSeeds } from './joining.ts'
-import { announceForgotten, COMPARE_QUIET_MS } from './verdicts.ts'
+import { announceForgotten } from './verdicts.ts'
 
 const COMPARE_LATEST_MS = 3000
 /** About this many members look the seeds up in a round, which spares the name server. */

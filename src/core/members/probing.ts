@@ -8,9 +8,15 @@ import type { Member } from '../swim/member.ts'
 import { ProbeRound } from '../swim/probe.ts'
 import { pingMessage, viewOf } from '../views.ts'
 import { encodeMessage } from '../wire/messages.ts'
+import { scheduleComparison } from './comparison-timer.ts'
 import { logEarlierRelease } from './crash-verdicts.ts'
 import { askRelays, pingByStream } from './indirect-pings.ts'
 import { addEvidence, announceForgotten, applyVerdict, trace } from './verdicts.ts'
+
+/** A delay of more than this share of the probe timeout extends the round. */
+const LATE_SHARE = 0.1
+/** A tick that is later than this many probe intervals follows a pause. */
+const PAUSE_INTERVALS = 2
 
 /** Starts a probe round at each probe interval, unless one is still running. */
 export function probeTick(parts: Parts, dueMs: number): void {
@@ -69,6 +75,11 @@ export function probeIndirectly(parts: Parts): void {
   parts.timers.clear('probe-direct')
   parts.counters.add('probes_indirect_total')
   const { member, seqNo } = probe
+  // After a late tick the round would end at once, before a relay or the stream could answer.
+  const lateMs = parts.now - probe.startMs - parts.config.probeTimeoutMs
+  if (!parts.config.strict && lateMs > parts.config.probeTimeoutMs * LATE_SHARE) {
+    parts.timers.set('probe-end', probe.endMs + lateMs, { kind: 'probe-end', seqNo })
+  }
   notify(parts, { kind: 'ping-missed', name: member.name })
   const { names, nacksExpected } = askRelays(parts, member, seqNo)
   probe.relays = names
@@ -143,16 +154,41 @@ export function closeRound(parts: Parts, probe: ProbeRound): void {
 }
 
 /**
- * Handles a pause of this process by `lateMs`. Answers may have been missed, so it drops the probe
- * round and extends all suspicions.
+ * Handles a late tick. A process that is always late must still finish its probes, so they only take
+ * longer, in proportion to the delay.
  */
-export function handlePause(parts: Parts, lateMs: number): void {
+export function handleLateTick(parts: Parts, lateMs: number): void {
+  const { awareness, config, now } = parts
+  const isLong = lateMs > PAUSE_INTERVALS * config.probeIntervalMs
+  if (isLong && awareness.notePause(now, lateMs) === 'sudden') handlePause(parts, lateMs)
+  else if (lateMs > awareness.scale(config.probeTimeoutMs)) awareness.add(1)
+  if (!isLong) return
+  repeatPings(parts)
   parts.counters.add('late_ticks_total')
+  const text =
+    'this process was paused, so it detects failures later; if this repeats, check its load'
+  log(parts, 'warn', 'late', text, { lateMs: Math.round(lateMs) })
+}
+
+/** Gives a round one more try after a pause, because a suspended machine loses the answers. */
+function repeatPings(parts: Parts): void {
+  const { members, outbox, probe } = parts
+  if (probe === undefined || probe.isRepeated || probe.stream === 'answered') return
+  const { member, seqNo } = probe
+  probe.isRepeated = true
+  probe.indirectMs = undefined
+  outbox.send(member.address, encodeMessage(pingMessage(members.self, member.name, seqNo)))
+  probeIndirectly(parts)
+}
+
+/**
+ * Handles a pause of this process by `lateMs`. Answers may have been missed, so it drops the probe
+ * round and extends all suspicions. A comparison of tables replaces the missed rumors.
+ */
+function handlePause(parts: Parts, lateMs: number): void {
   parts.awareness.add(1)
   if (parts.probe !== undefined) closeRound(parts, parts.probe)
   for (const row of parts.members.rows) row.suspicion?.postpone(lateMs)
   parts.timers.postpone('suspicion:', lateMs)
-  const text =
-    'this process was paused; probes of that time are ignored; if this repeats, check its load'
-  log(parts, 'warn', 'late', text, { lateMs: Math.round(lateMs) })
+  scheduleComparison(parts)
 }

@@ -22,6 +22,10 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
   if (found?.kind === 'relay' && !isFrom(parts, found.target, from)) {
     return drop(parts, 'unknown_ack')
   }
+  if (found?.kind === 'crash') {
+    found.isAnswered = true
+    return
+  }
   const waiting = parts.pendingPings.take(ack.seqNo)
   switch (waiting?.kind) {
     case undefined:
@@ -42,8 +46,6 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
     case 'lost':
       parts.timers.clear(`ack:${ack.seqNo}`)
       return lostAnswered(parts, waiting)
-    case 'crash':
-      return parts.timers.clear(`crash:${waiting.member.name}`)
     case 'own-name-conflict':
       if (parts.ownNameConflict?.seqNo === ack.seqNo) parts.ownNameConflict.answer = 'ack'
   }
@@ -99,6 +101,7 @@ export function receiveNack(
   if (ownNameConflict?.seqNo === seqNo) ownNameConflict.answer = 'nack'
   const waiting = pendingPings.find(seqNo)
   if (waiting?.kind === 'holder') waiting.nacks++
+  if (waiting?.kind === 'crash') waiting.hasNack = true
 }
 
 /**

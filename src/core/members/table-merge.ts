@@ -1,13 +1,15 @@
 // Merges a member table received in a push/pull, one slice per step, so that a large table does not
 // block the node. Members that the table calls dead become only suspect here, so that they can
-// refute.
+// refute after a partition. This node also checks them itself, since it may have missed their failure.
 
 import { drop, log, type Parts } from '../parts.ts'
 import { showAgeIfOlder } from '../replication/ages.ts'
 import { takeSerfState } from '../serf/push-pull.ts'
 import type { Merge } from '../tables/open-streams.ts'
+import { rowChecksum } from '../views.ts'
 import type { NodeState, PushPull } from '../wire/messages.ts'
 import { checkNodeState } from '../wire/semantics.ts'
+import { checkReported } from './crash-checks.ts'
 import { takeOwnNameReport } from './own-name-reports.ts'
 import { applyVerdict } from './verdicts.ts'
 
@@ -68,7 +70,9 @@ export function continueMerging(parts: Parts): void {
   const stop = Math.min(merge.entries.length, merge.next + ENTRIES_A_STEP)
   for (; merge.next < stop; merge.next++) {
     const entry = merge.entries[merge.next]
-    if (entry !== undefined) mergeEntry(parts, entry, merge)
+    if (entry === undefined) continue
+    mergeEntry(parts, entry, merge)
+    if (STATES[entry.state] === 'dead') checkDeadRow(parts, entry)
   }
   if (merge.next >= merge.entries.length) {
     merges.shift()
@@ -116,6 +120,30 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
   const verdict =
     state === 'left' ? membership.dead(accusation, now) : membership.suspect(accusation, now)
   applyVerdict(parts, verdict, node, origin)
+}
+
+function checkDeadRow(parts: Parts, { name, incarnation }: NodeState): void {
+  const member = parts.members.find(name)
+  if (member?.status === 'suspect' && member.incarnation === incarnation)
+    checkReported(parts, member)
+}
+
+/**
+ * Checks the members that an answer to our push/pull lacks: its sender may have forgotten them after a
+ * failure that this node has missed. `wanted` has their checksums if we sent a digest.
+ */
+export function checkMissingRows(
+  parts: Parts,
+  nodes: readonly NodeState[],
+  wanted: readonly number[] | undefined,
+): void {
+  const beforeMs = parts.now - parts.config.gossipToTheDeadMs
+  const names = new Set(nodes.map(({ name }) => name))
+  const checksums = wanted && new Set(wanted)
+  for (const row of parts.members.rows) {
+    if (names.has(row.name) || Math.max(row.aliveSinceMs, row.seenMs ?? 0) > beforeMs) continue
+    if (checksums?.has(rowChecksum(row)) !== false) checkReported(parts, row)
+  }
 }
 
 function isSuspectedAlready({ members }: Parts, { name, incarnation }: NodeState): boolean {

@@ -18,6 +18,7 @@ import type { NameClaim } from '../swim/name-check.ts'
 import { addObstacle } from '../tables/readiness-blockers.ts'
 import { aliveMessage, looksAlike, viewOf } from '../views.ts'
 import { encodeMessage } from '../wire/messages.ts'
+import { scheduleComparison } from './comparison-timer.ts'
 import { holdJoin, isBatched } from './join-batches.ts'
 import {
   addressOf,
@@ -33,8 +34,8 @@ import { noteNameIsOurs, takeOwnNameLeave, takeOwnNameReport } from './own-name-
 
 /** How a statement reached this node, for evidence and logs. */
 export interface Origin {
-  /** From our own probe or timer, from a packet, or from a push/pull. */
-  readonly how: 'own' | 'packet' | 'push-pull'
+  /** From our own probe or timer, a packet, a push/pull, or a report that this node has checked. */
+  readonly how: 'own' | 'packet' | 'push-pull' | 'check'
   /** The member it came from, if known. */
   readonly via?: string | undefined
   /** Where the packet came from. */
@@ -43,6 +44,8 @@ export interface Origin {
   readonly health?: number
   /** All other members know it already, so it is not passed on. */
   readonly quiet?: boolean
+  /** This node has queued the rumor before the verdict. */
+  readonly isSpread?: boolean
   /** Called when the rumor has been sent often enough. */
   readonly finished?: () => void
 }
@@ -90,6 +93,8 @@ function applyByKind(parts: Parts, verdict: Verdict, about: string, origin: Orig
       return applySuspicion(parts, verdict, origin)
     case 'confirm':
       return applyConfirmation(parts, verdict)
+    case 'shortened':
+      return setSuspicionTimer(parts, verdict.member)
     case 'reported-dead':
       return applyDeadReport(parts, verdict)
     case 'gone':
@@ -156,7 +161,7 @@ function applySuspicion(parts: Parts, verdict: Suspected, origin: Origin): void 
   if (suspicion === undefined) return
   // A suspicion from a push/pull is not passed on: sent under our name, it would reach its author
   // as a confirmation.
-  if (origin.how !== 'push-pull' || parts.config.strict) {
+  if (origin.isSpread !== true && (origin.how !== 'push-pull' || parts.config.strict)) {
     const message = encodeMessage({ kind: 'suspect', incarnation, node: member.name, from: by })
     queueRumor(parts, member.name, message)
   }
@@ -164,6 +169,8 @@ function applySuspicion(parts: Parts, verdict: Suspected, origin: Origin): void 
   if (origin.how === 'own') {
     const health = origin.health ?? parts.awareness.score
     addEvidence(parts, member, { kind: 'suspect', incarnation, health, lagMs: parts.lagMs })
+    // The other members may have finished with this one long ago.
+    scheduleComparison(parts)
   } else {
     const author = origin.how === 'push-pull' ? (origin.via ?? by) : by
     addEvidence(
@@ -173,7 +180,7 @@ function applySuspicion(parts: Parts, verdict: Suspected, origin: Origin): void 
       { by: author },
     )
   }
-  if (origin.how !== 'own') {
+  if (origin.how === 'packet' || origin.how === 'push-pull') {
     probeSuspectNext(parts, member)
     notifyAccused(parts, member, { isTold: origin.how === 'packet' })
   }
@@ -225,7 +232,9 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
   const { member, before, by, witness } = verdict
   const { incarnation, name } = member
   const message = encodeMessage({ kind: 'dead', incarnation, node: name, from: by, witness })
-  queueRumor(parts, name, message, { urgency: 'urgent', finished: origin.finished })
+  if (origin.isSpread !== true) {
+    queueRumor(parts, name, message, { urgency: 'urgent', finished: origin.finished })
+  }
   parts.timers.clear(`suspicion:${name}`)
   trace(parts, member, before, origin.how)
   if (member.status === 'left') {
@@ -235,6 +244,8 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
     return
   }
   scheduleComparison(parts)
+  // Our probes fail, so most random receivers may be lost as well.
+  if (parts.awareness.score > 0) gossipToLastContacts(parts)
   if (origin.how !== 'own') addEvidence(parts, member, { kind: 'told-dead', incarnation }, { by })
   parts.counters.add('failures_total')
   emitChange(parts, 'failed', member)
@@ -265,11 +276,19 @@ export function refute(parts: Parts, accused: number, by: string): void {
     )
     return
   }
-  log(parts, 'info', 'refuted', 'refuted a suspicion of this node', { by, accused })
+  log(parts, 'info', 'refuted', refutationText(parts), { by, accused })
   queueRumor(parts, self.name, encodeMessage(aliveMessage(self)))
   gossipToLastContacts(parts)
   scheduleComparison(parts)
   trace(parts, self, 'alive', `refute ${accused}`)
+}
+
+/** Just after the join, an accusation is about the previous process of this name. */
+function refutationText({ config, members, now }: Parts): string {
+  const isNew = (row: Member) => row === members.self || now - row.metMs < config.probeTimeoutMs
+  return [...members.rows].every(isNew)
+    ? 'rejoined after a restart: this process replaces an earlier one of the same name'
+    : 'refuted a suspicion of this node'
 }
 
 // ---- names and addresses ----------------------------------------------------------------
@@ -344,7 +363,8 @@ interface RumorSettings {
   readonly finished?: (() => void) | undefined
 }
 
-function queueRumor(
+/** Queues a rumor about a member in place of the previous one. */
+export function queueRumor(
   parts: Parts,
   name: string,
   message: Uint8Array,
@@ -414,30 +434,4 @@ export function trace(
   if (!parts.config.trace) return
   const { incarnation, name: subject } = member
   notify(parts, { kind: 'transition', subject, from, to, incarnation, cause })
-}
-
-// ---- comparing member tables after a change ----------------------------------------------
-
-/** The member table must be unchanged for this long before its checksum is compared. */
-export const COMPARE_QUIET_MS = 100
-const EXCHANGE_MIN_MS = 1000
-const EXCHANGE_SPREAD_MS = 2000
-
-/**
- * Schedules a comparison of member tables after a change, since either side may have missed a
- * message. Our own changes count too, because no other member compares with our neighbour. It
- * starts later if the neighbour cannot compare by packet, because it then costs a stream.
- */
-function scheduleComparison(parts: Parts): void {
-  const { config, timers, members, now } = parts
-  parts.changedMs = now
-  if (config.strict || config.pushPullIntervalMs === 0 || parts.membership.leaving) return
-  if (timers.has('early-push-pull')) return
-  parts.changesSinceMs = now
-  const [successor] = members.neighbours((row) => row.status === 'alive')
-  const delay =
-    successor?.hearsay === true
-      ? COMPARE_QUIET_MS
-      : EXCHANGE_MIN_MS + parts.random.fraction() * EXCHANGE_SPREAD_MS
-  timers.set('early-push-pull', now + delay, { kind: 'early-push-pull' })
 }

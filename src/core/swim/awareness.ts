@@ -2,9 +2,13 @@
 // (healthy) up. A higher score stretches the probe interval, so that a slow node accuses others
 // later.
 
+/** After this many similar pauses in a row, they count as the usual pace of the process. */
+const SUDDEN_PAUSES = 2
+
 export class Awareness {
   readonly #max: number
   #score = 0
+  #pause = { endMs: 0, lengthMs: 0, inRow: 0 }
 
   /** `multiplierMax` as in `awarenessMaxMultiplier`; the score stays below it. */
   constructor(multiplierMax: number) {
@@ -19,6 +23,15 @@ export class Awareness {
   /** Positive worsens, negative improves; the result is clamped. */
   add(delta: number): void {
     this.#score = Math.min(this.#max, Math.max(0, this.#score + delta))
+  }
+
+  /** Records a pause that has just ended. It continues a row if it follows soon, and is not much longer. */
+  notePause(endMs: number, lengthMs: number): 'sudden' | 'usual' {
+    const last = this.#pause
+    const ranMs = endMs - lengthMs - last.endMs
+    const inRow = Math.max(ranMs, lengthMs) <= 2 * last.lengthMs ? last.inRow + 1 : 1
+    this.#pause = { endMs, lengthMs, inRow }
+    return inRow > SUDDEN_PAUSES ? 'usual' : 'sudden'
   }
 
   /** Returns `durationMs`, stretched in proportion to the score. */

@@ -1,15 +1,27 @@
-// Judges whether the process of a member has ended. That needs three observations: its port refuses
-// this node, it refuses a witness too, and the member answers no ping meanwhile.
+// Judges one check of a member that may have crashed. The check pings in rounds. From the second round
+// on, it also collects the members that the port refuses. It ends in one of three ways:
+//   answered  an ack arrives by any route, and nothing follows;
+//   crashed   the refusals prove a crash, and one more ping of this node gets no ack;
+//   silent    neither happens within the shortest suspicion.
+// Invariant: a node takes no member for crashed before its own ping has failed. A firewall that rejects
+// one host gives that host all the evidence of a crash, and its report must not convince the others.
 
 import type { Member } from './member.ts'
+import type { Members } from './members.ts'
+import type { CrashReport } from './membership.ts'
 import type { StreamOutcome } from './probe.ts'
 
-/** The length of a round of pings, as a share of the probe interval. */
-export const ROUND_SHARE = 0.05
-/** The member can still answer for this many rounds, counted from the one with the refusal. */
-const GRACE_ROUNDS = 2
-/** After so many rounds without a verdict, only the usual probes judge the member. */
-const ROUNDS_MAX = 20
+/** The length of a quick round of pings, as a share of the probe interval. */
+const ROUND_SHARE = 0.05
+/** A crash takes three rounds: the first ping, the refusals, and the ping of every member. */
+const ROUNDS_MIN = 3
+/** After this many rounds, each further one is `SLOW_FACTOR` times as long. */
+const QUICK_ROUNDS = 10
+const SLOW_FACTOR = 5
+/** Where a witness is not required, it is still asked this often, because it may reach the member. */
+const ASKS_ALONE = 6
+/** Windows reports a refusal after 2 s. Witnesses are asked this often meanwhile, so that the waits overlap. */
+const ASKS_UNREFUSED = 2
 
 /** The part of the configuration that crash checks depend on. */
 interface CrashRules {
@@ -33,39 +45,130 @@ export function detectsCrashes({
 /** The shortest time in which a killed process is declared failed, in ms; undefined if only probes detect it. */
 export function crashCheckMs(rules: CrashRules): number | undefined {
   if (!detectsCrashes(rules)) return undefined
-  return (1 + GRACE_ROUNDS) * rules.probeIntervalMs * ROUND_SHARE
+  return ROUNDS_MIN * rules.probeIntervalMs * ROUND_SHARE
 }
 
-/** What to do when a round ends. */
-export type CrashStep = 'dial' | 'wait' | 'ask' | 'crashed' | 'end'
+/** Whether a refusal by this member's port can mean a crash. Only such members are witnesses. */
+export function mayCrash({ speaksV8, isLeaf }: Member): boolean {
+  return speaksV8 && !isLeaf
+}
+
+interface CheckRules extends CrashRules {
+  readonly suspicionMult: number
+  readonly tcpPings: boolean
+}
+
+/** What to do when a round ends. The last three end the check. */
+export type CrashStep = 'dial' | 'wait' | 'ask' | 'report' | 'crashed' | 'silent' | 'end'
 
 export class CrashCheck {
   readonly kind = 'crash'
   readonly member: Member
   readonly incarnation: number
   readonly startMs: number
+  /** False if only silence can count against this member. */
+  readonly takesRefusals: boolean
+  seqNo = 0
   /** The outcome of our last connection to the member. */
-  stream: StreamOutcome | 'pending' | undefined
-  /** The member that was refused too. In a cluster of two, this node itself. */
-  witness: string | undefined
-  #rounds = 0
-  #graceRounds = 0
+  stream: StreamOutcome | undefined
+  /** An answered check stays for its quick rounds, so that the same cause starts no second one. */
+  isAnswered = false
+  /** Another member holds this one dead. */
+  isReported = false
+  /** A relay has sent a nack, so the silence is not this node's own fault. */
+  hasNack = false
+  /** How often other members were asked. */
+  asks = 0
+  /** Set once the refusals prove a crash. */
+  report: CrashReport | undefined
+  /** The report is on its way to the other members. */
+  isSpread = false
+  readonly #rules: CheckRules
+  /** The first member that was refused, and a second one: of another host, if there is one. */
+  #refused: Member[] = []
+  /** Counted in quick rounds and not by the clock, so that a pause of this process adds nothing. */
+  #age = 0
 
-  constructor(member: Member, startMs: number) {
+  constructor(member: Member, startMs: number, rules: CheckRules) {
     this.member = member
     this.incarnation = member.incarnation
     this.startMs = startMs
+    this.takesRefusals = detectsCrashes(rules) && mayCrash(member)
+    this.#rules = rules
   }
 
-  /** Ends a round in which no ack arrived. */
-  next(): CrashStep {
-    const { member, stream } = this
-    const isOutdated = member.isGone || member.incarnation !== this.incarnation
-    if (isOutdated || ++this.#rounds > ROUNDS_MAX) return 'end'
-    // A process that is ending may still accept a connection, and then reset it.
-    if (stream === undefined || stream === 'reset') return 'dial'
-    if (stream === 'pending') return 'wait'
-    if (stream !== 'refused') return 'end'
-    return ++this.#graceRounds >= GRACE_ROUNDS && this.witness !== undefined ? 'crashed' : 'ask'
+  get isOutdated(): boolean {
+    return this.member.isGone || this.member.incarnation !== this.incarnation
   }
+
+  /** The port has refused this node, and the member has not answered. */
+  get isRefused(): boolean {
+    return this.takesRefusals && this.stream === 'refused' && !this.isAnswered
+  }
+
+  get isQuick(): boolean {
+    return this.#age < QUICK_ROUNDS
+  }
+
+  get roundMs(): number {
+    return this.#roundLength * ROUND_SHARE * this.#rules.probeIntervalMs
+  }
+
+  get #roundLength(): number {
+    if (this.isAnswered) return QUICK_ROUNDS
+    return this.isQuick || this.report !== undefined ? 1 : SLOW_FACTOR
+  }
+
+  /** Records that the port has refused `by`. Only other living members count, since names can be invented. */
+  addRefused(by: Member | undefined): void {
+    if (by === undefined || by.isGone || by.isLeaf || by === this.member) return
+    const [first, second] = this.#refused
+    if (first === undefined) this.#refused = [by]
+    else if (by !== first && (second === undefined || sharesHost(first, second))) {
+      this.#refused = [first, by]
+    }
+  }
+
+  /** Sets `report` if the refusals prove a crash. That takes two hosts, wherever a third host could be asked. */
+  prove(members: Members): boolean {
+    const [first, second = first] = this.#refused
+    if (first === undefined || second === undefined) return false
+    if (first === second && members.innerCount > 2 && this.asks < ASKS_ALONE) return false
+    if (sharesHost(first, second) && this.#hasThirdHost(members, first)) return false
+    const { member, incarnation } = this
+    this.report = { node: member.name, incarnation, from: first.name, witness: second.name }
+    return true
+  }
+
+  #hasThirdHost(members: Members, accuser: Member): boolean {
+    for (const row of members.rows) {
+      if (row.isGone || row.isLeaf) continue
+      if (!sharesHost(row, accuser) && !sharesHost(row, this.member)) return true
+    }
+    return false
+  }
+
+  /** Ends a round. */
+  next(members: Members): CrashStep {
+    if (this.isOutdated || (this.isAnswered && !this.isQuick)) return 'end'
+    this.#age += this.#roundLength
+    if (this.isAnswered) return 'wait'
+    if (this.report !== undefined) return 'crashed'
+    if (this.isRefused && this.prove(members)) return 'report'
+    if (this.#age * ROUND_SHARE >= this.#rules.suspicionMult) {
+      return this.isReported || this.isRefused ? 'silent' : 'end'
+    }
+    if (this.#needsDial) return 'dial'
+    return this.isRefused || this.asks < ASKS_UNREFUSED ? 'ask' : 'wait'
+  }
+
+  get #needsDial(): boolean {
+    if (this.stream === undefined) return this.takesRefusals || this.#rules.tcpPings
+    // A process that is ending may still accept a connection, and then reset it.
+    return this.stream === 'reset' && this.takesRefusals && this.isQuick
+  }
+}
+
+function sharesHost(one: Member, other: Member): boolean {
+  return one.address.hasHostOf(other.address)
 }

@@ -78,6 +78,7 @@ export type Verdict =
     }
   | { readonly kind: 'suspect'; readonly member: Member; readonly by: string }
   | { readonly kind: 'confirm'; readonly member: Member; readonly by: string }
+  | { readonly kind: 'shortened'; readonly member: Member }
   /** Another member says that a suspect is dead. The suspect has a short time left to refute. */
   | { readonly kind: 'reported-dead'; readonly member: Member; readonly by: string }
   | {
@@ -136,6 +137,7 @@ const ADMISSIONS_PER_SECOND = 200
 export class Membership {
   readonly #members: Members
   readonly #rules: MembershipRules
+  readonly #reportedIncarnations = new WeakMap<Member, number>()
   /** Set by `leave`: from then on this node refutes no accusations. */
   #leaving = false
   #admissions = ADMISSION_BURST
@@ -248,7 +250,8 @@ export class Membership {
     const isOwnWord = accusation.from === member.name || accusation.from === name
     const isOpen = !isOwnWord && member.name !== name && !member.isGone
     if (this.#rules.strict || !isOpen) return undefined
-    const shortened = shortenedSuspicion(member, accusation, nowMs, this.#rules)
+    const host = this.#members.find(accusation.from)?.address.host ?? accusation.from
+    const shortened = shortenedSuspicion(member, { host, ...accusation }, nowMs, this.#rules)
     if (shortened === undefined || shortened === member.suspicion) return shortened && ECHO
     member.suspicion = shortened
     if (member.status === 'alive') return this.#doubt(member, accusation, nowMs)
@@ -262,12 +265,18 @@ export class Membership {
     return { kind: 'suspect', member, by: accusation.from }
   }
 
-  /** The living member that a report fails; undefined unless two other members report its present incarnation. */
-  subjectOf({ node, incarnation, from, witness }: CrashReport): Member | undefined {
-    const member = this.#members.find(node)
-    if (member === undefined || member === this.#members.self || member.isGone) return undefined
-    const isByTwo = from !== witness && [from, witness].every((by) => this.#mayConfirm(by, member))
-    return isByTwo && member.speaksV8 && member.incarnation === incarnation ? member : undefined
+  /** Records the report of a member's crash. False if its present incarnation had one before. */
+  noteCrashReport(member: Member): boolean {
+    const isNew = this.#reportedIncarnations.get(member) !== member.incarnation
+    this.#reportedIncarnations.set(member, member.incarnation)
+    return isNew
+  }
+
+  /** Limits the suspicion of a member that this node has pinged in vain. No rumor needs time to reach it. */
+  silent(member: Member, accusation: Accusation, nowMs: number): Verdict {
+    const verdict = member.status === 'alive' ? this.suspect(accusation, nowMs) : undefined
+    member.suspicion?.limit(this.#rules.suspicionMult * this.#rules.probeIntervalMs)
+    return verdict ?? { kind: 'shortened', member }
   }
 
   /** Suspects a crashed member, with no time to refute. */

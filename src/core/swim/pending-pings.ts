@@ -4,6 +4,7 @@
 import type { Address } from '../base/address.ts'
 import type { Random } from '../base/random.ts'
 import type { CrashCheck } from './crash-check.ts'
+import type { Member } from './member.ts'
 import type { AliveUpdate } from './membership.ts'
 import type { NameCheck } from './name-check.ts'
 import type { StreamOutcome } from './probe.ts'
@@ -29,8 +30,8 @@ export type Waiting =
       readonly to: Address
       readonly by: 'packet' | 'stream'
     }
-  /** A ping to another node that has our name. */
   | CrashCheck
+  /** A ping to another node that has our name. */
   | { readonly kind: 'own-name-conflict' }
   | Claim
 
@@ -47,6 +48,7 @@ const WAITING_MAX = 1024
  * The most of them that may be about claims, so that a flood of claims cannot stop our own probes.
  */
 const CLAIMS_MAX = 256
+const CRASH_CHECKS_MAX = 512
 /** Where numbers count up, pings that decide about a name use numbers from here on. */
 const HALF = 2 ** 31
 
@@ -54,6 +56,7 @@ export class PendingPings {
   readonly #waitingBySeqNo = new Map<number, Waiting>()
   /** By kind and name: each name has at most one claim of each kind under check. */
   readonly #seqNoByClaim = new Map<string, number>()
+  readonly #crashCheckByName = new Map<string, CrashCheck>()
   readonly #random: Random | undefined
   #seqNo = 0
 
@@ -111,6 +114,27 @@ export class PendingPings {
     return seqNo
   }
 
+  /** Numbers a check, which replaces an earlier one of its member. False if there are too many. */
+  expectCrash(check: CrashCheck): boolean {
+    const earlier = this.#crashCheckByName.get(check.member.name)
+    if (earlier !== undefined) this.take(earlier.seqNo)
+    const seqNo = this.crashChecks < CRASH_CHECKS_MAX ? this.expect(check) : undefined
+    if (seqNo === undefined) return false
+    check.seqNo = seqNo
+    this.#crashCheckByName.set(check.member.name, check)
+    return true
+  }
+
+  get crashChecks(): number {
+    return this.#crashCheckByName.size
+  }
+
+  /** The check of a living member's present incarnation, if there is one. */
+  crashCheckOf({ name }: Member): CrashCheck | undefined {
+    const check = this.#crashCheckByName.get(name)
+    return check?.isOutdated === false ? check : undefined
+  }
+
   find(seqNo: number): Waiting | undefined {
     return this.#waitingBySeqNo.get(seqNo)
   }
@@ -131,6 +155,7 @@ export class PendingPings {
   take(seqNo: number): Waiting | undefined {
     const waiting = this.#waitingBySeqNo.get(seqNo)
     this.#waitingBySeqNo.delete(seqNo)
+    if (waiting?.kind === 'crash') this.#crashCheckByName.delete(waiting.member.name)
     if (waiting !== undefined && 'update' in waiting) {
       this.#seqNoByClaim.delete(claimKey(waiting.kind, waiting.update.node))
     }

@@ -45,6 +45,8 @@ export class ProbeRound {
 
   /** The round ended before nacks could arrive, so missing ones say nothing about our health. */
   isCutShort = false
+  /** All pings were sent again after a pause of this process. */
+  isRepeated = false
 
   get isIndirect(): boolean {
     return this.indirectMs !== undefined

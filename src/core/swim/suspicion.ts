@@ -9,24 +9,23 @@ export interface SuspicionOptions {
   readonly needed: number
   readonly minMs: number
   readonly maxMs: number
-  /** Started by a dead message of another member, and short. */
-  readonly isShortened?: boolean
+  readonly declaringHost?: string
 }
 
 export class Suspicion {
   readonly needed: number
-  /** Whether another member has already declared this one dead. */
-  readonly isShortened: boolean
+  /** The host of a member that has already declared this one dead. The suspicion is short then. */
+  readonly declaringHost: string | undefined
   #startMs: number
-  readonly #minMs: number
-  readonly #maxMs: number
+  #minMs: number
+  #maxMs: number
   readonly #accusers: Set<string>
   #confirmations = 0
 
   constructor(options: SuspicionOptions) {
     this.#startMs = options.startMs
     this.needed = options.needed
-    this.isShortened = options.isShortened === true
+    this.declaringHost = options.declaringHost
     this.#minMs = options.minMs
     this.#maxMs = options.needed < 1 ? options.minMs : options.maxMs
     this.#accusers = new Set([options.from])
@@ -58,9 +57,10 @@ export class Suspicion {
     this.#startMs += byMs
   }
 
-  /** Whether this member is among the accusers that were counted. */
-  isBy(from: string): boolean {
-    return this.#accusers.has(from)
+  /** Caps the total length, whatever the number of confirmations. */
+  limit(lengthMs: number): void {
+    this.#minMs = Math.min(this.#minMs, lengthMs)
+    this.#maxMs = Math.min(this.#maxMs, lengthMs)
   }
 
   /** Counts an accuser; true if it is a new one and was still needed. */
@@ -107,17 +107,17 @@ interface Accused {
 /**
  * Returns the short suspicion that follows a dead message. Its author may be cut off itself, so the
  * accused first gets time to refute. Undefined if the message counts at once, because that time is
- * over or another member says the same.
+ * over or a member of another host says the same.
  */
 export function shortenedSuspicion(
   { status, sinceMs, incarnation, suspicion }: Accused,
-  accusation: { readonly from: string; readonly incarnation: number },
+  accusation: { readonly from: string; readonly host: string; readonly incarnation: number },
   nowMs: number,
   { probeIntervalMs }: SuspicionRules,
 ): Suspicion | undefined {
-  const { from } = accusation
-  if (suspicion?.isShortened === true) {
-    const isCopy = suspicion.isBy(from) && accusation.incarnation === incarnation
+  const { from, host } = accusation
+  if (suspicion?.declaringHost !== undefined) {
+    const isCopy = suspicion.declaringHost === host && accusation.incarnation === incarnation
     return isCopy ? suspicion : undefined
   }
   const startMs = status === 'alive' ? nowMs : sinceMs
@@ -129,7 +129,7 @@ export function shortenedSuspicion(
     needed: 0,
     minMs: lastsMs,
     maxMs: lastsMs,
-    isShortened: true,
+    declaringHost: host,
   })
 }
 

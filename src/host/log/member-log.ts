@@ -5,6 +5,7 @@
 import type { Notice } from '../../core/index.ts'
 import type { Logger, NodeEvent } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../clock.ts'
+import { isCrash } from '../members/why.ts'
 
 /** The most lines about single members in one window. The line with the counts comes on top. */
 export const MEMBER_LINES_MAX = 20
@@ -48,6 +49,8 @@ export class MemberLog {
 
   /** A change of a member; other events get no line. */
   event(event: NodeEvent): void {
+    // The failure of a crashed member follows in the same moment.
+    if (event.kind === 'member-suspect' && isCrash(event.why.member, event.why.evidence)) return
     if ('member' in event) this.#write(eventLine(event))
   }
 

@@ -13,7 +13,7 @@ export function explain(
 ): Why {
   return Object.freeze({
     member,
-    verdict: verdictOf(member, clock.nowMs + clock.wallOffsetMs),
+    verdict: verdictOf(member, evidence, clock.nowMs + clock.wallOffsetMs),
     evidence: evidence.map((one) => ({
       ...one,
       atMs: one.atMs + clock.wallOffsetMs,
@@ -23,10 +23,18 @@ export function explain(
   })
 }
 
-function verdictOf(member: Member, unixMs: Millis): string {
+/** Whether a crash check has ended the case. It records its ping and the refusals with the verdict. */
+export function isCrash({ status, suspicion }: Member, evidence: readonly Evidence[]): boolean {
+  const stream = lastStream(evidence)
+  if (stream?.outcome !== 'refused' || stream.atMs !== evidence.at(-1)?.atMs) return false
+  return status === 'failed' || suspicion?.remainingMs === 0
+}
+
+function verdictOf(member: Member, evidence: readonly Evidence[], unixMs: Millis): string {
   const since = `since ${clockText(member.sinceMs)} (${spanText(unixMs - member.sinceMs)})`
   const is = `${member.name} is ${member.status.toUpperCase()} ${since}`
   const incarnation = `incarnation ${member.incarnation}`
+  if (isCrash(member, evidence)) return `${is}, ${incarnation}; its process has ended`
   if (member.suspicion === undefined) return `${is}, ${incarnation}`
   const { remainingMs, confirmations, needed } = member.suspicion
   const most = confirmations < needed ? 'at most ' : ''
@@ -123,6 +131,7 @@ function adviceFor(member: Member, evidence: readonly Evidence[]): string {
     case 'alive':
       return aliveAdvice(evidence)
     case 'suspect':
+      if (isCrash(member, evidence)) return `${likely(evidence)} It is declared failed at once.`
       return `${likely(evidence)} It can still refute the suspicion. Next: wait for the time above.`
     case 'failed':
       return `${likely(evidence)} It did not leave. ${nextStep(member, evidence)}`

@@ -1,7 +1,8 @@
 // S8: no member is declared dead before the shortest suspicion is over (two probe intervals if
 // another member reports the death), or because of a push/pull alone. The checker counts only rows
 // it has seen, so its bound may be a little short, never too long. A crash needs no suspicion time, but
-// a refused connection and unanswered pings.
+// a refused connection and an unanswered ping of the observer itself. A suspicion does not grow with the
+// cluster if the observer has itself pinged the member for that long.
 
 import type { Config, Evidence, Millis } from '../../core/index.ts'
 import type { Observation, Transition } from '../observation.ts'
@@ -33,16 +34,26 @@ export class SuspectBeforeDead implements Checker {
     }
     if (observation.kind !== 'notice' || observation.notice.kind !== 'member') return undefined
     const { change, member, evidence } = observation.notice
+    if (change === 'failed' && member.hasCrashed === true)
+      return judgeCrash(member.name, evidence, notes)
     if (change !== 'failed' || lastVerdict(evidence) !== 'dead') return undefined
     const suspicion = notes.suspectByName.get(member.name)
     if (suspicion === undefined) return `${member.name} failed without a suspicion`
-    if (member.hasCrashed === true) return judgeCrash(member.name, evidence, notes)
     const heldMs = observation.ownMs - suspicion.sinceMs
     const isTold = evidence.some(
       ({ kind, atMs }) => kind === 'told-dead' && atMs >= suspicion.sinceMs - 1,
     )
     const hearingMs = 2 * (notes.config?.probeIntervalMs ?? 0)
-    const minMs = isTold ? Math.min(suspicion.minMs, hearingMs) : suspicion.minMs
+    const checkMs = (notes.config?.suspicionMult ?? 0) * (notes.config?.probeIntervalMs ?? 0)
+    const isChecked = evidence.some(
+      (one) =>
+        one.kind === 'no-ack' && one.timeoutMs >= checkMs - 1 && one.atMs >= suspicion.sinceMs - 1,
+    )
+    const minMs = Math.min(
+      suspicion.minMs,
+      isTold ? hearingMs : Infinity,
+      isChecked ? checkMs : Infinity,
+    )
     // The core rounds to whole milliseconds.
     if (heldMs >= minMs - 1) return undefined
     return `${member.name} was suspect for ${heldMs} ms, less than ${minMs} ms`
@@ -51,7 +62,7 @@ export class SuspectBeforeDead implements Checker {
 
 function judgeCrash(name: string, all: readonly Evidence[], { config }: Notes): string | undefined {
   const evidence = all.filter(({ atMs }) => atMs === all.at(-1)?.atMs)
-  const minMs = 0.15 * (config?.probeIntervalMs ?? 0)
+  const minMs = (lastVerdict(evidence) === 'dead' ? 0.15 : 0.05) * (config?.probeIntervalMs ?? 0)
   const isSilent = evidence.some((one) => one.kind === 'no-ack' && one.timeoutMs >= minMs - 1)
   const isRefused = evidence.some((one) => one.kind === 'stream' && one.outcome === 'refused')
   if (isSilent && isRefused) return undefined
