@@ -2,6 +2,7 @@
 // order of events. If a listener throws or returns a rejected promise, the error is reported, and
 // the others are still called.
 
+import { PacedQueue } from './async/paced-queue.ts'
 import type { Clock } from './clock.ts'
 
 export interface ListenersParts {
@@ -17,12 +18,11 @@ export type BindContext = <T>(listener: (value: T) => void) => (value: T) => voi
 /** A queue of calls for the next turn. */
 export class Listeners {
   readonly #parts: ListenersParts
-  readonly #flush: () => void
-  #calls: (() => void)[] = []
+  readonly #calls: PacedQueue
 
   constructor(parts: ListenersParts) {
     this.#parts = parts
-    this.#flush = () => this.#run()
+    this.#calls = new PacedQueue(parts.clock)
   }
 
   /** Binds a listener to the present async context, and reports its errors. */
@@ -42,16 +42,9 @@ export class Listeners {
     return bindContext?.(hearsayCallsListener) ?? hearsayCallsListener
   }
 
-  /** Makes a call in the next turn. */
+  /** Makes a call in the next turn, or later in a long burst. */
   later(call: () => void): void {
-    this.#calls.push(call)
-    if (this.#calls.length === 1) this.#parts.clock.soon(this.#flush)
-  }
-
-  #run(): void {
-    const calls = this.#calls
-    this.#calls = []
-    for (const call of calls) call()
+    this.#calls.add(call)
   }
 }
 

@@ -1,11 +1,15 @@
 // The reading end of an async stream: waiting readers, an abort signal, and the end.
 
+import type { Clock } from '../clock.ts'
 import { onAbort } from './on-abort.ts'
+import { SLICE_MS } from './paced-queue.ts'
 
 /** The result of reading a stream that has ended. */
 export const DONE = { done: true, value: undefined } as const
 
 export interface ReadingOptions {
+  /** With a clock, a slow loop over many stored values gives the event loop back. */
+  readonly clock?: Clock | undefined
   /** Aborting ends the stream. */
   readonly signal?: AbortSignal | undefined
   /** Called once, when the stream ends. */
@@ -16,6 +20,8 @@ export class Reading<T> {
   readonly #options: ReadingOptions
   readonly #readers: ((result: IteratorResult<T, undefined>) => void)[] = []
   #ended = false
+  /** When the first stored value of this turn of the event loop was read. */
+  #turnStartMs: number | undefined
   #ignoreSignal = () => {}
 
   constructor(options: ReadingOptions) {
@@ -38,9 +44,22 @@ export class Reading<T> {
 
   /** Answers a reader with a stored value, or lets it wait. */
   next(kept: T | undefined): Promise<IteratorResult<T, undefined>> {
-    if (kept !== undefined) return Promise.resolve({ done: false, value: kept })
+    if (kept !== undefined) return this.#pace({ done: false, value: kept })
     if (this.#ended) return Promise.resolve(DONE)
     return new Promise((resolve) => this.#readers.push(resolve))
+  }
+
+  #pace<R>(result: R): Promise<R> {
+    const { clock } = this.#options
+    if (clock === undefined || this.#ended) return Promise.resolve(result)
+    if (this.#turnStartMs === undefined) {
+      this.#turnStartMs = clock.now()
+      clock.soon(() => {
+        this.#turnStartMs = undefined
+      })
+    }
+    if (clock.now() - this.#turnStartMs < SLICE_MS) return Promise.resolve(result)
+    return new Promise((resolve) => clock.soon(() => resolve(result)))
   }
 
   /** Ends the stream, also for readers that wait. */

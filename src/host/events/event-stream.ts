@@ -2,11 +2,11 @@
 // events are dropped, and the next read returns a `gap` with their number.
 
 import type { NodeEvent, NodeEventKind } from '../api/node-api.ts'
-import { DONE, Reading } from '../async/iterator-end.ts'
+import { DONE, Reading, type ReadingOptions } from '../async/iterator-end.ts'
 
 export const EVENTS_MAX = 1024
 
-export interface EventStreamOptions {
+export interface EventStreamOptions extends Pick<ReadingOptions, 'clock'> {
   /** Kinds to deliver; all but `owners-change` if left out. A `gap` in events is always delivered. */
   readonly kinds?: readonly NodeEventKind[] | undefined
   /** Aborting ends the stream. */
@@ -30,7 +30,7 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
   constructor(options: EventStreamOptions) {
     this.#options = options
     this.#kinds = options.kinds && new Set(options.kinds)
-    this.#reading = new Reading({ signal: options.signal, onEnd: () => options.onEnd(this) })
+    this.#reading = new Reading({ ...options, onEnd: () => options.onEnd(this) })
   }
 
   /** Gives an event to a waiting reader, or stores it. */

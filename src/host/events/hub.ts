@@ -23,6 +23,7 @@ interface Message {
 }
 
 export class Hub {
+  readonly #clock: Clock
   readonly #logger: Logger
   readonly #memberLog: MemberLog
   readonly #isLogged: boolean
@@ -36,6 +37,7 @@ export class Hub {
   #dropped = 0
 
   constructor({ clock, logger, memberLog, isLogged, bindContext }: HubParts) {
+    this.#clock = clock
     this.#logger = logger
     this.#memberLog = memberLog
     this.#isLogged = isLogged
@@ -75,6 +77,7 @@ export class Hub {
   events(options: Pick<EventStreamOptions, 'kinds' | 'signal'>): EventStream {
     const stream = new EventStream({
       ...options,
+      clock: this.#clock,
       onEnd: (ended) => this.#streams.delete(ended),
       onDrop: () => this.#dropped++,
     })

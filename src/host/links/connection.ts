@@ -4,7 +4,7 @@
 import type { Millis, StreamId } from '../../core/index.ts'
 import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, type LinkFrames } from '../../core/wire/index.ts'
 import { Incoming } from './incoming.ts'
-import type { Outgoing } from './outgoing.ts'
+import { MESSAGE_LENGTH_BYTES, type Outgoing } from './outgoing.ts'
 import { borrowBytes, cutBytes } from './slab.ts'
 import { refusedNumber } from './verdict.ts'
 
@@ -53,7 +53,10 @@ export class Connection {
   #number: number
   #writtenBytes = 0
   #confirmedBytes = 0
-  #receivedBytes = 0
+  #readBytes = 0
+  /** Whole messages that were read but not taken yet, and where the last taken one ends. */
+  #untaken = 0
+  #takenBytes = 0
   #toldBytes = 0
   #toldNumber: number
   /** When a frame was last written, or the stream began. */
@@ -73,6 +76,18 @@ export class Connection {
     this.#toldNumber = taken
     this.toldMs = nowMs
     this.heardMs = nowMs
+  }
+
+  /** The bytes that a receipt covers. It must not reach beyond a message that still waits. */
+  get #receivedBytes(): number {
+    return this.#untaken > 0 ? Math.max(this.#takenBytes, this.#toldBytes) : this.#readBytes
+  }
+
+  /** Counts the oldest message of `read` as taken, and returns its number. */
+  noteTaken(message: Uint8Array): number {
+    this.#untaken--
+    this.#takenBytes += MESSAGE_LENGTH_BYTES + message.length
+    return ++this.#number
   }
 
   /** Whether a confirmation is due: whole messages have arrived, or much of one. */
@@ -138,9 +153,9 @@ export class Connection {
 
   /**
    * Reads the bytes of the last `push`: confirms messages of the queue, and calls `take` for each new
-   * message with its number. False if the stream must end.
+   * message. False if the stream must end.
    */
-  read(queue: Outgoing, take: (message: Uint8Array, n: number) => void): boolean {
+  read(queue: Outgoing, take: (message: Uint8Array) => void): boolean {
     for (; ; this.#piece = this.#frames.next()) {
       const piece = this.#piece
       if (piece === undefined) return true
@@ -172,13 +187,13 @@ export class Connection {
     return from
   }
 
-  #readData(
-    data: Uint8Array,
-    take: (message: Uint8Array, n: number) => void,
-    isOwned = false,
-  ): boolean {
-    this.#receivedBytes += data.length
-    return this.#incoming.push(data, (message) => take(message, ++this.#number), isOwned)
+  #readData(data: Uint8Array, take: (message: Uint8Array) => void, isOwned = false): boolean {
+    this.#readBytes += data.length
+    const count = (message: Uint8Array) => {
+      this.#untaken++
+      take(message)
+    }
+    return this.#incoming.push(data, count, isOwned)
   }
 }
 

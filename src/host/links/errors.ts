@@ -1,6 +1,6 @@
 // The errors of messages that a member did not take.
 
-import { HearsayError } from '../../core/index.ts'
+import { type CloseReason, HearsayError } from '../../core/index.ts'
 
 /** Stable reasons, as `reason` of the error. */
 export type NotTakenReason =
@@ -40,4 +40,14 @@ export function notTaken(
   cause?: Error,
 ): HearsayError {
   return new HearsayError('HEARSAY_NOT_TAKEN', TEXT[reason](name, detail), { reason, cause })
+}
+
+/** Why a stream has closed, as the detail of an error. */
+export const REASON_TEXT: Readonly<Record<CloseReason, string>> = {
+  end: 'it closed the connection',
+  refused: 'connection refused',
+  unreachable: 'no route',
+  timeout: 'no answer',
+  reset: 'the connection was reset',
+  limit: 'too many open connections',
 }

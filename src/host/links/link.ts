@@ -8,14 +8,15 @@ import { IGNORED, type Settle } from '../async/waiting.ts'
 import type { Alarm, Clock } from '../clock.ts'
 import type { Transport } from '../transport.ts'
 import type { Connection } from './connection.ts'
-import { notTaken } from './errors.ts'
+import { notTaken, REASON_TEXT } from './errors.ts'
 import { Flusher } from './flusher.ts'
 import { type Agreed, Handshake } from './handshake.ts'
+import { Inbox } from './inbox.ts'
 import type { MessageLimits, QueueSize } from './limits.ts'
 import { Outgoing, type Scope } from './outgoing.ts'
 import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
 import { type EndReason, Session, type SessionEnd } from './session.ts'
-import { refusalOf, refusedNumber, type Verdict } from './verdict.ts'
+import { refusedNumber, type Verdict } from './verdict.ts'
 import type { Watch } from './watch.ts'
 
 /** The part of a node that uses its links. */
@@ -74,6 +75,7 @@ export class Link {
   readonly #alarm: Alarm
   readonly #handshake: Handshake
   readonly #flusher: Flusher
+  readonly #inbox: Inbox
   /** Refused messages that were not reported on this stream. */
   #refusalsToTell: number[] = []
   #connection: Connection | undefined
@@ -98,6 +100,12 @@ export class Link {
       clock,
       connection: () => this.#connection,
       flush: () => this.#flush(),
+    })
+    this.#inbox = new Inbox({
+      clock,
+      deliver: (message) => parts.deliver(message, name),
+      onRefusal: (refusal) => void this.#refusalsToTell.push(refusal),
+      onTurnEnd: () => this.#confirmDelivered(),
     })
     this.#handshake = new Handshake({
       ...parts,
@@ -151,8 +159,9 @@ export class Link {
     this.#parts.sessionEnded(end)
   }
 
-  /** Ends the link because no stream can carry it any more. */
+  /** Ends the link because no stream can carry it any more. Messages of a member that has left are delivered first. */
   giveUp(): void {
+    if (this.hasMemberLeft && !this.#inbox.isEmpty) return
     if (this.hasMemberLeft) this.end('left', notTaken('gone', this.name, 'has left'))
     else this.end('unreachable', notTaken('unreachable', this.name, this.#lastReason))
   }
@@ -269,7 +278,7 @@ export class Link {
 
   #read(connection: Connection): void {
     connection.heardMs = this.#parts.clock.now()
-    const isGood = connection.read(this.#queue, (message, number) => this.#take(message, number))
+    const isGood = this.#inbox.read(connection, this.#queue, this.session)
     // A listener may have closed the node.
     if (this.#connection !== connection) return
     if (!isGood) {
@@ -288,17 +297,9 @@ export class Link {
     this.#waitingSinceMs = undefined
   }
 
-  #take(message: Uint8Array, number: number): void {
-    const { session } = this
-    // A message from before the stream was lost may come again.
-    if (number <= session.taken || session.end !== undefined) return
-    session.taken = number
-    const isPing = message.length === 0
-    const verdict = isPing || this.#parts.deliver(message, this.name)
-    if (verdict === true) return
-    const refusal = refusalOf(number, verdict)
-    this.#refusalsToTell.push(refusal)
-    session.noteRefused(refusal)
+  #confirmDelivered(): void {
+    if (this.#connection !== undefined) this.#flusher.plan()
+    else if (this.hasMemberLeft && this.session.end === undefined) this.giveUp()
   }
 
   #flush({ always = false }: { readonly always?: boolean } = {}): void {
@@ -381,13 +382,4 @@ export class Link {
     this.#parts.release(stream)
     this.#parts.transport.close(stream)
   }
-}
-
-const REASON_TEXT: Readonly<Record<CloseReason, string>> = {
-  end: 'it closed the connection',
-  refused: 'connection refused',
-  unreachable: 'no route',
-  timeout: 'no answer',
-  reset: 'the connection was reset',
-  limit: 'too many open connections',
 }

@@ -20,6 +20,7 @@ import {
   checkWriteOptions,
   readFlag,
 } from '../arguments.ts'
+import type { Clock } from '../clock.ts'
 import { payloadText, valueBytes } from '../events/payload.ts'
 import { checkNames } from '../option-names.ts'
 import type { StateAsker } from './state-commands.ts'
@@ -27,6 +28,7 @@ import { Watchers } from './watchers.ts'
 
 export interface OwnStateParts {
   readonly selfName: string
+  readonly clock: Clock
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
   readonly write: StateAsker['write']
@@ -41,10 +43,11 @@ const topicOf = (node: string | undefined) => (node === undefined ? 'all' : `mem
 
 export class OwnState {
   readonly #parts: OwnStateParts
-  readonly watchers = new Watchers<KeyedChange>()
+  readonly watchers: Watchers<KeyedChange>
 
   constructor(parts: OwnStateParts) {
     this.#parts = parts
+    this.watchers = new Watchers(parts.clock)
   }
 
   get own(): OwnKeys {

@@ -5,6 +5,7 @@ import type { Millis, Notice, SharedChange, StateReads } from '../../core/index.
 import type { Logger } from '../api/node-api.ts'
 import type { Codec, CustomOptions, MapOptions, SharedValues, Written } from '../api/shared-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../arguments.ts'
+import type { Clock } from '../clock.ts'
 import { checkedCodec, codecOf } from '../codecs.ts'
 import { checkNames } from '../option-names.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
@@ -15,6 +16,7 @@ import type { StateAsker } from './state-commands.ts'
 import { Watchers } from './watchers.ts'
 
 export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
+  readonly clock: Clock
   readonly reads: StateReads
   readonly unixMs: () => Millis
   readonly logger: Logger
@@ -24,7 +26,7 @@ export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
 
 export class SharedState implements SharedValues {
   readonly #parts: SharedStateParts
-  readonly watchers = new Watchers<SharedChange>()
+  readonly watchers: Watchers<SharedChange>
   readonly #shared: SharedParts
   readonly #rulesByMap = new Map<string, LawTrial>()
   /** Maps with a value that could not be read. Each one is logged once. */
@@ -33,6 +35,7 @@ export class SharedState implements SharedValues {
 
   constructor(parts: SharedStateParts) {
     this.#parts = parts
+    this.watchers = new Watchers(parts.clock)
     this.#shared = { reads: parts.reads, watchers: this.watchers, write: this.#write }
   }
 

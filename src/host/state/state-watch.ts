@@ -2,7 +2,7 @@
 // reader needs limited memory. Beyond the limit, all stored changes are dropped, and the next read
 // returns a `gap`.
 
-import { DONE, Reading } from '../async/iterator-end.ts'
+import { DONE, Reading, type ReadingOptions } from '../async/iterator-end.ts'
 import { LatestQueue } from '../async/latest-queue.ts'
 
 export const WATCHED_KEYS_MAX = 10_000
@@ -15,7 +15,7 @@ interface Gap {
 
 type Result<T> = IteratorResult<T | Gap, undefined>
 
-export interface StateWatchParts<T> {
+export interface StateWatchParts<T> extends Pick<ReadingOptions, 'clock'> {
   /** Read first, except for keys that have changed by then. */
   readonly initial: readonly T[]
   /** Of changes with the same key, only the last one is kept. */

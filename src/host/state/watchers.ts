@@ -1,6 +1,7 @@
 // The open watches over own keys or shared values, by topic and by prefix. A topic is a text that
 // the caller chooses, for example for one map.
 
+import type { Clock } from '../clock.ts'
 import { PrefixIndex } from './prefix-index.ts'
 import { StateWatch, type StateWatchParts } from './state-watch.ts'
 
@@ -18,9 +19,14 @@ interface Watcher<Change> {
 
 export class Watchers<Change> {
   readonly #watchersByTopic = new Map<string, PrefixIndex<Watcher<Change>>>()
+  readonly #clock: Clock
   #isClosed = false
   #dropped = 0
   #gaps = 0
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
 
   get isEmpty(): boolean {
     return this.#watchersByTopic.size === 0
@@ -56,6 +62,7 @@ export class Watchers<Change> {
     this.#add(topic, prefix, watcher)
     const watch = new StateWatch<Converted>({
       ...watching,
+      clock: this.#clock,
       onEnd: () => this.#remove(topic, prefix, watcher),
       onDrop: (count, isNewGap) => {
         this.#dropped += count

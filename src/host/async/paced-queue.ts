@@ -1,0 +1,70 @@
+// Runs calls of the application in order, and gives the event loop back during a long burst. Otherwise
+// the node would answer no ping meanwhile, and count as failed.
+// Each batch is a callback of its own. Promises settle between callbacks, so the time of async
+// listeners counts too.
+
+import type { Millis } from '../../core/index.ts'
+import type { Clock } from '../clock.ts'
+
+/** For how long the queues of a node together may run in one turn of the event loop. */
+export const SLICE_MS = 50
+export const BATCH_CALLS = 64
+const BATCHES_MAX = 256
+
+/** The number of queues with waiting calls, by the clock of their node. */
+const busyByClock = new WeakMap<Clock, number>()
+
+export class PacedQueue {
+  readonly #clock: Clock
+  readonly #onTurnEnd: (() => void) | undefined
+  #added: (() => void)[] = []
+  /** Older calls, the next one last. */
+  #due: (() => void)[] = []
+  #batchesLeft = 0
+  #untilMs: Millis | undefined
+
+  constructor(clock: Clock, onTurnEnd?: () => void) {
+    this.#clock = clock
+    this.#onTurnEnd = onTurnEnd
+  }
+
+  get size(): number {
+    return this.#due.length + this.#added.length
+  }
+
+  /** Makes the call in the next turn, or in a later one if earlier calls take long. */
+  add(call: () => void): void {
+    this.#added.push(call)
+    if (this.#batchesLeft === 0) this.#countBusy(1)
+    if (this.#untilMs === undefined) this.#plan()
+  }
+
+  #plan(): void {
+    const batches = Math.min(Math.ceil(this.size / BATCH_CALLS), BATCHES_MAX)
+    for (; this.#batchesLeft < batches; this.#batchesLeft++) this.#clock.soon(this.#runBatch)
+  }
+
+  readonly #runBatch = (): void => {
+    const clock = this.#clock
+    if (this.#untilMs === undefined) {
+      this.#due = this.#added.reverse().concat(this.#due)
+      this.#added = []
+      this.#untilMs = clock.now() + SLICE_MS / this.#countBusy(0)
+    }
+    for (let left = Math.min(this.#due.length, BATCH_CALLS); left > 0; left--) {
+      if (clock.now() > this.#untilMs) break
+      this.#due.pop()?.()
+    }
+    if (--this.#batchesLeft > 0) return
+    this.#untilMs = undefined
+    if (this.size === 0) this.#countBusy(-1)
+    this.#plan()
+    this.#onTurnEnd?.()
+  }
+
+  #countBusy(change: number): number {
+    const count = (busyByClock.get(this.#clock) ?? 0) + change
+    busyByClock.set(this.#clock, count)
+    return count
+  }
+}

@@ -1,0 +1,68 @@
+// Delivers the messages that arrive on a link: the first of each read at once, the rest of a burst over
+// several turns of the event loop. A message gets its receipt only when it is delivered, so a slow
+// listener slows its sender down, and the sender's limits bound this queue.
+
+import { BATCH_CALLS, PacedQueue } from '../async/paced-queue.ts'
+import type { Clock } from '../clock.ts'
+import type { Connection } from './connection.ts'
+import type { Outgoing } from './outgoing.ts'
+import type { Session } from './session.ts'
+import { refusalOf, type Verdict } from './verdict.ts'
+
+export interface InboxParts {
+  readonly clock: Clock
+  readonly deliver: (message: Uint8Array) => Verdict
+  readonly onRefusal: (refusal: number) => void
+  /** Called after each turn that has delivered waiting messages. */
+  readonly onTurnEnd: () => void
+}
+
+/** For how long one read may deliver at once. */
+const DIRECT_MS = 5
+/** More than a sender may have under way. Beyond that its stream ends, and it sends the rest again. */
+const WAITING_MAX = 250_000
+const WAITING_BYTES_MAX = 64 * 1_048_576
+
+export class Inbox {
+  readonly #parts: InboxParts
+  readonly #waiting: PacedQueue
+  #waitingBytes = 0
+
+  constructor(parts: InboxParts) {
+    this.#parts = parts
+    this.#waiting = new PacedQueue(parts.clock, parts.onTurnEnd)
+  }
+
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0
+  }
+
+  /** Reads what a connection has just received. False if its stream must end. */
+  read(connection: Connection, queue: Outgoing, session: Session): boolean {
+    if (this.#waiting.size > WAITING_MAX || this.#waitingBytes > WAITING_BYTES_MAX) return false
+    let count = 0
+    const hasTime = () => this.#parts.clock.now() - connection.heardMs < DIRECT_MS
+    return connection.read(queue, (message) => {
+      const isDirect = this.isEmpty && (++count === 1 || (count <= BATCH_CALLS && hasTime()))
+      if (isDirect) return this.#take(message, connection, session)
+      this.#waitingBytes += message.length
+      this.#waiting.add(() => {
+        this.#waitingBytes -= message.length
+        this.#take(message, connection, session)
+      })
+    })
+  }
+
+  #take(message: Uint8Array, connection: Connection, session: Session): void {
+    const number = connection.noteTaken(message)
+    // A message from before the stream was lost may come again.
+    if (number <= session.taken || session.end !== undefined) return
+    session.taken = number
+    const isPing = message.length === 0
+    const verdict = isPing || this.#parts.deliver(message)
+    if (verdict === true) return
+    const refusal = refusalOf(number, verdict)
+    session.noteRefused(refusal)
+    this.#parts.onRefusal(refusal)
+  }
+}
