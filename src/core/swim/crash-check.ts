@@ -8,8 +8,8 @@
 
 import type { Member } from './member.ts'
 import type { Members } from './members.ts'
-import type { CrashReport } from './membership.ts'
 import type { StreamOutcome } from './probe.ts'
+import type { CrashReport } from './statements.ts'
 
 /** The length of a quick round of pings, as a share of the probe interval. */
 const ROUND_SHARE = 0.05

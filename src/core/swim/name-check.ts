@@ -2,8 +2,8 @@
 // the results of several pings, relays and a stream; the caller sends and sets timers.
 
 import type { Address } from '../base/address.ts'
-import type { AliveUpdate } from './membership.ts'
 import type { StreamOutcome } from './probe.ts'
+import type { AliveUpdate } from './statements.ts'
 
 /** An alive message that puts a name at another address. */
 export interface NameClaim {

@@ -2,7 +2,7 @@
 // another node with the same name. Decides who keeps the name; the caller sends the pings.
 
 import type { Address } from '../base/address.ts'
-import type { AliveUpdate } from './membership.ts'
+import type { AliveUpdate } from './statements.ts'
 
 /** `nack`: the other node answers, and leaves the name to us. */
 type Answer = 'none' | 'ack' | 'nack'

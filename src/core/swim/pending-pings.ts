@@ -5,9 +5,9 @@ import type { Address } from '../base/address.ts'
 import type { Random } from '../base/random.ts'
 import type { CrashCheck } from './crash-check.ts'
 import type { Member } from './member.ts'
-import type { AliveUpdate } from './membership.ts'
 import type { NameCheck } from './name-check.ts'
 import type { StreamOutcome } from './probe.ts'
+import type { AliveUpdate } from './statements.ts'
 
 export type Waiting =
   /** The ping of the present probe round. */
