@@ -64,6 +64,11 @@ export function askForAcknowledgement(
   return salt
 }
 
+/** Tells a member how far this node holds its feeds. */
+export function acknowledge(parts: PacketParts, member: Member): void {
+  send(parts, member, { hops: HOPS_MAX, salt: 0, ...NO_MASKS }, [])
+}
+
 /** Handles a message of a comparison, and answers it. */
 export function receiveSync(parts: PullParts, sync: StateSync, member: Member): void {
   const { salt, acknowledged, pullMask, hops } = sync

@@ -19,7 +19,7 @@ import { isPresent } from './agreeing.ts'
 import { v1Members } from './counted-members.ts'
 import { applyChecked, NO_RANGE } from './deltas.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
-import { FORGET_EVERY_MS } from './tasks.ts'
+import { forgetPauseMs } from './tasks.ts'
 
 /** Fewer feeds are not worth a new one. */
 const FEEDS_MIN = 16
@@ -38,7 +38,7 @@ type Work = readonly [row: SlotRow, slots: ReadonlyMap<Feed, Uint8Array>]
 export function compactFeeds(parts: LocalParts): void {
   const { state, random } = parts
   const ended = state.store.feeds.filter((feed) => isEnded(parts, feed))
-  const chance = FORGET_EVERY_MS / EVERY_MS / state.counted.living.size
+  const chance = forgetPauseMs(parts) / EVERY_MS / state.counted.living.size
   if (ended.length < FEEDS_MIN || !random.chance(chance)) return
   if (state.newlyCompacted.size > 0 || v1Members(parts).length > 0) return
   const work = workIn(parts, ended)

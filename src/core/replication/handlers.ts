@@ -21,10 +21,10 @@ import { retryPulls } from './pulls.ts'
 import { quorumTick, settleQuorums } from './quorum.ts'
 import type { StateTask } from './replication-state.ts'
 import { passToNeighbour } from './ring.ts'
-import { receiveRumor, spreadAgain, spreadNews } from './rumors.ts'
+import { announceAgain, receiveRumor, spreadNews } from './rumors.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
 import { syncTick } from './sync-schedule.ts'
-import { endOverload, expectTask, FORGET_EVERY_MS } from './tasks.ts'
+import { endOverload, expectTask, forgetPauseMs } from './tasks.ts'
 import { forgetSome } from './tombstone-gc.ts'
 
 /** Time between two slices of a large number of tombstones. */
@@ -36,7 +36,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>
     spreadNews(parts)
     checkClockOnce(parts)
   },
-  'spread-again': spreadAgain,
+  announce: announceAgain,
   'pass-on': passToNeighbour,
   sync(parts) {
     const partner = syncTick(parts)
@@ -63,7 +63,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>
     if (isDone && isSharing(parts)) compactFeeds(parts)
     updateDormant(parts)
     if (parts.state.store.size === 0 && !isDeploying) return
-    expectTask(parts, 'forget', parts.now + (isDone ? FORGET_EVERY_MS : NEXT_SLICE_MS))
+    expectTask(parts, 'forget', parts.now + (isDone ? forgetPauseMs(parts) : NEXT_SLICE_MS))
   },
   handover: ({ state }) => state.handover?.(),
   overload: endOverload,

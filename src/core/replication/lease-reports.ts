@@ -1,6 +1,6 @@
-// Gives all members one clock for the leases of absent runs. A member that never saw a run alive asks others
-// how long it has been absent. Otherwise each newcomer would start the day anew, and a cluster that deploys
-// daily would never free a lease. No report changes a run whose member is alive here.
+// Gives all members one clock for the leases and own keys of absent runs. A member that never saw a run alive asks
+// others how long it has been absent. Otherwise each newcomer would start the day anew, and a cluster that deploys
+// daily would never free them. No report changes a run whose member is alive here.
 //
 // The same message tells a living member how many of its leases the sender holds. If some were freed during
 // a partition, it makes a whole exchange, which ends them there too and emits `resync`.
@@ -19,18 +19,29 @@ import { isAbsent, isOver } from './leases.ts'
 import { isSharing, neighbours } from './partners.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
+import { orphanedFeeds, ownerAbsentMs } from './unknown-members.ts'
 
 /** Ages that differ by less count as equal. */
 const SAME_AGE_MS = 60_000
 /** For so long after a member has returned, each comparison with it brings a report; later one in `SELDOM`. */
 const RETURNED_MS = 120_000
 const SELDOM = 32
+/** Own keys without an age are reported for this long after they arrive. */
+const UNDATED_MS = 60_000
+/** Runs in a packet, and packets of new runs to one neighbour. */
+const RUNS_MAX = 40
+const PACKETS_MAX = 8
 
 /** Sends the neighbours the runs that are new here, or have a new age. */
 export function reportNewAges(parts: PacketParts): void {
-  const runs = parts.state.leases.runs.filter((run) => run.reportsLeft && isAbsent(run))
-  const receivers = runs.length > 0 && isSharing(parts) ? neighbours(parts) : []
-  for (const member of receivers) send(parts, member, reportsOf(parts, runs), true)
+  const { state, now } = parts
+  const runs = state.leases.runs.filter((run) => run.reportsLeft && isAbsent(run))
+  const isUndated = (feed: Feed) => !state.goneMs.has(feed) && now < feed.changedMs + UNDATED_MS
+  const reports = reportsOf(parts, runs, orphanedFeeds(parts).filter(isUndated))
+  const receivers = reports.length > 0 && isSharing(parts) ? neighbours(parts) : []
+  for (let at = 0; at < Math.min(reports.length, PACKETS_MAX * RUNS_MAX); at += RUNS_MAX) {
+    for (const member of receivers) send(parts, member, reports.slice(at, at + RUNS_MAX), true)
+  }
   if (receivers.length > 0) for (const run of runs) run.reportsLeft = (run.reportsLeft ?? 1) - 1
 }
 
@@ -38,26 +49,28 @@ export function reportNewAges(parts: PacketParts): void {
 export function reportLeasesTo(parts: PacketParts, member: Member): void {
   const { state, now } = parts
   if (++state.comparisons % SELDOM !== 0 && now > member.aliveSinceMs + RETURNED_MS) return
-  const runs = state.leases.runs.filter(isAbsent)
+  const reports = reportsOf(parts, state.leases.runs.filter(isAbsent), orphanedFeeds(parts))
   const hasForgotten = (state.store.feedsOf(member.name).at(-1)?.replica.gcVersion ?? 0) > 0
-  if (runs.length > 0 || hasForgotten) send(parts, member, reportsOf(parts, runs), true)
+  if (reports.length > 0 || hasForgotten) send(parts, member, reports.slice(0, RUNS_MAX), true)
 }
 
 /** Shuffled, since not all may fit into a packet. */
-function reportsOf(parts: LocalParts, runs: readonly LeaseRun[]): readonly AbsentRun[] {
-  const reports = runs.flatMap((run) => {
-    const feed = feedOf(parts, run)
-    return feed
-      ? { place: feed.place, base: feed.replica.base, absentMs: absentMsOf(parts, run) }
-      : []
-  })
+function reportsOf(parts: LocalParts, runs: readonly LeaseRun[], orphans: readonly Feed[]) {
+  const feeds = [...runs.flatMap((run) => feedOf(parts, run) ?? []), ...orphans]
+  const reports = feeds.map((feed) => reportOf(parts, feed))
   parts.random.shuffle(reports)
   return reports
 }
 
-function absentMsOf({ now }: StateFacts, run: LeaseRun | undefined): number {
+function reportOf(parts: StateFacts, feed: Feed): AbsentRun {
+  return { place: feed.place, base: feed.replica.base, absentMs: absentMsOf(parts, feed) }
+}
+
+function absentMsOf(parts: StateFacts, feed: Feed): number {
+  if (feed.channel !== SHARED_CHANNEL) return ownerAbsentMs(parts, feed)
+  const run = parts.state.leases.find(feed)
   if (run === undefined || isOver(run)) return Number.POSITIVE_INFINITY
-  return isAbsent(run) ? now - run.hiddenMs : 0
+  return isAbsent(run) ? parts.now - run.hiddenMs : 0
 }
 
 function feedOf({ state }: StateFacts, { name, generation }: LeaseRun): Feed | undefined {
@@ -96,13 +109,15 @@ export function receiveLeases(parts: PullParts, { asks, held, absent }: StateLea
 
 /** Returns our report if it has the greater age. A report counts only with all writes that its receiver has. */
 function compareAges(parts: LocalParts, theirs: AbsentRun): AbsentRun | undefined {
-  const feed = parts.state.store.at(theirs.place)
-  if (feed?.channel !== SHARED_CHANNEL) return undefined
-  const run = parts.state.leases.find(feed)
-  const [base, absentMs] = [feed.replica.base, absentMsOf(parts, run)]
-  if (absentMs > theirs.absentMs + SAME_AGE_MS) return { place: feed.place, base, absentMs }
-  const isNews = theirs.absentMs > absentMs + SAME_AGE_MS && theirs.base >= base
+  const { store, leases, goneMs } = parts.state
+  const feed = store.at(theirs.place)
+  if (feed === undefined) return undefined
+  const ours = reportOf(parts, feed)
+  if (ours.absentMs > theirs.absentMs + SAME_AGE_MS) return ours
+  if (theirs.absentMs <= ours.absentMs + SAME_AGE_MS || theirs.base < ours.base) return undefined
+  const run = leases.find(feed)
   const knowsBetter = run?.wasShown === true && Number.isFinite(theirs.absentMs)
-  if (run !== undefined && isNews && !knowsBetter) backdate(parts, run, theirs.absentMs)
+  if (feed.channel !== SHARED_CHANNEL) goneMs.set(feed, parts.now - theirs.absentMs)
+  else if (run !== undefined && !knowsBetter) backdate(parts, run, theirs.absentMs)
   return undefined
 }

@@ -31,12 +31,13 @@ import type { DiskProgress } from './disk-progress.ts'
 
 const NEVER = Number.NEGATIVE_INFINITY
 const PACKET_BYTES_PER_SECOND = 262_144
+const WRITE_BYTES_PER_SECOND = 8 * 1_048_576
 const PULL_BYTES_PER_SECOND = 8 * 1_048_576
 
 /** The timers of replicated state; handlers.ts connects them to code. */
 export type StateTask =
   | 'spread'
-  | 'spread-again'
+  | 'announce'
   | 'pass-on'
   | 'sync'
   | 'expire'
@@ -122,6 +123,8 @@ export class ReplicationState {
   /** The agreement that is being reached, and the time of the last complete one. */
   agreement: Agreement | undefined
   agreedMs = NEVER
+  /** For own keys of unknown members: since when other members know them to be gone. */
+  readonly goneMs = new WeakMap<Feed, Millis>()
   /** This node lacks writes whose tombstones others have forgotten. */
   isBehind = false
   /** When this node last forgot a slot. */
@@ -139,9 +142,15 @@ export class ReplicationState {
   readonly rumors = new RumorPool()
   /** When the last rumors were sent. */
   spreadMs = NEVER
-  /** Bytes a second of all packets, and of writes that go to all members directly. */
+  /** Bytes a second of packets: writes on their first way, further copies of them, and all others. */
+  readonly writeBytes = new TokenBucket(2 * PACKET_BYTES_PER_SECOND, WRITE_BYTES_PER_SECOND)
+  readonly copyBytes = new TokenBucket(PACKET_BYTES_PER_SECOND, PACKET_BYTES_PER_SECOND)
   readonly egress = new TokenBucket(PACKET_BYTES_PER_SECOND, PACKET_BYTES_PER_SECOND)
+  /** Writes that go to all members in one hop. Further ones take the tree. */
   readonly toAll = new TokenBucket(PACKET_BYTES_PER_SECOND / 4, PACKET_BYTES_PER_SECOND / 2)
+  /** Deltas that neighbours get unasked. Further ones make the ring busy, until `busyUntilMs`. */
+  readonly eagerBytes = new TokenBucket(8192, 8192)
+  busyUntilMs = NEVER
   /** How often packets may go to neighbours, and whose turn it is. */
   readonly passes = new TokenBucket(4, 10)
   turn = 0

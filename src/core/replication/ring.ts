@@ -1,16 +1,30 @@
-// Repairs losses of writes that their writer sends to all members. Each member passes them on to its two
-// neighbours on the ring, many in one packet, until the neighbours have them or acknowledge them. So every
-// write reaches each member on two more ways. docs/decisions/0010-writers-tell-all.md has the alternatives.
+// Repairs lost writes. Each member keeps a delta until its neighbours on the ring have confirmed it, by a receipt
+// or by sending the same. So every write can reach each member on two more ways.
+//
+// While writes are rare, neighbours get a copy at once, which costs no more than a receipt. Beyond that the ring
+// is busy: they get receipts, and a copy only if their own receipt stays out. Otherwise copies of writes that have
+// arrived would use up the budget. docs/decisions/0010-writers-tell-all.md has the alternatives.
 
 import type { Millis } from '../contract/io.ts'
 import { recordOf } from '../state/digest.ts'
 import { feedKeyOf } from '../state/feed-id.ts'
+import type { Feed } from '../state/feed-index.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { Member } from '../swim/member.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
-import type { FeedRecord } from '../wire/state-parts.ts'
-import { isSharing, neighbours, partnerTest } from './partners.ts'
-import { sendRumors } from './rumor-packets.ts'
+import { encodeRumor } from '../wire/state-messages.ts'
+import type { Delta } from '../wire/state-parts.ts'
+import { RECORD_BYTES } from '../wire/state-parts.ts'
+import { isSharing, partnerTest } from './partners.ts'
+import {
+  deltasFor,
+  RANGE_BYTES,
+  reportOverload,
+  rumorRoom,
+  sendToEach,
+  takeFitting,
+  takePacket,
+} from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
@@ -20,51 +34,97 @@ const PASS_MS = 20
 const LOOK_AGAIN_MS = 60
 /** A neighbour that has not answered in this time gets the delta again. */
 const RETRY_MS = 250
-/** After so many sends, a delta is left to anti-entropy. */
+/** After so many sends, and one for each neighbour, or after this time, a delta is left to anti-entropy. */
 const SENDS_ENOUGH = 8
-/** Most receipts in one packet, and most receipts that one neighbour waits for. */
-const RECEIPTS_MAX = 16
+const KEPT_MS = 5000
+/** Most receipts that one neighbour waits for, and most ranges in a receipt. */
 const OWED_MAX = 1024
+const RANGES_MAX = 16
+/** Time for the receipts of a busy ring. */
+const RECEIPT_MS = 50
+/** Most packets to one member in a step. */
+const PACKETS_MAX = 16
+
+/** The members that this node repairs. Workers that only dial out hang beside the ring, and pass nothing on. */
+export function ringNeighbours(parts: StateFacts): readonly Member[] {
+  const isPartner = partnerTest(parts)
+  return [
+    ...parts.members.neighbours((one) => isPartner(one) && !one.isLeaf),
+    ...parts.members.ownLeaves(),
+  ]
+}
+
+/** Keeps new deltas until the neighbours have confirmed them. */
+export function keepForNeighbours(
+  parts: LocalParts,
+  items: readonly StateRumorItem[],
+  near: readonly Member[],
+): void {
+  const { state, config, now } = parts
+  for (const item of items) {
+    const { delta, sizeBytes, reached } = item
+    const isEager = state.eagerBytes.spend(now, sizeBytes)
+    if (!isEager) state.busyUntilMs = now + RETRY_MS
+    const isOurs = delta.name === config.name
+    if (!isEager && !isOurs) for (const member of near) oweReceipts(parts, member, [delta])
+    item.copyMs = isEager && !isOurs ? now : now + (isEager ? RETRY_MS : RECEIPT_MS)
+    reached.confirm(delta.name)
+    const crowdedOut = state.rumors.add(item)
+    if (crowdedOut > 0) reportOverload(parts, crowdedOut)
+  }
+  if (items.length > 0) expectPassing(parts)
+}
+
+/** Notes that a neighbour needs receipts for these deltas. */
+export function oweReceipts(parts: LocalParts, { name }: Member, deltas: readonly Delta[]): void {
+  if (deltas.length === 0) return
+  const { receipts } = parts.state
+  const owed = receipts.get(name) ?? new Set()
+  receipts.set(name, owed)
+  for (const delta of deltas) if (owed.size < OWED_MAX) owed.add(feedKeyOf(delta))
+  expectPassing(parts)
+}
+
+export function receiveReceipts(
+  { state }: StateFacts,
+  { haves, ranges }: StateRumor,
+  from: Member,
+) {
+  for (const [at, have] of haves.entries()) {
+    const feed = state.store.at(have.place)
+    if (feed !== undefined) state.rumors.confirm(feed.key, have, from.name, ranges?.[at])
+  }
+}
 
 /** Schedules the next packet to a neighbour. */
-export function expectPassing(parts: LocalParts, waitMs: Millis = PASS_MS): void {
+function expectPassing(parts: LocalParts, waitMs: Millis = PASS_MS): void {
   const { state, random, now } = parts
+  if (now < state.busyUntilMs) return expectTask(parts, 'pass-on', now + 1.5 * PASS_MS)
   const soonest = now + waitMs * (0.5 + random.fraction())
   expectTask(parts, 'pass-on', Math.max(soonest, state.passes.nextAt(now)))
 }
 
-/** Handles receipts, and notes that a neighbour needs one for its deltas. */
-export function receiveFromWriter(parts: LocalParts, rumor: StateRumor, member: Member): void {
-  const { deltas, haves } = rumor
-  const { rumors, store, receipts } = parts.state
-  for (const have of haves) {
-    const feed = store.at(have.place)
-    if (feed !== undefined) rumors.confirm(feed.key, have, member.name)
-  }
-  if (deltas.length === 0) return
-  if (neighbours(parts).includes(member)) {
-    const owed = receipts.get(member.name) ?? new Set()
-    receipts.set(member.name, owed)
-    for (const delta of deltas) if (owed.size < OWED_MAX) owed.add(feedKeyOf(delta))
-  }
-  expectPassing(parts)
-}
-
-/** Sends a neighbour, or a random member, all deltas that are due for it. */
+/** Sends the next member in turn what is due for it. A busy ring, or one with workers, serves all at once. */
 export function passToNeighbour(parts: PacketParts): void {
-  const { state } = parts
-  const names = isSharing(parts) ? neighbours(parts).map(({ name }) => name) : []
-  state.rumors.drop(({ toAll, sends, reached }) => {
-    return toAll && (sends >= SENDS_ENOUGH || names.every((name) => reached.isConfirmed(name)))
-  })
-  const items = state.rumors.items.filter(({ toAll }) => toAll)
-  for (let tries = 0; tries < TURNS; tries++) {
-    const { receiver, due } = nextTurn(parts, items)
-    if (receiver === undefined) continue
-    const haves = receiptsFor(parts, receiver)
-    if (due.length + haves.length === 0) continue
-    state.passes.spend(parts.now)
-    sendRumors(parts, receiver, { items: due, haves, toAll: true })
+  const { state, now } = parts
+  const near = isSharing(parts) ? ringNeighbours(parts) : []
+  const sendsMax = SENDS_ENOUGH + near.length
+  const isStale = ({ sends, atMs }: StateRumorItem) => sends >= sendsMax || now > atMs + KEPT_MS
+  state.rumors.drop(
+    (item) => isStale(item) || near.every(({ name }) => item.reached.isConfirmed(name)),
+  )
+  const { items } = state.rumors
+  const ripe = items
+    .filter(({ copyMs }) => copyMs <= now)
+    .sort((one, other) => one.sends - other.sends)
+  const servesAll = now < state.busyUntilMs || near.length > 2
+  let hasSent = false
+  for (let tries = 0; tries <= near.length && (servesAll || !hasSent); tries++) {
+    const neighbour = near[state.turn++ % (near.length + 1)]
+    hasSent = (neighbour ? serve(parts, neighbour, ripe) : serveRandom(parts, ripe)) || hasSent
+  }
+  if (hasSent) {
+    state.passes.spend(now)
     return expectPassing(parts)
   }
   state.receipts.clear()
@@ -72,42 +132,63 @@ export function passToNeighbour(parts: PacketParts): void {
   else state.turn = 0
 }
 
-/** The receipts for a neighbour that fit into one packet. */
-function receiptsFor({ state, now }: StateFacts, { name }: Member): readonly FeedRecord[] {
-  const owed = state.receipts.get(name) ?? new Set()
-  const records: FeedRecord[] = []
-  for (const key of owed) {
-    if (records.length === RECEIPTS_MAX) break
-    owed.delete(key)
-    const feed = state.store.find(key)
-    if (feed !== undefined) records.push(recordOf(feed, now))
-  }
-  return records
-}
-
-// ---- choosing the receiver ----------------------------------------------------------------------
-
-/** Two neighbours and a random member take turns. */
-const TURNS = 3
-
-/** The next receiver, and the deltas that are due for it. */
-function nextTurn(parts: StateFacts, items: readonly StateRumorItem[]) {
-  const turn = parts.state.turn++ % TURNS
-  if (turn === TURNS - 1) return randomTurn(parts, items)
-  const receiver = neighbours(parts)[turn]
-  const name = receiver?.name ?? ''
-  // A neighbour gets a delta again if it has not confirmed it in time.
-  const isDue = ({ reached }: StateRumorItem) =>
-    !reached.isConfirmed(name) && parts.now - reached.sentMs(name) >= RETRY_MS
-  return { receiver, due: items.filter(isDue) }
+/** Sends a neighbour its receipts, and the deltas that it has not confirmed in time. False if there are none. */
+function serve(parts: PacketParts, neighbour: Member, items: readonly StateRumorItem[]): boolean {
+  const { store, receipts } = parts.state
+  const { name } = neighbour
+  const due = items.filter(
+    ({ reached }) => !reached.isConfirmed(name) && parts.now - reached.sentMs(name) >= RETRY_MS,
+  )
+  const owed = store.findAll(receipts.get(name) ?? [])
+  receipts.delete(name)
+  sendCopies(parts, neighbour, due, owed)
+  return due.length + owed.length > 0
 }
 
 /** Deltas that neighbours do not confirm go to another member as well, as they may be unreachable. */
-function randomTurn(parts: StateFacts, items: readonly StateRumorItem[]) {
+function serveRandom(parts: PacketParts, items: readonly StateRumorItem[]): boolean {
   const late = items.filter(({ atMs }) => parts.now - atMs >= RETRY_MS)
   const isPartner = partnerTest(parts)
   const lacksAny = (member: Member) => late.some(({ reached }) => !reached.has(member.name))
   const [receiver] =
     late.length === 0 ? [] : parts.members.pick(1, (one) => isPartner(one) && lacksAny(one))
-  return { receiver, due: late.filter(({ reached }) => !reached.has(receiver?.name ?? '')) }
+  if (receiver === undefined) return false
+  sendCopies(
+    parts,
+    receiver,
+    late.filter(({ reached }) => !reached.has(receiver.name)),
+    [],
+  )
+  return true
+}
+
+/** Sends receipts for the feeds in `owed`, and as many deltas as the budget allows. `toAll` as in a rumor. */
+export function sendCopies(
+  parts: PacketParts,
+  to: Member,
+  due: readonly StateRumorItem[],
+  owed: readonly Feed[],
+  toAll = true,
+): void {
+  const { state, now } = parts
+  const [items, feeds] = [[...due], [...owed]]
+  const rangesOf = ({ replica }: Feed) =>
+    to.speaksV9 ? replica.aboveGaps.slice(0, RANGES_MAX) : []
+  const bytesOf = (feed: Feed) => RECORD_BYTES + 1 + rangesOf(feed).length * RANGE_BYTES
+  for (let packets = 0; packets < PACKETS_MAX; packets++) {
+    const named = takeFitting(feeds, rumorRoom(parts), bytesOf)
+    const room = named.reduce((left, feed) => left - bytesOf(feed), rumorRoom(parts))
+    const chosen = state.copyBytes.nextAt(now) > now ? [] : takePacket(items, room)
+    if (named.length + chosen.length === 0) break
+    const haves = named.map((feed) => recordOf(feed, now))
+    const ranges = named.some((feed) => rangesOf(feed).length > 0) ? named.map(rangesOf) : undefined
+    const rumor = encodeRumor(deltasFor(parts, chosen, 1), haves, toAll, { ranges })
+    sendToEach(parts, [to], rumor)
+    if (chosen.length > 0) state.copyBytes.charge(now, rumor.length)
+    for (const item of chosen) {
+      item.sends++
+      item.reached.noteSent(to.name, now)
+    }
+  }
+  if (items.length > 0) parts.counters.add('state_rumors_rationed_total', items.length)
 }

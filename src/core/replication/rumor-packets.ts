@@ -4,58 +4,70 @@
 
 import type { Millis } from '../contract/io.ts'
 import { signedFor } from '../message-sender.ts'
+import { log } from '../parts.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
+import { ITEMS_MAX, rumorItem } from '../state/rumor-pool.ts'
 import type { Member } from '../swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import { encodeMessage } from '../wire/messages.ts'
-import { encodeRumor } from '../wire/state-messages.ts'
 import {
   DELTA_OVERHEAD_BYTES,
   type Delta,
   ENTRY_OVERHEAD_BYTES,
   encodeDelta,
-  type FeedRecord,
-  RECORD_BYTES,
 } from '../wire/state-parts.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 
 /** Largest encoding of a version range, and of one UTF-16 code unit. */
-const RANGE_BYTES = 16
+export const RANGE_BYTES = 16
 const UTF8_BYTES_MAX = 3
-const PACKETS_MAX = 8
 /** The type byte of a user message, and its length in a packet of several. */
 const MESSAGE_OVERHEAD_BYTES = 3
 /** The first three bytes, two counts, and the checksum. */
 const RUMOR_HEAD_BYTES = 13
-
-/** Deltas, and the versions of feeds that the receiver has to fetch. */
-interface News {
-  readonly items: readonly StateRumorItem[]
-  readonly haves: readonly FeedRecord[]
-  readonly toAll?: boolean
-}
 
 /** Room for one message of state, without the name of its author. */
 export function payloadRoom({ outbox }: StateFacts): number {
   return outbox.messageBytesMax - MESSAGE_OVERHEAD_BYTES - AUTHOR_BYTES
 }
 
+/** Room for the deltas and records of one rumor. */
+export function rumorRoom(parts: StateFacts): number {
+  return payloadRoom(parts) - RUMOR_HEAD_BYTES
+}
+
 /** Room for the entries of one delta. */
 export function deltaRoom(parts: StateFacts): number {
   const { name } = parts.config
-  return payloadRoom(parts) - RUMOR_HEAD_BYTES - DELTA_OVERHEAD_BYTES - name.length
+  return rumorRoom(parts) - DELTA_OVERHEAD_BYTES - name.length
 }
 
 /** Sends a message of state in a packet of its own. Returns false if the budget is used up. */
 export function sendState(parts: PacketParts, receiver: Member, message: Uint8Array): boolean {
   if (!parts.state.egress.spend(parts.now, message.length)) return false
-  const payload = signedFor(receiver, message, parts.members.self)
-  parts.counters.add('state_messages_sent_total')
-  parts.counters.add('state_bytes_sent_total', payload.length)
-  parts.outbox.send(receiver.address, encodeMessage({ kind: 'user', payload }), { bare: true })
+  sendToEach(parts, [receiver], message)
   return true
+}
+
+/** Sends a message outside any budget. Receivers get the same object, so that it is compressed once. */
+export function sendToEach(parts: PacketParts, receivers: readonly Member[], message: Uint8Array) {
+  let last: { speaksV7: boolean; sizeBytes: number; bytes: Uint8Array } | undefined
+  for (const receiver of receivers) {
+    const { speaksV7, address } = receiver
+    if (last?.speaksV7 !== speaksV7) {
+      const payload = signedFor(receiver, message, parts.members.self)
+      last = {
+        speaksV7,
+        sizeBytes: payload.length,
+        bytes: encodeMessage({ kind: 'user', payload }),
+      }
+    }
+    parts.counters.add('state_messages_sent_total')
+    parts.counters.add('state_bytes_sent_total', last.sizeBytes)
+    parts.outbox.send(address, last.bytes, { bare: true })
+  }
 }
 
 /** Removes and returns the first items, as many as fit into `room` bytes. */
@@ -70,17 +82,17 @@ export function takeFitting<T>(items: T[], room: number, sizeOf: (item: T) => nu
 
 // ---- packing ------------------------------------------------------------------------------
 
-/**
- * Queues a delta for sending, or only its version if it is too large. `source` is the member that sent it,
- * unless this node wrote it; `toAll` as in its rumor.
- */
-export function queueDelta(parts: LocalParts, delta: Delta, source?: string, toAll = false): void {
-  const room = payloadRoom(parts) - RUMOR_HEAD_BYTES
-  let sizeBytes = sizeAtMost(delta)
-  if (sizeBytes > room) sizeBytes = encodeDelta(delta).length
-  if (sizeBytes > room) return parts.state.rumors.announce(feedKeyOf(delta))
-  const crowdedOut = parts.state.rumors.add(delta, { sizeBytes, atMs: parts.now, toAll, source })
-  if (crowdedOut > 0) parts.counters.add('state_rumors_crowded_out_total', crowdedOut)
+/** Prepares a delta for packets, or announces its feed if it is too large. `source` is the member that sent it. */
+export function itemOf(
+  parts: StateFacts,
+  delta: Delta,
+  source?: string,
+): StateRumorItem | undefined {
+  const item = rumorItem(delta, { sizeBytes: sizeAtMost(delta), atMs: parts.now, source })
+  const room = rumorRoom(parts)
+  if (item.sizeBytes <= room || encodedOf(item).length <= room) return item
+  parts.state.rumors.announce(feedKeyOf(delta))
+  return undefined
 }
 
 /**
@@ -88,29 +100,33 @@ export function queueDelta(parts: LocalParts, delta: Delta, source?: string, toA
  * members would have to fetch the whole feed.
  */
 export function queueUnsent(parts: LocalParts, owned: OwnFeed | undefined): void {
-  if (owned?.hasUnsent === true) queueDelta(parts, owned.nextDelta(parts.now))
+  const item = owned?.hasUnsent === true ? itemOf(parts, owned.nextDelta(parts.now)) : undefined
+  const { rumors } = parts.state
+  if (item === undefined) return
+  if (rumors.unsent.length < ITEMS_MAX) return void rumors.unsent.push(item)
+  rumors.announce(feedKeyOf(item.delta))
+  if (parts.members.size > 1) reportOverload(parts, 1)
 }
 
-/** Sends a member as much of this as the budget allows. */
-export function sendRumors(parts: PacketParts, receiver: Member, news: News): void {
-  const rest = [...news.items]
-  for (let packets = 0; packets < PACKETS_MAX; packets++) {
-    const named = packets === 0 ? news.haves : []
-    const room = payloadRoom(parts) - RUMOR_HEAD_BYTES - named.length * RECORD_BYTES
-    const chosen = takeFitting(rest, room, (item) => encodedOf(item).length)
-    if (chosen.length + named.length === 0) return
-    const deltas = chosen.map((item) => bytesNow(item, parts.now))
-    if (!sendState(parts, receiver, encodeRumor(deltas, named, news.toAll))) {
-      return parts.counters.add('state_rumors_rationed_total', chosen.length)
-    }
-    parts.counters.add('state_rumors_sent_total', chosen.length)
-    const shared = chosen.filter(({ delta }) => delta.channel === SHARED_CHANNEL)
-    if (shared.length > 0) parts.counters.add('state_rumors_shared_sent_total', shared.length)
-    for (const item of chosen) {
-      item.sends++
-      item.reached.noteSent(receiver.name, parts.now)
-    }
-  }
+/** Reports deltas that had no room. Members fetch these writes over streams instead. */
+export function reportOverload(parts: LocalParts, deltas: number): void {
+  parts.counters.add('state_rumors_crowded_out_total', deltas)
+  const text =
+    "shared values are written faster than members confirm them, so some may arrive seconds late: write less, or await writes with acks: 'all'"
+  log(parts, 'warn', 'state-overload', text, { waitingBytes: parts.state.rumors.bytes })
+}
+
+/** Removes and returns the first deltas, as many as fit into `room` bytes. */
+export function takePacket(items: StateRumorItem[], room: number): readonly StateRumorItem[] {
+  return takeFitting(items, room, (item) => encodedOf(item).length)
+}
+
+/** Encodes deltas for so many receivers, and counts them as sent. */
+export function deltasFor(parts: LocalParts, items: readonly StateRumorItem[], receivers: number) {
+  const shared = items.filter(({ delta }) => delta.channel === SHARED_CHANNEL).length
+  parts.counters.add('state_rumors_sent_total', items.length * receivers)
+  if (shared > 0) parts.counters.add('state_rumors_shared_sent_total', shared * receivers)
+  return items.map((item) => bytesNow(item, parts.now))
 }
 
 /** An upper bound of the encoded size. */

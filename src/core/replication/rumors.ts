@@ -1,6 +1,5 @@
-// Spreads news. A writer sends a write to all members itself if they are not too many and its budget
-// allows: that costs the fewest packets and the least time, and ring.ts repairs losses. Otherwise news goes
-// to a few members, and each of them passes it on until it was sent often enough.
+// Spreads news. A write reaches each member once, from its writer or along a tree (write-tree.ts), and ring.ts
+// repairs losses. A write that fits no packet is announced by gossip, and members fetch it.
 // docs/decisions/0010-writers-tell-all.md has the reasons.
 
 import { compare, recordOf } from '../state/digest.ts'
@@ -9,127 +8,122 @@ import { sixteenthBit } from '../state/place.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { Member } from '../swim/member.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
+import { encodeRumor } from '../wire/state-messages.ts'
+import type { Delta } from '../wire/state-parts.ts'
+import { acknowledge } from './anti-entropy.ts'
 import { applyDelta } from './deltas.ts'
-import { isSharing, neighbours, partnerTest } from './partners.ts'
+import { findPartner, isSharing, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
-import { expectPassing, receiveFromWriter } from './ring.ts'
-import { queueDelta, queueUnsent, sendRumors } from './rumor-packets.ts'
-import type { PacketParts, PullParts, StateFacts } from './state-parts.ts'
+import {
+  keepForNeighbours,
+  oweReceipts,
+  receiveReceipts,
+  ringNeighbours,
+  sendCopies,
+} from './ring.ts'
+import { itemOf, queueUnsent, sendState } from './rumor-packets.ts'
+import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { expectSpread, expectTask } from './tasks.ts'
+import { relay, sendUnsent } from './write-tree.ts'
 
-/** In larger clusters, writers do not send to all members. */
-const ALL_MAX = 128
-/** Random members that get news, besides the two neighbours on the ring. */
+/** Random members that get gossip, besides the neighbours on the ring. */
 const FANOUT = 2
 /** Most versions of large feeds in one message. */
 const HAVES_MAX = 8
-/** Received news waits up to this time for more, to share a packet. */
-const GATHER_MS = 5
-/** A delta that has returned so often needs no more sends. */
-const ECHOES_ENOUGH = 2
-/** Time until the next try if the budget is used up. */
+/** The shortest time between two announcements of a feed. */
 const AGAIN_MIN_MS = 20
+/** Time until the next try if the budget is used up. */
+const RATIONED_MS = 5
 
 // ---- sending ------------------------------------------------------------------------------
 
-/** Sends news for the first time: our writes, and received deltas. */
+/** Sends our writes, and announces large ones. */
 export function spreadNews(parts: PacketParts): void {
   const { state, now } = parts
+  const { rumors } = state
   state.spreadMs = now
   for (const owned of [state.owned, state.shared]) {
     if (owned?.pace.take(now)) queueUnsent(parts, owned)
     else if (owned !== undefined) expectSpread(parts, owned)
   }
-  if (isSharing(parts)) sendToAll(parts)
-  sendToSome(parts, 'news')
-}
-
-/** Sends deltas again that were not sent often enough. */
-export function spreadAgain(parts: PacketParts): void {
-  sendToSome(parts, 'all')
-}
-
-/** Sends our writes to all members, as far as the budget allows. */
-function sendToAll(parts: PacketParts): void {
-  const { state, config } = parts
-  const items = state.rumors.items.filter(
-    ({ sends, delta }) => sends === 0 && delta.name === config.name,
-  )
-  const partners = items.length === 0 ? [] : [...parts.members.rows].filter(partnerTest(parts))
-  if (partners.length === 0 || partners.length > ALL_MAX) return
-  const sizeBytes = items.reduce((sum, item) => sum + item.sizeBytes, 0)
-  if (!state.toAll.spend(parts.now, partners.length * sizeBytes)) return
-  for (const receiver of partners) sendRumors(parts, receiver, { items, haves: [], toAll: true })
-  for (const item of items) {
-    item.toAll = true
-    item.sends = 1
-  }
-  expectPassing(parts)
-}
-
-/** Some random members, and for news the two neighbours on the ring. */
-function fewReceivers(parts: StateFacts, which: 'news' | 'all'): readonly Member[] {
-  const isPartner = partnerTest(parts)
-  const near = which === 'news' ? neighbours(parts) : []
-  return [...near, ...parts.members.pick(FANOUT, (one) => isPartner(one) && !near.includes(one))]
-}
-
-/** Sends to a few members. */
-function sendToSome(parts: PacketParts, which: 'news' | 'all'): void {
-  const { rumors, store } = parts.state
-  const receivers = isSharing(parts) ? fewReceivers(parts, which) : []
+  const near = isSharing(parts) ? ringNeighbours(parts) : []
   // Members that join later get the news by anti-entropy.
-  if (receivers.length === 0) return rumors.clear()
-  const enough = Math.ceil(Math.log(parts.members.size)) + 2
-  rumors.drop((item) => {
-    const { toAll, sends, echoes } = item
-    if (toAll) return false
-    return sends >= enough || echoes >= ECHOES_ENOUGH || haveAllBeenReached(parts, item)
-  })
-  const items = rumors.items.filter(
-    ({ toAll, sends }) => !toAll && (which === 'all' || sends === 0),
-  )
-  const large = store.findAll(rumors.feeds.slice(0, HAVES_MAX))
-  const haves = large.map((feed) => recordOf(feed, parts.now))
-  for (const receiver of receivers) {
-    const unknown = items.filter(({ reached }) => !reached.has(receiver.name))
-    sendRumors(parts, receiver, { items: unknown, haves })
-  }
-  rumors.countAnnouncements(receivers.length, enough)
-  if (items.length + haves.length === 0) return
-  const pauseMs = Math.max(AGAIN_MIN_MS, parts.config.gossipIntervalMs)
-  expectTask(parts, 'spread-again', parts.now + pauseMs)
+  if (near.length === 0) return rumors.clear()
+  keepForNeighbours(parts, sendUnsent(parts), near)
+  announce(parts, near)
+  if (rumors.unsent.length === 0) return
+  parts.counters.add('state_rumors_rationed_total')
+  expectTask(parts, 'spread', now + RATIONED_MS)
 }
 
-/** No member is left that could receive it. */
-function haveAllBeenReached(parts: StateFacts, { reached }: StateRumorItem): boolean {
+/** Announces the feeds again that were not announced often enough. */
+export function announceAgain(parts: PacketParts): void {
+  if (isSharing(parts)) announce(parts, [])
+}
+
+function announce(parts: PacketParts, near: readonly Member[]): void {
+  const { state, members, config, now } = parts
+  const { feeds } = state.rumors
+  if (feeds.length === 0) return
+  const haves = state.store.findAll(feeds.slice(0, HAVES_MAX)).map((feed) => recordOf(feed, now))
+  const receivers = withRandomOnes(parts, near)
+  for (const receiver of receivers) sendState(parts, receiver, encodeRumor([], haves))
+  state.rumors.countAnnouncements(
+    Math.max(1, receivers.length),
+    Math.ceil(Math.log(members.size)) + 2,
+  )
+  expectTask(parts, 'announce', now + Math.max(AGAIN_MIN_MS, config.gossipIntervalMs))
+}
+
+function withRandomOnes(parts: StateFacts, near: readonly Member[]): readonly Member[] {
   const isPartner = partnerTest(parts)
-  for (const member of parts.members.rows) {
-    if (isPartner(member) && !reached.has(member.name)) return false
-  }
-  return true
+  return [...near, ...parts.members.pick(FANOUT, (one) => isPartner(one) && !near.includes(one))]
 }
 
 // ---- receiving ----------------------------------------------------------------------------
 
 /** Applies news, passes it on, and fetches what is too large for a packet. */
 export function receiveRumor(parts: PullParts, rumor: StateRumor, member: Member): void {
-  const { toAll, deltas } = rumor
-  let hasNews = false
-  for (const delta of deltas) {
-    const isNews = applyDelta(parts, delta)
-    parts.counters.add(isNews ? 'state_rumors_new_total' : 'state_rumors_repeated_total')
-    const shared = isNews ? 'state_rumors_shared_new_total' : 'state_rumors_shared_repeated_total'
-    if (delta.channel === SHARED_CHANNEL) parts.counters.add(shared)
-    if (isNews) queueDelta(parts, delta, member.name, toAll)
-    else parts.state.rumors.echo(delta, member.name)
-    hasNews ||= isNews
-  }
-  if (toAll) return receiveFromWriter(parts, rumor, member)
-  if (hasNews) expectTask(parts, 'spread', parts.now + GATHER_MS * parts.random.fraction())
+  const news = rumor.deltas.flatMap((delta) => take(parts, delta, member) ?? [])
+  const near = ringNeighbours(parts)
+  if (news.length > 0 && !parts.members.self.isLeaf) {
+    keepForNeighbours(parts, news, near)
+    const isFromWriter = rumor.toAll && news.every(({ delta }) => delta.name === member.name)
+    if (rumor.level !== undefined || isFromWriter) relay(parts, news, rumor)
+    else gossip(parts, news, near)
+  } else if (news.length > 0) for (const one of near) oweReceipts(parts, one, rumor.deltas)
+  if (near.includes(member)) oweReceipts(parts, member, rumor.deltas)
+  const writer = rumor.asks ? findPartner(parts, rumor.deltas[0]?.name ?? '') : undefined
+  if (writer !== undefined && parts.members.canReach(writer)) acknowledge(parts, writer)
+  if (rumor.toAll) return receiveReceipts(parts, rumor, member)
   for (const have of rumor.haves) {
     const held = parts.state.store.at(have.place)
     const weLack = held === undefined || compare(held, have).weLack
     if (weLack) startPull(parts, member, { mask: sixteenthBit(have.place), spreads: true })
+  }
+}
+
+/** Applies a delta. Returns it if it is news that this node can pass on. */
+function take(parts: LocalParts, delta: Delta, from: Member): StateRumorItem | undefined {
+  const isNews = applyDelta(parts, delta)
+  parts.counters.add(isNews ? 'state_rumors_new_total' : 'state_rumors_repeated_total')
+  const shared = isNews ? 'state_rumors_shared_new_total' : 'state_rumors_shared_repeated_total'
+  if (delta.channel === SHARED_CHANNEL) parts.counters.add(shared)
+  if (!isNews) return void parts.state.rumors.echo(delta, from.name)
+  const item = itemOf(parts, delta, from.name)
+  if (item === undefined) expectTask(parts, 'spread', parts.now)
+  return item
+}
+
+/** The tree has not brought this news, so other members may lack it as well. Earlier releases have no tree. */
+function gossip(
+  parts: PacketParts,
+  news: readonly StateRumorItem[],
+  near: readonly Member[],
+): void {
+  for (const receiver of withRandomOnes(parts, near)) {
+    const { name } = receiver
+    const items = news.filter(({ reached, delta }) => !reached.has(name) && delta.name !== name)
+    sendCopies(parts, receiver, items, [], false)
   }
 }

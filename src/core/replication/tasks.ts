@@ -5,7 +5,7 @@ import type { OwnFeed } from '../state/own-feed.ts'
 import type { Member } from '../swim/member.ts'
 import { neighbours } from './partners.ts'
 import type { StateTask } from './replication-state.ts'
-import type { LocalParts } from './state-parts.ts'
+import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** How often this node looks for tombstones that it can forget. */
 export const FORGET_EVERY_MS = 5000
@@ -15,6 +15,11 @@ const NEWCOMER_MS = 20
 const PULL_RETRY_MS = 100
 /** Writes within this time go into one packet. */
 const GATHER_MS = 5
+
+/** The pause between two looks for tombstones while nothing changes. Agreements advance only with comparisons. */
+export function forgetPauseMs({ config }: StateFacts): Millis {
+  return Math.min(6 * FORGET_EVERY_MS, Math.max(FORGET_EVERY_MS, config.stateSyncIntervalMs / 4))
+}
 
 /** Sets a task, unless it is due sooner already. Infinity sets none. */
 export function expectTask(parts: LocalParts, task: StateTask, at: Millis): void {

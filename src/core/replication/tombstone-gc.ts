@@ -18,12 +18,12 @@ import { DELETED_KEYS_PRESSING } from '../wire/state-limits.ts'
 import { agree, isPresent } from './agreeing.ts'
 import { v1Members } from './counted-members.ts'
 import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
-import { isAbsent, isEndedLease, isOverdue } from './leases.ts'
+import { isAbsent, isEndedLease, isOverdue, leasesKeptMs } from './leases.ts'
 import { isSharing, keepMs } from './partners.ts'
 import { reactToContext, reactToForgetting, reportRows } from './reactions.ts'
 import { queueUnsent } from './rumor-packets.ts'
 import { expiryClockMs, type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
-import { dropOwnKeys, isKnown } from './unknown-members.ts'
+import { dropOwnKeys, isKnown, ownerAbsentMs } from './unknown-members.ts'
 
 /** Keys that are looked at in one step. */
 const SLICE = 500
@@ -250,6 +250,7 @@ function cleanFeeds(parts: LocalParts, untilMs: number): void {
     const { name, channel, changedMs } = feed
     const isLost = channel === OWN_CHANNEL && !isKnown(parts, name)
     if (isLost && now - changedMs >= keepMs(parts)) dropOwnKeys(parts, name)
+    else if (isLost && ownerAbsentMs(parts, feed) >= leasesKeptMs(parts)) dropOwnKeys(parts, name)
     if (channel !== SHARED_CHANNEL || changedMs > untilMs || feed === state.shared?.feed) continue
     if (state.feedsToClean.delete(feed.key)) cleanFeed(parts, feed)
   }

@@ -1,5 +1,7 @@
 // Tells members from unknown names, and drops the own keys of a member that became unknown.
 
+import { OWN_CHANNEL } from '../state/feed-id.ts'
+import type { Feed } from '../state/feed-index.ts'
 import { reactToDrop, updateLeases } from './reactions.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 
@@ -16,4 +18,18 @@ export function dropOwnKeys(parts: LocalParts, name: string): void {
   const feed = store.find(name)
   if (feed === undefined || isKnown(parts, name)) return
   reactToDrop(parts, store.drop(feed))
+}
+
+/** The own keys of unknown members. `sync()` fetches them from members that knew their owners. */
+export function orphanedFeeds(parts: StateFacts): readonly Feed[] {
+  return parts.state.store.feeds.filter(
+    ({ channel, name }) => channel === OWN_CHANNEL && !isKnown(parts, name),
+  )
+}
+
+/** How long the owner of own keys has been gone, at least. */
+export function ownerAbsentMs({ state, members, departed, now }: StateFacts, feed: Feed): number {
+  const row = members.find(feed.name) ?? departed.find(feed.name)
+  if (row === undefined) return now - (state.goneMs.get(feed) ?? feed.changedMs)
+  return row.status === 'dead' || row.status === 'left' ? now - row.sinceMs : 0
 }

@@ -55,7 +55,9 @@ export class Leases {
   }
 
   get runs(): readonly LeaseRun[] {
-    return [...this.#runsByName.values()].flat()
+    const all: LeaseRun[] = []
+    for (const runs of this.#runsByName.values()) all.push(...runs)
+    return all
   }
 
   /** The runs of a member that have leases, in no particular order. */

@@ -10,7 +10,7 @@ const PAGE_PREFIX = slotKey({ lattice: 'register', map: PRESENCE_MAP, key: '' })
 
 /** Whether the key of a slot is a page of presence. */
 export function isPage(key: string): boolean {
-  return key.startsWith(PAGE_PREFIX)
+  return key[PAGE_PREFIX.length - 1] === '\0' && key.startsWith(PAGE_PREFIX)
 }
 
 export interface StoreLimits {

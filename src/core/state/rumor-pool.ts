@@ -1,9 +1,9 @@
-// Deltas that this node is gossiping, until each was sent, or received back, often enough. Their
+// Deltas that wait for their first send, and those that the neighbours have not confirmed yet. Their
 // number is limited; anti-entropy repairs what is dropped. For changes that are too large for a
 // datagram, the pool holds the feed instead: this node announces it, and other members fetch it.
 
 import type { Reach } from '../wire/acknowledgement.ts'
-import type { Delta } from '../wire/state-parts.ts'
+import type { Delta, VersionRange } from '../wire/state-parts.ts'
 import { feedKeyOf } from './feed-id.ts'
 import { Receivers } from './receivers.ts'
 
@@ -15,23 +15,28 @@ export interface StateRumorItem {
   readonly atMs: number
   /** Set when it is sent for the first time. */
   encoded: Uint8Array | undefined
-  /** Its author sends it to all members, so passing it on can wait. */
-  toAll: boolean
+  /** From then on, a neighbour that has not confirmed it gets a copy. */
+  copyMs: number
   readonly reached: Receivers
   sends: number
-  /** How often other members have sent it back. */
-  echoes: number
 }
 
-interface Origin extends Pick<StateRumorItem, 'sizeBytes' | 'atMs' | 'toAll'> {
+interface Origin extends Pick<StateRumorItem, 'sizeBytes' | 'atMs'> {
   /** The member that sent the delta; undefined for this node's own. */
   readonly source: string | undefined
 }
 
-const ITEMS_MAX = 1024
+export function rumorItem(delta: Delta, { sizeBytes, atMs, source }: Origin): StateRumorItem {
+  const reached = new Receivers(source)
+  return { delta, sizeBytes, atMs, encoded: undefined, copyMs: atMs, reached, sends: 0 }
+}
+
+export const ITEMS_MAX = 1024
 const BYTES_MAX = 1_048_576
 
 export class RumorPool {
+  /** Writes of this node that wait for the budget, the oldest first. */
+  readonly unsent: StateRumorItem[] = []
   readonly #itemsByFeed = new Map<string, StateRumorItem[]>()
   /** How often each feed was announced that other members have to fetch, by `feedKeyOf`. */
   readonly #sendsByFeed = new Map<string, number>()
@@ -40,16 +45,19 @@ export class RumorPool {
 
   /** Deltas and announced feeds. */
   get size(): number {
-    return this.#count + this.#sendsByFeed.size
+    return this.unsent.length + this.#count + this.#sendsByFeed.size
   }
 
   get bytes(): number {
-    return this.#bytes
+    return this.unsent.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.#bytes)
   }
 
   /** The age of the oldest delta; 0 if there is none. */
   ageMs(nowMs: number): number {
-    return this.items.reduce((ageMs, { atMs }) => Math.max(ageMs, nowMs - atMs), 0)
+    return [...this.unsent, ...this.items].reduce(
+      (ageMs, { atMs }) => Math.max(ageMs, nowMs - atMs),
+      0,
+    )
   }
 
   /** The feeds to announce. */
@@ -58,12 +66,12 @@ export class RumorPool {
   }
 
   /** Adds a delta, and removes those that it replaces. Returns how many others had to make room. */
-  add(delta: Delta, { sizeBytes, atMs, toAll, source }: Origin): number {
+  add(item: StateRumorItem): number {
+    const { delta, sizeBytes } = item
     const key = feedKeyOf(delta)
     this.#removeWhere(key, ({ delta: held }) => isReplaced(held, delta))
     const items = this.#itemsByFeed.get(key) ?? []
-    const reached = new Receivers(source)
-    items.push({ delta, sizeBytes, atMs, encoded: undefined, toAll, reached, sends: 0, echoes: 0 })
+    items.push(item)
     this.#itemsByFeed.set(key, items)
     this.#count++
     this.#bytes += sizeBytes
@@ -84,23 +92,22 @@ export class RumorPool {
       const { delta } = item
       const isSame = delta.upTo === upTo && delta.above === above
       if (!isSame || delta.generation !== generation) continue
-      item.echoes++
       item.reached.confirm(name)
     }
   }
 
-  /** Records how far a member holds a feed. */
-  confirm(key: string, held: Reach, name: string): void {
+  /** Records how far a member holds a feed, and which ranges above that. */
+  confirm(key: string, held: Reach, name: string, ranges: readonly VersionRange[] = []): void {
     for (const { delta, reached } of this.#itemsByFeed.get(key) ?? []) {
-      const isHeld = delta.generation === held.generation && delta.upTo <= held.base
-      if (isHeld) reached.confirm(name)
+      const covers = ({ above, upTo }: VersionRange) => above <= delta.above && delta.upTo <= upTo
+      const isHeld = delta.upTo <= held.base || ranges.some(covers)
+      if (isHeld && delta.generation === held.generation) reached.confirm(name)
     }
   }
 
-  /** All deltas, those with the fewest sends first. */
+  /** The deltas that wait for confirmations. */
   get items(): readonly StateRumorItem[] {
-    const items = [...this.#itemsByFeed.values()].flat()
-    return items.sort((one, other) => one.sends - other.sends)
+    return ([] as StateRumorItem[]).concat(...this.#itemsByFeed.values())
   }
 
   /** Removes the deltas for which `isOver` is true. */
@@ -118,6 +125,7 @@ export class RumorPool {
 
   clear(): void {
     this.drop(() => true)
+    this.unsent.length = 0
     this.#sendsByFeed.clear()
   }
 

@@ -7,7 +7,7 @@ import { readVarint, writeVarint } from '../base/varint.ts'
 import { beginFrame, endFrame, FRAME_CRC_BYTES } from './own-frame.ts'
 import type { Place } from './state-parts.ts'
 import { readPlace, TYPE, writePlace } from './state-parts.ts'
-/** A process run whose leases the sender hides. */
+/** A process run whose leases the sender hides, or an unknown member whose own keys it holds. */
 export interface AbsentRun {
   /** The place of its feed. */
   readonly place: Place

@@ -2,8 +2,8 @@
 // messages between members that announce the tag `hs`: rumors and comparisons in datagrams, pulls over
 // TCP streams. docs/own-messages.md has the bytes.
 
-import type { ByteReader } from '../base/bytes.ts'
-import { readToEnd } from '../base/sized.ts'
+import type { ByteReader, ByteWriter } from '../base/bytes.ts'
+import { readList, readToEnd, writeList } from '../base/sized.ts'
 import { utf8Length } from '../base/text.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import type { DropReason } from './limits.ts'
@@ -18,7 +18,8 @@ import { OWN_TAG } from './own-messages.ts'
 import { readContent, type StateContent } from './state-content.ts'
 import type { StateLeases } from './state-leases.ts'
 import { readLeases } from './state-leases.ts'
-import { CHUNK_MESSAGE_BYTES_MAX, FEEDS_HELD_MAX } from './state-limits.ts'
+import { CHUNK_MESSAGE_BYTES_MAX, FEEDS_HELD_MAX, GAPS_MAX } from './state-limits.ts'
+import type { VersionRange } from './state-parts.ts'
 import {
   type Delta,
   type FeedRecord,
@@ -39,8 +40,22 @@ export * from './state-sync.ts'
 
 // ---- types ------------------------------------------------------------------------------
 
+/** What a rumor may have from wire version 9 on. Earlier releases ignore `level` and `asks`. */
+export interface RumorExtras {
+  /** The level of the receiver in the writer's tree, up to `LAST_LEVEL`. */
+  readonly level?: number | undefined
+  /** The writer waits for an acknowledgement. */
+  readonly asks?: boolean | undefined
+  /** For each of `haves`: the ranges that the sender holds above a gap. */
+  readonly ranges?: readonly (readonly VersionRange[])[] | undefined
+}
+
+/** A receiver at this level has no subtree. */
+export const LAST_LEVEL = 14
+const RUMOR = { toAll: 1, asks: 2, hasRanges: 4, levelShift: 4 }
+
 /** New writes: complete deltas, and records of feeds whose changes are too large for one. */
-export interface StateRumor {
+export interface StateRumor extends RumorExtras {
   readonly kind: 'rumor'
   /** The author sends this to all members itself, so passing it on can wait. */
   readonly toAll: boolean
@@ -83,12 +98,20 @@ export function encodeRumor(
   deltas: readonly Uint8Array[],
   haves: readonly FeedRecord[],
   toAll = false,
+  { level = -1, asks, ranges }: RumorExtras = {},
 ): Uint8Array {
   const writer = beginFrame(TYPE.rumor)
-  writer.u8(toAll ? 1 : 0)
+  const flags = (toAll ? RUMOR.toAll : 0) | (asks ? RUMOR.asks : 0) | (ranges ? RUMOR.hasRanges : 0)
+  writer.u8(flags | ((level + 1) << RUMOR.levelShift))
   writeDeltas(writer, deltas)
   writeRecords(writer, haves)
+  for (const list of ranges ?? []) writeList(writer, list, writeRange)
   return endFrame(writer)
+}
+
+function writeRange(writer: ByteWriter, { above, upTo }: VersionRange): void {
+  writeVarint(writer, above)
+  writeVarint(writer, upTo)
 }
 
 /** The length of a name, and a number. */
@@ -154,12 +177,7 @@ export function decodeStateMessage(payload: Uint8Array): StateMessage | DropReas
 }
 
 const READ: FrameReaders<StateMessage> = {
-  [TYPE.rumor]: (reader) => ({
-    kind: 'rumor',
-    toAll: (reader.u8() & 1) !== 0,
-    deltas: readDeltas(reader),
-    haves: readRecords(reader),
-  }),
+  [TYPE.rumor]: readRumor,
   [TYPE.sync]: readSync,
   [TYPE.beats]: readBeats,
   [TYPE.missing]: readMissing,
@@ -167,6 +185,18 @@ const READ: FrameReaders<StateMessage> = {
   [TYPE.pull]: readPull,
   [TYPE.chunk]: readChunk,
   [TYPE.leases]: readLeases,
+}
+
+function readRumor(reader: ByteReader): StateRumor {
+  const flags = reader.u8()
+  const [deltas, haves] = [readDeltas(reader), readRecords(reader)]
+  const toAll = (flags & RUMOR.toAll) !== 0
+  if (flags <= RUMOR.toAll) return { kind: 'rumor', toAll, deltas, haves }
+  const readRange = () => ({ above: readVarint(reader), upTo: readVarint(reader) })
+  const ranges =
+    flags & RUMOR.hasRanges ? haves.map(() => readList(reader, GAPS_MAX, readRange)) : undefined
+  const level = flags >> RUMOR.levelShift === 0 ? undefined : (flags >> RUMOR.levelShift) - 1
+  return { kind: 'rumor', toAll, deltas, haves, level, asks: (flags & RUMOR.asks) !== 0, ranges }
 }
 
 function readBeats(reader: ByteReader): StateBeats {

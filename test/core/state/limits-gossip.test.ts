@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
-/** Bytes that a node may send each second, and also at once. */
-const BYTES_A_SECOND = 262_144
+/** Bytes that a node may send each second: writes, and further copies of them. */
+const BYTES_A_SECOND = 8 * 1_048_576 + 262_144
 const STEP_MS = 5
 const VALUE = new Uint8Array(800)
 
@@ -35,12 +35,9 @@ test('a single write is sent at once', () => {
   expect(rig.count('state_rumors_rationed_total')).toBe(0)
 })
 
-for (const keys of [1, 10]) {
-  test(`with ${keys} writes each 5 ms, gossip sends at most 256 KiB a second`, () => {
-    const rig = writing(keys)
-    const sent = rig.count('state_bytes_sent_total')
-    expect(sent).toBeGreaterThan(1.5 * BYTES_A_SECOND)
-    expect(sent).toBeLessThanOrEqual(3 * BYTES_A_SECOND)
-    expect(rig.count('state_rumors_rationed_total')).toBeGreaterThan(0)
-  })
-}
+test('however much is written, a node sends 8 MiB of it a second, and counts the rest', () => {
+  const rig = writing(12)
+  expect(rig.count('state_bytes_sent_total') / BYTES_A_SECOND).toBeCloseTo(2, 0)
+  expect(rig.count('state_rumors_rationed_total')).toBeGreaterThan(0)
+  expect(rig.count('state_rumors_crowded_out_total')).toBeGreaterThan(0)
+})

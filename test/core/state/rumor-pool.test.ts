@@ -3,11 +3,11 @@
 import { describe, expect, test } from 'vitest'
 import { feedKeyOf } from '../../../src/core/state/feed-id.ts'
 import { Receivers } from '../../../src/core/state/receivers.ts'
-import { RumorPool } from '../../../src/core/state/rumor-pool.ts'
+import { RumorPool, rumorItem } from '../../../src/core/state/rumor-pool.ts'
 import { delta } from './feeds.ts'
 
 describe('the pool', () => {
-  const origin = { sizeBytes: 100, atMs: 0, toAll: false, source: 'b' }
+  const origin = { sizeBytes: 100, atMs: 0, source: 'b' }
   const list = (pool: RumorPool) => pool.items.map(({ delta: { name, upTo } }) => `${name}${upTo}`)
 
   const holders = (pool: RumorPool) =>
@@ -17,24 +17,23 @@ describe('the pool', () => {
 
   test('drops deltas that are contained in a new one, and those of earlier generations', () => {
     const pool = new RumorPool()
-    pool.add(delta('a', 3, 4), origin)
-    pool.add(delta('a', 4, 5), origin)
-    pool.add(delta('b', 3, 4), origin)
+    pool.add(rumorItem(delta('a', 3, 4), origin))
+    pool.add(rumorItem(delta('a', 4, 5), origin))
+    pool.add(rumorItem(delta('b', 3, 4), origin))
     expect(list(pool)).toEqual(['a4', 'a5', 'b4'])
-    pool.add(delta('a', 3, 6), origin)
+    pool.add(rumorItem(delta('a', 3, 6), origin))
     expect(list(pool)).toEqual(['b4', 'a6'])
-    pool.add(delta('b', 0, 1, 2), origin)
+    pool.add(rumorItem(delta('b', 0, 1, 2), origin))
     expect(list(pool)).toEqual(['a6', 'b1'])
   })
 
-  test('counts how often other members send a delta back', () => {
+  test('takes a delta that a member sends back as its confirmation', () => {
     const pool = new RumorPool()
-    for (const upTo of [2, 4]) pool.add(delta('a', upTo - 1, upTo), origin)
+    for (const upTo of [2, 4]) pool.add(rumorItem(delta('a', upTo - 1, upTo), origin))
     pool.echo(delta('a', 1, 2), 'c')
     pool.echo(delta('a', 1, 4), 'd')
-    expect(pool.items.map(({ echoes }) => echoes)).toEqual([1, 0])
     expect(holders(pool)).toEqual(['b c', 'b'])
-    pool.drop(({ echoes }) => echoes > 0)
+    pool.drop(({ reached }) => reached.isConfirmed('c'))
     expect(list(pool)).toEqual(['a4'])
     pool.drop(() => true)
     expect([list(pool), pool.size, pool.bytes]).toEqual([[], 0, 0])
@@ -42,28 +41,21 @@ describe('the pool', () => {
 
   test('records the members that hold a delta, by how far they hold the feed', () => {
     const pool = new RumorPool()
-    for (const upTo of [2, 4]) pool.add(delta('a', upTo - 1, upTo), origin)
+    for (const upTo of [2, 4]) pool.add(rumorItem(delta('a', upTo - 1, upTo), origin))
     const key = feedKeyOf(delta('a', 1, 2))
     pool.confirm(key, { generation: 1, base: 3 }, 'c')
     pool.confirm(key, { generation: 7, base: 9 }, 'd')
     expect(holders(pool)).toEqual(['b c', 'b'])
-  })
-
-  test('begins with the deltas that were sent least', () => {
-    const pool = new RumorPool()
-    for (const name of ['a', 'b', 'c']) pool.add(delta(name, 0, 1), origin)
-    pool.items.forEach((item, at) => {
-      item.sends = 3 - at
-    })
-    expect(list(pool)).toEqual(['c1', 'b1', 'a1'])
+    pool.confirm(key, { generation: 1, base: 0 }, 'd', [{ above: 2, upTo: 4 }])
+    expect(holders(pool)).toEqual(['b c', 'b d'])
   })
 
   test('holds at most 1 024 deltas and 1 MiB, and drops the oldest', () => {
     const pool = new RumorPool()
-    for (let i = 0; i < 1100; i++) pool.add(delta(`m${i}`, 0, 1), origin)
+    for (let i = 0; i < 1100; i++) pool.add(rumorItem(delta(`m${i}`, 0, 1), origin))
     expect([pool.size, list(pool)[0]]).toEqual([1024, 'm761'])
     for (let i = 0; i < 5; i++)
-      pool.add(delta(`large${i}`, 0, 1), { ...origin, sizeBytes: 400_000 })
+      pool.add(rumorItem(delta(`large${i}`, 0, 1), { ...origin, sizeBytes: 400_000 }))
     expect(pool.bytes).toBeLessThanOrEqual(1_048_576)
   })
 })

@@ -6,31 +6,35 @@ import { type SimNodeOptions, simCluster } from '../../../src/testing/index.ts'
 
 const HOUR = 3_600_000
 
-/** `pod` has one page and one other lease. */
+/** `pod` has one page, one other lease, and an own key. */
 async function start(options: SimNodeOptions = {}) {
   const cluster = await simCluster({ nodes: ['a', 'b', 'pod'], options })
   onTestFinished(() => cluster.close())
   cluster.node('pod').presence('lobby').track('ann')
   await cluster.node('pod').state.map('hosts').set('pod', 1, { lease: true })
+  await cluster.node('pod').state.own.set('role', 'web')
   await cluster.run(1000)
   return { cluster, leases: () => cluster.nodes.map(({ state }) => state.stats().leases) }
 }
 
-test('members that are replaced twice a day free the leases of a killed one after a day', async () => {
-  const slow = { probeIntervalMs: 60_000, gossipIntervalMs: 60_000, stateSyncIntervalMs: 60_000 }
+test('members that are replaced twice a day free the leases and own keys of a killed one after a day', async () => {
+  const slow = { probeIntervalMs: 300_000, gossipIntervalMs: 60_000, stateSyncIntervalMs: 300_000 }
   const { cluster, leases } = await start({ ...slow, pushPullIntervalMs: 600_000 })
   cluster.kill('pod')
   cluster.start('c')
   for (let round = 0; round < 2; round++) {
     await cluster.run(11 * HOUR)
     for (const old of cluster.nodes) {
-      cluster.start(`${old.name}x`)
+      await cluster.complete(cluster.start(`${old.name}x`).state.ready())
       await cluster.run(120_000)
       await cluster.complete(old.leave())
     }
   }
   expect(leases()).toEqual([2, 2, 2])
+  const roles = () => cluster.nodes.flatMap(({ state }) => state.of('pod').get('role') ?? [])
+  expect(roles()).toHaveLength(3)
   await cluster.run(3 * HOUR)
+  expect(roles()).toEqual([])
   expect(leases()).toEqual([0, 0, 0])
 })
 

@@ -103,7 +103,8 @@ test('a member that reads a key whose tombstone the others have forgotten is beh
   await one.state.map('m').delete('k')
   await cluster.run(400_000)
   cluster.heal()
-  await cluster.until(() => cluster.viewsAgree(), { withinMs: 300_000 })
+  // Neighbours compare with a returned member after 20 ms.
+  while (!cluster.viewsAgree()) await cluster.run(5)
   expect([one.state.explain('m', 'k').slots, two.state.map('m').get('k')]).toEqual([[], 1])
   const found = await cluster.complete(one.state.compare('m', 'k'))
   expect(found).toMatchObject({ same: ['n3'], behind: ['n2'], ahead: [] })

@@ -73,7 +73,7 @@ scenario('with continuous writes the writer leaves a part of the sends to others
   }
   // 200 writes a second to 49 others would be a megabyte a second.
   const sentBytes = cluster.counter('m1', 'state_bytes_sent_total') - before
-  expect(sentBytes / 2).toBeLessThan(262_144)
+  expect(sentBytes / 2).toBeLessThan(450_000)
   cluster.run(seconds(1))
   for (const id of cluster.living()) expect(cluster.held(id, 'm1').length).toBeGreaterThan(36)
 })

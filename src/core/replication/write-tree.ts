@@ -1,0 +1,112 @@
+// Sends writes along a tree, so that each member receives one copy. The subtree of a member at level n has all
+// members whose places end in the same n decimal digits. It serves one relay for each next digit.
+//
+// Members need not agree on their tables, and the level rises with each hop, so no write circles. The last
+// digits of a place say nothing about the order of the ring. So the members behind a lost packet are scattered,
+// and their neighbours repair them all at once (ring.ts).
+
+import type { StateRumorItem } from '../state/rumor-pool.ts'
+import type { Member } from '../swim/member.ts'
+import type { StateRumor } from '../wire/state-messages.ts'
+import { encodeRumor, LAST_LEVEL } from '../wire/state-messages.ts'
+import { partnerTest } from './partners.ts'
+import { deltasFor, rumorRoom, sendToEach, takePacket } from './rumor-packets.ts'
+import type { PacketParts, StateFacts } from './state-parts.ts'
+
+const FANOUT = 10
+/** A subtree up to this size needs no further relays. */
+const DIRECT_MAX = 16
+/** A writer serves up to this many members itself, within a budget. */
+const ALL_MAX = 128
+
+/** Receivers, and the level that they have in the tree. */
+type Branch = readonly [receivers: readonly Member[], level: number]
+
+/** Sends the waiting writes of this node, as far as the budget allows. Returns those that it has sent. */
+export function sendUnsent(parts: PacketParts): readonly StateRumorItem[] {
+  const { rumors, writeBytes, waits, counted } = parts.state
+  const { unsent } = rumors
+  if (unsent.length === 0) return []
+  const branches = rootBranches(parts)
+  // A write that needs few members asks them itself (quorum.ts).
+  const asks = [...waits.groups].some(({ needed }) => 2 * needed > counted.living.size)
+  const sent: StateRumorItem[] = []
+  while (unsent.length > 0 && writeBytes.nextAt(parts.now) <= parts.now) {
+    const items = takePacket(unsent, rumorRoom(parts))
+    // Packets may have become smaller since the write. Anti-entropy sends it then.
+    if (items.length === 0) unsent.shift()
+    else writeBytes.charge(parts.now, send(parts, branches, items, asks && unsent.length === 0))
+    sent.push(...items)
+  }
+  return sent
+}
+
+/** Passes the news of one packet on to the subtree of this node. */
+export function relay(
+  parts: PacketParts,
+  news: readonly StateRumorItem[],
+  rumor: StateRumor,
+): void {
+  const { level = LAST_LEVEL, asks = false } = rumor
+  if (level === LAST_LEVEL) return
+  const items = takePacket([...news], rumorRoom(parts))
+  const served = subtree(parts, level).filter(({ name }) => name !== items[0]?.delta.name)
+  if (items.length > 0) send(parts, branchesOf(served, level), items, asks)
+}
+
+function rootBranches(parts: StateFacts): readonly Branch[] {
+  const { state, members, now } = parts
+  const served = subtree(parts, 0)
+  // A worker that only dials out cannot reach other such workers, so a relay is the root of its tree.
+  const root = members.self.isLeaf ? served.find(isRelay) : undefined
+  if (root !== undefined) return [[[root], 0]]
+  const sizeBytes = state.rumors.unsent.reduce((sum, item) => sum + item.sizeBytes, 0)
+  const isDirect = served.length <= ALL_MAX && state.toAll.spend(now, served.length * sizeBytes)
+  return isDirect ? [[served, LAST_LEVEL]] : branchesOf(served, 0)
+}
+
+/** In ring order from this node on, so that each sender chooses other relays. */
+function subtree(parts: StateFacts, level: number): readonly Member[] {
+  const [isPartner, modulus] = [partnerTest(parts), FANOUT ** level]
+  const ending = parts.members.self.place % modulus
+  return [...parts.members.fromSelf()].filter(
+    (one) => one.place % modulus === ending && isPartner(one),
+  )
+}
+
+function branchesOf(served: readonly Member[], level: number): readonly Branch[] {
+  if (served.length <= DIRECT_MAX) return [[served, LAST_LEVEL]]
+  const modulus = FANOUT ** (level + 1)
+  const relayByEnding = new Map(
+    served
+      .filter(isRelay)
+      .reverse()
+      .map((one) => [one.place % modulus, one]),
+  )
+  const withoutRelay = served.filter(({ place }) => !relayByEnding.has(place % modulus))
+  return [
+    [[...relayByEnding.values()], level + 1],
+    [withoutRelay, LAST_LEVEL],
+  ]
+}
+
+function isRelay({ status, speaksV9, isLeaf }: Member): boolean {
+  return status === 'alive' && speaksV9 && !isLeaf
+}
+
+/** Sends one packet to each receiver. Returns the bytes of all. */
+function send(
+  parts: PacketParts,
+  branches: readonly Branch[],
+  items: readonly StateRumorItem[],
+  asks: boolean,
+): number {
+  let sizeBytes = 0
+  for (const [receivers, level] of branches) {
+    if (receivers.length === 0) continue
+    const rumor = encodeRumor(deltasFor(parts, items, receivers.length), [], true, { level, asks })
+    sendToEach(parts, receivers, rumor)
+    sizeBytes += receivers.length * rumor.length
+  }
+  return sizeBytes
+}
