@@ -23,6 +23,7 @@ export const programs = {
       node: ['--max-old-space-size=8192'],
     },
     state: { does: 'the speed and cost of replicated state', node: GC },
+    memory: { does: 'the heap that each table takes at its limit' },
     typed: { does: 'the processor time of typed messages beside JSON.parse by hand' },
     web: { does: 'the pages in a browser; needs Chromium', file: 'web.mjs', needsPages: true },
   },

@@ -11,6 +11,7 @@ import { members } from './members.ts'
 import { owners } from './owners.ts'
 import { presence } from './presence.ts'
 import { requests } from './requests.ts'
+import { routes } from './routes.ts'
 import { singletons } from './singletons.ts'
 import { topics } from './topics.ts'
 import { transport } from './transport.ts'
@@ -28,6 +29,7 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   presence,
   members,
   transport,
+  routes,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'owners', 'limits']
