@@ -3,7 +3,9 @@
 
 import { expect, test } from 'vitest'
 import { makeConfig } from '../../src/core/index.ts'
+import { encodeMessage } from '../../src/core/wire/index.ts'
 import { allCheckers, InvariantViolation, Watch } from '../../src/sim/index.ts'
+import { aliveOf } from '../core/rig.ts'
 import {
   accusation,
   asksOften,
@@ -33,6 +35,8 @@ const besideSerf: readonly Line[] = [
   [0, 'a', join],
   [0, 'a', turns('b', 'unknown', 'alive', 1)],
 ]
+
+const aliveOfB = { kind: 'sent', to: there, bytes: encodeMessage(aliveOf('b', elsewhere)) } as const
 
 const cases: readonly Case[] = [
   ...stateCases,
@@ -346,6 +350,20 @@ const cases: readonly Case[] = [
       [5, 'a', rumor(elsewhere)],
     ],
     modified: [[6, 'a', rumor(there)]],
+  },
+  {
+    id: 'S12',
+    what: 'an alive message beyond the limit, unless it answers a packet',
+    valid: [
+      [0, 'a', starts('a')],
+      [0, 'a', join],
+      [0, 'a', turns('b', 'unknown', 'alive', 1, { address: elsewhere })],
+      [0, 'a', turns('c', 'unknown', 'alive', 1)],
+      ...[1, 2, 3, 4].map((atMs): Line => [atMs, 'a', aliveOfB]),
+      [5, 'a', { kind: 'heard', from: there, sizeBytes: 50 }],
+      [5, 'a', aliveOfB],
+    ],
+    modified: [[6, 'a', aliveOfB]],
   },
   {
     id: 'S12',

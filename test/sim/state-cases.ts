@@ -3,6 +3,8 @@
 
 import type { Command, KeyChange, Quorum } from '../../src/core/index.ts'
 import { RAISED } from '../../src/core/state/lattices/flag.ts'
+import type { SlotContext } from '../../src/core/state/lattices/lattice.ts'
+import { applyToRegister, withoutLease } from '../../src/core/state/lattices/register.ts'
 import { encodeTable } from '../../src/core/state/lattices/tables.ts'
 import {
   adds,
@@ -43,7 +45,32 @@ function counted(up: number): Uint8Array {
   return encodeTable([{ name: 'a', generation: 1, up, down: 0 }])
 }
 
+/** The slot of a map after a write with this stamp. A lease that ends becomes a deletion. */
+function written(ms: number, lease = false): Uint8Array {
+  const op = { lattice: 'register', kind: 'set', value: RAISED, lease } as const
+  const context = { actor: { name: 'b', generation: 1 }, stamp: { ms, counter: 0 } }
+  return applyToRegister(op, context as SlotContext) ?? RAISED
+}
+
+const MAP_SLOT = { kind: 'set', key: 'rm\u0000k' } as const
+const MAP_KEY = { lattice: 'register', map: 'm', key: 'k' } as const
+
 export const stateCases: readonly Case[] = [
+  {
+    id: 'I5',
+    what: 'a lost write that followed a deletion which a corrected clock stamped anew',
+    valid: [
+      [0, 'a', adds('b', 1, { ...MAP_SLOT, version: 1, value: withoutLease(written(9000, true)) })],
+      [1, 'a', adds('b', 1, { ...MAP_SLOT, version: 2, value: withoutLease(written(1000, true)) })],
+      [2, 'a', adds('b', 1, { ...MAP_SLOT, version: 3, value: written(2000) })],
+      [2, 'a', reads({ ...MAP_KEY, kind: 'set', joined: written(2000) })],
+      [3, 'a', shows('b', 1, 'set', 'k', 2)],
+    ],
+    modified: [
+      [4, 'a', reads({ ...MAP_KEY, kind: 'delete', joined: undefined })],
+      [5, 'a', shows('b', 1, 'set', 'k', 3)],
+    ],
+  },
   {
     id: 'I2',
     what: 'a base that falls',

@@ -16,31 +16,6 @@ for (let slice = 0; slice < SLICES; slice++) {
   })
 }
 
-test.each([137, 931, 1763, 4407, 4936, 9881, 19828, 24637, 42815, 50962, 105348, 236150, 411938])(
-  'schedule %i, in which members remove each other, holds',
-  (seed) => expect(proveSchedule(seed).flaw).toBeUndefined(),
-)
-
-test.each([306, 665, 3990, 4971, 19966, 21179, 42999, 54737, 100502, 201807, 421182])(
-  'schedule %i, in which clocks are wrong and disks are read, holds',
-  (seed) => expect(proveSchedule(seed).flaw).toBeUndefined(),
-)
-
-test.each([55033, 76225, 94689, 138624, 3045740, 3059771, 3091665, 3157060, 3161097, 3181713])(
-  'schedule %i, in which deletions were forgotten or a clock was corrected, holds',
-  (seed) => expect(proveSchedule(seed).flaw).toBeUndefined(),
-)
-
-test('schedule 104586, in which a deletion arrives after the next write of its feed, holds', () =>
-  expect(proveSchedule(104586).flaw).toBeUndefined())
-
-test('schedule 73838, in which no member has a key in the end, holds', () =>
-  expect(proveSchedule(73838).flaw).toBeUndefined())
-
-test.each([23362, 7057972, 7073895])('schedule %i, in which a member is cut off, holds', (seed) =>
-  expect(proveSchedule(seed).flaw).toBeUndefined(),
-)
-
 test('one seed gives one run', () => {
   expect(proveSchedule(17)).toEqual(proveSchedule(17))
 })

@@ -1,8 +1,16 @@
 // Runs some storms by seed: random faults with all checkers, then a calm phase in which all members
 // must agree. `npm run verify storm` runs any number. A failure prints the command that repeats it.
 
-import { expect, test } from 'vitest'
-import { addCounts, faultNames, runStorm, type StormCounts } from '../../src/sim/index.ts'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { Core } from '../../src/core/index.ts'
+import {
+  addCounts,
+  drawPlan,
+  faultNames,
+  runPlan,
+  runStorm,
+  type StormCounts,
+} from '../../src/sim/index.ts'
 
 const SEEDS = 40
 const TRANSITIONS_SHOWN = 60
@@ -24,8 +32,17 @@ for (let seed = 1; seed <= SEEDS; seed++) {
   })
 }
 
-test('messages of a process that restarted later count in storm 646', () => {
-  expect(runStorm(646).failure).toBeUndefined()
+test('the counts of a storm include those of processes that have restarted', () => {
+  const drawn = drawPlan(1, { membersMax: 4 })
+  const [who = '', via = ''] = drawn.members
+  const strikes = [
+    { atMs: 1000, kind: 'crash', params: { who, silent: false } },
+    { atMs: 2000, kind: 'restart', params: { who, via } },
+  ] as const
+  const counters = vi.spyOn(Core.prototype, 'counters').mockReturnValue({ state_runs: 1 })
+  onTestFinished(() => counters.mockRestore())
+  const outcome = runPlan({ ...drawn, strikes, trials: [] }, { twice: false })
+  expect(outcome.counts['state state_runs']).toBe(drawn.members.length + 1)
 })
 
 test('these storms contain every fault and every status', () => {

@@ -11,6 +11,8 @@ const LEAVE_MS = 5020
 const SKEWS_MS = [-3_600_000, -30_000, 30_000, 3_600_000]
 /** Members try to reach failed ones every 30 s. One try may have begun just before the outage ended. */
 const MEET_AGAIN_MS = 60_000
+/** A worker has replaced its silent connections after this time. */
+const FAILOVER_MS = 3500
 const LOOK_EVERY_MS = 500
 
 interface Strike extends Pick<Fault, 'kind' | 'forMs'> {
@@ -83,10 +85,7 @@ export class Faults {
       firewall: (strike) => this.#rejectHost(strike),
       loss: (strike) => this.#during(strike, allPairs, () => cluster.lose(0.25)),
       resets: (strike) => this.#during(strike, allPairs, () => cluster.resetStreams(0.2)),
-      disconnect: (strike) => {
-        this.#record({ ...strike, forMs: 0 }, around(strike.victims))
-        for (const { name } of strike.victims) cluster.disconnect(name)
-      },
+      disconnect: (strike) => this.#dropConnections(strike),
       reject: (strike) => this.#disconnect(strike, 'refused'),
       backlog: (strike) => this.#disconnect(strike, 'dropped'),
     }
@@ -180,6 +179,15 @@ export class Faults {
     const [from, to] = [strike.victim.name, strike.other.name]
     const pair: Pairs = (...names) => names.includes(from) && names.includes(to)
     this.#during(strike, pair, () => this.#world.cluster.cut(from, to))
+  }
+
+  /** The gateway of a worker drops its connections in silence. Those of other members are reset. */
+  #dropConnections(strike: Strike): void {
+    const { cluster } = this.#world
+    const hasWorker = strike.victims.some(({ role }) => role === 'worker')
+    this.#record({ ...strike, forMs: hasWorker ? FAILOVER_MS : 0 }, around(strike.victims))
+    for (const { name, role } of strike.victims)
+      cluster[role === 'worker' ? 'forgetConnections' : 'disconnect'](name)
   }
 
   #disconnect(strike: Strike, newOnes: 'refused' | 'dropped'): void {

@@ -7,6 +7,40 @@ type Row = Omit<Mutant, 'patches'> & Patch
 
 const rows: readonly Row[] = [
   {
+    name: 'leaves-without-digests',
+    situation: {
+      workloads: ['events'],
+      faults: [
+        ['move', 2000, 0],
+        ['script', 2100, 0],
+        ['script', 2500, 0],
+        ['script', 3000, 0],
+      ],
+      delayMs: 20,
+    },
+    defect: 'leaves although all copies of its last event may have gone to a dead address',
+    aim: 'recovers',
+    file: 'core/members/draining.ts',
+    find: 'DIGEST_TICKS = 1.5',
+    replace: 'DIGEST_TICKS = 0',
+  },
+  {
+    name: 'first-seed-is-enough',
+    situation: {
+      workloads: ['channels', 'topics'],
+      faults: [
+        ['kill-many', 2000, 0],
+        ['kill-many', 9000, 0],
+      ],
+      nodes: 6,
+    },
+    defect: 'sends calls as soon as one seed has answered, which may have just started itself',
+    aim: 'recovers',
+    file: 'host/messages/join-gate.ts',
+    find: 'OTHER_SEEDS_MS = 250',
+    replace: 'OTHER_SEEDS_MS = 0',
+  },
+  {
     name: 'presence-outlives-process',
     situation: { workloads: ['presence'], faults: [['scale-down', 5000, 0]] },
     defect: 'keeps the users of a process that has ended',
@@ -200,7 +234,7 @@ const rows: readonly Row[] = [
     defect: 'sends a large payload to every member that asks',
     aim: 'copies',
     file: 'host/large-events/payload-exchange.ts',
-    find: 'relays.length >= this.#relaysMax',
+    find: 'copies >= this.#relaysMax',
     replace: 'false',
     seed: 7,
   },

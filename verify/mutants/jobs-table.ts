@@ -4,6 +4,26 @@ import type { Mutant } from './mutant.ts'
 
 const rows: readonly Mutant[] = [
   {
+    name: 'each-hop-repeats',
+    situation: {
+      workloads: ['limits'],
+      faults: [
+        ['resets', 500, 12_000],
+        ['loss', 700, 20_000],
+      ],
+      nodes: 6,
+    },
+    defect: 'repeats a hit without an answer at each member that forwards it',
+    aim: 'duplicates',
+    patches: [
+      {
+        file: 'adapters/limits/shared-counts.ts',
+        find: 'if (hops === undefined) return',
+        replace: 'if (true) return',
+      },
+    ],
+  },
+  {
     name: 'verdict-frees-lease',
     situation: { workloads: ['singletons'], faults: [['partition', 5000, 40_000]] },
     defect: 'frees a lease with a quorum when its holder counts as failed',

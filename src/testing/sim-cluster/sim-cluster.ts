@@ -268,7 +268,11 @@ export class SimCluster {
     this.#clusterLog.note(`the connections of ${name} are reset; new ones are ${newOnes}`)
   }
 
-  /** Silently drops the open connections of a node, as a NAT gateway that fails over. New ones work. */
+  /**
+   * Silently drops the open connections of a node, as a NAT gateway that fails over. New ones work.
+   * @example
+   * cluster.forgetConnections('n2')
+   */
   forgetConnections(name: string): void {
     this.#network.streams.forgetAt(this.#nodes.entry(name).address)
     this.#clusterLog.note(`a gateway forgets the connections of ${name}`)

@@ -62,3 +62,34 @@ test('a process that was paused handles waiting packets before it frees a name',
   rig.run(1000)
   expect(String(rig.core.memberView('gone')?.address)).toBe(String(BEFORE))
 })
+
+/** A rig in which the name of a member that left is free, but its claimant has not got it. */
+function rigWithFreeName(): Rig {
+  const rig = new Rig()
+  rig.packet(TELLER, aliveOf('gone', BEFORE, { incarnation: 5 }))
+  rig.packet(BEFORE, { kind: 'dead', incarnation: 5, node: 'gone', from: 'gone' })
+  rig.packet(AFTER, aliveOf('gone', AFTER))
+  rig.run(1000)
+  return rig
+}
+
+test.each<[string, (rig: Rig) => unknown, typeof AFTER]>([
+  ['moves at once', () => {}, AFTER],
+  [
+    'is checked again once its holder has returned',
+    (rig) => rig.packet(BEFORE, aliveOf('gone', BEFORE, { incarnation: 6 })),
+    BEFORE,
+  ],
+  [
+    'is checked again after a long pause',
+    (rig) => {
+      rig.now += 20_000
+    },
+    BEFORE,
+  ],
+])('a free name %s', (_, meanwhile, holder) => {
+  const rig = rigWithFreeName()
+  meanwhile(rig)
+  rig.packet(TELLER, aliveOf('gone', AFTER, { incarnation: 7 }))
+  expect(String(rig.core.memberView('gone')?.address)).toBe(String(holder))
+})
