@@ -11,12 +11,11 @@ const rows: readonly Row[] = [
     situation: {
       workloads: ['events'],
       faults: [
-        ['move', 2000, 0],
+        ['crash-many', 2000, 20_000],
         ['script', 2100, 0],
         ['script', 2500, 0],
-        ['script', 3000, 0],
       ],
-      delayMs: 20,
+      nodes: 12,
     },
     defect: 'leaves although all copies of its last event may have gone to a dead address',
     aim: 'recovers',
@@ -66,7 +65,7 @@ const rows: readonly Row[] = [
     name: 'closed-link-ignored',
     situation: { workloads: ['members'], faults: [['kill', 5000, 20_000]] },
     defect: 'does not check a neighbour whose connection has closed',
-    aim: 'restart',
+    aim: 'time',
     file: 'host/links/watch.ts',
     find: 'this.#parts.onLinkLost(name)',
     replace: '',
@@ -115,12 +114,12 @@ const rows: readonly Row[] = [
   {
     name: 'sent-again-after-restart',
     situation: {
-      workloads: ['channels', 'requests'],
+      workloads: ['channels'],
       faults: [
-        ['kill', 3000, 0],
-        ['crash', 6000, 0],
-        ['kill', 9000, 0],
+        ['one-way', 2000, 3000],
+        ['crash', 4900, 200],
       ],
+      nodes: 2,
     },
     defect: 'sends the new process messages that the old one may have received',
     aim: 'duplicates',
@@ -258,9 +257,13 @@ export const apiMutants: readonly Mutant[] = [
     situation: {
       workloads: ['requests'],
       faults: [
-        ['kill', 1000, 0],
-        ['kill', 2000, 0],
+        ['kill', 0, 0],
+        ['kill', 150, 0],
+        ['kill', 300, 0],
+        ['kill', 450, 0],
+        ['kill', 600, 0],
       ],
+      nodes: 2,
     },
     defect: 'sends answers to a name, where each run numbers its requests from 1',
     aim: 'restart',
