@@ -1,9 +1,11 @@
 // The names of the options of each call. An unknown name is probably misspelled, and would
 // otherwise be ignored silently. arguments.ts checks the values.
 
+import type { Logger } from './api/node-api.ts'
 import { configError, isObject } from './arguments.ts'
 
 const WRITE = ['acks', 'timeoutMs'] as const
+const CLAIM = ['quorum', 'ttlMs', 'timeoutMs', 'signal'] as const
 const WATCH = ['prefix', 'initial', 'signal'] as const
 
 /** By the name of the call. */
@@ -24,6 +26,11 @@ const NAMES = {
   map: ['codec', 'ttlMs'],
   multi: ['codec'],
   custom: ['merge', 'validate', 'codec', 'samples'],
+  claim: CLAIM,
+  once: ['wait', 'leaseMs', ...CLAIM],
+  singleton: ['quorum', 'leaseMs', 'tags'],
+  lock: ['quorum', 'leaseMs', 'timeoutMs', 'signal'],
+  runOnce: ['quorum', 'noOverlap', 'takeOver', 'leaseMs', 'onSkip'],
 } as const satisfies Readonly<Record<string, readonly string[]>>
 
 /**
@@ -39,11 +46,29 @@ export function checkNames(call: keyof typeof NAMES, options: unknown): void {
   throw configError(`${problems.join('; ')} (the options are ${known.join(', ')})`, problems)
 }
 
+const WARNINGS_MAX = 100
+const warnedByLogger = new WeakMap<Logger, Set<string>>()
+
+/** Logs each option that this call does not have, once. For calls that have always accepted such options. */
+export function warnOfNames(call: keyof typeof NAMES, options: unknown, logger: Logger): void {
+  if (!isObject(options)) return
+  const known: readonly string[] = NAMES[call]
+  for (const key in options) {
+    if (known.includes(key)) continue
+    const warned = warnedByLogger.get(logger) ?? new Set()
+    if (warned.has(`${call} ${key}`) || warned.size >= WARNINGS_MAX) continue
+    warnedByLogger.set(logger, warned.add(`${call} ${key}`))
+    logger.warn({ options: known.join(', ') }, `${call} ignores ${unknownOption(key, known)}`)
+  }
+}
+
 /** The text about an unknown option, with the one that may be meant. */
 export function unknownOption(key: string, known: readonly string[]): string {
   const wanted = key.toLowerCase()
   const near = known.find((one) => {
     const name = one.toLowerCase()
+    const letters = (text: string) => [...text].sort().join('')
+    if (letters(name) === letters(wanted)) return true
     return [wanted, `${wanted}ms`, `${wanted}s`, wanted.replace(/s$/, '')].includes(name)
   })
   return near === undefined

@@ -12,10 +12,10 @@ export const jobs: RunCommand = (context) =>
     field: 'jobs',
     more: 'moreRunning',
     rowsOf: jobsOf,
-    columns: ['JOB', 'MEMBER', 'ENDED', 'ERRORS', 'LAST SUCCESS', 'RUNNING'],
+    columns: ['JOB', 'MEMBER', 'ENDED', 'ERRORS', 'RUNNING', 'LAST SUCCESS'],
     cellsOf: ({ name, member, count, errors, lastSuccessMs, running }) => {
       const runs = running.map(({ key, forMs }) => `${key} for ${ageText(forMs)}`)
-      return [name, member, count, errors, timeText(lastSuccessMs), listed(runs, 3)]
+      return [name, member, count, errors, listed(runs, 3), timeText(lastSuccessMs)]
     },
   })
 

@@ -26,6 +26,7 @@ export class Roster {
   metMs: Millis = Number.NEGATIVE_INFINITY
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
+  readonly #earlierReleases = new Set<string>()
   readonly #stampByName = new Map<string, string>()
   /** Made on first use, so that a node without jobs and counts has no cost. */
   #names: Set<string> | undefined
@@ -52,6 +53,11 @@ export class Roster {
   /** The living members that only dial out. */
   get leaves(): ReadonlySet<string> {
     return this.#leaves
+  }
+
+  /** The living members of releases 0.2 and 0.3. */
+  get earlierReleases(): ReadonlySet<string> {
+    return this.#earlierReleases
   }
 
   get isFew(): boolean {
@@ -111,6 +117,7 @@ export class Roster {
     this.#countFailures(member, change)
     this.#hasMetLeaves ||= member.isLeaf === true
     include(this.#leaves, name, member.isLeaf === true && !isGone(member))
+    include(this.#earlierReleases, name, !member.speaksV9 && mayKeep(member))
     if (this.#names && include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
     const before = this.#stampByName.get(name)
     if (stamp === undefined || change === 'forget') this.#stampByName.delete(name)

@@ -17,8 +17,8 @@ import {
   readFlag,
   show,
 } from '../arguments.ts'
+import { checkNames } from '../option-names.ts'
 import { KEY_LENGTH_MAX, TTL_MS_MAX } from './claim-messages.ts'
-import { checkNames } from './job-options.ts'
 
 const NAME_LENGTH_MAX = 255
 /** Leaves room for the prefix that keeps locks apart from jobs. */

@@ -38,6 +38,7 @@ export class Leases {
   readonly #parts: AttemptParts
   readonly #held = new Set<Lease>()
   readonly #ended: Condition
+  #isReleaseReported = false
 
   constructor(tables: Tables, owners: AttemptParts['owners']) {
     const { host } = tables
@@ -130,6 +131,17 @@ export class Leases {
     const restMs = roster.metMs + SETTLE_MS - clock.now()
     if (restMs > 0) await this.pauses.pause(restMs, { signal })
     this.pauses.throwIfEnded()
+    if (roster.earlierReleases.size > 0) this.#reportEarlierRelease()
+  }
+
+  #reportEarlierRelease(): void {
+    if (this.#isReleaseReported) return
+    this.#isReleaseReported = true
+    const [member] = this.host.roster.earlierReleases
+    this.host.logger.warn(
+      { member },
+      'this member runs an earlier release, so a job that threw may count as finished, and only a quorum keeps the key of a silent holder; update it',
+    )
   }
 
   async #try(call: Call, { withinMs, line }: Omit<Terms, 'stage' | 'ms'>): Promise<Lease | Miss> {

@@ -61,6 +61,14 @@ test('request prints the exact answer into a pipe, and escapes it on a terminal'
   expect((await agent.ask(words, { isTerminal: true })).out).toBe('\\u{1b}[2J\n')
 })
 
+test('jobs shows when a job last succeeded', async () => {
+  await shop.once('report 1', () => {})
+  await shop.once('repair 1', () => Promise.reject(new Error('no database'))).catch(String)
+  const { out } = await agent.ask('jobs rep')
+  expect(out).toMatch(/repair \*\tshop\t1\t1\t.*\t-\n/)
+  expect(out).toMatch(/report \*\tshop\t1\t0\t.*\t[\d-]+T[\d:]+Z\n/)
+})
+
 test('jobs names the member that runs a job, and owner the one that owns a key', async () => {
   await new Promise((resolve) => shop.singleton('mailer', resolve))
   expect((await agent.ask('jobs')).out).toContain('mailer\tshop\t0\t0\tmailer for ')

@@ -41,6 +41,7 @@ test('runs of one job share a name, and the requests of the library do not count
     requests_total: 0,
   })
   expect(await metricsText(node)).toContain('hearsay_job_duration_seconds_count{name="s3 *"} 2\n')
+  expect(await metricsText(node)).toMatch(/job_last_success_timestamp_seconds{name="s3 \*"} \d+/)
   await cluster.complete(stop())
   node.singleton('broken', fail)
   await cluster.run(500)

@@ -106,7 +106,7 @@ test('wrong arguments are refused, and a leave ends waiting calls', async () => 
   const { lock, leave } = cluster.node('n1')
   await expect(lock('', () => {})).rejects.toThrow('key: ')
   await expect(lock('k', 7 as never)).rejects.toThrow('section: ')
-  await expect(lock('k', () => {}, { qourum: 1 } as never)).rejects.toThrow('qourum: unknown')
+  await expect(lock('k', () => {}, { qourum: 1 } as never)).rejects.toThrow('did you mean quorum?')
   void lock('k', recordedJob(cluster, [], 'n1'))
   const waiting = lock('k', () => expect.unreachable()).catch((error) => error)
   await cluster.run(100)
