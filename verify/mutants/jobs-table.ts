@@ -69,6 +69,40 @@ const rows: readonly Mutant[] = [
     seed: 10,
   },
   {
+    name: 'vote-counts-as-run',
+    situation: { workloads: ['jobs'], faults: [['partition', 5000, 20_000]] },
+    defect: 'gives up for a run that has only votes',
+    aim: 'delivery',
+    patches: [{ file: 'host/once/attempt.ts', find: 'waits || hasBegun(claim)', replace: 'true' }],
+  },
+  {
+    name: 'error-counts-as-success',
+    situation: { workloads: ['jobs'], faults: [['redeploy', 8000, 0]] },
+    defect: 'lets a waiting call resolve after a run that threw',
+    aim: 'order',
+    patches: [{ file: 'host/once/once.ts', find: 'wait && taken.hasFailed', replace: 'false' }],
+  },
+  {
+    name: 'release-wakes-no-call',
+    situation: { workloads: ['locks'], faults: [['redeploy', 8000, 0]] },
+    defect: 'leaves waiting calls asleep after a release',
+    aim: 'time',
+    patches: [{ file: 'host/once/voter.ts', find: 'if (wasHeld)', replace: 'if (false)' }],
+  },
+  {
+    name: 'lock-ignores-rivals',
+    situation: { workloads: ['locks'], faults: [['redeploy', 8000, 0]] },
+    defect: 'takes a lock that its voters have refused',
+    aim: 'duplicates',
+    patches: [
+      {
+        file: 'host/once/attempt.ts',
+        find: "return { kind: 'lost', claim: rival }",
+        replace: 'return this.#won(claim)',
+      },
+    ],
+  },
+  {
     name: 'keys-stay-behind',
     situation: {
       workloads: ['jobs'],

@@ -14,7 +14,10 @@ interface Job {
   readonly executions: Executions
   /** Undefined for a claim. */
   readonly workMs: number | undefined
-  readonly leaseMs: number
+  readonly leaseMs: number | undefined
+  readonly throwsAtFirst: boolean
+  /** The calls that left it to another member, with the name that they got. */
+  readonly refusals: { readonly run: Run; readonly by?: string | undefined }[]
   readonly calls: Call<unknown>[]
   /** When a call for it succeeded, so that the key must stay taken. */
   doneMs: number
@@ -42,7 +45,9 @@ export const jobs: MakeWorkload = (world, random) => {
       const job: Job = {
         executions: new Executions(world, `job ${all.length}`, pick(random, quorumsOf(world))),
         workMs: pick(random, [undefined, undefined, 0, 300, 12_000]),
-        leaseMs: pick(random, [5000, 30_000]),
+        leaseMs: pick(random, [5000, undefined]),
+        throwsAtFirst: random.chance(0.2),
+        refusals: [],
         calls: [],
         doneMs: NEVER,
       }
@@ -51,13 +56,15 @@ export const jobs: MakeWorkload = (world, random) => {
     },
     check() {
       for (const job of all) checkHasRun(world, job)
+      for (const job of all) checkRefusals(world, job)
     },
   }
 }
 
 async function claim(world: World, job: Job, run: Run): Promise<void> {
   const { key, quorum } = job.executions
-  if (!(await run.node.claim(key, { quorum, ttlMs: TTL_MS }))) return
+  if (!(await run.node.claim(key, { quorum, ttlMs: TTL_MS, timeoutMs: WAIT_MS })))
+    return void job.refusals.push({ run })
   checkNotDone(job, run)
   job.doneMs = world.nowMs
 }
@@ -65,7 +72,7 @@ async function claim(world: World, job: Job, run: Run): Promise<void> {
 async function once(world: World, job: Job, run: Run, wait: boolean): Promise<void> {
   const { executions, leaseMs, workMs = 0 } = job
   const { all, key, quorum } = executions
-  const { ran } = await run.node.once(
+  const { ran, by } = await run.node.once(
     key,
     ({ signal }) => {
       const recorded = all.findLast((one) => {
@@ -75,11 +82,18 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
       })
       job.doneMs = recorded?.untilMs ?? NEVER
       checkNotDone(job, run)
-      return executions.execute(run, signal, workMs)
+      return executions.execute(
+        run,
+        signal,
+        workMs,
+        job.throwsAtFirst && all.length === 0 ? 'throws' : undefined,
+      )
     },
     { quorum, leaseMs, wait, ttlMs: TTL_MS, timeoutMs: WAIT_MS },
   )
-  if (!wait || (ran && run.stopMs < NEVER) || all.some(({ isFinished }) => isFinished)) return
+  if (!ran) job.refusals.push({ run, by })
+  if (wait) world.judge('call waits for a run that succeeded')
+  if (!wait || all.some(({ isFinished }) => isFinished)) return
   world.violations.push({
     rule: 'order',
     what: `${run.id} stops waiting before ${key} has finished`,
@@ -88,6 +102,21 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
 
 function checkNotDone({ doneMs, executions }: Job, run: Run): void {
   if (doneMs < NEVER) executions.checkExcluded({ fromMs: doneMs }, `is taken again by ${run.id}`)
+}
+
+/** Holds under all faults, unless the winner is killed before its first step. */
+function checkRefusals(world: World, { calls, doneMs, executions, refusals, workMs }: Job): void {
+  for (const { run, by } of refusals) {
+    const isWinner = (one: { readonly run: Run }) => workMs === undefined || one.run.name === by
+    const wasKilled = calls.some(
+      (call) => isWinner(call) && call.run.isKilled && call.settledMs >= call.run.stopMs,
+    )
+    if (wasKilled) continue
+    world.judge('call gives up only for a run that began')
+    if (workMs === undefined ? doneMs < NEVER : executions.all.some(isWinner)) continue
+    const what = `${run.id} leaves ${executions.key} to ${by ?? 'another member'}, which never ran it`
+    world.violations.push({ rule: 'delivery', what })
+  }
 }
 
 /** Some member takes each key, unless a fault met the calls. */

@@ -10,7 +10,7 @@ const MOVES_MS = 3000
 
 export const singletons: MakeWorkload = (world, random) => {
   const tasks = quorumsOf(world).map((quorum) => new Executions(world, 'singleton', quorum))
-  const leaseMs = pick(random, [3000, 10_000, 30_000])
+  const leaseMs = pick(random, [3000, 10_000, undefined])
   return {
     start(run) {
       for (const task of tasks) {
@@ -23,11 +23,15 @@ export const singletons: MakeWorkload = (world, random) => {
     },
     act() {},
     check() {
-      for (const task of tasks) checkMoves(world, task, leaseMs)
+      for (const task of tasks) checkMoves(world, task, leaseMs ?? 30_000)
       for (const { hasQuorum, key, running } of tasks) {
         const isSteady =
           running.length === 1 && running.every(({ fromMs }) => fromMs < world.recoveredMs)
-        if (isSteady || (running.length === 0 && !hasQuorum)) continue
+        const isReported = world.callers.some(
+          ({ node }) => node.metrics().jobs_without_quorum !== 0,
+        )
+        world.judge('singleton runs or says why')
+        if (isSteady || (running.length === 0 && !hasQuorum && isReported)) continue
         const runs = running.map(({ run, fromMs }) => `${run.id} since ${Math.round(fromMs)} ms`)
         world.violations.push({ rule: 'recovers', what: `${key} runs on [${runs}] at the end` })
       }
@@ -36,22 +40,20 @@ export const singletons: MakeWorkload = (world, random) => {
 }
 
 /** After its holder has left, or the lease of a killed one has ended, another member runs the task. */
-function checkMoves(world: World, { all, key, quorum }: Executions, leaseMs: number): void {
+function checkMoves(world: World, task: Executions, leaseMs: number): void {
+  const { all, key } = task
   for (const [index, { run, untilMs }] of all.entries()) {
     if (run.stopMs > untilMs || run.stopMs === NEVER) continue
     const atMs = run.stopMs
     const limitMs = MOVES_MS + world.slackMs + (run.isKilled ? leaseMs : 0)
     const nextMs = all[index + 1]?.fromMs ?? NEVER
     const toMs = Math.min(nextMs, atMs + limitMs)
-    const voters = world.runs.filter(({ role, startMs }) => role !== 'worker' && startMs < toMs)
-    const steady = voters.filter(({ readyMs, stopMs }) => readyMs < atMs && stopMs > toMs)
-    const needed = quorum === 'majority' ? Math.floor(voters.length / 2) + 1 : (quorum ?? 1)
     const hasSilentVoter = stopsIn(world, atMs - 45_000, toMs).some(
       (one) => one.isKilled && one.isRefusing !== true && one !== run,
     )
     const hasRival = all.slice(0, index).some((one) => one.untilMs > atMs)
     if (
-      steady.length < needed ||
+      !task.hadQuorum(atMs, toMs) ||
       hasSilentVoter ||
       hasRival ||
       !isConnected(world, atMs - leaseMs, toMs)
