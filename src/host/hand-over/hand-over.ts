@@ -54,6 +54,7 @@ export class HandOver<Row extends Placed> {
   #fillingSinceMs: Millis = 0
   #newUntilMs = Number.POSITIVE_INFINITY
   #polls = 0
+  #isPollPlanned = false
 
   constructor(host: TableHost, table: Table<Row>, askers: string[]) {
     const { clock, selfName } = host
@@ -87,7 +88,6 @@ export class HandOver<Row extends Placed> {
     this.selfChanged()
     const begin = () => this.#begin(this.#host.roster.metMs)
     ready({}).then(begin, begin)
-    this.#poll.set(clock.now() + POLL_EVERY_MS)
   }
 
   get name(): string {
@@ -145,6 +145,7 @@ export class HandOver<Row extends Placed> {
   passOver(name: string): void {
     if (name === this.#host.selfName || this.#keepers.get(name)?.state !== 'keeps') return
     this.#keepers.set(name, { state: 'silent' })
+    this.#planPoll()
   }
 
   /** Whether another owner runs release 0.2.0, which sends no status. */
@@ -255,9 +256,15 @@ export class HandOver<Row extends Placed> {
     this.#isSourceByName.set(from, true)
   }
 
+  #planPoll(): void {
+    if (this.#isPollPlanned || !this.#isOpen) return
+    this.#isPollPlanned = true
+    this.#poll.set(this.#host.clock.now() + POLL_EVERY_MS)
+  }
+
   #pollMembers(): void {
-    const { clock } = this.#host
-    this.#poll.set(clock.now() + POLL_EVERY_MS)
+    this.#isPollPlanned = false
+    if (this.#unstamped.size + this.#keepers.silent().length > 0) this.#planPoll()
     for (const name of this.#keepers.silent()) void this.#follow(name)
     if (this.#isLeaving || this.#table.isPolling?.() !== true) return
     const names = [...this.#unstamped]
@@ -287,6 +294,7 @@ export class HandOver<Row extends Placed> {
 
   #note(name: string, keeper: Keeper | undefined): void {
     if (this.#host.roster.leaves.has(name)) return this.memberGone(name)
+    if (keeper?.state === 'silent' || this.#unstamped.has(name)) this.#planPoll()
     if (!this.#keepers.set(name, keeper) || keeper === undefined) return
     if (keeper.state === 'leaving' && !this.#isLeaving) this.#expectRows(name)
     if (keeper.processId !== undefined) this.#ask(name)
