@@ -4,7 +4,7 @@
 import type { Address, Config, Input, Machine, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
 import type { Clock } from './clock.ts'
-import type { MessageLimits } from './links/limits.ts'
+import type { NodeLimits } from './links/limits.ts'
 import type { BindContext } from './listeners.ts'
 import type { ResolveSeeds } from './members/resolver.ts'
 import type { OpenedDisk } from './state/disk.ts'
@@ -38,7 +38,7 @@ export interface NodeParts {
   readonly told?: ToldAddress | undefined
   readonly leaveTimeoutMs: Millis
   /** Replaces some of the usual limits. */
-  readonly limits?: Partial<MessageLimits> | undefined
+  readonly limits?: Partial<NodeLimits> | undefined
   /** Nothing is logged if left out. */
   readonly logger?: Logger | undefined
   /** Whether changes of members are logged, too; by default wherever there is a logger. */

@@ -33,6 +33,7 @@ import { findAddress } from './address-watch.ts'
 import { NodeCipher, nonceSource } from './cipher.ts'
 import { openDataFolder } from './data-folder.ts'
 import { defaultName } from './default-name.ts'
+import { heapTest } from './heap.ts'
 import { readKeyText } from './key-text.ts'
 import { type Plan, readOptions } from './options.ts'
 import { seedResolver } from './resolve.ts'
@@ -146,6 +147,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
       resolve,
       told,
       bindContext,
+      limits: { isHeapFull: heapTest() },
       opened,
     }
     // Changes of members are normal events, so they are no warnings on standard error.

@@ -30,6 +30,23 @@ export const MESSAGE_LIMITS: MessageLimits = {
   relayedBytes: 65_536,
 }
 
+/** The limits, and what a real process adds to them. */
+export interface NodeLimits extends MessageLimits {
+  readonly isHeapFull?: () => boolean
+}
+
+/** Shorter tables grow on a full heap too, so a stalled member does not stop calls to the others. */
+const SHORT_ENTRIES = 128
+
+/** Whether a table with so many entries must stop growing, because the heap is nearly full. */
+export function lacksHeap(limits: NodeLimits, entries: number): boolean {
+  return entries >= SHORT_ENTRIES && limits.isHeapFull?.() === true
+}
+
+/** Completes an error about a table that takes no more. */
+export const whyFull = (isAtLimit: boolean): string =>
+  isAtLimit ? 'which is the limit' : 'and the heap is nearly full (see --max-old-space-size)'
+
 /** Counts the messages in one queue against the limits. */
 export class QueueSize {
   messages = 0
@@ -47,9 +64,9 @@ export class QueueSize {
   add(sizeBytes: number): HearsayError | undefined {
     const { waitingBytes, waitingMessages } = this.#limits
     const isFull = this.bytes + sizeBytes > waitingBytes || this.messages >= waitingMessages
-    if (isFull && this.messages > 0) {
+    if ((isFull && this.messages > 0) || lacksHeap(this.#limits, this.messages)) {
       const waiting = `${this.messages} messages with ${this.bytes} bytes wait for ${this.#awaited}`
-      const text = `send: ${waiting}, which is the limit; await earlier ones before you send more`
+      const text = `send: ${waiting}, ${whyFull(isFull)}; await earlier ones before you send more`
       return new HearsayError('HEARSAY_QUEUE_FULL', text)
     }
     this.messages++

@@ -10,7 +10,7 @@ import type { RequestTarget } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { IGNORED } from '../async/waiting.ts'
 import { reasonOf } from '../links/errors.ts'
-import { MESSAGE_LIMITS } from '../links/limits.ts'
+import { lacksHeap, MESSAGE_LIMITS, whyFull } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
 import { NO_BYTES } from '../links/parcel.ts'
 import { stampOf } from '../links/peer-clock.ts'
@@ -148,8 +148,8 @@ export class Asker implements RequestEvents {
     const { clock, sender } = this.#parts
     const attempt = this.#beginAttempt(request, to)
     const isOwn = name.startsWith(OWN_PREFIX)
-    const open = this.#attemptsByMember.get(to)?.size ?? 0
-    if (open > MESSAGE_LIMITS.waitingMessages && !isOwn) return attempt.reject(tooManyOpen(to))
+    const refusal = isOwn ? undefined : this.#refusalFor(to)
+    if (refusal !== undefined) return attempt.reject(refusal)
     attempt.isTimed = !isInternal(name) && this.#readsDeadlines(to)
     const nowMs = clock.now()
     const envelope = encodeEnvelope({
@@ -163,6 +163,15 @@ export class Asker implements RequestEvents {
     const message = withHeaders(encodedHeaders, envelope)
     if (isOwn) sender.passAhead(to, message, attempt, isControl ? 'control' : 'member')
     else sender.pass(to, message, attempt)
+  }
+
+  /** The queue of a link does not count the requests that its member has taken. */
+  #refusalFor(to: string): HearsayError | undefined {
+    const earlier = (this.#attemptsByMember.get(to)?.size ?? 0) - 1
+    const isAtLimit = earlier >= MESSAGE_LIMITS.waitingMessages
+    if (!isAtLimit && !lacksHeap(this.#parts.limits, earlier)) return undefined
+    const text = `request: ${earlier} requests wait for ${to}, ${whyFull(isAtLimit)}; await earlier ones before you send more`
+    return new HearsayError('HEARSAY_QUEUE_FULL', text)
   }
 
   #readsDeadlines(member: string): boolean {
@@ -211,9 +220,4 @@ export class Asker implements RequestEvents {
 function movesOn(target: string | RequestTarget, reason: string | undefined): boolean {
   if (typeof target === 'string' || reason === 'HEARSAY_TOO_LARGE') return false
   return reason !== 'HEARSAY_QUEUE_FULL' || target.key === undefined
-}
-
-function tooManyOpen(to: string): HearsayError {
-  const text = `request: ${MESSAGE_LIMITS.waitingMessages} requests wait for ${to}, which is the limit; await earlier ones before you send more`
-  return new HearsayError('HEARSAY_QUEUE_FULL', text)
 }
