@@ -18,16 +18,17 @@ export function unreachable(
   timeoutMs: number,
 ): CommandError {
   if (error instanceof CommandError) return error
+  const shown = listed(names.map((one) => visible(one)))
   if (error instanceof TimeoutError) {
+    const others = names.length > 1 ? `; --addr NAME chooses among ${shown}` : ''
     return new CommandError(
       exits.timedOut,
       `the agent at ${url} did not answer within ${durationText(timeoutMs)}`,
-      'use a longer --timeout, or read the log of the agent',
+      `use a longer --timeout, or read the log of the agent${others}`,
     )
   }
   const code = codeOf(error)
   const reason = code === '' ? '' : ` (${code})`
-  const shown = listed(names.map((one) => visible(one)))
   if (foundBy === 'state-folder') {
     const what =
       names.length > 1

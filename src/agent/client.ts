@@ -39,11 +39,16 @@ export interface Question<Id extends JsonRouteId> {
 }
 
 const ANSWER_BYTES_MAX = 64 * 1_048_576
+/** An agent that is silent for so long is passed over, if another one can be asked. */
+const HANGS_MS = 1000
 
 export class AgentClient {
   #place: AgentPlace
   /** True once the agent has required the token for a read. */
   #needsToken = false
+  #hasChosen = false
+  /** The first choice, if it was passed over although its process runs. */
+  #hanging: AgentPlace | undefined
   readonly #timeoutMs: number
   readonly #signal: AbortSignal
   readonly #onAnswer: ClientOptions['onAnswer']
@@ -123,7 +128,29 @@ export class AgentClient {
     }
   }
 
+  /** Asks for a sign of life first, since the request itself may take long on a healthy agent. */
+  async #passOverSilent(): Promise<void> {
+    const probe = { path: routes.live.path, body: undefined, timeoutMs: HANGS_MS }
+    for (let place = this.#place; place.next !== undefined; place = place.next) {
+      const error = await this.#sendTo(place, routes.live, probe).then(
+        (response) => void response.resume(),
+        (thrown: unknown) => thrown,
+      )
+      if (error instanceof TimeoutError) this.#hanging ??= place
+      else if (codeOf(error) !== 'ECONNREFUSED') break
+      this.#place = place.next
+    }
+    this.#hasChosen = true
+  }
+
   async #send(route: Route, options: Sent): Promise<IncomingMessage> {
+    // A change such as `leave` must not reach another agent only because the first one is slow.
+    if (route.method !== 'GET') {
+      if (this.#hanging !== undefined)
+        throw unreachable(this.#hanging, new TimeoutError(), HANGS_MS)
+      this.#hasChosen = true
+    }
+    if (!this.#hasChosen) await this.#passOverSilent()
     for (;;) {
       const { place } = this
       try {

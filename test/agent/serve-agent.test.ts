@@ -122,3 +122,11 @@ test.skipIf(process.platform === 'win32')(
     expect(await findings()).toContain(`other users can change the state in ${dataDir}`)
   },
 )
+
+test('an open event stream does not keep the server of the application from closing', async () => {
+  const { server, url } = await application()
+  await serve('api-1', { server })
+  const stream = (await fetch(`${url}/hearsay/v1/events`)).text().catch(() => 'ended')
+  await new Promise((resolve) => server.close(resolve))
+  expect(await stream).toBe('ended')
+})

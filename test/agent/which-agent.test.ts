@@ -1,6 +1,8 @@
 // Tests which of several agents on one machine a command uses, the note about it, and agents that
 // do not answer.
 
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
 import { expect, test } from 'vitest'
 import { enterAgent, stateFolder } from '../../src/agent/settings/state-folder.ts'
 import { type RunningAgent, startAgent } from './support/running-agent.ts'
@@ -70,4 +72,13 @@ test('an entry with the address of a later one is ignored', async () => {
   enterBeside(agent, 'bob', agent.url)
   const { exit, err } = await agent.ask('kv set k v')
   expect([exit, err]).toEqual([0, 'set k\n'])
+})
+
+test('a read passes over an agent that hangs, and a change names the others', async () => {
+  await using agent = await startAgent()
+  await using hanging = createServer((socket) => socket.resume()).listen(0, '127.0.0.1')
+  await once(hanging, 'listening')
+  enterBeside(agent, 'bob', `http://127.0.0.1:${(hanging.address() as AddressInfo).port}`)
+  expect((await agent.ask('members -o name')).out).toContain('ann')
+  expect((await agent.ask('kv set k v --timeout 100ms')).err).toContain('among bob and ann')
 })

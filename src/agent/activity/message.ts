@@ -2,13 +2,14 @@
 
 import { type CommandContext, listFlag } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
+import { noteEncoding } from '../terminal/encoding-note.ts'
 import { visible } from '../terminal/text.ts'
 
 export const SEND_MS = 10_000
 /** In Base64, this leaves room for names and headers in a body of 64 KiB. */
 const PAYLOAD_BYTES_MAX = 45_000
 
-export async function messageOf({ flags, io, signal }: CommandContext, given = '') {
+export async function messageOf({ flags, io, print, signal }: CommandContext, given = '') {
   const headers = Object.fromEntries(listFlag(flags, 'header').map(headerOf))
   const payload =
     given === '-' ? await io.readInput({ bytesMax: PAYLOAD_BYTES_MAX, signal }) : Buffer.from(given)
@@ -20,6 +21,7 @@ export async function messageOf({ flags, io, signal }: CommandContext, given = '
       'send it with the library, or send a reference to it',
     )
   }
+  noteEncoding(print, payload)
   return { headers, payloadBase64: Buffer.from(payload).toString('base64') }
 }
 

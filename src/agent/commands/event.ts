@@ -6,6 +6,7 @@ import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import type { CoverageJson } from '../http/shapes.ts'
 import { coverageTable, spreadText } from '../terminal/coverage-table.ts'
+import { noteEncoding } from '../terminal/encoding-note.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
 
@@ -19,6 +20,7 @@ export const event: RunCommand = async (context) => {
   const { print, flags, arguments: args } = context
   const name = args[0] ?? ''
   const payload = await payloadOf(context)
+  noteEncoding(context.print, payload)
   if (flags.dryRun === true) {
     const line = `would send ${visible(name)} to all members, with ${plural(payload.length, 'byte')}`
     const body = { name, payloadBytes: payload.length }

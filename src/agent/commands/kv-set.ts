@@ -8,6 +8,7 @@ import { TTL_MS_MAX, VALUE_BYTES_MAX } from '../http/state-shapes.ts'
 import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
 import { type KvPlace, writtenPlaceOf } from '../kv/key-scope.ts'
 import { readSmallBytes } from '../settings/bounded-file.ts'
+import { noteEncoding } from '../terminal/encoding-note.ts'
 import { pasted, plural, visible } from '../terminal/text.ts'
 import { durationMs } from '../terminal/time.ts'
 
@@ -27,6 +28,7 @@ export const kvSet: RunCommand = async (context) => {
     )
   }
   const value = await givenValue(context)
+  noteEncoding(context.print, value)
   checkType(value, textFlag(flags, 'as'))
   if (flags.dryRun === true) {
     const line = `would set ${shown} to ${plural(value.length, 'byte')}`

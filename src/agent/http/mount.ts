@@ -12,6 +12,8 @@ export interface MountOptions extends Omit<HandlerOptions, 'openRead' | 'schemes
   readonly tokenForReads?: boolean | undefined
 }
 
+const LOOK_MS = 250
+
 type Listener = (request: IncomingMessage, response: ServerResponse) => void
 
 /**
@@ -28,18 +30,40 @@ export function mount(
   const others = server.listeners('request') as Listener[]
   server.removeAllListeners('request')
   let isMounted = true
+  const isClosing = closingTest(server)
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
     const { url = '/' } = request
     if (isMounted && url === path.slice(0, -1)) {
       response.writeHead(308, { Location: path }).end()
     } else if (isMounted && url.startsWith(path)) {
       request.url = url.slice(path.length - 1)
+      endOnClose(response, isClosing)
       answer(isFromHere(request) ? open : guarded, request, response)
     } else for (const other of others) other.call(server, request, response)
   })
   return () => {
     isMounted = false
   }
+}
+
+/** A server emits no event when `close()` is called, only after its last connection. */
+function closingTest(server: Server): () => boolean {
+  let hasListened = server.listening
+  server.once('listening', () => {
+    hasListened = true
+  })
+  return () => hasListened && !server.listening
+}
+
+/** An open dashboard would keep `server.close()` waiting, by its stream and by its polls. */
+function endOnClose(response: ServerResponse, isClosing: () => boolean): void {
+  if (isClosing()) response.shouldKeepAlive = false
+  const { socket } = response.req
+  const timer = setInterval(() => {
+    if (isClosing() && response.headersSent) socket.destroy()
+    if (socket.destroyed) clearInterval(timer)
+  }, LOOK_MS).unref()
+  response.once('close', () => clearInterval(timer))
 }
 
 /** Accepts any Host header: the application knows its names, and foreign pages have no token. */

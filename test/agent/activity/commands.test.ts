@@ -50,6 +50,10 @@ test('sub escapes payloads, and its subscription ends with the command', async (
   await vi.waitFor(async () => expect(await news.subscribers()).toEqual([]), PATIENT)
 })
 
+test('pub names a byte order mark in its payload', async () => {
+  expect((await agent.ask('pub files -', { input: '\ufeff{}' })).err).toContain('(BOM) of UTF-8')
+})
+
 test('a subscription needs the token', async () => {
   expect((await fetch(`${agent.url}/v1/messages?topic=news`)).status).toBe(401)
 })
