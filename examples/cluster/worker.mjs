@@ -2,11 +2,13 @@
 
 import { createServer } from 'node:http'
 import { createNode } from 'hearsay'
+import { createNodeIn } from './data-folders.mjs'
 
-const { PORT = '3000' } = process.env
+const { DATA, PORT = '3000' } = process.env
 
 // Each worker takes a gossip port of its own, from 7946 on.
-const node = await createNode({ label: 'visits', bind: 'localhost', join: 'localhost' })
+const options = { label: 'visits', bind: 'localhost', join: 'localhost' }
+const node = await (DATA ? createNodeIn(DATA, options) : createNode(options))
 node.on('member-failed', ({ why }) => console.log(`${node.name}: ${why.advice}`))
 await node.state.ready() // the visits that the others have counted are here now
 const visits = node.state.counter('visits')

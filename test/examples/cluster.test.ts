@@ -1,6 +1,9 @@
 // The example of workers on one port: a reload replaces all of them, and nobody notices.
 
-import { expect, test } from 'vitest'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
 import { Example } from './support/example.ts'
 
 test('a reload loses no request and no visit, and no worker is called failed', async () => {
@@ -25,4 +28,16 @@ test('a reload loses no request and no visit, and no worker is called failed', a
 
   await expect.poll(visit).toBe(0)
   expect(visits.output).not.toMatch(/crashed/)
+})
+
+test('with data folders, the count survives a reload and then a stop of all workers', async () => {
+  const env = { PORT: '0', WORKERS: '1', DATA: mkdtempSync(join(tmpdir(), 'hearsay-visits-')) }
+  onTestFinished(() => rmSync(env.DATA, { recursive: true }))
+  for (const count of [1, 2]) {
+    await using visits = new Example('cluster', 'node main.mjs', env)
+    const [url = ''] = await visits.prints(/(http:\S+)/)
+    visits.signal('SIGUSR2', 'first')
+    await visits.prints(/reloaded/)
+    expect(await (await fetch(url)).text()).toContain(`visit ${count},`)
+  }
 })
