@@ -30,7 +30,7 @@ const answerOf = <Kind extends string, Entries extends v.ObjectEntries>(
 const MESSAGES = `| kind | further fields |
 | --- | --- |
 | \`message\` | \`topic\`, \`from\`, \`headers\`, \`sizeBytes\`, \`text\` (null unless it is UTF-8), \`payloadBase64\`. Above 1 MiB, the last two are null. |
-| \`gap\` | Messages may be missing: a link broke, the reader has connected again, or it fell behind by 10,000 messages or 8 MiB. |
+| \`gap\` | Messages may be missing: a link broke, the reader has connected again, or it fell behind by 10,000 messages or 8 MiB, counted over the topics of all readers. |
 
 The subscription is in effect when the answer begins, and ends with the connection. It cannot be resumed.`
 

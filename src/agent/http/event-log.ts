@@ -10,7 +10,7 @@ import type { StreamItem } from './shapes.ts'
 
 const LIMITS = { entries: 1000, bytes: 1_048_576 }
 
-/** The key that an item is about, for readers that follow only some keys. */
+/** The key or topic that an item is about, for readers that follow only some. */
 export interface Subject {
   /** The member that owns the key; undefined for a shared key. */
   readonly node: string | undefined
@@ -50,13 +50,14 @@ export class EventLog {
     this.#nowMs = nowMs
   }
 
-  /** Adds an event and wakes the streams. */
+  /** Adds an event and wakes the streams. The newest stays, whatever its size. */
   add(item: StreamItem, subject?: Subject): void {
     const json = jsonText(item)
     this.#entries.push({ seq: this.#nextSeq, kind: item.kind, json, subject })
     this.#nextSeq += 1
     this.#bytes += json.length
-    while (this.#entries.length > this.#limits.entries || this.#bytes > this.#limits.bytes) {
+    const bytesMax = Math.max(this.#limits.bytes, json.length)
+    while (this.#entries.length > this.#limits.entries || this.#bytes > bytesMax) {
       this.#bytes -= this.#entries.shift()?.json.length ?? 0
     }
     this.#wake()

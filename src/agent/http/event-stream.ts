@@ -2,15 +2,15 @@
 // has room. The reader gets its position with the first bytes, so that it can resume after any
 // break. Regular comments let both ends notice a dead connection.
 
-import type { EventLog, LoggedItem } from './event-log.ts'
+import type { Cursor, EventLog, LoggedItem } from './event-log.ts'
 
-const FIRST_ITEMS = 100
-const FIRST_BYTES = 262_144
+/** A reader holds about so many characters of its own, however large the items are. */
+const CHUNK_LENGTH = 32_768
 
 export interface StreamOptions {
   readonly log: EventLog
   readonly lastId: string | undefined
-  /** Selects the items to send, beside every `gap`; all if undefined. */
+  /** Selects the items to send, beside every `gap` without a subject; all if undefined. */
   readonly isWanted?: ((item: LoggedItem) => boolean) | undefined
   /** Items to send before the rest; created as they are read, since they may be many. */
   readonly first?: Iterator<LoggedItem, undefined> | undefined
@@ -25,7 +25,7 @@ export interface StreamOptions {
 
 /** Builds the body of an event stream. */
 export function eventStream(options: StreamOptions): ReadableStream<Uint8Array> {
-  const { log, isWanted = () => true, onEnd } = options
+  const { log, onEnd } = options
   const cursor = log.cursor(options.lastId)
   const ending = new AbortController()
   const encoder = new TextEncoder()
@@ -42,18 +42,10 @@ export function eventStream(options: StreamOptions): ReadableStream<Uint8Array> 
   const unread = setTimeout(end, options.unreadMs)
   unread.unref()
   options.signal.addEventListener('abort', end)
-  let isAtCursor = options.first === undefined
+  const texts = textsOf(cursor, options)
   const next = (): string => {
     try {
-      const first = isAtCursor ? [] : someOf(options.first)
-      if (first.length > 0) return first.map(frame).join('')
-      const place = isAtCursor ? '' : placeFrame(cursor.id)
-      isAtCursor = true
-      for (;;) {
-        const items = cursor.take()
-        const wanted = items.filter((item) => item.kind === 'gap' || isWanted(item))
-        if (items.length === 0 || wanted.length > 0) return place + wanted.map(frame).join('')
-      }
+      return chunkOf(texts)
     } catch (error) {
       // The reader does not cancel a stream that has failed, so end it here.
       end()
@@ -64,7 +56,7 @@ export function eventStream(options: StreamOptions): ReadableStream<Uint8Array> 
   return new ReadableStream<Uint8Array>(
     {
       start: (controller) => {
-        const id = isAtCursor ? cursor.id : log.lostId
+        const id = options.first === undefined ? cursor.id : log.lostId
         controller.enqueue(encoder.encode(`retry: 2000\n${placeFrame(id)}`))
       },
       pull: async (controller) => {
@@ -90,17 +82,32 @@ export function eventStream(options: StreamOptions): ReadableStream<Uint8Array> 
   )
 }
 
-/** Takes the next few items, limited in number and size. */
-function someOf(items: Iterator<LoggedItem, undefined> | undefined): readonly LoggedItem[] {
-  const some: LoggedItem[] = []
-  let sizeBytes = 0
-  while (items !== undefined && some.length < FIRST_ITEMS && sizeBytes < FIRST_BYTES) {
-    const { value } = items.next()
-    if (value === undefined) break
-    some.push(value)
-    sizeBytes += value.json.length
+/** Yields the text of the stream in pieces, and an empty one whenever the reader has caught up. */
+function* textsOf(
+  cursor: Cursor,
+  { first, isWanted = () => true }: StreamOptions,
+): Generator<string, never> {
+  if (first !== undefined) {
+    for (let item = first.next().value; item; item = first.next().value) yield* frame(item)
+    yield placeFrame(cursor.id)
   }
-  return some
+  for (;;) {
+    const items = cursor.take(1)
+    if (items.length === 0) yield ''
+    for (const item of items) {
+      if ((item.kind === 'gap' && item.subject === undefined) || isWanted(item)) yield* frame(item)
+    }
+  }
+}
+
+function chunkOf(texts: Iterator<string, never>): string {
+  let chunk = ''
+  while (chunk.length < CHUNK_LENGTH) {
+    const { value } = texts.next()
+    if (value === '') break
+    chunk += value
+  }
+  return chunk
 }
 
 /** Sends a position without an event: browsers store the id and call no listener. */
@@ -108,9 +115,15 @@ function placeFrame(id: string): string {
   return `id: ${id}\n\n`
 }
 
-function frame({ id, kind, json }: LoggedItem): string {
-  const place = id === undefined ? '' : `id: ${id}\n`
-  return `${place}event: ${kind}\ndata: ${json}\n\n`
+function* frame({ id, kind, json }: LoggedItem): Generator<string> {
+  yield `${id === undefined ? '' : `id: ${id}\n`}event: ${kind}\ndata: `
+  for (let at = 0, end = 0; at < json.length; at = end) {
+    end = at + CHUNK_LENGTH
+    // Half of a surrogate pair cannot be encoded.
+    if ((json.codePointAt(end - 1) ?? 0) > 0xffff) end++
+    yield json.slice(at, end)
+  }
+  yield '\n\n'
 }
 
 async function changedOrIdle(log: EventLog, signal: AbortSignal, idleMs: number): Promise<boolean> {

@@ -24,6 +24,14 @@ export function payloadJson(payload: Uint8Array) {
   return { text: textOf(payload) ?? null, payloadBase64: Buffer.from(payload).toString('base64') }
 }
 
+/** A payload in a stream, which has only the size of a large one. */
+export function payloadFields(payload: Uint8Array) {
+  return {
+    sizeBytes: payload.length,
+    ...(payloadJson(payload) ?? { text: null, payloadBase64: null }),
+  }
+}
+
 export function tagsOf(list = ''): Record<string, string> {
   return Object.fromEntries(
     list.split(',').flatMap((pair) => {

@@ -36,7 +36,7 @@ export const streamSources: StreamSources = {
     return { log: events, lastId: lastId ?? events.idBeforeLast(Number(last), isWanted), isWanted }
   },
 
-  subscribe: (agent, { topic }, lastId) => ({ lastId, ...topicStream(agent, topic) }),
+  subscribe: (agent, { topic }, lastId) => topicStream(agent, topic, lastId),
 
   watchState: (agent, query, lastId = query.after) => {
     const { map, node, prefix = '' } = query

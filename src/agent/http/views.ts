@@ -3,6 +3,7 @@
 import type { CoverageReport, Member, NodeEvent, ViewReport, Why } from '../../host/api/node-api.ts'
 import { apiVersion } from '../contract.ts'
 import { timestamp } from '../terminal/time.ts'
+import { JSON_PAYLOAD_BYTES_MAX, payloadFields } from './fields.ts'
 import type { CoverageJson, MemberJson, StreamItem, ViewsJson, WhyJson } from './shapes.ts'
 
 /** A member as JSON. */
@@ -90,8 +91,8 @@ export function eventJson(event: NodeEvent, seenBy: string): StreamItem {
         name: event.name,
         from: event.from,
         author: event.author,
-        text: event.text,
-        payloadBase64: Buffer.from(event.payload).toString('base64'),
+        ...payloadFields(event.payload),
+        ...(event.payload.length <= JSON_PAYLOAD_BYTES_MAX && { text: event.text }),
       }
     case 'gap':
       return { ...base, missed: event.missed, ...(event.topics && { topics: event.topics }) }

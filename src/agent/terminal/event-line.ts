@@ -9,7 +9,12 @@ import { clockText, parseTimestamp } from './time.ts'
 
 const aboutMember = v.object({ member, rejoin: v.optional(v.boolean()) })
 const withWhy = v.object({ why: v.object({ evidence: v.array(evidence), advice: v.string() }) })
-const user = v.object({ name: v.string(), from: v.string(), id: v.string(), text: v.string() })
+const user = v.object({
+  name: v.string(),
+  from: v.string(),
+  id: v.string(),
+  text: v.nullable(v.string()),
+})
 const gap = v.object({ missed: v.number() })
 const evicted = v.object({
   node: v.string(),
@@ -47,7 +52,7 @@ function shadeFor(word: string): Shade {
 function detailOf(item: StreamItem): string {
   if (v.is(user, item)) {
     const from = item.from === '' ? 'sent here' : `from ${visible(item.from)}`
-    return `${visible(item.name)}  ${visible(item.text)}  (${visible(item.id)}, ${from})`
+    return `${visible(item.name)}  ${visible(item.text ?? '(too large to show)')}  (${visible(item.id)}, ${from})`
   }
   if (v.is(gap, item))
     return `this reader has missed ${item.missed} events; read the member list again`

@@ -7,6 +7,8 @@ import { eventIdText, payloadText } from './payload.ts'
 /** The name of test rumors, which applications do not receive. */
 export const TRACE_EVENT = 'hearsay:trace'
 
+const TEXT_AT_ONCE_BYTES_MAX = 1_048_576
+
 type NoticeOf<K extends Notice['kind']> = Extract<Notice, { kind: K }>
 
 /** The event for a change of a member. `why` is called only if the event needs it. */
@@ -37,14 +39,23 @@ export function userEvent(
   notice: NoticeOf<'event'> & { readonly name?: string },
   atMs: number,
 ): NodeEvent {
-  return {
+  const { payload } = notice
+  const isLarge = payload.length > TEXT_AT_ONCE_BYTES_MAX
+  const event: NodeEvent = {
     kind: 'user',
     atMs,
     name: notice.name ?? notice.event.name,
-    payload: notice.payload,
-    text: payloadText(notice.payload),
+    payload,
+    text: isLarge ? '' : payloadText(payload),
     id: eventIdText(notice.event),
     from: notice.from,
     author: notice.author,
   }
+  return isLarge ? withLazyText(event, payload) : event
+}
+
+/** The text of a large payload doubles its memory, and many listeners never read it. */
+function withLazyText(event: NodeEvent, payload: Uint8Array): NodeEvent {
+  let text: string | undefined
+  return Object.defineProperty(event, 'text', { get: () => (text ??= payloadText(payload)) })
 }

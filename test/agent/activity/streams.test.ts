@@ -1,0 +1,31 @@
+// Readers of topics share one log, and each holds only a small piece of it.
+
+import { expect, test } from 'vitest'
+import type { AgentSide } from '../../../src/agent/http/agent-side.ts'
+import { EventLog } from '../../../src/agent/http/event-log.ts'
+import { eventStream } from '../../../src/agent/http/event-stream.ts'
+import { topicStream } from '../../../src/agent/http/topic-stream.ts'
+import { simCluster } from '../../../src/testing/index.ts'
+
+test('a large message is kept once, and reaches the readers of its topic in pieces', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  const node = cluster.node('n1')
+  const agent = { node, nowMs: () => 0, events: new EventLog(() => 0) } as AgentSide
+  const { signal } = new AbortController()
+  const sources = ['a', 'a', 'b'].map((topic) => topicStream(agent, topic, undefined))
+  const rules = { heartbeatMs: 60_000, unreadMs: 60_000, signal, onEnd() {} }
+  const streams = sources.map((source) => eventStream({ ...source, ...rules }))
+  await cluster.complete(Promise.all(sources.map(({ start }) => start(signal))))
+  const text = 'x😀'.repeat(50_000)
+  await cluster.complete(node.topic('a').publish(text))
+  expect(sources[2]?.log.read(1, 10).items).toHaveLength(1)
+  agent.events.close()
+  const hasText: boolean[] = []
+  for (const stream of streams) {
+    const chunks: Uint8Array[] = []
+    for await (const chunk of stream) chunks.push(chunk)
+    expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(131_072)
+    hasText.push(Buffer.concat(chunks).includes(text))
+  }
+  expect(hasText).toEqual([true, true, false])
+})
