@@ -17,7 +17,10 @@ function start(side: keyof typeof dists, name: string, options: object = {}): Re
   return member
 }
 
-async function untilAll(what: string, holds: (member: ReleaseMember) => Promise<boolean> | boolean) {
+async function untilAll(
+  what: string,
+  holds: (member: ReleaseMember) => Promise<boolean> | boolean,
+) {
   for (const member of members) await until(`${member.name} ${what}`, () => holds(member), 30_000)
 }
 

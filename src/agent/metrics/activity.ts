@@ -8,7 +8,8 @@ export const activityGroups: readonly MetricGroup[] = [
     words: {
       requests_total:
         'Requests of the application that have ended. A query counts once for each member.',
-      request_errors_total: 'Of these, those that failed, timed out or were aborted.',
+      request_errors_total:
+        'Of these, those that failed, timed out or were aborted. In a query, a member without the handler is no error.',
       request_seconds_total: 'The time that all these requests took.',
       handler_calls_total: 'Requests that this member has handled.',
       handler_errors_total: 'Of these, those that were invalid, or whose handler threw.',

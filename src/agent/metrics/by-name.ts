@@ -8,7 +8,11 @@ import { metricWords } from './table.ts'
 
 export function textByName({ requests, handlers, jobs, topics }: Activity): string {
   const calls = Object.entries({ request: requests, handler: handlers, job: jobs })
-  const successes = [...jobs.successMsByName].map(([name, ms]) => `{${labelOf(name)}} ${ms / 1000}`)
+  const successes = jobs
+    .list()
+    .flatMap(({ name, lastSuccessMs: ms }) =>
+      ms === undefined ? [] : `{${labelOf(name)}} ${ms / 1000}`,
+    )
   return [
     ...calls.flatMap(([subject, rows]) => [
       family(`${subject}_duration_seconds`, 'histogram', rows.list().flatMap(histogram)),

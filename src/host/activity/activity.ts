@@ -20,7 +20,7 @@ export class Activity {
   readonly requests: Calls
   readonly handlers: Calls
   readonly jobs: Jobs
-  readonly topics = new Rows((name) => ({ name, published: 0, received: 0, errors: 0 }))
+  readonly topics: Rows<{ name: string; published: number; received: number; errors: number }>
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: Links
@@ -35,6 +35,7 @@ export class Activity {
     this.#subscribed = subscribed
     this.requests = new Calls(clock)
     this.handlers = new Calls(clock)
+    this.topics = new Rows(clock, (name) => ({ name, published: 0, received: 0, errors: 0 }))
     this.jobs = new Jobs(clock)
   }
 
@@ -84,9 +85,9 @@ export class Activity {
         .map((row) => ({ ...row })),
       subscriptions: subscriptions.items,
       moreSubscriptions: subscriptions.hasMore,
-      jobs: totals(this.jobs)
-        .filter((job) => matches(job) || runs.items.some(({ name }) => name === job.name))
-        .map((job) => ({ ...job, lastSuccessMs: this.jobs.successMsByName.get(job.name) })),
+      jobs: totals(this.jobs).filter(
+        (job) => matches(job) || runs.items.some(({ name }) => name === job.name),
+      ),
       stalls: [...this.jobs.stalls()],
       running: runs.items.map(({ startMs, ...run }) => ({ ...run, forMs: nowMs - startMs })),
       moreRunning: runs.hasMore,

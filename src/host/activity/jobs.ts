@@ -2,13 +2,11 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../clock.ts'
-import { Calls } from './rows.ts'
+import { Calls, patternOf } from './rows.ts'
 
 /** An option of `once` for a caller that counts its runs itself. */
 export const UNCOUNTED: unique symbol = Symbol.for('hearsay.uncounted')
 
-/** UUIDs, hashes, numbers and times: the parts of a key that differ from run to run. */
-const RUN_IDS = /\b(?:[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|\d+(?:[:.T-]\d+)*Z?)\b/g
 const KEY_LENGTH_MAX = 255
 
 interface Run {
@@ -30,8 +28,6 @@ export type EndJob = (result: 'succeeded' | 'failed' | 'interrupted') => void
 
 export class Jobs extends Calls {
   readonly running = new Set<Run>()
-  /** As Unix time. */
-  readonly successMsByName = new Map<string, number>()
   /** Scheduled runs that another member began and did not finish. */
   lostCount = 0
   /** The node sets this when it has its leases. */
@@ -53,7 +49,7 @@ export class Jobs extends Calls {
       this.running.delete(run)
       end(result === 'failed')
       if (result === 'succeeded')
-        this.successMsByName.set(name, Math.round(clock.now() + clock.wallOffset()))
+        this.of(name).lastSuccessMs = Math.round(clock.now() + clock.wallOffset())
     }
   }
 }
@@ -61,5 +57,5 @@ export class Jobs extends Calls {
 /** The name that all runs of a job share. */
 export function jobNameOf(kind: string, wholeKey: string): string {
   const key = wholeKey.slice(0, KEY_LENGTH_MAX)
-  return kind === 'singleton' ? key : key.replace(RUN_IDS, '*')
+  return kind === 'singleton' ? key : patternOf(key)
 }

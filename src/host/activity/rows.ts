@@ -1,4 +1,6 @@
-// Counts by name. Applications choose the names, so their number is limited.
+// Counts by name. Applications choose the names, so their number is limited. Two rules keep room for
+// lasting names: numbered ones share a row once half of the table is taken, and a row that has been
+// idle for longer than it was in use gives way.
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../clock.ts'
@@ -9,29 +11,92 @@ const OTHER = '(other)'
 /** The upper bounds of the histograms of durations. */
 export const BUCKETS_MS = [1, 5, 25, 100, 250, 1000, 2500, 10_000, 60_000, 600_000] as const
 
-export class Rows<Row> {
-  readonly #rowByName = new Map<string, Row>()
-  readonly #create: (name: string) => Row
+/** UUIDs, hashes, numbers and times. */
+const IDS = /(?<![a-z\d])(?:[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|\d+(?:[:.T-]\d+)*Z?)(?![a-z\d])/gi
+/** A name that returns after this time is lasting, and takes a row that is overdue by as much. */
+const LASTING_MS = 60_000
+/** Any name takes a row that is overdue by this time. Each change costs Prometheus new series. */
+const STALE_MS = 1_800_000
+const WAITING_MAX = 1000
 
-  constructor(create: (name: string) => Row) {
+/** Replaces the parts of a name that differ from use to use. */
+export function patternOf(name: string): string {
+  return name.replace(IDS, '*')
+}
+
+interface Entry<Row> {
+  readonly row: Row
+  readonly firstMs: Millis
+  lastMs: Millis
+}
+
+export class Rows<Row extends object> {
+  readonly #clock: Clock
+  readonly #create: (name: string) => Row
+  readonly #entryByName = new Map<string, Entry<Row>>()
+  /** When names first found no row. */
+  readonly #waitingMsByName = new Map<string, Millis>()
+  /** The sums of the rows that gave way, so that no total falls. */
+  readonly #retired: Row
+  #searchAtMs = 0
+
+  constructor(clock: Clock, create: (name: string) => Row) {
+    this.#clock = clock
     this.#create = create
+    this.#retired = create('')
   }
 
   of(name: string): Row {
-    const known = this.#rowByName.get(name)
-    if (known !== undefined) return known
-    if (this.#rowByName.size >= NAMES_MAX && name !== OTHER) return this.of(OTHER)
-    const row = this.#create(name)
-    this.#rowByName.set(name, row)
-    return row
+    const nowMs = this.#clock.now()
+    const entry = this.#entryByName.get(name) ?? this.#entryFor(name, nowMs)
+    entry.lastMs = nowMs
+    return entry.row
   }
 
   list(): Row[] {
-    return [...this.#rowByName.values()]
+    return [...this.#entryByName.values()].map(({ row }) => row)
   }
 
   sum(read: (row: Row) => number): number {
-    return this.list().reduce((sum, row) => sum + read(row), 0)
+    return this.list().reduce((sum, row) => sum + read(row), read(this.#retired))
+  }
+
+  #entryFor(given: string, nowMs: Millis): Entry<Row> {
+    const entries = this.#entryByName
+    const wanted = entries.size < NAMES_MAX / 2 ? given : patternOf(given)
+    const fits = entries.has(wanted) || entries.size < NAMES_MAX || this.#makeRoom(wanted, nowMs)
+    const name = fits ? wanted : OTHER
+    const entry = entries.get(name) ?? { row: this.#create(name), firstMs: nowMs, lastMs: nowMs }
+    entries.set(name, entry)
+    return entry
+  }
+
+  #makeRoom(name: string, nowMs: Millis): boolean {
+    const waiting = this.#waitingMsByName
+    const sinceMs = waiting.get(name) ?? nowMs
+    if (nowMs - sinceMs >= LASTING_MS) {
+      waiting.delete(name)
+      return this.#retireOne(nowMs - LASTING_MS)
+    }
+    if (nowMs >= this.#searchAtMs) {
+      if (this.#retireOne(nowMs - STALE_MS)) return true
+      this.#searchAtMs = nowMs + 5 * LASTING_MS
+      if (waiting.size === WAITING_MAX) waiting.clear()
+    }
+    if (waiting.size < WAITING_MAX) waiting.set(name, sinceMs)
+    return false
+  }
+
+  /** Removes a row that, at this time, had been idle for as long as it was in use. */
+  #retireOne(atMs: Millis): boolean {
+    for (const [name, { row, firstMs, lastMs }] of this.#entryByName) {
+      if (name === OTHER || atMs - lastMs < lastMs - firstMs) continue
+      const retired = this.#retired as Record<string, number>
+      for (const [field, value] of Object.entries(row))
+        if (typeof value === 'number') retired[field] = (retired[field] ?? 0) + value
+      return this.#entryByName.delete(name)
+    }
+    return false
   }
 }
 
@@ -41,6 +106,8 @@ export interface CallRow {
   count: number
   errors: number
   totalMs: Millis
+  /** Of a job, as Unix time. */
+  lastSuccessMs?: number
   /** The calls in each of `BUCKETS_MS`, without those in lower buckets. */
   readonly buckets: number[]
 }
@@ -52,14 +119,22 @@ export class Calls extends Rows<CallRow> {
   readonly #clock: Clock
 
   constructor(clock: Clock) {
-    super((name) => ({ name, count: 0, errors: 0, totalMs: 0, buckets: BUCKETS_MS.map(() => 0) }))
+    super(clock, (name) => ({
+      name,
+      count: 0,
+      errors: 0,
+      totalMs: 0,
+      buckets: BUCKETS_MS.map(() => 0),
+    }))
     this.#clock = clock
   }
 
   begin(name: string): EndCall {
-    const row = this.of(name)
+    this.of(name)
     const startMs = this.#clock.now()
     return (hasFailed) => {
+      // The row of a long call may have given way meanwhile.
+      const row = this.of(name)
       const ms = this.#clock.now() - startMs
       const at = BUCKETS_MS.findIndex((bound) => ms <= bound)
       if (at >= 0) row.buckets[at] = (row.buckets[at] ?? 0) + 1

@@ -13,7 +13,7 @@ import type { Waiting } from '../api/node-api.ts'
 import type { Payload } from '../api/state-api.ts'
 import { checkFunction, checkWaiting } from '../arguments.ts'
 import { payloadBytes } from '../events/payload.ts'
-import { notTaken } from '../links/errors.ts'
+import { notTaken, reasonOf } from '../links/errors.ts'
 import type { SessionEnd } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { Asker, type AskerParts } from './asker.ts'
@@ -86,7 +86,7 @@ export class Requests {
     try {
       const target = readTarget(to)
       checkWaiting(options)
-      return this.put(target, this.question(name, payload, options), options)
+      return this.#put(target, this.question(name, payload, options), options)
     } catch (error) {
       return Promise.reject(error)
     }
@@ -99,11 +99,17 @@ export class Requests {
     return { name, payload, answerFormat, encodedHeaders: encodeHeaders(options.headers) }
   }
 
+  /** Asks one member of a query. Members without the handler, such as agents, are no errors. */
+  put(to: string, question: Question, waiting: Waiting): Promise<TypedMessage<unknown>> {
+    return this.#put(to, question, waiting, (error) => reasonOf(error) !== 'no-listener')
+  }
+
   /** Asks after the join. Counts the request in the metrics, unless it is one of the library. */
-  put(
+  #put(
     to: string | RequestTarget,
     question: Question,
     waiting: Waiting,
+    isError?: (error: unknown) => boolean,
   ): Promise<TypedMessage<unknown>> {
     const { activity, gate, sender } = this.#parts
     const { name, answerFormat } = question
@@ -113,7 +119,7 @@ export class Requests {
         ? this.#asker.ask(to, question, waiting)
         : gate.pass(bytesOf(question), waiting, (rest) => this.#asker.ask(to, question, rest))
     const answer = answerFormat ? decoded(asking, answerFormat) : asking
-    return end ? counted(answer, end) : answer
+    return end ? counted(answer, end, isError) : answer
   }
 
   /** Sends a request with checked arguments, without waiting for the join. */
@@ -230,14 +236,18 @@ function decoded(asking: Promise<ReceivedMessage>, format: Format): Promise<Type
   })
 }
 
-function counted<T>(asking: Promise<T>, end: (hasFailed: boolean) => void): Promise<T> {
+function counted<T>(
+  asking: Promise<T>,
+  end: (hasFailed: boolean) => void,
+  isError?: (error: unknown) => boolean,
+): Promise<T> {
   return asking.then(
     (answer) => {
       end(false)
       return answer
     },
     (error) => {
-      end(true)
+      end(isError?.(error) ?? true)
       throw error
     },
   )

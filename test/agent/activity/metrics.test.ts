@@ -27,6 +27,14 @@ test('both sides count requests with their errors and durations', async () => {
   expect(await metricsText(n2)).not.toContain('name="unknown"')
 })
 
+test('a member without the handler is no error of a query', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const node = cluster.node('n1')
+  node.onRequest('load', fail)
+  await cluster.complete(Promise.resolve(node.query('load')))
+  expect(node.metrics()).toMatchObject({ requests_total: 2, request_errors_total: 1 })
+})
+
 test('runs of one job share a name, and the requests of the library do not count', async () => {
   await using cluster = await simCluster({ nodes: 2 })
   const node = cluster.node('n1')
@@ -51,7 +59,7 @@ test('runs of one job share a name, and the requests of the library do not count
 test('labels are escaped and limited in number, and totals stay exact', async () => {
   await using cluster = await simCluster({ nodes: 1 })
   const node = cluster.node('n1')
-  const names = ['a"\n', 'a"\\u{a}', ...Array.from({ length: 148 }, (_, at) => `room ${at}`)]
+  const names = ['a"\n', 'a"\\u{a}', ...Array.from({ length: 148 }, (_, at) => `room${at}`)]
   await cluster.complete(Promise.all(names.map((name) => node.topic(name).publish(''))))
   const lines = (await metricsText(node)).match(/(?<=^hearsay_topic_published_by_name_total).*/gm)
   expect(new Set(lines).size).toBe(101)

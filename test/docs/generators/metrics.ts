@@ -19,21 +19,14 @@ An agent serves these for Prometheus at [\`/v1/metrics\`](http-api.md), and an a
 of counters end in \`_total\`. No label contains a name or a tag of a member. Metrics of dropped messages name the reason;
 [protocol.md](protocol.md#limits) has the limits.
 
-The [metrics by name](#requests-topics-and-jobs-by-name) have the label \`name\`, and are not part of \`node.metrics()\`. Each has the
-first 100 names that the process used, and \`(other)\` for the rest. In the key of a job, numbers, times and UUIDs become \`*\`, so
-\`report 2026-03-01\` counts as \`report *\`. Set alerts on the totals: they exist before the first error.
+The [metrics by name](#requests-topics-and-jobs-by-name) have the label \`name\`, and are not part of \`node.metrics()\`. Each has up to
+100 names, and \`(other)\` for the rest. In the key of a job, numbers, times and UUIDs become \`*\`, so \`report 2026-03-01\` counts as
+\`report *\`. The same applies to all names beyond the first 50. In a full table, names that are no longer used give way.
 
-Start with these alerts:
+Start with the [shipped alerts](../deploy/README.md#prometheus). Set your own on the totals, which exist before the first error. Two gauges mislead:
 
-| if | then |
-| --- | --- |
-| \`hearsay_members{state="failed"} > 0\` | A process is gone: \`hearsay why NAME\` says why. |
-| \`hearsay_health_score > 2\` for minutes | This process or its machine is overloaded. |
-| \`hearsay_request_errors_total\`, \`hearsay_topic_errors_total\` or \`hearsay_job_errors_total\` rises | Calls of the application fail: the metrics by name say which. |
-| \`hearsay_link_wait_seconds > 3\` | A receiver is stuck: \`hearsay doctor\` names it. |
-| \`hearsay_exposed == 1\` | [Somebody outside could join or listen](security.md#set-up-a-production-cluster). |
-| \`hearsay_disk_failing == 1\` | Writes to shared values may not survive a restart. |
-| \`hearsay_rx_drop_label_total\` or \`hearsay_rx_drop_crypto_total\` rises | A process with another label or key tries to join. |`
+- \`hearsay_members{state="failed"}\` still counts a member long after it was replaced. Use the increase of \`hearsay_failures_total\`.
+- \`hearsay_exposed\` also reports an HTTP API that you opened for probes. Use \`hearsay_exposed{how!="api-exposed"} == 1\`.`
 
 function section({ title, words }: MetricGroup): string {
   const rows: { names: string[]; text: string }[] = []

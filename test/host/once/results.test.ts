@@ -73,7 +73,11 @@ test('a waiting call rejects if a leave interrupts its run, which counts as no s
   await cluster.run(100)
   await cluster.complete(node.leave())
   expect(await call).toMatchObject({ code: 'HEARSAY_LEFT' })
-  expect(activityOf(node)?.jobs.successMsByName.size).toBe(0)
+  expect(
+    activityOf(node)
+      ?.jobs.list()
+      .filter((job) => 'lastSuccessMs' in job),
+  ).toEqual([])
 })
 
 test('calls with wait and a ttlMs of 1 run one after the other', async () => {

@@ -1,0 +1,68 @@
+# Alerts for hearsay. They expect one Prometheus job for each cluster.
+groups:
+  - name: hearsay
+    rules:
+      - alert: HearsayMemberFailed
+        expr: max by (job) (increase(hearsay_failures_total[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A member has gone without leaving: `hearsay why NAME` says why."
+      - alert: HearsaySplit
+        expr: hearsay_members_alive < on (job) group_left count by (job) (hearsay_members_alive)
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "This member sees fewer members than Prometheus does: run `hearsay doctor`."
+      - alert: HearsayOverloaded
+        expr: avg_over_time(hearsay_health_score[2m]) > 2 and hearsay_members_alive > 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "This process or its network is overloaded: check loop lag and packet loss."
+      - alert: HearsayRequestsFail
+        expr: rate(hearsay_request_errors_total[5m]) > 0.05 * rate(hearsay_requests_total[5m])
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "More than 5 % of requests fail: the metrics by name say which."
+      - alert: HearsayMessagesFail
+        expr: rate(hearsay_topic_errors_total[5m]) > 0.05 * rate(hearsay_topic_published_total[5m])
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "More than 5 % of messages miss a subscriber: the metrics by name say which."
+      - alert: HearsayJobFailed
+        expr: increase(hearsay_job_errors_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A job has thrown an error: the metrics by name say which."
+      - alert: HearsayNoQuorum
+        expr: hearsay_jobs_without_quorum > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "A job gets too few votes to run: `hearsay doctor` names it."
+      - alert: HearsayLinkStuck
+        expr: max_over_time(hearsay_link_wait_seconds[2m]) > 3
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A receiver takes no messages: `hearsay doctor` names it."
+      # An open HTTP API is a choice, which needs --insecure-http. Probes and Prometheus use it.
+      - alert: HearsayExposed
+        expr: hearsay_exposed{how!="api-exposed"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Outsiders could join or listen: `hearsay doctor` gives the remedy."
+      - alert: HearsayDiskFailing
+        expr: hearsay_disk_failing == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Writes to shared values may not survive a restart: check the data folder."
+      - alert: HearsayWrongLabelOrKey
+        expr: rate(hearsay_rx_drop_label_total[5m]) > 0 or rate(hearsay_rx_drop_crypto_total[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A process with another label or key keeps trying to join: the log has its address."
