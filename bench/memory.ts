@@ -39,6 +39,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   }),
   unsent: { entries: 4096, prepare: (node) => (at) => node.broadcast('x', at) },
   events: kept(16_384, (node) => (at) => node.broadcast('x', at)),
+  payloads: kept(32_768, (node) => () => node.broadcast('x', new Uint8Array(2048))),
   loop: kept(100_000, async (node, cluster) => {
     await cluster.complete(node.topic('y').subscribe())
     return (at) => node.topic('y').publish(at)

@@ -7,6 +7,39 @@ type Row = Omit<Mutant, 'patches'> & Patch
 
 const rows: readonly Row[] = [
   {
+    name: 'uncertain-request-moves-on',
+    situation: { workloads: ['routes'], faults: [['one-way', 8000, 25_000]] },
+    defect: 'sends a request to the next member although it may have run',
+    aim: 'duplicates',
+    file: 'host/messages/open-request.ts',
+    find: "this.state = 'uncertain'",
+    replace: '',
+  },
+  {
+    name: 'late-request-runs',
+    situation: {
+      workloads: ['routes'],
+      faults: [
+        ['pause', 8000, 3000],
+        ['pause', 14_000, 3000],
+      ],
+    },
+    defect: 'starts a handler after the deadline',
+    aim: 'time',
+    file: 'host/messages/handlers.ts',
+    find: "return 'expired'",
+    replace: 'void 0',
+  },
+  {
+    name: 'requests-keep-their-turn',
+    situation: { workloads: ['routes'], faults: [['scale-up', 8000, 0]] },
+    defect: 'sends all requests to one member',
+    aim: 'delivery',
+    file: 'host/messages/providers.ts',
+    find: 'group.turn++',
+    replace: 'group.turn',
+  },
+  {
     name: 'leaves-without-digests',
     situation: {
       workloads: ['events'],
@@ -249,8 +282,6 @@ const rows: readonly Row[] = [
   },
 ]
 
-const REQUESTS = 'host/messages/requests.ts'
-
 export const apiMutants: readonly Mutant[] = [
   {
     name: 'answers-by-name',
@@ -268,10 +299,10 @@ export const apiMutants: readonly Mutant[] = [
     defect: 'sends answers to a name, where each run numbers its requests from 1',
     aim: 'restart',
     patches: [
-      { file: REQUESTS, find: 'parts.clock.seed() % NUMBERS', replace: '0' },
+      { file: 'host/messages/asker.ts', find: 'parts.clock.seed() % NUMBERS', replace: '0' },
       {
-        file: REQUESTS,
-        find: 'this.#parts.sender.returnPath(from)',
+        file: 'host/messages/handlers.ts',
+        find: 'sender.returnPath(from)',
         replace: '{ send: (bytes, settle) => this.#parts.sender.pass(from, bytes, settle) }',
       },
     ],
