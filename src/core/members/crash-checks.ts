@@ -75,7 +75,7 @@ function begin(parts: Parts, member: Member): CrashCheck | undefined {
 
 function startRound(parts: Parts, check: CrashCheck): void {
   const { member, seqNo } = check
-  if (!check.isAnswered) {
+  if (check.isPingDue) {
     parts.outbox.send(member.address, pingFor(parts, member, seqNo), { bare: true })
   }
   const endMs = parts.now + (check.hasNack ? check.roundMs : parts.awareness.scale(check.roundMs))

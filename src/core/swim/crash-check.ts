@@ -110,6 +110,12 @@ export class CrashCheck {
     return this.#age < QUICK_ROUNDS
   }
 
+  /** The address of an unseen member may be forged, so it gets one ping in a probe interval, and the last. */
+  get isPingDue(): boolean {
+    if (this.isAnswered) return false
+    return !this.member.isUnseen || this.report !== undefined || this.#age % (1 / ROUND_SHARE) === 0
+  }
+
   get roundMs(): number {
     return this.#roundLength * ROUND_SHARE * this.#rules.probeIntervalMs
   }
