@@ -58,8 +58,8 @@ export const livenessMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'members/periodic-repair.ts',
-        find: 'if (departed.length + seeds.length === 0) return',
-        replace: 'if (departed.length + seeds.length >= 0) return',
+        find: 'pingLost(parts, departed)',
+        replace: 'pingLost(parts, [])',
       },
     ],
     seed: 5,
