@@ -123,7 +123,7 @@ describe('a reader that loses its connection', () => {
   test('in the middle of the initial keys receives a gap', async () => {
     const log = filled(2)
     const one = { id: undefined, kind: 'set', json: '{"n":0}', subject: undefined }
-    const first = [one].values() as IterableIterator<LoggedItem, undefined>
+    const first = Array(5000).fill(one).values() as IterableIterator<LoggedItem, undefined>
     const { lastId } = await read(log, '"n":0', { first })
     expect(log.holdsAllSince(lastId ?? '')).toBe(false)
     expect((await read(log, 'gap', { lastId })).said).toContain('missed')
