@@ -53,7 +53,7 @@ const TESTED: readonly (readonly [limit: string, path: string, words: string])[]
   ['continuing a pull', 'test/core/state/pulls.test.ts', 'is void after five minutes'],
   ['incomplete deltas', 'test/core/state/pulls.test.ts', 'is kept up to 25 MiB'],
   ['bytes sent for pulls', HELD, 'are limited to 8 MiB a second'],
-  ['gossiped bytes', 'test/core/state/limits-gossip.test.ts', 'a node sends 8 MiB of it a second'],
+  ['gossiped bytes', 'test/core/state/limits-gossip.test.ts', 'sends two windows a second'],
   ['gossiped deltas', 'test/core/state/rumor-pool.test.ts', 'holds at most 1 024 deltas'],
   [
     'comparisons answered',

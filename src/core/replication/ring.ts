@@ -109,7 +109,7 @@ export function passToNeighbour(parts: PacketParts): void {
   const { state, now } = parts
   const near = isSharing(parts) ? ringNeighbours(parts) : []
   const sendsMax = SENDS_ENOUGH + near.length
-  const isStale = ({ sends, atMs }: StateRumorItem) => sends >= sendsMax || now > atMs + KEPT_MS
+  const isStale = ({ sends, copyMs }: StateRumorItem) => sends >= sendsMax || now > copyMs + KEPT_MS
   state.rumors.drop(
     (item) => isStale(item) || near.every(({ name }) => item.reached.isConfirmed(name)),
   )

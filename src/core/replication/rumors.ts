@@ -49,7 +49,7 @@ export function spreadNews(parts: PacketParts): void {
   const near = isSharing(parts) ? ringNeighbours(parts) : []
   // Members that join later get the news by anti-entropy.
   if (near.length === 0) return rumors.clear()
-  keepForNeighbours(parts, sendUnsent(parts), near)
+  keepForNeighbours(parts, sendUnsent(parts, near), near)
   announce(parts, near)
   if (rumors.unsent.length === 0) return
   parts.counters.add('state_rumors_rationed_total')

@@ -18,27 +18,43 @@ const FANOUT = 10
 const DIRECT_MAX = 16
 /** A writer serves up to this many members itself, within a budget. */
 const ALL_MAX = 128
+/**
+ * A writer pauses while its neighbours have not confirmed so many bytes of the last half second. Otherwise a burst
+ * would fill the sockets of busy members, where pings would wait behind it.
+ */
+const WINDOW_BYTES = 98_304
+const WINDOW_MS = 500
 
 /** Receivers, and the level that they have in the tree. */
 type Branch = readonly [receivers: readonly Member[], level: number]
 
 /** Sends the waiting writes of this node, as far as the budget allows. Returns those that it has sent. */
-export function sendUnsent(parts: PacketParts): readonly StateRumorItem[] {
+export function sendUnsent(parts: PacketParts, near: readonly Member[]): readonly StateRumorItem[] {
   const { rumors, writeBytes, waits, counted } = parts.state
   const { unsent } = rumors
   if (unsent.length === 0) return []
-  const branches = rootBranches(parts)
+  let room = WINDOW_BYTES - unconfirmedBytes(parts, near)
+  const branches = room > 0 ? rootBranches(parts) : []
   // A write that needs few members asks them itself (quorum.ts).
   const asks = [...waits.groups].some(({ needed }) => 2 * needed > counted.living.size)
   const sent: StateRumorItem[] = []
-  while (unsent.length > 0 && writeBytes.nextAt(parts.now) <= parts.now) {
+  while (unsent.length > 0 && room > 0 && writeBytes.nextAt(parts.now) <= parts.now) {
     const items = takePacket(unsent, rumorRoom(parts))
     // Packets may have become smaller since the write. Anti-entropy sends it then.
     if (items.length === 0) unsent.shift()
     else writeBytes.charge(parts.now, send(parts, branches, items, asks && unsent.length === 0))
+    for (const { sizeBytes } of items) room -= sizeBytes
     sent.push(...items)
   }
   return sent
+}
+
+function unconfirmedBytes({ state, config, now }: StateFacts, near: readonly Member[]): number {
+  const isOpen = ({ delta, copyMs, reached }: StateRumorItem) =>
+    delta.name === config.name &&
+    now < copyMs + WINDOW_MS &&
+    near.some(({ name }) => !reached.isConfirmed(name))
+  return state.rumors.items.filter(isOpen).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
 }
 
 /** Passes the news of one packet on to the subtree of this node. */

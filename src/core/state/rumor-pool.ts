@@ -69,7 +69,10 @@ export class RumorPool {
   add(item: StateRumorItem): number {
     const { delta, sizeBytes } = item
     const key = feedKeyOf(delta)
-    this.#removeWhere(key, ({ delta: held }) => isReplaced(held, delta))
+    // A delta that replaces others nearly always replaces the last one. A burst must not search them all.
+    const last = this.#itemsByFeed.get(key)?.at(-1)?.delta
+    if (last && isReplaced(last, delta))
+      this.#removeWhere(key, (held) => isReplaced(held.delta, delta))
     const items = this.#itemsByFeed.get(key) ?? []
     items.push(item)
     this.#itemsByFeed.set(key, items)

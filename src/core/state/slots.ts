@@ -186,7 +186,7 @@ function weigh({ lattice, rules, slotKey: key }: Row, bytes: Uint8Array | undefi
     lattice === 'register' &&
     (leaseHolder(bytes) !== undefined || rules.endsAt(bytes) < Number.POSITIVE_INFINITY)
   if (isTemporary || rules.isTombstone(bytes, 0)) return 0
-  const value = rules.read(bytes, 0)
+  const value = lattice === 'register' ? undefined : rules.read(bytes, 0)
   // Only the values count: members forget the names of overwritten writers at different times.
   if (value?.kind === 'element') return mix(hashOf(key, EMPTY))
   if (value?.kind === 'multi')

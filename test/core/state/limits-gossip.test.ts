@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
-/** Bytes that a node may send each second: writes, and further copies of them. */
-const BYTES_A_SECOND = 8 * 1_048_576 + 262_144
+/** Two windows of writes to ten relays, and further copies of them. */
+const BYTES_A_SECOND = 2 * 98_304 * 10 + 262_144
 const STEP_MS = 5
 const VALUE = new Uint8Array(800)
 
@@ -35,8 +35,8 @@ test('a single write is sent at once', () => {
   expect(rig.count('state_rumors_rationed_total')).toBe(0)
 })
 
-test('however much is written, a node sends 8 MiB of it a second, and counts the rest', () => {
-  const rig = writing(12)
+test('a node whose neighbours confirm nothing sends two windows a second, and counts the rest', () => {
+  const rig = writing(5)
   expect(rig.count('state_bytes_sent_total') / BYTES_A_SECOND).toBeCloseTo(2, 0)
   expect(rig.count('state_rumors_rationed_total')).toBeGreaterThan(0)
   expect(rig.count('state_rumors_crowded_out_total')).toBeGreaterThan(0)

@@ -2,11 +2,18 @@
 // the writers decide, so that all members choose the same one. A deletion is a write without a
 // value. replication/leases.ts decides whether readers see a lease.
 
-import { type ByteReader, borrowWriter, copyBytes, EMPTY, equalBytes } from '../../base/bytes.ts'
+import {
+  type ByteReader,
+  type ByteWriter,
+  borrowWriter,
+  copyBytes,
+  EMPTY,
+  equalBytes,
+} from '../../base/bytes.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
 import { compareStamps, DRIFT_MAX_MS, STAMP_MS_MAX, type Stamp } from '../clock.ts'
 import { compareActors, readActor, writeActor } from './actors.ts'
-import { compareBytes, readCanonical, readWhole } from './form.ts'
+import { compareBytes, readWhole } from './form.ts'
 import {
   type Actor,
   type Lattice,
@@ -28,7 +35,14 @@ const IS_SET = 1
 const HAS_END = 2
 const IS_LEASE = 4
 
-function encode({ kind, stamp, writer, endsMs, lease, value }: Register): Uint8Array {
+function encode(state: Register): Uint8Array {
+  const bytes = headOf(state)
+  bytes.raw(state.value)
+  return bytes.take()
+}
+
+/** Writes all that comes before the value. */
+function headOf({ kind, stamp, writer, endsMs, lease }: Register): ByteWriter {
   const bytes = borrowWriter()
   const end = endsMs === undefined ? 0 : HAS_END
   bytes.u8((kind === 'set' ? IS_SET : 0) + end + (lease ? IS_LEASE : 0))
@@ -36,8 +50,7 @@ function encode({ kind, stamp, writer, endsMs, lease, value }: Register): Uint8A
   bytes.u16(stamp.counter)
   writeActor(bytes, writer)
   if (endsMs !== undefined) writeVarint(bytes, endsMs)
-  bytes.raw(value)
-  return bytes.take()
+  return bytes
 }
 
 function decode(bytes: Uint8Array): Register | undefined {
@@ -84,7 +97,9 @@ function later(one: Uint8Array, other: Uint8Array): Uint8Array {
 export const register: Lattice = {
   kind: 'register',
   isSlot(bytes) {
-    return bytes.length <= SLOT_BYTES_MAX && readCanonical({ decode, encode }, bytes) !== undefined
+    const state = bytes.length <= SLOT_BYTES_MAX ? decode(bytes) : undefined
+    // Only numbers have other encodings than the canonical one, and all of those are longer.
+    return state !== undefined && headOf(state).length + state.value.length === bytes.length
   },
   merge: later,
   covers: (one, other) => equalBytes(later(one, other), one),
