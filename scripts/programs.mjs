@@ -32,6 +32,10 @@ export const programs = {
     crash: { does: 'real agents with state on disk, killed during writes', file: 'faults/crash' },
     faults: { does: 'real agents under faults in namespaces; needs root', file: 'faults/main' },
     fuzz: { does: 'hostile bytes against every decoder' },
+    'long-life': {
+      does: 'weeks of deployments; no table, heap, file or traffic may grow',
+      file: 'long-life/main',
+    },
     mutants: { does: 'adds one defect at a time, and expects the other checks to find it' },
     oracles: { does: 'the rounds engine against independently computed values' },
     platforms: { does: 'the networks of docs/platforms.md, in namespaces; needs root' },

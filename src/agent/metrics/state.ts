@@ -52,7 +52,7 @@ export const stateGroups: readonly MetricGroup[] = [
       state_rumors_shared_repeated_total: 'Of the known deltas, those of shared maps.',
       state_rumors_crowded_out_total: 'Deltas not passed on because too many were spreading.',
       state_rumors_rationed_total:
-        'Deltas not sent because of the rate limit; anti-entropy repairs it.',
+        'Sends of deltas that had to wait for the rate limit, or for receipts.',
       state_segments_taken_total: 'Deltas applied, by gossip or anti-entropy.',
       state_whole_streams_taken_total:
         'Feeds received as a whole; about one for each member that joins.',
