@@ -62,6 +62,7 @@ export {
   WriteQueue as Scribe,
 } from './disk/write-queue.ts'
 export { HearsayError, type HearsayErrorCode, type HearsayErrorDetails } from './errors.ts'
+export { TOPIC_EVENT } from './events/events.ts'
 export { KEY_MESSAGES_MAX } from './key-use.ts'
 export { majorityOf } from './majority.ts'
 export { pushPullIntervalMs } from './members/periodic-repair.ts'
@@ -77,6 +78,7 @@ export {
   announcesHearsay,
   HEARSAY_TAG,
   hearsayVersion,
+  MARK,
   metaOfTags,
   sizeOfTags,
   withOffers,

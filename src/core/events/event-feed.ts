@@ -30,6 +30,15 @@ const LOOKS_MAX = 4096
 export class EventFeed {
   readonly author: string
   readonly generation: number
+  /** Whether its events carry messages of topics. Undefined until one has arrived. */
+  isOfTopics: boolean | undefined
+  /** In a feed of this node, the last event that was sent to other members. */
+  sentSeq = 0
+  /** Since when a missing event has kept later ones from their release. */
+  blockedSinceMs: number | undefined
+  /** The events that were skipped last are older than this. */
+  skippedBeforeMs = 0
+  #released = 0
   readonly #had = new NumberSet()
   readonly #held = new Map<number, HeldEvent>()
   /** The held events that have come in a batch. */
@@ -163,6 +172,29 @@ export class EventFeed {
     const missed = countOf(this.missing())
     this.#first = this.#last + 1
     return missed
+  }
+
+  /** Returns the new events up to the first missing one, and until when there were others that will not come. */
+  release(nowMs: number): {
+    readonly events: readonly HeldEvent[]
+    readonly lostBeforeMs: number | undefined
+  } {
+    const from = this.#released + 1
+    const to = (this.#firstMissing ?? this.#last + 1) - 1
+    if (to >= from) this.blockedSinceMs = undefined
+    if (to < this.#last) this.blockedSinceMs ??= nowMs
+    if (to < from) return { events: [], lostBeforeMs: undefined }
+    this.#released = to
+    const count = to - from + 1
+    const numbers =
+      count <= this.#held.size
+        ? Array.from({ length: count }, (_, at) => from + at)
+        : [...this.#held.keys()].filter((seq) => seq >= from && seq <= to).sort((a, b) => a - b)
+    const events = numbers.flatMap((seq) => this.#held.get(seq) ?? [])
+    if (events.length === count) return { events, lostBeforeMs: undefined }
+    // Other events may have displaced one that had arrived.
+    const skipped = countOf(this.#had.missing({ from, to }, RANGES_ASKED_MAX))
+    return { events, lostBeforeMs: events.length + skipped < count ? nowMs : this.skippedBeforeMs }
   }
 
   // ---- for others -----------------------------------------------------------------------

@@ -34,6 +34,16 @@ const BYTES_HELD_MAX = 16 * 1_048_576
 /** The most events without an origin at one Lamport time, since a sender could add any number. */
 const PLAIN_PER_TIME_MAX = 64
 
+/** The name of the events that carry messages of topics. */
+export const TOPIC_EVENT = 'hearsay:topics'
+
+/** Events of topics are numbered and held apart, so that they never displace those of `broadcast`. */
+class Lane {
+  ownFeed: EventFeed | undefined
+  readonly own = new HeldEvents(EVENTS_HELD_MAX, BYTES_HELD_MAX)
+  readonly others = new HeldEvents(EVENTS_HELD_MAX, BYTES_HELD_MAX)
+}
+
 export class EventLog {
   readonly clock = new LamportClock()
   readonly feeds = new EventFeeds()
@@ -53,19 +63,20 @@ export class EventLog {
   /** Since when that member had failed. */
   apartSinceMs = Number.POSITIVE_INFINITY
   readonly #holdingsByTime = new Map<bigint, Holding[]>()
-  readonly #own = new HeldEvents(EVENTS_HELD_MAX, BYTES_HELD_MAX)
-  readonly #others = new HeldEvents(EVENTS_HELD_MAX, BYTES_HELD_MAX)
-  #ownFeed: EventFeed | undefined
+  /** When this node wrote its last event. */
+  writtenMs = Number.NEGATIVE_INFINITY
+  readonly #broadcasts = new Lane()
+  readonly #topics = new Lane()
   /** Past the Lamport time of our last event, even if that has not been sent yet. */
   readonly #written = new LamportClock()
-  #sentSeq = 0
   /** The highest Lamport time of which an event is no longer held. */
   #forgotten = -1n
 
-  /** The origin of the next event that `author`, this node, writes. */
-  nextOrigin(author: string, random: Random, nowMs: number): EventOrigin {
-    this.#ownFeed ??= this.feeds.of({ author, generation: random.bits() }, nowMs)
-    const { generation, last } = this.#ownFeed
+  /** The origin of the next event of this name that `author`, this node, writes. */
+  nextOrigin(author: string, name: string, random: Random, nowMs: number): EventOrigin {
+    const lane = this.#laneOf(name)
+    lane.ownFeed ??= this.feeds.of({ author, generation: random.bits() }, nowMs)
+    const { generation, last } = lane.ownFeed
     return { author, generation, seq: last + 1 }
   }
 
@@ -76,31 +87,26 @@ export class EventLog {
 
   /** Records an event of our own. */
   write(event: UserEvent, written: Circumstances): void {
+    const { ownFeed } = this.#laneOf(event.name)
+    this.writtenMs = written.heardMs
     this.#written.witness(event.ltime)
     if (event.origin !== undefined)
-      this.#ownFeed?.take(event.origin.seq, { heardMs: written.heardMs, nowMs: written.heardMs })
-    this.#hold(event, written, this.#ownFeed)
+      ownFeed?.take(event.origin.seq, { heardMs: written.heardMs, nowMs: written.heardMs })
+    this.#hold(event, written, ownFeed)
   }
 
   /** Records that our event is now being sent to other members. */
-  noteSent({ ltime, origin }: UserEvent): void {
+  noteSent({ ltime, name, origin }: UserEvent): void {
+    const { ownFeed } = this.#laneOf(name)
     this.clock.witness(ltime)
-    if (origin !== undefined) this.#sentSeq = Math.max(this.#sentSeq, origin.seq)
+    if (origin && ownFeed) ownFeed.sentSeq = Math.max(ownFeed.sentSeq, origin.seq)
   }
 
-  /** When this node wrote its last event. */
-  get writtenMs(): number {
-    return this.#ownFeed?.lastMs ?? Number.NEGATIVE_INFINITY
-  }
-
-  /** Number of our last event that was sent to other members. */
-  get sentSeq(): number {
-    return this.#sentSeq
-  }
-
-  /** Whether this is the feed of our own process run, which no other member knows better. */
+  /** Whether this is a feed of our own process run, which no other member knows better. */
   isOwn(name: Pick<EventOrigin, 'author' | 'generation'>): boolean {
-    return this.#ownFeed?.isOf(name) === true
+    return (
+      this.#broadcasts.ownFeed?.isOf(name) === true || this.#topics.ownFeed?.isOf(name) === true
+    )
   }
 
   /** Records an event from another member. Only a `new` one must be delivered. */
@@ -108,6 +114,7 @@ export class EventLog {
     this.clock.witness(event.ltime)
     if (event.origin !== undefined && this.isOwn(event.origin)) return 'echo'
     const feed = event.origin && this.feeds.of(event.origin, nowMs)
+    if (feed !== undefined) feed.isOfTopics ??= event.name === TOPIC_EVENT
     const hearing = this.#judge(event, feed)
     if (event.origin !== undefined) feed?.take(event.origin.seq, { heardMs: heard.heardMs, nowMs })
     if (hearing === 'new') this.#hold(event, heard, feed)
@@ -122,6 +129,10 @@ export class EventLog {
   /** The events of one Lamport time that are still held. */
   at(ltime: bigint): readonly HeldEvent[] {
     return this.#at(ltime).map(({ event }) => event)
+  }
+
+  #laneOf(name: string): Lane {
+    return name === TOPIC_EVENT ? this.#topics : this.#broadcasts
   }
 
   #judge(event: UserEvent, feed: EventFeed | undefined): Arrival {
@@ -154,7 +165,8 @@ export class EventLog {
     if (sameTime === undefined) this.#holdingsByTime.set(ltime, [holding])
     else sameTime.push(holding)
     if (origin !== undefined) feed?.hold(origin.seq, event)
-    const held = feed !== undefined && feed === this.#ownFeed ? this.#own : this.#others
+    const { own, others, ownFeed } = this.#laneOf(name)
+    const held = feed !== undefined && feed === ownFeed ? own : others
     for (const dropped of held.add(holding)) this.#drop(dropped)
   }
 

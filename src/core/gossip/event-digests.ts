@@ -13,6 +13,7 @@ import { differingItems, summarize } from '../events/feed-summary.ts'
 import { signedFor } from '../message-sender.ts'
 import { log, notify, type Parts } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
+import { MARK, marksOf } from '../views.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import {
   type DigestItem,
@@ -26,6 +27,7 @@ import {
 import type { EventOrigin } from '../wire/event-origin.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { doDigestsSuffice, lowestEventVersion } from './rumors.ts'
+import { releaseInOrder, reportLoss } from './topic-events.ts'
 
 /** A digest follows after this many gossip intervals. */
 const EVERY_TICKS = 5
@@ -171,7 +173,7 @@ export function takeSummary(parts: Parts, summary: EventSummary, member: Member)
 function announcedMax(parts: Parts, feed: EventFeed): number {
   const { events } = parts
   const isHeldBack = events.isOwn(feed) && (events.batcher.size > 0 || !doDigestsSuffice(parts))
-  return isHeldBack ? events.sentSeq : Number.POSITIVE_INFINITY
+  return isHeldBack ? feed.sentSeq : Number.POSITIVE_INFINITY
 }
 
 /**
@@ -218,7 +220,7 @@ function askForMissing(parts: Parts, feeds: readonly EventFeed[]): void {
 }
 
 function canRepair({ members }: Parts, member: Member): boolean {
-  return member !== members.self && !member.isGone && member.speaksV7
+  return member !== members.self && !member.isGone && member.speaksV7 && members.canReach(member)
 }
 
 /**
@@ -264,8 +266,8 @@ function concernMs(parts: Parts, { author, sinceMs }: EventFeed): number {
 }
 
 function giveUpLost(parts: Parts, feed: EventFeed): void {
-  if (!feed.isIncomplete || parts.now - feed.movedMs < GIVE_UP_MS) return
-  reportMissed(parts, feed, feed.giveUp())
+  if (!feed.isIncomplete || parts.now - (feed.blockedSinceMs ?? feed.movedMs) < GIVE_UP_MS) return
+  reportSkipped(parts, feed, feed.giveUp())
 }
 
 /** Skips the events before `first`, which another member found too old to send. */
@@ -292,7 +294,18 @@ interface Skipped {
 function skip(parts: Parts, feed: EventFeed, { first, beforeMs, mayConcern }: Skipped): void {
   const atLeast = mayConcern && feed.lacks(first - 1) ? 1 : 0
   const missed = Math.max(atLeast, feed.beginAt(first, beforeMs))
-  if (missed > 0) reportMissed(parts, feed, missed)
+  reportSkipped(parts, feed, missed)
+}
+
+/** `missed` of the skipped events concerned us. A feed of which none has arrived may be of either kind. */
+function reportSkipped(parts: Parts, feed: EventFeed, missed: number): void {
+  feed.skippedBeforeMs = missed > 0 ? parts.now : parts.now - concernMs(parts, feed)
+  if (feed.isOfTopics === true) return releaseInOrder(parts, feed)
+  if (missed === 0) return
+  reportMissed(parts, feed, missed)
+  const author = parts.members.find(feed.author)
+  const mayPublish = author === undefined || marksOf(author.meta).includes(MARK.publishes)
+  if (feed.isOfTopics === undefined && mayPublish) reportLoss(parts, parts.now)
 }
 
 /** Reports events that can no longer be fetched. */

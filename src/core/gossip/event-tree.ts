@@ -3,6 +3,7 @@
 // (El-Ansary et al. 2003). Members need not agree on the tree, and digests repair what it misses.
 
 import { type EncodedEvent, LENGTH_BYTES } from '../events/event-batcher.ts'
+import { TOPIC_EVENT } from '../events/events.ts'
 import { signedFor } from '../message-sender.ts'
 import { drop, log, type Parts } from '../parts.ts'
 import type { Member } from '../swim/member.ts'
@@ -15,26 +16,35 @@ import { lowestEventVersion } from './rumors.ts'
 
 /** The most copies that a member sends. Up to 11 members need one hop, and 1,111 need three. */
 const FANOUT = 10
+/** Behind so many events, messages of topics wait in the host, which then packs them more densely. */
+const TOPICS_BEHIND_MAX = 64
 const WHOLE_RING = 2 ** 32 - 1
 /** Events that follow a batch sooner wait for the next tick, so that those of one turn share packets. */
 const SAME_TURN_MS = 1
 
 /** Whether our next event takes the tree. Single events are gossiped, which loses fewer of them. */
-export function takesTree(parts: Parts, { bytes }: EncodedEvent): boolean {
+export function takesTree(parts: Parts, { event, bytes }: EncodedEvent): boolean {
   const { events, members, now } = parts
+  if (event.name === TOPIC_EVENT) return true
   if (!events.batcher.isStream(now) || !members.hasPeers) return false
   const version = lowestEventVersion(parts)
   if (version > 0 && version < 8) {
     const text = 'streams of events are slower while members run an earlier release; update them'
     log(parts, 'info', 'event-tree', text, {})
   }
-  return version >= 8 && LENGTH_BYTES + bytes.length <= batchRoom(parts)
+  return version >= 8 && bytes.length <= eventBytesMax(parts)
+}
+
+/** The largest event that fits a batch. */
+export function eventBytesMax(parts: Parts): number {
+  return batchRoom(parts) - LENGTH_BYTES
 }
 
 /** Sends our event now, or with the next batch; false if too many wait. */
 export function queueForTree(parts: Parts, event: EncodedEvent): boolean {
   const { timers, now } = parts
   const { batcher } = parts.events
+  if (event.event.name === TOPIC_EVENT && batcher.size >= TOPICS_BEHIND_MAX) return false
   if (batcher.size >= OWN_WAITING_MAX) {
     drop(parts, 'queue_full')
     return false
@@ -89,12 +99,26 @@ function childrenOf(members: Members, span: number): readonly Child[] {
     if (distance(members.self, member) > span) break
     if (member.status === 'alive' && member.speaksV8) served.push(member)
   }
-  const count = Math.min(FANOUT, served.length)
-  const startOf = (piece: number) => Math.floor((piece * served.length) / count)
-  return Array.from({ length: count }, (_, piece) => {
-    const member = served[startOf(piece)] as Member
-    return { member, span: distance(member, served[startOf(piece + 1) - 1] as Member) }
+  const { isLeaf } = members.self
+  const heads = served.length <= FANOUT ? served : headsOf(served)
+  return heads.map((member, piece) => {
+    const next = heads[piece + 1]
+    // A leaf cannot reach other leaves, so its pieces cover the whole ring.
+    if (isLeaf && span === WHOLE_RING)
+      return { member, span: (distance(member, next ?? (heads[0] as Member)) - 1) >>> 0 }
+    const last = served.at(next === undefined ? -1 : served.indexOf(next) - 1) as Member
+    return { member, span: distance(member, last) }
   })
+}
+
+/** The first members of the pieces. A leaf serves nobody, so one before the first piece gets its own copy. */
+function headsOf(served: readonly Member[]): readonly Member[] {
+  const inner = served.filter(({ isLeaf }) => !isLeaf)
+  const leaves = inner[0] === undefined ? served : served.slice(0, served.indexOf(inner[0]))
+  const length = Math.min(inner.length, Math.max(2, FANOUT - leaves.length))
+  const headOf = (_: unknown, piece: number) =>
+    inner[Math.floor((piece * inner.length) / length)] as Member
+  return [...leaves, ...Array.from({ length }, headOf)]
 }
 
 function distance(from: Member, to: Member): number {

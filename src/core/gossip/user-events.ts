@@ -3,13 +3,15 @@
 import { utf8Length } from '../base/text.ts'
 import type { Outcome } from '../contract/io.ts'
 import type { HeldEvent } from '../events/event-feed.ts'
+import { TOPIC_EVENT } from '../events/events.ts'
 import { drop, notify, type Parts, wallMs } from '../parts.ts'
 import { CROWD, OWN_WAITING_MAX } from '../tables/backlog.ts'
 import { crc32 } from '../wire/crc32.ts'
 import { encodeSerfMessage, type SerfEvent } from '../wire/serf-messages.ts'
 import { scheduleDigest } from './event-digests.ts'
-import { queueForTree, takesTree } from './event-tree.ts'
+import { eventBytesMax, queueForTree, takesTree } from './event-tree.ts'
 import { doDigestsSuffice } from './rumors.ts'
+import { releaseInOrder } from './topic-events.ts'
 import { queueUserRumor } from './user-rumors.ts'
 
 /** Name and payload of an event together, as Serf's user event limit. */
@@ -23,7 +25,7 @@ export function sendOwnEvent(
   given: Pick<SerfEvent, 'name' | 'payload' | 'coalesce'>,
 ): Outcome {
   const { events, config, random, now } = parts
-  const origin = events.nextOrigin(config.name, random, now)
+  const origin = events.nextOrigin(config.name, given.name, random, now)
   const event: SerfEvent = { kind: 'event', ltime: events.nextTime, ...given, origin }
   const bytes = encodeSerfMessage(event)
   const excess = excessOf(parts, event, bytes)
@@ -38,14 +40,16 @@ export function sendOwnEvent(
 }
 
 function excessOf(
-  { outbox, config: { packetBytesMax } }: Parts,
+  parts: Parts,
   { name, payload }: SerfEvent,
   bytes: Uint8Array,
 ): Outcome | undefined {
+  const { packetBytesMax } = parts.config
+  const isOfTopics = name === TOPIC_EVENT
   const sizeBytes = utf8Length(name) + payload.length
-  if (sizeBytes > EVENT_BYTES_MAX)
+  if (sizeBytes > EVENT_BYTES_MAX && !isOfTopics)
     return { kind: 'too-large', sizeBytes, maxBytes: EVENT_BYTES_MAX }
-  const excess = bytes.length - outbox.payloadBytesMax
+  const excess = bytes.length - (isOfTopics ? eventBytesMax(parts) : parts.outbox.payloadBytesMax)
   if (excess <= 0) return undefined
   return { kind: 'too-large', sizeBytes, maxBytes: sizeBytes - excess, packetBytesMax }
 }
@@ -70,13 +74,18 @@ export function takeEvent(
   if (arrival === 'echo') return parts.outbox.echo(parts.outbox.user, rumorName(event))
   if (arrival !== 'new') return drop(parts, `event_${arrival}`)
   deliver(parts, event, from)
-  if (isPassedOn) passOn(parts, event, { bytes, own: false })
+  if (isPassedOn && event.name !== TOPIC_EVENT) passOn(parts, event, { bytes, own: false })
 }
 
 function deliver(parts: Parts, event: SerfEvent, from: string): void {
   const { ltime, name, payload, coalesce, origin } = event
-  parts.counters.add('events_delivered_total')
   parts.events.batcher.noteDelivery(parts.now)
+  if (name === TOPIC_EVENT) {
+    const feed = origin && parts.events.feeds.find(origin)
+    if (feed?.isOfTopics === true) releaseInOrder(parts, feed)
+    return
+  }
+  parts.counters.add('events_delivered_total')
   const author = origin?.author
   notify(parts, { kind: 'event', event: { ltime, name }, payload, coalesce, from, author })
 }
