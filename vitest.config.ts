@@ -19,7 +19,7 @@ const VIRTUAL = testsIn(
   'verify',
   'state',
   'testing',
-  'host/{events,keys,links,messages,once,presence}',
+  'host/{events,keys,links,messages,once,presence,topics}',
 )
 /** These tests replace modules or depend on the state of the process, so each gets its own. */
 const ISOLATED = [

@@ -53,6 +53,9 @@ export async function leaveCluster(
   // A busy node always has handlers at work until the others know that it leaves.
   const isDrained = () => isNone({ ...count(parts), handlers: earlier.working })
   if (!isDrained()) await poll(parts, leftMs() / 2, isDrained)
+  const prepared = messenger.topics.prepareLeave()
+  if (prepared.length > 0)
+    await waitAtMost(clock, { timeoutMs: leftMs() / 4, signal }, Promise.all(prepared))
   // The core keeps its time limit. If it does not, this one ends the wait.
   const waiting = { timeoutMs: leftMs() + 1000 }
   await commands.outcome({ kind: 'leave', timeoutMs: leftMs() }, waiting).catch(() => {})

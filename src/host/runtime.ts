@@ -174,6 +174,10 @@ export class Runtime {
       gate: this.gate,
       logger: this.#logger,
       limits,
+      commands: this.commands,
+      largeEvents: () => this.broadcasting.large,
+      hasTree: config.application !== 'serf' && !config.strict,
+      memberView: (name) => machine.memberView(name),
       onGap: (topics) =>
         this.hub.emit({ kind: 'gap', atMs: this.reader.unixMs(), missed: 0, topics }),
       members: () => machine.memberViews(),
@@ -377,6 +381,10 @@ export class Runtime {
         break
       case 'event':
         this.broadcasting.hear(notice)
+        break
+      case 'topic-event':
+      case 'topic-events-missed':
+        this.messenger.topics.hear(notice)
         break
       case 'events-missed':
         this.hub.emit({ kind: 'gap', atMs: this.reader.unixMs(), missed: notice.missed })

@@ -44,6 +44,15 @@ export interface MessageType<In = Payload, T = In> {
   readonly schema?: StandardSchema<In, T> | undefined
 }
 
+/** The type of a topic's messages, and how this node publishes them. */
+export interface TopicOptions<In = Payload, T = In> extends MessageType<In, T> {
+  /**
+   * With `false`, `publish` waits for no subscriber, and resolves without a value once the message is on its way.
+   * Members then relay a topic that many of them subscribe to. Default: true.
+   */
+  readonly receipts?: boolean | undefined
+}
+
 /** The types of a request and of its answer. Give the same object to `onRequest` and to `request` or `query`. */
 export interface RequestType<In = Payload, AnswerIn = Payload, T = In, Answer = AnswerIn>
   extends MessageType<In, T> {
@@ -113,16 +122,16 @@ export interface Channel<In = Payload, T = In> {
  * @example
  * const topic = node.topic('orders')
  */
-export interface Topic<In = Payload, T = In> {
+export interface Topic<In = Payload, T = In, Result = Delivery> {
   readonly name: string
   /**
-   * Sends a message of up to 32 MiB to every member that subscribes, this node included, and to no other. Resolves when
-   * they have it; the result also says who could not be reached.
+   * Sends a message of up to 32 MiB to every member that subscribes, this node included. Resolves when
+   * they have it; the result also says who could not be reached. With `receipts: false`, it resolves at once.
    * @example
    * const { taken } = await topic.publish({ order: 7 })
    * console.log(taken.length) // 0
    */
-  readonly publish: (message: In, options?: MessageOptions) => Promise<Delivery>
+  readonly publish: (message: In, options?: MessageOptions) => Promise<Result>
   /**
    * Calls the listener for each message. Resolves with a function that ends it, once later messages will arrive.
    * Without a listener, it resolves with the messages for a `for await` loop; leaving the loop ends the subscription.
@@ -192,13 +201,24 @@ export interface NodeMessages {
     (name: string): Channel
   }
   /**
-   * The topic of this name: publish and subscribe, sent only to members that subscribe.
+   * The topic of this name: publish and subscribe.
    * @example
    * const orders = node.topic<{ id: number }>('orders')
    * console.log(orders.name) // orders
    */
   readonly topic: {
-    <In = Payload, T = In>(name: string, type?: MessageType<In, T>): Topic<In, T>
+    <In = Payload, T = In>(
+      name: string,
+      options: TopicOptions<In, T> & { readonly receipts: false },
+    ): Topic<In, T, void>
+    <In = Payload, T = In>(
+      name: string,
+      options?: MessageType<In, T> & { readonly receipts?: true | undefined },
+    ): Topic<In, T>
+    <In = Payload, T = In>(
+      name: string,
+      options?: TopicOptions<In, T>,
+    ): Topic<In, T, Delivery | undefined>
     (name: string): Topic
   }
   /**

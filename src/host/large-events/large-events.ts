@@ -32,6 +32,7 @@ export class LargeEvents {
   /** Events of this node that wait for room in its store. */
   readonly #waiting = new Set<LargeEvent & Settle<Uint8Array>>()
   readonly #waitingSize: QueueSize
+  readonly #foundById = new Map<string, (payload: Uint8Array) => void>()
   readonly #alarm: Alarm
   /** The payloads that this node must still hand over. Undefined until it leaves. */
   #unsaved: Set<string> | undefined
@@ -47,7 +48,10 @@ export class LargeEvents {
     this.fetcher = new PayloadFetcher({
       ...parts,
       get: (id) => this.#get(id),
-      onFetched: (id, payload) => this.#fetched.add(id, payload),
+      onFetched: (id, payload) => {
+        this.#fetched.add(id, payload)
+        this.#foundById.get(id)?.(payload)
+      },
     })
     this.#waitingSize = new QueueSize(limits, 'members to fetch earlier large events')
     this.#alarm = clock.alarm(() => this.#storeWaiting())
@@ -83,6 +87,21 @@ export class LargeEvents {
     const payload = this.#get(id)
     if (payload === undefined) void this.fetcher.fetch(id, from, found)
     else found(payload)
+  }
+
+  /** The same for a caller that reports a missing payload itself, and does not change it. Returns a function that ends the wait. */
+  await(
+    announced: Uint8Array,
+    from: readonly string[],
+    found: (payload: Uint8Array) => void,
+  ): (() => void) | undefined {
+    const id = payloadText(announced)
+    const payload = this.#get(id)
+    if (payload !== undefined) return void found(payload)
+    if (id.length !== ID_LENGTH) return undefined
+    this.#foundById.set(id, found)
+    void this.fetcher.fetch(id, from)
+    return () => void this.#foundById.delete(id)
   }
 
   /** Hands recent payloads over to a member that stays. Returns how many are left; call it until there are none. */

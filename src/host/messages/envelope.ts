@@ -5,7 +5,7 @@ import { payloadText } from '../events/payload.ts'
 import { LARGE_BYTES, NO_BYTES, type Parcel } from '../links/parcel.ts'
 import { cutBytes } from '../links/slab.ts'
 
-/** The first byte. Only append: members of other releases read it. */
+/** The first byte. Only append: members of other releases read it. 10 begins the stamp of a published message. */
 export const KIND = {
   raw: 0,
   channel: 1,

@@ -29,6 +29,8 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
   #newest: Entry | undefined
   #count = 0
   #bytes = 0
+  /** Messages that were dropped since the last read. A stalled reader gets one report, and one when it reads on. */
+  #drops = 0
   #onEnd = () => {}
 
   constructor(options: SubscribeOptions, parts: MessageStreamParts) {
@@ -52,7 +54,7 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
     const sizeBytes = message.payload.buffer.byteLength
     while (this.#count > 0 && !this.#hasRoom(sizeBytes)) {
       this.#take()
-      this.#parts.onDrop()
+      if (this.#drops++ === 0) this.#parts.onDrop()
     }
     const entry = { message, sizeBytes, next: undefined }
     if (this.#newest === undefined) this.#oldest = entry
@@ -74,6 +76,8 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
   }
 
   next(): Promise<Result> {
+    if (this.#drops > 1) this.#parts.onDrop()
+    this.#drops = 0
     return this.#signal?.aborted ? this.return() : this.#reading.next(this.#take())
   }
 

@@ -15,6 +15,7 @@ import type { Links } from '../links/links.ts'
 import type { SessionEnd } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { type BindContext, Listeners } from '../listeners.ts'
+import { Topics, type TopicsHost } from '../topics/topics.ts'
 import { Channels } from './channels.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from './envelope.ts'
 import { decodeHeaders, withoutHeaders } from './headers.ts'
@@ -24,11 +25,9 @@ import { bytesOf } from './open-request.ts'
 import { type Reply, RunningQuery } from './query.ts'
 import { PING_AWAITED_MS, type Question, type RequestOptions, Requests } from './requests.ts'
 import { Sender } from './sender.ts'
-import { TopicGaps } from './topic-gaps.ts'
-import { Topics } from './topics.ts'
 import { MessageWarnings } from './warnings.ts'
 
-export interface MessengerParts {
+export interface MessengerParts extends TopicsHost {
   readonly selfName: string
   readonly clock: Clock
   readonly logger: Logger
@@ -46,6 +45,7 @@ export interface MessengerParts {
 export class Messenger implements NodeMessages, LinkUser {
   readonly channel: NodeMessages['channel']
   readonly topic: NodeMessages['topic']
+  readonly topics: Topics
   readonly activity: Activity
   readonly sender: Sender
   readonly requests: Requests
@@ -56,9 +56,7 @@ export class Messenger implements NodeMessages, LinkUser {
   readonly #parts: MessengerParts
   readonly #channels: Channels
   readonly #large: LargeMessages
-  readonly #gaps: TopicGaps
   readonly #topicChannels: Channels
-  readonly #topics: Topics
 
   constructor(parts: MessengerParts) {
     this.#parts = parts
@@ -84,11 +82,9 @@ export class Messenger implements NodeMessages, LinkUser {
       warnings,
       kind: KIND.topic,
     })
-    this.#gaps = new TopicGaps(parts)
-    this.#topics = new Topics({
+    this.topics = new Topics({
       ...parts,
       activity,
-      gaps: this.#gaps,
       sender,
       large,
       requests,
@@ -96,7 +92,7 @@ export class Messenger implements NodeMessages, LinkUser {
       channels: this.#topicChannels,
     })
     // The types of values exist only for the application's compiler.
-    this.topic = this.#topics.topic as NodeMessages['topic']
+    this.topic = this.topics.topic as NodeMessages['topic']
     this.channel = this.#channels.channel as NodeMessages['channel']
     this.request = this.requests.request as NodeMessages['request']
     this.onRequest = this.requests.onRequest as NodeMessages['onRequest']
@@ -110,6 +106,8 @@ export class Messenger implements NodeMessages, LinkUser {
   }
 
   #route(bytes: Uint8Array, from: string): Verdict {
+    const published = this.topics.receive(bytes, from)
+    if (published !== undefined) return published
     const headers = decodeHeaders(bytes)
     const envelope = decodeEnvelope(withoutHeaders(bytes))
     if (headers === undefined || envelope === undefined) return false
@@ -120,14 +118,10 @@ export class Messenger implements NodeMessages, LinkUser {
         return true
       case KIND.channel:
         return this.#channels.deliver(envelope.name, message)
-      case KIND.topic: {
-        const verdict = this.#topicChannels.deliver(envelope.name, message)
-        if (verdict !== false) this.activity.topics.of(envelope.name).received++
-        if (verdict === 'invalid') this.#gaps.report([envelope.name])
-        return verdict
-      }
+      case KIND.topic:
+        return this.topics.deliver(envelope.name, message)
       case KIND.subscriptions:
-        return this.#topics.peers.receive(envelope.payload, from)
+        return this.topics.peers.receive(envelope.payload, from)
       case KIND.prefetched: {
         const whole = this.#large.restore(envelope, from)
         return whole !== undefined && this.#route(whole, from)
@@ -171,37 +165,34 @@ export class Messenger implements NodeMessages, LinkUser {
     this.sender.membersChanged()
     this.requests.memberChanged(name)
     this.#parts.links.memberChanged(name, change)
-    this.#topics.peers.membersChanged()
-    if (change === 'forget') this.#gaps.forget(name)
+    this.topics.memberChanged(name, change)
   }
 
   sessionEnded(end: SessionEnd): void {
     this.activity.sessionEnded(end)
     this.requests.sessionEnded(end)
     this.sender.backlogs.sessionEnded(end)
-    this.#topics.peers.sessionEnded(end)
+    this.topics.sessionEnded(end)
   }
 
   pingAfterMs(name: string): Millis {
-    return this.requests.awaits(name) ? PING_AWAITED_MS : this.#topics.peers.pingAfterMs(name)
+    return this.requests.awaits(name) ? PING_AWAITED_MS : this.topics.peers.pingAfterMs(name)
   }
 
   unfinished(): Omit<Unfinished, 'events'> {
     const { gate, links } = this.#parts
-    const messages = gate.waiting.messages + this.#topics.peers.heldCount + links.waiting
+    const messages = gate.waiting.messages + this.topics.waitingCount + links.waiting
     return { handlers: this.requests.working, requests: this.requests.open, messages }
   }
 
   /** Stops publishing, and resolves when the subscribers know that. */
   finish(): Promise<unknown> {
-    return this.#topics.peers.finish(
-      new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster'),
-    )
+    return this.topics.finish(new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster'))
   }
 
   close(error: Error): void {
     const { gate, links } = this.#parts
-    this.#topics.close(error)
+    this.topics.close(error)
     gate.close(error)
     this.requests.close(error)
     links.close(error)

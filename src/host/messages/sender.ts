@@ -29,6 +29,8 @@ export interface SenderParts {
 
 export class Sender {
   readonly backlogs: Backlogs
+  /** Takes the messages to a member while published ones wait for its subscriptions. */
+  readonly holds = new Map<string, (message: Outbound, settle: Settle<void>) => void>()
   readonly #parts: SenderParts
   /** Kept from one message to the next. */
   #others: readonly string[] | undefined
@@ -65,6 +67,8 @@ export class Sender {
   /** Sends without a limit on the wait. */
   pass(to: string, message: Outbound, settle: Settle<void>): void {
     const { deliver, selfName } = this.#parts
+    const hold = this.holds.get(to)
+    if (hold !== undefined) return hold(message, settle)
     if (to !== selfName) return this.backlogs.send(to, this.#readableBy(to, message), settle)
     const verdict = deliver(concat(message.head, message.body), selfName)
     if (verdict === true) settle.resolve()

@@ -13,6 +13,12 @@ const TEXT = {
   deadline:
     'this member runs an earlier release, so it gets requests without their deadline, and may run them late; update it',
   overflow: 'a subscription dropped unread messages; read faster, or raise its bufferSize',
+  behind:
+    'the queue for this member is full, so it misses published messages and gets a gap; publish more slowly, or with receipts',
+  tree: 'this member runs an earlier release, so publishers connect to every subscriber; update it',
+  unsent: 'published messages fit no packet, and are lost; raise packetBytesMax',
+  unfetched:
+    'missed published messages: no member has sent their payloads; check TCP between members',
 } as const
 
 export interface MessageWarningsParts {

@@ -36,6 +36,8 @@ async function start(nodes = 9, limits: Partial<MessageLimits> = { payloadCopies
     return node.topic('x').subscribe(note)
   }
   await cluster.complete(Promise.all(others.map(listen)))
+  // Opens all connections, so that the times of the tests are those of the payloads.
+  await cluster.complete(Promise.all(cluster.nodes.map((node) => node.topic('x').subscribers())))
   return Object.assign(cluster, {
     ...{ source, others, warnings },
     /** The different sequences that these members have received. */

@@ -260,7 +260,7 @@ describe('a loop over a subscription', () => {
         await cluster.complete(cluster.a.topic('x').publish(digit.padEnd(1000)))
       await cluster.complete(cluster.b.leave())
       expect(await valuesOf(messages)).toEqual([3, 4])
-      expect(cluster.gaps).toEqual([['x'], ['x']])
+      expect(cluster.gaps).toEqual([['x']])
       expect(cluster.warnings).toEqual([expect.stringContaining('bufferSize')])
     },
   )

@@ -32,7 +32,7 @@ test('publishing to topics without subscribers sends nothing', async () => {
   await cluster.complete(
     Promise.all(Array.from({ length: 1000 }, (_, i) => node.topic(`t${i}`).publish(''))),
   )
-  // The one message is its empty list of subscriptions.
+  // The one message asks for the list of subscriptions.
   expect(node.metrics().link_messages_sent_total).toBe(1)
 })
 
@@ -53,8 +53,9 @@ test('a new publisher learns more subscriptions than fit into one update', async
   expect(taken).toEqual(['n1'])
 })
 
-test('a frozen member delays the first subscription by half a second, and the next not at all', async () => {
+test('a frozen publisher delays the first subscription by half a second, and the next not at all', async () => {
   await using cluster = await simCluster({ nodes: 3 })
+  await publish(cluster, 'first')
   cluster.freeze('n1', 4000)
   const { topic } = cluster.node('n2')
   await expect(

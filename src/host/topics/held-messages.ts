@@ -1,0 +1,75 @@
+// The published messages that wait for the list of a member. Other messages to it wait between them,
+// so that a request does not overtake a message that was published before it.
+
+import { IGNORED, type Settle } from '../async/waiting.ts'
+import { type MessageLimits, QueueSize } from '../links/limits.ts'
+import { sizeOf } from '../links/parcel.ts'
+import type { Outbound } from '../messages/backlogs.ts'
+import type { Progress } from './publish-log.ts'
+
+/** A message on the direct route. All its receivers share this object. */
+export interface Publication {
+  readonly topic: string
+  readonly serial: number
+  readonly message: Outbound
+  /** The progress of its topic without it. */
+  readonly before: Progress
+  /** The message without its stamp, once an earlier release has needed that. */
+  plain: Outbound | undefined
+}
+
+type Held =
+  | { readonly publication: Publication; settle: Settle<boolean> }
+  | { readonly other: Outbound; readonly settle: Settle<void> }
+
+export class HeldMessages {
+  readonly #size: QueueSize
+  #held: Held[] = []
+  readonly #beforeByTopic = new Map<string, Progress | undefined>()
+
+  constructor(limits: MessageLimits, member: string) {
+    this.#size = new QueueSize(limits, member)
+  }
+
+  get count(): number {
+    return this.#held.length
+  }
+
+  /** Returns the error that refuses the message, if there is no room. */
+  add(publication: Publication, settle: Settle<boolean>): Error | undefined {
+    const { topic, message, before } = publication
+    const refusal = this.#size.add(sizeOf(message))
+    const isFirst = !this.#beforeByTopic.has(topic)
+    if (refusal === undefined) this.#held.push({ publication, settle })
+    if (refusal === undefined && isFirst) this.#beforeByTopic.set(topic, before)
+    if (refusal !== undefined && !isFirst) this.#beforeByTopic.set(topic, undefined)
+    return refusal
+  }
+
+  readonly addOther = (other: Outbound, settle: Settle<void>): void => {
+    const refusal = this.#size.add(sizeOf(other))
+    if (refusal === undefined) this.#held.push({ other, settle })
+    else settle.reject(refusal)
+  }
+
+  /** The progress of a topic before its held messages. Undefined if there are none, or a later one was refused. */
+  progressBefore(topic: string): Progress | undefined {
+    return this.#beforeByTopic.get(topic)
+  }
+
+  /** Lets the callers go on without this member. The messages stay. */
+  releaseCallers(isReleased: (topic: string) => boolean): void {
+    for (const held of this.#held) {
+      if ('other' in held || !isReleased(held.publication.topic)) continue
+      held.settle.resolve(false)
+      held.settle = IGNORED
+    }
+  }
+
+  takeAll(): readonly Held[] {
+    const held = this.#held
+    this.#held = []
+    this.#beforeByTopic.clear()
+    return held
+  }
+}

@@ -1,0 +1,162 @@
+// Delivers the messages of one run of a publisher in their order, and finds those that are missing.
+//
+// Each route keeps its own order, but one can overtake the other. So the first message after a switch
+// of routes waits for its predecessor, and later ones of its topic wait behind it. Invariant: each
+// message up to `settled` was delivered, was reported as a gap, or is older than the subscription.
+
+import type { Millis } from '../../core/index.ts'
+import type { Clock } from '../clock.ts'
+import type { QueueSize } from '../links/limits.ts'
+import type { Verdict } from '../links/verdict.ts'
+import type { ReceivedMessage } from '../messages/message.ts'
+import { type Deadline, NEVER } from './deadline.ts'
+import type { Gaps } from './gaps.ts'
+import type { Stamp } from './stamp.ts'
+import type { Position } from './update.ts'
+
+/** The repair of events gives up after the same time. */
+export const MISSING_MS = 30_000
+
+export interface Arrival {
+  readonly topic: string
+  readonly message: ReceivedMessage
+  readonly stamp: Stamp
+  readonly byTree: boolean
+}
+
+export interface InboxParts {
+  readonly clock: Clock
+  readonly gaps: Gaps
+  readonly deliver: (topic: string, message: ReceivedMessage) => Verdict
+  /** Counts the waiting messages of all publishers. */
+  readonly waitingSize: QueueSize
+  /** Calls `expire`. */
+  readonly deadline: Deadline
+}
+
+interface Cursor {
+  delivered: number
+  settled: number
+}
+
+interface Waiting {
+  /** Sorted by serial. */
+  readonly arrivals: Arrival[]
+  untilMs: Millis
+}
+
+export class Inbox {
+  readonly #parts: InboxParts
+  readonly #cursors = new Map<string, Cursor>()
+  readonly #waiting = new Map<string, Waiting>()
+
+  constructor(parts: InboxParts) {
+    this.#parts = parts
+  }
+
+  /** Our topics in which this run is known to publish. */
+  topics(): Iterable<string> {
+    return this.#cursors.keys()
+  }
+
+  /** A message that must wait counts as taken. */
+  receive(arrival: Arrival): Verdict {
+    const { topic, message, stamp } = arrival
+    const cursor = this.#cursorOf(topic)
+    const first = this.#waiting.get(topic)?.arrivals[0]
+    if (isReady(stamp, cursor) && stamp.serial < (first?.stamp.serial ?? NEVER)) {
+      const verdict = this.#deliver(arrival, cursor)
+      if (first !== undefined) this.#release(topic)
+      return verdict
+    }
+    if (this.#parts.waitingSize.add(message.payload.buffer.byteLength) === undefined) {
+      this.#hold(arrival)
+      return true
+    }
+    this.#release(topic, stamp.serial)
+    return this.#deliver(arrival, cursor)
+  }
+
+  /** Compares a position of the publisher with what has arrived. */
+  compare([topic, serial, ageMs, byTree]: Position): void {
+    const { clock, gaps } = this.#parts
+    const cursor = this.#cursorOf(topic)
+    const isHere = ({ stamp }: Arrival) => stamp.serial === serial
+    if (serial <= cursor.settled || this.#waiting.get(topic)?.arrivals.some(isHere)) return
+    const atMs = clock.now() - ageMs
+    // The tree may still bring it, and reports its own losses.
+    if (byTree && ageMs < MISSING_MS && gaps.covers(topic, atMs)) return
+    gaps.report([topic], atMs)
+    cursor.settled = serial
+    this.#release(topic)
+  }
+
+  /** Delivers the messages whose wait ends by this time. */
+  expire(nowMs: Millis): void {
+    for (const [topic, { untilMs }] of this.#waiting) {
+      if (untilMs <= nowMs) this.#release(topic, NEVER)
+      else this.#parts.deadline.by(untilMs)
+    }
+  }
+
+  /** The subscription has ended. */
+  drop(topic: string): void {
+    this.#release(topic, NEVER)
+    this.#cursors.delete(topic)
+  }
+
+  #cursorOf(topic: string): Cursor {
+    const known = this.#cursors.get(topic)
+    if (known !== undefined) return known
+    const cursor = { delivered: 0, settled: 0 }
+    this.#cursors.set(topic, cursor)
+    return cursor
+  }
+
+  #hold(arrival: Arrival): void {
+    const { clock, deadline } = this.#parts
+    const { topic, stamp } = arrival
+    const waiting = this.#waiting.get(topic) ?? { arrivals: [], untilMs: clock.now() + MISSING_MS }
+    const after = waiting.arrivals.findLastIndex((other) => other.stamp.serial < stamp.serial)
+    waiting.arrivals.splice(after + 1, 0, arrival)
+    this.#waiting.set(topic, waiting)
+    deadline.by(waiting.untilMs)
+  }
+
+  /** Delivers the waiting messages that are ready, and in any case those before `forcedBelow`. */
+  #release(topic: string, forcedBelow = 0): void {
+    const { clock, waitingSize } = this.#parts
+    const waiting = this.#waiting.get(topic)
+    if (waiting === undefined) return
+    // A listener may end the subscription meanwhile, which calls this method again.
+    this.#waiting.delete(topic)
+    const cursor = this.#cursorOf(topic)
+    let count = 0
+    for (const arrival of waiting.arrivals) {
+      const isForced = arrival.stamp.serial < forcedBelow || !this.#cursors.has(topic)
+      if (!isForced && !isReady(arrival.stamp, cursor)) break
+      count++
+      waitingSize.remove(arrival.message.payload.buffer.byteLength)
+      this.#deliver(arrival, cursor)
+    }
+    waiting.arrivals.splice(0, count)
+    if (count > 0) waiting.untilMs = clock.now() + MISSING_MS
+    if (waiting.arrivals.length > 0) this.#waiting.set(topic, waiting)
+  }
+
+  #deliver({ topic, message, stamp, byTree }: Arrival, cursor: Cursor): Verdict {
+    const { deliver, gaps } = this.#parts
+    const isOvertaken = stamp.serial <= cursor.delivered
+    // Within the tree, an unknown predecessor is older than the subscription, or reported already.
+    const isBehindHole = stamp.previous > cursor.settled && (stamp.isSwitch || !byTree)
+    if (isBehindHole) gaps.report([topic])
+    if (isOvertaken) return false
+    cursor.delivered = stamp.serial
+    cursor.settled = Math.max(cursor.settled, stamp.serial)
+    return deliver(topic, message)
+  }
+}
+
+function isReady({ isSwitch, previous }: Stamp, { settled }: Cursor): boolean {
+  return !isSwitch || previous <= settled
+}

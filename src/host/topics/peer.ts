@@ -1,0 +1,241 @@
+// The subscriptions of one session: keeps the member's list, and sends it ours if it wants that. One
+// update is under way at a time, and later changes are merged, so a slow member costs no more than the
+// list itself.
+
+import type { Millis } from '../../core/index.ts'
+import { type Deferred, deferred, IGNORED } from '../async/waiting.ts'
+import type { Clock } from '../clock.ts'
+import { reasonOf } from '../links/errors.ts'
+import type { MessageLimits } from '../links/limits.ts'
+import type { Session } from '../links/session.ts'
+import type { Channels } from '../messages/channels.ts'
+import { HeldMessages } from './held-messages.ts'
+import type { PublishLog } from './publish-log.ts'
+import { encodeUpdate, type Position, type Update } from './update.ts'
+
+/** So many of the longest names fit into one message. */
+const UPDATE_TOPICS_MAX = 10_000
+
+export interface PeerParts {
+  readonly name: string
+  readonly session: Session
+  readonly clock: Clock
+  readonly limits: MessageLimits
+  readonly channels: Channels
+  readonly log: PublishLog
+  readonly wantsLists: () => boolean
+  /** Sends one change to a member of release 0.2, which takes no updates. */
+  readonly tell: (topic: string) => Promise<unknown>
+  /** Called once, when messages no longer need to wait for the member's list. */
+  readonly onKnown: () => void
+  /** Called once, when the member has our whole list. */
+  readonly onListed: () => void
+  /** Called when the member has confirmed topics that were not in our first list. */
+  readonly onAdded: (topics: readonly string[]) => void
+}
+
+export class Peer {
+  readonly name: string
+  /** Undefined if the member sends no list, or too long a one. It then receives every topic, and refuses unwanted ones. */
+  topics: Set<string> | undefined = new Set()
+  /** The run of the member. Undefined before its first update, and for earlier releases. */
+  run: number | undefined
+  isKnown = false
+  /** The member gets our list. */
+  isListening = false
+  takesUpdates = true
+  hasSubscribed = false
+  /** The member leaves, and all that it has published has arrived. */
+  hasFinished = false
+  /** When messages of the member were last noticed. */
+  newsMs = Number.NEGATIVE_INFINITY
+  readonly held: HeldMessages
+  readonly sinceMs: Millis
+  readonly #parts: PeerParts
+  readonly #known = deferred()
+  /** Resolves with the first update of the member, which shows its release. */
+  readonly #greeted = deferred()
+  /** The topics that have changed here, and whether the updates so far have listed them. */
+  readonly #changed = new Map<string, boolean>()
+  /** The last message of each topic that the full queue has refused. */
+  readonly #lost = new Map<string, number>()
+  readonly #flags = { missed: false, last: false }
+  /** Resolve when the member has the update that is under way, and the one after it. */
+  #sending: Deferred | undefined
+  #next: Deferred | undefined
+  #answered = deferred()
+  #sentMs: Millis
+  #hasOurList = false
+
+  constructor(parts: PeerParts) {
+    this.#parts = parts
+    this.name = parts.name
+    this.held = new HeldMessages(parts.limits, parts.name)
+    this.sinceMs = parts.clock.now()
+    this.#sentMs = this.sinceMs
+    this.#flags.missed = parts.log.hasPublished
+    this.planUpdate()
+  }
+
+  /** Resolves when the member's list is complete, or the session has ended. */
+  get known(): Promise<void> {
+    return this.#known.promise
+  }
+
+  /** Resolves when the member has all changes so far, or the session has ended. */
+  get updated(): Promise<void> | undefined {
+    return (this.#next ?? this.#sending)?.promise
+  }
+
+  /** For how long the member has not confirmed an update. */
+  get silentMs(): Millis {
+    return this.#sending === undefined ? 0 : this.#parts.clock.now() - this.#sentMs
+  }
+
+  /** False if the member is known not to subscribe to a topic. */
+  maySubscribe(topic: string): boolean {
+    return !this.isKnown || this.topics?.has(topic) !== false
+  }
+
+  receive({ add, remove, more, last, run, wants, answers }: Update): void {
+    this.run = run
+    this.hasFinished ||= last
+    this.#greeted.resolve()
+    if (wants || run === undefined) this.listen()
+    if (answers) return this.#answered.resolve()
+    for (const topic of remove) this.topics?.delete(topic)
+    for (const topic of add) this.topics?.add(topic)
+    if ((this.topics?.size ?? 0) > this.#parts.limits.topics) this.topics = undefined
+    this.hasSubscribed ||= add.length > 0
+    if (add.length > 0 && run !== undefined) this.#answer(add)
+    if (!more) this.#noteKnown()
+  }
+
+  /** Sends our list, and from now on its changes. */
+  listen(): void {
+    if (this.isListening) return
+    this.isListening = true
+    for (const topic of this.#parts.channels.names()) this.#changed.set(topic, false)
+    this.planUpdate()
+  }
+
+  /** This node has subscribed to a topic, or has ended its subscription. */
+  toggle(topic: string, isOn: boolean): void {
+    if (!this.isListening) return
+    const isListed = this.#changed.get(topic) ?? !isOn
+    // A subscription that ends and begins again is sent again, since it needs new positions.
+    if (isListed || isOn) this.#changed.set(topic, isListed)
+    else this.#changed.delete(topic)
+    this.planUpdate()
+  }
+
+  /** Reports a message that found no room. Before the member's list, the answer to it does that. */
+  lose(topic: string, serial: number): void {
+    this.#flags.missed = true
+    if (this.isKnown && this.run !== undefined) this.#lost.set(topic, serial)
+    this.planUpdate()
+  }
+
+  /** Reports that this node publishes nothing more. */
+  finish(): void {
+    this.#flags.last = true
+    if (this.hasSubscribed || this.run === undefined) this.planUpdate()
+  }
+
+  /** An update without changes still opens the connection, and reveals a restart. */
+  planUpdate(): void {
+    if (this.#next !== undefined) return
+    this.#next = deferred()
+    if (this.#sending === undefined) void Promise.resolve().then(() => this.#sendUpdates())
+  }
+
+  /** Ends all waits. */
+  end(): void {
+    const waits = [this.#known, this.#greeted, this.#answered, this.#sending, this.#next]
+    for (const one of waits) one?.resolve()
+  }
+
+  /** Goes out before any message of these topics. The member sends no further update until it arrives. */
+  #answer(topics: readonly string[]): void {
+    const { log, session, wantsLists } = this.#parts
+    const positions = topics.flatMap((topic) =>
+      log.positions(topic, this.held.progressBefore(topic)),
+    )
+    const last = this.#flags.last && this.#lost.size === 0
+    const answer = { answers: true, run: log.run, wants: wantsLists(), last, positions }
+    session.send(encodeUpdate(answer), IGNORED, 'control')
+  }
+
+  #noteKnown(): void {
+    if (this.isKnown) return
+    this.isKnown = true
+    this.#known.resolve()
+    this.#parts.onKnown()
+  }
+
+  async #sendUpdates(): Promise<void> {
+    const { clock, onAdded, onListed, session } = this.#parts
+    while (this.#next !== undefined) {
+      const update = this.#takeUpdate()
+      const isPartial = this.#changed.size + this.#lost.size > 0
+      this.#sending = isPartial ? deferred() : this.#next
+      if (!isPartial) this.#next = undefined
+      this.#sentMs = clock.now()
+      await this.#send(update)
+      if (session.end !== undefined) return
+      if (this.#hasOurList) onAdded(update.add)
+      else if (!update.more) onListed()
+      this.#hasOurList ||= !update.more
+      this.#sending.resolve()
+    }
+    this.#sending = undefined
+  }
+
+  #takeUpdate(): Update {
+    const { channels, log, wantsLists } = this.#parts
+    const changed = takeSome(this.#changed).map(([topic]) => topic)
+    const update = {
+      add: changed.filter((topic) => channels.hasListener(topic)),
+      remove: changed.filter((topic) => !channels.hasListener(topic)),
+      positions: takeSome(this.#lost).map(([topic, serial]): Position => [topic, serial, 0, false]),
+      more: this.#changed.size > 0 || !this.isListening,
+      missed: this.#flags.missed,
+      last: this.#flags.last && this.#lost.size === 0,
+      ...{ run: log.run, wants: wantsLists(), answers: false },
+    }
+    this.#flags.missed = false
+    return update
+  }
+
+  async #send(update: Update): Promise<void> {
+    const { session, tell } = this.#parts
+    while (this.takesUpdates && session.end === undefined) {
+      try {
+        this.#answered = deferred()
+        await new Promise<void>((resolve, reject) =>
+          session.send(encodeUpdate(update), { resolve, reject }, 'control'),
+        )
+        await this.#greeted.promise
+        if (this.run !== undefined && update.add.length > 0) await this.#answered.promise
+        return
+      } catch (error) {
+        // Any other error leaves the update's fate open. Sending it twice does no harm.
+        this.takesUpdates = reasonOf(error) !== 'no-listener'
+      }
+    }
+    if (session.end !== undefined) return
+    this.topics = undefined
+    this.#noteKnown()
+    await Promise.allSettled([...update.add, ...update.remove].map(tell))
+  }
+}
+
+/** Removes as many entries as fit into one update. */
+function takeSome<T>(byTopic: Map<string, T>): readonly (readonly [string, T])[] {
+  const taken: [string, T][] = []
+  for (const entry of byTopic) {
+    byTopic.delete(entry[0])
+    if (taken.push(entry) === UPDATE_TOPICS_MAX) break
+  }
+  return taken
+}

@@ -1,0 +1,80 @@
+// Numbers the messages that this node publishes, and remembers the last one of each recent topic.
+
+import type { Millis } from '../../core/index.ts'
+import type { Clock } from '../clock.ts'
+import type { Stamp } from './stamp.ts'
+import type { Position } from './update.ts'
+
+/** The last message of a topic on each route. Serial 0 stands for none. */
+export interface Progress {
+  readonly direct: number
+  readonly directMs: Millis
+  readonly tree: number
+  readonly treeMs: Millis
+}
+
+const NOTHING: Progress = { direct: 0, directMs: 0, tree: 0, treeMs: 0 }
+/** The log has two tables of this size. When the newer one is full, the older one goes. */
+const TOPICS_MAX = 25_000
+
+export class PublishLog {
+  readonly #clock: Clock
+  #run: number | undefined
+  #serial = 0
+  #newer = new Map<string, Progress>()
+  #older = new Map<string, Progress>()
+  /** Upper bounds for the topics of the older table, and for those that are in neither. */
+  #olderBound = NOTHING
+  #forgottenBound = NOTHING
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  get run(): number {
+    this.#run ??= this.#clock.seed() >>> 0
+    return this.#run
+  }
+
+  get hasPublished(): boolean {
+    return this.#serial > 0
+  }
+
+  progressOf(topic: string): Progress {
+    return this.#find(topic) ?? this.#forgottenBound
+  }
+
+  add(topic: string, byTree: boolean): Stamp {
+    const { direct, directMs, tree, treeMs } = this.#find(topic) ?? NOTHING
+    const serial = ++this.#serial
+    const nowMs = this.#clock.now()
+    const progress = byTree
+      ? { direct, directMs, tree: serial, treeMs: nowMs }
+      : { direct: serial, directMs: nowMs, tree, treeMs }
+    if (this.#newer.set(topic, progress).size === TOPICS_MAX) this.#rotate(nowMs)
+    const isSwitch = byTree ? direct > tree : tree > direct
+    return { run: this.run, serial, previous: Math.max(direct, tree), isSwitch }
+  }
+
+  /** `before` replaces the progress while messages of the topic are held. The result then names the topic in any case. */
+  positions(topic: string, before: Progress | undefined): readonly Position[] {
+    const progress = before ?? this.progressOf(topic)
+    const nowMs = this.#clock.now()
+    const both: Position[] = [
+      [topic, progress.direct, Math.floor(nowMs - progress.directMs), false],
+      [topic, progress.tree, Math.floor(nowMs - progress.treeMs), true],
+    ]
+    return both.filter(([, serial]) => serial > 0 || before !== undefined)
+  }
+
+  #find(topic: string): Progress | undefined {
+    return this.#newer.get(topic) ?? this.#older.get(topic)
+  }
+
+  #rotate(nowMs: Millis): void {
+    this.#forgottenBound = this.#olderBound
+    this.#olderBound = { ...NOTHING, direct: this.#serial, directMs: nowMs }
+    this.#older = this.#newer
+    this.#newer = new Map()
+  }
+}

@@ -1,0 +1,241 @@
+// Publishes messages, and chooses their route. With receipts, a message goes directly to each subscriber.
+// Without them it takes the tree if it has too many subscribers, or if asking all members would cost more.
+
+import { HearsayError } from '../../core/index.ts'
+import type { Activity } from '../activity/activity.ts'
+import type { Delivery, MessageOptions } from '../api/messages-api.ts'
+import type { Waiting } from '../api/node-api.ts'
+import { checkWaiting } from '../arguments.ts'
+import { IGNORED, type Settle, settleWithin } from '../async/waiting.ts'
+import type { Clock } from '../clock.ts'
+import { notTaken } from '../links/errors.ts'
+import type { MessageLimits } from '../links/limits.ts'
+import type { Links } from '../links/links.ts'
+import { PAYLOAD_BYTES_MAX, type Parcel, sizeOf } from '../links/parcel.ts'
+import type { Channels, Opened } from '../messages/channels.ts'
+import { deliver, type Ended } from '../messages/delivery.ts'
+import type { JoinGate } from '../messages/join-gate.ts'
+import type { Sender } from '../messages/sender.ts'
+import type { MessageWarnings } from '../messages/warnings.ts'
+import type { DirectRoute } from './direct-route.ts'
+import type { Publication } from './held-messages.ts'
+import type { Peers } from './peers.ts'
+import type { PublishLog } from './publish-log.ts'
+import type { Roles } from './roles.ts'
+import { STAMP_BYTES, withStamp } from './stamp.ts'
+import type { TreeSender } from './tree-sender.ts'
+
+/** Up to so many times `payloadCopies` other members, a publisher asks them all for their lists. */
+const SMALL_FACTOR = 3
+/** In a larger cluster it asks a sample about one topic: after this many messages, and at most so often. */
+const SAMPLE_MEMBERS = 8
+const SAMPLE_MESSAGES = 256
+const SAMPLE_MS = 10_000
+/** After so much, a call resolves in the next turn of the event loop. A loop of calls would block the sockets. */
+const TURN_BYTES = 1_048_576
+const MESSAGE_COST_BYTES = 1024
+/** A batch must fit one payload. A larger message goes directly, and its receivers relay it. */
+const TREE_BYTES_MAX = PAYLOAD_BYTES_MAX - 1024
+const NOBODY: ReadonlySet<string> = new Set()
+const TWO_LEAVES = 'neither member accepts connections; publish with receipts: false'
+
+export interface PublisherParts {
+  readonly selfName: string
+  /** False beside Serf agents, and without digests. */
+  readonly hasTree: boolean
+  readonly activity: Activity
+  readonly channels: Channels
+  readonly clock: Clock
+  readonly direct: DirectRoute
+  readonly gate: JoinGate
+  readonly limits: MessageLimits
+  readonly links: Links
+  readonly log: PublishLog
+  readonly peers: Peers
+  readonly roles: Roles
+  readonly sender: Sender
+  readonly tree: TreeSender
+  readonly warnings: MessageWarnings
+  /** Asks a member whether it subscribes. Undefined without an answer. */
+  readonly ask: (member: string, topic: string) => Promise<boolean | undefined>
+}
+
+export class Publisher {
+  /** Why this node publishes no more. */
+  closed: Error | undefined
+  readonly #parts: PublisherParts
+  #turnBytes = 0
+  #nextTurn: Promise<void> | undefined
+  #unsampled = 0
+  #sampledMs = Number.NEGATIVE_INFINITY
+
+  constructor(parts: PublisherParts) {
+    this.#parts = parts
+  }
+
+  get isClusterSmall(): boolean {
+    const { limits, sender } = this.#parts
+    return sender.others().length <= SMALL_FACTOR * limits.payloadCopies
+  }
+
+  async withReceipts(
+    opened: Opened,
+    value: unknown,
+    options: MessageOptions = {},
+  ): Promise<Delivery> {
+    const { activity, channels, gate } = this.#parts
+    checkWaiting(options)
+    const message = channels.encode(opened, value, options)
+    const counts = activity.topics.of(opened.name)
+    counts.published++
+    try {
+      const delivery = await gate.pass(sizeOf(message), options, (waiting) =>
+        this.#deliver(opened.name, message, waiting),
+      )
+      if (delivery.failed.length > 0) counts.errors++
+      return delivery
+    } catch (error) {
+      counts.errors++
+      throw error
+    }
+  }
+
+  async withoutReceipts(
+    opened: Opened,
+    value: unknown,
+    options: MessageOptions = {},
+  ): Promise<void> {
+    const { activity, channels, gate } = this.#parts
+    checkWaiting(options)
+    options.signal?.throwIfAborted()
+    const message = detached(channels.encode(opened, value, options), value)
+    const counts = activity.topics.of(opened.name)
+    counts.published++
+    try {
+      if (gate.isOpen) this.#send(opened.name, message)
+      else await gate.pass(sizeOf(message), options, async () => this.#send(opened.name, message))
+    } catch (error) {
+      counts.errors++
+      throw error
+    }
+    this.#turnBytes += MESSAGE_COST_BYTES + sizeOf(message)
+    if (this.#turnBytes >= TURN_BYTES) await this.#yield()
+  }
+
+  /** The members that only dial out, if this node does so too. Only the tree reaches them. */
+  get #unreachable(): ReadonlySet<string> {
+    const { links, roles, selfName } = this.#parts
+    return roles.leaves.size > 0 && links.isLeaf(selfName) ? roles.leaves : NOBODY
+  }
+
+  #yield(): Promise<void> {
+    this.#nextTurn ??= new Promise((resolve) =>
+      this.#parts.clock.soon(() => {
+        this.#turnBytes = 0
+        this.#nextTurn = undefined
+        resolve()
+      }),
+    )
+    return this.#nextTurn
+  }
+
+  #deliver(topic: string, message: Parcel, waiting: Waiting): Promise<Delivery> {
+    const { channels, clock, direct, peers, roles, sender, selfName } = this.#parts
+    if (this.closed !== undefined) return Promise.reject(this.closed)
+    const names = channels.hasListener(topic) ? [selfName] : []
+    const unreachable = this.#unreachable
+    for (const peer of peers.living()) if (peer.maySubscribe(topic)) names.push(peer.name)
+    for (const name of unreachable) if (roles.has(name, 'subscribes')) names.push(name)
+    // A message that cannot be sent gets no number, which subscribers would miss.
+    const refusal = waiting.signal?.aborted ? waiting.signal.reason : tooLarge(message)
+    if (refusal !== undefined) return deliver(names, (_, settle) => settle.reject(refusal))
+    const publication = this.#publication(topic, message)
+    const isLimited = waiting.signal !== undefined || waiting.timeoutMs !== undefined
+    return deliver(names, (to: string, settle: Ended) => {
+      if (to === selfName) return sender.begin(to, message, settle, waiting)
+      if (unreachable.has(to)) return settle.reject(notTaken('unreachable', to, TWO_LEAVES))
+      if (!isLimited) return direct.send(peers.of(to), publication, settle)
+      const begin = (ended: Settle<boolean>) => direct.send(peers.of(to), publication, ended)
+      settleWithin<boolean>({ clock, waiting, what: `send to ${to}` }, begin, settle)
+    })
+  }
+
+  #send(topic: string, message: Parcel): void {
+    const { channels, direct, peers, sender, selfName } = this.#parts
+    const refusal = this.closed ?? tooLarge(message)
+    if (refusal !== undefined) throw refusal
+    if (sizeOf(message) <= TREE_BYTES_MAX && this.#takesTree(topic))
+      this.#sendByTree(topic, message)
+    else {
+      const living = peers.living()
+      const publication = this.#publication(topic, message)
+      for (const peer of living) direct.send(peer, publication, IGNORED)
+    }
+    if (channels.hasListener(topic)) sender.pass(selfName, message, IGNORED)
+  }
+
+  #publication(topic: string, plain: Parcel): Publication {
+    const { direct, log, roles } = this.#parts
+    roles.take('publishes')
+    const before = log.progressOf(topic)
+    const stamp = log.add(topic, false)
+    const message = direct.spread(topic, withStamp(stamp, plain))
+    return { topic, serial: stamp.serial, message, before, plain: undefined }
+  }
+
+  #takesTree(topic: string): boolean {
+    const { hasTree, peers, roles, tree, warnings } = this.#parts
+    if (!hasTree || (tree.isFinished && peers.wantsLists && this.#unreachable.size === 0))
+      return false
+    if (this.#unreachable.size === 0 && !this.#mayBeWide(topic)) return false
+    const [member] = roles.earlier
+    if (member !== undefined) warnings.warn('tree', { member })
+    return member === undefined
+  }
+
+  /** Whether a topic may have more subscribers than one member should serve. */
+  #mayBeWide(topic: string): boolean {
+    const { limits, peers, sender } = this.#parts
+    if (sender.others().length <= limits.payloadCopies) return false
+    if (!peers.wantsLists && !this.isClusterSmall) return true
+    let count = 0
+    return peers.living().some((peer) => peer.maySubscribe(topic) && ++count > limits.payloadCopies)
+  }
+
+  #sendByTree(topic: string, message: Parcel): void {
+    const { log, peers, roles, tree } = this.#parts
+    if (tree.isFinished) throw new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
+    const refusal = tree.waiting.add(STAMP_BYTES + sizeOf(message))
+    if (refusal !== undefined) throw refusal
+    roles.take('publishes')
+    tree.send(withStamp(log.add(topic, true), message))
+    if (!peers.wantsLists && ++this.#unsampled >= SAMPLE_MESSAGES) void this.#sample(topic)
+  }
+
+  /** A busy topic with few subscribers costs the other members more than one request for their lists. */
+  async #sample(topic: string): Promise<void> {
+    const { ask, clock, log, peers, sender } = this.#parts
+    this.#unsampled = 0
+    if (clock.now() < this.#sampledMs + SAMPLE_MS) return
+    this.#sampledMs = clock.now()
+    const others = sender.others()
+    const step = Math.ceil(others.length / SAMPLE_MEMBERS)
+    const sample = others.filter((_, at) => at % step === log.run % step)
+    for (const member of sample) if ((await ask(member, topic)) !== false) return
+    peers.living()
+  }
+}
+
+/** Copies a large payload, since the caller may change its bytes as soon as the call has resolved. */
+function detached(message: Parcel, value: unknown): Parcel {
+  const { head, body } = message
+  return body.length === 0 || typeof value === 'string'
+    ? message
+    : { head, body: new Uint8Array(body) }
+}
+
+function tooLarge({ body }: Parcel): HearsayError | undefined {
+  if (body.length <= PAYLOAD_BYTES_MAX) return undefined
+  const text = `publish: ${body.length} bytes, but a message has at most ${PAYLOAD_BYTES_MAX}`
+  return new HearsayError('HEARSAY_TOO_LARGE', `${text}; send a reference to it instead`)
+}

@@ -1,0 +1,229 @@
+// The publishers that this node receives from, and what the end of each means for its subscriptions.
+//
+// A run of a publisher is open on a route from the first contact until it announces its last message.
+// If contact with an open run breaks, the topics that it has used get a gap, and the run is in doubt.
+// The doubt ends when the run is back and has stated its positions. Otherwise it may have published
+// in further topics while it was cut off, so all topics get a gap. A proven crash leaves no such time.
+
+import type { Change, MemberView, Millis } from '../../core/index.ts'
+import { type MessageLimits, QueueSize } from '../links/limits.ts'
+import type { Links } from '../links/links.ts'
+import type { SessionEnd } from '../links/session.ts'
+import type { Verdict } from '../links/verdict.ts'
+import type { Channels } from '../messages/channels.ts'
+import type { Batch } from './batch.ts'
+import { Deadline, NEVER } from './deadline.ts'
+import { type Arrival, Inbox, type InboxParts } from './inbox.ts'
+import type { Roles } from './roles.ts'
+import type { Update } from './update.ts'
+
+/** How long a run may stay in doubt. */
+const DOUBT_MS = 30_000
+/** Repairs can still bring events of earlier runs of a member. */
+const RUNS_MAX = 3
+/** Repairs can also bring events of members that the table has never had, and so never forgets. */
+const MEMBERS_MAX = 16_384
+
+export interface SourcesParts extends Pick<InboxParts, 'clock' | 'gaps' | 'deliver'> {
+  readonly channels: Channels
+  readonly limits: MessageLimits
+  readonly links: Links
+  readonly roles: Roles
+}
+
+interface Doubt {
+  readonly untilMs: Millis
+  /** Until when the run may have published without our knowledge. */
+  unseenUntilMs: Millis
+  /** The topics that have had their gap. */
+  readonly reported: Set<string>
+}
+
+interface Source {
+  readonly run: number
+  readonly inbox: Inbox
+  readonly open: Set<'direct' | 'tree'>
+  hasPublished: boolean
+  /** A session has ended, and no later one has stated the positions. */
+  owesPositions: boolean
+  /** Counts the direct messages since `hasNews`. */
+  news: number
+  doubt: Doubt | undefined
+}
+
+export class Sources {
+  readonly #parts: SourcesParts & InboxParts
+  readonly #sourcesByName = new Map<string, Source[]>()
+  #isLeaving = false
+
+  constructor(parts: SourcesParts) {
+    const deadline = new Deadline(parts.clock, () => this.#look())
+    const waitingSize = new QueueSize(parts.limits, 'earlier messages')
+    this.#parts = { deadline, waitingSize, ...parts }
+  }
+
+  receive(arrival: Arrival): Verdict {
+    if (!this.#parts.channels.hasListener(arrival.topic)) return false
+    const source = this.#sourceOf(arrival.message.from, arrival.stamp.run)
+    source.hasPublished = true
+    if (!arrival.byTree && source.news++ === 0) source.open.add('direct')
+    const { topic, stamp, message } = arrival
+    // Between two members that only dial out, the direct predecessor will never come.
+    if (stamp.isSwitch && arrival.byTree && !this.#parts.links.canReach(message.from))
+      source.inbox.compare([topic, stamp.previous, 0, false])
+    return source.inbox.receive(arrival)
+  }
+
+  /** Whether a member has sent direct messages since the last call. */
+  hasNews(name: string): boolean {
+    const source = this.#sourcesByName.get(name)?.[0]
+    if (source === undefined || source.news === 0) return false
+    source.news = 0
+    return true
+  }
+
+  takeBatch(name: string, { run, isLast }: Batch<unknown>): void {
+    const source = this.#sourceOf(name, run)
+    source.hasPublished = true
+    if (isLast) return void source.open.delete('tree')
+    source.open.add('tree')
+    if (!this.#parts.links.reaches(name)) this.#doubt(source)
+  }
+
+  takeUpdate(name: string, { run, wants, answers, positions, last }: Update): void {
+    if (run === undefined || !(wants || this.#sourcesByName.has(name))) return
+    const source = this.#sourceOf(name, run)
+    if (answers && wants) source.open.add('direct')
+    if (last && !source.owesPositions) source.open.delete('direct')
+    for (const position of positions) {
+      source.hasPublished = true
+      if (this.#parts.channels.hasListener(position[0])) source.inbox.compare(position)
+    }
+  }
+
+  /** A run has our whole list, and has stated its positions. */
+  listed(name: string, run: number, hasFinished: boolean): void {
+    const source = this.#sourceOf(name, run)
+    source.owesPositions = false
+    if (hasFinished) source.open.delete('direct')
+    if (this.#parts.links.reaches(name)) source.doubt = undefined
+  }
+
+  sessionEnded({ name, reason }: SessionEnd): void {
+    for (const source of this.#sourcesByName.get(name) ?? []) {
+      if (!source.open.has('direct') || reason === 'closed') continue
+      source.owesPositions = true
+      this.#doubt(source)
+      // After `restarted` there is a new connection already, which says more.
+      if (reason !== 'restarted') this.#report(source, source.inbox.topics())
+    }
+  }
+
+  memberChanged(name: string, change: Change, view: MemberView | undefined): void {
+    const { clock, roles } = this.#parts
+    if (change === 'forget') return this.#forget(name)
+    for (const source of this.#sourcesByName.get(name) ?? []) {
+      source.hasPublished ||= roles.has(name, 'publishes')
+      if (source.open.size === 0) continue
+      if (change === 'join' && !source.owesPositions) source.doubt = undefined
+      if (change === 'leave') this.#doubt(source).unseenUntilMs = clock.now()
+      if (change !== 'failed') continue
+      if (view?.hasCrashed !== true) this.#doubt(source).unseenUntilMs = NEVER
+      this.#report(source, source.inbox.topics())
+    }
+  }
+
+  /** The marks of a member show a restart. They may come after messages of the new run, which must stay open. */
+  restarted(name: string): void {
+    // A new run that publishes, or an intact session, shows by itself which run is the present one.
+    if (this.#parts.roles.has(name, 'publishes')) return
+    for (const source of this.#sourcesByName.get(name) ?? [])
+      if (source.owesPositions || !source.open.has('direct')) this.#end(source)
+  }
+
+  /** The subscription has ended. */
+  drop(topic: string): void {
+    for (const sources of this.#sourcesByName.values())
+      for (const { inbox } of sources) inbox.drop(topic)
+  }
+
+  /** Publishers end their sessions with a node that leaves, which is no gap. */
+  leave(): void {
+    this.#isLeaving = true
+  }
+
+  close(): void {
+    this.#parts.deadline.stop()
+  }
+
+  #sourceOf(name: string, run: number): Source {
+    const sources = this.#sourcesByName.get(name) ?? []
+    for (const source of sources) if (source.run === run) return source
+    for (const source of sources) this.#end(source)
+    const source: Source = {
+      run,
+      inbox: new Inbox(this.#parts),
+      open: new Set(),
+      hasPublished: sources.length === 0 && this.#parts.roles.has(name, 'publishes'),
+      owesPositions: false,
+      news: 0,
+      doubt: undefined,
+    }
+    if (sources.unshift(source) > RUNS_MAX) sources.pop()?.inbox.expire(NEVER)
+    const [oldest = name] = this.#sourcesByName.set(name, sources).keys()
+    if (this.#sourcesByName.size > MEMBERS_MAX) this.#forget(oldest)
+    return source
+  }
+
+  #forget(name: string): void {
+    for (const source of this.#sourcesByName.get(name) ?? []) {
+      this.#end(source)
+      source.inbox.expire(NEVER)
+    }
+    this.#sourcesByName.delete(name)
+  }
+
+  #doubt(source: Source): Doubt {
+    const { clock, deadline } = this.#parts
+    source.doubt ??= { untilMs: clock.now() + DOUBT_MS, unseenUntilMs: -NEVER, reported: new Set() }
+    deadline.by(source.doubt.untilMs)
+    return source.doubt
+  }
+
+  /** Reports each topic once in a doubt. */
+  #report(source: Source, topics: Iterable<string>, untilMs: Millis = NEVER): void {
+    if (this.#isLeaving) return
+    const { reported } = this.#doubt(source)
+    const due = [...topics].filter((topic) => !reported.has(topic))
+    for (const topic of due) reported.add(topic)
+    this.#parts.gaps.report(due, untilMs)
+  }
+
+  #end(source: Source): void {
+    if (source.open.size > 0 && source.hasPublished) {
+      const { unseenUntilMs } = this.#doubt(source)
+      this.#report(source, source.inbox.topics())
+      if (unseenUntilMs > -NEVER) this.#report(source, this.#parts.channels.names(), unseenUntilMs)
+    }
+    source.open.clear()
+    source.doubt = undefined
+  }
+
+  #look(): void {
+    const { clock, deadline, links } = this.#parts
+    const nowMs = clock.now()
+    for (const [name, sources] of this.#sourcesByName) {
+      for (const source of sources) {
+        const { doubt, inbox } = source
+        inbox.expire(nowMs)
+        if (doubt === undefined || doubt.untilMs > nowMs) {
+          deadline.by(doubt?.untilMs ?? NEVER)
+          continue
+        }
+        // The member is alive, but no connection works.
+        if (links.reaches(name)) doubt.unseenUntilMs = NEVER
+        this.#end(source)
+      }
+    }
+  }
+}

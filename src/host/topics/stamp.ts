@@ -1,0 +1,57 @@
+// The stamp in front of a published message. It links the message to the previous one of its topic,
+// so that a subscriber can keep the order across both routes, and can tell what it has missed.
+
+import type { Parcel } from '../links/parcel.ts'
+import { cutBytes } from '../links/slab.ts'
+
+export interface Stamp {
+  /** Distinguishes the process runs of the publisher. */
+  readonly run: number
+  /** Counts the messages of that run from 1, over all topics. */
+  readonly serial: number
+  /** The serial of the previous message of this topic; 0 if none is known. */
+  readonly previous: number
+  /** The previous message took the other route, so it may arrive later. */
+  readonly isSwitch: boolean
+}
+
+/** The first byte, in the place of the kind of an envelope. */
+const STAMP_KIND = 10
+const NUMBER_BYTES = 6
+const AT = { isSwitch: 1, run: 2, serial: 8, previous: 14 } as const
+export const STAMP_BYTES = 20
+
+export function withStamp(stamp: Stamp, { head, body }: Parcel): Parcel {
+  const bytes = cutBytes(STAMP_BYTES + head.length)
+  bytes[0] = STAMP_KIND
+  bytes[AT.isSwitch] = stamp.isSwitch ? 1 : 0
+  writeNumber(bytes, AT.run, stamp.run)
+  writeNumber(bytes, AT.serial, stamp.serial)
+  writeNumber(bytes, AT.previous, stamp.previous)
+  bytes.set(head, STAMP_BYTES)
+  return { head: bytes, body }
+}
+
+/** Undefined if the message has no stamp. */
+export function decodeStamp(bytes: Uint8Array): Stamp | undefined {
+  if (bytes[0] !== STAMP_KIND || bytes.length < STAMP_BYTES) return undefined
+  return {
+    run: readNumber(bytes, AT.run),
+    serial: readNumber(bytes, AT.serial),
+    previous: readNumber(bytes, AT.previous),
+    isSwitch: bytes[AT.isSwitch] === 1,
+  }
+}
+
+function writeNumber(bytes: Uint8Array, at: number, value: number): void {
+  const high = Math.floor(value / 2 ** 32)
+  bytes[at] = high >>> 8
+  bytes[at + 1] = high
+  for (let i = 0; i < 4; i++) bytes[at + 2 + i] = value >>> (24 - 8 * i)
+}
+
+function readNumber(bytes: Uint8Array, at: number): number {
+  let value = 0
+  for (let i = 0; i < NUMBER_BYTES; i++) value = value * 256 + (bytes[at + i] ?? 0)
+  return value
+}

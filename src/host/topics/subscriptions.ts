@@ -1,0 +1,109 @@
+// Begins and ends the subscriptions of this node: listeners, and streams for loops.
+
+import { HearsayError } from '../../core/index.ts'
+import type { SubscribeOptions } from '../api/messages-api.ts'
+import { show } from '../arguments.ts'
+import { waitAtMost } from '../async/waiting.ts'
+import type { Clock } from '../clock.ts'
+import type { MessageLimits } from '../links/limits.ts'
+import type { Channels, Hear, Opened } from '../messages/channels.ts'
+import type { JoinGate } from '../messages/join-gate.ts'
+import { MessageStream } from '../messages/message-stream.ts'
+import type { MessageWarnings } from '../messages/warnings.ts'
+import type { Gaps } from './gaps.ts'
+import type { Peers } from './peers.ts'
+import type { Roles } from './roles.ts'
+import type { Sources } from './sources.ts'
+
+/** How long `subscribe` waits for a publisher. Messages that it misses afterwards cause a `gap` event. */
+const SUBSCRIBE_MS = 500
+
+export interface OpenedTopic extends Opened {
+  readonly hasReceipts: boolean
+}
+
+export interface SubscriptionsParts {
+  readonly channels: Channels
+  readonly clock: Clock
+  readonly gaps: Gaps
+  readonly gate: JoinGate
+  readonly limits: MessageLimits
+  readonly peers: Peers
+  readonly roles: Roles
+  readonly sources: Sources
+  readonly warnings: MessageWarnings
+  readonly isClusterSmall: () => boolean
+}
+
+export class Subscriptions {
+  readonly #parts: SubscriptionsParts
+  readonly #streams = new Set<MessageStream>()
+  #closed: Error | undefined
+
+  constructor(parts: SubscriptionsParts) {
+    this.#parts = parts
+  }
+
+  async stream(opened: OpenedTopic, options: SubscribeOptions): Promise<MessageStream> {
+    const { gaps, limits, warnings } = this.#parts
+    let hasDropped = false
+    const onDrop = () => {
+      hasDropped = true
+      gaps.report([opened.name])
+      warnings.warn('overflow', { topic: opened.name })
+    }
+    const stream = new MessageStream(options, { limits, onDrop })
+    const stop = await this.listen(opened, stream.push).catch((error) => {
+      stream.end()
+      throw error
+    })
+    // Gaps count only from here on.
+    if (hasDropped) gaps.report([opened.name])
+    this.#streams.add(stream)
+    stream.onEnd(() => {
+      this.#streams.delete(stream)
+      if (this.#closed === undefined) stop()
+    })
+    if (this.#closed !== undefined) stream.end()
+    return stream
+  }
+
+  async listen(opened: OpenedTopic, listener: Hear): Promise<() => void> {
+    if (this.#closed !== undefined) throw this.#closed
+    const topic = opened.name
+    const { channels, gaps, limits, peers, sources } = this.#parts
+    const isFirst = !channels.hasListener(topic)
+    if (isFirst && channels.size >= limits.topics) {
+      const text = `subscribe ${show(topic)}: this node subscribes to ${limits.topics} topics, which is the limit; end unused subscriptions first`
+      throw new HearsayError('HEARSAY_NO_ROOM', text)
+    }
+    const stop = channels.listen(opened, listener)
+    if (isFirst) peers.toggle(topic, true)
+    if (!gaps.covers(topic)) await this.#announced(opened)
+    gaps.promise(opened)
+    return () => {
+      stop()
+      if (channels.hasListener(topic) || !gaps.withdraw(topic)) return
+      peers.toggle(topic, false)
+      sources.drop(topic)
+    }
+  }
+
+  /** Ends the loops. */
+  close(error: Error): void {
+    this.#closed = error
+    for (const stream of this.#streams) stream.end()
+  }
+
+  /** Waits until the publishers have our subscriptions, except for those that are slow. */
+  async #announced({ hasReceipts }: OpenedTopic): Promise<void> {
+    const { clock, gate, isClusterSmall, peers, roles } = this.#parts
+    if (!gate.isOpen) await gate.opened
+    // The mark costs every member a rumor, and matters only for receipts.
+    if (hasReceipts || isClusterSmall()) roles.take('subscribes')
+    const prompt = peers.listening().filter(({ silentMs }) => silentMs < SUBSCRIBE_MS)
+    if (prompt.length === 0) return
+    const confirmed = Promise.all(prompt.map(({ updated }) => updated))
+    await waitAtMost(clock, { timeoutMs: SUBSCRIBE_MS }, confirmed)
+  }
+}

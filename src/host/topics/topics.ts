@@ -1,0 +1,225 @@
+// Publish and subscribe, as applications call them. Connects the parts of this folder with each other,
+// and passes them the messages, sessions and members of the node.
+
+import type { Change, MemberView, Notice } from '../../core/index.ts'
+import type { SubscribeOptions, Topic, TopicOptions } from '../api/messages-api.ts'
+import type { Waiting } from '../api/node-api.ts'
+import { checkWaiting, configError, isObject, show } from '../arguments.ts'
+import { remaining, waitAtMost } from '../async/waiting.ts'
+import { payloadBytes } from '../events/payload.ts'
+import type { Links } from '../links/links.ts'
+import type { SessionEnd } from '../links/session.ts'
+import type { Verdict } from '../links/verdict.ts'
+import type { Hear } from '../messages/channels.ts'
+import { decodeEnvelope, KIND } from '../messages/envelope.ts'
+import { decodeHeaders, withoutHeaders } from '../messages/headers.ts'
+import { ReceivedMessage } from '../messages/message.ts'
+import { ANSWER_WITHIN_MS, type Requests } from '../messages/requests.ts'
+import { DirectRoute, type DirectRouteParts } from './direct-route.ts'
+import { Gaps, type GapsParts } from './gaps.ts'
+import type { Peer } from './peer.ts'
+import { Peers } from './peers.ts'
+import { PublishLog } from './publish-log.ts'
+import { Publisher, type PublisherParts } from './publisher.ts'
+import { Roles } from './roles.ts'
+import { Sources } from './sources.ts'
+import { decodeStamp, STAMP_BYTES } from './stamp.ts'
+import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
+import { TreeReceiver } from './tree-receiver.ts'
+import { TreeSender, type TreeSenderParts } from './tree-sender.ts'
+
+/** Release 0.2 exchanges no lists. It asks about each topic, and expects to receive its changes. */
+const ASK = 'hearsay:subscribes'
+const TELL = 'hearsay:subscribed'
+
+/** What topics need from outside the messenger. */
+export interface TopicsHost
+  extends Pick<TreeSenderParts, 'commands' | 'largeEvents'>,
+    Pick<PublisherParts, 'hasTree'> {
+  readonly memberView: (name: string) => MemberView | undefined
+}
+
+export interface TopicsParts
+  extends TopicsHost,
+    GapsParts,
+    Pick<PublisherParts, 'selfName' | 'activity' | 'channels' | 'gate' | 'limits'>,
+    Pick<DirectRouteParts, 'large' | 'sender' | 'warnings'> {
+  readonly links: Links
+  readonly requests: Requests
+}
+
+export class Topics {
+  readonly peers: Peers
+  readonly #parts: TopicsParts
+  readonly #gaps: Gaps
+  readonly #sources: Sources
+  readonly #direct: DirectRoute
+  readonly #treeSender: TreeSender
+  readonly #treeReceiver: TreeReceiver
+  readonly #publisher: Publisher
+  readonly #subscriptions: Subscriptions
+
+  constructor(given: TopicsParts) {
+    const { channels, clock, requests } = given
+    this.#parts = given
+    this.#gaps = new Gaps(given)
+    const base = { ...given, gaps: this.#gaps, roles: new Roles(given), log: new PublishLog(clock) }
+    this.#sources = new Sources({ ...base, deliver: this.deliver })
+    this.peers = new Peers({
+      ...base,
+      sources: this.#sources,
+      onKnown: (peer) => this.#direct.listArrived(peer),
+      tell: (member, topic) =>
+        requests.ask(member, TELL, payloadBytes({ topic, isOn: channels.hasListener(topic) }), {}),
+    })
+    const parts = { ...base, sources: this.#sources, peers: this.peers }
+    this.#direct = new DirectRoute(parts)
+    this.#treeSender = new TreeSender(parts)
+    this.#treeReceiver = new TreeReceiver({
+      ...parts,
+      onMessage: (bytes, from) => this.receive(bytes, from, true),
+    })
+    this.#publisher = new Publisher({
+      ...{ ...parts, direct: this.#direct, tree: this.#treeSender },
+      ask: (member, topic) => this.#ask(member, topic, {}),
+    })
+    this.#subscriptions = new Subscriptions({
+      ...parts,
+      isClusterSmall: () => this.#publisher.isClusterSmall,
+    })
+    requests.onRequest(ASK, ({ text }) => channels.hasListener(text))
+    // Without an answer, release 0.2 repeats this request every second.
+    requests.onRequest(TELL, () => '')
+  }
+
+  readonly topic = (
+    name: string,
+    options?: TopicOptions<unknown>,
+  ): Topic<unknown, unknown, unknown> => {
+    const opened = this.#open(name, options)
+    const subscribe = (given: Hear | SubscribeOptions = {}) =>
+      isObject(given)
+        ? this.#subscriptions.stream(opened, given as SubscribeOptions)
+        : this.#subscriptions.listen(opened, given)
+    return {
+      name,
+      publish: opened.hasReceipts
+        ? (message, options) => this.#publisher.withReceipts(opened, message, options)
+        : (message, options) => this.#publisher.withoutReceipts(opened, message, options),
+      subscribe: subscribe as Topic<unknown>['subscribe'],
+      subscribers: (options) => this.#subscribers(opened.name, options),
+    }
+  }
+
+  /** Passes a message to the listeners of its topic. */
+  readonly deliver = (topic: string, message: ReceivedMessage): Verdict => {
+    const { activity, channels } = this.#parts
+    const verdict = channels.deliver(topic, message)
+    if (verdict !== false) activity.topics.of(topic).received++
+    if (verdict === 'invalid') this.#gaps.report([topic])
+    return verdict
+  }
+
+  /** Handles a message with a stamp. Undefined if it has none. */
+  receive(stamped: Uint8Array, from: string, byTree = false): Verdict | undefined {
+    const stamp = decodeStamp(stamped)
+    if (stamp === undefined) return undefined
+    const bytes = stamped.subarray(STAMP_BYTES)
+    const headers = decodeHeaders(bytes)
+    const envelope = decodeEnvelope(withoutHeaders(bytes))
+    if (headers === undefined || envelope?.kind !== KIND.topic) return false
+    const message = new ReceivedMessage(from, envelope.payload, headers)
+    return this.#sources.receive({ topic: envelope.name, message, stamp, byTree })
+  }
+
+  hear(notice: Extract<Notice, { kind: 'topic-event' | 'topic-events-missed' }>): void {
+    if (notice.kind === 'topic-event') this.#treeReceiver.receive(notice)
+    else this.#gaps.reportAll(notice.beforeMs)
+  }
+
+  memberChanged(name: string, change: Change): void {
+    const { memberView, selfName } = this.#parts
+    if (name === selfName) return this.peers.selfChanged()
+    this.peers.memberChanged(name, change, memberView(name))
+    if (change === 'failed' || change === 'leave' || change === 'forget')
+      this.#direct.memberGone(name)
+  }
+
+  sessionEnded(end: SessionEnd): void {
+    const peer = this.peers.sessionEnded(end)
+    if (peer !== undefined) this.#direct.sessionEnded(end, peer)
+  }
+
+  /** Published messages that wait for the list of a member, or for the tree. */
+  get waitingCount(): number {
+    return this.peers.all.reduce(
+      (sum, { held }) => sum + held.count,
+      this.#treeSender.waiting.messages,
+    )
+  }
+
+  /** Begins what must precede the announcement of a leave. */
+  prepareLeave(): readonly Promise<void>[] {
+    this.#sources.leave()
+    const lastBatch = this.#treeSender.finish()
+    return [...this.peers.prepareLeave(), ...(lastBatch === undefined ? [] : [lastBatch])]
+  }
+
+  /** Stops publishing, and resolves when the subscribers know that. */
+  finish(error: Error): Promise<unknown> {
+    this.#publisher.closed = error
+    return this.peers.finish()
+  }
+
+  close(error: Error): void {
+    this.#publisher.closed = error
+    this.#subscriptions.close(error)
+    const routes = [this.#direct, this.#treeSender, this.#treeReceiver]
+    for (const part of [this.peers, this.#sources, this.#gaps, ...routes]) part.close()
+  }
+
+  #open(name: string, options: TopicOptions<unknown> | undefined): OpenedTopic {
+    const { receipts = true, ...type } = isObject(options) ? options : {}
+    if (typeof receipts !== 'boolean')
+      throw configError(`receipts: true or false expected, got ${show(receipts)}`)
+    return {
+      hasReceipts: receipts,
+      ...this.#parts.channels.open(
+        name,
+        options?.receipts === undefined && !(isObject(options) && 'receipts' in options)
+          ? options
+          : type,
+      ),
+    }
+  }
+
+  async #subscribers(topic: string, options: Waiting = {}): Promise<readonly string[]> {
+    checkWaiting(options)
+    const { channels, clock, gate, selfName } = this.#parts
+    const rest = remaining(clock, { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS })
+    if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)
+    const peers = this.peers.living()
+    const answers = await Promise.all(peers.map((peer) => this.#subscribes(peer, topic, rest)))
+    options.signal?.throwIfAborted()
+    const own = channels.hasListener(topic) ? [selfName] : []
+    return [...own, ...peers.filter((_, at) => answers[at]).map(({ name }) => name)].sort()
+  }
+
+  async #subscribes(peer: Peer, topic: string, rest: () => Waiting): Promise<boolean | undefined> {
+    const { clock } = this.#parts
+    if (!peer.isKnown) {
+      // A member that has been silent for so long is not waited for again.
+      const { signal, timeoutMs = 0 } = rest()
+      const leftMs = timeoutMs - (clock.now() - Math.max(peer.sinceMs, this.peers.wantedMs))
+      if (leftMs > 0) await waitAtMost(clock, { signal, timeoutMs: leftMs }, peer.known)
+    }
+    return peer.topics?.has(topic) ?? (await this.#ask(peer.name, topic, rest()))
+  }
+
+  #ask(member: string, topic: string, waiting: Waiting): Promise<boolean | undefined> {
+    return this.#parts.requests.ask(member, ASK, payloadBytes(topic), waiting).then(
+      ({ text }) => text === 'true',
+      () => undefined,
+    )
+  }
+}

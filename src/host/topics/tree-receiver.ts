@@ -1,0 +1,91 @@
+// Unpacks the events that carry published messages. The core passes them on in order; later ones wait
+// here while the payload of a large one is fetched. Every member fetches it, since its subtree asks it.
+
+import type { Millis, Notice } from '../../core/index.ts'
+import type { Clock } from '../clock.ts'
+import type { LargeEvents } from '../large-events/large-events.ts'
+import type { MessageLimits } from '../links/limits.ts'
+import type { MessageWarnings } from '../messages/warnings.ts'
+import { decodeBatch, FORM } from './batch.ts'
+import { Deadline, NEVER } from './deadline.ts'
+import type { Gaps } from './gaps.ts'
+import { MISSING_MS } from './inbox.ts'
+import type { Sources } from './sources.ts'
+
+export interface TreeReceiverParts {
+  readonly clock: Clock
+  readonly gaps: Gaps
+  readonly limits: MessageLimits
+  readonly sources: Sources
+  readonly warnings: MessageWarnings
+  readonly largeEvents: () => LargeEvents
+  readonly onMessage: (bytes: Uint8Array, from: string) => void
+}
+
+interface Entry {
+  readonly sinceMs: Millis
+  batch: Uint8Array | undefined
+  stopWaiting: (() => void) | undefined
+}
+
+export class TreeReceiver {
+  readonly #parts: TreeReceiverParts
+  readonly #entriesByAuthor = new Map<string, Set<Entry>>()
+  readonly #deadline: Deadline
+  #count = 0
+  #bytes = 0
+
+  constructor(parts: TreeReceiverParts) {
+    this.#parts = parts
+    this.#deadline = new Deadline(parts.clock, () => {
+      for (const author of this.#entriesByAuthor.keys()) this.#release(author)
+    })
+  }
+
+  receive({ author, from, payload }: Extract<Notice, { kind: 'topic-event' }>): void {
+    const { clock, largeEvents } = this.#parts
+    const entry: Entry = { sinceMs: clock.now(), batch: undefined, stopWaiting: undefined }
+    this.#entriesByAuthor.set(author, (this.#entriesByAuthor.get(author) ?? new Set()).add(entry))
+    this.#count++
+    const found = (batch: Uint8Array) => {
+      entry.batch = batch
+      this.#bytes += batch.length
+      this.#release(author)
+    }
+    if (payload[0] !== FORM.fetched) return found(payload)
+    const holders = [...new Set([from, author])].filter((name) => name !== '')
+    entry.stopWaiting = largeEvents().await(payload.subarray(1), holders, found)
+    this.#release(author)
+  }
+
+  close(): void {
+    this.#deadline.stop()
+  }
+
+  #release(author: string): void {
+    const { clock, limits } = this.#parts
+    const entries = this.#entriesByAuthor.get(author) ?? new Set()
+    for (const entry of entries) {
+      const isFull = this.#count > limits.missingPayloads || this.#bytes > limits.waitingBytes
+      const untilMs = entry.batch === undefined && !isFull ? entry.sinceMs + MISSING_MS : -NEVER
+      if (clock.now() < untilMs) return this.#deadline.by(untilMs)
+      entries.delete(entry)
+      entry.stopWaiting?.()
+      this.#count--
+      this.#bytes -= entry.batch?.length ?? 0
+      this.#unpack(author, entry)
+    }
+    this.#entriesByAuthor.delete(author)
+  }
+
+  #unpack(author: string, entry: Entry): void {
+    const { gaps, onMessage, sources, warnings } = this.#parts
+    const batch = entry.batch && decodeBatch(entry.batch)
+    if (batch === undefined) {
+      warnings.warn('unfetched', { member: author })
+      return gaps.reportAll(entry.sinceMs)
+    }
+    sources.takeBatch(author, batch)
+    for (const message of batch.messages) onMessage(message, author)
+  }
+}

@@ -1,0 +1,125 @@
+// Sends published messages as events, which follow the tree and are repaired by digests. The messages of
+// one turn share an event. If they fit no packet, members relay them as the payload of a large event.
+
+import { concat, TOPIC_EVENT } from '../../core/index.ts'
+import { pause } from '../async/waiting.ts'
+import type { Clock } from '../clock.ts'
+import { type Commands, errorFor } from '../commands.ts'
+import type { LargeEvents } from '../large-events/large-events.ts'
+import { type MessageLimits, QueueSize } from '../links/limits.ts'
+import { type Parcel, sizeOf } from '../links/parcel.ts'
+import { failureText } from '../messages/failure.ts'
+import type { MessageWarnings } from '../messages/warnings.ts'
+import { codeOf } from '../thrown.ts'
+import { encodeBatch, FORM } from './batch.ts'
+import type { PublishLog } from './publish-log.ts'
+
+/** A batch takes further messages up to this size. */
+const BATCH_BYTES = 1_048_576
+/** A larger batch fits no packet. */
+const INLINE_BYTES_MAX = 1200
+/** The pause after a large batch, which costs each member a request, and while the core has no room. */
+const PAUSE_MS = 5
+
+export interface TreeSenderParts {
+  readonly clock: Clock
+  readonly commands: Commands
+  readonly limits: MessageLimits
+  readonly log: PublishLog
+  readonly warnings: MessageWarnings
+  readonly largeEvents: () => LargeEvents
+}
+
+export class TreeSender {
+  /** The caller of `send` counts its message here first. */
+  readonly waiting: QueueSize
+  isFinished = false
+  readonly #parts: TreeSenderParts
+  readonly #queue: Parcel[] = []
+  readonly #closed = new AbortController()
+  #sending: Promise<void> | undefined
+  #owesLast = false
+
+  constructor(parts: TreeSenderParts) {
+    this.#parts = parts
+    this.waiting = new QueueSize(parts.limits, 'the tree')
+  }
+
+  send(message: Parcel): void {
+    this.#queue.push(message)
+    this.#owesLast = true
+    this.#sending ??= this.#sendAll()
+  }
+
+  /** Announces the last batch. Undefined if there was none. */
+  finish(): Promise<void> | undefined {
+    this.isFinished = true
+    if (this.#owesLast) this.#sending ??= this.#sendAll()
+    return this.#sending
+  }
+
+  close(): void {
+    this.#closed.abort()
+  }
+
+  async #sendAll(): Promise<void> {
+    const { clock, log, warnings } = this.#parts
+    await new Promise<void>((resolve) => clock.soon(resolve))
+    while (this.#queue.length > 0 || (this.isFinished && this.#owesLast)) {
+      const messages = this.#takeBatch()
+      const isLast = this.isFinished && this.#queue.length === 0
+      if (isLast) this.#owesLast = false
+      try {
+        await this.#sendBatch(encodeBatch({ run: log.run, isLast, messages }))
+      } catch (error) {
+        if (this.#closed.signal.aborted) return
+        warnings.warn('unsent', { problem: failureText(error) })
+      }
+      for (const message of messages) this.waiting.remove(sizeOf(message))
+    }
+    this.#sending = undefined
+  }
+
+  #takeBatch(): readonly Parcel[] {
+    let free = Math.min(BATCH_BYTES, this.#parts.limits.payloadBytes / 4)
+    const end = this.#queue.findIndex((message) => {
+      free -= sizeOf(message)
+      return free < 0
+    })
+    return this.#queue.splice(0, end < 0 ? this.#queue.length : Math.max(1, end))
+  }
+
+  async #sendBatch(batch: Uint8Array): Promise<void> {
+    if (batch.length <= INLINE_BYTES_MAX && (await this.#broadcast(batch)) === undefined) return
+    const id = await this.#store(batch)
+    const refusal = await this.#broadcast(concat(Uint8Array.of(FORM.fetched), id))
+    if (refusal !== undefined) throw refusal
+    await this.#pause()
+  }
+
+  async #store(payload: Uint8Array): Promise<Uint8Array> {
+    for (;;) {
+      try {
+        return await this.#parts.largeEvents().announce({ name: '', payload })
+      } catch (error) {
+        if (codeOf(error) !== 'HEARSAY_QUEUE_FULL') throw error
+        await this.#pause()
+      }
+    }
+  }
+
+  /** Resolves with the error if the payload fits no packet. */
+  async #broadcast(payload: Uint8Array): Promise<Error | undefined> {
+    const command = { kind: 'broadcast', name: TOPIC_EVENT, payload, coalesce: false } as const
+    for (;;) {
+      const outcome = await this.#parts.commands.outcome(command)
+      if (outcome.kind === 'event') return undefined
+      if (outcome.kind !== 'full') return errorFor(outcome, command)
+      await this.#pause()
+    }
+  }
+
+  #pause(): Promise<unknown> {
+    return pause(this.#parts.clock, PAUSE_MS, this.#closed.signal)
+  }
+}

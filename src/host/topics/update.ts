@@ -1,0 +1,54 @@
+// The message with which a member reports its subscriptions: first all of them, then the changes.
+// A publisher answers with one, which says how far it has come in those topics.
+
+import { payloadBytes, payloadText } from '../events/payload.ts'
+import type { Parcel } from '../links/parcel.ts'
+import { NAME_BYTES_MAX } from '../messages/checks.ts'
+import { encodeEnvelope, KIND } from '../messages/envelope.ts'
+
+/** The last message of a topic on one route that this session does not carry. */
+export type Position = readonly [topic: string, serial: number, ageMs: number, byTree: boolean]
+
+export interface Update {
+  readonly add: readonly string[]
+  readonly remove: readonly string[]
+  /** The sender's list is not complete yet. */
+  readonly more: boolean
+  /** For release 0.3: the sender has published messages that the receiver may have missed. */
+  readonly missed: boolean
+  /** The sender leaves, and publishes nothing more. */
+  readonly last: boolean
+  /** The process run of the sender. Release 0.3 sends neither this field nor the following ones. */
+  readonly run: number | undefined
+  /** The sender wants the receiver's list. */
+  readonly wants: boolean
+  /** Answers an update that has added topics. */
+  readonly answers: boolean
+  readonly positions: readonly Position[]
+}
+
+export function encodeUpdate(update: Partial<Update>): Parcel {
+  const payload = payloadBytes(JSON.stringify({ add: [], remove: [], ...update }))
+  return encodeEnvelope({ kind: KIND.subscriptions, payload })
+}
+
+/** Undefined if the payload is no update. */
+export function decodeUpdate(payload: Uint8Array): Update | undefined {
+  try {
+    const { add, remove, run, positions = [], ...flags } = JSON.parse(payloadText(payload))
+    const isValid = add.every(isName) && remove.every(isName) && positions.every(isPosition)
+    if (!isValid || (run !== undefined && !isCount(run))) return undefined
+    const has = (flag: keyof Update) => flags[flag] === true
+    return {
+      ...{ add, remove, run, positions, more: has('more'), missed: has('missed') },
+      ...{ last: has('last'), wants: has('wants'), answers: has('answers') },
+    }
+  } catch {
+    return undefined
+  }
+}
+
+const isName = (name: unknown) => typeof name === 'string' && name.length <= NAME_BYTES_MAX
+const isCount = (count: unknown) => Number.isSafeInteger(count) && (count as number) >= 0
+const isPosition = ([topic, serial, ageMs, byTree]: readonly unknown[]) =>
+  isName(topic) && isCount(serial) && isCount(ageMs) && typeof byTree === 'boolean'

@@ -1,0 +1,156 @@
+// Members that neither publish nor subscribe to a topic cost it no time, no connection and no gap.
+
+import { describe, expect, test } from 'vitest'
+import { start } from './support.ts'
+
+test('a subscriber sends nothing to members that never publish, and changes no member', async () => {
+  await using cluster = await start({ nodes: 3 })
+  const updates: unknown[] = []
+  cluster.node('n1').on('member-update', (event) => updates.push(event))
+  await cluster.listen('n2', 'a', 'b')
+  await cluster.run(2000)
+  expect([cluster.metric('n2', 'link_messages_sent_total'), updates]).toEqual([0, []])
+})
+
+test('a publish does not wait for a member that stands still after its join', async () => {
+  await using cluster = await start({ nodes: 2 })
+  const { publish } = cluster.node('n1').topic('a')
+  await cluster.listen('n2', 'a')
+  await cluster.complete(publish('first'))
+  await cluster.run(1000)
+  cluster.node('n1').on('member-join', () => cluster.freeze('new', 3000))
+  cluster.start('new')
+  await cluster.run(500)
+  expect(await cluster.complete(publish(''), { withinMs: 20 })).toEqual({
+    taken: ['n2'],
+    failed: [],
+  })
+})
+
+test('the first publish waits for a frozen subscriber, but not for a frozen bystander', async () => {
+  await using cluster = await start({ nodes: 3 })
+  await cluster.listen('n2', 'a')
+  await cluster.run(500)
+  cluster.freeze('n2', 1000)
+  cluster.freeze('n3', 3000)
+  const delivery = await cluster.complete(cluster.node('n1').topic('a').publish(''), {
+    withinMs: 1100,
+  })
+  expect(delivery).toEqual({ taken: ['n2'], failed: [] })
+})
+
+test('a message of a channel does not overtake the first publish', async () => {
+  await using cluster = await start({ nodes: 2 })
+  const heard = await cluster.listen('n2', 'a')
+  cluster
+    .node('n2')
+    .channel('a')
+    .on(({ text }) => heard.push(text))
+  void cluster.node('n1').topic('a').publish('one')
+  await cluster.complete(cluster.node('n1').channel('a').send('n2', 'two'))
+  expect(heard).toEqual(['one', 'two'])
+})
+
+test('idle connections close, and neither the next message nor a leave then causes a gap', async () => {
+  await using cluster = await start({ nodes: 3, options: { fastCrashDetection: false } })
+  const heard = await cluster.listen('n2', 'a', 'b')
+  for (const text of ['one', 'two']) {
+    await cluster.complete(cluster.node('n1').topic('a').publish(text))
+    await cluster.run(130_000)
+    expect(cluster.metric('n1', 'links_open')).toBe(0)
+  }
+  await cluster.complete(cluster.node('n1').leave())
+  await cluster.run(40_000)
+  expect(heard).toEqual(['one', 'two'])
+})
+
+test('a newcomer finds a publisher whose tags leave no room for marks', async () => {
+  await using cluster = await start({ nodes: 1, options: { tags: { a: 'x'.repeat(500) } } })
+  const { publish } = cluster.node('n1').topic('a')
+  await cluster.complete(publish(''))
+  cluster.start('n2')
+  await cluster.listen('n2', 'a')
+  expect((await cluster.complete(publish(''))).taken).toEqual(['n2'])
+})
+
+describe('a gap', () => {
+  async function published() {
+    const cluster = await start({ nodes: 4 })
+    const heard = await cluster.listen('n2', 'a', 'b')
+    await cluster.complete(cluster.node('n1').topic('a').publish('one'))
+    await cluster.run(2000)
+    return Object.assign(cluster, { heard })
+  }
+
+  test.each(['kill', 'crash'] as const)(
+    'does not follow the %s of a member that never published',
+    async (end) => {
+      await using cluster = await published()
+      await cluster.complete(cluster.node('n3').topic('a').subscribers())
+      cluster[end]('n3')
+      await cluster.run(60_000)
+      expect(cluster.heard).toEqual(['one'])
+    },
+  )
+
+  test.each([0, 3000])(
+    'names once the topics of a publisher that is killed for %i ms',
+    async (downMs) => {
+      await using cluster = await published()
+      cluster.kill('n1')
+      await cluster.run(downMs)
+      cluster.start('n1')
+      await cluster.run(60_000)
+      expect(cluster.heard).toEqual(['one', 'gap in a'])
+    },
+  )
+
+  test('names a new topic of a publisher that was cut off and never returns', async () => {
+    await using cluster = await published()
+    cluster.partition(['n1'])
+    await cluster.complete(cluster.node('n1').topic('b').publish('lost'))
+    cluster.kill('n1')
+    await cluster.run(60_000)
+    expect(cluster.heard).toEqual(['one', 'gap in a', 'gap in b'])
+  })
+
+  test('names only the topic in which a paused subscriber has missed a message', async () => {
+    await using cluster = await published()
+    cluster.freeze('n2', 30_000)
+    await cluster.run(25_000)
+    await cluster.complete(cluster.node('n1').topic('b').publish('lost'))
+    await cluster.run(60_000)
+    expect(cluster.heard).toEqual(['one', 'gap in b'])
+  })
+
+  test('comes at the start and at the end of a run of invalid messages', async () => {
+    await using cluster = await start({ nodes: 2 })
+    const heard = await cluster.listen('n2')
+    const codec = { encode: () => new Uint8Array(), decode: () => JSON.parse('') }
+    await cluster.complete(
+      cluster
+        .node('n2')
+        .topic('a', { codec })
+        .subscribe(() => {}),
+    )
+    for (let i = 0; i < 50; i++)
+      cluster.after(100 * i, () => void cluster.node('n1').topic('a').publish(i))
+    await cluster.run(5000)
+    expect(heard).toEqual(['gap in a'])
+    await cluster.run(3000)
+    expect(heard).toEqual(['gap in a', 'gap in a'])
+  })
+
+  test('comes once for a stalled loop, and once more when it reads on', async () => {
+    await using cluster = await start({ nodes: 1 })
+    const heard = await cluster.listen('n1')
+    const topic = cluster.node('n1').topic('a')
+    const messages = await cluster.complete(topic.subscribe({ bufferSize: 1 }))
+    for (let i = 0; i < 9; i++) cluster.after(5000 * i, () => void topic.publish(i))
+    await cluster.run(50_000)
+    expect(heard).toEqual(['gap in a'])
+    await messages.next()
+    await cluster.run(1)
+    expect(heard).toEqual(['gap in a', 'gap in a'])
+  })
+})
