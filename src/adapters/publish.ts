@@ -1,15 +1,22 @@
 // Publishes for adapters. Like a client of Redis, their callers do not wait for subscribers.
 
 import { HearsayError } from '../core/index.ts'
-import type { Topic } from '../host/api/node-api.ts'
+import type { Payload, Topic } from '../host/api/node-api.ts'
 import { PAYLOAD_BYTES_MAX } from '../host/links/parcel.ts'
 import { warn } from './warn.ts'
 
-/**
- * Throws at once if the message is too large. The promise never rejects: it has the members that
- * took the message.
- */
-export function publish(topic: Topic, bytes: Uint8Array): Promise<readonly string[]> {
+/** A topic whose `publish` waits for no subscriber. */
+export type AdapterTopic = Topic<Payload, Payload, void>
+export const NO_RECEIPTS = { receipts: false } as const
+
+/** Throws at once if the message is too large. The promise never rejects. */
+export function publish(topic: AdapterTopic, bytes: Uint8Array): Promise<void> {
+  checkSize(bytes)
+  return topic.publish(bytes).catch(warnOfLoss)
+}
+
+/** The same for a question. Resolves with the members that took it. */
+export function publishWithReceipts(topic: Topic, bytes: Uint8Array): Promise<readonly string[]> {
   checkSize(bytes)
   return topic.publish(bytes).then(
     ({ taken, failed }) => {

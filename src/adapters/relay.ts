@@ -1,6 +1,7 @@
 // A subscription to what other members publish, for adapters that deliver their own messages locally.
 
-import type { Node, Topic } from '../host/api/node-api.ts'
+import type { Node } from '../host/api/node-api.ts'
+import { type AdapterTopic, NO_RECEIPTS } from './publish.ts'
 import { shortName } from './short-name.ts'
 import { unpackValue } from './values.ts'
 import { warn } from './warn.ts'
@@ -9,14 +10,14 @@ const NAME_BYTES_MAX = 255
 const namesByNode = new WeakMap<Node, Set<string>>()
 
 export class Relay {
-  readonly topic: Topic
+  readonly topic: AdapterTopic
   /** Resolves once messages will arrive, with the function that ends the subscription. */
   readonly subscribed: Promise<() => void>
   readonly #names: Set<string>
   #isOpen = true
 
   constructor(node: Node, name: string, receive: (value: unknown, from: string) => void) {
-    this.topic = node.topic(shortName(name, NAME_BYTES_MAX))
+    this.topic = node.topic(shortName(name, NAME_BYTES_MAX), NO_RECEIPTS)
     this.#names = namesByNode.get(node) ?? new Set()
     if (this.#names.has(this.topic.name)) {
       const advice = 'give each its own node, or its own `key` or `name`'

@@ -3,10 +3,10 @@
 
 import { PubSubEngine } from 'graphql-subscriptions'
 import { HearsayError } from '../../core/index.ts'
-import type { Node, Topic } from '../../host/api/node-api.ts'
+import type { Node } from '../../host/api/node-api.ts'
 import { configError, show } from '../../host/texts.ts'
 import { isError } from '../../host/thrown.ts'
-import { checkSize, publish } from '../publish.ts'
+import { type AdapterTopic, checkSize, NO_RECEIPTS, publish } from '../publish.ts'
 import { shortName } from '../short-name.ts'
 import { warn, warnOfUnused } from '../warn.ts'
 import type { GraphqlMethods, GraphqlOptions } from './api.ts'
@@ -29,7 +29,7 @@ interface Trigger {
 export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
   readonly #node: Node
   readonly #options: GraphqlOptions
-  readonly #allEvents: Topic
+  readonly #allEvents: AdapterTopic
   readonly #triggerByKey = new Map<string, Trigger>()
   readonly #triggerById = new Map<number, Trigger>()
   #lastId = 0
@@ -43,7 +43,7 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
     warnOfUnused('graphqlPubSub', unused)
     this.#node = node
     this.#options = options
-    this.#allEvents = node.topic(ALL_EVENTS)
+    this.#allEvents = node.topic(ALL_EVENTS, NO_RECEIPTS)
   }
 
   /** Resolves once the event is on its way. It does not wait for other servers. */
@@ -141,8 +141,8 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
     })
   }
 
-  #topic(name: string): Topic {
-    return this.#node.topic(shortName(`graphql ${name}`))
+  #topic(name: string): AdapterTopic {
+    return this.#node.topic(shortName(`graphql ${name}`), NO_RECEIPTS)
   }
 }
 

@@ -76,7 +76,7 @@ export class HearsayAdapter extends adapters.Adapter {
 
   override serverSideEmit(packet: unknown[]): void {
     const done = packet.at(-1)
-    if (typeof done !== 'function') return void this.#others.send(TYPE.serverSideEmit, { packet })
+    if (typeof done !== 'function') return this.#others.send(TYPE.serverSideEmit, { packet })
     const asked = this.#others.ask(TYPE.serverSideEmit, { packet: packet.slice(0, -1) })
     void asked.then(({ error, answerByName }) => {
       const values = Array.from(answerByName.values(), (answer) => answer.packet)
@@ -97,7 +97,7 @@ export class HearsayAdapter extends adapters.Adapter {
   }
 
   #send(type: number, options: BroadcastOptions, data: Data): void {
-    if (!options.flags?.local) void this.#others.send(type, { opts: selectionOf(options), ...data })
+    if (!options.flags?.local) this.#others.send(type, { opts: selectionOf(options), ...data })
   }
 
   #deliver(packet: unknown, options: BroadcastOptions): void {

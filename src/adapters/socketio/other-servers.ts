@@ -2,8 +2,8 @@
 // for answers. Methods that send throw at once if a value cannot be sent.
 
 import { randomUUID } from 'node:crypto'
-import type { Channel, Message, Node } from '../../host/api/node-api.ts'
-import { checkSize, publish, warnOfLoss } from '../publish.ts'
+import type { Channel, Message, Node, Topic } from '../../host/api/node-api.ts'
+import { checkSize, publish, publishWithReceipts, warnOfLoss } from '../publish.ts'
 import { Relay } from '../relay.ts'
 import { unpackValue } from '../values.ts'
 import { warn } from '../warn.ts'
@@ -32,6 +32,8 @@ export class OtherServers {
   readonly #settings: Settings
   readonly #nsp: string
   readonly #relay: Relay
+  /** The topic of the relay, with receipts. */
+  readonly #asking: Topic
   readonly #answers: Channel
   readonly #stops: readonly (() => void)[]
   readonly #questions = new Questions<Data>()
@@ -50,6 +52,7 @@ export class OtherServers {
       const { requestId } = message.data
       return receive(message, (type, data) => this.#reply(from, type, { requestId, ...data }))
     })
+    this.#asking = node.topic(this.#relay.topic.name)
     this.#answers = node.channel(this.#relay.topic.name)
     this.#stops = [
       this.#answers.on((message) => this.#takeAnswer(message)),
@@ -70,16 +73,16 @@ export class OtherServers {
     }
   }
 
-  /** Resolves with the servers that received the message. */
-  send(type: number, data: Data): Promise<readonly string[]> {
-    return publish(this.#relay.topic, packMessage({ type, nsp: this.#nsp, data }))
+  send(type: number, data: Data): void {
+    void publish(this.#relay.topic, packMessage({ type, nsp: this.#nsp, data }))
   }
 
   /** Sends a message, and collects one answer from each server. */
   ask(type: number, data: Data, asking: Asking = {}): Promise<Outcome<Data>> {
     const { timeoutMs = this.#settings.timeoutMs, onClientAck } = asking
     const id = randomUUID()
-    const reached = this.send(type, { requestId: id, ...data })
+    const question = packMessage({ type, nsp: this.#nsp, data: { requestId: id, ...data } })
+    const reached = publishWithReceipts(this.#asking, question)
     if (onClientAck !== undefined) {
       this.#onClientAckById.set(id, onClientAck)
       setTimeout(() => this.#onClientAckById.delete(id), timeoutMs).unref()
