@@ -140,6 +140,10 @@ export class DemoOutput {
         return time === undefined
           ? 'not all members received it'
           : `all members received it after ${time}`
+      case 'topic':
+        return time === undefined
+          ? 'not all subscribers received it'
+          : `all subscribers received it after ${time}`
       case 'source-ends':
       case 'tenth-ends':
         return time === undefined

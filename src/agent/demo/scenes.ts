@@ -14,7 +14,15 @@ import type { Actor, DemoMembers } from './members.ts'
 import { until, type Wait } from './until.ts'
 
 export interface Step {
-  readonly step: 'join' | 'rumor' | 'failure' | 'why' | 'return' | 'source-ends' | 'tenth-ends'
+  readonly step:
+    | 'join'
+    | 'rumor'
+    | 'topic'
+    | 'failure'
+    | 'why'
+    | 'return'
+    | 'source-ends'
+    | 'tenth-ends'
   readonly ok: boolean
   /** Undefined if it did not happen before the wait ended. */
   readonly measuredMs: number | undefined

@@ -71,6 +71,16 @@ export class LargeCluster {
     if (ends) await this.end([source])
   }
 
+  /** Subscribes all members but the agent to a topic, and then publishes one message. */
+  async publish(source: string): Promise<void> {
+    await this.#askAll((worker) => worker.call('subscribe'))
+    await this.#askAll((worker) => worker.call('publish', source))
+  }
+
+  async heardMs(): Promise<readonly number[]> {
+    return (await this.#askAll((worker) => worker.call('heardMs'))).flat()
+  }
+
   async end(names: readonly string[]): Promise<void> {
     this.living = this.living.filter((name) => !names.includes(name))
     this.ended = [...this.ended, ...names]

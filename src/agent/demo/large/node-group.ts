@@ -4,11 +4,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Receipt } from '../../../core/index.ts'
 import type { Node, NodeOptions } from '../../../host/api/node-api.ts'
+import { realClock } from '../../../host/clock.ts'
 import type { Parts } from '../../command.ts'
 
 /** The names of the events that the demonstration sends. */
 export const EVENTS = ['hello', 'goodbye', 'still-here'] as const
 export type EventName = (typeof EVENTS)[number]
+
+const topicOf = (node: Node) => node.topic('news', { receipts: false })
 
 /** A seed accepts only 32 connections from one address, so the nodes must get to use theirs. */
 const STARTS_A_TURN = 4
@@ -59,6 +62,8 @@ export class NodeGroup {
   #unsure: Node[] = []
   #joined = 0
   #complete = 0
+  /** When each subscriber received the message of the topic. */
+  readonly #heardMs: number[] = []
 
   constructor(createNode: Parts['createNode']) {
     this.#createNode = createNode
@@ -107,6 +112,25 @@ export class NodeGroup {
     await this.end([source])
   }
 
+  async subscribe(): Promise<void> {
+    const clock = realClock()
+    const note = () => this.#heardMs.push(clock.now())
+    for (const node of this.#nodeByName.values()) {
+      await topicOf(node).subscribe(note)
+      await nextTurn()
+    }
+  }
+
+  /** Publishes a message if this group has the source. */
+  async publish(source: string): Promise<void> {
+    const node = this.#nodeByName.get(source)
+    if (node !== undefined) await topicOf(node).publish(`from ${source}`)
+  }
+
+  heardMs(): readonly number[] {
+    return this.#heardMs
+  }
+
   /** Closes the sockets of these nodes. They do not leave the cluster first. */
   async end(names: readonly string[]): Promise<void> {
     const closed = names.map((name) => this.#nodeByName.get(name)?.close())
@@ -136,9 +160,15 @@ export class NodeGroup {
 export interface Traffic {
   readonly name: string
   readonly copies: number
+  readonly links: number
   readonly isSending: boolean
 }
 
 export function trafficOf(name: string, metrics: Readonly<Record<string, number>>): Traffic {
-  return { name, copies: copiesSent(metrics), isSending: (metrics.queue_user ?? 0) > 0 }
+  return {
+    name,
+    copies: copiesSent(metrics),
+    links: metrics.links_open ?? 0,
+    isSending: (metrics.queue_user ?? 0) > 0,
+  }
 }

@@ -1,5 +1,5 @@
-// The scenes of `hearsay up` with many members: they join, an event spreads, another one outlives its
-// source, a third one passes a tenth of the members that have ended, and all detect those failures.
+// The scenes of `hearsay up` with many members: they join, an event spreads, a topic reaches all, an
+// event outlives its source, another passes a tenth of the members that have ended, and all detect that.
 
 import { hopCounter } from '../../../host/members/reports.ts'
 import type { CommandContext } from '../../command.ts'
@@ -42,7 +42,8 @@ export async function playLarge(stage: Stage, count: number, output: DemoOutput)
   const joined = output.tell(await join(scene, startMs))
   if (joined.measuredMs === undefined) return { steps: [joined], victim: undefined }
   await cluster.followAgent()
-  const steps = [joined, output.tell(await hello(scene)), output.tell(await loseSource(scene))]
+  const steps = [joined, output.tell(await hello(scene)), output.tell(await topic(scene))]
+  steps.push(output.tell(await loseSource(scene)))
   const endedMs = context.io.nowMs()
   steps.push(output.tell(await loseTenth(scene)), output.tell(await detect(scene, endedMs)))
   return { steps, victim: cluster.ended[0] }
@@ -101,6 +102,27 @@ async function hello(scene: Scene): Promise<Step> {
     ],
   })
   return { ...step, figures: { ...step.figures, ...messages } }
+}
+
+async function topic({ context, output, cluster }: Scene): Promise<Step> {
+  const source = sourceOf(cluster)
+  const subscribers = cluster.living.length - 1
+  output.scene('topic', `${subscribers} members subscribe to a topic, and ${source} publishes`)
+  await cluster.publish(source)
+  const boundMs = rumorBoundMs(subscribers)
+  let times: readonly number[] = []
+  const text = () => `reached ${times.length} of ${subscribers} subscribers`
+  const isDone = await until({ text, boundMs, context, pollMs: POLL_MS }, async () => {
+    times = await cluster.heardMs()
+    return times.length === subscribers
+  })
+  const linksMax = Math.max(...(await cluster.traffic()).map(({ links }) => links))
+  output.note(`${text()}; no member has more than ${linksMax} connections`)
+  const measuredMs = isDone ? Math.max(...times) - Math.min(...times) : undefined
+  return {
+    ...judged('topic', measuredMs, boundMs),
+    figures: { reached: times.length, subscribers, linksMax },
+  }
 }
 
 async function loseSource(scene: Scene): Promise<Step> {
