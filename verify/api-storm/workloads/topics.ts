@@ -1,4 +1,5 @@
-// Checks the rows of `publish`, `subscribe` and `subscribers`.
+// Checks the rows of `publish`, `subscribe` and `subscribers`, and gaps in both directions: each loss
+// has a gap, and each gap has a cause.
 
 import type { Delivery, Message, Topic } from 'hearsay'
 import { pick } from '../plan.ts'
@@ -13,9 +14,14 @@ import {
   type World,
 } from '../world.ts'
 import { Arrivals, drawSizes, textOf } from './arrivals.ts'
-import { checkRefusals, optionsOf, TYPE } from './types.ts'
+import { checkRefusals, checkTyped, isInvalid, optionsOf, TYPE } from './types.ts'
 
-const TOPICS = ['a', 'b', 'c', 'd']
+const TOPICS = ['a', 'b', 'c', 'd', 'e']
+/** Members subscribe to this topic, and none publishes to it. */
+const UNUSED = 'e'
+/** The share of calls without receipts. Topics with both kinds switch their routes. */
+const SHARE_WITHOUT_RECEIPTS: Readonly<Record<string, number>> = { a: 0, b: 1, c: 0.5, d: 0.5 }
+const WITHOUT_RECEIPTS = 'publish without receipts'
 /** Only one topic has invalid messages, because their gaps would hide missing or needless ones. */
 const TYPED = 'c'
 /** A loop reads this topic. */
@@ -25,46 +31,71 @@ const OTHER_SEEDS_MS = 250
 const SUBSCRIBE_MS = 500
 /** A message may be under way for so long, so a subscription that ends sooner can miss it. */
 const UNDER_WAY_MS = 40_000
+/** The longest time from the end of a publisher, or of an outage, to its last gap. */
+const GAP_MS = 60_000
+/** The same for the topics of a publisher that is killed in a healthy network. */
+const KILL_GAP_MS = 30_000
+const ARRIVAL_MS = 1500
+
+type Publish = Call<Delivery | undefined>
 
 interface Subscription {
   readonly topic: string
   readonly call: Call<() => void>
   stopMs: number
-  /** The time of the last `gap` event for the topic. */
-  gapMs: number
+  /** The times of its `gap` events. */
+  readonly gapsMs: number[]
+  /** When the first message of each publisher arrived. */
+  readonly heardMs: Map<Run, number>
+  /** The last message of each publisher. */
+  readonly lastIds: Map<Run, number>
 }
 
 interface History {
   readonly world: World
   readonly arrivals: Arrivals
   readonly subscriptions: Subscription[]
+  readonly published: { readonly topic: string; readonly call: Publish }[]
 }
 
 export const topics: MakeWorkload = (world, random) => {
-  const history: History = { world, arrivals: new Arrivals(world), subscriptions: [] }
+  const history: History = {
+    world,
+    arrivals: new Arrivals(world),
+    subscriptions: [],
+    published: [],
+  }
   const checks: (() => void)[] = []
   return {
     start(run) {
       run.node.on('gap', (gap) => {
-        for (const topic of gap.topics ?? []) noteGap(history, run, topic)
+        for (const topic of gap.topics ?? []) find(history, run, topic)?.gapsMs.push(world.nowMs)
       })
       for (const topic of TOPICS) if (random.chance(0.3)) toggle(history, run, topic)
     },
     act(run) {
       const topic = pick(random, TOPICS)
-      const { publish, subscribers } = run.node.topic(topic)
+      const { subscribers } = run.node.topic(topic)
       if (world.nowMs >= world.recoveredMs) {
         const call = world.call(run, 'subscribers', () => subscribers())
         checks.push(() => checkSubscribers(history, call, topic))
       } else if (random.chance(0.15)) toggle(history, run, pick(random, TOPICS))
+      // Every third process never publishes, and every third never waits for receipts.
+      const kind = world.runs.indexOf(run) % 3
+      if (topic === UNUSED || kind === 2) return
       for (const size of drawSizes(world, random)) {
-        const call = world.call(run, 'publish', (id) => publish(textOf(id, size), optionsOf(id)))
-        checks.push(() => checkPublish(history, call, topic))
+        const receipts = kind === 0 && !random.chance(SHARE_WITHOUT_RECEIPTS[topic] ?? 0)
+        const call = world.call(run, receipts ? 'publish' : WITHOUT_RECEIPTS, (id) =>
+          run.node.topic(topic, { receipts }).publish(textOf(id, size), optionsOf(id)),
+        )
+        history.published.push({ topic, call })
       }
     },
     check() {
       for (const { call } of history.subscriptions) checkSubscribe(world, call)
       for (const check of checks) check()
+      for (const { call, topic } of history.published) checkPublish(history, call, topic)
+      for (const subscription of history.subscriptions) checkGaps(history, subscription)
     },
   }
 }
@@ -81,18 +112,55 @@ function toggle(history: History, run: Run, topic: string): void {
   const present = find(history, run, topic)
   if (present === undefined) {
     const call = world.call(run, 'subscribe', () => subscribe(history, run, topic))
-    subscriptions.push({ topic, call, stopMs: NEVER, gapMs: -NEVER })
+    subscriptions.push({
+      topic,
+      call,
+      stopMs: NEVER,
+      gapsMs: [],
+      heardMs: new Map(),
+      lastIds: new Map(),
+    })
   } else if (present.call.value !== undefined) {
     present.call.value()
     present.stopMs = world.nowMs
   }
 }
 
-function subscribe({ arrivals }: History, run: Run, name: string): Promise<() => void> {
+function subscribe(history: History, run: Run, name: string): Promise<() => void> {
   const topic = run.node.topic(name, name === TYPED ? TYPE : {})
-  if (name === TYPED) return topic.subscribe((message) => arrivals.noteTyped(run, name, message))
-  const note = (message: Message) => arrivals.note(run, name, message)
-  return name === LOOPED ? loop(topic, note) : topic.subscribe(note)
+  const note = (message: Message) => noteMessage(history, run, name, message)
+  if (name === LOOPED) return loop(topic, note)
+  return topic.subscribe((message) => {
+    if (name === TYPED) checkTyped(history.world, message)
+    note(message)
+  })
+}
+
+function noteMessage(history: History, run: Run, topic: string, message: Message): void {
+  const { world, arrivals } = history
+  const call = world.calls[Number.parseInt(message.text, 10)]
+  // Like an event, a message without receipts may reach a process and its successor.
+  if (call?.what === WITHOUT_RECEIPTS) arrivals.noteEvent(run, message.from, message.text)
+  else arrivals.note(run, topic, message)
+  const subscription = find(history, run, topic)
+  if (call === undefined || subscription === undefined) return
+  const { heardMs, lastIds } = subscription
+  const lastId = lastIds.get(call.run) ?? -1
+  if (call.id < lastId) world.report('order', call, `arrives at ${run.id} after ${lastId}`)
+  lastIds.set(call.run, call.id)
+  if (!heardMs.has(call.run)) heardMs.set(call.run, world.nowMs)
+  const sinceMs = call.atMs - GAP_MS
+  const isCalm = world.runs.every(
+    ({ startMs, stopMs }) =>
+      startMs < call.atMs - 2 * JOIN_MS && (stopMs === NEVER || stopMs < sinceMs),
+  )
+  if (isCalm && world.isHealthy(sinceMs, world.nowMs) && !world.plan.hasTinyLimits)
+    world.checkTime(
+      'published message arrives in time',
+      call,
+      world.nowMs,
+      ARRIVAL_MS + world.slackMs,
+    )
 }
 
 async function loop(topic: Topic<string>, note: (message: Message) => void): Promise<() => void> {
@@ -105,24 +173,63 @@ async function loop(topic: Topic<string>, note: (message: Message) => void): Pro
   return () => control.abort()
 }
 
-function noteGap(history: History, run: Run, topic: string): void {
+function checkGaps(history: History, subscription: Subscription): void {
   const { world } = history
-  const subscription = find(history, run, topic)
-  if (subscription === undefined) return
-  subscription.gapMs = world.nowMs
-  world.count('gap in a topic')
-  if (topic === TYPED || world.runs.some((other) => areWorkers(run, other))) return
-  if (world.nowMs > world.recoveredMs) world.report('recovers', subscription.call, 'still has gaps')
-  else if (run.stopMs === NEVER && hasOnlyLeaves(world))
-    world.report('leave', subscription.call, `has a gap at ${Math.round(world.nowMs)} ms`)
+  const { call, gapsMs, heardMs, stopMs } = subscription
+  for (const gapMs of gapsMs) {
+    world.judge('gap has a cause')
+    if (gapMs < call.run.stopMs && !hasCause(history, subscription, gapMs))
+      world.report(
+        'delivery',
+        call,
+        `has a needless gap in ${subscription.topic} at ${Math.round(gapMs)} ms`,
+      )
+  }
+  for (const { id, isKilled, stopMs: atMs } of heardMs.keys()) {
+    const limitMs = KILL_GAP_MS + world.slackMs
+    const isDue =
+      call.settledMs < atMs && Math.min(stopMs, call.run.stopMs, world.nowMs) > atMs + limitMs
+    if (!isKilled || !isDue || !world.isHealthy(atMs - GAP_MS, atMs + limitMs)) continue
+    const cause = { what: `the gap of ${call.run.id} for the end of ${id}`, atMs }
+    world.checkTime(
+      'gap comes in time',
+      cause,
+      gapsMs.find((gapMs) => gapMs >= atMs) ?? NEVER,
+      limitMs,
+    )
+  }
 }
 
-/** Whether nothing but a leave can have caused a gap now. Members that have just started may not know each other. */
-function hasOnlyLeaves({ runs, plan, nowMs, outages }: World): boolean {
-  const isSettled = runs.every(
-    ({ isKilled, startMs }) => !isKilled && startMs + 2 * JOIN_MS < nowMs,
+/** Whether the subscriber has missed a message of the topic, or has lost contact with a publisher that may have sent one. */
+function hasCause(
+  { world, arrivals, published }: History,
+  subscription: Subscription,
+  gapMs: number,
+): boolean {
+  const { run, atMs } = subscription.call
+  const sinceMs = gapMs - GAP_MS - world.slackMs
+  return published.some(({ topic, call }) => {
+    if (call.atMs > gapMs) return false
+    const isOurs = topic === subscription.topic
+    if (isOurs && call.settledMs >= atMs && call.atMs > sinceMs && !arrivals.of(call).includes(run))
+      return true
+    if (areWorkers(call.run, run) || !world.isHealthy(sinceMs, gapMs, call.run, run)) return true
+    const { isKilled, stopMs } = call.run
+    // Only a refused connection proves that the publisher did not go on in other topics.
+    return isKilled && stopMs <= gapMs && stopMs > sinceMs && (isOurs || !isProven(world, call.run))
+  })
+}
+
+function isProven(world: World, { isRefusing, role, startMs, stopMs }: Run): boolean {
+  const isAlone = world.runs.filter((run) => Math.abs(run.stopMs - stopMs) < JOIN_MS).length === 1
+  const isWatched =
+    role !== 'worker' && startMs + JOIN_MS < stopMs && world.plan.network === undefined
+  return (
+    isRefusing === true &&
+    isAlone &&
+    isWatched &&
+    world.isHealthy(stopMs - GAP_MS, stopMs + JOIN_MS)
   )
-  return isSettled && outages.length === 0 && !plan.hasTinyLimits
 }
 
 function checkSubscribe(world: World, call: Call<unknown>): void {
@@ -146,10 +253,21 @@ function checkSubscribers(history: History, call: Call<readonly string[]>, topic
   world.report('recovers', call, `lists [${call.value}], not [${names}]`)
 }
 
-function checkPublish(history: History, call: Call<Delivery>, topic: string): void {
+function checkPublish(history: History, call: Publish, topic: string): void {
   const { world, arrivals, subscriptions } = history
   // A loop may drop a message that it has taken. The check of gaps below covers that.
   if (topic !== LOOPED) arrivals.checkTaken(call, call.value?.taken ?? [])
+  if (
+    call.what === WITHOUT_RECEIPTS &&
+    call.atMs > call.run.startMs + JOIN_MS &&
+    call.run.pausedUntilMs < call.atMs
+  )
+    world.checkTime(
+      'publish without receipts waits for nobody',
+      call,
+      Math.min(call.settledMs, call.run.endMs),
+      2 * call.run.turnMs,
+    )
   const refusing = checkRefusals(world, call)
   for (const subscription of subscriptions) {
     const { run, settledMs, error } = subscription.call
@@ -164,21 +282,24 @@ function checkPublish(history: History, call: Call<Delivery>, topic: string): vo
       isConfirmed && !mayOverflow && world.mustReach(call, run, 'subscriber is reached')
     if (arrivals.of(call).includes(run)) continue
     world.count('missed message of a topic')
-    if (mustReach && !refusing.includes(run.name))
+    // Without receipts, the publisher learns of no refusal.
+    const mayRefuse =
+      (topic === TYPED && isInvalid(call.id)) ||
+      (call.what === WITHOUT_RECEIPTS && world.plan.hasTinyLimits && call.atMs < world.recoveredMs)
+    if (mustReach && !mayRefuse && !refusing.includes(run.name))
       world.report('recovers', call, `does not reach ${run.id}`)
-    else if (needsGap(call, subscription))
+    else if (needsGap(world, call, subscription))
       world.report('delivery', call, `is lost, and ${run.id} has no gap`)
   }
 }
 
 /** Whether a subscriber that has missed this message lacks the `gap` event that it is promised. */
-function needsGap(
-  call: Call<Delivery>,
-  { call: subscribed, stopMs, gapMs }: Subscription,
-): boolean {
+function needsGap(world: World, call: Publish, subscription: Subscription): boolean {
+  const { call: subscribed, stopMs, gapsMs, heardMs } = subscription
   if (call.error !== undefined || stopMs < NEVER || subscribed.run.stopMs < NEVER) return false
-  if (call.run.stopMs === NEVER) return gapMs < call.atMs
-  // The publisher has ended. If the two were ever connected, the gap came when they lost each other.
-  const wereConnected = call.run.startMs < 0 && subscribed.atMs <= call.run.readyMs
-  return wereConnected && gapMs < 0
+  // A publisher that has ended cannot report a loss. The gap came when the two lost each other.
+  const fromMs = call.run.stopMs === NEVER ? call.atMs : heardMs.get(call.run)
+  if (fromMs === undefined) return false
+  world.judge('loss has a gap')
+  return !gapsMs.some((gapMs) => gapMs >= fromMs)
 }

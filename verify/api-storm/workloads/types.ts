@@ -12,7 +12,7 @@ import { type Call, causeOf, type World } from '../world.ts'
 
 const idOf = (text: unknown) => Number.parseInt(String(text), 10)
 
-const isInvalid = (id: number) => id % 7 === 0
+export const isInvalid = (id: number) => id % 7 === 0
 export const optionsOf = (id: number): MessageOptions =>
   id % 3 === 0 ? { headers: { id: `${id}` } } : {}
 
