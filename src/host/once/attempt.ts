@@ -125,7 +125,7 @@ export class Attempt {
     for (const member of this.#audience()) {
       if (!members.includes(member)) voter.ask(member, claim, WON).catch(() => {})
       // Release 0.3 keeps the lease if this time is over on arrival.
-      if (ttlMs < PAUSE_MS_MAX && isRelease03(host, member)) void voter.free(member, claim, true)
+      if (ttlMs < PAUSE_MS_MAX && isRelease03(host, member)) voter.free(member, claim, true)
     }
     if (!(await confirming) || claim.hasQuorum) voter.spread(claim)
   }
@@ -221,13 +221,12 @@ export class Attempt {
     const { id: run, keepers } = this.#run
     for (const member of members) {
       keepers.delete(member)
-      void this.#parts.voter.free(member, { key: this.#call.key, run })
+      this.#parts.voter.free(member, { key: this.#call.key, run })
     }
   }
 
   #release(run: string, members: Iterable<string> = this.#audience()): void {
-    for (const member of members)
-      void this.#parts.voter.free(member, { key: this.#call.key, run }, true)
+    for (const member of members) this.#parts.voter.free(member, { key: this.#call.key, run }, true)
   }
 
   /** The members that must learn of the end of the run. */

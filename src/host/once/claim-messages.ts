@@ -35,9 +35,16 @@ export function writeRequest({ free, put, hasWon, yields }: ClaimRequest, now: M
   return { hasWon, yields, free, put: put.map((claim) => writeClaim(claim, now)) }
 }
 
-/** On the wire, the claims are called `slots`. */
-export function writeReply({ size, isNew, claims }: ClaimReply, now: Millis): object {
-  return { size, isNew, slots: claims.map((claim) => claim && writeClaim(claim, now)) }
+/** On the wire, the claims are called `slots`. With `request`, true stands for the run that has asked. */
+export function writeReply(
+  { size, isNew, claims }: ClaimReply,
+  now: Millis,
+  request?: ClaimRequest,
+): object {
+  const slots = claims.map(
+    (claim, at) => claim && (claim.run === request?.put[at]?.run || writeClaim(claim, now)),
+  )
+  return { size, isNew, slots }
 }
 
 export function writeClaim(claim: Claim, now: Millis): object {
@@ -50,25 +57,29 @@ export function writeClaim(claim: Claim, now: Millis): object {
   return { key, run, holder, hasQuorum, ttlMs, address, sinceMs, isAsked, isFirm, isTentative }
 }
 
-/** Throws if the text is not a request. */
-export function readRequest(text: string, now: Millis): ClaimRequest {
-  const { free, put, hasWon, yields } = fieldsOf(JSON.parse(text))
+/** Throws if the value is not a request. */
+export function readRequest(value: unknown, now: Millis): ClaimRequest {
+  const { free, put, hasWon, yields } = fieldsOf(value)
   const claims = listOf(put, BATCH_MAX).map((claim) => readClaim(claim, now))
-  const request = { put: claims, hasWon: hasWon === true, yields: flagOf(yields) }
-  if (free === undefined) return request
-  const { key, run } = fieldsOf(free)
-  return { free: { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run) }, ...request }
+  return { free: readFree(free), put: claims, hasWon: hasWon === true, yields: flagOf(yields) }
 }
 
-/** Throws if the text is not a reply. */
-export function readReply(text: string, now: Millis): ClaimReply {
-  const { size, isNew, slots } = fieldsOf(JSON.parse(text))
+function readFree(value: unknown): ClaimRequest['free'] {
+  if (value === undefined) return undefined
+  const { key, run } = fieldsOf(value)
+  return { key: textOf(key, KEY_LENGTH_MAX), run: textOf(run) }
+}
+
+/** Throws if the value is not a reply. */
+export function readReply(value: unknown, now: Millis, request?: ClaimRequest): ClaimReply {
+  const { size, isNew, slots } = fieldsOf(value)
   return {
     size: numberOf(size, 0, SIZE_MAX),
     isNew: flagOf(isNew),
-    claims: listOf(slots, BATCH_MAX).map((claim) =>
-      claim === null ? null : readClaim(claim, now),
-    ),
+    claims: listOf(slots, BATCH_MAX).map((slot, at) => {
+      const own = slot === true ? request?.put[at] : undefined
+      return slot === null ? null : (own ?? readClaim(slot, now))
+    }),
   }
 }
 

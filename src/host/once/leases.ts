@@ -26,6 +26,8 @@ const LEASE_MS = 30_000
 const JOIN_MS = 10_000
 /** A node waits this long after it has met its first other member, so that members that start together know each other. */
 const SETTLE_MS = 2000
+/** Locks rely on a check of the join for this time, since it costs a turn of the event loop. */
+const READY_MS = 100
 /** How long a vote may stay undecided by default. */
 const DECIDE_MS = 60_000
 
@@ -38,6 +40,7 @@ export class Leases {
   readonly #parts: AttemptParts
   readonly #held = new Set<Lease>()
   readonly #ended: Condition
+  #readyUntilMs = 0
   #isReleaseReported = false
 
   constructor(tables: Tables, owners: AttemptParts['owners']) {
@@ -127,10 +130,14 @@ export class Leases {
   /** Waits until this node has joined and the others know it. */
   async #joined({ kind, signal, timeoutMs }: Call): Promise<void> {
     const { clock, ready, roster } = this.host
+    signal?.throwIfAborted()
+    this.pauses.throwIfEnded()
+    if (kind === 'lock' && clock.now() < this.#readyUntilMs) return
     await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : timeoutMs || JOIN_MS })
     const restMs = roster.metMs + SETTLE_MS - clock.now()
     if (restMs > 0) await this.pauses.pause(restMs, { signal })
     this.pauses.throwIfEnded()
+    if (Number.isFinite(roster.metMs)) this.#readyUntilMs = clock.now() + READY_MS
     if (roster.earlierReleases.size > 0) this.#reportEarlierRelease()
   }
 

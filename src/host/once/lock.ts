@@ -34,6 +34,8 @@ export function lockOf(leases: Leases): NodeOnce['lock'] {
       return value
     } finally {
       lease.release()
+      // The release is written before the caller continues, which may block or exit.
+      await undefined
     }
   }
 }

@@ -1,4 +1,4 @@
-// Remembers for other members which keys are taken, and carries the requests between runs and voters.
+// Remembers for other members which keys are taken, and asks other voters for the runs of this node.
 
 import type { Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
@@ -6,23 +6,18 @@ import type { HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { NEAREST, type Vote } from './ballot.ts'
+import { ClaimBatches } from './claim-batches.ts'
 import {
   BATCH_MAX,
   type ClaimReply,
   type ClaimRequest,
   readClaim,
-  readReply,
-  readRequest,
   writeClaim,
-  writeReply,
-  writeRequest,
 } from './claim-messages.ts'
 import { CLAIMS_MAX, type Claim, Claims, type Fate, isFinished } from './claims.ts'
 import { Lines } from './lines.ts'
 import { Runs } from './runs.ts'
 
-/** The name of the requests. Applications see none of them. */
-const REQUEST = 'hearsay:once'
 /** A member that does not answer in this time is passed over. */
 export const ASK_MS = 2000
 /** A member gives no vote while taken keys are on their way to it, for this time at most. */
@@ -37,12 +32,13 @@ export class Voter {
   readonly lines: Lines
   readonly runs: Runs
   readonly #host: TableHost
+  readonly #batches: ClaimBatches
   readonly #claims: Claims
   readonly #handOver: HandOver<Claim>
   readonly #onFull: (rows: number) => void
 
   constructor(tables: Tables) {
-    const { clock, onRequest } = tables.host
+    const { clock } = tables.host
     this.#host = tables.host
     this.#claims = new Claims({ fateOf: (member) => this.#fateOf(member) })
     this.lines = new Lines(tables.host, (key) => this.#claims.get(key, clock.now()))
@@ -60,29 +56,22 @@ export class Voter {
       isPolling: () => this.#claims.lastUntilMs > clock.now(),
       sendLegacy: (to, keys, waiting) => this.#sendLegacy(to, keys, waiting),
     })
-    onRequest(REQUEST, async ({ text }) => {
-      const reply = await this.#answer(readRequest(text, clock.now()))
-      return writeReply(reply, clock.now())
-    })
+    this.#batches = new ClaimBatches(tables.host, (request) => this.#answer(request))
   }
 
   /** Asks a member, or this node itself, to note that a key is taken. */
   async ask(member: string, claim: Claim, asking: Asking): Promise<Vote> {
-    const { hasWon, yields, timeoutMs = ASK_MS } = asking
+    const { hasWon, yields, timeoutMs } = asking
     const request = { put: [claim], hasWon, yields }
-    const { size, isNew, claims } = await this.#send(member, request, { timeoutMs })
+    const { size, isNew, claims } = await this.#send(member, request, timeoutMs)
     const [held] = claims
     if (held === undefined) throw new Error(`${member} did not answer for the key`)
     return { size, isNew, claim: held }
   }
 
   /** Frees a key at a member. If that fails, the key expires there. */
-  async free(
-    member: string,
-    { key, run }: Pick<Claim, 'key' | 'run'>,
-    hasWon = false,
-  ): Promise<void> {
-    await this.#send(member, { free: { key, run }, put: [], hasWon }).catch(() => {})
+  free(member: string, { key, run }: Pick<Claim, 'key' | 'run'>, hasWon = false): void {
+    this.#send(member, { free: { key, run }, put: [], hasWon }).catch(() => {})
   }
 
   /** Keeps a claim here, and sends it to its owners when they can be reached. */
@@ -109,16 +98,9 @@ export class Voter {
     return view.hasCrashed ? 'ended' : 'silent'
   }
 
-  async #send(
-    member: string,
-    request: ClaimRequest,
-    waiting: Waiting = { timeoutMs: ASK_MS },
-  ): Promise<ClaimReply> {
-    const { clock, selfName } = this.#host
-    if (member === selfName) return await this.#answer(request)
-    const payload = writeRequest(request, clock.now())
-    const { text } = await this.#host.request(member, REQUEST, payload, waiting)
-    return readReply(text, clock.now())
+  #send(member: string, request: ClaimRequest, timeoutMs = ASK_MS): Promise<ClaimReply> {
+    if (member === this.#host.selfName) return this.#answer(request)
+    return this.#batches.send(member, request, timeoutMs)
   }
 
   async #answer(request: ClaimRequest): Promise<ClaimReply> {
@@ -194,7 +176,7 @@ export class Voter {
 
   async #sendLegacy(to: string, keys: readonly string[], waiting: Waiting): Promise<void> {
     const claims = keys.flatMap((key) => this.#won(key) ?? [])
-    do await this.#send(to, { put: claims.splice(0, BATCH_MAX), hasWon: true }, waiting)
+    do await this.#send(to, { put: claims.splice(0, BATCH_MAX), hasWon: true }, waiting.timeoutMs)
     while (claims.length > 0)
   }
 }

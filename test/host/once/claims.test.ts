@@ -103,12 +103,12 @@ describe('messages about keys', () => {
       put: [claim('k', { untilMs: 5000 })],
     }
     const text = JSON.stringify(writeRequest(request, 1000))
-    expect(readRequest(text, 70_000)).toEqual({
+    expect(readRequest(JSON.parse(text), 70_000)).toEqual({
       ...request,
       put: [claim('k', { untilMs: 74_000 })],
     })
     const reply = { size: 5, claims: [claim('k', { untilMs: 5000 }), null] }
-    expect(readReply(JSON.stringify(writeReply(reply, 5000)), 5000)).toEqual(reply)
+    expect(readReply(writeReply(reply, 5000), 5000)).toEqual(reply)
   })
 
   test.each([
@@ -122,8 +122,7 @@ describe('messages about keys', () => {
     JSON.stringify({ put: [{ key: 'k'.repeat(1025), run: 'r', holder: 'h', ttlMs: 1 }] }),
     JSON.stringify({ put: Array(BATCH_MAX + 1).fill({}) }),
     '{"put":[],"free":{"key":"k"}}',
-    'no JSON',
   ])('%.60s is refused', (text) => {
-    expect(() => readRequest(text, 0)).toThrow()
+    expect(() => readRequest(JSON.parse(text), 0)).toThrow()
   })
 })

@@ -1,5 +1,6 @@
 // Sections under one lock: in order, without delay, and never two at a time.
 
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { simCluster } from '../../../src/testing/index.ts'
 import { messagesOf, type Run, recordedJob, settled } from './rig.ts'
@@ -112,4 +113,45 @@ test('wrong arguments are refused, and a leave ends waiting calls', async () => 
   await cluster.run(100)
   await cluster.complete(leave())
   expect(await waiting).toMatchObject({ code: 'HEARSAY_LEFT' })
+})
+
+test('locks of one moment share their requests', async () => {
+  await using cluster = await settled({ nodes: 3 })
+  const { lock, metrics } = cluster.node('n1')
+  await cluster.complete(Promise.all(Array.from({ length: 50 }, (_, i) => lock(`k${i}`, () => {}))))
+  expect(metrics().link_messages_sent_total).toBeLessThan(20)
+})
+
+test('the lock is free although its process stops right after the call', async () => {
+  await using cluster = await settled({ nodes: 3 })
+  const options = { quorum: 2 }
+  await cluster.complete(
+    cluster
+      .node('n1')
+      .lock('k', () => {}, options)
+      .then(() => cluster.kill('n1')),
+  )
+  await cluster.complete(
+    cluster.node('n2').lock('k', () => {}, options),
+    { withinMs: 3000 },
+  )
+})
+
+test('requests with arbitrary content leave jobs and locks working', async () => {
+  await using cluster = await settled({ nodes: 2, options: { logger: false } })
+  const fields = fc.constantFrom('key', 'put', 'free', 'run', 'isForAll', 'yields', 'hasWon')
+  const message = fc.dictionary(fields, fc.jsonValue({ maxDepth: 2 }))
+  const values = fc.sample(fc.oneof(fc.jsonValue(), message, fc.array(message)), 100)
+  const asked = ['once', 'once-wait', 'once-turn', 'once-run', 'await-table'].flatMap((name) =>
+    values.map((value) =>
+      cluster.node('n1').request('n2', `hearsay:${name}`, JSON.stringify(value)),
+    ),
+  )
+  await cluster.complete(Promise.allSettled(asked))
+  expect(
+    await cluster.complete(
+      cluster.node('n2').lock('k', () => 7),
+      { withinMs: 100 },
+    ),
+  ).toBe(7)
 })

@@ -1,0 +1,87 @@
+// Carries requests about keys to other members, in order. Those of one moment share a message.
+
+import type { Millis } from '../../core/index.ts'
+import type { Settle } from '../async/waiting.ts'
+import { listOf } from '../hand-over/fields.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import {
+  type ClaimReply,
+  type ClaimRequest,
+  readReply,
+  readRequest,
+  writeReply,
+  writeRequest,
+} from './claim-messages.ts'
+
+/** Its payload is one request or, from version 9 on, a list of them. Applications see none of them. */
+const REQUEST = 'hearsay:once'
+const REQUESTS_MAX = 100
+
+interface Batch {
+  readonly timeoutMs: Millis
+  /** A new voter delays its votes. Renewals must not wait for those. */
+  readonly isRenewal: boolean
+  readonly entries: (Settle<ClaimReply> & { readonly request: ClaimRequest })[]
+}
+
+export class ClaimBatches {
+  readonly #host: TableHost
+  readonly #batchByMember = new Map<string, Batch>()
+
+  constructor(host: TableHost, answer: (request: ClaimRequest) => Promise<ClaimReply>) {
+    const { clock, onRequest } = host
+    this.#host = host
+    onRequest(REQUEST, async ({ text }) => {
+      const value: unknown = JSON.parse(text)
+      const list = Array.isArray(value) ? listOf(value, REQUESTS_MAX) : undefined
+      const readMs = clock.now()
+      const requests = (list ?? [value]).map((one) => readRequest(one, readMs))
+      const replies = await Promise.all(requests.map(answer))
+      const nowMs = clock.now()
+      const written = replies.map((reply, at) => writeReply(reply, nowMs, list && requests[at]))
+      return JSON.stringify(list ? written : written[0])
+    })
+  }
+
+  send(member: string, request: ClaimRequest, timeoutMs: Millis): Promise<ClaimReply> {
+    const isRenewal = request.hasWon && request.put.length > 0
+    let batch = this.#batchByMember.get(member)
+    const fits = batch?.timeoutMs === timeoutMs && batch.isRenewal === isRenewal
+    if (batch === undefined || !fits || batch.entries.length === REQUESTS_MAX) {
+      if (batch !== undefined) this.#flush(member, batch)
+      if (this.#batchByMember.size === 0) void Promise.resolve().then(() => this.#flushAll())
+      batch = { timeoutMs, isRenewal, entries: [] }
+      this.#batchByMember.set(member, batch)
+    }
+    const { entries } = batch
+    return new Promise((resolve, reject) => entries.push({ request, resolve, reject }))
+  }
+
+  #flushAll(): void {
+    for (const [member, batch] of this.#batchByMember) this.#flush(member, batch)
+    this.#batchByMember.clear()
+  }
+
+  #flush(member: string, batch: Batch): void {
+    if (!this.#host.roster.earlierReleases.has(member))
+      return void this.#request(member, batch, true)
+    for (const entry of batch.entries)
+      void this.#request(member, { ...batch, entries: [entry] }, false)
+  }
+
+  async #request(member: string, { entries, timeoutMs }: Batch, isList: boolean): Promise<void> {
+    const { clock } = this.#host
+    const sentMs = clock.now()
+    const written = entries.map(({ request }) => writeRequest(request, sentMs))
+    try {
+      const payload = JSON.stringify(isList ? written : written[0])
+      const { text } = await this.#host.request(member, REQUEST, payload, { timeoutMs })
+      const replies = isList ? listOf(JSON.parse(text), REQUESTS_MAX) : [JSON.parse(text)]
+      const nowMs = clock.now()
+      for (const [at, { request, resolve }] of entries.entries())
+        resolve(readReply(replies[at], nowMs, request))
+    } catch (error) {
+      for (const { reject } of entries) reject(error)
+    }
+  }
+}
