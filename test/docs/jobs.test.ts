@@ -59,3 +59,8 @@ test('a second process adds a connection of the same user', async () => {
   await machine.open(online)
   await first.shows(linesBelow(online).join('\n'))
 })
+
+test('each process gets the lock', async () => {
+  for (const _ of [1, 2])
+    await (await machine.open(guide('refresh.mjs'))).shows('refreshing the token')
+})
