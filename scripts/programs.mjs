@@ -10,6 +10,7 @@ export const programs = {
     glomers: { does: 'broadcasts and a counter as the Gossip Glomers challenges set them' },
     growth: { does: 'costs at ten times the usual members, seeds, events and requests', node: GC },
     limits: { does: 'a rate-limit hit among many clients and members, and beside Redis' },
+    locks: { does: 'locks with and without contention, beside Redlock; needs redis-server' },
     messages: { does: 'messages and writes beside Redis and NATS; needs their servers' },
     micro: { does: 'the cost of one packet', node: GC },
     presence: { does: 'a join among 5,000 and 50,000 present users', node: GC },

@@ -1,7 +1,7 @@
-// Jobs and counts of rate limits during a rolling update from release 2948638, as real processes.
+// Jobs, locks and counts of rate limits during a rolling update from releases 0.2 and 0.3, as real processes.
 
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { buildRelease, buildToday, ReleaseMember } from './support/earlier-release.ts'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
@@ -10,6 +10,7 @@ const CLIENTS = Array.from({ length: 100 }, (_, i) => `client ${i}`)
 const QUORUMS = [{}, { quorum: 'majority' }]
 
 const members = new Map<string, ReleaseMember>()
+const started: ReleaseMember[] = []
 const dists = { old: '', new: '' }
 const addresses: string[] = []
 let hits = 0
@@ -28,7 +29,9 @@ async function start(release: keyof typeof dists): Promise<void> {
   }
   const member = new ReleaseMember(dists[release], options)
   members.set(member.name, member)
+  started.push(member)
   await member.ask('limit', 'get', [])
+  for (const options of QUORUMS) await member.ask('schedule', options)
 }
 
 async function leave(name: string): Promise<void> {
@@ -50,27 +53,51 @@ async function checkRound(): Promise<void> {
     const keys = Array.from({ length: 20 * rounds }, (_, i) => `job ${i} ${options.quorum}`)
     const ran = await askAll('runOnce', keys, options)
     expect(ran.flat().sort()).toEqual(keys.slice(-20).sort())
+    const spans = (await askAll('lockedSpans', `lock ${options.quorum}`, options)).flat() as [
+      number,
+      number,
+    ][]
+    spans.sort(([one], [other]) => one - other)
+    expect(spans.filter(([from], at) => from < (spans[at - 1]?.[1] ?? 0))).toEqual([])
   }
 }
 
-beforeAll(async () => {
-  dists.old = await buildRelease('2948638')
-  dists.new = await buildToday()
-}, 240_000)
-afterAll(async () => {
-  await Promise.all([...members.values()].map((member) => member.kill()))
-})
+const told = (kind: string) =>
+  started.flatMap((member) => member.events(kind)).map(({ name }) => name)
 
-test.each([
-  ['two old members start', () => start('old').then(() => start('old'))],
-  ['a new member joins', () => start('new')],
-  ['a second new member joins', () => start('new')],
-  ['an old member leaves', () => leave('old-1')],
-  ['an old member joins', () => start('old')],
-  ['a new member leaves', () => leave('new-3')],
-  ['another old member leaves', () => leave('old-2')],
-  ['the last old member leaves', () => leave('old-5')],
-])('jobs run once and counts stay exact after %s', { timeout: 60_000 }, async (_, change) => {
-  await change()
-  await checkRound()
+describe.each([RELEASES[1], RELEASES[2]])('beside release %s', (release) => {
+  beforeAll(async () => {
+    dists.old = await buildRelease(release)
+    dists.new ||= await buildToday()
+  }, 240_000)
+  afterAll(async () => {
+    await Promise.all([...members.values()].map((member) => member.kill()))
+    members.clear()
+    addresses.length = started.length = hits = rounds = 0
+  })
+
+  test.each([
+    ['two old members start', () => start('old').then(() => start('old'))],
+    ['a new member joins', () => start('new')],
+    ['a second new member joins', () => start('new')],
+    ['an old member leaves', () => leave('old-1')],
+    ['an old member joins', () => start('old')],
+    ['a new member leaves', () => leave('new-3')],
+    ['another old member leaves', () => leave('old-2')],
+    ['the last old member leaves', () => leave('old-5')],
+  ])('jobs run once and counts stay exact after %s', { timeout: 60_000 }, async (_, change) => {
+    await change()
+    await checkRound()
+  })
+
+  test('no scheduled job has run twice meanwhile, and each singleton has moved without overlap', () => {
+    const jobs = told('job')
+    expect(jobs.length).toBeGreaterThan(50)
+    expect(jobs.filter((job, at) => jobs.indexOf(job) !== at)).toEqual([])
+    for (const { quorum } of QUORUMS) {
+      const steps = told('task').filter((text) => text.endsWith(` ${quorum}`))
+      steps.sort((one, other) => Number.parseFloat(one) - Number.parseFloat(other))
+      expect(steps.map((text) => text.split(' ')[1]).join(' ')).toMatch(/^(begins ends )*begins$/)
+    }
+  })
 })

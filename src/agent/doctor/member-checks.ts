@@ -228,6 +228,7 @@ const EFFECTS_BELOW = [
   [8, 'those members report no topics, jobs or stuck links'],
   [8, 'streams of events are slower, and need more packets'],
   [9, 'those members announce no handlers, and run requests after their deadline'],
+  [9, 'a job that threw may count as finished, and only a quorum keeps the key of a silent holder'],
 ] as const
 
 /** What members of different releases cannot share yet. */

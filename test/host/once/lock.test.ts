@@ -122,19 +122,11 @@ test('locks of one moment share their requests', async () => {
   expect(metrics().link_messages_sent_total).toBeLessThan(20)
 })
 
-test('the lock is free although its process stops right after the call', async () => {
+test('the release is sent before the caller continues', async () => {
   await using cluster = await settled({ nodes: 3 })
-  const options = { quorum: 2 }
-  await cluster.complete(
-    cluster
-      .node('n1')
-      .lock('k', () => {}, options)
-      .then(() => cluster.kill('n1')),
-  )
-  await cluster.complete(
-    cluster.node('n2').lock('k', () => {}, options),
-    { withinMs: 3000 },
-  )
+  const { lock, metrics } = cluster.node('n1')
+  const sent = () => metrics().link_messages_sent_total ?? 0
+  expect(await cluster.complete(lock('k', sent).then((before) => sent() - before))).toBe(2)
 })
 
 test('requests with arbitrary content leave jobs and locks working', async () => {

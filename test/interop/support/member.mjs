@@ -118,6 +118,30 @@ const calls = {
     await Promise.all(keys.map((key) => node.once(key, () => ran.push(key), options)))
     return ran
   },
+  // Asks for the job of each tenth of a second, as a scheduler would, and offers a singleton.
+  schedule: (options) => {
+    const tell = (kind, name) => print({ event: { kind, name: `${name} ${options.quorum}` } })
+    let tick
+    setInterval(() => {
+      const now = process.hrtime.bigint() / 100_000_000n
+      if (now === tick) return
+      tick = now
+      node.once(`tick ${now} ${options.quorum}`, () => tell('job', now), options).catch(() => {})
+    }, 50).unref()
+    const task = ({ signal }) => {
+      tell('task', `${process.hrtime.bigint()} begins`)
+      signal.addEventListener('abort', () => tell('task', `${process.hrtime.bigint()} ends`))
+    }
+    node.singleton?.(`task ${options.quorum}`, task, options)
+  },
+  lockedSpans: async (key, options) => {
+    const section = async () => {
+      const from = Number(process.hrtime.bigint())
+      await new Promise((resolve) => setTimeout(resolve, 10))
+      return [from, Number(process.hrtime.bigint())]
+    }
+    return node.lock ? await Promise.all([1, 2].map(() => node.lock(key, section, options))) : []
+  },
   limit: async (method, keys) => {
     const { expressStore } = await import(pathToFileURL(`${dist}/adapters/limits.js`).href)
     await node.ready()

@@ -7,6 +7,7 @@ import { copies } from './copies.ts'
 import { events } from './events.ts'
 import { jobs } from './jobs.ts'
 import { limits } from './limits.ts'
+import { locks } from './locks.ts'
 import { members } from './members.ts'
 import { owners } from './owners.ts'
 import { presence } from './presence.ts'
@@ -30,9 +31,10 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   members,
   transport,
   routes,
+  locks,
 }
 
-const OF_JOBS = ['jobs', 'singletons', 'owners', 'limits']
+const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits']
 
 /** The smaller groups have storms of their own, because steady traffic hides faults of idle connections. */
 const GROUPS = {
