@@ -124,12 +124,14 @@ export function drawLargePlan(seed: number, workloads: readonly string[]): Plan 
   let endMs = 0
   const losses = [pick(random, LOSSES), pick(random, LOSSES)].map((kind): Fault => {
     const atMs = endMs + 6000
-    const forMs = kind.startsWith('crash') ? 25_000 : 5000
+    const forMs = kind.startsWith('crash') ? 50_000 : 5000
     endMs = atMs + forMs
     return { kind, atMs, forMs, seed: random.bits() }
   })
   const later = plan.faults.slice(0, 2).map((fault) => ({ ...fault, atMs: endMs + fault.atMs }))
-  return { ...plan, nodes: 8 + random.below(13), faults: [...losses, ...later] }
+  // A rejected host is dangerous when its members can be each other's witnesses.
+  const membersPerHost = losses.some(({ kind }) => kind === 'firewall') ? 4 : plan.membersPerHost
+  return { ...plan, membersPerHost, nodes: 8 + random.below(13), faults: [...losses, ...later] }
 }
 
 /** The conditions of production. They last for the whole storm. */
@@ -138,7 +140,7 @@ function drawConditions(random: Random): Partial<Plan> {
   return {
     ...(random.chance(0.4) && { roles }),
     ...(random.chance(0.4) && { membersPerHost: 2 + random.below(3) }),
-    ...(random.chance(0.3) && { turnsMs: pick(random, [[100], [100, 0], [0, 30, 100]]) }),
+    ...(random.chance(0.3) && { turnsMs: pick(random, [[100], [100], [100, 0], [0, 30, 100]]) }),
     ...(random.chance(0.25) && { packetBytesMax: VPN_PACKET_BYTES }),
   }
 }

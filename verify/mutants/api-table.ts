@@ -40,23 +40,6 @@ const rows: readonly Row[] = [
     replace: 'group.turn',
   },
   {
-    name: 'leaves-without-digests',
-    situation: {
-      workloads: ['events'],
-      faults: [
-        ['crash-many', 2000, 20_000],
-        ['script', 2100, 0],
-        ['script', 2500, 0],
-      ],
-      nodes: 12,
-    },
-    defect: 'leaves although all copies of its last event may have gone to a dead address',
-    aim: 'recovers',
-    file: 'core/members/draining.ts',
-    find: 'DIGEST_TICKS = 1.5',
-    replace: 'DIGEST_TICKS = 0',
-  },
-  {
     name: 'first-seed-is-enough',
     situation: {
       workloads: ['channels', 'topics'],

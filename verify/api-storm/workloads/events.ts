@@ -12,6 +12,8 @@ const ARRIVES_MS = 5000
 const SILENT_RELAYS_MS = 8000
 /** Of so many events in a row, the later ones take the tree. */
 const STREAM_EVENTS = 6
+/** So many events of different sizes fill packets to their limit. */
+const BURST_EVENTS = 30
 /** Members that meet for the first time exchange only events up to this age. */
 const FIRST_CONTACT_MS = 30_000
 
@@ -57,8 +59,13 @@ export const events: MakeWorkload = (world, random) => {
       const joined = world.runs.filter(({ readyMs, stopMs }) => readyMs < NEVER && stopMs === NEVER)
       const audience = joined.filter((other) => knows(other, run))
       const isStream = size < 512 && sent.length % 2 === 0
-      for (let left = isStream ? STREAM_EVENTS : 1; left > 0; left--) {
-        const call = world.call(run, what, (id) => run.node.broadcast('e', textOf(id, size)))
+      const isBurst =
+        size === SIZES[1] && world.plan.packetBytesMax !== undefined && random.chance(0.3)
+      const count = isBurst ? BURST_EVENTS : isStream ? STREAM_EVENTS : 1
+      for (let left = count; left > 0; left--) {
+        const call = world.call(run, what, (id) =>
+          run.node.broadcast('e', textOf(id, size + 4 * left)),
+        )
         sent.push({ call, audience })
       }
     },

@@ -25,6 +25,7 @@ export const members: MakeWorkload = (world) => {
   return {
     includesAgents: true,
     start(run) {
+      if (run.turnMs > 0) void callInEachTurn(world, run, failures)
       const suspects = new Set<string>()
       run.node.on('member-suspect', ({ member }) => suspects.add(member.name))
       run.node.on('member-refuted', ({ member }) => suspects.delete(member.name))
@@ -42,6 +43,20 @@ export const members: MakeWorkload = (world) => {
         checkDetection(world, run, own)
       }
     },
+  }
+}
+
+/** A busy application gives the core an input in each turn. To save time, it does so only until it knows of each loss. */
+async function callInEachTurn(world: World, run: Run, failures: readonly Failure[]): Promise<void> {
+  while (run.stopMs === NEVER && world.recoveredMs === NEVER) {
+    const isUnaware = world.runs.some(
+      ({ name, isKilled, stopMs }) =>
+        isKilled &&
+        !world.cluster.names.includes(name) &&
+        !failures.some((one) => one.by === run && one.name === name && one.atMs >= stopMs),
+    )
+    if (isUnaware) run.node.state.own.delete('absent').catch(() => {})
+    await world.sleep(run, run.turnMs)
   }
 }
 
@@ -118,7 +133,14 @@ function hasEvidence(world: World, { isRefusing, role, stopMs }: Run): boolean {
   const isWatched = world.outages.every(
     (one) => isShort(one) || one.fromMs > stopMs || one.toMs + WATCHED_AGAIN_MS < stopMs,
   )
-  return isWatched && witnesses.length >= 2
+  const hosts = hostsOf(
+    world.runs.filter(({ role, startMs }) => role !== 'worker' && startMs < stopMs),
+  )
+  return isWatched && witnesses.length >= 2 && (hosts < 3 || hostsOf(witnesses) >= 2)
+}
+
+function hostsOf(runs: readonly Run[]): number {
+  return new Set(runs.map(({ host }) => host)).size
 }
 
 function report(world: World, rule: Rule, { by, name, atMs }: Failure, text: string): void {
