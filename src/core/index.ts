@@ -76,6 +76,7 @@ export { confirmationsNeeded, suspicionLengthMs, suspicionMinMs } from './swim/s
 export { transmitLimit } from './tables/transmit-queue.ts'
 export {
   announcesHearsay,
+  announcesLeaf,
   HEARSAY_TAG,
   hearsayVersion,
   MARK,

@@ -1,7 +1,7 @@
 // The agent's part of `hearsay doctor`: checks the data that it has, then pings members, exchanges
 // state with some, compares their views and resolves its seeds.
 
-import { HearsayError } from '../../core/index.ts'
+import { announcesLeaf, HearsayError } from '../../core/index.ts'
 import type { Member, Node } from '../../host/api/node-api.ts'
 import { seedResolver } from '../../node/resolve.ts'
 import { FUNCTION_SEED } from '../../node/seed-function.ts'
@@ -36,9 +36,11 @@ export async function checkAgent(agent: AgentToCheck): Promise<readonly Finding[
   const addressReason = addressReasonOf(node)
   const facts = { ...agent, self, members, metrics, waitingFor, addressReason }
   const others = node.members({ status: ['alive', 'suspect'] }).filter((one) => !one.self)
+  const inner = others.filter(({ meta }) => !announcesLeaf(meta))
+  const reachable = announcesLeaf(self.meta) ? inner : others
   const asked = await Promise.all([
-    pingAll(node, others.slice(0, PINGED_MAX)),
-    dialSome(node, others.slice(0, DIALLED_MAX)),
+    pingAll(node, reachable.slice(0, PINGED_MAX)),
+    dialSome(node, inner.slice(0, DIALLED_MAX)),
     compareViews(node),
     surveyOf(node, '', { timeoutMs: WAIT_MS }).then((survey) => [
       ...checkLinks(survey),
