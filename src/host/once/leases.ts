@@ -133,7 +133,8 @@ export class Leases {
     signal?.throwIfAborted()
     this.pauses.throwIfEnded()
     if (kind === 'lock' && clock.now() < this.#readyUntilMs) return
-    await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : timeoutMs || JOIN_MS })
+    const joinMs = kind === 'lock' ? timeoutMs || JOIN_MS : (timeoutMs ?? JOIN_MS)
+    await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : joinMs })
     const restMs = roster.metMs + SETTLE_MS - clock.now()
     if (restMs > 0) await this.pauses.pause(restMs, { signal })
     this.pauses.throwIfEnded()

@@ -86,7 +86,7 @@ export class Singletons {
 
   async #hold(task: Task, lease: Lease): Promise<void> {
     this.#leaseByTask.set(task, lease)
-    if (this.#mayRun(task)) await this.#run(task, lease)
+    if (this.#mayRun(task) && !lease.wasAborted) await this.#run(task, lease)
     this.#leaseByTask.delete(task)
     lease.release()
     await this.#parts.leases.pauses.pause(YIELD_MS, { signal: task.stopped })

@@ -92,8 +92,7 @@ export class Voter {
 
   #fateOf(member: string): Fate {
     const view = this.#host.roster.view(member)
-    // Earlier releases give up their keys when they leave.
-    if (view?.status === 'left') return view.speaksV9 ? 'left' : 'ended'
+    if (view?.status === 'left') return 'left'
     if (view?.status !== 'dead') return 'alive'
     return view.hasCrashed ? 'ended' : 'silent'
   }

@@ -2,6 +2,9 @@
 
 import { expect, test } from 'vitest'
 import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
+import type { TableHost } from '../../../src/host/hand-over/table.ts'
+import { parentsOf } from '../../../src/host/once/line-tree.ts'
+import { Rendezvous } from '../../../src/host/ownership/rendezvous.ts'
 import type { Node } from '../../../src/index.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
 import { loggerTo, type Run, recordedJob, settled } from './rig.ts'
@@ -34,6 +37,20 @@ test('a singleton and a rate limit on each of 50 members connect no member to ha
     void cluster.node(runs.at(-1)?.name ?? '').leave()
     await cluster.run(200)
   }
+})
+
+test('1000 waiting members form one tree, with at most 40 at one parent', () => {
+  const names = new Set(Array.from({ length: 1000 }, (_, i) => `n${i}`))
+  const ranked = new Rendezvous(names).nearest('hearsay:singleton poller', names.size)
+  const nearest = (_: string, count: number) => ranked.slice(0, count)
+  const roster = { names, nearest, leaves: new Set(), speaksV9: () => true }
+  const parents = ranked.map(
+    (selfName) => parentsOf({ roster, selfName } as unknown as TableHost, '')[0],
+  )
+  expect(parents.lastIndexOf(undefined)).toBe(0)
+  expect(parents.every((parent = '', rank) => ranked.indexOf(parent) < rank)).toBe(true)
+  for (const name of new Set(parents))
+    expect(parents.filter((one) => one === name).length).toBeLessThanOrEqual(40)
 })
 
 test('among many members, keys and counts outlast quick restarts and a deployment', async () => {
