@@ -6,6 +6,8 @@ import { configError, isObject } from './arguments.ts'
 
 const WRITE = ['acks', 'timeoutMs'] as const
 const CLAIM = ['quorum', 'ttlMs', 'timeoutMs', 'signal'] as const
+const MESSAGE = ['headers', 'timeoutMs', 'signal'] as const
+const REQUEST = ['codec', 'schema', 'answer', ...MESSAGE] as const
 const WATCH = ['prefix', 'initial', 'signal'] as const
 
 /** By the name of the call. */
@@ -26,6 +28,9 @@ const NAMES = {
   map: ['codec', 'ttlMs'],
   multi: ['codec'],
   custom: ['merge', 'validate', 'codec', 'samples'],
+  'send or publish': MESSAGE,
+  request: REQUEST,
+  query: ['tags', ...REQUEST],
   claim: CLAIM,
   once: ['wait', 'leaseMs', ...CLAIM],
   singleton: ['quorum', 'leaseMs', 'tags'],

@@ -136,7 +136,9 @@ export class Channels {
   }
 
   /** The bytes of a message, for any number of members. */
-  encode({ name, format }: Opened, message: unknown, { headers }: MessageOptions): Parcel {
+  encode({ name, format }: Opened, message: unknown, options: MessageOptions): Parcel {
+    this.#warnings.unknownOptions('send or publish', options)
+    const { headers } = options
     const payload = format?.encode(message) ?? payloadView(message as Payload)
     return withHeaders(encodeHeaders(headers), encodeEnvelope({ kind: this.#kind, name, payload }))
   }

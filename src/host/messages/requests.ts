@@ -86,13 +86,19 @@ export class Requests {
     try {
       const target = readTarget(to)
       checkWaiting(options)
-      return this.#put(target, this.question(name, payload, options), options)
+      return this.#put(target, this.question(name, payload, options, 'request'), options)
     } catch (error) {
       return Promise.reject(error)
     }
   }
 
-  question(given: string, value: unknown, options: RequestOptions): Question {
+  question(
+    given: string,
+    value: unknown,
+    options: RequestOptions,
+    call: 'request' | 'query' = 'query',
+  ): Question {
+    this.#parts.warnings.unknownOptions(call, options)
     const name = wireName(given)
     const { format, answerFormat } = this.#formatsOf(name, options)
     const payload = encodeWith(format, value)

@@ -4,6 +4,7 @@ import type { Millis } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../clock.ts'
+import { warnOfNames } from '../option-names.ts'
 
 const WARN_EVERY_MS = 60_000
 const TEXT = {
@@ -42,6 +43,10 @@ export class MessageWarnings {
     this.#counted.add(message)
     this.invalidCount++
     this.warn('invalid', { member: message.from, subject, problem })
+  }
+
+  unknownOptions(call: 'request' | 'query' | 'send or publish', options: object): void {
+    warnOfNames(call, options, this.#parts.logger)
   }
 
   warn(kind: keyof typeof TEXT, fields: Readonly<Record<string, string>>): void {

@@ -112,11 +112,15 @@ test('jobs without their majority reject, and appear in the log and in doctor un
 test('a misspelt option is named once, and the call works', async () => {
   const lines: string[] = []
   await using cluster = await settled({ nodes: 1, options: { logger: loggerTo(lines) } })
-  const { claim, once } = cluster.node('n1')
+  const { claim, once, query, topic } = cluster.node('n1')
   for (const key of 'ab') await cluster.complete(claim(key, { qourum: 2 } as never))
   await cluster.complete(once('k', () => {}, { ttl: 5 } as never))
+  await cluster.complete(Promise.resolve(query('q', '', { tag: {} } as never)))
+  await cluster.complete(topic('t').publish('', { timeout: 5 } as never))
   expect(lines).toEqual(
-    [/qourum.*quorum/, /ttl.*mean ttlMs/].map((text) => expect.stringMatching(text)),
+    [/qourum.*quorum/, /ttl.*mean ttlMs/, /mean tags/, /mean timeoutMs/].map((text) =>
+      expect.stringMatching(text),
+    ),
   )
 })
 
