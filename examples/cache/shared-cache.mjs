@@ -10,7 +10,7 @@ export function sharedCache(node, event, load, { ttlMs = 60_000 } = {}) {
   node.on('user', ({ name, text }) => {
     if (name === event) entries.delete(text)
   })
-  node.on('gap', () => entries.clear()) // this process was away, and has missed changes
+  node.on('gap', ({ topics }) => topics || entries.clear()) // this process was away, and has missed changes
 
   const has = (key) => entries.has(key) && Date.now() < entries.get(key).endsAt
 
