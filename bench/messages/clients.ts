@@ -52,7 +52,7 @@ async function hearsay({ index, address, members, usesEvents }: Start): Promise<
   return {
     address: node.address,
     publish(name, messages) {
-      const topic = node.topic(name)
+      const topic = node.topic(name, { receipts: false })
       for (const one of messages) void (usesEvents ? node.broadcast(name, one) : topic.publish(one))
     },
     async subscribe(name, hear) {

@@ -43,6 +43,12 @@ export const calls: readonly Call[] = [
     send: (source, payload) => source.broadcast(NAME, payload),
   },
   {
+    name: 'publish without receipts',
+    loads: [SMALL, { perSecond: 1000, ...SMALL }, LARGE],
+    listen: (node, listener) => node.topic(NAME, { receipts: false }).subscribe(listener),
+    send: (source, payload) => source.topic(NAME, { receipts: false }).publish(payload),
+  },
+  {
     name: 'state.own.set',
     loads: [SMALL],
     listen(node, listener) {
@@ -66,7 +72,6 @@ export const calls: readonly Call[] = [
   },
   {
     name: 'publish',
-    // A subscriber connects to every member. One process cannot hold 500,000 virtual connections.
     receiversMax: 99,
     loads: [SMALL, LARGE],
     listen: (node, listener) => node.topic(NAME).subscribe(listener),

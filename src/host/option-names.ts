@@ -23,6 +23,7 @@ const NAMES = {
   keys: ['timeoutMs', 'signal'],
   keyStep: ['force', 'timeoutMs', 'signal'],
   messageType: ['codec', 'schema'],
+  topic: ['codec', 'schema', 'receipts'],
   requestType: ['codec', 'schema', 'answer'],
   subscribe: ['signal', 'bufferSize'],
   map: ['codec', 'ttlMs'],

@@ -227,6 +227,10 @@ const EFFECTS_BELOW = [
   [8, 'those members relay no large messages, so the sender sends each of them a copy'],
   [8, 'those members report no topics, jobs or stuck links'],
   [8, 'streams of events are slower, and need more packets'],
+  [
+    9,
+    'topics need a connection to each subscriber, and a crash of those members is a gap in all topics',
+  ],
   [9, 'workers that only dial out may still be chosen as relays and voters'],
   [9, 'those members announce no handlers, and run requests after their deadline'],
   [9, 'a job that threw may count as finished, and only a quorum keeps the key of a silent holder'],

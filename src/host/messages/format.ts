@@ -21,7 +21,7 @@ const ASYNC_SCHEMA =
 const UNDEFINED = Uint8Array.of(0xff, ...new TextEncoder().encode('hearsay:undefined'))
 
 /** Checks a type that stands alone as an argument or option. */
-export function checkType(call: 'messageType' | 'requestType', type: unknown): void {
+export function checkType(call: 'messageType' | 'topic' | 'requestType', type: unknown): void {
   if (isSchema(type)) throw configError('type: { schema } expected, got the schema itself')
   checkNames(call, type)
 }

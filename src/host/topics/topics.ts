@@ -12,6 +12,7 @@ import type { SessionEnd } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
 import type { Hear } from '../messages/channels.ts'
 import { decodeEnvelope, KIND } from '../messages/envelope.ts'
+import { checkType } from '../messages/format.ts'
 import { decodeHeaders, withoutHeaders } from '../messages/headers.ts'
 import { ReceivedMessage } from '../messages/message.ts'
 import { ANSWER_WITHIN_MS, type Requests } from '../messages/requests.ts'
@@ -179,18 +180,11 @@ export class Topics {
   }
 
   #open(name: string, options: TopicOptions<unknown> | undefined): OpenedTopic {
+    checkType('topic', options)
     const { receipts = true, ...type } = isObject(options) ? options : {}
     if (typeof receipts !== 'boolean')
       throw configError(`receipts: true or false expected, got ${show(receipts)}`)
-    return {
-      hasReceipts: receipts,
-      ...this.#parts.channels.open(
-        name,
-        options?.receipts === undefined && !(isObject(options) && 'receipts' in options)
-          ? options
-          : type,
-      ),
-    }
+    return { hasReceipts: receipts, ...this.#parts.channels.open(name, options && type) }
   }
 
   async #subscribers(topic: string, options: Waiting = {}): Promise<readonly string[]> {

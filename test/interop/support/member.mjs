@@ -14,6 +14,7 @@ for (const kind of ['member-leave', 'member-failed']) {
   node.on(kind, ({ member }) => print({ event: { kind, name: member.name } }))
 }
 
+node.on('gap', ({ topics }) => print({ event: { kind: 'gap', name: String(topics) } }))
 node.onMessage((payload) => {
   print({ event: { kind: 'message', text: new TextDecoder().decode(payload) } })
 })
@@ -85,6 +86,9 @@ const calls = {
   unsubscribe: (name) => void unsubscribeByTopic.get(name)(),
   subscribers: (name) => node.topic(name).subscribers(),
   publish: (name, texts) => deliverAll(texts, node.topic(name).publish),
+  publishWithoutReceipts: async (name, texts) => {
+    for (const text of texts) await node.topic(name, { receipts: false }).publish(text)
+  },
   // Earlier releases ignore the options for types and headers.
   serveJson: async (name) => {
     const type = { codec: codecs.json() }

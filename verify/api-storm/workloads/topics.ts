@@ -259,7 +259,7 @@ function checkPublish(history: History, call: Publish, topic: string): void {
   if (topic !== LOOPED) arrivals.checkTaken(call, call.value?.taken ?? [])
   if (
     call.what === WITHOUT_RECEIPTS &&
-    call.atMs > call.run.startMs + JOIN_MS &&
+    call.atMs > call.run.readyMs + OTHER_SEEDS_MS + world.slackMs &&
     call.run.pausedUntilMs < call.atMs
   )
     world.checkTime(
