@@ -12,6 +12,7 @@ import { emit, median } from './support/lines.ts'
 const REDLOCK_FOLDER = new URL('../../bench/locks/redlock/', import.meta.url)
 const PROCESSES = 3
 const ROUNDS = 5
+const WARM_UP_LOCKS = 10_000
 const TASKS = {
   '30_contended_sections_of_20_ms': { processes: 3, callers: 10, isContended: true },
   uncontended_3_x_32_callers: { processes: 3, callers: 32 },
@@ -52,14 +53,16 @@ const groups = {
   redlock: await startGroup({ redis: address, redlock: REDLOCK_FOLDER.href }),
 }
 const systems: (keyof typeof groups)[] = ['redlock', 'hearsay']
+// Both compile their code during these locks.
+for (const system of systems)
+  await locksPerSecond(groups[system], { callers: 8, countMin: WARM_UP_LOCKS })
 for (const [name, { processes, ...order }] of Object.entries(TASKS)) {
   const rounds = []
-  for (let round = 0; round <= ROUNDS; round++, systems.reverse()) {
+  for (let round = 0; round < ROUNDS; round++, systems.reverse()) {
     const rates = { hearsay: 0, redlock: 0 }
     for (const system of systems)
       rates[system] = await locksPerSecond(groups[system].slice(0, processes), order)
-    // In the first round, both still compile their code.
-    if (round > 0) rounds.push(rates)
+    rounds.push(rates)
   }
   emit({
     name,

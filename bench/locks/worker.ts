@@ -15,6 +15,8 @@ export type Start = (
 /** So many callers take locks for one round: each its own, or all the same. */
 export interface Order {
   readonly callers: number
+  /** The round goes on until so many sections have run. */
+  readonly countMin?: number
   readonly isContended?: boolean
 }
 
@@ -38,12 +40,14 @@ async function open(start: Start): Promise<{ address: string; lock: Lock }> {
 }
 
 /** Resolves with the number of sections. */
-async function run({ callers, isContended }: Order): Promise<number> {
+async function run({ callers, isContended, countMin = 0 }: Order): Promise<number> {
   const untilMs = performance.now() + ROUND_MS
   let count = 0
   const call = async () => {
     if (isContended) await lock('shared', () => sleep(SECTION_MS, count++))
-    else while (performance.now() < untilMs) await lock(`${process.pid} ${count++}`, async () => {})
+    else
+      while (count < countMin || performance.now() < untilMs)
+        await lock(`${process.pid} ${count++}`, async () => {})
   }
   await Promise.all(Array.from({ length: callers }, call))
   return count
