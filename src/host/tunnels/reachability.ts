@@ -60,6 +60,8 @@ export class Reachability {
   readonly #accepted = new Map<StreamId, Address>()
   #state: 'waiting' | 'ticking' | 'stopped'
   #known: 'nothing' | 'reached from this host' | 'unreachable' = 'nothing'
+  /** The address that last accepted a connection of this node. Others may be workers too. */
+  #dialled: Address | undefined
   #ticks = 0
   #trialAtTick = 1
   #trial: Trial | undefined
@@ -75,8 +77,12 @@ export class Reachability {
     if (this.#state === 'waiting' && this.#mayTry(member)) this.#tickLater()
   }
 
-  accepted({ stream, peer }: Extract<StreamInput, { kind: 'opened' }>): void {
+  opened({ stream, peer }: Extract<StreamInput, { kind: 'opened' }>): void {
     if (this.#state === 'stopped') return
+    if (stream % 2 === 1) {
+      this.#dialled = peer
+      return
+    }
     if (this.#trial !== undefined) this.#trial.hasConnection = true
     const [oldest] = this.#accepted.keys()
     if (oldest !== undefined && this.#accepted.size === ACCEPTED_MAX) this.#accepted.delete(oldest)
@@ -157,8 +163,10 @@ export class Reachability {
 
   #choose(members: readonly MemberView[]): MemberView | undefined {
     const remote = members.filter(({ address }) => !this.#isLocal(address))
-    // A member that has never answered may accept no connections either.
-    const seen = (remote.length > 0 ? remote : members).filter(({ seenMs }) => seenMs !== undefined)
+    const choices = remote.length > 0 ? remote : members
+    const dialled = choices.find(({ address }) => this.#dialled?.equals(address))
+    if (dialled !== undefined && this.#known !== 'unreachable') return dialled
+    const seen = choices.filter(({ seenMs }) => seenMs !== undefined)
     this.#random.shuffle(seen)
     return seen[0]
   }

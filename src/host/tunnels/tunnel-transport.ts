@@ -223,7 +223,7 @@ export class TunnelTransport implements Required<Transport> {
     if (input.kind === 'packet') return this.#router.take(input.from, input.bytes)
     // The packet has taken the tunnel, and only its copy has failed.
     if (input.kind === 'sendFailed') return this.#router.usesTcp(input.to)
-    if (input.kind === 'opened' && input.stream % 2 === 0) this.#reachability.accepted(input)
+    if (input.kind === 'opened') this.#reachability.opened(input)
     if (input.kind === 'closed') this.#direct.delete(input.stream)
     return this.#pool.take(input) || this.#trials.take(input)
   }

@@ -134,6 +134,13 @@ test.each([100, 3200])(
   },
 )
 
+test('workers that start together all notice within 3 s that they accept no connections', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  for (const name of WORKERS.slice(0, 10)) startWorker(cluster, name, { outboundOnly: false })
+  await cluster.run(3000)
+  expect(total(cluster, 'outbound_only')).toBe(10)
+})
+
 test('tags of 512 bytes still work, with a warning', async () => {
   const lines: string[] = []
   await using cluster = await simCluster({ nodes: 1 })
