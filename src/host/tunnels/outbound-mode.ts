@@ -2,7 +2,7 @@
 //
 // A NAT gateway can forget all connections without a reset, and the members then fail this node within
 // seconds. So any missed ping leads to a ping in every tunnel, and silence to a spare tunnel. The spare
-// replaces the old one only if it opens first, so a slow member does not lose its connections.
+// replaces the old one only if it opens and answers a ping first, since a paused member serves both at once.
 
 import type { Address, Command, Config, MemberView, Millis, Reads } from '../../core/index.ts'
 import { META_BYTES_MAX } from '../../core/wire/index.ts'
@@ -10,6 +10,7 @@ import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../clock.ts'
 import { payloadBytes } from '../events/payload.ts'
 import type { Tunnel } from './tunnel.ts'
+import type { TunnelMessage } from './tunnel-messages.ts'
 import type { TunnelPeers } from './tunnel-peers.ts'
 import type { TunnelPool } from './tunnel-pool.ts'
 
@@ -82,25 +83,16 @@ export class OutboundMode {
   }
 
   onOpen(tunnel: Tunnel): void {
-    const { logger, onForgotten, peers, tell } = this.#parts
-    const member = this.isOn && tunnel.isDialled ? peers.at(tunnel.address) : undefined
-    if (member === undefined || member.isLeaf) return
-    const { address, name } = member
-    this.#pin(tunnel)
-    const silent = this.#spares.get(tunnel)
-    this.#spares.delete(tunnel)
-    silent?.close()
-    if (silent?.pingedMs !== undefined) {
-      logger.info({ name }, 'replaced a silent connection to a member')
-      onForgotten(address, silent.pingedMs)
-    }
-    if (this.#connected.has(name)) tell({ kind: 'tunnel-renewed', name })
-    this.#connected.add(name)
+    if (this.#spares.has(tunnel)) tunnel.ping()
+    else this.#adopt(tunnel)
   }
 
-  /** Gives up the spare of a tunnel that has answered after all. */
-  onMessage(tunnel: Tunnel): void {
-    for (const [spare, silent] of this.#spares) if (silent === tunnel) spare.close()
+  /** Decides between a silent tunnel and its spare. */
+  onMessage(tunnel: Tunnel, { kind }: TunnelMessage): void {
+    for (const [spare, silent] of this.#spares) {
+      if (silent === tunnel) spare.close()
+      else if (spare === tunnel && kind === 'pong') this.#replace(silent, spare)
+    }
   }
 
   onClose(tunnel: Tunnel): void {
@@ -110,6 +102,24 @@ export class OutboundMode {
   stop(): void {
     this.#isStopped = true
     this.#alarm.clear()
+  }
+
+  #replace(silent: Tunnel, spare: Tunnel): void {
+    const { logger, onForgotten } = this.#parts
+    logger.info({ address: String(spare.address) }, 'replaced a silent connection to a member')
+    this.#spares.delete(spare)
+    silent.close()
+    this.#adopt(spare)
+    if (silent.pingedMs !== undefined) onForgotten(spare.address, silent.pingedMs)
+  }
+
+  #adopt(tunnel: Tunnel): void {
+    const { peers, tell } = this.#parts
+    const member = this.isOn && tunnel.isDialled ? peers.at(tunnel.address) : undefined
+    if (member === undefined || member.isLeaf) return
+    this.#pin(tunnel)
+    if (this.#connected.has(member.name)) tell({ kind: 'tunnel-renewed', name: member.name })
+    this.#connected.add(member.name)
   }
 
   #tick(): void {
@@ -140,7 +150,7 @@ export class OutboundMode {
     const present = pool.find(address)
     if (present?.isDialled === false && !present.isPinned) present.end()
     const tunnel = pool.reach(address)
-    if (tunnel?.isDialled !== true) return
+    if (tunnel?.isDialled !== true || this.#spares.has(tunnel)) return
     this.#pin(tunnel)
     // Earlier releases are also silent while they receive a large message.
     if (speaksV9) this.#dialSpareIfSilent(tunnel)

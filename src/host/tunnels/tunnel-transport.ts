@@ -84,6 +84,7 @@ export class TunnelTransport implements Required<Transport> {
       onClose: (tunnel) => {
         for (const part of [this.#router, this.#trials, this.#outbound, this.#streams])
           part.onClose(tunnel)
+        this.#leaves.retryWaiting()
       },
     })
     this.#pool = pool
@@ -231,7 +232,7 @@ export class TunnelTransport implements Required<Transport> {
   #onMessage(tunnel: Tunnel, message: TunnelMessage): void {
     const { address: from } = tunnel
     const { kind, body: bytes } = message
-    this.#outbound.onMessage(tunnel)
+    this.#outbound.onMessage(tunnel, message)
     if (kind === 'packet') return this.#listener({ kind, from, bytes })
     // Only members are dialled, or any host could use this node to scan a network.
     if (
