@@ -1,9 +1,10 @@
 // One wait that a time limit or a signal may end. A process can have 100,000 of them for one member,
 // so a wait is one object without closures, and all waits of a clock share one alarm.
 
-import { HearsayError, type Millis, Timers } from '../../core/index.ts'
+import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Clock } from '../clock.ts'
+import { Deadlines } from './deadlines.ts'
 import { onAbort } from './on-abort.ts'
 
 export interface Settle<T> {
@@ -12,9 +13,11 @@ export interface Settle<T> {
 }
 
 export abstract class LimitedWait<T> implements Settle<T> {
+  deadlineMs: Millis = Number.POSITIVE_INFINITY
+  place = 0
+  order = 0
   #settle: Settle<T> | undefined
   #deadlines: Deadlines | undefined
-  #key = ''
   #timeoutMs: Millis = 0
   #stopListening: (() => void) | undefined
 
@@ -40,8 +43,9 @@ export abstract class LimitedWait<T> implements Settle<T> {
       this.#stopListening = onAbort(signal, () => this.reject(signal.reason))
     if (timeoutMs === undefined) return
     this.#timeoutMs = timeoutMs
-    this.#deadlines = deadlinesOf(clock)
-    this.#key = this.#deadlines.add(clock.now() + timeoutMs, this)
+    this.#deadlines = Deadlines.of(clock)
+    this.deadlineMs = clock.now() + timeoutMs
+    this.#deadlines.add(this)
   }
 
   resolve(value: T): void {
@@ -63,62 +67,9 @@ export abstract class LimitedWait<T> implements Settle<T> {
     const settle = this.#settle
     if (settle === undefined) return undefined
     this.#settle = undefined
-    this.#deadlines?.remove(this.#key)
+    this.#deadlines?.remove(this)
     this.#stopListening?.()
     this.undo()
     return settle
   }
-}
-
-interface Expiring {
-  expire(): void
-}
-
-class Deadlines {
-  readonly #clock: Clock
-  readonly #alarm: Alarm
-  readonly #timers = new Timers<Expiring>()
-  #alarmAtMs = Number.POSITIVE_INFINITY
-  #lastKey = 0
-
-  constructor(clock: Clock) {
-    this.#clock = clock
-    this.#alarm = clock.alarm(() => this.#ring())
-  }
-
-  add(atMs: Millis, wait: Expiring): string {
-    const key = String(++this.#lastKey)
-    this.#timers.set(key, atMs, wait)
-    if (atMs < this.#alarmAtMs) this.#setAlarm()
-    return key
-  }
-
-  /** Without waits, no alarm keeps the process from ending. */
-  remove(key: string): void {
-    this.#timers.clear(key)
-    if (this.#timers.size === 0) this.#setAlarm()
-  }
-
-  #setAlarm(): void {
-    this.#alarmAtMs = this.#timers.next
-    if (this.#timers.size === 0) this.#alarm.clear()
-    else this.#alarm.set(this.#alarmAtMs)
-  }
-
-  #ring(): void {
-    const due = this.#timers.takeAll(Math.max(this.#clock.now(), this.#alarmAtMs))
-    this.#setAlarm()
-    // If this process stood still, what it waits for may have arrived already.
-    for (const wait of due) this.#clock.soon(() => wait.expire())
-  }
-}
-
-const deadlinesByClock = new WeakMap<Clock, Deadlines>()
-
-function deadlinesOf(clock: Clock): Deadlines {
-  const known = deadlinesByClock.get(clock)
-  if (known !== undefined) return known
-  const deadlines = new Deadlines(clock)
-  deadlinesByClock.set(clock, deadlines)
-  return deadlines
 }

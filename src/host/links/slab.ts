@@ -3,6 +3,9 @@
 
 const SLAB_BYTES = 4096
 const CUT_BYTES_MAX = 1024
+const encoder = new TextEncoder()
+/** A UTF-16 unit takes three bytes at most. */
+const scratch = new Uint8Array(3 * CUT_BYTES_MAX)
 
 let slab = new ArrayBuffer(0)
 let used = SLAB_BYTES
@@ -17,6 +20,20 @@ export function cutBytes(length: number): Uint8Array {
   }
   used += length
   return new Uint8Array(slab, used - length, length)
+}
+
+/** A copy in such an array. */
+export function cutCopy(bytes: Uint8Array): Uint8Array {
+  if (bytes.length > CUT_BYTES_MAX) return new Uint8Array(bytes)
+  const copy = cutBytes(bytes.length)
+  copy.set(bytes)
+  return copy
+}
+
+/** UTF-8 in such an array. */
+export function cutText(text: string): Uint8Array {
+  if (text.length > CUT_BYTES_MAX) return encoder.encode(text)
+  return cutCopy(scratch.subarray(0, encoder.encodeInto(text, scratch).written))
 }
 
 /** An array with any content, which is valid until the next call. */

@@ -56,7 +56,6 @@ export class Asker implements RequestEvents {
     const { signal, timeoutMs = ANSWER_WITHIN_MS } = waiting
     return new Promise((resolve, reject) => {
       const request = new OpenRequest(this, to, content, { resolve, reject })
-      request.deadlineMs = clock.now() + timeoutMs
       request.limit(clock, { signal, timeoutMs })
       if (!request.hasEnded) this.#place(request)
     })

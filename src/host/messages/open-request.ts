@@ -1,6 +1,5 @@
 // The data of a request that waits for its answer, and of its attempt at one member. `asker.ts` acts on them.
 
-import type { Millis } from '../../core/index.ts'
 import type { RequestTarget } from '../api/messages-api.ts'
 import { LimitedWait, type Settle } from '../async/limited-wait.ts'
 import type { Receipt } from '../links/outgoing.ts'
@@ -31,7 +30,6 @@ export class OpenRequest extends LimitedWait<ReceivedMessage> {
   readonly name: string
   /** Kept for another attempt, until a member has taken the request. */
   content: Content | undefined
-  deadlineMs: Millis = 0
   attempt: Attempt | undefined
   /** The members at which it did not arrive, and the last of their errors. */
   tried: Set<string> | undefined

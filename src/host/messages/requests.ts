@@ -10,11 +10,12 @@ import type {
   TypedMessage,
 } from '../api/messages-api.ts'
 import type { Waiting } from '../api/node-api.ts'
-import type { Payload } from '../api/state-api.ts'
 import { checkFunction, checkWaiting } from '../arguments.ts'
-import { payloadBytes } from '../events/payload.ts'
+import { exactJson } from '../json.ts'
 import { notTaken, reasonOf } from '../links/errors.ts'
+import { NO_BYTES } from '../links/parcel.ts'
 import type { SessionEnd } from '../links/session.ts'
+import { cutCopy, cutText } from '../links/slab.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { Asker, type AskerParts } from './asker.ts'
 import { isInternal, OWN_PREFIX, readTarget, wireName } from './checks.ts'
@@ -229,8 +230,12 @@ export class Requests {
   }
 }
 
+/** The same bytes as `payloadBytes`, but small ones get no memory of their own. */
 function encodeWith(format: Format | undefined, value: unknown): Uint8Array {
-  return format?.encode(value) ?? payloadBytes(value as Payload)
+  if (format !== undefined) return format.encode(value)
+  if (value === undefined) return NO_BYTES
+  if (value instanceof Uint8Array) return cutCopy(value)
+  return cutText(typeof value === 'string' ? value : exactJson('payload', value))
 }
 
 function decoded(asking: Promise<ReceivedMessage>, format: Format): Promise<TypedMessage<unknown>> {
