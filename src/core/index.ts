@@ -12,7 +12,6 @@ export {
   phiNormal,
 } from './base/phi.ts'
 export { Random } from './base/random.ts'
-export { Timers } from './base/timers.ts'
 export { ClusterSize, type Headcount } from './cluster-size.ts'
 export {
   type Application,

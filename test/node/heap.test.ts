@@ -34,6 +34,8 @@ test('a full heap refuses calls in long queues only, until it has room again', a
     const codes = await codesOf(name)
     expect([codes[100], codes[399]]).toEqual(['HEARSAY_TIMEOUT', 'HEARSAY_QUEUE_FULL'])
   }
+  const rooms = Array.from({ length: 400 }, (_, at) => node.topic(`room ${at}`).subscribe(() => {}))
+  await expect(Promise.all(rooms)).rejects.toThrow('the heap is nearly full')
   reading.mockRestore()
   expect(await codesOf('slow')).not.toContain('HEARSAY_QUEUE_FULL')
 })

@@ -3,6 +3,7 @@
 
 import { type Millis, Random } from '../../core/index.ts'
 import type { Alarm } from '../clock.ts'
+import { lacksHeap } from '../links/limits.ts'
 import { PayloadExchange, type PayloadExchangeParts } from './payload-exchange.ts'
 import { decodeIds, encodeIds, FETCH, FETCH_EVENT, HOLDS } from './payload-requests.ts'
 import { KEPT_MS } from './payload-store.ts'
@@ -88,7 +89,8 @@ export class PayloadFetcher {
 
   #add(id: string): Missing | undefined {
     const { clock, limits } = this.#parts
-    if (this.#missingById.size >= limits.missingPayloads) return undefined
+    const { size } = this.#missingById
+    if (size >= limits.missingPayloads || lacksHeap(limits, size)) return undefined
     const sinceMs = clock.now()
     const missing: Missing = {
       sinceMs,

@@ -248,6 +248,10 @@ export class Link {
     // A running member always listens, so a refusal means that its process has ended.
     const isRefused = reason === 'refused' && this.#queue.size > 0
     if (isRefused && !this.#handshake.isRunning) return this.giveUp()
+    this.#redialLater()
+  }
+
+  #redialLater(): void {
     const delayMs = REDIAL_MS[Math.max(0, this.#dials - 1)] ?? LOOK_MS
     this.#redialAtMs = this.#parts.clock.now() + delayMs
     this.#look()
@@ -284,7 +288,7 @@ export class Link {
     if (!isGood) {
       this.#lastReason = 'it sent what could not be read'
       this.#dropConnection()
-      return this.#look()
+      return this.#redialLater()
     }
     if (connection.hasProgressed || this.#queue.size === 0) this.#noteProgress()
     if (connection.owesReceipt) this.#flusher.planReceipt(connection)

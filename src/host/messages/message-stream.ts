@@ -3,7 +3,7 @@
 import type { SubscribeOptions, TypedMessage } from '../api/messages-api.ts'
 import { checkNumber, checkWaiting } from '../arguments.ts'
 import { DONE, Reading } from '../async/iterator-end.ts'
-import type { MessageLimits } from '../links/limits.ts'
+import { lacksHeap, type MessageLimits } from '../links/limits.ts'
 import { checkNames } from '../option-names.ts'
 
 export interface MessageStreamParts {
@@ -93,6 +93,7 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
   }
 
   #hasRoom(sizeBytes: number): boolean {
+    if (lacksHeap(this.#parts.limits, this.#count)) return false
     return (
       this.#count < this.#countMax && this.#bytes + sizeBytes <= this.#parts.limits.waitingBytes
     )

@@ -5,7 +5,7 @@ import type { SubscribeOptions } from '../api/messages-api.ts'
 import { show } from '../arguments.ts'
 import { waitAtMost } from '../async/waiting.ts'
 import type { Clock } from '../clock.ts'
-import type { MessageLimits } from '../links/limits.ts'
+import { lacksHeap, type MessageLimits, whyFull } from '../links/limits.ts'
 import type { Channels, Hear, Opened } from '../messages/channels.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import { MessageStream } from '../messages/message-stream.ts'
@@ -73,8 +73,9 @@ export class Subscriptions {
     const topic = opened.name
     const { channels, gaps, limits, peers, sources } = this.#parts
     const isFirst = !channels.hasListener(topic)
-    if (isFirst && channels.size >= limits.topics) {
-      const text = `subscribe ${show(topic)}: this node subscribes to ${limits.topics} topics, which is the limit; end unused subscriptions first`
+    const isAtLimit = channels.size >= limits.topics
+    if (isFirst && (isAtLimit || lacksHeap(limits, channels.size))) {
+      const text = `subscribe ${show(topic)}: this node subscribes to ${channels.size} topics, ${whyFull(isAtLimit)}; end unused subscriptions first`
       throw new HearsayError('HEARSAY_NO_ROOM', text)
     }
     const stop = channels.listen(opened, listener)

@@ -16,7 +16,7 @@ test('entries expire on time and in order, unless they were removed', () => {
       })
       for (const entry of entries) Deadlines.of(clock).add(entry)
       for (const entry of entries) if (!entry.stays) Deadlines.of(clock).remove(entry)
-      clock.advance(21)
+      clock.run(21)
       const due = entries.filter(({ stays }) => stays).sort((a, b) => a.deadlineMs - b.deadlineMs)
       expect(expired).toEqual(due.map(({ id, deadlineMs }) => [id, deadlineMs]))
     }),
