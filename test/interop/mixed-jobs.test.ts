@@ -35,6 +35,9 @@ async function start(release: keyof typeof dists): Promise<void> {
 }
 
 async function leave(name: string): Promise<void> {
+  // Release 0.2 still begins jobs after it has left, and then cannot report their end.
+  if (name.startsWith('old') && dists.old.includes(RELEASES[1]))
+    await members.get(name)?.ask('unschedule')
   await members.get(name)?.ask('leave')
   members.delete(name)
 }

@@ -37,6 +37,8 @@ node.channel?.('greetings').on(() => {})
 node.onRequest?.('echo', ({ from, text }) => `${node.name} to ${from}: ${text}`)
 node.onRequest?.('fail', ({ text }) => Promise.reject(new Error(text)))
 
+const scheduled = []
+let isUnscheduled = false
 let limitStore
 
 const calls = {
@@ -128,15 +130,20 @@ const calls = {
     let tick
     setInterval(() => {
       const now = process.hrtime.bigint() / 100_000_000n
-      if (now === tick) return
+      if (now === tick || isUnscheduled) return
       tick = now
-      node.once(`tick ${now} ${options.quorum}`, () => tell('job', now), options).catch(() => {})
+      const key = `tick ${now} ${options.quorum}`
+      scheduled.push(node.once(key, () => tell('job', now), options).catch(() => {}))
     }, 50).unref()
     const task = ({ signal }) => {
       tell('task', `${process.hrtime.bigint()} begins`)
       signal.addEventListener('abort', () => tell('task', `${process.hrtime.bigint()} ends`))
     }
     node.singleton?.(`task ${options.quorum}`, task, options)
+  },
+  unschedule: async () => {
+    isUnscheduled = true
+    await Promise.all(scheduled)
   },
   lockedSpans: async (key, options) => {
     const section = async () => {
