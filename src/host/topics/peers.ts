@@ -145,6 +145,8 @@ export class Peers {
     peer.end()
     this.#parts.sources.sessionEnded(end)
     if (this.#isEarlier(peer)) this.#earlierEnded(end, peer)
+    // The greeting of the next session shows whether the publisher is still the same run.
+    if (reason === 'restarted' && peer.isListening && !this.#isClosed) this.of(name)
     this.#connectAfter(reason === 'restarted' ? 0 : RECONNECT_MS)
     return peer
   }

@@ -105,6 +105,15 @@ describe('a gap', () => {
     },
   )
 
+  test('comes at once if the host of a publisher restarts unnoticed', async () => {
+    await using cluster = await published()
+    await cluster.run(130_000)
+    cluster.crash('n1')
+    cluster.start('n1')
+    await cluster.run(8000)
+    expect(cluster.heard).toEqual(['one', 'gap in a'])
+  })
+
   test('names a new topic of a publisher that was cut off and never returns', async () => {
     await using cluster = await published()
     cluster.partition(['n1'])

@@ -286,11 +286,22 @@ function checkPublish(history: History, call: Publish, topic: string): void {
     const mayRefuse =
       (topic === TYPED && isInvalid(call.id)) ||
       (call.what === WITHOUT_RECEIPTS && world.plan.hasTinyLimits && call.atMs < world.recoveredMs)
-    if (mustReach && !mayRefuse && !refusing.includes(run.name))
+    if (
+      mustReach &&
+      !mayRefuse &&
+      !joinsAmongNewcomers(world, call) &&
+      !refusing.includes(run.name)
+    )
       world.report('recovers', call, `does not reach ${run.id}`)
     else if (needsGap(world, call, subscription))
       world.report('delivery', call, `is lost, and ${run.id} has no gap`)
   }
+}
+
+/** All seeds of a joining publisher may have just started too, and know no subscriber yet. The loss still needs its gap. */
+function joinsAmongNewcomers({ runs, plan }: World, { run, atMs }: Publish): boolean {
+  const together = runs.filter(({ startMs }) => Math.abs(startMs - run.startMs) < OTHER_SEEDS_MS)
+  return run.startMs > 0 && atMs <= run.readyMs && together.length > plan.nodes / 3
 }
 
 /** Whether a subscriber that has missed this message lacks the `gap` event that it is promised. */
