@@ -64,7 +64,6 @@ const rows: readonly Row[] = [
     file: 'host/presence/page-writer.ts',
     find: '{ lease: true }',
     replace: '{}',
-    seed: 1,
   },
   {
     name: 'first-connection-ends-presence',
@@ -75,7 +74,6 @@ const rows: readonly Row[] = [
     file: 'host/presence/roster.ts',
     find: 'held.entries.length + edit.added.length >',
     replace: 'edit.added.length >=',
-    seed: 1,
   },
   {
     name: 'closed-link-ignored',
@@ -85,7 +83,6 @@ const rows: readonly Row[] = [
     file: 'host/links/watch.ts',
     find: 'this.#parts.onLinkLost(name)',
     replace: '',
-    seed: 38,
   },
   {
     name: 'refusal-outweighs-ack',
@@ -95,7 +92,6 @@ const rows: readonly Row[] = [
     file: 'core/members/receiving-acks.ts',
     find: "if (found?.kind === 'relay' && !isFrom(parts, found.target, from)) {",
     replace: "if (found?.kind === 'crash') {",
-    seed: 25,
   },
   {
     name: 'never-falls-back',
@@ -105,7 +101,6 @@ const rows: readonly Row[] = [
     file: 'host/tunnels/packet-router.ts',
     find: "this.#routes.useTcp(address, 'blocked')",
     replace: '',
-    seed: 13,
   },
   {
     name: 'never-returns-to-udp',
@@ -115,7 +110,6 @@ const rows: readonly Row[] = [
     file: 'host/tunnels/packet-router.ts',
     find: "else if (verdict === 'lossy') return",
     replace: 'else return',
-    seed: 177,
   },
   {
     name: 'numbers-outlive-session',
@@ -125,7 +119,6 @@ const rows: readonly Row[] = [
     file: 'host/links/outgoing.ts',
     find: 'this.#headNumber = 1',
     replace: '',
-    seed: 1,
   },
   {
     name: 'sent-again-after-restart',
@@ -142,7 +135,6 @@ const rows: readonly Row[] = [
     file: 'host/links/outgoing.ts',
     find: 'writtenMs > unreceivedSinceMs',
     replace: 'true',
-    seed: 2,
   },
   {
     name: 'requests-outlive-session',
@@ -152,7 +144,6 @@ const rows: readonly Row[] = [
     file: 'host/messages/messenger.ts',
     find: 'this.requests.sessionEnded(end)',
     replace: "if (end.reason === 'closed') this.requests.sessionEnded(end)",
-    seed: 28,
   },
   {
     name: 'subscriptions-outlive-session',
@@ -168,7 +159,6 @@ const rows: readonly Row[] = [
     file: 'host/messages/messenger.ts',
     find: 'this.topics.sessionEnded(end)',
     replace: "if (end.reason !== 'restarted') this.topics.sessionEnded(end)",
-    seed: 1,
   },
   {
     name: 'late-subscriber-not-told',
@@ -184,7 +174,6 @@ const rows: readonly Row[] = [
     file: 'host/topics/inbox.ts',
     find: 'gaps.report([topic], atMs)',
     replace: '',
-    seed: 84,
   },
   {
     name: 'join-not-awaited',
@@ -194,7 +183,6 @@ const rows: readonly Row[] = [
     file: 'host/messages/join-gate.ts',
     find: 'isOpen = false',
     replace: 'isOpen = true',
-    seed: 1,
   },
   {
     name: 'handlers-not-drained',
@@ -204,7 +192,6 @@ const rows: readonly Row[] = [
     file: 'host/leaving.ts',
     find: 'Object.values(unfinished)',
     replace: '[unfinished.events, unfinished.messages]',
-    seed: 1,
   },
   {
     name: 'no-search-for-payloads',
@@ -221,7 +208,6 @@ const rows: readonly Row[] = [
     file: 'host/large-events/payload-fetcher.ts',
     find: 'if (name !== undefined) void this.#fetchHeld(name, ids)',
     replace: '',
-    seed: 8,
   },
   {
     name: 'full-queue-drops',
@@ -231,7 +217,6 @@ const rows: readonly Row[] = [
     file: 'host/links/outgoing.ts',
     find: 'else settle.reject(refusal)',
     replace: 'else settle.resolve()',
-    seed: 2,
   },
   {
     name: 'full-table-drops',
@@ -241,7 +226,6 @@ const rows: readonly Row[] = [
     file: 'host/large-events/payload-fetcher.ts',
     find: 'if (deliver !== undefined) this.#parts.onMissed(1)',
     replace: '',
-    seed: 18,
   },
   {
     name: 'holder-never-refers',
@@ -251,7 +235,6 @@ const rows: readonly Row[] = [
     file: 'host/large-events/payload-exchange.ts',
     find: 'copies >= this.#relaysMax',
     replace: 'false',
-    seed: 7,
   },
   {
     name: 'relayed-message-overtaken',
@@ -261,7 +244,6 @@ const rows: readonly Row[] = [
     file: 'host/messages/backlogs.ts',
     find: ' || this.has(to)',
     replace: '',
-    seed: 4,
   },
 ]
 
@@ -289,7 +271,6 @@ export const apiMutants: readonly Mutant[] = [
         replace: '{ send: (bytes, settle) => this.#parts.sender.pass(from, bytes, settle) }',
       },
     ],
-    seed: 4,
   },
   ...rows.map(({ file, find, replace, ...row }) => ({
     ...row,

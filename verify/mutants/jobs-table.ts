@@ -32,7 +32,6 @@ const rows: readonly Mutant[] = [
       { file: 'host/once/claims.ts', find: ' || isSafeLease(claim)) return', replace: ') return' },
       { file: 'host/once/claims.ts', find: ' && !claim.isFirm', replace: '' },
     ],
-    seed: 40,
   },
   {
     name: 'signal-aborts-late',
@@ -40,7 +39,6 @@ const rows: readonly Mutant[] = [
     defect: 'aborts the signal after the lease has ended',
     aim: 'duplicates',
     patches: [{ file: 'host/once/lease.ts', find: '(1 - MARGIN_SHARE)', replace: '2' }],
-    seed: 40,
   },
   {
     name: 'aborted-run-finishes',
@@ -56,7 +54,6 @@ const rows: readonly Mutant[] = [
     patches: [
       { file: 'host/once/once.ts', find: '!hasSignal || !lease.wasAborted', replace: 'true' },
     ],
-    seed: 7,
   },
   {
     name: 'both-runs-go-on',
@@ -66,7 +63,6 @@ const rows: readonly Mutant[] = [
     patches: [
       { file: 'host/once/lease.ts', find: '!mustYield(this.#parts.claim, rival)', replace: 'true' },
     ],
-    seed: 10,
   },
   {
     name: 'vote-counts-as-run',
@@ -120,7 +116,6 @@ const rows: readonly Mutant[] = [
         replace: 'get: () => undefined',
       },
     ],
-    seed: 1,
   },
   {
     name: 'leave-keeps-rows',
@@ -128,7 +123,6 @@ const rows: readonly Mutant[] = [
     defect: 'leaves without handing counts over',
     aim: 'delivery',
     patches: [{ file: 'host/ownership/coordination.ts', find: 'this.tables.leave()', replace: '' }],
-    seed: 6,
   },
   {
     name: 'transfer-adds-twice',
@@ -149,7 +143,6 @@ const rows: readonly Mutant[] = [
         replace: 'row.hits += other.hits',
       },
     ],
-    seed: 2,
   },
   {
     name: 'owners-stay-cached',
@@ -163,7 +156,6 @@ const rows: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 1,
   },
 ]
 

@@ -59,9 +59,7 @@ export const channels: MakeWorkload = (world, random) => {
 function checkSend(world: World, arrivals: Arrivals, call: Call<unknown>, to: string): void {
   const isToAll = call.what === 'channel.sendAll'
   const taken = 'value' in call ? ((call.value as Delivery | undefined)?.taken ?? [to]) : []
-  // The receipt of a plain `send` does not say whether there was a listener.
-  if (call.what !== 'send' || world.runs.some((run) => run.name === to && serves(run)))
-    arrivals.checkTaken(call, taken)
+  if (call.what !== 'send' || hasRawListener(world, call, to)) arrivals.checkTaken(call, taken)
   if (causeOf(call.error) === 'HEARSAY_QUEUE_FULL' && arrivals.of(call).length > 0) {
     world.report('overload', call, 'was refused, but arrived')
   }
@@ -76,6 +74,13 @@ function checkSend(world: World, arrivals: Arrivals, call: Call<unknown>, to: st
     if (reached.includes(run.name) || (!serves(run) && causeOf(error) === 'no-listener')) continue
     world.report('recovers', call, `does not reach ${run.id}: ${error?.message}`)
   }
+}
+
+/** The receipt of a plain `send` says that it has arrived. Listeners, if there are any, run one turn later. */
+function hasRawListener({ runs }: World, { atMs, settledMs }: Call<unknown>, to: string): boolean {
+  const endsFirst = ({ isKilled, endMs, turnMs }: Run) =>
+    isKilled && turnMs > 0 && endMs >= atMs && endMs <= settledMs + turnMs
+  return runs.every((run) => run.name !== to || (serves(run) && !endsFirst(run)))
 }
 
 /** Whether a call waits neither for the join nor behind a relayed payload. */

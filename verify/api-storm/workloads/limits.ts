@@ -55,7 +55,11 @@ function checkCount(
   hits: readonly Call<unknown>[],
 ): void {
   const stops = stopsIn(world, hits[0]?.atMs ?? 0, NEVER)
-  const mayLose = stops.some((run) => run.isKilled || !isConnected(world, run.stopMs, run.endMs))
+  const mayLose = stops.some((run) =>
+    run.isKilled
+      ? mayHold(world, run, key, hits[0]?.atMs ?? 0)
+      : !isConnected(world, run.stopMs, run.endMs),
+  )
   const isUndisturbed = ({ atMs, settledMs }: Call<unknown>) =>
     isConnected(world, atMs, settledMs) &&
     !stopsIn(world, atMs - ACTIVE_MS, settledMs).some(({ isKilled }) => isKilled)
@@ -69,4 +73,16 @@ function checkCount(
   if (!(count >= least)) world.report('delivery', read, `is ${count} after ${least} hits of ${key}`)
   if (count > most)
     world.report('duplicates', read, `is ${count} after ${hits.length} hits of ${key}`)
+}
+
+/** Whether a killed process may have held a count. It has not if a steady service comes before it among the owners. */
+function mayHold(world: World, killed: Run, key: string, firstHitMs: number): boolean {
+  const sinceMs = firstHitMs - ACTIVE_MS
+  if (killed.startMs > sinceMs || !isConnected(world, sinceMs, killed.endMs)) return true
+  const order = world.callers[0]?.node.owners(`storm:${key}`, world.runs.length) ?? []
+  const before = order.slice(0, Math.max(0, order.indexOf(killed.name)))
+  return !world.runs.some(
+    ({ name, role, startMs, stopMs }) =>
+      before.includes(name) && role === 'service' && startMs < sinceMs && stopMs > killed.endMs,
+  )
 }

@@ -25,7 +25,7 @@ export const members: MakeWorkload = (world) => {
   return {
     includesAgents: true,
     start(run) {
-      if (run.turnMs > 0) void callInEachTurn(world, run, failures)
+      if (run.turnMs > 0) void callInEachTurn(world, run)
       const suspects = new Set<string>()
       run.node.on('member-suspect', ({ member }) => suspects.add(member.name))
       run.node.on('member-refuted', ({ member }) => suspects.delete(member.name))
@@ -46,16 +46,10 @@ export const members: MakeWorkload = (world) => {
   }
 }
 
-/** A busy application gives the core an input in each turn. To save time, it does so only until it knows of each loss. */
-async function callInEachTurn(world: World, run: Run, failures: readonly Failure[]): Promise<void> {
+/** A busy application gives the core an input in each turn. This one causes no traffic. */
+async function callInEachTurn(world: World, run: Run): Promise<void> {
   while (run.stopMs === NEVER && world.recoveredMs === NEVER) {
-    const isUnaware = world.runs.some(
-      ({ name, isKilled, stopMs }) =>
-        isKilled &&
-        !world.cluster.names.includes(name) &&
-        !failures.some((one) => one.by === run && one.name === name && one.atMs >= stopMs),
-    )
-    if (isUnaware) run.node.state.own.delete('absent').catch(() => {})
+    run.node.state.own.delete('absent').catch(() => {})
     await world.sleep(run, run.turnMs)
   }
 }
