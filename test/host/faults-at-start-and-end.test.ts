@@ -26,3 +26,17 @@ test('a node that started behind a full accept queue returns to UDP within 15 s 
   await cluster.run(16_000)
   expect(await cluster.complete(node.ping('n1'))).toMatchObject({ protocol: 'udp' })
 })
+
+test('a worker that returns after all have forgotten it is alive for the other workers', async () => {
+  await using cluster = await simCluster({
+    nodes: ['a', 'b', 'worker1', 'worker2'],
+    options: (name) => ({ outboundOnly: name.startsWith('worker') }),
+  })
+  cluster.blockInbound(['worker1', 'worker2'])
+  cluster.block('udp', ['worker1', 'worker2'])
+  await cluster.run(5000)
+  cluster.crash('worker2')
+  await cluster.run(70_000)
+  cluster.start('worker2')
+  expect(await cluster.until(() => cluster.viewsAgree())).toBeLessThan(5000)
+})

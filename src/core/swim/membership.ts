@@ -266,6 +266,9 @@ export class Membership {
   /** Whether an unknown name becomes a member only after an answer from its address. */
   #isDoubtful(update: AliveUpdate, address: Address, options: AliveOptions): boolean {
     if (this.#rules.strict || options.verified === true) return false
+    // A leaf cannot ping another leaf, so it believes the members that can.
+    const areLeaves = this.#members.self.isLeaf && this.#rules.announcesLeaf(update.meta)
+    if (areLeaves && options.isFromStranger?.() !== true) return false
     return this.#rules.remembersGone(update.node, address, update.incarnation)
   }
 
