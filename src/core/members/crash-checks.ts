@@ -38,7 +38,8 @@ export function checkReported(parts: Parts, member: Member): CrashCheck | undefi
 }
 
 /** Checks the subject of a dead message with a witness. False if the usual rules must judge it. */
-export function takeCrashReport(parts: Parts, { witness, ...dead }: Dead): boolean {
+export function takeCrashReport(parts: Parts, dead: Dead): boolean {
+  const { witness } = dead
   const { config, members, outbox, pendingPings } = parts
   const member = members.find(dead.node)
   if (witness === undefined || !detectsCrashes(config) || dead.from === dead.node) return false

@@ -246,7 +246,7 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
   }
   scheduleComparison(parts)
   // Our probes fail, so most random receivers may be lost as well.
-  if (parts.awareness.score > 0) gossipToLastContacts(parts)
+  if (parts.awareness.score > 0 && !member.hasCrashed) gossipToLastContacts(parts)
   if (origin.how !== 'own') addEvidence(parts, member, { kind: 'told-dead', incarnation }, { by })
   parts.counters.add('failures_total')
   emitChange(parts, 'failed', member)

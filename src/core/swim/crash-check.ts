@@ -140,7 +140,9 @@ export class CrashCheck {
     const [first, second = first] = this.#refused
     if (first === undefined || second === undefined) return false
     if (first === second && members.innerCount > 2 && this.asks < ASKS_ALONE) return false
-    if (sharesHost(first, second) && this.#hasThirdHost(members, first)) return false
+    // No firewall between hosts explains two refusals on the member's own host.
+    const isLocal = first !== second && sharesHost(first, this.member)
+    if (!isLocal && sharesHost(first, second) && this.#hasThirdHost(members, first)) return false
     const { member, incarnation } = this
     this.report = { node: member.name, incarnation, from: first.name, witness: second.name }
     return true

@@ -6,7 +6,7 @@ import type { Alarm, Clock } from '../clock.ts'
 
 export interface WatchParts {
   readonly clock: Clock
-  readonly machine: Reads
+  readonly machine: Pick<Reads, 'size' | 'watched'>
   /** Dials a member unless its link is connected. Returns whether it is. */
   readonly connect: (name: string) => boolean
   /** Called when the other side, or the network, has closed the connection to a watched member. */
@@ -15,6 +15,8 @@ export interface WatchParts {
 
 /** Neighbours change all the time while a large cluster starts, so the watch follows later there. */
 const FOLLOW_MS_PER_MEMBER = 10
+/** The watch also follows when no member has changed for this long. */
+const QUIET_MS = 1000
 /** The pause between two dials doubles between these times. */
 const RETRY_MS_MIN = 1000
 const RETRY_MS_MAX = 30_000
@@ -24,7 +26,8 @@ export class Watch {
   readonly #parts: WatchParts
   readonly #alarm: Alarm
   #names: readonly string[] = []
-  #isOutdated = false
+  /** The first and the last change that the watch has not followed yet. */
+  #changes: { readonly firstMs: Millis; lastMs: Millis } | undefined
   #alarmAtMs = NEVER
   #retryMs = RETRY_MS_MIN
 
@@ -38,9 +41,20 @@ export class Watch {
   }
 
   membersChanged(): void {
-    if (this.#isOutdated) return
-    this.#isOutdated = true
-    this.#updateWithin(this.#parts.machine.size * FOLLOW_MS_PER_MEMBER)
+    const nowMs = this.#parts.clock.now()
+    if (this.#changes !== undefined) this.#changes.lastMs = nowMs
+    else {
+      this.#changes = { firstMs: nowMs, lastMs: nowMs }
+      this.#updateWithin(this.#followsInMs())
+    }
+  }
+
+  /** Uses the present size, because a node that joins has only two members at its first change. */
+  #followsInMs(): Millis {
+    if (this.#changes === undefined) return 0
+    const { clock, machine } = this.#parts
+    const { firstMs, lastMs } = this.#changes
+    return Math.min(firstMs + machine.size * FOLLOW_MS_PER_MEMBER, lastMs + QUIET_MS) - clock.now()
   }
 
   connectionLost(name: string): void {
@@ -66,7 +80,9 @@ export class Watch {
   #update(): void {
     const { connect, machine } = this.#parts
     this.#alarmAtMs = NEVER
-    this.#isOutdated = false
+    const waitMs = this.#followsInMs()
+    if (waitMs >= 1) return this.#updateWithin(waitMs)
+    this.#changes = undefined
     this.#names = machine.watched?.() ?? []
     if (this.#names.length === 0) return
     const isComplete = this.#names.map(connect).every(Boolean)

@@ -1,7 +1,13 @@
 // A killed process is known at once, and nothing else is taken for one.
 
 import { expect, test } from 'vitest'
-import { type SimCluster, type SimClusterOptions, simCluster } from '../../../src/testing/index.ts'
+import { Watch } from '../../../src/host/links/watch.ts'
+import {
+  ManualClock,
+  type SimCluster,
+  type SimClusterOptions,
+  simCluster,
+} from '../../../src/testing/index.ts'
 import { type Run, recordedJob } from '../once/rig.ts'
 
 /** A cluster whose members watch each other, and all suspicions and failures that they report. */
@@ -173,3 +179,15 @@ test.each([
     expect(await cluster.until(() => runs.length === 2, { withinMs })).toBeGreaterThan(minMs)
   },
 )
+
+test('a large cluster is watched a second after its last change', () => {
+  const clock = new ManualClock()
+  const machine = { size: 2, watched: () => ['b'] }
+  const watch = new Watch({ clock, machine, connect: () => true, onLinkLost() {} })
+  watch.membersChanged()
+  machine.size = 1000
+  clock.run(900)
+  expect(watch.has('b')).toBe(false)
+  clock.run(100)
+  expect(watch.has('b')).toBe(true)
+})
