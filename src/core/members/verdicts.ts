@@ -32,6 +32,7 @@ import {
 } from './name-checks.ts'
 import { notifyAccused, sendIncarnation } from './notify-suspect.ts'
 import { noteNameIsOurs, takeOwnNameLeave, takeOwnNameReport } from './own-name-reports.ts'
+import { gossipToSurvivors } from './survivors.ts'
 
 /** How a statement reached this node, for evidence and logs. */
 export interface Origin {
@@ -245,8 +246,7 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
     return
   }
   scheduleComparison(parts)
-  // Our probes fail, so most random receivers may be lost as well.
-  if (parts.awareness.score > 0 && !member.hasCrashed) gossipToLastContacts(parts)
+  if (!member.hasCrashed) gossipToSurvivors(parts)
   if (origin.how !== 'own') addEvidence(parts, member, { kind: 'told-dead', incarnation }, { by })
   parts.counters.add('failures_total')
   emitChange(parts, 'failed', member)

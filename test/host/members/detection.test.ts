@@ -126,3 +126,13 @@ test('the log has one line for a kill, and calls a restart a restart', async () 
     expect.stringMatching(/^rejoined after a restart/),
   ])
 })
+
+test('when 9 of 13 hosts are lost, the survivors learn of each within three seconds of the first', async () => {
+  for (const seed of [1, 2, 3, 4]) {
+    await using cluster = await reporting({ nodes: 13, seed })
+    for (const name of cluster.names.slice(4)) cluster.crash(name)
+    await cluster.reports(36, 120_000)
+    const firstMs = (name: string) => cluster.failures.find(({ of }) => of === name)?.atMs ?? 0
+    expect(cluster.failures.filter(({ of, atMs }) => atMs > firstMs(of) + 3000)).toEqual([])
+  }
+})
