@@ -49,14 +49,16 @@ export class Reading<T> {
     return new Promise((resolve) => this.#readers.push(resolve))
   }
 
+  readonly #endTurn = () => {
+    this.#turnStartMs = undefined
+  }
+
   #pace<R>(result: R): Promise<R> {
     const { clock } = this.#options
     if (clock === undefined || this.#ended) return Promise.resolve(result)
     if (this.#turnStartMs === undefined) {
       this.#turnStartMs = clock.now()
-      clock.soon(() => {
-        this.#turnStartMs = undefined
-      })
+      clock.soon(this.#endTurn)
     }
     if (clock.now() - this.#turnStartMs < SLICE_MS) return Promise.resolve(result)
     return new Promise((resolve) => clock.soon(() => resolve(result)))
