@@ -5,9 +5,9 @@
 import { HearsayError } from '../../core/index.ts'
 import { activityOf } from '../../host/activity/activity.ts'
 import { UNCOUNTED } from '../../host/activity/jobs.ts'
-import type { ClaimOptions, Node } from '../../host/api/node-api.ts'
+import type { ClaimOptions, Logger, Node } from '../../host/api/node-api.ts'
 import { realClock } from '../../host/clock.ts'
-import { tablesOf } from '../../host/hand-over/tables.ts'
+import { TABLES, tablesOf } from '../../host/hand-over/tables.ts'
 import { warnOfNames } from '../../host/option-names.ts'
 import { codeOf } from '../../host/thrown.ts'
 import { shortName } from '../short-name.ts'
@@ -51,6 +51,13 @@ const QUIET_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED', 'HEAR
 
 const clock = realClock()
 
+/** An object that only wraps a node has no logger, so its warnings go to the process. */
+function loggerOf(node: Node): Logger {
+  if (TABLES in node) return tablesOf(node).host.logger
+  const log = (fields: object, text: string) => void warn(text, JSON.stringify(fields))
+  return { trace() {}, debug() {}, info() {}, warn: log, error: log }
+}
+
 export class ScheduledJob {
   readonly #node: Node
   readonly #name: string
@@ -62,7 +69,7 @@ export class ScheduledJob {
     this.#node = node
     this.#name = name.length > NAME_LENGTH_MAX ? shortName(name) : name
     this.#options = options
-    warnOfNames('runOnce', options, tablesOf(node).host.logger)
+    warnOfNames('runOnce', options, loggerOf(node))
   }
 
   /** Errors of the job reach the scheduler, and those of the cluster go to `onSkip`. */
@@ -158,7 +165,7 @@ export class ScheduledJob {
   }
 
   #log(time: string, text: string): void {
-    tablesOf(this.#node).host.logger.warn({ job: this.#name, plannedFor: time }, text)
+    loggerOf(this.#node).warn({ job: this.#name, plannedFor: time }, text)
   }
 
   /** Resolves with whether the job ran here. */

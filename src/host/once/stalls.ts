@@ -65,5 +65,5 @@ export class Stalls {
 }
 
 export function noQuorumText({ reached, needed }: Shortfall): string {
-  return `it has ${reached} of the ${needed} votes that it needs; start members that accept connections, or remove failed ones with \`hearsay remove\``
+  return `too few members answered (${reached} of ${needed}); start members that accept connections, or remove failed ones with \`hearsay remove\``
 }

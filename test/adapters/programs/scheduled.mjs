@@ -26,7 +26,8 @@ const noting = {
   },
   once: (key, job, options) => {
     const start = (run) => {
-      note(key)
+      // A call that waits only reports a lost run.
+      if (!options.wait) note(key)
       return job(run)
     }
     return node.once(key, start, options)
