@@ -7,6 +7,7 @@ services:
     image: hearsay:0.4.0
     environment:
       HEARSAY_KEY: ${HEARSAY_KEY:?make one with npx hearsay keygen}
+      NODE_OPTIONS: --max-old-space-size=160 --max-semi-space-size=4
       HEARSAY_LABEL: shop
       HEARSAY_JOIN: dns:agent # all containers of this service
     restart: unless-stopped

@@ -30,6 +30,7 @@ spec:
         - name: agent
           image: hearsay:0.4.0
           env:
+            - { name: NODE_OPTIONS, value: "--max-old-space-size=160 --max-semi-space-size=4" }
             - { name: HEARSAY_LABEL, value: shop }
             - { name: HEARSAY_JOIN, value: "dns:gossip" }
             - { name: HEARSAY_KEYRING_FILE, value: /run/secrets/gossip/keys }
