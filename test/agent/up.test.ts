@@ -291,10 +291,12 @@ test('in a large cluster an event reaches all living members, also without its s
   expect(out.match(/reached \d+ of \d+/g)).toEqual([
     'reached 25 of 25',
     'reached 25 of 25',
+    'reached 25 of 25',
     'reached 22 of 22',
   ])
   expect(out).toMatch(/hops: median [1-9], at most [2-9]/)
   expect(out).toMatch(/the source +([4-9]|1\d) +25\n/)
+  expect(out).toContain('all subscribers received it after')
   expect(out).toContain('all other members detected it after')
   expect(left).toBe(0)
 })

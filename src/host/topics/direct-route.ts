@@ -58,6 +58,7 @@ export class DirectRoute {
     if (!peer.isKnown) return this.#hold(peer, publication, settle)
     if (!peer.maySubscribe(publication.topic)) return settle.resolve(false)
     const message = peer.run === undefined ? this.#plain(publication) : publication.message
+    if (message.shorten !== undefined) peer.announce(publication.topic)
     this.#parts.sender.pass(peer.name, message, new Receipt(this, peer, publication, settle))
   }
 

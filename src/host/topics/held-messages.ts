@@ -2,7 +2,7 @@
 // so that a request does not overtake a message that was published before it.
 
 import { IGNORED, type Settle } from '../async/waiting.ts'
-import { type MessageLimits, QueueSize } from '../links/limits.ts'
+import type { QueueSize } from '../links/limits.ts'
 import { sizeOf } from '../links/parcel.ts'
 import type { Outbound } from '../messages/backlogs.ts'
 import type { Progress } from './publish-log.ts'
@@ -27,8 +27,9 @@ export class HeldMessages {
   #held: Held[] = []
   readonly #beforeByTopic = new Map<string, Progress | undefined>()
 
-  constructor(limits: MessageLimits, member: string) {
-    this.#size = new QueueSize(limits, member)
+  /** They count in the queue of the member's link. */
+  constructor(size: QueueSize) {
+    this.#size = size
   }
 
   get count(): number {
@@ -68,6 +69,8 @@ export class HeldMessages {
 
   takeAll(): readonly Held[] {
     const held = this.#held
+    for (const one of held)
+      this.#size.remove(sizeOf('other' in one ? one.other : one.publication.message))
     this.#held = []
     this.#beforeByTopic.clear()
     return held

@@ -6,7 +6,7 @@ import type { Millis } from '../../core/index.ts'
 import { type Deferred, deferred, IGNORED } from '../async/waiting.ts'
 import type { Clock } from '../clock.ts'
 import { reasonOf } from '../links/errors.ts'
-import type { MessageLimits } from '../links/limits.ts'
+import type { MessageLimits, QueueSize } from '../links/limits.ts'
 import type { Session } from '../links/session.ts'
 import type { Channels } from '../messages/channels.ts'
 import { HeldMessages } from './held-messages.ts'
@@ -19,6 +19,7 @@ const UPDATE_TOPICS_MAX = 10_000
 export interface PeerParts {
   readonly name: string
   readonly session: Session
+  readonly waiting: QueueSize
   readonly clock: Clock
   readonly limits: MessageLimits
   readonly channels: Channels
@@ -57,7 +58,7 @@ export class Peer {
   readonly #greeted = deferred()
   /** The topics that have changed here, and whether the updates so far have listed them. */
   readonly #changed = new Map<string, boolean>()
-  /** The last message of each topic that the full queue has refused. */
+  /** The last message of each topic that the full queue has refused; 0 only names the topic. */
   readonly #lost = new Map<string, number>()
   readonly #flags = { missed: false, last: false }
   /** Resolve when the member has the update that is under way, and the one after it. */
@@ -70,7 +71,7 @@ export class Peer {
   constructor(parts: PeerParts) {
     this.#parts = parts
     this.name = parts.name
-    this.held = new HeldMessages(parts.limits, parts.name)
+    this.held = new HeldMessages(parts.waiting)
     this.sinceMs = parts.clock.now()
     this.#sentMs = this.sinceMs
     this.#flags.missed = parts.log.hasPublished
@@ -133,6 +134,13 @@ export class Peer {
   lose(topic: string, serial: number): void {
     this.#flags.missed = true
     if (this.isKnown && this.run !== undefined) this.#lost.set(topic, serial)
+    this.planUpdate()
+  }
+
+  /** Names the topic of a message that takes long, so that a crash of this node meanwhile is a gap in it. */
+  announce(topic: string): void {
+    if (this.run === undefined || this.#lost.has(topic)) return
+    this.#lost.set(topic, 0)
     this.planUpdate()
   }
 

@@ -181,6 +181,7 @@ export class Peers {
     const { channels, clock, gaps, limits, links, log, onKnown, roles, sources, tell } = this.#parts
     const peer: Peer = new Peer({
       ...{ name, channels, clock, limits, log, session: links.sessionWith(name) },
+      waiting: links.waitingFor(name),
       wantsLists: () => this.wantsLists,
       tell: (topic) => tell(name, topic),
       onKnown: () => onKnown(peer),

@@ -151,12 +151,9 @@ export class Topics {
     if (peer !== undefined) this.#direct.sessionEnded(end, peer)
   }
 
-  /** Published messages that wait for the list of a member, or for the tree. */
+  /** Published messages that wait for the tree. */
   get waitingCount(): number {
-    return this.peers.all.reduce(
-      (sum, { held }) => sum + held.count,
-      this.#treeSender.waiting.messages,
-    )
+    return this.#treeSender.waiting.messages
   }
 
   /** Begins what must precede the announcement of a leave. */
