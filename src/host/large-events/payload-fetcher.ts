@@ -2,6 +2,7 @@
 // If they fail, it asks one member after the other which of the missing payloads it holds.
 
 import { type Millis, Random } from '../../core/index.ts'
+import { waitAtMost } from '../async/waiting.ts'
 import type { Alarm } from '../clock.ts'
 import { lacksHeap } from '../links/limits.ts'
 import { PayloadExchange, type PayloadExchangeParts } from './payload-exchange.ts'
@@ -9,6 +10,8 @@ import { decodeIds, encodeIds, FETCH, FETCH_EVENT, HOLDS } from './payload-reque
 import { KEPT_MS } from './payload-store.ts'
 
 const FETCH_MS = 30_000
+/** A second fetch of a payload waits so long for the first. */
+const HEAD_START_MS = 250
 /** A payload that is missing for this long is reported, as a small event is. The search goes on. */
 const REPORT_MS = 30_000
 /** The pause between two members grows from the first time to the second. */
@@ -66,6 +69,11 @@ export class PayloadFetcher {
       return false
     }
     missing.deliver ??= deliver
+    // The announcement and a hand-over may ask for one payload at the same time.
+    if (missing.firstAttempt !== undefined) {
+      await waitAtMost(this.#parts.clock, { timeoutMs: HEAD_START_MS }, missing.firstAttempt)
+      if (this.#parts.get(id) !== undefined) return true
+    }
     for (const name of this.#reachable(from)) {
       const attempt = this.#attempt(id, missing, name)
       missing.firstAttempt ??= attempt
