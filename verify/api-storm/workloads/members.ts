@@ -7,6 +7,8 @@ import { type MakeWorkload, NEVER, type Rule, type Run, type World } from '../wo
 const KILL_KNOWN_MS = 1000
 /** Probes reach a lost host within a few rounds, and an unconfirmed suspicion among 20 members lasts 31 s. */
 const SILENCE_KNOWN_MS = 45_000
+/** When most members are lost at once, the survivors doubt their own health, and probe more slowly. */
+const SLOWDOWN_MAX = 8
 const SILENCE_MS_MIN = 4000
 const FIRST_TO_LAST_MS = 3000
 /** Neighbours are connected this long after a join, and after an outage. */
@@ -101,7 +103,9 @@ function checkDetection(world: World, victim: Run, failures: readonly Failure[])
       KILL_KNOWN_MS,
     )
   }
-  checkAllKnow('lost host is known in time', stopMs, SILENCE_KNOWN_MS)
+  const lost = world.runs.filter((run) => run.stopMs === stopMs)
+  const slowdown = lost.length > observersOf(world, stopMs, stopMs).length ? SLOWDOWN_MAX : 1
+  checkAllKnow('lost host is known in time', stopMs, SILENCE_KNOWN_MS * slowdown)
   const [first] = failures
   if (first === undefined || first.atMs >= nextMs || !world.isHealthy(stopMs, first.atMs)) return
   checkAllKnow('last member learns soon after the first', first.atMs, FIRST_TO_LAST_MS)
