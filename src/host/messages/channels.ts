@@ -114,6 +114,12 @@ export class Channels {
     return verdict
   }
 
+  /** Whether a message fits the types of all listeners of its channel. */
+  fits(name: string, message: ReceivedMessage): boolean {
+    const hearers = [...(this.#hearersByName.get(name) ?? [])]
+    return hearers.every(({ format }) => typeof format?.decode(message) !== 'string')
+  }
+
   #hearLater(hearers: ReadonlySet<Hearer>, hearer: Hearer, message: TypedMessage<unknown>): void {
     this.#own.add(() => hearers.has(hearer) && hearer.hear(message))
   }

@@ -8,6 +8,7 @@ import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../clock.ts'
 import type { QueueSize } from '../links/limits.ts'
 import type { Verdict } from '../links/verdict.ts'
+import type { Channels } from '../messages/channels.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
 import { type Deadline, NEVER } from './deadline.ts'
 import type { Gaps } from './gaps.ts'
@@ -25,6 +26,7 @@ export interface Arrival {
 }
 
 export interface InboxParts {
+  readonly channels: Channels
   readonly clock: Clock
   readonly gaps: Gaps
   readonly deliver: (topic: string, message: ReceivedMessage) => Verdict
@@ -59,7 +61,7 @@ export class Inbox {
     return this.#cursors.keys()
   }
 
-  /** A message that must wait counts as taken. */
+  /** A valid message that must wait counts as taken. */
   receive(arrival: Arrival): Verdict {
     const { topic, message, stamp } = arrival
     const cursor = this.#cursorOf(topic)
@@ -71,7 +73,7 @@ export class Inbox {
     }
     if (this.#parts.waitingSize.add(message.payload.buffer.byteLength) === undefined) {
       this.#hold(arrival)
-      return true
+      return arrival.byTree || this.#parts.channels.fits(topic, message) || 'invalid'
     }
     this.#release(topic, stamp.serial)
     return this.#deliver(arrival, cursor)

@@ -81,6 +81,22 @@ describe('along the tree', () => {
     expect(cluster.sequences()).toEqual([String(numbers(40))])
   })
 
+  test('an invalid message with receipts is refused, although it waits for the tree', async () => {
+    await using cluster = await subscribed({ nodes: 8, options })
+    const codec = { encode: () => new Uint8Array(), decode: () => JSON.parse('') }
+    await cluster.complete(
+      cluster
+        .node('n2')
+        .topic('a', { codec })
+        .subscribe(() => {}),
+    )
+    const topic = cluster.node('n1').topic('a')
+    await cluster.complete(topic.subscribers())
+    await cluster.publish('large'.padEnd(3000))
+    const { failed } = await cluster.complete(topic.publish('small'))
+    expect(failed).toMatchObject([{ name: 'n2', error: { reason: 'invalid' } }])
+  })
+
   test('a newcomer begins within a stream, without a gap', async () => {
     await using cluster = await subscribed({ nodes: 8, options })
     await cluster.publish('old')
