@@ -33,9 +33,11 @@ export function chooseLost(parts: Parts): readonly LostPing[] {
   }
   // The smaller side of a partition keeps all: one side that pings is enough to reconnect.
   const { counted } = parts.state
-  if (counted.living.size >= majorityOf(counted.size)) lost.expireShortLived(now)
+  const isMajority = counted.living.size >= majorityOf(counted.size)
+  if (isMajority) lost.expireShortLived(now)
   const chosen = lost.choose(now, config.healIntervalMs, {
     random,
+    isMajority,
     share: ASKERS / members.livingCount,
     isWanted: (failed) => placesOf(parts, failed).length > 0,
   })

@@ -27,6 +27,8 @@ export interface Choice {
   /** The chance that a member is pinged in a round, so that a large cluster shares the work. */
   readonly share: number
   readonly isWanted: (failed: Failed) => boolean
+  /** This node is with most members. The other side of a partition then pings as well. */
+  readonly isMajority?: boolean
 }
 
 /**
@@ -114,9 +116,12 @@ export class LostMembers {
    * latest failures are probably alive. After days, the members that lived longest are. All others
    * are pinged in turn.
    */
-  choose(now: Millis, everyMs: Millis, { random, share, isWanted }: Choice): readonly Failed[] {
+  choose(now: Millis, everyMs: Millis, choice: Choice): readonly Failed[] {
+    const { random, share, isWanted, isMajority } = choice
+    const resting = new Set(isMajority ? this.#resting(now, isWanted) : [])
     const due = [...this.#lostByName.values()].filter(
-      (lost) => isDue(lost, now, everyMs) && random.chance(share) && isWanted(lost),
+      (lost) =>
+        !resting.has(lost) && isDue(lost, now, everyMs) && random.chance(share) && isWanted(lost),
     )
     // Members with the same list must ping in different orders.
     random.shuffle(due)
@@ -134,6 +139,20 @@ export class LostMembers {
       if (hasFewTries(lost) && !this.#mayBePartitioned(lost, now)) lost.triesLeft--
     }
     return chosen
+  }
+
+  /**
+   * Failures of earlier days, except the longest-lived members and the next one in turn. Otherwise each deployment
+   * would add pings for a month.
+   */
+  #resting(now: Millis, isWanted: Choice['isWanted']): readonly Lost[] {
+    const isOld = (lost: Lost) =>
+      now - lost.sinceMs > DAY_MS && lost.triesLeft > 0 && isWanted(lost)
+    const others = [...this.#lostByName.values()]
+      .filter(isOld)
+      .sort(lastingFirst)
+      .slice(LASTING_ASKED)
+    return others.sort((one, other) => one.askedMs - other.askedMs).slice(1)
   }
 
   #mayBePartitioned({ sinceMs }: Lost, now: Millis): boolean {

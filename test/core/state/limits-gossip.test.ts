@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
-/** Two windows of writes to ten relays, and further copies of them. */
-const BYTES_A_SECOND = 2 * 98_304 * 10 + 262_144
+/** Two windows of writes to 19 members that are no relays, and further copies of them. */
+const BYTES_A_SECOND = 2 * 98_304 * 19 + 262_144
 const STEP_MS = 5
 const VALUE = new Uint8Array(800)
 
@@ -36,7 +36,7 @@ test('a single write is sent at once', () => {
 })
 
 test('a node whose neighbours confirm nothing sends two windows a second, and counts the rest', () => {
-  const rig = writing(5)
+  const rig = writing(15)
   expect(rig.count('state_bytes_sent_total') / BYTES_A_SECOND).toBeCloseTo(2, 0)
   expect(rig.count('state_rumors_rationed_total')).toBeGreaterThan(0)
   expect(rig.count('state_rumors_crowded_out_total')).toBeGreaterThan(0)
