@@ -25,7 +25,7 @@ import { interruptPull } from './tasks.ts'
 /** Fetches what this node lacks in some sixteenths of the space, unless too many fetches run. */
 export function startPull(parts: PullParts, member: Member, pull: Omit<Pull, 'chunksLeft'>): void {
   const { pulls, overload } = parts.state
-  if (overload.isOn(parts.now)) return
+  if (overload.delaysPulls(parts.now)) return
   const hasBegun = pulls.begin(member.name, { ...pull, chunksLeft: CHUNKS_MAX })
   if (hasBegun) askForChunk(parts, member.name)
 }
@@ -44,7 +44,7 @@ function askForChunk(parts: PullParts, name: string): void {
     return
   }
   // A duplicate only pauses, so that it takes over if the other pull stalls.
-  const mustWait = overload.isOn(parts.now) || pulls.isDuplicate(pull, parts.now)
+  const mustWait = overload.delaysPulls(parts.now) || pulls.isDuplicate(pull, parts.now)
   if (mustWait) return interruptPull(parts, name)
   const { staged, refused = [] } = pull
   const held = staged === undefined ? heldIn(parts, pull) : [...ownKeys(parts), ...staged.records]

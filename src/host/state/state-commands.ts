@@ -62,7 +62,7 @@ export class StateCommands implements StateAsker {
     const command = { kind: 'state-sync', peers, timeoutMs: leftMs } as const
     const { synced, needed } = await this.#parts.commands.ask(command, 'synced', { signal })
     if (synced >= needed) return { synced, needed }
-    const text = `sync: caught up with ${synced} of ${needed} members in ${timeoutMs} ms`
+    const text = `sync: caught up with ${synced} of ${needed} members in ${Math.round(timeoutMs)} ms`
     const hint = peers === 'majority' && this.#parts.peerNames().length < needed ? REMOVE_HINT : ''
     throw new HearsayError('HEARSAY_TIMEOUT', `${text}; ${this.#whyFewer(needed)}${hint}`)
   }

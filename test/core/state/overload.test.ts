@@ -58,7 +58,7 @@ for (const { lagMs, least, most } of [
   })
 }
 
-test('no pull starts while ticks come late', () => {
+test('no pull starts in the first second of late ticks', () => {
   const rig = sharing()
   runLate(rig, 200, 250)
   expect(pulls(rig)).toBe(false)
