@@ -19,7 +19,7 @@ const TEXT: Readonly<Record<NotTakenReason, (name: string, detail: string) => st
   release: (name) =>
     `${name} runs another program or an earlier release, which takes no such messages; update it`,
   unreachable: (name, detail) =>
-    `${name} could not be reached over TCP (${detail}); check the firewall for its port`,
+    `${name} could not be reached over TCP (${detail}); unless it has just ended, check the firewall for its port`,
   restarted: (name) =>
     `${name} restarted or gave up the connection, and may have received the message; send it again if needed`,
   invalid: (name, detail) =>

@@ -18,7 +18,7 @@ interface TcpRoutesParts {
 const LINES = {
   blocked: [
     'warn',
-    'UDP to a member does not get through, so its packets go by TCP; open the port for UDP, or set tcpOnly',
+    'UDP to a member does not get through, so its packets go by TCP; open the port for UDP, or set tcpOnly, unless one of the two is only too busy to read its packets',
   ],
   chosen: ['info', 'packets to a member go by TCP, as it has asked'],
   udp: ['info', 'packets to a member go by UDP again'],
