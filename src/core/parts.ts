@@ -51,7 +51,7 @@ export type Timer =
   | { readonly kind: 'eager'; readonly urgency: 'urgent' | 'calm' }
   | { readonly kind: 'push-pull' }
   /** A member has not answered the question for its checksum. */
-  | { readonly kind: 'compare'; readonly name: string; readonly skipped: number }
+  | { readonly kind: 'compare'; readonly name: string }
   | { readonly kind: 'early-push-pull' }
   | { readonly kind: 'join-batch' }
   | { readonly kind: 'heal' }

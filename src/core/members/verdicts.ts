@@ -246,7 +246,7 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
     return
   }
   scheduleComparison(parts)
-  if (!member.hasCrashed) gossipToSurvivors(parts)
+  if (origin.how === 'own' && !member.hasCrashed) gossipToSurvivors(parts)
   if (origin.how !== 'own') addEvidence(parts, member, { kind: 'told-dead', incarnation }, { by })
   parts.counters.add('failures_total')
   emitChange(parts, 'failed', member)

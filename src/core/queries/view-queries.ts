@@ -134,30 +134,17 @@ function respond(parts: Parts, message: OwnMessage, member: Member): void {
 const COMPARING = 0
 
 /** Sends a member our view checksum. A stream is opened only if its own differs. */
-export function compareWith(parts: Parts, member: Member, skipped = 0): void {
+export function compareWith(parts: Parts, member: Member): void {
   const checksum = parts.viewChecksum.value
   sendOwn(parts, member, { kind: 'viewRequest', id: COMPARING, checksum })
   const at = parts.now + parts.config.probeTimeoutMs
-  parts.timers.set(`compare:${member.name}`, at, { kind: 'compare', name: member.name, skipped })
+  parts.timers.set(`compare:${member.name}`, at, { kind: 'compare', name: member.name })
 }
 
-/** The most silent members that a comparison passes on the ring. */
-const SKIPPED_MAX = 16
-
-/**
- * Compares with a silent neighbour over a stream, because its packets may be lost. Also asks the next
- * member on the ring, so that lost hosts do not keep the survivors apart.
- */
-export function compareTimedOut(parts: Parts, name: string, skipped: number): void {
+/** Compares over a stream, because packets to or from this member may be lost. */
+export function compareTimedOut(parts: Parts, name: string): void {
   const member = parts.members.find(name)
-  if (member === undefined) return
-  if (skipped === 0 && member.status === 'alive') syncSoon(parts, member)
-  if (skipped === SKIPPED_MAX || parts.membership.leaving) return
-  const ring = [...parts.members.fromSelf()]
-  const next = ring
-    .slice(ring.indexOf(member) + 1)
-    .find((row) => row.status === 'alive' && row.hearsay)
-  if (next !== undefined) compareWith(parts, next, skipped + 1)
+  if (member?.status === 'alive') syncSoon(parts, member)
 }
 
 function compare(parts: Parts, { checksum }: ViewReply, member: Member): void {
