@@ -3,10 +3,12 @@
 import type { SubscribeOptions, TypedMessage } from '../api/messages-api.ts'
 import { checkNumber, checkWaiting } from '../arguments.ts'
 import { DONE, Reading } from '../async/iterator-end.ts'
+import type { Clock } from '../clock.ts'
 import { lacksHeap, type MessageLimits } from '../links/limits.ts'
 import { checkNames } from '../option-names.ts'
 
 export interface MessageStreamParts {
+  readonly clock: Clock
   readonly limits: MessageLimits
   readonly onDrop: () => void
 }
@@ -45,7 +47,7 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
     this.#parts = parts
     this.#signal = signal
     this.#countMax = bufferSize
-    this.#reading = new Reading({ signal, onEnd: () => this.#onEnd() })
+    this.#reading = new Reading({ clock: parts.clock, signal, onEnd: () => this.#onEnd() })
   }
 
   readonly push = (message: TypedMessage<unknown>): void => {

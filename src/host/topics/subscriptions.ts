@@ -52,7 +52,7 @@ export class Subscriptions {
       gaps.report([opened.name])
       warnings.warn('overflow', { topic: opened.name })
     }
-    const stream = new MessageStream(options, { limits, onDrop })
+    const stream = new MessageStream(options, { clock: this.#parts.clock, limits, onDrop })
     const stop = await this.listen(opened, stream.push).catch((error) => {
       stream.end()
       throw error
