@@ -231,6 +231,8 @@ const EFFECTS_BELOW = [
     9,
     'topics need a connection to each subscriber, and a crash of those members is a gap in all topics',
   ],
+  [9, 'those members take reports of crashes unchecked'],
+  [9, 'lost events of many authors and steady writes arrive later'],
   [9, 'workers that only dial out may still be chosen as relays and voters'],
   [9, 'those members announce no handlers, and run requests after their deadline'],
   [9, 'a job that threw may count as finished, and only a quorum keeps the key of a silent holder'],
