@@ -3,7 +3,7 @@
 // A run of a publisher is open on a route from the first contact until it announces its last message.
 // If contact with an open run breaks, the topics that it has used get a gap, and the run is in doubt.
 // The doubt ends when the run is back and has stated its positions. Otherwise it may have published
-// in further topics while it was cut off, so all topics get a gap. A proven crash leaves no such time.
+// the first message of a further topic just before its end, so all topics get a gap.
 
 import type { Change, MemberView, Millis } from '../../core/index.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
@@ -120,7 +120,7 @@ export class Sources {
   }
 
   memberChanged(name: string, change: Change, view: MemberView | undefined): void {
-    const { clock, roles } = this.#parts
+    const { channels, clock, roles } = this.#parts
     if (change === 'forget') return this.#forget(name)
     for (const source of this.#sourcesByName.get(name) ?? []) {
       source.hasPublished ||= roles.has(name, 'publishes')
@@ -128,8 +128,10 @@ export class Sources {
       if (change === 'join' && !source.owesPositions) source.doubt = undefined
       if (change === 'leave') this.#doubt(source).unseenUntilMs = clock.now()
       if (change !== 'failed') continue
-      if (view?.hasCrashed !== true) this.#doubt(source).unseenUntilMs = NEVER
+      const hasCrashed = view?.hasCrashed === true
+      this.#doubt(source).unseenUntilMs = hasCrashed ? clock.now() : NEVER
       this.#report(source, source.inbox.topics())
+      if (hasCrashed && source.hasPublished) this.#report(source, channels.names())
     }
   }
 
@@ -185,7 +187,8 @@ export class Sources {
 
   #doubt(source: Source): Doubt {
     const { clock, deadline } = this.#parts
-    source.doubt ??= { untilMs: clock.now() + DOUBT_MS, unseenUntilMs: -NEVER, reported: new Set() }
+    const nowMs = clock.now()
+    source.doubt ??= { untilMs: nowMs + DOUBT_MS, unseenUntilMs: nowMs, reported: new Set() }
     deadline.by(source.doubt.untilMs)
     return source.doubt
   }
@@ -203,7 +206,7 @@ export class Sources {
     if (source.open.size > 0 && source.hasPublished) {
       const { unseenUntilMs } = this.#doubt(source)
       this.#report(source, source.inbox.topics())
-      if (unseenUntilMs > -NEVER) this.#report(source, this.#parts.channels.names(), unseenUntilMs)
+      this.#report(source, this.#parts.channels.names(), unseenUntilMs)
     }
     source.open.clear()
     source.doubt = undefined

@@ -94,14 +94,19 @@ describe('a gap', () => {
   )
 
   test.each([0, 3000])(
-    'names once the topics of a publisher that is killed for %i ms',
+    'names each topic once if a publisher is killed for %i ms, also one whose first message is lost',
     async (downMs) => {
       await using cluster = await published()
+      void cluster
+        .node('n1')
+        .topic('b', { receipts: false })
+        .publish('lost')
+        .catch(() => {})
       cluster.kill('n1')
       await cluster.run(downMs)
       cluster.start('n1')
       await cluster.run(60_000)
-      expect(cluster.heard).toEqual(['one', 'gap in a'])
+      expect(cluster.heard.join()).toMatch(/^one,gap in a,(gap in )?b$/)
     },
   )
 
@@ -111,7 +116,7 @@ describe('a gap', () => {
     cluster.crash('n1')
     cluster.start('n1')
     await cluster.run(8000)
-    expect(cluster.heard).toEqual(['one', 'gap in a'])
+    expect(cluster.heard).toEqual(['one', 'gap in a,b'])
   })
 
   test('names a new topic of a publisher that was cut off and never returns', async () => {

@@ -110,7 +110,7 @@ describe('along the tree', () => {
 
   test.each([
     ['leave', 'one'],
-    ['close', 'one,gap in a'],
+    ['close', 'one,gap in a,b'],
   ] as const)('after the %s of the publisher, subscribers have "%s"', async (end, expected) => {
     await using cluster = await subscribed({ nodes: 8, options })
     await cluster.publish('one')

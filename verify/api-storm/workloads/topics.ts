@@ -47,6 +47,8 @@ interface Subscription {
   readonly gapsMs: number[]
   /** When the first message of each publisher arrived. */
   readonly heardMs: Map<Run, number>
+  /** The same in any topic of this subscriber. */
+  readonly metMs: Map<Run, number>
   /** The last message of each publisher. */
   readonly lastIds: Map<Run, number>
 }
@@ -118,6 +120,7 @@ function toggle(history: History, run: Run, topic: string): void {
       stopMs: NEVER,
       gapsMs: [],
       heardMs: new Map(),
+      metMs: new Map(),
       lastIds: new Map(),
     })
   } else if (present.call.value !== undefined) {
@@ -149,6 +152,10 @@ function noteMessage(history: History, run: Run, topic: string, message: Message
   if (call.id < lastId) world.report('order', call, `arrives at ${run.id} after ${lastId}`)
   lastIds.set(call.run, call.id)
   if (!heardMs.has(call.run)) heardMs.set(call.run, world.nowMs)
+  for (const other of TOPICS.flatMap((name) => find(history, run, name) ?? [])) {
+    const isCovered = other === subscription || other.call.settledMs < call.atMs
+    if (isCovered && !other.metMs.has(call.run)) other.metMs.set(call.run, world.nowMs)
+  }
   const sinceMs = call.atMs - GAP_MS
   const isCalm = world.runs.every(
     ({ startMs, stopMs }) =>
@@ -215,21 +222,8 @@ function hasCause(
       return true
     if (areWorkers(call.run, run) || !world.isHealthy(sinceMs, gapMs, call.run, run)) return true
     const { isKilled, stopMs } = call.run
-    // Only a refused connection proves that the publisher did not go on in other topics.
-    return isKilled && stopMs <= gapMs && stopMs > sinceMs && (isOurs || !isProven(world, call.run))
+    return isKilled && stopMs <= gapMs && stopMs > sinceMs
   })
-}
-
-function isProven(world: World, { isRefusing, role, startMs, stopMs }: Run): boolean {
-  const isAlone = world.runs.filter((run) => Math.abs(run.stopMs - stopMs) < JOIN_MS).length === 1
-  const isWatched =
-    role !== 'worker' && startMs + JOIN_MS < stopMs && world.plan.network === undefined
-  return (
-    isRefusing === true &&
-    isAlone &&
-    isWatched &&
-    world.isHealthy(stopMs - GAP_MS, stopMs + JOIN_MS)
-  )
 }
 
 function checkSubscribe(world: World, call: Call<unknown>): void {
@@ -306,10 +300,10 @@ function joinsAmongNewcomers({ runs, plan }: World, { run, atMs }: Publish): boo
 
 /** Whether a subscriber that has missed this message lacks the `gap` event that it is promised. */
 function needsGap(world: World, call: Publish, subscription: Subscription): boolean {
-  const { call: subscribed, stopMs, gapsMs, heardMs } = subscription
+  const { call: subscribed, stopMs, gapsMs, metMs } = subscription
   if (call.error !== undefined || stopMs < NEVER || subscribed.run.stopMs < NEVER) return false
   // A publisher that has ended cannot report a loss. The gap came when the two lost each other.
-  const fromMs = call.run.stopMs === NEVER ? call.atMs : heardMs.get(call.run)
+  const fromMs = call.run.stopMs === NEVER ? call.atMs : metMs.get(call.run)
   if (fromMs === undefined) return false
   world.judge('loss has a gap')
   return !gapsMs.some((gapMs) => gapMs >= fromMs)
