@@ -144,13 +144,16 @@ export class ReplicationState {
   spreadMs = NEVER
   /** Bytes a second of packets: writes on their first way, further copies of them, and all others. */
   readonly writeBytes = new TokenBucket(2 * PACKET_BYTES_PER_SECOND, WRITE_BYTES_PER_SECOND)
-  readonly copyBytes = new TokenBucket(PACKET_BYTES_PER_SECOND, PACKET_BYTES_PER_SECOND)
+  readonly copyBytes = new TokenBucket(PACKET_BYTES_PER_SECOND, 2 * PACKET_BYTES_PER_SECOND)
   readonly egress = new TokenBucket(PACKET_BYTES_PER_SECOND, PACKET_BYTES_PER_SECOND)
   /** Writes that go to all members in one hop. Further ones take the tree. */
   readonly toAll = new TokenBucket(PACKET_BYTES_PER_SECOND / 4, PACKET_BYTES_PER_SECOND / 2)
   /** Deltas that neighbours get unasked. Further ones make the ring busy, until `busyUntilMs`. */
   readonly eagerBytes = new TokenBucket(8192, 8192)
   busyUntilMs = NEVER
+  /** After a repair, a busy ring also sends deltas unasked: until then, and within this budget. */
+  lossyUntilMs = NEVER
+  readonly lossyBytes = new TokenBucket(8192, PACKET_BYTES_PER_SECOND)
   /** How often packets may go to neighbours, and whose turn it is. */
   readonly passes = new TokenBucket(4, 10)
   turn = 0

@@ -3,7 +3,8 @@
 //
 // While writes are rare, neighbours get a copy at once, which costs no more than a receipt. Beyond that the ring
 // is busy: they get receipts, and a copy only if their own receipt stays out. Otherwise copies of writes that have
-// arrived would use up the budget. docs/decisions/0010-writers-tell-all.md has the alternatives.
+// arrived would use up the budget. While packets get lost, the receipts carry copies again.
+// docs/decisions/0010-writers-tell-all.md has the alternatives.
 
 import type { Millis } from '../contract/io.ts'
 import { recordOf } from '../state/digest.ts'
@@ -30,6 +31,8 @@ import { expectTask } from './tasks.ts'
 
 /** Time for the writer's own packets to arrive. */
 const PASS_MS = 20
+/** A copy that overtakes the tree keeps its receiver from relaying the write. */
+const HEAD_START_MS = 3
 /** Time until the next look if nothing is due. */
 const LOOK_AGAIN_MS = 60
 /** A neighbour that has not answered in this time gets the delta again. */
@@ -67,7 +70,9 @@ export function keepForNeighbours(
     if (!isEager) state.busyUntilMs = now + RETRY_MS
     const isOurs = delta.name === config.name
     if (!isEager && !isOurs) for (const member of near) oweReceipts(parts, member, [delta])
-    item.copyMs = isEager && !isOurs ? now : now + (isEager ? RETRY_MS : RECEIPT_MS)
+    const isAtOnce = isEager || (now < state.lossyUntilMs && state.lossyBytes.spend(now, sizeBytes))
+    item.copyMs =
+      isAtOnce && !isOurs ? now + HEAD_START_MS : now + (isEager ? RETRY_MS : RECEIPT_MS)
     reached.confirm(delta.name)
     const crowdedOut = state.rumors.add(item)
     if (crowdedOut > 0) reportOverload(parts, crowdedOut)

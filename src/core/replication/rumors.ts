@@ -34,6 +34,8 @@ const HAVES_MAX = 8
 const AGAIN_MIN_MS = 20
 /** Time until the next try if the budget is used up. */
 const RATIONED_MS = 5
+/** After a repair, further losses are expected for this time. */
+const LOSSY_MS = 500
 
 // ---- sending ------------------------------------------------------------------------------
 
@@ -85,6 +87,9 @@ function withRandomOnes(parts: StateFacts, near: readonly Member[]): readonly Me
 /** Applies news, passes it on, and fetches what is too large for a packet. */
 export function receiveRumor(parts: PullParts, rumor: StateRumor, member: Member): void {
   const news = rumor.deltas.flatMap((delta) => take(parts, delta, member) ?? [])
+  // A copy has only overtaken the tree, so that was no loss.
+  if (rumor.level !== undefined && news.length < rumor.deltas.length)
+    parts.state.lossyUntilMs = parts.now
   const near = ringNeighbours(parts)
   if (news.length > 0 && !parts.members.self.isLeaf) {
     keepForNeighbours(parts, news, near)
@@ -121,6 +126,7 @@ function gossip(
   news: readonly StateRumorItem[],
   near: readonly Member[],
 ): void {
+  parts.state.lossyUntilMs = parts.now + LOSSY_MS
   for (const receiver of withRandomOnes(parts, near)) {
     const { name } = receiver
     const items = news.filter(({ reached, delta }) => !reached.has(name) && delta.name !== name)

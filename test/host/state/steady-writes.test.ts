@@ -44,6 +44,11 @@ test('with a tenth of all packets lost, neighbours repair 97 % of steady writes 
   expect(await lateOf(cluster, 8, 500, 150)).toBeLessThan(15)
 })
 
+test('under that loss, three quarters of steady writes are everywhere within 40 ms', async () => {
+  await using cluster = await simCluster({ nodes: 8, loss: 0.1 })
+  expect(await lateOf(cluster, 8, 500, 40)).toBeLessThan(125)
+})
+
 test('workers that only dial out get the writes of each other at once', async () => {
   const options = (name: string) => ({ outboundOnly: name !== 'n1' })
   await using cluster = await simCluster({ nodes: 5, options })
