@@ -90,7 +90,11 @@ const TESTED: readonly (readonly [limit: string, path: string, words: string])[]
     'test/host/state/state-watch.test.ts',
     'is told to read everything again',
   ],
-  ['a late event loop', 'test/core/state/overload.test.ts', 'no pull starts while ticks come late'],
+  [
+    'a late event loop',
+    'test/core/state/overload.test.ts',
+    'no pull starts in the first second of late ticks',
+  ],
 ]
 
 describe('a limit on replicated state has a test', () => {
