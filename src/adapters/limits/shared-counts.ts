@@ -144,6 +144,11 @@ export class SharedCounts {
   /** Waits if this node is the owner, and the count may be on its way here. */
   #ownerOf(key: string): string | Promise<string> {
     const owner = this.#handOver.confirmedOwner(key)
+    if (typeof owner === 'string') return this.#afterMove(key, owner)
+    return owner.then((confirmed) => this.#afterMove(key, confirmed))
+  }
+
+  #afterMove(key: string, owner: string): string | Promise<string> {
     if (owner !== this.#node.name || this.#table.get(key) !== undefined) return owner
     return this.#handOver.filled(MOVE_WITHIN_MS)?.then(() => this.#handOver.owner(key)) ?? owner
   }
