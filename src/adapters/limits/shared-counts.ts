@@ -150,7 +150,9 @@ export class SharedCounts {
 
   #afterMove(key: string, owner: string): string | Promise<string> {
     if (owner !== this.#node.name || this.#table.get(key) !== undefined) return owner
-    return this.#handOver.filled(MOVE_WITHIN_MS)?.then(() => this.#handOver.owner(key)) ?? owner
+    return (
+      this.#handOver.filled(MOVE_WITHIN_MS)?.then(() => this.#handOver.confirmedOwner(key)) ?? owner
+    )
   }
 
   /** Null if the change would have to wait or be forwarded. That must not delay the rest of its batch. */
