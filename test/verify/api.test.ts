@@ -14,8 +14,9 @@ async function playPause(forMs: number): Promise<Outcome['counts']> {
     isEncrypted: false,
     hasTinyLimits: false,
     workloads: ['channels'],
-    faults: [{ kind: 'pause', atMs: 0, forMs, seed: 1 }],
+    faults: [{ kind: 'pause', atMs: 1000, forMs, seed: 1 }],
   })
+  expect(counts['fault: pause']).toBe(1)
   return counts
 }
 
