@@ -176,7 +176,12 @@ export class Attempt {
       } else {
         this.#withdraw()
         const outcome = this.#judge(verdict, line !== undefined, isLast)
-        if (outcome !== undefined) return outcome
+        const isDoubtful =
+          line === undefined &&
+          outcome?.kind === 'lost' &&
+          mayBeVote(outcome.claim) &&
+          tookMs < ASK_MS
+        if (outcome !== undefined && !isDoubtful) return outcome
       }
       if (isLast) return { kind: 'undecided' }
       if (verdict.kind !== 'lost') timeoutMs = Math.min(2 * timeoutMs, ASK_MS_MAX)
@@ -286,6 +291,11 @@ export class Attempt {
       count,
     )
   }
+}
+
+/** Release 0.2 sends votes like leases, both without an address. Only a vote is withdrawn soon. */
+function mayBeVote({ stage, address }: Claim): boolean {
+  return stage === 'running' && address === ''
 }
 
 function isRelease03({ roster }: TableHost, member: string): boolean {
