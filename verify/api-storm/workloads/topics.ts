@@ -276,10 +276,13 @@ function checkPublish(history: History, call: Publish, topic: string): void {
       isConfirmed && !mayOverflow && world.mustReach(call, run, 'subscriber is reached')
     if (arrivals.of(call).includes(run)) continue
     world.count('missed message of a topic')
-    // Without receipts, the publisher learns of no refusal.
+    // Without receipts, the publisher learns of no refusal. If such messages fill the queue of a
+    // subscriber, it also gives up the predecessor for which they wait.
     const mayRefuse =
       (topic === TYPED && isInvalid(call.id)) ||
-      (call.what === WITHOUT_RECEIPTS && world.plan.hasTinyLimits && call.atMs < world.recoveredMs)
+      (hasNoReceipts(history, call, topic) &&
+        world.plan.hasTinyLimits &&
+        call.atMs < world.recoveredMs)
     if (
       mustReach &&
       !mayRefuse &&
@@ -290,6 +293,22 @@ function checkPublish(history: History, call: Publish, topic: string): void {
     else if (needsGap(world, call, subscription))
       world.report('delivery', call, `is lost, and ${run.id} has no gap`)
   }
+}
+
+/** Whether the call has no receipts, or such a call follows it before it has settled. */
+function hasNoReceipts(
+  { published }: History,
+  { run, id, settledMs }: Publish,
+  name: string,
+): boolean {
+  return published.some(
+    ({ topic, call }) =>
+      topic === name &&
+      call.run === run &&
+      call.what === WITHOUT_RECEIPTS &&
+      call.id >= id &&
+      call.atMs <= settledMs,
+  )
 }
 
 /** All seeds of a joining publisher may have just started too, and know no subscriber yet. The loss still needs its gap. */
