@@ -2,6 +2,8 @@
 // of a block does not end the window.
 
 import type { Node } from '../../host/api/node-api.ts'
+import type { Clock } from '../../host/clock.ts'
+import { tablesOf } from '../../host/hand-over/tables.ts'
 import { checkAppVersion } from '../versions.ts'
 import { SharedCounts } from './shared-counts.ts'
 
@@ -16,9 +18,11 @@ export interface ThrottledHits {
 /** What `@nestjs/throttler` calls for each request. */
 export class NestThrottlerStorage {
   readonly #counts: SharedCounts
+  readonly #clock: Clock
 
   constructor(node: Node) {
     this.#counts = SharedCounts.of(node)
+    this.#clock = tablesOf(node).host.clock
   }
 
   /** Version 5 passes only the first two arguments. */
@@ -33,6 +37,7 @@ export class NestThrottlerStorage {
     if (limit === undefined) checkAppVersion('@nestjs/throttler')
     const add = (kind: string, hits: number, windowMs: number) =>
       this.#counts.apply({ key: `${kind}:${throttler}:${key}`, how: 'add', hits, windowMs })
+    const startMs = this.#clock.now()
     const [count, known] = await Promise.all([
       // A window of 0 ends at once for Nest, but never for the counts.
       add('nest', 1, Math.max(ttlMs, 1)),
@@ -40,7 +45,10 @@ export class NestThrottlerStorage {
     ])
     const isOver = limit !== undefined && count.hits > limit
     const block = isOver && known?.hits === 0 ? await add('nest-block', 1, blockMs) : known
-    const isBlocked = block === undefined ? isOver : block.hits > 0
+    // The two keys may have two owners. A block that began during this call comes from a later hit.
+    const ageMs = blockMs - (block?.leftMs ?? 0)
+    const isLater = !isOver && ageMs >= 0 && ageMs < this.#clock.now() - startMs
+    const isBlocked = block === undefined ? isOver : block.hits > 0 && !isLater
     return {
       totalHits: count.hits,
       timeToExpire: Math.ceil(count.leftMs / 1000),
