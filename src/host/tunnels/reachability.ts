@@ -83,6 +83,8 @@ export class Reachability {
       this.#dialled = peer
       return
     }
+    // On loopback all members are local, so any connection shows that they get through.
+    if (this.#known === 'nothing' && isLoopback(this.#parts.ownAddress())) return this.stop()
     if (this.#trial !== undefined) this.#trial.hasConnection = true
     const [oldest] = this.#accepted.keys()
     if (oldest !== undefined && this.#accepted.size === ACCEPTED_MAX) this.#accepted.delete(oldest)
@@ -182,7 +184,11 @@ export class Reachability {
     return this.#known !== 'reached from this host' || !this.#isLocal(address)
   }
 
-  #isLocal({ host }: Address): boolean {
-    return host === this.#parts.ownAddress().host || host.startsWith('127.') || host === '::1'
+  #isLocal(address: Address): boolean {
+    return address.host === this.#parts.ownAddress().host || isLoopback(address)
   }
+}
+
+function isLoopback({ host }: Address): boolean {
+  return host.startsWith('127.') || host === '::1'
 }

@@ -28,7 +28,8 @@ export class TrialDials {
     const { clock, takeStreamId, tickMs, transport } = this.#parts
     if ([...this.#dials.values()].some((dial) => dial.tunnel === tunnel)) return
     const stream = takeStreamId()
-    const alarm = clock.alarm(() => this.#finish(stream)?.send('dial-failed'))
+    // After a long turn of the event loop, the alarm rings before the open connection is reported.
+    const alarm = clock.alarm(() => clock.soon(() => this.#finish(stream)?.send('dial-failed')))
     alarm.set(clock.now() + DIAL_TICKS * tickMs)
     this.#dials.set(stream, { tunnel, alarm })
     transport.open(stream, tunnel.address)
