@@ -17,6 +17,8 @@ import { addEvidence, announceForgotten, applyVerdict, trace } from './verdicts.
 const LATE_SHARE = 0.1
 /** A tick that is later than this many probe intervals follows a pause. */
 const PAUSE_INTERVALS = 2
+const MEMBERS_PER_LAG = 50
+const LAGS_MAX = 20
 
 /** Starts a probe round at each probe interval, unless one is still running. */
 export function probeTick(parts: Parts, dueMs: number): void {
@@ -46,7 +48,8 @@ function startRound(parts: Parts, member: Member): void {
   const { config, now, outbox, timers, members } = parts
   const seqNo = parts.pendingPings.expect({ kind: 'probe' })
   if (seqNo === undefined) return
-  const endMs = now + parts.awareness.scale(config.probeIntervalMs)
+  const extraMs = patienceMs(parts)
+  const endMs = now + extraMs + parts.awareness.scale(config.probeIntervalMs)
   parts.probe = new ProbeRound(member, seqNo, now, endMs)
   parts.counters.add('probes_total')
   const ping = encodeMessage(pingMessage(members.self, member.name, seqNo))
@@ -57,11 +60,19 @@ function startRound(parts: Parts, member: Member): void {
   } else {
     outbox.send(member.address, ping)
   }
-  timers.set('probe-direct', Math.min(now + config.probeTimeoutMs, endMs), {
+  timers.set('probe-direct', Math.min(now + extraMs + config.probeTimeoutMs, endMs), {
     kind: 'probe-direct',
     seqNo,
   })
   timers.set('probe-end', endMs, { kind: 'probe-end', seqNo })
+}
+
+/**
+ * The further time that a busy node gives each step of a round. Other members are probably busy too. Every
+ * member handles every false suspicion, which makes all of them busier, so a large cluster can afford few.
+ */
+function patienceMs({ awareness, members, now }: Parts): number {
+  return awareness.recentLagMs(now) * Math.min(LAGS_MAX, Math.floor(members.size / MEMBERS_PER_LAG))
 }
 
 /**
@@ -159,6 +170,8 @@ export function closeRound(parts: Parts, probe: ProbeRound): void {
  */
 export function handleLateTick(parts: Parts, lateMs: number): void {
   const { awareness, config, now } = parts
+  if (lateMs > config.probeTimeoutMs * LATE_SHARE)
+    awareness.noteLag(now, Math.min(lateMs, config.probeIntervalMs))
   const isLong = lateMs > PAUSE_INTERVALS * config.probeIntervalMs
   if (isLong && awareness.notePause(now, lateMs) === 'sudden') handlePause(parts, lateMs)
   else if (lateMs > awareness.scale(config.probeTimeoutMs)) awareness.add(1)

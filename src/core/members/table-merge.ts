@@ -14,6 +14,8 @@ import { takeOwnNameReport } from './own-name-reports.ts'
 import { applyVerdict } from './verdicts.ts'
 
 const ENTRIES_A_STEP = 256
+/** The most checks that one table causes by the rows that it lacks. */
+const MISSING_CHECKS_MAX = 16
 const STATES = ['alive', 'suspect', 'dead', 'left'] as const
 
 export interface MergeOptions {
@@ -137,13 +139,19 @@ export function checkMissingRows(
   nodes: readonly NodeState[],
   wanted: readonly number[] | undefined,
 ): void {
+  // While many members start, every table lacks hundreds of living ones.
+  if (parts.joinFlood.roundsLeft > 0) return
   const beforeMs = parts.now - parts.config.gossipToTheDeadMs
   const names = new Set(nodes.map(({ name }) => name))
   const checksums = wanted && new Set(wanted)
-  for (const row of parts.members.rows) {
-    if (names.has(row.name) || Math.max(row.aliveSinceMs, row.seenMs ?? 0) > beforeMs) continue
-    if (checksums?.has(rowChecksum(row)) !== false) checkReported(parts, row)
-  }
+  const missing = [...parts.members.rows].filter(
+    (row) =>
+      !row.isGone &&
+      !names.has(row.name) &&
+      Math.max(row.aliveSinceMs, row.seenMs ?? 0) <= beforeMs &&
+      checksums?.has(rowChecksum(row)) !== false,
+  )
+  for (const row of missing.slice(0, MISSING_CHECKS_MAX)) checkReported(parts, row)
 }
 
 function isSuspectedAlready({ members }: Parts, { name, incarnation }: NodeState): boolean {

@@ -4,11 +4,14 @@
 
 /** After this many similar pauses in a row, they count as the usual pace of the process. */
 const SUDDEN_PAUSES = 2
+/** A late tick is remembered for this time. */
+const LAG_MEMORY_MS = 10_000
 
 export class Awareness {
   readonly #max: number
   #score = 0
   #pause = { endMs: 0, lengthMs: 0, inRow: 0 }
+  #lag = { atMs: 0, lengthMs: 0 }
 
   /** `multiplierMax` as in `awarenessMaxMultiplier`; the score stays below it. */
   constructor(multiplierMax: number) {
@@ -32,6 +35,15 @@ export class Awareness {
     const inRow = Math.max(ranMs, lengthMs) <= 2 * last.lengthMs ? last.inRow + 1 : 1
     this.#pause = { endMs, lengthMs, inRow }
     return inRow > SUDDEN_PAUSES ? 'usual' : 'sudden'
+  }
+
+  noteLag(nowMs: number, lengthMs: number): void {
+    if (lengthMs >= this.recentLagMs(nowMs)) this.#lag = { atMs: nowMs, lengthMs }
+  }
+
+  /** The longest delay of a recent tick. */
+  recentLagMs(nowMs: number): number {
+    return nowMs - this.#lag.atMs < LAG_MEMORY_MS ? this.#lag.lengthMs : 0
   }
 
   /** Returns `durationMs`, stretched in proportion to the score. */
