@@ -228,10 +228,22 @@ export class World {
     const { run, atMs } = call
     const isFull = OVERLOADS.includes(causeOf(errorAt(call, to)) ?? '')
     if (isFull && this.plan.hasTinyLimits && atMs < this.recoveredMs) return 'a full queue'
+    if (atMs <= run.readyMs && this.#hasOnlyNewSeeds(run)) return 'seeds that have just started'
     // A leave and a join have their own time limits, which a short outage can use up.
     const mayFail = (outage: Outage) =>
       !isShort(outage) || run.stopMs <= untilMs || meetsJoin(outage, run)
     return this.outagesIn(atMs, untilMs, run, to).some(mayFail) ? 'an outage' : undefined
+  }
+
+  /** The seeds of a virtual node are the first three names that run. New processes know no other member yet. */
+  #hasOnlyNewSeeds(run: Run): boolean {
+    const firstOf = ({ name }: Run) => this.runs.findIndex((one) => one.name === name)
+    const seeds = this.runs
+      .slice(0, this.runs.indexOf(run))
+      .filter(({ endMs, role }) => endMs > run.startMs && role !== 'worker')
+      .sort((one, other) => firstOf(one) - firstOf(other))
+      .slice(0, 3)
+    return run.startMs > 0 && seeds.every(({ startMs }) => startMs === run.startMs)
   }
 
   /** Counts a case to which a rule applied. `coverage.ts` has the least numbers. */
