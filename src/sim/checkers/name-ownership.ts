@@ -98,6 +98,9 @@ export class NameOwnership implements Checker {
       if (resident.hasGivenUp && !hasGivenUp) resident.tookBackMs = observation.atMs
       resident.hasGivenUp = hasGivenUp
     }
+    // The network may repeat its packet at any later time, and an ended process cannot object.
+    if (observation.kind === 'stopped' && Number.isFinite(resident.tookBackMs))
+      resident.hasGivenUp = true
     if (observation.kind !== 'transition' || observation.subject !== resident.name) return
     if (observation.to === 'left') resident.hasGivenUp = true
   }
