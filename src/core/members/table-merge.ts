@@ -146,6 +146,7 @@ export function checkMissingRows(
   const checksums = wanted && new Set(wanted)
   const missing = [...parts.members.rows].filter(
     (row) =>
+      row !== parts.members.self &&
       !row.isGone &&
       !names.has(row.name) &&
       Math.max(row.aliveSinceMs, row.seenMs ?? 0) <= beforeMs &&

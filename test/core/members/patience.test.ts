@@ -1,6 +1,7 @@
-// In a large cluster, a busy node waits longer before it suspects a member.
+// In a large cluster, a busy node waits longer before it suspects a member, and no table causes a flood of checks.
 
 import { expect, test } from 'vitest'
+import { encodeMessage } from '../../../src/core/wire/messages.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
 test.each([
@@ -21,3 +22,18 @@ test.each([
     expect(Math.round((rig.now - startMs) / 1000)).toBe(seconds)
   },
 )
+
+test('a table that lacks 30 members causes 16 checks', () => {
+  const rig = new Rig({ probeIntervalMs: 600_000, pushPullIntervalMs: 40_000, tcpPings: false })
+  for (let at = 2; at < 32; at++) rig.packet(peerAddress(at), aliveOf(`m${at}`, peerAddress(at)))
+  rig.run(31_000)
+  const nextDial = () => rig.run(100).find((one) => one.kind === 'open')
+  let open = nextDial()
+  while (open === undefined) open = nextDial()
+  const { stream, to: peer } = open
+  const table = { kind: 'pushPull', join: false, nodes: [], userState: new Uint8Array(0) } as const
+  rig.step({ kind: 'opened', stream, peer })
+  rig.step({ kind: 'received', stream, bytes: encodeMessage(table) })
+  rig.run(10)
+  expect(rig.count('crash_checks_total')).toBe(16)
+})
