@@ -188,7 +188,7 @@ function judge(file: TidyFile, one: Import): string | undefined {
     const name = packageOf(one.from)
     return layer.npm.includes(name)
       ? undefined
-      : `package ${name} is not for ${layer.folder}: see the table of layers in docs/architecture.md`
+      : `package ${name} is not for ${layer.folder}: see the table of layers in docs/internals/architecture.md`
   }
   if (!fileByPath.has(target) && !existsSync(target))
     return 'no such file: write the path with its .ts'

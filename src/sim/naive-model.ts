@@ -1,7 +1,7 @@
-// A second, simple model of the membership rules, written from docs/protocol.md and not from the
-// core. It has plain rows, no timers and no packets. It predicts the effect of a message, and
-// decides whether an action that a member took by itself was allowed. `model-comparison.ts` uses it.
-// It has no size limit and no rate limit.
+// A second, simple model of the membership rules, written from docs/internals/protocol.md and not
+// from the core. It has plain rows, no timers and no packets. It predicts the effect of a message,
+// and decides whether an action that a member took by itself was allowed. `model-comparison.ts`
+// uses it. It has no size limit and no rate limit.
 
 import { assert, type Config, type Millis, type Status } from '../core/index.ts'
 

@@ -37,7 +37,7 @@ test('the incremental checksum always equals that of the whole table', () => {
   )
 })
 
-/** The checksum as docs/own-messages.md defines it. */
+/** The checksum as docs/internals/own-messages.md defines it. */
 function fresh(members: Members): number {
   const lines = [...members.rows]
     .filter((row) => !row.isGone)

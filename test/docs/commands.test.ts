@@ -78,7 +78,7 @@ test('the configuration file in the pages is valid', () => {
 
 test('the scenario in the pages is valid', () => {
   const path = join(folder, 'scenario.json')
-  writeFileSync(path, fileIn('docs/simulation.md'))
+  writeFileSync(path, fileIn('docs/internals/simulation.md'))
   const { runs, seed, ...scenario } = readScenario(path)
   expect({ runs, seed, isValid: isSpreadScenario(scenario) }).toEqual({
     runs: 500,

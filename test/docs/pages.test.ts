@@ -92,7 +92,7 @@ test('tarballs and images in the pages and in deploy have the version of the pac
 
 test('the table of layers has existing folders, and every layer of src', () => {
   const inSource = layers.map(({ folder }) => folder).filter((folder) => folder.startsWith('src/'))
-  const cells = page('docs/architecture.md').text.matchAll(/^\| (`src[^|]*) \|/gm)
+  const cells = page('docs/internals/architecture.md').text.matchAll(/^\| (`src[^|]*) \|/gm)
   const named = [...cells].flatMap(([, cell = '']) => codeSpansOf(cell))
   const folders = named.map((text) => text.replace(/\/\*\.ts$/, ''))
   expect(folders.filter((folder) => !existsSync(join(root, folder)))).toEqual([])
@@ -125,8 +125,8 @@ function wrongCommand(text: string): readonly string[] {
 }
 
 describe('the pages about the protocol', () => {
-  const protocol = page('docs/protocol.md').text
-  const own = page('docs/own-messages.md').text
+  const protocol = page('docs/internals/protocol.md').text
+  const own = page('docs/internals/own-messages.md').text
   const wire = (name: string) => readFileSync(join(root, 'src/core/wire', name), 'utf8')
 
   test('have every type byte', () => {
@@ -150,7 +150,7 @@ describe('the pages about the protocol', () => {
 })
 
 describe('the page about the architecture', () => {
-  const { text } = page('docs/architecture.md')
+  const { text } = page('docs/internals/architecture.md')
 
   test('has every kind of input and of effect in its picture of the contract', () => {
     const contract = readFileSync(join(root, 'src/core/contract/io.ts'), 'utf8')
@@ -176,7 +176,7 @@ describe('the page about the architecture', () => {
 })
 
 test('decisions are numbered consecutively and stay short', () => {
-  const decisions = all.filter(({ path }) => path.startsWith('docs/decisions/'))
+  const decisions = all.filter(({ path }) => path.startsWith('docs/internals/decisions/'))
   for (const [at, { path, text }] of decisions.entries()) {
     expect(path).toContain(`/${String(at + 1).padStart(4, '0')}-`)
     expect(text.startsWith(`# ${at + 1}. `), path).toBe(true)

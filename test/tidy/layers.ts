@@ -1,5 +1,5 @@
-// The layers as a table: what each folder may import from us, from npm and from
-// Node. The longest folder that holds a file decides. docs/architecture.md shows the same table.
+// The layers as a table: what each folder may import from us, from npm and from Node. The longest
+// folder that holds a file decides. docs/internals/architecture.md shows the same table.
 
 export interface Layer {
   readonly folder: string

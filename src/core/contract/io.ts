@@ -1,5 +1,5 @@
 // The contract between the core and its host: inputs, effects, notices for the application, and
-// commands. The core reads no clock and owns no socket; see docs/architecture.md.
+// commands. The core reads no clock and owns no socket; see docs/internals/architecture.md.
 
 import type { Address } from '../base/address.ts'
 import type { Kept } from '../disk/contents.ts'

@@ -4,7 +4,7 @@
 // While writes are rare, neighbours get a copy at once, which costs no more than a receipt. Beyond that the ring
 // is busy: they get receipts, and a copy only if their own receipt stays out. Otherwise copies of writes that have
 // arrived would use up the budget. While packets get lost, the receipts carry copies again.
-// docs/decisions/0010-writers-tell-all.md has the alternatives.
+// docs/internals/decisions/0010-writers-tell-all.md has the alternatives.
 
 import type { Millis } from '../contract/io.ts'
 import { recordOf } from '../state/digest.ts'

@@ -1,6 +1,6 @@
 // Spreads news. A write reaches each member once, from its writer or along a tree (write-tree.ts), and ring.ts
 // repairs losses. A write that fits no packet is announced by gossip, and members fetch it.
-// docs/decisions/0010-writers-tell-all.md has the reasons.
+// docs/internals/decisions/0010-writers-tell-all.md has the reasons.
 
 import { compare, recordOf } from '../state/digest.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'

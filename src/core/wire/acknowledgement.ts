@@ -1,7 +1,7 @@
 // The acknowledgement that members send with every comparison and every part of replicated state.
 // It says how far the sender holds the receiver's feeds, how far it has written itself, and whether
 // the receiver's writes are too far ahead.
-// docs/own-messages.md has the bytes.
+// docs/internals/own-messages.md has the bytes.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
 import { readVarint, writeVarint, writeVarints } from '../base/varint.ts'

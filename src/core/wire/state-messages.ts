@@ -1,6 +1,6 @@
 // The messages of replicated state, each in the frame of own-frame.ts. They are sent as memberlist user
 // messages between members that announce the tag `hs`: rumors and comparisons in datagrams, pulls over
-// TCP streams. docs/own-messages.md has the bytes.
+// TCP streams. docs/internals/own-messages.md has the bytes.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
 import { readList, readToEnd, writeList } from '../base/sized.ts'

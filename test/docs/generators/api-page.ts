@@ -113,7 +113,7 @@ const CONVENTIONS = `The example of each method runs in a test. There \`node\` i
 \`api-3\`, and \`api-4\`, which has failed. Durations are numbers of milliseconds, and their names end in \`Ms\`.`
 
 const LOADS = `\`import 'hearsay'\` loads no other package. The agent and the command line load a few:
-[what each is for](decisions/0008-runtime-dependencies.md).`
+[what each is for](internals/decisions/0008-runtime-dependencies.md).`
 
 const OPTIONS = `The first column is for \`createNode\`, the second for \`hearsay agent\`; a dash means that the option does not exist there. The agent also
 reads environment variables and a file: [configuration.md](configuration.md). There each protocol option has its range, and what
