@@ -31,6 +31,7 @@ export const programs = {
   verify: {
     'api-storm': { does: 'whole nodes under random faults, checked against docs/guarantees.md' },
     crash: { does: 'real agents with state on disk, killed during writes', file: 'faults/crash' },
+    effects: { does: 'a hash of all effects for each seed, to compare around a refactoring' },
     faults: { does: 'real agents under faults in namespaces; needs root', file: 'faults/main' },
     fuzz: { does: 'hostile bytes against every decoder' },
     'long-life': {

@@ -134,7 +134,8 @@ export class Faults {
     host = firstHostOf(this.#world.plan, name),
   ): Run {
     const world = this.#world
-    const run = world.add(world.cluster.start(name, optionsOf(world.plan, name, host)), host)
+    const options = optionsOf(world.plan, name, host, world.loggerOf)
+    const run = world.add(world.cluster.start(name, options), host)
     this.shapeNetwork()
     world.act(run)
     return run

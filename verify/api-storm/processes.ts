@@ -1,7 +1,10 @@
 // The role, host, load and options that a plan gives to each member.
 
+import type { Logger } from 'hearsay'
 import type { SimNodeOptions } from 'hearsay/testing'
 import type { Plan, Role } from './plan.ts'
+
+export type LoggerOf = (name: string) => Logger
 
 const TINY_LIMITS = {
   waitingMessages: 8,
@@ -27,11 +30,16 @@ export function firstHostOf(plan: Plan, name: string): string {
   return `host ${Math.floor(indexOf(name) / (plan.membersPerHost ?? 1))}`
 }
 
-export function optionsOf(plan: Plan, name: string, host: string): SimNodeOptions {
+export function optionsOf(
+  plan: Plan,
+  name: string,
+  host: string,
+  loggerOf?: LoggerOf,
+): SimNodeOptions {
   const { isEncrypted, hasTinyLimits, payloadCopies, network } = plan
   return {
     host,
-    logger: false,
+    logger: loggerOf?.(name) ?? false,
     tcpOnly: network === 'tcp-only',
     outboundOnly: roleOf(plan, name) === 'worker',
     ...(isEncrypted && { keyring: [new Uint8Array(16).fill(1)] }),

@@ -5,7 +5,7 @@ import { Random } from 'hearsay/core'
 import { simCluster } from 'hearsay/testing'
 import { Faults } from './faults.ts'
 import { type Plan, pick } from './plan.ts'
-import { firstHostOf, optionsOf } from './processes.ts'
+import { firstHostOf, type LoggerOf, optionsOf } from './processes.ts'
 import { WORKLOADS } from './workloads/all.ts'
 import { NEVER, type Violation, World } from './world.ts'
 
@@ -25,11 +25,11 @@ const LAST_CALLERS = 3
 const AGREE_MS = 90_000
 const REST_MS = 40_000
 
-export async function runPlan(plan: Plan): Promise<Outcome> {
+export async function runPlan(plan: Plan, loggerOf?: LoggerOf): Promise<Outcome> {
   const { nodes, seed, delayMs } = plan
-  const options = (name: string) => optionsOf(plan, name, firstHostOf(plan, name))
+  const options = (name: string) => optionsOf(plan, name, firstHostOf(plan, name), loggerOf)
   const cluster = await simCluster({ nodes, seed, delayMs, options })
-  const world = new World(cluster, plan)
+  const world = new World(cluster, plan, loggerOf)
   // Each workload has its own random numbers, so leaving one out changes little for the others.
   for (const [index, [name, make]] of Object.entries(WORKLOADS).entries()) {
     if (plan.workloads.includes(name))

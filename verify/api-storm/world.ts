@@ -7,7 +7,7 @@ import type { SimCluster } from 'hearsay/testing'
 import type { Check } from './coverage.ts'
 import { isShort, KNOWN_MS, meetsJoin, type Outage, touches } from './outages.ts'
 import type { Plan, Role } from './plan.ts'
-import { roleOf, turnMsOf } from './processes.ts'
+import { type LoggerOf, roleOf, turnMsOf } from './processes.ts'
 
 /** The columns of `docs/guarantees.md`, and the rules that hold for every call. */
 export type Rule =
@@ -93,6 +93,7 @@ const OVERLOADS = ['HEARSAY_QUEUE_FULL', 'HEARSAY_NO_ROOM', 'failed']
 export class World {
   readonly cluster: SimCluster
   readonly plan: Plan
+  readonly loggerOf: LoggerOf | undefined
   readonly runs: Run[] = []
   readonly calls: Call<unknown>[] = []
   readonly workloads: Workload[] = []
@@ -109,9 +110,10 @@ export class World {
   /** The storm had to stand in for service discovery. */
   wasJoinedByHand = false
 
-  constructor(cluster: SimCluster, plan: Plan) {
+  constructor(cluster: SimCluster, plan: Plan, loggerOf?: LoggerOf) {
     this.cluster = cluster
     this.plan = plan
+    this.loggerOf = loggerOf
     this.slackMs = SLACK_TURNS * Math.max(0, ...(plan.turnsMs ?? []))
   }
 

@@ -24,17 +24,23 @@ export const toyCipher: Cipher = {
 
 function masked(key: Uint8Array, nonce: Uint8Array, bytes: Uint8Array): Uint8Array {
   let state = hash(hash(0x811c9dc5, key), nonce)
-  return bytes.map((byte) => {
+  const result = new Uint8Array(bytes.length)
+  for (let at = 0; at < bytes.length; at++) {
     state = Math.imul(state ^ (state >>> 13), 0x5bd1e995) + 1
-    return byte ^ (state & 255)
-  })
+    result[at] = (bytes[at] ?? 0) ^ state
+  }
+  return result
 }
 
 function tagOf(key: Uint8Array, nonce: Uint8Array, plain: Uint8Array, aad: Uint8Array): Uint8Array {
   const whole = hash(hash(hash(hash(0x811c9dc5, key), nonce), plain), aad)
-  return Uint8Array.from({ length: TAG_BYTES }, (_, i) => (whole >>> ((i % 4) * 8)) & 255)
+  const tag = new Uint8Array(TAG_BYTES)
+  for (let at = 0; at < TAG_BYTES; at++) tag[at] = whole >>> ((at % 4) * 8)
+  return tag
 }
 
 function hash(seed: number, bytes: Uint8Array): number {
-  return bytes.reduce((state, byte) => Math.imul(state ^ byte, 0x01000193), seed) >>> 0
+  let state = seed | 0
+  for (let at = 0; at < bytes.length; at++) state = Math.imul(state ^ (bytes[at] ?? 0), 0x01000193)
+  return state
 }
