@@ -55,6 +55,7 @@ export class Requests {
   readonly #asker: Asker
   readonly #handlers: Handlers
   readonly #offers: Offers
+  #otherOffers: readonly string[] = []
 
   constructor(parts: RequestsParts) {
     const { selfName } = parts.sender
@@ -64,7 +65,10 @@ export class Requests {
       if (!isInternal(name)) this.#offers.namesChanged()
     })
     this.#offers = new Offers(parts, () =>
-      this.#handlers.names().filter((name) => !isInternal(name)),
+      this.#handlers
+        .names()
+        .filter((name) => !isInternal(name))
+        .concat(this.#otherOffers),
     )
     this.providers = new Providers({
       selfName,
@@ -198,6 +202,12 @@ export class Requests {
     else if (kind === KIND.clock) links.sessionWith(message.from).clock.reset(number, clock.now())
     else this.#asker.answered(envelope, message)
     return true
+  }
+
+  /** Announces these names in the filter of handlers too. */
+  offerBesides(names: readonly string[]): void {
+    this.#otherOffers = names
+    this.#offers.namesChanged()
   }
 
   memberChanged(name: string): void {

@@ -2,10 +2,11 @@
 // is held. Its caller then waits only if that member is likely to subscribe.
 //
 // A member that joins after this node began to want lists sends its own before its `subscribe` resolves,
-// so no caller waits for it. An earlier member is awaited if it is marked as a subscriber. That mark may
-// still be on its way, so the others are awaited for a moment, as long as lists keep arriving.
+// so no caller waits for it. An earlier member is awaited if its meta names the topic. That news may still
+// be on its way, although `subscribe` has resolved. So the others are awaited once, for a few round trips.
+// Otherwise a script that publishes and exits would lose its message to a healthy subscriber, without a gap.
 
-import type { Millis } from '../../core/index.ts'
+import type { MemberView } from '../../core/index.ts'
 import { IGNORED, type Settle } from '../async/waiting.ts'
 import type { Clock } from '../clock.ts'
 import type { LargeMessages } from '../large-events/large-messages.ts'
@@ -15,18 +16,21 @@ import type { SessionEnd } from '../links/session.ts'
 import type { Outbound } from '../messages/backlogs.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
-import { Deadline } from './deadline.ts'
+import { Grace } from './grace.ts'
 import type { Publication } from './held-messages.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Roles } from './roles.ts'
 import { STAMP_BYTES } from './stamp.ts'
+import { hintsAt } from './topic-hints.ts'
 
-const GRACE_MS = 400
+/** After this time, a joining member learns from its seed that this node wants lists. */
+const SPREAD_MS = 400
 
 export interface DirectRouteParts {
   readonly clock: Clock
   readonly large: LargeMessages
+  readonly memberView: (name: string) => MemberView | undefined
   readonly peers: Peers
   readonly roles: Roles
   readonly sender: Sender
@@ -35,16 +39,22 @@ export interface DirectRouteParts {
 
 export class DirectRoute {
   readonly #parts: DirectRouteParts
-  readonly #deadline: Deadline
+  readonly #grace: Grace
+  readonly #graced = new WeakSet<Peer>()
   /** The lists from broken sessions with living members. */
   readonly #formerByName = new Map<string, ReadonlySet<string> | undefined>()
-  /** When the last list of an earlier member arrived within the grace. */
-  #listMs = Number.NEGATIVE_INFINITY
 
   constructor(parts: DirectRouteParts) {
     this.#parts = parts
-    // If this process stood still, the lists may have arrived already.
-    this.#deadline = new Deadline(parts.clock, () => parts.clock.soon(() => this.#endGrace()))
+    const { clock, memberView, peers } = parts
+    this.#grace = new Grace({
+      clock,
+      roundTripsMs: () => peers.all.flatMap(({ name }) => memberView(name)?.rttMs ?? []),
+      onEnd: () => {
+        for (const peer of peers.all)
+          peer.held.releaseCallers((topic) => !this.#isLikely(peer, topic))
+      },
+    })
   }
 
   /** Lets members relay the payload, if it is large and has many receivers. */
@@ -69,9 +79,8 @@ export class DirectRoute {
   }
 
   listArrived(peer: Peer): void {
-    const nowMs = this.#parts.clock.now()
     this.#formerByName.delete(peer.name)
-    if (this.#isEarly(peer) && nowMs < this.#graceEndMs) this.#listMs = nowMs
+    if (this.#isEarly(peer)) this.#grace.extend()
     this.#release(peer)
   }
 
@@ -85,13 +94,13 @@ export class DirectRoute {
   }
 
   close(): void {
-    this.#deadline.stop()
+    this.#grace.close()
   }
 
   #hold(peer: Peer, publication: Publication, settle: Settle<boolean>): void {
-    const isInGrace = this.#isEarly(peer) && this.#parts.clock.now() < this.#graceEndMs
-    const held = isInGrace || this.#isLikely(peer, publication.topic) ? settle : IGNORED
-    if (isInGrace) this.#deadline.by(this.#graceEndMs)
+    const isAwaited =
+      settle !== IGNORED && (this.#grantGrace(peer) || this.#isLikely(peer, publication.topic))
+    const held = isAwaited ? settle : IGNORED
     if (held !== settle) settle.resolve(false)
     const refusal = peer.held.add(publication, held)
     if (refusal === undefined)
@@ -112,25 +121,24 @@ export class DirectRoute {
   }
 
   #isLikely(peer: Peer, topic: string): boolean {
-    const { roles } = this.#parts
+    const { memberView, roles } = this.#parts
     const { name } = peer
     if (roles.earlier.has(name)) return true
     if (this.#formerByName.has(name)) return this.#formerByName.get(name)?.has(topic) !== false
-    return this.#isEarly(peer) && roles.has(name, 'subscribes')
+    return this.#isEarly(peer) && roles.has(name, 'subscribes') && hintsAt(memberView(name), topic)
   }
 
   #isEarly({ sinceMs }: Peer): boolean {
-    return sinceMs < this.#parts.peers.wantedMs + GRACE_MS
+    return sinceMs < this.#parts.peers.wantedMs + SPREAD_MS
   }
 
-  get #graceEndMs(): Millis {
-    return Math.max(this.#listMs, this.#parts.peers.wantedMs) + GRACE_MS
-  }
-
-  #endGrace(): void {
+  /** Starts the grace of a member that was just asked. False once it is over. */
+  #grantGrace(peer: Peer): boolean {
     const { clock, peers } = this.#parts
-    if (clock.now() < this.#graceEndMs) return this.#deadline.by(this.#graceEndMs)
-    for (const peer of peers.all) peer.held.releaseCallers((topic) => !this.#isLikely(peer, topic))
+    if (!this.#isEarly(peer)) return false
+    if (!this.#graced.has(peer) && clock.now() < peers.wantedMs + SPREAD_MS) this.#grace.start()
+    this.#graced.add(peer)
+    return this.#grace.isRunning
   }
 
   #plain(publication: Publication): Outbound {

@@ -14,6 +14,7 @@ import type { Gaps } from './gaps.ts'
 import type { Peers } from './peers.ts'
 import type { Roles } from './roles.ts'
 import type { Sources } from './sources.ts'
+import type { TopicHints } from './topic-hints.ts'
 
 /** How long `subscribe` waits for a publisher. Messages that it misses afterwards cause a `gap` event. */
 const SUBSCRIBE_MS = 500
@@ -27,6 +28,7 @@ export interface SubscriptionsParts {
   readonly clock: Clock
   readonly gaps: Gaps
   readonly gate: JoinGate
+  readonly hints: TopicHints
   readonly limits: MessageLimits
   readonly peers: Peers
   readonly roles: Roles
@@ -71,7 +73,7 @@ export class Subscriptions {
   async listen(opened: OpenedTopic, listener: Hear): Promise<() => void> {
     if (this.#closed !== undefined) throw this.#closed
     const topic = opened.name
-    const { channels, gaps, limits, peers, sources } = this.#parts
+    const { channels, gaps, hints, limits, peers, sources } = this.#parts
     const isFirst = !channels.hasListener(topic)
     const isAtLimit = channels.size >= limits.topics
     if (isFirst && (isAtLimit || lacksHeap(limits, channels.size))) {
@@ -86,6 +88,7 @@ export class Subscriptions {
       stop()
       if (channels.hasListener(topic) || !gaps.withdraw(topic)) return
       peers.toggle(topic, false)
+      hints.remove(topic)
       sources.drop(topic)
     }
   }
@@ -97,11 +100,14 @@ export class Subscriptions {
   }
 
   /** Waits until the publishers have our subscriptions, except for those that are slow. */
-  async #announced({ hasReceipts }: OpenedTopic): Promise<void> {
-    const { clock, gate, isClusterSmall, peers, roles } = this.#parts
+  async #announced({ hasReceipts, name }: OpenedTopic): Promise<void> {
+    const { clock, gate, hints, isClusterSmall, peers, roles } = this.#parts
     if (!gate.isOpen) await gate.opened
     // The mark costs every member a rumor, and matters only for receipts.
-    if (hasReceipts || isClusterSmall()) roles.take('subscribes')
+    if (hasReceipts || isClusterSmall()) {
+      roles.take('subscribes')
+      hints.add(name)
+    }
     const prompt = peers.listening().filter(({ silentMs }) => silentMs < SUBSCRIBE_MS)
     if (prompt.length === 0) return
     const confirmed = Promise.all(prompt.map(({ updated }) => updated))

@@ -26,6 +26,7 @@ import { Roles } from './roles.ts'
 import { Sources } from './sources.ts'
 import { decodeStamp, STAMP_BYTES } from './stamp.ts'
 import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
+import { TopicHints } from './topic-hints.ts'
 import { TreeReceiver } from './tree-receiver.ts'
 import { TreeSender, type TreeSenderParts } from './tree-sender.ts'
 
@@ -86,6 +87,7 @@ export class Topics {
     })
     this.#subscriptions = new Subscriptions({
       ...parts,
+      hints: new TopicHints((names) => requests.offerBesides(names)),
       isClusterSmall: () => this.#publisher.isClusterSmall,
     })
     requests.onRequest(ASK, ({ text }) => channels.hasListener(text))

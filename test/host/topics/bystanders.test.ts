@@ -39,6 +39,56 @@ test('the first publish waits for a frozen subscriber, but not for a frozen byst
   expect(delivery).toEqual({ taken: ['n2'], failed: [] })
 })
 
+test('a frozen member with other topics, or none any more, costs one call a few round trips', async () => {
+  await using cluster = await start({ nodes: 5 })
+  await cluster.listen('n2', 'a')
+  await cluster.listen('n3', 'b', 'c')
+  const stop = await cluster.complete(
+    cluster
+      .node('n4')
+      .topic('a')
+      .subscribe(() => {}),
+  )
+  await cluster.run(500)
+  stop()
+  await cluster.run(500)
+  for (const name of ['n3', 'n4', 'n5']) cluster.freeze(name, 3000)
+  const { publish } = cluster.node('n1').topic('a')
+  for (const withinMs of [60, 5])
+    expect(await cluster.complete(publish(''), { withinMs })).toEqual({ taken: ['n2'], failed: [] })
+})
+
+test('the first publish reaches a member that froze before it could announce its topic', async () => {
+  await using cluster = await start({ nodes: 3 })
+  const heard: string[] = []
+  for (const name of ['n2', 'n3'])
+    await cluster
+      .node(name)
+      .topic('a')
+      .subscribe(() => heard.push(name))
+  cluster.freeze('n3', 2000)
+  const { taken } = await cluster.complete(cluster.node('n1').topic('a').publish(''))
+  await cluster.run(3000)
+  expect([taken, heard]).toEqual([['n2'], ['n2', 'n3']])
+})
+
+test('a member with many topics stops announcing them, and counts as a subscriber of each', async () => {
+  await using cluster = await start({ nodes: 2 })
+  const incarnation = () =>
+    cluster
+      .node('n1')
+      .members()
+      .find(({ name }) => name === 'n2')?.incarnation
+  await cluster.listen('n2', ...Array.from({ length: 33 }, (_, at) => `room ${at}`))
+  await cluster.run(2000)
+  const before = incarnation()
+  await cluster.listen('n2', 'a')
+  await cluster.run(2000)
+  expect(incarnation()).toBe(before)
+  cluster.freeze('n2', 1000)
+  expect((await cluster.complete(cluster.node('n1').topic('a').publish(''))).taken).toEqual(['n2'])
+})
+
 test('a message of a channel does not overtake the first publish', async () => {
   await using cluster = await start({ nodes: 2 })
   const heard = await cluster.listen('n2', 'a')

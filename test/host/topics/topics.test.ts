@@ -43,9 +43,11 @@ describe('a topic', () => {
     expect(heard).toEqual(['now'])
   })
 
-  test('waits no longer than asked for a member that does not say whether it subscribes', async () => {
+  test('waits no longer than asked for a subscriber that does not send its list', async () => {
     await using cluster = await simCluster({ nodes: 3 })
     const heard = await listen(cluster, 'n3')
+    await listen(cluster, 'n2')
+    await cluster.run(500)
     cluster.freeze('n2', 3000)
     const startMs = cluster.nowMs
     const publishing = cluster.node('n1').topic('tea').publish('green', { timeoutMs: 200 })
