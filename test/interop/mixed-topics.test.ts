@@ -1,6 +1,7 @@
 // Tests topics beside real processes of earlier releases, which read neither marks, stamps nor the tree.
 
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { createNode } from '../../src/index.ts'
 import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
@@ -59,3 +60,60 @@ test.each([1, 2] as const)(
   },
   300_000,
 )
+
+test('a wide topic leaves the tree while a member of an earlier release is there, in order and without a gap', async () => {
+  const dist = await buildRelease(RELEASES[2])
+  const place = (at: number) => ({
+    bind: `${loopback(153, at)}:7946`,
+    join: `${loopback(153, 1)}:7946`,
+  })
+  const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
+  const start = async (at: number) => {
+    const node = await createNode({ name: `n${at}`, logger, ...place(at) })
+    onTestFinished(() => node.close())
+    return node
+  }
+  const publisher = await start(1)
+  const heardByEach: string[][] = []
+  for (let at = 2; at <= 18; at++) {
+    const node = await start(at)
+    const heard: string[] = []
+    node.on('gap', () => heard.push('gap'))
+    await node.topic('wide').subscribe(({ text }) => heard.push(text))
+    heardByEach.push(heard)
+  }
+  const topic = publisher.topic('wide', { receipts: false })
+  const sent: string[] = []
+  const treeCopies = () => publisher.metrics().user_copies_sent_total ?? 0
+  const linkMessages = () => publisher.metrics().link_messages_sent_total ?? 0
+  const routeTo = async (count: number) => {
+    await until(
+      `${count} subscribe`,
+      async () => (await topic.subscribers()).length === count,
+      20_000,
+    )
+    const before = { tree: treeCopies(), links: linkMessages() }
+    const texts = Array.from({ length: 20 }, (_, at) => String(sent.length + at))
+    sent.push(...texts)
+    await Promise.all(texts.map((text) => topic.publish(text)))
+    await until(
+      'all have the messages',
+      () => heardByEach.every(({ length }) => length >= sent.length),
+      20_000,
+    )
+    if (linkMessages() - before.links >= count * texts.length) return 'direct'
+    return treeCopies() > before.tree ? 'tree' : 'none'
+  }
+
+  expect(await routeTo(17)).toBe('tree')
+  const old = new ReleaseMember(dist, { name: 'old', ...place(19) })
+  onTestFinished(() => old.kill())
+  await old.ask('subscribe', 'wide')
+  expect(await routeTo(18)).toBe('direct')
+  await until('old has the messages', () => old.events('topic').length >= 20, 20_000)
+  expect(old.events('topic').map(({ text }) => text)).toEqual(sent.slice(20))
+  expect(JSON.stringify(logger.warn.mock.calls)).toContain('publishers connect to every subscriber')
+  await old.ask('leave')
+  expect(await routeTo(17)).toBe('tree')
+  for (const heard of heardByEach) expect(heard).toEqual(sent)
+}, 300_000)
