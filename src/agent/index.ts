@@ -33,6 +33,7 @@ export interface ServeOptions {
 export interface Served {
   /** Address of the dashboard and the HTTP API on this machine. */
   readonly url: string
+  /** The token that changes and remote readers need. */
   readonly token: string
   /** Stops serving; it also ends with the node. */
   readonly close: () => Promise<void>

@@ -75,7 +75,7 @@ export const optionTable = {
   probeIntervalMs: ms(
     [1000, 5000, 1000],
     'Time between two probes. Each probes one member. 0 switches failure detection off.',
-    'Shorter finds crashes sooner, since suspicions get shorter, too. Each probe costs two packets.',
+    'Shorter finds failures sooner, since suspicions get shorter, too. Each probe costs two packets.',
   ),
   probeTimeoutMs: ms(
     [500, 3000, 200],
@@ -105,14 +105,14 @@ export const optionTable = {
   ),
   outboundOnly: flag(
     false,
-    'For a worker that accepts no connections: keep a TCP connection to every member, and receive everything over these.',
-    'Without it, a node finds that out a few seconds after its join. Two such nodes cannot send messages to each other.',
+    'For a worker that accepts no connections: keep a TCP connection to each member that does, and receive everything over these.',
+    'Without it, a node finds that out a few seconds after its join. Two such nodes cannot send messages directly to each other.',
   ),
   suspicionMult: count(
     [4, 6, 3],
     [1, 64],
     'Factor for the shortest suspicion: suspicionMult · max(1, log10 n) · probeInterval, for n members.',
-    'Higher gives a suspect more time to answer, and delays the detection of every crash.',
+    'Higher gives a suspect more time to answer, and delays the detection of every lost host.',
   ),
   suspicionMaxTimeoutMult: count(
     [6, 6, 6],
@@ -160,7 +160,7 @@ export const optionTable = {
   ),
   healIntervalMs: ms(
     [30_000, 30_000, 30_000],
-    'Time between two searches for failed members and unreached seeds, so that the parts of a split cluster join again.',
+    'Time between two searches for failed members and for seeds that are not members, so that the parts of a split cluster join again.',
     'Shorter heals a partition sooner. A search costs up to 24 pings and one connection. 0 switches it off, as in memberlist.',
   ),
   stateSyncIntervalMs: ms(

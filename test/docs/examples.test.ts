@@ -84,7 +84,6 @@ test('examples have the types they claim', () => {
         'hearsay/mqemitter': source('adapters/mqemitter.ts'),
         'hearsay/next': source('adapters/next.ts'),
         'hearsay/testing': source('testing/index.ts'),
-        redis: [join(root, 'test/docs/redis.ts')],
       },
     },
     files: ['api-examples.ts', ...all.map(blockPath)],

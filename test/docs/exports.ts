@@ -21,6 +21,8 @@ import { withProject } from './compiler.ts'
 import { root } from './pages.ts'
 
 export interface Export {
+  /** The main name, if this is a further name of the same export. */
+  readonly aliasOf?: string
   readonly name: string
   /** The file in src that declares it. */
   readonly file: string
@@ -68,8 +70,7 @@ function exportsOf({ program, checker, ...rest }: Project, path: string): readon
       const symbol = (one.flags & ALIAS) === 0 ? one : checker.getAliasedSymbol(one)
       const found = exportOf(project, symbol)
       const isSecond = one.name !== symbol.name && all.some(({ name }) => name === symbol.name)
-      const description = isSecond ? `Another name of \`${found.name}\`.` : found.description
-      return { ...found, name: String(one.name), description }
+      return { ...found, name: String(one.name), ...(isSecond && { aliasOf: found.name }) }
     })
     .toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }

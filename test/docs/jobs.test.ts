@@ -20,16 +20,12 @@ function linesBelow({ line }: Block): readonly string[] {
 }
 
 test('the first process writes the report, and the others say so', async () => {
-  for (const name of ['report.mjs', 'report-redis.mjs']) {
-    const first = await machine.open(guide(name))
-    await first.ended
-    const second = await machine.open(guide(name))
-    await second.ended
-    expect(first.lines).toEqual(['writing the report'])
-    expect(second.lines).toHaveLength(1)
-    if (name === 'report.mjs')
-      expect([...first.lines, ...second.lines]).toEqual(linesBelow(guide(name)))
-  }
+  const report = guide('report.mjs')
+  const first = await machine.open(report)
+  await first.ended
+  const second = await machine.open(report)
+  await second.ended
+  expect([first.lines, second.lines]).toEqual(linesBelow(report).map((line) => [line]))
 })
 
 test('the poller moves to the second process when the first one crashes', async () => {

@@ -8,7 +8,6 @@ import { pathToFileURL } from 'node:url'
 import { inspect } from 'node:util'
 import * as hearsay from '../../src/index.ts'
 import { type Block, blockPath, page, writeScratch } from './pages.ts'
-import { createClient, resetRedis } from './redis.ts'
 
 const FAST: hearsay.NodeOptions = { probeIntervalMs: 100, probeTimeoutMs: 40, suspicionMult: 2 }
 
@@ -20,7 +19,6 @@ interface Surroundings {
   readonly modules: Modules
   readonly process: object
   readonly console: object
-  readonly setInterval: (action: () => void) => void
 }
 
 type Program = (surroundings: Surroundings) => Promise<void>
@@ -39,7 +37,7 @@ async function load(block: Block, replaced: readonly string[]): Promise<Program>
     const values = names.replaceAll(/\btype \w+,? ?/g, '')
     return `const ${values} = modules['${from}']`
   })
-  const head = `${kept.join('\n')}\nexport async function run(surroundings) {\nconst { modules, process, console, setInterval } = surroundings\n`
+  const head = `${kept.join('\n')}\nexport async function run(surroundings) {\nconst { modules, process, console } = surroundings\n`
   const text = `${head}${body.replaceAll(/^export (default )?/gm, '')}}\n`
   const path = blockPath(block).replace(/(\.\w+)$/, '.program$1')
   const loaded = await import(pathToFileURL(writeScratch(`run/${path}`, text)).href)
@@ -67,7 +65,6 @@ export class Terminal {
       modules: { ...machine.modules, hearsay: { ...hearsay, createNode } },
       process: { pid, env, argv: [], once: on, on, stdin: { on } },
       console: { log: (...values: readonly unknown[]) => this.#print(values) },
-      setInterval: (action) => on('interval', action),
     })
     this.ended.catch(() => this.#wake())
   }
@@ -75,11 +72,6 @@ export class Terminal {
   /** Types a line. */
   type(text: string): void {
     this.#emit('data', Buffer.from(`${text}\n`))
-  }
-
-  /** Runs the interval functions of the program once. */
-  tick(): void {
-    this.#emit('interval')
   }
 
   /** Sends the process a signal. */
@@ -139,8 +131,7 @@ export class Machine {
 
   constructor({ env = {}, modules = {} }: { env?: object; modules?: Modules } = {}) {
     this.#env = env
-    this.modules = { redis: { createClient }, ...modules }
-    resetRedis()
+    this.modules = modules
   }
 
   /** Runs a program in a new terminal. */

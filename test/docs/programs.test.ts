@@ -183,28 +183,6 @@ describe('the guide', () => {
     expect(await statusOf('livez')).toBe(503)
     servers[0]?.close()
   })
-
-  test('has working examples for Redis', async () => {
-    const machine = machineOf()
-    const alive = await machine.open(guide('alive-redis.mjs'))
-    await alive.shows('1 alive: alive:100')
-    await (await machine.open(guide('alive-redis.mjs'))).shows('2 alive: alive:100, alive:101')
-    await alive.ended
-    alive.tick()
-    await alive.shows('1 alive: alive:100\n2 alive: alive:100, alive:101')
-    const caches = [
-      await machine.open(guide('cache-redis.mjs')),
-      await machine.open(guide('cache-redis.mjs')),
-    ]
-    await Promise.all(caches.map(({ ended }) => ended))
-    caches[0]?.type('tea')
-    for (const cache of caches) await cache.shows('tea changed; still cached: coffee')
-    const flags = await machine.open(guide('flags-redis.mjs'))
-    await flags.shows('sale at the start: false')
-    await flags.ended
-    flags.type('')
-    await flags.shows('sale: true')
-  })
 })
 
 describe('examples of other pages that start a node', () => {

@@ -21,7 +21,7 @@ export const clusterGroups: readonly MetricGroup[] = [
       name_conflicts_total: 'Times that another address claimed the name of a member.',
       joins_reached_total: 'Addresses that answered a join.',
       joins_failed_total: 'Addresses that did not answer a join.',
-      heal_tries_total: 'Searches for failed members and for seeds that were never reached.',
+      heal_tries_total: 'Searches for failed members and for seeds that are not members.',
     },
   },
   {
@@ -88,7 +88,8 @@ export const clusterGroups: readonly MetricGroup[] = [
       tunnels_open: 'TCP connections that carry packets in place of UDP.',
       tunnel_packets_sent_total: 'Packets sent over TCP.',
       tunnel_packets_dropped_total: 'Packets for TCP that found no connection, or a full queue.',
-      outbound_only: '1 if this member accepts no connections, and keeps one to every member.',
+      outbound_only:
+        '1 if this member accepts no connections, and keeps one to each member that does.',
       streams_open: 'Open TCP connections.',
       streams_dialled_total: 'TCP connections that this member opened.',
       streams_accepted_total: 'TCP connections that this member accepted.',

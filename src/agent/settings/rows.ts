@@ -61,7 +61,7 @@ const identityRows: readonly OptionRow[] = [
   row(
     'join',
     list,
-    'Members to join: host, host:port, dns:name, srv:name. Retried until one answers.',
+    'Members to join: host, host:port, dns:name, srv:name. Tries never end.',
     'none',
   ),
   row(

@@ -12,7 +12,7 @@ const SCENARIO: readonly FlagRow[] = [
   { flags: '--nodes <n>', help: 'members, 2 to 1000; 128 by default', group },
   {
     flags: '--crash <members>',
-    help: 'members that crash, one after another: 2 or 5%; 1 by default',
+    help: 'members whose host is lost, one after another: 2 or 5%; 1 by default',
     group,
   },
   {

@@ -1,6 +1,6 @@
 // Decides which of two equal halves of a cluster has the majority: the one without the member that has
 // been running for longest. So a deployment that starts all new members before it kills the old ones
-// needs no operator, and two sides of a partition still never both win.
+// needs no operator. Only one side of a partition wins, unless members start or restart during it.
 
 import { majorityOf } from '../majority.ts'
 import type { Member } from '../swim/member.ts'

@@ -1,8 +1,9 @@
 // The cluster size from which majorities are computed: the highest number of members that were
 // alive at the same time. A leave or a removal lowers it at once. Failures lower it after a while,
-// and only where most members are alive, so that two sides of a partition never both have a
-// majority. A new member replaces a failed one: after a deployment with new names, majorities work
-// at once. Short-lived members do not decide where most members are.
+// and only where most members are alive, so that the smaller side of a partition gets no majority
+// by waiting. A new member replaces a failed one: after a deployment with new names, majorities work
+// at once. The price is that both sides can have one if members start during a partition.
+// Short-lived members do not decide where most members are.
 
 export interface FailedMember {
   readonly name: string

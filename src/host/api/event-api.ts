@@ -4,7 +4,7 @@ import type { EvictionReason, Evidence } from '../../core/index.ts'
 
 /**
  * The status of a member, as a node sees it. `suspect`: it did not answer and may still object.
- * `failed`: it did not object in time. `left`: it left on purpose.
+ * `failed`: it has crashed, or did not object in time. `left`: it left on purpose.
  */
 export type MemberStatus = 'alive' | 'suspect' | 'failed' | 'left'
 
@@ -89,7 +89,7 @@ export type NodeEvent =
       readonly member: Member
       readonly why: Why
     }
-  /** A member failed: it did not object to the suspicion in time. */
+  /** A member failed: it has crashed, or did not object to the suspicion in time. */
   | {
       readonly kind: 'member-failed'
       readonly atMs: number

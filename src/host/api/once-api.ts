@@ -2,7 +2,7 @@
 
 import type { Waiting } from './waiting-api.ts'
 
-/** How many members must agree to a run. */
+/** Options of `claim`. */
 export interface ClaimOptions extends Waiting {
   /**
    * `majority`: more than half of the cluster size. A number: so many members. Default: the members that can be reached.
@@ -66,7 +66,7 @@ export type OnceResult<T> =
 
 /**
  * Runs a job on one member, although all of them ask to run it. **In a partition each side runs it once**, since neither can
- * ask the other. A `quorum` prevents that, [with one exception](guarantees.md#what-a-quorum-promises).
+ * ask the other. A fixed [quorum](guarantees.md#what-a-quorum-promises) prevents that.
  *
  * The key names the job and the time it is for, such as `report 2026-12-22`. Three members remember who took it, or all
  * members with a `quorum`. They pass that on when members join, leave or restart.

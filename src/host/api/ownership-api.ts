@@ -20,9 +20,8 @@ export interface OwnerChange {
  * Divides keys among the members: each key belongs to one of them, and all members know to which. A key is any text, such as
  * the name of a job or the number of a user. Only members that run hearsay own keys.
  *
- * A member takes its keys one second after it joined, and keeps them until it has been `failed` for one second; `suspect`
- * members keep them. A member that leaves gives them away at once. So members agree on the owner one second after they agree
- * on who is alive. Until then, and in a partition, two members can consider themselves the owner.
+ * Keys move when a member joins, leaves or fails; a `suspect` member keeps them. [While they move](guarantees.md#owners), and
+ * in a partition, two members can consider themselves the owner.
  */
 export interface NodeOwnership {
   /**

@@ -92,7 +92,7 @@ export interface SharedMap<T> {
   readonly name: string
   /**
    * Sets a key. Rejects with `HEARSAY_TOO_LARGE`, `HEARSAY_NO_ROOM`, `HEARSAY_NOT_SHARING`, or `HEARSAY_CLOCK_AHEAD` if
-   * this machine's clock is a minute off.
+   * this machine's clock is over a minute behind the latest write.
    * @example
    * await flags.set('sale', true, { ttlMs: 3_600_000 })
    */

@@ -89,7 +89,7 @@ export class SimCluster {
   }
 
   /**
-   * Kills a node and its machine, with all nodes of the same `host`. They send no leave message, and their promises reject.
+   * Ends the machine of a node, with all nodes of the same `host`: a lost host, which stays silent. Their promises reject.
    * @example
    * cluster.crash('n4')
    * await cluster.until(() => cluster.viewsAgree())

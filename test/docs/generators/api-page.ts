@@ -188,11 +188,16 @@ function fieldsTable(members: readonly Member[]): string {
   return table(['field', 'type', 'meaning'].slice(0, columns), rows)
 }
 
-const exportsTable = (exports: readonly Export[]) =>
-  table(
-    ['export', 'what it is'],
-    exports.map(({ name, description }) => [`\`${name}\``, description]),
-  )
+/** All names of one export share a row. */
+function exportsTable(exports: readonly Export[]): string {
+  const rows = exports
+    .filter(({ aliasOf }) => aliasOf === undefined)
+    .map((one) => {
+      const all = [one, ...exports.filter(({ aliasOf }) => aliasOf === one.name)]
+      return [all.map(({ name }) => `\`${name}\``).join(', also '), one.description]
+    })
+  return table(['export', 'what it is'], rows)
+}
 
 // ---- options ------------------------------------------------------------------------------
 
@@ -200,13 +205,13 @@ const exportsTable = (exports: readonly Export[]) =>
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
   keyring: ['--keyring-file', '--key'],
   state: ['--data-dir', '--durability'],
-  leaveTimeoutMs: ['--leave-timeout'],
 }
 
 function optionsTable({ members }: Export): string {
   const flagOf = (key: string) => optionRows.find((row) => row.key === key)?.flag
   const own = members.map(({ name, description }) => {
-    const flags = FLAGS[name] ?? [flagOf(name)].filter((flag) => flag !== undefined)
+    const flags =
+      FLAGS[name] ?? [flagOf(name.replace(/Ms$/, ''))].filter((flag) => flag !== undefined)
     return [`\`${name}\``, flags.map((flag) => `\`${flag}\``).join(', ') || '—', description]
   })
   const agent = optionRows

@@ -38,6 +38,7 @@ const TASKS: readonly (readonly [task: string, ...commands: string[]])[] = [
   ['look at the cluster', 'members', 'why', 'views', 'info', 'doctor'],
   ['change it', 'join', 'leave', 'remove'],
   ['send and follow events', 'event', 'monitor', 'trace'],
+  ['inspect messages and jobs', 'pub', 'sub', 'request', 'topics', 'jobs', 'owner'],
   ['read and write shared values', 'kv'],
   ['encrypt', 'keygen', 'keys'],
   ['simulate and plan', 'explore', 'sim', 'sim compare', 'sim detect', 'sim replay', 'plan'],
@@ -55,7 +56,7 @@ function tasks(): string {
 const SHARED = `\`up\`, \`agent\`, \`explore\`, \`sim\`, \`plan\`, \`keygen\`, \`completion\` and \`version\` work alone. The other commands ask a
 running member of this machine over its [HTTP API](http-api.md): a \`hearsay agent\`, or an application that calls
 \`serveAgent\`. If several run here, choose one with \`--addr\` or the variable \`HEARSAY_ADDR\`. Otherwise the command asks the
-one that started first, and says so.
+one that started first, or the next if that does not answer, and says so.
 
 ## What all commands share
 

@@ -72,10 +72,9 @@ export function entriesOf(schema: unknown): readonly (readonly [string, unknown]
 export function descriptionOf(schema: unknown): string {
   const wrapped = partOf(schema)?.type === 'optional' ? partOf(schema)?.wrapped : schema
   if (!v.is(anySchema, wrapped)) return ''
-  const described = listOf(wrapped.pipe).map(partOf)
-  return described
-    .filter((action) => action?.type === 'description')
-    .map((action) => String(action?.description))
+  return listOf(wrapped.pipe)
+    .map((step) => String(partOf(step)?.description ?? descriptionOf(step)))
+    .filter((text) => text !== '')
     .join(' ')
 }
 
