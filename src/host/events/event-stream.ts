@@ -5,6 +5,8 @@ import type { NodeEvent, NodeEventKind } from '../api/node-api.ts'
 import { DONE, Reading, type ReadingOptions } from '../async/iterator-end.ts'
 
 export const EVENTS_MAX = 1024
+/** The text of a payload is on the heap, with up to two bytes for each of these. */
+const PAYLOAD_BYTES_MAX = 64 * 1_048_576
 
 export interface EventStreamOptions extends Pick<ReadingOptions, 'clock'> {
   /** Kinds to deliver; all but `owners-change` if left out. A `gap` in events is always delivered. */
@@ -23,7 +25,9 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
   readonly #options: EventStreamOptions
   readonly #kinds: ReadonlySet<NodeEventKind> | undefined
   readonly #reading: Reading<NodeEvent>
-  #events: NodeEvent[] = []
+  /** Each keeps its size, since a listener may transfer the payload to a thread. */
+  #events: { readonly event: NodeEvent; readonly bytes: number }[] = []
+  #bytes = 0
   #missed = 0
   #missedAtMs = 0
 
@@ -39,8 +43,10 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
     const isGapInEvents = event.kind === 'gap' && event.topics === undefined
     if (this.#reading.ended || !(isWanted || isGapInEvents)) return
     if (this.#reading.hand(event)) return
-    this.#events.push(event)
-    if (this.#events.length > EVENTS_MAX) this.#dropOldest()
+    const bytes = event.kind === 'user' ? event.payload.length : 0
+    this.#events.push({ event, bytes })
+    this.#bytes += bytes
+    while (this.#events.length > EVENTS_MAX || this.#bytes > PAYLOAD_BYTES_MAX) this.#dropOldest()
   }
 
   /** Ends the stream. Stored events can still be read. */
@@ -49,7 +55,7 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
   }
 
   next(): Promise<Result> {
-    return this.#reading.next(this.#takeGap() ?? this.#events.shift())
+    return this.#reading.next(this.#takeGap() ?? this.#takeOldest())
   }
 
   return(): Promise<Result> {
@@ -63,8 +69,14 @@ export class EventStream implements AsyncIterableIterator<NodeEvent> {
     return this
   }
 
-  #dropOldest(): void {
+  #takeOldest(): NodeEvent | undefined {
     const oldest = this.#events.shift()
+    this.#bytes -= oldest?.bytes ?? 0
+    return oldest?.event
+  }
+
+  #dropOldest(): void {
+    const oldest = this.#takeOldest()
     this.#missed++
     this.#missedAtMs = oldest?.atMs ?? this.#missedAtMs
     this.#options.onDrop()

@@ -84,3 +84,12 @@ test('an already aborted signal gives an ended stream', async () => {
   const { stream } = open({ signal: AbortSignal.abort() })
   expect(await stream.next()).toEqual({ done: true, value: undefined })
 })
+
+test('unread payloads beyond 64 MiB displace the oldest, with a gap', async () => {
+  const { stream } = open()
+  const payload = new Uint8Array(1_048_576)
+  for (let at = 0; at < 70; at++) stream.push(Object.assign(event(at), { payload }))
+  stream.end()
+  const [gap, ...rest] = await drain(stream)
+  expect([gap, rest.length]).toMatchObject([{ kind: 'gap', missed: 6 }, 64])
+})
