@@ -87,9 +87,9 @@ test('a value that fails on the way, or is larger than the cache, is not kept', 
   expect(await textOf(handler)).toBeUndefined()
 })
 
-test('the least recently used values make room for others', async () => {
+test('the least recently used values make room for others, however small they are', async () => {
   await using cluster = await simCluster({ nodes: 1 })
-  const [handler] = handlersOf(cluster, 12)
+  const [handler] = handlersOf(cluster, 1300)
   const set = (key: string) => handler?.set(key, Promise.resolve(entryOf(cluster, '1234')))
   await set('a')
   await set('b')
@@ -101,8 +101,8 @@ test('the least recently used values make room for others', async () => {
 
 test('keys count towards the size of the cache', async () => {
   await using cluster = await simCluster({ nodes: 1 })
-  const [handler] = handlersOf(cluster, 100)
-  const [first, second] = ['a'.repeat(60), 'b'.repeat(60)]
+  const [handler] = handlersOf(cluster, 2000)
+  const [first, second] = ['a'.repeat(600), 'b'.repeat(600)]
   for (const key of [first, second]) await handler?.set(key, Promise.resolve(entryOf(cluster, '')))
   expect([await textOf(handler, first), (await textOf(handler, second))?.text]).toEqual([
     undefined,

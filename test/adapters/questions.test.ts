@@ -1,7 +1,7 @@
 // Questions to several servers: who is waited for, and who is not.
 
 import { expect, test } from 'vitest'
-import { Questions } from '../../src/adapters/socketio/questions.ts'
+import { QUESTIONS_MAX, Questions } from '../../src/adapters/socketio/questions.ts'
 
 const never = new Promise<never>(() => {})
 
@@ -46,4 +46,13 @@ test('a question whose time is over before its members are known is an error', a
     [],
     expect.stringMatching(/^timeout/),
   ])
+})
+
+test('further questions are refused while too many are open', () => {
+  const questions = new Questions<number>()
+  for (let at = 0; at < QUESTIONS_MAX; at++)
+    void questions.add({ id: `${at}`, to: never, reached: never, timeoutMs: 60_000 })
+  expect(questions.refusal?.error?.message).toContain('which is the limit')
+  questions.close()
+  expect(questions.refusal).toBeUndefined()
 })

@@ -18,12 +18,15 @@ export interface CacheEntry {
 
 interface Kept extends Omit<CacheEntry, 'value'> {
   readonly bytes: Uint8Array<ArrayBuffer>
-  /** With the key, which can be long and come from a client. */
+  /** With the key and the tags, which can be long and come from a client. */
   readonly size: number
 }
 
 /** A full cache shrinks to this share. To find the first key of a `Map` is slow after many deletions. */
 const SHRUNK = 0.9
+/** About the heap that an entry and a tag take besides their content. Small values consist mostly of that. */
+const ENTRY_BYTES = 512
+const TAG_BYTES = 32
 
 export class CachedValues {
   readonly #bytesMax: number
@@ -66,7 +69,8 @@ export class CachedValues {
     if (bytes === undefined) {
       return void warn('Next.js does not cache a large value', `raise bytesMax (${this.#bytesMax})`)
     }
-    const size = key.length + bytes.length
+    const tagBytes = entry.tags.reduce((sum, tag) => sum + TAG_BYTES + tag.length, 0)
+    const size = ENTRY_BYTES + key.length + tagBytes + bytes.length
     if (this.#bytes + size > this.#bytesMax) this.#shrink(this.#bytesMax * SHRUNK - size)
     this.#keptByKey.set(key, { bytes, size, ...entry })
     this.#bytes += size

@@ -80,6 +80,11 @@ export class OtherServers {
   /** Sends a message, and collects one answer from each server. */
   ask(type: number, data: Data, asking: Asking = {}): Promise<Outcome<Data>> {
     const { timeoutMs = this.#settings.timeoutMs, onClientAck } = asking
+    const { refusal } = this.#questions
+    if (refusal !== undefined) {
+      warn('Socket.IO cannot ask the other servers', refusal.error)
+      return Promise.resolve(refusal)
+    }
     const id = randomUUID()
     const question = packMessage({ type, nsp: this.#nsp, data: { requestId: id, ...data } })
     const reached = publishWithReceipts(this.#asking, question)

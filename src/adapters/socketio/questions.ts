@@ -1,6 +1,9 @@
 // Questions to several members that wait for their answers. A member that is gone, or that the
 // question did not reach, is not waited for.
 
+/** They take about half of a heap of 256 MiB. */
+export const QUESTIONS_MAX = 25_000
+
 interface Question {
   readonly id: string
   /** The members that should answer. Answers may come before this is known. */
@@ -28,6 +31,13 @@ interface Open<T> {
 
 export class Questions<T> {
   readonly #openById = new Map<string, Open<T>>()
+
+  /** The outcome of a further question, if too many are open. */
+  get refusal(): Outcome<T> | undefined {
+    if (this.#openById.size < QUESTIONS_MAX) return undefined
+    const text = `${QUESTIONS_MAX} questions wait for other servers, which is the limit; await earlier ones first`
+    return { answerByName: new Map(), asked: 0, error: new Error(text) }
+  }
 
   /** Resolves once all members have answered or are gone, or when the time is over. */
   add({ id, to, reached, timeoutMs }: Question): Promise<Outcome<T>> {
