@@ -39,3 +39,21 @@ test('a full heap refuses calls in long queues only, until it has room again', a
   reading.mockRestore()
   expect(await codesOf('slow')).not.toContain('HEARSAY_QUEUE_FULL')
 })
+
+test('a publisher with a full heap keeps no long list, and sends that member every topic', async () => {
+  const options = { bind: '127.0.0.1:0', logger: false } as const
+  await using subscriber = await createNode({ name: 'a', ...options })
+  await Promise.all(
+    Array.from({ length: 400 }, (_, at) => subscriber.topic(`room ${at}`).subscribe(() => {})),
+  )
+  await using publisher = await createNode({ name: 'b', join: subscriber.address, ...options })
+  const heap = v8.getHeapStatistics()
+  const reading = vi
+    .spyOn(v8, 'getHeapStatistics')
+    .mockReturnValue({ ...heap, used_heap_size: heap.heap_size_limit })
+  onTestFinished(() => reading.mockRestore())
+  expect(await publisher.topic('room 399').subscribers()).toEqual(['a'])
+  const before = publisher.metrics().link_messages_sent_total ?? 0
+  expect(await publisher.topic('other').publish('')).toEqual({ taken: [], failed: [] })
+  expect(publisher.metrics().link_messages_sent_total).toBeGreaterThan(before)
+})

@@ -6,7 +6,7 @@ import type { Millis } from '../../core/index.ts'
 import { type Deferred, deferred, IGNORED } from '../async/waiting.ts'
 import type { Clock } from '../clock.ts'
 import { reasonOf } from '../links/errors.ts'
-import type { MessageLimits, QueueSize } from '../links/limits.ts'
+import { lacksHeap, type MessageLimits, type QueueSize } from '../links/limits.ts'
 import type { Session } from '../links/session.ts'
 import type { Channels } from '../messages/channels.ts'
 import { HeldMessages } from './held-messages.ts'
@@ -105,8 +105,7 @@ export class Peer {
     if (wants || run === undefined) this.listen()
     if (answers) return this.#answered.resolve()
     for (const topic of remove) this.topics?.delete(topic)
-    for (const topic of add) this.topics?.add(topic)
-    if ((this.topics?.size ?? 0) > this.#parts.limits.topics) this.topics = undefined
+    for (const topic of add) this.#addTopic(topic)
     this.hasSubscribed ||= add.length > 0
     if (add.length > 0 && run !== undefined) this.#answer(add)
     if (!more) this.#noteKnown()
@@ -161,6 +160,12 @@ export class Peer {
   end(): void {
     const waits = [this.#known, this.#greeted, this.#answered, this.#sending, this.#next]
     for (const one of waits) one?.resolve()
+  }
+
+  #addTopic(topic: string): void {
+    const { limits } = this.#parts
+    const size = this.topics?.add(topic).size ?? 0
+    if (size > limits.topics || lacksHeap(limits, size)) this.topics = undefined
   }
 
   /** Goes out before any message of these topics. The member sends no further update until it arrives. */
