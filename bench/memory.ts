@@ -1,99 +1,91 @@
-// Prints the heap that each table of docs/guarantees.md takes at its limit, with small entries. Each row
-// runs on a virtual cluster in a process of its own, and scales up from 20,000 entries.
+// Prints the heap that each table of docs/guarantees.md takes at its limit. Each row runs in a process of
+// its own, and scales up from a sample. Ends with status 1 if a table could fill a heap of 256 MiB.
 //
 //   npm run bench memory
 
 import { spawnSync } from 'node:child_process'
-import type { Node } from 'hearsay'
-import { expressStore } from 'hearsay/limits'
-import { type SimCluster, simCluster } from 'hearsay/testing'
+import { createNode, type Node } from 'hearsay'
+import { simCluster } from 'hearsay/testing'
+import { ROWS, type Row } from './memory-rows.ts'
 import { readFlags } from './support/flags.ts'
 
 const flags = readFlags('npm run bench memory -- [--only A,B]')
-const LIMITED = { timeoutMs: 60_000 }
 const SAMPLE = 20_000
 const BATCH = 1000
-
-type Add = (at: number) => Promise<unknown>
-
-interface Row {
-  readonly entries: number
-  /** The calls settle, and their entries stay. Otherwise they wait for a second member, and no time passes. */
-  readonly isKept?: boolean
-  readonly prepare: (node: Node, cluster: SimCluster) => Add | Promise<Add>
-}
-
-const waiting = (prepare: Row['prepare']): Row => ({ entries: 100_000, prepare })
-const kept = (entries: number, prepare: Row['prepare']): Row => ({ entries, prepare, isKept: true })
-
-const ROWS: Readonly<Record<string, Row>> = {
-  request: waiting((node) => (at) => node.request('n2', 'x', at)),
-  unplaced: waiting((node) => (at) => node.request({}, 'y', at)),
-  query: waiting((node) => (at) => node.query('x', at).then() as Promise<unknown>),
-  send: waiting((node) => (at) => node.channel('x').send('n2', at, LIMITED)),
-  sendAll: waiting((node) => (at) => node.channel('x').sendAll(at, LIMITED)),
-  publish: waiting((node) => (at) => node.topic('x').publish(at, LIMITED)),
-  join: waiting((_, cluster) => {
-    const node = cluster.start('n3')
-    return (at) => node.request('n2', 'x', at, LIMITED)
-  }),
-  unsent: { entries: 4096, prepare: (node) => (at) => node.broadcast('x', at) },
-  events: kept(16_384, (node) => (at) => node.broadcast('x', at)),
-  payloads: kept(32_768, (node) => () => node.broadcast('x', new Uint8Array(2048))),
-  loop: kept(100_000, async (node, cluster) => {
-    await cluster.complete(node.topic('y').subscribe())
-    return (at) => node.topic('y').publish(at)
-  }),
-  topics: kept(1_000_000, (node) => (at) => node.topic(`room ${at}`).subscribe(ignore)),
-  keys: kept(100_000, (node) => (at) => node.claim(`job ${at}`, { ttlMs: 3_600_000 })),
-  counts: kept(100_000, (node) => {
-    const store = expressStore(node, 'api')
-    return (at) => store.increment(`client ${at}`)
-  }),
-}
-
-function ignore(): void {}
+/** Three quarters of that heap. */
+const HEAP_MIB_MAX = 192
+const TUNNELS = { entries: 1024, nodes: 16 }
 
 function heapBytes(): number {
   globalThis.gc?.()
   return process.memoryUsage().heapUsed
 }
 
-async function fill(row: string, { entries, isKept, prepare }: Row): Promise<void> {
-  const cluster = await simCluster({ nodes: isKept ? 1 : 2, options: { logger: false } })
-  const node = cluster.node('n1')
-  for (const one of cluster.nodes) one.onRequest('x', () => '')
-  if (!isKept) await cluster.complete(cluster.node('n2').topic('x').subscribe(ignore))
-  await cluster.complete(node.topic('x').publish(''))
-  const add = await prepare(node, cluster)
+/** Fills a table on a virtual cluster, and returns the bytes of an entry. */
+async function fill(row: Row): Promise<number> {
+  const { entries, nodes = 1, payloadCopies = 16, restMs, sample = Math.min(entries, SAMPLE) } = row
+  const cluster = await simCluster({ nodes, options: { logger: false, limits: { payloadCopies } } })
+  const add = await row.prepare(cluster.node('n1'), cluster)
   const before = heapBytes()
+  let made = 0
   let refused = 0
   const count = () => refused++
-  let made = 0
-  while (made < Math.min(entries, SAMPLE) && refused === 0) {
-    const calls = Array.from({ length: Math.min(BATCH, entries - made) }, () =>
+  while (made < sample && refused === 0) {
+    const calls = Array.from({ length: Math.min(BATCH, sample - made) }, () =>
       add(made++).catch(count),
     )
-    await (isKept ? cluster.complete(Promise.all(calls)) : new Promise(setImmediate))
+    await (restMs === undefined ? new Promise(setImmediate) : cluster.complete(Promise.all(calls)))
   }
-  const bytes = heapBytes() - before
-  const held = made - refused
-  const figures = {
-    entries,
-    heap_mib: Math.ceil((bytes * entries) / held / 2 ** 20),
-    bytes_each: Math.round(bytes / held),
-  }
-  console.log(JSON.stringify({ row, ...figures }))
+  if (restMs !== undefined) await cluster.run(restMs)
+  const bytes = (heapBytes() - before) / (made - refused)
   await cluster.close()
+  return bytes
 }
 
-const wanted = flags.text('only', Object.keys(ROWS).join()).split(',')
-for (const [name, row] of Object.entries(ROWS).filter(([name]) => wanted.includes(name))) {
-  if (process.env.FILLS) await fill(name, row)
-  else {
-    const words = ['--expose-gc', ...process.execArgv, process.argv[1] ?? '', '--only', name]
-    const env = { ...process.env, FILLS: '1' }
-    if (spawnSync(process.execPath, words, { env, stdio: 'inherit' }).status !== 0)
-      process.exitCode = 1
+/** Tunnels need real sockets: compares a cluster that has them with one that uses UDP. */
+async function tunnelBytes(): Promise<number> {
+  const start = async (tcpOnly: boolean) => {
+    const before = heapBytes()
+    const nodes: Node[] = []
+    while (nodes.length < TUNNELS.nodes) {
+      const join = nodes.slice(0, 1).map(({ address }) => address)
+      nodes.push(
+        await createNode({
+          name: `n${nodes.length}`,
+          bind: '127.0.0.1:0',
+          logger: false,
+          join,
+          tcpOnly,
+        }),
+      )
+    }
+    for (const node of nodes) await node.ready({ atLeast: TUNNELS.nodes })
+    for (const node of nodes) await node.views()
+    const streams = nodes.reduce((sum, node) => sum + (node.metrics().streams_open ?? 0), 0)
+    return { bytes: heapBytes() - before, streams }
   }
+  // The first cluster also pays for compiled code.
+  await start(true)
+  const [udp, tcp] = [await start(false), await start(true)]
+  return (tcp.bytes - udp.bytes) / (tcp.streams - udp.streams)
+}
+
+async function measure(name: string): Promise<never> {
+  const row = ROWS[name]
+  const { entries } = row ?? TUNNELS
+  const bytes = Math.round(await (row === undefined ? tunnelBytes() : fill(row)))
+  const mib = Math.ceil((bytes * entries) / 2 ** 20)
+  const held = mib <= HEAP_MIB_MAX || row?.watchesHeap === true
+  console.log(JSON.stringify({ row: name, entries, heap_mib: mib, bytes_each: bytes, held }))
+  process.exit(held ? 0 : 1)
+}
+
+const names = [...Object.keys(ROWS), 'tunnels']
+const wanted = flags.text('only', names.join()).split(',')
+for (const name of names.filter((one) => wanted.includes(one))) {
+  if (process.env.FILLS) await measure(name)
+  const words = ['--expose-gc', ...process.execArgv, process.argv[1] ?? '', '--only', name]
+  const env = { ...process.env, FILLS: '1' }
+  if (spawnSync(process.execPath, words, { env, stdio: 'inherit' }).status !== 0)
+    process.exitCode = 1
 }
