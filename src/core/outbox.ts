@@ -16,7 +16,7 @@ import {
   TransmitQueue,
   transmitLimit,
 } from './tables/transmit-queue.ts'
-import type { PacketCodec } from './wire/packet.ts'
+import { areSame, type PacketCodec } from './wire/packet.ts'
 
 /** The part of the configuration that the outbox needs. */
 export interface OutboxRules {
@@ -208,12 +208,17 @@ export class Outbox {
     const drafts = this.#drafts
     this.#drafts = []
     this.#openByAddress.clear()
+    let last: Draft | undefined
+    let bytes: Uint8Array = EMPTY
     for (const draft of drafts) {
       if (draft.takesRumors && !this.isEmpty) {
         this.#fill(draft.parts, this.#room(draft.sizeBytes), draft.member)
       }
       if (draft.takesRumors && this.#rider.copies > 0) this.#takeRider(draft)
-      const bytes = this.#codec.pack(draft.parts, { crc: draft.checksum })
+      // The copies of one packet are encrypted once. A nonce never covers two different texts.
+      const isCopy = last?.checksum === draft.checksum && areSame(last.parts, draft.parts)
+      if (!isCopy) bytes = this.#codec.pack(draft.parts, { crc: draft.checksum })
+      last = draft
       this.#counters.add('packets_sent_total')
       this.#counters.add('packet_bytes_sent_total', bytes.length)
       effects.push({ kind: 'send', to: draft.to, bytes })

@@ -209,7 +209,7 @@ export class PacketCodec {
  * Whether both contain the same objects in the same order. Encoded messages are never written to
  * again.
  */
-function areSame(some: readonly Uint8Array[], others: readonly Uint8Array[]): boolean {
+export function areSame(some: readonly Uint8Array[], others: readonly Uint8Array[]): boolean {
   return some.length === others.length && some.every((one, at) => one === others[at])
 }
 

@@ -10,6 +10,10 @@ export type { Payload }
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true })
+const lenientDecoder = new TextDecoder()
+/** Up to this size, the exception of `decoder` costs more than the decoding. */
+const LENIENT_BYTES_MAX = 1024
+const REPLACEMENT = { character: '\uFFFD', firstByte: 0xef }
 const LTIME_DIGITS_MAX = 20
 
 /**
@@ -34,6 +38,11 @@ export function valueBytes(what: string, value: StateValue): Uint8Array {
 /** The text of UTF-8 bytes; empty if they are not UTF-8. */
 export function payloadText(payload: Uint8Array): string {
   try {
+    // Without that byte, only an invalid sequence results in the replacement character.
+    if (payload.length <= LENIENT_BYTES_MAX && !payload.includes(REPLACEMENT.firstByte)) {
+      const text = lenientDecoder.decode(payload)
+      return text.includes(REPLACEMENT.character) ? '' : text
+    }
     return decoder.decode(payload)
   } catch {
     return ''
