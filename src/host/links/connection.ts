@@ -16,6 +16,8 @@ const RECEIPT_MS = 500
 /** Receipts for less than this may wait for a moment. */
 const RECEIPT_MESSAGES = 250
 const RECEIPT_SOON_BYTES = 1_048_576
+/** Frames share a system call up to this size. */
+const WRITE_BYTES = 262_144
 const NUMBER_BYTES = 6
 /** Messages taken, bytes received, and the number of refusals. */
 const HEAD_BYTES = 2 * NUMBER_BYTES + 1
@@ -103,6 +105,18 @@ export class Connection {
       this.#number - this.#toldNumber >= RECEIPT_MESSAGES ||
       this.#receivedBytes - this.#toldBytes >= RECEIPT_SOON_BYTES
     )
+  }
+
+  /** The arrays of the next few frames. */
+  writeSome(queue: Outgoing, head: FrameHead): readonly Uint8Array[] {
+    const endBytes = this.#writtenBytes + WRITE_BYTES
+    let parts = this.write(queue, head) ?? []
+    while (queue.isUnwritten && this.#writtenBytes < endBytes) {
+      const frame = this.write(queue, { ...head, always: false })
+      if (frame === undefined) break
+      parts = parts.concat(frame)
+    }
+    return parts
   }
 
   /**

@@ -310,19 +310,13 @@ export class Link {
     const connection = this.#connection
     if (connection === undefined) return
     const nowMs = this.#parts.clock.now()
-    let isFirst = always
-    for (;;) {
-      const frame = connection.write(this.#queue, {
-        taken: this.session.taken,
-        refused: this.#refusalsToTell,
-        nowMs,
-        always: isFirst,
-      })
-      isFirst = false
-      if (frame === undefined) return
-      const { transport } = this.#parts
-      if (frame.length > 1 && transport.writeAll) transport.writeAll(connection.stream, frame)
-      else for (const bytes of frame) transport.write(connection.stream, bytes)
+    const { transport } = this.#parts
+    const head = { taken: this.session.taken, refused: this.#refusalsToTell, nowMs, always }
+    for (; ; head.always = false) {
+      const parts = connection.writeSome(this.#queue, head)
+      if (parts.length === 0) return
+      if (parts.length > 1 && transport.writeAll) transport.writeAll(connection.stream, parts)
+      else for (const bytes of parts) transport.write(connection.stream, bytes)
       this.#lookBy(nowMs + LOOK_MS)
     }
   }
