@@ -93,7 +93,9 @@ export const ROWS: Readonly<Record<string, Row>> = {
   nextValues: kept(100_000, nextValues, { sample: 5000 }),
   nextTags: kept(150_000, (node) => {
     const handler = nextCacheHandler(async () => node)
-    return (at) => handler.updateTags([`product ${at}`.padEnd(20)])
+    // Many share an event, since kept events are a table of their own.
+    const tagsFrom = (first: number) => times(1000, (at) => `product ${first + at}`.padEnd(20))
+    return (at) => handler.updateTags(at % 1000 === 0 ? tagsFrom(at) : [])
   }),
 }
 
