@@ -19,7 +19,7 @@ import { wireName } from './checks.ts'
 import { deliver } from './delivery.ts'
 import { encodeEnvelope, KIND } from './envelope.ts'
 import { checkType, type Format, formatOf } from './format.ts'
-import { encodeHeaders, withHeaders } from './headers.ts'
+import { encodeHeaders } from './headers.ts'
 import type { JoinGate } from './join-gate.ts'
 import type { ReceivedMessage } from './message.ts'
 import { OwnDeliveries } from './own-deliveries.ts'
@@ -141,12 +141,22 @@ export class Channels {
       )
   }
 
-  /** The bytes of a message, for any number of members. */
-  encode({ name, format }: Opened, message: unknown, options: MessageOptions): Parcel {
+  /** The bytes of a message, for any number of members. `roomBytes` stay free in front. */
+  encode(
+    { name, format }: Opened,
+    message: unknown,
+    options: MessageOptions,
+    roomBytes = 0,
+  ): Parcel {
     this.#warnings.unknownOptions('send or publish', options)
-    const { headers } = options
     const payload = format?.encode(message) ?? payloadView(message as Payload)
-    return withHeaders(encodeHeaders(headers), encodeEnvelope({ kind: this.#kind, name, payload }))
+    const headers = encodeHeaders(options.headers)
+    const parcel = encodeEnvelope(
+      { kind: this.#kind, name, payload },
+      roomBytes + (headers?.length ?? 0),
+    )
+    if (headers !== undefined) parcel.head.set(headers, roomBytes)
+    return parcel
   }
 
   async #sendAll(

@@ -54,23 +54,23 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
   [KIND.prefetched]: { numbered: false, named: true },
 }
 
-/** A small payload is copied, a large one is sent from where it is. */
-export function encodeEnvelope(envelope: Envelope): Parcel {
+/** A small payload is copied, a large one is sent from where it is. `roomBytes` stay free in front. */
+export function encodeEnvelope(envelope: Envelope, roomBytes = 0): Parcel {
   const { kind, number = 0, stamp = 0, timeoutMs = 0, name = '', payload } = envelope
   const isTimed = kind === KIND.timedRequest
   const { numbered, named } = FORM[kind]
   const nameBytes = named ? bytesOf(name) : undefined
   const numbers = isTimed ? 3 : Number(numbered)
-  const headBytes = 1 + numbers * NUMBER_BYTES + (nameBytes ? 1 + nameBytes.length : 0)
+  const headBytes = roomBytes + 1 + numbers * NUMBER_BYTES + (nameBytes ? 1 + nameBytes.length : 0)
   const isLarge = payload.length >= LARGE_BYTES
   const bytes = cutBytes(headBytes + (isLarge ? 0 : payload.length))
-  bytes[0] = kind
-  let at = 1
+  bytes[roomBytes] = kind
+  let at = roomBytes + 1
   if (numbered) at = writeNumber(bytes, at, number)
   if (isTimed) at = writeNumber(bytes, writeNumber(bytes, at, stamp), timeoutMs)
   if (nameBytes !== undefined) {
     bytes[at] = nameBytes.length
-    bytes.set(nameBytes, at + 1)
+    for (let i = 0; i < nameBytes.length; i++) bytes[at + 1 + i] = nameBytes[i] ?? 0
   }
   if (isLarge) return { head: bytes, body: payload }
   bytes.set(payload, headBytes)
@@ -78,15 +78,15 @@ export function encodeEnvelope(envelope: Envelope): Parcel {
 }
 
 /** Undefined for a kind of a later release, or a message that ends too early. */
-export function decodeEnvelope(bytes: Uint8Array): Required<Envelope> | undefined {
-  const kind = bytes[0] as Kind
+export function decodeEnvelope(bytes: Uint8Array, from = 0): Required<Envelope> | undefined {
+  const kind = bytes[from] as Kind
   const form = FORM[kind] as (typeof FORM)[Kind] | undefined
   if (form === undefined) return undefined
   const isTimed = kind === KIND.timedRequest
-  const number = form.numbered ? numberAt(bytes, 1) : 0
-  const stamp = isTimed ? numberAt(bytes, 1 + NUMBER_BYTES) : 0
-  const timeoutMs = isTimed ? numberAt(bytes, 1 + 2 * NUMBER_BYTES) : 0
-  let at = 1 + (isTimed ? 3 : Number(form.numbered)) * NUMBER_BYTES
+  const number = form.numbered ? numberAt(bytes, from + 1) : 0
+  const stamp = isTimed ? numberAt(bytes, from + 1 + NUMBER_BYTES) : 0
+  const timeoutMs = isTimed ? numberAt(bytes, from + 1 + 2 * NUMBER_BYTES) : 0
+  let at = from + 1 + (isTimed ? 3 : Number(form.numbered)) * NUMBER_BYTES
   let name = ''
   if (form.named) {
     const length = bytes[at++] ?? 0

@@ -40,19 +40,19 @@ export function withHeaders(headers: Uint8Array | undefined, message: Parcel): P
   return { head: concat(headers, message.head), body: message.body }
 }
 
-export function hasHeaders(bytes: Uint8Array): boolean {
-  return bytes[0] === HEADERS_KIND
+export function hasHeaders(bytes: Uint8Array, from = 0): boolean {
+  return bytes[from] === HEADERS_KIND
 }
 
 export function withoutHeaders(bytes: Uint8Array): Uint8Array {
-  return hasHeaders(bytes) ? bytes.subarray(endOfHeaders(bytes)) : bytes
+  return hasHeaders(bytes) ? bytes.subarray(endOfHeaders(bytes, 0)) : bytes
 }
 
 /** Undefined if they are malformed. They are frozen, because all listeners share them. */
-export function decodeHeaders(bytes: Uint8Array): MessageHeaders | undefined {
-  if (!hasHeaders(bytes)) return NO_HEADERS
+export function decodeHeaders(bytes: Uint8Array, from = 0): MessageHeaders | undefined {
+  if (!hasHeaders(bytes, from)) return NO_HEADERS
   try {
-    const json = payloadText(bytes.subarray(PREFIX_BYTES, endOfHeaders(bytes)))
+    const json = payloadText(bytes.subarray(from + PREFIX_BYTES, endOfHeaders(bytes, from)))
     const headers: unknown = JSON.parse(json)
     checkHeaders(headers)
     return Object.freeze(headers)
@@ -61,6 +61,8 @@ export function decodeHeaders(bytes: Uint8Array): MessageHeaders | undefined {
   }
 }
 
-function endOfHeaders(bytes: Uint8Array): number {
-  return PREFIX_BYTES + (bytes[1] ?? 0) * 256 + (bytes[2] ?? 0)
+/** Where the envelope begins. */
+export function endOfHeaders(bytes: Uint8Array, from: number): number {
+  if (!hasHeaders(bytes, from)) return from
+  return from + PREFIX_BYTES + (bytes[from + 1] ?? 0) * 256 + (bytes[from + 2] ?? 0)
 }

@@ -21,7 +21,7 @@ import type { Publication } from './held-messages.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Roles } from './roles.ts'
-import { STAMP_BYTES } from './stamp.ts'
+import { withoutStamp } from './stamp.ts'
 import { hintsAt } from './topic-hints.ts'
 
 /** After this time, a joining member learns from its seed that this node wants lists. */
@@ -60,6 +60,7 @@ export class DirectRoute {
   /** Lets members relay the payload, if it is large and has many receivers. */
   spread(topic: string, message: Parcel): Outbound {
     const { large, peers } = this.#parts
+    if (message.body.length === 0) return message
     return large.spread(message, (name) => peers.find(name)?.maySubscribe(topic) === true)
   }
 
@@ -69,6 +70,7 @@ export class DirectRoute {
     if (!peer.maySubscribe(publication.topic)) return settle.resolve(false)
     const message = peer.run === undefined ? this.#plain(publication) : publication.message
     if (message.shorten !== undefined) peer.announce(publication.topic)
+    publication.copy?.retain()
     this.#parts.sender.pass(peer.name, message, new Receipt(this, peer, publication, settle))
   }
 
@@ -98,6 +100,7 @@ export class DirectRoute {
   }
 
   #hold(peer: Peer, publication: Publication, settle: Settle<boolean>): void {
+    publication.copy?.retain()
     const isAwaited =
       settle !== IGNORED && (this.#grantGrace(peer) || this.#isLikely(peer, publication.topic))
     const held = isAwaited ? settle : IGNORED
@@ -143,8 +146,7 @@ export class DirectRoute {
 
   #plain(publication: Publication): Outbound {
     const { topic, message } = publication
-    const { head, body } = message
-    publication.plain ??= this.spread(topic, { head: head.subarray(STAMP_BYTES), body })
+    publication.plain ??= this.spread(topic, withoutStamp(message))
     return publication.plain
   }
 }
@@ -164,6 +166,7 @@ class Receipt implements Settle<void> {
   }
 
   resolve(): void {
+    this.#publication.copy?.release()
     this.#settle.resolve(true)
   }
 

@@ -5,6 +5,7 @@ import { IGNORED, type Settle } from '../async/waiting.ts'
 import type { QueueSize } from '../links/limits.ts'
 import { sizeOf } from '../links/parcel.ts'
 import type { Outbound } from '../messages/backlogs.ts'
+import type { BodyCopy } from './body-copy.ts'
 import type { Progress } from './publish-log.ts'
 
 /** A message on the direct route. All its receivers share this object. */
@@ -12,6 +13,8 @@ export interface Publication {
   readonly topic: string
   readonly serial: number
   readonly message: Outbound
+  /** The memory of its body, if that can be used again. */
+  readonly copy: BodyCopy | undefined
   /** The progress of its topic without it. */
   readonly before: Progress
   /** The message without its stamp, once an earlier release has needed that. */

@@ -17,12 +17,13 @@ import { deliver, type Ended } from '../messages/delivery.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
+import { BodyCopy } from './body-copy.ts'
 import type { DirectRoute } from './direct-route.ts'
 import type { Publication } from './held-messages.ts'
 import type { Peers } from './peers.ts'
 import type { PublishLog } from './publish-log.ts'
 import type { Roles } from './roles.ts'
-import { STAMP_BYTES, withStamp } from './stamp.ts'
+import { STAMP_BYTES, withoutStamp, writeStamp } from './stamp.ts'
 import type { TreeSender } from './tree-sender.ts'
 
 /** Up to so many times `payloadCopies` other members, a publisher asks them all for their lists. */
@@ -85,7 +86,7 @@ export class Publisher {
   ): Promise<Delivery> {
     const { activity, channels, gate } = this.#parts
     checkWaiting(options)
-    const message = channels.encode(opened, value, options)
+    const message = channels.encode(opened, value, options, STAMP_BYTES)
     const counts = activity.topics.of(opened.name)
     counts.published++
     try {
@@ -108,11 +109,14 @@ export class Publisher {
     const { activity, channels, gate } = this.#parts
     checkWaiting(options)
     options.signal?.throwIfAborted()
-    const message = detached(channels.encode(opened, value, options), value)
+    const encoded = channels.encode(opened, value, options, STAMP_BYTES)
+    const isOurs = encoded.body.length === 0 || typeof value === 'string'
+    const copy = isOurs ? undefined : new BodyCopy(encoded.body)
+    const message = copy === undefined ? encoded : { head: encoded.head, body: copy.bytes }
     const counts = activity.topics.of(opened.name)
     counts.published++
     try {
-      if (gate.isOpen) this.#send(opened.name, message)
+      if (gate.isOpen) this.#send(opened.name, message, copy)
       else await gate.pass(sizeOf(message), options, async () => this.#send(opened.name, message))
     } catch (error) {
       counts.errors++
@@ -152,7 +156,7 @@ export class Publisher {
     const publication = this.#publication(topic, message)
     const isLimited = waiting.signal !== undefined || waiting.timeoutMs !== undefined
     return deliver(names, (to: string, settle: Ended) => {
-      if (to === selfName) return sender.begin(to, message, settle, waiting)
+      if (to === selfName) return sender.begin(to, withoutStamp(message), settle, waiting)
       if (unreachable.has(to)) return settle.reject(notTaken('unreachable', to, TWO_LEAVES))
       if (!isLimited) return direct.send(peers.of(to), publication, settle)
       const begin = (ended: Settle<boolean>) => direct.send(peers.of(to), publication, ended)
@@ -160,27 +164,31 @@ export class Publisher {
     })
   }
 
-  #send(topic: string, message: Parcel): void {
+  #send(topic: string, message: Parcel, copy?: BodyCopy): void {
     const { channels, direct, peers, sender, selfName } = this.#parts
     const refusal = this.closed ?? tooLarge(message)
     if (refusal !== undefined) throw refusal
-    if (sizeOf(message) <= TREE_BYTES_MAX && this.#takesTree(topic))
-      this.#sendByTree(topic, message)
+    const takesTree = sizeOf(message) <= TREE_BYTES_MAX && this.#takesTree(topic)
+    let publication: Publication | undefined
+    if (takesTree) this.#sendByTree(topic, message)
     else {
       const living = peers.living()
-      const publication = this.#publication(topic, message)
+      publication = this.#publication(topic, message, copy)
       for (const peer of living) direct.send(peer, publication, IGNORED)
     }
-    if (channels.hasListener(topic)) sender.pass(selfName, message, IGNORED)
+    if (channels.hasListener(topic)) sender.pass(selfName, withoutStamp(message), IGNORED)
+    publication?.copy?.release()
   }
 
-  #publication(topic: string, plain: Parcel): Publication {
+  #publication(topic: string, whole: Parcel, bodyCopy?: BodyCopy): Publication {
     const { direct, log, roles } = this.#parts
     roles.take('publishes')
     const before = log.progressOf(topic)
     const stamp = log.add(topic, false)
-    const message = direct.spread(topic, withStamp(stamp, plain))
-    return { topic, serial: stamp.serial, message, before, plain: undefined }
+    writeStamp(stamp, whole.head)
+    const message = direct.spread(topic, whole)
+    const copy = message.shorten === undefined ? bodyCopy : undefined
+    return { topic, serial: stamp.serial, message, copy, before, plain: undefined }
   }
 
   #takesTree(topic: string): boolean {
@@ -205,10 +213,11 @@ export class Publisher {
   #sendByTree(topic: string, message: Parcel): void {
     const { log, peers, roles, tree } = this.#parts
     if (tree.isFinished) throw new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
-    const refusal = tree.waiting.add(STAMP_BYTES + sizeOf(message))
+    const refusal = tree.waiting.add(sizeOf(message))
     if (refusal !== undefined) throw refusal
     roles.take('publishes')
-    tree.send(withStamp(log.add(topic, true), message))
+    writeStamp(log.add(topic, true), message.head)
+    tree.send(message)
     if (!peers.wantsLists && ++this.#unsampled >= SAMPLE_MESSAGES) void this.#sample(topic)
   }
 
@@ -224,14 +233,6 @@ export class Publisher {
     for (const member of sample) if ((await ask(member, topic)) !== false) return
     peers.living()
   }
-}
-
-/** Copies a large payload, since the caller may change its bytes as soon as the call has resolved. */
-function detached(message: Parcel, value: unknown): Parcel {
-  const { head, body } = message
-  return body.length === 0 || typeof value === 'string'
-    ? message
-    : { head, body: new Uint8Array(body) }
 }
 
 function tooLarge({ body }: Parcel): HearsayError | undefined {

@@ -2,7 +2,6 @@
 // so that a subscriber can keep the order across both routes, and can tell what it has missed.
 
 import type { Parcel } from '../links/parcel.ts'
-import { cutBytes } from '../links/slab.ts'
 
 export interface Stamp {
   /** Distinguishes the process runs of the publisher. */
@@ -21,15 +20,17 @@ const NUMBER_BYTES = 6
 const AT = { isSwitch: 1, run: 2, serial: 8, previous: 14 } as const
 export const STAMP_BYTES = 20
 
-export function withStamp(stamp: Stamp, { head, body }: Parcel): Parcel {
-  const bytes = cutBytes(STAMP_BYTES + head.length)
+/** Fills the room that was left in front of a message. */
+export function writeStamp(stamp: Stamp, bytes: Uint8Array): void {
   bytes[0] = STAMP_KIND
   bytes[AT.isSwitch] = stamp.isSwitch ? 1 : 0
   writeNumber(bytes, AT.run, stamp.run)
   writeNumber(bytes, AT.serial, stamp.serial)
   writeNumber(bytes, AT.previous, stamp.previous)
-  bytes.set(head, STAMP_BYTES)
-  return { head: bytes, body }
+}
+
+export function withoutStamp({ head, body }: Parcel): Parcel {
+  return { head: head.subarray(STAMP_BYTES), body }
 }
 
 /** Undefined if the message has no stamp. */

@@ -13,7 +13,7 @@ import type { Verdict } from '../links/verdict.ts'
 import type { Hear } from '../messages/channels.ts'
 import { decodeEnvelope, KIND } from '../messages/envelope.ts'
 import { checkType } from '../messages/format.ts'
-import { decodeHeaders, withoutHeaders } from '../messages/headers.ts'
+import { decodeHeaders, endOfHeaders } from '../messages/headers.ts'
 import { ReceivedMessage } from '../messages/message.ts'
 import { ANSWER_WITHIN_MS, type Requests } from '../messages/requests.ts'
 import { DirectRoute, type DirectRouteParts } from './direct-route.ts'
@@ -127,9 +127,8 @@ export class Topics {
   receive(stamped: Uint8Array, from: string, byTree = false): Verdict | undefined {
     const stamp = decodeStamp(stamped)
     if (stamp === undefined) return undefined
-    const bytes = stamped.subarray(STAMP_BYTES)
-    const headers = decodeHeaders(bytes)
-    const envelope = decodeEnvelope(withoutHeaders(bytes))
+    const headers = decodeHeaders(stamped, STAMP_BYTES)
+    const envelope = decodeEnvelope(stamped, endOfHeaders(stamped, STAMP_BYTES))
     if (headers === undefined || envelope?.kind !== KIND.topic) return false
     const message = new ReceivedMessage(from, envelope.payload, headers)
     return this.#sources.receive({ topic: envelope.name, message, stamp, byTree })

@@ -3,10 +3,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { payloadBytes } from '../../../src/host/events/payload.ts'
-import { EMPTY_PARCEL, NO_BYTES } from '../../../src/host/links/parcel.ts'
+import { NO_BYTES } from '../../../src/host/links/parcel.ts'
 import { decodeBatch, encodeBatch } from '../../../src/host/topics/batch.ts'
 import { PublishLog } from '../../../src/host/topics/publish-log.ts'
-import { decodeStamp, withStamp } from '../../../src/host/topics/stamp.ts'
+import { decodeStamp, STAMP_BYTES, writeStamp } from '../../../src/host/topics/stamp.ts'
 import { decodeUpdate } from '../../../src/host/topics/update.ts'
 import { ManualClock } from '../../../src/testing/manual-clock.ts'
 
@@ -20,7 +20,9 @@ test('a stamp is read as it was written', () => {
   })
   fc.assert(
     fc.property(stamps, (stamp) => {
-      expect(decodeStamp(withStamp(stamp, EMPTY_PARCEL).head)).toEqual(stamp)
+      const bytes = new Uint8Array(STAMP_BYTES)
+      writeStamp(stamp, bytes)
+      expect(decodeStamp(bytes)).toEqual(stamp)
     }),
   )
 })

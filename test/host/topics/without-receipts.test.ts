@@ -155,3 +155,19 @@ describe('along the tree', () => {
     expect(cluster.sequences()).toEqual(['one'])
   })
 })
+
+test('large payloads from one array arrive unchanged, however late each subscriber confirms them', async () => {
+  await using cluster = await subscribed({ nodes: 3 })
+  const bytes = new Uint8Array(20_000)
+  for (const text of numbers(12)) {
+    if (text === '0' || text === '6') {
+      cluster.disconnect('n3')
+      cluster.freeze('n3', 500)
+    }
+    new TextEncoder().encodeInto(text.padEnd(bytes.length), bytes)
+    await cluster.publish(bytes)
+    await cluster.run(200)
+  }
+  await cluster.run(3000)
+  expect(cluster.sequences()).toEqual([String(numbers(12))])
+})
