@@ -7,6 +7,7 @@ import type { Member } from '../swim/member.ts'
 import { encodeMissing, type StateMissing } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
 import { giveUpLeases } from './lease-ages.ts'
+import { isOver } from './leases.ts'
 import { keepMs, neighbours } from './partners.ts'
 import { reactToEviction } from './reactions.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
@@ -64,8 +65,18 @@ export function removeCounted(parts: LocalParts, name: string): boolean {
 
 /** Whether all members that count are here, and follow the same rules for tombstones. */
 export function isComplete(parts: StateFacts): boolean {
-  const { isComplete } = parts.state.counted
-  return isComplete && v1Members(parts).length === 0 && !seeksOthers(parts)
+  const isNoneAwaited = parts.state.counted.isComplete || areMissingGivenUp(parts)
+  return isNoneAwaited && v1Members(parts).length === 0 && !seeksOthers(parts)
+}
+
+/** Whether the leases of each missing member were given up, as after its removal at another member. */
+function areMissingGivenUp({ state: { counted, leases, store } }: StateFacts): boolean {
+  const givenUp = counted.removable.filter((name) => {
+    const feed = store.feedsOf(name).at(-1)
+    const run = feed && leases.find(feed)
+    return run?.hiddenMs === Number.NEGATIVE_INFINITY && !isOver(run)
+  })
+  return givenUp.length === counted.missingCount
 }
 
 /** Whether this node is alone and its configuration says that there are others. */

@@ -38,14 +38,11 @@ test('members that are replaced twice a day free the leases and own keys of a ki
   expect(leases()).toEqual([0, 0, 0])
 })
 
-test('a removal at one member frees the presence at all, and at each member the other leases', async () => {
+test('a removal at one member frees presence and other leases at all', async () => {
   const { cluster, leases } = await start()
   cluster.kill('pod')
   await cluster.run(40_000)
   await cluster.node('a').remove('pod')
-  await cluster.run(15_000)
-  expect(leases()[1]).toBe(1)
-  await cluster.node('b').remove('pod')
   await cluster.run(30_000)
   expect(leases()).toEqual([0, 0])
 })
