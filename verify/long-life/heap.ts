@@ -26,7 +26,7 @@ const FORMER_BYTES = 160
 const SLACK_BYTES = 50_000
 const OUTSIDE = /^(Virtual|SimCluster$|Network$|Agenda$|ClusterLog$|global|system \/ NativeContext)/
 const ENGINE = ['code', 'object shape', 'hidden', 'synthetic']
-const CONTAINER = /^(Object|Array|Map|Set|Promise|\w+Array|ArrayBuffer|system.*)$/
+const CONTAINER = /^(Object|Array|Map|WeakMap|Set|Promise|\w+Array|ArrayBuffer|system.*)$/
 
 class HeapRoot {
   node: Node | undefined
@@ -44,7 +44,9 @@ export async function heapOf(node: Node): Promise<Heap> {
     bytesByHolder.set(holder, (bytesByHolder.get(holder) ?? 0) + bytes)
     const isClass = type === 'object' && !CONTAINER.test(name)
     for (const [field, to] of graph.referencesOf(at)) {
-      if (!holderByObject.has(to)) holderByObject.set(to, isClass ? `${name}.${field}` : holder)
+      if (holderByObject.has(to)) continue
+      const isVariable = !isClass && graph.object(to).name === 'WeakMap'
+      holderByObject.set(to, isClass || isVariable ? `${name}.${field}` : holder)
     }
   }
   return bytesByHolder

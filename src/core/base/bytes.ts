@@ -176,7 +176,7 @@ export class ByteWriter {
   }
 }
 
-const BORROWED_BYTES_MAX = 65_536
+const BORROWED_BYTES_MAX = 16_384
 let borrowed = new ByteWriter()
 
 /**

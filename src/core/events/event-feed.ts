@@ -39,6 +39,8 @@ export class EventFeed {
   /** The events that were skipped last are older than this. */
   skippedBeforeMs = 0
   #released = 0
+  /** Events up to this one count as received. */
+  #packedLast = 0
   readonly #had = new NumberSet()
   readonly #held = new Map<number, HeldEvent>()
   /** The held events that have come in a batch. */
@@ -87,8 +89,24 @@ export class EventFeed {
     return this.#movedMs
   }
 
+  /** A complete feed as one number: its last event, negative for topics; 0 if none has arrived. */
+  get packed(): number {
+    if (this.isOfTopics === undefined) return 0
+    return this.isOfTopics ? -this.#last : this.#last
+  }
+
+  /** Makes a new feed continue a packed one. */
+  unpack(packed: number): void {
+    if (packed === 0) return
+    const last = Math.abs(packed)
+    this.isOfTopics = packed < 0
+    this.#packedLast = this.#last = this.#released = this.#firstHad = last
+    this.#first = last + 1
+    this.#dropped = { seq: last, heardMs: 0 }
+  }
+
   has(seq: number): boolean {
-    return this.#had.has(seq)
+    return (seq > 0 && seq <= this.#packedLast) || this.#had.has(seq)
   }
 
   /** Whether an event is missing that has not been given up or skipped. */

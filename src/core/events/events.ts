@@ -31,6 +31,9 @@ export type Arrival = 'new' | 'echo' | 'old' | 'full'
  */
 export const EVENTS_HELD_MAX = 16_384
 const BYTES_HELD_MAX = 16 * 1_048_576
+/** Repairs need an event for ten minutes. Questions about its spread may come later. */
+const HELD_MS = 3_600_000
+const EXPIRE_EVERY_MS = 600_000
 /** The most events without an origin at one Lamport time, since a sender could add any number. */
 const PLAIN_PER_TIME_MAX = 64
 
@@ -69,8 +72,9 @@ export class EventLog {
   readonly #topics = new Lane()
   /** Past the Lamport time of our last event, even if that has not been sent yet. */
   readonly #written = new LamportClock()
-  /** The highest Lamport time of which an event is no longer held. */
+  /** The highest Lamport time of which an event was dropped for lack of room. */
   #forgotten = -1n
+  #expiredMs = Number.NEGATIVE_INFINITY
 
   /** The origin of the next event of this name that `author`, this node, writes. */
   nextOrigin(author: string, name: string, random: Random, nowMs: number): EventOrigin {
@@ -131,6 +135,18 @@ export class EventLog {
     return this.#at(ltime).map(({ event }) => event)
   }
 
+  /** Drops old events whose feeds recognize them, and packs old feeds. Events without an origin stay. */
+  expire(nowMs: number): void {
+    if (nowMs < this.#expiredMs + EXPIRE_EVERY_MS) return
+    this.#expiredMs = nowMs
+    const isOld = ({ event, origin }: Holding) =>
+      origin !== undefined && nowMs - event.heardMs > HELD_MS
+    for (const { own, others } of [this.#broadcasts, this.#topics]) {
+      for (const holding of [...own.takeAll(isOld), ...others.takeAll(isOld)]) this.#drop(holding)
+    }
+    this.feeds.packSilent(nowMs, (feed) => !this.isOwn(feed))
+  }
+
   #laneOf(name: string): Lane {
     return name === TOPIC_EVENT ? this.#topics : this.#broadcasts
   }
@@ -167,7 +183,10 @@ export class EventLog {
     if (origin !== undefined) feed?.hold(origin.seq, event)
     const { own, others, ownFeed } = this.#laneOf(name)
     const held = feed !== undefined && feed === ownFeed ? own : others
-    for (const dropped of held.add(holding)) this.#drop(dropped)
+    for (const dropped of held.add(holding)) {
+      this.#drop(dropped)
+      if (dropped.event.ltime > this.#forgotten) this.#forgotten = dropped.event.ltime
+    }
   }
 
   #drop(holding: Holding): void {
@@ -175,7 +194,6 @@ export class EventLog {
     const left = this.#at(event.ltime).filter((one) => one !== holding)
     if (left.length > 0) this.#holdingsByTime.set(event.ltime, left)
     else this.#holdingsByTime.delete(event.ltime)
-    if (event.ltime > this.#forgotten) this.#forgotten = event.ltime
     if (origin !== undefined) this.feeds.find(origin)?.drop(origin.seq)
   }
 }

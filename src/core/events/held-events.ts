@@ -39,6 +39,16 @@ export class HeldEvents {
     return dropped
   }
 
+  /** Removes and returns the events that pass a test. */
+  takeAll(isTaken: (holding: Holding) => boolean): readonly Holding[] {
+    const held = this.#holdings.slice(this.#from)
+    const taken = held.filter(isTaken)
+    this.#holdings = held.filter((holding) => !isTaken(holding))
+    this.#from = 0
+    for (const holding of taken) this.#bytes -= sizeOf(holding)
+    return taken
+  }
+
   #isOver(): boolean {
     const count = this.#holdings.length - this.#from
     return count > this.#countMax || (this.#bytes > this.#bytesMax && count > 1)

@@ -68,6 +68,8 @@ export function scheduleDigest(parts: Parts, { isCrowded = false } = {}): void {
 export function compareEvents(parts: Parts): void {
   if (parts.membership.leaving) return
   const { events, now } = parts
+  // Serf's push/pull repeats events of any age, and without their origin.
+  if (parts.config.application !== 'serf') events.expire(now)
   const feeds = activeFeeds(parts)
   if (feeds.length === 0 && !events.wantsSummary) return
   for (const feed of feeds) giveUpLost(parts, feed)

@@ -4,9 +4,6 @@
 import type { Entry } from './entry.ts'
 import { firstNotBefore } from './search.ts'
 
-/** Overwritten entries that may stay beyond the number of current ones. */
-const SLACK = 16
-
 export class VersionOrder {
   #entries: Entry[] = []
   #stale = 0
@@ -24,7 +21,7 @@ export class VersionOrder {
     entry.isCurrent = false
     this.#stale++
     const current = this.#entries.length - this.#stale
-    if (current > 0 && this.#stale <= current + SLACK) return
+    if (this.#stale <= current) return
     this.#entries = this.#entries.filter(({ isCurrent }) => isCurrent)
     this.#stale = 0
   }

@@ -19,8 +19,8 @@ const SLOTS = 1 << SLOT_BITS
 /** 2³² over the golden ratio: keys that differ in few bits land far apart (Knuth, vol. 3 §6.4). */
 const SPREAD = 0x9e37_79b1
 const GENERATIONS = 2048
-/** A larger output buffer, after a huge push/pull, is released after use. */
-const KEPT_OUTPUT_BYTES = 262_144
+/** A larger output buffer, as for a push/pull, is released after use. */
+const KEPT_OUTPUT_BYTES = 16_384
 
 /**
  * The table (prefix code, byte) → code by open addressing, and the output. One instance is enough

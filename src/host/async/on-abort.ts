@@ -19,6 +19,8 @@ function listenTo(signal: AbortSignal): Set<() => void> {
   const callAll = () => {
     const due = [...calls]
     calls.clear()
+    // A weak map does not shrink when the garbage collector removes its keys.
+    callsBySignal.delete(signal)
     for (const call of due) call()
   }
   signal.addEventListener('abort', callAll, { once: true })

@@ -3,8 +3,9 @@
 
 import type { Millis } from '../../core/index.ts'
 
-/** A smaller table is not searched for expired rows. */
+/** A table is searched for expired rows when it has doubled to at least this size, or after this time. */
 const SWEEP_SIZE_MIN = 1024
+const SWEEP_AFTER_MS = 600_000
 /** A full table is searched for expired rows at most this often. */
 const SWEEP_EVERY_MS = 1000
 const EVICTED_SHARE = 0.01
@@ -37,8 +38,8 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
   /** Stores a row as the newest one. Returns false if the key is new and the table is full. */
   set(key: string, row: Row, now: Millis): boolean {
     this.#rowByKey.delete(key)
-    const needsRoom = this.size >= this.#rowsMax && now >= this.#sweptMs + SWEEP_EVERY_MS
-    if (needsRoom || this.size >= this.#sweepSize) this.#sweep(now)
+    const pauseMs = this.size >= this.#rowsMax ? SWEEP_EVERY_MS : SWEEP_AFTER_MS
+    if (now >= this.#sweptMs + pauseMs || this.size >= this.#sweepSize) this.#sweep(now)
     if (this.size >= this.#rowsMax) return false
     this.#rowByKey.set(key, row)
     return true
