@@ -28,6 +28,7 @@ import { isOutside } from './networks.ts'
 import { drop, type Parts, type Timer } from './parts.ts'
 import { writeFeeds } from './replication/disk-records.ts'
 import { retryAllEarlyFeeds } from './replication/early-feeds.ts'
+import { unconfirmedWrites } from './replication/handing-over.ts'
 import { keepMs } from './replication/partners.ts'
 import { noteOverload } from './replication/tasks.ts'
 import { setWall } from './replication/wall-clock.ts'
@@ -108,6 +109,10 @@ export class Core implements Machine, Reads {
 
   viewChecksum(): number {
     return this.#parts.viewChecksum.value
+  }
+
+  get unconfirmedWrites(): number {
+    return unconfirmedWrites(this.#parts)
   }
 
   get unsent(): number {

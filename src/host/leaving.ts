@@ -33,6 +33,7 @@ export interface LeavingParts {
   readonly drainPayloads: () => number
   /** Events of this node that it has not begun to send. */
   readonly unsentEvents: () => number
+  readonly unconfirmedWrites: () => number
   /** Returns a test of whether the packets that were sent by TCP have arrived. */
   readonly endTunnels: () => () => boolean
 }
@@ -102,10 +103,12 @@ function isNone(unfinished: Unfinished): boolean {
 }
 
 function report(parts: LeavingParts, timeoutMs: Millis): Unfinished | undefined {
+  const writes = parts.unconfirmedWrites()
   const unfinished = {
     ...parts.messenger.unfinished(),
     ...parts.coordination.unfinished(),
     events: parts.drainPayloads() + parts.unsentEvents(),
+    ...(writes > 0 && { writes }),
   }
   if (isNone(unfinished)) return undefined
   const text =

@@ -308,6 +308,7 @@ export class Runtime {
       needsJoin: () => this.#needsJoin(),
       coordination: this.coordination,
       drainPayloads: () => this.broadcasting.drain(),
+      unconfirmedWrites: () => this.#parts.machine.unconfirmedWrites ?? 0,
       unsentEvents: () => this.#parts.machine.unsent ?? 0,
     }
     const unfinished =

@@ -107,6 +107,8 @@ export interface Reads {
   viewChecksum(): number
   /** Our own user messages that have not entered the transmit queue. */
   readonly unsent?: number | undefined
+  /** Our writes of shared keys that no living member has acknowledged. */
+  readonly unconfirmedWrites?: number | undefined
   /** Messages that wait to be sent: about membership, and user messages. */
   queued(): { readonly membership: number; readonly user: number }
   readonly state: StateReads

@@ -11,12 +11,12 @@ import { applyVerdict } from './verdicts.ts'
 
 const DONE: Outcome = { kind: 'ok' }
 
-/** Starts to leave. Handing over state takes at most half of the time. */
+/** Starts to leave, by handing over state. */
 export function leave(parts: Parts, timeoutMs: number, id: CommandId): void {
   parts.leaveId = id
   parts.timers.set('leave', parts.now + timeoutMs, { kind: 'leave', id })
   const untilMs = parts.now + timeoutMs
-  handOverThen(parts, timeoutMs / 2, () => announceLeave(parts, untilMs - parts.now))
+  handOverThen(parts, timeoutMs, () => announceLeave(parts, untilMs - parts.now))
 }
 
 function announceLeave(parts: Parts, timeoutMs: Millis): void {

@@ -53,6 +53,7 @@ export function noteAcknowledgement(
   const { state } = parts
   state.owned?.noteHeld(name, theirs)
   state.shared?.noteHeld(name, theirs.shared)
+  state.handover?.answered.add(name)
   noteAhead(parts, name, theirs)
   state.agreement?.noteWritten(name, theirs.written)
   if (theirs.over !== undefined) noteTakenOver(parts, theirs.over)

@@ -1,44 +1,85 @@
-// Before this node leaves, waits until a few other members hold all its writes.
+// Before this node leaves, waits until other members hold all its writes.
+//
+// A few holders are not enough, since they may be leaving too. So it waits for each of the next members on the ring
+// that answers. A large delta counts only once it is complete: if all members shared the budget for pulls, none
+// might finish in time. So three at a time are preferred, and fetch outside that budget.
 
 import type { Millis } from '../contract/io.ts'
-import { isSharing, partnerNames, partnerTest } from './partners.ts'
-import type { LocalParts, StateFacts } from './state-parts.ts'
+import type { Member } from '../swim/member.ts'
+import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
+import { isSharing, partnerTest } from './partners.ts'
+import type { Handover } from './replication-state.ts'
+import type { PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask, hurrySpread } from './tasks.ts'
 
-/** The number of members that must hold the writes, or all if there are fewer. */
-const HOLDERS_MAX = 3
+const RECEIVERS_MAX = 32
+const PREFERRED_MAX = 3
+/** With so many holders, this node does not wait for members that have been silent for `SILENT_MS`. */
+const HOLDERS_MIN = 3
+const SILENT_MS = 500
 const CHECK_EVERY_MS = 50
-/** Time until other members are asked. */
-const ASK_EVERY_MS = 500
+const COMPARE_EVERY_MS = 200
+/** The share of the time limit that the wait may take; the larger one while members fetch. */
+const SHARE = 0.5
+const FETCHING_SHARE = 0.8
 
-/** Calls `then` once enough members hold all writes, at the latest after `waitMs`. */
-export function handOverThen(parts: LocalParts, waitMs: Millis, then: () => void): void {
-  const { state } = parts
-  const untilMs = parts.now + waitMs
-  let askedMs = Number.NEGATIVE_INFINITY
+/** Calls `then` once the others hold all writes, or the time for that is over. */
+export function handOverThen(parts: PacketParts, timeoutMs: Millis, then: () => void): void {
+  const { state, now: sinceMs } = parts
   for (const owned of [state.owned, state.shared]) if (owned) hurrySpread(parts, owned)
-  state.handover = () => {
-    if (isSafe(parts) || parts.now >= untilMs) {
-      state.handover = undefined
-      return then()
-    }
-    if (parts.now - askedMs >= ASK_EVERY_MS) {
-      askedMs = parts.now
-      const asked = parts.members.pick(HOLDERS_MAX, partnerTest(parts))
-      for (const { name } of asked) state.newcomers.add(name)
-      expectTask(parts, 'sync', parts.now)
-    }
-    expectTask(parts, 'handover', parts.now + CHECK_EVERY_MS)
+  const check = () => {
+    const share = parts.now < handover.fetchedMs + SILENT_MS ? FETCHING_SHARE : SHARE
+    const awaited = awaitedMembers(parts, handover)
+    if (awaited.length > 0 && parts.now < sinceMs + share * timeoutMs)
+      return ask(parts, handover, awaited)
+    state.handover = undefined
+    then()
   }
-  state.handover()
+  const times = {
+    sinceMs,
+    comparedMs: Number.NEGATIVE_INFINITY,
+    fetchedMs: Number.NEGATIVE_INFINITY,
+  }
+  const handover: Handover = { check, answered: new Set(), preferred: [], ...times }
+  state.handover = handover
+  check()
 }
 
-function isSafe(parts: StateFacts): boolean {
-  const { state, config } = parts
-  if (!isSharing(parts) || config.stateSyncIntervalMs === 0) return true
-  const others = partnerNames(parts)
-  return [state.owned, state.shared].every((own) => {
-    const holders = others.filter((name) => !own || own.heldBy(name) >= own.feed.replica.base)
-    return holders.length >= Math.min(HOLDERS_MAX, others.length)
-  })
+/** The members that lack writes, first those that have answered. */
+function awaitedMembers(parts: StateFacts, { answered, sinceMs }: Handover): readonly Member[] {
+  const { state, config, now } = parts
+  if (!isSharing(parts) || config.stateSyncIntervalMs === 0) return []
+  const receivers = partnersInRingOrder(parts).slice(0, RECEIVERS_MAX)
+  const lacking = receivers.filter(({ name }) =>
+    [state.owned, state.shared].some((own) => own && own.heldBy(name) < own.feed.replica.base),
+  )
+  const answering = lacking.filter(({ name }) => answered.has(name))
+  const skipsSilent = now >= sinceMs + SILENT_MS && receivers.length - lacking.length >= HOLDERS_MIN
+  return skipsSilent ? answering : [...new Set([...answering, ...lacking])]
+}
+
+function ask(parts: PacketParts, handover: Handover, awaited: readonly Member[]): void {
+  const compares = parts.now >= handover.comparedMs + COMPARE_EVERY_MS
+  if (compares) handover.comparedMs = parts.now
+  handover.preferred = awaited.slice(0, PREFERRED_MAX)
+  for (const member of awaited) {
+    if (compares && handover.preferred.includes(member)) compareWith(parts, member)
+    else askForAcknowledgement(parts, member)
+  }
+  expectTask(parts, 'handover', parts.now + CHECK_EVERY_MS)
+}
+
+/** Counts the writes of shared keys that no living member has acknowledged; 0 if this node is the last one. */
+export function unconfirmedWrites(parts: StateFacts): number {
+  const { shared } = parts.state
+  if (shared === undefined || parts.config.stateSyncIntervalMs === 0) return 0
+  const held = partnersInRingOrder(parts).map(({ name }) => shared.heldBy(name))
+  if (held.length === 0) return 0
+  // Leases end with this node anyway.
+  const entries = [...shared.feed.replica.above(Math.max(...held))]
+  return entries.filter(({ key }) => parts.state.leases.runOf(key) === undefined).length
+}
+
+function partnersInRingOrder(parts: StateFacts): readonly Member[] {
+  return [...parts.members.fromSelf()].filter(partnerTest(parts))
 }

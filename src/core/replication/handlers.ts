@@ -65,7 +65,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>
     if (parts.state.store.size === 0 && !isDeploying) return
     expectTask(parts, 'forget', parts.now + (isDone ? forgetPauseMs(parts) : NEXT_SLICE_MS))
   },
-  handover: ({ state }) => state.handover?.(),
+  handover: ({ state }) => state.handover?.check(),
   overload: endOverload,
   'early-feeds': retryEarlyFeeds,
 }

@@ -38,7 +38,8 @@ export function answerPull(
   const member = findPartner(parts, pull.name)
   if (member === undefined || !isSharing(parts)) return 'stranger'
   if (!state.answeredPulls.hasRoomFor(member.name)) return 'state_pulls_busy'
-  if (state.pullBytes.nextAt(now) > now) return 'state_pulls'
+  if (state.handover?.preferred.includes(member)) state.handover.fetchedMs = now
+  else if (state.pullBytes.nextAt(now) > now) return 'state_pulls'
   const { deltas, ...flags } = chunkFor(parts, pull)
   if (flags.more && deltas.some(({ above }) => above === 0)) state.answeredPulls.noteTransfer(now)
   const encoded = deltas.map((delta) => encodeDeltaFor(parts, delta, member))

@@ -26,6 +26,7 @@ import { Slots } from '../state/slots.ts'
 import { Stability } from '../state/stability.ts'
 import { Store } from '../state/store.ts'
 import { Waits } from '../state/waits.ts'
+import type { Member } from '../swim/member.ts'
 import * as limits from '../wire/state-limits.ts'
 import type { DiskProgress } from './disk-progress.ts'
 
@@ -33,6 +34,18 @@ const NEVER = Number.NEGATIVE_INFINITY
 const PACKET_BYTES_PER_SECOND = 262_144
 const WRITE_BYTES_PER_SECOND = 8 * 1_048_576
 const PULL_BYTES_PER_SECOND = 8 * 1_048_576
+
+/** The progress of handing-over.ts. */
+export interface Handover {
+  readonly check: () => void
+  readonly sinceMs: Millis
+  /** The members that have sent an acknowledgement since then. */
+  readonly answered: Set<string>
+  /** The members that fetch outside the budget. */
+  preferred: readonly Member[]
+  comparedMs: Millis
+  fetchedMs: Millis
+}
 
 /** The timers of replicated state; handlers.ts connects them to code. */
 export type StateTask =
@@ -91,8 +104,8 @@ export class ReplicationState {
   readonly waits = new Waits()
   /** By member: how much it had acknowledged at the last question, and the tries since. */
   readonly asksByName = new Map<string, { readonly held: number; readonly tries: number }>()
-  /** While leaving: the next check whether other members hold our feeds. */
-  handover: (() => void) | undefined
+  /** While leaving: the wait until other members hold our feeds. */
+  handover: Handover | undefined
 
   // ---- clocks
   readonly clock = new HybridClock()

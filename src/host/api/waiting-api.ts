@@ -22,6 +22,8 @@ export interface Unfinished {
   readonly jobs?: number
   /** Tables whose rows had not all moved: one for the keys of jobs, one for the counts of rate limits. */
   readonly tables?: number
+  /** Writes of shared values that no remaining member has confirmed. Absent if there are none. */
+  readonly writes?: number
 }
 
 /** The options of `leave`. */

@@ -356,6 +356,14 @@ describe("a write with acks: 'all'", () => {
     expect(await set(600_000)).toEqual({ acked: 2, needed: 2 })
   })
 
+  test('waits for workers that only dial out', async () => {
+    const options = (name: string) => ({ outboundOnly: name !== 'n1' && name !== 'n2' })
+    await using cluster = await simCluster({ nodes: 6, options })
+    await cluster.run(5000)
+    const written = await cluster.complete(map(cluster, 'n2').set('k', 1, { acks: 'all' }))
+    expect([written, held(cluster)]).toEqual([{ acked: 6, needed: 6 }, cluster.names])
+  })
+
   test('on a worker that only dials out does not wait for other such workers, nor does ready', async () => {
     const options = (name: string) => ({ outboundOnly: name !== 'n1' })
     await using cluster = await simCluster({ nodes: 3, options })
