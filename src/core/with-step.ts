@@ -29,6 +29,9 @@ export function withStep(machine: Machine & Reads, step: Machine['step']): Machi
     get clusterSize() {
       return machine.clusterSize
     },
+    get unsent() {
+      return machine.unsent
+    },
     get health() {
       return machine.health
     },

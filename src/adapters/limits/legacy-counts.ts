@@ -5,6 +5,7 @@ import { hearsayVersion } from '../../core/index.ts'
 import type { Member, Node, Waiting } from '../../host/api/node-api.ts'
 import { isTimeout } from '../../host/async/waiting.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
+import { tablesOf } from '../../host/hand-over/tables.ts'
 import type { CountRow } from './count-row.ts'
 import type { Change, CountTable } from './count-table.ts'
 
@@ -32,7 +33,8 @@ export function receiveLegacyCounts(
 /** Calls `begin` once. Without such a member, the topic would connect all members for nothing. */
 function whenLegacyMemberLives(node: Node, begin: () => void): void {
   const isLegacy = ({ meta }: Member) => hearsayVersion(meta) === LEGACY_VERSION
-  if (node.members({ status: ['alive', 'suspect'] }).some(isLegacy)) return begin()
+  const hasEarlier = tablesOf(node).host.roster.earlierReleases.size > 0
+  if (hasEarlier && node.members({ status: ['alive', 'suspect'] }).some(isLegacy)) return begin()
   const stops = (['member-join', 'member-update'] as const).map((kind) =>
     node.on(kind, ({ member }) => {
       if (stops.length === 0 || !isLegacy(member)) return

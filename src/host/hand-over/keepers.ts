@@ -20,6 +20,7 @@ export interface Placement {
 
 export class Keepers {
   readonly #keeperByName = new Map<string, Keeper>()
+  readonly #silent = new Set<string>()
   readonly #onChange: () => void
   #placement: Placement | undefined
 
@@ -31,7 +32,9 @@ export class Keepers {
 
   get placement(): Placement {
     if (this.#placement !== undefined) return this.#placement
-    const keeperByName = new Map([...this.#keeperByName].filter(([, one]) => one.state === 'keeps'))
+    const keeperByName = new Map<string, Keeper>()
+    for (const [name, one] of this.#keeperByName)
+      if (one.state === 'keeps') keeperByName.set(name, one)
     this.#placement = { keeperByName, rendezvous: new Rendezvous(keeperByName.keys()) }
     return this.#placement
   }
@@ -48,7 +51,7 @@ export class Keepers {
   }
 
   silent(): readonly string[] {
-    return [...this.#keeperByName].filter(([, one]) => one.state === 'silent').map(([name]) => name)
+    return [...this.#silent]
   }
 
   /** Notes the state of a member; undefined if it is gone. Returns whether that is a change. */
@@ -62,6 +65,8 @@ export class Keepers {
     if (known !== undefined && next !== undefined && isCovered(known, next)) return false
     if (next === undefined) this.#keeperByName.delete(name)
     else this.#keeperByName.set(name, next)
+    if (next?.state === 'silent') this.#silent.add(name)
+    else this.#silent.delete(name)
     if (known?.state === 'keeps' || next?.state === 'keeps') {
       this.#placement = undefined
       this.#onChange()

@@ -29,7 +29,6 @@ export function mix(value: number): number {
 
 /** The members that may own keys. */
 export class Rendezvous {
-  /** Sorted, so that equal scores have the same winner everywhere. */
   readonly #names: readonly string[]
   readonly #highs: Int32Array
   readonly #lows: Int32Array
@@ -37,36 +36,43 @@ export class Rendezvous {
   readonly #scores: Int32Array
 
   constructor(names: Iterable<string>) {
-    this.#names = [...names].sort()
-    const hashes = this.#names.map(hashOf)
-    this.#highs = Int32Array.from(hashes, ({ high }) => high)
-    this.#lows = Int32Array.from(hashes, ({ low }) => low)
-    this.#scores = new Int32Array(hashes.length)
+    this.#names = [...names]
+    const { length } = this.#names
+    this.#highs = new Int32Array(length)
+    this.#lows = new Int32Array(length)
+    this.#scores = new Int32Array(length)
+    for (let i = 0; i < length; i++) {
+      const { high, low } = hashOf(this.#names[i] as string)
+      this.#highs[i] = high
+      this.#lows[i] = low
+    }
   }
 
   /** The owner of a key; undefined without members. */
   first(key: string): string | undefined {
-    const scores = this.#scoresOf(key)
+    const { length } = this.#scoresOf(key)
     let winner = 0
-    for (let i = 1; i < scores.length; i++) {
-      if ((scores[i] as number) > (scores[winner] as number)) winner = i
-    }
+    for (let i = 1; i < length; i++) if (this.#beats(i, winner)) winner = i
     return this.#names[winner]
   }
 
   /** Up to `count` members, the owner first. Each one takes over if those before it go. */
   nearest(key: string, count: number): readonly string[] {
-    const scores = this.#scoresOf(key)
-    const scoreOf = (place: number | undefined) => scores[place ?? -1] ?? Number.NEGATIVE_INFINITY
+    const { length } = this.#scoresOf(key)
     const nearest: number[] = []
-    for (let i = 0; i < scores.length; i++) {
-      if (nearest.length >= count && scoreOf(i) <= scoreOf(nearest.at(-1))) continue
+    for (let i = 0; i < length; i++) {
       let at = nearest.length
-      while (at > 0 && scoreOf(nearest[at - 1]) < scoreOf(i)) at--
-      nearest.splice(at, 0, i)
-      if (nearest.length > count) nearest.pop()
+      for (; at > 0 && this.#beats(i, nearest[at - 1] as number); at--)
+        if (at < count) nearest[at] = nearest[at - 1] as number
+      if (at < count) nearest[at] = i
     }
     return nearest.map((i) => this.#names[i] ?? '')
+  }
+
+  /** The lower name wins between equal scores, so that the order of the members does not matter. */
+  #beats(one: number, other: number): boolean {
+    const lead = (this.#scores[one] as number) - (this.#scores[other] as number)
+    return lead > 0 || (lead === 0 && (this.#names[one] as string) < (this.#names[other] as string))
   }
 
   /**
