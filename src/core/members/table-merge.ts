@@ -141,6 +141,7 @@ export function checkMissingRows(
 ): void {
   // While many members start, every table lacks hundreds of living ones.
   if (parts.joinFlood.roundsLeft > 0) return
+  if (wanted?.length === 0) return
   const beforeMs = parts.now - parts.config.gossipToTheDeadMs
   const names = new Set(nodes.map(({ name }) => name))
   const checksums = wanted && new Set(wanted)

@@ -26,6 +26,8 @@ const LEASES_CALM_MS = 60_000
 const ASKED = 8
 const ASK_EVERY_MS = 1000
 const ASK_SELDOM_MS = 600_000
+/** About this many members ask in one round of comparisons, unless their keys depend on the time. */
+const ASKERS = 32
 
 /** Sends a member the checksum of what this node reads, if it is due. */
 export function sendContent(parts: PacketParts, member: Member): void {
@@ -54,12 +56,25 @@ export function checkClock(parts: PacketParts): void {
   const { state, members, random, now } = parts
   const sinceMs = now - state.clockQuestion.atMs
   const isTrusted = () => isClockChecked(parts) && rejectedBy(parts) === 0
+  // A new question voids the answers to the last one, which a busy process reads late.
+  const pauseMs = state.overload.isOn(now) ? ANSWER_MS : ASK_EVERY_MS
   // The first test spares most packets the count of members in the second.
-  if (sinceMs < ASK_EVERY_MS || (sinceMs < ASK_SELDOM_MS && isTrusted())) return
+  if (sinceMs < pauseMs || (sinceMs < ASK_SELDOM_MS && isTrusted())) return
+  if (members.size > ASKERS && !needsTime(parts) && !random.chance(ASKERS / members.size)) return
   const salt = random.bits()
   state.clockQuestion = { salt, atMs: now }
   for (const member of members.pick(ASKED, partnerTest(parts)))
     sendChecksum(parts, member, salt, true)
+}
+
+/** Whether this node writes, has refused a stamp, or holds a key that expires. */
+function needsTime({ state }: StateFacts): boolean {
+  const hasRefused = state.early.size + state.sharedEarly.size > 0
+  return (
+    hasRefused ||
+    (state.owned ?? state.shared) !== undefined ||
+    Number.isFinite(state.slotEnds.next)
+  )
 }
 
 /** Asks for the time at the first key that expires or is stamped in the future. It may be gone before a comparison. */
