@@ -109,7 +109,10 @@ export class Runtime {
     })
     const limits = { ...MESSAGE_LIMITS, ...parts.limits }
     this.gate = new JoinGate({ clock, logger, limits, lateText: () => this.#lateText(undefined) })
-    const onLinkLost = (name: string) => commands.tell({ kind: 'link-lost', name })
+    const onLinkLost = (name: string, isWatched: boolean) => {
+      if (isWatched) commands.tell({ kind: 'link-lost', name })
+      this.coordination.connectionLost(name)
+    }
     this.#links = new Links({ ...parts, limits, onLinkLost, user: () => this.messenger })
     this.messenger = this.#makeMessenger(limits)
     const steady = { now: () => clock.now(), wallOffset: () => this.#driver.wallOffsetMs }

@@ -26,8 +26,27 @@ interface Transfer {
   readonly isLegacy?: boolean
 }
 
-/** Returns the status of the member; undefined if it is gone. */
+/** A timeout that ends later than this shows that this process was busy itself. */
+const LATE_MS = 100
+const PATIENCE = 5
+
+/**
+ * Returns the status of the member; undefined if it is gone. A busy process asks once more, with more
+ * time. Otherwise it would turn to one member after another, and each new connection would add to its load.
+ */
 export async function exchange<Row extends Placed>(
+  host: TableHost,
+  table: Table<Row>,
+  transfer: Transfer,
+): Promise<Status | undefined> {
+  const dueMs = host.clock.now() + transfer.timeoutMs
+  const status = await exchangeOnce(host, table, transfer)
+  const wasBusy = status?.keeper.state === 'silent' && host.clock.now() > dueMs + LATE_MS
+  if (!wasBusy || host.roster.isFew) return status
+  return await exchangeOnce(host, table, { ...transfer, timeoutMs: PATIENCE * transfer.timeoutMs })
+}
+
+async function exchangeOnce<Row extends Placed>(
   { request, roster }: TableHost,
   table: Table<Row>,
   { to, keys, timeoutMs, ownStatus, isLegacy }: Transfer,

@@ -27,6 +27,8 @@ export class Roster {
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
   readonly #earlierReleases = new Set<string>()
+  /** The members whose meta has no room for a stamp. */
+  readonly #lackingRoom = new Set<string>()
   readonly #stampByName = new Map<string, string>()
   /** Made on first use, so that a node without jobs and counts has no cost. */
   #names: Set<string> | undefined
@@ -104,8 +106,7 @@ export class Roster {
 
   /** If not, only a request shows that the member has restarted. */
   canStamp(name: string): boolean {
-    const view = this.view(name)
-    return view?.speaksV9 === true && view.meta.length <= STAMPED_BYTES_MAX
+    return this.names.has(name) && !this.#earlierReleases.has(name) && !this.#lackingRoom.has(name)
   }
 
   /** Returns whether a new process has replaced a stamped one. */
@@ -118,6 +119,7 @@ export class Roster {
     this.#hasMetLeaves ||= member.isLeaf === true
     include(this.#leaves, name, member.isLeaf === true && !isGone(member))
     include(this.#earlierReleases, name, !member.speaksV9 && mayKeep(member))
+    include(this.#lackingRoom, name, member.meta.length > STAMPED_BYTES_MAX && mayKeep(member))
     if (this.#names && include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
     const before = this.#stampByName.get(name)
     if (stamp === undefined || change === 'forget') this.#stampByName.delete(name)

@@ -9,8 +9,8 @@ export interface WatchParts {
   readonly machine: Pick<Reads, 'size' | 'watched'>
   /** Dials a member unless its link is connected. Returns whether it is. */
   readonly connect: (name: string) => boolean
-  /** Called when the other side, or the network, has closed the connection to a watched member. */
-  readonly onLinkLost: (name: string) => void
+  /** Called when the other side, or the network, has closed the connection to a member. */
+  readonly onLinkLost: (name: string, isWatched: boolean) => void
 }
 
 /** Neighbours change all the time while a large cluster starts, so the watch follows later there. */
@@ -58,9 +58,8 @@ export class Watch {
   }
 
   connectionLost(name: string): void {
-    if (!this.has(name)) return
-    this.#updateWithin(this.#retryMs)
-    this.#parts.onLinkLost(name)
+    if (this.has(name)) this.#updateWithin(this.#retryMs)
+    this.#parts.onLinkLost(name, this.has(name))
   }
 
   stop(): void {

@@ -85,8 +85,9 @@ function hasStatus({ status }: MemberView, wanted: MemberFilter['status']): bool
   return typeof wanted === 'string' ? is === wanted : wanted.includes(is)
 }
 
-function hasTags({ tags }: MemberView, wanted: MemberFilter['tags'] = {}): boolean {
-  return Object.entries(wanted).every(([key, value]) => tags.get(key) === value)
+function hasTags(view: MemberView, wanted: MemberFilter['tags']): boolean {
+  if (wanted === undefined) return true
+  return Object.entries(wanted).every(([key, value]) => view.tags.get(key) === value)
 }
 
 function hasName({ name }: MemberView, wanted: MemberFilter['name']): boolean {

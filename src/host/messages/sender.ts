@@ -90,12 +90,10 @@ export class Sender {
 
   /** The living members that take messages, this node included. */
   members(filter: MemberFilter = {}): readonly string[] {
+    const living: MemberFilter = { status: ['alive', 'suspect'], ...filter }
     return this.#parts
       .members()
-      .filter(
-        (view) =>
-          view.linkable === true && passes(view, { status: ['alive', 'suspect'], ...filter }),
-      )
+      .filter((view) => view.linkable === true && passes(view, living))
       .map(({ name }) => name)
   }
 

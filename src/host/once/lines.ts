@@ -5,7 +5,7 @@
 // Invariant: a line with waiters has a place at its parent, or gives turns itself. A turn is only a hint,
 // and the voters still decide, so a doubled turn is harmless. The root gives the next one if a turn is
 // not used. It reads the key whenever a waiter enters, so a release just before that is not missed.
-// No request stays open, and so the links may close meanwhile.
+// No request stays open. A line takes a new place when its parent changes, or its connection closes.
 
 import type { Millis } from '../../core/index.ts'
 import type { Alarm } from '../clock.ts'
@@ -20,6 +20,8 @@ const ENTER_REQUEST = 'hearsay:once-wait'
 const TURN_REQUEST = 'hearsay:once-turn'
 /** A parent that does not answer in this time is passed over. */
 const ENTER_MS = 3000
+/** The time for an unsuspected parent among many members. Under load they would all move up to the voters. */
+const ENTER_AMONG_MANY_MS = 15_000
 /** The time in which a call should use its turn. */
 const TURN_MS = 1000
 /** After a turn that won nothing, the pause doubles from this time to `TURN_MS`. */
@@ -102,7 +104,9 @@ export class Lines {
   /** Returns false without room. The member then waits elsewhere. */
   #admit(key: string, member: string): boolean {
     if (this.#lineByKey.size >= CLAIMS_MAX && !this.#lineByKey.has(key)) return false
-    this.#host.roster.stamp()
+    // A stamp is a rumor to all members. Waiters notice the end of a lower parent by its connection.
+    const { roster, selfName } = this.#host
+    if (roster.nearest(key, NEAREST).includes(selfName)) roster.stamp()
     this.#add(key, member, this.#host.clock.now() + PLACE_MS)
     return true
   }
@@ -170,7 +174,10 @@ export class Lines {
     const parent = parentsOf(this.#host, key).find((name) => !silent.has(name))
     if (parent === undefined) return
     line.parent = parent
-    const asking = this.#host.request(parent, ENTER_REQUEST, { key }, { timeoutMs: ENTER_MS })
+    const { request, roster } = this.#host
+    const isTrusted = !roster.isFew && roster.view(parent)?.status === 'alive'
+    const timeoutMs = isTrusted ? ENTER_AMONG_MANY_MS : ENTER_MS
+    const asking = request(parent, ENTER_REQUEST, { key }, { timeoutMs })
     const answer = await asking.catch(() => undefined)
     if (answer?.text === 'true' || line.parent !== parent) return
     silent.add(parent)

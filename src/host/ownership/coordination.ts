@@ -94,6 +94,11 @@ export class Coordination {
     if (this.tables.host.roster.memberChanged(member, 'update')) this.#follow(member, true)
   }
 
+  /** A parent in a line may have restarted. Among few members, its stamp shows that. */
+  connectionLost(name: string): void {
+    if (!this.tables.host.roster.isFew) this.#leases.memberChanged(name, false)
+  }
+
   #follow(member: MemberView, hasRestarted: boolean): void {
     this.tables.memberChanged(member, hasRestarted)
     this.#leases.memberChanged(member.name, hasRestarted)

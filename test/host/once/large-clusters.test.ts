@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
 import type { TableHost } from '../../../src/host/hand-over/table.ts'
+import { tablesOf } from '../../../src/host/hand-over/tables.ts'
 import { parentsOf } from '../../../src/host/once/line-tree.ts'
 import { Rendezvous } from '../../../src/host/ownership/rendezvous.ts'
 import type { Node } from '../../../src/index.ts'
@@ -37,6 +38,36 @@ test('a singleton and a rate limit on each of 50 members connect no member to ha
     void cluster.node(runs.at(-1)?.name ?? '').leave()
     await cluster.run(200)
   }
+})
+
+test('a lower parent in a line sends no rumor, and its waiter outlasts its quick restart', async () => {
+  await using cluster = await settled({ nodes: 50 })
+  const parentOf = (node: Node) => parentsOf(tablesOf(node).host, 'hearsay:singleton poller')[0]
+  const [first = '', , , parent = ''] = cluster.node('n1').owners('hearsay:singleton poller', 4)
+  const waiter = cluster.nodes.find((node) => parentOf(node) === parent) as Node
+  const runs: Run[] = []
+  const stop = cluster.node(first).singleton('poller', recordedJob(cluster, runs, first))
+  await cluster.run(1000)
+  waiter.singleton('poller', recordedJob(cluster, runs, waiter.name))
+  await cluster.run(1000)
+  expect(waiter.members({ name: parent })[0]?.incarnation).toBe(1)
+  cluster.kill(parent)
+  cluster.start(parent)
+  await cluster.run(2000)
+  await cluster.complete(stop())
+  await cluster.run(1000)
+  expect(runs.map(({ name }) => name)).toEqual([first, waiter.name])
+})
+
+test('among many busy members, a hit connects only to the owner of its key', async () => {
+  await using cluster = await settled({ nodes: 18 })
+  for (const node of cluster.nodes) SharedCounts.of(node)
+  await cluster.run(70_000)
+  const total = () => linksOf(cluster).reduce((sum, count) => sum + count)
+  const before = total()
+  for (const name of cluster.names) cluster.busy(name, 400)
+  await cluster.complete(Promise.all(cluster.nodes.map((node) => hit(node, node.name))))
+  expect(total() - before).toBeLessThanOrEqual(2 * 18)
 })
 
 test('1000 waiting members form one tree, with at most 40 at one parent', () => {
