@@ -10,8 +10,8 @@ import { partsOf } from './support/terminal.ts'
 
 const TOKEN = 'a-token-of-this-test'
 
-/** An agent whose HTTP API listens on every address. */
-async function start() {
+/** An agent whose HTTP API listens on `address`, or on every address. */
+async function start(address?: string) {
   const node = await partsOf(new FakeWorld()).createNode({ name: 'ann' })
   const side = new NodeSide({
     node,
@@ -22,7 +22,7 @@ async function start() {
     logTrouble: () => ({ lostLines: 0, failure: undefined }),
     signal: new AbortController().signal,
   })
-  const place = { host: '0.0.0.0', port: 0, fallForward: false, hostNames: [] }
+  const place = { host: address ?? '0.0.0.0', port: 0, fallForward: false, hostNames: [] }
   const server = await startServer({
     agent: side,
     token: TOKEN,
@@ -32,11 +32,14 @@ async function start() {
   const ask = async (path: string, headers: Record<string, string> = {}) =>
     await new Promise<{ status: number; challenge: string | undefined }>((resolve, reject) => {
       const host = `10.9.0.1:${server.port}`
-      request({ port: server.port, path, headers: { host, ...headers } }, (answer) => {
-        answer.resume()
-        const challenge = answer.headers['www-authenticate']
-        resolve({ status: answer.statusCode ?? 0, challenge })
-      })
+      request(
+        { host: address, port: server.port, path, headers: { host, ...headers } },
+        (answer) => {
+          answer.resume()
+          const challenge = answer.headers['www-authenticate']
+          resolve({ status: answer.statusCode ?? 0, challenge })
+        },
+      )
         .on('error', reject)
         .end()
     })
@@ -44,7 +47,7 @@ async function start() {
     side.close()
     await server.close()
   }
-  return { side, ask, [Symbol.asyncDispose]: stop }
+  return { side, ask, port: server.port, [Symbol.asyncDispose]: stop }
 }
 
 test('health probes need no token, a scrape from another machine does', async () => {
@@ -80,6 +83,15 @@ test.each(['rebound.example', '10.9.0.1.rebound.example:7980', '10.9.0.1:7980:1'
   async (host) => {
     await using agent = await start()
     expect((await agent.ask('/v1/health', { host })).status).toBe(421)
+  },
+)
+
+test.runIf(process.platform === 'linux')(
+  'an API on 127.0.0.2 accepts that address, and no other',
+  async () => {
+    await using agent = await start('127.0.0.2')
+    expect((await agent.ask('/v1/live', { host: `127.0.0.2:${agent.port}` })).status).toBe(200)
+    expect((await agent.ask('/v1/live')).status).toBe(421)
   },
 )
 

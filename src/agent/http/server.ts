@@ -98,7 +98,8 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const port = await listen(server, options)
   // An error such as too many open files concerns one connection, so the server goes on.
   server.on('error', onError)
-  const ownNames = isLoopback(host) || host === '0.0.0.0' || host === '::' ? [] : [host]
+  const ownNames =
+    host === '0.0.0.0' || host === '::' ? [] : [isLoopback(host) ? `${host}:${port}` : host]
   const names = allowedHosts(port, [...ownNames, ...options.hostNames])
   hosts = isLoopback(host) ? names : orAnyAddress(names)
   const shownHost = host.includes(':') ? `[${host}]` : host === '0.0.0.0' ? '127.0.0.1' : host
