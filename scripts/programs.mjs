@@ -33,7 +33,10 @@ export const programs = {
     crash: { does: 'real agents with state on disk, killed during writes', file: 'faults/crash' },
     effects: { does: 'a hash of all effects for each seed, to compare around a refactoring' },
     faults: { does: 'real agents under faults in namespaces; needs root', file: 'faults/main' },
-    fuzz: { does: 'hostile bytes against every decoder' },
+    fuzz: {
+      does: 'damaged bytes against every decoder, and against whole nodes',
+      node: ['--no-warnings'],
+    },
     'long-life': {
       does: 'weeks of deployments; no table, heap, file or traffic may grow',
       file: 'long-life/main',

@@ -125,6 +125,8 @@ export const layers: readonly Layer[] = [
     npm: ['hearsay', 'rolldown', 'valibot', 'vitest'],
     node: true,
   },
+  // Bundled with the sources, to reach the decoders that the package does not export.
+  { folder: 'verify/fuzz', may: ['src', 'bench/support'], npm: ['hearsay'], node: true },
   // Drives built agents from outside, as their users do.
   { folder: 'verify/faults', may: [], npm: [], node: true },
   {

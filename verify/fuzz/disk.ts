@@ -21,6 +21,7 @@ const HEAD = encodeRecord({
 const FRAME_HEAD_BYTES = 9
 const VALUE = Uint8Array.from({ length: 40 }, (_, at) => at)
 const ENTRY = { record: 'entry', generation: 5, value: VALUE, kind: 'set' } as const
+const COPY = { name: 'b', generation: 3 }
 const RECORDS: readonly Uint8Array[] = (
   [
     { ...ENTRY, channel: 0, key: 'role', version: 2, endsMs: undefined },
@@ -31,6 +32,15 @@ const RECORDS: readonly Uint8Array[] = (
     { record: 'clock', ceilingMs: 1_700_000_010_000 },
     { record: 'life', generation: 6 },
     { record: 'company', members: 5 },
+    { record: 'group', count: 2 },
+    {
+      record: 'slot',
+      copy: COPY,
+      entry: { ...ENTRY, key: 'rkv\u0000y', version: 1, endsMs: undefined },
+    },
+    { record: 'seen', copy: COPY, base: 1, gcFloor: 0, emptyDay: undefined },
+    { record: 'forgotten', copy: COPY, key: 'rkv\u0000y' },
+    { record: 'dropped', copy: COPY },
   ] satisfies readonly KeptRecord[]
 ).map(encodeRecord)
 
@@ -42,7 +52,7 @@ export function bentFile(bytes: Uint8Array, random: Random, mutate: Mutate): Uin
     const payload = mutate(record.subarray(FRAME_HEAD_BYTES))
     return encodeFrame({ type: record[FRAME_HEAD_BYTES - 1] ?? 0, payload })
   })
-  const strange = encodeFrame({ type: random.below(8), payload: bytes.subarray(0, 300) })
+  const strange = encodeFrame({ type: random.below(14), payload: bytes.subarray(0, 300) })
   return joined([HEAD, ...records, strange])
 }
 

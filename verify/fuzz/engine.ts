@@ -1,4 +1,4 @@
-// Gives damaged bytes to every decoder of the wire protocol. A decoder must never throw, must give
+// Gives damaged bytes to the decoders of packets, streams and files. A decoder must never throw, must give
 // a known reason for each rejection, and must stay within its memory limits. The bytes are real
 // ones, changed by mutations that know lengths, nesting and layers. A seed always gives the same
 // inputs. `npm run verify fuzz` uses it, and the tests with fewer inputs.
@@ -11,12 +11,7 @@ import {
   checkNodeState,
   DROP_REASONS,
   type DropReason,
-  decodeCaseMessage,
-  decodeEventMessage,
-  decodeKeyMessage,
-  decodeOwnMessage,
   decodeSerfMessage,
-  decodeStateMessage,
   decodeTags,
   INFLATE_RATIO_MAX,
   INFLATE_SLACK_BYTES,
@@ -149,26 +144,6 @@ class Run {
       dressed(
         (bytes) => prefixed(bytes.subarray(1), random.below(7)),
         (bytes) => this.#count(decodeSerfMessage(bytes)),
-      ),
-      dressed(
-        (bytes) => prefixed(bytes.subarray(1), 0xe7, random.below(6)),
-        (bytes) => this.#count(decodeOwnMessage(bytes)),
-      ),
-      dressed(
-        (bytes) => prefixed(bytes.subarray(1), 0xe7, 5 + random.below(3)),
-        (bytes) => this.#count(decodeEventMessage(bytes)),
-      ),
-      dressed(
-        (bytes) => prefixed(bytes.subarray(1), 0xe7, 8 + random.below(2)),
-        (bytes) => this.#count(decodeCaseMessage(bytes)),
-      ),
-      dressed(
-        (bytes) => prefixed(bytes.subarray(1), 0xe7, 10 + random.below(2)),
-        (bytes) => this.#count(decodeKeyMessage(bytes)),
-      ),
-      dressed(
-        (bytes) => prefixed(bytes.subarray(1), 0xe7, 0x10 + random.below(8)),
-        (bytes) => this.#count(decodeStateMessage(bytes)),
       ),
       dressed(
         (bytes) => prefixed(bytes.subarray(1), 0xff),

@@ -173,7 +173,7 @@ export function prefixed(bytes: Uint8Array, ...prefix: readonly number[]): Uint8
   return joined(Uint8Array.from(prefix), bytes)
 }
 
-function joined(...parts: readonly Uint8Array[]): Uint8Array {
+export function joined(...parts: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(parts.reduce((size, part) => size + part.length, 0))
   let at = 0
   for (const part of parts) {

@@ -1,4 +1,4 @@
-// A hundred thousand damaged inputs against every decoder. More: `npm run verify fuzz`.
+// A hundred thousand damaged inputs against the decoders of packets, streams and files. More: `npm run verify fuzz`.
 
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'

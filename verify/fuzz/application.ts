@@ -1,0 +1,137 @@
+// An application that uses every feature of a node, so that its members exchange every kind of message.
+
+import type { Node } from 'hearsay'
+import { graphqlPubSub } from 'hearsay/graphql'
+import { expressStore } from 'hearsay/limits'
+import { mqEmitter } from 'hearsay/mqemitter'
+import { socketIoAdapter } from 'hearsay/socketio'
+import type { SimCluster } from 'hearsay/testing'
+import { Revalidations } from '../../src/adapters/next/revalidations.ts'
+import { surveyOf } from '../../src/agent/activity/survey.ts'
+import { PAYLOAD_ID as ID } from './rare-messages.ts'
+
+/** Makes one round of calls. `peer` is another member. */
+export type Act = (peer: string) => readonly Promise<unknown>[]
+
+const LARGE = 'x'.repeat(20_000)
+const CHANGE = { key: 'client', how: 'add', hits: 1, windowMs: 1000 }
+
+/** Requests that only earlier releases, large clusters or rare races cause. */
+const RARE_REQUESTS = {
+  'hearsay:payload': ID,
+  'hearsay:holds': ID + ID,
+  'hearsay:keep': ID,
+  'hearsay:await-table': 'hearsay:once-rows',
+  'hearsay:once-wait': { key: 'hearsay:lock lock' },
+  'hearsay:once-turn': { key: 'hearsay:lock lock', isForAll: true },
+  'hearsay:once-run': 'run',
+  'hearsay:subscribes': 'narrow',
+  'hearsay:subscribed': '',
+  'hearsay limits': CHANGE,
+  'hearsay limits moved': [CHANGE],
+}
+
+const ignore = () => {}
+
+export function startApplication(node: Node, cluster: SimCluster): Act {
+  const work = () => new Promise<string>((done) => cluster.after(300, () => done('done')))
+  const parts = [messages, jobs, state, questions, adapters].map((start) => start(node, work))
+  return (peer) => parts.flatMap((act) => act(peer))
+}
+
+function messages(node: Node, work: () => Promise<string>): Act {
+  const channel = node.channel('channel')
+  const topics = [node.topic('narrow'), node.topic('wide', { receipts: false })]
+  channel.on(ignore)
+  node.on('user', ignore)
+  for (const topic of topics) topic.subscribe(ignore).catch(ignore)
+  node.onRequest('work', work)
+  node.onRequest('fail', () => Promise.reject(Object.assign(new Error('no'), { code: 'NO' })))
+  return (peer) => [
+    ...['small', 'next', LARGE].flatMap((text) => [
+      node.broadcast('news', text),
+      channel.sendAll(text),
+      ...topics.map((topic) => topic.publish(text)),
+    ]),
+    channel.send(peer, '', { headers: { trace: '1' } }),
+    node.send(peer, Uint8Array.of(0xe7)),
+    node.send(peer, Uint8Array.of(1), { reliable: true }),
+    node.request({}, 'work'),
+    node.request(peer, 'fail'),
+    ...Object.entries(RARE_REQUESTS).map(([name, payload]) => node.request(peer, name, payload)),
+  ]
+}
+
+function jobs(node: Node, work: () => Promise<string>): Act {
+  const store = expressStore(node, 'limit')
+  store.init({ windowMs: 60_000 })
+  node.singleton('singleton', ignore)
+  return (peer) => [
+    node.once(`job ${peer}`, work, { wait: true }),
+    node.lock('lock', work, { timeoutMs: 5000 }),
+    store.increment(peer),
+  ]
+}
+
+function state(node: Node): Act {
+  const { state } = node
+  const custom = state.custom<number>('custom', {
+    merge: (one, other) => (JSON.stringify(one) > JSON.stringify(other) ? one : other),
+  })
+  const room = node.presence('room')
+  const track = async (user: string) => [room.track(user, { since: 1 }), room.list()]
+  return (peer) => [
+    track(peer),
+    state.own.set(peer, 1, { ttlMs: 5000 }),
+    state.map('map').set(peer, 1, { acks: 2 }),
+    state.map('map').delete(node.name),
+    state.multi('multi').set(peer, 1),
+    state.set('set').add(peer),
+    state.counter('counter').add(),
+    state.flag('flag').raise(),
+    state.max('max').offer(1),
+    state.min('min').offer(1),
+    custom.merge(peer, 1),
+    state.compare('map', peer),
+    state.sync(),
+  ]
+}
+
+function adapters(node: Node, work: () => Promise<string>): Act {
+  const pubSub = graphqlPubSub(node)
+  pubSub.subscribe('news', ignore, {}).catch(ignore)
+  pubSub.subscribe('n*', ignore, { pattern: true }).catch(ignore)
+  const emitter = mqEmitter(node)
+  const namespace = { name: '/', sockets: new Map(), server: { encoder: { encode: () => [] } } }
+  const rooms = new (socketIoAdapter(node))(namespace)
+  const clock = { now: () => 1, alarm: () => ({ set: ignore, clear: ignore }) }
+  const next = new Revalidations({
+    node: Promise.resolve(node),
+    clock,
+    build: 'a',
+    endPages: async () => {},
+  })
+  const value = { topic: 'news', payload: Buffer.of(1), at: new Date(0) }
+  // With pauses, each message travels in a small event of its own.
+  const emit = async () => {
+    await work()
+    emitter.emit(value, ignore)
+    await work()
+    rooms.broadcast({ type: 2, data: ['news', value] }, { rooms: new Set(['room']) })
+    rooms.addSockets({ rooms: new Set() }, ['room'])
+    await work()
+    await pubSub.publish('news', value)
+  }
+  return (peer) => [emit(), next.announce([peer], { expire: 1 })]
+}
+
+function questions(node: Node): Act {
+  return (peer) => [
+    node.setTags({ peer }),
+    node.views(),
+    node.investigate(peer),
+    node.broadcast('hearsay:trace').then(({ id }) => node.coverage(id)),
+    node.keys.list(),
+    surveyOf(node, '', {}),
+  ]
+}
