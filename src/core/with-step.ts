@@ -32,6 +32,9 @@ export function withStep(machine: Machine & Reads, step: Machine['step']): Machi
     get unsent() {
       return machine.unsent
     },
+    get unconfirmedWrites() {
+      return machine.unconfirmedWrites
+    },
     get health() {
       return machine.health
     },

@@ -81,7 +81,7 @@ const rows: readonly Row[] = [
     defect: 'does not check a neighbour whose connection has closed',
     aim: 'time',
     file: 'host/links/watch.ts',
-    find: 'this.#parts.onLinkLost(name)',
+    find: 'this.#parts.onLinkLost(name, this.has(name))',
     replace: '',
   },
   {
