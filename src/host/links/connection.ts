@@ -17,7 +17,7 @@ const RECEIPT_MS = 500
 const RECEIPT_MESSAGES = 250
 const RECEIPT_SOON_BYTES = 1_048_576
 /** Frames share a system call up to this size. */
-const WRITE_BYTES = 262_144
+const WRITE_BYTES = 1_048_576
 const NUMBER_BYTES = 6
 /** Messages taken, bytes received, and the number of refusals. */
 const HEAD_BYTES = 2 * NUMBER_BYTES + 1
