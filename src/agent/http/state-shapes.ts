@@ -143,18 +143,24 @@ const digits = (max: number, about: string, min = 1) => {
 
 const prefix = v.optional(v.pipe(v.string(), v.description('only keys with this prefix')))
 
-const members = (about: string) =>
+const members = <Word extends string>(about: string, ...words: Word[]) =>
   v.optional(
     v.pipe(
       v.string(),
       v.description(about),
-      v.regex(/^(majority|[1-9]\d{0,4})$/, 'majority, or a number from 1 to 99999, expected'),
-      v.transform((text) => (text === 'majority' ? text : Number(text))),
+      v.regex(
+        new RegExp(`^(${words.join('|')}|[1-9]\\d{0,4})$`),
+        `${words.join(', ')}, or a number from 1 to 99999, expected`,
+      ),
+      v.transform((text) => words.find((word) => word === text) ?? Number(text)),
     ),
   )
 
 const sync = {
-  sync: members('first fetches what this number of other members hold, or a `majority`'),
+  sync: members(
+    'first fetches what this number of other members hold, or a `majority`',
+    'majority',
+  ),
   timeoutMs: v.optional(digits(WAIT_MS_MAX, WAIT_ABOUT)),
 }
 
@@ -188,7 +194,9 @@ export const namesQuery = v.object({
 
 const acks = {
   acks: members(
-    'waits until this number of members hold the write, the agent included, or a `majority`',
+    'waits until this number of members hold the write, the agent included, or a `majority`, or `all` living ones',
+    'all',
+    'majority',
   ),
   timeoutMs: v.optional(digits(WAIT_MS_MAX, WAIT_ABOUT)),
 }

@@ -8,20 +8,24 @@ import { visible } from '../terminal/text.ts'
 
 /** Builds the query of a write; with `--acks`, `--timeout` limits the wait. Throws exit 2. */
 export function acksQuery(context: CommandContext): { acks?: string; timeoutMs?: string } {
-  const acks = membersFlag(context, 'acks')
+  const acks = membersFlag(context, 'acks', ['all', 'majority'])
   return acks === undefined ? {} : { acks, timeoutMs: waitText(context.timeoutMs) }
 }
 
 /** Builds the query of a read; with `--sync`, `--timeout` limits the wait. Throws exit 2. */
 export function syncQuery(context: CommandContext): { sync?: string; timeoutMs?: string } {
-  const sync = membersFlag(context, 'sync')
+  const sync = membersFlag(context, 'sync', ['majority'])
   return sync === undefined ? {} : { sync, timeoutMs: waitText(context.timeoutMs) }
 }
 
-function membersFlag({ flags }: CommandContext, name: string): string | undefined {
+function membersFlag(
+  { flags }: CommandContext,
+  name: string,
+  words: readonly string[],
+): string | undefined {
   const text = textFlag(flags, name)
-  if (text === undefined || text === 'majority' || /^[1-9]\d{0,4}$/.test(text)) return text
-  const message = `--${name}: majority, or a number from 1 to 99999, expected, got ${visible(text)}`
+  if (text === undefined || words.includes(text) || /^[1-9]\d{0,4}$/.test(text)) return text
+  const message = `--${name}: ${words.join(', ')}, or a number from 1 to 99999, expected, got ${visible(text)}`
   throw new CommandError(exits.usage, message)
 }
 

@@ -20,8 +20,8 @@ const nodes: FlagRow = {
 }
 const acks: FlagRow = {
   flags: '--acks <count>',
-  help: 'wait until this number of members hold it, the agent included, or majority; exit code 5 on timeout',
-  values: ['majority'],
+  help: 'wait until this number of members hold it, the agent included, or majority, or all; exit code 5 on timeout',
+  values: ['majority', 'all'],
 }
 const sync: FlagRow = {
   flags: '--sync <count>',
