@@ -95,7 +95,8 @@ interface Index {
 
 /** Longer tables keep an index, so that a read decodes no row, and a write only a few. */
 const INDEXED_BYTES = 1024
-const indexes = new WeakMap<Uint8Array, Index>()
+/** The index is a hidden property of the bytes. A weak map would grow with each write, and never shrink. */
+const INDEX = Symbol('index')
 const NO_TOTALS: Totals = { up: 0, down: 0, adds: 0 }
 
 export function totalsOf(bytes: Uint8Array): Totals {
@@ -112,8 +113,12 @@ function plus({ up, down, adds }: Totals, row: Row): Totals {
   return { up: up + row.up, down: down + row.down, adds: adds + Number(isAdd(row)) }
 }
 
-function indexOf(bytes: Uint8Array): Index | undefined {
-  return bytes.length > INDEXED_BYTES ? (indexes.get(bytes) ?? makeIndex(bytes)) : undefined
+function withIndex(bytes: Uint8Array, value: Index): Uint8Array {
+  return Object.defineProperty(bytes, INDEX, { value })
+}
+
+function indexOf(bytes: Uint8Array & { readonly [INDEX]?: Index }): Index | undefined {
+  return bytes.length > INDEXED_BYTES ? (bytes[INDEX] ?? makeIndex(bytes)) : undefined
 }
 
 function makeIndex(bytes: Uint8Array): Index | undefined {
@@ -126,8 +131,7 @@ function makeIndex(bytes: Uint8Array): Index | undefined {
   const table = readCanonical({ decode, encode: encodeTable }, bytes)
   if (table === undefined) return undefined
   const offsets = Uint32Array.from([...starts, bytes.length])
-  indexes.set(bytes, { offsets, totals: table.reduce(plus, NO_TOTALS) })
-  return indexes.get(bytes)
+  return indexOf(withIndex(bytes, { offsets, totals: table.reduce(plus, NO_TOTALS) }))
 }
 
 /** The row of a writer, and its position or the one that it would have. */
@@ -164,6 +168,5 @@ function withRow(bytes: Uint8Array, index: Index, theirs: Row): Uint8Array {
   for (let i = at + 1; i < moved.length; i++) moved[i] = (offsets[i - added] ?? 0) + growth
   const [up, down] = [totals.up + (row.up - mine.up), totals.down + (row.down - mine.down)]
   const adds = totals.adds + Number(isAdd(row)) - Number(isAdd(mine))
-  indexes.set(merged, { offsets: moved, totals: { up, down, adds } })
-  return merged
+  return withIndex(merged, { offsets: moved, totals: { up, down, adds } })
 }
