@@ -148,8 +148,8 @@ const members = <Word extends string>(about: string, ...words: Word[]) =>
     v.pipe(
       v.string(),
       v.description(about),
-      v.regex(
-        new RegExp(`^(${words.join('|')}|[1-9]\\d{0,4})$`),
+      v.check(
+        (text) => words.some((word) => word === text) || /^[1-9]\d{0,4}$/.test(text),
         `${words.join(', ')}, or a number from 1 to 99999, expected`,
       ),
       v.transform((text) => words.find((word) => word === text) ?? Number(text)),
