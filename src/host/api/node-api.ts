@@ -207,7 +207,7 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
   ) => () => void
   /**
    * Events to loop over, all or those of some kinds. The loop ends when the node closes or the signal aborts. Up to
-   * 1024 events wait for a slow loop; a `gap` says how many were dropped.
+   * 1024 events, or 64 MiB, wait for a slow loop; a `gap` says how many were dropped.
    * @example
    * for await (const event of node.events({ kinds: ['member-join', 'user'] })) {
    *   if (event.kind === 'user') console.log(event.name, event.text)
