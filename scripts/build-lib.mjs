@@ -20,7 +20,7 @@ const installed = { ...manifest.dependencies, ...manifest.peerDependencies }
 const programs = ['agent/main', 'agent/demo/large/worker', 'agent/sim/worker']
 /** What both `import 'hearsay'` and the command line load. */
 const isBase = below(
-  'src/core/errors.ts',
+  'src/core/contract/errors.ts',
   'src/host/clock.ts',
   'src/host/thrown.ts',
   'src/host/visible.ts',
@@ -34,7 +34,7 @@ const CLIENT = importedBy('src/agent/chosen-agent.ts')
 /** What applications load that serve their node like an agent. They need no parser of commands. */
 const SERVER = importedBy('src/agent/index.ts')
 /** The table of options, with the little that it needs of the core. */
-const OPTIONS = importedBy('src/core/config.ts')
+const OPTIONS = importedBy('src/core/contract/config.ts')
 const isNode = below('src/node')
 const isCore = below('src/core')
 /** Paths of our own files in declarations. */

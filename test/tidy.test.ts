@@ -16,7 +16,7 @@ const FUNCTION_LINES_MAX = 70
 const LONG_TABLES: readonly string[] = [
   'src/core/wire/messages.ts',
   'src/core/wire/serf-messages.ts',
-  'src/core/config.ts',
+  'src/core/contract/config.ts',
 ]
 
 /** Files that may build a regular expression at run time, each with the reason. */

@@ -1,10 +1,8 @@
 // The core as a state machine: takes one input at a time, passes it to the handlers, and returns
 // effects. Keeps the time of the step; makes no decisions itself.
 
-import { assemble, type CoreParts } from './assemble.ts'
 import type { Address } from './base/address.ts'
-import { perform } from './commands.ts'
-import type { Config } from './config.ts'
+import type { Config } from './contract/config.ts'
 import type {
   Command,
   CommandId,
@@ -17,24 +15,26 @@ import type {
   Reads,
   StateReads,
 } from './contract/io.ts'
-import { logForeign } from './foreign-clusters.ts'
-import { due, receive, type Source } from './handlers.ts'
-import { keyUse, warnOfKeyUse } from './key-use.ts'
-import { watchedMembers } from './members/crash-checks.ts'
-import { endLeaveIfSent } from './members/leaving.ts'
-import { handleLateTick, probeIndirectly } from './members/probing.ts'
-import { senderOf } from './message-sender.ts'
-import { isOutside } from './networks.ts'
-import { drop, type Parts, type Timer } from './parts.ts'
+import { assemble, type CoreParts } from './kernel/assemble.ts'
+import { perform } from './kernel/commands.ts'
+import { due, receive, type Source } from './kernel/handlers.ts'
+import { keyUse, warnOfKeyUse } from './kernel/key-use.ts'
+import { watchedMembers } from './kernel/members/crash-checks.ts'
+import { endLeaveIfSent } from './kernel/members/leaving.ts'
+import { handleLateTick, probeIndirectly } from './kernel/members/probing.ts'
+import { logForeign } from './kernel/port/foreign-clusters.ts'
+import { senderOf } from './kernel/port/message-sender.ts'
+import { isOutside } from './kernel/port/networks.ts'
+import { drop, type Parts, type Timer } from './kernel/port/parts.ts'
+import { viewOf } from './kernel/port/views.ts'
+import { closed, opened, received } from './kernel/streams.ts'
 import { writeFeeds } from './replication/disk-records.ts'
 import { retryAllEarlyFeeds } from './replication/early-feeds.ts'
 import { unconfirmedWrites } from './replication/handing-over.ts'
 import { keepMs } from './replication/partners.ts'
+import { readsOf } from './replication/state-reads.ts'
 import { noteOverload } from './replication/tasks.ts'
 import { setWall } from './replication/wall-clock.ts'
-import { readsOf } from './state-reads.ts'
-import { closed, opened, received } from './streams.ts'
-import { viewOf } from './views.ts'
 import type { Message } from './wire/messages.ts'
 import { checkMessage } from './wire/semantics.ts'
 import type { WireSettings } from './wire/settings.ts'

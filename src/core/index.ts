@@ -1,6 +1,5 @@
 // The entry point `hearsay/core`: the core as a state machine without I/O, and its contract.
 
-export { type CoreParts, checkContext, wireSettings } from './assemble.ts'
 export { Address, type AddressKey, addressKey, ipText, ipv4, isMappedIpv4 } from './base/address.ts'
 export { AssertionError, assert } from './base/assert.ts'
 export { concat, equalBytes } from './base/bytes.ts'
@@ -12,7 +11,6 @@ export {
   phiNormal,
 } from './base/phi.ts'
 export { Random } from './base/random.ts'
-export { ClusterSize, type Headcount } from './cluster-size.ts'
 export {
   type Application,
   type Config,
@@ -26,7 +24,8 @@ export {
   optionTable,
   type Profile,
   type Tunables,
-} from './config.ts'
+} from './contract/config.ts'
+export { HearsayError, type HearsayErrorCode, type HearsayErrorDetails } from './contract/errors.ts'
 export type * from './contract/io.ts'
 export type {
   /** @deprecated The name of `AgreementView` in earlier releases. */
@@ -34,6 +33,7 @@ export type {
   /** @deprecated The name of `Quorum` in earlier releases. */
   Quorum as Acks,
 } from './contract/io.ts'
+export { stateMetrics } from './contract/state-figures.ts'
 export { Core } from './core.ts'
 export {
   FileContents,
@@ -60,19 +60,10 @@ export {
   /** @deprecated The name of `WriteQueue` in earlier releases. */
   WriteQueue as Scribe,
 } from './disk/write-queue.ts'
-export { HearsayError, type HearsayErrorCode, type HearsayErrorDetails } from './errors.ts'
-export { TOPIC_EVENT } from './events/events.ts'
-export { KEY_MESSAGES_MAX } from './key-use.ts'
-export { majorityOf } from './majority.ts'
-export { pushPullIntervalMs } from './members/periodic-repair.ts'
-export { SILENT_PHI } from './state/heartbeats.ts'
-export { type Lattice, Lattices, slotKey, slotPlace } from './state/lattices/index.ts'
-export { tableOf } from './state/lattices/tables.ts'
-export { decodeLedger } from './state/ledger.ts'
-export { stateMetrics } from './state-figures.ts'
-export { crashCheckMs } from './swim/crash-check.ts'
-export { confirmationsNeeded, suspicionLengthMs, suspicionMinMs } from './swim/suspicion.ts'
-export { transmitLimit } from './tables/transmit-queue.ts'
+export { TOPIC_EVENT } from './events/log/events.ts'
+export { type CoreParts, checkContext, wireSettings } from './kernel/assemble.ts'
+export { KEY_MESSAGES_MAX } from './kernel/key-use.ts'
+export { pushPullIntervalMs } from './kernel/members/periodic-repair.ts'
 export {
   announcesHearsay,
   announcesLeaf,
@@ -82,7 +73,16 @@ export {
   metaOfTags,
   sizeOfTags,
   withOffers,
-} from './views.ts'
+} from './kernel/port/views.ts'
+export { crashCheckMs } from './kernel/swim/crash-check.ts'
+export { confirmationsNeeded, suspicionLengthMs, suspicionMinMs } from './kernel/swim/suspicion.ts'
+export { transmitLimit } from './kernel/tables/transmit-queue.ts'
+export { ClusterSize, type Headcount } from './majority/cluster-size.ts'
+export { majorityOf } from './majority/majority.ts'
+export { SILENT_PHI } from './state/heartbeats.ts'
+export { type Lattice, Lattices, slotKey, slotPlace } from './state/lattices/index.ts'
+export { tableOf } from './state/lattices/tables.ts'
+export { decodeLedger } from './state/ledger.ts'
 export type { Cipher } from './wire/sealing.ts'
 export { encodeTunnelHello } from './wire/tunnel-hello.ts'
 export { type Turn, turnsOf, withStep } from './with-step.ts'

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
 import { registryOf } from '../../src/agent/http/metrics.ts'
-import { figureRows } from '../../src/core/state-figures.ts'
+import { figureRows } from '../../src/core/contract/state-figures.ts'
 import { simCluster } from '../../src/testing/index.ts'
 import { startAgent } from './support/running-agent.ts'
 

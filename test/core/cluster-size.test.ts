@@ -1,7 +1,7 @@
 // Tests the count of members that earlier releases used, which programs may still import.
 
 import { expect, test } from 'vitest'
-import { ClusterSize } from '../../src/core/cluster-size.ts'
+import { ClusterSize } from '../../src/core/majority/cluster-size.ts'
 
 /** A cluster in which a test changes the status of a number of members. */
 function cluster(joined: number) {

@@ -2,10 +2,10 @@
 // and each turn does limited work.
 
 import { expect, it } from 'vitest'
-import { assemble } from '../../src/core/assemble.ts'
 import { Random } from '../../src/core/base/random.ts'
-import { makeConfig } from '../../src/core/config.ts'
-import { continueReading, opened, received } from '../../src/core/streams.ts'
+import { makeConfig } from '../../src/core/contract/config.ts'
+import { assemble } from '../../src/core/kernel/assemble.ts'
+import { continueReading, opened, received } from '../../src/core/kernel/streams.ts'
 import { encodeMessage } from '../../src/core/wire/messages.ts'
 import { packStream } from '../../src/core/wire/stream.ts'
 import { ME, peerAddress } from './rig.ts'

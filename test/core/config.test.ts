@@ -1,7 +1,7 @@
 // Tests how options become a configuration: profiles, strict, and errors for all invalid values.
 
 import { describe, expect, it } from 'vitest'
-import { type CoreOptions, makeConfig, optionTable } from '../../src/core/config.ts'
+import { type CoreOptions, makeConfig, optionTable } from '../../src/core/contract/config.ts'
 import { ME } from './rig.ts'
 
 const make = (options: Record<string, unknown> = {}) =>

@@ -2,7 +2,7 @@
 // increase.
 
 import { expect, test } from 'vitest'
-import { Counters } from '../../src/core/counters.ts'
+import { Counters } from '../../src/core/kernel/port/counters.ts'
 import { DROP_REASONS } from '../../src/core/wire/limits.ts'
 
 test('every counter starts at 0', () => {

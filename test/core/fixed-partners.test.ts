@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest'
 import { ipv4, Random } from '../../src/core/index.ts'
-import { Member } from '../../src/core/swim/member.ts'
-import { Members } from '../../src/core/swim/members.ts'
+import { Member } from '../../src/core/kernel/swim/member.ts'
+import { Members } from '../../src/core/kernel/swim/members.ts'
 
 function tableOf(size: number): Members {
   const rowAt = (at: number) =>

@@ -1,10 +1,10 @@
 // Tests that the node counts the use of an encryption key, and warns before its limit.
 
 import { expect, test } from 'vitest'
-import { assemble } from '../../src/core/assemble.ts'
 import { Random } from '../../src/core/base/random.ts'
-import { makeConfig } from '../../src/core/config.ts'
-import { keyUse, warnOfKeyUse } from '../../src/core/key-use.ts'
+import { makeConfig } from '../../src/core/contract/config.ts'
+import { assemble } from '../../src/core/kernel/assemble.ts'
+import { keyUse, warnOfKeyUse } from '../../src/core/kernel/key-use.ts'
 import { toyCipher } from '../../src/sim/index.ts'
 import { ME, Rig } from './rig.ts'
 

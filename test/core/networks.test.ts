@@ -2,8 +2,8 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Network } from '../../src/core/config.ts'
-import { networksTest } from '../../src/core/networks.ts'
+import type { Network } from '../../src/core/contract/config.ts'
+import { networksTest } from '../../src/core/kernel/port/networks.ts'
 
 const bytes = (count: number) => fc.uint8Array({ minLength: count, maxLength: count })
 const network = fc

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { ipv4 } from '../../src/core/base/address.ts'
 import { Random } from '../../src/core/base/random.ts'
-import { LostMembers } from '../../src/core/tables/lost-members.ts'
+import { LostMembers } from '../../src/core/kernel/tables/lost-members.ts'
 
 test('the majority pings two old failures a round, and each of them in turn', () => {
   const lost = new LostMembers()

@@ -1,11 +1,11 @@
 // Runs one core: sends it messages like a peer, and reads its answers.
 
-import { assemble } from '../../src/core/assemble.ts'
 import { type Address, ipv4 } from '../../src/core/base/address.ts'
 import { Random } from '../../src/core/base/random.ts'
-import { type CoreOptions, makeConfig } from '../../src/core/config.ts'
+import { type CoreOptions, makeConfig } from '../../src/core/contract/config.ts'
 import type { Command, Effect, Input, Notice, Outcome } from '../../src/core/contract/io.ts'
 import { Core } from '../../src/core/core.ts'
+import { assemble } from '../../src/core/kernel/assemble.ts'
 import {
   type Alive,
   encodeMessage,

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { routes } from '../../src/agent/http/routes.ts'
 import { metricWords } from '../../src/agent/metrics/table.ts'
-import { COUNTER_NAMES } from '../../src/core/counter-names.ts'
+import { COUNTER_NAMES } from '../../src/core/contract/counter-names.ts'
 import { configurationPage } from './generators/configuration.ts'
 import { httpApiPage } from './generators/http-api.ts'
 import { metricsPage } from './generators/metrics.ts'

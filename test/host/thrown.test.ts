@@ -2,7 +2,7 @@
 
 import { runInNewContext } from 'node:vm'
 import { expect, test, vi } from 'vitest'
-import { HearsayError } from '../../src/core/errors.ts'
+import { HearsayError } from '../../src/core/contract/errors.ts'
 import { codeOf, isError, messageOf } from '../../src/host/thrown.ts'
 
 test('an error of another realm keeps its code and message', () => {
@@ -17,7 +17,7 @@ test.each([undefined, null, 'text', { code: 'X' }])('%j is no error, and has no 
 
 test('an error of a second copy of hearsay is a HearsayError, but no instance of a subclass', async () => {
   vi.resetModules()
-  const copy = await import('../../src/core/errors.ts')
+  const copy = await import('../../src/core/contract/errors.ts')
   class Special extends HearsayError {}
   const values = [
     new copy.HearsayError('HEARSAY_LEFT', ''),

@@ -3,8 +3,8 @@
 
 import { expect } from 'vitest'
 import { type Address, type Config, makeConfig } from '../../src/core/index.ts'
-import { suspicionMinMs } from '../../src/core/swim/suspicion.ts'
-import { transmitLimit } from '../../src/core/tables/transmit-queue.ts'
+import { suspicionMinMs } from '../../src/core/kernel/swim/suspicion.ts'
+import { transmitLimit } from '../../src/core/kernel/tables/transmit-queue.ts'
 import type { Cluster, Stranger } from '../../src/sim/index.ts'
 import { forgedAlive } from './forge.ts'
 import { idsOf, minutes, scenario } from './scenario.ts'

@@ -15,7 +15,7 @@ export interface Layer {
 const CORE_ENTRIES = ['src/core/index.ts', 'src/core/wire/index.ts']
 const PART = {
   may: ['src/core/base'],
-  mayTypes: ['src/core/wire', 'src/core/contract/io.ts', 'src/core/config.ts'],
+  mayTypes: ['src/core/wire', 'src/core/contract/io.ts', 'src/core/contract/config.ts'],
   npm: [],
   node: false,
 }
@@ -42,8 +42,8 @@ const TYPED = [
 export const layers: readonly Layer[] = [
   { folder: 'src/core/base', may: [], npm: [], node: false },
   { folder: 'src/core/wire', may: ['src/core/base'], npm: [], node: false },
-  { folder: 'src/core/swim', ...PART },
-  { folder: 'src/core/events', ...PART },
+  { folder: 'src/core/kernel/swim', ...PART },
+  { folder: 'src/core/events/log', ...PART },
   { folder: 'src/core/state', ...PART },
   { folder: 'src/core/replication', may: ['src/core'], npm: [], node: false },
   { folder: 'src/core/serf', may: ['src/core'], npm: [], node: false },
@@ -65,8 +65,8 @@ export const layers: readonly Layer[] = [
       ...CORE_ENTRIES,
       'src/core/base/token-bucket.ts',
       // The tables of options and of statistics, which the command line reads without the core.
-      'src/core/config.ts',
-      'src/core/state-figures.ts',
+      'src/core/contract/config.ts',
+      'src/core/contract/state-figures.ts',
       'src/host',
       'src/node',
       'src/index.ts',

@@ -89,7 +89,7 @@ const rows: readonly Row[] = [
     situation: { workloads: ['members'], faults: [['reject', 5000, 7000]] },
     defect: 'fails a member whose port refuses connections, although it answers pings',
     aim: 'partition',
-    file: 'core/members/receiving-acks.ts',
+    file: 'core/kernel/members/receiving-acks.ts',
     find: "if (found?.kind === 'relay' && !isFrom(parts, found.target, from)) {",
     replace: "if (found?.kind === 'crash') {",
   },

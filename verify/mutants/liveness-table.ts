@@ -3,7 +3,7 @@
 
 import type { Mutant } from './mutant.ts'
 
-const MEMBERSHIP = 'swim/membership.ts'
+const MEMBERSHIP = 'kernel/swim/membership.ts'
 
 export const livenessMutants: readonly Mutant[] = [
   {
@@ -12,7 +12,7 @@ export const livenessMutants: readonly Mutant[] = [
     aim: 'L1',
     patches: [
       {
-        file: 'handlers.ts',
+        file: 'kernel/handlers.ts',
         find: 'if (member?.suspicion === undefined) return',
         replace: 'if (member === undefined || member.suspicion !== undefined) return',
       },
@@ -25,7 +25,7 @@ export const livenessMutants: readonly Mutant[] = [
     aim: 'L1',
     patches: [
       {
-        file: 'members/answering-pings.ts',
+        file: 'kernel/members/answering-pings.ts',
         find: "if (ping.node !== '' && ping.node !== self.name) return drop(parts, 'other_name')",
         replace: '',
       },
@@ -43,7 +43,7 @@ export const livenessMutants: readonly Mutant[] = [
         replace: "if (known.status === 'dead') return IGNORED",
       },
       {
-        file: 'swim/members.ts',
+        file: 'kernel/swim/members.ts',
         find: 'const forgotten = this.#probeOrder.filter(isOver)',
         replace:
           'const forgotten = this.#probeOrder.filter((row) => isOver(row) && row === this.self)',
@@ -57,7 +57,7 @@ export const livenessMutants: readonly Mutant[] = [
     aim: 'L3',
     patches: [
       {
-        file: 'members/periodic-repair.ts',
+        file: 'kernel/members/periodic-repair.ts',
         find: 'pingLost(parts, departed)',
         replace: 'pingLost(parts, [])',
       },
@@ -70,7 +70,7 @@ export const livenessMutants: readonly Mutant[] = [
     aim: 'L4',
     patches: [
       {
-        file: 'members/verdicts.ts',
+        file: 'kernel/members/verdicts.ts',
         find: 'return refute(parts, verdict.accused, verdict.by)',
         replace: 'return',
       },
@@ -83,14 +83,14 @@ export const livenessMutants: readonly Mutant[] = [
     aim: 'L5',
     patches: [
       {
-        file: 'members/verdicts.ts',
+        file: 'kernel/members/verdicts.ts',
         find: "queueRumor(parts, name, message, { urgency: 'urgent', finished: origin.finished })",
         replace:
           "if (member !== parts.members.self) queueRumor(parts, name, message, { urgency: 'urgent', finished: origin.finished })",
       },
       {
         // A member that has left also answers pings, and says that it has left.
-        file: 'members/own-name.ts',
+        file: 'kernel/members/own-name.ts',
         find: "if (self.status === 'left') return { kind: 'dead', incarnation, node, from: node }",
         replace: "if (self.status === 'left') return undefined",
       },
@@ -103,7 +103,7 @@ export const livenessMutants: readonly Mutant[] = [
     aim: 'L6',
     patches: [
       {
-        file: 'streams.ts',
+        file: 'kernel/streams.ts',
         find: "if (message.kind !== 'pushPull') return joinFailed(",
         replace: "if (message.kind === 'pushPull') return joinFailed(",
       },
@@ -116,7 +116,7 @@ export const livenessMutants: readonly Mutant[] = [
     aim: 'L7',
     patches: [
       {
-        file: 'gossip/user-events.ts',
+        file: 'events/user-events.ts',
         find: 'passOn(parts, event, { bytes, own: true })',
         replace: 'parts.started',
       },

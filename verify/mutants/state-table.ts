@@ -80,7 +80,7 @@ export const stateMutants: readonly Mutant[] = [
     by: 'storms of state',
     patches: [
       {
-        file: 'members/verdicts.ts',
+        file: 'kernel/members/verdicts.ts',
         find: "if (change !== 'suspect') reactToMember(parts, change, member)",
         replace: "if (change === 'failed') dropOwnKeys(parts, member.name)",
       },
@@ -128,7 +128,7 @@ export const stateMutants: readonly Mutant[] = [
     by: 'storms of state',
     patches: [
       {
-        file: 'majority.ts',
+        file: 'majority/majority.ts',
         find: 'return Math.floor(size / 2) + 1',
         replace: 'return Math.ceil(size / 2)',
       },
@@ -209,7 +209,7 @@ export const stateMutants: readonly Mutant[] = [
     aim: 'lost',
     patches: [
       {
-        file: 'state/clock.ts',
+        file: 'state/lattices/clock.ts',
         find: 'if (compareStamps(stamp, this.last) > 0) this.last = stamp',
         replace: 'if (stamp.ms < 0) this.last = stamp',
       },
@@ -409,7 +409,7 @@ export const stateMutants: readonly Mutant[] = [
     aim: 'lost',
     patches: [
       {
-        file: 'state/counted-members.ts',
+        file: 'majority/counted-members.ts',
         find: 'const isLargerSide = 2 * living > Math.min(this.#size, this.#lastingSize)',
         replace: 'const isLargerSide = living > 0',
       },

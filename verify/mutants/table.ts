@@ -4,7 +4,7 @@
 import { livenessMutants } from './liveness-table.ts'
 import type { Mutant } from './mutant.ts'
 
-const MEMBERSHIP = 'swim/membership.ts'
+const MEMBERSHIP = 'kernel/swim/membership.ts'
 
 const safetyMutants: readonly Mutant[] = [
   {
@@ -154,7 +154,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S7',
     patches: [
       {
-        file: 'members/verdicts.ts',
+        file: 'kernel/members/verdicts.ts',
         find: "if (before === 'unknown' || before === 'dead' || before === 'left') {",
         replace: "if (before !== 'alive') {",
       },
@@ -167,7 +167,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S8',
     patches: [
       {
-        file: 'swim/suspicion.ts',
+        file: 'kernel/swim/suspicion.ts',
         find: 'return nanoseconds / 1_000_000',
         replace: 'return nanoseconds / 4_000_000',
       },
@@ -180,7 +180,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S8',
     patches: [
       {
-        file: 'members/table-merge.ts',
+        file: 'kernel/members/table-merge.ts',
         find: "state === 'left' ? membership.dead(accusation, now)",
         replace: "state !== 'suspect' ? membership.dead(accusation, now)",
       },
@@ -193,7 +193,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S9',
     patches: [
       {
-        file: 'swim/suspicion.ts',
+        file: 'kernel/swim/suspicion.ts',
         find: 'if (this.#confirmations >= this.needed || this.#accusers.has(from)) return false',
         replace: 'if (this.#confirmations >= this.needed) return false',
       },
@@ -211,7 +211,7 @@ const safetyMutants: readonly Mutant[] = [
         replace: '',
       },
       {
-        file: 'swim/suspicion.ts',
+        file: 'kernel/swim/suspicion.ts',
         find: 'if (this.#confirmations >= this.needed || this.#accusers.has(from)) return false',
         replace: 'if (this.#confirmations >= this.needed) return false',
       },
@@ -237,12 +237,12 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S11',
     patches: [
       {
-        file: 'tables/evidence-log.ts',
+        file: 'kernel/tables/evidence-log.ts',
         find: 'if (known.length > ENTRIES_MAX) known.shift()',
         replace: '',
       },
       {
-        file: 'tables/evidence-log.ts',
+        file: 'kernel/tables/evidence-log.ts',
         find: 'known.push(evidence)',
         replace: 'known.push(evidence, evidence, evidence, evidence)',
       },
@@ -286,7 +286,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S12',
     patches: [
       {
-        file: 'tables/transmit-queue.ts',
+        file: 'kernel/tables/transmit-queue.ts',
         find: 'if (rumor.transmissions < limit) {',
         replace: 'if (limit > 0) {',
       },
@@ -299,7 +299,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S13',
     patches: [
       {
-        file: 'members/answering-pings.ts',
+        file: 'kernel/members/answering-pings.ts',
         find: 'return member !== undefined && !member.isGone ? member.address : from',
         replace: 'return named',
       },
@@ -312,7 +312,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S13',
     patches: [
       {
-        file: 'members/answering-pings.ts',
+        file: 'kernel/members/answering-pings.ts',
         find: "if (member === undefined || member.status === 'left') return false",
         replace: 'if (member === undefined) return true',
       },
@@ -325,7 +325,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S13',
     patches: [
       {
-        file: 'members/answering-pings.ts',
+        file: 'kernel/members/answering-pings.ts',
         find: 'return ackBytes + codec.overheadBytes > 3 * sizeBytes',
         replace: 'return false',
       },
@@ -338,7 +338,7 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S18',
     patches: [
       {
-        file: 'members/verdicts.ts',
+        file: 'kernel/members/verdicts.ts',
         find: 'suspicion?.deadlineMs ?? 0)',
         replace: '(suspicion?.deadlineMs ?? 0) + Math.abs(parts.wallOffsetMs % 997))',
       },
@@ -365,12 +365,12 @@ const safetyMutants: readonly Mutant[] = [
     aim: 'S21',
     patches: [
       {
-        file: 'swim/members.ts',
+        file: 'kernel/swim/members.ts',
         find: 'export class Members {',
         replace: 'let additions = 0\n\nexport class Members {',
       },
       {
-        file: 'swim/members.ts',
+        file: 'kernel/swim/members.ts',
         find: 'const at = this.#random.below(this.#probeOrder.length + 1)',
         replace: 'const at = additions++ % (this.#probeOrder.length + 1)',
       },

@@ -1,7 +1,7 @@
 // `hearsay kv stats`: shows how much state the agent holds. The rows are those of the table of
 // statistics.
 
-import { type FigureName, type FigureRow, figureRows } from '../../core/state-figures.ts'
+import { type FigureName, type FigureRow, figureRows } from '../../core/contract/state-figures.ts'
 import type { RunCommand } from '../command.ts'
 import { exits } from '../contract.ts'
 import type { AnswerOf } from '../http/routes.ts'

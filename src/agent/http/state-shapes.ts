@@ -2,7 +2,11 @@
 // text if they are UTF-8.
 
 import * as v from 'valibot'
-import { type FigureName, figureRows, type stateFigures } from '../../core/state-figures.ts'
+import {
+  type FigureName,
+  figureRows,
+  type stateFigures,
+} from '../../core/contract/state-figures.ts'
 import { apiVersion, WAIT_MS_MAX } from '../contract.ts'
 import { WAIT_ABOUT } from './shapes.ts'
 

@@ -1,6 +1,6 @@
 // Descriptions of the metrics of replicated state and of its file.
 
-import { type FigureRow, figureRows } from '../../core/state-figures.ts'
+import { type FigureRow, figureRows } from '../../core/contract/state-figures.ts'
 import type { MetricGroup } from './group.ts'
 
 const SPANS = ['10ms', '30ms', '100ms', '300ms', '1s', '3s', '10s', '30s']

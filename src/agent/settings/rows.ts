@@ -3,7 +3,7 @@
 // option table. Flags, the schema of the file, `info` and docs/configuration.md are made from these
 // rows.
 
-import { type OptionName, optionTable } from '../../core/config.ts'
+import { type OptionName, optionTable } from '../../core/contract/config.ts'
 import { durationText } from '../terminal/time.ts'
 
 export type OptionKind =

@@ -4,7 +4,7 @@
 // refused if one could.
 
 import * as v from 'valibot'
-import { LIST_ITEMS_MAX } from '../../core/config.ts'
+import { LIST_ITEMS_MAX } from '../../core/contract/config.ts'
 import { durationMs, durationText } from '../terminal/time.ts'
 import type { OptionRow } from './rows.ts'
 

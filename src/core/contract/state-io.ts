@@ -3,9 +3,9 @@
 
 import type { LatticeKind, SlotPlace, SlotValue } from '../state/lattices/index.ts'
 import type { Hidden } from '../state/leases.ts'
-import type { StateStats } from '../state-figures.ts'
+import type { StateStats } from './state-figures.ts'
 
-export type { OwnStream, StateStats } from '../state-figures.ts'
+export type { OwnStream, StateStats } from './state-figures.ts'
 export type { Hidden }
 
 /** Reads of replicated state: our own, and that of other members. */

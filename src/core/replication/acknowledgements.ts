@@ -2,10 +2,10 @@
 // which version the sender holds the receiver's feeds, whether their stamps are too far in the future for
 // it, and how far the sender has written itself.
 
-import { drop, wallMs } from '../parts.ts'
-import { DRIFT_MAX_MS } from '../state/clock.ts'
+import { drop, wallMs } from '../kernel/port/parts.ts'
 import { reachOf } from '../state/digest.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
+import { DRIFT_MAX_MS } from '../state/lattices/clock.ts'
 import { placeOf } from '../state/place.ts'
 import type { RecentValues } from '../state/recent-values.ts'
 import type { Acknowledgement, Ahead, Reach } from '../wire/acknowledgement.ts'

@@ -3,12 +3,12 @@
 // and send each other the missing deltas, in packets or over a TCP stream. Neither keeps anything between
 // two messages of a comparison.
 
-import { drop } from '../parts.ts'
+import { drop } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { fingerprintOf } from '../state/digest.ts'
 import type { Scope } from '../state/feed-index.ts'
 import { deltaOf } from '../state/own-feed.ts'
 import { sixteenthBit, sixteenthsOf, WHOLE_SPACE } from '../state/place.ts'
-import type { Member } from '../swim/member.ts'
 import { CHUNK_ENTRIES_MAX } from '../wire/state-limits.ts'
 import {
   deltaItem,

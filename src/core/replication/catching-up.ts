@@ -2,7 +2,7 @@
 // same, and fetches everything from a member if comparisons alone do not get there.
 
 import type { Command, CommandId } from '../contract/io.ts'
-import { done } from '../parts.ts'
+import { done } from '../kernel/port/parts.ts'
 import { Asked } from '../state/catch-ups.ts'
 import { ALL_SIXTEENTHS } from '../state/place.ts'
 import type { StateSync } from '../wire/state-messages.ts'

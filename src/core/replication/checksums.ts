@@ -3,9 +3,9 @@
 // everything from each other where those differ.
 
 import type { Millis } from '../contract/io.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { contextSumOf } from '../state/digest.ts'
 import { ANSWER_MS } from '../state/peer-clocks.ts'
-import type { Member } from '../swim/member.ts'
 import type { StateContent } from '../wire/state-content.ts'
 import { encodeContent } from '../wire/state-messages.ts'
 import { rejectedBy } from './clock-ahead.ts'

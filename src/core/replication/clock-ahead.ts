@@ -3,7 +3,7 @@
 // acknowledgements. Without this check, the writes would exist on this node alone.
 
 import type { Millis, Outcome, Quorum } from '../contract/io.ts'
-import { log } from '../parts.ts'
+import { log } from '../kernel/port/parts.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Acknowledgement } from '../wire/acknowledgement.ts'
 import { partnerNames } from './partners.ts'

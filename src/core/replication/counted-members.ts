@@ -1,9 +1,9 @@
 // Follows the members that hold state: how many count for a majority, and which failed ones may
 // still return. Newcomers learn from their neighbours how many members counted before them.
 
-import { drop } from '../parts.ts'
-import type { CountedMembers, FailedMember } from '../state/counted-members.ts'
-import type { Member } from '../swim/member.ts'
+import { drop } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
+import type { CountedMembers, FailedMember } from '../majority/counted-members.ts'
 import { encodeMissing, type StateMissing } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
 import { giveUpLeases } from './lease-ages.ts'

@@ -1,8 +1,8 @@
 // Counts how long writes to shared maps take until they arrive, by the difference between the writer's
 // clock and ours. Fetched and relayed writes do not count: they may be old. Only statistics use this.
 
-import { wallMs } from '../parts.ts'
-import { compareStamps, type Stamp } from '../state/clock.ts'
+import { wallMs } from '../kernel/port/parts.ts'
+import { compareStamps, type Stamp } from '../state/lattices/clock.ts'
 import { slotPlace } from '../state/lattices/index.ts'
 import { register } from '../state/lattices/register.ts'
 import type { Delta } from '../wire/state-parts.ts'

@@ -1,7 +1,7 @@
 // Checks the deltas of other members and applies them to the store. Sends nothing.
 
 import { equalBytes } from '../base/bytes.ts'
-import { drop, log } from '../parts.ts'
+import { drop, log } from '../kernel/port/parts.ts'
 import type { ReceivedEntry } from '../state/entry.ts'
 import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { deletionsIn } from '../state/lattices/index.ts'

@@ -2,9 +2,9 @@
 // size of the cluster, so majorities and tombstones would wait a day for members that were replaced.
 // A member that stays sees the cluster grow and shrink. If none stays, the new ones compare their ages.
 
-import { majorityOf } from '../majority.ts'
-import { wallMs } from '../parts.ts'
-import type { Member } from '../swim/member.ts'
+import { wallMs } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
+import { majorityOf } from '../majority/majority.ts'
 import { encodeDeployed } from '../wire/state-messages.ts'
 import { hasFeed, NEWER_MS, oldestGeneration, runningSince, showAge } from './ages.ts'
 import { recounted, updateCounted } from './counted-members.ts'

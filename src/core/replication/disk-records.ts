@@ -3,8 +3,8 @@
 
 import type { Kept, KeptCopy } from '../disk/contents.ts'
 import type { KeptRecord } from '../disk/records.ts'
-import { log, wallMs } from '../parts.ts'
-import { COUNTER_MAX, DAY_MS } from '../state/clock.ts'
+import { log, wallMs } from '../kernel/port/parts.ts'
+import { COUNTER_MAX, DAY_MS } from '../state/lattices/clock.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { DiskProgress } from './disk-progress.ts'

@@ -3,10 +3,10 @@
 // from the older members in every comparison of that day.
 
 import type { Millis } from '../contract/io.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import type { Compared } from '../state/digest.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Feed, Scope } from '../state/feed-index.ts'
-import type { Member } from '../swim/member.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 
 /** Time for the last writes of a member to reach all others. */

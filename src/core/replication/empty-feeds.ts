@@ -3,16 +3,16 @@
 // days and pass the first one on, so they all drop a feed at the same time, however new they are.
 // Meanwhile it is packed, so that it takes next to no memory.
 
-import { log, wallMs } from '../parts.ts'
-import { DAY_MS } from '../state/clock.ts'
+import { log, wallMs } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import type { Entry } from '../state/entry.ts'
 import { type FeedId, feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
+import { DAY_MS } from '../state/lattices/clock.ts'
 import { register } from '../state/lattices/register.ts'
 import { slotPlace } from '../state/lattices/slot-key.ts'
 import { PackedFeeds } from '../state/packed-feeds.ts'
 import { WHOLE_SPACE } from '../state/place.ts'
-import type { Member } from '../swim/member.ts'
 import { type Delta, encodeDelta } from '../wire/state-parts.ts'
 import { isPresent } from './agreeing.ts'
 import { v1Members } from './counted-members.ts'

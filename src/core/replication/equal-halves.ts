@@ -2,8 +2,8 @@
 // been running for longest. So a deployment that starts all new members before it kills the old ones
 // needs no operator. Only one side of a partition wins, unless members start or restart during it.
 
-import { majorityOf } from '../majority.ts'
-import type { Member } from '../swim/member.ts'
+import type { Member } from '../kernel/swim/member.ts'
+import { majorityOf } from '../majority/majority.ts'
 import { oldestGeneration, runningSince } from './ages.ts'
 import { recounted, updateCounted } from './counted-members.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'

@@ -3,7 +3,7 @@
 
 import { equalBytes } from '../base/bytes.ts'
 import type { Millis } from '../contract/io.ts'
-import { log } from '../parts.ts'
+import { log } from '../kernel/port/parts.ts'
 import { withEnd } from '../state/lattices/register.ts'
 import { ANSWER_MS, TOLERANCE_MS } from '../state/peer-clocks.ts'
 import { writeEntry } from './own-writes.ts'

@@ -3,10 +3,10 @@
 // holds, each key in one step. From then on it has seen what the other has seen.
 
 import type { Millis } from '../contract/io.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { ALL_SIXTEENTHS } from '../state/place.ts'
 import { Staged, type StagedFeed } from '../state/staged.ts'
-import type { Member } from '../swim/member.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { startPull } from './pulls.ts'
 import { reactToContext, reactToLoss } from './reactions.ts'

@@ -2,7 +2,7 @@
 // versions are never used twice. If other members hold a feed under our name that this run did not write, a
 // new generation begins, and replaces it. With a data folder, a generation is on disk before it begins.
 
-import { drop, log, wallMs } from '../parts.ts'
+import { drop, log, wallMs } from '../kernel/port/parts.ts'
 import { type FeedId, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { OwnFeed, type Write } from '../state/own-feed.ts'
 import { withoutEndedLease } from './leases.ts'

@@ -5,7 +5,7 @@
 // might finish in time. So three at a time are preferred, and fetch outside that budget.
 
 import type { Millis } from '../contract/io.ts'
-import type { Member } from '../swim/member.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { isSharing, partnerTest } from './partners.ts'
 import type { Handover } from './replication-state.ts'

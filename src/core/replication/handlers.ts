@@ -1,7 +1,7 @@
 // Connects messages and timers of replicated state to their code.
 
-import { drop, log } from '../parts.ts'
-import type { Member } from '../swim/member.ts'
+import { drop, log } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import type { DropReason } from '../wire/limits.ts'
 import { decodeStateMessage } from '../wire/state-messages.ts'
 import { compareWith, receiveSync } from './anti-entropy.ts'

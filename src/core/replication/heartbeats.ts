@@ -2,7 +2,7 @@
 // node's own beat, and the newest ones it has received. They give the phi of a member, and an event when a
 // member that answers pings has a silent state loop. Off in clusters above 300 members.
 
-import { drop, notify, wallMs } from '../parts.ts'
+import { drop, notify, wallMs } from '../kernel/port/parts.ts'
 import type { Beat } from '../state/heartbeats.ts'
 import { encodeBeats } from '../wire/state-messages.ts'
 import { findPartner, isSharing, partnerTest } from './partners.ts'

@@ -1,7 +1,7 @@
 // Moves back the time since which a run is absent, so that its leases are freed sooner.
 
 import { EMPTY } from '../base/bytes.ts'
-import { wallMs } from '../parts.ts'
+import { wallMs } from '../kernel/port/parts.ts'
 import { register } from '../state/lattices/register.ts'
 import type { LeaseRun } from '../state/leases.ts'
 import { isAbsent, leasesKeptMs, REPORTS } from './leases.ts'

@@ -5,12 +5,12 @@
 // The same message tells a living member how many of its leases the sender holds. If some were freed during
 // a partition, it makes a whole exchange, which ends them there too and emits `resync`.
 
-import { drop } from '../parts.ts'
+import { drop } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { register } from '../state/lattices/register.ts'
 import type { LeaseRun } from '../state/leases.ts'
-import type { Member } from '../swim/member.ts'
 import type { AbsentRun, StateLeases } from '../wire/state-leases.ts'
 import { encodeLeases } from '../wire/state-leases.ts'
 import { exchangeWhole } from './full-sync.ts'

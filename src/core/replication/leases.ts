@@ -3,12 +3,12 @@
 // at once after a leave or a restart. When a member returns, it must first confirm that it is the same run.
 // Its writes up to that moment must be here as well, or leases that it ended meanwhile would reappear.
 
+import { DEPARTED_KEPT_MS } from '../kernel/tables/departed.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { leaseHolder, slotPlace, withoutLease } from '../state/lattices/index.ts'
 import type { Actor } from '../state/lattices/lattice.ts'
 import type { Hidden, LeaseRun } from '../state/leases.ts'
 import type { SlotRow } from '../state/slots.ts'
-import { DEPARTED_KEPT_MS } from '../tables/departed.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { keepMs } from './partners.ts'
 import type { StateFacts } from './state-parts.ts'

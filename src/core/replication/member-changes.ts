@@ -1,6 +1,6 @@
 // Reacts to members that join, change, fail and leave: updates the size of the cluster, and shows or hides leases.
 
-import type { Member } from '../swim/member.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { NEWER_MS } from './ages.ts'
 import { hasSeenReplacement } from './deployments.ts'
 import { breakTie } from './equal-halves.ts'

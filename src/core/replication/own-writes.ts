@@ -2,7 +2,7 @@
 // version, and goes to other members at once if it fits into a packet.
 
 import { utf8Length } from '../base/text.ts'
-import { log } from '../parts.ts'
+import { log } from '../kernel/port/parts.ts'
 import type { OwnFeed, Write } from '../state/own-feed.ts'
 import type { RoomFor, Shortage } from '../state/room.ts'
 import { OWN_BYTES_WARNED, PACKET_VALUE_BYTES_MAX } from '../wire/state-limits.ts'

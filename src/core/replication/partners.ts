@@ -1,8 +1,8 @@
 // Decides which members exchange replicated state, and how long failed ones count.
 
 import type { Millis } from '../contract/io.ts'
-import type { Member } from '../swim/member.ts'
-import { announcesHearsay } from '../views.ts'
+import { announcesHearsay } from '../kernel/port/views.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import type { StateFacts } from './state-parts.ts'
 
 /** Whether this node takes part: only members that announce hearsay do, until they leave. */

@@ -2,8 +2,8 @@
 // so they never wait for a large one. This node keeps nothing between two chunks.
 
 import { utf8Length } from '../base/text.ts'
-import type { Refusal } from '../counter-names.ts'
-import { signedFor } from '../message-sender.ts'
+import type { Refusal } from '../contract/counter-names.ts'
+import { signedFor } from '../kernel/port/message-sender.ts'
 import { baseOf, compare } from '../state/digest.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { deltaOf } from '../state/own-feed.ts'

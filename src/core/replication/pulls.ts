@@ -2,14 +2,14 @@
 // and again while there is more. A feed that needs several chunks is applied once it is complete.
 
 import { EMPTY } from '../base/bytes.ts'
-import { openPull } from '../dialling.ts'
-import { isBy } from '../message-sender.ts'
-import { drop } from '../parts.ts'
+import { openPull } from '../kernel/port/dialling.ts'
+import { isBy } from '../kernel/port/message-sender.ts'
+import { drop } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { noRecord, recordOf, recordsIn } from '../state/digest.ts'
 import { feedKeyOf, OWN_CHANNEL } from '../state/feed-id.ts'
 import { placeOf, sixteenthBit, WHOLE_SPACE } from '../state/place.ts'
 import { CHUNKS_MAX, type Pull } from '../state/pulls.ts'
-import type { Member } from '../swim/member.ts'
 import { withoutAuthor } from '../wire/authors.ts'
 import { encodeMessage, type StreamMessage } from '../wire/messages.ts'
 import { FEEDS_HELD_MAX } from '../wire/state-limits.ts'

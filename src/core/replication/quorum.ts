@@ -3,11 +3,11 @@
 // a full comparison. Calls of `sync` (catching-up.ts) end by the same rules.
 
 import type { CommandId, Millis, Outcome, Quorum } from '../contract/io.ts'
-import { majorityOf } from '../majority.ts'
-import { done, log } from '../parts.ts'
+import { done, log } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
+import { majorityOf } from '../majority/majority.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts'
-import type { Member } from '../swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { recounted } from './counted-members.ts'
 import { isMajority } from './equal-halves.ts'

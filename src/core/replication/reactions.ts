@@ -4,7 +4,7 @@
 
 import type { Notice } from '../contract/io.ts'
 import type { SharedChange } from '../contract/state-io.ts'
-import { notify } from '../parts.ts'
+import { notify } from '../kernel/port/parts.ts'
 import { isCompacted } from '../state/compaction.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'

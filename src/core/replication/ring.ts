@@ -7,11 +7,11 @@
 // docs/internals/decisions/0010-writers-tell-all.md has the alternatives.
 
 import type { Millis } from '../contract/io.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { recordOf } from '../state/digest.ts'
 import { feedKeyOf } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
-import type { Member } from '../swim/member.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import { encodeRumor } from '../wire/state-messages.ts'
 import type { Delta } from '../wire/state-parts.ts'

@@ -3,13 +3,13 @@
 // receivers.
 
 import type { Millis } from '../contract/io.ts'
-import { signedFor } from '../message-sender.ts'
-import { log } from '../parts.ts'
+import { signedFor } from '../kernel/port/message-sender.ts'
+import { log } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import { ITEMS_MAX, rumorItem } from '../state/rumor-pool.ts'
-import type { Member } from '../swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import {

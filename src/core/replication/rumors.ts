@@ -2,11 +2,11 @@
 // repairs losses. A write that fits no packet is announced by gossip, and members fetch it.
 // docs/internals/decisions/0010-writers-tell-all.md has the reasons.
 
+import type { Member } from '../kernel/swim/member.ts'
 import { compare, recordOf } from '../state/digest.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import { sixteenthBit } from '../state/place.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
-import type { Member } from '../swim/member.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import { encodeRumor } from '../wire/state-messages.ts'
 import type { Delta } from '../wire/state-parts.ts'

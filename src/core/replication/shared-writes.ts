@@ -4,8 +4,8 @@
 import { equalBytes } from '../base/bytes.ts'
 import { utf8Length } from '../base/text.ts'
 import type { Command, CommandId, Outcome } from '../contract/io.ts'
-import { done, log, wallMs } from '../parts.ts'
-import { NO_STAMP } from '../state/clock.ts'
+import { done, log, wallMs } from '../kernel/port/parts.ts'
+import { NO_STAMP } from '../state/lattices/clock.ts'
 import { formerOwn } from '../state/lattices/element.ts'
 import {
   type Actor,

@@ -3,8 +3,8 @@
 // by slice, and the version of the feed rises at the end. A delta that replaces a feed is applied at once,
 // because it may delete keys.
 
-import { laterOf, type Stamp } from '../state/clock.ts'
 import { feedKeyOf } from '../state/feed-id.ts'
+import { laterOf, type Stamp } from '../state/lattices/clock.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import {
   type Acceptance,

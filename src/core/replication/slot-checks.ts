@@ -2,9 +2,15 @@
 // most a minute in the future. A feed with later stamps waits until its time has come.
 
 import type { Millis } from '../contract/io.ts'
-import { drop, log, notify, wallMs } from '../parts.ts'
-import { DAY_MS, DRIFT_MAX_MS, isTooFarAhead, laterOf, type Stamp } from '../state/clock.ts'
+import { drop, log, notify, wallMs } from '../kernel/port/parts.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
+import {
+  DAY_MS,
+  DRIFT_MAX_MS,
+  isTooFarAhead,
+  laterOf,
+  type Stamp,
+} from '../state/lattices/clock.ts'
 import { type Lattice, leaseHolder, slotPlace } from '../state/lattices/index.ts'
 import { decodeLedger, isLedgerKey } from '../state/ledger.ts'
 import { isPage } from '../state/room.ts'

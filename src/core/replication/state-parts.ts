@@ -2,7 +2,7 @@
 // for it, so its signature says whether it can report, send or dial. None can change the member table.
 // Also reads the clocks of state from these parts.
 
-import type { Parts } from '../parts.ts'
+import type { Parts } from '../kernel/port/parts.ts'
 
 type Some<Part extends keyof Parts, Keys extends keyof Parts[Part]> = Pick<Parts[Part], Keys>
 

@@ -1,7 +1,7 @@
 // Decides when this node compares its state (anti-entropy.ts), and with which member.
 
+import type { Member } from '../kernel/swim/member.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
-import type { Member } from '../swim/member.ts'
 import { measureStability } from './lag.ts'
 import { findPartner, isSharing, reachablePartners } from './partners.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'

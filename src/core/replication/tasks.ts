@@ -1,8 +1,8 @@
 // Sets the timers of replicated state. handlers.ts connects each task to its code.
 
 import type { Millis } from '../contract/io.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
-import type { Member } from '../swim/member.ts'
 import { neighbours } from './partners.ts'
 import type { StateTask } from './replication-state.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'

@@ -3,13 +3,13 @@
 // Members that lack what was forgotten get everything at once (full-sync.ts).
 
 import { equalBytes } from '../base/bytes.ts'
-import { log, wallMs } from '../parts.ts'
+import { log, wallMs } from '../kernel/port/parts.ts'
 import type { Agreement } from '../state/agreement.ts'
-import { DAY_MS, DRIFT_MAX_MS } from '../state/clock.ts'
 import { coveredBy, isCompactable } from '../state/compaction.ts'
 import { markerOf } from '../state/custom-compaction.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
+import { DAY_MS, DRIFT_MAX_MS } from '../state/lattices/clock.ts'
 import { type LatticeKind, writesIn } from '../state/lattices/index.ts'
 import { isLedgerKey } from '../state/ledger.ts'
 import { isPage } from '../state/room.ts'

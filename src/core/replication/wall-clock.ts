@@ -3,9 +3,9 @@
 // are stamped anew, since no other member has accepted them.
 
 import type { Millis } from '../contract/io.ts'
-import { log, wallMs } from '../parts.ts'
-import { COUNTER_MAX, compareStamps, isTooFarAhead } from '../state/clock.ts'
+import { log, wallMs } from '../kernel/port/parts.ts'
 import type { Feed } from '../state/feed-index.ts'
+import { COUNTER_MAX, compareStamps, isTooFarAhead } from '../state/lattices/clock.ts'
 import { slotPlace } from '../state/lattices/index.ts'
 import { register, restamped } from '../state/lattices/register.ts'
 import { TOLERANCE_MS } from '../state/peer-clocks.ts'

@@ -5,8 +5,8 @@
 // digits of a place say nothing about the order of the ring. So the members behind a lost packet are scattered,
 // and their neighbours repair them all at once (ring.ts).
 
+import type { Member } from '../kernel/swim/member.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
-import type { Member } from '../swim/member.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import { encodeRumor, LAST_LEVEL } from '../wire/state-messages.ts'
 import { partnerTest } from './partners.ts'

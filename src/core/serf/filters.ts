@@ -1,7 +1,7 @@
 // Decides whether a query of Serf is for this node: all its filters must match. A filter that
 // cannot be evaluated does not match; such a query is passed on and not answered.
 
-import type { Parts } from '../parts.ts'
+import type { Parts } from '../kernel/port/parts.ts'
 import { decodeFilter } from '../wire/serf-queries.ts'
 import { decodeTags } from '../wire/tags.ts'
 import { matchesPattern, PATTERN_STEPS_MAX } from './patterns.ts'

@@ -1,10 +1,10 @@
 // Handles Serf's intents: messages that a member joins or leaves. memberlist alone decides which
 // members are there; an intent decides whether a gone member has left or failed.
 
-import { queueUserRumor } from '../gossip/user-rumors.ts'
-import { remove } from '../members/removing.ts'
-import { log, notify, type Parts } from '../parts.ts'
-import { viewOf } from '../views.ts'
+import { log, notify, type Parts } from '../kernel/port/parts.ts'
+import { remove } from '../kernel/port/removing.ts'
+import { queueUserRumor } from '../kernel/port/user-rumors.ts'
+import { viewOf } from '../kernel/port/views.ts'
 import type { SerfJoin, SerfLeave } from '../wire/serf-messages.ts'
 import type { Intent, IntentVerdict } from './members.ts'
 import { intentName, sendJoinIntent } from './own-intents.ts'

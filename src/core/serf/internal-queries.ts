@@ -2,8 +2,8 @@
 // name that two agents claim.
 
 import { decodeUtf8Lossy } from '../base/text.ts'
-import type { Parts } from '../parts.ts'
-import { viewOf } from '../views.ts'
+import type { Parts } from '../kernel/port/parts.ts'
+import { viewOf } from '../kernel/port/views.ts'
 import type { SerfQuery } from '../wire/serf-messages.ts'
 import { encodeConflictResponse } from '../wire/serf-queries.ts'
 import { answerAboutKeys } from './keys.ts'

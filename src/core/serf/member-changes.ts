@@ -2,8 +2,8 @@
 // does: a member that is gone after a leave intent has left, even if memberlist calls it dead.
 
 import type { Change } from '../contract/io.ts'
-import type { Parts } from '../parts.ts'
-import type { Member } from '../swim/member.ts'
+import type { Parts } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 
 /** Records a change of a member, and returns the change to report to the application. */
 export function followChange(parts: Parts, change: Change, member: Member): Change {

@@ -3,7 +3,7 @@
 // acts.
 
 import type { Millis } from '../contract/io.ts'
-import { LamportClock } from '../events/lamport.ts'
+import { LamportClock } from '../events/log/lamport.ts'
 
 export type SerfStatus = 'alive' | 'leaving' | 'left' | 'failed'
 

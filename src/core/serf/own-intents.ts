@@ -1,7 +1,7 @@
 // Sends our own intents. Serf uses them to distinguish members that leave from members that fail.
 
-import { queueUserRumor } from '../gossip/user-rumors.ts'
-import type { Parts } from '../parts.ts'
+import type { Parts } from '../kernel/port/parts.ts'
+import { queueUserRumor } from '../kernel/port/user-rumors.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { encodeSerfMessage } from '../wire/serf-messages.ts'
 import type { Intent } from './members.ts'

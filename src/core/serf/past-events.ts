@@ -1,8 +1,8 @@
 // Exchanges recent user events in Serf's part of a push/pull, for members that gossip has missed
 // and for agents that join with `-replay`.
 
-import { takeEvent } from '../gossip/user-events.ts'
-import type { Parts } from '../parts.ts'
+import { takeEvent } from '../events/user-events.ts'
+import type { Parts } from '../kernel/port/parts.ts'
 import { encodeSerfMessage, type SerfEventSlot, type SerfState } from '../wire/serf-messages.ts'
 
 /** The number of Lamport times that Serf remembers. */

@@ -2,7 +2,7 @@
 // events. A new member learns from it what happened before, and which members left.
 
 import { EMPTY } from '../base/bytes.ts'
-import { drop, type Parts } from '../parts.ts'
+import { drop, type Parts } from '../kernel/port/parts.ts'
 import type { SerfState } from '../wire/serf-messages.ts'
 import { decodeSerfMessage, encodeSerfMessage, SERF_TAG } from '../wire/serf-messages.ts'
 import { takeIntent } from './intents.ts'

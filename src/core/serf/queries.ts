@@ -1,8 +1,8 @@
 // Handles queries of Serf's agents: passes each on once, acknowledges it if asked to, and answers
 // Serf's own queries. Queries of applications get no answer here.
 
-import { queueUserRumor } from '../gossip/user-rumors.ts'
-import { drop, type Parts } from '../parts.ts'
+import { drop, type Parts } from '../kernel/port/parts.ts'
+import { queueUserRumor } from '../kernel/port/user-rumors.ts'
 import type { SerfQuery } from '../wire/serf-messages.ts'
 import { isForUs } from './filters.ts'
 import { answerOf } from './internal-queries.ts'

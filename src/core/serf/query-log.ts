@@ -1,7 +1,7 @@
 // Remembers which of Serf's queries we have seen (its `serf.go`), so that each is passed on and
 // answered once. Stores them by Lamport time and id, in as many slots as Serf has.
 
-import { LamportClock } from '../events/lamport.ts'
+import { LamportClock } from '../events/log/lamport.ts'
 
 const SLOTS = 512n
 /** The most queries of one Lamport time. */

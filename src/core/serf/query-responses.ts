@@ -3,8 +3,8 @@
 
 import { Address } from '../base/address.ts'
 import { EMPTY } from '../base/bytes.ts'
-import { drop, type Parts } from '../parts.ts'
-import type { Member } from '../swim/member.ts'
+import { drop, type Parts } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { encodeSerfMessage, SERF_TAG, type SerfQuery } from '../wire/serf-messages.ts'
 import { decodeRelay, encodeRelay } from '../wire/serf-queries.ts'

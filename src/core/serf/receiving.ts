@@ -1,7 +1,7 @@
 // Passes Serf's user messages, except events, to the code for their kind: intents, queries, and
 // answers that we relay. Others are only counted.
 
-import type { Parts } from '../parts.ts'
+import type { Parts } from '../kernel/port/parts.ts'
 import { decodeSerfMessage } from '../wire/serf-messages.ts'
 import { isRelay } from '../wire/serf-queries.ts'
 import { receiveIntent } from './intents.ts'

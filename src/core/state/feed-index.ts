@@ -1,13 +1,13 @@
 // Finds the feeds of a node: by key, by writer, by place, and by range of places. Empty feeds may be
 // packed (packed-feeds.ts). A lookup by key or place opens them again; summaries and counts do not.
 
+import { firstNotBefore } from '../base/search.ts'
 import type { PlaceRange } from '../wire/state-messages.ts'
 import type { Place } from '../wire/state-parts.ts'
 import { type FeedId, feedKeyOf, SHARED_CHANNEL } from './feed-id.ts'
 import { type FeedSummary, PackedFeeds } from './packed-feeds.ts'
 import { comparePlaces, endOf, placeOf, rangeAround } from './place.ts'
 import { Replica } from './replica.ts'
-import { firstNotBefore } from './search.ts'
 
 const NO_FEEDS: readonly Feed[] = []
 

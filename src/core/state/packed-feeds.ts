@@ -1,12 +1,12 @@
 // Holds the empty feeds of ended process runs in 28 bytes and a name each, a fifteenth of an open feed.
 // They only say which writes are deleted, and a cluster with many short-lived members has thousands.
 
+import { firstIndexNotBefore } from '../base/search.ts'
 import type { PlaceRange } from '../wire/state-messages.ts'
 import type { Place } from '../wire/state-parts.ts'
 import { SHARED_CHANNEL } from './feed-id.ts'
 import { comparePlaces, endOf, sixteenthsOf, WHOLE_SPACE } from './place.ts'
 import type { Replica } from './replica.ts'
-import { firstIndexNotBefore } from './search.ts'
 
 /** What anti-entropy needs to know of a feed, open or packed. */
 export interface FeedSummary {

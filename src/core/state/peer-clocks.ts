@@ -3,7 +3,7 @@
 // keys, smaller differences count as well.
 
 import type { Millis } from '../contract/io.ts'
-import { DRIFT_MAX_MS } from './clock.ts'
+import { DRIFT_MAX_MS } from './lattices/clock.ts'
 
 /** The clocks that suffice for a median in any cluster. */
 const ENOUGH = 5

@@ -1,8 +1,8 @@
 // The entries of a feed, sorted by version. Overwritten entries stay in the list until they are at
 // its end or outnumber the others. So a write costs the same however many keys there are.
 
+import { firstNotBefore } from '../base/search.ts'
 import type { Entry } from './entry.ts'
-import { firstNotBefore } from './search.ts'
 
 export class VersionOrder {
   #entries: Entry[] = []

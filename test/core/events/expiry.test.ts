@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { EMPTY } from '../../../src/core/base/bytes.ts'
-import { EventLog } from '../../../src/core/events/events.ts'
+import { EventLog } from '../../../src/core/events/log/events.ts'
 
 const DAY = 86_400_000
 const FEED = { author: 'a', generation: 7 }

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { NumberSet } from '../../../src/core/events/number-set.ts'
+import { NumberSet } from '../../../src/core/events/log/number-set.ts'
 
 const LAST = 60
 

@@ -2,7 +2,7 @@
 // member.
 
 import { describe, expect, test } from 'vitest'
-import type { CoreOptions } from '../../../src/core/config.ts'
+import type { CoreOptions } from '../../../src/core/contract/config.ts'
 import type { Effect } from '../../../src/core/contract/io.ts'
 import { encodeMessage } from '../../../src/core/wire/messages.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'

@@ -3,9 +3,9 @@
 import { expect, test, vi } from 'vitest'
 import { ipv4 } from '../../../src/core/base/address.ts'
 import { Random } from '../../../src/core/base/random.ts'
-import { Member } from '../../../src/core/swim/member.ts'
-import { Members } from '../../../src/core/swim/members.ts'
-import { Departed } from '../../../src/core/tables/departed.ts'
+import { Member } from '../../../src/core/kernel/swim/member.ts'
+import { Members } from '../../../src/core/kernel/swim/members.ts'
+import { Departed } from '../../../src/core/kernel/tables/departed.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
 test('the old records are looked through once, not once for each forgotten member', () => {

@@ -1,7 +1,7 @@
 // Simulates a Serf agent for the core of a rig: joins it, sends intents and queries, and reads the
 // answers.
 
-import type { CoreOptions } from '../../../src/core/config.ts'
+import type { CoreOptions } from '../../../src/core/contract/config.ts'
 import type { Effect } from '../../../src/core/contract/io.ts'
 import { encodeMessage, type NodeState } from '../../../src/core/wire/messages.ts'
 import {

@@ -1,8 +1,8 @@
 // Members ask each other for the time. That must not add much to the load of a busy or large cluster.
 
 import { expect, test } from 'vitest'
-import { assemble } from '../../../src/core/assemble.ts'
 import { ipv4, makeConfig, metaOfTags, Random } from '../../../src/core/index.ts'
+import { assemble } from '../../../src/core/kernel/assemble.ts'
 import { checkClock } from '../../../src/core/replication/checksums.ts'
 import { ReplicationState } from '../../../src/core/replication/replication-state.ts'
 

@@ -10,7 +10,7 @@ import {
   isTooFarAhead,
   NO_STAMP,
   type Stamp,
-} from '../../../src/core/state/clock.ts'
+} from '../../../src/core/state/lattices/clock.ts'
 
 const START_MS = 1_700_000_000_000
 

@@ -1,8 +1,8 @@
 // Merging the slots of ended process runs, and writing to a key with thousands of writers.
 
 import { expect, test } from 'vitest'
-import { NO_STAMP } from '../../../src/core/state/clock.ts'
 import { cancelEarlierAdds, coveredBy, mergeSlots } from '../../../src/core/state/compaction.ts'
+import { NO_STAMP } from '../../../src/core/state/lattices/clock.ts'
 import { counter } from '../../../src/core/state/lattices/counter.ts'
 import { element, formerOwn } from '../../../src/core/state/lattices/element.ts'
 import { applyOp } from '../../../src/core/state/lattices/index.ts'

@@ -1,8 +1,8 @@
 // Tests the cluster size in deployments, failures and partitions.
 
 import { expect, test } from 'vitest'
-import { majorityOf } from '../../../src/core/majority.ts'
-import { CountedMembers } from '../../../src/core/state/counted-members.ts'
+import { CountedMembers } from '../../../src/core/majority/counted-members.ts'
+import { majorityOf } from '../../../src/core/majority/majority.ts'
 
 const KEEP_MS = 1000
 

@@ -2,8 +2,8 @@
 // the deleted value, which other members may still hold and send.
 
 import { describe, expect, test } from 'vitest'
-import { NO_STAMP } from '../../../src/core/state/clock.ts'
 import { SHARED_CHANNEL } from '../../../src/core/state/feed-id.ts'
+import { NO_STAMP } from '../../../src/core/state/lattices/clock.ts'
 import { applyOp, type SlotOp, slotKey } from '../../../src/core/state/lattices/index.ts'
 import { encodeRumor } from '../../../src/core/wire/state-messages.ts'
 import { type Delta, encodeDelta } from '../../../src/core/wire/state-parts.ts'

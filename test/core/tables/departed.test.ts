@@ -2,7 +2,7 @@
 // names.
 
 import { expect, test } from 'vitest'
-import { Departed } from '../../../src/core/tables/departed.ts'
+import { Departed } from '../../../src/core/kernel/tables/departed.ts'
 import { peerAddress } from '../rig.ts'
 
 test('the last four addresses of a name are kept without duplicates', () => {

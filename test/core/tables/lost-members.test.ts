@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { Random } from '../../../src/core/base/random.ts'
-import { type Failed, LostMembers } from '../../../src/core/tables/lost-members.ts'
+import { type Failed, LostMembers } from '../../../src/core/kernel/tables/lost-members.ts'
 import { peerAddress } from '../rig.ts'
 
 const ROUND = 30_000

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { ipv4 } from '../../../src/core/base/address.ts'
 import type { Command } from '../../../src/core/contract/io.ts'
-import { Seeds, Turns } from '../../../src/core/tables/seeds.ts'
+import { Seeds, Turns } from '../../../src/core/kernel/tables/seeds.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
 test('members with different offsets start with different seeds', () => {

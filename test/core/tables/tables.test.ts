@@ -1,10 +1,14 @@
 // Compares the formulas with values from the Go program memberlist.
 
 import { describe, expect, it } from 'vitest'
-import { pushPullIntervalMs } from '../../../src/core/members/periodic-repair.ts'
-import { Awareness } from '../../../src/core/swim/awareness.ts'
-import { Suspicion, suspicionLengthMs, suspicionMinMs } from '../../../src/core/swim/suspicion.ts'
-import { transmitLimit } from '../../../src/core/tables/transmit-queue.ts'
+import { pushPullIntervalMs } from '../../../src/core/kernel/members/periodic-repair.ts'
+import { Awareness } from '../../../src/core/kernel/swim/awareness.ts'
+import {
+  Suspicion,
+  suspicionLengthMs,
+  suspicionMinMs,
+} from '../../../src/core/kernel/swim/suspicion.ts'
+import { transmitLimit } from '../../../src/core/kernel/tables/transmit-queue.ts'
 import { vectors } from '../../golden/golden.ts'
 
 interface Cell<I> {

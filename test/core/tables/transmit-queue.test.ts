@@ -3,7 +3,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { TransmitQueue, transmitLimit } from '../../../src/core/tables/transmit-queue.ts'
+import { TransmitQueue, transmitLimit } from '../../../src/core/kernel/tables/transmit-queue.ts'
 import { vectors } from '../../golden/golden.ts'
 
 interface Op {

@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { optionRows } from '../../../src/agent/settings/rows.ts'
 import { durationText } from '../../../src/agent/terminal/time.ts'
+import { type FigureRow, figureRows } from '../../../src/core/contract/state-figures.ts'
 import { defaultOf, type OptionName, optionTable } from '../../../src/core/index.ts'
-import { type FigureRow, figureRows } from '../../../src/core/state-figures.ts'
 import { type Export, type Member, readExports } from '../exports.ts'
 import { root } from '../pages.ts'
 import { ENTRIES, type Entry, OBJECTS, SUBJECTS, type Subject, subjectOf } from './api-tables.ts'
@@ -247,7 +247,7 @@ function eventsTable({ union }: Export): string {
 
 /** The codes are a union whose comments stand behind the alternatives. */
 function errorsTable(): string {
-  const source = readFileSync(join(root, 'src/core/errors.ts'), 'utf8')
+  const source = readFileSync(join(root, 'src/core/contract/errors.ts'), 'utf8')
   const codes = [...source.matchAll(/^ {2}\| '(HEARSAY_\w+)' \/\/ (.*)$/gm)]
   return table(
     ['code', 'when'],

@@ -2,7 +2,7 @@
 // state-based CRDT, Shapiro et al. 2011). Merging is commutative, associative and idempotent. So
 // members that hold the same slots read the same value, in whatever order the slots arrived.
 
-import type { Stamp } from '../clock.ts'
+import type { Stamp } from './clock.ts'
 
 /** Largest value of a key, shared or own. */
 export const VALUE_BYTES_MAX = 65_536

@@ -11,8 +11,8 @@ import {
   equalBytes,
 } from '../../base/bytes.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
-import { compareStamps, DRIFT_MAX_MS, STAMP_MS_MAX, type Stamp } from '../clock.ts'
 import { compareActors, readActor, writeActor } from './actors.ts'
+import { compareStamps, DRIFT_MAX_MS, STAMP_MS_MAX, type Stamp } from './clock.ts'
 import { compareBytes, readWhole } from './form.ts'
 import {
   type Actor,

@@ -2,8 +2,8 @@
 // rise. A merge takes the greater of each number.
 
 import { ByteReader, type ByteWriter, borrowWriter, equalBytes } from '../../base/bytes.ts'
+import { firstIndexNotBefore, firstNotBefore } from '../../base/search.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
-import { firstIndexNotBefore, firstNotBefore } from '../search.ts'
 import { compareActors, mergeRows, readActor, writeActor } from './actors.ts'
 import { decodeList, encodeList, type Form, isList, mergeBytes, readCanonical } from './form.ts'
 import { ACTORS_MAX, type Actor, type Lattice, TIMELESS } from './lattice.ts'

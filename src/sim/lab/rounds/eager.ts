@@ -1,4 +1,4 @@
-// hearsay's rule for urgent messages, as in src/core/gossip/rumors.ts. A node sends 70 % of its copies as
+// hearsay's rule for urgent messages, as in src/core/kernel/port/rumors.ts. A node sends 70 % of its copies as
 // soon as it hears the rumor, two of them to fixed neighbours on a ring. It sends the rest in
 // ticks, three at a time, unless enough copies came back by then. A round is one hop while nodes
 // send at once, and a tick of 200 ms afterwards. Hops are much shorter than ticks, so the model

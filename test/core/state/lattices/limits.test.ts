@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { ByteWriter } from '../../../../src/core/base/bytes.ts'
 import { writeText } from '../../../../src/core/base/sized.ts'
 import { writeVarint } from '../../../../src/core/base/varint.ts'
-import { STAMP_MS_MAX } from '../../../../src/core/state/clock.ts'
+import { STAMP_MS_MAX } from '../../../../src/core/state/lattices/clock.ts'
 import {
   ACTOR_NAME_BYTES_MAX,
   ACTORS_MAX,

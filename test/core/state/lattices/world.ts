@@ -2,7 +2,7 @@
 // writes one slot and has copies of the others.
 
 import fc from 'fast-check'
-import { HybridClock } from '../../../../src/core/state/clock.ts'
+import { HybridClock } from '../../../../src/core/state/lattices/clock.ts'
 import {
   applyOp,
   type Lattice,

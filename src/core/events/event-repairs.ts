@@ -1,0 +1,166 @@
+// Sends missing events to members that ask for them, and takes the events of repairs and batches.
+
+import { openUser } from '../kernel/port/dialling.ts'
+import { signedFor } from '../kernel/port/message-sender.ts'
+import { drop, log, type Parts } from '../kernel/port/parts.ts'
+import { lowestEventVersion } from '../kernel/port/rumors.ts'
+import type { Member } from '../kernel/swim/member.ts'
+import { AUTHOR_BYTES } from '../wire/authors.ts'
+import {
+  decodeEventMessage,
+  type EventBatch,
+  type EventRepair,
+  type EventRequest,
+  encodeRepair,
+  type FeedStart,
+  REPAIR_HEAD_BYTES,
+  type RepairedEvent,
+  repairedBytes,
+  startBytes,
+} from '../wire/event-messages.ts'
+import type { EventOrigin } from '../wire/event-origin.ts'
+import { decodeSerfMessage, type SerfEvent } from '../wire/serf-messages.ts'
+import {
+  askForRest,
+  eventRoom,
+  scheduleDigest,
+  sendEvents,
+  skipOldEvents,
+  takeDigest,
+  takeSummary,
+} from './event-digests.ts'
+import { sendToSubtree } from './event-tree.ts'
+import { takeEvent } from './user-events.ts'
+
+/** The most packets for one request, and the most events that are looked up for it. */
+const ANSWER_PACKETS_MAX = 16
+const ANSWER_EVENTS_MAX = 1024
+
+/** Handles a message about events from `member`; drops messages of non-members. */
+export function receiveEvents(parts: Parts, payload: Uint8Array, member: Member | undefined): void {
+  if (member === undefined || member.isGone) return drop(parts, 'stranger')
+  const message = decodeEventMessage(payload)
+  if (typeof message === 'string') return drop(parts, message)
+  if (message.kind === 'digest') return takeDigest(parts, message, member)
+  if (message.kind === 'summary') return takeSummary(parts, message, member)
+  if (message.kind === 'request') return answer(parts, message, member)
+  if (message.kind === 'batch') return takeBatch(parts, message, member)
+  takeRepair(parts, message, member)
+}
+
+// ---- answering --------------------------------------------------------------------------
+
+function answer(parts: Parts, { items, byTcp }: EventRequest, member: Member): void {
+  const { events, now, budgets } = parts
+  if (!budgets.repairs.spend(now)) return
+  const starts: FeedStart[] = []
+  const found: RepairedEvent[] = []
+  for (const { author, generation, withinMs, missing } of items) {
+    const feed = events.feeds.find({ author, generation })
+    if (feed === undefined) continue
+    const first = feed.firstSince(now - withinMs)
+    if (first > (missing[0]?.from ?? first)) starts.push({ author, generation, first })
+    for (const event of feed.heldIn(missing, {
+      first,
+      countMax: ANSWER_EVENTS_MAX - found.length,
+    })) {
+      found.push({ ageMs: Math.round(now - event.heardMs), bytes: event.bytes })
+    }
+  }
+  parts.counters.add('events_repaired_total', found.length)
+  const repair = { starts, events: found, more: found.length === ANSWER_EVENTS_MAX }
+  const takesTcp = byTcp === true && found.length > 0 && events.tcpBudgets.answers.spend(now)
+  if (takesTcp) repairByTcp(parts, member, repair)
+  else repairByPackets(parts, member, repair)
+}
+
+type Repair = Omit<EventRepair, 'kind'>
+
+const BY_TCP =
+  'sends events by TCP, since a member has asked for them several times; if the network drops large packets, lower packetBytesMax'
+
+function repairByTcp(parts: Parts, member: Member, repair: Repair): void {
+  log(parts, 'info', 'events-by-tcp', BY_TCP, { name: member.name })
+  const payload = signedFor(member, encodeRepair(repair), parts.members.self)
+  openUser(parts, member.address, undefined, payload)
+}
+
+function repairByPackets(parts: Parts, member: Member, repair: Repair): void {
+  const { budgets, now } = parts
+  const packets = packetsOf(parts, repair)
+  const sent = packets.slice(0, ANSWER_PACKETS_MAX)
+  if (sent.length === 0) return
+  budgets.repairs.charge(now, sent.length - 1)
+  const isCut = packets.length > sent.length || repair.more
+  sent.forEach((packet, at) => {
+    const more = isCut && at === sent.length - 1
+    sendEvents(parts, member, encodeRepair({ ...packet, more }))
+  })
+}
+
+interface Packet {
+  readonly starts: FeedStart[]
+  readonly events: RepairedEvent[]
+}
+
+/** Spreads the parts of an answer over packets; an event that fits no packet is left out. */
+function packetsOf(parts: Parts, { starts, events }: Repair): readonly Packet[] {
+  const room = eventRoom(parts)
+  const eventBytesMax = parts.outbox.payloadBytesMax - AUTHOR_BYTES - REPAIR_HEAD_BYTES
+  const packets: Packet[] = []
+  let free = 0
+  const packetFor = (sizeBytes: number): Packet => {
+    if (sizeBytes > free) {
+      packets.push({ starts: [], events: [] })
+      free = room - REPAIR_HEAD_BYTES
+    }
+    free -= sizeBytes
+    return packets.at(-1) as Packet
+  }
+  for (const start of starts) packetFor(startBytes(start)).starts.push(start)
+  for (const event of events) {
+    const sizeBytes = repairedBytes(event)
+    if (sizeBytes <= eventBytesMax) packetFor(sizeBytes).events.push(event)
+  }
+  return packets
+}
+
+// ---- taking -----------------------------------------------------------------------------
+
+function takeRepair(parts: Parts, repair: EventRepair, member: Member): void {
+  const { events } = parts
+  for (const start of repair.starts) {
+    const feed = events.feeds.find(start)
+    if (feed !== undefined) skipOldEvents(parts, feed, start.first)
+  }
+  let last: EventOrigin | undefined
+  for (const { ageMs, bytes } of repair.events) {
+    const event = eventOf(parts, bytes)
+    if (event === undefined) continue
+    // Nearly all members have the events of a stream from the tree.
+    const isStream = events.batcher.isStream(parts.now) && lowestEventVersion(parts) >= 8
+    if (isStream) scheduleDigest(parts, { isCrowded: true })
+    takeEvent(parts, event, { bytes, from: member.name, ageMs, isPassedOn: !isStream })
+    last = event.origin ?? last
+  }
+  if (repair.more && last !== undefined) askForRest(parts, member, last)
+}
+
+/** Passes a batch on once, even if a repair has overtaken it. A repeated packet causes no further ones. */
+function takeBatch(parts: Parts, batch: EventBatch, { name: from }: Member): void {
+  let isFirst = false
+  for (const bytes of batch.events) {
+    const event = eventOf(parts, bytes)
+    if (event?.origin === undefined) continue
+    takeEvent(parts, event, { bytes, from, isPassedOn: false })
+    if (parts.events.feeds.find(event.origin)?.noteInBatch(event.origin.seq)) isFirst = true
+  }
+  if (isFirst) sendToSubtree(parts, batch)
+}
+
+function eventOf(parts: Parts, bytes: Uint8Array): SerfEvent | undefined {
+  const message = decodeSerfMessage(bytes)
+  if (typeof message !== 'string' && message.kind === 'event') return message
+  drop(parts, 'event_repair')
+  return undefined
+}

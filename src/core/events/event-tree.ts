@@ -1,0 +1,130 @@
+// Sends a stream of events along a tree, so that each member receives one copy. A sender cuts its
+// part of the ring into pieces, and the first member of each piece serves the rest of it
+// (El-Ansary et al. 2003). Members need not agree on the tree, and digests repair what it misses.
+
+import { signedFor } from '../kernel/port/message-sender.ts'
+import { drop, log, type Parts } from '../kernel/port/parts.ts'
+import { lowestEventVersion } from '../kernel/port/rumors.ts'
+import type { Member } from '../kernel/swim/member.ts'
+import type { Members } from '../kernel/swim/members.ts'
+import { OWN_WAITING_MAX } from '../kernel/tables/backlog.ts'
+import { BATCH_HEAD_BYTES, type EventBatch, encodeBatch } from '../wire/event-messages.ts'
+import { encodeMessage } from '../wire/messages.ts'
+import { eventRoom, scheduleDigest } from './event-digests.ts'
+import { type EncodedEvent, LENGTH_BYTES } from './log/event-batcher.ts'
+import { TOPIC_EVENT } from './log/events.ts'
+
+/** The most copies that a member sends. Up to 11 members need one hop, and 1,111 need three. */
+const FANOUT = 10
+/** Behind so many events, messages of topics wait in the host, which then packs them more densely. */
+const TOPICS_BEHIND_MAX = 64
+const WHOLE_RING = 2 ** 32 - 1
+/** Events that follow a batch sooner wait for the next tick, so that those of one turn share packets. */
+const SAME_TURN_MS = 1
+
+/** Whether our next event takes the tree. Single events are gossiped, which loses fewer of them. */
+export function takesTree(parts: Parts, { event, bytes }: EncodedEvent): boolean {
+  const { events, members, now } = parts
+  if (event.name === TOPIC_EVENT) return true
+  if (!events.batcher.isStream(now) || !members.hasPeers) return false
+  const version = lowestEventVersion(parts)
+  if (version > 0 && version < 8) {
+    const text = 'streams of events are slower while members run an earlier release; update them'
+    log(parts, 'info', 'event-tree', text, {})
+  }
+  return version >= 8 && bytes.length <= eventBytesMax(parts)
+}
+
+/** The largest event that fits a batch. */
+export function eventBytesMax(parts: Parts): number {
+  return batchRoom(parts) - LENGTH_BYTES
+}
+
+/** Sends our event now, or with the next batch; false if too many wait. */
+export function queueForTree(parts: Parts, event: EncodedEvent): boolean {
+  const { timers, now } = parts
+  const { batcher } = parts.events
+  if (event.event.name === TOPIC_EVENT && batcher.size >= TOPICS_BEHIND_MAX) return false
+  if (batcher.size >= OWN_WAITING_MAX) {
+    drop(parts, 'queue_full')
+    return false
+  }
+  batcher.add(event)
+  if (now - batcher.sentMs >= SAME_TURN_MS) sendBatches(parts)
+  else if (!timers.has('batches')) timers.set('batches', now, { kind: 'batches' })
+  return true
+}
+
+/** Sends our waiting events, as far as the budget allows. */
+export function sendBatches(parts: Parts): void {
+  const { events, timers, now } = parts
+  const { batcher } = events
+  while (batcher.size > 0) {
+    const batch = batcher.take(batchRoom(parts), now)
+    if (batch.length === 0) return timers.set('batches', batcher.nextAt(now), { kind: 'batches' })
+    for (const { event } of batch) events.noteSent(event)
+    sendToSubtree(parts, { span: WHOLE_RING, events: batch.map(({ bytes }) => bytes) })
+  }
+  timers.clear('batches')
+}
+
+/** Sends a batch to our children in the tree. */
+export function sendToSubtree(parts: Parts, { span, events }: Omit<EventBatch, 'kind'>): void {
+  const { members, outbox, counters } = parts
+  scheduleDigest(parts, { isCrowded: true })
+  let last: { readonly span: number; readonly message: Uint8Array } | undefined
+  for (const child of childrenOf(members, span)) {
+    // Leaves get the same object, so that it is compressed once.
+    if (last?.span !== child.span) {
+      const payload = signedFor(child.member, encodeBatch(child.span, events), members.self)
+      // The author may allow larger packets than this node. Digests then bring the events.
+      if (payload.length > outbox.payloadBytesMax) return
+      last = { span: child.span, message: encodeMessage({ kind: 'user', payload }) }
+    }
+    outbox.send(child.member.address, last.message, { bare: true })
+    counters.add('user_copies_sent_total', events.length)
+  }
+}
+
+interface Child {
+  readonly member: Member
+  readonly span: number
+}
+
+/** Divides the members within `span` among our children. Suspects rely on digests. */
+function childrenOf(members: Members, span: number): readonly Child[] {
+  if (span === 0) return []
+  const served: Member[] = []
+  for (const member of members.fromSelf()) {
+    if (distance(members.self, member) > span) break
+    if (member.status === 'alive' && member.speaksV8) served.push(member)
+  }
+  const { isLeaf } = members.self
+  const heads = served.length <= FANOUT ? served : headsOf(served)
+  return heads.map((member, piece) => {
+    const next = heads[piece + 1]
+    // A leaf cannot reach other leaves, so its pieces cover the whole ring.
+    if (isLeaf && span === WHOLE_RING)
+      return { member, span: (distance(member, next ?? (heads[0] as Member)) - 1) >>> 0 }
+    const last = served.at(next === undefined ? -1 : served.indexOf(next) - 1) as Member
+    return { member, span: distance(member, last) }
+  })
+}
+
+/** The first members of the pieces. A leaf serves nobody, so one before the first piece gets its own copy. */
+function headsOf(served: readonly Member[]): readonly Member[] {
+  const inner = served.filter(({ isLeaf }) => !isLeaf)
+  const leaves = inner[0] === undefined ? served : served.slice(0, served.indexOf(inner[0]))
+  const length = Math.min(inner.length, Math.max(2, FANOUT - leaves.length))
+  const headOf = (_: unknown, piece: number) =>
+    inner[Math.floor((piece * inner.length) / length)] as Member
+  return [...leaves, ...Array.from({ length }, headOf)]
+}
+
+function distance(from: Member, to: Member): number {
+  return (to.place - from.place) >>> 0
+}
+
+function batchRoom(parts: Parts): number {
+  return eventRoom(parts) - BATCH_HEAD_BYTES
+}

@@ -1,0 +1,18 @@
+// Passes the events that carry messages of topics on to the host, in their order. They have a feed of
+// their own, so a missing one neither delays other events nor counts as a gap in them.
+
+import type { Millis } from '../contract/io.ts'
+import { notify, type Parts } from '../kernel/port/parts.ts'
+import type { EventFeed } from './log/event-feed.ts'
+
+/** Passes on the events of a feed before which none is missing any more. */
+export function releaseInOrder(parts: Parts, feed: EventFeed): void {
+  const { events, lostBeforeMs } = feed.release(parts.now)
+  if (lostBeforeMs !== undefined) reportLoss(parts, lostBeforeMs)
+  for (const { from, payload } of events)
+    notify(parts, { kind: 'topic-event', author: feed.author, from, payload })
+}
+
+export function reportLoss(parts: Parts, beforeMs: Millis): void {
+  notify(parts, { kind: 'topic-events-missed', beforeMs })
+}

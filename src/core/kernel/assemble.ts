@@ -1,0 +1,162 @@
+// Builds the parts of a core from its configuration. The only place that connects them before the
+// first step.
+
+import type { Address } from '../base/address.ts'
+import { assert } from '../base/assert.ts'
+import type { Random } from '../base/random.ts'
+import { Timers } from '../base/timers.ts'
+import { TokenBucket } from '../base/token-bucket.ts'
+import type { Config } from '../contract/config.ts'
+import { EventLog } from '../events/log/events.ts'
+import { ReplicationState } from '../replication/replication-state.ts'
+import { makeSerfSide } from '../serf/serf-data.ts'
+import { PacketCodec } from '../wire/packet.ts'
+import { type Cipher, Keyring } from '../wire/sealing.ts'
+import type { CheckContext } from '../wire/semantics.ts'
+import type { WireSettings } from '../wire/settings.ts'
+import { Counters, LogGate } from './port/counters.ts'
+import { networksTest } from './port/networks.ts'
+import { Outbox } from './port/outbox.ts'
+import type { Budgets, Parts } from './port/parts.ts'
+import { announcesLeaf, hearsayVersion, ViewChecksum } from './port/views.ts'
+import { Awareness } from './swim/awareness.ts'
+import { Member } from './swim/member.ts'
+import { Members } from './swim/members.ts'
+import { Membership } from './swim/membership.ts'
+import { PendingPings } from './swim/pending-pings.ts'
+import { Departed } from './tables/departed.ts'
+import { EvidenceLog } from './tables/evidence-log.ts'
+import { JoinFlood } from './tables/join-flood.ts'
+import { Questions } from './tables/open-queries.ts'
+import { Exchanges } from './tables/open-streams.ts'
+import { Seeds } from './tables/seeds.ts'
+
+/** The functions that the core needs from its host, besides the configuration. */
+export interface CoreParts {
+  readonly random: Random
+  /** Needed with a keyring. */
+  readonly cipher?: Cipher | undefined
+  /** 12 fresh bytes for each sealed message; needed with a keyring. */
+  readonly nonce?: (() => Uint8Array) | undefined
+}
+
+/** The parts of one node, before its start. */
+export function assemble(config: Config, { random, cipher, nonce }: CoreParts): Parts {
+  const canSeal = cipher !== undefined && nonce !== undefined
+  assert(config.keyring.length === 0 || canSeal, 'a node with keys is given a cipher and nonces')
+  const counters = new Counters()
+  const wire = wireSettings(config, cipher, nonce)
+  const codec = new PacketCodec(wire)
+  const self = new Member(config.name, config.advertise, 0)
+  self.vsn = ourVersions(config)
+  const members = new Members(self, random, config)
+  const departed = new Departed()
+  return {
+    config,
+    random,
+    counters,
+    timers: new Timers(),
+    codec,
+    wire,
+    check: checkContext(config, networksTest(config.allow)),
+    members,
+    membership: new Membership(members, {
+      ...config,
+      hearsayVersion,
+      announcesLeaf,
+      remembersGone: (name, address, incarnation) => departed.remembers(name, address, incarnation),
+    }),
+    departed,
+    pendingPings: new PendingPings(config.strict ? undefined : random.fork()),
+    awareness: new Awareness(config.awarenessMaxMultiplier),
+    evidenceLog: new EvidenceLog(),
+    outbox: new Outbox(members, codec, config, counters),
+    viewChecksum: new ViewChecksum(members),
+    exchanges: new Exchanges(),
+    seeds: new Seeds(firstTurn(config.advertise)),
+    joinFlood: new JoinFlood(),
+    events: new EventLog(),
+    serf: makeSerfSide(config.name),
+    questions: new Questions(),
+    state: new ReplicationState(),
+    obstacles: new Map(),
+    budgets: makeBudgets(config),
+    logGate: new LogGate(),
+    now: 0,
+    wallOffsetMs: 0,
+    lagMs: 0,
+    probe: undefined,
+    keyEdition: undefined,
+    ownNameConflict: undefined,
+    started: false,
+    leaveId: undefined,
+    unanswered: undefined,
+    changedMs: 0,
+    changesSinceMs: 0,
+    gossipPhase: 0,
+    effects: [],
+  }
+}
+
+/** Members with neighbouring addresses start with different seeds. */
+function firstTurn({ ip, port }: Address): number {
+  return (ip.at(-1) ?? 0) + port
+}
+
+function makeBudgets(config: Config): Budgets {
+  const gossipsPerSecond = 1000 / Math.max(1, config.gossipIntervalMs)
+  return {
+    refutations: new TokenBucket(10, 10),
+    relays: new TokenBucket(100, 100),
+    answers: new TokenBucket(20, 20),
+    // Urgent rumors: three sends at once, then twice the rate of the ticks. Calm rumors come in
+    // floods: small sends in quick succession.
+    urgent: new TokenBucket(3, 2 * gossipsPerSecond),
+    calm: new TokenBucket(1, 8 * gossipsPerSecond),
+    packets: new TokenBucket(8000, 8000),
+    overload: new TokenBucket(1, 1),
+    earlyPushPull: new TokenBucket(2, 0.5),
+    joinRows: new TokenBucket(10_000, 20_000),
+    repairs: new TokenBucket(256, 1000),
+  }
+}
+
+/** The settings by which a node of this configuration encodes and decodes packets and streams. */
+export function wireSettings(
+  config: Config,
+  cipher: Cipher | undefined,
+  nonce: (() => Uint8Array) | undefined,
+): WireSettings {
+  const keyring = new Keyring()
+  for (const key of config.keyring) keyring.add(key)
+  return {
+    label: config.label,
+    keyring: config.keyring.length > 0 ? keyring : undefined,
+    cipher,
+    verifyIncoming: config.verifyIncoming,
+    verifyOutgoing: config.verifyOutgoing,
+    compression: config.compression,
+    cipherVersion: config.protocolVersion === 1 ? 0 : 1,
+    packetBytesMax: config.packetBytesMax,
+    crcEverywhere: config.crcEverywhere,
+    nonce: nonce ?? (() => new Uint8Array(12)),
+  }
+}
+
+/** memberlist protocols 1 … 5; Serf protocols 2 … 5 if we speak to Serf. */
+function ourVersions({ protocolVersion, application }: Config): Uint8Array {
+  const delegate = application === 'serf' ? [2, 5, 5] : [0, 0, 0]
+  return Uint8Array.of(1, 5, protocolVersion, ...delegate)
+}
+
+/** The rules by which a node of this configuration accepts messages. */
+export function checkContext(config: Config, allows: (ip: Uint8Array) => boolean): CheckContext {
+  const { ip } = config.advertise
+  const isLoopback = ip.length === 4 ? ip[0] === 127 : config.advertise.host === '::1'
+  return {
+    loopbackAllowed: isLoopback,
+    strict: config.strict,
+    dRange: config.application === 'serf' ? { min: 2, max: 5 } : { min: 0, max: 0 },
+    ipAllowed: allows,
+  }
+}

@@ -1,0 +1,149 @@
+// The two tables that connect inputs to code: `receive` for messages and `due` for timers. Entries
+// only pass values on; the work is done in the imported files.
+
+import type { Address } from '../base/address.ts'
+import { continueDraining } from '../events/draining.ts'
+import { askTimeAgain } from '../events/event-clock.ts'
+import { compareEvents } from '../events/event-digests.ts'
+import { sendBatches } from '../events/event-tree.ts'
+import { stateTimers } from '../replication/handlers.ts'
+import { continueApplying } from '../replication/slicing.ts'
+import { withoutAuthor } from '../wire/authors.ts'
+import type { Message } from '../wire/messages.ts'
+import { receiveIndirectPing, receivePing } from './members/answering-pings.ts'
+import { endCrashRound, takeCrashReport } from './members/crash-checks.ts'
+import { awaitRestart } from './members/healing.ts'
+import { runBatchRound } from './members/join-batches.ts'
+import { joinTick, retrySeeds } from './members/joining.ts'
+import { leaveEnded, sendLeave } from './members/leaving.ts'
+import { addressOf } from './members/name-checks.ts'
+import { ownNameConflictDue } from './members/own-name.ts'
+import { earlyPushPull, healTick, pushPullTick } from './members/periodic-repair.ts'
+import { endRound, probeIndirectly, probeTick } from './members/probing.ts'
+import { ackTimedOut, receiveAck, receiveNack, relayNackDue } from './members/receiving-acks.ts'
+import { continueMerging } from './members/table-merge.ts'
+import { applyVerdict, type Origin, refute } from './members/verdicts.ts'
+import type { Parts, Timer } from './port/parts.ts'
+import { remove } from './port/removing.ts'
+import { gossipRound, sendEagerly } from './port/rumors.ts'
+import { closeQuestion, compareTimedOut } from './queries/view-queries.ts'
+import { continueReading, streamTimedOut } from './streams.ts'
+import type { Member } from './swim/member.ts'
+import { receiveUser } from './user-messages.ts'
+
+/** Where a message came from: the datagram's source address, and the member that sent it, if any. */
+export interface Source {
+  readonly from: Address
+  readonly member: Member | undefined
+  /** Size of that datagram. */
+  readonly sizeBytes: number
+}
+
+type Receive = {
+  readonly [K in Message['kind']]: (
+    parts: Parts,
+    message: Extract<Message, { kind: K }>,
+    source: Source,
+  ) => void
+}
+
+export const receive: Receive = {
+  ping: (parts, ping, source) => receivePing(parts, ping, source),
+  indirectPing: (parts, ask, { from }) => receiveIndirectPing(parts, ask, from),
+  ack: (parts, ack, { from }) => receiveAck(parts, ack, from),
+  nack: (parts, nack) => receiveNack(parts, nack),
+  alive: (parts, alive, source) => {
+    const isFromStranger = () => !isKnownSource(parts, source.from, addressOf(parts, alive))
+    const verdict = parts.membership.alive(alive, parts.now, { isFromStranger })
+    applyVerdict(parts, verdict, alive.node, originOf(source))
+  },
+  suspect: (parts, suspect, source) => {
+    applyVerdict(
+      parts,
+      parts.membership.suspect(suspect, parts.now),
+      suspect.node,
+      originOf(source),
+    )
+  },
+  dead: (parts, dead, source) => {
+    if (takeCrashReport(parts, dead)) return
+    applyVerdict(parts, parts.membership.dead(dead, parts.now), dead.node, originOf(source))
+  },
+  user: (parts, { payload }, source) => receiveUser(parts, withoutAuthor(payload), source),
+}
+
+/** Whether a member sends from this address, or the subject of the message itself. */
+function isKnownSource({ members }: Parts, from: Address, subject: Address): boolean {
+  if (from.equals(subject) || members.findByAddress(from.key) !== undefined) return true
+  for (const { answersFrom } of members.rows) if (answersFrom === from.host) return true
+  return false
+}
+
+function originOf({ member, from }: Source): Origin {
+  return { how: 'packet', via: member?.name, from }
+}
+
+type DueTable = {
+  readonly [K in Timer['kind']]: (
+    parts: Parts,
+    timer: Extract<Timer, { kind: K }>,
+    dueMs: number,
+  ) => void
+}
+
+export const due: DueTable = {
+  'probe-tick': (parts, _timer, dueMs) => probeTick(parts, dueMs),
+  'probe-direct': (parts) => probeIndirectly(parts),
+  'probe-end': (parts) => endRound(parts),
+  ack: (parts, { seqNo }) => ackTimedOut(parts, seqNo),
+  nack: (parts, { seqNo }) => relayNackDue(parts, seqNo),
+  suspicion: (parts, { name }) => suspicionEnded(parts, name),
+  crash: (parts, { seqNo }) => endCrashRound(parts, seqNo),
+  restart: (parts, { name, tries }) => awaitRestart(parts, name, tries),
+  'own-name-conflict': (parts) => ownNameConflictDue(parts),
+  refute: (parts) => {
+    const { unanswered } = parts
+    if (unanswered !== undefined) refute(parts, unanswered.incarnation, unanswered.by)
+  },
+  gossip: (parts) => gossipRound(parts),
+  eager: (parts, { urgency }) => sendEagerly(parts, urgency),
+  'push-pull': (parts) => pushPullTick(parts),
+  compare: (parts, { name }) => compareTimedOut(parts, name),
+  'early-push-pull': (parts) => earlyPushPull(parts),
+  'join-batch': (parts) => runBatchRound(parts),
+  heal: (parts) => healTick(parts),
+  seeds: (parts) => retrySeeds(parts),
+  join: (parts) => joinTick(parts),
+  stream: (parts, { stream }) => streamTimedOut(parts, stream),
+  'stream-hard': (parts, { stream }) => streamTimedOut(parts, stream),
+  work: (parts) => {
+    continueReading(parts)
+    continueMerging(parts)
+    continueApplying(parts)
+  },
+  leave: (parts) => {
+    sendLeave(parts)
+    leaveEnded(parts, { kind: 'timeout' })
+  },
+  'leave-intent': (parts) => sendLeave(parts),
+  drain: (parts, { draining }) => continueDraining(parts, draining),
+  prune: (parts, { name }) => void remove(parts, name),
+  question: (parts, { id }) => closeQuestion(parts, id),
+  'event-clock': (parts, { tries }) => askTimeAgain(parts, tries),
+  batches: (parts) => sendBatches(parts),
+  events: (parts) => compareEvents(parts),
+  state: (parts, { task }) => stateTimers[task](parts),
+}
+
+/** Declares a member dead that has not refuted its suspicion in time. */
+function suspicionEnded(parts: Parts, name: string): void {
+  const member = parts.members.find(name)
+  if (member?.suspicion === undefined) return
+  const heldMs = parts.now - member.suspicion.startMs
+  const { incarnation } = member
+  const from = parts.members.self.name
+  parts.evidenceLog.add(name, { kind: 'dead', atMs: parts.now, by: from, incarnation, heldMs })
+  applyVerdict(parts, parts.membership.dead({ node: name, incarnation, from }, parts.now), name, {
+    how: 'own',
+  })
+}

@@ -1,0 +1,146 @@
+// Runs the checks of members that may have crashed; swim/crash-check.ts has the states and judges.
+// A check begins when the connection to a ring neighbour closes, when a member nearer on the ring
+// refuses, or when another member reports a crash or has a table without the member.
+// Any ack ends it without an event, so a reset connection or a wrong report usually costs one ping.
+
+import type { Dead } from '../../wire/messages.ts'
+import { openPing } from '../port/dialling.ts'
+import type { Parts } from '../port/parts.ts'
+import { CrashCheck, detectsCrashes, mayCrash } from '../swim/crash-check.ts'
+import type { Member } from '../swim/member.ts'
+import { declareCrash, declareSilence, spreadReport } from './crash-verdicts.ts'
+import { awaitRestart } from './healing.ts'
+import { askRelays } from './indirect-pings.ts'
+import { askWitnesses, pingFor } from './witnesses.ts'
+
+/** Relays are asked in this many rounds of a check. */
+const RELAY_ROUNDS = 2
+/** For each crashed member in a row on the ring, this many members behind the row are checked. */
+const REACH_PER_CRASH = 2
+
+/** The members to which the host keeps a connection, so that it notices their end. */
+export function watchedMembers({ config, members, membership }: Parts): readonly Member[] {
+  if (!detectsCrashes(config) || membership.leaving || !mayCrash(members.self)) return []
+  return members.neighbours((member) => !member.isGone && mayCrash(member))
+}
+
+/** Checks a member whose connection has closed. */
+export function checkForCrash(parts: Parts, name: string): void {
+  const member = parts.members.find(name)
+  if (member !== undefined && mayCrash(member) && detectsCrashes(parts.config)) begin(parts, member)
+}
+
+/** Checks a member that another member holds dead, or has forgotten. */
+export function checkReported(parts: Parts, member: Member): CrashCheck | undefined {
+  const check = begin(parts, member)
+  if (check !== undefined) check.isReported = true
+  return check
+}
+
+/** Checks the subject of a dead message with a witness. False if the usual rules must judge it. */
+export function takeCrashReport(parts: Parts, dead: Dead): boolean {
+  const { witness } = dead
+  const { config, members, outbox, pendingPings } = parts
+  const member = members.find(dead.node)
+  if (witness === undefined || !detectsCrashes(config) || dead.from === dead.node) return false
+  if (member?.incarnation !== dead.incarnation || !mayCrash(member)) return false
+  if (member.isGone || member === members.self) return false
+  if (pendingPings.crashCheckOf(member)?.report !== undefined) {
+    outbox.echo(outbox.membership, member.name)
+    return true
+  }
+  const check = checkReported(parts, member)
+  if (check === undefined) return true
+  for (const name of [dead.from, witness]) check.addRefused(members.find(name))
+  if (check.prove(members)) {
+    spreadReport(parts, check)
+    if (check.startMs < parts.now && !check.isQuick) startRound(parts, check)
+  }
+  return true
+}
+
+/** Returns the running check of a member, or a new one; undefined if this node cannot check it. */
+function begin(parts: Parts, member: Member): CrashCheck | undefined {
+  const { config, members, pendingPings } = parts
+  if (config.strict || config.probeIntervalMs === 0) return undefined
+  if (member.isGone || member === members.self) return undefined
+  if (!members.canReach(member)) return undefined
+  const running = pendingPings.crashCheckOf(member)
+  if (running?.isAnswered === false) return running
+  const check = new CrashCheck(member, parts.now, config)
+  if (!pendingPings.expectCrash(check)) return undefined
+  parts.counters.add('crash_checks_total')
+  startRound(parts, check)
+  return check
+}
+
+function startRound(parts: Parts, check: CrashCheck): void {
+  const { member, seqNo } = check
+  if (check.isPingDue) {
+    parts.outbox.send(member.address, pingFor(parts, member, seqNo), { bare: true })
+  }
+  const endMs = parts.now + (check.hasNack ? check.roundMs : parts.awareness.scale(check.roundMs))
+  parts.timers.set(`crash:${member.name}`, endMs, { kind: 'crash', seqNo })
+}
+
+/** Takes the next step of a check at the end of a round. */
+export function endCrashRound(parts: Parts, seqNo: number): void {
+  const check = parts.pendingPings.find(seqNo)
+  if (check?.kind !== 'crash') return
+  const step = parts.membership.leaving ? 'end' : check.next(parts.members)
+  if (step === 'dial') dial(parts, check)
+  if (step === 'ask') askOthers(parts, check)
+  if (step === 'report' && doAllCheck(parts)) spreadReport(parts, check)
+  if (step !== 'end' && step !== 'crashed' && step !== 'silent') return startRound(parts, check)
+  parts.pendingPings.take(seqNo)
+  if (step === 'silent') declareSilence(parts, check)
+  if (step !== 'crashed') return
+  declareCrash(parts, check)
+  if (check.stream === 'refused') awaitRestart(parts, check.member.name)
+  checkAlongRing(parts)
+}
+
+/** Earlier releases and other programs act on a report at once, so they must get only verdicts. */
+function doAllCheck({ members }: Parts): boolean {
+  return [...members.rows].every((row) => row.isGone || row.speaksV9)
+}
+
+function dial(parts: Parts, check: CrashCheck): void {
+  const { member, seqNo } = check
+  check.stream = 'pending'
+  openPing(parts, member.address, seqNo, pingFor(parts, member, seqNo), (outcome) => {
+    check.stream = outcome
+    check.isAnswered ||= outcome === 'answered'
+    if (!check.isRefused || parts.pendingPings.find(seqNo) !== check) return
+    check.addRefused(parts.members.self)
+    askOthers(parts, check)
+    checkAlongRing(parts)
+  })
+}
+
+/** Asks relays to ping the member, and witnesses to connect to it. */
+function askOthers(parts: Parts, check: CrashCheck): void {
+  if (check.asks < RELAY_ROUNDS) askRelays(parts, check.member, check.seqNo)
+  if (check.takesRefusals) askWitnesses(parts, check)
+  check.asks++
+}
+
+/**
+ * Checks the members behind crashed neighbours, up to the first that answers. Processes often end
+ * together, and those in the middle of a row have no watcher left.
+ */
+function checkAlongRing(parts: Parts): void {
+  const { config, members, now, pendingPings } = parts
+  if (members.self.isLeaf) return
+  for (const direction of [1, -1] as const) {
+    let reach = 0
+    for (const row of members.fromSelf(direction)) {
+      const check = pendingPings.crashCheckOf(row)
+      const hasJustCrashed = row.hasCrashed && now - row.sinceMs < config.probeIntervalMs
+      if (hasJustCrashed || check?.isRefused === true) reach += REACH_PER_CRASH
+      else if (row.isGone || !mayCrash(row)) continue
+      else if (check?.isAnswered === true || reach-- === 0) break
+      else begin(parts, row)
+    }
+  }
+}

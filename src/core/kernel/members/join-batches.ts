@@ -1,0 +1,81 @@
+// Spreads a flood of joins in batches. Gossip would cost every member several packets for each join.
+// Instead, a member exchanges digests with one random member after another, until its table stops
+// growing. Slow rounds lengthen the pauses, so an overloaded cluster does less.
+
+import { prolongStart } from '../../replication/ages.ts'
+import { encodeMessage } from '../../wire/messages.ts'
+import { log, type Parts } from '../port/parts.ts'
+import { scheduleEager } from '../port/rumors.ts'
+import { aliveMessage } from '../port/views.ts'
+import type { Member } from '../swim/member.ts'
+import { reconcileWith, usesTableMessages } from './table-digests.ts'
+
+/** Up to this size gossip is faster than batches, and takes less processor time. */
+const GOSSIP_ROWS_MAX = 128
+/** Rounds after the last join. The comparison with the ring neighbour finds what they have missed. */
+const ROUNDS = 2
+/** The pause grows with the size of a digest, so that the work in each second stays the same. */
+const PAUSE_MS_PER_MEMBER = 1
+/** The pause also has this multiple of the time that the last round took. */
+const BACK_OFF = 3
+const PAUSE_MS_MAX = 10_000
+/** After this many failed rounds in a row, the held joins are gossiped. */
+const FAILURES_MAX = 3
+
+/** Whether the join of a new member is part of a flood, and can travel in a batch. */
+export function isBatched(parts: Parts, { quiet }: { readonly quiet?: boolean }): boolean {
+  const { joinFlood, config, members, now } = parts
+  if (!usesTableMessages(parts) || config.pushPullIntervalMs === 0) return false
+  if (!joinFlood.count(now) || quiet === true || members.size <= GOSSIP_ROWS_MAX) return false
+  if (!joinFlood.needsGossip(members)) return joinFlood.held.length < config.membersMax
+  const text =
+    'many members join; their joins travel in batches only if all run hearsay 0.3 or later'
+  log(parts, 'info', 'join-flood', text)
+  return false
+}
+
+/** Keeps a join for the next round, and starts the rounds if none run. */
+export function holdJoin(parts: Parts, member: Member): void {
+  const { joinFlood } = parts
+  if (joinFlood.roundsLeft === 0) scheduleRound(parts, 0)
+  joinFlood.roundsLeft = ROUNDS
+  joinFlood.held.push(member)
+  prolongStart(parts)
+}
+
+/** Exchanges digests with a random member. The next round is scheduled when this one has ended. */
+export function runBatchRound(parts: Parts): void {
+  const { joinFlood, members, membership, now: startMs } = parts
+  const [partner] = members.pick(1, (row) => row.status === 'alive' && row !== members.self)
+  if (partner === undefined || membership.leaving) return gossipHeld(parts)
+  const sent = joinFlood.held.length
+  parts.counters.add('join_batches_total')
+  reconcileWith(parts, partner, (outcome) => {
+    if (!('nodes' in outcome)) {
+      return ++joinFlood.failures < FAILURES_MAX ? scheduleRound(parts, 0) : gossipHeld(parts)
+    }
+    joinFlood.failures = 0
+    joinFlood.held = joinFlood.held.slice(sent)
+    if (joinFlood.held.length === 0) joinFlood.roundsLeft--
+    if (joinFlood.roundsLeft > 0) scheduleRound(parts, parts.now - startMs)
+  })
+}
+
+function scheduleRound({ timers, members, random, now }: Parts, tookMs: number): void {
+  const pauseMs = Math.min(PAUSE_MS_MAX, members.size * PAUSE_MS_PER_MEMBER + BACK_OFF * tookMs)
+  timers.set('join-batch', now + pauseMs * (0.5 + random.fraction()), { kind: 'join-batch' })
+}
+
+/** Ends the rounds and leaves the held joins to gossip, for example because a firewall drops TCP. */
+function gossipHeld(parts: Parts): void {
+  const { joinFlood, outbox } = parts
+  for (const member of joinFlood.held.splice(0)) {
+    if (member.status !== 'alive') continue
+    outbox.queueMembership(encodeMessage(aliveMessage(member)), {
+      name: member.name,
+      repaired: true,
+    })
+  }
+  joinFlood.roundsLeft = joinFlood.failures = 0
+  scheduleEager(parts, 'calm')
+}

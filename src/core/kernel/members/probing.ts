@@ -1,0 +1,207 @@
+// Runs the probe rounds of the failure detector (SWIM §4.1, Lifeguard §4, memberlist `probeNode`):
+// a direct ping, then indirect pings and a stream, then a suspicion.
+
+import { noteReunion, scheduleDigest } from '../../events/event-digests.ts'
+import { encodeMessage } from '../../wire/messages.ts'
+import { log, notify, type Parts } from '../port/parts.ts'
+import { gossipToLastContacts } from '../port/rumors.ts'
+import { pingMessage, viewOf } from '../port/views.ts'
+import type { Member } from '../swim/member.ts'
+import { ProbeRound } from '../swim/probe.ts'
+import { scheduleComparison } from './comparison-timer.ts'
+import { logEarlierRelease } from './crash-verdicts.ts'
+import { askRelays, pingByStream } from './indirect-pings.ts'
+import { addEvidence, announceForgotten, applyVerdict, trace } from './verdicts.ts'
+
+/** A delay of more than this share of the probe timeout extends the round. */
+const LATE_SHARE = 0.1
+/** A tick that is later than this many probe intervals follows a pause. */
+const PAUSE_INTERVALS = 2
+const MEMBERS_PER_LAG = 50
+const LAGS_MAX = 20
+
+/** Starts a probe round at each probe interval, unless one is still running. */
+export function probeTick(parts: Parts, dueMs: number): void {
+  const { config, timers, now } = parts
+  const every = config.probeIntervalMs
+  const next = dueMs + every > now ? dueMs + every : now + every
+  timers.set('probe-tick', next, { kind: 'probe-tick' })
+  if (parts.probe !== undefined || parts.membership.leaving) return
+  const { target, forgotten } = parts.members.nextToProbe(now - config.gossipToTheDeadMs)
+  for (const member of forgotten) forget(parts, member)
+  if (forgotten.length > 0) {
+    for (const view of parts.departed.expire(now)) announceForgotten(parts, view)
+  }
+  if (target !== undefined) startRound(parts, target)
+}
+
+/** Moves a member that died or left a while ago from the member table to the longer records. */
+function forget(parts: Parts, member: Member): void {
+  trace(parts, member, member.status, 'forgotten', 'forgotten')
+  if (!member.known) return
+  const crowdedOut = parts.departed.add(viewOf(member), member.aliveSinceMs)
+  if (crowdedOut !== undefined) announceForgotten(parts, crowdedOut)
+}
+
+/** Pings the member, and sets the timers for the next steps. */
+function startRound(parts: Parts, member: Member): void {
+  const { config, now, outbox, timers, members } = parts
+  const seqNo = parts.pendingPings.expect({ kind: 'probe' })
+  if (seqNo === undefined) return
+  const extraMs = patienceMs(parts)
+  const endMs = now + extraMs + parts.awareness.scale(config.probeIntervalMs)
+  parts.probe = new ProbeRound(member, seqNo, now, endMs)
+  parts.counters.add('probes_total')
+  const ping = encodeMessage(pingMessage(members.self, member.name, seqNo))
+  if (member.status === 'suspect' && config.buddyPings) {
+    const { name: node, incarnation } = member
+    const accusation = { kind: 'suspect', incarnation, node, from: members.self.name } as const
+    outbox.sendAlone(member, [ping, encodeMessage(accusation)])
+  } else {
+    outbox.send(member.address, ping)
+  }
+  timers.set('probe-direct', Math.min(now + extraMs + config.probeTimeoutMs, endMs), {
+    kind: 'probe-direct',
+    seqNo,
+  })
+  timers.set('probe-end', endMs, { kind: 'probe-end', seqNo })
+}
+
+/**
+ * The further time that a busy node gives each step of a round. Other members are probably busy too. Every
+ * member handles every false suspicion, which makes all of them busier, so a large cluster can afford few.
+ */
+function patienceMs({ awareness, members, now }: Parts): number {
+  return awareness.recentLagMs(now) * Math.min(LAGS_MAX, Math.floor(members.size / MEMBERS_PER_LAG))
+}
+
+/**
+ * Asks relays to ping the member, and pings it over a stream. Called when the direct ping got no
+ * ack in time or could not be sent.
+ */
+export function probeIndirectly(parts: Parts): void {
+  const { probe } = parts
+  if (probe === undefined || probe.isIndirect) return
+  probe.indirectMs = parts.now
+  parts.timers.clear('probe-direct')
+  parts.counters.add('probes_indirect_total')
+  const { member, seqNo } = probe
+  // After a late tick the round would end at once, before a relay or the stream could answer.
+  const lateMs = parts.now - probe.startMs - parts.config.probeTimeoutMs
+  if (!parts.config.strict && lateMs > parts.config.probeTimeoutMs * LATE_SHARE) {
+    parts.timers.set('probe-end', probe.endMs + lateMs, { kind: 'probe-end', seqNo })
+  }
+  notify(parts, { kind: 'ping-missed', name: member.name })
+  const { names, nacksExpected } = askRelays(parts, member, seqNo)
+  probe.relays = names
+  probe.nacksExpected = nacksExpected
+  if (pingByStream(parts, member, seqNo)) probe.stream = 'pending'
+}
+
+const NEEDS_UDP = 'only hearsay 0.3 or later receives events and shared values without UDP'
+
+/** Ends a round without an ack. The member becomes suspect, unless it answered over the stream. */
+export function endRound(parts: Parts): void {
+  const { probe } = parts
+  if (probe === undefined) return
+  closeRound(parts, probe)
+  if (probe.stream === 'answered') {
+    parts.awareness.add(-1)
+    if (probe.otherHost !== undefined) {
+      probe.member.answersFrom = probe.otherHost
+      return
+    }
+    parts.counters.add('probes_saved_by_stream_total')
+    const { name } = probe.member
+    const text = 'a member answers by TCP but not by UDP: check its UDP port and firewall'
+    log(parts, 'warn', `udp:${name}`, probe.member.speaksV8 ? text : `${text}; ${NEEDS_UDP}`, {
+      name,
+    })
+    // Events travel by UDP, so digests must name them until this member receives packets again.
+    noteReunion(parts, parts.now)
+    return scheduleDigest(parts)
+  }
+  const health = parts.awareness.score
+  parts.awareness.add(probe.missedNacks)
+  parts.counters.add('probes_failed_total')
+  parts.members.detours.missed(probe.member)
+  recordFailedRound(parts, probe)
+  if (probe.stream === 'refused') logEarlierRelease(parts, probe.member)
+  const { name: node } = probe.member
+  const accusation = { node, incarnation: probe.incarnation, from: parts.members.self.name }
+  const verdict = parts.membership.suspect(accusation, parts.now)
+  applyVerdict(parts, verdict, node, { how: 'own', health })
+  if (verdict.kind === 'suspect') gossipToLastContacts(parts)
+}
+
+/**
+ * Records as evidence for `why` how the round failed, unless the member is already dead or left.
+ */
+function recordFailedRound(parts: Parts, probe: ProbeRound): void {
+  const { member, relays, nacks, stream, indirectMs, streamMs } = probe
+  if (member.isGone) return
+  const { probeTimeoutMs: timeoutMs } = parts.config
+  addEvidence(parts, member, { kind: 'no-ack', timeoutMs }, { atMs: indirectMs })
+  if (stream !== undefined) {
+    const outcome = stream === 'pending' ? waitingFor(parts, probe) : stream
+    addEvidence(parts, member, { kind: 'stream', outcome }, { atMs: streamMs })
+  }
+  if (relays.length > 0) {
+    addEvidence(parts, member, { kind: 'relays', asked: relays, answers: 0, nacks })
+  }
+}
+
+/** Tells a hanging process (`silent`) from a silent host: only the former accepts connections. */
+function waitingFor(parts: Parts, { seqNo }: ProbeRound): 'silent' | 'timeout' {
+  return parts.exchanges.findPing(seqNo)?.isOpen === true ? 'silent' : 'timeout'
+}
+
+/** Ends the round, whatever its result. */
+export function closeRound(parts: Parts, probe: ProbeRound): void {
+  parts.pendingPings.take(probe.seqNo)
+  parts.timers.clear('probe-direct')
+  parts.timers.clear('probe-end')
+  parts.probe = undefined
+}
+
+/**
+ * Handles a late tick. A process that is always late must still finish its probes, so they only take
+ * longer, in proportion to the delay.
+ */
+export function handleLateTick(parts: Parts, lateMs: number): void {
+  const { awareness, config, now } = parts
+  if (lateMs > config.probeTimeoutMs * LATE_SHARE)
+    awareness.noteLag(now, Math.min(lateMs, config.probeIntervalMs))
+  const isLong = lateMs > PAUSE_INTERVALS * config.probeIntervalMs
+  if (isLong && awareness.notePause(now, lateMs) === 'sudden') handlePause(parts, lateMs)
+  else if (lateMs > awareness.scale(config.probeTimeoutMs)) awareness.add(1)
+  if (!isLong) return
+  repeatPings(parts)
+  parts.counters.add('late_ticks_total')
+  const text =
+    'this process was paused, so it detects failures later; if this repeats, check its load'
+  log(parts, 'warn', 'late', text, { lateMs: Math.round(lateMs) })
+}
+
+/** Gives a round one more try after a pause, because a suspended machine loses the answers. */
+function repeatPings(parts: Parts): void {
+  const { members, outbox, probe } = parts
+  if (probe === undefined || probe.isRepeated || probe.stream === 'answered') return
+  const { member, seqNo } = probe
+  probe.isRepeated = true
+  probe.indirectMs = undefined
+  outbox.send(member.address, encodeMessage(pingMessage(members.self, member.name, seqNo)))
+  probeIndirectly(parts)
+}
+
+/**
+ * Handles a pause of this process by `lateMs`. Answers may have been missed, so it drops the probe
+ * round and extends all suspicions. A comparison of tables replaces the missed rumors.
+ */
+function handlePause(parts: Parts, lateMs: number): void {
+  parts.awareness.add(1)
+  if (parts.probe !== undefined) closeRound(parts, parts.probe)
+  for (const row of parts.members.rows) row.suspicion?.postpone(lateMs)
+  parts.timers.postpone('suspicion:', lateMs)
+  scheduleComparison(parts)
+}

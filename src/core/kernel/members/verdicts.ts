@@ -1,0 +1,438 @@
+// Applies verdicts about members: queues rumors, sets suspicion timers, records evidence and sends
+// events to the host. The only file where a change of the member table has effects.
+
+import type { Address } from '../../base/address.ts'
+import type { Evidence, MemberView, Status } from '../../contract/io.ts'
+import { memberJoined } from '../../events/event-clock.ts'
+import { showAgeIfOlder } from '../../replication/ages.ts'
+import { wakeFeeds } from '../../replication/dormant-feeds.ts'
+import { reactToMember } from '../../replication/member-changes.ts'
+import { expectSyncWith } from '../../replication/tasks.ts'
+import { dropOwnKeys } from '../../replication/unknown-members.ts'
+import { followChange } from '../../serf/member-changes.ts'
+import { encodeMessage } from '../../wire/messages.ts'
+import { drop, log, notify, type Parts } from '../port/parts.ts'
+import { addObstacle } from '../port/readiness-blockers.ts'
+import { gossipToLastContacts, scheduleEager, type Urgency } from '../port/rumors.ts'
+import { aliveMessage, looksAlike, viewOf } from '../port/views.ts'
+import type { Member } from '../swim/member.ts'
+import type { AliveOptions } from '../swim/membership.ts'
+import type { NameClaim } from '../swim/name-check.ts'
+import type { AliveUpdate, Verdict } from '../swim/statements.ts'
+import { scheduleComparison } from './comparison-timer.ts'
+import { holdJoin, isBatched } from './join-batches.ts'
+import {
+  addressOf,
+  askClaimant,
+  askHolder,
+  checkOf,
+  forgetCheck,
+  release,
+  vacate,
+} from './name-checks.ts'
+import { notifyAccused, sendIncarnation } from './notify-suspect.ts'
+import { noteNameIsOurs, takeOwnNameLeave, takeOwnNameReport } from './own-name-reports.ts'
+import { gossipToSurvivors } from './survivors.ts'
+
+/** How a statement reached this node, for evidence and logs. */
+export interface Origin {
+  /** From our own probe or timer, a packet, a push/pull, or a report that this node has checked. */
+  readonly how: 'own' | 'packet' | 'push-pull' | 'check'
+  /** The member it came from, if known. */
+  readonly via?: string | undefined
+  /** Where the packet came from. */
+  readonly from?: Address | undefined
+  /** Our own health score before this failed probe raised it. */
+  readonly health?: number
+  /** All other members know it already, so it is not passed on. */
+  readonly quiet?: boolean
+  /** This node has queued the rumor before the verdict. */
+  readonly isSpread?: boolean
+  /** Called when the rumor has been sent often enough. */
+  readonly finished?: () => void
+}
+
+type Suspected = Extract<Verdict, { kind: 'suspect' }>
+type Confirmed = Extract<Verdict, { kind: 'confirm' }>
+type Revived = Extract<Verdict, { kind: 'alive' }>
+type Gone = Extract<Verdict, { kind: 'gone' }>
+type Claimed = Extract<Verdict, { kind: 'check-holder' }>
+
+/** Applies a verdict. `about` is the member's name. */
+export function applyVerdict(parts: Parts, verdict: Verdict, about: string, origin: Origin): void {
+  if ('holdsUs' in verdict) noteNameIsOurs(parts, origin.via)
+  applyByKind(parts, verdict, about, origin)
+  if (origin.how === 'packet' && origin.via === about) takeRelease(parts, about)
+}
+
+function applyByKind(parts: Parts, verdict: Verdict, about: string, origin: Origin): void {
+  switch (verdict.kind) {
+    case 'ignored':
+      if (verdict.echo) parts.outbox.echo(parts.outbox.membership, about)
+      return
+    case 'refused':
+      return drop(parts, verdict.reason)
+    case 'refute':
+      if (verdict.by === about) takeOwnNameLeave(parts)
+      return refute(parts, verdict.accused, verdict.by)
+    case 'conflict':
+      return logConflict(parts, verdict.member, verdict.other)
+    case 'check-holder':
+      return judgeClaim(parts, verdict, origin)
+    case 'outdated':
+      if (isDirect(verdict, origin)) sendIncarnation(parts, verdict.member, verdict.address)
+      return
+    case 'check-claim':
+      return askClaimant(parts, verdict.update, verdict.address)
+    case 'own-name-conflict': {
+      const { address, update: alive } = verdict
+      const report = { address, incarnation: alive.incarnation, alive }
+      return takeOwnNameReport(parts, report, origin.via)
+    }
+    case 'alive':
+      return applyAlive(parts, verdict, origin)
+    case 'suspect':
+      return applySuspicion(parts, verdict, origin)
+    case 'confirm':
+      return applyConfirmation(parts, verdict)
+    case 'shortened':
+      return setSuspicionTimer(parts, verdict.member)
+    case 'reported-dead':
+      return applyDeadReport(parts, verdict)
+    case 'gone':
+      return applyGone(parts, verdict, origin)
+  }
+}
+
+function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
+  const { member, before } = verdict
+  noteMove(parts, verdict)
+  // The holder of a free name has returned, so the next claim needs a new check.
+  const check = before === 'dead' || before === 'left' ? checkOf(parts, member) : undefined
+  if (check?.isVacant === true) forgetCheck(parts, check.seqNo)
+  parts.joinFlood.noteVersion(member)
+  if (before === 'unknown' && isBatched(parts, origin)) holdJoin(parts, member)
+  else if (origin.quiet !== true) {
+    const urgency = before === 'suspect' ? 'urgent' : 'calm'
+    queueRumor(parts, member.name, encodeMessage(aliveMessage(member)), { urgency })
+  }
+  parts.timers.clear(`suspicion:${member.name}`)
+  trace(parts, member, before, origin.how)
+  if (before === 'suspect') {
+    parts.members.detours.answered(member.name)
+    addEvidence(parts, member, { kind: 'refuted', incarnation: member.incarnation })
+  }
+  if (before === 'unknown' || before === 'dead' || before === 'left') {
+    const gone = parts.departed.find(member.name) ?? parts.departed.lost.find(member.name)
+    const goneSinceMs = gone?.sinceMs ?? (verdict.returned ? verdict.beforeMs : undefined)
+    const rejoin = parts.departed.remove(member.name) || verdict.returned
+    if (rejoin) {
+      const { incarnation } = member
+      const address = String(member.address)
+      addEvidence(parts, member, { kind: 'joined', incarnation, address }, { by: member.name })
+    }
+    emitChange(parts, 'join', member, { rejoin })
+    // A table counts as a whole: its first rows alone would look like a small, slowly growing cluster.
+    if (origin.how !== 'push-pull') showAgeIfOlder(parts)
+    if (goneSinceMs !== undefined) wakeFeeds(parts, goneSinceMs)
+    expectSyncWith(parts, member)
+    memberJoined(parts, member, { goneSinceMs })
+  } else if (before === 'suspect' || verdict.movedFrom !== undefined) {
+    emitChange(parts, 'update', member)
+  } else if (verdict.changed) {
+    if (looksAlike(verdict.metaBefore, member.meta))
+      notify(parts, { kind: 'marks', member: viewOf(member) })
+    else emitChange(parts, 'update', member)
+  }
+  const isOwnStart = member === parts.members.self && before !== 'alive'
+  if (!isOwnStart) scheduleComparison(parts)
+}
+
+/**
+ * Records the old address of a name that moved. If another node took the name of a member behind a
+ * partition, the healer still looks for that member there.
+ */
+function noteMove({ departed, now }: Parts, { member, movedFrom }: Revived): void {
+  const from = movedFrom ?? departed.find(member.name)?.address
+  if (from !== undefined && !from.equals(member.address)) departed.noteMove(member.name, from, now)
+}
+
+function applySuspicion(parts: Parts, verdict: Suspected, origin: Origin): void {
+  const { member, by } = verdict
+  const { suspicion, incarnation } = member
+  if (suspicion === undefined) return
+  // A suspicion from a push/pull is not passed on: sent under our name, it would reach its author
+  // as a confirmation.
+  if (origin.isSpread !== true && (origin.how !== 'push-pull' || parts.config.strict)) {
+    const message = encodeMessage({ kind: 'suspect', incarnation, node: member.name, from: by })
+    queueRumor(parts, member.name, message)
+  }
+  setSuspicionTimer(parts, member)
+  if (origin.how === 'own') {
+    const health = origin.health ?? parts.awareness.score
+    addEvidence(parts, member, { kind: 'suspect', incarnation, health, lagMs: parts.lagMs })
+    // The other members may have finished with this one long ago.
+    scheduleComparison(parts)
+  } else {
+    const author = origin.how === 'push-pull' ? (origin.via ?? by) : by
+    addEvidence(
+      parts,
+      member,
+      { kind: 'told-suspect', incarnation, timeoutMs: suspicion.timeoutMs },
+      { by: author },
+    )
+  }
+  if (origin.how === 'packet' || origin.how === 'push-pull') {
+    probeSuspectNext(parts, member)
+    notifyAccused(parts, member, { isTold: origin.how === 'packet' })
+  }
+  parts.counters.add('suspicions_total')
+  trace(parts, member, 'alive', origin.how)
+  emitChange(parts, 'suspect', member)
+}
+
+function applyDeadReport(
+  parts: Parts,
+  { member, by }: Extract<Verdict, { kind: 'reported-dead' }>,
+): void {
+  addEvidence(parts, member, { kind: 'told-dead', incarnation: member.incarnation }, { by })
+  setSuspicionTimer(parts, member)
+}
+
+/** Sets the timer that declares a suspect dead. */
+function setSuspicionTimer(parts: Parts, { name, suspicion }: Member): void {
+  const at = Math.max(parts.now, suspicion?.deadlineMs ?? 0)
+  parts.timers.set(`suspicion:${name}`, at, { kind: 'suspicion', name })
+}
+
+/**
+ * About this many members probe a new suspect at once. With default settings, two that agree bring
+ * the suspicion timeout to its minimum.
+ */
+const CONFIRMERS = 5
+
+/** Makes some members probe a new suspect next, so that several members judge it themselves. */
+function probeSuspectNext({ config, members, random }: Parts, member: Member): void {
+  const judges = member.isLeaf ? members.innerCount : members.size
+  if (!config.strict && random.chance(CONFIRMERS / judges)) members.probeNext(member)
+}
+
+function applyConfirmation(parts: Parts, { member, by }: Confirmed): void {
+  const { suspicion, incarnation } = member
+  if (suspicion === undefined) return
+  queueRumor(
+    parts,
+    member.name,
+    encodeMessage({ kind: 'suspect', incarnation, node: member.name, from: by }),
+  )
+  setSuspicionTimer(parts, member)
+  const { confirmations, needed } = suspicion
+  addEvidence(parts, member, { kind: 'confirm', count: confirmations, needed }, { by })
+}
+
+function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
+  const { member, before, by, witness } = verdict
+  const { incarnation, name } = member
+  const message = encodeMessage({ kind: 'dead', incarnation, node: name, from: by, witness })
+  if (origin.isSpread !== true) {
+    queueRumor(parts, name, message, { urgency: 'urgent', finished: origin.finished })
+  }
+  parts.timers.clear(`suspicion:${name}`)
+  trace(parts, member, before, origin.how)
+  if (member.status === 'left') {
+    addEvidence(parts, member, { kind: 'left', incarnation }, { by: name })
+    emitChange(parts, 'leave', member)
+    if (member !== parts.members.self) scheduleComparison(parts)
+    return
+  }
+  scheduleComparison(parts)
+  if (origin.how === 'own' && !member.hasCrashed) gossipToSurvivors(parts)
+  if (origin.how !== 'own') addEvidence(parts, member, { kind: 'told-dead', incarnation }, { by })
+  parts.counters.add('failures_total')
+  emitChange(parts, 'failed', member)
+}
+
+// ---- about ourselves ------------------------------------------------------------------
+
+/** Refutes an accusation of this node with a higher incarnation, at most ten times a second. */
+export function refute(parts: Parts, accused: number, by: string): void {
+  if (!parts.config.strict && !parts.budgets.refutations.spend(parts.now)) {
+    const worst = Math.max(parts.unanswered?.incarnation ?? 0, accused)
+    parts.unanswered = { incarnation: worst, by }
+    parts.timers.set('refute', parts.budgets.refutations.nextAt(parts.now), { kind: 'refute' })
+    return
+  }
+  parts.unanswered = undefined
+  const { self } = parts.members
+  parts.awareness.add(1)
+  parts.counters.add('refutations_total')
+  if (!parts.membership.refute(accused)) {
+    parts.counters.add('incarnation_ceiling_total')
+    log(
+      parts,
+      'error',
+      'ceiling',
+      'suspected at the highest incarnation, which cannot be refuted; restart with another name',
+      { by },
+    )
+    return
+  }
+  log(parts, 'info', 'refuted', refutationText(parts), { by, accused })
+  queueRumor(parts, self.name, encodeMessage(aliveMessage(self)))
+  gossipToLastContacts(parts)
+  scheduleComparison(parts)
+  trace(parts, self, 'alive', `refute ${accused}`)
+}
+
+/** Just after the join, an accusation is about the previous process of this name. */
+function refutationText({ config, members, now }: Parts): string {
+  const isNew = (row: Member) => row === members.self || now - row.metMs < config.probeTimeoutMs
+  return [...members.rows].every(isNew)
+    ? 'rejoined after a restart: this process replaces an earlier one of the same name'
+    : 'refuted a suspicion of this node'
+}
+
+// ---- names and addresses ----------------------------------------------------------------
+
+/** A name conflict is reported once a minute, not for each packet. */
+const CONFLICT_EVERY_MS = 60_000
+
+function logConflict(parts: Parts, member: Member, other: Member['address']): void {
+  parts.counters.add('name_conflicts_total')
+  if (parts.config.strict && member === parts.members.self) {
+    addObstacle(parts, { kind: 'name-taken', holder: other })
+  }
+  const held = parts.logGate.open(`conflict:${member.name}`, parts.now, CONFLICT_EVERY_MS)
+  if (held === undefined) return
+  notify(parts, { kind: 'conflict', name: member.name, holder: member.address, other })
+}
+
+/**
+ * Handles an alive message that puts a name at another address. The name moves only if its holder
+ * is silent, or confirms that another address has the name.
+ */
+function judgeClaim(parts: Parts, verdict: Claimed, origin: Origin): void {
+  const { member, address, update } = verdict
+  const claim = { update, isDirect: isDirect(verdict, origin) }
+  if (origin.how === 'packet' && origin.via === member.name) {
+    const check = release(parts, member, claim)
+    return check && judgeVacant(parts, check)
+  }
+  if (checkOf(parts, member)?.isVacant === true) return judgeVacant(parts, claim)
+  // Outdated messages from a former address are common after a move. They are no reason to ping the
+  // present holder.
+  const isFormer = parts.departed.formerly(member.name).some((former) => former.equals(address))
+  const isOld = isFormer && update.incarnation <= member.incarnation && !claim.isDirect
+  if (!isOld) askHolder(parts, member, claim)
+}
+
+/** Whether the claimant itself sent the claim, from the address that it claims. */
+function isDirect({ address }: { readonly address: Address }, { from }: Origin): boolean {
+  return from?.equals(address) === true
+}
+
+/**
+ * Ends the check of a name whose holder has left, so that the claimant need not wait longer.
+ */
+function takeRelease(parts: Parts, name: string): void {
+  const check = parts.pendingPings.checkOf(name)
+  if (check?.result !== 'pending' || parts.members.find(name)?.status !== 'left') return
+  vacate(parts, check, 'free')
+  judgeVacant(parts, check)
+}
+
+/** Judges the claim to a name whose holder is silent or has given the name up. */
+export function judgeVacant(parts: Parts, { update, isDirect }: NameClaim): void {
+  const from = isDirect ? addressOf(parts, update) : undefined
+  judgeAgain(parts, update, { holderSilent: true }, { how: 'packet', from })
+}
+
+/** Judges an alive message again, after the pings that it caused. */
+export function judgeAgain(
+  parts: Parts,
+  update: AliveUpdate,
+  known: AliveOptions,
+  origin: Origin = { how: 'packet' },
+): void {
+  applyVerdict(parts, parts.membership.alive(update, parts.now, known), update.node, origin)
+}
+
+// ---- rumors and events --------------------------------------------------------------
+
+interface RumorSettings {
+  readonly urgency: Urgency
+  readonly finished?: (() => void) | undefined
+}
+
+/** Queues a rumor about a member in place of the previous one. */
+export function queueRumor(
+  parts: Parts,
+  name: string,
+  message: Uint8Array,
+  { urgency, finished }: RumorSettings = { urgency: 'urgent' },
+): void {
+  // Another node holds our name: members would take this message as news about that node.
+  if (parts.ownNameConflict?.hasName === true && name === parts.members.self.name)
+    return finished?.()
+  // A leaf knows of other leaves only through the members that it would send this to.
+  const { self } = parts.members
+  if (self.isLeaf && name !== self.name && parts.members.find(name)?.isLeaf === true) return
+  parts.outbox.queueMembership(message, { name, finished, repaired: urgency === 'calm' })
+  scheduleEager(parts, urgency)
+}
+
+function emitChange(
+  parts: Parts,
+  change: 'join' | 'update' | 'suspect' | 'failed' | 'leave',
+  member: Member,
+  { rejoin = false }: { readonly rejoin?: boolean } = {},
+): void {
+  const shown = followChange(parts, change, member)
+  const known = parts.evidenceLog.about(member.name)
+  const last = known.at(-1)
+  const isAnswer = shown === 'update' && last?.kind === 'refuted' && last.atMs === parts.now
+  const isCase = shown === 'suspect' || shown === 'failed' || isAnswer
+  const evidence = isCase ? [...known] : []
+  notify(parts, { kind: 'member', change: shown, member: viewOf(member), rejoin, evidence })
+  if (change !== 'suspect') reactToMember(parts, change, member)
+}
+
+/** Deletes the last records of a dead or left member, and emits the `forget` event. */
+export function announceForgotten(parts: Parts, view: MemberView): void {
+  parts.evidenceLog.close(view.name)
+  dropOwnKeys(parts, view.name)
+  parts.serf.members.forget(view.name, parts.now)
+  notify(parts, { kind: 'member', change: 'forget', member: view, rejoin: false, evidence: [] })
+}
+
+/** Evidence without its time and author. */
+type Observation = Evidence extends infer E
+  ? E extends Evidence
+    ? Omit<E, 'atMs' | 'by'>
+    : never
+  : never
+
+/** Records evidence about a member. Author and time default to this node and now. */
+export function addEvidence(
+  parts: Parts,
+  member: Member,
+  observation: Observation,
+  { by, atMs }: { readonly by?: string | undefined; readonly atMs?: number | undefined } = {},
+): void {
+  const author = by ?? parts.members.self.name
+  const evidence = { atMs: atMs ?? parts.now, by: author, ...observation } as Evidence
+  parts.evidenceLog.add(member.name, evidence)
+}
+
+/** Reports a change of status to the checkers, if `trace` is on. */
+export function trace(
+  parts: Parts,
+  member: Member,
+  from: Status | 'unknown',
+  cause: string,
+  to: Status | 'forgotten' = member.status,
+): void {
+  if (!parts.config.trace) return
+  const { incarnation, name: subject } = member
+  notify(parts, { kind: 'transition', subject, from, to, incarnation, cause })
+}

@@ -1,0 +1,60 @@
+// The log lines and errors about nodes of another cluster: another label, another key, or a key on
+// one side only. They are as exact as the bytes allow, since this is the first mistake of nearly
+// every set-up. Each line names the side where the remedy is.
+
+import type { Address } from '../../base/address.ts'
+import type { KeyTrouble } from '../../wire/key-mismatch.ts'
+import type { Unpacked } from '../../wire/packet.ts'
+import type { WireSettings } from '../../wire/settings.ts'
+import { log, type Parts } from './parts.ts'
+
+/** Logs a refused datagram if it seems to come from another cluster. */
+export function logForeign(
+  parts: Parts,
+  from: Address,
+  { foreignLabel, keyTrouble }: Pick<Unpacked, 'foreignLabel' | 'keyTrouble'>,
+): void {
+  if (foreignLabel !== undefined) {
+    const fields = { from: from.toString(), label: foreignLabel }
+    return log(parts, 'warn', 'packet:label', `dropped a packet of ${OTHER_LABEL}`, fields)
+  }
+  if (keyTrouble === undefined) return
+  const text = keyTrouble === 'none-here' ? MAYBE_SEALED : KEY_TEXT[keyTrouble]
+  const line = `dropped a packet: ${text}`
+  log(parts, 'warn', `packet:${keyTrouble}`, line, { from: from.toString() })
+}
+
+/** Says why we closed a stream that another node opened. */
+export function closedText(reason: string, keyTrouble: KeyTrouble | undefined): string {
+  if (reason === 'label') return `closed a stream of ${OTHER_LABEL}`
+  if (keyTrouble !== undefined) return `closed a stream: ${KEY_TEXT[keyTrouble]}`
+  return 'closed a stream that could not be read'
+}
+
+/** Says why a stream that we opened got no answer, as far as our own settings show it. */
+export function silenceText({ label: ourLabel, keyring }: WireSettings): string {
+  const label = ourLabel !== '' ? 'its label differs' : 'it has a label, and this node has none'
+  const key =
+    keyring?.primary !== undefined
+      ? 'its key differs, or it has none'
+      : 'it has a key, and this node has none'
+  return `it closed the connection without an answer: ${label}, or ${key}`
+}
+
+/** Says why we cannot decrypt an answer. */
+export function answerText(keyTrouble: KeyTrouble): string {
+  return KEY_TEXT[keyTrouble]
+}
+
+const OTHER_LABEL = 'another cluster: its label differs from that of this node'
+
+/** A datagram has no mark that distinguishes an encrypted one from junk. */
+const MAYBE_SEALED = 'it is invalid; it may be encrypted, and this node has no key'
+
+const KEY_TEXT: Readonly<Record<KeyTrouble, string>> = {
+  'none-there':
+    'it is not encrypted, but this node expects encryption; the sender seems to have no key',
+  'none-here': 'it is encrypted, and this node has no key',
+  other: 'no key of this node can decrypt it; the sender seems to have another key',
+  'not-gossip': 'it is not gossip, neither encrypted nor plaintext',
+}

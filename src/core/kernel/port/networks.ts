@@ -1,0 +1,64 @@
+// Tests whether an address is in the allowed networks (memberlist's CIDRsAllowed). An IPv4 address
+// mapped into IPv6 counts as the IPv4 address.
+
+import { type Address, isMappedIpv4 } from '../../base/address.ts'
+import type { Network } from '../../contract/config.ts'
+import { drop, log, type Parts } from './parts.ts'
+
+/** Allowed networks of one family and size, by the bytes that their addresses share. */
+interface Blocks {
+  readonly ipBytes: number
+  readonly prefixBits: number
+  readonly prefixes: Set<string>
+}
+
+/**
+ * True for every address in one of `networks`; for all if there are none. Runs for each packet, so
+ * it looks an address up once for each size of network, not for each network.
+ */
+export function networksTest(networks: readonly Network[]): (ip: Uint8Array) => boolean {
+  if (networks.length === 0) return () => true
+  const blocksBySize = new Map<string, Blocks>()
+  for (const { ip, prefixBits } of networks) {
+    const size = `${ip.length}/${prefixBits}`
+    const blocks = blocksBySize.get(size) ?? {
+      ipBytes: ip.length,
+      prefixBits,
+      prefixes: new Set(),
+    }
+    blocks.prefixes.add(prefixOf(ip, prefixBits))
+    blocksBySize.set(size, blocks)
+  }
+  const sizes = [...blocksBySize.values()]
+  return (ip) => {
+    const plain = isMappedIpv4(ip) ? ip.subarray(12) : ip
+    return sizes.some(
+      ({ ipBytes, prefixBits, prefixes }) =>
+        ipBytes === plain.length && prefixes.has(prefixOf(plain, prefixBits)),
+    )
+  }
+}
+
+/** The first bits of an address, one character a byte. */
+function prefixOf(ip: Uint8Array, bits: number): string {
+  let prefix = ''
+  for (let bit = 0; bit < bits; bit += 8) {
+    const mask = bit + 8 <= bits ? 0xff : (0xff << (bit + 8 - bits)) & 0xff
+    prefix += String.fromCharCode((ip[bit >> 3] ?? 0) & mask)
+  }
+  return prefix
+}
+
+/**
+ * Whether a packet or stream comes from outside the allowed networks; if so, counts and logs it. A
+ * strict member, like memberlist, checks only the addresses inside messages.
+ */
+export function isOutside(parts: Parts, from: Address): boolean {
+  if (parts.config.strict || parts.check.ipAllowed?.(from.ip) !== false) return false
+  drop(parts, 'addr')
+  log(parts, 'warn', 'outside', OUTSIDE, { from: String(from) })
+  return true
+}
+
+const OUTSIDE =
+  'ignored somebody outside the allowed networks; if it is a member behind a gateway, allow that too'

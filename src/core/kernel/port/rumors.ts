@@ -1,0 +1,188 @@
+// Decides when rumors are sent: new ones at once (eager), the rest at the gossip ticks (SWIM §4.1,
+// memberlist `gossip`). Eager sends use the copies that a rumor has anyway, only sooner. Two of
+// them go to fixed neighbours on a ring, so that no member is missed by chance (hybrid
+// dissemination, Voulgaris & van Steen 2007). Under load, budgets leave rumors to the ticks, where
+// packets are fuller.
+
+import type { Member } from '../swim/member.ts'
+import type { Members } from '../swim/members.ts'
+import type { Rumor } from '../tables/transmit-queue.ts'
+import type { Parts } from './parts.ts'
+
+/** The share of a rumor's copies that is sent at once. The rest covers losses at the ticks. */
+const EAGER_SHARE = 0.7
+/** Members that receive a `calm` rumor at once. */
+const CALM_COPIES = 3
+/** A rumor that other members have sent us this often needs no more copies from us. */
+const ECHOES_ENOUGH = 3
+const ECHOES_SPARE = 4
+
+/**
+ * `urgent`: news that users or an accused member wait for. `calm`: joins and updates. They come in
+ * floods, and anti-entropy repairs lost ones.
+ */
+export type Urgency = 'urgent' | 'calm'
+
+const EAGER_KEY = { urgent: 'eager:urgent', calm: 'eager:calm' } as const
+
+/** Schedules the sending of a new rumor, now or as soon as the budget allows. */
+export function scheduleEager(parts: Parts, urgency: Urgency): void {
+  if (!parts.started) return
+  const { timers, budgets, config, now } = parts
+  const key = EAGER_KEY[urgency]
+  // A leaving member keeps the rest of its copies for the ticks, when it knows which others have
+  // left.
+  const isEager = !config.strict && !parts.membership.leaving
+  if (isEager && !timers.has(key)) {
+    timers.set(key, budgets[urgency].nextAt(now), { kind: 'eager', urgency })
+  }
+  scheduleTick(parts)
+}
+
+/** Sends new rumors at once: urgent ones to many members, calm ones to a few. */
+export function sendEagerly(parts: Parts, urgency: Urgency): void {
+  const { outbox, members } = parts
+  parts.timers.clear(EAGER_KEY.calm)
+  dropWellKnown(parts)
+  refill(parts)
+  if (outbox.isEmpty) return
+  parts.budgets[urgency].spend(parts.now)
+  const qualifies = receiverTest(parts)
+  const copies = urgency === 'urgent' ? eagerCopies(parts) : CALM_COPIES
+  const sides = urgency === 'urgent' ? 2 : 1
+  const isOnRing = (member: Member) => !member.isLeaf && qualifies(member)
+  const receivers = ringReceivers(members, isOnRing, { sides, copies })
+  const more = members.pick(
+    Math.max(0, copies - receivers.length),
+    (member) => !receivers.includes(member) && qualifies(member),
+  )
+  for (const member of [...receivers, ...more]) outbox.gossip(member)
+  // The remaining copies go out a whole interval later, when the cause of a loss may be over.
+  if (parts.timers.has('gossip')) {
+    parts.timers.set('gossip', parts.now + parts.config.gossipIntervalMs, { kind: 'gossip' })
+  }
+}
+
+/**
+ * Returns the neighbours on the ring that get a rumor. One alive member on each of the `sides` gets
+ * it however few the copies are, because members behind a partition would break the ring. Nearer
+ * suspect or dead members get the copies that are left, so that they can refute.
+ */
+function ringReceivers(
+  members: Members,
+  qualifies: (member: Member) => boolean,
+  { sides, copies }: { readonly sides: number; readonly copies: number },
+): readonly Member[] {
+  const nearest = members.neighbours(qualifies).slice(0, sides)
+  if (nearest.every(isAlive)) return nearest
+  const alive = members.neighbours((member) => isAlive(member) && qualifies(member))
+  return [...new Set([...alive.slice(0, sides), ...nearest])].slice(0, Math.max(sides, copies))
+}
+
+function isAlive({ status }: Member): boolean {
+  return status === 'alive'
+}
+
+/**
+ * Sends rumors to the member that we heard from last and to the one that answered us last, before
+ * all others. A member that is partly cut off would spend its few copies on members that it cannot
+ * reach. Its accusations could then not be refuted, and its own refutations would not arrive.
+ */
+export function gossipToLastContacts(parts: Parts): void {
+  const { config, members, outbox } = parts
+  if (config.strict) return
+  const qualifies = receiverTest(parts)
+  const { lastReached } = members.detours
+  const receivers = new Set([members.heardLast(qualifies), lastReached])
+  for (const member of receivers) if (member && qualifies(member)) outbox.gossip(member)
+}
+
+/** Runs a gossip round, and schedules the next one while rumors are left. */
+export function gossipRound(parts: Parts): void {
+  const { outbox, members, config } = parts
+  if (!config.strict) dropWellKnown(parts)
+  refill(parts)
+  const qualifies = receiverTest(parts)
+  const receivers = outbox.isEmpty ? [] : members.pick(config.gossipNodes, qualifies)
+  for (const member of receivers) if (!outbox.gossip(member) && config.strict) break
+  // Without possible receivers no tick is needed, since a new member causes one. If nearly all
+  // members are dead, a random pick may miss the living one, so all rows are checked.
+  const hasReceivers = receivers.length > 0 || [...members.rows].some(qualifies)
+  if (hasReceivers || config.strict) scheduleTick(parts)
+}
+
+/**
+ * Schedules the next tick. Each member keeps its own phase, so that they do not all send at once.
+ */
+function scheduleTick(parts: Parts): void {
+  const { timers, config, outbox, now } = parts
+  const every = config.gossipIntervalMs
+  if (every === 0 || timers.has('gossip') || (outbox.isEmpty && !config.strict)) return
+  const phase = parts.gossipPhase
+  const next = (Math.floor((now - phase) / every) + 1) * every + phase
+  timers.set('gossip', next > now ? next : now + every, { kind: 'gossip' })
+}
+
+/**
+ * Returns the test for members that may receive rumors: not those that left, and dead ones only for
+ * a while.
+ */
+function receiverTest(parts: Parts): (member: Member) => boolean {
+  const { members, config, now } = parts
+  const exclusive = parts.outbox.isExclusive
+  // A leaving member sends its last rumors to living members only.
+  const deadForMs = parts.membership.leaving && !config.strict ? -1 : config.gossipToTheDeadMs
+  return (member) => {
+    if (member === members.self || member.status === 'left') return false
+    if (exclusive && !member.hearsay) return false
+    if (member.status !== 'dead') return true
+    return now - member.sinceMs <= deadForMs && (config.strict || !member.isUnseen)
+  }
+}
+
+/** Moves our own waiting messages to the places that have become free in the queue. */
+export function refill(parts: Parts): void {
+  const { outbox, now } = parts
+  if (outbox.backlog.size > 0)
+    outbox.backlog.refill(now, { digestsSuffice: doDigestsSuffice(parts) })
+}
+
+/** Whether every member that may receive our events understands digests of them. */
+export function doDigestsSuffice(parts: Parts): boolean {
+  return lowestEventVersion(parts) >= 7
+}
+
+/** The lowest version of hearsay's messages among the receivers of events; 0 beside Serf. */
+export function lowestEventVersion({ events, members, config }: Parts): number {
+  const { revision } = members
+  if (events.reach.revision === revision) return events.reach.version
+  let version = config.strict ? 0 : members.self.hearsayVersion
+  for (const row of members.rows) {
+    const hearsEvents = row.hearsay || config.application === 'serf'
+    if (hearsEvents && !row.isGone) version = Math.min(version, row.hearsayVersion)
+  }
+  events.reach = { revision, version }
+  return version
+}
+
+function eagerCopies(parts: Parts): number {
+  return Math.round(parts.outbox.limit * EAGER_SHARE)
+}
+
+/** Removes rumors that we have sent, and that other members have sent us often enough. */
+function dropWellKnown({ outbox }: Parts): void {
+  const { limit, membership, user } = outbox
+  const isOver = (rumor: Rumor) => isWellKnown(rumor, limit)
+  membership.removeWhere(isOver)
+  user.removeWhere(isOver)
+}
+
+/**
+ * Whether a rumor needs no more copies from us. If anti-entropy does not repair it, each received
+ * copy saves just one of ours, and only beyond the number that arrives with a quarter of all
+ * packets lost.
+ */
+function isWellKnown({ transmissions, echoes, repaired }: Rumor, limit: number): boolean {
+  if (transmissions === 0 || echoes < ECHOES_ENOUGH) return false
+  return repaired || transmissions + echoes >= limit + ECHOES_SPARE
+}

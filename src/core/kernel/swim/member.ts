@@ -1,0 +1,108 @@
+// One row of the member table. Rows are mutable inside the core and leave it only as frozen views.
+// They are small on purpose: a cluster of a thousand members holds a million of them.
+
+import type { Address } from '../../base/address.ts'
+import type { Suspicion } from './suspicion.ts'
+
+export type MemberStatus = 'alive' | 'suspect' | 'dead' | 'left'
+
+export class Member {
+  readonly name: string
+  address: Address
+  meta: Uint8Array
+  /** PMin, PMax, PCur, DMin, DMax, DCur; empty if never received. */
+  vsn: Uint8Array
+  incarnation: number
+  status: MemberStatus
+  /** When this node first learned of the member. Later failures do not change it. */
+  metMs: number
+  /** When the status last changed. A refuted suspicion restores the time before it. */
+  sinceMs: number
+  aliveSinceMs: number
+  suspicion: Suspicion | undefined = undefined
+  /**
+   * The version of hearsay's own messages that it announces in the reserved tag `hs`; 0 if none.
+   */
+  hearsayVersion = 0
+  /** It only dials out, so other leaves cannot reach it. Never a witness, relay, voter or keeper. */
+  isLeaf = false
+  /** Another node last sent from its address, such as a neighbour behind the same gateway. */
+  lendsAddress = false
+  /** Dead for memberlist, but gone after a leave intent of Serf: shown as left. */
+  hasLeftSerf = false
+  /** Dead because its port refused connections, not because of silence alone. */
+  hasCrashed = false
+  /** True once it was alive in this table: a later join is a return. */
+  known = false
+  /** The host that its answers come from, if it is not the advertised one. */
+  answersFrom: string | undefined = undefined
+  rttMs: number | undefined = undefined
+  seenMs: number | undefined = undefined
+  /**
+   * The phi value (suspicion level) for the silence of its state loop; undefined if not measured.
+   */
+  phi: number | undefined = undefined
+  /** Checksum of its view; undefined from a change until it is needed. */
+  checksum: number | undefined = undefined
+  /** Place in the order that gives every member two fixed neighbours. */
+  readonly place: number
+
+  constructor(name: string, address: Address, nowMs: number) {
+    this.name = name
+    this.address = address
+    this.meta = NO_BYTES
+    this.vsn = NO_BYTES
+    this.incarnation = 0
+    this.status = 'dead'
+    this.metMs = nowMs
+    this.sinceMs = nowMs
+    this.aliveSinceMs = nowMs
+    this.place = placeOf(name)
+  }
+
+  /** Dead or left: no longer a member, but still remembered. */
+  get isGone(): boolean {
+    return this.status === 'dead' || this.status === 'left'
+  }
+
+  /** Whether this node never received anything from its address. Such a member may be invented. */
+  get isUnseen(): boolean {
+    return this.seenMs === undefined
+  }
+
+  /** Announces hearsay's own messages. */
+  get hearsay(): boolean {
+    return this.hearsayVersion > 0
+  }
+
+  /** Runs release 0.2 or later. Release 0.1 announces version 1. */
+  get speaksV7(): boolean {
+    return this.hearsayVersion >= 7
+  }
+
+  /** Runs release 0.3 or later. */
+  get speaksV8(): boolean {
+    return this.hearsayVersion >= 8
+  }
+
+  /** Runs release 0.4 or later. */
+  get speaksV9(): boolean {
+    return this.hearsayVersion >= 9
+  }
+
+  /** The highest memberlist protocol version that it understands; 0 if never received. */
+  get protocolMax(): number {
+    return this.vsn[1] ?? 0
+  }
+}
+
+const NO_BYTES = new Uint8Array(0)
+
+/** FNV-1a with a final mix: spreads similar names evenly over 0 … 2³²−1. */
+function placeOf(name: string): number {
+  let hash = 0x811c9dc5
+  for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193)
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
+  return (hash ^ (hash >>> 16)) >>> 0
+}

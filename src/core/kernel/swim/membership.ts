@@ -1,0 +1,424 @@
+// Judges statements about members: which statement wins, and what follows from it (SWIM §4.2,
+// memberlist `state.go`). Returns a verdict; the caller sends rumors, sets timers and emits events.
+// Statements arrive decoded and range-checked.
+
+import { Address, addressKey } from '../../base/address.ts'
+import { equalBytes } from '../../base/bytes.ts'
+import { Member, type MemberStatus } from './member.ts'
+import type { Members } from './members.ts'
+import type { Accusation, AliveUpdate, CrashReport, Verdict } from './statements.ts'
+import { Suspicion, type SuspicionRules, shortenedSuspicion, suspicionAmong } from './suspicion.ts'
+
+/** The part of the configuration that the judgement depends on. */
+export interface MembershipRules extends SuspicionRules {
+  readonly strict: boolean
+  readonly deadReclaimMs: number
+  readonly membersMax: number
+  readonly hearsayVersion: (meta: Uint8Array) => number
+  readonly announcesLeaf: (meta: Uint8Array) => boolean
+  /**
+   * Whether this node remembers that this incarnation, or a later one, left or died at this
+   * address.
+   */
+  readonly remembersGone: (name: string, address: Address, incarnation: number) => boolean
+}
+
+export interface AliveOptions {
+  /** The old holder of the name did not answer, so that the name may move. */
+  readonly holderSilent?: boolean
+  /** The member itself has answered from this address. */
+  readonly verified?: boolean
+  /**
+   * Comes from an exchange that we started or that is authenticated: no admission limit applies.
+   */
+  readonly invited?: boolean
+  /**
+   * Whether the sender is neither a member nor the subject itself. A forged packet could name any
+   * address.
+   */
+  readonly isFromStranger?: () => boolean
+}
+
+/**
+ * 2³²−2: the highest incarnation that a member may take, so that every accusation can be refuted.
+ */
+export const INCARNATION_CEILING = 4_294_967_294
+
+const IGNORED = { kind: 'ignored', echo: false } as const
+const ECHO = { kind: 'ignored', echo: true } as const
+/**
+ * Limits for new names once the table is large: a burst, then a rate per second. They keep forged
+ * names from filling the table quickly.
+ */
+const ADMISSION_FREE_ROWS = 1000
+const ADMISSION_BURST = 1000
+const ADMISSIONS_PER_SECOND = 200
+
+export class Membership {
+  readonly #members: Members
+  readonly #rules: MembershipRules
+  readonly #reportedIncarnations = new WeakMap<Member, number>()
+  /** Set by `leave`: from then on this node refutes no accusations. */
+  #leaving = false
+  #admissions = ADMISSION_BURST
+  #admissionsAtMs = 0
+  #lastVsn: Uint8Array = new Uint8Array(0)
+  #lastMeta: Uint8Array = new Uint8Array(0)
+
+  constructor(members: Members, rules: MembershipRules) {
+    this.#members = members
+    this.#rules = rules
+  }
+
+  get leaving(): boolean {
+    return this.#leaving
+  }
+
+  /** Announces our own start or change under the next incarnation. */
+  announce(nowMs: number, meta: Uint8Array): Verdict {
+    const self = this.#members.self
+    const before = self.status
+    const metaBefore = self.meta
+    const changed = !equalBytes(metaBefore, meta)
+    self.incarnation = Math.min(self.incarnation + 1, INCARNATION_CEILING)
+    self.meta = meta
+    self.hearsayVersion = this.#rules.hearsayVersion(meta)
+    self.isLeaf = this.#rules.announcesLeaf(meta)
+    const { known: returned, sinceMs: beforeMs } = self
+    this.#enter(self, 'alive', nowMs)
+    return {
+      kind: 'alive',
+      member: self,
+      before,
+      beforeMs,
+      changed,
+      metaBefore,
+      movedFrom: undefined,
+      returned,
+    }
+  }
+
+  /** Judges an alive message. */
+  alive(update: AliveUpdate, nowMs: number, options: AliveOptions = {}): Verdict {
+    const aboutUs = update.node === this.#members.self.name
+    if (aboutUs && this.#leaving) return IGNORED
+    const known = this.#members.find(update.node)
+    if (known !== undefined && !aboutUs && this.#isEcho(known, update)) return ECHO
+    const address = new Address(update.addr, update.port || this.#members.self.address.port)
+    if (known === undefined) {
+      if (this.#mustIntroduceItself(options)) return IGNORED
+      return this.#isDoubtful(update, address, options)
+        ? { kind: 'check-claim', address, update }
+        : this.#admit(update, address, nowMs, options)
+    }
+    const moves = !this.#sameAddress(known.address, address)
+    if (moves) {
+      const problem = this.#judgeMove(known, update, address, nowMs, options)
+      if (problem !== undefined) return problem
+    }
+    if (aboutUs) return this.#judgeOurselves(known, update)
+    if (this.#isForgedCeiling(known, update)) return { kind: 'refused', reason: 'incarnation' }
+    if (!moves && update.incarnation <= known.incarnation) {
+      return update.incarnation === known.incarnation && known.status === 'alive' ? ECHO : IGNORED
+    }
+    return this.#accept(known, update, address, nowMs, moves)
+  }
+
+  /** Judges a suspicion of this node or of another member. */
+  suspect(accusation: Accusation, nowMs: number): Verdict {
+    const member = this.#members.find(accusation.node)
+    if (member === undefined || accusation.incarnation < member.incarnation) return IGNORED
+    if (member.suspicion !== undefined) return this.#confirm(member, member.suspicion, accusation)
+    if (member.status !== 'alive') {
+      this.#raise(member, accusation.incarnation)
+      return IGNORED
+    }
+    if (member === this.#members.self) {
+      return { kind: 'refute', accused: accusation.incarnation, by: accusation.from }
+    }
+    // Only the members that can reach a leaf will confirm its suspicion.
+    const innerCount = member.isLeaf ? this.#members.innerCount : 0
+    const among = innerCount > 0 ? innerCount + 1 : this.#members.size
+    member.suspicion = suspicionAmong(among, this.#rules, accusation.from, nowMs)
+    return this.#doubt(member, accusation, nowMs)
+  }
+
+  /** Judges a dead message. If the accuser is the accused, the member has left. */
+  dead(accusation: Accusation, nowMs: number): Verdict {
+    const member = this.#members.find(accusation.node)
+    if (member === undefined || accusation.incarnation < member.incarnation) return IGNORED
+    const heard = this.#judgeReport(member, accusation, nowMs)
+    if (heard !== undefined) return heard
+    member.suspicion = undefined
+    if (member.isGone) {
+      const echo = accusation.incarnation === member.incarnation
+      this.#raise(member, accusation.incarnation)
+      return echo ? ECHO : IGNORED
+    }
+    if (member === this.#members.self && !this.#leaving) {
+      return { kind: 'refute', accused: accusation.incarnation, by: accusation.from }
+    }
+    const before = member.status
+    member.incarnation = accusation.incarnation
+    this.#enter(member, accusation.from === accusation.node ? 'left' : 'dead', nowMs)
+    return { kind: 'gone', member, before, by: accusation.from }
+  }
+
+  /** Gives the accused time to refute a dead message; undefined if the message counts at once. */
+  #judgeReport(member: Member, accusation: Accusation, nowMs: number): Verdict | undefined {
+    const { name } = this.#members.self
+    const isOwnWord = accusation.from === member.name || accusation.from === name
+    const isOpen = !isOwnWord && member.name !== name && !member.isGone
+    if (this.#rules.strict || !isOpen) return undefined
+    const host = this.#members.find(accusation.from)?.address.host ?? accusation.from
+    const shortened = shortenedSuspicion(member, { host, ...accusation }, nowMs, this.#rules)
+    if (shortened === undefined || shortened === member.suspicion) return shortened && ECHO
+    member.suspicion = shortened
+    if (member.status === 'alive') return this.#doubt(member, accusation, nowMs)
+    this.#raise(member, accusation.incarnation)
+    return { kind: 'reported-dead', member, by: accusation.from }
+  }
+
+  #doubt(member: Member, accusation: Accusation, nowMs: number): Verdict {
+    member.incarnation = accusation.incarnation
+    this.#enter(member, 'suspect', nowMs)
+    return { kind: 'suspect', member, by: accusation.from }
+  }
+
+  /** Records the report of a member's crash. False if its present incarnation had one before. */
+  noteCrashReport(member: Member): boolean {
+    const isNew = this.#reportedIncarnations.get(member) !== member.incarnation
+    this.#reportedIncarnations.set(member, member.incarnation)
+    return isNew
+  }
+
+  /** Limits the suspicion of a member that this node has pinged in vain. No rumor needs time to reach it. */
+  silent(member: Member, accusation: Accusation, nowMs: number): Verdict {
+    const verdict = member.status === 'alive' ? this.suspect(accusation, nowMs) : undefined
+    member.suspicion?.limit(this.#rules.suspicionMult * this.#rules.probeIntervalMs)
+    return verdict ?? { kind: 'shortened', member }
+  }
+
+  /** Suspects a crashed member, with no time to refute. */
+  suspectCrashed(member: Member, report: CrashReport, nowMs: number): Verdict {
+    if (member.status !== 'alive') return IGNORED
+    const { from } = report
+    member.suspicion = new Suspicion({ from, startMs: nowMs, needed: 0, minMs: 0, maxMs: 0 })
+    return this.#doubt(member, report, nowMs)
+  }
+
+  /** Declares a crashed suspect dead. */
+  crashed(member: Member, { from, witness }: CrashReport, nowMs: number): Verdict {
+    this.#enter(member, 'dead', nowMs)
+    member.suspicion = undefined
+    member.hasCrashed = true
+    return { kind: 'gone', member, before: 'suspect', by: from, witness }
+  }
+
+  /** Marks this node as left. Only a new start undoes this. */
+  leave(nowMs: number): Verdict {
+    this.#leaving = true
+    const { name, incarnation } = this.#members.self
+    return this.dead({ node: name, from: name, incarnation }, nowMs)
+  }
+
+  /**
+   * Raises our incarnation above that of an accusation, at most to the ceiling. False if it is
+   * there already: then the accusation stands until its author forgets it.
+   */
+  refute(accused: number): boolean {
+    const self = this.#members.self
+    this.#members.touch(self)
+    const answer = Math.max(self.incarnation, accused) + 1
+    if (this.#rules.strict) {
+      self.incarnation = answer >>> 0
+      return true
+    }
+    if (self.incarnation === INCARNATION_CEILING) return false
+    self.incarnation = Math.min(answer, INCARNATION_CEILING)
+    return true
+  }
+
+  /**
+   * Whether an alive message at the ceiling changes meta or versions. A member reaches the ceiling
+   * only when it refutes, which keeps both. A forged value could never be corrected there.
+   */
+  #isForgedCeiling(known: Member, update: AliveUpdate): boolean {
+    if (this.#rules.strict || update.incarnation < INCARNATION_CEILING) return false
+    return !equalBytes(known.meta, update.meta) || !equalBytes(known.vsn, update.vsn)
+  }
+
+  /** Whether the table has the same already, as for most messages in a flood of joins. */
+  #isEcho(known: Member, update: AliveUpdate): boolean {
+    if (known.status !== 'alive' || known.incarnation !== update.incarnation) return false
+    return !this.#rules.strict && known.address.key === addressKey(update.addr, update.port)
+  }
+
+  /**
+   * Whether to ignore an unknown name because a stranger sent it. A member or a push/pull will
+   * bring the name again. A node that is alone has no other source, so it accepts the name.
+   */
+  #mustIntroduceItself({ verified, isFromStranger }: AliveOptions): boolean {
+    if (this.#rules.strict || verified === true || !this.#members.hasPeers) return false
+    return isFromStranger?.() === true
+  }
+
+  /** Whether an unknown name becomes a member only after an answer from its address. */
+  #isDoubtful(update: AliveUpdate, address: Address, options: AliveOptions): boolean {
+    if (this.#rules.strict || options.verified === true) return false
+    // A leaf cannot ping another leaf, so it believes the members that can.
+    const areLeaves = this.#members.self.isLeaf && this.#rules.announcesLeaf(update.meta)
+    if (areLeaves && options.isFromStranger?.() !== true) return false
+    return this.#rules.remembersGone(update.node, address, update.incarnation)
+  }
+
+  #admit(update: AliveUpdate, address: Address, nowMs: number, options: AliveOptions): Verdict {
+    const { strict, membersMax } = this.#rules
+    if (!strict && update.incarnation === 0) return { kind: 'refused', reason: 'incarnation' }
+    if (this.#members.size >= membersMax) return { kind: 'refused', reason: 'table_full' }
+    if (!strict && options.invited !== true && !this.#spendAdmission(nowMs)) {
+      return { kind: 'refused', reason: 'table_full' }
+    }
+    const member = new Member(update.node, address, nowMs)
+    member.meta = this.#sharedMeta(update.meta)
+    this.#takeVersions(member, update.vsn)
+    this.#members.add(member)
+    if (update.incarnation === 0) return IGNORED
+    const verdict = this.#accept(member, update, address, nowMs, false)
+    return verdict.kind === 'alive' ? { ...verdict, before: 'unknown' } : verdict
+  }
+
+  /**
+   * Returns undefined if the name may move to the other address. Its holder must be silent or long
+   * dead, and the claim must have a higher incarnation, so that all members end with the same
+   * claim.
+   */
+  #judgeMove(
+    member: Member,
+    update: AliveUpdate,
+    address: Address,
+    nowMs: number,
+    { holderSilent }: AliveOptions,
+  ): Verdict | undefined {
+    const { strict, deadReclaimMs, probeIntervalMs } = this.#rules
+    const isReclaimable = deadReclaimMs > 0 && nowMs - member.sinceMs > deadReclaimMs
+    const isLongDead = member.status === 'dead' && isReclaimable
+    if (!strict && member === this.#members.self)
+      return { kind: 'own-name-conflict', address, update }
+    if (strict ? member.status === 'left' || isLongDead : holderSilent === true || isLongDead) {
+      const isNewer = strict || update.incarnation > member.incarnation
+      return isNewer ? undefined : { kind: 'outdated', member, address }
+    }
+    const mayMove = member.status === 'left' || (deadReclaimMs > 0 && probeIntervalMs > 0)
+    return mayMove && !strict
+      ? { kind: 'check-holder', member, address, update }
+      : { kind: 'conflict', member, other: address }
+  }
+
+  #judgeOurselves(self: Member, update: AliveUpdate): Verdict {
+    if (update.incarnation < self.incarnation) return { ...IGNORED, holdsUs: true }
+    const same = equalBytes(update.meta, self.meta) && equalBytes(update.vsn, self.vsn)
+    if (update.incarnation === self.incarnation && same) return { ...ECHO, holdsUs: true }
+    return { kind: 'refute', accused: update.incarnation, by: '', holdsUs: true }
+  }
+
+  #accept(
+    member: Member,
+    update: AliveUpdate,
+    address: Address,
+    nowMs: number,
+    reclaimed: boolean,
+  ): Verdict {
+    const before = member.status
+    const metaBefore = member.meta
+    const changed = !equalBytes(member.meta, update.meta)
+    member.incarnation = update.incarnation
+    if (changed) member.meta = this.#sharedMeta(update.meta)
+    member.hearsayVersion = this.#rules.hearsayVersion(member.meta)
+    member.isLeaf = this.#rules.announcesLeaf(member.meta)
+    this.#takeVersions(member, update.vsn)
+    const movedFrom = reclaimed ? member.address : undefined
+    if (movedFrom !== undefined) {
+      member.address = address
+      this.#members.moved(member, movedFrom.key)
+    } else if (before !== 'alive') {
+      // Another member may have taken this address in the index in the meantime.
+      this.#members.moved(member, member.address.key)
+    }
+    member.suspicion = undefined
+    const { known: returned, sinceMs: beforeMs } = member
+    this.#enter(member, 'alive', nowMs)
+    return { kind: 'alive', member, before, beforeMs, changed, metaBefore, movedFrom, returned }
+  }
+
+  #confirm(member: Member, suspicion: Suspicion, accusation: Accusation): Verdict {
+    this.#raise(member, accusation.incarnation)
+    if (!this.#rules.strict && !this.#mayConfirm(accusation.from, member)) return IGNORED
+    if (!suspicion.confirm(accusation.from)) return ECHO
+    return { kind: 'confirm', member, by: accusation.from }
+  }
+
+  /**
+   * Whether this accuser may confirm a suspicion. Only other living members may, because an
+   * attacker could invent any number of names.
+   */
+  #mayConfirm(from: string, accused: Member): boolean {
+    const confirmer = this.#members.find(from)
+    return confirmer !== undefined && confirmer !== accused && confirmer.status === 'alive'
+  }
+
+  /**
+   * Raises the incarnation to that of an accepted statement, so that a late alive message cannot
+   * undo it.
+   */
+  #raise(member: Member, incarnation: number): void {
+    if (this.#rules.strict || member === this.#members.self) return
+    if (incarnation <= member.incarnation) return
+    member.incarnation = incarnation
+    this.#members.touch(member)
+  }
+
+  /**
+   * Sets the status and marks the row as changed. Called for every change, even if the status is
+   * the same.
+   */
+  #enter(member: Member, status: MemberStatus, nowMs: number): void {
+    this.#members.touch(member)
+    if (status === 'alive') member.known = true
+    if (member.status === status) return
+    const isRefuted = member.status === 'suspect' && status === 'alive'
+    member.status = status
+    member.hasCrashed = false
+    // A refuted suspicion does not restart the time that the member has been alive.
+    member.sinceMs = isRefuted ? member.aliveSinceMs : nowMs
+    if (status === 'alive') member.aliveSinceMs = member.sinceMs
+  }
+
+  #takeVersions(member: Member, vsn: Uint8Array): void {
+    if (vsn.length < 6) return
+    const six = vsn.subarray(0, 6)
+    // Nearly all members send the same six bytes, so they share one copy.
+    if (!equalBytes(this.#lastVsn, six)) this.#lastVsn = six.slice()
+    member.vsn = this.#lastVsn
+  }
+
+  /** Returns the previous copy if the meta is equal, since many members have the same. */
+  #sharedMeta(meta: Uint8Array): Uint8Array {
+    if (!equalBytes(this.#lastMeta, meta)) this.#lastMeta = meta
+    return this.#lastMeta
+  }
+
+  #sameAddress(one: Address, other: Address): boolean {
+    return (!this.#rules.strict || one.isIpv4 === other.isIpv4) && one.equals(other)
+  }
+
+  #spendAdmission(nowMs: number): boolean {
+    if (this.#members.size < ADMISSION_FREE_ROWS) return true
+    const earned = ((nowMs - this.#admissionsAtMs) / 1000) * ADMISSIONS_PER_SECOND
+    this.#admissions = Math.min(ADMISSION_BURST, this.#admissions + earned)
+    this.#admissionsAtMs = nowMs
+    if (this.#admissions < 1) return false
+    this.#admissions--
+    return true
+  }
+}

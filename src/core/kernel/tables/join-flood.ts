@@ -1,0 +1,49 @@
+// Recognizes a flood of joins, and keeps the joins that wait for the next batch. State only;
+// join-batches.ts sends them.
+
+import { TokenBucket } from '../../base/token-bucket.ts'
+import type { Millis } from '../../contract/io.ts'
+import type { Member } from '../swim/member.ts'
+import type { Members } from '../swim/members.ts'
+
+/** More joins than this at once, or in each second, are a flood. */
+const BURST_JOINS = 32
+const JOINS_PER_SECOND = 1
+/** A flood lasts this long after the last join beyond those limits. */
+const LASTS_MS = 5000
+
+export class JoinFlood {
+  /** New members that this node has not passed on yet. */
+  held: Member[] = []
+  /** Rounds that follow if no further member joins; 0 while no rounds run. */
+  roundsLeft = 0
+  /** Rounds in a row that have failed. */
+  failures = 0
+  readonly #joins = new TokenBucket(BURST_JOINS, JOINS_PER_SECOND)
+  #untilMs = Number.NEGATIVE_INFINITY
+  /** One member that cannot read digests. The table is searched only after this one has changed. */
+  #earlier: Member | undefined
+
+  /** Counts a join, and returns whether it is part of a flood. */
+  count(nowMs: Millis): boolean {
+    if (!this.#joins.spend(nowMs)) this.#untilMs = nowMs + LASTS_MS
+    return this.roundsLeft > 0 || nowMs < this.#untilMs
+  }
+
+  /** Must be called for each member that becomes alive or changes its tags. */
+  noteVersion(member: Member): void {
+    if (isEarlier(member)) this.#earlier = member
+  }
+
+  /** Whether a living member depends on gossip to learn of joins. */
+  needsGossip(members: Members): boolean {
+    if (this.#earlier !== undefined && !isEarlier(this.#earlier)) {
+      this.#earlier = [...members.rows].find(isEarlier)
+    }
+    return this.#earlier !== undefined
+  }
+}
+
+function isEarlier(member: Member): boolean {
+  return !member.speaksV8 && !member.isGone
+}

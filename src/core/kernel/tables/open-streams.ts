@@ -1,0 +1,133 @@
+// The open streams with their purposes, and the received tables that wait to be merged. State only;
+// streams.ts and table-merge.ts do the work.
+
+import type { Address } from '../../base/address.ts'
+import type { CommandId, JoinFailure, JoinTarget, StreamId } from '../../contract/io.ts'
+import type { NodeState } from '../../wire/messages.ts'
+import type { StreamReader } from '../../wire/stream.ts'
+import type { StreamOutcome } from '../swim/probe.ts'
+
+/** Why a push/pull failed. */
+export type PushPullFailure = Pick<JoinFailure, 'reason' | 'detail'>
+/** The outcome of a push/pull: the table of the other side, or a failure. */
+export type PushPullOutcome = { readonly nodes: readonly NodeState[] } | PushPullFailure
+
+/** A push/pull that we start: a join, or an exchange with a known member. */
+export interface PushPullPurpose {
+  readonly kind: 'push-pull'
+  readonly join: boolean
+  readonly target: JoinTarget
+  /** Sends a digest in place of the table, and the rows with the `wanted` checksums. */
+  readonly digest?: { readonly wanted?: readonly number[] }
+  /** Receives the outcome; without it a failure goes to the log. */
+  readonly ended?: ((outcome: PushPullOutcome) => void) | undefined
+}
+
+export type Purpose =
+  | { readonly kind: 'accepted' }
+  | PushPullPurpose
+  | {
+      readonly kind: 'ping'
+      readonly seqNo: number
+      readonly request: Uint8Array
+      /** Receives the outcome; without it, the probe or name check with this number does. */
+      readonly ended?: ((outcome: StreamOutcome) => void) | undefined
+    }
+  /** Fetches state that we lack from the member of this name. */
+  | { readonly kind: 'pull'; readonly name: string; readonly request: Uint8Array }
+  /** Sends a user message; without `id`, no command waits for it. */
+  | { readonly kind: 'user'; readonly id: CommandId | undefined; readonly request: Uint8Array }
+
+export interface Exchange {
+  readonly stream: StreamId
+  readonly peer: Address
+  readonly purpose: Purpose
+  readonly reader: StreamReader
+  isOpen: boolean
+}
+
+/** A received table that is not completely merged yet. */
+export interface Merge {
+  readonly entries: readonly NodeState[]
+  readonly userState: Uint8Array
+  readonly join: boolean
+  /** We dialled, or the sender is authenticated: unknown members in the table are admitted. */
+  readonly invited: boolean
+  readonly via: string | undefined
+  /** The table is the answer to a push/pull that we started. */
+  readonly isAnswer: boolean
+  /** All other members know the content already. */
+  readonly quiet: boolean
+  next: number
+  /** Rows of other members that were skipped because of their versions. */
+  versionSkips: number
+  others: number
+  /** A member has joined or returned by this table. */
+  hasJoins: boolean
+  readonly finished: (merge: Merge) => void
+}
+
+export class Exchanges {
+  readonly #exchangeByStream = new Map<StreamId, Exchange>()
+  readonly merges: Merge[] = []
+  readonly busy = new Set<StreamId>()
+  #nextDialled = 1
+  #accepted = 0
+
+  get size(): number {
+    return this.#exchangeByStream.size
+  }
+
+  /** Number of streams that other nodes opened to us. */
+  get accepted(): number {
+    return this.#accepted
+  }
+
+  /** Bytes that all readers hold together. */
+  get heldBytes(): number {
+    let held = 0
+    for (const exchange of this.#exchangeByStream.values()) held += exchange.reader.heldBytes
+    return held
+  }
+
+  find(stream: StreamId): Exchange | undefined {
+    return this.#exchangeByStream.get(stream)
+  }
+
+  /** The stream that carries the ping of this number. */
+  findPing(seqNo: number): Exchange | undefined {
+    for (const exchange of this.#exchangeByStream.values()) {
+      if (exchange.purpose.kind === 'ping' && exchange.purpose.seqNo === seqNo) return exchange
+    }
+    return undefined
+  }
+
+  /** Number of streams that were opened to us from one host. */
+  acceptedFrom(peer: Address): number {
+    let count = 0
+    for (const { purpose, peer: other } of this.#exchangeByStream.values()) {
+      if (purpose.kind === 'accepted' && other.host === peer.host) count++
+    }
+    return count
+  }
+
+  /** The id of the next stream we dial: odd. */
+  takeStreamId(): StreamId {
+    const stream = this.#nextDialled
+    this.#nextDialled += 2
+    return stream
+  }
+
+  add(exchange: Exchange): void {
+    this.#exchangeByStream.set(exchange.stream, exchange)
+    if (exchange.purpose.kind === 'accepted') this.#accepted++
+  }
+
+  remove(stream: StreamId): void {
+    const exchange = this.#exchangeByStream.get(stream)
+    if (exchange === undefined) return
+    this.#exchangeByStream.delete(stream)
+    this.busy.delete(stream)
+    if (exchange.purpose.kind === 'accepted') this.#accepted--
+  }
+}

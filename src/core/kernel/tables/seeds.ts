@@ -1,0 +1,88 @@
+// The configured seeds, and the delay between tries to join them. The delay doubles from 1 s to 30
+// s; tries never end.
+
+import type { JoinTarget, Millis } from '../../contract/io.ts'
+import { Joins } from './join-queue.ts'
+
+const FIRST_RETRY_MS = 1000
+const LAST_RETRY_MS = 30_000
+/** A seed that closes more connections than this is not busy, but has another key or label. */
+const BUSY_TRIES_MAX = 16
+
+/** Round robin over a list that may change between two calls. */
+export class Turns {
+  #turn: number
+
+  constructor(firstTurn: number) {
+    this.#turn = firstTurn
+  }
+
+  /** The next of `choices`; undefined if there is none. */
+  take<T>(choices: readonly T[]): T | undefined {
+    return choices[this.#turn++ % Math.max(1, choices.length)]
+  }
+}
+
+export class Seeds {
+  /** Joins under way, of seeds and of other addresses. */
+  readonly joins = new Joins()
+  #targets: readonly JoinTarget[] = []
+  #attempts = 0
+  #wasTurnedAway = false
+  #areConfigured = false
+  #wereSought = false
+  /** Chooses the seed to dial next. */
+  readonly dials: Turns
+
+  /** `firstTurn` differs between members, so that they do not all start with the same seed. */
+  constructor(firstTurn: number) {
+    this.dials = new Turns(firstTurn)
+  }
+
+  get targets(): readonly JoinTarget[] {
+    return this.#targets
+  }
+
+  /** Whether seeds are configured, resolved or not. */
+  get areConfigured(): boolean {
+    return this.#areConfigured
+  }
+
+  /** Whether this node has ever tried to join another node, with or without success. */
+  get wereSought(): boolean {
+    return this.#wereSought
+  }
+
+  /** Records that this node tries to join another node. */
+  seek(): void {
+    this.#wereSought = true
+  }
+
+  /** Replaces the addresses of the given seeds, and removes those of `unresolved` seeds. */
+  set(targets: readonly JoinTarget[], unresolved: readonly string[] = []): void {
+    this.#areConfigured = true
+    const replaced = new Set([...unresolved, ...targets.map(({ seed }) => seed)])
+    this.#targets = [...this.#targets.filter(({ seed }) => !replaced.has(seed)), ...targets]
+  }
+
+  /** Records that a seed has closed the connection without an answer, as a busy one does. */
+  turnedAway(): void {
+    this.#wasTurnedAway = true
+  }
+
+  /**
+   * Milliseconds until the next try, doubling from 1 s to 30 s; `chance` is from 0 to 1. Nodes that a
+   * busy seed has turned away spread evenly over the time, or they would all return at the same moment.
+   */
+  nextDelayMs(chance: number): Millis {
+    const isBusy = this.#wasTurnedAway && this.#attempts < BUSY_TRIES_MAX
+    this.#wasTurnedAway = false
+    const delay = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#attempts)
+    this.#attempts = Math.min(this.#attempts + 1, BUSY_TRIES_MAX)
+    return isBusy ? FIRST_RETRY_MS * (0.25 + chance * this.#attempts) : delay * (0.9 + 0.2 * chance)
+  }
+
+  succeeded(): void {
+    this.#attempts = 0
+  }
+}

@@ -1,0 +1,75 @@
+// Handles memberlist's user messages: Serf's events and leave intents, hearsay's own questions and
+// answers, and raw bytes of applications. Passes each kind to the file that handles it.
+
+import type { Address } from '../base/address.ts'
+import { receiveEvents } from '../events/event-repairs.ts'
+import { takeEvent } from '../events/user-events.ts'
+import { receiveState } from '../replication/handlers.ts'
+import { receiveSerf } from '../serf/receiving.ts'
+import { isCaseMessage } from '../wire/case-messages.ts'
+import { crc32 } from '../wire/crc32.ts'
+import { isEventMessage } from '../wire/event-messages.ts'
+import { isKeyMessage } from '../wire/key-messages.ts'
+import { OWN_TAG } from '../wire/own-messages.ts'
+import { markedRaw } from '../wire/raw-messages.ts'
+import { decodeSerfMessage, SERF_TAG } from '../wire/serf-messages.ts'
+import { isStateMessage } from '../wire/state-messages.ts'
+import { isWitnessMessage } from '../wire/witness-messages.ts'
+import { receiveWitness } from './members/witnesses.ts'
+import { notify, type Parts } from './port/parts.ts'
+import { queueUserRumor } from './port/user-rumors.ts'
+import { receiveCase } from './queries/evidence-queries.ts'
+import { receiveKeys } from './queries/key-queries.ts'
+import { receiveOwn } from './queries/view-queries.ts'
+import type { Member } from './swim/member.ts'
+
+/** Where a user message came from: a source address, and the member that sent it, if known. */
+export interface UserSource {
+  readonly from: Address
+  readonly member: Member | undefined
+}
+
+/** Passes a received user message to the code for its kind. */
+export function receiveUser(parts: Parts, payload: Uint8Array, { from, member }: UserSource): void {
+  // An empty message only named the author of its packet.
+  if (payload.length === 0) return
+  const raw = markedRaw(payload)
+  if (raw !== undefined) return takeRaw(parts, { message: payload, payload: raw }, { from, member })
+  if (isWitnessMessage(payload)) return receiveWitness(parts, payload, member)
+  if (isEventMessage(payload)) return receiveEvents(parts, payload, member)
+  if (isStateMessage(payload)) return receiveState(parts, payload, member)
+  if (isCaseMessage(payload)) return receiveCase(parts, payload, member)
+  if (isKeyMessage(payload)) return receiveKeys(parts, payload, member)
+  if (payload[0] === OWN_TAG && receiveOwn(parts, payload, member)) return
+  if (payload[0] === SERF_TAG.event) {
+    const message = decodeSerfMessage(payload)
+    if (typeof message === 'object' && message.kind === 'event')
+      return takeEvent(parts, message, { bytes: payload, from: member?.name ?? '' })
+  }
+  if (parts.config.application === 'serf') return receiveSerf(parts, payload)
+  takeRaw(parts, { message: payload, payload }, { from, member })
+}
+
+// ---- raw messages -----------------------------------------------------------------------
+
+interface Raw {
+  /** As it was received, with its mark. */
+  readonly message: Uint8Array
+  readonly payload: Uint8Array
+}
+
+/** Passes raw bytes on to the application. */
+function takeRaw(parts: Parts, { message, payload }: Raw, { from, member }: UserSource): void {
+  parts.outbox.echo(parts.outbox.user, rawName(message))
+  const address = member?.address ?? from
+  notify(parts, { kind: 'message', payload, from: address, member: member?.name })
+}
+
+/** Sends raw bytes to all members; false if too many messages wait already. */
+export function gossipRaw(parts: Parts, payload: Uint8Array): boolean {
+  return queueUserRumor(parts, payload, { name: rawName(payload), exclusive: false, own: true })
+}
+
+function rawName(payload: Uint8Array): string {
+  return `raw:${payload.length}:${crc32(payload)}`
+}

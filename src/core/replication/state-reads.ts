@@ -1,0 +1,138 @@
+// Implements the reads of replicated state: the present values, in no order.
+
+import type {
+  OwnStream,
+  SharedItem,
+  SpaceView,
+  StateItem,
+  StateReads,
+  StateStats,
+} from '../contract/io.ts'
+import { wallMs } from '../kernel/port/parts.ts'
+import type { Entry } from '../state/entry.ts'
+import { OWN_CHANNEL } from '../state/feed-id.ts'
+import { slotKey } from '../state/lattices/index.ts'
+import type { OwnFeed } from '../state/own-feed.ts'
+import type { SlotRow } from '../state/slots.ts'
+import { agreementViewOf } from './agreeing.ts'
+import { rejectedBy } from './clock-ahead.ts'
+import { slotViews } from './explaining.ts'
+import { laggardsOf } from './lag.ts'
+import { expiryClockMs, type StateFacts } from './state-parts.ts'
+import { tombstonesOf } from './tombstone-gc.ts'
+
+/** The most names in the statistics. */
+const NAMED_MAX = 1000
+
+/** The reads of the replicated state of a core. */
+export function readsOf(parts: StateFacts): StateReads {
+  const { store, slots } = parts.state
+  const sharedItem = (row: SlotRow | undefined) => sharedItemOf(parts, row)
+  const visibleKey = (row: SlotRow) => (isVisible(parts, row) ? row.key : undefined)
+  return {
+    get: (node, key) => itemOf(store.find(node)?.replica.find(key)),
+    items: (node, prefix) => matching(store.find(node)?.replica.entries ?? [], prefix, itemOf),
+    nodes: () =>
+      store.feeds.filter(({ channel }) => channel === OWN_CHANNEL).map(({ name }) => name),
+    slot: (lattice, map, key) => sharedItem(slots.find(slotKey({ lattice, map, key }))),
+    map: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, sharedItem),
+    keys: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, visibleKey),
+    seen: (name, generation) => store.seen(name, generation),
+    spaces: () => spacesOf(parts),
+    laggards: () => laggardsOf(parts),
+    sweep: () => agreementViewOf(parts),
+    slots: (place) => slotViews(parts, place),
+    stats: () => statsOf(parts),
+  }
+}
+
+function itemOf(entry: Entry | undefined): StateItem | undefined {
+  if (entry?.kind !== 'set') return undefined
+  const { key, value, version, expiresMs } = entry
+  return { key, value, version, expiresMs }
+}
+
+/** The items of all rows whose key begins with `prefix`, and that readers see. */
+function matching<Row extends { readonly key: string }, Item>(
+  rows: Iterable<Row>,
+  prefix: string,
+  itemOf: (row: Row) => Item | undefined,
+): readonly Item[] {
+  const items: Item[] = []
+  for (const row of rows) {
+    const item = row.key.startsWith(prefix) ? itemOf(row) : undefined
+    if (item !== undefined) items.push(item)
+  }
+  return items
+}
+
+function sharedItemOf(parts: StateFacts, row: SlotRow | undefined): SharedItem | undefined {
+  if (row?.joined === undefined || parts.state.leases.isHidden(row.slotKey)) return undefined
+  const { key, joined, rules, bytesByFeed } = row
+  const value = rules.read(joined, expiryClockMs(parts))
+  return value && { key, value, joined, slots: bytesByFeed.size }
+}
+
+/** Whether a key is neither deleted, expired nor a hidden lease. */
+function isVisible(parts: StateFacts, { rules, slotKey, joined }: SlotRow): boolean {
+  if (joined === undefined || parts.state.leases.isHidden(slotKey)) return false
+  return !rules.isTombstone(joined, expiryClockMs(parts))
+}
+
+type Counted = { -readonly [Name in keyof SpaceView]: SpaceView[Name] }
+
+/** The shared maps, counters, sets and so on that have keys which readers see. */
+function spacesOf(parts: StateFacts): readonly SpaceView[] {
+  const countedByName = new Map<string, Counted>()
+  let last: Counted | undefined
+  for (const row of parts.state.slots.rows) {
+    if (!isVisible(parts, row)) continue
+    const { lattice, map, slotKey, joined } = row
+    // Keys of one map often follow each other.
+    if (last?.map !== map || last.lattice !== lattice) {
+      const name = `${lattice} ${map}`
+      last = countedByName.get(name) ?? { lattice, map, keys: 0, sizeBytes: 0 }
+      countedByName.set(name, last)
+    }
+    last.keys++
+    last.sizeBytes += slotKey.length + (joined?.length ?? 0)
+  }
+  return [...countedByName.values()]
+}
+
+function statsOf(parts: StateFacts): StateStats {
+  const { store, rumors, owned, shared, slots, leases, clock, stability, ahead } = parts.state
+  const { removable, missingCount } = parts.state.counted
+  return {
+    streams: store.size,
+    packedFeeds: store.packed.size,
+    keys: store.keys,
+    bytes: store.bytes,
+    graves: store.feeds.reduce((sum, { replica }) => sum + replica.tombstones, 0),
+    islands: store.gaps,
+    rumors: rumors.size,
+    rumorBytes: rumors.bytes,
+    rumorAgeMs: rumors.ageMs(parts.now),
+    clockAheadMs: Math.max(0, clock.last.ms - wallMs(parts)),
+    laggards: laggardsOf(parts).length,
+    stabilityLagMs: stability.lagMs(parts.now),
+    unheardBy: rejectedBy(parts),
+    own: ownFeedOf(owned),
+    shared: ownFeedOf(shared),
+    sharedKeys: slots.size,
+    leases: leases.size,
+    leasesHidden: leases.hidden,
+    tombstones: tombstonesOf(parts),
+    sweepWaitsFor: agreementViewOf(parts)?.waitingFor.length ?? 0,
+    waitingFor: removable.slice(0, NAMED_MAX),
+    gone: missingCount,
+    adoptionsStuck: 0,
+    stampsAheadMs: ahead.at(parts.now),
+  }
+}
+
+function ownFeedOf(owned: OwnFeed | undefined): OwnStream | undefined {
+  if (owned === undefined) return undefined
+  const { generation, replica } = owned.feed
+  return { generation, version: replica.base, gcFloor: replica.gcVersion }
+}
