@@ -57,7 +57,7 @@ describe('replicated state', () => {
   })
 
   test('one file sets timers, and one sends packets', () => {
-    expect(using(/\btimers\.set\(/)).toEqual(['tasks.ts'])
+    expect(using(/\b(?:timers\.set|setTimer)\(/)).toEqual(['tasks.ts'])
     expect(using(/\boutbox\.send\(/)).toEqual(['rumor-packets.ts'])
   })
 })

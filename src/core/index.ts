@@ -33,6 +33,16 @@ export type {
   /** @deprecated The name of `Quorum` in earlier releases. */
   Quorum as Acks,
 } from './contract/io.ts'
+export {
+  announcesHearsay,
+  announcesLeaf,
+  HEARSAY_TAG,
+  hearsayVersion,
+  MARK,
+  metaOfTags,
+  sizeOfTags,
+  withOffers,
+} from './contract/meta.ts'
 export { stateMetrics } from './contract/state-figures.ts'
 export { Core } from './core.ts'
 export {
@@ -61,19 +71,10 @@ export {
   WriteQueue as Scribe,
 } from './disk/write-queue.ts'
 export { TOPIC_EVENT } from './events/log/events.ts'
-export { type CoreParts, checkContext, wireSettings } from './kernel/assemble.ts'
+export { type CoreParts, wireSettings } from './kernel/assemble.ts'
 export { KEY_MESSAGES_MAX } from './kernel/key-use.ts'
 export { pushPullIntervalMs } from './kernel/members/periodic-repair.ts'
-export {
-  announcesHearsay,
-  announcesLeaf,
-  HEARSAY_TAG,
-  hearsayVersion,
-  MARK,
-  metaOfTags,
-  sizeOfTags,
-  withOffers,
-} from './kernel/port/views.ts'
+export { checkContext } from './kernel/port/networks.ts'
 export { crashCheckMs } from './kernel/swim/crash-check.ts'
 export { confirmationsNeeded, suspicionLengthMs, suspicionMinMs } from './kernel/swim/suspicion.ts'
 export { transmitLimit } from './kernel/tables/transmit-queue.ts'

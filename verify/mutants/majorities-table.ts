@@ -103,9 +103,9 @@ export const majorityRows: readonly TestedRow[] = [
     name: 'ages-never-again',
     defect: 'leaves a restarted member without the ages of the others',
     aim: 'scenarios/state/equal-halves',
-    file: 'kernel/streams.ts',
-    find: 'if (request.join) noteJoin(parts)',
-    replace: 'if (request.join && parts.now < 0) noteJoin(parts)',
+    file: 'replication/service.ts',
+    find: 'return noteJoin(parts)',
+    replace: 'return',
   },
   {
     name: 'age-unshown',

@@ -80,7 +80,7 @@ export const stateMutants: readonly Mutant[] = [
     by: 'storms of state',
     patches: [
       {
-        file: 'kernel/members/verdicts.ts',
+        file: 'replication/service.ts',
         find: "if (change !== 'suspect') reactToMember(parts, change, member)",
         replace: "if (change === 'failed') dropOwnKeys(parts, member.name)",
       },

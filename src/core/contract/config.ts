@@ -5,10 +5,10 @@
 
 import { Address } from '../base/address.ts'
 import { utf8Length } from '../base/text.ts'
-import { metaOfTags, sizeOfTags } from '../kernel/port/views.ts'
 import { LABEL_BYTES_MAX, META_BYTES_MAX } from '../wire/limits.ts'
 import { Keyring } from '../wire/sealing.ts'
 import { HearsayError } from './errors.ts'
+import { metaOfTags, sizeOfTags } from './meta.ts'
 
 /** Most addresses to join, and most allowed networks. */
 export const LIST_ITEMS_MAX = 10_000

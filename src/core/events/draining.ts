@@ -1,10 +1,9 @@
 // A leaving node first sends the messages in its backlog, because no other member has them.
 
-import type { CommandId, Millis } from '../contract/io.ts'
-import { leave } from '../kernel/members/leaving.ts'
-import type { Parts } from '../kernel/port/parts.ts'
-import type { Draining } from '../kernel/tables/backlog.ts'
+import type { LeaveStep } from '../kernel/port/news.ts'
+import { setTimer } from '../kernel/port/parts.ts'
 import { scheduleDigest } from './event-digests.ts'
+import type { EventParts } from './event-parts.ts'
 
 const LOOK_EVERY_MS = 50
 /**
@@ -14,29 +13,22 @@ const LOOK_EVERY_MS = 50
 const RECENT_MS = 10_000
 const DIGEST_TICKS = 1.5
 
-/** Leaves when the backlog is sent and digests have named our recent events, or half of the time is over. */
-export function drainAndLeave(parts: Parts, timeoutMs: Millis, id: CommandId): void {
-  const { config, events, outbox, now } = parts
-  const needsDigests = !config.strict && now - events.writtenMs < RECENT_MS
-  if (outbox.backlog.size === 0 && !needsDigests) return leave(parts, timeoutMs, id)
-  const leaveFromMs = needsDigests ? now + DIGEST_TICKS * config.gossipIntervalMs : now
-  continueDraining(parts, {
-    id,
-    untilMs: now + timeoutMs,
-    leaveFromMs,
-    leaveByMs: now + timeoutMs / 2,
-  })
-}
-
-/** Checks the backlog again. */
-export function continueDraining(parts: Parts, draining: Draining): void {
-  const { config, events, outbox, members, timers, now } = parts
-  const { id, untilMs, leaveFromMs, leaveByMs } = draining
-  const digestedMs = events.batcher.sentMs + DIGEST_TICKS * config.gossipIntervalMs
-  const isSent =
-    outbox.backlog.isSent && events.batcher.size === 0 && now >= Math.max(leaveFromMs, digestedMs)
-  if (isSent || !members.hasPeers || now >= leaveByMs) return leave(parts, untilMs - now, id)
-  // After a digest, members ask us for the events that they still lack.
-  scheduleDigest(parts, { isCrowded: true })
-  timers.set(`drain:${id}`, Math.min(now + LOOK_EVERY_MS, leaveByMs), { kind: 'drain', draining })
+/** Goes on when the backlog is sent and digests have named our recent events, or half of the time is over. */
+export function drain(parts: EventParts, { id, timeoutMs, next }: LeaveStep): void {
+  const { config, events, members, outbox, now: startMs } = parts
+  const needsDigests = !config.strict && startMs - events.writtenMs < RECENT_MS
+  if (outbox.backlog.size === 0 && !needsDigests) return next(timeoutMs)
+  const digestMs = DIGEST_TICKS * config.gossipIntervalMs
+  const earliestMs = needsDigests ? startMs + digestMs : startMs
+  const latestMs = startMs + timeoutMs / 2
+  const look = (): void => {
+    const { now } = parts
+    const isDigested = now >= Math.max(earliestMs, events.batcher.sentMs + digestMs)
+    const isSent = outbox.backlog.isSent && events.batcher.size === 0 && isDigested
+    if (isSent || !members.hasPeers || now >= latestMs) return next(startMs + timeoutMs - now)
+    // After a digest, members ask us for the events that they still lack.
+    scheduleDigest(parts, { isCrowded: true })
+    setTimer(parts, `drain:${id}`, Math.min(now + LOOK_EVERY_MS, latestMs), look)
+  }
+  look()
 }

@@ -2,14 +2,14 @@
 // agents and earlier releases would take our first events for old ones, or for those of our last
 // run.
 
-import type { Millis } from '../contract/io.ts'
-import { signedFor } from '../kernel/port/message-sender.ts'
-import type { Parts } from '../kernel/port/parts.ts'
+import type { MemberChange } from '../kernel/port/news.ts'
+import { setTimer } from '../kernel/port/parts.ts'
+import { COMPARING, isComparingWith, sendOwn } from '../kernel/port/questions.ts'
 import { addObstacle, removeObstacle } from '../kernel/port/readiness-blockers.ts'
 import type { Member } from '../kernel/swim/member.ts'
-import { encodeMessage } from '../wire/messages.ts'
-import { encodeOwnMessage } from '../wire/own-messages.ts'
+import type { ViewReply } from '../wire/own-messages.ts'
 import { noteReunion, scheduleDigest } from './event-digests.ts'
+import type { EventParts } from './event-parts.ts'
 
 /** The first try takes this share of the probe timeout; each further one takes twice as long. */
 const FIRST_TRY_SHARE = 0.04
@@ -18,12 +18,8 @@ const FIRST_TRY_SHARE = 0.04
  */
 const TRIES_MAX = 6
 
-/** Handles a member that has joined. `goneSinceMs`: it had failed, or we were cut off from it. */
-export function memberJoined(
-  parts: Parts,
-  member: Member,
-  { goneSinceMs }: { readonly goneSinceMs: Millis | undefined },
-): void {
+/** Handles a member that has joined or returned. */
+export function memberJoined(parts: EventParts, { member, goneSinceMs }: MemberChange): void {
   const { events, members, now, config } = parts
   if (member === members.self) return
   events.memberSinceMs ??= now
@@ -37,7 +33,7 @@ export function memberJoined(
   askTime(parts, member, 1)
 }
 
-function hasOtherMembers({ members }: Parts, member: Member): boolean {
+function hasOtherMembers({ members }: EventParts, member: Member): boolean {
   for (const row of members.rows) {
     if (row !== members.self && row !== member && !row.isGone) return true
   }
@@ -45,28 +41,30 @@ function hasOtherMembers({ members }: Parts, member: Member): boolean {
 }
 
 /** Asks a member that announces hearsay for its view. Each such answer contains the time. */
-function askTime(parts: Parts, member: Member, tries: number): void {
-  const { members, viewChecksum, outbox, timers, now, config } = parts
-  const question = encodeOwnMessage({ kind: 'viewRequest', id: 0, checksum: viewChecksum.value })
-  const payload = signedFor(member, question, members.self)
-  outbox.send(member.address, encodeMessage({ kind: 'user', payload }), { bare: true })
+function askTime(parts: EventParts, member: Member, tries: number): void {
+  const { viewChecksum, now, config } = parts
+  sendOwn(parts, member, { kind: 'viewRequest', id: COMPARING, checksum: viewChecksum.value })
   const waitMs = config.probeTimeoutMs * FIRST_TRY_SHARE * 2 ** (tries - 1)
-  timers.set('event-clock', now + waitMs, { kind: 'event-clock', tries })
+  setTimer(parts, 'event-clock', now + waitMs, () => askTimeAgain(parts, tries))
 }
 
 /** Handles a missing answer: asks another member, or continues without the time. */
-export function askTimeAgain(parts: Parts, tries: number): void {
+function askTimeAgain(parts: EventParts, tries: number): void {
   const { members } = parts
   const [member] = members.pick(1, (one) => one !== members.self && !one.isGone && one.hearsay)
   if (member === undefined || tries === TRIES_MAX) return removeObstacle(parts, 'event-clock')
   askTime(parts, member, tries + 1)
 }
 
-/** Takes the time of the next event from a member's answer; true if we had asked for it. */
-export function learnTime(parts: Parts, time: bigint): boolean {
+/** Takes the time of the next event from any view reply. True if only this service has asked for that reply. */
+export function learnTime(
+  parts: EventParts,
+  { id, eventLtime: time }: ViewReply,
+  from: Member,
+): boolean {
   if (time > 0n) parts.events.clock.witness(time - 1n)
   const isAnswer = parts.timers.has('event-clock')
   parts.timers.clear('event-clock')
   removeObstacle(parts, 'event-clock')
-  return isAnswer
+  return isAnswer && id === COMPARING && !isComparingWith(parts, from)
 }

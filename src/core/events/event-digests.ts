@@ -8,10 +8,11 @@
 // that drops large packets, where the same full packet would be lost again and again.
 
 import type { Millis } from '../contract/io.ts'
+import { MARK, marksOf } from '../contract/meta.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
-import { log, notify, type Parts } from '../kernel/port/parts.ts'
+import { log, notify, setTimer } from '../kernel/port/parts.ts'
+import { sendBytes } from '../kernel/port/questions.ts'
 import { doDigestsSuffice, lowestEventVersion } from '../kernel/port/rumors.ts'
-import { MARK, marksOf } from '../kernel/port/views.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import {
@@ -25,6 +26,7 @@ import {
 } from '../wire/event-messages.ts'
 import type { EventOrigin } from '../wire/event-origin.ts'
 import { encodeMessage } from '../wire/messages.ts'
+import type { EventParts } from './event-parts.ts'
 import type { EventFeed } from './log/event-feed.ts'
 import { differingItems, summarize } from './log/feed-summary.ts'
 import { releaseInOrder, reportLoss } from './topic-events.ts'
@@ -55,17 +57,17 @@ const ANSWER_DIGESTS_MAX = 4
 const REPAIR_MS = 1000
 
 /** Schedules a digest after new events. It comes soon if gossip leaves events to digests. */
-export function scheduleDigest(parts: Parts, { isCrowded = false } = {}): void {
+export function scheduleDigest(parts: EventParts, { isCrowded = false } = {}): void {
   const { config, timers, events, now } = parts
   if (config.strict || (timers.has('events') && (!isCrowded || events.isCrowded))) return
   events.isCrowded ||= isCrowded
   const tickMs = Math.max(TICK_MS_MIN, config.gossipIntervalMs)
   const waitMs = events.isCrowded ? tickMs / 2 : EVERY_TICKS * tickMs
-  timers.set('events', now + waitMs, { kind: 'events' })
+  setTimer(parts, 'events', now + waitMs, () => compareEvents(parts))
 }
 
 /** Sends a digest, asks for missing events, and gives up those that no member holds. */
-export function compareEvents(parts: Parts): void {
+function compareEvents(parts: EventParts): void {
   if (parts.membership.leaving) return
   const { events, now } = parts
   // Serf's push/pull repeats events of any age, and without their origin.
@@ -83,11 +85,11 @@ export function compareEvents(parts: Parts): void {
   scheduleDigest(parts, { isCrowded })
 }
 
-function activeFeeds(parts: Parts): readonly EventFeed[] {
+function activeFeeds(parts: EventParts): readonly EventFeed[] {
   return [...parts.events.feeds].filter((feed) => isActive(parts, feed))
 }
 
-function isActive(parts: Parts, feed: EventFeed): boolean {
+function isActive(parts: EventParts, feed: EventFeed): boolean {
   const { events, now } = parts
   // After a partition, digests also name events that are too old to be sent.
   if (isReunited(parts) && feed.lastMs >= events.apartSinceMs) return true
@@ -96,19 +98,19 @@ function isActive(parts: Parts, feed: EventFeed): boolean {
   return now - newsMs < RECENT_MS || feed.isIncomplete
 }
 
-function isReunited({ events, now }: Parts): boolean {
+function isReunited({ events, now }: EventParts): boolean {
   return now - events.reunitedMs < RECENT_MS
 }
 
 /** Notes that a member is back that had been gone since then. */
-export function noteReunion(parts: Parts, goneSinceMs: Millis): void {
+export function noteReunion(parts: EventParts, goneSinceMs: Millis): void {
   const { events, now } = parts
   const sinceMs = goneSinceMs - NOTICED_MS
   events.apartSinceMs = isReunited(parts) ? Math.min(events.apartSinceMs, sinceMs) : sinceMs
   events.reunitedMs = now
 }
 
-function sendDigest(parts: Parts, feeds: readonly EventFeed[]): void {
+function sendDigest(parts: EventParts, feeds: readonly EventFeed[]): void {
   const { outbox, members, events } = parts
   const digest = digestOf(parts, feeds)
   if (digest === undefined) return
@@ -117,12 +119,12 @@ function sendDigest(parts: Parts, feeds: readonly EventFeed[]): void {
   // Sent in packets of its own in a burst, and if no packet went out that could carry the last one.
   const count = events.isCrowded ? COPIES : left === COPIES ? 1 : 0
   for (const member of members.pick(count, (one) => canRepair(parts, one))) {
-    sendEvents(parts, member, digest)
+    sendBytes(parts, member, digest)
   }
 }
 
 /** Encodes a digest of these feeds, or their summary if one digest cannot name them all. */
-function digestOf(parts: Parts, feeds: readonly EventFeed[]): Uint8Array | undefined {
+function digestOf(parts: EventParts, feeds: readonly EventFeed[]): Uint8Array | undefined {
   const { events, random } = parts
   const items = itemsOf(parts, feeds, (feed) => {
     const before = feed.announce()
@@ -136,13 +138,17 @@ function digestOf(parts: Parts, feeds: readonly EventFeed[]): Uint8Array | undef
 }
 
 /** If not all items fit, the random order brings others the next time. */
-function someDigests(parts: Parts, items: DigestItem[], countMax: number): readonly Uint8Array[] {
+function someDigests(
+  parts: EventParts,
+  items: DigestItem[],
+  countMax: number,
+): readonly Uint8Array[] {
   if (items.length > 1) parts.random.shuffle(items)
   return encodeDigests(items, { bytesMax: smallRoom(parts), countMax })
 }
 
 function itemsOf(
-  parts: Parts,
+  parts: EventParts,
   feeds: readonly EventFeed[],
   lastOf = (feed: EventFeed) => feed.last,
 ): DigestItem[] {
@@ -156,15 +162,15 @@ function itemsOf(
 }
 
 /** Answers a member's summary with digests of the feeds in which we may be ahead of it. */
-export function takeSummary(parts: Parts, summary: EventSummary, member: Member): void {
-  if (parts.config.strict || !parts.budgets.repairs.spend(parts.now)) return
+export function takeSummary(parts: EventParts, summary: EventSummary, member: Member): void {
+  if (parts.config.strict || !parts.events.repairBudget.spend(parts.now)) return
   const items = differingItems(itemsOf(parts, activeFeeds(parts)), summary)
   if (items === undefined) return
   // We may be behind as well, and know too few feeds to need a summary otherwise.
   parts.events.wantsSummary = true
   scheduleDigest(parts)
   for (const digest of someDigests(parts, items, ANSWER_DIGESTS_MAX))
-    sendEvents(parts, member, digest)
+    sendBytes(parts, member, digest)
 }
 
 /**
@@ -172,7 +178,7 @@ export function takeSummary(parts: Parts, summary: EventSummary, member: Member)
  * that lie far behind the latest. Beside them, members must not receive our events from digests,
  * and pass them on, before we gossip them. Events that wait for a batch need no repair yet either.
  */
-function announcedMax(parts: Parts, feed: EventFeed): number {
+function announcedMax(parts: EventParts, feed: EventFeed): number {
   const { events } = parts
   const isHeldBack = events.isOwn(feed) && (events.batcher.size > 0 || !doDigestsSuffice(parts))
   return isHeldBack ? feed.sentSeq : Number.POSITIVE_INFINITY
@@ -182,7 +188,7 @@ function announcedMax(parts: Parts, feed: EventFeed): number {
  * Compares a member's digest with the events that we have received, and asks for those that we
  * lack.
  */
-export function takeDigest(parts: Parts, { items }: EventDigest, member: Member): void {
+export function takeDigest(parts: EventParts, { items }: EventDigest, member: Member): void {
   const { events, members, now } = parts
   const lacking: EventFeed[] = []
   for (const item of items) {
@@ -206,7 +212,7 @@ export function takeDigest(parts: Parts, { items }: EventDigest, member: Member)
 // ---- asking -----------------------------------------------------------------------------
 
 /** Asks for events that have been missing for a while: by turns their author and another member. */
-function askForMissing(parts: Parts, feeds: readonly EventFeed[]): void {
+function askForMissing(parts: EventParts, feeds: readonly EventFeed[]): void {
   const { members, now } = parts
   const feedsByMember = new Map<Member, EventFeed[]>()
   for (const feed of feeds) {
@@ -221,7 +227,7 @@ function askForMissing(parts: Parts, feeds: readonly EventFeed[]): void {
   for (const [member, lacking] of feedsByMember) ask(parts, member, lacking)
 }
 
-function canRepair({ members }: Parts, member: Member): boolean {
+function canRepair({ members }: EventParts, member: Member): boolean {
   return member !== members.self && !member.isGone && member.speaksV7 && members.canReach(member)
 }
 
@@ -229,7 +235,7 @@ function canRepair({ members }: Parts, member: Member): boolean {
  * Asks a member for the events of these feeds that we lack; of the first feed, from number `from`
  * on.
  */
-function ask(parts: Parts, member: Member, feeds: readonly EventFeed[], from = 1): void {
+function ask(parts: EventParts, member: Member, feeds: readonly EventFeed[], from = 1): void {
   if (parts.config.strict) return
   const isStalled = member.speaksV9 && feeds.some((feed) => feed.isStalled)
   const byTcp = isStalled && parts.events.tcpBudgets.requests.spend(parts.now)
@@ -242,11 +248,11 @@ function ask(parts: Parts, member: Member, feeds: readonly EventFeed[], from = 1
   })
   const small = isStalled ? encodeRequest(items, smallRoom(parts), { byTcp }) : undefined
   const request = small ?? encodeRequest(items, eventRoom(parts), { byTcp })
-  if (request !== undefined) sendEvents(parts, member, request)
+  if (request !== undefined) sendBytes(parts, member, request)
 }
 
 /** Asks a member for the events after `last`, because its answer did not contain all of them. */
-export function askForRest(parts: Parts, member: Member, last: EventOrigin): void {
+export function askForRest(parts: EventParts, member: Member, last: EventOrigin): void {
   const { feeds } = parts.events
   const feed = feeds.find(last)
   if (feed === undefined) return
@@ -258,7 +264,7 @@ export function askForRest(parts: Parts, member: Member, last: EventOrigin): voi
  * The highest age at which an event of a feed concerns us: we and its author were in one cluster
  * when it was written.
  */
-function concernMs(parts: Parts, { author, sinceMs }: EventFeed): number {
+function concernMs(parts: EventParts, { author, sinceMs }: EventFeed): number {
   const { events, members, now } = parts
   const memberMs = now - (events.memberSinceMs ?? now) + JOIN_SLACK_MS
   const metMs = Math.min(sinceMs, members.find(author)?.metMs ?? now)
@@ -267,20 +273,20 @@ function concernMs(parts: Parts, { author, sinceMs }: EventFeed): number {
   return Math.round(Math.min(memberMs, now - fromMs, CONCERN_MS_MAX))
 }
 
-function giveUpLost(parts: Parts, feed: EventFeed): void {
+function giveUpLost(parts: EventParts, feed: EventFeed): void {
   if (!feed.isIncomplete || parts.now - (feed.blockedSinceMs ?? feed.movedMs) < GIVE_UP_MS) return
   reportSkipped(parts, feed, feed.giveUp())
 }
 
 /** Skips the events before `first`, which another member found too old to send. */
-export function skipOldEvents(parts: Parts, feed: EventFeed, first: number): void {
+export function skipOldEvents(parts: EventParts, feed: EventFeed, first: number): void {
   // Their age is unknown. After a long partition they may be from that time.
   const mayConcern = isFromLongPartition(parts, CONCERN_MS_MAX)
   skip(parts, feed, { first, beforeMs: parts.now, mayConcern })
 }
 
 /** Whether an event is too old to be sent, and from a partition that has just ended for us. */
-function isFromLongPartition(parts: Parts, ageMs: Millis): boolean {
+function isFromLongPartition(parts: EventParts, ageMs: Millis): boolean {
   const { events, now } = parts
   const sinceMs = Math.max(events.apartSinceMs, events.memberSinceMs ?? now)
   return isReunited(parts) && ageMs >= CONCERN_MS_MAX && ageMs <= now - sinceMs
@@ -293,14 +299,14 @@ interface Skipped {
   readonly mayConcern: boolean
 }
 
-function skip(parts: Parts, feed: EventFeed, { first, beforeMs, mayConcern }: Skipped): void {
+function skip(parts: EventParts, feed: EventFeed, { first, beforeMs, mayConcern }: Skipped): void {
   const atLeast = mayConcern && feed.lacks(first - 1) ? 1 : 0
   const missed = Math.max(atLeast, feed.beginAt(first, beforeMs))
   reportSkipped(parts, feed, missed)
 }
 
 /** `missed` of the skipped events concerned us. A feed of which none has arrived may be of either kind. */
-function reportSkipped(parts: Parts, feed: EventFeed, missed: number): void {
+function reportSkipped(parts: EventParts, feed: EventFeed, missed: number): void {
   feed.skippedBeforeMs = missed > 0 ? parts.now : parts.now - concernMs(parts, feed)
   if (feed.isOfTopics === true) return releaseInOrder(parts, feed)
   if (missed === 0) return
@@ -311,7 +317,7 @@ function reportSkipped(parts: Parts, feed: EventFeed, missed: number): void {
 }
 
 /** Reports events that can no longer be fetched. */
-function reportMissed(parts: Parts, { author }: EventFeed, missed: number): void {
+function reportMissed(parts: EventParts, { author }: EventFeed, missed: number): void {
   parts.counters.add('events_missed_total', missed)
   const text = 'missed events that no member holds any more'
   log(parts, 'warn', 'events-missed', text, { author, missed })
@@ -321,15 +327,10 @@ function reportMissed(parts: Parts, { author }: EventFeed, missed: number): void
 // ---- sending ----------------------------------------------------------------------------
 
 /** The most bytes of a message about events in a packet. */
-export function eventRoom({ outbox }: Parts): number {
+export function eventRoom({ outbox }: EventParts): number {
   return outbox.payloadRoom - AUTHOR_BYTES
 }
 
-function smallRoom(parts: Parts): number {
+function smallRoom(parts: EventParts): number {
   return Math.min(DIGEST_BYTES_MAX, eventRoom(parts))
-}
-
-export function sendEvents(parts: Parts, member: Member, message: Uint8Array): void {
-  const payload = signedFor(member, message, parts.members.self)
-  parts.outbox.send(member.address, encodeMessage({ kind: 'user', payload }), { bare: true })
 }

@@ -2,7 +2,8 @@
 
 import { openUser } from '../kernel/port/dialling.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
-import { drop, log, type Parts } from '../kernel/port/parts.ts'
+import { drop, log } from '../kernel/port/parts.ts'
+import { sendBytes } from '../kernel/port/questions.ts'
 import { lowestEventVersion } from '../kernel/port/rumors.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
@@ -24,11 +25,11 @@ import {
   askForRest,
   eventRoom,
   scheduleDigest,
-  sendEvents,
   skipOldEvents,
   takeDigest,
   takeSummary,
 } from './event-digests.ts'
+import type { EventParts } from './event-parts.ts'
 import { sendToSubtree } from './event-tree.ts'
 import { takeEvent } from './user-events.ts'
 
@@ -37,7 +38,11 @@ const ANSWER_PACKETS_MAX = 16
 const ANSWER_EVENTS_MAX = 1024
 
 /** Handles a message about events from `member`; drops messages of non-members. */
-export function receiveEvents(parts: Parts, payload: Uint8Array, member: Member | undefined): void {
+export function receiveEvents(
+  parts: EventParts,
+  payload: Uint8Array,
+  member: Member | undefined,
+): void {
   if (member === undefined || member.isGone) return drop(parts, 'stranger')
   const message = decodeEventMessage(payload)
   if (typeof message === 'string') return drop(parts, message)
@@ -50,9 +55,9 @@ export function receiveEvents(parts: Parts, payload: Uint8Array, member: Member 
 
 // ---- answering --------------------------------------------------------------------------
 
-function answer(parts: Parts, { items, byTcp }: EventRequest, member: Member): void {
-  const { events, now, budgets } = parts
-  if (!budgets.repairs.spend(now)) return
+function answer(parts: EventParts, { items, byTcp }: EventRequest, member: Member): void {
+  const { events, now } = parts
+  if (!events.repairBudget.spend(now)) return
   const starts: FeedStart[] = []
   const found: RepairedEvent[] = []
   for (const { author, generation, withinMs, missing } of items) {
@@ -79,22 +84,22 @@ type Repair = Omit<EventRepair, 'kind'>
 const BY_TCP =
   'sends events by TCP, since a member has asked for them several times; if the network drops large packets, lower packetBytesMax'
 
-function repairByTcp(parts: Parts, member: Member, repair: Repair): void {
+function repairByTcp(parts: EventParts, member: Member, repair: Repair): void {
   log(parts, 'info', 'events-by-tcp', BY_TCP, { name: member.name })
   const payload = signedFor(member, encodeRepair(repair), parts.members.self)
   openUser(parts, member.address, undefined, payload)
 }
 
-function repairByPackets(parts: Parts, member: Member, repair: Repair): void {
-  const { budgets, now } = parts
+function repairByPackets(parts: EventParts, member: Member, repair: Repair): void {
+  const { events, now } = parts
   const packets = packetsOf(parts, repair)
   const sent = packets.slice(0, ANSWER_PACKETS_MAX)
   if (sent.length === 0) return
-  budgets.repairs.charge(now, sent.length - 1)
+  events.repairBudget.charge(now, sent.length - 1)
   const isCut = packets.length > sent.length || repair.more
   sent.forEach((packet, at) => {
     const more = isCut && at === sent.length - 1
-    sendEvents(parts, member, encodeRepair({ ...packet, more }))
+    sendBytes(parts, member, encodeRepair({ ...packet, more }))
   })
 }
 
@@ -104,7 +109,7 @@ interface Packet {
 }
 
 /** Spreads the parts of an answer over packets; an event that fits no packet is left out. */
-function packetsOf(parts: Parts, { starts, events }: Repair): readonly Packet[] {
+function packetsOf(parts: EventParts, { starts, events }: Repair): readonly Packet[] {
   const room = eventRoom(parts)
   const eventBytesMax = parts.outbox.payloadBytesMax - AUTHOR_BYTES - REPAIR_HEAD_BYTES
   const packets: Packet[] = []
@@ -127,7 +132,7 @@ function packetsOf(parts: Parts, { starts, events }: Repair): readonly Packet[] 
 
 // ---- taking -----------------------------------------------------------------------------
 
-function takeRepair(parts: Parts, repair: EventRepair, member: Member): void {
+function takeRepair(parts: EventParts, repair: EventRepair, member: Member): void {
   const { events } = parts
   for (const start of repair.starts) {
     const feed = events.feeds.find(start)
@@ -147,7 +152,7 @@ function takeRepair(parts: Parts, repair: EventRepair, member: Member): void {
 }
 
 /** Passes a batch on once, even if a repair has overtaken it. A repeated packet causes no further ones. */
-function takeBatch(parts: Parts, batch: EventBatch, { name: from }: Member): void {
+function takeBatch(parts: EventParts, batch: EventBatch, { name: from }: Member): void {
   let isFirst = false
   for (const bytes of batch.events) {
     const event = eventOf(parts, bytes)
@@ -158,7 +163,7 @@ function takeBatch(parts: Parts, batch: EventBatch, { name: from }: Member): voi
   if (isFirst) sendToSubtree(parts, batch)
 }
 
-function eventOf(parts: Parts, bytes: Uint8Array): SerfEvent | undefined {
+function eventOf(parts: EventParts, bytes: Uint8Array): SerfEvent | undefined {
   const message = decodeSerfMessage(bytes)
   if (typeof message !== 'string' && message.kind === 'event') return message
   drop(parts, 'event_repair')

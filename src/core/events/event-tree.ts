@@ -3,7 +3,7 @@
 // (El-Ansary et al. 2003). Members need not agree on the tree, and digests repair what it misses.
 
 import { signedFor } from '../kernel/port/message-sender.ts'
-import { drop, log, type Parts } from '../kernel/port/parts.ts'
+import { drop, log, setTimer } from '../kernel/port/parts.ts'
 import { lowestEventVersion } from '../kernel/port/rumors.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import type { Members } from '../kernel/swim/members.ts'
@@ -11,6 +11,7 @@ import { OWN_WAITING_MAX } from '../kernel/tables/backlog.ts'
 import { BATCH_HEAD_BYTES, type EventBatch, encodeBatch } from '../wire/event-messages.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { eventRoom, scheduleDigest } from './event-digests.ts'
+import type { EventParts } from './event-parts.ts'
 import { type EncodedEvent, LENGTH_BYTES } from './log/event-batcher.ts'
 import { TOPIC_EVENT } from './log/events.ts'
 
@@ -23,7 +24,7 @@ const WHOLE_RING = 2 ** 32 - 1
 const SAME_TURN_MS = 1
 
 /** Whether our next event takes the tree. Single events are gossiped, which loses fewer of them. */
-export function takesTree(parts: Parts, { event, bytes }: EncodedEvent): boolean {
+export function takesTree(parts: EventParts, { event, bytes }: EncodedEvent): boolean {
   const { events, members, now } = parts
   if (event.name === TOPIC_EVENT) return true
   if (!events.batcher.isStream(now) || !members.hasPeers) return false
@@ -36,12 +37,12 @@ export function takesTree(parts: Parts, { event, bytes }: EncodedEvent): boolean
 }
 
 /** The largest event that fits a batch. */
-export function eventBytesMax(parts: Parts): number {
+export function eventBytesMax(parts: EventParts): number {
   return batchRoom(parts) - LENGTH_BYTES
 }
 
 /** Sends our event now, or with the next batch; false if too many wait. */
-export function queueForTree(parts: Parts, event: EncodedEvent): boolean {
+export function queueForTree(parts: EventParts, event: EncodedEvent): boolean {
   const { timers, now } = parts
   const { batcher } = parts.events
   if (event.event.name === TOPIC_EVENT && batcher.size >= TOPICS_BEHIND_MAX) return false
@@ -51,17 +52,18 @@ export function queueForTree(parts: Parts, event: EncodedEvent): boolean {
   }
   batcher.add(event)
   if (now - batcher.sentMs >= SAME_TURN_MS) sendBatches(parts)
-  else if (!timers.has('batches')) timers.set('batches', now, { kind: 'batches' })
+  else if (!timers.has('batches')) setTimer(parts, 'batches', now, () => sendBatches(parts))
   return true
 }
 
 /** Sends our waiting events, as far as the budget allows. */
-export function sendBatches(parts: Parts): void {
+function sendBatches(parts: EventParts): void {
   const { events, timers, now } = parts
   const { batcher } = events
   while (batcher.size > 0) {
     const batch = batcher.take(batchRoom(parts), now)
-    if (batch.length === 0) return timers.set('batches', batcher.nextAt(now), { kind: 'batches' })
+    if (batch.length === 0)
+      return setTimer(parts, 'batches', batcher.nextAt(now), () => sendBatches(parts))
     for (const { event } of batch) events.noteSent(event)
     sendToSubtree(parts, { span: WHOLE_RING, events: batch.map(({ bytes }) => bytes) })
   }
@@ -69,7 +71,7 @@ export function sendBatches(parts: Parts): void {
 }
 
 /** Sends a batch to our children in the tree. */
-export function sendToSubtree(parts: Parts, { span, events }: Omit<EventBatch, 'kind'>): void {
+export function sendToSubtree(parts: EventParts, { span, events }: Omit<EventBatch, 'kind'>): void {
   const { members, outbox, counters } = parts
   scheduleDigest(parts, { isCrowded: true })
   let last: { readonly span: number; readonly message: Uint8Array } | undefined
@@ -125,6 +127,6 @@ function distance(from: Member, to: Member): number {
   return (to.place - from.place) >>> 0
 }
 
-function batchRoom(parts: Parts): number {
+function batchRoom(parts: EventParts): number {
   return eventRoom(parts) - BATCH_HEAD_BYTES
 }

@@ -2,17 +2,18 @@
 // their own, so a missing one neither delays other events nor counts as a gap in them.
 
 import type { Millis } from '../contract/io.ts'
-import { notify, type Parts } from '../kernel/port/parts.ts'
+import { notify } from '../kernel/port/parts.ts'
+import type { EventParts } from './event-parts.ts'
 import type { EventFeed } from './log/event-feed.ts'
 
 /** Passes on the events of a feed before which none is missing any more. */
-export function releaseInOrder(parts: Parts, feed: EventFeed): void {
+export function releaseInOrder(parts: EventParts, feed: EventFeed): void {
   const { events, lostBeforeMs } = feed.release(parts.now)
   if (lostBeforeMs !== undefined) reportLoss(parts, lostBeforeMs)
   for (const { from, payload } of events)
     notify(parts, { kind: 'topic-event', author: feed.author, from, payload })
 }
 
-export function reportLoss(parts: Parts, beforeMs: Millis): void {
+export function reportLoss(parts: EventParts, beforeMs: Millis): void {
   notify(parts, { kind: 'topic-events-missed', beforeMs })
 }

@@ -2,13 +2,13 @@
 
 import { utf8Length } from '../base/text.ts'
 import type { Outcome } from '../contract/io.ts'
-import { drop, notify, type Parts, wallMs } from '../kernel/port/parts.ts'
-import { doDigestsSuffice } from '../kernel/port/rumors.ts'
-import { queueUserRumor } from '../kernel/port/user-rumors.ts'
+import { drop, notify, wallMs } from '../kernel/port/parts.ts'
+import { doDigestsSuffice, queueUserRumor } from '../kernel/port/rumors.ts'
 import { CROWD, OWN_WAITING_MAX } from '../kernel/tables/backlog.ts'
 import { crc32 } from '../wire/crc32.ts'
 import { encodeSerfMessage, type SerfEvent } from '../wire/serf-messages.ts'
 import { scheduleDigest } from './event-digests.ts'
+import type { EventParts } from './event-parts.ts'
 import { eventBytesMax, queueForTree, takesTree } from './event-tree.ts'
 import type { HeldEvent } from './log/event-feed.ts'
 import { TOPIC_EVENT } from './log/events.ts'
@@ -21,7 +21,7 @@ const EVENT_ACCEPTED_BYTES_MAX = 9216
 
 /** Sends an event of this node to all members, or returns the limit that forbids it. */
 export function sendOwnEvent(
-  parts: Parts,
+  parts: EventParts,
   given: Pick<SerfEvent, 'name' | 'payload' | 'coalesce'>,
 ): Outcome {
   const { events, config, random, now } = parts
@@ -40,7 +40,7 @@ export function sendOwnEvent(
 }
 
 function excessOf(
-  parts: Parts,
+  parts: EventParts,
   { name, payload }: SerfEvent,
   bytes: Uint8Array,
 ): Outcome | undefined {
@@ -62,7 +62,7 @@ interface Taken extends Pick<HeldEvent, 'bytes' | 'from'> {
 
 /** Handles an event that a member has sent us. */
 export function takeEvent(
-  parts: Parts,
+  parts: EventParts,
   event: SerfEvent,
   { bytes, from, ageMs = 0, isPassedOn = true }: Taken,
 ): void {
@@ -77,7 +77,7 @@ export function takeEvent(
   if (isPassedOn && event.name !== TOPIC_EVENT) passOn(parts, event, { bytes, own: false })
 }
 
-function deliver(parts: Parts, event: SerfEvent, from: string): void {
+function deliver(parts: EventParts, event: SerfEvent, from: string): void {
   const { ltime, name, payload, coalesce, origin } = event
   parts.events.batcher.noteDelivery(parts.now)
   if (name === TOPIC_EVENT) {
@@ -91,7 +91,7 @@ function deliver(parts: Parts, event: SerfEvent, from: string): void {
 }
 
 function passOn(
-  parts: Parts,
+  parts: EventParts,
   event: SerfEvent,
   { bytes, own }: { readonly bytes: Uint8Array; readonly own: boolean },
 ): boolean {

@@ -1,4 +1,4 @@
-// Builds the parts of a core from its configuration. The only place that connects them before the
+// Builds the parts of the kernel from its configuration. The only place that connects them before the
 // first step.
 
 import type { Address } from '../base/address.ts'
@@ -7,18 +7,15 @@ import type { Random } from '../base/random.ts'
 import { Timers } from '../base/timers.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
 import type { Config } from '../contract/config.ts'
-import { EventLog } from '../events/log/events.ts'
-import { ReplicationState } from '../replication/replication-state.ts'
-import { makeSerfSide } from '../serf/serf-data.ts'
+import { announcesLeaf, hearsayVersion } from '../contract/meta.ts'
 import { PacketCodec } from '../wire/packet.ts'
 import { type Cipher, Keyring } from '../wire/sealing.ts'
-import type { CheckContext } from '../wire/semantics.ts'
 import type { WireSettings } from '../wire/settings.ts'
 import { Counters, LogGate } from './port/counters.ts'
-import { networksTest } from './port/networks.ts'
+import { checkContext, networksTest } from './port/networks.ts'
 import { Outbox } from './port/outbox.ts'
-import type { Budgets, Parts } from './port/parts.ts'
-import { announcesLeaf, hearsayVersion, ViewChecksum } from './port/views.ts'
+import type { Budgets, Parts, Service } from './port/parts.ts'
+import { ViewChecksum } from './port/views.ts'
 import { Awareness } from './swim/awareness.ts'
 import { Member } from './swim/member.ts'
 import { Members } from './swim/members.ts'
@@ -41,7 +38,11 @@ export interface CoreParts {
 }
 
 /** The parts of one node, before its start. */
-export function assemble(config: Config, { random, cipher, nonce }: CoreParts): Parts {
+export function assemble(
+  config: Config,
+  { random, cipher, nonce }: CoreParts,
+  services: readonly Service[] = [],
+): Parts {
   const canSeal = cipher !== undefined && nonce !== undefined
   assert(config.keyring.length === 0 || canSeal, 'a node with keys is given a cipher and nonces')
   const counters = new Counters()
@@ -52,6 +53,7 @@ export function assemble(config: Config, { random, cipher, nonce }: CoreParts): 
   const members = new Members(self, random, config)
   const departed = new Departed()
   return {
+    services,
     config,
     random,
     counters,
@@ -75,10 +77,7 @@ export function assemble(config: Config, { random, cipher, nonce }: CoreParts): 
     exchanges: new Exchanges(),
     seeds: new Seeds(firstTurn(config.advertise)),
     joinFlood: new JoinFlood(),
-    events: new EventLog(),
-    serf: makeSerfSide(config.name),
     questions: new Questions(),
-    state: new ReplicationState(),
     obstacles: new Map(),
     budgets: makeBudgets(config),
     logGate: new LogGate(),
@@ -117,7 +116,6 @@ function makeBudgets(config: Config): Budgets {
     overload: new TokenBucket(1, 1),
     earlyPushPull: new TokenBucket(2, 0.5),
     joinRows: new TokenBucket(10_000, 20_000),
-    repairs: new TokenBucket(256, 1000),
   }
 }
 
@@ -147,16 +145,4 @@ export function wireSettings(
 function ourVersions({ protocolVersion, application }: Config): Uint8Array {
   const delegate = application === 'serf' ? [2, 5, 5] : [0, 0, 0]
   return Uint8Array.of(1, 5, protocolVersion, ...delegate)
-}
-
-/** The rules by which a node of this configuration accepts messages. */
-export function checkContext(config: Config, allows: (ip: Uint8Array) => boolean): CheckContext {
-  const { ip } = config.advertise
-  const isLoopback = ip.length === 4 ? ip[0] === 127 : config.advertise.host === '::1'
-  return {
-    loopbackAllowed: isLoopback,
-    strict: config.strict,
-    dRange: config.application === 'serf' ? { min: 2, max: 5 } : { min: 0, max: 0 },
-    ipAllowed: allows,
-  }
 }

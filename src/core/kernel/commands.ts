@@ -1,16 +1,16 @@
-// The table that connects each command of the application to its code. Outcomes come back as `done`
+// The table that connects each command of the kernel to its code. Outcomes come back as `done`
 // notices with the command's id, some at once, some after answers of other members.
 
 import { equalBytes } from '../base/bytes.ts'
-import type { Command, CommandId, Millis, Outcome } from '../contract/io.ts'
-import { drainAndLeave } from '../events/draining.ts'
-import { sendOwnEvent } from '../events/user-events.ts'
-import { catchUp } from '../replication/catching-up.ts'
-import { restore, restoreFeeds } from '../replication/disk-records.ts'
-import { generationBegun } from '../replication/generations.ts'
-import { deleteOwn, setOwn } from '../replication/own-keys.ts'
-import { finishWrite } from '../replication/quorum.ts'
-import { defineCustom, putShared } from '../replication/shared-writes.ts'
+import type { CommandId, Millis, Outcome } from '../contract/io.ts'
+import {
+  announcesLeaf,
+  marksOf,
+  metaOfTags,
+  offersOf,
+  sizeOfTags,
+  withOffers,
+} from '../contract/meta.ts'
 import { META_BYTES_MAX } from '../wire/limits.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { markRaw } from '../wire/raw-messages.ts'
@@ -18,51 +18,24 @@ import { moveTo } from './members/address-change.ts'
 import { checkForCrash } from './members/crash-checks.ts'
 import { join, takeSeeds } from './members/joining.ts'
 import { tunnelLost, tunnelRenewed } from './members/leaves.ts'
+import { leave } from './members/leaving.ts'
 import { applyVerdict } from './members/verdicts.ts'
 import { openUser } from './port/dialling.ts'
-import { done, type Parts } from './port/parts.ts'
+import { DONE, done, type Parts, type Service, tellServices } from './port/parts.ts'
 import { remove } from './port/removing.ts'
-import {
-  announcesLeaf,
-  marksOf,
-  metaOfTags,
-  offersOf,
-  pingMessage,
-  sizeOfTags,
-  viewOf,
-  withOffers,
-} from './port/views.ts'
+import { pingMessage, viewOf } from './port/views.ts'
 import { askCase } from './queries/evidence-queries.ts'
 import { askKeys } from './queries/key-queries.ts'
-import { askEvent, askViews } from './queries/view-queries.ts'
+import { askViews } from './queries/view-queries.ts'
 import { OWN_WAITING_MAX } from './tables/backlog.ts'
 import { gossipRaw } from './user-messages.ts'
 
-type Perform = {
-  readonly [K in Command['kind']]: (
-    parts: Parts,
-    command: Extract<Command, { kind: K }>,
-    id: CommandId,
-  ) => void
-}
-
-const DONE: Outcome = { kind: 'ok' }
 const FULL: Outcome = { kind: 'full', maxWaiting: OWN_WAITING_MAX }
 
-export const perform: Perform = {
-  restore(parts, { kept }, id) {
-    restore(parts, kept)
-    done(parts, id, DONE)
-  },
-
-  life(parts, { generation }, id) {
-    generationBegun(parts, generation)
-    done(parts, id, DONE)
-  },
-
+export const perform = {
   start(parts, _command, id) {
     start(parts)
-    restoreFeeds(parts)
+    tellServices(parts, { kind: 'started' })
     done(parts, id, DONE)
   },
 
@@ -82,7 +55,7 @@ export const perform: Perform = {
 
   leave(parts, { timeoutMs }, id) {
     if (parts.membership.leaving) return done(parts, id, DONE)
-    drainAndLeave(parts, timeoutMs, id)
+    leave(parts, timeoutMs, id)
   },
 
   'set-tags'(parts, { tags }, id) {
@@ -120,10 +93,6 @@ export const perform: Perform = {
     setMeta(parts, meta, id)
   },
 
-  broadcast(parts, { name, payload, coalesce }, id) {
-    done(parts, id, sendOwnEvent(parts, { name, payload, coalesce }))
-  },
-
   gossip(parts, { payload }, id) {
     const areAllNew = [...parts.members.rows].every((member) => member.isGone || member.speaksV7)
     const marked = areAllNew ? markRaw(payload) : payload
@@ -141,30 +110,6 @@ export const perform: Perform = {
     if (problem !== undefined) return done(parts, id, problem)
     parts.outbox.sendAlone(member, [encodeMessage({ kind: 'user', payload: marked })])
     done(parts, id, DONE)
-  },
-
-  'state-set'(parts, write, id) {
-    setOwn(parts, write, id)
-  },
-
-  'state-put'(parts, command, id) {
-    putShared(parts, command, id)
-  },
-
-  'state-define'(parts, command, id) {
-    defineCustom(parts, command, id)
-  },
-
-  'state-delete'(parts, command, id) {
-    deleteOwn(parts, command, id)
-  },
-
-  'state-wait'(parts, { keys, acks }, id) {
-    finishWrite(parts, id, keys === 'own' ? parts.state.owned : parts.state.shared, acks)
-  },
-
-  'state-sync'(parts, command, id) {
-    catchUp(parts, command, id)
   },
 
   remove(parts, { name }, id) {
@@ -200,10 +145,6 @@ export const perform: Perform = {
     askViews(parts, id, timeoutMs)
   },
 
-  'ask-event'(parts, { event, timeoutMs }, id) {
-    askEvent(parts, id, event, timeoutMs)
-  },
-
   'ask-case'(parts, { about, names, timeoutMs }, id) {
     askCase(parts, id, { about, names, timeoutMs })
   },
@@ -211,7 +152,7 @@ export const perform: Perform = {
   'ask-keys'(parts, command, id) {
     askKeys(parts, id, command)
   },
-}
+} satisfies Service<Parts>['commands']
 
 /** The outcome for a raw user message that is too large for a packet; undefined if it fits. */
 function rawProblem(
@@ -229,7 +170,7 @@ function rawProblem(
 function start(parts: Parts): void {
   if (parts.started) return
   parts.started = true
-  parts.state.startedMs = parts.now
+  tellServices(parts, { kind: 'starting' })
   const { config, timers, random, now } = parts
   applyVerdict(parts, parts.membership.announce(now, ourMeta(parts)), config.name, { how: 'own' })
   parts.gossipPhase = now + random.fraction() * config.gossipIntervalMs

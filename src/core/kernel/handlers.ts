@@ -2,15 +2,10 @@
 // only pass values on; the work is done in the imported files.
 
 import type { Address } from '../base/address.ts'
-import { continueDraining } from '../events/draining.ts'
-import { askTimeAgain } from '../events/event-clock.ts'
-import { compareEvents } from '../events/event-digests.ts'
-import { sendBatches } from '../events/event-tree.ts'
-import { stateTimers } from '../replication/handlers.ts'
-import { continueApplying } from '../replication/slicing.ts'
 import { withoutAuthor } from '../wire/authors.ts'
 import type { Message } from '../wire/messages.ts'
 import { receiveIndirectPing, receivePing } from './members/answering-pings.ts'
+import { compareTimedOut } from './members/comparison-timer.ts'
 import { endCrashRound, takeCrashReport } from './members/crash-checks.ts'
 import { awaitRestart } from './members/healing.ts'
 import { runBatchRound } from './members/join-batches.ts'
@@ -23,10 +18,9 @@ import { endRound, probeIndirectly, probeTick } from './members/probing.ts'
 import { ackTimedOut, receiveAck, receiveNack, relayNackDue } from './members/receiving-acks.ts'
 import { continueMerging } from './members/table-merge.ts'
 import { applyVerdict, type Origin, refute } from './members/verdicts.ts'
-import type { Parts, Timer } from './port/parts.ts'
-import { remove } from './port/removing.ts'
+import { type Parts, type Timer, tellServices } from './port/parts.ts'
+import { closeQuestion } from './port/questions.ts'
 import { gossipRound, sendEagerly } from './port/rumors.ts'
-import { closeQuestion, compareTimedOut } from './queries/view-queries.ts'
 import { continueReading, streamTimedOut } from './streams.ts'
 import type { Member } from './swim/member.ts'
 import { receiveUser } from './user-messages.ts'
@@ -119,20 +113,14 @@ export const due: DueTable = {
   work: (parts) => {
     continueReading(parts)
     continueMerging(parts)
-    continueApplying(parts)
+    tellServices(parts, { kind: 'work' })
   },
   leave: (parts) => {
     sendLeave(parts)
     leaveEnded(parts, { kind: 'timeout' })
   },
-  'leave-intent': (parts) => sendLeave(parts),
-  drain: (parts, { draining }) => continueDraining(parts, draining),
-  prune: (parts, { name }) => void remove(parts, name),
   question: (parts, { id }) => closeQuestion(parts, id),
-  'event-clock': (parts, { tries }) => askTimeAgain(parts, tries),
-  batches: (parts) => sendBatches(parts),
-  events: (parts) => compareEvents(parts),
-  state: (parts, { task }) => stateTimers[task](parts),
+  service: (_parts, { run }) => run(),
 }
 
 /** Declares a member dead that has not refuted its suspicion in time. */

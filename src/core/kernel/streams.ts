@@ -4,15 +4,10 @@
 
 import type { Address } from '../base/address.ts'
 import type { CloseReason, StreamId } from '../contract/io.ts'
-import { answerPull } from '../replication/pull-answers.ts'
-import { receiveChunk } from '../replication/pulls.ts'
-import { noteJoin } from '../replication/sync-schedule.ts'
-import { withoutAuthor } from '../wire/authors.ts'
-import { isSignedRepair } from '../wire/event-messages.ts'
+import { announcesHearsay } from '../contract/meta.ts'
 import { decodeGreeting, isGreeting } from '../wire/link-messages.ts'
 import { encodeMessage, type PushPull, type StreamMessage } from '../wire/messages.ts'
-import { isStateMessage } from '../wire/state-messages.ts'
-import { packStream, type StreamRead, StreamReader } from '../wire/stream.ts'
+import { type StreamRead, StreamReader } from '../wire/stream.ts'
 import { decodeTableMessage } from '../wire/table-messages.ts'
 import { decodeTunnelHello, isTunnelHello } from '../wire/tunnel-hello.ts'
 import { receiveAck } from './members/receiving-acks.ts'
@@ -21,19 +16,17 @@ import { followReferral, sendWanted } from './members/table-digests.ts'
 import { checkMissingRows, enqueueMerge } from './members/table-merge.ts'
 import {
   end,
-  failed,
   forget,
   hangUp,
-  joinFailed,
   limitSilence,
   readerOptions,
-  streamPinged,
+  WHOLE_MS,
+  write,
 } from './port/dialling.ts'
 import { answerText, closedText } from './port/foreign-clusters.ts'
-import { writer } from './port/message-sender.ts'
 import { isOutside } from './port/networks.ts'
-import { drop, log, notify, type Parts } from './port/parts.ts'
-import { announcesHearsay } from './port/views.ts'
+import { drop, log, notify, type Parts, tellServices } from './port/parts.ts'
+import { failed, joinFailed, streamPinged } from './stream-failures.ts'
 import type { Exchange, Purpose, PushPullPurpose } from './tables/open-streams.ts'
 import { receiveUser } from './user-messages.ts'
 
@@ -41,7 +34,6 @@ const ACCEPTED_MAX = 128
 const ACCEPTED_PER_HOST_MAX = 32
 const FIRST_BYTE_MS = 2000
 const PROGRESS_MS = 10_000
-const WHOLE_MS = 30_000
 /** Accepted streams are refused or closed while all streams together hold more bytes than this. */
 const HELD_BYTES_MAX = 64 * 1_048_576
 const MERGES_MAX = 8
@@ -86,7 +78,7 @@ function sendRequest(parts: Parts, exchange: Exchange): void {
 export function received(parts: Parts, stream: StreamId, bytes: Uint8Array): void {
   const exchange = parts.exchanges.find(stream)
   // We have already answered on this stream: further bytes are ignored.
-  if (exchange === undefined || parts.state.answeredPulls.has(stream)) return
+  if (exchange === undefined || exchange.onEnd !== undefined) return
   exchange.reader.push(bytes)
   const accepted = exchange.purpose.kind === 'accepted'
   if (accepted && refuseBeyondMemory(parts, stream)) return
@@ -98,7 +90,7 @@ export function received(parts: Parts, stream: StreamId, bytes: Uint8Array): voi
 export function closed(parts: Parts, stream: StreamId, reason: CloseReason): void {
   const exchange = parts.exchanges.find(stream)
   if (exchange === undefined) return
-  if (parts.state.answeredPulls.has(stream)) return forget(parts, stream)
+  if (exchange.onEnd !== undefined) return forget(parts, stream)
   exchange.reader.end()
   if (exchange.isOpen && reason === 'end') {
     read(parts, exchange)
@@ -212,8 +204,7 @@ function serve(
     case 'userStream': {
       const { payload } = message
       if (isTunnelHello(payload)) return handOverTunnel(parts, stream, payload)
-      if (isSignedRepair(payload)) return takeSigned(parts, exchange, payload)
-      if (isStateMessage(payload)) return give(parts, exchange, payload)
+      if (parts.services.some((service) => service.serve?.(parts, exchange, payload))) return
       if (isGreeting(payload)) return handOver(parts, stream, payload)
       end(parts, stream)
       receiveUser(parts, payload, { from: peer, member: undefined })
@@ -225,12 +216,6 @@ function serve(
       drop(parts, 'type')
       return end(parts, stream)
   }
-}
-
-/** Takes a user message that names its sender. */
-function takeSigned(parts: Parts, { stream, peer }: Exchange, payload: Uint8Array): void {
-  end(parts, stream)
-  receiveUser(parts, withoutAuthor(payload), { from: peer, member: writer(parts.members, payload) })
 }
 
 function serveTable(
@@ -248,26 +233,9 @@ function serveTable(
   write(parts, exchange, encodeMessage(referral ?? tableAnswer(parts, request)))
   end(parts, exchange.stream)
   if (referral !== undefined) return parts.counters.add('joins_referred_total')
-  if (request.join) noteJoin(parts)
+  if (request.join) tellServices(parts, { kind: 'join-served' })
   const invited = authenticated && parts.config.keyring.length > 0
   enqueueMerge(parts, request, { invited, via: undefined })
-}
-
-/**
- * Answers a pull of replicated state. The asker closes the stream; until then, the written bytes
- * may still be in our memory.
- */
-function give(parts: Parts, exchange: Exchange, payload: Uint8Array): void {
-  const { stream } = exchange
-  const given = answerPull(parts, payload)
-  if (typeof given === 'string') {
-    drop(parts, given)
-    return end(parts, stream)
-  }
-  const before = parts.state.answeredPulls.begin(given.to, stream)
-  if (before !== undefined) end(parts, before)
-  write(parts, exchange, given.answer)
-  limitSilence(parts, stream, WHOLE_MS)
 }
 
 /** Gives a stream to the host, if a living member wants to keep it for messages. */
@@ -309,7 +277,7 @@ function answered(
     return streamPinged(parts, purpose, matches ? 'answered' : 'garbage')
   }
   if (purpose.kind === 'user') return
-  if (purpose.kind === 'pull') return receiveChunk(parts, purpose.name, message)
+  if (purpose.kind === 'request') return purpose.ended(message)
   if (message.kind === 'error') return joinFailed(parts, purpose, 'error', message.error)
   if (message.kind !== 'pushPull') return joinFailed(parts, purpose, 'garbage', message.kind)
   takeTable(parts, purpose, message)
@@ -354,15 +322,4 @@ function takeTable(parts: Parts, purpose: PushPullPurpose, message: PushPull): v
       },
     },
   )
-}
-
-// ---- helpers --------------------------------------------------------------------------
-
-function write(parts: Parts, { stream, purpose }: Exchange, message: Uint8Array): void {
-  // Compression would make the checksums of a digest longer.
-  const isDigest = purpose.kind === 'push-pull' && purpose.digest !== undefined
-  const wire = isDigest ? { ...parts.wire, compression: false } : parts.wire
-  const bytes = packStream(message, wire, { dialled: purpose.kind !== 'accepted' })
-  parts.counters.add('stream_bytes_sent_total', bytes.length)
-  parts.effects.push({ kind: 'write', stream, bytes })
 }

@@ -1,23 +1,16 @@
-// Handles memberlist's user messages: Serf's events and leave intents, hearsay's own questions and
-// answers, and raw bytes of applications. Passes each kind to the file that handles it.
+// Sorts memberlist's user messages: the kernel's own questions and answers, those of its services, and
+// raw bytes of applications.
 
 import type { Address } from '../base/address.ts'
-import { receiveEvents } from '../events/event-repairs.ts'
-import { takeEvent } from '../events/user-events.ts'
-import { receiveState } from '../replication/handlers.ts'
-import { receiveSerf } from '../serf/receiving.ts'
 import { isCaseMessage } from '../wire/case-messages.ts'
 import { crc32 } from '../wire/crc32.ts'
-import { isEventMessage } from '../wire/event-messages.ts'
 import { isKeyMessage } from '../wire/key-messages.ts'
 import { OWN_TAG } from '../wire/own-messages.ts'
 import { markedRaw } from '../wire/raw-messages.ts'
-import { decodeSerfMessage, SERF_TAG } from '../wire/serf-messages.ts'
-import { isStateMessage } from '../wire/state-messages.ts'
 import { isWitnessMessage } from '../wire/witness-messages.ts'
 import { receiveWitness } from './members/witnesses.ts'
 import { notify, type Parts } from './port/parts.ts'
-import { queueUserRumor } from './port/user-rumors.ts'
+import { queueUserRumor } from './port/rumors.ts'
 import { receiveCase } from './queries/evidence-queries.ts'
 import { receiveKeys } from './queries/key-queries.ts'
 import { receiveOwn } from './queries/view-queries.ts'
@@ -36,17 +29,10 @@ export function receiveUser(parts: Parts, payload: Uint8Array, { from, member }:
   const raw = markedRaw(payload)
   if (raw !== undefined) return takeRaw(parts, { message: payload, payload: raw }, { from, member })
   if (isWitnessMessage(payload)) return receiveWitness(parts, payload, member)
-  if (isEventMessage(payload)) return receiveEvents(parts, payload, member)
-  if (isStateMessage(payload)) return receiveState(parts, payload, member)
   if (isCaseMessage(payload)) return receiveCase(parts, payload, member)
   if (isKeyMessage(payload)) return receiveKeys(parts, payload, member)
+  for (const service of parts.services) if (service.receive(parts, payload, member)) return
   if (payload[0] === OWN_TAG && receiveOwn(parts, payload, member)) return
-  if (payload[0] === SERF_TAG.event) {
-    const message = decodeSerfMessage(payload)
-    if (typeof message === 'object' && message.kind === 'event')
-      return takeEvent(parts, message, { bytes: payload, from: member?.name ?? '' })
-  }
-  if (parts.config.application === 'serf') return receiveSerf(parts, payload)
   takeRaw(parts, { message: payload, payload }, { from, member })
 }
 

@@ -1,7 +1,7 @@
 // Decides which members exchange replicated state, and how long failed ones count.
 
 import type { Millis } from '../contract/io.ts'
-import { announcesHearsay } from '../kernel/port/views.ts'
+import { announcesHearsay } from '../contract/meta.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import type { StateFacts } from './state-parts.ts'
 

@@ -2,7 +2,7 @@
 // and again while there is more. A feed that needs several chunks is applied once it is complete.
 
 import { EMPTY } from '../base/bytes.ts'
-import { openPull } from '../kernel/port/dialling.ts'
+import { dial } from '../kernel/port/dialling.ts'
 import { isBy } from '../kernel/port/message-sender.ts'
 import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
@@ -53,7 +53,13 @@ function askForChunk(parts: PullParts, name: string): void {
   const resume = pulls.resume(name, parts.now)
   const payload = encodePull({ name: parts.config.name, mask: pull.mask, records, resume })
   parts.counters.add('state_pulls_total')
-  openPull(parts, member, encodeMessage({ kind: 'userStream', payload }))
+  const ended = (answer: StreamMessage | undefined) => {
+    if (answer !== undefined) return receiveChunk(parts, name, answer)
+    interruptPull(parts, name)
+    parts.counters.add('state_pulls_failed_total')
+  }
+  const request = encodeMessage({ kind: 'userStream', payload })
+  dial(parts, member.address, { kind: 'request', request, ended })
 }
 
 /** Whether a whole exchange is going to fetch the rest anyway, or another one has finished first. */
@@ -75,7 +81,7 @@ function ownKeys({ state, now }: StateFacts): readonly FeedRecord[] {
 }
 
 /** Applies a chunk, then asks for the next one. */
-export function receiveChunk(parts: PullParts, name: string, message: StreamMessage): void {
+function receiveChunk(parts: PullParts, name: string, message: StreamMessage): void {
   const { pulls } = parts.state
   const payload = message.kind === 'userStream' ? message.payload : EMPTY
   const chunk = isBy(parts.members, name, payload)

@@ -72,6 +72,12 @@ export interface Early extends FeedId {
 }
 
 export class ReplicationState {
+  readonly runTask: (task: StateTask) => void
+
+  constructor(runTask: (task: StateTask) => void = () => {}) {
+    this.runTask = runTask
+  }
+
   // ---- what this node holds
   readonly store = new Store({
     feedKeysMax: limits.FEED_KEYS_MAX,

@@ -2,13 +2,22 @@
 // for it, so its signature says whether it can report, send or dial. None can change the member table.
 // Also reads the clocks of state from these parts.
 
-import type { Parts } from '../kernel/port/parts.ts'
+import type { Port } from '../kernel/port/parts.ts'
+import type { ReplicationState } from './replication-state.ts'
 
-type Some<Part extends keyof Parts, Keys extends keyof Parts[Part]> = Pick<Parts[Part], Keys>
+/** The kernel's port with all data of state. Only the service itself receives it. */
+export interface StateParts extends Port {
+  readonly state: ReplicationState
+}
+
+type Some<Part extends keyof StateParts, Keys extends keyof StateParts[Part]> = Pick<
+  StateParts[Part],
+  Keys
+>
 
 /** For a function that decides. It cannot send, set a timer or emit an event. */
 export interface StateFacts
-  extends Pick<Parts, 'config' | 'now' | 'started' | 'state' | 'wallOffsetMs'> {
+  extends Pick<StateParts, 'config' | 'now' | 'started' | 'state' | 'wallOffsetMs'> {
   readonly members: Some<
     'members',
     | 'at'
@@ -30,13 +39,13 @@ export interface StateFacts
 
 /** For a step on this node alone, such as a write: it emits events, logs and sets timers. */
 export type LocalParts = StateFacts &
-  Pick<Parts, 'counters' | 'effects' | 'logGate' | 'random' | 'timers'>
+  Pick<StateParts, 'counters' | 'effects' | 'logGate' | 'random' | 'timers'>
 
 /** For a step that sends packets. */
 export type PacketParts = LocalParts & { readonly outbox: Some<'outbox', 'send'> }
 
 /** For a step that may open a stream to fetch state. */
-export type PullParts = PacketParts & Pick<Parts, 'exchanges' | 'wire'>
+export type PullParts = PacketParts & Pick<StateParts, 'exchanges' | 'wire'>
 
 /** The uncorrected wall clock of this machine. The disk uses it, since a new run has no correction yet. */
 export function machineWallMs({ now, state }: StateFacts): number {

@@ -1,6 +1,7 @@
 // Sets the timers of replicated state. handlers.ts connects each task to its code.
 
 import type { Millis } from '../contract/io.ts'
+import { setTimer } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import { neighbours } from './partners.ts'
@@ -27,7 +28,7 @@ export function expectTask(parts: LocalParts, task: StateTask, at: Millis): void
   const key = `state:${task}`
   if ((parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY) <= at) return
   // A key from disk may have expired before the start. That must not look like a late process.
-  parts.timers.set(key, Math.max(at, parts.now), { kind: 'state', task })
+  setTimer(parts, key, Math.max(at, parts.now), () => parts.state.runTask(task))
 }
 
 /** Sends the unsent writes of a feed when they are due. */

@@ -1,16 +1,21 @@
 // Handles Serf's intents: messages that a member joins or leaves. memberlist alone decides which
 // members are there; an intent decides whether a gone member has left or failed.
 
-import { log, notify, type Parts } from '../kernel/port/parts.ts'
+import { log, notify, setTimer } from '../kernel/port/parts.ts'
 import { remove } from '../kernel/port/removing.ts'
-import { queueUserRumor } from '../kernel/port/user-rumors.ts'
+import { queueUserRumor } from '../kernel/port/rumors.ts'
 import { viewOf } from '../kernel/port/views.ts'
-import type { SerfJoin, SerfLeave } from '../wire/serf-messages.ts'
+import { encodeMessage } from '../wire/messages.ts'
+import { encodeSerfMessage, type SerfJoin, type SerfLeave } from '../wire/serf-messages.ts'
 import type { Intent, IntentVerdict } from './members.ts'
-import { intentName, sendJoinIntent } from './own-intents.ts'
+import type { SerfParts } from './serf-data.ts'
 
 /** Handles an intent from gossip, and passes it on if it is new. */
-export function receiveIntent(parts: Parts, intent: SerfLeave | SerfJoin, bytes: Uint8Array): void {
+export function receiveIntent(
+  parts: SerfParts,
+  intent: SerfLeave | SerfJoin,
+  bytes: Uint8Array,
+): void {
   const name = intentName(intent)
   const verdict = takeIntent(parts, intent)
   if (verdict === 'old') return parts.outbox.echo(parts.outbox.user, name)
@@ -20,7 +25,7 @@ export function receiveIntent(parts: Parts, intent: SerfLeave | SerfJoin, bytes:
 }
 
 /** Judges an intent and applies the verdict. */
-export function takeIntent(parts: Parts, intent: Intent): IntentVerdict {
+export function takeIntent(parts: SerfParts, intent: Intent): IntentVerdict {
   const verdict = parts.serf.members.takeIntent(intent, parts.now)
   if (verdict === 'left') releaseFailed(parts, intent.node)
   if (verdict === 'denied') {
@@ -38,7 +43,7 @@ export function takeIntent(parts: Parts, intent: Intent): IntentVerdict {
 // ---- forced out -------------------------------------------------------------------------
 
 /** Changes a failed member to left, so that it is shown as left and no longer searched for. */
-function releaseFailed(parts: Parts, name: string): void {
+function releaseFailed(parts: SerfParts, name: string): void {
   const { members, departed, evidenceLog, now } = parts
   const row = members.find(name)
   const remembered = departed.find(name)
@@ -56,7 +61,46 @@ function releaseFailed(parts: Parts, name: string): void {
 const PRUNE_WAIT_MS = 6000
 
 /** Removes a gone member. One that is still here first gets time to leave or to object. */
-function prune(parts: Parts, name: string): void {
+function prune(parts: SerfParts, name: string): void {
   if (remove(parts, name).kind !== 'alive') return
-  parts.timers.set(`prune:${name}`, parts.now + PRUNE_WAIT_MS, { kind: 'prune', name })
+  setTimer(parts, `prune:${name}`, parts.now + PRUNE_WAIT_MS, () => void remove(parts, name))
+}
+
+// ---- our own intents --------------------------------------------------------------------
+
+/**
+ * Announces that we joined. Members with an older leave intent of ours then count us as alive
+ * again.
+ */
+export function sendJoinIntent(parts: SerfParts): void {
+  if (parts.membership.leaving) return
+  gossipIntent(parts, parts.serf.members.join())
+}
+
+/**
+ * Announces that we are about to leave, before memberlist's leave message. Gossip misses a member
+ * now and then, and a Serf agent without the intent reports a failure. So each living member also
+ * receives it directly.
+ */
+export function sendLeaveIntent(parts: SerfParts): void {
+  const { config, members, outbox, serf } = parts
+  const payload = gossipIntent(parts, serf.members.leave())
+  if (config.strict) return
+  const message = encodeMessage({ kind: 'user', payload })
+  for (const member of members.fromSelf()) if (!member.isGone) outbox.sendAlone(member, [message])
+}
+
+/** Queues an intent as a rumor, and returns its bytes. */
+function gossipIntent(parts: SerfParts, intent: Intent): Uint8Array {
+  const { kind, ltime, node } = intent
+  const bytes = encodeSerfMessage(
+    kind === 'join' ? { kind, ltime, node } : { kind, ltime, node, prune: false },
+  )
+  queueUserRumor(parts, bytes, { name: intentName(intent), exclusive: false })
+  return bytes
+}
+
+/** The name of the rumor that carries an intent. */
+function intentName({ kind, ltime, node }: Intent): string {
+  return `${kind}:${ltime}:${node}`
 }

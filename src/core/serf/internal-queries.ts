@@ -2,17 +2,17 @@
 // name that two agents claim.
 
 import { decodeUtf8Lossy } from '../base/text.ts'
-import type { Parts } from '../kernel/port/parts.ts'
 import { viewOf } from '../kernel/port/views.ts'
 import type { SerfQuery } from '../wire/serf-messages.ts'
 import { encodeConflictResponse } from '../wire/serf-queries.ts'
 import { answerAboutKeys } from './keys.ts'
 import type { SerfStatus } from './members.ts'
+import type { SerfParts } from './serf-data.ts'
 
 const CONFLICT = '_serf_conflict'
 
 /** The payload of our answer; undefined if we have none. */
-export function answerOf(parts: Parts, query: SerfQuery): Uint8Array | undefined {
+export function answerOf(parts: SerfParts, query: SerfQuery): Uint8Array | undefined {
   if (query.name === CONFLICT) return vote(parts, decodeUtf8Lossy(query.payload))
   return answerAboutKeys(parts.wire.keyring, query)
 }
@@ -34,7 +34,10 @@ const STATUS_NUMBER: Readonly<Record<SerfStatus, number>> = {
  * stays. The other one shuts itself down, and so does one without votes. Only the address counts,
  * so tags are left out, and every vote fits.
  */
-function vote({ config, members, departed, serf }: Parts, name: string): Uint8Array | undefined {
+function vote(
+  { config, members, departed, serf }: SerfParts,
+  name: string,
+): Uint8Array | undefined {
   if (name === config.name) return undefined
   const row = members.find(name)
   const known = row === undefined ? departed.find(name) : viewOf(row)

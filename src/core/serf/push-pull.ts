@@ -1,18 +1,21 @@
 // Serf's part of a push/pull, its user state: clocks, the last intent about each member, and recent
 // events. A new member learns from it what happened before, and which members left.
 
-import { EMPTY } from '../base/bytes.ts'
-import { drop, type Parts } from '../kernel/port/parts.ts'
-import type { SerfState } from '../wire/serf-messages.ts'
-import { decodeSerfMessage, encodeSerfMessage, SERF_TAG } from '../wire/serf-messages.ts'
-import { takeIntent } from './intents.ts'
-import { sendJoinIntent } from './own-intents.ts'
-import { pastEvents, takePastEvents } from './past-events.ts'
+import { takeEvent } from '../events/user-events.ts'
+import { drop } from '../kernel/port/parts.ts'
+import {
+  decodeSerfMessage,
+  encodeSerfMessage,
+  SERF_TAG,
+  type SerfEventSlot,
+  type SerfState,
+} from '../wire/serf-messages.ts'
+import { sendJoinIntent, takeIntent } from './intents.ts'
+import type { SerfParts } from './serf-data.ts'
 
-/** The user state that we send in a push/pull; empty for plain memberlist. */
-export function ourSerfState(parts: Parts): Uint8Array {
-  const { config, serf, events } = parts
-  if (config.application !== 'serf') return EMPTY
+/** The user state that we send in a push/pull. */
+export function ourSerfState(parts: SerfParts): Uint8Array {
+  const { serf, events } = parts
   const { members, queries } = serf
   return encodeSerfMessage({
     kind: 'state',
@@ -27,10 +30,10 @@ export function ourSerfState(parts: Parts): Uint8Array {
 
 /** Applies the user state that the member `via` sent in a push/pull. */
 export function takeSerfState(
-  parts: Parts,
+  parts: SerfParts,
   { userState, via = '' }: { readonly userState: Uint8Array; readonly via: string | undefined },
 ): void {
-  if (parts.config.application !== 'serf' || userState[0] !== SERF_TAG.state) return
+  if (userState[0] !== SERF_TAG.state) return
   const state = decodeSerfMessage(userState)
   if (typeof state !== 'object' || state.kind !== 'state') return drop(parts, 'serf_state')
   witnessClocks(parts, state)
@@ -39,13 +42,13 @@ export function takeSerfState(
 }
 
 /** A clock shows the time of the next message, so only the time before it has been used. */
-function witnessClocks({ serf, events }: Parts, state: SerfState): void {
+function witnessClocks({ serf, events }: SerfParts, state: SerfState): void {
   if (state.ltime > 0n) serf.members.clock.witness(state.ltime - 1n)
   if (state.eventLtime > 0n) events.clock.witness(state.eventLtime - 1n)
   if (state.queryLtime > 0n) serf.queries.clock.witness(state.queryLtime - 1n)
 }
 
-function takeIntents(parts: Parts, { statusLtimes, leftMembers }: SerfState): void {
+function takeIntents(parts: SerfParts, { statusLtimes, leftMembers }: SerfState): void {
   const { members } = parts.serf
   const { name: self } = parts.config
   const left = new Set(leftMembers)
@@ -68,4 +71,40 @@ function takeIntents(parts: Parts, { statusLtimes, leftMembers }: SerfState): vo
   if (!members.isOutdone(ours)) return
   members.clock.witness(ours)
   sendJoinIntent(parts)
+}
+
+// ---- recent events, for members that gossip has missed and agents that join with `-replay` ----
+
+/** The number of Lamport times that Serf remembers. */
+const TIMES = 512n
+/** The most bytes of names and payloads in one push/pull. The latest events come first. */
+const BYTES_MAX = 32_768
+
+/** Our recent events, the latest first. */
+function pastEvents({ events }: SerfParts): readonly SerfEventSlot[] {
+  const slots: SerfEventSlot[] = []
+  const { time } = events.clock
+  let room = BYTES_MAX
+  for (let ltime = time - 1n; ltime > 0n && ltime >= time - TIMES; ltime--) {
+    const held = events.at(ltime).map(({ name, payload }) => ({ name, payload }))
+    for (const { name, payload } of held) room -= name.length + payload.length
+    if (room < 0) break
+    if (held.length > 0) slots.push({ ltime, events: held })
+  }
+  return slots
+}
+
+/**
+ * Takes the events of the member `from` that we have missed. Events from before our first push/pull
+ * are ignored, because they happened before we joined.
+ */
+function takePastEvents(parts: SerfParts, state: SerfState, from: string): void {
+  parts.serf.eventsFrom ??= state.eventLtime
+  for (const slot of state.events) {
+    if (slot === undefined || slot.ltime < parts.serf.eventsFrom) continue
+    for (const { name, payload } of slot.events) {
+      const event = { kind: 'event', ltime: slot.ltime, name, payload, coalesce: false } as const
+      takeEvent(parts, event, { bytes: encodeSerfMessage(event), from, isPassedOn: false })
+    }
+  }
 }

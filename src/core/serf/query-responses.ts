@@ -3,12 +3,13 @@
 
 import { Address } from '../base/address.ts'
 import { EMPTY } from '../base/bytes.ts'
-import { drop, type Parts } from '../kernel/port/parts.ts'
+import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { encodeSerfMessage, SERF_TAG, type SerfQuery } from '../wire/serf-messages.ts'
 import { decodeRelay, encodeRelay } from '../wire/serf-queries.ts'
 import { isOwnConflict } from './internal-queries.ts'
+import type { SerfParts } from './serf-data.ts'
 
 /** Serf's limit for answers, sent and received. */
 const RESPONSE_BYTES_MAX = 1024
@@ -19,7 +20,7 @@ const RELAY_PROTOCOL = 5
 const ACK_FLAG = 1
 
 /** Answers a query, or acknowledges it. */
-export function respond(parts: Parts, query: SerfQuery, answer: Uint8Array | 'ack'): void {
+export function respond(parts: SerfParts, query: SerfQuery, answer: Uint8Array | 'ack'): void {
   const { ltime, id } = query
   const isAck = answer === 'ack'
   const response = encodeSerfMessage({
@@ -42,7 +43,7 @@ export function respond(parts: Parts, query: SerfQuery, answer: Uint8Array | 'ac
  * name, and we have only one of them as a member. The other one needs the votes against it too:
  * with the votes of its own side alone it would keep the name.
  */
-function respondToStranger(parts: Parts, query: SerfQuery, response: Uint8Array): void {
+function respondToStranger(parts: SerfParts, query: SerfQuery, response: Uint8Array): void {
   const { addr, port } = query
   const isSound = addr.length === 4 || addr.length === 16
   const isAllowed = isSound && parts.check.ipAllowed?.(addr) !== false
@@ -53,7 +54,7 @@ function respondToStranger(parts: Parts, query: SerfQuery, response: Uint8Array)
 }
 
 /** Sends copies through other members, in case the direct answer is lost. */
-function relay(parts: Parts, asker: Member, response: Uint8Array, factor: number): void {
+function relay(parts: SerfParts, asker: Member, response: Uint8Array, factor: number): void {
   const { members } = parts
   const copies = Math.min(factor, RELAYS_MAX)
   if (copies === 0 || members.size <= factor) return
@@ -66,7 +67,7 @@ function relay(parts: Parts, asker: Member, response: Uint8Array, factor: number
 }
 
 /** Relays an answer that another member sent through us. */
-export function receiveRelay(parts: Parts, payload: Uint8Array): void {
+export function receiveRelay(parts: SerfParts, payload: Uint8Array): void {
   const relayed = decodeRelay(payload)
   if (relayed === undefined) return drop(parts, 'msgpack')
   const { ip, port, name, inner } = relayed
@@ -84,7 +85,7 @@ export function receiveRelay(parts: Parts, payload: Uint8Array): void {
  * name.
  */
 function memberAt(
-  { members }: Parts,
+  { members }: SerfParts,
   ip: Uint8Array,
   port: number,
   name: string,
@@ -95,6 +96,6 @@ function memberAt(
   return name === '' || name === member.name ? member : undefined
 }
 
-function send(parts: Parts, to: Address, payload: Uint8Array): void {
+function send(parts: SerfParts, to: Address, payload: Uint8Array): void {
   parts.outbox.send(to, encodeMessage({ kind: 'user', payload }), { bare: true })
 }

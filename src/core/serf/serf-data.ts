@@ -1,8 +1,14 @@
 // The data that a node keeps for the Serf agents in its cluster. Unused with another application.
 
 import { TokenBucket } from '../base/token-bucket.ts'
+import type { EventParts } from '../events/event-parts.ts'
 import { SerfMembers } from './members.ts'
 import { QueryLog } from './query-log.ts'
+
+/** Serf's push/pull carries events, so this service builds on theirs. */
+export interface SerfParts extends EventParts {
+  readonly serf: SerfSide
+}
 
 export interface SerfSide {
   readonly members: SerfMembers

@@ -45,10 +45,6 @@ export class AnsweredPulls {
     return before
   }
 
-  has(stream: number): boolean {
-    return this.#nameByStream.has(stream)
-  }
-
   end(stream: number): void {
     this.#nameByStream.delete(stream)
   }

@@ -2,7 +2,7 @@
 // table, later if too many streams are open.
 
 import { expect, test } from 'vitest'
-import { metaOfTags } from '../../../src/core/kernel/port/views.ts'
+import { metaOfTags } from '../../../src/core/contract/meta.ts'
 import { encodeViewReply } from '../../../src/core/wire/own-messages.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 

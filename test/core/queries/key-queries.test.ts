@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { Effect } from '../../../src/core/contract/io.ts'
-import { metaOfTags } from '../../../src/core/kernel/port/views.ts'
+import { metaOfTags } from '../../../src/core/contract/meta.ts'
 import { withoutAuthor } from '../../../src/core/wire/authors.ts'
 import {
   decodeKeyMessage,

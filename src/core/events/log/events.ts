@@ -48,6 +48,8 @@ class Lane {
 }
 
 export class EventLog {
+  /** Limits the packets with events that other members have missed. */
+  readonly repairBudget = new TokenBucket(256, 1000)
   readonly clock = new LamportClock()
   readonly feeds = new EventFeeds()
   readonly batcher = new EventBatcher()
@@ -59,8 +61,6 @@ export class EventLog {
   wantsSummary = false
   /** Repairs by TCP that this node asks for, and those that it sends. */
   readonly tcpBudgets = { requests: new TokenBucket(3, 1), answers: new TokenBucket(16, 16) }
-  /** The lowest version among the receivers of events, as of this revision of the table. */
-  reach = { revision: -1, version: 0 }
   /** When a failed member last returned. It, or we, may have missed many events. */
   reunitedMs = Number.NEGATIVE_INFINITY
   /** Since when that member had failed. */

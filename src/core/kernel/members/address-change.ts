@@ -2,8 +2,7 @@
 // receive it with our next incarnation.
 
 import type { Address } from '../../base/address.ts'
-import { checkContext } from '../assemble.ts'
-import { networksTest } from '../port/networks.ts'
+import { checkContext, networksTest } from '../port/networks.ts'
 import { notify, type Parts } from '../port/parts.ts'
 import { applyVerdict } from './verdicts.ts'
 

@@ -1,6 +1,10 @@
 // Schedules the comparison of member tables that follows a change; periodic-repair.ts runs it.
 
+import type { ViewReply } from '../../wire/own-messages.ts'
 import type { Parts } from '../port/parts.ts'
+import { COMPARING, sendOwn } from '../port/questions.ts'
+import type { Member } from '../swim/member.ts'
+import { reconcileWith } from './table-digests.ts'
 
 /** The member table must be unchanged for this long before its checksum is compared. */
 export const COMPARE_QUIET_MS = 100
@@ -24,4 +28,31 @@ export function scheduleComparison(parts: Parts): void {
       ? COMPARE_QUIET_MS
       : EXCHANGE_MIN_MS + parts.random.fraction() * EXCHANGE_SPREAD_MS
   timers.set('early-push-pull', now + delay, { kind: 'early-push-pull' })
+}
+
+/** Sends a member our view checksum. A stream is opened only if its own differs. */
+export function compareWith(parts: Parts, member: Member): void {
+  const checksum = parts.viewChecksum.value
+  sendOwn(parts, member, { kind: 'viewRequest', id: COMPARING, checksum })
+  const at = parts.now + parts.config.probeTimeoutMs
+  parts.timers.set(`compare:${member.name}`, at, { kind: 'compare', name: member.name })
+}
+
+/** Compares over a stream, because packets to or from this member may be lost. */
+export function compareTimedOut(parts: Parts, name: string): void {
+  const member = parts.members.find(name)
+  if (member?.status === 'alive') syncSoon(parts, member)
+}
+
+export function takeComparison(parts: Parts, { checksum }: ViewReply, member: Member): void {
+  parts.timers.clear(`compare:${member.name}`)
+  if (parts.membership.leaving || checksum === parts.viewChecksum.value) return
+  syncSoon(parts, member)
+}
+
+/** Opens a stream if the budget allows it; otherwise schedules another comparison. */
+export function syncSoon(parts: Parts, member: Member): void {
+  const { budgets, timers, now } = parts
+  if (budgets.earlyPushPull.spend(now)) return reconcileWith(parts, member)
+  timers.set('early-push-pull', budgets.earlyPushPull.nextAt(now), { kind: 'early-push-pull' })
 }

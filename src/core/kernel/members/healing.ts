@@ -3,11 +3,10 @@
 // has the address does not answer.
 
 import type { Address } from '../../base/address.ts'
-import { majorityOf } from '../../majority/majority.ts'
 import { encodeMessage, type NodeState } from '../../wire/messages.ts'
 import { checkNodeState } from '../../wire/semantics.ts'
 import { openPing, openPushPull } from '../port/dialling.ts'
-import { log, type Parts } from '../port/parts.ts'
+import { factOf, log, type Parts } from '../port/parts.ts'
 import { pingMessage } from '../port/views.ts'
 import type { Waiting } from '../swim/pending-pings.ts'
 import type { Failed } from '../tables/lost-members.ts'
@@ -32,8 +31,7 @@ export function chooseLost(parts: Parts): readonly LostPing[] {
     else if (row.status === 'dead' && row.known) lost.add(row)
   }
   // The smaller side of a partition keeps all: one side that pings is enough to reconnect.
-  const { counted } = parts.state
-  const isMajority = counted.living.size >= majorityOf(counted.size)
+  const isMajority = factOf(parts, 'isMajority') === true
   if (isMajority) lost.expireShortLived(now)
   const chosen = lost.choose(now, config.healIntervalMs, {
     random,

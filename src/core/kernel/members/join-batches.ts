@@ -2,9 +2,8 @@
 // Instead, a member exchanges digests with one random member after another, until its table stops
 // growing. Slow rounds lengthen the pauses, so an overloaded cluster does less.
 
-import { prolongStart } from '../../replication/ages.ts'
 import { encodeMessage } from '../../wire/messages.ts'
-import { log, type Parts } from '../port/parts.ts'
+import { log, type Parts, tellServices } from '../port/parts.ts'
 import { scheduleEager } from '../port/rumors.ts'
 import { aliveMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
@@ -40,7 +39,7 @@ export function holdJoin(parts: Parts, member: Member): void {
   if (joinFlood.roundsLeft === 0) scheduleRound(parts, 0)
   joinFlood.roundsLeft = ROUNDS
   joinFlood.held.push(member)
-  prolongStart(parts)
+  tellServices(parts, { kind: 'join-flood' })
 }
 
 /** Exchanges digests with a random member. The next round is scheduled when this one has ended. */

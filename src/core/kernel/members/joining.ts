@@ -4,10 +4,8 @@
 
 import type { Address } from '../../base/address.ts'
 import type { Command, CommandId, JoinTarget } from '../../contract/io.ts'
-import { NEWER_MS, prolongStart } from '../../replication/ages.ts'
-import { sendJoinIntent } from '../../serf/own-intents.ts'
 import { openPushPull } from '../port/dialling.ts'
-import { notify, type Parts } from '../port/parts.ts'
+import { notify, type Parts, tellServices } from '../port/parts.ts'
 import type { Dial, JoinTask } from '../tables/join-queue.ts'
 import type { PushPullFailure, PushPullOutcome } from '../tables/open-streams.ts'
 
@@ -88,7 +86,7 @@ function dialEnded(parts: Parts, dial: Dial, outcome: PushPullOutcome): void {
 function noteBusySeed(parts: Parts, { reason }: PushPullFailure): void {
   if (reason === 'silent') parts.seeds.turnedAway()
   // The seed may still read our request. Then this node meets the members one by one, without a table.
-  if (reason === 'timeout' && !parts.members.hasPeers) prolongStart(parts, NEWER_MS)
+  if (reason === 'timeout' && !parts.members.hasPeers) tellServices(parts, { kind: 'seed-slow' })
 }
 
 /** Gives the outcome for one address to all that asked for it. */
@@ -111,7 +109,7 @@ const NOT_YET = { reason: 'timeout', detail: 'no answer yet; it is still being t
 function reportOutcome(parts: Parts, task: JoinTask): void {
   if (!parts.seeds.joins.tasks.delete(task)) return
   const { id, reached, open } = task
-  if (reached.length > 0) sendJoinIntent(parts)
+  if (reached.length > 0) tellServices(parts, { kind: 'joined' })
   const failures = [...task.failures, ...[...open].map((target) => ({ ...target, ...NOT_YET }))]
   notify(parts, { kind: 'done', id, outcome: { kind: 'joined', reached, failures } })
 }

@@ -2,40 +2,32 @@
 // message. Answers the `leave` command when that was sent often enough or the time is over.
 
 import type { CommandId, Millis, Outcome } from '../../contract/io.ts'
-import { handOverThen } from '../../replication/handing-over.ts'
-import { sendLeaveIntent } from '../../serf/own-intents.ts'
-import { done, type Parts } from '../port/parts.ts'
+import type { LeaveStep } from '../port/news.ts'
+import { DONE, done, type Parts } from '../port/parts.ts'
 import { sendEagerly } from '../port/rumors.ts'
 import { transmitLimit } from '../tables/transmit-queue.ts'
 import { applyVerdict } from './verdicts.ts'
 
-const DONE: Outcome = { kind: 'ok' }
-
-/** Starts to leave, by handing over state. */
-export function leave(parts: Parts, timeoutMs: number, id: CommandId): void {
-  parts.leaveId = id
-  parts.timers.set('leave', parts.now + timeoutMs, { kind: 'leave', id })
-  const untilMs = parts.now + timeoutMs
-  handOverThen(parts, timeoutMs, () => announceLeave(parts, untilMs - parts.now))
-}
-
-function announceLeave(parts: Parts, timeoutMs: Millis): void {
-  if (parts.membership.leaving) return
-  if (parts.config.application === 'serf' && parts.members.hasPeers) {
-    sendLeaveIntent(parts)
-    // Serf passes an intent on at its own ticks. A member that is gone before that counts as
-    // failed.
-    const head = Math.min(timeoutMs / 2, INTENT_TICKS * parts.config.gossipIntervalMs)
-    return parts.timers.set('leave-intent', parts.now + head, { kind: 'leave-intent' })
+/** Starts to leave. */
+export function leave(parts: Parts, timeoutMs: Millis, id: CommandId): void {
+  const handOver = (leftMs: Millis) => {
+    parts.leaveId = id
+    parts.timers.set('leave', parts.now + leftMs, { kind: 'leave', id })
+    runPhase(parts, { phase: 'hand-over', id, timeoutMs: leftMs, next: () => sendLeave(parts) })
   }
-  sendLeave(parts)
+  runPhase(parts, { phase: 'drain', id, timeoutMs, next: handOver })
 }
 
-const INTENT_TICKS = 3
+/** Gives the step to one service after the other. */
+function runPhase(parts: Parts, step: LeaveStep, [service, ...rest] = parts.services): void {
+  if (service === undefined) return step.next(step.timeoutMs)
+  const next = (timeoutMs: Millis) => runPhase(parts, { ...step, timeoutMs }, rest)
+  if (service.leave === undefined) next(step.timeoutMs)
+  else service.leave(parts, { ...step, next })
+}
 
 /** Sends memberlist's leave message: a dead message about ourselves. */
 export function sendLeave(parts: Parts): void {
-  parts.timers.clear('leave-intent')
   if (parts.membership.leaving) return
   const finished = () => leaveEnded(parts, DONE)
   const counted = parts.members.hasPeers

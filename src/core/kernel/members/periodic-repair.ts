@@ -4,12 +4,11 @@
 import type { Millis } from '../../contract/io.ts'
 import { syncWith } from '../port/dialling.ts'
 import { notify, type Parts } from '../port/parts.ts'
-import { compareWith } from '../queries/view-queries.ts'
+import { announceForgotten } from '../port/removing.ts'
 import type { Member } from '../swim/member.ts'
-import { COMPARE_QUIET_MS } from './comparison-timer.ts'
+import { COMPARE_QUIET_MS, compareWith } from './comparison-timer.ts'
 import { chooseLost, pingLost } from './healing.ts'
 import { unreachedSeeds } from './joining.ts'
-import { announceForgotten } from './verdicts.ts'
 
 const COMPARE_LATEST_MS = 3000
 /** About this many members look the seeds up in a round, which spares the name server. */

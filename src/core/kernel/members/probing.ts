@@ -1,9 +1,9 @@
 // Runs the probe rounds of the failure detector (SWIM §4.1, Lifeguard §4, memberlist `probeNode`):
 // a direct ping, then indirect pings and a stream, then a suspicion.
 
-import { noteReunion, scheduleDigest } from '../../events/event-digests.ts'
 import { encodeMessage } from '../../wire/messages.ts'
-import { log, notify, type Parts } from '../port/parts.ts'
+import { log, notify, type Parts, tellServices } from '../port/parts.ts'
+import { announceForgotten, trace } from '../port/removing.ts'
 import { gossipToLastContacts } from '../port/rumors.ts'
 import { pingMessage, viewOf } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
@@ -11,7 +11,7 @@ import { ProbeRound } from '../swim/probe.ts'
 import { scheduleComparison } from './comparison-timer.ts'
 import { logEarlierRelease } from './crash-verdicts.ts'
 import { askRelays, pingByStream } from './indirect-pings.ts'
-import { addEvidence, announceForgotten, applyVerdict, trace } from './verdicts.ts'
+import { addEvidence, applyVerdict } from './verdicts.ts'
 
 /** A delay of more than this share of the probe timeout extends the round. */
 const LATE_SHARE = 0.1
@@ -117,9 +117,7 @@ export function endRound(parts: Parts): void {
     log(parts, 'warn', `udp:${name}`, probe.member.speaksV8 ? text : `${text}; ${NEEDS_UDP}`, {
       name,
     })
-    // Events travel by UDP, so digests must name them until this member receives packets again.
-    noteReunion(parts, parts.now)
-    return scheduleDigest(parts)
+    return tellServices(parts, { kind: 'packets-lost' })
   }
   const health = parts.awareness.score
   parts.awareness.add(probe.missedNacks)

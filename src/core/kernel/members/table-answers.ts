@@ -1,11 +1,12 @@
 // Builds both sides of a push/pull: the whole member table, only the rows that a digest lacks, or a
 // referral from a busy seed to another member.
 
-import { ourSerfState } from '../../serf/push-pull.ts'
+import { EMPTY } from '../../base/bytes.ts'
+import { hearsayVersion } from '../../contract/meta.ts'
 import type { PushPull } from '../../wire/messages.ts'
 import { decodeTableMessage, encodeTableMessage } from '../../wire/table-messages.ts'
-import type { Parts } from '../port/parts.ts'
-import { hearsayVersion, nodeState, rowChecksum } from '../port/views.ts'
+import { factOf, type Parts } from '../port/parts.ts'
+import { nodeState, rowChecksum } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { PushPullPurpose } from '../tables/open-streams.ts'
 import { usesTableMessages } from './table-digests.ts'
@@ -49,7 +50,10 @@ function isFirstJoin({ join, nodes, userState }: PushPull): boolean {
 }
 
 function wholeTable(parts: Parts): Content {
-  return { nodes: [...parts.members.rows].map(nodeState), userState: ourSerfState(parts) }
+  return {
+    nodes: [...parts.members.rows].map(nodeState),
+    userState: factOf(parts, 'userState') ?? EMPTY,
+  }
 }
 
 /**

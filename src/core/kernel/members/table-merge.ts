@@ -2,11 +2,9 @@
 // block the node. Members that the table calls dead become only suspect here, so that they can
 // refute after a partition. This node also checks them itself, since it may have missed their failure.
 
-import { showAgeIfOlder } from '../../replication/ages.ts'
-import { takeSerfState } from '../../serf/push-pull.ts'
 import type { NodeState, PushPull } from '../../wire/messages.ts'
 import { checkNodeState } from '../../wire/semantics.ts'
-import { drop, log, type Parts } from '../port/parts.ts'
+import { drop, log, type Parts, tellServices } from '../port/parts.ts'
 import { rowChecksum } from '../port/views.ts'
 import type { Merge } from '../tables/open-streams.ts'
 import { checkReported } from './crash-checks.ts'
@@ -78,9 +76,7 @@ export function continueMerging(parts: Parts): void {
   }
   if (merge.next >= merge.entries.length) {
     merges.shift()
-    if (merge.quiet) parts.state.joinedMs ??= parts.now
-    if (merge.hasJoins) showAgeIfOlder(parts)
-    takeSerfState(parts, merge)
+    tellServices(parts, { kind: 'table-merged', merge })
     merge.finished(merge)
   }
   if (merges.length > 0) parts.timers.set('work', parts.now, { kind: 'work' })

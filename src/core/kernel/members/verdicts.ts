@@ -2,19 +2,15 @@
 // events to the host. The only file where a change of the member table has effects.
 
 import type { Address } from '../../base/address.ts'
-import type { Evidence, MemberView, Status } from '../../contract/io.ts'
-import { memberJoined } from '../../events/event-clock.ts'
-import { showAgeIfOlder } from '../../replication/ages.ts'
-import { wakeFeeds } from '../../replication/dormant-feeds.ts'
-import { reactToMember } from '../../replication/member-changes.ts'
-import { expectSyncWith } from '../../replication/tasks.ts'
-import { dropOwnKeys } from '../../replication/unknown-members.ts'
-import { followChange } from '../../serf/member-changes.ts'
+import type { Evidence } from '../../contract/io.ts'
+import { looksAlike } from '../../contract/meta.ts'
 import { encodeMessage } from '../../wire/messages.ts'
-import { drop, log, notify, type Parts } from '../port/parts.ts'
+import type { MemberChange } from '../port/news.ts'
+import { drop, log, notify, type Parts, tellServices } from '../port/parts.ts'
 import { addObstacle } from '../port/readiness-blockers.ts'
+import { trace } from '../port/removing.ts'
 import { gossipToLastContacts, scheduleEager, type Urgency } from '../port/rumors.ts'
-import { aliveMessage, looksAlike, viewOf } from '../port/views.ts'
+import { aliveMessage, viewOf } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { AliveOptions } from '../swim/membership.ts'
 import type { NameClaim } from '../swim/name-check.ts'
@@ -131,18 +127,20 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
       const address = String(member.address)
       addEvidence(parts, member, { kind: 'joined', incarnation, address }, { by: member.name })
     }
-    emitChange(parts, 'join', member, { rejoin })
-    // A table counts as a whole: its first rows alone would look like a small, slowly growing cluster.
-    if (origin.how !== 'push-pull') showAgeIfOlder(parts)
-    if (goneSinceMs !== undefined) wakeFeeds(parts, goneSinceMs)
-    expectSyncWith(parts, member)
-    memberJoined(parts, member, { goneSinceMs })
+    const join = {
+      change: 'join',
+      member,
+      goneSinceMs,
+      isFromTable: origin.how === 'push-pull',
+    } as const
+    emitChange(parts, join, rejoin)
+    tellServices(parts, { kind: 'member-met', ...join })
   } else if (before === 'suspect' || verdict.movedFrom !== undefined) {
-    emitChange(parts, 'update', member)
+    emitChange(parts, { change: 'update', member })
   } else if (verdict.changed) {
     if (looksAlike(verdict.metaBefore, member.meta))
       notify(parts, { kind: 'marks', member: viewOf(member) })
-    else emitChange(parts, 'update', member)
+    else emitChange(parts, { change: 'update', member })
   }
   const isOwnStart = member === parts.members.self && before !== 'alive'
   if (!isOwnStart) scheduleComparison(parts)
@@ -188,7 +186,7 @@ function applySuspicion(parts: Parts, verdict: Suspected, origin: Origin): void 
   }
   parts.counters.add('suspicions_total')
   trace(parts, member, 'alive', origin.how)
-  emitChange(parts, 'suspect', member)
+  emitChange(parts, { change: 'suspect', member })
 }
 
 function applyDeadReport(
@@ -241,7 +239,7 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
   trace(parts, member, before, origin.how)
   if (member.status === 'left') {
     addEvidence(parts, member, { kind: 'left', incarnation }, { by: name })
-    emitChange(parts, 'leave', member)
+    emitChange(parts, { change: 'leave', member })
     if (member !== parts.members.self) scheduleComparison(parts)
     return
   }
@@ -249,7 +247,7 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
   if (origin.how === 'own' && !member.hasCrashed) gossipToSurvivors(parts)
   if (origin.how !== 'own') addEvidence(parts, member, { kind: 'told-dead', incarnation }, { by })
   parts.counters.add('failures_total')
-  emitChange(parts, 'failed', member)
+  emitChange(parts, { change: 'failed', member })
 }
 
 // ---- about ourselves ------------------------------------------------------------------
@@ -381,28 +379,17 @@ export function queueRumor(
   scheduleEager(parts, urgency)
 }
 
-function emitChange(
-  parts: Parts,
-  change: 'join' | 'update' | 'suspect' | 'failed' | 'leave',
-  member: Member,
-  { rejoin = false }: { readonly rejoin?: boolean } = {},
-): void {
-  const shown = followChange(parts, change, member)
+function emitChange(parts: Parts, news: MemberChange, rejoin = false): void {
+  const { change, member } = news
+  tellServices(parts, { kind: 'member-changing', ...news })
+  const shown = change === 'failed' && member.hasLeftSerf ? 'leave' : change
   const known = parts.evidenceLog.about(member.name)
   const last = known.at(-1)
   const isAnswer = shown === 'update' && last?.kind === 'refuted' && last.atMs === parts.now
   const isCase = shown === 'suspect' || shown === 'failed' || isAnswer
   const evidence = isCase ? [...known] : []
   notify(parts, { kind: 'member', change: shown, member: viewOf(member), rejoin, evidence })
-  if (change !== 'suspect') reactToMember(parts, change, member)
-}
-
-/** Deletes the last records of a dead or left member, and emits the `forget` event. */
-export function announceForgotten(parts: Parts, view: MemberView): void {
-  parts.evidenceLog.close(view.name)
-  dropOwnKeys(parts, view.name)
-  parts.serf.members.forget(view.name, parts.now)
-  notify(parts, { kind: 'member', change: 'forget', member: view, rejoin: false, evidence: [] })
+  tellServices(parts, { kind: 'member-changed', ...news })
 }
 
 /** Evidence without its time and author. */
@@ -422,17 +409,4 @@ export function addEvidence(
   const author = by ?? parts.members.self.name
   const evidence = { atMs: atMs ?? parts.now, by: author, ...observation } as Evidence
   parts.evidenceLog.add(member.name, evidence)
-}
-
-/** Reports a change of status to the checkers, if `trace` is on. */
-export function trace(
-  parts: Parts,
-  member: Member,
-  from: Status | 'unknown',
-  cause: string,
-  to: Status | 'forgotten' = member.status,
-): void {
-  if (!parts.config.trace) return
-  const { incarnation, name: subject } = member
-  notify(parts, { kind: 'transition', subject, from, to, incarnation, cause })
 }

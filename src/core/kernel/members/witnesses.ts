@@ -10,8 +10,8 @@ import {
 } from '../../wire/witness-messages.ts'
 import { openPing } from '../port/dialling.ts'
 import { drop, type Parts } from '../port/parts.ts'
+import { sendBytes } from '../port/questions.ts'
 import { pingMessage } from '../port/views.ts'
-import { sendBytes } from '../queries/view-queries.ts'
 import { type CrashCheck, detectsCrashes, mayCrash } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
 

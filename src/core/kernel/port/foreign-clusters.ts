@@ -6,11 +6,11 @@ import type { Address } from '../../base/address.ts'
 import type { KeyTrouble } from '../../wire/key-mismatch.ts'
 import type { Unpacked } from '../../wire/packet.ts'
 import type { WireSettings } from '../../wire/settings.ts'
-import { log, type Parts } from './parts.ts'
+import { log, type Port } from './parts.ts'
 
 /** Logs a refused datagram if it seems to come from another cluster. */
 export function logForeign(
-  parts: Parts,
+  parts: Port,
   from: Address,
   { foreignLabel, keyTrouble }: Pick<Unpacked, 'foreignLabel' | 'keyTrouble'>,
 ): void {

@@ -2,8 +2,9 @@
 // mapped into IPv6 counts as the IPv4 address.
 
 import { type Address, isMappedIpv4 } from '../../base/address.ts'
-import type { Network } from '../../contract/config.ts'
-import { drop, log, type Parts } from './parts.ts'
+import type { Config, Network } from '../../contract/config.ts'
+import type { CheckContext } from '../../wire/semantics.ts'
+import { drop, log, type Port } from './parts.ts'
 
 /** Allowed networks of one family and size, by the bytes that their addresses share. */
 interface Blocks {
@@ -53,7 +54,7 @@ function prefixOf(ip: Uint8Array, bits: number): string {
  * Whether a packet or stream comes from outside the allowed networks; if so, counts and logs it. A
  * strict member, like memberlist, checks only the addresses inside messages.
  */
-export function isOutside(parts: Parts, from: Address): boolean {
+export function isOutside(parts: Port, from: Address): boolean {
   if (parts.config.strict || parts.check.ipAllowed?.(from.ip) !== false) return false
   drop(parts, 'addr')
   log(parts, 'warn', 'outside', OUTSIDE, { from: String(from) })
@@ -62,3 +63,15 @@ export function isOutside(parts: Parts, from: Address): boolean {
 
 const OUTSIDE =
   'ignored somebody outside the allowed networks; if it is a member behind a gateway, allow that too'
+
+/** The rules by which a node of this configuration accepts messages. */
+export function checkContext(config: Config, allows: (ip: Uint8Array) => boolean): CheckContext {
+  const { ip } = config.advertise
+  const isLoopback = ip.length === 4 ? ip[0] === 127 : config.advertise.host === '::1'
+  return {
+    loopbackAllowed: isLoopback,
+    strict: config.strict,
+    dRange: config.application === 'serf' ? { min: 2, max: 5 } : { min: 0, max: 0 },
+    ipAllowed: allows,
+  }
+}

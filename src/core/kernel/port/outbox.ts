@@ -61,6 +61,8 @@ export class Outbox {
   readonly user = new TransmitQueue(QUEUE_MAX, ({ message }) => this.#news.push(message))
   /** Our own user messages that wait for room in the user queue. */
   readonly backlog = new Backlog(this.user)
+  /** Caches `lowestEventVersion` for one revision of the member table. */
+  reach = { revision: -1, version: 0 }
   readonly #members: Members
   readonly #codec: PacketCodec
   readonly #rules: OutboxRules

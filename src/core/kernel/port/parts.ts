@@ -1,36 +1,45 @@
-// The context that all handlers share: the parts of the core, the time of the present step, and
-// functions to count, log and report. Built by assemble.ts.
+// The context of a step. `Port` is what the kernel offers its services, `Service` is what they offer
+// the kernel, and `Parts` adds the fields that only the kernel uses.
+//
+// There is one such object for each node. Each service keeps its data in one more field of it, which
+// no type of the kernel names.
 
 import type { Random } from '../../base/random.ts'
 import type { Timers } from '../../base/timers.ts'
 import type { TokenBucket } from '../../base/token-bucket.ts'
 import type { Config } from '../../contract/config.ts'
 import type { Refusal } from '../../contract/counter-names.ts'
-import type { CommandId, Effect, Millis, Notice, Obstacle, Outcome } from '../../contract/io.ts'
-import type { EventLog } from '../../events/log/events.ts'
-import type { ReplicationState, StateTask } from '../../replication/replication-state.ts'
-import type { SerfSide } from '../../serf/serf-data.ts'
+import type {
+  Command,
+  CommandId,
+  Effect,
+  Millis,
+  Notice,
+  Obstacle,
+  Outcome,
+} from '../../contract/io.ts'
 import type { PacketCodec } from '../../wire/packet.ts'
 import type { CheckContext } from '../../wire/semantics.ts'
 import type { WireSettings } from '../../wire/settings.ts'
 import type { Awareness } from '../swim/awareness.ts'
+import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
 import type { Membership } from '../swim/membership.ts'
 import type { OwnNameConflict } from '../swim/own-name-conflict.ts'
 import type { PendingPings } from '../swim/pending-pings.ts'
 import type { ProbeRound } from '../swim/probe.ts'
-import type { Draining } from '../tables/backlog.ts'
 import type { Departed } from '../tables/departed.ts'
 import type { EvidenceLog } from '../tables/evidence-log.ts'
 import type { JoinFlood } from '../tables/join-flood.ts'
 import type { Questions } from '../tables/open-queries.ts'
-import type { Exchanges } from '../tables/open-streams.ts'
+import type { Exchange, Exchanges } from '../tables/open-streams.ts'
 import type { Seeds } from '../tables/seeds.ts'
 import type { Counters, LogGate } from './counters.ts'
+import type { Facts, LeaveStep, News } from './news.ts'
 import type { Outbox } from './outbox.ts'
 import type { ViewChecksum } from './views.ts'
 
-/** The timers of the core, by `kind`; handlers.ts connects them to code. */
+/** The timers of the kernel, by `kind`; handlers.ts connects them to code. */
 export type Timer =
   | { readonly kind: 'probe-tick' }
   | { readonly kind: 'probe-direct'; readonly seqNo: number }
@@ -63,26 +72,17 @@ export type Timer =
   /** Continues long work, such as inflating and merging. */
   | { readonly kind: 'work' }
   | { readonly kind: 'leave'; readonly id: CommandId }
-  | { readonly kind: 'leave-intent' }
-  /** A leaving node still has messages of its own to send. */
-  | { readonly kind: 'drain'; readonly draining: Draining }
-  /** Removes a member that was still here when Serf asked for it. */
-  | { readonly kind: 'prune'; readonly name: string }
   | { readonly kind: 'question'; readonly id: number }
-  /** No member has sent the Lamport time of events yet, after this many tries. */
-  | { readonly kind: 'event-clock'; readonly tries: number }
-  /** Sends a digest of events, and asks for missing ones. */
-  | { readonly kind: 'events' }
-  /** Sends our waiting events of a stream. */
-  | { readonly kind: 'batches' }
-  | { readonly kind: 'state'; readonly task: StateTask }
+  /** A timer of a service, which brings its own code. */
+  | { readonly kind: 'service'; readonly run: () => void }
 
-export interface Parts {
+export interface Port {
+  /** In the order in which they get news and messages. */
+  readonly services: readonly Service[]
   readonly config: Config
   readonly random: Random
   readonly counters: Counters
   readonly timers: Timers<Timer>
-  readonly codec: PacketCodec
   /** Label, keys and options that packets and streams share. */
   readonly wire: WireSettings
   /** Depends on our own address, which may change. */
@@ -90,18 +90,12 @@ export interface Parts {
   readonly members: Members
   readonly membership: Membership
   readonly departed: Departed
-  readonly pendingPings: PendingPings
-  readonly awareness: Awareness
   readonly evidenceLog: EvidenceLog
   readonly outbox: Outbox
   readonly viewChecksum: ViewChecksum
   readonly exchanges: Exchanges
   readonly seeds: Seeds
-  readonly joinFlood: JoinFlood
-  readonly events: EventLog
-  readonly serf: SerfSide
   readonly questions: Questions
-  readonly state: ReplicationState
   /** Reasons why other members do not accept us or our events; changed by readiness-blockers.ts alone. */
   readonly obstacles: Map<Obstacle['kind'], Obstacle>
   readonly budgets: Budgets
@@ -110,6 +104,18 @@ export interface Parts {
   now: Millis
   /** Wall clock minus `now`. */
   wallOffsetMs: Millis
+  started: boolean
+  /** The phase of our gossip ticks within the interval. */
+  gossipPhase: Millis
+  /** The effects of the present step so far. */
+  effects: Effect[]
+}
+
+export interface Parts extends Port {
+  readonly codec: PacketCodec
+  readonly pendingPings: PendingPings
+  readonly awareness: Awareness
+  readonly joinFlood: JoinFlood
   /** How late the last tick was. */
   lagMs: Millis
   probe: ProbeRound | undefined
@@ -117,7 +123,6 @@ export interface Parts {
   keyEdition: number | undefined
   /** Another address at which members hold our own name. */
   ownNameConflict: OwnNameConflict | undefined
-  started: boolean
   /** The `leave` command that ends when our leave message was sent often enough. */
   leaveId: CommandId | undefined
   /** The highest accusation that we have not refuted yet, because refutations are limited. */
@@ -126,10 +131,25 @@ export interface Parts {
   changedMs: Millis
   /** When the changes began after which member tables are compared. */
   changesSinceMs: Millis
-  /** The phase of our gossip ticks within the interval. */
-  gossipPhase: Millis
-  /** The effects of the present step so far. */
-  effects: Effect[]
+}
+
+/** A service on top of the kernel. `Own` is the port together with the data of this service. */
+export interface Service<Own extends Port = Port> {
+  readonly commands?: Partial<Commands<Own, Command['kind']>>
+  observe(parts: Own, news: News): void
+  /** Handles a user message. False if it is not for this service. */
+  receive(parts: Own, payload: Uint8Array, from: Member | undefined): boolean
+  /** The same for a stream that another node has opened. The service then answers or ends it. */
+  serve?(parts: Own, exchange: Exchange, payload: Uint8Array): boolean
+  /** Finishes its work before the node leaves, and then calls `next`. */
+  leave?(parts: Own, step: LeaveStep): void
+  /** Drops the data of a member that an operator removes. False if there was none. */
+  remove?(parts: Own, name: string): boolean
+  readonly facts?: { readonly [Name in keyof Facts]?: (parts: Own) => Facts[Name] }
+}
+
+export type Commands<Own, Kind extends Command['kind']> = {
+  readonly [K in Kind]: (parts: Own, command: Extract<Command, { kind: K }>, id: CommandId) => void
 }
 
 /**
@@ -149,22 +169,41 @@ export interface Budgets {
   readonly earlyPushPull: TokenBucket
   /** Rows sent to new nodes. Beyond it, this node refers them to other members. */
   readonly joinRows: TokenBucket
-  /** Packets with events that other members have missed. */
-  readonly repairs: TokenBucket
 }
 
+export function tellServices(parts: Port, news: News): void {
+  for (const service of parts.services) service.observe(parts, news)
+}
+
+/** Asks the first service that knows this fact. */
+export function factOf<Name extends keyof Facts>(parts: Port, name: Name): Facts[Name] | undefined {
+  return parts.services.find(({ facts }) => facts?.[name])?.facts?.[name]?.(parts)
+}
+
+/** Sets a timer of a service, in place of the one with this key. */
+export function setTimer(
+  { timers }: Pick<Port, 'timers'>,
+  key: string,
+  at: Millis,
+  run: () => void,
+): void {
+  timers.set(key, at, { kind: 'service', run })
+}
+
+export const DONE: Outcome = { kind: 'ok' }
+
 /** The time of the wall clock, as Unix time. */
-export function wallMs({ now, wallOffsetMs }: Pick<Parts, 'now' | 'wallOffsetMs'>): Millis {
+export function wallMs({ now, wallOffsetMs }: Pick<Port, 'now' | 'wallOffsetMs'>): Millis {
   return now + wallOffsetMs
 }
 
 /** Sends a notice to the host. */
-export function notify(parts: Pick<Parts, 'effects'>, notice: Notice): void {
+export function notify(parts: Pick<Port, 'effects'>, notice: Notice): void {
   parts.effects.push({ kind: 'notify', notice })
 }
 
 /** Reports the outcome of a command to the host. */
-export function done(parts: Pick<Parts, 'effects'>, id: CommandId, outcome: Outcome): void {
+export function done(parts: Pick<Port, 'effects'>, id: CommandId, outcome: Outcome): void {
   notify(parts, { kind: 'done', id, outcome })
 }
 
@@ -172,7 +211,7 @@ type Level = 'debug' | 'info' | 'warn' | 'error'
 
 /** Logs a line, at most one for each `reason` in 10 s. */
 export function log(
-  parts: Pick<Parts, 'effects' | 'logGate' | 'now'>,
+  parts: Pick<Port, 'effects' | 'logGate' | 'now'>,
   level: Level,
   reason: string,
   message: string,
@@ -185,6 +224,6 @@ export function log(
 }
 
 /** Counts a received message that is dropped. */
-export function drop(parts: Pick<Parts, 'counters'>, reason: Refusal): void {
+export function drop(parts: Pick<Port, 'counters'>, reason: Refusal): void {
   parts.counters.add(`rx_drop_${reason}_total`)
 }

@@ -4,10 +4,12 @@
 // dissemination, Voulgaris & van Steen 2007). Under load, budgets leave rumors to the ticks, where
 // packets are fuller.
 
+import { encodeMessage } from '../../wire/messages.ts'
 import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
+import type { OwnOptions } from '../tables/backlog.ts'
 import type { Rumor } from '../tables/transmit-queue.ts'
-import type { Parts } from './parts.ts'
+import { drop, type Port } from './parts.ts'
 
 /** The share of a rumor's copies that is sent at once. The rest covers losses at the ticks. */
 const EAGER_SHARE = 0.7
@@ -26,7 +28,7 @@ export type Urgency = 'urgent' | 'calm'
 const EAGER_KEY = { urgent: 'eager:urgent', calm: 'eager:calm' } as const
 
 /** Schedules the sending of a new rumor, now or as soon as the budget allows. */
-export function scheduleEager(parts: Parts, urgency: Urgency): void {
+export function scheduleEager(parts: Port, urgency: Urgency): void {
   if (!parts.started) return
   const { timers, budgets, config, now } = parts
   const key = EAGER_KEY[urgency]
@@ -40,7 +42,7 @@ export function scheduleEager(parts: Parts, urgency: Urgency): void {
 }
 
 /** Sends new rumors at once: urgent ones to many members, calm ones to a few. */
-export function sendEagerly(parts: Parts, urgency: Urgency): void {
+export function sendEagerly(parts: Port, urgency: Urgency): void {
   const { outbox, members } = parts
   parts.timers.clear(EAGER_KEY.calm)
   dropWellKnown(parts)
@@ -88,7 +90,7 @@ function isAlive({ status }: Member): boolean {
  * all others. A member that is partly cut off would spend its few copies on members that it cannot
  * reach. Its accusations could then not be refuted, and its own refutations would not arrive.
  */
-export function gossipToLastContacts(parts: Parts): void {
+export function gossipToLastContacts(parts: Port): void {
   const { config, members, outbox } = parts
   if (config.strict) return
   const qualifies = receiverTest(parts)
@@ -98,7 +100,7 @@ export function gossipToLastContacts(parts: Parts): void {
 }
 
 /** Runs a gossip round, and schedules the next one while rumors are left. */
-export function gossipRound(parts: Parts): void {
+export function gossipRound(parts: Port): void {
   const { outbox, members, config } = parts
   if (!config.strict) dropWellKnown(parts)
   refill(parts)
@@ -114,7 +116,7 @@ export function gossipRound(parts: Parts): void {
 /**
  * Schedules the next tick. Each member keeps its own phase, so that they do not all send at once.
  */
-function scheduleTick(parts: Parts): void {
+function scheduleTick(parts: Port): void {
   const { timers, config, outbox, now } = parts
   const every = config.gossipIntervalMs
   if (every === 0 || timers.has('gossip') || (outbox.isEmpty && !config.strict)) return
@@ -127,7 +129,7 @@ function scheduleTick(parts: Parts): void {
  * Returns the test for members that may receive rumors: not those that left, and dead ones only for
  * a while.
  */
-function receiverTest(parts: Parts): (member: Member) => boolean {
+function receiverTest(parts: Port): (member: Member) => boolean {
   const { members, config, now } = parts
   const exclusive = parts.outbox.isExclusive
   // A leaving member sends its last rumors to living members only.
@@ -141,36 +143,36 @@ function receiverTest(parts: Parts): (member: Member) => boolean {
 }
 
 /** Moves our own waiting messages to the places that have become free in the queue. */
-export function refill(parts: Parts): void {
+export function refill(parts: Port): void {
   const { outbox, now } = parts
   if (outbox.backlog.size > 0)
     outbox.backlog.refill(now, { digestsSuffice: doDigestsSuffice(parts) })
 }
 
 /** Whether every member that may receive our events understands digests of them. */
-export function doDigestsSuffice(parts: Parts): boolean {
+export function doDigestsSuffice(parts: Port): boolean {
   return lowestEventVersion(parts) >= 7
 }
 
 /** The lowest version of hearsay's messages among the receivers of events; 0 beside Serf. */
-export function lowestEventVersion({ events, members, config }: Parts): number {
+export function lowestEventVersion({ outbox, members, config }: Port): number {
   const { revision } = members
-  if (events.reach.revision === revision) return events.reach.version
+  if (outbox.reach.revision === revision) return outbox.reach.version
   let version = config.strict ? 0 : members.self.hearsayVersion
   for (const row of members.rows) {
     const hearsEvents = row.hearsay || config.application === 'serf'
     if (hearsEvents && !row.isGone) version = Math.min(version, row.hearsayVersion)
   }
-  events.reach = { revision, version }
+  outbox.reach = { revision, version }
   return version
 }
 
-function eagerCopies(parts: Parts): number {
+function eagerCopies(parts: Port): number {
   return Math.round(parts.outbox.limit * EAGER_SHARE)
 }
 
 /** Removes rumors that we have sent, and that other members have sent us often enough. */
-function dropWellKnown({ outbox }: Parts): void {
+function dropWellKnown({ outbox }: Port): void {
   const { limit, membership, user } = outbox
   const isOver = (rumor: Rumor) => isWellKnown(rumor, limit)
   membership.removeWhere(isOver)
@@ -185,4 +187,23 @@ function dropWellKnown({ outbox }: Parts): void {
 function isWellKnown({ transmissions, echoes, repaired }: Rumor, limit: number): boolean {
   if (transmissions === 0 || echoes < ECHOES_ENOUGH) return false
   return repaired || transmissions + echoes >= limit + ECHOES_SPARE
+}
+
+/** Sends all members `payload`; false if too many messages wait already. A leaf passes no event on. */
+export function queueUserRumor(parts: Port, payload: Uint8Array, options: OwnOptions): boolean {
+  const { outbox, members, now } = parts
+  if (members.self.isLeaf && options.inDigests === true && options.own !== true) return true
+  const message = encodeMessage({ kind: 'user', payload })
+  if (!members.hasPeers) outbox.backlog.makeRoom()
+  const isQueued =
+    options.own === true
+      ? outbox.backlog.add(message, options, now)
+      : outbox.queueUserRumor(message, options) !== undefined
+  if (!isQueued) {
+    drop(parts, 'queue_full')
+    return false
+  }
+  refill(parts)
+  scheduleEager(parts, 'urgent')
+  return true
 }

@@ -11,8 +11,8 @@ import {
   encodeCaseRequest,
 } from '../../wire/case-messages.ts'
 import { drop, type Parts } from '../port/parts.ts'
+import { closeQuestion, openQuestion, sendBytes } from '../port/questions.ts'
 import type { Member } from '../swim/member.ts'
-import { closeQuestion, openQuestion, sendBytes } from './view-queries.ts'
 
 /** Asks these members about another one; outcome `case`. */
 export function askCase(

@@ -15,8 +15,8 @@ import {
 import { KEY_ID_BYTES, keyId, keyProblem } from '../../wire/sealing.ts'
 import { type Keys, openingOf } from '../../wire/settings.ts'
 import { done, drop, log, notify, type Parts } from '../port/parts.ts'
+import { closeQuestion, openQuestion, sendBytes } from '../port/questions.ts'
 import type { Member } from '../swim/member.ts'
-import { closeQuestion, openQuestion, sendBytes } from './view-queries.ts'
 
 // ---- asking -------------------------------------------------------------------------------
 

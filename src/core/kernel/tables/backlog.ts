@@ -2,7 +2,6 @@
 // They enter it a few at a time, because Serf agents and earlier releases drop events that lie 512
 // behind the latest.
 
-import type { CommandId, Millis } from '../../contract/io.ts'
 import type { RumorOptions, TransmitQueue } from './transmit-queue.ts'
 
 /** The most own messages that may wait, including those in the transmit queue. */
@@ -29,17 +28,6 @@ export interface OwnOptions extends RumorOptions {
   readonly inDigests?: boolean
   /** Called when the message leaves the backlog. */
   readonly begun?: (() => void) | undefined
-}
-
-/** A `leave` command that waits for the backlog. */
-export interface Draining {
-  readonly id: CommandId
-  /** When the command must be answered. */
-  readonly untilMs: Millis
-  /** When the node leaves at the earliest. */
-  readonly leaveFromMs: Millis
-  /** When the node leaves at the latest, even if messages still wait. */
-  readonly leaveByMs: Millis
 }
 
 export class Backlog {

@@ -3,7 +3,7 @@
 
 import type { Address } from '../../base/address.ts'
 import type { CommandId, JoinFailure, JoinTarget, StreamId } from '../../contract/io.ts'
-import type { NodeState } from '../../wire/messages.ts'
+import type { NodeState, StreamMessage } from '../../wire/messages.ts'
 import type { StreamReader } from '../../wire/stream.ts'
 import type { StreamOutcome } from '../swim/probe.ts'
 
@@ -33,8 +33,12 @@ export type Purpose =
       /** Receives the outcome; without it, the probe or name check with this number does. */
       readonly ended?: ((outcome: StreamOutcome) => void) | undefined
     }
-  /** Fetches state that we lack from the member of this name. */
-  | { readonly kind: 'pull'; readonly name: string; readonly request: Uint8Array }
+  /** A request of a service. `ended` receives the answer, or undefined if the stream has failed. */
+  | {
+      readonly kind: 'request'
+      readonly request: Uint8Array
+      readonly ended: (answer: StreamMessage | undefined) => void
+    }
   /** Sends a user message; without `id`, no command waits for it. */
   | { readonly kind: 'user'; readonly id: CommandId | undefined; readonly request: Uint8Array }
 
@@ -44,6 +48,8 @@ export interface Exchange {
   readonly purpose: Purpose
   readonly reader: StreamReader
   isOpen: boolean
+  /** Set by a service that has answered, and waits until the asker ends the stream. */
+  onEnd?: () => void
 }
 
 /** A received table that is not completely merged yet. */
@@ -128,6 +134,7 @@ export class Exchanges {
     if (exchange === undefined) return
     this.#exchangeByStream.delete(stream)
     this.busy.delete(stream)
+    exchange.onEnd?.()
     if (exchange.purpose.kind === 'accepted') this.#accepted--
   }
 }

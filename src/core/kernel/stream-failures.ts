@@ -1,0 +1,81 @@
+// Passes the failure of a dialled stream on to the join, probe or service that waits for it.
+
+import type { CloseReason, JoinFailure } from '../contract/io.ts'
+import type { PingPurpose } from './port/dialling.ts'
+import { silenceText } from './port/foreign-clusters.ts'
+import { log, notify, type Parts } from './port/parts.ts'
+import type { ProbeRound, StreamOutcome } from './swim/probe.ts'
+import type { Exchange, PushPullPurpose } from './tables/open-streams.ts'
+
+/** Handles a dialled stream that ended without its answer. */
+export function failed(parts: Parts, exchange: Exchange, reason: CloseReason, detail = ''): void {
+  const { purpose } = exchange
+  if (purpose.kind === 'accepted') return
+  if (purpose.kind === 'user') {
+    if (exchange.isOpen || purpose.id === undefined) return
+    return notify(parts, { kind: 'done', id: purpose.id, outcome: { kind: 'timeout' } })
+  }
+  if (purpose.kind === 'request') return purpose.ended(undefined)
+  if (purpose.kind === 'ping') {
+    return streamPinged(parts, purpose, pingOutcome(reason, exchange.isOpen))
+  }
+  // The peer closed the stream after our message, without an answer. A node with another label or
+  // key does so.
+  const silent = exchange.isOpen && detail === '' && (reason === 'end' || reason === 'reset')
+  if (silent) return joinFailed(parts, purpose, 'silent', silenceText(parts.wire))
+  joinFailed(parts, purpose, detail === '' ? reason : 'garbage', detail || DETAIL[reason])
+}
+
+const DETAIL: Readonly<Record<CloseReason, string>> = {
+  end: 'the connection closed before the answer was complete',
+  refused: 'connection refused: no process listens on this port',
+  unreachable: 'no route: the address may not exist',
+  timeout: 'no answer in time: the address is wrong, or a firewall drops TCP',
+  reset: 'the connection was reset',
+  limit: 'this node has too many connections',
+}
+
+/** Reports a failed push/pull to the code that started it, or else to the log. */
+export function joinFailed(
+  parts: Parts,
+  { target, ended }: PushPullPurpose,
+  reason: JoinFailure['reason'],
+  detail: string,
+): void {
+  parts.counters.add('push_pulls_failed_total')
+  if (ended !== undefined) return ended({ reason, detail })
+  const fields = { with: target.seed, reason, detail }
+  log(parts, 'debug', `push-pull:${target.seed}`, 'a push/pull failed', fields)
+}
+
+/** Records the outcome of a ping over a stream. It counts when the round ends. */
+export function streamPinged(
+  parts: Parts,
+  { seqNo, ended }: PingPurpose,
+  outcome: StreamOutcome,
+): void {
+  if (ended !== undefined) return ended(outcome)
+  if (parts.probe?.seqNo !== seqNo) return parts.pendingPings.noteStream(seqNo, outcome)
+  parts.probe.stream = outcome
+  parts.probe.streamMs = parts.now
+  if (outcome === 'refused' && !parts.config.strict) endSoon(parts, parts.probe)
+}
+
+/** The share of the probe timeout that relays still get once the process is known to be gone. */
+const REFUSED_SHARE = 0.2
+
+/**
+ * Ends the round early after a refused stream, because no process listens there. A relay that
+ * reaches the member can still answer within this time.
+ */
+function endSoon(parts: Parts, probe: ProbeRound): void {
+  const at = parts.now + parts.config.probeTimeoutMs * REFUSED_SHARE
+  if (at >= probe.endMs) return
+  probe.isCutShort = true
+  parts.timers.set('probe-end', at, { kind: 'probe-end', seqNo: probe.seqNo })
+}
+
+function pingOutcome(reason: CloseReason, isOpen: boolean): StreamOutcome {
+  if (reason === 'timeout') return isOpen ? 'silent' : 'timeout'
+  return reason === 'end' || reason === 'limit' ? 'reset' : reason
+}
