@@ -331,7 +331,7 @@ const rows: readonly TestedRow[] = [
     name: 'returned-stays-packed',
     defect: 'does not acknowledge the packed feed of a returned member',
     aim: 'scenarios/state/packed-feeds',
-    file: 'replication/member-changes.ts',
+    file: 'replication/counted-members.ts',
     find: 'if (isHere) store.unpackNewestOf(name)',
     replace: '',
   },

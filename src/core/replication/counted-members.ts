@@ -1,17 +1,26 @@
-// Follows the members that hold state: how many count for a majority, and which failed ones may
-// still return. Newcomers learn from their neighbours how many members counted before them.
+// Acts on the verdicts of `../majority/`: follows the members that hold state, ends deployments, and
+// tells the neighbours.
+//
+// A member is living, missing (failed, but it still counts), or gone. Invariant: a failure alone does
+// not lower the number that a majority needs. A newcomer never saw the missing members, and would take
+// its side of a partition for the whole cluster. So its neighbours send it their names.
 
 import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
+import { hasFeed, isNewerHalf, mayBeReplaced, NEWER_MS } from '../majority/ages.ts'
 import type { CountedMembers, FailedMember } from '../majority/counted-members.ts'
-import { encodeMissing, type StateMissing } from '../wire/state-messages.ts'
+import { hasSeenReplacement, judgeDeployment, mayFollow, TELL_MS } from '../majority/deployments.ts'
+import { majorityOf } from '../majority/majority.ts'
+import { encodeDeployed, encodeMissing, type StateMissing } from '../wire/state-messages.ts'
 import { keepClusterSize } from './disk-records.ts'
+import { openOwned } from './generations.ts'
 import { giveUpLeases } from './lease-ages.ts'
 import { isOver } from './leases.ts'
-import { keepMs, neighbours } from './partners.ts'
-import { reactToEviction } from './reactions.ts'
+import { isSharing, keepMs, neighbours } from './partners.ts'
+import { reactToEviction, updateLeases } from './reactions.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
+import { expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
 /** How long a member is a newcomer. */
 const NEW_MS = 30_000
@@ -120,4 +129,99 @@ export function receiveMissing(parts: PacketParts, message: StateMissing, from: 
   if (asks) return sendMissing(parts, from)
   const { living } = state.counted
   state.counted.raise(living.size + missing.filter((name) => !living.has(name)).length, missing)
+}
+
+// ---- changes of members ---------------------------------------------------------------------
+
+/** A newer member that fails within this time was short-lived. */
+const SHORT_LIFE_MS = 600_000
+
+export function reactToMember(
+  parts: LocalParts,
+  change: 'join' | 'update' | 'failed' | 'leave',
+  member: Member,
+): void {
+  // A member may have returned with tags that do not announce hearsay. It can be asked only once they do.
+  if (change === 'update') return updateLeases(parts, member.name)
+  count(parts, member)
+  updateLeases(parts, member.name)
+  if (change === 'failed') breakTie(parts, member)
+  if (hasSeenReplacement(parts)) expectTask(parts, 'forget', parts.now + FORGET_EVERY_MS)
+}
+
+function count(parts: StateFacts, member: Member): void {
+  const { name, isGone, status, hearsay, aliveSinceMs } = member
+  const { counted, store, startedMs } = parts.state
+  const { now } = parts
+  const isNewer = now >= startedMs + NEWER_MS
+  const hasLeft = status === 'left'
+  const isHere = name === parts.config.name || !isGone
+  if (!isHere) counted.drop(name, { hasLeft, aliveSinceMs, nowMs: now, keepMs: keepMs(parts) })
+  else if (hearsay) counted.join(name, now, isNewer ? now + SHORT_LIFE_MS : undefined)
+  if (isHere) store.unpackNewestOf(name)
+  parts.state.countedMs = Number.NEGATIVE_INFINITY
+}
+
+// ---- equal halves and deployments -----------------------------------------------------------
+
+/**
+ * Whether the members that have answered are a majority. A half counts here only until the silent members
+ * are found dead. Then `breakTie` decides once, so that later changes in a half cannot make it the newer one.
+ */
+export function isMajority(parts: LocalParts, names: readonly string[]): boolean {
+  const { living, size } = recounted(parts)
+  return (
+    names.length >= majorityOf(size) || (living.size > names.length && isNewerHalf(parts, names))
+  )
+}
+
+/** After a failure: lowers the cluster size by one if exactly the newer half is left. */
+function breakTie(parts: LocalParts, failed: Member): void {
+  const { counted } = parts.state
+  if (failed.hearsay) counted.checkTie(failed.seenMs ?? failed.metMs)
+  if (2 * counted.living.size !== counted.size) return
+  updateCounted(parts)
+  if (isNewerHalf(parts, [...counted.living])) counted.winTie(parts.now)
+}
+
+/** Opens an empty feed, unless this node has a feed. */
+function showAge(parts: LocalParts): void {
+  if (!isSharing(parts) || hasFeed(parts, parts.config.name)) return
+  openOwned(parts)
+  expectTask(parts, 'spread', parts.now)
+}
+
+/** After joins: shows the age of this node if newer members may replace it. */
+export function showAgeIfOlder(parts: LocalParts): void {
+  if (mayBeReplaced(parts)) showAge(parts)
+}
+
+/**
+ * Stops counting the failed members if the living ones have replaced them, and tells the neighbours.
+ * Returns whether this must run again even in a cluster without state.
+ */
+export function endDeployment(parts: PacketParts): boolean {
+  const { state, config, now } = parts
+  if (config.stateEvictAfterMs === 0) return false
+  const { hasSeen, needsAge, hasEnded } = judgeDeployment(parts)
+  if (needsAge) showAge(parts)
+  if (hasEnded) forgetMissing(parts)
+  if (now > state.deployedMs + TELL_MS || !state.counted.isComplete) return hasSeen
+  for (const member of neighbours(parts)) sendState(parts, member, encodeDeployed())
+  return true
+}
+
+function forgetMissing(parts: LocalParts): void {
+  const { state, now } = parts
+  for (const name of state.counted.missing) reactToEviction(parts, name, 'failed')
+  state.counted.forgetMissing()
+  state.deployedMs = now
+  updateCounted(parts)
+  expectTask(parts, 'forget', now + FORGET_EVERY_MS)
+}
+
+/** Handles the news of a neighbour that a deployment has ended. */
+export function receiveDeployed(parts: LocalParts, from: Member): void {
+  if (mayFollow(recounted(parts), from, parts.now) && parts.config.stateEvictAfterMs > 0)
+    forgetMissing(parts)
 }

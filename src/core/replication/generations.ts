@@ -3,6 +3,7 @@
 // new generation begins, and replaces it. With a data folder, a generation is on disk before it begins.
 
 import { drop, log, wallMs } from '../kernel/port/parts.ts'
+import { startedAt } from '../majority/ages.ts'
 import { type FeedId, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { OwnFeed, type Write } from '../state/own-feed.ts'
 import { withoutEndedLease } from './leases.ts'
@@ -22,11 +23,6 @@ export function openOwned(parts: LocalParts): OwnFeed {
 export function openShared(parts: LocalParts): OwnFeed {
   parts.state.shared ??= begin(parts, SHARED_CHANNEL, firstGeneration(parts), [])
   return parts.state.shared
-}
-
-/** The wall time at which this run started, by the present clock. */
-export function startedAt(parts: StateFacts): number {
-  return Math.floor(wallMs(parts) - (parts.now - parts.state.startedMs))
 }
 
 /** The start of this run, however late it first writes: other members read its age from it. */

@@ -8,8 +8,13 @@ import { compareWith, receiveSync } from './anti-entropy.ts'
 import { catchUpTick, noteAnswer } from './catching-up.ts'
 import { checkClock, checkClockOnce, receiveContent, sendContent } from './checksums.ts'
 import { compactFeeds } from './compacting.ts'
-import { informNewcomers, receiveMissing, updateCounted } from './counted-members.ts'
-import { endDeployment, receiveDeployed } from './deployments.ts'
+import {
+  endDeployment,
+  informNewcomers,
+  receiveDeployed,
+  receiveMissing,
+  updateCounted,
+} from './counted-members.ts'
 import { updateDormant } from './dormant-feeds.ts'
 import { retryEarlyFeeds } from './early-feeds.ts'
 import { beatTick, receiveBeats } from './heartbeats.ts'

@@ -5,7 +5,7 @@ import { Timers } from '../base/timers.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
 import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'
-import { CountedMembers } from '../majority/counted-members.ts'
+import { Count } from '../majority/majority.ts'
 import type { Agreement } from '../state/agreement.ts'
 import { AnsweredPulls } from '../state/answered-pulls.ts'
 import { CatchUps } from '../state/catch-ups.ts'
@@ -71,10 +71,11 @@ export interface Early extends FeedId {
   readonly ms: number
 }
 
-export class ReplicationState {
+export class ReplicationState extends Count {
   readonly runTask: (task: StateTask) => void
 
   constructor(runTask: (task: StateTask) => void = () => {}) {
+    super()
     this.runTask = runTask
   }
 
@@ -134,11 +135,6 @@ export class ReplicationState {
   readonly earlyFeeds = new Timers<FeedId>()
 
   // ---- forgetting
-  readonly counted = new CountedMembers()
-  /** When `counted` was compared with the member table, unless a member has changed since. */
-  countedMs = NEVER
-  /** When this node stopped counting the members that a deployment had replaced. */
-  deployedMs = NEVER
   /** The agreement that is being reached, and the time of the last complete one. */
   agreement: Agreement | undefined
   agreedMs = NEVER
@@ -207,9 +203,6 @@ export class ReplicationState {
   readonly invalidMessages = new InvalidMessages()
 
   // ---- statistics
-  startedMs = 0
-  /** When this node received its first table, or its mass start ended. Members known by then are not newcomers. */
-  joinedMs: number | undefined
   /** How far recent stamps of others were ahead of our clock. */
   readonly ahead = new RecentMaximum()
   readonly stability = new Stability()
