@@ -25,7 +25,7 @@ import { step } from './kernel/step.ts'
 import { unconfirmedWrites } from './replication/handing-over.ts'
 import { stateTimers } from './replication/handlers.ts'
 import { keepMs } from './replication/partners.ts'
-import { ReplicationState } from './replication/replication-state.ts'
+import { makeReplicationState, type StateTask } from './replication/replication-state.ts'
 import { stateService } from './replication/service.ts'
 import type { StateParts } from './replication/state-parts.ts'
 import { readsOf } from './replication/state-reads.ts'
@@ -52,7 +52,8 @@ export class Core implements Machine, Reads {
     if (config.application === 'serf') services.push(serfService)
     this.#parts = Object.assign(assemble(config, given, services as Service[]), {
       events: new EventLog(),
-      state: new ReplicationState((task) => stateTimers[task](this.#parts)),
+      state: makeReplicationState(),
+      runTask: (task: StateTask) => stateTimers[task](this.#parts),
       serf: makeSerfSide(config.name),
     })
     this.state = readsOf(this.#parts)

@@ -11,11 +11,13 @@ import type { RecentValues } from '../state/recent-values.ts'
 import type { Acknowledgement, Ahead, Reach } from '../wire/acknowledgement.ts'
 import { answersSinceMs, noteAhead } from './clock-ahead.ts'
 import { replaceFormerFeed } from './generations.ts'
-import type { Early } from './replication-state.ts'
+import type { Early, Group } from './replication-state.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 
+type Uses = Exclude<Group, 'ring' | 'pull'>
+
 /** The acknowledgement for a member. */
-export function acknowledgementOf(parts: StateFacts, name: string): Acknowledgement {
+export function acknowledgementOf(parts: StateFacts<Uses>, name: string): Acknowledgement {
   const { store, shared, early, sharedEarly } = parts.state
   return {
     to: placeOf(name).high,
@@ -34,7 +36,11 @@ export function isForUs({ config }: StateFacts, { to }: Acknowledgement): boolea
 }
 
 /** How far the refused stamps of a member are in the future, unless they were accepted since. */
-function aheadOf(parts: StateFacts, refused: RecentValues<Early>, name: string): Ahead | undefined {
+function aheadOf(
+  parts: StateFacts<'held'>,
+  refused: RecentValues<Early>,
+  name: string,
+): Ahead | undefined {
   const early = refused.size === 0 ? undefined : refused.of(name, answersSinceMs(parts))
   if (early === undefined) return undefined
   const { generation, upTo } = early
@@ -46,7 +52,7 @@ function aheadOf(parts: StateFacts, refused: RecentValues<Early>, name: string):
 
 /** Notes what a member holds of our feeds. */
 export function noteAcknowledgement(
-  parts: LocalParts,
+  parts: LocalParts<Uses>,
   name: string,
   theirs: Acknowledgement,
 ): void {
@@ -60,7 +66,7 @@ export function noteAcknowledgement(
 }
 
 /** Begins a new feed: members of an earlier release have taken over the old one, and refuse more of it. */
-function noteTakenOver(parts: LocalParts, { generation, base: upTo }: Reach): void {
+function noteTakenOver(parts: LocalParts<Uses>, { generation, base: upTo }: Reach): void {
   const feed = parts.state.shared?.feed
   if (feed?.generation !== generation) return
   if (upTo > feed.replica.base) return drop(parts, 'state_astray')

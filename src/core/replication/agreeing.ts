@@ -12,8 +12,10 @@ import type { FeedRecord } from '../wire/state-parts.ts'
 import { isComplete } from './counted-members.ts'
 import type { StateFacts } from './state-parts.ts'
 
+type Uses = 'held' | 'gc' | 'count'
+
 /** Begins an agreement of the members, or completes and returns the one that is being reached. */
-export function agree(parts: StateFacts): Agreement | undefined {
+export function agree(parts: StateFacts<Uses>): Agreement | undefined {
   const { state } = parts
   const { counted, slots, agreement } = state
   if (!isComplete(parts) || slots.unsettled.size === 0) state.agreement = undefined
@@ -26,7 +28,7 @@ export function agree(parts: StateFacts): Agreement | undefined {
   return undefined
 }
 
-function begin({ state, config, now }: StateFacts): Agreement {
+function begin({ state, config, now }: StateFacts<'held' | 'count'>): Agreement {
   const baseByFeed = new Map<string, number>()
   for (const { channel, key, replica } of state.store.feeds) {
     if (channel === SHARED_CHANNEL) baseByFeed.set(key, replica.base)
@@ -36,13 +38,13 @@ function begin({ state, config, now }: StateFacts): Agreement {
 }
 
 /** Whether we hold what a member has written. */
-function holdingOf({ state }: StateFacts): (name: string, written: Reach) => boolean {
+function holdingOf({ state }: StateFacts<'held'>): (name: string, written: Reach) => boolean {
   return (name, { generation, base }) => state.store.seen(name, generation) >= base
 }
 
 /** Confirms the parts of a range in which a member's records show everything that it must hold. */
 export function noteRecords(
-  parts: StateFacts,
+  parts: StateFacts<Uses>,
   name: string,
   { range, records }: Extract<SyncItem, { kind: 'records' }>,
 ): void {
@@ -60,7 +62,7 @@ export function noteRecords(
 }
 
 /** Whether a member holds a feed as far as the agreement needs. */
-function holds(parts: StateFacts, feed: Feed, record: FeedRecord | undefined): boolean {
+function holds(parts: StateFacts<Uses>, feed: Feed, record: FeedRecord | undefined): boolean {
   // An empty feed may have been packed when the agreement began.
   const emptyBase = feed.emptyDay === undefined ? undefined : feed.replica.base
   const base = parts.state.agreement?.baseByFeed.get(feed.key) ?? emptyBase
@@ -72,7 +74,7 @@ function holds(parts: StateFacts, feed: Feed, record: FeedRecord | undefined): b
 }
 
 /** How far the members have come to agree; undefined while there is nothing to forget. */
-export function agreementViewOf(parts: StateFacts): AgreementView | undefined {
+export function agreementViewOf(parts: StateFacts<Uses>): AgreementView | undefined {
   const { agreement, counted, slots } = parts.state
   if (slots.unsettled.size === 0) return undefined
   const waitingFor = [...counted.removable, ...(agreement?.waitingFor(holdingOf(parts)) ?? [])]
@@ -80,6 +82,6 @@ export function agreementViewOf(parts: StateFacts): AgreementView | undefined {
 }
 
 /** Whether the present run of a living member writes the feed. */
-export function isPresent({ state }: StateFacts, feed: Feed): boolean {
+export function isPresent({ state }: StateFacts<'held' | 'count'>, feed: Feed): boolean {
   return state.counted.living.has(feed.name) && state.store.feedsOf(feed.name).at(-1) === feed
 }

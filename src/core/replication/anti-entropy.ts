@@ -27,9 +27,12 @@ import { exchangeWhole } from './full-sync.ts'
 import { judgeAnswer } from './leases.ts'
 import { startPull } from './pulls.ts'
 import { reactToLeases } from './reactions.ts'
+import type { Group } from './replication-state.ts'
 import { deltaRoom, payloadRoom, sendState, takeFitting } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { hurry, isLikelyEqual } from './sync-schedule.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 const PACKETS_MAX = 8
 /** After so many messages, the next comparison continues. */
@@ -37,7 +40,11 @@ const HOPS_MAX = 6
 const NO_MASKS = { equalMask: 0, pullMask: 0 }
 
 /** Begins a comparison. Returns its salt, which the answer repeats. */
-export function compareWith(parts: PacketParts, member: Member, scope: Scope = 'active'): number {
+export function compareWith(
+  parts: PacketParts<Uses>,
+  member: Member,
+  scope: Scope = 'active',
+): number {
   parts.counters.add('state_syncs_total')
   const salt = saltFor(parts, scope)
   const compared = comparedWith(parts, member, salt)
@@ -56,7 +63,7 @@ export function compareWith(parts: PacketParts, member: Member, scope: Scope = '
  * which the answer repeats.
  */
 export function askForAcknowledgement(
-  parts: PacketParts,
+  parts: PacketParts<Uses>,
   member: Member,
   salt = parts.random.bits(),
 ): number {
@@ -65,12 +72,12 @@ export function askForAcknowledgement(
 }
 
 /** Tells a member how far this node holds its feeds. */
-export function acknowledge(parts: PacketParts, member: Member): void {
+export function acknowledge(parts: PacketParts<Uses>, member: Member): void {
   send(parts, member, { hops: HOPS_MAX, salt: 0, ...NO_MASKS }, [])
 }
 
 /** Handles a message of a comparison, and answers it. */
-export function receiveSync(parts: PullParts, sync: StateSync, member: Member): void {
+export function receiveSync(parts: PullParts<Uses>, sync: StateSync, member: Member): void {
   const { salt, acknowledged, pullMask, hops } = sync
   if (!isForUs(parts, acknowledged)) return drop(parts, 'state_astray')
   noteAcknowledgement(parts, member.name, acknowledged)
@@ -86,7 +93,7 @@ export function receiveSync(parts: PullParts, sync: StateSync, member: Member): 
 }
 
 /** Notes the generation of a member, and for the agreement where it holds the same. */
-function noteFirstAnswer(parts: LocalParts, sync: StateSync, { name }: Member): void {
+function noteFirstAnswer(parts: LocalParts<Uses>, sync: StateSync, { name }: Member): void {
   reactToLeases(parts, judgeAnswer(parts, name, sync))
   const { agreement } = parts.state
   if (agreement?.opened?.salt !== sync.salt || agreement.opened.name !== name) return
@@ -95,7 +102,7 @@ function noteFirstAnswer(parts: LocalParts, sync: StateSync, { name }: Member): 
   }
 }
 
-function answer(parts: PullParts, sync: StateSync, member: Member, hasNews: boolean): void {
+function answer(parts: PullParts<Uses>, sync: StateSync, member: Member, hasNews: boolean): void {
   const { salt, hops } = sync
   if (!parts.state.answers.spend(parts.now)) return drop(parts, 'state_answers')
   const found = new Differences(parts, member.name, comparedWith(parts, member, salt))
@@ -112,7 +119,7 @@ function answer(parts: PullParts, sync: StateSync, member: Member, hasNews: bool
 }
 
 /** Asks for missing feeds, over a TCP stream if there are many. */
-function addWants(parts: PullParts, member: Member, { wants, items }: Differences): void {
+function addWants(parts: PullParts<Uses>, member: Member, { wants, items }: Differences): void {
   const fit = Math.floor((payloadRoom(parts) - SYNC_HEAD_BYTES - 4) / RECORD_BYTES)
   const mask = wants.reduce((bits, { place }) => bits | sixteenthBit(place), 0)
   if (wants.length > fit) startPull(parts, member, { mask, isOptional: true })
@@ -120,7 +127,11 @@ function addWants(parts: PullParts, member: Member, { wants, items }: Difference
 }
 
 /** Adds the deltas that fit, small ones first. Returns the sixteenths that the member must fetch. */
-function addDeltas(parts: StateFacts, member: Member, { lacking, items }: Differences): number {
+function addDeltas(
+  parts: StateFacts<'held'>,
+  member: Member,
+  { lacking, items }: Differences,
+): number {
   const room = deltaRoom(parts)
   let left = PACKETS_MAX * room
   let pullMask = 0
@@ -141,7 +152,12 @@ function addDeltas(parts: StateFacts, member: Member, { lacking, items }: Differ
 type Head = Pick<StateSync, 'hops' | 'salt' | 'equalMask' | 'pullMask'>
 
 /** Sends the items in as few packets as possible, within the budget. */
-function send(parts: PacketParts, member: Member, head: Head, items: readonly Uint8Array[]): void {
+function send(
+  parts: PacketParts<Uses>,
+  member: Member,
+  head: Head,
+  items: readonly Uint8Array[],
+): void {
   const acknowledged = acknowledgementOf(parts, member.name)
   const rest = [...items]
   for (let packets = 0; packets === 0 || (packets < PACKETS_MAX && rest.length > 0); packets++) {

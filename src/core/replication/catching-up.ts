@@ -11,8 +11,11 @@ import { exchangeWhole } from './full-sync.ts'
 import { findPartner, reachablePartners } from './partners.ts'
 import { startPull } from './pulls.ts'
 import { endDueWaits, membersNeeded, SPARE, settleQuorums, waitForQuorum } from './quorum.ts'
+import type { Group } from './replication-state.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 /** After so many comparisons, everything is fetched. */
 const COMPARISONS = 3
@@ -24,7 +27,7 @@ const UNANSWERED_MS = 250
 type Sync = Extract<Command, { kind: 'state-sync' }>
 
 /** Catches up with members; outcome `synced`. */
-export function catchUp(parts: PullParts, { peers, timeoutMs }: Sync, id: CommandId): void {
+export function catchUp(parts: PullParts<Uses>, { peers, timeoutMs }: Sync, id: CommandId): void {
   const { catchUps: progress, syncWaits } = parts.state
   if (syncWaits.groups.size === 0) progress.askedByName.clear()
   const isMajority = peers === 'majority'
@@ -39,13 +42,13 @@ export function catchUp(parts: PullParts, { peers, timeoutMs }: Sync, id: Comman
 }
 
 /** Ends the waits that are due, and goes on with the others. */
-export function catchUpTick(parts: PullParts): void {
+export function catchUpTick(parts: PullParts<Uses>): void {
   const untilMs = endDueWaits(parts, parts.state.syncWaits)
   if (parts.state.syncWaits.groups.size > 0) askDue(parts, untilMs)
 }
 
 /** Asks the members that are due, unless the budget is used up. The next tick is at `untilMs` or earlier. */
-function askDue(parts: PullParts, untilMs: number): void {
+function askDue(parts: PullParts<Uses>, untilMs: number): void {
   const { state, now } = parts
   const { catchUps, syncRounds } = state
   addMembers(parts)
@@ -58,7 +61,7 @@ function askDue(parts: PullParts, untilMs: number): void {
 }
 
 /** Adds members until enough of those that are asked may answer. Some may be dead, and not yet found. */
-function addMembers(parts: LocalParts): void {
+function addMembers(parts: LocalParts<'waits'>): void {
   const { askedByName } = parts.state.catchUps
   let lacking = Math.max(...[...parts.state.syncWaits.groups].map(({ needed }) => needed - 1))
   for (const [name, { unansweredMs }] of askedByName) {
@@ -73,7 +76,7 @@ function addMembers(parts: LocalParts): void {
 }
 
 /** Compares with a member, or fetches everything. A pull that cannot start now is tried again. */
-function ask(parts: PullParts, name: string, asked: Asked): void {
+function ask(parts: PullParts<Uses>, name: string, asked: Asked): void {
   const member = findPartner(parts, name)
   if (member === undefined) return
   const call = parts.state.catchUps.calls
@@ -97,14 +100,14 @@ function ask(parts: PullParts, name: string, asked: Asked): void {
 }
 
 /** Finishes the calls up to `call` if this was the last member that they needed. */
-function caughtUp(parts: LocalParts, asked: Asked, call: number): void {
+function caughtUp(parts: LocalParts<'waits'>, asked: Asked, call: number): void {
   asked.caughtUp = Math.max(asked.caughtUp, call)
   asked.tries = 0
   settleQuorums(parts, parts.state.syncWaits)
   askAgain(parts, asked, parts.now)
 }
 
-function askAgain(parts: LocalParts, asked: Asked, atMs: number): void {
+function askAgain(parts: LocalParts<'waits'>, asked: Asked, atMs: number): void {
   const { catchUps, syncRounds } = parts.state
   asked.againMs = atMs
   if (asked.caughtUp === catchUps.calls) return
@@ -115,7 +118,7 @@ function askAgain(parts: LocalParts, asked: Asked, atMs: number): void {
  * Handles the first answer to a comparison that this node began. Only equal stores count as caught up:
  * other answers may have several packets, some of which may be lost.
  */
-export function noteAnswer(parts: LocalParts, sync: StateSync, name: string): void {
+export function noteAnswer(parts: LocalParts<'waits'>, sync: StateSync, name: string): void {
   const { hops, salt, equalMask } = sync
   const asked = parts.state.catchUps.askedByName.get(name)
   if (hops !== 1 || asked?.comparison.salt !== salt || asked.tries === 0) return

@@ -12,9 +12,12 @@ import { rejectedBy } from './clock-ahead.ts'
 import { retryAllEarlyFeeds } from './early-feeds.ts'
 import { exchangeWhole } from './full-sync.ts'
 import { partnerTest } from './partners.ts'
+import type { Group } from './replication-state.ts'
 import { sendState } from './rumor-packets.ts'
 import { machineWallMs, type PacketParts, type PullParts, type StateFacts } from './state-parts.ts'
 import { isClockChecked, notePeerClock } from './wall-clock.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 /** For so long after it has forgotten something, a member sends a checksum with each comparison. */
 const WATCHFUL_MS = 600_000
@@ -30,13 +33,13 @@ const ASK_SELDOM_MS = 600_000
 const ASKERS = 32
 
 /** Sends a member the checksum of what this node reads, if it is due. */
-export function sendContent(parts: PacketParts, member: Member): void {
+export function sendContent(parts: PacketParts<Uses>, member: Member): void {
   const { state, random, now } = parts
   const isWatchful = now - state.forgotMs <= WATCHFUL_MS
   if (isWatchful || random.chance(1 / SELDOM)) sendChecksum(parts, member, random.bits(), false)
 }
 
-function sendChecksum(parts: PacketParts, member: Member, salt: number, asks: boolean): void {
+function sendChecksum(parts: PacketParts<Uses>, member: Member, salt: number, asks: boolean): void {
   const { state } = parts
   if (!member.speaksV7) return
   const wallMs = machineWallMs(parts)
@@ -52,7 +55,7 @@ function sendChecksum(parts: PacketParts, member: Member, salt: number, asks: bo
 }
 
 /** Asks a few members for their time: often while ours may be wrong, later now and then. */
-export function checkClock(parts: PacketParts): void {
+export function checkClock(parts: PacketParts<Uses>): void {
   const { state, members, random, now } = parts
   const sinceMs = now - state.clockQuestion.atMs
   const isTrusted = () => isClockChecked(parts) && rejectedBy(parts) === 0
@@ -68,7 +71,7 @@ export function checkClock(parts: PacketParts): void {
 }
 
 /** Whether this node writes, has refused a stamp, or holds a key that expires. */
-function needsTime({ state }: StateFacts): boolean {
+function needsTime({ state }: StateFacts<Uses>): boolean {
   const hasRefused = state.early.size + state.sharedEarly.size > 0
   return (
     hasRefused ||
@@ -78,14 +81,14 @@ function needsTime({ state }: StateFacts): boolean {
 }
 
 /** Asks for the time at the first key that expires or is stamped in the future. It may be gone before a comparison. */
-export function checkClockOnce(parts: PacketParts): void {
+export function checkClockOnce(parts: PacketParts<Uses>): void {
   const { clockQuestion, slotEnds, sharedEarly } = parts.state
   if (Number.isFinite(clockQuestion.atMs)) return
   if (Number.isFinite(slotEnds.next) || sharedEarly.size > 0) checkClock(parts)
 }
 
 /** A checksum of the leases that we read. Members hide and show them at slightly different times. */
-function leaseSumOf({ state: { leases }, now }: StateFacts): number | undefined {
+function leaseSumOf({ state: { leases }, now }: StateFacts<'held'>): number | undefined {
   return now - leases.changedMs < LEASES_CALM_MS ? undefined : leases.sum
 }
 
@@ -93,7 +96,11 @@ function leaseSumOf({ state: { leases }, now }: StateFacts): number | undefined 
  * Notes the time of a member. Gets everything from it if it has seen the same as we have, and reads
  * something else.
  */
-export function receiveContent(parts: PullParts, content: StateContent, member: Member): void {
+export function receiveContent(
+  parts: PullParts<Uses>,
+  content: StateContent,
+  member: Member,
+): void {
   const { state, now } = parts
   const { salt, context, values, leases, wallMs, asks } = content
   if (asks) sendChecksum(parts, member, salt, false)
@@ -106,7 +113,7 @@ export function receiveContent(parts: PullParts, content: StateContent, member: 
 }
 
 /** The answer was given between our question and now; one that took long says nothing. */
-function noteClock(parts: PacketParts, { name }: Member, wallMs: Millis): void {
+function noteClock(parts: PacketParts<Uses>, { name }: Member, wallMs: Millis): void {
   const { state, now } = parts
   const tookMs = now - state.clockQuestion.atMs
   if (tookMs < ANSWER_MS && notePeerClock(parts, name, wallMs, tookMs)) retryAllEarlyFeeds(parts)

@@ -19,7 +19,7 @@ export function answersSinceMs({ config, members, now }: StateFacts): Millis {
 }
 
 /** Notes whether a member refuses our writes because of their stamps. */
-export function noteAhead(parts: LocalParts, name: string, theirs: Acknowledgement): void {
+export function noteAhead(parts: LocalParts<'own'>, name: string, theirs: Acknowledgement): void {
   for (const [channel, report] of [theirs.ahead, theirs.sharedAhead].entries()) {
     const own = parts.state.ownFeed(channel)
     // Otherwise another node has written it under our name.
@@ -35,7 +35,7 @@ export function noteAhead(parts: LocalParts, name: string, theirs: Acknowledgeme
 }
 
 /** The number of members that refuse our writes because of our clock; 0 unless they are most. */
-export function rejectedBy(parts: StateFacts): number {
+export function rejectedBy(parts: StateFacts<'own'>): number {
   const { owned, shared } = parts.state
   return Math.max(refusing(parts, owned).length, refusing(parts, shared).length)
 }

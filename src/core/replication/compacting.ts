@@ -18,8 +18,11 @@ import type { StateEntry } from '../wire/state-parts.ts'
 import { isPresent } from './agreeing.ts'
 import { v1Members } from './counted-members.ts'
 import { applyChecked, NO_RANGE } from './deltas.ts'
+import type { Group } from './replication-state.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { forgetPauseMs } from './tasks.ts'
+
+type Uses = Exclude<Group, 'waits' | 'ring'>
 
 /** Fewer feeds are not worth a new one. */
 const FEEDS_MIN = 16
@@ -35,7 +38,7 @@ const JOINED_BYTES_MAX = 524_288
 type Work = readonly [row: SlotRow, slots: ReadonlyMap<Feed, Uint8Array>]
 
 /** Now and then, writes a compacted feed if enough feeds of ended runs have slots for it. */
-export function compactFeeds(parts: LocalParts): void {
+export function compactFeeds(parts: LocalParts<Uses>): void {
   const { state, random } = parts
   const ended = state.store.feeds.filter((feed) => isEnded(parts, feed))
   const chance = forgetPauseMs(parts) / EVERY_MS / state.counted.living.size
@@ -51,14 +54,14 @@ export function compactFeeds(parts: LocalParts): void {
   applyChecked(parts, { ...id, ...NO_RANGE, upTo: entries.length, entries }, 'delta')
 }
 
-function isEnded(parts: StateFacts, feed: Feed): boolean {
+function isEnded(parts: StateFacts<'held' | 'count'>, feed: Feed): boolean {
   const { name, channel, replica, changedMs } = feed
   if (channel !== SHARED_CHANNEL || replica.size === 0 || isCompacted(name)) return false
   return parts.now - changedMs >= UNCHANGED_MS && !isPresent(parts, feed)
 }
 
 /** The keys that can be compacted in these feeds, those with the most slots first. */
-function workIn({ state }: StateFacts, feeds: readonly Feed[]): readonly Work[] {
+function workIn({ state }: StateFacts<'held' | 'gc'>, feeds: readonly Feed[]): readonly Work[] {
   const slotsByRow = new Map<SlotRow, Map<Feed, Uint8Array>>()
   for (const feed of feeds) {
     for (const { key, kind, version, value } of feed.replica.entries) {
@@ -79,7 +82,7 @@ function workIn({ state }: StateFacts, feeds: readonly Feed[]): readonly Work[] 
 }
 
 /** The entries of a compacted feed. Markers come first, so that they are there when a slot arrives. */
-function mergedEntries(parts: StateFacts, work: readonly Work[]): readonly StateEntry[] {
+function mergedEntries(parts: StateFacts<'held'>, work: readonly Work[]): readonly StateEntry[] {
   const entries: Omit<StateEntry, 'version' | 'ttlMs'>[] = []
   let [slotsLeft, bytesLeft] = [SLOTS_MAX, JOINED_BYTES_MAX]
   for (const [row, slots] of work) {
@@ -96,7 +99,7 @@ function mergedEntries(parts: StateFacts, work: readonly Work[]): readonly State
 }
 
 /** The merged slot of a key, the feeds that need a marker, and the bytes that merging it costs. */
-function mergeRow({ state }: StateFacts, row: SlotRow, slots: Work[1]) {
+function mergeRow({ state }: StateFacts<'held'>, row: SlotRow, slots: Work[1]) {
   const compacted = state.store.findAll([...row.bytesByFeed.keys()].filter(isCompacted))
   const earlier = compacted.map((feed) => [feed, row.bytesByFeed.get(feed.key) ?? EMPTY] as const)
   if (row.lattice === 'custom') return mergeCustom(row.rules, [...slots], earlier)

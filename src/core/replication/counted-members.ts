@@ -22,19 +22,21 @@ import { payloadRoom, sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'gc' | 'push' | 'sync' | 'stats' | 'count'
+
 /** How long a member is a newcomer. */
 const NEW_MS = 30_000
 /** A count of the members is used for this long, unless one joins, fails or leaves. */
 const RECOUNT_MS = 100
 
 /** The members that count now. Counting goes through all former members, which may be thousands. */
-export function recounted(parts: LocalParts): CountedMembers {
+export function recounted(parts: LocalParts<'held' | 'count'>): CountedMembers {
   if (parts.now - parts.state.countedMs >= RECOUNT_MS) updateCounted(parts)
   return parts.state.counted
 }
 
 /** Updates the lists of living, failed and left members. */
-export function updateCounted(parts: LocalParts): void {
+export function updateCounted(parts: LocalParts<'held' | 'count'>): void {
   const { state, members, departed, config, now } = parts
   const living = new Set<string>([config.name])
   const gone: FailedMember[] = []
@@ -62,7 +64,7 @@ export function updateCounted(parts: LocalParts): void {
 }
 
 /** Removes a member from the count; false if this node holds nothing of it. */
-export function removeCounted(parts: LocalParts, name: string): boolean {
+export function removeCounted(parts: LocalParts<Uses>, name: string): boolean {
   const { counted, store } = parts.state
   const isMissing = counted.removable.includes(name)
   counted.remove(name)
@@ -73,13 +75,15 @@ export function removeCounted(parts: LocalParts, name: string): boolean {
 }
 
 /** Whether all members that count are here, and follow the same rules for tombstones. */
-export function isComplete(parts: StateFacts): boolean {
+export function isComplete(parts: StateFacts<'held' | 'count'>): boolean {
   const isNoneAwaited = parts.state.counted.isComplete || areMissingGivenUp(parts)
   return isNoneAwaited && v1Members(parts).length === 0 && !seeksOthers(parts)
 }
 
 /** Whether the leases of each missing member were given up, as after its removal at another member. */
-function areMissingGivenUp({ state: { counted, leases, store } }: StateFacts): boolean {
+function areMissingGivenUp({
+  state: { counted, leases, store },
+}: StateFacts<'held' | 'count'>): boolean {
   const givenUp = counted.removable.filter((name) => {
     const feed = store.feedsOf(name).at(-1)
     const run = feed && leases.find(feed)
@@ -89,7 +93,7 @@ function areMissingGivenUp({ state: { counted, leases, store } }: StateFacts): b
 }
 
 /** Whether this node is alone and its configuration says that there are others. */
-function seeksOthers({ state, seeds, members }: StateFacts): boolean {
+function seeksOthers({ state, seeds, members }: StateFacts<'count'>): boolean {
   if (state.counted.size > 1) return false
   const isLoneSeed =
     seeds.targets.length > 0 &&
@@ -109,19 +113,23 @@ export function v1Members(parts: StateFacts): string[] {
 // ---- informing newcomers ---------------------------------------------------------------------
 
 /** Sends newcomers the names of failed members that still count. */
-export function informNewcomers(parts: PacketParts): void {
+export function informNewcomers(parts: PacketParts<'push' | 'count'>): void {
   if (parts.state.counted.missing.length === 0) return
   for (const member of neighbours(parts)) {
     if (parts.now - member.aliveSinceMs < NEW_MS) sendMissing(parts, member)
   }
 }
 
-function sendMissing(parts: PacketParts, member: Member): void {
+function sendMissing(parts: PacketParts<'push' | 'count'>, member: Member): void {
   sendState(parts, member, encodeMissing(parts.state.counted.missing, payloadRoom(parts)))
 }
 
 /** Notes which failed members another one counts, or answers that question. */
-export function receiveMissing(parts: PacketParts, message: StateMissing, from: Member): void {
+export function receiveMissing(
+  parts: PacketParts<Uses>,
+  message: StateMissing,
+  from: Member,
+): void {
   const { state, now } = parts
   const { asks, missing } = message
   if (asks && !state.answers.spend(now)) return drop(parts, 'state_answers')
@@ -137,7 +145,7 @@ export function receiveMissing(parts: PacketParts, message: StateMissing, from: 
 const SHORT_LIFE_MS = 600_000
 
 export function reactToMember(
-  parts: LocalParts,
+  parts: LocalParts<Uses>,
   change: 'join' | 'update' | 'failed' | 'leave',
   member: Member,
 ): void {
@@ -149,7 +157,7 @@ export function reactToMember(
   if (hasSeenReplacement(parts)) expectTask(parts, 'forget', parts.now + FORGET_EVERY_MS)
 }
 
-function count(parts: StateFacts, member: Member): void {
+function count(parts: StateFacts<'held' | 'count'>, member: Member): void {
   const { name, isGone, status, hearsay, aliveSinceMs } = member
   const { counted, store, startedMs } = parts.state
   const { now } = parts
@@ -168,7 +176,7 @@ function count(parts: StateFacts, member: Member): void {
  * Whether the members that have answered are a majority. A half counts here only until the silent members
  * are found dead. Then `breakTie` decides once, so that later changes in a half cannot make it the newer one.
  */
-export function isMajority(parts: LocalParts, names: readonly string[]): boolean {
+export function isMajority(parts: LocalParts<'held' | 'count'>, names: readonly string[]): boolean {
   const { living, size } = recounted(parts)
   return (
     names.length >= majorityOf(size) || (living.size > names.length && isNewerHalf(parts, names))
@@ -176,7 +184,7 @@ export function isMajority(parts: LocalParts, names: readonly string[]): boolean
 }
 
 /** After a failure: lowers the cluster size by one if exactly the newer half is left. */
-function breakTie(parts: LocalParts, failed: Member): void {
+function breakTie(parts: LocalParts<'held' | 'count'>, failed: Member): void {
   const { counted } = parts.state
   if (failed.hearsay) counted.checkTie(failed.seenMs ?? failed.metMs)
   if (2 * counted.living.size !== counted.size) return
@@ -185,14 +193,14 @@ function breakTie(parts: LocalParts, failed: Member): void {
 }
 
 /** Opens an empty feed, unless this node has a feed. */
-function showAge(parts: LocalParts): void {
+function showAge(parts: LocalParts<Uses>): void {
   if (!isSharing(parts) || hasFeed(parts, parts.config.name)) return
   openOwned(parts)
   expectTask(parts, 'spread', parts.now)
 }
 
 /** After joins: shows the age of this node if newer members may replace it. */
-export function showAgeIfOlder(parts: LocalParts): void {
+export function showAgeIfOlder(parts: LocalParts<Uses>): void {
   if (mayBeReplaced(parts)) showAge(parts)
 }
 
@@ -200,7 +208,7 @@ export function showAgeIfOlder(parts: LocalParts): void {
  * Stops counting the failed members if the living ones have replaced them, and tells the neighbours.
  * Returns whether this must run again even in a cluster without state.
  */
-export function endDeployment(parts: PacketParts): boolean {
+export function endDeployment(parts: PacketParts<Uses>): boolean {
   const { state, config, now } = parts
   if (config.stateEvictAfterMs === 0) return false
   const { hasSeen, needsAge, hasEnded } = judgeDeployment(parts)
@@ -211,7 +219,7 @@ export function endDeployment(parts: PacketParts): boolean {
   return true
 }
 
-function forgetMissing(parts: LocalParts): void {
+function forgetMissing(parts: LocalParts<'held' | 'count'>): void {
   const { state, now } = parts
   for (const name of state.counted.missing) reactToEviction(parts, name, 'failed')
   state.counted.forgetMissing()
@@ -221,7 +229,7 @@ function forgetMissing(parts: LocalParts): void {
 }
 
 /** Handles the news of a neighbour that a deployment has ended. */
-export function receiveDeployed(parts: LocalParts, from: Member): void {
+export function receiveDeployed(parts: LocalParts<'held' | 'count'>, from: Member): void {
   if (mayFollow(recounted(parts), from, parts.now) && parts.config.stateEvictAfterMs > 0)
     forgetMissing(parts)
 }

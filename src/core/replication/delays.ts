@@ -21,7 +21,7 @@ const SEEN_WITHIN = [
 ] as const
 
 /** Counts an applied delta with its latest stamp. */
-export function countDelay(parts: LocalParts, delta: Delta, latest: Stamp): void {
+export function countDelay(parts: LocalParts<'skew' | 'count'>, delta: Delta, latest: Stamp): void {
   const { state, counters, now } = parts
   const ageMs = wallMs(parts) - latest.ms
   state.ahead.note(-ageMs, now)

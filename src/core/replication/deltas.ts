@@ -11,10 +11,13 @@ import { countDelay } from './delays.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { replaceFormerFeed } from './generations.ts'
 import { reactToDelta } from './reactions.ts'
+import type { Group } from './replication-state.ts'
 import { type Checked, checkSlots, isFutureGeneration, noteEarly } from './slot-checks.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { makeRoom } from './tombstone-gc.ts'
 import { isKnown } from './unknown-members.ts'
+
+type Uses = Exclude<Group, 'waits' | 'ring'>
 
 /** The conditions under which a delta is accepted. */
 export interface Acceptance {
@@ -26,14 +29,14 @@ export interface Acceptance {
 const IN_PACKET: Acceptance = { unknownOwners: false, roomFor: 'delta' }
 
 /** Checks and applies a delta; true if it contained news. */
-export function applyDelta(parts: LocalParts, delta: Delta, acceptance = IN_PACKET): boolean {
+export function applyDelta(parts: LocalParts<Uses>, delta: Delta, acceptance = IN_PACKET): boolean {
   const checked = checkDelta(parts, delta, acceptance)
   return checked !== undefined && applyChecked(parts, delta, acceptance.roomFor, checked)
 }
 
 /** Applies a delta that was checked. A slice of one comes without `checked`. */
 export function applyChecked(
-  parts: LocalParts,
+  parts: LocalParts<Uses>,
   delta: Delta,
   roomFor: RoomFor,
   checked?: Checked,
@@ -72,7 +75,7 @@ export function applyChecked(
  * Adds to the newer version of each slot the deletions in the other one, whichever arrived first. Its writer
  * may have forgotten them, while this node holds or will receive what they delete.
  */
-function withDeletions({ state }: StateFacts, delta: Delta): Delta {
+function withDeletions({ state }: StateFacts<'held'>, delta: Delta): Delta {
   const held = delta.channel === SHARED_CHANNEL ? state.store.find(feedKeyOf(delta)) : undefined
   if (held === undefined) return delta
   const entries = delta.entries.map((entry): ReceivedEntry => {
@@ -93,7 +96,7 @@ function withDeletions({ state }: StateFacts, delta: Delta): Delta {
  * Limits what a delta claims to be complete. If its sender has forgotten deletions that this node lacks,
  * only the entries count, and a whole exchange follows.
  */
-function withTrustedRange({ state }: StateFacts, delta: Delta): Delta {
+function withTrustedRange({ state }: StateFacts<'held' | 'pull'>, delta: Delta): Delta {
   if (delta.channel !== SHARED_CHANNEL || !delta.whole) return delta
   const base = state.store.seen(delta.name, delta.generation)
   if (delta.gcVersion <= base) return { ...delta, whole: false }
@@ -106,7 +109,7 @@ export const NO_RANGE = { whole: false, gcVersion: 0, above: 0, upTo: 0, aboveGa
 
 /** Checks the feed of a delta and its entries. Undefined if it is refused. */
 export function checkDelta(
-  parts: LocalParts,
+  parts: LocalParts<Uses>,
   delta: Delta,
   rules: Acceptance,
 ): Checked | undefined {
@@ -115,7 +118,11 @@ export function checkDelta(
 }
 
 /** Whether a feed is accepted now, whatever it contains. Counts it if not. */
-export function checkFeed(parts: LocalParts, delta: Delta, rules: Acceptance): boolean {
+export function checkFeed(
+  parts: LocalParts<'held' | 'skew'>,
+  delta: Delta,
+  rules: Acceptance,
+): boolean {
   const { name, channel, generation } = delta
   const isUnknown = () => parts.state.store.find(name) === undefined && !isKnown(parts, name)
   if (isFutureGeneration(parts, generation)) {
@@ -130,7 +137,10 @@ export function checkFeed(parts: LocalParts, delta: Delta, rules: Acceptance): b
 }
 
 /** Whether only this run may write the feed. */
-function isOurs({ config, state }: StateFacts, { name, channel, generation }: Delta): boolean {
+function isOurs(
+  { config, state }: StateFacts<'own'>,
+  { name, channel, generation }: Delta,
+): boolean {
   if (name !== config.name) return false
   return channel === OWN_CHANNEL || generation === state.shared?.feed.generation
 }

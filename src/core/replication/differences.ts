@@ -18,6 +18,8 @@ import { replaceFormerFeed } from './generations.ts'
 import { payloadRoom } from './rumor-packets.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'gc' | 'push' | 'sync' | 'stats' | 'count'
+
 /** Up to so many feeds are listed at once: fingerprints would take as many bytes. */
 const LISTED_AT_ONCE = 6
 /** Ranges with at most so many feeds are answered with a list. */
@@ -28,7 +30,7 @@ const UNPACKED_MAX = 256
 type Item<Kind> = Extract<SyncItem, { kind: Kind }>
 
 /** The encoded digest of all compared feeds. */
-export function digestOf(parts: StateFacts, compared: digest.Compared): Uint8Array {
+export function digestOf(parts: StateFacts<'held'>, compared: digest.Compared): Uint8Array {
   const isLong = compared.store.countIn(WHOLE_SPACE, compared.scope) > LISTED_AT_ONCE
   return isLong
     ? fingerprintsItem(compared, WHOLE_SPACE)
@@ -39,7 +41,11 @@ function fingerprintsItem(compared: digest.Compared, range: PlaceRange): Uint8Ar
   return encodeItem({ kind: 'fingerprints', range, parts: digest.fingerprintsOf(compared, range) })
 }
 
-function recordsItem(parts: StateFacts, { scope }: digest.Compared, range: PlaceRange): Uint8Array {
+function recordsItem(
+  parts: StateFacts<'held'>,
+  { scope }: digest.Compared,
+  range: PlaceRange,
+): Uint8Array {
   const records = digest.recordsIn(parts.state.store, range, parts.now, recordsMax(parts), scope)
   return encodeItem({ kind: 'records', range, records })
 }
@@ -59,7 +65,7 @@ export class Differences {
   readonly lacking = new Map<Feed, number>()
   /** Sixteenths of the space in which it lacks too many feeds to list them. */
   pullMask = 0
-  readonly #parts: LocalParts
+  readonly #parts: LocalParts<Uses>
   readonly #member: string
   readonly #compared: digest.Compared
   /** Ranges of one message do not overlap, so they have at most this many feeds in all. */
@@ -69,7 +75,7 @@ export class Differences {
   /** The message covers all of the space. */
   #isWhole = false
 
-  constructor(parts: LocalParts, member: string, compared: digest.Compared) {
+  constructor(parts: LocalParts<Uses>, member: string, compared: digest.Compared) {
     this.#parts = parts
     this.#member = member
     this.#compared = compared

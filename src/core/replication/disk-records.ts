@@ -16,8 +16,10 @@ import { isFutureGeneration, latestStamp } from './slot-checks.ts'
 import { type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'gc' | 'push' | 'sync' | 'stats' | 'count'
+
 /** Takes what the host has read from disk, before the start. */
-export function restore(parts: StateFacts, kept: Kept): void {
+export function restore(parts: StateFacts<Uses>, kept: Kept): void {
   parts.state.disk = new DiskProgress(kept)
   // The first stamp of this run must be above all stamps of earlier runs.
   parts.state.clock.observe({ ms: kept.ceilingMs, counter: COUNTER_MAX })
@@ -25,7 +27,7 @@ export function restore(parts: StateFacts, kept: Kept): void {
 }
 
 /** Restores the feeds of earlier runs, at the start. */
-export function restoreFeeds(parts: LocalParts): void {
+export function restoreFeeds(parts: LocalParts<Uses>): void {
   const { disk, store } = parts.state
   if (disk === undefined || !isSharing(parts)) return
   disk.isRestored = true
@@ -56,7 +58,7 @@ function logFutureGeneration(parts: LocalParts, generation: number): void {
 }
 
 /** Restores a feed of shared keys as far as it is on disk. One that is left out stays there. */
-function restoreShared(parts: LocalParts, kept: KeptCopy): void {
+function restoreShared(parts: LocalParts<Uses>, kept: KeptCopy): void {
   const { state, config, now } = parts
   const delta = deltaFromDisk(kept)
   const found = latestStamp(parts, delta)
@@ -88,7 +90,7 @@ function deltaFromDisk({ base, gcFloor: gcVersion, entries, ...feed }: KeptCopy)
 }
 
 /** Records the size of the cluster. */
-export function keepClusterSize(parts: LocalParts): void {
+export function keepClusterSize(parts: LocalParts<'held' | 'count'>): void {
   const { disk, counted } = parts.state
   writeAhead(parts, disk?.newsOfClusterSize(counted.size) ?? [])
 }
@@ -97,12 +99,12 @@ export function keepClusterSize(parts: LocalParts): void {
  * Makes the records of this step before it overwrites a key. Otherwise a disk that fails in
  * between would have neither value, although it claims to hold all versions up to there.
  */
-export function writeBefore(parts: LocalParts, { feed }: OwnFeed, key: string): void {
+export function writeBefore(parts: LocalParts<Uses>, { feed }: OwnFeed, key: string): void {
   if (parts.state.disk?.lacks(feed, key) === true) writeFeeds(parts)
 }
 
 /** Makes the records for all changes of own keys and of shared feeds. */
-export function writeFeeds(parts: LocalParts): void {
+export function writeFeeds(parts: LocalParts<Uses>): void {
   const { disk, owned, shared, store, clock, machineOffsetMs } = parts.state
   if (disk === undefined) return
   const records = disk.copies.takeRecords(store, shared?.feed)

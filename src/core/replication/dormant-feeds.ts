@@ -19,18 +19,22 @@ export function saltFor({ random }: LocalParts, scope: Scope): number {
 }
 
 /** The feeds that a comparison with this salt covers. */
-export function comparedWith({ state }: StateFacts, member: Member, salt: number): Compared {
+export function comparedWith(
+  { state }: StateFacts<'held'>,
+  member: Member,
+  salt: number,
+): Compared {
   const isActive = salt % 2 === 1 && member.speaksV7
   return { store: state.store, scope: isActive ? 'active' : 'all', salt }
 }
 
 /** Decides anew which feeds are dormant. */
-export function updateDormant(parts: StateFacts): void {
+export function updateDormant(parts: StateFacts<'held' | 'sync'>): void {
   const { store } = parts.state
   store.setDormant(store.feeds.filter((feed) => isDormant(parts, feed)))
 }
 
-function isDormant({ state, members, departed, now }: StateFacts, feed: Feed): boolean {
+function isDormant({ state, members, departed, now }: StateFacts<'sync'>, feed: Feed): boolean {
   const { channel, name, changedMs } = feed
   if (channel !== OWN_CHANNEL || members.find(name) !== undefined) return false
   const goneMs = departed.find(name)?.sinceMs ?? changedMs
@@ -38,7 +42,7 @@ function isDormant({ state, members, departed, now }: StateFacts, feed: Feed): b
 }
 
 /** Compares the feeds again that a returned member may have missed. One side that names them suffices. */
-export function wakeFeeds({ state, now }: StateFacts, goneSinceMs: Millis): void {
+export function wakeFeeds({ state, now }: StateFacts<'held' | 'sync'>, goneSinceMs: Millis): void {
   for (const feed of state.store.feeds) {
     const mayLack = feed.channel === OWN_CHANNEL && feed.changedMs > goneSinceMs - DORMANT_AFTER_MS
     if (mayLack) state.wokenMs.set(feed, now)

@@ -4,11 +4,14 @@
 import { feedKeyOf } from '../state/feed-id.ts'
 import { compareWith } from './anti-entropy.ts'
 import { findPartner, isSharing } from './partners.ts'
+import type { Group } from './replication-state.ts'
 import type { PacketParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
+type Uses = Exclude<Group, 'ring'>
+
 /** Fetches the feeds that are due until `untilMs`. */
-export function retryEarlyFeeds(parts: PacketParts, untilMs = parts.now): void {
+export function retryEarlyFeeds(parts: PacketParts<Uses>, untilMs = parts.now): void {
   const { earlyFeeds, store } = parts.state
   for (const feed of earlyFeeds.takeAll(untilMs)) {
     store.welcome(feedKeyOf(feed))
@@ -19,6 +22,6 @@ export function retryEarlyFeeds(parts: PacketParts, untilMs = parts.now): void {
 }
 
 /** Fetches all refused feeds, because our clock has changed. */
-export function retryAllEarlyFeeds(parts: PacketParts): void {
+export function retryAllEarlyFeeds(parts: PacketParts<Uses>): void {
   retryEarlyFeeds(parts, Number.MAX_VALUE)
 }

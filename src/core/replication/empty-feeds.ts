@@ -20,6 +20,8 @@ import { reactToContext, reactToDrop } from './reactions.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { isKnown } from './unknown-members.ts'
 
+type Uses = 'held' | 'own' | 'gc' | 'count'
+
 /**
  * How long an empty feed or a gap stays. A member that returns later may bring deleted keys back, and
  * its writes that belong into a gap are refused.
@@ -36,7 +38,7 @@ const PACKED_AT_ONCE = 1000
 type OtherCopy = FeedId & Pick<Delta, 'emptyDay' | 'upTo'>
 
 /** Notes which feeds have become empty, drops those that have been for long enough, and packs the rest. */
-export function expireEmptyFeeds(parts: LocalParts): void {
+export function expireEmptyFeeds(parts: LocalParts<Uses>): void {
   const { state, now } = parts
   const { store } = state
   const feeds = store.feeds.filter(({ channel }) => channel === SHARED_CHANNEL)
@@ -53,14 +55,14 @@ export function expireEmptyFeeds(parts: LocalParts): void {
   store.pack(store.feeds.filter((feed) => canPack(parts, feed)).slice(0, PACKED_AT_ONCE))
 }
 
-function dropExpired(parts: LocalParts): void {
+function dropExpired(parts: LocalParts<'held' | 'gc'>): void {
   const { store } = parts.state
   logEarlierReleases(parts)
   const expired = store.feedsIn(WHOLE_SPACE).filter(({ emptyDay }) => isExpired(parts, emptyDay))
   for (const feed of expired) reactToDrop(parts, store.drop(feed))
 }
 
-function canPack(parts: StateFacts, feed: Feed): boolean {
+function canPack(parts: StateFacts<'held' | 'gc'>, feed: Feed): boolean {
   const { store, feedsToClean, disk } = parts.state
   if (!PackedFeeds.fits(feed) || feed.fullUntilMs > parts.now) return false
   if (feedsToClean.has(feed.key) || disk?.copies.has(feed) === true) return false
@@ -75,7 +77,7 @@ function logEarlierReleases(parts: LocalParts): void {
   if (members !== '') log(parts, 'info', 'state-mixed', text, { members })
 }
 
-function updateEmptyDay(parts: LocalParts, feed: Feed): void {
+function updateEmptyDay(parts: LocalParts<Uses>, feed: Feed): void {
   const { state } = parts
   const { replica, changedMs } = feed
   const isOver = feed !== state.shared?.feed && !isPresent(parts, feed)
@@ -95,26 +97,30 @@ function gapAgeMs(parts: StateFacts, { replica, changedMs }: Feed): number {
   return Math.max(parts.now - changedMs, stamp === undefined ? 0 : wallMs(parts) - stamp.ms)
 }
 
-function setEmptyDay(parts: LocalParts, feed: Feed, day: number | undefined): void {
+function setEmptyDay(parts: LocalParts<'held'>, feed: Feed, day: number | undefined): void {
   if (feed.channel !== SHARED_CHANNEL || feed.emptyDay === day) return
   feed.emptyDay = day
   reactToContext(parts, feed)
 }
 
 /** Encodes a delta for a member, with the day since which its feed is empty if the member can read that. */
-export function encodeDeltaFor({ state }: StateFacts, delta: Delta, to: Member): Uint8Array {
+export function encodeDeltaFor(
+  { state }: StateFacts<'held'>,
+  delta: Delta,
+  to: Member,
+): Uint8Array {
   if (delta.entries.length > 0 || !to.speaksV7) return encodeDelta(delta)
   return encodeDelta({ ...delta, emptyDay: state.store.find(feedKeyOf(delta))?.emptyDay })
 }
 
 /** Whether another member sends an empty feed that this node has dropped, or would drop at once. */
-export function isExpiredFeed(parts: StateFacts, theirs: OtherCopy): boolean {
+export function isExpiredFeed(parts: StateFacts<'held' | 'gc'>, theirs: OtherCopy): boolean {
   if (!isExpired(parts, theirs.emptyDay)) return false
   return parts.state.store.find(feedKeyOf(theirs)) === undefined
 }
 
 /** Takes over since when a feed is empty at another member, if this node holds the same of it. */
-export function noteEmptyDay(parts: LocalParts, theirs: OtherCopy): void {
+export function noteEmptyDay(parts: LocalParts<'held' | 'gc'>, theirs: OtherCopy): void {
   const { emptyDay, upTo } = theirs
   // An expired day may come from a wrong clock.
   if (emptyDay === undefined || isExpired(parts, emptyDay)) return
@@ -123,7 +129,7 @@ export function noteEmptyDay(parts: LocalParts, theirs: OtherCopy): void {
   setEmptyDay(parts, feed, Math.min(emptyDay, feed.emptyDay ?? today(parts)))
 }
 
-function isExpired(parts: StateFacts, day: number | undefined): boolean {
+function isExpired(parts: StateFacts<'gc'>, day: number | undefined): boolean {
   if (day === undefined) return false
   const early = parts.state.droppedEarly
   return today(parts) - day > KEPT_DAYS || (parts.now < early.untilMs && day <= early.day)

@@ -11,8 +11,14 @@ import { isSharing, partnerNames } from './partners.ts'
 import { reportRows } from './reactions.ts'
 import { expiryClockMs, type LocalParts } from './state-parts.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'skew' | 'gc' | 'push' | 'sync' | 'stats' | 'count'
+
 /** Follows a change of this machine's clock, or the answer of a member. `beforeMs` is the time until now. */
-export function correctExpiryClock(parts: LocalParts, beforeMs: Millis, cause: 'wall' | 'answer') {
+export function correctExpiryClock(
+  parts: LocalParts<Uses>,
+  beforeMs: Millis,
+  cause: 'wall' | 'answer',
+) {
   const { state, now } = parts
   const others = partnerNames(parts).length
   const agreedMs = state.peerClocks.agreedAheadMs(others) ?? state.expiryAheadMs
@@ -40,7 +46,7 @@ const SPLIT =
  * Corrects the keys that this run wrote before it had the time of the others. They keep their stamps,
  * so they win over no further write.
  */
-function moveOwnEnds(parts: LocalParts, beforeMs: Millis, byMs: Millis): void {
+function moveOwnEnds(parts: LocalParts<Uses>, beforeMs: Millis, byMs: Millis): void {
   const { shared, slots } = parts.state
   if (shared === undefined) return
   for (const { key, value } of [...shared.feed.replica.entries]) {
@@ -60,7 +66,7 @@ function moveOwnEnds(parts: LocalParts, beforeMs: Millis, byMs: Millis): void {
 }
 
 /** Reports the keys that readers see again, because the clock has gone back from `beforeMs`. */
-function reportUnexpired(parts: LocalParts, beforeMs: Millis): void {
+function reportUnexpired(parts: LocalParts<Uses>, beforeMs: Millis): void {
   const atMs = expiryClockMs(parts)
   const changes = [...parts.state.slots.rows].flatMap((row) => {
     const endsMs = row.joined === undefined ? 0 : row.rules.endsAt(row.joined)
@@ -69,7 +75,7 @@ function reportUnexpired(parts: LocalParts, beforeMs: Millis): void {
   reportRows(parts, changes)
 }
 
-function logSplit(parts: LocalParts, apartMs: Millis | undefined): void {
+function logSplit(parts: LocalParts<'skew'>, apartMs: Millis | undefined): void {
   const { state } = parts
   if (apartMs !== undefined && !state.hasLoggedSplit)
     log(parts, 'warn', 'state-clocks-split', SPLIT, { apartMs })

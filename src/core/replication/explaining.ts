@@ -11,11 +11,13 @@ import { partnerNames } from './partners.ts'
 import { expiryClockMs, type StateFacts } from './state-parts.ts'
 import { coveringCandidates } from './tombstone-gc.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'count'
+
 /** Pairs of slots that are compared: all of them up to 100 writers. */
 const PAIRS = 10_000
 
 /** The slots of a key, by member and generation; empty if there are none. */
-export function slotViews(parts: StateFacts, place: SlotPlace): readonly SlotView[] {
+export function slotViews(parts: StateFacts<Uses>, place: SlotPlace): readonly SlotView[] {
   const { store, slots, shared } = parts.state
   const row = slots.find(slotKey(place))
   if (row === undefined) return []
@@ -25,7 +27,12 @@ export function slotViews(parts: StateFacts, place: SlotPlace): readonly SlotVie
   return feeds.toSorted(compareActors).map((feed) => viewOf(parts, row, feed, candidates))
 }
 
-function viewOf(parts: StateFacts, row: SlotRow, feed: Feed, others: readonly Feed[]): SlotView {
+function viewOf(
+  parts: StateFacts<Uses>,
+  row: SlotRow,
+  feed: Feed,
+  others: readonly Feed[],
+): SlotView {
   const { shared, leases, counted } = parts.state
   const bytesOf = ({ key }: Feed) => row.bytesByFeed.get(key) ?? EMPTY
   const bytes = bytesOf(feed)

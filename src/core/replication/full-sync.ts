@@ -10,12 +10,15 @@ import { Staged, type StagedFeed } from '../state/staged.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { startPull } from './pulls.ts'
 import { reactToContext, reactToLoss } from './reactions.ts'
+import type { Group } from './replication-state.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
 import { expectSync } from './tasks.ts'
 import { forgetSlots, hasEnded } from './tombstone-gc.ts'
 
+type Uses = Exclude<Group, 'ring'>
+
 /** Fetches everything from a member, unless enough is being fetched. */
-export function exchangeWhole(parts: PullParts, member: Member, then?: () => void): void {
+export function exchangeWhole(parts: PullParts<Uses>, member: Member, then?: () => void): void {
   const [staged, sinceMs] = [new Staged(), parts.now]
   const finished = () => {
     if (!merge(parts, staged, sinceMs)) return
@@ -32,7 +35,7 @@ export function exchangeWhole(parts: PullParts, member: Member, then?: () => voi
 }
 
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */
-function merge(parts: LocalParts, staged: Staged, sinceMs: Millis): boolean {
+function merge(parts: LocalParts<Uses>, staged: Staged, sinceMs: Millis): boolean {
   const { store, slots, shared, leases } = parts.state
   const feeds = [...staged.feeds].filter((feed) => !isExpiredFeed(parts, feed))
   if (!feeds.every((feed) => isHere(store.find(feed.key), feed))) return false

@@ -13,25 +13,32 @@ import { isFutureGeneration } from './slot-checks.ts'
 import { type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
 import { expectSync, expectTask } from './tasks.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'gc' | 'push' | 'sync' | 'stats' | 'count'
+
 /** Returns the feed of own keys. Opens it if necessary, with the keys from disk. */
-export function openOwned(parts: LocalParts): OwnFeed {
+export function openOwned(parts: LocalParts<Uses>): OwnFeed {
   parts.state.owned ??= begin(parts, OWN_CHANNEL, firstGeneration(parts), keysToCarry(parts))
   return parts.state.owned
 }
 
 /** Returns the feed of shared keys of this run. Opens it if necessary. */
-export function openShared(parts: LocalParts): OwnFeed {
+export function openShared(parts: LocalParts<Uses>): OwnFeed {
   parts.state.shared ??= begin(parts, SHARED_CHANNEL, firstGeneration(parts), [])
   return parts.state.shared
 }
 
 /** The start of this run, however late it first writes: other members read its age from it. */
-function firstGeneration(parts: StateFacts): number {
+function firstGeneration(parts: StateFacts<'held' | 'count'>): number {
   return parts.state.disk?.generation ?? Math.max(1, startedAt(parts))
 }
 
 /** Begins a feed with these writes. */
-function begin(parts: LocalParts, channel: number, generation: number, writes: Write[]): OwnFeed {
+function begin(
+  parts: LocalParts<Uses>,
+  channel: number,
+  generation: number,
+  writes: Write[],
+): OwnFeed {
   const { config, state, now } = parts
   const owned = new OwnFeed(state.store.open({ name: config.name, generation, channel }, now))
   // The first version has no key. It tells the other members of the new generation.
@@ -49,7 +56,7 @@ function begin(parts: LocalParts, channel: number, generation: number, writes: W
  * application is asked to set them again. Members of earlier releases may have taken over the old feed
  * up to version `takenOver`, so later writes are repeated in the new one.
  */
-function beginShared(parts: LocalParts, generation: number): OwnFeed {
+function beginShared(parts: LocalParts<Uses>, generation: number): OwnFeed {
   const { shared, takenOver } = parts.state
   if (shared === undefined) return begin(parts, SHARED_CHANNEL, generation, [])
   const before = shared.feed.replica
@@ -63,7 +70,7 @@ function beginShared(parts: LocalParts, generation: number): OwnFeed {
 }
 
 /** The present own keys, or those on disk if there is no feed yet. */
-function keysToCarry(parts: StateFacts): Write[] {
+function keysToCarry(parts: StateFacts<'held' | 'time'>): Write[] {
   const { state, config, now } = parts
   const before = state.store.find(config.name)
   if (before === undefined) {
@@ -83,7 +90,11 @@ function keysToCarry(parts: StateFacts): Write[] {
  * Another member holds a feed under our name up to `base`. Begins a new generation if this run did not
  * write it.
  */
-export function replaceFormerFeed(parts: LocalParts, id: Omit<FeedId, 'name'>, base: number): void {
+export function replaceFormerFeed(
+  parts: LocalParts<Uses>,
+  id: Omit<FeedId, 'name'>,
+  base: number,
+): void {
   const { state } = parts
   const { channel, generation } = id
   const own = state.ownFeed(channel)
@@ -97,7 +108,7 @@ export function replaceFormerFeed(parts: LocalParts, id: Omit<FeedId, 'name'>, b
 }
 
 /** Begins a generation above this one: at once, or once the host has it on disk. */
-function requestGeneration(parts: LocalParts, above: number): void {
+function requestGeneration(parts: LocalParts<Uses>, above: number): void {
   const { disk } = parts.state
   const generation = Math.max(1, Math.floor(wallMs(parts)), above + 1)
   if (disk === undefined) return generationBegun(parts, generation)
@@ -108,7 +119,7 @@ function requestGeneration(parts: LocalParts, above: number): void {
 }
 
 /** A new generation may begin: replaces the feeds that asked for it. */
-export function generationBegun(parts: LocalParts, generation: number): void {
+export function generationBegun(parts: LocalParts<Uses>, generation: number): void {
   const { state } = parts
   if (state.disk !== undefined) state.disk.generation = generation
   if (!isSharing(parts)) return
@@ -116,7 +127,7 @@ export function generationBegun(parts: LocalParts, generation: number): void {
   state.renewing.clear()
 }
 
-function renew(parts: LocalParts, channel: number, generation: number): void {
+function renew(parts: LocalParts<Uses>, channel: number, generation: number): void {
   const { state, counters, config, now } = parts
   if ((state.ownFeed(channel)?.feed.generation ?? 0) >= generation) return
   if (channel === OWN_CHANNEL) state.owned = begin(parts, channel, generation, keysToCarry(parts))

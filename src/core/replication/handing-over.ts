@@ -8,9 +8,11 @@ import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { isSharing, partnerTest } from './partners.ts'
-import type { Handover } from './replication-state.ts'
+import type { Group, Handover } from './replication-state.ts'
 import type { PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask, hurrySpread } from './tasks.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 const RECEIVERS_MAX = 32
 const PREFERRED_MAX = 3
@@ -24,7 +26,7 @@ const SHARE = 0.5
 const FETCHING_SHARE = 0.8
 
 /** Calls `then` once the others hold all writes, or the time for that is over. */
-export function handOverThen(parts: PacketParts, timeoutMs: Millis, then: () => void): void {
+export function handOverThen(parts: PacketParts<Uses>, timeoutMs: Millis, then: () => void): void {
   const { state, now: sinceMs } = parts
   for (const owned of [state.owned, state.shared]) if (owned) hurrySpread(parts, owned)
   const check = () => {
@@ -46,7 +48,10 @@ export function handOverThen(parts: PacketParts, timeoutMs: Millis, then: () => 
 }
 
 /** The members that lack writes, first those that have answered. */
-function awaitedMembers(parts: StateFacts, { answered, sinceMs }: Handover): readonly Member[] {
+function awaitedMembers(
+  parts: StateFacts<'own'>,
+  { answered, sinceMs }: Handover,
+): readonly Member[] {
   const { state, config, now } = parts
   if (!isSharing(parts) || config.stateSyncIntervalMs === 0) return []
   const receivers = partnersInRingOrder(parts).slice(0, RECEIVERS_MAX)
@@ -58,7 +63,7 @@ function awaitedMembers(parts: StateFacts, { answered, sinceMs }: Handover): rea
   return skipsSilent ? answering : [...new Set([...answering, ...lacking])]
 }
 
-function ask(parts: PacketParts, handover: Handover, awaited: readonly Member[]): void {
+function ask(parts: PacketParts<Uses>, handover: Handover, awaited: readonly Member[]): void {
   const compares = parts.now >= handover.comparedMs + COMPARE_EVERY_MS
   if (compares) handover.comparedMs = parts.now
   handover.preferred = awaited.slice(0, PREFERRED_MAX)
@@ -70,7 +75,7 @@ function ask(parts: PacketParts, handover: Handover, awaited: readonly Member[])
 }
 
 /** Counts the writes of shared keys that no living member has acknowledged; 0 if this node is the last one. */
-export function unconfirmedWrites(parts: StateFacts): number {
+export function unconfirmedWrites(parts: StateFacts<'held' | 'own'>): number {
   const { shared } = parts.state
   if (shared === undefined || parts.config.stateSyncIntervalMs === 0) return 0
   const held = partnersInRingOrder(parts).map(({ name }) => shared.heldBy(name))

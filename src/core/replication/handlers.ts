@@ -24,7 +24,7 @@ import { collectTombstones, expireKeys } from './own-keys.ts'
 import { isSharing } from './partners.ts'
 import { retryPulls } from './pulls.ts'
 import { quorumTick, settleQuorums } from './quorum.ts'
-import type { StateTask } from './replication-state.ts'
+import type { Group, StateTask } from './replication-state.ts'
 import { passToNeighbour } from './ring.ts'
 import { announceAgain, receiveRumor, spreadNews } from './rumors.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
@@ -32,11 +32,13 @@ import { syncTick } from './sync-schedule.ts'
 import { endOverload, expectTask, forgetPauseMs } from './tasks.ts'
 import { forgetSome } from './tombstone-gc.ts'
 
+type Uses = Group
+
 /** Time between two slices of a large number of tombstones. */
 const NEXT_SLICE_MS = 10
 
 /** The code of each timer. */
-export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>> = {
+export const stateTimers: Readonly<Record<StateTask, (parts: PullParts<Uses>) => void>> = {
   spread(parts) {
     spreadNews(parts)
     checkClockOnce(parts)
@@ -76,7 +78,7 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts) => void>
 }
 
 /** Handles a message that a member sent in a packet. */
-export function receiveState(parts: PullParts, payload: Uint8Array, member?: Member): void {
+export function receiveState(parts: PullParts<Uses>, payload: Uint8Array, member?: Member): void {
   if (member === undefined || member.isGone) return drop(parts, 'stranger')
   if (!isSharing(parts)) return drop(parts, 'state_unshared')
   if (parts.state.invalidMessages.isIgnored(member.name, parts.now))
@@ -101,7 +103,7 @@ export function receiveState(parts: PullParts, payload: Uint8Array, member?: Mem
 }
 
 /** Ignores a member for a minute after too many well-formed but invalid messages. */
-function refuse(parts: LocalParts, reason: DropReason, { name: member }: Member): void {
+function refuse(parts: LocalParts<'sync'>, reason: DropReason, { name: member }: Member): void {
   drop(parts, reason)
   const isWellFormed = reason === 'msgpack'
   if (!isWellFormed || !parts.state.invalidMessages.note(member, parts.now)) return

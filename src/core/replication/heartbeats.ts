@@ -17,7 +17,7 @@ const BEATS_MAX = 64
 const OWN_PAUSE_MS = 2000
 
 /** Sends a beat with a comparison, but not more often than the interval. */
-export function beatTick(parts: PacketParts): void {
+export function beatTick(parts: PacketParts<'push' | 'stats'>): void {
   const { state, config, members, now } = parts
   if (!config.stateBeat || members.size > MEMBERS_MAX || !isSharing(parts)) return
   const every = config.stateSyncIntervalMs
@@ -34,7 +34,7 @@ export function beatTick(parts: PacketParts): void {
 }
 
 /** Notes the beats of members. */
-export function receiveBeats(parts: LocalParts, beats: readonly Beat[]): void {
+export function receiveBeats(parts: LocalParts<'stats'>, beats: readonly Beat[]): void {
   const { state, config, members, now } = parts
   if (!config.stateBeat || members.size > MEMBERS_MAX) return
   const expectedMs = config.stateSyncIntervalMs * Math.max(1, members.size / BEATS_MAX)
@@ -45,7 +45,7 @@ export function receiveBeats(parts: LocalParts, beats: readonly Beat[]): void {
   }
 }
 
-function lookForSilence(parts: LocalParts): void {
+function lookForSilence(parts: LocalParts<'stats'>): void {
   const { state, members, now } = parts
   state.beats.keep((name) => findPartner(parts, name) !== undefined)
   for (const member of members.rows) {

@@ -4,8 +4,11 @@
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { findPartner } from './partners.ts'
 import { reactToLeases, updateLeases } from './reactions.ts'
+import type { Group } from './replication-state.ts'
 import type { PacketParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 /** Time until the next question without an answer. */
 const ASK_EVERY_MS = 1000
@@ -13,7 +16,7 @@ const ASK_EVERY_MS = 1000
 const RELAYED_MS = 3000
 
 /** Decides about the leases that are due, and asks members that have returned. */
-export function leaseTick(parts: PacketParts): void {
+export function leaseTick(parts: PacketParts<Uses>): void {
   const { leases } = parts.state
   for (const name of leases.due.takeAll(parts.now)) {
     updateLeases(parts, name)
@@ -22,7 +25,7 @@ export function leaseTick(parts: PacketParts): void {
   expectTask(parts, 'leases', leases.due.next)
 }
 
-function askIfReturned(parts: PacketParts, name: string): void {
+function askIfReturned(parts: PacketParts<Uses>, name: string): void {
   const { leases } = parts.state
   const returned = leases.runsOf(name).filter(({ hidden }) => hidden === 'returned')
   if (returned.length === 0) return

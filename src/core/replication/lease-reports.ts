@@ -11,15 +11,17 @@ import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { register } from '../state/lattices/register.ts'
 import type { LeaseRun } from '../state/leases.ts'
-import type { AbsentRun, StateLeases } from '../wire/state-leases.ts'
-import { encodeLeases } from '../wire/state-leases.ts'
+import { type AbsentRun, encodeLeases, type StateLeases } from '../wire/state-leases.ts'
 import { exchangeWhole } from './full-sync.ts'
 import { backdate } from './lease-ages.ts'
 import { isAbsent, isOver } from './leases.ts'
 import { isSharing, neighbours } from './partners.ts'
+import type { Group } from './replication-state.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { orphanedFeeds, ownerAbsentMs } from './unknown-members.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 /** Ages that differ by less count as equal. */
 const SAME_AGE_MS = 60_000
@@ -33,7 +35,7 @@ const RUNS_MAX = 40
 const PACKETS_MAX = 8
 
 /** Sends the neighbours the runs that are new here, or have a new age. */
-export function reportNewAges(parts: PacketParts): void {
+export function reportNewAges(parts: PacketParts<Uses>): void {
   const { state, now } = parts
   const runs = state.leases.runs.filter((run) => run.reportsLeft && isAbsent(run))
   const isUndated = (feed: Feed) => !state.goneMs.has(feed) && now < feed.changedMs + UNDATED_MS
@@ -46,7 +48,7 @@ export function reportNewAges(parts: PacketParts): void {
 }
 
 /** Sends a report beside a comparison, if one is due. */
-export function reportLeasesTo(parts: PacketParts, member: Member): void {
+export function reportLeasesTo(parts: PacketParts<Uses>, member: Member): void {
   const { state, now } = parts
   if (++state.comparisons % SELDOM !== 0 && now > member.aliveSinceMs + RETURNED_MS) return
   const reports = reportsOf(parts, state.leases.runs.filter(isAbsent), orphanedFeeds(parts))
@@ -55,29 +57,38 @@ export function reportLeasesTo(parts: PacketParts, member: Member): void {
 }
 
 /** Shuffled, since not all may fit into a packet. */
-function reportsOf(parts: LocalParts, runs: readonly LeaseRun[], orphans: readonly Feed[]) {
+function reportsOf(
+  parts: LocalParts<'held' | 'gc'>,
+  runs: readonly LeaseRun[],
+  orphans: readonly Feed[],
+) {
   const feeds = [...runs.flatMap((run) => feedOf(parts, run) ?? []), ...orphans]
   const reports = feeds.map((feed) => reportOf(parts, feed))
   parts.random.shuffle(reports)
   return reports
 }
 
-function reportOf(parts: StateFacts, feed: Feed): AbsentRun {
+function reportOf(parts: StateFacts<'held' | 'gc'>, feed: Feed): AbsentRun {
   return { place: feed.place, base: feed.replica.base, absentMs: absentMsOf(parts, feed) }
 }
 
-function absentMsOf(parts: StateFacts, feed: Feed): number {
+function absentMsOf(parts: StateFacts<'held' | 'gc'>, feed: Feed): number {
   if (feed.channel !== SHARED_CHANNEL) return ownerAbsentMs(parts, feed)
   const run = parts.state.leases.find(feed)
   if (run === undefined || isOver(run)) return Number.POSITIVE_INFINITY
   return isAbsent(run) ? parts.now - run.hiddenMs : 0
 }
 
-function feedOf({ state }: StateFacts, { name, generation }: LeaseRun): Feed | undefined {
+function feedOf({ state }: StateFacts<'held'>, { name, generation }: LeaseRun): Feed | undefined {
   return state.store.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))
 }
 
-function send(parts: PacketParts, member: Member, absent: readonly AbsentRun[], asks: boolean) {
+function send(
+  parts: PacketParts<'held' | 'push'>,
+  member: Member,
+  absent: readonly AbsentRun[],
+  asks: boolean,
+) {
   if (!member.speaksV9) return
   const feed = parts.state.store.feedsOf(member.name).at(-1)
   const gcVersion = feed?.replica.gcVersion ?? 0
@@ -87,7 +98,7 @@ function send(parts: PacketParts, member: Member, absent: readonly AbsentRun[], 
 }
 
 /** Without those that expire: members forget them at different times. */
-function leasesUpTo({ state }: StateFacts, feed: Feed, version: number): number {
+function leasesUpTo({ state }: StateFacts<'held'>, feed: Feed, version: number): number {
   const keys = version === 0 ? [] : [...(state.leases.find(feed)?.slotKeys ?? [])]
   const entries = keys.flatMap((key) => feed.replica.find(key) ?? [])
   return entries.filter(
@@ -96,7 +107,11 @@ function leasesUpTo({ state }: StateFacts, feed: Feed, version: number): number 
 }
 
 /** Takes over greater ages, answers with ours, and looks for lost leases of this node. */
-export function receiveLeases(parts: PullParts, { asks, held, absent }: StateLeases, from: Member) {
+export function receiveLeases(
+  parts: PullParts<Uses>,
+  { asks, held, absent }: StateLeases,
+  from: Member,
+) {
   const { state, now } = parts
   if (!state.answers.spend(now)) return drop(parts, 'state_answers')
   const older = absent.flatMap((theirs) => compareAges(parts, theirs) ?? [])
@@ -108,7 +123,7 @@ export function receiveLeases(parts: PullParts, { asks, held, absent }: StateLea
 }
 
 /** Returns our report if it has the greater age. A report counts only with all writes that its receiver has. */
-function compareAges(parts: LocalParts, theirs: AbsentRun): AbsentRun | undefined {
+function compareAges(parts: LocalParts<Uses>, theirs: AbsentRun): AbsentRun | undefined {
   const { store, leases, goneMs } = parts.state
   const feed = store.at(theirs.place)
   if (feed === undefined) return undefined

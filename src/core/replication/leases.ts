@@ -20,7 +20,10 @@ export const REPORTS = 3
 export type LeaseVerdict = readonly [run: LeaseRun, hidden: Hidden | undefined]
 
 /** Notes which run a key is bound to, if it is a lease. Returns whether it is the first of its run. */
-export function bindLease(parts: StateFacts, { lattice, slotKey, joined }: SlotRow): boolean {
+export function bindLease(
+  parts: StateFacts<'held' | 'own'>,
+  { lattice, slotKey, joined }: SlotRow,
+): boolean {
   const isRegister = lattice === 'register' && joined !== undefined
   const holder = isRegister ? leaseHolder(joined) : undefined
   const run = parts.state.leases.bind(slotKey, holder, parts.now)
@@ -33,24 +36,34 @@ export function bindLease(parts: StateFacts, { lattice, slotKey, joined }: SlotR
 }
 
 /** Judges the leases of a member that has joined, failed, left or restarted. */
-export function judgeLeases(parts: StateFacts, name: string): readonly LeaseVerdict[] {
+export function judgeLeases(
+  parts: StateFacts<'held' | 'own'>,
+  name: string,
+): readonly LeaseVerdict[] {
   return parts.state.leases.runsOf(name).map((run) => [run, whyHidden(parts, run)])
 }
 
 /** Whether this feed ends leases of an earlier run of its writer. */
-export function endsOlderLeases({ state }: StateFacts, { name, generation }: Feed): boolean {
+export function endsOlderLeases(
+  { state }: StateFacts<'held'>,
+  { name, generation }: Feed,
+): boolean {
   const runs = state.leases.runsOf(name)
   return runs.some((run) => run.generation < generation && run.hidden !== 'restarted')
 }
 
 /** Whether the leases of a returned member have waited for the writes that this feed has now. */
-export function hasCaughtUp({ state }: StateFacts, run: Actor): boolean {
+export function hasCaughtUp({ state }: StateFacts<'held'>, run: Actor): boolean {
   const version = state.leases.find(run)?.awaitedVersion
   return version !== undefined && state.store.seen(run.name, run.generation) >= version
 }
 
 /** Judges the leases of a returned member that has answered with its present generation. */
-export function judgeAnswer(parts: StateFacts, name: string, sync: StateSync): LeaseVerdict[] {
+export function judgeAnswer(
+  parts: StateFacts<'held' | 'own'>,
+  name: string,
+  sync: StateSync,
+): LeaseVerdict[] {
   const { generation, base } = sync.acknowledged.written
   const isAsked = (run: LeaseRun) => run.hidden === 'returned' && run.askedSalt === sync.salt
   const runs = parts.state.leases.runsOf(name).filter(isAsked)
@@ -62,7 +75,7 @@ export function judgeAnswer(parts: StateFacts, name: string, sync: StateSync): L
 }
 
 /** Whether a key is a lease that will never be shown again. */
-export function isEndedLease(parts: StateFacts, { slotKey }: SlotRow): boolean {
+export function isEndedLease(parts: StateFacts<'held'>, { slotKey }: SlotRow): boolean {
   const run = parts.state.leases.runOf(slotKey)
   return run !== undefined && (isOverdue(parts, run) || isOver(run))
 }
@@ -93,7 +106,7 @@ export function withoutEndedLease(key: string, value: Uint8Array): Uint8Array {
 }
 
 /** Why the leases of a run are hidden, or undefined. Sets the time of the next decision. */
-function whyHidden(parts: StateFacts, run: LeaseRun): Hidden | undefined {
+function whyHidden(parts: StateFacts<'held' | 'own'>, run: LeaseRun): Hidden | undefined {
   const { state, members, departed, config, now } = parts
   const { name, hidden } = run
   if (hidden === 'restarted') return hidden
@@ -114,14 +127,17 @@ function whyHidden(parts: StateFacts, run: LeaseRun): Hidden | undefined {
   return 'returned'
 }
 
-function awaitEnd(parts: StateFacts, { name, hiddenMs }: LeaseRun, hidden: Hidden): Hidden {
+function awaitEnd(parts: StateFacts<'held'>, { name, hiddenMs }: LeaseRun, hidden: Hidden): Hidden {
   const untilMs = hiddenMs + leasesKeptMs(parts)
   if (parts.now < untilMs && Number.isFinite(untilMs))
     parts.state.leases.due.set(name, untilMs, name)
   return hidden
 }
 
-function isRunOver({ state, config }: StateFacts, { name, generation }: LeaseRun): boolean {
+function isRunOver(
+  { state, config }: StateFacts<'held' | 'own'>,
+  { name, generation }: LeaseRun,
+): boolean {
   const { store, shared } = state
   const newest = store.feedsOf(name).at(-1)?.generation ?? 0
   if (newest > generation) return true

@@ -16,14 +16,21 @@ import { COLLECT_EVERY_MS, deleteEntry, writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { endSlots, react } from './reactions.ts'
+import type { Group } from './replication-state.ts'
 import { queueUnsent } from './rumor-packets.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectExpiry, expectTask } from './tasks.ts'
 
+type Uses = Exclude<Group, 'ring'>
+
 type Given<Kind> = Extract<Command, { kind: Kind }>
 
 /** Sets an own key. */
-export function setOwn(parts: LocalParts, { acks, ...write }: Given<'state-set'>, id: CommandId) {
+export function setOwn(
+  parts: LocalParts<Uses>,
+  { acks, ...write }: Given<'state-set'>,
+  id: CommandId,
+) {
   const problem =
     sizeProblem(write.key, write.value) ??
     sharingProblem(parts) ??
@@ -40,7 +47,11 @@ export function setOwn(parts: LocalParts, { acks, ...write }: Given<'state-set'>
 }
 
 /** Deletes an own key. Succeeds if there is none. */
-export function deleteOwn(parts: LocalParts, { key, acks }: Given<'state-delete'>, id: CommandId) {
+export function deleteOwn(
+  parts: LocalParts<Uses>,
+  { key, acks }: Given<'state-delete'>,
+  id: CommandId,
+) {
   const { owned } = parts.state
   const problem = sharingProblem(parts) ?? refusedProblem(parts, owned, acks)
   if (problem !== undefined) return refuseWrite(parts, id, problem)
@@ -62,7 +73,7 @@ function sizeProblem(key: string, value: Uint8Array): Outcome | undefined {
 }
 
 /** Why this node cannot write anything now, if so. */
-export function sharingProblem(parts: StateFacts): Outcome | undefined {
+export function sharingProblem(parts: StateFacts<'waits'>): Outcome | undefined {
   if (parts.membership.leaving || parts.state.handover !== undefined) return { kind: 'leaving' }
   return isSharing(parts) ? undefined : { kind: 'unannounced' }
 }
@@ -73,7 +84,7 @@ export function sharingProblem(parts: StateFacts): Outcome | undefined {
  * Forgets the tombstones that all members hold. With many tombstones it does not wait for failed
  * members, and in a crowded store it waits for none: members that lack the deletions then get all keys.
  */
-export function collectTombstones(parts: LocalParts, waited = waitedFor(parts)): void {
+export function collectTombstones(parts: LocalParts<Uses>, waited = waitedFor(parts)): void {
   const { state, now } = parts
   const { owned, store, disk } = state
   if (owned === undefined || owned.feed.replica.tombstones === 0) return
@@ -90,7 +101,7 @@ export function collectTombstones(parts: LocalParts, waited = waitedFor(parts)):
 /** The records of a step are written at its end. */
 const KEPT_SOON_MS = 10
 
-function waitedFor(parts: LocalParts): readonly string[] {
+function waitedFor(parts: LocalParts<Uses>): readonly string[] {
   updateCounted(parts)
   const { owned, counted, store } = parts.state
   if (store.isCrowded) return []
@@ -100,7 +111,7 @@ function waitedFor(parts: LocalParts): readonly string[] {
 }
 
 /** Expires the keys of all members whose time has come. */
-export function expireKeys(parts: LocalParts): void {
+export function expireKeys(parts: LocalParts<Uses>): void {
   const { store, owned } = parts.state
   for (let due = store.expireNext(parts.now); due; due = store.expireNext(parts.now)) {
     react(parts, due)

@@ -13,12 +13,14 @@ import { deltaRoom, queueUnsent } from './rumor-packets.ts'
 import type { LocalParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'gc' | 'push' | 'sync' | 'stats' | 'count'
+
 /** How often tombstones of own keys are checked. */
 export const COLLECT_EVERY_MS = 30_000
 
 /** Writes an entry. Returns the limit that leaves no room for it, if so. */
 export function writeEntry(
-  parts: LocalParts,
+  parts: LocalParts<Uses>,
   owned: OwnFeed,
   write: Write,
   roomFor: RoomFor = 'write',
@@ -40,7 +42,7 @@ export function writeEntry(
 }
 
 /** Deletes an entry that is set. */
-export function deleteEntry(parts: LocalParts, owned: OwnFeed, key: string): void {
+export function deleteEntry(parts: LocalParts<Uses>, owned: OwnFeed, key: string): void {
   const { store } = parts.state
   writeBefore(parts, owned, key)
   sealUnlessFits(parts, owned, utf8Length(key))
@@ -53,7 +55,7 @@ export function deleteEntry(parts: LocalParts, owned: OwnFeed, key: string): voi
  * Queues the waiting writes as a delta if one more would not fit. A delta must end at the last version,
  * so this comes before the next write.
  */
-function sealUnlessFits(parts: LocalParts, owned: OwnFeed, sizeBytes: number): void {
+function sealUnlessFits(parts: LocalParts<'push'>, owned: OwnFeed, sizeBytes: number): void {
   if (!owned.hasUnsent) return
   let total = sizeBytes + ENTRY_OVERHEAD_BYTES
   for (const entry of owned.unsent()) total += entry.sizeBytes + ENTRY_OVERHEAD_BYTES

@@ -21,14 +21,17 @@ import {
 import { acknowledgementOf } from './acknowledgements.ts'
 import { encodeDeltaFor } from './empty-feeds.ts'
 import { findPartner, isSharing } from './partners.ts'
+import type { Group } from './replication-state.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 /** After so many feeds that do not fit, the rest waits for the next chunk. */
 const MISSES_MAX = 8
 
 /** The message for the TCP stream of a member that has sent a pull, or why it gets none. */
 export function answerPull(
-  parts: LocalParts,
+  parts: LocalParts<Uses>,
   payload: Uint8Array,
 ): { readonly to: string; readonly answer: Uint8Array } | Refusal {
   const { state, counters, now } = parts
@@ -52,7 +55,7 @@ export function answerPull(
   return { to: member.name, answer: encodeMessage({ kind: 'userStream', payload: signed }) }
 }
 
-type Source = Pick<StateFacts, 'state' | 'now'>
+type Source = Pick<StateFacts<'held' | 'pull'>, 'state' | 'now'>
 
 /** Builds the next chunk for a member. */
 export function chunkFor(parts: Source, pull: StatePull) {

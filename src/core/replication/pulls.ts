@@ -18,12 +18,19 @@ import type { Delta, FeedRecord } from '../wire/state-parts.ts'
 import { isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { NO_RANGE } from './deltas.ts'
 import { isSharing } from './partners.ts'
+import type { Group } from './replication-state.ts'
 import { applyChunk } from './slicing.ts'
 import type { PullParts, StateFacts } from './state-parts.ts'
 import { interruptPull } from './tasks.ts'
 
+type Uses = Exclude<Group, 'ring'>
+
 /** Fetches what this node lacks in some sixteenths of the space, unless too many fetches run. */
-export function startPull(parts: PullParts, member: Member, pull: Omit<Pull, 'chunksLeft'>): void {
+export function startPull(
+  parts: PullParts<Uses>,
+  member: Member,
+  pull: Omit<Pull, 'chunksLeft'>,
+): void {
   const { pulls, overload } = parts.state
   if (overload.delaysPulls(parts.now)) return
   const hasBegun = pulls.begin(member.name, { ...pull, chunksLeft: CHUNKS_MAX })
@@ -31,11 +38,11 @@ export function startPull(parts: PullParts, member: Member, pull: Omit<Pull, 'ch
 }
 
 /** Continues the pulls that were interrupted. */
-export function retryPulls(parts: PullParts): void {
+export function retryPulls(parts: PullParts<Uses>): void {
   for (const name of parts.state.pulls.takePaused()) askForChunk(parts, name)
 }
 
-function askForChunk(parts: PullParts, name: string): void {
+function askForChunk(parts: PullParts<Uses>, name: string): void {
   const { pulls, overload } = parts.state
   const pull = pulls.of(name)
   const member = parts.members.find(name)
@@ -63,25 +70,28 @@ function askForChunk(parts: PullParts, name: string): void {
 }
 
 /** Whether a whole exchange is going to fetch the rest anyway, or another one has finished first. */
-function isNeedless({ state }: StateFacts, pull: Pull): boolean {
+function isNeedless({ state }: StateFacts<'pull'>, pull: Pull): boolean {
   if (state.isBehind) return pull.finished === undefined && pull.chunkMs !== undefined
   return pull.isOptional === true && pull.staged !== undefined
 }
 
-function heldIn({ state, now }: StateFacts, { mask, unknownOwners }: Pull): readonly FeedRecord[] {
+function heldIn(
+  { state, now }: StateFacts<'held'>,
+  { mask, unknownOwners }: Pull,
+): readonly FeedRecord[] {
   const refusedMax = unknownOwners === true ? 0 : FEEDS_HELD_MAX
   const records = recordsIn(state.store, WHOLE_SPACE, now, refusedMax)
   return records.filter(({ place }) => (mask & sixteenthBit(place)) !== 0)
 }
 
 /** A whole exchange asks for all shared keys, but only for the own keys that are missing. */
-function ownKeys({ state, now }: StateFacts): readonly FeedRecord[] {
+function ownKeys({ state, now }: StateFacts<'held'>): readonly FeedRecord[] {
   const feeds = state.store.feeds.filter(({ channel }) => channel === OWN_CHANNEL)
   return feeds.map((feed) => recordOf(feed, now))
 }
 
 /** Applies a chunk, then asks for the next one. */
-function receiveChunk(parts: PullParts, name: string, message: StreamMessage): void {
+function receiveChunk(parts: PullParts<Uses>, name: string, message: StreamMessage): void {
   const { pulls } = parts.state
   const payload = message.kind === 'userStream' ? message.payload : EMPTY
   const chunk = isBy(parts.members, name, payload)
@@ -107,7 +117,12 @@ function receiveChunk(parts: PullParts, name: string, message: StreamMessage): v
 }
 
 /** Asks for the next chunk, if there is one. */
-function goOn(parts: PullParts, name: string, chunk: StateChunk, deltas: readonly Delta[]): void {
+function goOn(
+  parts: PullParts<Uses>,
+  name: string,
+  chunk: StateChunk,
+  deltas: readonly Delta[],
+): void {
   const { pulls } = parts.state
   const pull = pulls.end(name)
   if (pull === undefined) return
@@ -123,7 +138,7 @@ function goOn(parts: PullParts, name: string, chunk: StateChunk, deltas: readonl
 }
 
 /** Records that decline the feeds whose deltas were not accepted. Otherwise each chunk would repeat them. */
-function refusedIn({ state }: StateFacts, deltas: readonly Delta[]): readonly FeedRecord[] {
+function refusedIn({ state }: StateFacts<'held'>, deltas: readonly Delta[]): readonly FeedRecord[] {
   return deltas.flatMap((delta) => {
     const key = feedKeyOf(delta)
     const feed = state.store.find(key)

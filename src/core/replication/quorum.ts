@@ -11,8 +11,11 @@ import type { Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { isMajority, recounted } from './counted-members.ts'
 import { partnerNames, reachablePartners } from './partners.ts'
+import type { Group } from './replication-state.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask, hurrySpread } from './tasks.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 /** A write spreads for this long before members are asked. */
 const FIRST_ASK_MS = 12
@@ -29,7 +32,12 @@ export const SPARE = 1.25
 const ALL = Number.POSITIVE_INFINITY
 
 /** Completes the command of a write: at once, or when as many members hold it as it asks for. */
-export function finishWrite(parts: LocalParts, id: CommandId, owned?: OwnFeed, acks?: Quorum) {
+export function finishWrite(
+  parts: LocalParts<Uses>,
+  id: CommandId,
+  owned?: OwnFeed,
+  acks?: Quorum,
+) {
   if (acks === undefined) return done(parts, id, { kind: 'ok' })
   const needed = membersNeeded(parts, acks.needed)
   const version = owned?.feed.replica.base ?? 0
@@ -89,7 +97,10 @@ function finish({ version, finished }: QuorumWait, held: readonly number[]): voi
 }
 
 /** How many members must hold a write, this node included. */
-export function membersNeeded(parts: LocalParts, needed: Quorum['needed']): number {
+export function membersNeeded(
+  parts: LocalParts<'held' | 'count'>,
+  needed: Quorum['needed'],
+): number {
   if (needed === 'all') return ALL
   return needed === 'majority' ? majorityOf(recounted(parts).size) : needed
 }
@@ -115,7 +126,7 @@ export function settleQuorums(parts: StateFacts, waits: Waits): void {
 }
 
 /** Completes the long waits for a majority that the newer half holds, or a majority of a smaller cluster. */
-function settleHalf(parts: LocalParts, waits: Waits, group: QuorumGroup): void {
+function settleHalf(parts: LocalParts<'held' | 'count'>, waits: Waits, group: QuorumGroup): void {
   const due = group.waits.findLast(({ sinceMs }) => parts.now >= sinceMs + HALF_AFTER_MS)
   if (due === undefined) return
   const heldBy = (name: string) => group.progress.heldBy(name)
@@ -128,7 +139,7 @@ function settleHalf(parts: LocalParts, waits: Waits, group: QuorumGroup): void {
 }
 
 /** Ends the waits for which fewer members are enough now, or whose time is over. Returns the next timeout. */
-export function endDueWaits(parts: LocalParts, waits: Waits): Millis {
+export function endDueWaits(parts: LocalParts<'held' | 'count'>, waits: Waits): Millis {
   let untilMs = Number.POSITIVE_INFINITY
   settleQuorums(parts, waits)
   for (const group of waits.groups) {
@@ -154,7 +165,7 @@ function heldVersions(parts: StateFacts, progress: Progress): readonly number[] 
 // ---- asking ---------------------------------------------------------------------------------
 
 /** Asks members that have not acknowledged the writes. */
-export function quorumTick(parts: PacketParts): void {
+export function quorumTick(parts: PacketParts<Uses>): void {
   const { waits } = parts.state
   const untilMs = endDueWaits(parts, waits)
   if (waits.groups.size === 0) return
@@ -177,7 +188,7 @@ function toAsk(parts: LocalParts, { progress, needed, waits }: QuorumGroup): rea
 }
 
 /** Asks a member. Returns the number of questions since its last progress. */
-function ask(parts: PacketParts, member: Member): number {
+function ask(parts: PacketParts<Uses>, member: Member): number {
   const { owned, shared, asksByName } = parts.state
   const held = (owned?.heldBy(member.name) ?? 0) + (shared?.heldBy(member.name) ?? 0)
   const before = asksByName.get(member.name)

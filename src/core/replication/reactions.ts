@@ -25,8 +25,10 @@ import {
 import { expiryClockMs, type LocalParts, type StateFacts } from './state-parts.ts'
 import { expectExpiry, expectSpread, expectSync, expectTask, FORGET_EVERY_MS } from './tasks.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'gc' | 'push' | 'sync' | 'stats'
+
 /** Reacts to any change of a feed, received or written. */
-export function react(parts: LocalParts, change: Change): void {
+export function react(parts: LocalParts<Uses>, change: Change): void {
   const { feed, keys } = change
   const { name: node, generation, channel } = feed
   parts.state.differedMs = parts.now
@@ -42,7 +44,11 @@ export function react(parts: LocalParts, change: Change): void {
 }
 
 /** Reacts to a delta of another member. */
-export function reactToDelta(parts: LocalParts, change: Change, { channel, entries }: Delta): void {
+export function reactToDelta(
+  parts: LocalParts<Uses>,
+  change: Change,
+  { channel, entries }: Delta,
+): void {
   const { disk, newlyCompacted } = parts.state
   if (isCompacted(change.feed.name) && change.keys.length > 0) newlyCompacted.add(change.feed)
   // Earlier releases withdraw slots. Readers see no change if this node never held them.
@@ -53,20 +59,20 @@ export function reactToDelta(parts: LocalParts, change: Change, { channel, entri
 }
 
 /** Reacts to a forgotten slot. Readers get one event for all slots of its key, from `reportRows`. */
-export function reactToForgetting(parts: LocalParts, change: Change): void {
+export function reactToForgetting(parts: LocalParts<'held'>, change: Change): void {
   parts.counters.add('state_withdrawals_total')
   parts.state.disk?.copies.note(change.feed, change.keys)
   traceSlots(parts, change)
 }
 
 /** Reacts to a change of the causal context, which readers do not see. */
-export function reactToContext(parts: LocalParts, feed: Feed): void {
+export function reactToContext(parts: LocalParts<'held'>, feed: Feed): void {
   parts.state.disk?.copies.note(feed)
   traceReplica(parts, feed)
 }
 
 /** Reacts to the end of a feed: an empty one of shared keys, or the own keys of an unknown member. */
-export function reactToDrop(parts: LocalParts, { feed, keys }: Change): void {
+export function reactToDrop(parts: LocalParts<'held'>, { feed, keys }: Change): void {
   const { name: node, generation, channel } = feed
   if (keys.length > 0) notify(parts, { kind: 'state', node, generation, changes: keys })
   if (channel !== SHARED_CHANNEL) return
@@ -75,7 +81,12 @@ export function reactToDrop(parts: LocalParts, { feed, keys }: Change): void {
 }
 
 /** Reacts to a write of this node. Other members fetch large writes; the rest are sent to them. */
-export function reactToWrite(parts: LocalParts, owned: OwnFeed, change: Change, isLarge: boolean) {
+export function reactToWrite(
+  parts: LocalParts<Uses>,
+  owned: OwnFeed,
+  change: Change,
+  isLarge: boolean,
+) {
   const { state, now } = parts
   owned.feed.changedMs = now
   parts.counters.add('state_writes_total')
@@ -91,7 +102,7 @@ export function reactToWrite(parts: LocalParts, owned: OwnFeed, change: Change, 
 }
 
 /** Reports shared keys that read differently now. */
-export function reportRows(parts: LocalParts, rows: readonly RowChange[]): void {
+export function reportRows(parts: LocalParts<Uses>, rows: readonly RowChange[]): void {
   const changes: SharedChange[] = []
   for (const change of rows) {
     const { row } = change
@@ -106,7 +117,7 @@ export function reportRows(parts: LocalParts, rows: readonly RowChange[]): void 
 }
 
 /** Reports the shared keys that have expired. */
-export function endSlots(parts: LocalParts): void {
+export function endSlots(parts: LocalParts<'held' | 'time'>): void {
   const { slotEnds, slots } = parts.state
   const changes: SharedChange[] = []
   for (const slotKey of slotEnds.takeAll(expiryClockMs(parts))) {
@@ -121,12 +132,15 @@ export function endSlots(parts: LocalParts): void {
 }
 
 /** Shows or hides the leases of a member that has joined, failed, left or restarted. */
-export function updateLeases(parts: LocalParts, name: string): void {
+export function updateLeases(parts: LocalParts<Uses>, name: string): void {
   reactToLeases(parts, judgeLeases(parts, name))
 }
 
 /** Shows or hides leases as judged. */
-export function reactToLeases(parts: LocalParts, verdicts: readonly LeaseVerdict[]): void {
+export function reactToLeases(
+  parts: LocalParts<'held' | 'time'>,
+  verdicts: readonly LeaseVerdict[],
+): void {
   const { state, now } = parts
   for (const [run, hidden] of verdicts) {
     const isSame = (run.hidden === undefined) === (hidden === undefined)
@@ -140,7 +154,7 @@ export function reactToLeases(parts: LocalParts, verdicts: readonly LeaseVerdict
   expectTask(parts, 'leases', state.leases.due.next)
 }
 
-function reportLeases(parts: LocalParts, { slotKeys, hidden }: LeaseRun): void {
+function reportLeases(parts: LocalParts<'held' | 'time'>, { slotKeys, hidden }: LeaseRun): void {
   const { slots, leases } = parts.state
   leases.changedMs = parts.now
   const changes: SharedChange[] = []
@@ -166,14 +180,14 @@ export function reactToLoss(parts: LocalParts, kept: number, dropped: number): v
 type Reason = Extract<Notice, { kind: 'evicted' }>['reason']
 
 /** Reports that a missing member no longer counts. */
-export function reactToEviction(parts: LocalParts, node: string, reason: Reason): void {
+export function reactToEviction(parts: LocalParts<'held'>, node: string, reason: Reason): void {
   const generation = parts.state.store.feedsOf(node).at(-1)?.generation ?? 0
   notify(parts, { kind: 'evicted', node, generation, reason, by: parts.config.name })
 }
 
 /** What a reader notices of a change; undefined if nothing. */
 function changeForReaders(
-  parts: StateFacts,
+  parts: StateFacts<'held' | 'time'>,
   change: RowChange,
   wasHidden: boolean,
 ): SharedChange | undefined {
@@ -187,7 +201,7 @@ function changeForReaders(
   return { kind: isThere ? 'expire' : 'delete', lattice, map, key, joined: after }
 }
 
-function watchEnd({ state }: StateFacts, { row, after }: RowChange): void {
+function watchEnd({ state }: StateFacts<'held'>, { row, after }: RowChange): void {
   const endsMs = after === undefined ? Number.POSITIVE_INFINITY : row.rules.endsAt(after)
   if (endsMs === Number.POSITIVE_INFINITY) state.slotEnds.clear(row.slotKey)
   else state.slotEnds.set(row.slotKey, endsMs, row.slotKey)

@@ -1,5 +1,5 @@
-// The data of replicated state in one node. The classes are in `../state/`; the files in this folder
-// connect them.
+// The data of replicated state in one node, in groups. Each function of this folder names the groups
+// that it needs (state-parts.ts). The tables themselves are in `../state/`.
 
 import { Timers } from '../base/timers.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
@@ -71,15 +71,8 @@ export interface Early extends FeedId {
   readonly ms: number
 }
 
-export class ReplicationState extends Count {
-  readonly runTask: (task: StateTask) => void
-
-  constructor(runTask: (task: StateTask) => void = () => {}) {
-    super()
-    this.runTask = runTask
-  }
-
-  // ---- what this node holds
+/** The feeds of all members, and the shared keys that they add up to. */
+class Held {
   readonly store = new Store({
     feedKeysMax: limits.FEED_KEYS_MAX,
     feedBytesMax: limits.FEED_BYTES_MAX,
@@ -96,8 +89,10 @@ export class ReplicationState extends Count {
   readonly leases = new Leases()
   /** Tracks which changes the disk holds; undefined without the option `dataDir`. */
   disk: DiskProgress | undefined
+}
 
-  // ---- writing
+/** The feeds that this node writes. */
+class Own {
   /** The feed of own keys, once there is one. */
   owned: OwnFeed | undefined
   /** The feed of shared keys of this run, once there is one. */
@@ -108,23 +103,42 @@ export class ReplicationState extends Count {
   readonly renewing = new Set<number>()
   /** How often a new generation may begin: two nodes with one name must not race. */
   readonly renewals = new TokenBucket(3, 0.1)
+
+  /** The feed that this run writes on a channel, once there is one. */
+  ownFeed(channel: number): OwnFeed | undefined {
+    return channel === OWN_CHANNEL ? this.owned : this.shared
+  }
+}
+
+/** The calls that wait for other members: quorums, `sync` and `leave`. */
+class Waiting {
   readonly waits = new Waits()
   /** By member: how much it had acknowledged at the last question, and the tries since. */
   readonly asksByName = new Map<string, { readonly held: number; readonly tries: number }>()
   /** While leaving: the wait until other members hold our feeds. */
   handover: Handover | undefined
+  /** The calls of `sync`. They begin fewer comparisons than a member answers. */
+  readonly syncWaits = new Waits()
+  readonly catchUps = new CatchUps()
+  readonly syncRounds = new TokenBucket(80, 40)
+}
 
-  // ---- clocks
+/** The clocks of this node. */
+class Time {
   readonly clock = new HybridClock()
   /** The latest stamp of another member. */
   receivedStampMs = 0
-  readonly peerClocks = new PeerClocks()
-  /** The last question for the time of others; answers have the same salt. */
-  clockQuestion = { salt: 0, atMs: NEVER }
   /** The wall clock of this machine minus machine time. */
   machineOffsetMs = 0
   /** How far the clock by which shared keys expire is ahead of the wall clock of this machine. */
   expiryAheadMs = 0
+}
+
+/** The clocks of other members, and the writes that were refused because of them. */
+class Skew {
+  readonly peerClocks = new PeerClocks()
+  /** The last question for the time of others; answers have the same salt. */
+  clockQuestion = { salt: 0, atMs: NEVER }
   /** When enough members had first sent their time. */
   clockCheckedMs: number | undefined
   hasLoggedSplit = false
@@ -133,15 +147,17 @@ export class ReplicationState extends Count {
   readonly sharedEarly = new RecentValues<Early>()
   /** When to fetch refused feeds again. */
   readonly earlyFeeds = new Timers<FeedId>()
+  /** How far recent stamps of others were ahead of our clock. */
+  readonly ahead = new RecentMaximum()
+}
 
-  // ---- forgetting
+/** The collection of tombstones and of ended feeds. */
+class Collection {
   /** The agreement that is being reached, and the time of the last complete one. */
   agreement: Agreement | undefined
   agreedMs = NEVER
   /** For own keys of unknown members: since when other members know them to be gone. */
   readonly goneMs = new WeakMap<Feed, Millis>()
-  /** This node lacks writes whose tombstones others have forgotten. */
-  isBehind = false
   /** When this node last forgot a slot. */
   forgotMs = NEVER
   /** Until then, feeds that are empty since this day or longer are dropped for lack of room. */
@@ -152,17 +168,24 @@ export class ReplicationState extends Count {
   readonly newlyCompacted = new Set<Feed>()
   /** Feeds with entries that are no slots: markers of a compaction, or entries of earlier releases. */
   readonly feedsToClean = new Set<string>()
+}
 
-  // ---- rumors
+/** Rumors, and the budgets of packets. */
+class Push {
   readonly rumors = new RumorPool()
   /** When the last rumors were sent. */
   spreadMs = NEVER
-  /** Bytes a second of packets: writes on their first way, further copies of them, and all others. */
+  /** Bytes a second of packets: writes on their first way, and all but those and the copies of the ring. */
   readonly writeBytes = new TokenBucket(2 * PACKET_BYTES_PER_SECOND, WRITE_BYTES_PER_SECOND)
-  readonly copyBytes = new TokenBucket(PACKET_BYTES_PER_SECOND, 2 * PACKET_BYTES_PER_SECOND)
   readonly egress = new TokenBucket(PACKET_BYTES_PER_SECOND, PACKET_BYTES_PER_SECOND)
   /** Writes that go to all members in one hop. Further ones take the tree. */
   readonly toAll = new TokenBucket(PACKET_BYTES_PER_SECOND / 4, PACKET_BYTES_PER_SECOND / 2)
+}
+
+/** The copies for the neighbours on the ring. */
+class Ring {
+  /** Bytes a second of further copies of writes. */
+  readonly copyBytes = new TokenBucket(PACKET_BYTES_PER_SECOND, 2 * PACKET_BYTES_PER_SECOND)
   /** Deltas that neighbours get unasked. Further ones make the ring busy, until `busyUntilMs`. */
   readonly eagerBytes = new TokenBucket(8192, 8192)
   busyUntilMs = NEVER
@@ -174,8 +197,10 @@ export class ReplicationState extends Count {
   turn = 0
   /** By neighbour: feeds for which it waits for a receipt. */
   readonly receipts = new Map<string, Set<string>>()
+}
 
-  // ---- anti-entropy
+/** Anti-entropy. */
+class Sync {
   /** Members to compare with in this round; newcomers come first. */
   partners: string[] = []
   readonly newcomers = new Set<string>()
@@ -187,31 +212,60 @@ export class ReplicationState extends Count {
   readonly wokenMs = new WeakMap<Feed, Millis>()
   /** Comparisons that are answered a second. */
   readonly answers = new TokenBucket(100, 50)
-  /** The calls of `sync`. They begin fewer comparisons than a member answers. */
-  readonly syncWaits = new Waits()
-  readonly catchUps = new CatchUps()
-  readonly syncRounds = new TokenBucket(80, 40)
   /** How often everything may be fetched because checksums differ. */
   readonly repairs = new TokenBucket(3, 1 / 60)
+  readonly overload = new Overload()
+  readonly invalidMessages = new InvalidMessages()
+}
+
+/** Transfers over TCP. */
+class Transfers {
+  /** This node lacks writes whose tombstones others have forgotten. */
+  isBehind = false
   readonly pulls = new Pulls()
   /** Fetched chunks that are not applied yet. Each slice returns its cost. */
   readonly chunks: { readonly slices: Iterator<number>; readonly finished: () => void }[] = []
   readonly answeredPulls = new AnsweredPulls()
   /** Bytes a second that other members may fetch. */
   readonly pullBytes = new TokenBucket(PULL_BYTES_PER_SECOND, PULL_BYTES_PER_SECOND)
-  readonly overload = new Overload()
-  readonly invalidMessages = new InvalidMessages()
+}
 
-  // ---- statistics
-  /** How far recent stamps of others were ahead of our clock. */
-  readonly ahead = new RecentMaximum()
+/** Figures for statistics, and heartbeats. */
+class Stats {
   readonly stability = new Stability()
   /** Heartbeats of state loops, and when our last one was sent. */
   readonly beats = new Beats()
   beatMs = 0
+}
 
-  /** The feed that this run writes on a channel, once there is one. */
-  ownFeed(channel: number): OwnFeed | undefined {
-    return channel === OWN_CHANNEL ? this.owned : this.shared
-  }
+interface Groups {
+  held: Held
+  own: Own
+  waits: Waiting
+  time: Time
+  skew: Skew
+  gc: Collection
+  push: Push
+  ring: Ring
+  sync: Sync
+  pull: Transfers
+  stats: Stats
+  count: Count
+}
+
+export type Group = keyof Groups
+
+/** The fields of some groups. Inferring one parameter for several functions intersects their types. */
+export type FieldsOf<Some extends Group> = {
+  [G in Some]: (fields: Groups[G]) => void
+}[Some] extends (fields: infer All) => void
+  ? All
+  : never
+
+export type ReplicationState = FieldsOf<Group>
+
+/** One flat object, so that a step passes its context on without copying. */
+export function makeReplicationState(): ReplicationState {
+  const groups = [Count, Held, Waiting, Time, Skew, Collection, Push, Ring, Sync, Transfers, Stats]
+  return Object.assign(new Own(), ...groups.map((Fields) => new Fields()))
 }

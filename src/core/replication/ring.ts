@@ -12,10 +12,8 @@ import { recordOf } from '../state/digest.ts'
 import { feedKeyOf } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
-import type { StateRumor } from '../wire/state-messages.ts'
-import { encodeRumor } from '../wire/state-messages.ts'
-import type { Delta } from '../wire/state-parts.ts'
-import { RECORD_BYTES } from '../wire/state-parts.ts'
+import { encodeRumor, type StateRumor } from '../wire/state-messages.ts'
+import { type Delta, RECORD_BYTES } from '../wire/state-parts.ts'
 import { isSharing, partnerTest } from './partners.ts'
 import {
   deltasFor,
@@ -28,6 +26,8 @@ import {
 } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
+
+type Uses = 'held' | 'push' | 'ring'
 
 /** Time for the writer's own packets to arrive. */
 const PASS_MS = 20
@@ -59,7 +59,7 @@ export function ringNeighbours(parts: StateFacts): readonly Member[] {
 
 /** Keeps new deltas until the neighbours have confirmed them. */
 export function keepForNeighbours(
-  parts: LocalParts,
+  parts: LocalParts<'push' | 'ring'>,
   items: readonly StateRumorItem[],
   near: readonly Member[],
 ): void {
@@ -81,7 +81,11 @@ export function keepForNeighbours(
 }
 
 /** Notes that a neighbour needs receipts for these deltas. */
-export function oweReceipts(parts: LocalParts, { name }: Member, deltas: readonly Delta[]): void {
+export function oweReceipts(
+  parts: LocalParts<'ring'>,
+  { name }: Member,
+  deltas: readonly Delta[],
+): void {
   if (deltas.length === 0) return
   const { receipts } = parts.state
   const owed = receipts.get(name) ?? new Set()
@@ -91,7 +95,7 @@ export function oweReceipts(parts: LocalParts, { name }: Member, deltas: readonl
 }
 
 export function receiveReceipts(
-  { state }: StateFacts,
+  { state }: StateFacts<'held' | 'push'>,
   { haves, ranges }: StateRumor,
   from: Member,
 ) {
@@ -102,7 +106,7 @@ export function receiveReceipts(
 }
 
 /** Schedules the next packet to a neighbour. */
-function expectPassing(parts: LocalParts, waitMs: Millis = PASS_MS): void {
+function expectPassing(parts: LocalParts<'ring'>, waitMs: Millis = PASS_MS): void {
   const { state, random, now } = parts
   if (now < state.busyUntilMs) return expectTask(parts, 'pass-on', now + 1.5 * PASS_MS)
   const soonest = now + waitMs * (0.5 + random.fraction())
@@ -110,7 +114,7 @@ function expectPassing(parts: LocalParts, waitMs: Millis = PASS_MS): void {
 }
 
 /** Sends the next member in turn what is due for it. A busy ring, or one with workers, serves all at once. */
-export function passToNeighbour(parts: PacketParts): void {
+export function passToNeighbour(parts: PacketParts<Uses>): void {
   const { state, now } = parts
   const near = isSharing(parts) ? ringNeighbours(parts) : []
   const sendsMax = SENDS_ENOUGH + near.length
@@ -138,7 +142,11 @@ export function passToNeighbour(parts: PacketParts): void {
 }
 
 /** Sends a neighbour its receipts, and the deltas that it has not confirmed in time. False if there are none. */
-function serve(parts: PacketParts, neighbour: Member, items: readonly StateRumorItem[]): boolean {
+function serve(
+  parts: PacketParts<'held' | 'ring'>,
+  neighbour: Member,
+  items: readonly StateRumorItem[],
+): boolean {
   const { store, receipts } = parts.state
   const { name } = neighbour
   const due = items.filter(
@@ -151,7 +159,7 @@ function serve(parts: PacketParts, neighbour: Member, items: readonly StateRumor
 }
 
 /** Deltas that neighbours do not confirm go to another member as well, as they may be unreachable. */
-function serveRandom(parts: PacketParts, items: readonly StateRumorItem[]): boolean {
+function serveRandom(parts: PacketParts<'ring'>, items: readonly StateRumorItem[]): boolean {
   const late = items.filter(({ atMs }) => parts.now - atMs >= RETRY_MS)
   const isPartner = partnerTest(parts)
   const lacksAny = (member: Member) => late.some(({ reached }) => !reached.has(member.name))
@@ -169,7 +177,7 @@ function serveRandom(parts: PacketParts, items: readonly StateRumorItem[]): bool
 
 /** Sends receipts for the feeds in `owed`, and as many deltas as the budget allows. `toAll` as in a rumor. */
 export function sendCopies(
-  parts: PacketParts,
+  parts: PacketParts<'ring'>,
   to: Member,
   due: readonly StateRumorItem[],
   owed: readonly Feed[],

@@ -8,8 +8,7 @@ import { log } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
-import type { StateRumorItem } from '../state/rumor-pool.ts'
-import { ITEMS_MAX, rumorItem } from '../state/rumor-pool.ts'
+import { ITEMS_MAX, rumorItem, type StateRumorItem } from '../state/rumor-pool.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import {
@@ -45,7 +44,11 @@ export function deltaRoom(parts: StateFacts): number {
 }
 
 /** Sends a message of state in a packet of its own. Returns false if the budget is used up. */
-export function sendState(parts: PacketParts, receiver: Member, message: Uint8Array): boolean {
+export function sendState(
+  parts: PacketParts<'push'>,
+  receiver: Member,
+  message: Uint8Array,
+): boolean {
   if (!parts.state.egress.spend(parts.now, message.length)) return false
   sendToEach(parts, [receiver], message)
   return true
@@ -84,7 +87,7 @@ export function takeFitting<T>(items: T[], room: number, sizeOf: (item: T) => nu
 
 /** Prepares a delta for packets, or announces its feed if it is too large. `source` is the member that sent it. */
 export function itemOf(
-  parts: StateFacts,
+  parts: StateFacts<'push'>,
   delta: Delta,
   source?: string,
 ): StateRumorItem | undefined {
@@ -99,7 +102,7 @@ export function itemOf(
  * Queues the writes since the last delta. This must come before a tombstone among them is forgotten, or all
  * members would have to fetch the whole feed.
  */
-export function queueUnsent(parts: LocalParts, owned: OwnFeed | undefined): void {
+export function queueUnsent(parts: LocalParts<'push'>, owned: OwnFeed | undefined): void {
   const item = owned?.hasUnsent === true ? itemOf(parts, owned.nextDelta(parts.now)) : undefined
   const { rumors } = parts.state
   if (item === undefined) return
@@ -109,7 +112,7 @@ export function queueUnsent(parts: LocalParts, owned: OwnFeed | undefined): void
 }
 
 /** Reports deltas that had no room. Members fetch these writes over streams instead. */
-export function reportOverload(parts: LocalParts, deltas: number): void {
+export function reportOverload(parts: LocalParts<'push'>, deltas: number): void {
   parts.counters.add('state_rumors_crowded_out_total', deltas)
   const text =
     "shared values are written faster than members confirm them, so some may arrive seconds late: write less, or await writes with acks: 'all'"

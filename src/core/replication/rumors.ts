@@ -7,13 +7,13 @@ import { compare, recordOf } from '../state/digest.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import { sixteenthBit } from '../state/place.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
-import type { StateRumor } from '../wire/state-messages.ts'
-import { encodeRumor } from '../wire/state-messages.ts'
+import { encodeRumor, type StateRumor } from '../wire/state-messages.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { acknowledge } from './anti-entropy.ts'
 import { applyDelta } from './deltas.ts'
 import { findPartner, isSharing, partnerTest } from './partners.ts'
 import { startPull } from './pulls.ts'
+import type { Group } from './replication-state.ts'
 import {
   keepForNeighbours,
   oweReceipts,
@@ -25,6 +25,8 @@ import { itemOf, queueUnsent, sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
 import { expectSpread, expectTask } from './tasks.ts'
 import { relay, sendUnsent } from './write-tree.ts'
+
+type Uses = Group
 
 /** Random members that get gossip, besides the neighbours on the ring. */
 const FANOUT = 2
@@ -40,7 +42,7 @@ const LOSSY_MS = 500
 // ---- sending ------------------------------------------------------------------------------
 
 /** Sends our writes, and announces large ones. */
-export function spreadNews(parts: PacketParts): void {
+export function spreadNews(parts: PacketParts<Uses>): void {
   const { state, now } = parts
   const { rumors } = state
   state.spreadMs = now
@@ -59,11 +61,11 @@ export function spreadNews(parts: PacketParts): void {
 }
 
 /** Announces the feeds again that were not announced often enough. */
-export function announceAgain(parts: PacketParts): void {
+export function announceAgain(parts: PacketParts<'held' | 'push'>): void {
   if (isSharing(parts)) announce(parts, [])
 }
 
-function announce(parts: PacketParts, near: readonly Member[]): void {
+function announce(parts: PacketParts<'held' | 'push'>, near: readonly Member[]): void {
   const { state, members, config, now } = parts
   const { feeds } = state.rumors
   if (feeds.length === 0) return
@@ -85,7 +87,7 @@ function withRandomOnes(parts: StateFacts, near: readonly Member[]): readonly Me
 // ---- receiving ----------------------------------------------------------------------------
 
 /** Applies news, passes it on, and fetches what is too large for a packet. */
-export function receiveRumor(parts: PullParts, rumor: StateRumor, member: Member): void {
+export function receiveRumor(parts: PullParts<Uses>, rumor: StateRumor, member: Member): void {
   const news = rumor.deltas.flatMap((delta) => take(parts, delta, member) ?? [])
   // A copy has only overtaken the tree, so that was no loss.
   if (rumor.level !== undefined && news.length < rumor.deltas.length)
@@ -109,7 +111,7 @@ export function receiveRumor(parts: PullParts, rumor: StateRumor, member: Member
 }
 
 /** Applies a delta. Returns it if it is news that this node can pass on. */
-function take(parts: LocalParts, delta: Delta, from: Member): StateRumorItem | undefined {
+function take(parts: LocalParts<Uses>, delta: Delta, from: Member): StateRumorItem | undefined {
   const isNews = applyDelta(parts, delta)
   parts.counters.add(isNews ? 'state_rumors_new_total' : 'state_rumors_repeated_total')
   const shared = isNews ? 'state_rumors_shared_new_total' : 'state_rumors_shared_repeated_total'
@@ -122,7 +124,7 @@ function take(parts: LocalParts, delta: Delta, from: Member): StateRumorItem | u
 
 /** The tree has not brought this news, so other members may lack it as well. Earlier releases have no tree. */
 function gossip(
-  parts: PacketParts,
+  parts: PacketParts<'ring'>,
   news: readonly StateRumorItem[],
   near: readonly Member[],
 ): void {

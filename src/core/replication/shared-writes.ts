@@ -27,14 +27,17 @@ import { sharingProblem } from './own-keys.ts'
 import { writeEntry } from './own-writes.ts'
 import { finishWrite, refuseWrite } from './quorum.ts'
 import { reportRows } from './reactions.ts'
+import type { Group } from './replication-state.ts'
 import { expiryClockMs, type LocalParts, type StateFacts } from './state-parts.ts'
 import { makeRoom } from './tombstone-gc.ts'
+
+type Uses = Exclude<Group, 'ring'>
 
 type Put = Extract<Command, { kind: 'state-put' }>
 type Define = Extract<Command, { kind: 'state-define' }>
 
 /** Carries out an operation on a key of a shared map. */
-export function putShared(parts: LocalParts, command: Put, id: CommandId): void {
+export function putShared(parts: LocalParts<Uses>, command: Put, id: CommandId): void {
   const { map, key, op, acks } = command
   const place = { lattice: op.lattice, map, key }
   const problem =
@@ -47,7 +50,7 @@ export function putShared(parts: LocalParts, command: Put, id: CommandId): void 
 }
 
 /** Returns the problem if the write was not possible. */
-function put(parts: LocalParts, place: SlotPlace, { op, acks }: Put): Outcome | undefined {
+function put(parts: LocalParts<Uses>, place: SlotPlace, { op, acks }: Put): Outcome | undefined {
   const { slots, lattices, clock } = parts.state
   const atMs = wallMs(parts)
   const key = slotKey(place)
@@ -75,12 +78,16 @@ function put(parts: LocalParts, place: SlotPlace, { op, acks }: Put): Outcome | 
 }
 
 /** Converts the end of a key from the clock of this machine to the one that members agree on. */
-function withAgreedEnd({ state }: StateFacts, op: SlotOp): SlotOp {
+function withAgreedEnd({ state }: StateFacts<'time'>, op: SlotOp): SlotOp {
   if (op.lattice !== 'register' || op.kind !== 'set' || op.endsMs === undefined) return op
   return { ...op, endsMs: Math.max(0, op.endsMs + state.expiryAheadMs) }
 }
 
-function writeSlot(parts: LocalParts, write: Write, isDeletion: boolean): Outcome | undefined {
+function writeSlot(
+  parts: LocalParts<Uses>,
+  write: Write,
+  isDeletion: boolean,
+): Outcome | undefined {
   const shared = openShared(parts)
   const roomFor = isDeletion ? roomForDeletion(parts) : 'write'
   if (writeEntry(parts, shared, write, roomFor) === undefined) return undefined
@@ -129,7 +136,7 @@ function ownSlot(row: SlotRow | undefined, feedKey: string, actor: Actor): Uint8
 }
 
 /** Sets the merge function of the application for a custom map. */
-export function defineCustom(parts: LocalParts, { map, rules }: Define, id: CommandId): void {
+export function defineCustom(parts: LocalParts<Uses>, { map, rules }: Define, id: CommandId): void {
   parts.state.lattices.define(map, rules)
   reportRows(parts, parts.state.slots.rejoin({ lattice: 'custom', map }))
   done(parts, id, { kind: 'ok' })

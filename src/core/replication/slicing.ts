@@ -14,8 +14,11 @@ import {
   checkFeed,
   NO_RANGE,
 } from './deltas.ts'
+import type { Group } from './replication-state.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask, expectWork } from './tasks.ts'
+
+type Uses = Exclude<Group, 'waits' | 'ring'>
 
 /** Entries that are checked or applied in one step: about 3 ms for shared keys. */
 const ENTRIES_A_STEP = 256
@@ -29,13 +32,13 @@ interface Chunk extends Acceptance {
 }
 
 /** Applies a chunk: some of it at once, the rest in the next steps. Then calls `finished`. */
-export function applyChunk(parts: LocalParts, chunk: Chunk, finished: () => void): void {
+export function applyChunk(parts: LocalParts<Uses>, chunk: Chunk, finished: () => void): void {
   parts.state.chunks.push({ slices: slicesOf(parts, chunk), finished })
   continueApplying(parts)
 }
 
 /** Applies the next slices, and schedules another step while there are more. */
-export function continueApplying(parts: LocalParts): void {
+export function continueApplying(parts: LocalParts<'pull'>): void {
   const { chunks } = parts.state
   for (let left = ENTRIES_A_STEP; left > 0 && chunks[0] !== undefined; ) {
     const slice = chunks[0].slices.next()
@@ -46,7 +49,7 @@ export function continueApplying(parts: LocalParts): void {
 }
 
 /** Applies the deltas, and pauses with the cost after each slice. */
-function* slicesOf(parts: LocalParts, chunk: Chunk): Generator<number> {
+function* slicesOf(parts: LocalParts<Uses>, chunk: Chunk): Generator<number> {
   for (const delta of chunk.deltas) {
     const isNews = isLarge(parts, delta)
       ? yield* applyLarge(parts, delta, chunk)
@@ -60,7 +63,7 @@ function* slicesOf(parts: LocalParts, chunk: Chunk): Generator<number> {
 }
 
 /** Whether a delta is applied in slices. It must be large, and not replace anything. */
-function isLarge({ state, config }: StateFacts, delta: Delta): boolean {
+function isLarge({ state, config }: StateFacts<'held'>, delta: Delta): boolean {
   const { whole, name, generation, entries } = delta
   if (name === config.name || entries.length <= ENTRIES_A_STEP) return false
   const held = state.store.find(feedKeyOf(delta))
@@ -68,7 +71,11 @@ function isLarge({ state, config }: StateFacts, delta: Delta): boolean {
   return held.generation === generation && (!whole || held.replica.base === 0)
 }
 
-function* applyLarge(parts: LocalParts, delta: Delta, chunk: Chunk): Generator<number, boolean> {
+function* applyLarge(
+  parts: LocalParts<Uses>,
+  delta: Delta,
+  chunk: Chunk,
+): Generator<number, boolean> {
   const slices = []
   let latest: Stamp | undefined
   for (let at = 0; at < delta.entries.length; at += ENTRIES_A_STEP) {

@@ -18,6 +18,8 @@ import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
+type Uses = 'held' | 'skew' | 'gc'
+
 /** Whether a generation or a beat is numbered more than a day in the future. */
 export function isFutureGeneration(parts: StateFacts, generation: number): boolean {
   return generation > wallMs(parts) + DAY_MS
@@ -30,7 +32,7 @@ export interface Checked {
 }
 
 /** Checks a delta of a feed of shared keys. Undefined if any of it is refused. */
-export function checkSlots(parts: LocalParts, delta: Delta): Checked | undefined {
+export function checkSlots(parts: LocalParts<Uses>, delta: Delta): Checked | undefined {
   const latest = latestStamp(parts, delta)
   if (latest === 'invalid') parts.state.store.refuse(feedKeyOf(delta), parts.now)
   else if (latest !== undefined && isTooFarAhead(latest, wallMs(parts)))
@@ -41,7 +43,10 @@ export function checkSlots(parts: LocalParts, delta: Delta): Checked | undefined
 }
 
 /** The latest stamp in a delta; undefined if it has none, `invalid` if an entry is no valid slot. */
-export function latestStamp(parts: StateFacts, delta: Delta): Stamp | undefined | 'invalid' {
+export function latestStamp(
+  parts: StateFacts<'held' | 'gc'>,
+  delta: Delta,
+): Stamp | undefined | 'invalid' {
   let latest: Stamp | undefined
   for (const entry of delta.entries) {
     const rules = rulesOf(parts, entry)
@@ -58,7 +63,10 @@ export function latestStamp(parts: StateFacts, delta: Delta): Stamp | undefined 
 }
 
 /** The rules of a slot; undefined if it needs none, `invalid` if it is not valid. */
-function rulesOf({ state }: StateFacts, entry: StateEntry): Lattice | undefined | 'invalid' {
+function rulesOf(
+  { state }: StateFacts<'held'>,
+  entry: StateEntry,
+): Lattice | undefined | 'invalid' {
   const { key, kind, value, ttlMs } = entry
   if (ttlMs !== undefined || kind === 'expired') return 'invalid'
   if (isLedgerKey(key)) {
@@ -78,7 +86,7 @@ function isForeignLease({ name, generation }: Delta, { value }: StateEntry): boo
 }
 
 /** Refuses a feed until its stamps are acceptable, then fetches it again (early-feeds.ts). */
-function postpone(parts: LocalParts, delta: Delta, { ms }: Stamp): void {
+function postpone(parts: LocalParts<'held' | 'skew'>, delta: Delta, { ms }: Stamp): void {
   const { state, now, counters } = parts
   const waitMs = Math.min(RETRY_MS_MAX, ms - wallMs(parts) - DRIFT_MAX_MS)
   const { name, generation, channel } = delta
@@ -93,7 +101,7 @@ function postpone(parts: LocalParts, delta: Delta, { ms }: Stamp): void {
 }
 
 /** Notes that a feed was refused because of this time. The next acknowledgement tells its writer. */
-export function noteEarly(parts: LocalParts, delta: Delta, ms: Millis): void {
+export function noteEarly(parts: LocalParts<'skew'>, delta: Delta, ms: Millis): void {
   const { name: node, generation, channel, upTo } = delta
   const { early, sharedEarly } = parts.state
   if (parts.members.find(node) !== undefined) {

@@ -1,13 +1,15 @@
-// What replicated state uses of the core. Each function receives the first of these types that is enough
-// for it, so its signature says whether it can report, send or dial. None can change the member table.
-// Also reads the clocks of state from these parts.
+// What a function of replicated state receives. It takes the first of these types that is enough, so
+// its signature says whether it can report, send or dial. The type's argument names the groups of data
+// that it and its callees use; a file calls a longer list `Uses`. None can change the member table.
 
 import type { Port } from '../kernel/port/parts.ts'
-import type { ReplicationState } from './replication-state.ts'
+import type { FieldsOf, Group, ReplicationState, StateTask } from './replication-state.ts'
 
 /** The kernel's port with all data of state. Only the service itself receives it. */
 export interface StateParts extends Port {
   readonly state: ReplicationState
+  /** Runs the code of a timer. */
+  readonly runTask: (task: StateTask) => void
 }
 
 type Some<Part extends keyof StateParts, Keys extends keyof StateParts[Part]> = Pick<
@@ -15,9 +17,7 @@ type Some<Part extends keyof StateParts, Keys extends keyof StateParts[Part]> = 
   Keys
 >
 
-/** For a function that decides. It cannot send, set a timer or emit an event. */
-export interface StateFacts
-  extends Pick<StateParts, 'config' | 'now' | 'started' | 'state' | 'wallOffsetMs'> {
+interface KernelFacts extends Pick<StateParts, 'config' | 'now' | 'started' | 'wallOffsetMs'> {
   readonly members: Some<
     'members',
     | 'at'
@@ -37,22 +37,28 @@ export interface StateFacts
   readonly outbox: Some<'outbox', 'messageBytesMax'>
 }
 
+/** For a function that decides. It cannot send, set a timer or emit an event. */
+export type StateFacts<G extends Group = never> = KernelFacts & { readonly state: FieldsOf<G> }
+
 /** For a step on this node alone, such as a write: it emits events, logs and sets timers. */
-export type LocalParts = StateFacts &
-  Pick<StateParts, 'counters' | 'effects' | 'logGate' | 'random' | 'timers'>
+export type LocalParts<G extends Group = never> = StateFacts<G> &
+  Pick<StateParts, 'counters' | 'effects' | 'logGate' | 'random' | 'runTask' | 'timers'>
 
 /** For a step that sends packets. */
-export type PacketParts = LocalParts & { readonly outbox: Some<'outbox', 'send'> }
+export type PacketParts<G extends Group = never> = LocalParts<G> & {
+  readonly outbox: Some<'outbox', 'send'>
+}
 
 /** For a step that may open a stream to fetch state. */
-export type PullParts = PacketParts & Pick<StateParts, 'exchanges' | 'wire'>
+export type PullParts<G extends Group = never> = PacketParts<G> &
+  Pick<StateParts, 'exchanges' | 'wire'>
 
 /** The uncorrected wall clock of this machine. The disk uses it, since a new run has no correction yet. */
-export function machineWallMs({ now, state }: StateFacts): number {
+export function machineWallMs({ now, state }: StateFacts<'time'>): number {
   return now + state.machineOffsetMs
 }
 
 /** The Unix time by which shared keys expire; see expiry-clock.ts. */
-export function expiryClockMs({ now, state }: StateFacts): number {
+export function expiryClockMs({ now, state }: StateFacts<'time'>): number {
   return now + (state.machineOffsetMs + state.expiryAheadMs)
 }

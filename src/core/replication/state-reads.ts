@@ -21,11 +21,13 @@ import { laggardsOf } from './lag.ts'
 import { expiryClockMs, type StateFacts } from './state-parts.ts'
 import { tombstonesOf } from './tombstone-gc.ts'
 
+type Uses = 'held' | 'own' | 'time' | 'skew' | 'gc' | 'push' | 'stats' | 'count'
+
 /** The most names in the statistics. */
 const NAMED_MAX = 1000
 
 /** The reads of the replicated state of a core. */
-export function readsOf(parts: StateFacts): StateReads {
+export function readsOf(parts: StateFacts<Uses>): StateReads {
   const { store, slots } = parts.state
   const sharedItem = (row: SlotRow | undefined) => sharedItemOf(parts, row)
   const visibleKey = (row: SlotRow) => (isVisible(parts, row) ? row.key : undefined)
@@ -66,7 +68,10 @@ function matching<Row extends { readonly key: string }, Item>(
   return items
 }
 
-function sharedItemOf(parts: StateFacts, row: SlotRow | undefined): SharedItem | undefined {
+function sharedItemOf(
+  parts: StateFacts<'held' | 'time'>,
+  row: SlotRow | undefined,
+): SharedItem | undefined {
   if (row?.joined === undefined || parts.state.leases.isHidden(row.slotKey)) return undefined
   const { key, joined, rules, bytesByFeed } = row
   const value = rules.read(joined, expiryClockMs(parts))
@@ -74,7 +79,10 @@ function sharedItemOf(parts: StateFacts, row: SlotRow | undefined): SharedItem |
 }
 
 /** Whether a key is neither deleted, expired nor a hidden lease. */
-function isVisible(parts: StateFacts, { rules, slotKey, joined }: SlotRow): boolean {
+function isVisible(
+  parts: StateFacts<'held' | 'time'>,
+  { rules, slotKey, joined }: SlotRow,
+): boolean {
   if (joined === undefined || parts.state.leases.isHidden(slotKey)) return false
   return !rules.isTombstone(joined, expiryClockMs(parts))
 }
@@ -82,7 +90,7 @@ function isVisible(parts: StateFacts, { rules, slotKey, joined }: SlotRow): bool
 type Counted = { -readonly [Name in keyof SpaceView]: SpaceView[Name] }
 
 /** The shared maps, counters, sets and so on that have keys which readers see. */
-function spacesOf(parts: StateFacts): readonly SpaceView[] {
+function spacesOf(parts: StateFacts<'held' | 'time'>): readonly SpaceView[] {
   const countedByName = new Map<string, Counted>()
   let last: Counted | undefined
   for (const row of parts.state.slots.rows) {
@@ -100,7 +108,7 @@ function spacesOf(parts: StateFacts): readonly SpaceView[] {
   return [...countedByName.values()]
 }
 
-function statsOf(parts: StateFacts): StateStats {
+function statsOf(parts: StateFacts<Uses>): StateStats {
   const { store, rumors, owned, shared, slots, leases, clock, stability, ahead } = parts.state
   const { removable, missingCount } = parts.state.counted
   return {

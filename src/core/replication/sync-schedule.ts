@@ -7,6 +7,8 @@ import { findPartner, isSharing, reachablePartners } from './partners.ts'
 import type { LocalParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 
+type Uses = 'held' | 'own' | 'sync' | 'stats' | 'count'
+
 /** After a difference, the next comparison comes after this part of the interval. */
 const HURRY = 0.25
 /** While the event loop is late, the interval is so many times longer. */
@@ -17,7 +19,7 @@ const NEXT_NEWCOMER_MS = 5
 const QUIET_MS = 60_000
 
 /** Returns the member to compare with now, and sets the time of the next comparison. */
-export function syncTick(parts: LocalParts): Member | undefined {
+export function syncTick(parts: LocalParts<Uses>): Member | undefined {
   const { state, config, random, now } = parts
   const every = config.stateSyncIntervalMs
   if (state.store.size === 0 || every === 0) return undefined
@@ -32,18 +34,21 @@ export function syncTick(parts: LocalParts): Member | undefined {
 }
 
 /** Whether the feeds only show the ages of members (ages.ts), and all have had time to get them. */
-function isUnused({ state: { store, newcomers, differedMs }, now }: StateFacts): boolean {
+function isUnused({
+  state: { store, newcomers, differedMs },
+  now,
+}: StateFacts<'held' | 'sync'>): boolean {
   if (store.keys > 0 || newcomers.size > 0 || now - differedMs <= QUIET_MS) return false
   return store.packed.size === 0 && store.feeds.every(({ channel }) => channel === OWN_CHANNEL)
 }
 
 /** A member joins through this node. After a restart that no other member noticed, it lacks the ages. */
-export function noteJoin({ state, now }: StateFacts): void {
+export function noteJoin({ state, now }: StateFacts<'held' | 'sync'>): void {
   if (state.store.keys === 0) state.differedMs = now
 }
 
 /** Newcomers first, then each member once in a shuffled order. */
-function nextPartner(parts: LocalParts): Member | undefined {
+function nextPartner(parts: LocalParts<'sync'>): Member | undefined {
   const { state } = parts
   for (const name of state.newcomers) {
     state.newcomers.delete(name)
@@ -60,7 +65,7 @@ function nextPartner(parts: LocalParts): Member | undefined {
 }
 
 /** Compares again soon, because there was a difference. */
-export function hurry(parts: LocalParts): void {
+export function hurry(parts: LocalParts<'sync'>): void {
   parts.state.differedMs = parts.now
   const every = parts.config.stateSyncIntervalMs
   if (every === 0 || parts.state.overload.isOn(parts.now)) return
@@ -68,7 +73,7 @@ export function hurry(parts: LocalParts): void {
 }
 
 /** Whether to begin with one fingerprint of everything. A difference then takes one more message. */
-export function isLikelyEqual({ state, now }: StateFacts, member: Member): boolean {
+export function isLikelyEqual({ state, now }: StateFacts<'sync'>, member: Member): boolean {
   const quietMs = now - Math.max(state.differedMs, member.aliveSinceMs)
   return quietMs > QUIET_MS && member.speaksV7
 }

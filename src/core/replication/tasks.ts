@@ -28,16 +28,16 @@ export function expectTask(parts: LocalParts, task: StateTask, at: Millis): void
   const key = `state:${task}`
   if ((parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY) <= at) return
   // A key from disk may have expired before the start. That must not look like a late process.
-  setTimer(parts, key, Math.max(at, parts.now), () => parts.state.runTask(task))
+  setTimer(parts, key, Math.max(at, parts.now), () => parts.runTask(task))
 }
 
 /** Sends the unsent writes of a feed when they are due. */
-export function expectSpread(parts: LocalParts, { pace }: OwnFeed): void {
+export function expectSpread(parts: LocalParts<'push'>, { pace }: OwnFeed): void {
   expectTask(parts, 'spread', Math.max(pace.dueMs, parts.state.spreadMs + GATHER_MS))
 }
 
 /** Sends the unsent writes of a feed without waiting for more, because a caller waits for them. */
-export function hurrySpread(parts: LocalParts, owned: OwnFeed): void {
+export function hurrySpread(parts: LocalParts<'push'>, owned: OwnFeed): void {
   owned.pace.hurry(parts.now)
   expectSpread(parts, owned)
 }
@@ -48,7 +48,7 @@ export function expectWork({ timers, now }: LocalParts): void {
 }
 
 /** Starts the periodic comparisons once there is any state. */
-export function expectSync(parts: LocalParts): void {
+export function expectSync(parts: LocalParts<'held'>): void {
   const { store } = parts.state
   const every = parts.config.stateSyncIntervalMs
   if (store.size === 0) return
@@ -58,7 +58,7 @@ export function expectSync(parts: LocalParts): void {
 }
 
 /** Compares with a newcomer at once if it is our neighbour on the ring. */
-export function expectSyncWith(parts: LocalParts, member: Member): void {
+export function expectSyncWith(parts: LocalParts<'held' | 'sync'>, member: Member): void {
   const { store, newcomers } = parts.state
   if (store.size > 0) expectTask(parts, 'forget', parts.now)
   // Its state may have arrived, and been refused, before the member was known.
@@ -73,12 +73,12 @@ export function expectSyncWith(parts: LocalParts, member: Member): void {
  * Ends a pull that got no answer, or continues it soon if it has made progress. A member refuses pulls
  * beyond its bytes a second, so a large one is interrupted many times.
  */
-export function interruptPull(parts: LocalParts, name: string): void {
+export function interruptPull(parts: LocalParts<'pull'>, name: string): void {
   if (parts.state.pulls.pause(name, parts.now)) expectTask(parts, 'pull', parts.now + PULL_RETRY_MS)
 }
 
 /** Sets the timer for the next key that expires. */
-export function expectExpiry(parts: LocalParts): void {
+export function expectExpiry(parts: LocalParts<'held' | 'time'>): void {
   const { store, slotEnds, machineOffsetMs, expiryAheadMs } = parts.state
   expectTask(
     parts,
@@ -90,7 +90,7 @@ export function expectExpiry(parts: LocalParts): void {
 // ---- while the event loop is late -----------------------------------------------------------
 
 /** Postpones work that can wait if the last tick was late. */
-export function noteOverload(parts: LocalParts, lagMs: Millis): void {
+export function noteOverload(parts: LocalParts<'sync'>, lagMs: Millis): void {
   const { state, now } = parts
   if (!state.overload.note(lagMs, now)) return
   parts.counters.add('state_strained_total')
@@ -98,7 +98,7 @@ export function noteOverload(parts: LocalParts, lagMs: Millis): void {
 }
 
 /** Resumes the postponed work once ticks are on time again. */
-export function endOverload(parts: LocalParts): void {
+export function endOverload(parts: LocalParts<'held' | 'sync'>): void {
   const { overload, store } = parts.state
   if (overload.isOn(parts.now)) expectTask(parts, 'overload', overload.untilMs)
   else if (store.size > 0 && parts.config.stateSyncIntervalMs > 0) {

@@ -21,9 +21,12 @@ import { expireEmptyFeeds, KEPT_DAYS } from './empty-feeds.ts'
 import { isAbsent, isEndedLease, isOverdue, leasesKeptMs } from './leases.ts'
 import { isSharing, keepMs } from './partners.ts'
 import { reactToContext, reactToForgetting, reportRows } from './reactions.ts'
+import type { Group } from './replication-state.ts'
 import { queueUnsent } from './rumor-packets.ts'
 import { expiryClockMs, type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
 import { dropOwnKeys, isKnown, ownerAbsentMs } from './unknown-members.ts'
+
+type Uses = Exclude<Group, 'waits' | 'ring'>
 
 /** Keys that are looked at in one step. */
 const SLICE = 500
@@ -33,7 +36,7 @@ const CANDIDATES = 8
 const PRESSED_MS = 60_000
 
 /** Forgets the next slice; true once nothing more can be forgotten now. */
-export function forgetSome(parts: LocalParts): boolean {
+export function forgetSome(parts: LocalParts<Uses>): boolean {
   const { state, now } = parts
   if (!isSharing(parts) || state.answeredPulls.isBusy(now)) return true
   const earlier = v1Members(parts)
@@ -66,7 +69,7 @@ export function forgetSome(parts: LocalParts): boolean {
 }
 
 /** Says once why tombstones stay, if there are any. */
-function logMixed(parts: LocalParts, names: readonly string[]): void {
+function logMixed(parts: LocalParts<'held' | 'gc'>, names: readonly string[]): void {
   const { state } = parts
   if (state.hasLoggedMixed || state.slots.unsettled.size === 0) return
   state.hasLoggedMixed = true
@@ -78,7 +81,7 @@ function logMixed(parts: LocalParts, names: readonly string[]): void {
  * Forgets all tombstones of shared keys at once, because there is no room for a write. Forgetting a few at a
  * time would restart the transfers of large feeds again and again.
  */
-export function makeRoom(parts: LocalParts): void {
+export function makeRoom(parts: LocalParts<Uses>): void {
   if (v1Members(parts).length > 0) return
   queueUnsent(parts, parts.state.shared)
   freePages(parts, Number.POSITIVE_INFINITY)
@@ -89,7 +92,7 @@ export function makeRoom(parts: LocalParts): void {
  * Frees the presence of overdue runs, and of those that are absent for longest while room is short. This needs
  * no agreement, since a page hides no write of another run. Returns false if there are more than `countMax`.
  */
-function freePages(parts: LocalParts, countMax: number): boolean {
+function freePages(parts: LocalParts<Uses>, countMax: number): boolean {
   const { leases, slots, store } = parts.state
   const runs = leases.runs.filter((run) =>
     store.hasManyPages ? isAbsent(run) : isOverdue(parts, run),
@@ -106,7 +109,7 @@ function freePages(parts: LocalParts, countMax: number): boolean {
 }
 
 /** Forgets the slots of a key that no member needs, or leaves the key for later. */
-function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): void {
+function forgetNeedless(parts: LocalParts<Uses>, key: string, isPressed: boolean): void {
   const { store, slots } = parts.state
   slots.settle(key)
   const row = slots.find(key)
@@ -122,13 +125,21 @@ function forgetNeedless(parts: LocalParts, key: string, isPressed: boolean): voi
 }
 
 /** Whether a key is deleted, has expired by `atMs`, or is a lease that will never be shown again. */
-export function hasEnded(parts: StateFacts, row: SlotRow | undefined, atMs = expiryClockMs(parts)) {
+export function hasEnded(
+  parts: StateFacts<'held' | 'time'>,
+  row: SlotRow | undefined,
+  atMs = expiryClockMs(parts),
+) {
   if (row?.joined === undefined) return false
   return row.rules.isTombstone(row.joined, atMs) || isEndedLease(parts, row)
 }
 
 /** Whether a write that a slot deletes may still arrive. It would count as new without that slot. */
-function awaitsNamedWrite(parts: StateFacts, kind: LatticeKind, joined: Uint8Array): boolean {
+function awaitsNamedWrite(
+  parts: StateFacts<'held'>,
+  kind: LatticeKind,
+  joined: Uint8Array,
+): boolean {
   return writesIn(kind, joined).some(({ name, generation, version }) => {
     const seen = parts.state.store.seen(name, generation)
     // The feed of an older run may have been dropped.
@@ -137,7 +148,7 @@ function awaitsNamedWrite(parts: StateFacts, kind: LatticeKind, joined: Uint8Arr
 }
 
 /** Above a gap, the order of writes is not known. */
-function canForget({ state }: StateFacts, feed: Feed, key: string): boolean {
+function canForget({ state }: StateFacts<'held' | 'own'>, feed: Feed, key: string): boolean {
   const version = feed.replica.find(key)?.version ?? 0
   const isOnDisk = state.disk === undefined || !state.disk.lacks(feed, key)
   return version <= feed.replica.base && (feed !== state.shared?.feed || isOnDisk)
@@ -147,7 +158,7 @@ function canForget({ state }: StateFacts, feed: Feed, key: string): boolean {
  * The time by which a key has expired. Our clock may be ahead, so for the writes of others, another member must
  * have reached that time as well, by its clock or its stamps. A single member waits for none.
  */
-function reachedMs(parts: StateFacts, { bytesByFeed }: SlotRow): number {
+function reachedMs(parts: StateFacts<Uses>, { bytesByFeed }: SlotRow): number {
   const { state } = parts
   const isOurs = bytesByFeed.size === 1 && bytesByFeed.has(state.shared?.feed.key ?? '')
   if (isOurs || state.counted.size === 1) return expiryClockMs(parts)
@@ -186,7 +197,7 @@ export function coveringCandidates({ bytesByFeed, joined }: SlotRow, count = 0) 
  * The covered slots of ended runs in the keys that changed last. A busy key is never older than an agreement,
  * so it would keep a slot of each run that wrote it.
  */
-function coveredInBusyKeys(parts: StateFacts): Map<string, ReadonlySet<string>> {
+function coveredInBusyKeys(parts: StateFacts<'held' | 'count'>): Map<string, ReadonlySet<string>> {
   const { store, slots } = parts.state
   const ended = new Set(store.feeds.flatMap((feed) => (isPresent(parts, feed) ? [] : [feed.key])))
   const rows = [...slots.unsettled.keys()].slice(-SLICE).flatMap((key) => slots.find(key) ?? [])
@@ -196,7 +207,7 @@ function coveredInBusyKeys(parts: StateFacts): Map<string, ReadonlySet<string>> 
 }
 
 /** Forgets the slots that were covered when an agreement began: all members hold what covers them. */
-function forgetInBusyKeys(parts: LocalParts, { atMs, coveredByKey }: Agreement): void {
+function forgetInBusyKeys(parts: LocalParts<Uses>, { atMs, coveredByKey }: Agreement): void {
   const { store, slots } = parts.state
   for (const [key, covered] of coveredByKey ?? []) {
     const row = (slots.unsettled.get(key) ?? atMs) > atMs ? slots.find(key) : undefined
@@ -206,7 +217,7 @@ function forgetInBusyKeys(parts: LocalParts, { atMs, coveredByKey }: Agreement):
 }
 
 /** Forgets the slots that a compacted feed covers or names. This needs no agreement, but its markers do. */
-function forgetCompacted(parts: LocalParts, compacted: Feed): void {
+function forgetCompacted(parts: LocalParts<Uses>, compacted: Feed): void {
   const { store, slots, newlyCompacted, feedsToClean } = parts.state
   newlyCompacted.delete(compacted)
   for (const { key, value } of [...compacted.replica.entries]) {
@@ -223,13 +234,13 @@ function forgetCompacted(parts: LocalParts, compacted: Feed): void {
 }
 
 /** Forgets those of the slots that can go now. Readers see no change, since they are covered or hidden. */
-function forgetCovered(parts: LocalParts, key: string, feeds: readonly Feed[]): void {
+function forgetCovered(parts: LocalParts<Uses>, key: string, feeds: readonly Feed[]): void {
   const needless = feeds.filter((feed) => canForget(parts, feed, key))
   if (needless.length > 0) forgetSlots(parts, key, needless)
 }
 
 /** Forgets the slots of a key in these feeds, in one step for readers. */
-export function forgetSlots(parts: LocalParts, key: string, feeds: readonly Feed[]): void {
+export function forgetSlots(parts: LocalParts<Uses>, key: string, feeds: readonly Feed[]): void {
   const { store, slots } = parts.state
   parts.state.forgotMs = parts.now
   for (const feed of feeds) {
@@ -244,7 +255,7 @@ export function forgetSlots(parts: LocalParts, key: string, feeds: readonly Feed
 }
 
 /** Drops entries that are no slots, and the own keys of members that have long been unknown. */
-function cleanFeeds(parts: LocalParts, untilMs: number): void {
+function cleanFeeds(parts: LocalParts<Uses>, untilMs: number): void {
   const { state, now } = parts
   for (const feed of [...state.store.feeds]) {
     const { name, channel, changedMs } = feed
@@ -256,7 +267,7 @@ function cleanFeeds(parts: LocalParts, untilMs: number): void {
   }
 }
 
-function cleanFeed(parts: LocalParts, feed: Feed): void {
+function cleanFeed(parts: LocalParts<Uses>, feed: Feed): void {
   for (const { key } of [...feed.replica.entries]) {
     if (isLedgerKey(key)) forgetSlots(parts, key, [feed])
   }
@@ -267,7 +278,7 @@ function cleanFeed(parts: LocalParts, feed: Feed): void {
 // ---- reading --------------------------------------------------------------------------------
 
 /** Keys of shared maps of which only a deletion is left. */
-export function tombstonesOf({ state }: StateFacts): number {
+export function tombstonesOf({ state }: StateFacts<'held'>): number {
   const rows = [...state.slots.unsettled.keys()].map((key) => state.slots.find(key))
   return rows.filter((row) => row?.joined && row.rules.isTombstone(row.joined, 0)).length
 }

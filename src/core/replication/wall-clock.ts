@@ -14,12 +14,15 @@ import { openShared } from './generations.ts'
 import { withoutEndedLease } from './leases.ts'
 import { writeEntry } from './own-writes.ts'
 import { isSharing, partnerNames } from './partners.ts'
+import type { Group } from './replication-state.ts'
 import { expiryClockMs, type LocalParts, machineWallMs, type StateFacts } from './state-parts.ts'
 import { expectExpiry } from './tasks.ts'
 import { forgetSlots } from './tombstone-gc.ts'
 
+type Uses = Exclude<Group, 'waits' | 'ring'>
+
 /** The host says how far the wall clock is ahead of machine time. */
-export function setWall(parts: LocalParts, offsetMs: Millis): void {
+export function setWall(parts: LocalParts<Uses>, offsetMs: Millis): void {
   const { state } = parts
   const beforeMs = expiryClockMs(parts)
   const backMs = state.machineOffsetMs - offsetMs
@@ -33,7 +36,7 @@ export function setWall(parts: LocalParts, offsetMs: Millis): void {
 
 /** Notes the time of a member; true if ours is corrected differently now. */
 export function notePeerClock(
-  parts: LocalParts,
+  parts: LocalParts<Uses>,
   name: string,
   theirMs: Millis,
   tookMs: Millis,
@@ -49,11 +52,11 @@ export function notePeerClock(
 }
 
 /** Whether enough other members have sent their time. */
-export function isClockChecked(parts: StateFacts): boolean {
+export function isClockChecked(parts: StateFacts<'skew'>): boolean {
   return parts.state.peerClocks.isEnough(partnerNames(parts).length)
 }
 
-function correct(parts: LocalParts): boolean {
+function correct(parts: LocalParts<Uses>): boolean {
   const { state } = parts
   const presentMs = parts.wallOffsetMs - state.machineOffsetMs
   const byMs = state.peerClocks.correctionMs(partnerNames(parts).length, presentMs)
@@ -72,7 +75,7 @@ function correct(parts: LocalParts): boolean {
 /** Smaller differences come from the network. */
 const MOVED_MS = 5000
 
-function restampFuture(parts: LocalParts): void {
+function restampFuture(parts: LocalParts<Uses>): void {
   const { state, config } = parts
   const atMs = wallMs(parts)
   if (!isTooFarAhead(state.clock.last, atMs)) return

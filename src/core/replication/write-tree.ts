@@ -7,11 +7,12 @@
 
 import type { Member } from '../kernel/swim/member.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
-import type { StateRumor } from '../wire/state-messages.ts'
-import { encodeRumor, LAST_LEVEL } from '../wire/state-messages.ts'
+import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
 import { partnerTest } from './partners.ts'
 import { deltasFor, rumorRoom, sendToEach, takePacket } from './rumor-packets.ts'
 import type { PacketParts, StateFacts } from './state-parts.ts'
+
+type Uses = 'waits' | 'push' | 'count'
 
 const FANOUT = 10
 /** A subtree up to this size needs no further relays. */
@@ -29,7 +30,10 @@ const WINDOW_MS = 500
 type Branch = readonly [receivers: readonly Member[], level: number]
 
 /** Sends the waiting writes of this node, as far as the budget allows. Returns those that it has sent. */
-export function sendUnsent(parts: PacketParts, near: readonly Member[]): readonly StateRumorItem[] {
+export function sendUnsent(
+  parts: PacketParts<Uses>,
+  near: readonly Member[],
+): readonly StateRumorItem[] {
   const { rumors, writeBytes, waits, counted } = parts.state
   const { unsent } = rumors
   if (unsent.length === 0) return []
@@ -49,7 +53,10 @@ export function sendUnsent(parts: PacketParts, near: readonly Member[]): readonl
   return sent
 }
 
-function unconfirmedBytes({ state, config, now }: StateFacts, near: readonly Member[]): number {
+function unconfirmedBytes(
+  { state, config, now }: StateFacts<'push'>,
+  near: readonly Member[],
+): number {
   const isOpen = ({ delta, copyMs, reached }: StateRumorItem) =>
     delta.name === config.name &&
     now < copyMs + WINDOW_MS &&
@@ -70,7 +77,7 @@ export function relay(
   if (items.length > 0) send(parts, branchesOf(served, level), items, asks)
 }
 
-function rootBranches(parts: StateFacts): readonly Branch[] {
+function rootBranches(parts: StateFacts<'push'>): readonly Branch[] {
   const { state, members, now } = parts
   const served = subtree(parts, 0)
   // A worker that only dials out cannot reach other such workers, so a relay is the root of its tree.

@@ -4,11 +4,15 @@ import { expect, test } from 'vitest'
 import { ipv4, makeConfig, metaOfTags, Random } from '../../../src/core/index.ts'
 import { assemble } from '../../../src/core/kernel/assemble.ts'
 import { checkClock } from '../../../src/core/replication/checksums.ts'
-import { ReplicationState } from '../../../src/core/replication/replication-state.ts'
+import { makeReplicationState } from '../../../src/core/replication/replication-state.ts'
 
 function memberAmong(others: number) {
   const config = makeConfig({ name: 'a', advertise: ipv4(127, 0, 0, 1, 1) })
-  const parts = { ...assemble(config, { random: new Random(1) }), state: new ReplicationState() }
+  const parts = {
+    ...assemble(config, { random: new Random(1) }),
+    state: makeReplicationState(),
+    runTask() {},
+  }
   const { address, vsn } = parts.members.self
   const row = { incarnation: 1, addr: address.ip, vsn, meta: metaOfTags(new Map()) as Uint8Array }
   for (let i = 0; i < others; i++)

@@ -2,7 +2,7 @@
 // and far above it.
 
 import { describe, expect, test } from 'vitest'
-import { ReplicationState } from '../../../src/core/replication/replication-state.ts'
+import { makeReplicationState } from '../../../src/core/replication/replication-state.ts'
 import { ANSWERED_PULLS_MAX } from '../../../src/core/state/answered-pulls.ts'
 import { CHUNKS_MAX } from '../../../src/core/state/pulls.ts'
 import type { Store } from '../../../src/core/state/store.ts'
@@ -43,7 +43,7 @@ function admit(store: Store, delta: Delta): string {
 
 describe('a store', () => {
   test('holds at most 20 000 feeds', () => {
-    const { store } = new ReplicationState()
+    const { store } = makeReplicationState()
     for (let at = 0; at < FEEDS_HELD_MAX; at++) admit(store, deltaOf(`n${at}`, 0))
     expect(store.size).toBe(20_000)
     expect(admit(store, deltaOf('one-more', 0))).toBe('streams')
@@ -52,7 +52,7 @@ describe('a store', () => {
   })
 
   test('holds at most 100 000 keys', () => {
-    const { store } = new ReplicationState()
+    const { store } = makeReplicationState()
     const feeds = STATE_KEYS_HELD_MAX / FEED_KEYS_MAX
     for (let at = 0; at < feeds; at++) {
       expect(admit(store, deltaOf(`n${at}`, FEED_KEYS_MAX))).toBe('taken')
@@ -64,7 +64,7 @@ describe('a store', () => {
   })
 
   test('holds at most 10 000 keys of one member', () => {
-    const { store } = new ReplicationState()
+    const { store } = makeReplicationState()
     expect(admit(store, deltaOf('over', FEED_KEYS_MAX + 1))).toBe('stream-keys')
     expect(admit(store, deltaOf('far-over', 10 * FEED_KEYS_MAX))).toBe('stream-keys')
     expect(admit(store, deltaOf('fits', FEED_KEYS_MAX))).toBe('taken')
@@ -72,7 +72,7 @@ describe('a store', () => {
   })
 
   test('holds at most 8 MiB of one member and 64 MiB in all', () => {
-    const { store } = new ReplicationState()
+    const { store } = makeReplicationState()
     const keys = 128
     const valueBytes = FEED_BYTES_MAX / keys - KEY_BYTES
     expect(admit(store, deltaOf('over', keys, valueBytes + 1))).toBe('stream-bytes')
@@ -99,7 +99,7 @@ describe('ranges above gaps', () => {
   }
 
   test('are recorded up to 50 000 in all; the keys of further ones are still readable', () => {
-    const { store } = new ReplicationState()
+    const { store } = makeReplicationState()
     const feeds = GAPS_HELD_MAX / 50
     for (let at = 0; at < feeds; at++) {
       for (let one = 0; one < 50; one++) admit(store, islandOf(`n${at}`, one))

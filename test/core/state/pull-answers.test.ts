@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { chunkFor } from '../../../src/core/replication/pull-answers.ts'
-import { ReplicationState } from '../../../src/core/replication/replication-state.ts'
+import { makeReplicationState } from '../../../src/core/replication/replication-state.ts'
 import { placeOf } from '../../../src/core/state/place.ts'
 import { CHUNK_BYTES_MAX } from '../../../src/core/wire/state-limits.ts'
 import { type Delta, encodeDelta } from '../../../src/core/wire/state-parts.ts'
@@ -21,7 +21,7 @@ function feedOf(name: string, keys: number): Delta {
 }
 
 function holding(feeds: readonly Delta[]) {
-  const state = new ReplicationState()
+  const state = makeReplicationState()
   for (const feed of feeds) state.store.admit(feed, 0)
   return { state, now: 0 }
 }
