@@ -3,6 +3,7 @@
 // names the file, the line, and what to do.
 
 import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { packageOf, readFiles, resolveImport, type TidyFile } from './tidy/files.ts'
@@ -35,7 +36,23 @@ describe('the layers', () => {
   })
 
   test('no file is part of an import cycle', () => {
-    expect(findCycles()).toEqual([])
+    expect(findCycles(fileByPath.keys(), (path) => neighbours(path, false))).toEqual([])
+  })
+
+  test.each(['src/core'])('no folders of %s form a cycle, not even by types', (layer) => {
+    const paths = [...fileByPath.keys()].filter((path) => liesIn(path, [layer]))
+    const importedBy = (folder: string) =>
+      new Set(
+        paths
+          .filter((path) => dirname(path) === folder)
+          .flatMap((path) => neighbours(path, false).map(dirname))
+          .filter((other) => other !== folder),
+      )
+    expect(findCycles(paths.map(dirname), importedBy)).toEqual([])
+  })
+
+  test('failure detection loads at most 50 files', () => {
+    expect(loadedBy('src/core/kernel/members/probing.ts').size).toBeLessThanOrEqual(50)
   })
 
   test("import 'hearsay' loads no package", () => {
@@ -208,7 +225,10 @@ function calls(pattern: RegExp, allowed: readonly string[], advice: string): rea
     )
 }
 
-function findCycles(): readonly string[] {
+function findCycles(
+  paths: Iterable<string>,
+  importsOf: (path: string) => Iterable<string>,
+): readonly string[] {
   const done = new Set<string>()
   const cycles: string[] = []
   const visit = (path: string, trail: readonly string[]): void => {
@@ -220,10 +240,10 @@ function findCycles(): readonly string[] {
       return
     }
     if (done.has(path)) return
-    for (const next of neighbours(path, false)) visit(next, [...trail, path])
+    for (const next of importsOf(path)) visit(next, [...trail, path])
     done.add(path)
   }
-  for (const file of files) visit(file.path, [])
+  for (const path of paths) visit(path, [])
   return cycles
 }
 
@@ -236,14 +256,15 @@ function neighbours(path: string, runtime: boolean): readonly string[] {
     .filter((target) => target !== undefined)
 }
 
+function loadedBy(entry: string): ReadonlySet<string> {
+  const paths = new Set([entry])
+  for (const path of paths) for (const next of neighbours(path, true)) paths.add(next)
+  return paths
+}
+
 function packagesLoadedBy(entry: string): readonly string[] {
-  const seen = new Set<string>()
   const packages = new Set<string>()
-  const queue = [entry]
-  for (let path = queue.pop(); path !== undefined; path = queue.pop()) {
-    if (seen.has(path)) continue
-    seen.add(path)
-    queue.push(...neighbours(path, true))
+  for (const path of loadedBy(entry)) {
     for (const one of fileByPath.get(path)?.imports ?? []) {
       const foreign = !one.typeOnly && !one.from.startsWith('.') && !one.from.startsWith('node:')
       if (foreign) packages.add(packageOf(one.from))

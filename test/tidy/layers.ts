@@ -20,6 +20,20 @@ const PART = {
   node: false,
 }
 
+/** The kernel or a service. All may use the contract and the kernel's tables. */
+function inCore(folder: string, ...others: string[]): Layer {
+  const may = ['base', 'wire', 'contract', 'kernel/tables', ...others].map(
+    (one) => `src/core/${one}`,
+  )
+  return {
+    folder: `src/core/${folder}`,
+    may,
+    mayTypes: ['src/core/kernel/swim'],
+    npm: [],
+    node: false,
+  }
+}
+
 /** Packages that adapters are compiled against. */
 const TYPED = [
   '@fastify/rate-limit',
@@ -45,8 +59,11 @@ export const layers: readonly Layer[] = [
   { folder: 'src/core/kernel/swim', ...PART },
   { folder: 'src/core/events/log', ...PART },
   { folder: 'src/core/state', ...PART },
-  { folder: 'src/core/replication', may: ['src/core'], npm: [], node: false },
-  { folder: 'src/core/serf', may: ['src/core'], npm: [], node: false },
+  inCore('kernel', 'kernel'),
+  inCore('majority', 'kernel/port'),
+  inCore('events', 'kernel/port', 'events'),
+  inCore('serf', 'kernel/port', 'events'),
+  inCore('replication', 'kernel/port', 'state', 'disk', 'majority'),
   { folder: 'src/core', may: ['src/core'], npm: [], node: false },
   { folder: 'src/sim/network', may: CORE_ENTRIES, npm: [], node: false },
   { folder: 'src/sim', may: [...CORE_ENTRIES, 'src/sim'], npm: [], node: false },

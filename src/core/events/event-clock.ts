@@ -1,6 +1,9 @@
-// Learns the Lamport time of events from the members that we have just joined. Without it, Serf
-// agents and earlier releases would take our first events for old ones, or for those of our last
-// run.
+// Learns the Lamport time of events from the members that we have just joined. Without it, Serf agents
+// and earlier releases would take our first events for old ones, or for those of our last run.
+//
+// After its first join a node asks, asks others with growing pauses, and ends with an answer or after
+// six tries. Invariant: `ready()` waits until then, so that an application's first event cannot
+// overtake the answer.
 
 import type { MemberChange } from '../kernel/port/news.ts'
 import { setTimer } from '../kernel/port/parts.ts'

@@ -2,10 +2,14 @@
 // digest of those that it has received to some others, in packets that go out anyway. A member that
 // lacks some of them asks for them; event-repairs.ts answers.
 //
-// A digest names about ten authors. With more of them, a member sends a summary of fixed size, and
-// the receiver answers with digests of the feeds that may differ. Digests, summaries and repeated
-// requests stay small, and repeated requests are answered by TCP. So repair also works on a path
-// that drops large packets, where the same full packet would be lost again and again.
+// A digest names about ten authors. With more of them, a member sends a summary of fixed size, and the
+// receiver answers with digests of the feeds that may differ. Digests, summaries and repeated requests
+// stay small, and repeated requests are answered by TCP. So repair also works on a path that drops
+// large packets, where the same full packet would be lost again and again.
+//
+// A known event is missing, asked for, and then received or given up. Invariant: a given-up event from
+// our time as a member is reported as missed. A digest could overtake the gossip and cause needless
+// requests, so outside bursts it names only the events that existed at the previous digest.
 
 import type { Millis } from '../contract/io.ts'
 import { MARK, marksOf } from '../contract/meta.ts'

@@ -1,4 +1,8 @@
 // Sends missing events to members that ask for them, and takes the events of repairs and batches.
+//
+// The sender keeps no state: a cut answer says `more`, and the asker continues behind its last event.
+// Invariant: a member passes each batch on once. A repair may deliver an event before its batch
+// arrives, so that is recorded apart from the delivery; the subtree would otherwise get nothing.
 
 import { openUser } from '../kernel/port/dialling.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'

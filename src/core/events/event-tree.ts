@@ -1,6 +1,10 @@
-// Sends a stream of events along a tree, so that each member receives one copy. A sender cuts its
-// part of the ring into pieces, and the first member of each piece serves the rest of it
-// (El-Ansary et al. 2003). Members need not agree on the tree, and digests repair what it misses.
+// Sends a stream of events along a tree, so that each member receives one copy. A sender cuts its part
+// of the ring into pieces, and the first member of each piece serves the rest of it (El-Ansary et al.
+// 2003). Members need not agree on the tree, and digests repair what it misses.
+//
+// An event waits in the batcher, and then travels once with a span of the ring. Invariant: each hop
+// gets a smaller span than its sender had. So members with different tables cannot send a batch in a
+// circle.
 
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { drop, log, setTimer } from '../kernel/port/parts.ts'

@@ -1,4 +1,8 @@
 // Delivers each user event once, holds it for members that have missed it, and passes it on.
+//
+// An arriving event is new, an echo, or too old to tell. Invariant: the log records it before its
+// delivery, so that gossip, the tree and a repair together deliver it once. Our own event gets its
+// number only if it was queued: a refused one would look lost to all members.
 
 import { utf8Length } from '../base/text.ts'
 import type { Outcome } from '../contract/io.ts'

@@ -1,6 +1,10 @@
-// Handles the streams that other nodes open to us, and the answers on those we dial: push/pulls,
-// pings and messages. Each side sends one message, then the stream ends. Deadlines and limits
-// protect this node from hosts outside the cluster.
+// Handles the streams that other nodes open to us, and the answers on those we dial: push/pulls, pings
+// and messages. Each side sends one message, then the stream ends. Deadlines and limits protect this
+// node from hosts outside the cluster.
+//
+// A stream is dialled or accepted, then read, and then ended or handed to the host. Invariant: each
+// stream in the table has a timer, and leaves the table once. The host may still deliver bytes or a
+// close after that, so inputs for an unknown stream are ignored.
 
 import type { Address } from '../base/address.ts'
 import type { CloseReason, StreamId } from '../contract/io.ts'
@@ -11,8 +15,13 @@ import { type StreamRead, StreamReader } from '../wire/stream.ts'
 import { decodeTableMessage } from '../wire/table-messages.ts'
 import { decodeTunnelHello, isTunnelHello } from '../wire/tunnel-hello.ts'
 import { receiveAck } from './members/receiving-acks.ts'
-import { referralFor, tableAnswer, tableRequest } from './members/table-answers.ts'
-import { followReferral, sendWanted } from './members/table-digests.ts'
+import {
+  followReferral,
+  referralFor,
+  sendWanted,
+  tableAnswer,
+  tableRequest,
+} from './members/table-digests.ts'
 import { checkMissingRows, enqueueMerge } from './members/table-merge.ts'
 import {
   end,

@@ -1,5 +1,10 @@
 // Answers pings, and pings members on behalf of others. An answer also tells the sender how this node
 // sees it, so that it can refute a suspicion at once.
+//
+// A relayed ping waits, may send one nack, and ends with the target's ack or its timer. Invariant:
+// this node answers only under its own name, so a new process at an old address cannot keep a failed
+// member alive. A source address can be forged, so an answer to a stranger stays small, and only
+// members are pinged for others.
 
 import { Address } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'

@@ -1,16 +1,21 @@
-// Runs the checks of members that may have crashed; swim/crash-check.ts has the states and judges.
-// A check begins when the connection to a ring neighbour closes, when a member nearer on the ring
-// refuses, or when another member reports a crash or has a table without the member.
-// Any ack ends it without an event, so a reset connection or a wrong report usually costs one ping.
+// Runs the checks of members that may have crashed; swim/crash-check.ts has the states and judges. A
+// check begins when the connection to a ring neighbour closes, when a member nearer on the ring
+// refuses, or when another member reports a crash or has a table without the member. Any ack ends it
+// without an event, so a reset connection or a wrong report usually costs one ping.
+//
+// Invariant: a check fails a member only after this node's own ping had no answer. The process may
+// have restarted since the report, or a firewall may refuse only some hosts. A crashed member becomes
+// suspect and failed in one step, because the check gave it time to answer.
 
-import type { Dead } from '../../wire/messages.ts'
+import { type Dead, encodeMessage } from '../../wire/messages.ts'
 import { openPing } from '../port/dialling.ts'
 import type { Parts } from '../port/parts.ts'
 import { CrashCheck, detectsCrashes, mayCrash } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
-import { declareCrash, declareSilence, spreadReport } from './crash-verdicts.ts'
 import { awaitRestart } from './healing.ts'
 import { askRelays } from './indirect-pings.ts'
+import { queueRumor } from './refuting.ts'
+import { addEvidence, applyVerdict, type Origin } from './verdicts.ts'
 import { askWitnesses, pingFor } from './witnesses.ts'
 
 /** Relays are asked in this many rounds of a check. */
@@ -143,4 +148,48 @@ function checkAlongRing(parts: Parts): void {
       else begin(parts, row)
     }
   }
+}
+
+// ---- results ----------------------------------------------------------------------------
+
+/** Gossips the report before the verdict, so that all members send their last ping at the same time. */
+function spreadReport(parts: Parts, check: CrashCheck): void {
+  const { member, report } = check
+  if (report === undefined || !parts.membership.noteCrashReport(member)) return
+  check.isSpread = true
+  queueRumor(parts, member.name, encodeMessage({ kind: 'dead', ...report }))
+}
+
+/** Fails the member of a check that has proved its crash. */
+function declareCrash(parts: Parts, check: CrashCheck): void {
+  const { members, membership, now } = parts
+  const { member, report, isSpread } = check
+  if (report === undefined) return
+  const { from, incarnation, node, witness } = report
+  const isOwn = from === members.self.name && !check.isReported
+  const origin: Origin = { how: isOwn ? 'own' : 'check', isSpread }
+  addEvidence(parts, member, { kind: 'no-ack', timeoutMs: now - check.startMs })
+  for (const by of new Set([from, witness])) {
+    addEvidence(parts, member, { kind: 'stream', outcome: 'refused' }, { by })
+  }
+  applyVerdict(parts, membership.suspectCrashed(member, report, now), node, origin)
+  if (isOwn) addEvidence(parts, member, { kind: 'dead', incarnation, heldMs: 0 })
+  parts.counters.add('crashes_total')
+  applyVerdict(parts, membership.crashed(member, report, now), node, origin)
+}
+
+/**
+ * Gives a member that was silent throughout a check the shortest suspicion. No confirmation would
+ * shorten it: the other members have finished with this one, or have crashed too.
+ */
+function declareSilence(parts: Parts, check: CrashCheck): void {
+  const { members, membership, now } = parts
+  const { member, incarnation, stream } = check
+  const { name: node } = member
+  addEvidence(parts, member, { kind: 'no-ack', timeoutMs: now - check.startMs })
+  if (stream !== undefined && stream !== 'pending') {
+    addEvidence(parts, member, { kind: 'stream', outcome: stream })
+  }
+  const accusation = { node, incarnation, from: members.self.name }
+  applyVerdict(parts, membership.silent(member, accusation, now), node, { how: 'own' })
 }

@@ -1,6 +1,10 @@
-// Joins the addresses that a command or the configured seeds name. Silent addresses do not delay
-// the others: the next ones are dialled after 200 ms. A command ends soon after an address has
-// answered; configured seeds are retried without end.
+// Joins the addresses that a command or the configured seeds name. Silent addresses do not delay the
+// others: the next ones are dialled after 200 ms. A command ends soon after an address has answered;
+// configured seeds are retried without end.
+//
+// An address waits, is dialled, and is then reached or failed. Invariant: each command gets one
+// outcome. Two commands may name the same address, so they share its dial. An answer after the outcome
+// still merges its table.
 
 import type { Address } from '../../base/address.ts'
 import type { Command, CommandId, JoinTarget } from '../../contract/io.ts'

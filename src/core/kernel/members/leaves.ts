@@ -2,7 +2,7 @@
 
 import type { Command } from '../../contract/io.ts'
 import type { Parts } from '../port/parts.ts'
-import { syncSoon } from './comparison-timer.ts'
+import { syncSoon } from './table-comparison.ts'
 import { addEvidence, applyVerdict } from './verdicts.ts'
 
 /** Suspects a leaf without a probe. A few members would need long to probe many leaves in turn. */

@@ -1,5 +1,9 @@
-// Leaves the cluster: hands over state, sends the leave intent beside Serf, then memberlist's leave
-// message. Answers the `leave` command when that was sent often enough or the time is over.
+// Leaves the cluster in three phases. The services drain their queues, then hand their data over, and
+// then the kernel sends memberlist's leave message.
+//
+// Invariant: the leave message comes last, because members ignore a node that has left. The command is
+// answered once: when that message was sent often enough, or its time is over. A service that never
+// finishes its hand-over cannot hold the node.
 
 import type { CommandId, Millis, Outcome } from '../../contract/io.ts'
 import type { LeaveStep } from '../port/news.ts'

@@ -1,6 +1,10 @@
 // Checks claims to a name that another address holds. Before a name moves, its holder is asked by
-// several pings, by relays and over a stream; one answer keeps the name where it is. This file
-// sends the questions; name-conflicts.ts judges the results.
+// several pings, by relays and over a stream; one answer keeps the name where it is. This file sends
+// the questions; name-conflicts.ts judges the results.
+//
+// A check is pending, answered, or vacant (the holder was silent or gave the name up). Invariant: a
+// name has one check at a time, about its present address. Further claims join it, so that two
+// claimants cannot both find the name free.
 
 import { Address } from '../../base/address.ts'
 import { encodeMessage } from '../../wire/messages.ts'

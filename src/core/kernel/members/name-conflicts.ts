@@ -1,5 +1,9 @@
-// Judges claims to a name that another address holds. A holder that answers keeps the name; a
-// silent one loses it to the claimant.
+// Judges claims to a name that another address holds. A holder that answers keeps the name; a silent
+// one loses it to the claimant.
+//
+// name-checks.ts has the states. Invariant: silence counts only if this node was running while it
+// waited. After its own pause it asks again, since it would otherwise give away the name of a living
+// member.
 
 import type { Address } from '../../base/address.ts'
 import type { Parts } from '../port/parts.ts'

@@ -1,14 +1,17 @@
 // Runs the periodic repairs: push/pulls with random members, an early one after a change, and the
 // healer, which never stops looking for failed members and unreached seeds.
+//
+// Each repair is one timer without further state. Invariant: a node that is leaving starts none,
+// because its outdated table would bring back members that the others have forgotten.
 
 import type { Millis } from '../../contract/io.ts'
 import { syncWith } from '../port/dialling.ts'
 import { notify, type Parts } from '../port/parts.ts'
 import { announceForgotten } from '../port/removing.ts'
 import type { Member } from '../swim/member.ts'
-import { COMPARE_QUIET_MS, compareWith } from './comparison-timer.ts'
 import { chooseLost, pingLost } from './healing.ts'
 import { unreachedSeeds } from './joining.ts'
+import { COMPARE_QUIET_MS, compareWith } from './table-comparison.ts'
 
 const COMPARE_LATEST_MS = 3000
 /** About this many members look the seeds up in a round, which spares the name server. */

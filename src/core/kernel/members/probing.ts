@@ -1,16 +1,21 @@
-// Runs the probe rounds of the failure detector (SWIM §4.1, Lifeguard §4, memberlist `probeNode`):
-// a direct ping, then indirect pings and a stream, then a suspicion.
+// Runs the probe rounds of the failure detector (SWIM §4.1, Lifeguard §4, memberlist `probeNode`): a
+// direct ping, then indirect pings and a stream, then a suspicion.
+//
+// A round is direct, then indirect, then closed. Any ack closes it, and only one round runs at a time.
+// Invariant: a round accuses the incarnation that it began with, so it cannot undo a refutation that
+// arrived meanwhile. A late process could take its own delay for the member's silence. So a late tick
+// extends the round, and a pause drops it.
 
 import { encodeMessage } from '../../wire/messages.ts'
 import { log, notify, type Parts, tellServices } from '../port/parts.ts'
 import { announceForgotten, trace } from '../port/removing.ts'
 import { gossipToLastContacts } from '../port/rumors.ts'
 import { pingMessage, viewOf } from '../port/views.ts'
+import { detectsCrashes } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
 import { ProbeRound } from '../swim/probe.ts'
-import { scheduleComparison } from './comparison-timer.ts'
-import { logEarlierRelease } from './crash-verdicts.ts'
 import { askRelays, pingByStream } from './indirect-pings.ts'
+import { scheduleComparison } from './table-comparison.ts'
 import { addEvidence, applyVerdict } from './verdicts.ts'
 
 /** A delay of more than this share of the probe timeout extends the round. */
@@ -202,4 +207,12 @@ function handlePause(parts: Parts, lateMs: number): void {
   for (const row of parts.members.rows) row.suspicion?.postpone(lateMs)
   parts.timers.postpone('suspicion:', lateMs)
   scheduleComparison(parts)
+}
+
+/** Explains the slow detection if a member with a closed port runs an earlier release. */
+function logEarlierRelease(parts: Parts, { hearsay, name, speaksV8 }: Member): void {
+  if (!hearsay || speaksV8 || !detectsCrashes(parts.config)) return
+  const text =
+    'this member runs an earlier release, so its crash takes seconds to detect; update it'
+  log(parts, 'info', 'slow-crash', text, { name })
 }

@@ -1,5 +1,9 @@
-// Passes each received ack and nack to what waits for it: the probe round, a relayed ping, a command of
-// the application, the healer, or a check of a name.
+// Passes each received ack and nack to what waits for it: the probe round, a relayed ping, a command
+// of the application, the healer, or a check of a name.
+//
+// A sequence number is pending until its ack or its timer, whichever comes first. A later ack is
+// dropped. Another process may have taken a member's address or seen the ping, so an ack from an
+// unexpected host counts only after a check over TCP.
 
 import type { Address } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'

@@ -1,6 +1,10 @@
 // Merges a member table received in a push/pull, one slice per step, so that a large table does not
-// block the node. Members that the table calls dead become only suspect here, so that they can
-// refute after a partition. This node also checks them itself, since it may have missed their failure.
+// block the node. Members that the table calls dead become only suspect here, so that they can refute
+// after a partition. This node also checks them itself, since it may have missed their failure.
+//
+// A table is queued, merged in slices, and finished, one table at a time. Invariant: each row is
+// judged like a rumor, at the moment of its slice. So a newer rumor that arrives between two slices is
+// not undone by an older row.
 
 import type { NodeState, PushPull } from '../../wire/messages.ts'
 import { checkNodeState } from '../../wire/semantics.ts'

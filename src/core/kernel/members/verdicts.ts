@@ -1,21 +1,24 @@
 // Applies verdicts about members: queues rumors, sets suspicion timers, records evidence and sends
 // events to the host. The only file where a change of the member table has effects.
+//
+// A member is alive, suspect, dead or left; swim/membership.ts decides which statement wins.
+// Invariant: a member has a suspicion timer only while it is suspect, and at most one rumor about it
+// is queued. Otherwise an old timer could fail a member that has refuted, or an old rumor could follow
+// a newer one.
 
 import type { Address } from '../../base/address.ts'
 import type { Evidence } from '../../contract/io.ts'
 import { looksAlike } from '../../contract/meta.ts'
 import { encodeMessage } from '../../wire/messages.ts'
 import type { MemberChange } from '../port/news.ts'
-import { drop, log, notify, type Parts, tellServices } from '../port/parts.ts'
+import { drop, notify, type Parts, tellServices } from '../port/parts.ts'
 import { addObstacle } from '../port/readiness-blockers.ts'
 import { trace } from '../port/removing.ts'
-import { gossipToLastContacts, scheduleEager, type Urgency } from '../port/rumors.ts'
 import { aliveMessage, viewOf } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { AliveOptions } from '../swim/membership.ts'
 import type { NameClaim } from '../swim/name-check.ts'
 import type { AliveUpdate, Verdict } from '../swim/statements.ts'
-import { scheduleComparison } from './comparison-timer.ts'
 import { holdJoin, isBatched } from './join-batches.ts'
 import {
   addressOf,
@@ -28,7 +31,8 @@ import {
 } from './name-checks.ts'
 import { notifyAccused, sendIncarnation } from './notify-suspect.ts'
 import { noteNameIsOurs, takeOwnNameLeave, takeOwnNameReport } from './own-name-reports.ts'
-import { gossipToSurvivors } from './survivors.ts'
+import { queueRumor, refute } from './refuting.ts'
+import { scheduleComparison } from './table-comparison.ts'
 
 /** How a statement reached this node, for evidence and logs. */
 export interface Origin {
@@ -250,46 +254,6 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
   emitChange(parts, { change: 'failed', member })
 }
 
-// ---- about ourselves ------------------------------------------------------------------
-
-/** Refutes an accusation of this node with a higher incarnation, at most ten times a second. */
-export function refute(parts: Parts, accused: number, by: string): void {
-  if (!parts.config.strict && !parts.budgets.refutations.spend(parts.now)) {
-    const worst = Math.max(parts.unanswered?.incarnation ?? 0, accused)
-    parts.unanswered = { incarnation: worst, by }
-    parts.timers.set('refute', parts.budgets.refutations.nextAt(parts.now), { kind: 'refute' })
-    return
-  }
-  parts.unanswered = undefined
-  const { self } = parts.members
-  parts.awareness.add(1)
-  parts.counters.add('refutations_total')
-  if (!parts.membership.refute(accused)) {
-    parts.counters.add('incarnation_ceiling_total')
-    log(
-      parts,
-      'error',
-      'ceiling',
-      'suspected at the highest incarnation, which cannot be refuted; restart with another name',
-      { by },
-    )
-    return
-  }
-  log(parts, 'info', 'refuted', refutationText(parts), { by, accused })
-  queueRumor(parts, self.name, encodeMessage(aliveMessage(self)))
-  gossipToLastContacts(parts)
-  scheduleComparison(parts)
-  trace(parts, self, 'alive', `refute ${accused}`)
-}
-
-/** Just after the join, an accusation is about the previous process of this name. */
-function refutationText({ config, members, now }: Parts): string {
-  const isNew = (row: Member) => row === members.self || now - row.metMs < config.probeTimeoutMs
-  return [...members.rows].every(isNew)
-    ? 'rejoined after a restart: this process replaces an earlier one of the same name'
-    : 'refuted a suspicion of this node'
-}
-
 // ---- names and addresses ----------------------------------------------------------------
 
 /** A name conflict is reported once a minute, not for each packet. */
@@ -355,29 +319,7 @@ export function judgeAgain(
   applyVerdict(parts, parts.membership.alive(update, parts.now, known), update.node, origin)
 }
 
-// ---- rumors and events --------------------------------------------------------------
-
-interface RumorSettings {
-  readonly urgency: Urgency
-  readonly finished?: (() => void) | undefined
-}
-
-/** Queues a rumor about a member in place of the previous one. */
-export function queueRumor(
-  parts: Parts,
-  name: string,
-  message: Uint8Array,
-  { urgency, finished }: RumorSettings = { urgency: 'urgent' },
-): void {
-  // Another node holds our name: members would take this message as news about that node.
-  if (parts.ownNameConflict?.hasName === true && name === parts.members.self.name)
-    return finished?.()
-  // A leaf knows of other leaves only through the members that it would send this to.
-  const { self } = parts.members
-  if (self.isLeaf && name !== self.name && parts.members.find(name)?.isLeaf === true) return
-  parts.outbox.queueMembership(message, { name, finished, repaired: urgency === 'calm' })
-  scheduleEager(parts, urgency)
-}
+// ---- events and evidence ------------------------------------------------------------
 
 function emitChange(parts: Parts, news: MemberChange, rejoin = false): void {
   const { change, member } = news
@@ -409,4 +351,23 @@ export function addEvidence(
   const author = by ?? parts.members.self.name
   const evidence = { atMs: atMs ?? parts.now, by: author, ...observation } as Evidence
   parts.evidenceLog.add(member.name, evidence)
+}
+
+/** The share of a rumor's copies that goes to known survivors. */
+const COPIES_SHARE = 0.75
+
+/** A node that has received nothing for this many probe intervals is cut off itself. */
+const HEARD_INTERVALS = 5
+
+/**
+ * Gossips to the members that sent something last, if our probes fail. When hosts are lost in numbers,
+ * many still count as alive, and random receivers could use up all copies.
+ */
+function gossipToSurvivors({ awareness, config, members, now, outbox }: Parts): void {
+  if (config.strict || awareness.score === 0) return
+  const latest = [...members.fromSelf()]
+    .filter((row) => row.status === 'alive' && !row.isUnseen)
+    .sort((one, other) => (other.seenMs ?? 0) - (one.seenMs ?? 0))
+  if (now - (latest[0]?.seenMs ?? 0) >= HEARD_INTERVALS * config.probeIntervalMs) return
+  for (const member of latest.slice(0, outbox.limit * COPIES_SHARE)) outbox.gossip(member)
 }

@@ -1,8 +1,12 @@
 // Decides when rumors are sent: new ones at once (eager), the rest at the gossip ticks (SWIM §4.1,
-// memberlist `gossip`). Eager sends use the copies that a rumor has anyway, only sooner. Two of
-// them go to fixed neighbours on a ring, so that no member is missed by chance (hybrid
-// dissemination, Voulgaris & van Steen 2007). Under load, budgets leave rumors to the ticks, where
-// packets are fuller.
+// memberlist `gossip`). Eager sends use the copies that a rumor has anyway, only sooner. Two of them
+// go to fixed neighbours on a ring, so that no member is missed by chance (hybrid dissemination,
+// Voulgaris & van Steen 2007). Under load, budgets leave rumors to the ticks, where packets are
+// fuller.
+//
+// A rumor is new, then partly sent, and ends at its limit of copies or after enough echoes. Invariant:
+// a tick is scheduled while a rumor waits and a member could receive it. A short loss could take all
+// eager copies at once, so the rest follows a whole interval later.
 
 import { encodeMessage } from '../../wire/messages.ts'
 import type { Member } from '../swim/member.ts'

@@ -9,7 +9,7 @@ import {
   type ViewReply,
   type ViewRow,
 } from '../../wire/own-messages.ts'
-import { takeComparison } from '../members/comparison-timer.ts'
+import { takeComparison } from '../members/table-comparison.ts'
 import { drop, factOf, type Parts } from '../port/parts.ts'
 import {
   announcing,

@@ -1,0 +1,72 @@
+// Refutes accusations of this node, and queues rumors about members.
+//
+// Invariant: only a member raises its own incarnation, and it goes above every accusation that it has
+// seen. A flood of accusations must not become a flood of rumors, so refutations have a budget. Beyond
+// it, only the highest accusation waits for an answer.
+
+import { encodeMessage } from '../../wire/messages.ts'
+import { log, type Parts } from '../port/parts.ts'
+import { trace } from '../port/removing.ts'
+import { gossipToLastContacts, scheduleEager, type Urgency } from '../port/rumors.ts'
+import { aliveMessage } from '../port/views.ts'
+import type { Member } from '../swim/member.ts'
+import { scheduleComparison } from './table-comparison.ts'
+/** Refutes an accusation of this node with a higher incarnation, at most ten times a second. */
+export function refute(parts: Parts, accused: number, by: string): void {
+  if (!parts.config.strict && !parts.budgets.refutations.spend(parts.now)) {
+    const worst = Math.max(parts.unanswered?.incarnation ?? 0, accused)
+    parts.unanswered = { incarnation: worst, by }
+    parts.timers.set('refute', parts.budgets.refutations.nextAt(parts.now), { kind: 'refute' })
+    return
+  }
+  parts.unanswered = undefined
+  const { self } = parts.members
+  parts.awareness.add(1)
+  parts.counters.add('refutations_total')
+  if (!parts.membership.refute(accused)) {
+    parts.counters.add('incarnation_ceiling_total')
+    log(
+      parts,
+      'error',
+      'ceiling',
+      'suspected at the highest incarnation, which cannot be refuted; restart with another name',
+      { by },
+    )
+    return
+  }
+  log(parts, 'info', 'refuted', refutationText(parts), { by, accused })
+  queueRumor(parts, self.name, encodeMessage(aliveMessage(self)))
+  gossipToLastContacts(parts)
+  scheduleComparison(parts)
+  trace(parts, self, 'alive', `refute ${accused}`)
+}
+
+/** Just after the join, an accusation is about the previous process of this name. */
+function refutationText({ config, members, now }: Parts): string {
+  const isNew = (row: Member) => row === members.self || now - row.metMs < config.probeTimeoutMs
+  return [...members.rows].every(isNew)
+    ? 'rejoined after a restart: this process replaces an earlier one of the same name'
+    : 'refuted a suspicion of this node'
+}
+
+interface RumorSettings {
+  readonly urgency: Urgency
+  readonly finished?: (() => void) | undefined
+}
+
+/** Queues a rumor about a member in place of the previous one. */
+export function queueRumor(
+  parts: Parts,
+  name: string,
+  message: Uint8Array,
+  { urgency, finished }: RumorSettings = { urgency: 'urgent' },
+): void {
+  // Another node holds our name: members would take this message as news about that node.
+  if (parts.ownNameConflict?.hasName === true && name === parts.members.self.name)
+    return finished?.()
+  // A leaf knows of other leaves only through the members that it would send this to.
+  const { self } = parts.members
+  if (self.isLeaf && name !== self.name && parts.members.find(name)?.isLeaf === true) return
+  parts.outbox.queueMembership(message, { name, finished, repaired: urgency === 'calm' })
+  scheduleEager(parts, urgency)
+}
