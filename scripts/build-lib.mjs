@@ -21,12 +21,12 @@ const programs = ['agent/main', 'agent/demo/large/worker', 'agent/sim/worker']
 /** What both `import 'hearsay'` and the command line load. */
 const isBase = below(
   'src/core/contract/errors.ts',
-  'src/host/clock.ts',
-  'src/host/thrown.ts',
-  'src/host/visible.ts',
+  'src/host/base/clock.ts',
+  'src/host/base/thrown.ts',
+  'src/host/base/visible.ts',
 )
 /** What `import 'hearsay'` loads beside that, before it creates a node. */
-const isCodecs = below('src/host/codecs.ts', 'src/host/json.ts', 'src/host/texts.ts')
+const isCodecs = below('src/host/base/codecs.ts', 'src/host/base/json.ts', 'src/host/base/texts.ts')
 /** What the command line loads before it has read the command. */
 const START = importedBy('src/agent/run.ts', 'src/agent/demo/children.ts')
 /** What commands that ask an agent add to it. */

@@ -39,17 +39,20 @@ describe('the layers', () => {
     expect(findCycles(fileByPath.keys(), (path) => neighbours(path, false))).toEqual([])
   })
 
-  test.each(['src/core'])('no folders of %s form a cycle, not even by types', (layer) => {
-    const paths = [...fileByPath.keys()].filter((path) => liesIn(path, [layer]))
-    const importedBy = (folder: string) =>
-      new Set(
-        paths
-          .filter((path) => dirname(path) === folder)
-          .flatMap((path) => neighbours(path, false).map(dirname))
-          .filter((other) => other !== folder),
-      )
-    expect(findCycles(paths.map(dirname), importedBy)).toEqual([])
-  })
+  test.each(['src/core', 'src/host'])(
+    'no folders of %s form a cycle, not even by types',
+    (layer) => {
+      const paths = [...fileByPath.keys()].filter((path) => liesIn(path, [layer]))
+      const importedBy = (folder: string) =>
+        new Set(
+          paths
+            .filter((path) => dirname(path) === folder)
+            .flatMap((path) => neighbours(path, false).map(dirname))
+            .filter((other) => other !== folder),
+        )
+      expect(findCycles(paths.map(dirname), importedBy)).toEqual([])
+    },
+  )
 
   test('failure detection loads at most 50 files', () => {
     expect(loadedBy('src/core/kernel/members/probing.ts').size).toBeLessThanOrEqual(50)
@@ -80,11 +83,11 @@ describe('replicated state', () => {
 })
 
 describe('time and random numbers', () => {
-  const clock = ['src/host/clock.ts', 'src/web/clock.ts']
+  const clock = ['src/host/base/clock.ts', 'src/web/clock.ts']
   const measuring = ['bench', 'verify', 'test/interop', 'test/tidy.test.ts']
 
   test('no random numbers come from outside the seeded generator', () => {
-    const advice = 'take a Random as an argument; its seed is drawn in src/host/clock.ts'
+    const advice = 'take a Random as an argument; its seed is drawn in src/host/base/clock.ts'
     expect(calls(/\bMath\.random\b/g, [], advice)).toEqual([])
   })
 
@@ -96,7 +99,7 @@ describe('time and random numbers', () => {
   })
 
   test('time is an argument', () => {
-    const advice = 'take `now` as an argument, or a Clock (src/host/clock.ts)'
+    const advice = 'take `now` as an argument, or a Clock (src/host/base/clock.ts)'
     const words = /\bDate\.now\b|\bperformance\.(?:now|timeOrigin)\b|\bnew Date\(\)/g
     expect(calls(words, [...clock, ...measuring], advice)).toEqual([])
   })
@@ -165,7 +168,11 @@ describe('style', () => {
   })
 
   test('the library recognizes errors of another realm', () => {
-    const found = calls(/\binstanceof Error\b/g, ['src/host/thrown.ts'], 'use src/host/thrown.ts')
+    const found = calls(
+      /\binstanceof Error\b/g,
+      ['src/host/base/thrown.ts'],
+      'use src/host/base/thrown.ts',
+    )
     expect(found.filter((line) => /^src\/(?:host|node|adapters)\//.test(line))).toEqual([])
   })
 

@@ -1,7 +1,8 @@
 // Publishes for adapters. Like a client of Redis, their callers do not wait for subscribers.
 
 import { HearsayError } from '../core/index.ts'
-import type { Payload, Topic } from '../host/api/node-api.ts'
+import type { Topic } from '../host/api/messages-api.ts'
+import type { Payload } from '../host/api/state-api.ts'
 import { PAYLOAD_BYTES_MAX } from '../host/links/parcel.ts'
 import { warn } from './warn.ts'
 

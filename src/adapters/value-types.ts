@@ -2,7 +2,7 @@
 // Redis counterpart keeps.
 
 import { types } from 'node:util'
-import { isError } from '../host/thrown.ts'
+import { isError } from '../host/base/thrown.ts'
 
 interface ValueType {
   /** The texts that `restore` needs; undefined if the value has another type. */

@@ -1,7 +1,7 @@
 // Refuses versions of other packages that an adapter does not support. npm checks the ranges of
 // peers itself, but other package managers only warn.
 
-import { configError } from '../host/texts.ts'
+import { configError } from '../host/base/texts.ts'
 
 /** A test compares these with `peerDependencies`, and with the versions in test/adapters/oldest. */
 export const OLDEST = {

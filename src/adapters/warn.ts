@@ -1,7 +1,7 @@
 // Reports problems of adapters that have no caller to return to, as warnings of the process.
 
-import { realClock } from '../host/clock.ts'
-import { messageOf } from '../host/thrown.ts'
+import { realClock } from '../host/base/clock.ts'
+import { messageOf } from '../host/base/thrown.ts'
 
 const QUIET_MS = 60_000
 const clock = realClock()

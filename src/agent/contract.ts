@@ -39,7 +39,7 @@ export class CommandError extends Error {
   }
 }
 
-export { codeOf, messageOf as reasonOf } from '../host/thrown.ts'
+export { codeOf, messageOf as reasonOf } from '../host/base/thrown.ts'
 
 /** A text output, such as standard output. */
 export interface Sink {

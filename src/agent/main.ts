@@ -5,8 +5,7 @@
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import type { Parts } from './command.ts'
-import type { Io, Sink } from './contract.ts'
-import { exits } from './contract.ts'
+import { exits, type Io, type Sink } from './contract.ts'
 
 const STANDARD_ERROR = 2
 const LAST_WRITE_MS = 200
@@ -21,7 +20,7 @@ async function main(): Promise<void> {
   const [{ run }, { spawnWith, parentLink }, { realClock }] = await Promise.all([
     import('./run.ts'),
     import('./demo/children.ts'),
-    import('../host/clock.ts'),
+    import('../host/base/clock.ts'),
   ])
   const clock = realClock()
   const parts: Parts = {

@@ -4,8 +4,8 @@
 // before the core may judge a timeout: a late event loop must never accuse a healthy member.
 
 import type { Effect, Input, KeptRecord, Machine, Millis, Notice } from '../core/index.ts'
-import type { Alarm, Clock } from './clock.ts'
-import type { Transport, TransportInput } from './transport.ts'
+import type { Alarm, Clock } from './base/clock.ts'
+import type { Transport, TransportInput } from './base/transport.ts'
 
 export interface DriverParts {
   readonly machine: Machine

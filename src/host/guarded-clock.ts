@@ -1,8 +1,8 @@
 // Keeps the timers of a node apart from the application around it. Their errors end the node instead
 // of the process, and they never run in the async context of the call that happened to set them.
 
-import type { Clock } from './clock.ts'
-import type { BindContext } from './listeners.ts'
+import type { BindContext } from './async/listeners.ts'
+import type { Clock } from './base/clock.ts'
 
 export function guardedClock(
   clock: Clock,

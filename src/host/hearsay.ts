@@ -2,9 +2,11 @@
 // core. Makes no decisions about the protocol. `runtime.ts` connects the parts behind it.
 
 import { ACTIVITY, type Activity } from './activity/activity.ts'
+import type { Member, MemberFilter, NodeEvent, NodeEventKind } from './api/event-api.ts'
 import type { NodeKeys } from './api/keys-api.ts'
-import type { Member, MemberFilter, Node, NodeEvent, NodeEventKind } from './api/node-api.ts'
+import type { Node } from './api/node-api.ts'
 import type { NodeState } from './api/state-api.ts'
+import { type Settle, wait } from './async/waiting.ts'
 import {
   checkAtLeast,
   checkEventOptions,
@@ -18,10 +20,9 @@ import {
   readFlag,
   readSeeds,
   readTags,
-} from './arguments.ts'
-import { type Settle, wait } from './async/waiting.ts'
+} from './base/arguments.ts'
+import { payloadBytes } from './base/payload.ts'
 import { plainConfig } from './config-view.ts'
-import { payloadBytes } from './events/payload.ts'
 import { TABLES, type Tables } from './hand-over/tables.ts'
 import { keysOf } from './keys/keys.ts'
 import { joinOnce } from './members/join-call.ts'

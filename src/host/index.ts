@@ -1,19 +1,20 @@
 // The layer between core and platform, for `node/`, `testing/` and the entry points.
 
 export type * from './api/node-api.ts'
-export { isObject, show, tagProblem } from './arguments.ts'
-export { type Alarm, type Clock, realClock } from './clock.ts'
-export { codecs } from './codecs.ts'
+export type { BindContext } from './async/listeners.ts'
+export { isObject, show, tagProblem } from './base/arguments.ts'
+export { type Alarm, type Clock, realClock } from './base/clock.ts'
+export { codecs } from './base/codecs.ts'
+export { unknownOption } from './base/option-names.ts'
+export type { Transport, TransportInput, TransportListener } from './base/transport.ts'
 export { Driver, type DriverParts } from './driver.ts'
 export { type NodeParts, startNode } from './hearsay.ts'
 export { MESSAGE_LIMITS, type MessageLimits } from './links/limits.ts'
-export type { BindContext } from './listeners.ts'
 export { loggerOf, loggerProblem } from './log/logging.ts'
 export type { Resolved, ResolveSeeds, UnresolvedSeed } from './members/resolver.ts'
 export { clockText, evidenceText, spanText } from './members/why.ts'
 export { MemoryNetwork, type MemoryNetworkOptions } from './memory-transport.ts'
 export type { ToldAddress } from './node-parts.ts'
-export { unknownOption } from './option-names.ts'
 export {
   parseRecorded,
   type Recorded,
@@ -34,4 +35,3 @@ export {
 } from './recording-format.ts'
 export type { Disk, OpenedDisk } from './state/disk.ts'
 export { brokenLaw } from './state/merge-laws.ts'
-export type { Transport, TransportInput, TransportListener } from './transport.ts'

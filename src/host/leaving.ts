@@ -2,12 +2,13 @@
 // announces its leave, and then answers the requests that came before the others knew.
 
 import type { Millis } from '../core/index.ts'
-import type { Logger, Unfinished } from './api/node-api.ts'
+import type { Logger } from './api/node-api.ts'
+import type { Unfinished } from './api/waiting-api.ts'
+import type { Commands } from './async/commands.ts'
 import { pause, waitAtMost } from './async/waiting.ts'
-import type { Clock } from './clock.ts'
-import type { Commands } from './commands.ts'
-import type { Messenger } from './messages/messenger.ts'
-import type { Coordination } from './ownership/coordination.ts'
+import type { Clock } from './base/clock.ts'
+import type { Coordination } from './coordination.ts'
+import type { Messenger } from './messenger.ts'
 
 /** Work is counted at this interval, which costs calls nothing while the node is not leaving. */
 const POLL_MS = 5

@@ -3,8 +3,8 @@
 // the same deliveries. Links can be cut; only the simulator has latency and random loss.
 
 import { type Address, type AddressKey, assert, type StreamId } from '../core/index.ts'
-import { realClock } from './clock.ts'
-import type { Transport, TransportInput, TransportListener } from './transport.ts'
+import { realClock } from './base/clock.ts'
+import type { Transport, TransportInput, TransportListener } from './base/transport.ts'
 
 export interface MemoryNetworkOptions {
   /** Runs a round of deliveries later; by default in the next turn of the event loop. */

@@ -3,19 +3,13 @@
 
 import type { Address, Config, Input, Machine, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
-import type { Clock } from './clock.ts'
+import type { BindContext } from './async/listeners.ts'
+import type { Clock } from './base/clock.ts'
+import type { Transport } from './base/transport.ts'
+import type { ReadKey } from './keys/keys.ts'
 import type { NodeLimits } from './links/limits.ts'
-import type { BindContext } from './listeners.ts'
 import type { ResolveSeeds } from './members/resolver.ts'
 import type { OpenedDisk } from './state/disk.ts'
-import type { Transport } from './transport.ts'
-
-/** Reads a key of 16, 24 or 32 bytes from text, or returns the problem with it. */
-export type ReadKey = (
-  text: string,
-) =>
-  | { readonly ok: true; readonly key: Uint8Array }
-  | { readonly ok: false; readonly problem: string }
 
 /** The address that a node advertises. It may change while the node runs. */
 export interface ToldAddress {

@@ -14,8 +14,8 @@ import {
   type Recovery,
   recover,
 } from '../core/index.ts'
+import { codeOf, messageOf } from '../host/base/thrown.ts'
 import type { Logger, OpenedDisk } from '../host/index.ts'
-import { codeOf, messageOf } from '../host/thrown.ts'
 import { DiskFile, syncFolder } from './disk-file.ts'
 import { isFolderTaken, lockFolder, type Unlock } from './folder-lock.ts'
 import { makeFolders, nearestFolder } from './folders.ts'

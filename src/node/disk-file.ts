@@ -6,8 +6,8 @@
 import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { DiskJob } from '../core/index.ts'
+import { codeOf } from '../host/base/thrown.ts'
 import type { Disk } from '../host/index.ts'
-import { codeOf } from '../host/thrown.ts'
 
 const ONLY_OURS = 0o600
 /** Virus scanners on Windows keep a file open for a moment after it was written. */

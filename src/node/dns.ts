@@ -4,7 +4,7 @@
 import { Resolver } from 'node:dns/promises'
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { codeOf } from '../host/thrown.ts'
+import { codeOf } from '../host/base/thrown.ts'
 import { Places } from './places.ts'
 import { completeNames, searchRules } from './resolver-files.ts'
 

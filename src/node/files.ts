@@ -4,8 +4,8 @@
 
 import { closeSync, openSync } from 'node:fs'
 import { devNull } from 'node:os'
+import { codeOf } from '../host/base/thrown.ts'
 import type { Logger } from '../host/index.ts'
-import { codeOf } from '../host/thrown.ts'
 
 /** Delay of the test; at most one runs in this time. Connections without an answer are still open then. */
 const CHECK_AFTER_MS = 1_000

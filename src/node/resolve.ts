@@ -6,6 +6,7 @@
 // 7965, in which nodes on one machine find theirs.
 
 import { Address, type JoinTarget, LIST_ITEMS_MAX } from '../core/index.ts'
+import { codeOf } from '../host/base/thrown.ts'
 import {
   type FindSeeds,
   type Logger,
@@ -13,7 +14,6 @@ import {
   show,
   type UnresolvedSeed,
 } from '../host/index.ts'
-import { codeOf } from '../host/thrown.ts'
 import { type Endpoint, ipKind, parseEndpoint, parseIp } from './address-text.ts'
 import { DnsError } from './dns.ts'
 import { type NameService, systemNames } from './names.ts'

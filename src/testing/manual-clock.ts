@@ -1,4 +1,4 @@
-// A fake of `host/clock.ts` that a test moves by hand. The test also runs the turns of the event
+// A fake of `host/base/clock.ts` that a test moves by hand. The test also runs the turns of the event
 // loop, so that it can decide what arrives before a timer.
 
 import type { Millis } from '../core/index.ts'

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { realClock } from '../../src/host/clock.ts'
+import { realClock } from '../../src/host/base/clock.ts'
 import { Servers } from './support/servers.ts'
 
 const SECONDS = Number(process.env.RUN_SECONDS ?? 12)

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { isHealthy, worstFirst } from '../../src/agent/doctor/findings.ts'
 import { interfaces, receiveBuffers, runtime } from '../../src/agent/doctor/host-checks.ts'
 import { type AgentFacts, checkFacts } from '../../src/agent/doctor/member-checks.ts'
-import type { Member } from '../../src/host/api/node-api.ts'
+import type { Member } from '../../src/host/api/event-api.ts'
 import { hearsayMeta } from '../core/hearsay-meta.ts'
 import { FakeWorld } from './support/fake-world.ts'
 

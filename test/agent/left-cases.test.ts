@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { Cases } from '../../src/agent/http/cases.ts'
-import type { Member, NodeEvent } from '../../src/host/api/node-api.ts'
+import type { Member, NodeEvent } from '../../src/host/api/event-api.ts'
 
 const event = (kind: 'member-suspect' | 'member-leave' | 'member-forget', name: string) =>
   ({ kind, atMs: 0, member: { name } as Member }) as NodeEvent

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { NAMES_MAX, patternOf, Rows } from '../../src/host/activity/rows.ts'
-import type { Clock } from '../../src/host/clock.ts'
+import type { Clock } from '../../src/host/base/clock.ts'
 
 function table() {
   const time = { ms: 0 }

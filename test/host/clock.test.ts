@@ -1,7 +1,7 @@
 // Tests the real clock with alarms beyond the limit of the platform's timers.
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { realClock } from '../../src/host/clock.ts'
+import { realClock } from '../../src/host/base/clock.ts'
 
 const DAY_MS = 86_400_000
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }))

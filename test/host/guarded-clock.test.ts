@@ -1,7 +1,7 @@
 // The timers of a node report their errors instead of throwing them into the process.
 
 import { expect, test } from 'vitest'
-import { realClock } from '../../src/host/clock.ts'
+import { realClock } from '../../src/host/base/clock.ts'
 import { guardedClock } from '../../src/host/guarded-clock.ts'
 
 const error = new Error('internal')

@@ -3,7 +3,8 @@
 
 import { describe, expect, test } from 'vitest'
 import { makeConfig, type Notice, type Outcome } from '../../src/core/index.ts'
-import type { Node, NodeEvent } from '../../src/host/api/node-api.ts'
+import type { NodeEvent } from '../../src/host/api/event-api.ts'
+import type { Node } from '../../src/host/api/node-api.ts'
 import { answering, FakeMachine, row } from './fake-machine.ts'
 import { heard, here, joined, loggerInto, settled, start, telling, there } from './fake-node.ts'
 

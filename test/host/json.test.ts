@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { exactJson } from '../../src/host/json.ts'
+import { exactJson } from '../../src/host/base/json.ts'
 
 const json = (value: unknown) => exactJson('value', value)
 

@@ -3,7 +3,7 @@
 import { runInNewContext } from 'node:vm'
 import { expect, test, vi } from 'vitest'
 import { HearsayError } from '../../src/core/contract/errors.ts'
-import { codeOf, isError, messageOf } from '../../src/host/thrown.ts'
+import { codeOf, isError, messageOf } from '../../src/host/base/thrown.ts'
 
 test('an error of another realm keeps its code and message', () => {
   const error = runInNewContext("Object.assign(new Error('in use'), { code: 'EADDRINUSE' })")

@@ -122,7 +122,7 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['limits'], faults: [['scale-down', 5000, 0]] },
     defect: 'leaves without handing counts over',
     aim: 'delivery',
-    patches: [{ file: 'host/ownership/coordination.ts', find: 'this.tables.leave()', replace: '' }],
+    patches: [{ file: 'host/coordination.ts', find: 'this.tables.leave()', replace: '' }],
   },
   {
     name: 'transfer-adds-twice',

@@ -1,6 +1,6 @@
 // Collects the changes of one turn of the event loop, so that each owner receives them in one request.
 
-import type { Clock } from '../../host/clock.ts'
+import type { Clock } from '../../host/base/clock.ts'
 import type { Change, Count } from './count-table.ts'
 
 export const BATCH_CHANGES_MAX = 1000

@@ -2,7 +2,9 @@
 // each count that they receive, so none may be sent to them twice.
 
 import { hearsayVersion } from '../../core/index.ts'
-import type { Member, Node, Waiting } from '../../host/api/node-api.ts'
+import type { Member } from '../../host/api/event-api.ts'
+import type { Node } from '../../host/api/node-api.ts'
+import type { Waiting } from '../../host/api/waiting-api.ts'
 import { isTimeout } from '../../host/async/waiting.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'

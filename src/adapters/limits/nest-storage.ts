@@ -2,7 +2,7 @@
 // of a block does not end the window.
 
 import type { Node } from '../../host/api/node-api.ts'
-import type { Clock } from '../../host/clock.ts'
+import type { Clock } from '../../host/base/clock.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
 import { checkAppVersion } from '../versions.ts'
 import { SharedCounts } from './shared-counts.ts'

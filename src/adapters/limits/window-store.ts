@@ -1,7 +1,7 @@
 // The store of express-rate-limit, whose interface hono-rate-limiter shares.
 
 import type { Node } from '../../host/api/node-api.ts'
-import { realClock } from '../../host/clock.ts'
+import { realClock } from '../../host/base/clock.ts'
 import type { Change } from './count-table.ts'
 import { SharedCounts } from './shared-counts.ts'
 

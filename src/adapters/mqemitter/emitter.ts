@@ -6,7 +6,7 @@
 import { EventEmitter } from 'node:events'
 import MQEmitter, { type Listener, type Message } from 'mqemitter'
 import type { Node } from '../../host/api/node-api.ts'
-import { checkText, configError, show } from '../../host/texts.ts'
+import { checkText, configError, show } from '../../host/base/texts.ts'
 import { publish } from '../publish.ts'
 import { Relay } from '../relay.ts'
 import { packValue } from '../values.ts'

@@ -1,6 +1,6 @@
 // Reads the schedule of a job from the object that its scheduler passes to it.
 
-import { configError, isObject } from '../../host/texts.ts'
+import { configError, isObject } from '../../host/base/texts.ts'
 import { checkAppVersion } from '../versions.ts'
 
 /** The first planned time after another one, both as Unix time. */

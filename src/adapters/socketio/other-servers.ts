@@ -2,7 +2,8 @@
 // for answers. Methods that send throw at once if a value cannot be sent.
 
 import { randomUUID } from 'node:crypto'
-import type { Channel, Message, Node, Topic } from '../../host/api/node-api.ts'
+import type { Channel, Message, Topic } from '../../host/api/messages-api.ts'
+import type { Node } from '../../host/api/node-api.ts'
 import { checkSize, publish, publishWithReceipts, warnOfLoss } from '../publish.ts'
 import { Relay } from '../relay.ts'
 import { unpackValue } from '../values.ts'

@@ -3,7 +3,8 @@
 import * as v from 'valibot'
 import { hearsayVersion } from '../../core/index.ts'
 import { activityOf, REPORT_REQUEST } from '../../host/activity/activity.ts'
-import type { Node, Waiting } from '../../host/api/node-api.ts'
+import type { Node } from '../../host/api/node-api.ts'
+import type { Waiting } from '../../host/api/waiting-api.ts'
 import { report, type Survey } from '../http/activity-shapes.ts'
 
 /** Each question needs a connection. */

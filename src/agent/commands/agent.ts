@@ -1,7 +1,7 @@
 // `hearsay agent`: reads the settings, starts the agent, and passes on signals and the stop
 // request of a parent process.
 
-import type { NodeEvent } from '../../host/api/node-api.ts'
+import type { NodeEvent } from '../../host/api/event-api.ts'
 import { withoutKeys } from '../../node/key-text.ts'
 import { type CommandContext, type Flags, listFlag, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'

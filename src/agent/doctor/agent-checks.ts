@@ -2,7 +2,8 @@
 // state with some, compares their views and resolves its seeds.
 
 import { announcesLeaf, HearsayError } from '../../core/index.ts'
-import type { Member, Node } from '../../host/api/node-api.ts'
+import type { Member } from '../../host/api/event-api.ts'
+import type { Node } from '../../host/api/node-api.ts'
 import { seedResolver } from '../../node/resolve.ts'
 import { FUNCTION_SEED } from '../../node/seed-function.ts'
 import { surveyOf } from '../activity/survey.ts'

@@ -2,7 +2,7 @@
 // from facts to findings.
 
 import { hearsayVersion, withOffers } from '../../core/index.ts'
-import type { Member } from '../../host/api/node-api.ts'
+import type { Member } from '../../host/api/event-api.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, pasted, plural, visible } from '../terminal/text.ts'

@@ -1,6 +1,6 @@
 // Doctor's checks of replicated state: the disk, clocks and size limits.
 
-import type { Member } from '../../host/api/node-api.ts'
+import type { Member } from '../../host/api/event-api.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, pasted, plural, visible } from '../terminal/text.ts'

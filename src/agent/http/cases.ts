@@ -1,6 +1,6 @@
 // Lists the latest suspicions: open, answered by the suspected member, or confirmed.
 
-import type { NodeEvent } from '../../host/api/node-api.ts'
+import type { NodeEvent } from '../../host/api/event-api.ts'
 import { timestamp } from '../terminal/time.ts'
 import type { CaseJson } from './shapes.ts'
 

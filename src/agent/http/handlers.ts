@@ -1,7 +1,7 @@
 // The handlers of the HTTP routes. The compiler checks that each row of routes.ts has one.
 
 import { HearsayError } from '../../core/index.ts'
-import type { MemberFilter, MemberStatus } from '../../host/api/node-api.ts'
+import type { MemberFilter, MemberStatus } from '../../host/api/event-api.ts'
 import { statuses } from '../choices.ts'
 import { apiVersion } from '../contract.ts'
 import { detectionOf } from '../detection.ts'

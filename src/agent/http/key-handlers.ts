@@ -1,6 +1,6 @@
 // The handlers of the routes for encryption keys.
 
-import type { KeyChanged, KeyGaps } from '../../host/api/node-api.ts'
+import type { KeyChanged, KeyGaps } from '../../host/api/keys-api.ts'
 import { apiVersion } from '../contract.ts'
 import type { Handlers } from './call.ts'
 import type { KeyChangedJson } from './key-routes.ts'

@@ -1,7 +1,8 @@
 // Connects a node to the HTTP API: keeps its last events, watches its state for readers, and runs
 // the checks of `doctor`. The agent uses it, and so do applications that serve their own node.
 
-import type { Node, NodeEvent } from '../../host/api/node-api.ts'
+import type { NodeEvent } from '../../host/api/event-api.ts'
+import type { Node } from '../../host/api/node-api.ts'
 import { eventKinds } from '../choices.ts'
 import type { LogTrouble } from '../contract.ts'
 import {

@@ -1,8 +1,8 @@
 // The handlers of the routes for shared values. Here the values of maps are bytes; programs that
 // give them types use a codec of their own.
 
-import type { SharedExtreme, SharedMap, Written } from '../../host/api/shared-api.ts'
-import { codecs } from '../../host/codecs.ts'
+import type { SharedExtreme, SharedMap, Written } from '../../host/api/shared-kinds-api.ts'
+import { codecs } from '../../host/base/codecs.ts'
 import { singleKinds } from '../choices.ts'
 import { apiVersion } from '../contract.ts'
 import { timestamp } from '../terminal/time.ts'

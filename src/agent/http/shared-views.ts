@@ -1,6 +1,6 @@
 // Converts the library's types for shared maps to JSON, without any decision.
 
-import type { MapChange, MapEntry, SharedMap } from '../../host/api/shared-api.ts'
+import type { MapChange, MapEntry, SharedMap } from '../../host/api/shared-kinds-api.ts'
 import { apiVersion } from '../contract.ts'
 import { timestamp } from '../terminal/time.ts'
 import type { StreamItem } from './shapes.ts'

@@ -3,7 +3,7 @@
 // that log, as with events.
 
 import type { NodeState } from '../../host/api/state-api.ts'
-import { codecs } from '../../host/codecs.ts'
+import { codecs } from '../../host/base/codecs.ts'
 import { timestamp } from '../terminal/time.ts'
 import { EventLog } from './event-log.ts'
 import type { StreamItem } from './shapes.ts'

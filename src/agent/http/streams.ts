@@ -1,6 +1,6 @@
 // The sources of the stream routes: a log, a filter for its items, and items to send first.
 
-import { codecs } from '../../host/codecs.ts'
+import { codecs } from '../../host/base/codecs.ts'
 import { apiVersion } from '../contract.ts'
 import { jsonText } from '../terminal/text.ts'
 import { timestamp } from '../terminal/time.ts'

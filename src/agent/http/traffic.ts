@@ -3,7 +3,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { realClock } from '../../host/clock.ts'
+import { realClock } from '../../host/base/clock.ts'
 import { Turns } from './throttle.ts'
 
 /** Requests that may wait on one connection while another is answered. */

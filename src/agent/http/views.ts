@@ -1,6 +1,7 @@
 // Converts the library's types to JSON, without any decision.
 
-import type { CoverageReport, Member, NodeEvent, ViewReport, Why } from '../../host/api/node-api.ts'
+import type { Member, NodeEvent, Why } from '../../host/api/event-api.ts'
+import type { CoverageReport, ViewReport } from '../../host/api/node-api.ts'
 import { apiVersion } from '../contract.ts'
 import { timestamp } from '../terminal/time.ts'
 import { JSON_PAYLOAD_BYTES_MAX, payloadFields } from './fields.ts'

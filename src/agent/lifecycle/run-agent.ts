@@ -3,12 +3,12 @@
 // cluster and cleans up.
 
 import { HearsayError } from '../../core/index.ts'
-import type { Logger, Node, NodeEvent } from '../../host/api/node-api.ts'
+import type { NodeEvent } from '../../host/api/event-api.ts'
+import type { Logger, Node } from '../../host/api/node-api.ts'
 import { eventKinds } from '../choices.ts'
 import type { CommandContext } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits, reasonOf } from '../contract.ts'
-import type { HostExposure } from '../exposure.ts'
-import { isListed } from '../exposure.ts'
+import { type HostExposure, isListed } from '../exposure.ts'
 import { isLoopback } from '../http/loopback.ts'
 import { NodeSide } from '../http/node-side.ts'
 import { readPages } from '../http/pages.ts'

@@ -2,7 +2,7 @@
 // \u{…}, measures the width of text, and shortens lists. Names, tags and payloads of other members
 // must be escaped here before they reach a terminal.
 
-import { HOSTILE, visible } from '../../host/visible.ts'
+import { HOSTILE, visible } from '../../host/base/visible.ts'
 
 export { visible }
 

@@ -2,7 +2,7 @@
 // here, and other members ask for them as a report.
 
 import type { Change, Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { Links } from '../links/links.ts'
 import type { SessionEnd } from '../links/session.ts'
 import { Jobs } from './jobs.ts'

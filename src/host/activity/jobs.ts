@@ -1,7 +1,7 @@
 // Counts the runs of jobs and singletons by name, with the time of the last success.
 
 import type { Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { Calls, patternOf } from './rows.ts'
 
 /** An option of `once` for a caller that counts its runs itself. */

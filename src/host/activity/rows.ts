@@ -3,7 +3,7 @@
 // idle for longer than it was in use gives way.
 
 import type { Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 
 export const NAMES_MAX = 100
 /** The row for all further names. */

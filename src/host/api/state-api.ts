@@ -4,7 +4,6 @@
 import type { Laggard, StateStats } from '../../core/index.ts'
 import type {
   KeyComparison,
-  OwnWriteOptions,
   SharedKind,
   SharedSummary,
   SharedValues,
@@ -13,9 +12,8 @@ import type {
   StateReadyOptions,
   Synced,
   SyncOptions,
-  WriteOptions,
-  Written,
 } from './shared-api.ts'
+import type { OwnWriteOptions, WriteOptions, Written } from './shared-kinds-api.ts'
 import type { Waiting } from './waiting-api.ts'
 
 export type * from './shared-api.ts'

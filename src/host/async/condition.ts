@@ -1,7 +1,7 @@
 // Lets callers wait for a condition, for a limited time. They continue in the order of their calls.
 
 import type { Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 
 export class Condition {
   readonly #clock: Clock

@@ -2,7 +2,7 @@
 // place, so adding and removing it allocates nothing.
 
 import type { Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 
 export interface Expiring {
   readonly deadlineMs: Millis

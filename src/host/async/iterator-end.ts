@@ -1,6 +1,6 @@
 // The reading end of an async stream: waiting readers, an abort signal, and the end.
 
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { onAbort } from './on-abort.ts'
 import { SLICE_MS } from './paced-queue.ts'
 

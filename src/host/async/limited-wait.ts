@@ -3,7 +3,7 @@
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { Deadlines } from './deadlines.ts'
 import { onAbort } from './on-abort.ts'
 

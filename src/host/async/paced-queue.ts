@@ -4,7 +4,7 @@
 // listeners counts too.
 
 import type { Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 
 /** For how long the queues of a node together may run in one turn of the event loop. */
 export const SLICE_MS = 50

@@ -1,9 +1,9 @@
 // Promises that can be cancelled: by an AbortSignal (rejects with its reason) or after a time
 // (rejects with `HEARSAY_TIMEOUT`). Every end of a wait removes its listeners and alarms.
 
-import type { Waiting } from '../api/node-api.ts'
-import type { Clock } from '../clock.ts'
-import { codeOf } from '../thrown.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import type { Clock } from '../base/clock.ts'
+import { codeOf } from '../base/thrown.ts'
 import { LimitedWait, type Settle } from './limited-wait.ts'
 
 export type { Settle }

@@ -3,14 +3,13 @@
 
 import type { Notice } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Commands, OutcomeOf } from '../commands.ts'
-import { errorFor } from '../commands.ts'
+import { type Commands, errorFor, type OutcomeOf } from '../async/commands.ts'
+import { eventIdText } from '../base/payload.ts'
 import { LARGE_EVENT, LargeEvents, type LargeEventsParts } from '../large-events/large-events.ts'
 import { PAYLOAD_BYTES_MAX } from '../links/parcel.ts'
 import type { Reader } from '../members/member-reads.ts'
 import type { Hub } from './hub.ts'
 import { TRACE_EVENT, userEvent } from './node-events.ts'
-import { eventIdText } from './payload.ts'
 
 type Heard = Extract<Notice, { kind: 'event' }>
 

@@ -1,7 +1,7 @@
 // Events as an async iterator, with a limited buffer for slow readers. When it is full, the oldest
 // events are dropped, and the next read returns a `gap` with their number.
 
-import type { NodeEvent, NodeEventKind } from '../api/node-api.ts'
+import type { NodeEvent, NodeEventKind } from '../api/event-api.ts'
 import { DONE, Reading, type ReadingOptions } from '../async/iterator-end.ts'
 
 export const EVENTS_MAX = 1024

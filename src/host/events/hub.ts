@@ -1,8 +1,9 @@
 // Delivers events to the application: to callbacks, to async iterators, and to the log.
 
-import type { EventOfKind, Logger, NodeEvent, NodeEventKind } from '../api/node-api.ts'
-import type { Clock } from '../clock.ts'
-import { type BindContext, Listeners } from '../listeners.ts'
+import type { EventOfKind, NodeEvent, NodeEventKind } from '../api/event-api.ts'
+import type { Logger } from '../api/node-api.ts'
+import { type BindContext, Listeners } from '../async/listeners.ts'
+import type { Clock } from '../base/clock.ts'
 import type { MemberLog } from '../log/member-log.ts'
 import { EventStream, type EventStreamOptions } from './event-stream.ts'
 

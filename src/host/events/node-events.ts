@@ -1,8 +1,8 @@
 // Converts notices of the core into events for the application.
 
 import type { Notice } from '../../core/index.ts'
-import type { Member, NodeEvent, Why } from '../api/node-api.ts'
-import { eventIdText, payloadText } from './payload.ts'
+import type { Member, NodeEvent, Why } from '../api/event-api.ts'
+import { eventIdText, payloadText } from '../base/payload.ts'
 
 /** The name of test rumors, which applications do not receive. */
 export const TRACE_EVENT = 'hearsay:trace'

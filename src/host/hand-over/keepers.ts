@@ -1,6 +1,6 @@
 // The members that keep rows of one table, as this node knows them. Sends nothing and has no timers.
 
-import { Rendezvous } from '../ownership/rendezvous.ts'
+import { Rendezvous } from '../base/rendezvous.ts'
 
 /** One process of a member. It is replaced on each change, so another object means that it may lack rows. */
 export interface Keeper {

@@ -5,8 +5,8 @@
 // a process adds a random stamp to its entry once others depend on its memory. Its successor lacks that stamp.
 
 import { type Change, type MemberView, type Millis, Random, type Reads } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
-import { Rendezvous } from '../ownership/rendezvous.ts'
+import type { Clock } from '../base/clock.ts'
+import { Rendezvous } from '../base/rendezvous.ts'
 
 /** Up to so many members may all connect to each other. */
 export const FEW = 16

@@ -3,7 +3,7 @@
 import type { NodeMessages } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { Placement } from './keepers.ts'
 import type { Roster } from './roster.ts'
 

@@ -4,8 +4,8 @@
 
 import type { KeyAction, KeyAnswer, Millis } from '../../core/index.ts'
 import type { KeyGaps } from '../api/keys-api.ts'
-import type { Clock } from '../clock.ts'
-import type { Commands } from '../commands.ts'
+import type { Commands } from '../async/commands.ts'
+import type { Clock } from '../base/clock.ts'
 import type { Reader } from '../members/member-reads.ts'
 
 export interface SurveyParts {

@@ -4,12 +4,18 @@
 import { HearsayError, type KeyAnswer, type Millis } from '../../core/index.ts'
 import { KEY_ID_BYTES, keyProblem } from '../../core/wire/index.ts'
 import type { KeyChanged, KeyGaps, KeyOptions, KeyState, NodeKeys } from '../api/keys-api.ts'
-import type { Waiting } from '../api/node-api.ts'
-import { checkFunction, checkWaiting, configError, readFlag } from '../arguments.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import { checkFunction, checkWaiting, configError, readFlag } from '../base/arguments.ts'
+import { checkNames } from '../base/option-names.ts'
 import type { Hub } from '../events/hub.ts'
-import type { ReadKey } from '../node-parts.ts'
-import { checkNames } from '../option-names.ts'
 import { KeySurvey, type SurveyParts } from './key-survey.ts'
+
+/** Reads a key of 16, 24 or 32 bytes from text, or returns the problem with it. */
+export type ReadKey = (
+  text: string,
+) =>
+  | { readonly ok: true; readonly key: Uint8Array }
+  | { readonly ok: false; readonly problem: string }
 
 export interface KeysParts extends SurveyParts {
   readonly hub: Pick<Hub, 'onKeys'>

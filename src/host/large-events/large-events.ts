@@ -3,8 +3,8 @@
 
 import type { Message } from '../api/messages-api.ts'
 import type { Settle } from '../async/waiting.ts'
-import type { Alarm } from '../clock.ts'
-import { payloadBytes, payloadText } from '../events/payload.ts'
+import type { Alarm } from '../base/clock.ts'
+import { payloadBytes, payloadText } from '../base/payload.ts'
 import { QueueSize } from '../links/limits.ts'
 import { PayloadFetcher, type PayloadFetcherParts } from './payload-fetcher.ts'
 import { handOver } from './payload-hand-over.ts'

@@ -4,7 +4,7 @@
 import { concat } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
-import { payloadBytes } from '../events/payload.ts'
+import { payloadBytes } from '../base/payload.ts'
 import { reasonOf } from '../links/errors.ts'
 import { QueueSize } from '../links/limits.ts'
 import { NO_BYTES, PAYLOAD_BYTES_MAX, type Parcel } from '../links/parcel.ts'

@@ -3,7 +3,7 @@
 
 import { type Millis, Random } from '../../core/index.ts'
 import { waitAtMost } from '../async/waiting.ts'
-import type { Alarm } from '../clock.ts'
+import type { Alarm } from '../base/clock.ts'
 import { lacksHeap } from '../links/limits.ts'
 import { PayloadExchange, type PayloadExchangeParts } from './payload-exchange.ts'
 import { decodeIds, encodeIds, FETCH, FETCH_EVENT, HOLDS } from './payload-requests.ts'

@@ -2,7 +2,7 @@
 // fetch them.
 
 import { pause, waitAtMost } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { Links } from '../links/links.ts'
 import type { Requests } from '../messages/requests.ts'

@@ -1,8 +1,8 @@
 // The requests with which members exchange the payloads of large events and messages. Each carries
 // ids, one after the other.
 
-import type { Clock } from '../clock.ts'
-import { payloadBytes, payloadText } from '../events/payload.ts'
+import type { Clock } from '../base/clock.ts'
+import { payloadBytes, payloadText } from '../base/payload.ts'
 import { MESSAGE_LIMITS } from '../links/limits.ts'
 
 /** These two ask for one payload, or a referral. The name of the member that referred the caller follows the id. */

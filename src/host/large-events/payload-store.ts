@@ -3,7 +3,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import { LatestQueue } from '../async/latest-queue.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 
 /** As long as members ask for events that they missed. */
 export const KEPT_MS = 600_000

@@ -1,6 +1,6 @@
 // Decides when a link writes, so that messages and receipts share few frames.
 
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 import type { Connection } from './connection.ts'
 import { ReceiptPace } from './receipt-pace.ts'
 

@@ -12,8 +12,8 @@ import {
   StreamReader,
   type WireSettings,
 } from '../../core/wire/index.ts'
-import type { Clock } from '../clock.ts'
-import type { Transport } from '../transport.ts'
+import type { Clock } from '../base/clock.ts'
+import type { Transport } from '../base/transport.ts'
 import { Connection } from './connection.ts'
 import { stampOf } from './peer-clock.ts'
 import type { Session } from './session.ts'

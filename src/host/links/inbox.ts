@@ -3,7 +3,7 @@
 // listener slows its sender down, and the sender's limits bound this queue.
 
 import { BATCH_CALLS, PacedQueue } from '../async/paced-queue.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { Connection } from './connection.ts'
 import type { Outgoing } from './outgoing.ts'
 import type { Session } from './session.ts'

@@ -13,8 +13,8 @@ import {
   wireSettings,
 } from '../../core/index.ts'
 import type { Settle } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
-import type { Transport, TransportInput } from '../transport.ts'
+import type { Clock } from '../base/clock.ts'
+import type { Transport, TransportInput } from '../base/transport.ts'
 import { notTaken } from './errors.ts'
 import type { MessageLimits, QueueSize } from './limits.ts'
 import { Link, type LinkParts, type LinkUser } from './link.ts'

@@ -2,7 +2,7 @@
 // connections, and so its neighbours notice a crash without waiting for a probe.
 
 import type { Millis, Reads } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 
 export interface WatchParts {
   readonly clock: Clock

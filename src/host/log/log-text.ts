@@ -2,7 +2,7 @@
 // stack on the lines below. Everything may contain text of other members or of a peer outside the
 // cluster, so special characters are made visible.
 
-import { visible } from '../visible.ts'
+import { visible } from '../base/visible.ts'
 
 export interface LogEntry {
   /** The node that writes the line; undefined while it has no name. */

@@ -2,8 +2,8 @@
 // loggers that take their arguments in another order, and handles loggers that fail.
 
 import type { Logger, LoggerOption } from '../api/node-api.ts'
-import { isObject, show } from '../arguments.ts'
-import { isThenable } from '../listeners.ts'
+import { isThenable } from '../async/listeners.ts'
+import { isObject, show } from '../base/arguments.ts'
 import { logText, messageText, thrownText } from './log-text.ts'
 import { SILENT, standardErrorLogger } from './standard-error.ts'
 

@@ -3,8 +3,9 @@
 // line reports the counts.
 
 import type { Notice } from '../../core/index.ts'
-import type { Logger, NodeEvent } from '../api/node-api.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { NodeEvent } from '../api/event-api.ts'
+import type { Logger } from '../api/node-api.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 import { isCrash } from '../members/why.ts'
 
 /** The most lines about single members in one window. The line with the counts comes on top. */

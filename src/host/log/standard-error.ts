@@ -3,7 +3,7 @@
 // layer that writes to standard error.
 
 import type { Logger } from '../api/node-api.ts'
-import { type Alarm, type Clock, realClock } from '../clock.ts'
+import { type Alarm, type Clock, realClock } from '../base/clock.ts'
 import { LineLimit, WINDOW_MS } from './line-limit.ts'
 import { type LogEntry, logText } from './log-text.ts'
 

@@ -3,8 +3,8 @@
 
 import type { Config, MemberView, Reads } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import type { Commands } from '../commands.ts'
+import type { Commands } from '../async/commands.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 
 interface FirstContactParts {
   readonly clock: Clock

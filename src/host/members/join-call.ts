@@ -2,8 +2,9 @@
 // the result for each. Rejects only if no address was reached, with the reasons.
 
 import { HearsayError, type JoinFailure, type JoinTarget } from '../../core/index.ts'
-import type { JoinResult, Waiting } from '../api/node-api.ts'
-import type { Commands, OutcomeOf } from '../commands.ts'
+import type { JoinResult } from '../api/node-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import type { Commands, OutcomeOf } from '../async/commands.ts'
 import type { ResolveSeeds, UnresolvedSeed } from './resolver.ts'
 
 export interface JoinParts {

@@ -7,8 +7,8 @@ import {
   type Millis,
   type Reads,
 } from '../../core/index.ts'
-import type { Member, MemberFilter, Why } from '../api/node-api.ts'
-import type { Clock } from '../clock.ts'
+import type { Member, MemberFilter, Why } from '../api/event-api.ts'
+import type { Clock } from '../base/clock.ts'
 import { mergedEvidence } from './merged-evidence.ts'
 import type { OwnView } from './reports.ts'
 import { memberOf, passes } from './snapshots.ts'

@@ -3,10 +3,10 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
-import { checkName, checkWaiting } from '../arguments.ts'
-import type { Clock } from '../clock.ts'
-import type { Commands } from '../commands.ts'
-import { parseEventId } from '../events/payload.ts'
+import type { Commands } from '../async/commands.ts'
+import { checkName, checkWaiting } from '../base/arguments.ts'
+import type { Clock } from '../base/clock.ts'
+import { parseEventId } from '../base/payload.ts'
 import type { Reader } from './member-reads.ts'
 import { coverageReport, viewReport } from './reports.ts'
 

@@ -5,9 +5,9 @@
 
 import type { HearsayError, Obstacle } from '../../core/index.ts'
 import type { Ready } from '../api/node-api.ts'
-import { show } from '../arguments.ts'
 import type { Settle } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
+import { show } from '../base/arguments.ts'
+import type { Clock } from '../base/clock.ts'
 import type { FirstContact } from './first-contact.ts'
 
 export interface ReadinessParts {

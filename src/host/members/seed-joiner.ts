@@ -4,8 +4,8 @@
 
 import type { JoinFailure, JoinTarget, Outcome } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import type { Commands } from '../commands.ts'
+import type { Commands } from '../async/commands.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
 import {
   FIRST_INSTANCE_HINT,

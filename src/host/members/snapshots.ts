@@ -2,7 +2,7 @@
 // addresses as text, `failed` for dead, and Unix time in place of machine time.
 
 import type { MemberView, Millis, Status } from '../../core/index.ts'
-import type { Member, MemberFilter, MemberStatus } from '../api/node-api.ts'
+import type { Member, MemberFilter, MemberStatus } from '../api/event-api.ts'
 
 /** The data for a snapshot besides the row. */
 export interface Viewpoint {

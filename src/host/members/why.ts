@@ -3,7 +3,7 @@
 // that the command line, the HTTP API and the log say the same.
 
 import type { Evidence, Millis } from '../../core/index.ts'
-import type { Member, Why } from '../api/node-api.ts'
+import type { Member, Why } from '../api/event-api.ts'
 
 /** Builds the explanation. `evidence` is in machine time. */
 export function explain(

@@ -9,12 +9,12 @@ import type {
   TypedMessage,
 } from '../api/messages-api.ts'
 import type { Payload } from '../api/state-api.ts'
-import { checkFunction, checkName, checkWaiting } from '../arguments.ts'
-import { payloadView } from '../events/payload.ts'
-import type { LargeMessages } from '../large-events/large-messages.ts'
+import type { Listeners } from '../async/listeners.ts'
+import { checkFunction, checkName, checkWaiting } from '../base/arguments.ts'
+import { payloadView } from '../base/payload.ts'
 import { type Parcel, sizeOf } from '../links/parcel.ts'
 import type { Verdict } from '../links/verdict.ts'
-import type { Listeners } from '../listeners.ts'
+import type { Outbound } from './backlogs.ts'
 import { wireName } from './checks.ts'
 import { deliver } from './delivery.ts'
 import { encodeEnvelope, KIND } from './envelope.ts'
@@ -48,7 +48,8 @@ type ChannelKind = typeof KIND.channel | typeof KIND.topic
 
 export interface ChannelsParts {
   readonly sender: Sender
-  readonly large: LargeMessages
+  /** Lets members relay the payload of a large message. */
+  readonly large: { spread(message: Parcel): Outbound }
   readonly gate: JoinGate
   readonly listeners: Listeners
   readonly warnings: MessageWarnings
@@ -58,7 +59,7 @@ export interface ChannelsParts {
 
 export class Channels {
   readonly #sender: Sender
-  readonly #large: LargeMessages
+  readonly #large: ChannelsParts['large']
   readonly #gate: JoinGate
   readonly #listeners: Listeners
   readonly #warnings: MessageWarnings

@@ -1,7 +1,14 @@
 // Checks the names of channels, topics and requests, and gives them a form that fits the wire.
 
 import type { RequestTarget } from '../api/messages-api.ts'
-import { checkFilter, checkName, checkText, configError, isObject, show } from '../arguments.ts'
+import {
+  checkFilter,
+  checkName,
+  checkText,
+  configError,
+  isObject,
+  show,
+} from '../base/arguments.ts'
 import { sha256 } from './sha256.ts'
 
 /** The library's own requests never wait for a relay: fetches would block each other, and leases could expire. */

@@ -1,7 +1,7 @@
 // The bytes of a message on a link: its kind, a number or a name that says where it belongs, and the
 // payload.
 
-import { payloadText } from '../events/payload.ts'
+import { payloadText } from '../base/payload.ts'
 import { LARGE_BYTES, NO_BYTES, type Parcel } from '../links/parcel.ts'
 import { cutBytes } from '../links/slab.ts'
 

@@ -1,9 +1,9 @@
 // Carries the error of a request from the member that answers to the one that asked.
 
 import type { HearsayError } from '../../core/index.ts'
-import { payloadText } from '../events/payload.ts'
+import { payloadText } from '../base/payload.ts'
+import { messageOf } from '../base/thrown.ts'
 import { notTaken } from '../links/errors.ts'
-import { messageOf } from '../thrown.ts'
 import { type Envelope, KIND } from './envelope.ts'
 
 /** The most text of an error, and of its code, that is sent back. */

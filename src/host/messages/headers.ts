@@ -3,9 +3,9 @@
 
 import { concat, HearsayError } from '../../core/index.ts'
 import type { MessageHeaders } from '../api/messages-api.ts'
-import { payloadBytes, payloadText } from '../events/payload.ts'
+import { payloadBytes, payloadText } from '../base/payload.ts'
+import { configError, isObject, show } from '../base/texts.ts'
 import { HEADERS_BYTES_MAX, type Parcel } from '../links/parcel.ts'
-import { configError, isObject, show } from '../texts.ts'
 import { HEADERS_KIND } from './envelope.ts'
 
 /** The kind, and the length of the headers. */

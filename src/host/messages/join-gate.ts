@@ -1,10 +1,11 @@
 // Holds the calls that an application makes while its node joins, since they would find no other
 // member. They go on in their order when the node is ready, or after a few seconds without a join.
 
-import type { Logger, Waiting } from '../api/node-api.ts'
+import type { Logger } from '../api/node-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
 import { LimitedWait } from '../async/limited-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 
 /** The first member of a cluster may never find a seed, and must work too. */

@@ -1,11 +1,11 @@
 // A subscription as an async iterator. When its buffer is full, the oldest messages are dropped.
 
 import type { SubscribeOptions, TypedMessage } from '../api/messages-api.ts'
-import { checkNumber, checkWaiting } from '../arguments.ts'
 import { DONE, Reading } from '../async/iterator-end.ts'
-import type { Clock } from '../clock.ts'
+import { checkNumber, checkWaiting } from '../base/arguments.ts'
+import type { Clock } from '../base/clock.ts'
+import { checkNames } from '../base/option-names.ts'
 import { lacksHeap, type MessageLimits } from '../links/limits.ts'
-import { checkNames } from '../option-names.ts'
 
 export interface MessageStreamParts {
   readonly clock: Clock

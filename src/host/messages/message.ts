@@ -1,8 +1,8 @@
 // A received message. Its text is decoded only when it is read, and so is its value if it has no codec.
 
 import type { Message, MessageHeaders, TypedMessage } from '../api/messages-api.ts'
-import { payloadText } from '../events/payload.ts'
-import { configError, show } from '../texts.ts'
+import { payloadText } from '../base/payload.ts'
+import { configError, show } from '../base/texts.ts'
 
 class RawMessage implements Message {
   readonly from: string

@@ -2,7 +2,7 @@
 // member table, need no connection, and end with the process.
 
 import type { Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 import { filterOf } from './name-filter.ts'
 
 /** Each announcement is a rumor to all members. After a burst, they keep this distance. */

@@ -1,7 +1,7 @@
 // Delivers a node's messages to its own listeners: after the call that sends one has returned, and
 // before its caller continues from `await`.
 
-import type { Listeners } from '../listeners.ts'
+import type { Listeners } from '../async/listeners.ts'
 
 /** A listener that sends to itself for ever lets the event loop run after so many rounds. */
 const ROUNDS_PER_TURN = 2000

@@ -3,8 +3,8 @@
 
 import type { MemberView } from '../../core/index.ts'
 import type { RequestTarget } from '../api/messages-api.ts'
+import { Rendezvous } from '../base/rendezvous.ts'
 import { passes } from '../members/snapshots.ts'
-import { Rendezvous } from '../ownership/rendezvous.ts'
 import { isInternal } from './checks.ts'
 import { mayContain } from './name-filter.ts'
 

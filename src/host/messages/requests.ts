@@ -9,9 +9,9 @@ import type {
   RequestType,
   TypedMessage,
 } from '../api/messages-api.ts'
-import type { Waiting } from '../api/node-api.ts'
-import { checkFunction, checkWaiting } from '../arguments.ts'
-import { exactJson } from '../json.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import { checkFunction, checkWaiting } from '../base/arguments.ts'
+import { exactJson } from '../base/json.ts'
 import { notTaken, reasonOf } from '../links/errors.ts'
 import { NO_BYTES } from '../links/parcel.ts'
 import type { SessionEnd } from '../links/session.ts'

@@ -1,8 +1,8 @@
 // The signal of one run of a handler. Most handlers never read it, so it is made when they do.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import { isError } from '../thrown.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import { isError } from '../base/thrown.ts'
 
 export class RunSignal {
   readonly #clock: Clock

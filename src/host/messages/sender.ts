@@ -1,9 +1,10 @@
 // Sends the bytes of a message to a member over its link, or to this node itself.
 
 import { concat, type MemberView } from '../../core/index.ts'
-import type { MemberFilter, Waiting } from '../api/node-api.ts'
+import type { MemberFilter } from '../api/event-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
 import { type Settle, settleWithin } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { notTaken } from '../links/errors.ts'
 import type { Links } from '../links/links.ts'
 import type { Scope } from '../links/outgoing.ts'

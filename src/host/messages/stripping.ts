@@ -2,7 +2,7 @@
 // instead, because the receiver would apply the transforms a second time. A Standard Schema does not
 // list its fields, so this file finds them by validating copies.
 
-import { isObject } from '../texts.ts'
+import { isObject } from '../base/texts.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 

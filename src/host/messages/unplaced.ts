@@ -2,7 +2,7 @@
 // so they wait for a moment, and are placed again when a member changes.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import { ANNOUNCE_EVERY_MS } from './offers.ts'
 import { bytesOf, type OpenRequest } from './open-request.ts'

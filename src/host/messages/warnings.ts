@@ -3,8 +3,8 @@
 import type { Millis } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Clock } from '../clock.ts'
-import { warnOfNames } from '../option-names.ts'
+import type { Clock } from '../base/clock.ts'
+import { warnOfNames } from '../base/option-names.ts'
 
 const WARN_EVERY_MS = 60_000
 const TEXT = {

@@ -16,8 +16,8 @@ import {
   configError,
   readFlag,
   show,
-} from '../arguments.ts'
-import { checkNames } from '../option-names.ts'
+} from '../base/arguments.ts'
+import { checkNames } from '../base/option-names.ts'
 import { KEY_LENGTH_MAX, TTL_MS_MAX } from './claim-messages.ts'
 
 const NAME_LENGTH_MAX = 255

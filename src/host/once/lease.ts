@@ -2,7 +2,7 @@
 // is before the voters let the key expire. Where two runs have begun, one aborts when a voter reports the other.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 import type { Attempt } from './attempt.ts'
 import { type Claim, mustYield } from './claims.ts'
 

@@ -1,9 +1,9 @@
 // Chooses the member at which this node waits for a key. The members nearest to the key form a tree
 // with its first voter as the root, and all others spread over that tree.
 
+import { Rendezvous } from '../base/rendezvous.ts'
 import { FEW } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import { Rendezvous } from '../ownership/rendezvous.ts'
 import { NEAREST } from './ballot.ts'
 
 const FAN_OUT = 8

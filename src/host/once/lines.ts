@@ -8,7 +8,7 @@
 // No request stays open. A line takes a new place when its parent changes, or its connection closes.
 
 import type { Millis } from '../../core/index.ts'
-import type { Alarm } from '../clock.ts'
+import type { Alarm } from '../base/clock.ts'
 import { fieldsOf, textOf } from '../hand-over/fields.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { NEAREST } from './ballot.ts'

@@ -3,7 +3,7 @@
 import type { Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { type Settle, type WaitParts, wait } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 
 export class Pauses {
   readonly #clock: Clock

@@ -3,12 +3,12 @@
 
 import type { MemberView, Millis } from '../../core/index.ts'
 import type { NodeOwnership, OwnerFilter } from '../api/ownership-api.ts'
-import { checkFunction, checkNumber, checkOwnerFilter, checkText } from '../arguments.ts'
-import type { Clock } from '../clock.ts'
+import { checkFunction, checkNumber, checkOwnerFilter, checkText } from '../base/arguments.ts'
+import type { Clock } from '../base/clock.ts'
+import { Rendezvous } from '../base/rendezvous.ts'
 import type { Hub } from '../events/hub.ts'
 import { wireName } from '../messages/checks.ts'
 import type { Providers } from '../messages/providers.ts'
-import { Rendezvous } from './rendezvous.ts'
 import { SteadyMembers } from './steady-members.ts'
 
 /** How long a member must be alive before it takes keys, and failed before it loses them. */

@@ -2,7 +2,7 @@
 // fails and returns at once moves no keys. A leave or a confirmed crash does not wait.
 
 import type { MemberView, Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 
 type Tags = ReadonlyMap<string, string>
 

@@ -1,7 +1,7 @@
 // The stored form of a connection: one line of JSON, `[id, room, user, meta]`. Readers ignore further
 // items, so that a later release can add some.
 
-import { exactJson } from '../json.ts'
+import { exactJson } from '../base/json.ts'
 
 export interface Connection {
   /** Rises with each connection of a process run. */

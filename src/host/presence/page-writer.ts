@@ -3,9 +3,9 @@
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { SharedMap } from '../api/shared-api.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import { codeOf, messageOf } from '../thrown.ts'
+import type { SharedMap } from '../api/shared-kinds-api.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import { codeOf, messageOf } from '../base/thrown.ts'
 import { type Page, textOf } from './own-pages.ts'
 
 /** Changes within this time share one write of their page. */

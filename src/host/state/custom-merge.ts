@@ -3,8 +3,8 @@
 
 import type { CustomRules } from '../../core/index.ts'
 import type { Codec, CustomOptions } from '../api/shared-api.ts'
-import { checkFunction, configError, show } from '../arguments.ts'
-import { codecOf } from '../codecs.ts'
+import { checkFunction, configError, show } from '../base/arguments.ts'
+import { codecOf } from '../base/codecs.ts'
 import { brokenLaw } from './merge-laws.ts'
 
 export interface MergeRulesParts {

@@ -8,10 +8,11 @@ import {
   type StateReads,
   stateMetrics,
 } from '../../core/index.ts'
-import type { NodeState, Waiting } from '../api/node-api.ts'
 import type { SharedKind, StateReadyOptions } from '../api/shared-api.ts'
-import type { Clock } from '../clock.ts'
-import { codecs } from '../codecs.ts'
+import type { NodeState } from '../api/state-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import type { Clock } from '../base/clock.ts'
+import { codecs } from '../base/codecs.ts'
 import { OwnState } from './own-keys.ts'
 import { SharedState } from './shared.ts'
 import type { StateAsker } from './state-commands.ts'

@@ -2,7 +2,7 @@
 // an iterator. Makes no decisions; the core keeps the state.
 
 import type { MemberView, Millis, Notice, StateItem, StateReads } from '../../core/index.ts'
-import type { OwnWriteOptions, WriteOptions, Written } from '../api/shared-api.ts'
+import type { OwnWriteOptions, WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import type {
   KeysOf,
   OwnKeys,
@@ -19,10 +19,10 @@ import {
   checkWatchOptions,
   checkWriteOptions,
   readFlag,
-} from '../arguments.ts'
-import type { Clock } from '../clock.ts'
-import { payloadText, valueBytes } from '../events/payload.ts'
-import { checkNames } from '../option-names.ts'
+} from '../base/arguments.ts'
+import type { Clock } from '../base/clock.ts'
+import { checkNames } from '../base/option-names.ts'
+import { payloadText, valueBytes } from '../base/payload.ts'
 import type { StateAsker } from './state-commands.ts'
 import { Watchers } from './watchers.ts'
 

@@ -12,8 +12,8 @@ import {
   WriteQueue,
 } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import { messageOf } from '../thrown.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import { messageOf } from '../base/thrown.ts'
 import type { OpenedDisk } from './disk.ts'
 
 export interface Keeper {

@@ -3,8 +3,8 @@
 // them.
 
 import type { HearsayError, Millis, SharedItem } from '../../core/index.ts'
+import type { Codec } from '../api/shared-api.ts'
 import type {
-  Codec,
   CustomChange,
   MapChange,
   MapEntry,
@@ -15,7 +15,7 @@ import type {
   SharedMap,
   SharedMulti,
   Written,
-} from '../api/shared-api.ts'
+} from '../api/shared-kinds-api.ts'
 import {
   checkFunction,
   checkKey,
@@ -24,8 +24,8 @@ import {
   configError,
   readFlag,
   show,
-} from '../arguments.ts'
-import { checkNames } from '../option-names.ts'
+} from '../base/arguments.ts'
+import { checkNames } from '../base/option-names.ts'
 import { type SharedParts, SharedSpace, type ValueOf, type View } from './shared-space.ts'
 
 type Keyed<C> = Exclude<C, { kind: 'gap' }>

@@ -9,9 +9,14 @@ import type {
   SlotValue,
   StateReads,
 } from '../../core/index.ts'
-import type { SharedWatchOptions, WatchGap, WriteOptions, Written } from '../api/shared-api.ts'
-import { checkWatchOptions, checkWriteOptions, readFlag } from '../arguments.ts'
-import { checkNames } from '../option-names.ts'
+import type {
+  SharedWatchOptions,
+  WatchGap,
+  WriteOptions,
+  Written,
+} from '../api/shared-kinds-api.ts'
+import { checkWatchOptions, checkWriteOptions, readFlag } from '../base/arguments.ts'
+import { checkNames } from '../base/option-names.ts'
 import type { Watchers } from './watchers.ts'
 
 /** A map of one kind. */

@@ -6,8 +6,8 @@ import type {
   SharedExtreme,
   SharedFlag,
   SharedSet,
-} from '../api/shared-api.ts'
-import { checkKey, checkNumber, checkText, checkUnicode } from '../arguments.ts'
+} from '../api/shared-kinds-api.ts'
+import { checkKey, checkNumber, checkText, checkUnicode } from '../base/arguments.ts'
 import { type SharedParts, SharedSpace, type View } from './shared-space.ts'
 
 /** The key of a value that is alone in its map. */

@@ -2,13 +2,14 @@
 // and catching up with other members before a read.
 
 import { type Command, HearsayError } from '../../core/index.ts'
-import type { Waiting } from '../api/node-api.ts'
-import type { Synced, SyncOptions, WriteOptions, Written } from '../api/shared-api.ts'
-import { checkCount, checkWaiting } from '../arguments.ts'
+import type { Synced, SyncOptions } from '../api/shared-api.ts'
+import type { WriteOptions, Written } from '../api/shared-kinds-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import type { Commands } from '../async/commands.ts'
 import { isTimeout } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
-import type { Commands } from '../commands.ts'
-import { checkNames } from '../option-names.ts'
+import { checkCount, checkWaiting } from '../base/arguments.ts'
+import type { Clock } from '../base/clock.ts'
+import { checkNames } from '../base/option-names.ts'
 
 /** A command that writes. Its quorum comes from the options. */
 export type StateWrite = Extract<Command, { kind: 'state-set' | 'state-delete' | 'state-put' }> & {

@@ -5,9 +5,10 @@
 import { HearsayError, type StateReads } from '../../core/index.ts'
 import { crc32 } from '../../core/wire/index.ts'
 import type { Message, NodeMessages } from '../api/messages-api.ts'
-import type { Logger, Waiting } from '../api/node-api.ts'
+import type { Logger } from '../api/node-api.ts'
 import type { KeyComparison, UncomparedMember } from '../api/shared-api.ts'
-import { checkWaiting } from '../arguments.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import { checkWaiting } from '../base/arguments.ts'
 import { checkedPlace } from './state-explain.ts'
 
 const REQUEST = 'hearsay:compare'

@@ -10,7 +10,7 @@ import type {
   StateReads,
 } from '../../core/index.ts'
 import type { SharedKind, StateExplanation } from '../api/shared-api.ts'
-import { checkMapName, checkText, checkWord } from '../arguments.ts'
+import { checkMapName, checkText, checkWord } from '../base/arguments.ts'
 import { spanText } from '../members/why.ts'
 
 /** What the core calls each kind. */

@@ -3,12 +3,13 @@
 
 import { HearsayError, type MemberView } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { SharedMap, StateReady, StateReadyOptions } from '../api/shared-api.ts'
-import { checkListOfTexts, checkWaiting, configError, readFlag, show } from '../arguments.ts'
+import type { StateReady, StateReadyOptions } from '../api/shared-api.ts'
+import type { SharedMap } from '../api/shared-kinds-api.ts'
 import { isTimeout, wait } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
-import { checkNames } from '../option-names.ts'
-import { messageOf } from '../thrown.ts'
+import { checkListOfTexts, checkWaiting, configError, readFlag, show } from '../base/arguments.ts'
+import type { Clock } from '../base/clock.ts'
+import { checkNames } from '../base/option-names.ts'
+import { messageOf } from '../base/thrown.ts'
 import type { StateAsker } from './state-commands.ts'
 
 export interface StateReadyParts extends Pick<StateAsker, 'sync'> {

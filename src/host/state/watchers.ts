@@ -1,7 +1,7 @@
 // The open watches over own keys or shared values, by topic and by prefix. A topic is a text that
 // the caller chooses, for example for one map.
 
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { PrefixIndex } from './prefix-index.ts'
 import { StateWatch, type StateWatchParts } from './state-watch.ts'
 

@@ -8,7 +8,7 @@
 
 import type { MemberView } from '../../core/index.ts'
 import { IGNORED, type Settle } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { LargeMessages } from '../large-events/large-messages.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { Parcel } from '../links/parcel.ts'

@@ -2,7 +2,7 @@
 // reported together when they have stopped, since only data that is loaded after them is up to date.
 
 import type { Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { Opened } from '../messages/channels.ts'
 import { Deadline, NEVER } from './deadline.ts'
 

@@ -2,7 +2,7 @@
 // step takes a turn of the event loop. So a slow network or a busy publisher does not cut it short.
 
 import type { Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { Deadline } from './deadline.ts'
 
 /** A connection, its greeting and the lists take about half as many round trips. */

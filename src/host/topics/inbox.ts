@@ -5,7 +5,7 @@
 // message up to `settled` was delivered, was reported as a gap, or is older than the subscription.
 
 import type { Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { QueueSize } from '../links/limits.ts'
 import type { Verdict } from '../links/verdict.ts'
 import type { Channels } from '../messages/channels.ts'

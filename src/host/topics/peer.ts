@@ -4,7 +4,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import { type Deferred, deferred, IGNORED } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { reasonOf } from '../links/errors.ts'
 import { lacksHeap, type MessageLimits, type QueueSize } from '../links/limits.ts'
 import type { Session } from '../links/session.ts'

@@ -1,7 +1,7 @@
 // Numbers the messages that this node publishes, and remembers the last one of each recent topic.
 
 import type { Millis } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { Stamp } from './stamp.ts'
 import type { Position } from './update.ts'
 

@@ -2,7 +2,7 @@
 // newcomer knows the publishers from its join on, without a connection to any other member.
 
 import { MARK, type MemberView } from '../../core/index.ts'
-import type { Commands } from '../commands.ts'
+import type { Commands } from '../async/commands.ts'
 
 type Role = keyof typeof MARK
 

@@ -2,9 +2,9 @@
 
 import { HearsayError } from '../../core/index.ts'
 import type { SubscribeOptions } from '../api/messages-api.ts'
-import { show } from '../arguments.ts'
 import { waitAtMost } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
+import { show } from '../base/arguments.ts'
+import type { Clock } from '../base/clock.ts'
 import { lacksHeap, type MessageLimits, whyFull } from '../links/limits.ts'
 import type { Channels, Hear, Opened } from '../messages/channels.ts'
 import type { JoinGate } from '../messages/join-gate.ts'

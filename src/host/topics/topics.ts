@@ -3,10 +3,10 @@
 
 import type { Change, MemberView, Notice } from '../../core/index.ts'
 import type { SubscribeOptions, Topic, TopicOptions } from '../api/messages-api.ts'
-import type { Waiting } from '../api/node-api.ts'
-import { checkWaiting, configError, isObject, show } from '../arguments.ts'
+import type { Waiting } from '../api/waiting-api.ts'
 import { remaining, waitAtMost } from '../async/waiting.ts'
-import { payloadBytes } from '../events/payload.ts'
+import { checkWaiting, configError, isObject, show } from '../base/arguments.ts'
+import { payloadBytes } from '../base/payload.ts'
 import type { Links } from '../links/links.ts'
 import type { SessionEnd } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'

@@ -2,7 +2,7 @@
 // here while the payload of a large one is fetched. Every member fetches it, since its subtree asks it.
 
 import type { Millis, Notice } from '../../core/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { LargeEvents } from '../large-events/large-events.ts'
 import type { MessageLimits } from '../links/limits.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'

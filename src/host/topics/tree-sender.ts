@@ -2,15 +2,15 @@
 // one turn share an event. If they fit no packet, members relay them as the payload of a large event.
 
 import { concat, TOPIC_EVENT } from '../../core/index.ts'
+import { type Commands, errorFor } from '../async/commands.ts'
 import { pause } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
-import { type Commands, errorFor } from '../commands.ts'
+import type { Clock } from '../base/clock.ts'
+import { codeOf } from '../base/thrown.ts'
 import type { LargeEvents } from '../large-events/large-events.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import { type Parcel, sizeOf } from '../links/parcel.ts'
 import { failureText } from '../messages/failure.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
-import { codeOf } from '../thrown.ts'
 import { encodeBatch, FORM } from './batch.ts'
 import type { PublishLog } from './publish-log.ts'
 

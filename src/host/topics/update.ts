@@ -1,7 +1,7 @@
 // The message with which a member reports its subscriptions: first all of them, then the changes.
 // A publisher answers with one, which says how far it has come in those topics.
 
-import { payloadBytes, payloadText } from '../events/payload.ts'
+import { payloadBytes, payloadText } from '../base/payload.ts'
 import type { Parcel } from '../links/parcel.ts'
 import { NAME_BYTES_MAX } from '../messages/checks.ts'
 import { encodeEnvelope, KIND } from '../messages/envelope.ts'

@@ -6,8 +6,8 @@
 
 import type { Address, Command, Config, Millis, StreamId } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import { payloadBytes, payloadText } from '../events/payload.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import { payloadBytes, payloadText } from '../base/payload.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
 import type { TunnelPool } from './tunnel-pool.ts'

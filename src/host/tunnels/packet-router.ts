@@ -3,8 +3,8 @@
 
 import type { Address, Config, MemberView, Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Clock } from '../clock.ts'
-import type { Transport } from '../transport.ts'
+import type { Clock } from '../base/clock.ts'
+import type { Transport } from '../base/transport.ts'
 import { TcpRoutes } from './tcp-routes.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'

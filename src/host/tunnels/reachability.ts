@@ -15,9 +15,9 @@ import {
   type Reads,
   type StreamId,
 } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import { payloadBytes } from '../events/payload.ts'
-import type { StreamInput } from '../transport.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import { payloadBytes } from '../base/payload.ts'
+import type { StreamInput } from '../base/transport.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
 import type { TunnelPeers } from './tunnel-peers.ts'

@@ -2,7 +2,7 @@
 
 import type { Address, AddressKey, Config, Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
 import type { TunnelPeers } from './tunnel-peers.ts'
 
 /** UDP does not get through, or the member has asked for TCP. */

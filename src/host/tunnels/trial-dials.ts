@@ -1,8 +1,8 @@
 // Dials a member that asks whether it accepts connections, and reports a failure through its tunnel.
 
 import type { Millis, StreamId } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import type { StreamInput, Transport } from '../transport.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import type { StreamInput, Transport } from '../base/transport.ts'
 import type { Tunnel } from './tunnel.ts'
 
 interface TrialDialsParts {

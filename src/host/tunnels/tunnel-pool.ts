@@ -3,8 +3,8 @@
 import type { Address, AddressKey, Millis, Notice, StreamId } from '../../core/index.ts'
 import type { WireSettings } from '../../core/wire/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import type { StreamInput, Transport } from '../transport.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import type { StreamInput, Transport } from '../base/transport.ts'
 import { Tunnel, type TunnelListener } from './tunnel.ts'
 
 interface TunnelPoolParts extends TunnelListener {

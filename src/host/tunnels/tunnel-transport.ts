@@ -12,9 +12,9 @@ import {
   wireSettings,
 } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Clock } from '../clock.ts'
-import { payloadText } from '../events/payload.ts'
-import type { Transport, TransportInput, TransportListener } from '../transport.ts'
+import type { Clock } from '../base/clock.ts'
+import { payloadText } from '../base/payload.ts'
+import type { Transport, TransportInput, TransportListener } from '../base/transport.ts'
 import { LeafTunnels } from './leaf-tunnels.ts'
 import { OutboundMode } from './outbound-mode.ts'
 import { PacketRouter } from './packet-router.ts'

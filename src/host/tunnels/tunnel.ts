@@ -9,10 +9,10 @@ import {
   type StreamId,
 } from '../../core/index.ts'
 import { encodeMessage, LinkFrames, packStream, type WireSettings } from '../../core/wire/index.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../base/clock.ts'
+import type { Transport } from '../base/transport.ts'
 import { Incoming } from '../links/incoming.ts'
 import { NO_BYTES } from '../links/parcel.ts'
-import type { Transport } from '../transport.ts'
 import {
   decodeTunnelMessage,
   encodeTunnelMessage,

@@ -2,8 +2,8 @@
 // look like any other stream to the core and to links.
 
 import type { StreamId } from '../../core/index.ts'
+import type { TransportListener } from '../base/transport.ts'
 import { NO_BYTES } from '../links/parcel.ts'
-import type { TransportListener } from '../transport.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
 

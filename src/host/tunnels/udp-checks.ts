@@ -2,8 +2,8 @@
 // count as lost only after a later round trip over TCP, so a slow process does not look like a firewall.
 
 import { concat, equalBytes, type Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../clock.ts'
-import type { Transport } from '../transport.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import type { Transport } from '../base/transport.ts'
 import type { Tunnel } from './tunnel.ts'
 
 /** All datagrams of a round have returned, some, or none. */

@@ -1,6 +1,6 @@
 // Encryption keys as the agent's tests see them: a ring that all members share, with ids that count up.
 
-import type { KeyChanged, NodeKeys } from '../../../src/host/api/node-api.ts'
+import type { KeyChanged, NodeKeys } from '../../../src/host/api/keys-api.ts'
 
 export class FakeKeys implements NodeKeys {
   /** Members that are in the way of each step. */

@@ -2,7 +2,8 @@
 // behind `node.state`.
 
 import type { Command, Laggard, StateItem, StateStats } from '../../../src/core/index.ts'
-import type { KeyComparison, NodeState } from '../../../src/host/api/node-api.ts'
+import type { KeyComparison } from '../../../src/host/api/shared-api.ts'
+import type { NodeState } from '../../../src/host/api/state-api.ts'
 import { guardedLogger } from '../../../src/host/log/logging.ts'
 import { StateOfNode } from '../../../src/host/state/node-state.ts'
 import { HearsayError } from '../../../src/index.ts'

@@ -5,12 +5,11 @@ import type {
   EventOfKind,
   Member,
   MemberFilter,
-  Node,
   NodeEvent,
   NodeEventKind,
-  NodeOptions,
   Why,
-} from '../../../src/host/api/node-api.ts'
+} from '../../../src/host/api/event-api.ts'
+import type { Node, NodeOptions } from '../../../src/host/api/node-api.ts'
 import { HearsayError } from '../../../src/index.ts'
 import { FakeKeys } from './fake-keys.ts'
 import { FakeState } from './fake-state.ts'

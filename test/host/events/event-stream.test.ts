@@ -1,7 +1,7 @@
 // Tests the iterator of events: order, limits, and every way to end it.
 
 import { expect, test } from 'vitest'
-import type { NodeEvent, NodeEventKind } from '../../../src/host/api/node-api.ts'
+import type { NodeEvent, NodeEventKind } from '../../../src/host/api/event-api.ts'
 import { EVENTS_MAX, EventStream } from '../../../src/host/events/event-stream.ts'
 
 const event = (atMs: number): NodeEvent => ({

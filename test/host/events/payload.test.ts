@@ -1,7 +1,7 @@
 // Tests the text of payloads that are, or are not, UTF-8.
 
 import { expect, test } from 'vitest'
-import { payloadText } from '../../../src/host/events/payload.ts'
+import { payloadText } from '../../../src/host/base/payload.ts'
 
 test.each([
   [[0x61, 0xff], ''],

@@ -7,7 +7,7 @@ import {
   parseEventId,
   payloadBytes,
   payloadText,
-} from '../../../src/host/events/payload.ts'
+} from '../../../src/host/base/payload.ts'
 import { coverageReport, viewReport } from '../../../src/host/members/reports.ts'
 
 const answer = (

@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest'
 import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 import type { TableHost } from '../../../src/host/hand-over/table.ts'
 import { tablesOf } from '../../../src/host/hand-over/tables.ts'
 import { parentsOf } from '../../../src/host/once/line-tree.ts'
-import { Rendezvous } from '../../../src/host/ownership/rendezvous.ts'
 import type { Node } from '../../../src/index.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
 import { loggerTo, type Run, recordedJob, settled } from './rig.ts'

@@ -1,7 +1,7 @@
 // Which member owns a key: the same in every release, evenly spread, and stable when members change.
 
 import { expect, test } from 'vitest'
-import { Rendezvous } from '../../../src/host/ownership/rendezvous.ts'
+import { Rendezvous } from '../../../src/host/base/rendezvous.ts'
 
 const numbered = (start: string, count: number) =>
   Array.from({ length: count }, (_, i) => `${start}${i + 1}`)

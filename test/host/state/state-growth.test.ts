@@ -1,7 +1,7 @@
 // The cost of one key or watch must not grow with the number of others. No test here measures time.
 
 import { afterEach, expect, test, vi } from 'vitest'
-import type { NodeState } from '../../../src/host/api/node-api.ts'
+import type { NodeState } from '../../../src/host/api/state-api.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 import { isFreed } from '../../v8.ts'
 

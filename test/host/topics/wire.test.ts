@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { payloadBytes } from '../../../src/host/events/payload.ts'
+import { payloadBytes } from '../../../src/host/base/payload.ts'
 import { NO_BYTES } from '../../../src/host/links/parcel.ts'
 import { decodeBatch, encodeBatch } from '../../../src/host/topics/batch.ts'
 import { PublishLog } from '../../../src/host/topics/publish-log.ts'

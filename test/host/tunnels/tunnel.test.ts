@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { ipv4, makeConfig, wireSettings } from '../../../src/core/index.ts'
 import { decodeTunnelHello, encodeTunnelHello } from '../../../src/core/wire/tunnel-hello.ts'
-import type { Transport } from '../../../src/host/transport.ts'
+import type { Transport } from '../../../src/host/base/transport.ts'
 import { Tunnel } from '../../../src/host/tunnels/tunnel.ts'
 import { NodeCipher, nonceSource } from '../../../src/node/cipher.ts'
 import { ManualClock } from '../../../src/testing/manual-clock.ts'

@@ -1,6 +1,6 @@
 // A node that only pretends to hold replicated state, with any number of keys and members.
 
-import { realClock } from '../../../src/host/clock.ts'
+import { realClock } from '../../../src/host/base/clock.ts'
 import type { Node } from '../../../src/index.ts'
 import { FakeWorld } from '../../agent/support/fake-world.ts'
 import { HOSTILE, nodeAmong } from './fake-cluster.ts'

@@ -4,7 +4,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Receipt } from '../../../core/index.ts'
 import type { Node, NodeOptions } from '../../../host/api/node-api.ts'
-import { realClock } from '../../../host/clock.ts'
+import { realClock } from '../../../host/base/clock.ts'
 import type { Parts } from '../../command.ts'
 
 /** The names of the events that the demonstration sends. */

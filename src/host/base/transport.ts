@@ -2,7 +2,7 @@
 // network. `hearsay/testing` has the test suite that every transport must pass
 // (`transportContract`).
 
-import type { Address, Input, StreamId } from '../core/index.ts'
+import type { Address, Input, StreamId } from '../../core/index.ts'
 
 /** The inputs that a transport may report. */
 export type TransportInput = Extract<

@@ -1,11 +1,11 @@
 // Connects the parts that take a node from its seeds to being ready.
 
-import type { Logger } from '../api/node-api.ts'
-import type { Commands } from '../commands.ts'
-import type { NodeParts } from '../node-parts.ts'
-import { FirstContact } from './first-contact.ts'
-import { Readiness } from './readiness.ts'
-import { Joining } from './seed-joiner.ts'
+import type { Logger } from './api/node-api.ts'
+import type { Commands } from './async/commands.ts'
+import { FirstContact } from './members/first-contact.ts'
+import { Readiness } from './members/readiness.ts'
+import { Joining } from './members/seed-joiner.ts'
+import type { NodeParts } from './node-parts.ts'
 
 interface JoinHost extends NodeParts {
   readonly commands: Commands

@@ -3,8 +3,8 @@
 
 import type { EventId, HearsayError } from '../../core/index.ts'
 import type { Payload, StateValue } from '../api/state-api.ts'
-import { configError, show } from '../arguments.ts'
-import { exactJson } from '../json.ts'
+import { configError, show } from './arguments.ts'
+import { exactJson } from './json.ts'
 
 export type { Payload }
 

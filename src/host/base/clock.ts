@@ -3,7 +3,7 @@
 // once at the start of the process, so a change of the wall clock moves no timer. `wallOffset` is
 // the difference since then.
 
-import type { Millis } from '../core/index.ts'
+import type { Millis } from '../../core/index.ts'
 
 /** An alarm for one point in time. */
 export interface Alarm {

@@ -2,8 +2,8 @@
 // order of events. If a listener throws or returns a rejected promise, the error is reported, and
 // the others are still called.
 
-import { PacedQueue } from './async/paced-queue.ts'
-import type { Clock } from './clock.ts'
+import type { Clock } from '../base/clock.ts'
+import { PacedQueue } from './paced-queue.ts'
 
 export interface ListenersParts {
   readonly clock: Clock

@@ -3,7 +3,7 @@
 // and the remedy. Properties that are undefined are left out, as usual. -0 becomes 0, which
 // compares equal. Objects with a `toJSON` decide their form themselves.
 
-import { HearsayError } from '../core/index.ts'
+import { HearsayError } from '../../core/index.ts'
 import { isError } from './thrown.ts'
 
 const PROBLEM_LENGTH_MAX = 200

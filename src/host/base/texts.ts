@@ -1,7 +1,7 @@
 // Checks strings, and builds the errors about invalid arguments. `import 'hearsay'` loads
 // this file before it creates a node, so it imports little.
 
-import { HearsayError } from '../core/index.ts'
+import { HearsayError } from '../../core/index.ts'
 
 /** Checks a string that other nodes receive. Half of a surrogate pair cannot be encoded in UTF-8. */
 export function checkUnicode(what: string, value: unknown): void {

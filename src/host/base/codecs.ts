@@ -2,7 +2,7 @@
 // have its own codec. Decoding may throw, because other nodes wrote the bytes; the callers handle
 // that.
 
-import type { Codec } from './api/shared-api.ts'
+import type { Codec } from '../api/shared-api.ts'
 import { exactJson } from './json.ts'
 import { checkUnicode, configError, isObject, show } from './texts.ts'
 

@@ -1,31 +1,37 @@
 // Connects links with channels and requests: each received message goes where its envelope says.
 // The end of a session clears all state about its member here.
 
-import { type Change, HearsayError, type MemberView, type Millis } from '../../core/index.ts'
-import { Activity, REPORT_REQUEST } from '../activity/activity.ts'
-import type { NodeMessages, QueryOptions } from '../api/messages-api.ts'
-import type { Logger, Unfinished, Waiting } from '../api/node-api.ts'
-import { checkFilter, checkWaiting } from '../arguments.ts'
-import { isTimeout } from '../async/waiting.ts'
-import type { Clock } from '../clock.ts'
-import { LargeMessages } from '../large-events/large-messages.ts'
-import type { MessageLimits } from '../links/limits.ts'
-import type { LinkUser } from '../links/link.ts'
-import type { Links } from '../links/links.ts'
-import type { SessionEnd } from '../links/session.ts'
-import type { Verdict } from '../links/verdict.ts'
-import { type BindContext, Listeners } from '../listeners.ts'
-import { Topics, type TopicsHost } from '../topics/topics.ts'
-import { Channels } from './channels.ts'
-import { decodeEnvelope, encodeEnvelope, KIND } from './envelope.ts'
-import { decodeHeaders, withoutHeaders } from './headers.ts'
-import type { JoinGate } from './join-gate.ts'
-import { ReceivedMessage } from './message.ts'
-import { bytesOf } from './open-request.ts'
-import { type Reply, RunningQuery } from './query.ts'
-import { PING_AWAITED_MS, type Question, type RequestOptions, Requests } from './requests.ts'
-import { Sender } from './sender.ts'
-import { MessageWarnings } from './warnings.ts'
+import { type Change, HearsayError, type MemberView, type Millis } from '../core/index.ts'
+import { Activity, REPORT_REQUEST } from './activity/activity.ts'
+import type { NodeMessages, QueryOptions } from './api/messages-api.ts'
+import type { Logger } from './api/node-api.ts'
+import type { Unfinished, Waiting } from './api/waiting-api.ts'
+import { type BindContext, Listeners } from './async/listeners.ts'
+import { isTimeout } from './async/waiting.ts'
+import { checkFilter, checkWaiting } from './base/arguments.ts'
+import type { Clock } from './base/clock.ts'
+import { LargeMessages } from './large-events/large-messages.ts'
+import type { MessageLimits } from './links/limits.ts'
+import type { LinkUser } from './links/link.ts'
+import type { Links } from './links/links.ts'
+import type { SessionEnd } from './links/session.ts'
+import type { Verdict } from './links/verdict.ts'
+import { Channels } from './messages/channels.ts'
+import { decodeEnvelope, encodeEnvelope, KIND } from './messages/envelope.ts'
+import { decodeHeaders, withoutHeaders } from './messages/headers.ts'
+import type { JoinGate } from './messages/join-gate.ts'
+import { ReceivedMessage } from './messages/message.ts'
+import { bytesOf } from './messages/open-request.ts'
+import { type Reply, RunningQuery } from './messages/query.ts'
+import {
+  PING_AWAITED_MS,
+  type Question,
+  type RequestOptions,
+  Requests,
+} from './messages/requests.ts'
+import { Sender } from './messages/sender.ts'
+import { MessageWarnings } from './messages/warnings.ts'
+import { Topics, type TopicsHost } from './topics/topics.ts'
 
 export interface MessengerParts extends TopicsHost {
   readonly selfName: string

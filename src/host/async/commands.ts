@@ -1,10 +1,10 @@
 // Gives commands to the core, and returns their outcomes as promises. Outcomes that mean failure
 // become errors with a code and the next step.
 
-import { type Command, type CommandId, HearsayError, type Outcome } from '../core/index.ts'
-import type { Waiting } from './api/node-api.ts'
-import { type Settle, wait } from './async/waiting.ts'
-import type { Clock } from './clock.ts'
+import { type Command, type CommandId, HearsayError, type Outcome } from '../../core/index.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import type { Clock } from '../base/clock.ts'
+import { type Settle, wait } from './waiting.ts'
 
 export type OutcomeKind = Outcome['kind']
 export type OutcomeOf<K extends OutcomeKind> = Extract<Outcome, { kind: K }>

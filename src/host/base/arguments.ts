@@ -1,8 +1,8 @@
 // Checks the arguments of applications before they reach the core, where a wrong type would be an
 // internal error. The errors name the argument and its value.
 
-import { HEARSAY_TAG } from '../core/index.ts'
-import type { MemberStatus, NodeEventKind } from './api/node-api.ts'
+import { HEARSAY_TAG } from '../../core/index.ts'
+import type { MemberStatus, NodeEventKind } from '../api/event-api.ts'
 import { checkText, checkUnicode, configError, isObject, show } from './texts.ts'
 
 export { checkText, checkUnicode, configError, isObject, show }

@@ -8,20 +8,21 @@ import {
   type Millis,
   type Notice,
   type Reads,
-} from '../../core/index.ts'
-import type { NodeOnce, Unfinished } from '../api/node-api.ts'
-import type { Commands } from '../commands.ts'
-import type { Hub } from '../events/hub.ts'
-import { Roster } from '../hand-over/roster.ts'
-import type { TableHost } from '../hand-over/table.ts'
-import { Tables } from '../hand-over/tables.ts'
-import type { Reader } from '../members/member-reads.ts'
-import type { Messenger } from '../messages/messenger.ts'
-import { Leases } from '../once/leases.ts'
-import { lockOf } from '../once/lock.ts'
-import { Once } from '../once/once.ts'
-import { Singletons } from '../once/singleton.ts'
-import { Ownership } from './ownership.ts'
+} from '../core/index.ts'
+import type { NodeOnce } from './api/once-api.ts'
+import type { Unfinished } from './api/waiting-api.ts'
+import type { Commands } from './async/commands.ts'
+import type { Hub } from './events/hub.ts'
+import { Roster } from './hand-over/roster.ts'
+import type { TableHost } from './hand-over/table.ts'
+import { Tables } from './hand-over/tables.ts'
+import type { Reader } from './members/member-reads.ts'
+import type { Messenger } from './messenger.ts'
+import { Leases } from './once/leases.ts'
+import { lockOf } from './once/lock.ts'
+import { Once } from './once/once.ts'
+import { Singletons } from './once/singleton.ts'
+import { Ownership } from './ownership/ownership.ts'
 
 export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 'ready'> {
   readonly commands: Commands

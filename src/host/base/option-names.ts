@@ -1,7 +1,7 @@
 // The names of the options of each call. An unknown name is probably misspelled, and would
 // otherwise be ignored silently. arguments.ts checks the values.
 
-import type { Logger } from './api/node-api.ts'
+import type { Logger } from '../api/node-api.ts'
 import { configError, isObject } from './arguments.ts'
 
 const WRITE = ['acks', 'timeoutMs'] as const
