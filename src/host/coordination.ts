@@ -6,12 +6,12 @@ import {
   HearsayError,
   type MemberView,
   type Millis,
-  type Notice,
   type Reads,
 } from '../core/index.ts'
 import type { NodeOnce } from './api/once-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './async/commands.ts'
+import type { MemberChange, Part } from './base/part.ts'
 import type { Hub } from './events/hub.ts'
 import { Roster } from './hand-over/roster.ts'
 import type { TableHost } from './hand-over/table.ts'
@@ -33,7 +33,7 @@ export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 
   readonly reader: Reader
 }
 
-export class Coordination {
+export class Coordination implements Part {
   readonly ownership: Ownership
   readonly tables: Tables
   readonly once: Once
@@ -41,17 +41,8 @@ export class Coordination {
   readonly singletons: Singletons
   readonly #leases: Leases
 
-  constructor({
-    clock,
-    commands,
-    config,
-    hub,
-    logger,
-    machine,
-    messenger,
-    reader,
-    ready,
-  }: CoordinationParts) {
+  constructor(parts: CoordinationParts) {
+    const { clock, commands, config, hub, logger, machine, messenger, reader, ready } = parts
     const selfName = config.name
     const { activity, request, onRequest } = messenger
     const memberViews = () => machine.memberViews()
@@ -83,7 +74,7 @@ export class Coordination {
   }
 
   /** Notes a change of a member. */
-  memberChanged({ change, member }: Extract<Notice, { kind: 'member' }>): void {
+  memberChanged({ change, member }: MemberChange): void {
     const { clock, roster, selfName } = this.tables.host
     this.ownership.memberChanged(member)
     this.#follow(member, roster.memberChanged(member, change))
@@ -117,7 +108,7 @@ export class Coordination {
   }
 
   /** Waits for that work, for this time at most. */
-  async drain(withinMs: Millis): Promise<void> {
+  async finish(withinMs: Millis): Promise<void> {
     const untilMs = this.tables.host.clock.now() + withinMs
     await this.#leases.ended(untilMs)
     await this.tables.placed(untilMs)

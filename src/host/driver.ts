@@ -5,6 +5,7 @@
 
 import type { Effect, Input, KeptRecord, Machine, Millis, Notice } from '../core/index.ts'
 import type { Alarm, Clock } from './base/clock.ts'
+import type { Part } from './base/part.ts'
 import type { Transport, TransportInput } from './base/transport.ts'
 
 export interface DriverParts {
@@ -35,7 +36,7 @@ const WALL_CHECK_MS = 60_000
 const WALL_STEP_MS = 10
 const TICK: Input = { kind: 'tick' }
 
-export class Driver {
+export class Driver implements Part {
   readonly #parts: DriverParts
   readonly #alarm: Alarm
   readonly #onTurn: () => void

@@ -183,9 +183,9 @@ class Hearsay implements Node {
     checkName('name', name)
     const reliable = readFlag('reliable', options)
     const bytes = copyBytes('payload', payload)
-    const { commands, gate, messenger } = this.#runtime
+    const { commands, gate, links, messenger } = this.#runtime
     await gate.pass<unknown>(bytes.length, {}, () => {
-      if (reliable && this.#runtime.takesLinks(name)) return messenger.sendRaw(name, bytes)
+      if (reliable && links.reaches(name)) return messenger.sendRaw(name, bytes)
       return commands.ask({ kind: 'send', to: name, payload: bytes, reliable }, 'ok')
     })
   }

@@ -19,7 +19,7 @@ export function makeJoinParts(host: JoinHost) {
   const { alive, clock, config, seeds } = host
   const contact: FirstContact = new FirstContact({
     ...host,
-    onContact: () => readiness.membersChanged(),
+    onContact: () => readiness.memberChanged(),
   })
   const hasSeeds = seeds.length > 0
   const living = () => host.machine.size

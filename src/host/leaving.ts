@@ -1,13 +1,14 @@
 // The steps of `leave()`, all within one time limit. The node finishes the work that it has begun,
 // announces its leave, and then answers the requests that came before the others knew.
 
-import type { Millis } from '../core/index.ts'
+import type { Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './async/commands.ts'
 import { pause, waitAtMost } from './async/waiting.ts'
 import type { Clock } from './base/clock.ts'
 import type { Coordination } from './coordination.ts'
+import type { Broadcasting } from './events/broadcasting.ts'
 import type { Messenger } from './messenger.ts'
 
 /** Work is counted at this interval, which costs calls nothing while the node is not leaving. */
@@ -30,11 +31,10 @@ export interface LeavingParts {
   readonly needsJoin: () => boolean
   readonly joining: { readonly lateText: string; stop(): void }
   readonly coordination: Coordination
-  /** Drives the hand-over of large events on, and returns how many payloads are left. */
-  readonly drainPayloads: () => number
-  /** Events of this node that it has not begun to send. */
-  readonly unsentEvents: () => number
-  readonly unconfirmedWrites: () => number
+  readonly broadcasting: Broadcasting
+  readonly machine: Reads
+  /** Drains all parts, and counts the work that they have left. */
+  readonly drain: () => Unfinished
   /** Returns a test of whether the packets that were sent by TCP have arrived. */
   readonly endTunnels: () => () => boolean
 }
@@ -51,9 +51,9 @@ export async function leaveCluster(
   if (parts.needsJoin()) await finishJoin(parts, leftMs() / 2)
   parts.joining.stop()
   if (coordination.ownership.leave()) await listenersCalled(clock)
-  if (coordination.leave()) await coordination.drain(leftMs() / 2)
+  if (coordination.leave()) await coordination.finish(leftMs() / 2)
   // A busy node always has handlers at work until the others know that it leaves.
-  const isDrained = () => isNone({ ...count(parts), handlers: earlier.working })
+  const isDrained = () => isNone({ ...parts.drain(), handlers: earlier.working })
   if (!isDrained()) await poll(parts, leftMs() / 2, isDrained)
   const prepared = messenger.topics.prepareLeave()
   if (prepared.length > 0)
@@ -63,7 +63,7 @@ export async function leaveCluster(
   await commands.outcome({ kind: 'leave', timeoutMs: leftMs() }, waiting).catch(() => {})
   // A job that ends in this time can still free its key.
   await poll(parts, leftMs() - 2 * FINISH_MS, () => coordination.runningJobs === 0)
-  await poll(parts, leftMs(), () => isNone(count(parts)) && coordination.tables.unplaced === 0)
+  await poll(parts, leftMs(), () => isNone(parts.drain()) && coordination.tables.unplaced === 0)
   if (signal.aborted) return undefined
   await waitAtMost(clock, { timeoutMs: Math.min(FINISH_MS, leftMs()) }, messenger.finish())
   await poll(parts, Math.min(TUNNELS_MS, leftMs()), parts.endTunnels())
@@ -95,20 +95,16 @@ async function poll(
   }
 }
 
-function count({ messenger, drainPayloads }: LeavingParts): Unfinished {
-  return { events: drainPayloads(), ...messenger.unfinished() }
-}
-
 function isNone(unfinished: Unfinished): boolean {
   return Object.values(unfinished).every((number) => number === 0)
 }
 
 function report(parts: LeavingParts, timeoutMs: Millis): Unfinished | undefined {
-  const writes = parts.unconfirmedWrites()
+  const writes = parts.machine.unconfirmedWrites ?? 0
   const unfinished = {
-    ...parts.messenger.unfinished(),
+    ...parts.messenger.drain(),
     ...parts.coordination.unfinished(),
-    events: parts.drainPayloads() + parts.unsentEvents(),
+    events: parts.broadcasting.drain().events + (parts.machine.unsent ?? 0),
     ...(writes > 0 && { writes }),
   }
   if (isNone(unfinished)) return undefined

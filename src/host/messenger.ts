@@ -1,7 +1,7 @@
 // Connects links with channels and requests: each received message goes where its envelope says.
 // The end of a session clears all state about its member here.
 
-import { type Change, HearsayError, type MemberView, type Millis } from '../core/index.ts'
+import { HearsayError, type MemberView, type Millis } from '../core/index.ts'
 import { Activity, REPORT_REQUEST } from './activity/activity.ts'
 import type { NodeMessages, QueryOptions } from './api/messages-api.ts'
 import type { Logger } from './api/node-api.ts'
@@ -10,6 +10,7 @@ import { type BindContext, Listeners } from './async/listeners.ts'
 import { isTimeout } from './async/waiting.ts'
 import { checkFilter, checkWaiting } from './base/arguments.ts'
 import type { Clock } from './base/clock.ts'
+import type { MemberChange, Part } from './base/part.ts'
 import { LargeMessages } from './large-events/large-messages.ts'
 import type { MessageLimits } from './links/limits.ts'
 import type { LinkUser } from './links/link.ts'
@@ -48,7 +49,7 @@ export interface MessengerParts extends TopicsHost {
   readonly bindContext?: BindContext | undefined
 }
 
-export class Messenger implements NodeMessages, LinkUser {
+export class Messenger implements NodeMessages, LinkUser, Part {
   readonly channel: NodeMessages['channel']
   readonly topic: NodeMessages['topic']
   readonly topics: Topics
@@ -70,7 +71,6 @@ export class Messenger implements NodeMessages, LinkUser {
     this.warnings = warnings
     this.sender = new Sender({ ...parts, warnings, deliver: this.deliver })
     const sender = this.sender
-    const { gate } = parts
     const listeners = new Listeners(parts)
     const activity = new Activity(parts.clock, parts.links, () => this.#topicChannels.names())
     this.activity = activity
@@ -79,24 +79,10 @@ export class Messenger implements NodeMessages, LinkUser {
     this.requests = requests
     const large = new LargeMessages({ ...parts, requests, others: () => sender.others() })
     this.#large = large
-    this.#channels = new Channels({ sender, large, gate, listeners, warnings, kind: KIND.channel })
-    this.#topicChannels = new Channels({
-      sender,
-      large,
-      gate,
-      listeners,
-      warnings,
-      kind: KIND.topic,
-    })
-    this.topics = new Topics({
-      ...parts,
-      activity,
-      sender,
-      large,
-      requests,
-      warnings,
-      channels: this.#topicChannels,
-    })
+    const shared = { ...parts, activity, large, listeners, requests, sender, warnings }
+    this.#channels = new Channels({ ...shared, kind: KIND.channel })
+    this.#topicChannels = new Channels({ ...shared, kind: KIND.topic })
+    this.topics = new Topics({ ...shared, channels: this.#topicChannels })
     // The types of values exist only for the application's compiler.
     this.topic = this.topics.topic as NodeMessages['topic']
     this.channel = this.#channels.channel as NodeMessages['channel']
@@ -166,7 +152,7 @@ export class Messenger implements NodeMessages, LinkUser {
     }
   }
 
-  memberChanged(name: string, change: Change): void {
+  memberChanged({ change, member: { name } }: Pick<MemberChange, 'change' | 'member'>): void {
     this.activity.memberChanged(name, change)
     this.sender.membersChanged()
     this.requests.memberChanged(name)
@@ -185,7 +171,11 @@ export class Messenger implements NodeMessages, LinkUser {
     return this.requests.awaits(name) ? PING_AWAITED_MS : this.topics.peers.pingAfterMs(name)
   }
 
-  unfinished(): Omit<Unfinished, 'events'> {
+  counters(): Readonly<Record<string, number>> {
+    return { ...this.#parts.links.counters(), ...this.activity.counters() }
+  }
+
+  drain(): Omit<Unfinished, 'events'> {
     const { gate, links } = this.#parts
     const messages = gate.waiting.messages + this.topics.waitingCount + links.waiting
     return { handlers: this.requests.working, requests: this.requests.open, messages }

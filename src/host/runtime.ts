@@ -1,18 +1,18 @@
-// Connects the parts of a running node: passes each notice of the core to the part that it
-// concerns, and starts and ends all parts together. `hearsay.ts` has the methods for applications.
+// Builds the parts of a running node, and takes them through their life cycle (`base/part.ts`).
+// `notices.ts` passes them the notices of the core; `hearsay.ts` has the methods for applications.
 
-import { type Config, HearsayError, type Millis, type Notice } from '../core/index.ts'
+import { type Config, HearsayError, type Millis } from '../core/index.ts'
 import type { Logger, Node, Ready } from './api/node-api.ts'
 import type { Unfinished, Waiting } from './api/waiting-api.ts'
 import { Commands } from './async/commands.ts'
 import { IGNORED, wait } from './async/waiting.ts'
 import type { Clock } from './base/clock.ts'
+import type { Part } from './base/part.ts'
 import { isError } from './base/thrown.ts'
 import { Coordination } from './coordination.ts'
 import { Driver } from './driver.ts'
 import { Broadcasting } from './events/broadcasting.ts'
 import { Hub } from './events/hub.ts'
-import { memberEvent } from './events/node-events.ts'
 import { guardedClock } from './guarded-clock.ts'
 import { makeJoinParts } from './join-parts.ts'
 import { type LeavingParts, leaveCluster } from './leaving.ts'
@@ -27,6 +27,7 @@ import type { Joining } from './members/seed-joiner.ts'
 import { JoinGate } from './messages/join-gate.ts'
 import { Messenger } from './messenger.ts'
 import type { NodeParts } from './node-parts.ts'
+import { passNotice } from './notices.ts'
 import { presenceOf } from './presence/presence.ts'
 import { StateOfNode } from './state/node-state.ts'
 import { type Keeper, keeperOf } from './state/persistence.ts'
@@ -41,6 +42,7 @@ const GRID_PART = 10
 const GRID_MS_MAX = 20
 
 export class Runtime {
+  readonly parts: readonly Part[]
   readonly clock: Clock
   readonly commands: Commands
   readonly gate: JoinGate
@@ -51,6 +53,11 @@ export class Runtime {
   readonly coordination: Coordination
   readonly presence: Node['presence']
   readonly messenger: Messenger
+  readonly logger: Logger
+  readonly memberLog: MemberLog
+  readonly readiness: Readiness
+  readonly joining: Joining
+  readonly links: Links
   readonly broadcasting: Broadcasting
   /**
    * Resolves when the node has ended: with undefined if that was requested, else with the error.
@@ -58,15 +65,10 @@ export class Runtime {
   readonly closed: Promise<Error | undefined>
   /** The address that is announced to other members. */
   address: string
-  readonly #parts: NodeParts
-  readonly #logger: Logger
+  readonly #platform: NodeParts
   readonly #driver: Driver
-  readonly #memberLog: MemberLog
   readonly #keeper: Keeper
-  readonly #readiness: Readiness
   readonly #contact: FirstContact
-  readonly #joining: Joining
-  readonly #links: Links
   readonly #abort = () => void this.close()
   readonly #ended = new AbortController()
   #resolveClosed: (error: Error | undefined) => void = () => {}
@@ -80,18 +82,18 @@ export class Runtime {
     const parts = { ...given, clock, transport: this.tunnels }
     const { config } = parts
     this.clock = clock
-    this.#parts = parts
+    this.#platform = parts
     this.address = config.advertise.toString()
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve
     })
-    this.#logger = logger
+    this.logger = logger
     this.#driver = new Driver({
       ...parts,
       gridMs: gridOf(config),
-      onNotice: (notice) => this.#onNotice(notice),
+      onNotice: (notice) => passNotice(this, notice),
       keep: (records) => this.#keeper.keep(records),
-      take: (input) => this.#links.take(input),
+      take: (input) => this.links.take(input),
       onFailure: (error) => this.#fail(error),
     })
     const commands = new Commands({
@@ -99,12 +101,12 @@ export class Runtime {
       feed: (id, command) => this.#driver.feed({ kind: 'command', id, command }),
     })
     this.commands = commands
-    this.#memberLog = new MemberLog({ clock, logger, selfName: config.name })
+    this.memberLog = new MemberLog({ clock, logger, selfName: config.name })
     this.#keeper = keeperOf({ opened: parts.opened, clock, logger, tell: commands.tell })
     this.hub = new Hub({
       clock,
       logger,
-      memberLog: this.#memberLog,
+      memberLog: this.memberLog,
       isLogged: parts.logsMembers ?? parts.logger !== undefined,
       bindContext: parts.bindContext,
     })
@@ -114,7 +116,7 @@ export class Runtime {
       if (isWatched) commands.tell({ kind: 'link-lost', name })
       this.coordination.connectionLost(name)
     }
-    this.#links = new Links({ ...parts, limits, onLinkLost, user: () => this.messenger })
+    this.links = new Links({ ...parts, limits, onLinkLost, user: () => this.messenger })
     this.messenger = this.#makeMessenger(limits)
     const steady = { now: () => clock.now(), wallOffset: () => this.#driver.wallOffsetMs }
     this.reader = new Reader(parts.machine, steady, config.name)
@@ -122,25 +124,43 @@ export class Runtime {
     this.state = this.#stateOf(steady.wallOffset)
     const { hub, reader, messenger } = this
     const ready = (waiting: Waiting) => this.ready(waiting)
-    this.coordination = new Coordination({
-      ...parts,
-      commands,
-      hub,
-      logger,
-      reader,
-      messenger,
-      ready,
-    })
-    this.presence = presenceOf({ ...parts, hub, logger, state: this.state, selfName: config.name })
+    const shared = { ...parts, commands, hub, logger }
+    this.coordination = new Coordination({ ...shared, reader, messenger, ready })
+    this.presence = presenceOf({ ...shared, state: this.state, selfName: config.name })
     const { contact, readiness, joining } = makeJoinParts({
-      ...{ ...parts, commands, logger },
+      ...shared,
       alive: () => reader.alive(),
       onPingMissed: (name) => this.tunnels.pingMissed(name),
       onAllTried: () => this.gate.allSeedsTried(),
     })
     this.#contact = contact
-    this.#readiness = readiness
-    this.#joining = joining
+    this.readiness = readiness
+    this.joining = joining
+    this.parts = this.#listParts()
+  }
+
+  /** The order matters: a part reads what earlier ones have noted about a member. */
+  #listParts(): readonly Part[] {
+    const { tunnels } = this
+    return [
+      // A transport closes single streams. It shuts down last, after the disk.
+      {
+        memberChanged: (notice) => tunnels.memberChanged(notice),
+        counters: () => tunnels.counters(),
+      },
+      this.#driver,
+      this.commands,
+      this.broadcasting,
+      this.messenger,
+      this.#contact,
+      this.joining,
+      this.broadcasting.large.fetcher,
+      this.readiness,
+      this.coordination,
+      this.hub,
+      this.state,
+      this.memberLog,
+    ]
   }
 
   #makeTunnels(parts: NodeParts, logger: Logger): TunnelTransport {
@@ -161,22 +181,22 @@ export class Runtime {
   #makeBroadcasting(limits: MessageLimits): Broadcasting {
     const { clock, commands, hub, reader, messenger } = this
     return new Broadcasting({
-      ...{ clock, commands, hub, reader, limits, logger: this.#logger },
-      links: this.#links,
+      ...{ clock, commands, hub, reader, limits, logger: this.logger },
+      links: this.links,
       requests: messenger.requests,
       others: () => messenger.sender.others(),
-      isBesideSerf: this.#parts.config.application === 'serf',
+      isBesideSerf: this.#platform.config.application === 'serf',
     })
   }
 
   #makeMessenger(limits: MessageLimits): Messenger {
-    const { bindContext, clock, config, machine } = this.#parts
+    const { bindContext, clock, config, machine } = this.#platform
     return new Messenger({
       clock,
       selfName: config.name,
-      links: this.#links,
+      links: this.links,
       gate: this.gate,
-      logger: this.#logger,
+      logger: this.logger,
       limits,
       commands: this.commands,
       largeEvents: () => this.broadcasting.large,
@@ -186,28 +206,23 @@ export class Runtime {
         this.hub.emit({ kind: 'gap', atMs: this.reader.unixMs(), missed: 0, topics }),
       members: () => machine.memberViews(),
       announceOffers: (offers) => this.commands.tell({ kind: 'set-offers', offers }),
-      onRaw: (payload, member) => this.#onRawMessage(payload, member),
+      onRaw: (payload, member) =>
+        this.hub.emitMessage(payload, machine.memberView(member)?.address.toString() ?? '', member),
       onError: (error, subject) => this.hub.countError(error, subject),
       bindContext,
     })
   }
 
   #stateOf(wallOffsetMs: () => Millis): StateOfNode {
-    const { clock, config, machine, isDevelopment } = this.#parts
+    const { clock, config, machine, isDevelopment } = this.#platform
+    const { commands } = this
     const peerNames = () => this.reader.peerNames()
     const settled = () => this.#keeper.settled()
-    const isJoining = () => this.#readiness.isJoining
+    const isJoining = () => this.readiness.isJoining
     // Only `sync()` passes this timeout on to the application.
     const joined = (waiting: Waiting) => this.ready(waiting, 'sync: joining the cluster')
     return new StateOfNode({
-      ...new StateCommands({
-        commands: this.commands,
-        clock,
-        settled,
-        peerNames,
-        isJoining,
-        joined,
-      }),
+      ...new StateCommands({ commands, clock, settled, peerNames, isJoining, joined }),
       clock,
       selfName: config.name,
       reads: machine.state,
@@ -218,7 +233,7 @@ export class Runtime {
       joined,
       wallOffsetMs,
       unixMs: () => this.reader.unixMs(),
-      logger: this.#logger,
+      logger: this.logger,
       isDevelopment: isDevelopment === true,
     })
   }
@@ -227,19 +242,19 @@ export class Runtime {
     this.#driver.start()
     this.#keeper.begin()
     this.commands.tell({ kind: 'start' })
-    if (this.#readiness.isJoining) this.#openGateWhenReady()
+    if (this.readiness.isJoining) this.#openGateWhenReady()
     else this.gate.open()
-    this.#joining.run()
-    this.#parts.told?.start((address) => {
+    this.joining.run()
+    this.#platform.told?.start((address) => {
       this.address = address.toString()
       this.tunnels.endTunnels()
       this.commands.tell({ kind: 'move', address })
     })
-    this.#parts.signal?.addEventListener('abort', this.#abort, { once: true })
+    this.#platform.signal?.addEventListener('abort', this.#abort, { once: true })
   }
 
   #openGateWhenReady(): void {
-    const stop = this.#readiness.await(undefined, {
+    const stop = this.readiness.await(undefined, {
       ...IGNORED,
       resolve: () => this.gate.nodeReady(),
     })
@@ -252,36 +267,26 @@ export class Runtime {
     what = 'ready',
   ): Promise<Ready> {
     return wait({
-      clock: this.#parts.clock,
+      clock: this.#platform.clock,
       waiting,
       what,
       late: () => this.#lateText(atLeast),
-      begin: (settle) => this.#readiness.await(atLeast, settle),
+      begin: (settle) => this.readiness.await(atLeast, settle),
     })
   }
 
   #lateText(atLeast: number | undefined): string {
     const alive = this.reader.alive()
     const count = atLeast === undefined ? `${alive} alive` : `${alive} of ${atLeast} alive`
-    return `${count}; ${this.#readiness.obstacleText ?? this.#joining.lateText}`
-  }
-
-  /** Whether messages to this member travel over a kept connection. */
-  takesLinks(name: string): boolean {
-    return this.#links.reaches(name)
+    return `${count}; ${this.readiness.obstacleText ?? this.joining.lateText}`
   }
 
   counters(): Readonly<Record<string, number>> {
-    const { machine, transport } = this.#parts
+    const { machine } = this.#platform
     const { membership, user } = machine.queued()
     return {
       ...machine.counters(),
-      ...transport.counters(),
-      ...this.#driver.counters(),
-      ...this.#links.counters(),
-      ...this.messenger.activity.counters(),
-      ...this.hub.counters(),
-      ...this.state.counters(),
+      ...Object.assign({}, ...this.parts.map((part) => part.counters?.())),
       ...this.#keeper.counters(),
       invalid_messages_total: this.messenger.warnings.invalidCount,
       health_score: machine.health,
@@ -294,7 +299,7 @@ export class Runtime {
   // ---- ending -------------------------------------------------------------------------
 
   /** Leaves the cluster once, even if called again, then closes the node. */
-  leave(timeoutMs: Millis = this.#parts.leaveTimeoutMs): Promise<Unfinished | undefined> {
+  leave(timeoutMs: Millis = this.#platform.leaveTimeoutMs): Promise<Unfinished | undefined> {
     this.#leaving ??= this.#leaveAndClose(timeoutMs)
     return this.#leaving
   }
@@ -304,16 +309,13 @@ export class Runtime {
   }
 
   async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
-    const { clock, commands, messenger } = this
     const parts: LeavingParts = {
-      ...{ clock, commands, messenger, logger: this.#logger, joining: this.#joining },
+      ...this,
+      machine: this.#platform.machine,
       signal: this.#ended.signal,
       endTunnels: () => this.tunnels.endTunnels(),
       needsJoin: () => this.#needsJoin(),
-      coordination: this.coordination,
-      drainPayloads: () => this.broadcasting.drain(),
-      unconfirmedWrites: () => this.#parts.machine.unconfirmedWrites ?? 0,
-      unsentEvents: () => this.#parts.machine.unsent ?? 0,
+      drain: () => Object.assign({}, ...this.parts.map((part) => part.drain?.())),
     }
     const unfinished =
       this.#closing === undefined ? await leaveCluster(parts, timeoutMs) : undefined
@@ -323,11 +325,11 @@ export class Runtime {
 
   /** Whether this node has made calls, written shared values or sent events before its join has ended. */
   #needsJoin(): boolean {
-    const { machine } = this.#parts
+    const { machine } = this.#platform
     // Packets that were sent before any member has answered may have to be sent again by TCP.
     if (this.#contact.problem !== undefined && machine.counters().user_copies_sent_total)
       return true
-    if (this.gate.isOpen && !this.#readiness.isJoining) return false
+    if (this.gate.isOpen && !this.readiness.isJoining) return false
     if (this.gate.waiting.messages > 0 || this.broadcasting.isBusy) return true
     return machine.state.stats().shared !== undefined || machine.queued().user > 0
   }
@@ -338,129 +340,24 @@ export class Runtime {
   }
 
   async #shutdown(error: Error | undefined): Promise<void> {
-    this.#parts.signal?.removeEventListener('abort', this.#abort)
+    this.#platform.signal?.removeEventListener('abort', this.#abort)
     this.#ended.abort()
-    this.#parts.told?.stop()
-    this.#joining.stop()
-    this.#contact.stop()
-    this.#driver.stop()
+    this.#platform.told?.stop()
+    for (const part of this.parts) part.stop?.()
     const why =
       this.#leaving === undefined
         ? new HearsayError('HEARSAY_CLOSED', 'this node has been closed', { cause: error })
         : new HearsayError('HEARSAY_LEFT', 'this node has left the cluster')
-    this.commands.close(why)
-    this.broadcasting.large.close(why)
-    this.messenger.close(why)
-    this.#readiness.close(why)
-    this.coordination.close(why)
-    this.hub.close()
-    this.state.close(why)
-    this.#memberLog.close()
+    for (const part of this.parts) part.close?.(why)
     await this.#keeper.close()
-    await this.#parts.transport.shutdown()
+    await this.#platform.transport.shutdown()
     this.#resolveClosed(error)
   }
 
   #fail(cause: unknown): void {
     const error = isError(cause) ? cause : new Error(String(cause))
-    this.#logger.error({ err: error }, 'internal error; this node has stopped')
+    this.logger.error({ err: error }, 'internal error; this node has stopped')
     void this.#end(error)
-  }
-
-  // ---- notices ------------------------------------------------------------------------
-
-  #onNotice(notice: Notice): void {
-    switch (notice.kind) {
-      case 'done':
-        this.commands.done(notice.id, notice.outcome)
-        break
-      case 'member':
-        this.#onMemberChange(notice)
-        break
-      case 'marks':
-        this.messenger.memberChanged(notice.member.name, 'update')
-        this.coordination.marksChanged(notice.member)
-        break
-      case 'obstacle':
-        this.#readiness.obstacleChanged(notice.obstacle)
-        break
-      case 'event':
-        this.broadcasting.hear(notice)
-        break
-      case 'topic-event':
-      case 'topic-events-missed':
-        this.messenger.topics.hear(notice)
-        break
-      case 'events-missed':
-        this.hub.emit({ kind: 'gap', atMs: this.reader.unixMs(), missed: notice.missed })
-        break
-      case 'keys':
-        this.hub.emitKeys(notice.keys)
-        break
-      case 'message':
-        this.hub.emitMessage(notice.payload, notice.from.toString(), notice.member)
-        break
-      case 'link':
-        this.#links.accept(notice)
-        break
-      case 'tunnel':
-        this.tunnels.accept(notice)
-        break
-      case 'ping-missed':
-        this.tunnels.pingMissed(notice.name)
-        break
-      case 'seeds-wanted':
-        this.#joining.run()
-        break
-      case 'conflict':
-        this.#memberLog.conflict(notice)
-        break
-      case 'log':
-        this.#logger[notice.level](notice.fields, notice.message)
-        break
-      case 'state':
-      case 'shared':
-        this.state.hear(notice)
-        break
-      case 'clock-skew':
-      case 'state-silent':
-      case 'evicted':
-      case 'resync':
-        this.hub.emit({ ...notice, atMs: this.reader.unixMs() })
-        break
-      case 'replica':
-      case 'dropped':
-      case 'transition':
-        // Only the checkers of the simulator ask for these.
-        break
-    }
-  }
-
-  /** A message that `send` of another member, or of this one, has brought over a link. */
-  #onRawMessage(payload: Uint8Array, member: string): void {
-    const from = this.#parts.machine.memberView(member)?.address.toString() ?? ''
-    this.hub.emitMessage(payload, from, member)
-  }
-
-  #onMemberChange(notice: Extract<Notice, { kind: 'member' }>): void {
-    this.tunnels.memberChanged(notice)
-    this.messenger.memberChanged(notice.member.name, notice.change)
-    if (notice.change === 'join') {
-      this.#contact.memberJoined(notice.member)
-      this.#joining.memberJoined()
-      this.broadcasting.large.fetcher.memberJoined(notice.member.name)
-    }
-    this.#readiness.membersChanged()
-    this.coordination.memberChanged(notice)
-    const atMs = this.reader.unixMs()
-    const why = () => this.reader.explain(notice.member, notice.evidence)
-    if (this.hub.wants(`member-${notice.change}`)) {
-      this.hub.emit(memberEvent(notice, this.reader.snapshot(notice.member), atMs, why))
-    }
-    if (notice.change !== 'update' || notice.evidence.length === 0) return
-    if (!this.hub.wants('member-refuted')) return
-    const member = this.reader.snapshot(notice.member)
-    this.hub.emit({ kind: 'member-refuted', atMs, member, why: why() })
   }
 }
 

@@ -4,6 +4,7 @@
 import { type Command, type CommandId, HearsayError, type Outcome } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
+import type { Part } from '../base/part.ts'
 import { type Settle, wait } from './waiting.ts'
 
 export type OutcomeKind = Outcome['kind']
@@ -14,7 +15,7 @@ export interface CommandsParts {
   readonly feed: (id: CommandId, command: Command) => void
 }
 
-export class Commands {
+export class Commands implements Part {
   readonly #parts: CommandsParts
   readonly #settleById = new Map<CommandId, Settle<Outcome>>()
   #lastId = 0

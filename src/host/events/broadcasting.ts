@@ -4,6 +4,7 @@
 import type { Notice } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import { type Commands, errorFor, type OutcomeOf } from '../async/commands.ts'
+import type { Part } from '../base/part.ts'
 import { eventIdText } from '../base/payload.ts'
 import { LARGE_EVENT, LargeEvents, type LargeEventsParts } from '../large-events/large-events.ts'
 import { PAYLOAD_BYTES_MAX } from '../links/parcel.ts'
@@ -28,7 +29,7 @@ export interface Told {
   readonly coalesce: boolean
 }
 
-export class Broadcasting {
+export class Broadcasting implements Part {
   readonly large: LargeEvents
   readonly #parts: BroadcastingParts
   /** Events without a payload that are not reported yet. */
@@ -56,8 +57,12 @@ export class Broadcasting {
   }
 
   /** Drives the hand-over of a leaving node on. Returns how many events still depend on this node. */
-  drain(): number {
-    return this.#calls + this.large.drain()
+  drain(): { readonly events: number } {
+    return { events: this.#calls + this.large.drain() }
+  }
+
+  close(why: Error): void {
+    this.large.close(why)
   }
 
   async #send(event: Told): Promise<{ readonly id: string }> {

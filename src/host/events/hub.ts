@@ -4,6 +4,7 @@ import type { EventOfKind, NodeEvent, NodeEventKind } from '../api/event-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import { type BindContext, Listeners } from '../async/listeners.ts'
 import type { Clock } from '../base/clock.ts'
+import type { Part } from '../base/part.ts'
 import type { MemberLog } from '../log/member-log.ts'
 import { EventStream, type EventStreamOptions } from './event-stream.ts'
 
@@ -23,7 +24,7 @@ interface Message {
   readonly member: string | undefined
 }
 
-export class Hub {
+export class Hub implements Part {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #memberLog: MemberLog

@@ -4,6 +4,7 @@
 import { type Millis, Random } from '../../core/index.ts'
 import { waitAtMost } from '../async/waiting.ts'
 import type { Alarm } from '../base/clock.ts'
+import type { MemberChange, Part } from '../base/part.ts'
 import { lacksHeap } from '../links/limits.ts'
 import { PayloadExchange, type PayloadExchangeParts } from './payload-exchange.ts'
 import { decodeIds, encodeIds, FETCH, FETCH_EVENT, HOLDS } from './payload-requests.ts'
@@ -36,7 +37,7 @@ interface Missing {
   isReported: boolean
 }
 
-export class PayloadFetcher {
+export class PayloadFetcher implements Part {
   readonly #parts: PayloadFetcherParts
   readonly #missingById = new Map<string, Missing>()
   readonly #exchange: PayloadExchange
@@ -84,9 +85,9 @@ export class PayloadFetcher {
   }
 
   /** A member that returns from a partition is the most likely holder. */
-  memberJoined(name: string): void {
-    if (this.#missingById.size === 0) return
-    this.#unasked.push(name)
+  memberChanged({ change, member }: MemberChange): void {
+    if (change !== 'join' || this.#missingById.size === 0) return
+    this.#unasked.push(member.name)
     this.#hurry()
   }
 

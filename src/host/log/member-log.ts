@@ -6,6 +6,7 @@ import type { Notice } from '../../core/index.ts'
 import type { NodeEvent } from '../api/event-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import type { Part } from '../base/part.ts'
 import { isCrash } from '../members/why.ts'
 
 /** The most lines about single members in one window. The line with the counts comes on top. */
@@ -34,7 +35,7 @@ interface Line {
 
 const LEVELS: readonly Level[] = ['debug', 'info', 'warn', 'error']
 
-export class MemberLog {
+export class MemberLog implements Part {
   readonly #parts: MemberLogParts
   readonly #windowEnd: Alarm
   readonly #leftOutByKind = new Map<string, number>()

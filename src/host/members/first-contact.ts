@@ -5,6 +5,7 @@ import type { Config, MemberView, Reads } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import type { MemberChange, Part } from '../base/part.ts'
 
 interface FirstContactParts {
   readonly clock: Clock
@@ -23,7 +24,7 @@ const WAIT_MS_MIN = 10
 const DOUBT_PINGS = 3
 const WARNING_PINGS = 10
 
-export class FirstContact {
+export class FirstContact implements Part {
   readonly #parts: FirstContactParts
   readonly #alarm: Alarm
   /** The member that was pinged last. */
@@ -47,8 +48,8 @@ export class FirstContact {
     return `this node has joined, but no member answers at its advertised address, such as ${theirs}; this node advertises ${ours}. Set advertise to addresses that the members can reach, and check the firewall`
   }
 
-  memberJoined(member: MemberView): void {
-    if (this.#isOver || member.name === this.#parts.config.name) return
+  memberChanged({ change, member }: MemberChange): void {
+    if (change !== 'join' || this.#isOver || member.name === this.#parts.config.name) return
     this.#names.add(member.name)
     if (this.#asked !== undefined) return
     this.#tryLater()

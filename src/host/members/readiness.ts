@@ -8,6 +8,7 @@ import type { Ready } from '../api/node-api.ts'
 import type { Settle } from '../async/waiting.ts'
 import { show } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
+import type { Part } from '../base/part.ts'
 import type { FirstContact } from './first-contact.ts'
 
 export interface ReadinessParts {
@@ -26,7 +27,7 @@ interface Waiter {
   readonly settle: Settle<Ready>
 }
 
-export class Readiness {
+export class Readiness implements Part {
   readonly #parts: ReadinessParts
   readonly #waiters = new Set<Waiter>()
   readonly #check: () => void
@@ -55,7 +56,7 @@ export class Readiness {
     if (this.#closed !== undefined) settle.reject(this.#closed)
     // A node that is alone needs no turn, which a virtual clock would not give by itself.
     else if (this.#settled && this.#parts.living() === 1) this.#settle()
-    else this.membersChanged()
+    else this.memberChanged()
     return () => this.#waiters.delete(waiter)
   }
 
@@ -64,13 +65,13 @@ export class Readiness {
     if (joined || alone) this.#settled = true
     // The first member stays ready, whoever joins it later.
     if (alone && !joined && this.#parts.alive() === 1) this.#parts.contact.stop()
-    this.membersChanged()
+    this.memberChanged()
   }
 
   /** Handles a change of the present obstacle; undefined if there is none. */
   obstacleChanged(obstacle: Obstacle | undefined): void {
     this.#obstacle = obstacle
-    this.membersChanged()
+    this.memberChanged()
   }
 
   /** The present obstacle and the next step, as text; undefined if there is none. */
@@ -83,7 +84,7 @@ export class Readiness {
   }
 
   /** Checked once a turn, because a push/pull may bring thousands of changes. */
-  membersChanged(): void {
+  memberChanged(): void {
     if (this.isJoining) this.#hasMetOthers = this.#parts.alive() > 1
     if (this.#waiters.size === 0 || this.#checkPending) return
     this.#checkPending = true

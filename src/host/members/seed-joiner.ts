@@ -6,6 +6,7 @@ import type { JoinFailure, JoinTarget, Outcome } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import type { MemberChange, Part } from '../base/part.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
 import {
   FIRST_INSTANCE_HINT,
@@ -36,7 +37,7 @@ const REJECTIONS_MAX = 1024
 const OTHER_CLUSTER =
   'a seed runs, but cannot be joined, so there may be two clusters; compare label and keyring, or remove the seed'
 
-export class Joining {
+export class Joining implements Part {
   readonly #parts: JoiningParts
   readonly #retry: Alarm
   readonly #stop = new AbortController()
@@ -62,8 +63,8 @@ export class Joining {
   }
 
   /** A member has found this node, so names without an address may have one now. */
-  memberJoined(): void {
-    if (this.#retryMs === RETRY_FIRST_MS || !this.#parts.hasOthers()) return
+  memberChanged({ change }: MemberChange): void {
+    if (change !== 'join' || this.#retryMs === RETRY_FIRST_MS || !this.#parts.hasOthers()) return
     this.#retryMs = RETRY_FIRST_MS
     this.run()
   }

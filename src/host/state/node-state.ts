@@ -13,6 +13,7 @@ import type { NodeState } from '../api/state-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
+import type { Part } from '../base/part.ts'
 import { OwnState } from './own-keys.ts'
 import { SharedState } from './shared.ts'
 import type { StateAsker } from './state-commands.ts'
@@ -38,7 +39,7 @@ export interface NodeStateParts extends StateAsker, CompareParts {
 /** The notices of the core about state. */
 export type StateNotice = Extract<Notice, { kind: 'state' | 'shared' }>
 
-export class StateOfNode {
+export class StateOfNode implements Part {
   readonly #own: OwnState
   readonly #shared: SharedState
   /** The object that applications use. */

@@ -13,6 +13,7 @@ import {
 } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
+import type { MemberChange } from '../base/part.ts'
 import { payloadText } from '../base/payload.ts'
 import type { Transport, TransportInput, TransportListener } from '../base/transport.ts'
 import { LeafTunnels } from './leaf-tunnels.ts'
@@ -192,7 +193,7 @@ export class TunnelTransport implements Required<Transport> {
     this.#router.pingMissed(member).catch(onFailure)
   }
 
-  memberChanged({ member }: Extract<Notice, { kind: 'member' }>): void {
+  memberChanged({ member }: MemberChange): void {
     this.#peers.memberChanged(member)
     this.#leaves.retryWaiting()
     if (member.name === this.#parts.config.name) return
