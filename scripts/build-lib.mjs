@@ -18,8 +18,9 @@ const out = join(root, 'dist')
 const installed = { ...manifest.dependencies, ...manifest.peerDependencies }
 /** Files that run as processes or threads of their own. */
 const programs = ['agent/main', 'agent/demo/large/worker', 'agent/sim/worker']
-/** What both `import 'hearsay'` and the command line load. */
+/** What `import 'hearsay'`, adapters and the command line load without the core. */
 const isBase = below(
+  'src/core/base/log-gate.ts',
   'src/core/contract/errors.ts',
   'src/host/base/clock.ts',
   'src/host/base/thrown.ts',

@@ -1,16 +1,15 @@
 // Reports problems of adapters that have no caller to return to, as warnings of the process.
 
+import { LogGate, MINUTE_MS } from '../core/base/log-gate.ts'
 import { realClock } from '../host/base/clock.ts'
 import { messageOf } from '../host/base/thrown.ts'
 
-const QUIET_MS = 60_000
 const clock = realClock()
-const quietUntilByProblem = new Map<string, number>()
+const gate = new LogGate()
 
 /** Warns of each problem at most once a minute, and returns whether it did. `problem` is a fixed text; values belong in `detail`. */
 export function warn(problem: string, detail: unknown): boolean {
-  if (clock.now() < (quietUntilByProblem.get(problem) ?? 0)) return false
-  quietUntilByProblem.set(problem, clock.now() + QUIET_MS)
+  if (gate.open(problem, clock.now(), MINUTE_MS) === undefined) return false
   process.emitWarning(`hearsay: ${problem}: ${messageOf(detail)}`)
   return true
 }

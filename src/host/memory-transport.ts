@@ -2,6 +2,7 @@
 // the order in which it was sent, a turn later, never from inside a method, so the same calls give
 // the same deliveries. Links can be cut; only the simulator has latency and random loss.
 
+import { streamIds } from '../core/base/stream-ids.ts'
 import { type Address, type AddressKey, assert, type StreamId } from '../core/index.ts'
 import { realClock } from './base/clock.ts'
 import type { Transport, TransportInput, TransportListener } from './base/transport.ts'
@@ -68,7 +69,7 @@ class MemoryTransport implements Transport {
   readonly #network: MemoryNetwork
   readonly #farEndByStream = new Map<StreamId, End>()
   #listener: TransportListener | undefined
-  #nextAccepted = 2
+  readonly #nextAccepted = streamIds('accepted')
   #closed = false
   #counters = { packets_sent_total: 0, bytes_sent_total: 0, streams_dialled_total: 0 }
 
@@ -137,8 +138,7 @@ class MemoryTransport implements Transport {
   }
 
   #connect(stream: StreamId, target: MemoryTransport): void {
-    const accepted = target.#nextAccepted
-    target.#nextAccepted += 2
+    const accepted = target.#nextAccepted()
     target.#farEndByStream.set(accepted, { transport: this, stream })
     this.#farEndByStream.set(stream, { transport: target, stream: accepted })
     target.report({ kind: 'opened', stream: accepted, peer: this.bound })

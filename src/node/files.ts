@@ -4,13 +4,12 @@
 
 import { closeSync, openSync } from 'node:fs'
 import { devNull } from 'node:os'
+import { LogGate, MINUTE_MS } from '../core/base/log-gate.ts'
 import { codeOf } from '../host/base/thrown.ts'
 import type { Logger } from '../host/index.ts'
 
 /** Delay of the test; at most one runs in this time. Connections without an answer are still open then. */
 const CHECK_AFTER_MS = 1_000
-/** Writes at most one line in this time; the next line has the number of errors in between. */
-const LOG_EVERY_MS = 60_000
 
 const STEP_BY_CODE: Readonly<Record<string, string>> = {
   EMFILE:
@@ -30,8 +29,7 @@ export interface FileWatchParts {
 export class FileWatch {
   readonly #parts: FileWatchParts
   #timer: NodeJS.Timeout | undefined
-  #loggedAtMs = Number.NEGATIVE_INFINITY
-  #heldBack = 0
+  readonly #logGate = new LogGate()
 
   constructor(parts: FileWatchParts) {
     this.#parts = parts
@@ -64,14 +62,9 @@ export class FileWatch {
   }
 
   #log(reason: string, step: string): void {
-    const now = this.#parts.now()
-    if (now - this.#loggedAtMs < LOG_EVERY_MS) {
-      this.#heldBack++
-      return
-    }
-    const more = this.#heldBack > 0 ? { heldBack: this.#heldBack } : {}
-    this.#loggedAtMs = now
-    this.#heldBack = 0
+    const heldBack = this.#logGate.open('files', this.#parts.now(), MINUTE_MS)
+    if (heldBack === undefined) return
+    const more = heldBack > 0 ? { heldBack } : {}
     this.#parts.logger.error({ reason, ...more }, step)
   }
 }

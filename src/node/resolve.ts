@@ -5,6 +5,7 @@
 // resolved, and has a time limit. A loopback seed without a port stands for all ports from 7946 to
 // 7965, in which nodes on one machine find theirs.
 
+import { BoundedMap } from '../core/base/bounded-map.ts'
 import { Address, type JoinTarget, LIST_ITEMS_MAX } from '../core/index.ts'
 import { codeOf } from '../host/base/thrown.ts'
 import {
@@ -121,7 +122,7 @@ class SeedNames {
   /** Running look-ups; a later round waits for them instead of asking twice. */
   readonly #pending = new Map<string, Promise<Answer>>()
   /** The last addresses of each seed, which are used while the name servers fail. */
-  readonly #remembered = new Map<string, readonly JoinTarget[]>()
+  readonly #remembered = new BoundedMap<string, readonly JoinTarget[]>(REMEMBERED_MAX)
   /** The newest round that takes addresses one by one. */
   #round: ResolveRound | undefined
   #signal: AbortSignal | undefined
@@ -212,10 +213,7 @@ class SeedNames {
 
   #remember(seed: string, answer: Answer): void {
     this.#remembered.delete(seed)
-    if (!isFound(answer)) return
-    const [oldest] = this.#remembered.keys()
-    if (this.#remembered.size >= REMEMBERED_MAX) this.#remembered.delete(oldest ?? '')
-    this.#remembered.set(seed, answer)
+    if (isFound(answer)) this.#remembered.set(seed, answer)
   }
 
   /** Returns the addresses of a seed that this node can dial, or why it can dial none. */

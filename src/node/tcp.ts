@@ -4,6 +4,7 @@
 
 import { AsyncResource } from 'node:async_hooks'
 import type net from 'node:net'
+import { streamIds } from '../core/base/stream-ids.ts'
 import { Address, type CloseReason, isMappedIpv4, type StreamId } from '../core/index.ts'
 import type { TransportListener } from '../host/index.ts'
 import { parseIp } from './address-text.ts'
@@ -58,7 +59,7 @@ export class Tcp {
   readonly #links = new Set<Link>()
   readonly #acceptedByIp = new Map<string, number>()
   #accepted = 0
-  #nextAccepted = 2
+  readonly #nextAccepted = streamIds('accepted')
   #listener: TransportListener | undefined
   #closing: Promise<void> | undefined
   #dialled = 0
@@ -171,8 +172,7 @@ export class Tcp {
     }
     this.#acceptedTotal++
     this.#count(peer.host, 1)
-    const stream = this.#nextAccepted
-    this.#nextAccepted += 2
+    const stream = this.#nextAccepted()
     const reading = readAccepted(socket, (bytes) => this.#read(link, bytes))
     const link = this.#attach({
       stream,

@@ -13,6 +13,8 @@ export interface Layer {
 }
 
 const CORE_ENTRIES = ['src/core/index.ts', 'src/core/wire/index.ts']
+/** The small helpers are imported by their paths, since all that the entries export is public. */
+const CORE_WITH_BASE = [...CORE_ENTRIES, 'src/core/base']
 const PART = {
   may: ['src/core/base'],
   mayTypes: ['src/core/wire', 'src/core/contract/io.ts', 'src/core/contract/config.ts'],
@@ -67,7 +69,7 @@ export const layers: readonly Layer[] = [
   { folder: 'src/core', may: ['src/core'], npm: [], node: false },
   { folder: 'src/sim/network', may: CORE_ENTRIES, npm: [], node: false },
   { folder: 'src/sim', may: [...CORE_ENTRIES, 'src/sim'], npm: [], node: false },
-  { folder: 'src/host', may: CORE_ENTRIES, npm: [], node: false },
+  { folder: 'src/host', may: CORE_WITH_BASE, npm: [], node: false },
   {
     folder: 'src/testing',
     may: [...CORE_ENTRIES, 'src/host', 'src/sim/network/index.ts'],
@@ -75,12 +77,11 @@ export const layers: readonly Layer[] = [
     node: false,
   },
   { folder: 'src/state', may: [...CORE_ENTRIES, 'src/host'], npm: [], node: false },
-  { folder: 'src/node', may: [...CORE_ENTRIES, 'src/host'], npm: [], node: true },
+  { folder: 'src/node', may: [...CORE_WITH_BASE, 'src/host'], npm: [], node: true },
   {
     folder: 'src/agent',
     may: [
-      ...CORE_ENTRIES,
-      'src/core/base/token-bucket.ts',
+      ...CORE_WITH_BASE,
       // The tables of options and of statistics, which the command line reads without the core.
       'src/core/contract/config.ts',
       'src/core/contract/state-figures.ts',
@@ -96,7 +97,7 @@ export const layers: readonly Layer[] = [
   // Each entry point imports at most the class of the foreign package that it extends.
   {
     folder: 'src/adapters',
-    may: [...CORE_ENTRIES, 'src/host'],
+    may: [...CORE_WITH_BASE, 'src/host'],
     npm: [
       'graphql-subscriptions',
       'mqemitter',

@@ -2,6 +2,7 @@
 // node for own keys, and one for each shared map, fills a log with ids. A reader is a position in
 // that log, as with events.
 
+import { BoundedMap } from '../../core/base/bounded-map.ts'
 import type { NodeState } from '../../host/api/state-api.ts'
 import { codecs } from '../../host/base/codecs.ts'
 import { timestamp } from '../terminal/time.ts'
@@ -31,7 +32,7 @@ type Seen = { readonly at: string; readonly seenBy: string }
 
 export class StateLogs {
   readonly #parts: StateLogParts
-  readonly #mapByName = new Map<string, Following>()
+  readonly #mapByName = new BoundedMap<string, Following>(MAPS_MAX)
   #own: Following | undefined
   #isClosed = false
 
@@ -55,13 +56,7 @@ export class StateLogs {
         (signal) => map.watch({ signal }),
         (change, seen) => sharedChangeJson(name, change, seen),
       )
-    this.#mapByName.delete(name)
-    this.#mapByName.set(name, following)
-    for (const [oldest, { end }] of this.#mapByName) {
-      if (this.#mapByName.size <= MAPS_MAX) break
-      this.#mapByName.delete(oldest)
-      end()
-    }
+    this.#mapByName.setNewest(name, following)?.end()
     return following.log
   }
 

@@ -4,6 +4,7 @@
 // generation, which must be in the head.
 
 import { assert } from '../base/assert.ts'
+import { backOffMs } from '../base/back-off.ts'
 import { concatAll } from '../base/bytes.ts'
 import type { FileContents } from './contents.ts'
 import { encodeRecord, type KeptRecord } from './records.ts'
@@ -35,8 +36,6 @@ const GROUP_BYTES = 65_536
 /** With `async`, a power failure costs at most this much. */
 const SYNC_EVERY_MS = 1000
 const LOG_BYTES_MIN = 4 * 1_048_576
-const RETRY_FIRST_MS = 1000
-const RETRY_MAX_MS = 30_000
 
 /** Turns changes of state into writes to the file, and decides when to rewrite it. */
 export class WriteQueue {
@@ -54,7 +53,7 @@ export class WriteQueue {
   #headBytes: number
   #logBytes = 0
   #syncDueMs = Number.POSITIVE_INFINITY
-  #retryMs = 0
+  #retries = 0
   #isFailing = false
 
   constructor({ durability, book: contents, fileBytes }: WriteQueueOptions) {
@@ -156,7 +155,7 @@ export class WriteQueue {
   #restart(fileBytes: number): void {
     this.#headBytes = fileBytes
     this.#logBytes = 0
-    this.#retryMs = 0
+    this.#retries = 0
     this.#isFailing = false
   }
 
@@ -165,7 +164,6 @@ export class WriteQueue {
     this.#waiting = []
     this.#waitingBytes = 0
     this.#syncDueMs = Number.POSITIVE_INFINITY
-    this.#retryMs = Math.min(RETRY_MAX_MS, Math.max(RETRY_FIRST_MS, 2 * this.#retryMs))
-    this.#dueMs = nowMs + this.#retryMs
+    this.#dueMs = nowMs + backOffMs(this.#retries++)
   }
 }

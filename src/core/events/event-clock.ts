@@ -5,6 +5,7 @@
 // six tries. Invariant: `ready()` waits until then, so that an application's first event cannot
 // overtake the answer.
 
+import { backOffMs } from '../base/back-off.ts'
 import type { MemberChange } from '../kernel/port/news.ts'
 import { setTimer } from '../kernel/port/parts.ts'
 import { COMPARING, isComparingWith, sendOwn } from '../kernel/port/questions.ts'
@@ -47,7 +48,7 @@ function hasOtherMembers({ members }: EventParts, member: Member): boolean {
 function askTime(parts: EventParts, member: Member, tries: number): void {
   const { viewChecksum, now, config } = parts
   sendOwn(parts, member, { kind: 'viewRequest', id: COMPARING, checksum: viewChecksum.value })
-  const waitMs = config.probeTimeoutMs * FIRST_TRY_SHARE * 2 ** (tries - 1)
+  const waitMs = backOffMs(tries - 1, config.probeTimeoutMs * FIRST_TRY_SHARE, Infinity)
   setTimer(parts, 'event-clock', now + waitMs, () => askTimeAgain(parts, tries))
 }
 

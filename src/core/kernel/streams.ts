@@ -7,6 +7,7 @@
 // close after that, so inputs for an unknown stream are ignored.
 
 import type { Address } from '../base/address.ts'
+import { isDialled } from '../base/stream-ids.ts'
 import type { CloseReason, StreamId } from '../contract/io.ts'
 import { announcesHearsay } from '../contract/meta.ts'
 import { decodeGreeting, isGreeting } from '../wire/link-messages.ts'
@@ -55,7 +56,7 @@ const MERGES_MAX = 8
 export function opened(parts: Parts, stream: StreamId, peer: Address): void {
   const dialled = parts.exchanges.find(stream)
   if (dialled !== undefined) return sendRequest(parts, dialled)
-  if (stream % 2 === 1 || isOutside(parts, peer)) return hangUp(parts, stream)
+  if (isDialled(stream) || isOutside(parts, peer)) return hangUp(parts, stream)
   const crowded =
     parts.exchanges.accepted >= ACCEPTED_MAX ||
     parts.exchanges.acceptedFrom(peer) >= ACCEPTED_PER_HOST_MAX ||

@@ -2,6 +2,7 @@
 // which members are leaving, left or failed, and since which Lamport time. Judges only; intents.ts
 // acts.
 
+import { BoundedMap } from '../base/bounded-map.ts'
 import type { Millis } from '../contract/io.ts'
 import { LamportClock } from '../events/log/lamport.ts'
 
@@ -39,7 +40,7 @@ export class SerfMembers {
   readonly clock = new LamportClock()
   readonly #self: string
   readonly #rowByName = new Map<string, Row>()
-  readonly #earlyByName = new Map<string, Intent & { readonly atMs: Millis }>()
+  readonly #earlyByName = new BoundedMap<string, Intent & { readonly atMs: Millis }>(EARLY_MAX)
   #isLeaving = false
   /** Time of the last join intent that we sent. */
   #saidLtime = 0n
@@ -125,12 +126,7 @@ export class SerfMembers {
   }
 
   #keepEarly(intent: Intent, now: Millis): void {
-    this.#earlyByName.delete(intent.node)
-    this.#earlyByName.set(intent.node, { ...intent, atMs: now })
-    const oldest = this.#earlyByName.keys().next()
-    if (this.#earlyByName.size > EARLY_MAX && oldest.done !== true) {
-      this.#earlyByName.delete(oldest.value)
-    }
+    this.#earlyByName.setNewest(intent.node, { ...intent, atMs: now })
   }
 
   /** Whether an intent about us is later than the last join intent that we sent. */

@@ -1,6 +1,7 @@
 // The tables of a node whose rows live at the owners of their keys. Passes changes of members and the
 // end of the node on to their hand-overs.
 
+import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import { HearsayError, type MemberView, type Millis } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
 import { AWAIT_REQUEST } from './exchange.ts'
@@ -12,8 +13,6 @@ import type { Placed, Table, TableHost } from './table.ts'
 /** The property of a node with its tables. A bundler may give an adapter another copy of this file. */
 export const TABLES: unique symbol = Symbol.for('hearsay.tables')
 
-/** How often a full table is reported at most. */
-const WARN_EVERY_MS = 60_000
 const AWAITED_TABLES_MAX = 16
 
 type Followed = Pick<
@@ -47,12 +46,10 @@ export class Tables {
   overflow(message: string): (rows: number) => void {
     const { clock, logger } = this.host
     let total = 0
-    let quietUntilMs = 0
+    const gate = new LogGate()
     return (rows) => {
       total += rows
-      if (clock.now() < quietUntilMs) return
-      quietUntilMs = clock.now() + WARN_EVERY_MS
-      logger.warn({ total }, message)
+      if (gate.open(message, clock.now(), MINUTE_MS) !== undefined) logger.warn({ total }, message)
     }
   }
 

@@ -1,6 +1,7 @@
 // The payloads of large messages to many members. The sender asks each member to fetch the payload,
 // and then sends it the message with an id in its place. `messages/backlogs.ts` keeps the order meanwhile.
 
+import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import { concat } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
@@ -20,7 +21,6 @@ const RELAYED_MS = 30_000
 /** A full queue needs minutes on a slow network. The end of a session reveals faults much sooner. */
 const FETCH_MS = 300_000
 const PREFETCH_MS = 2 * FETCH_MS
-const WARN_EVERY_MS = 60_000
 const EARLIER_RELEASE =
   'this member runs an earlier release, so it needs its own copy of each large message; update it'
 const NO_RELAY =
@@ -50,7 +50,7 @@ export class LargeMessages {
   readonly #relayed: PayloadStore
   readonly #prefetchedBySession = new WeakMap<Session, Prefetched>()
   readonly #nextId: () => string
-  #warnedMs = Number.NEGATIVE_INFINITY
+  readonly #logGate = new LogGate()
 
   constructor(parts: LargeMessagesParts) {
     const { clock, limits, requests } = parts
@@ -108,8 +108,7 @@ export class LargeMessages {
 
   #warn(member: string, text: string): undefined {
     const { clock, logger } = this.#parts
-    if (clock.now() < this.#warnedMs + WARN_EVERY_MS) return
-    this.#warnedMs = clock.now()
+    if (this.#logGate.open('own-copy', clock.now(), MINUTE_MS) === undefined) return
     logger.warn({ member }, text)
   }
 

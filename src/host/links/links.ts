@@ -1,6 +1,7 @@
 // The kept connections of a node, one for each member that it exchanges messages with or watches.
 // They begin with their first use and end with the member.
 
+import { streamIds } from '../../core/base/stream-ids.ts'
 import {
   type Change,
   type Config,
@@ -32,15 +33,12 @@ export interface LinksParts extends Pick<WatchParts, 'onLinkLost'> {
   readonly user: () => LinkUser
 }
 
-/** Ids of streams that links open: odd, as for all dialled ones, and far above those of the core. */
-const FIRST_STREAM = 2 ** 40 + 1
-
 export class Links {
   readonly #parts: LinksParts
   readonly #linkParts: LinkParts
   readonly #linkByName = new Map<string, Link>()
   readonly #linkByStream = new Map<StreamId, Link>()
-  #nextStream = FIRST_STREAM
+  readonly #nextStream = streamIds('link')
   /** Starts at random. Half the range leaves room to count. */
   #lastSession: number
   /** When this process started, or last forgot a session. */
@@ -228,8 +226,7 @@ export class Links {
   }
 
   #claim(link: Link): StreamId {
-    const stream = this.#nextStream
-    this.#nextStream += 2
+    const stream = this.#nextStream()
     this.#linkByStream.set(stream, link)
     return stream
   }

@@ -1,6 +1,7 @@
 // Keeps the links to the ring neighbours connected. When a process ends, its kernel closes these
 // connections, and so its neighbours notice a crash without waiting for a probe.
 
+import { BACK_OFF_MS_MAX, backOffMs } from '../../core/base/back-off.ts'
 import type { Millis, Reads } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 
@@ -17,9 +18,6 @@ export interface WatchParts {
 const FOLLOW_MS_PER_MEMBER = 10
 /** The watch also follows when no member has changed for this long. */
 const QUIET_MS = 1000
-/** The pause between two dials doubles between these times. */
-const RETRY_MS_MIN = 1000
-const RETRY_MS_MAX = 30_000
 const NEVER = Number.POSITIVE_INFINITY
 
 export class Watch {
@@ -29,7 +27,7 @@ export class Watch {
   /** The first and the last change that the watch has not followed yet. */
   #changes: { readonly firstMs: Millis; lastMs: Millis } | undefined
   #alarmAtMs = NEVER
-  #retryMs = RETRY_MS_MIN
+  #retries = 0
 
   constructor(parts: WatchParts) {
     this.#parts = parts
@@ -58,7 +56,7 @@ export class Watch {
   }
 
   connectionLost(name: string): void {
-    if (this.has(name)) this.#updateWithin(this.#retryMs)
+    if (this.has(name)) this.#updateWithin(backOffMs(this.#retries))
     this.#parts.onLinkLost(name, this.has(name))
   }
 
@@ -85,8 +83,8 @@ export class Watch {
     this.#names = machine.watched?.() ?? []
     if (this.#names.length === 0) return
     const isComplete = this.#names.map(connect).every(Boolean)
-    const retryMs = Math.max(this.#retryMs, machine.size * FOLLOW_MS_PER_MEMBER)
-    this.#updateWithin(isComplete ? RETRY_MS_MAX : retryMs)
-    this.#retryMs = isComplete ? RETRY_MS_MIN : Math.min(2 * this.#retryMs, RETRY_MS_MAX)
+    const retryMs = Math.max(backOffMs(this.#retries), machine.size * FOLLOW_MS_PER_MEMBER)
+    this.#updateWithin(isComplete ? BACK_OFF_MS_MAX : retryMs)
+    this.#retries = isComplete ? 0 : this.#retries + 1
   }
 }

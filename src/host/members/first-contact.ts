@@ -1,6 +1,7 @@
 // Pings members after the join until one answers. A seed answers at the address that was dialled, which
 // does not show that the addresses that members advertise lead anywhere.
 
+import { backOffMs } from '../../core/base/back-off.ts'
 import type { Config, MemberView, Reads } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
@@ -99,7 +100,8 @@ export class FirstContact implements Part {
 
   #tryLater(): void {
     const { clock, config } = this.#parts
-    const waitMs = config.probeTimeoutMs * Math.min(1, FIRST_SHARE * 2 ** this.#pings++)
+    const { probeTimeoutMs } = config
+    const waitMs = backOffMs(this.#pings++, probeTimeoutMs * FIRST_SHARE, probeTimeoutMs)
     this.#alarm.set(clock.now() + Math.max(WAIT_MS_MIN, waitMs))
   }
 

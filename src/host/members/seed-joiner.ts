@@ -2,6 +2,7 @@
 // core asks, without end, so that a cluster that started with outdated names recovers. The core
 // dials and retries. If no name has an address, this file resolves them again with a back-off.
 
+import { backOffMs } from '../../core/base/back-off.ts'
 import type { JoinFailure, JoinTarget, Outcome } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
@@ -31,8 +32,6 @@ export interface JoiningParts {
   readonly onAllTried: () => void
 }
 
-const RETRY_FIRST_MS = 1_000
-const RETRY_MAX_MS = 30_000
 const REJECTIONS_MAX = 1024
 const OTHER_CLUSTER =
   'a seed runs, but cannot be joined, so there may be two clusters; compare label and keyring, or remove the seed'
@@ -43,7 +42,7 @@ export class Joining implements Part {
   readonly #stop = new AbortController()
   readonly #aloneAlarm: Alarm
   #mayStartAlone = false
-  #retryMs = RETRY_FIRST_MS
+  #retries = 0
   /** The present round. Aborted by the next one, and by `stop`. */
   #round = new AbortController()
   readonly #loggedByMessage = new Map<string, string>()
@@ -64,8 +63,8 @@ export class Joining implements Part {
 
   /** A member has found this node, so names without an address may have one now. */
   memberChanged({ change }: MemberChange): void {
-    if (change !== 'join' || this.#retryMs === RETRY_FIRST_MS || !this.#parts.hasOthers()) return
-    this.#retryMs = RETRY_FIRST_MS
+    if (change !== 'join' || this.#retries === 0 || !this.#parts.hasOthers()) return
+    this.#retries = 0
     this.run()
   }
 
@@ -109,7 +108,7 @@ export class Joining implements Part {
       this.#startAloneIfVacant()
       return
     }
-    this.#retryMs = RETRY_FIRST_MS
+    this.#retries = 0
     const rest = resolved.targets.filter((target) => !early.has(target))
     const unresolved = resolved.failures.map(({ seed }) => seed)
     const last = commands.outcome({ kind: 'seeds', seeds: rest, unresolved }, { signal })
@@ -157,8 +156,7 @@ export class Joining implements Part {
   }
 
   #retryLater(): void {
-    this.#retry.set(this.#parts.clock.now() + this.#retryMs)
-    this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MAX_MS)
+    this.#retry.set(this.#parts.clock.now() + backOffMs(this.#retries++))
   }
 
   #logUnresolved(failures: readonly UnresolvedSeed[]): void {

@@ -1,6 +1,7 @@
 // Chooses among the members that have a handler. Reads only the member table, and sends nothing. The
 // table may name a member too many; that one refuses the request, which then asks here again.
 
+import { BoundedMap } from '../../core/base/bounded-map.ts'
 import type { MemberView } from '../../core/index.ts'
 import type { RequestTarget } from '../api/messages-api.ts'
 import { Rendezvous } from '../base/rendezvous.ts'
@@ -32,7 +33,7 @@ export class Providers {
   /** Set once the application has asked for owners among them. */
   onChange: ((member: string) => void) | undefined
   readonly #parts: ProvidersParts
-  readonly #groupByKey = new Map<string, Group>()
+  readonly #groupByKey = new BoundedMap<string, Group>(GROUPS_MAX)
   #revision = 0
   #groupsMade = 0
 
@@ -75,8 +76,6 @@ export class Providers {
       known?.turn ?? this.#parts.firstTurn + this.#groupsMade++,
     )
     this.#groupByKey.set(key, group)
-    const [oldest = ''] = this.#groupByKey.keys()
-    if (this.#groupByKey.size > GROUPS_MAX) this.#groupByKey.delete(oldest)
     return group
   }
 

@@ -1,12 +1,11 @@
 // Counts invalid messages, and logs problems with messages: each kind once a minute at most.
 
-import type { Millis } from '../../core/index.ts'
+import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import type { Message } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { warnOfNames } from '../base/option-names.ts'
 
-const WARN_EVERY_MS = 60_000
 const TEXT = {
   invalid: 'refused a message that does not fit its type; compare the types on both members',
   headers: 'this member runs an earlier release, so it gets messages without headers; update it',
@@ -30,7 +29,7 @@ export interface MessageWarningsParts {
 export class MessageWarnings {
   invalidCount = 0
   readonly #parts: MessageWarningsParts
-  readonly #nextMsByKind = new Map<keyof typeof TEXT, Millis>()
+  readonly #logGate = new LogGate()
   /** A message counts once, however many listeners refuse it. */
   readonly #counted = new WeakSet<Message>()
 
@@ -51,9 +50,7 @@ export class MessageWarnings {
 
   warn(kind: keyof typeof TEXT, fields: Readonly<Record<string, string>>): void {
     const { clock, logger } = this.#parts
-    const nowMs = clock.now()
-    if (nowMs < (this.#nextMsByKind.get(kind) ?? nowMs)) return
-    this.#nextMsByKind.set(kind, nowMs + WARN_EVERY_MS)
+    if (this.#logGate.open(kind, clock.now(), MINUTE_MS) === undefined) return
     logger.warn(fields, TEXT[kind])
   }
 }

@@ -5,6 +5,7 @@
 // Votes and tentative claims may still be withdrawn. If a run gave up because of those, two runs could
 // each leave the job to the other.
 
+import { backOffMs } from '../../core/base/back-off.ts'
 import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
 import type { ClaimOptions } from '../api/once-api.ts'
 import { FEW } from '../hand-over/roster.ts'
@@ -160,8 +161,9 @@ export class Attempt {
     const { below, host, pauses } = this.#parts
     const startMs = host.clock.now()
     const yields = line === 'arriving' && this.#call.kind === 'lock'
-    let timeoutMs = ASK_MS
-    for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+    let shortfalls = 0
+    for (let retries = 0; ; retries++) {
+      const timeoutMs = backOffMs(shortfalls, ASK_MS, ASK_MS_MAX)
       const verdict = await this.#vote({ hasWon: false, yields, timeoutMs })
       const tookMs = host.clock.now() - startMs
       const isPatient = timeoutMs === ASK_MS_MAX
@@ -184,7 +186,8 @@ export class Attempt {
         if (outcome !== undefined && !isDoubtful) return outcome
       }
       if (isLast) return { kind: 'undecided' }
-      if (verdict.kind !== 'lost') timeoutMs = Math.min(2 * timeoutMs, ASK_MS_MAX)
+      if (verdict.kind !== 'lost') shortfalls++
+      const pauseMs = backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX)
       await pauses.pause(pauseMs / 2 + below(pauseMs / 2), this.#call)
     }
   }

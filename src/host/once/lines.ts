@@ -7,6 +7,7 @@
 // not used. It reads the key whenever a waiter enters, so a release just before that is not missed.
 // No request stays open. A line takes a new place when its parent changes, or its connection closes.
 
+import { backOffMs } from '../../core/base/back-off.ts'
 import type { Millis } from '../../core/index.ts'
 import type { Alarm } from '../base/clock.ts'
 import { fieldsOf, textOf } from '../hand-over/fields.ts'
@@ -45,7 +46,7 @@ interface Line {
   renewMs: Millis
   /** The root gives no further turn before this time. */
   nextTurnMs: Millis
-  retryMs: Millis
+  retries: number
 }
 
 export class Lines {
@@ -82,7 +83,7 @@ export class Lines {
     if (line === undefined || line.parent !== undefined) return
     line.nextTurnMs = 0
     if (change === 'withdrawn') this.#backOff(line)
-    else if (change === 'ended') line.retryMs = RETRY_MS_MIN
+    else if (change === 'ended') line.retries = 0
     this.#update(line)
   }
 
@@ -120,7 +121,7 @@ export class Lines {
       parent: undefined,
       renewMs: 0,
       nextTurnMs: 0,
-      retryMs: RETRY_MS_MIN,
+      retries: 0,
     }
     this.#lineByKey.set(key, line)
     line.untilMsByWaiter.set(waiter, untilMs)
@@ -207,8 +208,7 @@ export class Lines {
   }
 
   #backOff(line: Line): void {
-    line.nextTurnMs = this.#host.clock.now() + line.retryMs
-    line.retryMs = Math.min(2 * line.retryMs, TURN_MS)
+    line.nextTurnMs = this.#host.clock.now() + backOffMs(line.retries++, RETRY_MS_MIN, TURN_MS)
   }
 
   /** A turn uses up the place. Further waiters get a new one, behind those of other members. */

@@ -1,7 +1,7 @@
 // `singleton`: keeps one task running in the cluster. Each member that may run it waits for its lease
 // until it is stopped.
 
-import type { Millis } from '../../core/index.ts'
+import { BACK_OFF_MS_MAX, backOffMs } from '../../core/base/back-off.ts'
 import type { Activity } from '../activity/activity.ts'
 import type { NodeOnce, OnceRun, SingletonOptions } from '../api/once-api.ts'
 import { onAbort } from '../async/on-abort.ts'
@@ -9,9 +9,6 @@ import { checkSingleton } from './checks.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
 
-/** The pause after a task has thrown doubles between these times. A run that lasted the longer one resets it. */
-const BACK_OFF_MS_MIN = 1000
-const BACK_OFF_MS_MAX = 30_000
 /** After a task has thrown, other members get the first chance to run it. */
 const YIELD_MS = 200
 /** How often a node without the tags reads its own again. */
@@ -29,7 +26,8 @@ interface Task {
   readonly run: (run: OnceRun) => unknown
   readonly options: SingletonOptions
   readonly stopped: AbortSignal
-  backOffMs: Millis
+  /** Failures since the last run that lasted as long as the longest pause. */
+  retries: number
 }
 
 export class Singletons {
@@ -45,7 +43,7 @@ export class Singletons {
     const { ended } = this.#parts.leases.pauses
     if (ended !== undefined) throw ended
     const stop = new AbortController()
-    const task = { name, run, options, stopped: stop.signal, backOffMs: BACK_OFF_MS_MIN }
+    const task = { name, run, options, stopped: stop.signal, retries: 0 }
     const running = this.#keepRunning(task)
     return async () => {
       stop.abort()
@@ -105,7 +103,7 @@ export class Singletons {
       end(signal.aborted ? 'interrupted' : 'failed')
       if (signal.aborted) return
       lease.abort(error)
-      if (clock.now() - startMs >= BACK_OFF_MS_MAX) task.backOffMs = BACK_OFF_MS_MIN
+      if (clock.now() - startMs >= BACK_OFF_MS_MAX) task.retries = 0
       // The lease is kept meanwhile, so that the pause holds for the whole cluster.
       await this.#backOff(task, error)
     }
@@ -113,12 +111,12 @@ export class Singletons {
 
   async #backOff(task: Task, err: unknown): Promise<void> {
     const { host, pauses } = this.#parts.leases
-    const { backOffMs, name, stopped } = task
+    const { name, stopped } = task
+    const pauseMs = backOffMs(task.retries++)
     host.logger.error(
-      { singleton: name, backOffMs, err },
+      { singleton: name, backOffMs: pauseMs, err },
       'a singleton has failed; it starts again after a pause',
     )
-    task.backOffMs = Math.min(2 * backOffMs, BACK_OFF_MS_MAX)
-    await pauses.pause(backOffMs, { signal: stopped }).catch(() => {})
+    await pauses.pause(pauseMs, { signal: stopped }).catch(() => {})
   }
 }

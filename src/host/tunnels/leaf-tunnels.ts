@@ -4,6 +4,7 @@
 // A second tunnel from one address replaces the first if it has the same name. With another name, the
 // first may belong to an ended process. Only its answer to a ping shows that two leaves share the address.
 
+import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import type { Address, Command, Config, Millis, StreamId } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
@@ -33,7 +34,6 @@ interface Leaf {
 const CLOSED_TICKS = 3
 const SILENT_TICKS = 7
 const NAME_BYTES_MAX = 1024
-const WARN_EVERY_MS = 60_000
 const SHARED =
   'two workers advertise the same address, so members reach only one; give each its own advertise, such as another port'
 const EARLIER_RELEASE =
@@ -45,7 +45,7 @@ export class LeafTunnels {
   readonly #parts: LeafTunnelsParts
   readonly #alarm: Alarm
   readonly #leaves = new Map<Tunnel, Leaf>()
-  readonly #quietUntilMs = new Map<string, Millis>()
+  readonly #logGate = new LogGate()
 
   constructor(parts: LeafTunnelsParts) {
     this.#parts = parts
@@ -112,8 +112,7 @@ export class LeafTunnels {
 
   #warn(text: string, address: Address, names?: readonly string[]): void {
     const { clock, logger } = this.#parts
-    if (clock.now() < (this.#quietUntilMs.get(text) ?? 0)) return
-    this.#quietUntilMs.set(text, clock.now() + WARN_EVERY_MS)
+    if (this.#logGate.open(text, clock.now(), MINUTE_MS) === undefined) return
     logger.warn({ address: String(address), ...(names && { names: names.join(', ') }) }, text)
   }
 }

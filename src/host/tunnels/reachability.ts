@@ -6,6 +6,8 @@
 // port scans and processes on this host get through where members do not. After a failure, only a
 // trial counts.
 
+import { BoundedMap } from '../../core/base/bounded-map.ts'
+import { isDialled } from '../../core/base/stream-ids.ts'
 import {
   type Address,
   type Config,
@@ -57,7 +59,7 @@ export class Reachability {
   readonly #alarm: Alarm
   readonly #random: Random
   /** The sources of the latest accepted connections. */
-  readonly #accepted = new Map<StreamId, Address>()
+  readonly #accepted = new BoundedMap<StreamId, Address>(ACCEPTED_MAX)
   #state: 'waiting' | 'ticking' | 'stopped'
   #known: 'nothing' | 'reached from this host' | 'unreachable' = 'nothing'
   /** The address that last accepted a connection of this node. Others may be workers too. */
@@ -79,15 +81,13 @@ export class Reachability {
 
   opened({ stream, peer }: Extract<StreamInput, { kind: 'opened' }>): void {
     if (this.#state === 'stopped') return
-    if (stream % 2 === 1) {
+    if (isDialled(stream)) {
       this.#dialled = peer
       return
     }
     // On loopback all members are local, so any connection shows that they get through.
     if (this.#known === 'nothing' && isLoopback(this.#parts.ownAddress())) return this.stop()
     if (this.#trial !== undefined) this.#trial.hasConnection = true
-    const [oldest] = this.#accepted.keys()
-    if (oldest !== undefined && this.#accepted.size === ACCEPTED_MAX) this.#accepted.delete(oldest)
     this.#accepted.set(stream, peer)
   }
 

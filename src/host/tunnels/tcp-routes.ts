@@ -1,6 +1,8 @@
 // Remembers the addresses whose packets must go by TCP, and logs the changes.
 
-import type { Address, AddressKey, Config, Millis } from '../../core/index.ts'
+import { BoundedMap } from '../../core/base/bounded-map.ts'
+import { LogGate } from '../../core/base/log-gate.ts'
+import type { Address, AddressKey, Config } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
 import type { TunnelPeers } from './tunnel-peers.ts'
@@ -28,14 +30,15 @@ const QUIET_MS = 10_000
 
 export class TcpRoutes {
   readonly #parts: TcpRoutesParts
-  readonly #causes = new Map<AddressKey, TcpCause>()
-  readonly #quietUntilMs = new Map<keyof typeof LINES, Millis>()
+  readonly #causes: BoundedMap<AddressKey, TcpCause>
+  readonly #logGate = new LogGate()
   #datagramMs = Number.NEGATIVE_INFINITY
   /** No datagram arrives at all. Finding that out for each member would take a probe for each. */
   #isAllBlocked = false
 
   constructor(parts: TcpRoutesParts) {
     this.#parts = parts
+    this.#causes = new BoundedMap(parts.config.membersMax)
   }
 
   causeOf({ key }: Address): TcpCause | undefined {
@@ -50,8 +53,6 @@ export class TcpRoutes {
   useTcp(address: Address, cause: TcpCause): void {
     const { clock, config } = this.#parts
     if (this.#causes.get(address.key) === cause) return
-    const [oldest] = this.#causes.keys()
-    if (oldest !== undefined && this.#causes.size >= config.membersMax) this.#causes.delete(oldest)
     this.#causes.set(address.key, cause)
     const isSilent = clock.now() - this.#datagramMs > config.probeIntervalMs + config.probeTimeoutMs
     if (cause === 'blocked' && isSilent) this.#isAllBlocked = true
@@ -65,8 +66,7 @@ export class TcpRoutes {
   #log(line: keyof typeof LINES, address: Address): void {
     const { clock, logger, peers } = this.#parts
     const [level, text] = LINES[line]
-    const isQuiet = clock.now() < (this.#quietUntilMs.get(line) ?? 0)
-    if (!isQuiet) this.#quietUntilMs.set(line, clock.now() + QUIET_MS)
+    const isQuiet = this.#logGate.open(line, clock.now(), QUIET_MS) === undefined
     logger[isQuiet ? 'debug' : level](
       { name: peers.at(address)?.name, address: String(address) },
       text,

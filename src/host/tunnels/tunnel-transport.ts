@@ -1,6 +1,7 @@
 // The transport that the core and the links use. It wraps that of the platform, and leads packets and
 // streams through tunnels where the network does not carry them (decision 22).
 
+import { streamIds } from '../../core/base/stream-ids.ts'
 import {
   type Address,
   type Command,
@@ -39,8 +40,6 @@ interface TunnelTransportParts {
   readonly onFailure: (error: unknown) => void
 }
 
-/** Odd, as for all dialled streams, and far above those of the core and of links. */
-const FIRST_STREAM = 2 ** 42 + 1
 const TICK_MS_MIN = 1000
 
 export class TunnelTransport implements Required<Transport> {
@@ -57,7 +56,6 @@ export class TunnelTransport implements Required<Transport> {
   readonly #trials: TrialDials
   readonly #streams = new TunnelledStreams((input) => this.#listener(input))
   #listener: TransportListener = () => {}
-  #dialled = 0
 
   constructor(parts: TunnelTransportParts) {
     const { config, machine, transport } = parts
@@ -70,7 +68,7 @@ export class TunnelTransport implements Required<Transport> {
       isTcpOnly: () => config.tcpOnly || this.#outbound.isOn,
       tickMs: Math.max(TICK_MS_MIN, 2 * config.probeTimeoutMs),
       ownAddress: () => machine.memberView(config.name)?.address ?? config.advertise,
-      takeStreamId: () => FIRST_STREAM + 2 * this.#dialled++,
+      takeStreamId: streamIds('tunnel'),
     }
     const pool = new TunnelPool({
       ...shared,

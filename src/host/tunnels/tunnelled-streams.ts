@@ -1,21 +1,19 @@
 // Streams to a member that accepts no connections. They run inside the tunnel that it has opened, and
 // look like any other stream to the core and to links.
 
+import { streamIds } from '../../core/base/stream-ids.ts'
 import type { StreamId } from '../../core/index.ts'
 import type { TransportListener } from '../base/transport.ts'
 import { NO_BYTES } from '../links/parcel.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
 
-/** Even, as for all accepted streams, and far above those of the transport. */
-const FIRST_ACCEPTED = 2 ** 41
-
 export class TunnelledStreams {
   readonly #report: TransportListener
   readonly #places = new Map<StreamId, { readonly tunnel: Tunnel; readonly number: number }>()
   readonly #byTunnel = new Map<Tunnel, Map<number, StreamId>>()
   #lastNumber = 0
-  #lastAccepted = FIRST_ACCEPTED
+  readonly #nextAccepted = streamIds('acceptedInTunnel')
 
   constructor(report: TransportListener) {
     this.#report = report
@@ -60,9 +58,9 @@ export class TunnelledStreams {
   }
 
   #accept(tunnel: Tunnel, number: number): void {
-    this.#lastAccepted += 2
-    this.#add(this.#lastAccepted, tunnel, number)
-    this.#report({ kind: 'opened', stream: this.#lastAccepted, peer: tunnel.address })
+    const stream = this.#nextAccepted()
+    this.#add(stream, tunnel, number)
+    this.#report({ kind: 'opened', stream, peer: tunnel.address })
   }
 
   #add(stream: StreamId, tunnel: Tunnel, number: number): void {

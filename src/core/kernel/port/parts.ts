@@ -4,6 +4,7 @@
 // There is one such object for each node. Each service keeps its data in one more field of it, which
 // no type of the kernel names.
 
+import type { LogGate } from '../../base/log-gate.ts'
 import type { Random } from '../../base/random.ts'
 import type { Timers } from '../../base/timers.ts'
 import type { TokenBucket } from '../../base/token-bucket.ts'
@@ -34,7 +35,7 @@ import type { JoinFlood } from '../tables/join-flood.ts'
 import type { Questions } from '../tables/open-queries.ts'
 import type { Exchange, Exchanges } from '../tables/open-streams.ts'
 import type { Seeds } from '../tables/seeds.ts'
-import type { Counters, LogGate } from './counters.ts'
+import type { Counters } from './counters.ts'
 import type { Facts, LeaveStep, News } from './news.ts'
 import type { Outbox } from './outbox.ts'
 import type { ViewChecksum } from './views.ts'

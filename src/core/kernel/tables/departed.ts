@@ -3,6 +3,7 @@
 // have been an impostor. Bounded in number and age.
 
 import type { Address } from '../../base/address.ts'
+import { BoundedMap } from '../../base/bounded-map.ts'
 import type { MemberView, Millis } from '../../contract/io.ts'
 import { LostMembers } from './lost-members.ts'
 
@@ -19,8 +20,8 @@ interface Former {
 
 export class Departed {
   readonly lost = new LostMembers()
-  readonly #viewByName = new Map<string, MemberView>()
-  readonly #formerByName = new Map<string, readonly Former[]>()
+  readonly #viewByName = new BoundedMap<string, MemberView>(DEPARTED_MAX)
+  readonly #formerByName = new BoundedMap<string, readonly Former[]>(MOVED_MAX)
 
   get views(): IterableIterator<MemberView> {
     return this.#viewByName.values()
@@ -39,13 +40,7 @@ export class Departed {
     if (status === 'dead')
       this.lost.add({ name, address, sinceMs, aliveSinceMs, isUnseen: seenMs === undefined })
     else this.lost.remove(name)
-    this.#viewByName.delete(view.name)
-    this.#viewByName.set(view.name, view)
-    if (this.#viewByName.size <= DEPARTED_MAX) return undefined
-    const oldest = this.#viewByName.values().next()
-    if (oldest.done === true) return undefined
-    this.#viewByName.delete(oldest.value.name)
-    return oldest.value
+    return this.#viewByName.setNewest(name, view)
   }
 
   /** Whether this incarnation of `name`, or a later one, died or left at `address`. */
@@ -67,15 +62,10 @@ export class Departed {
     const others = (this.#formerByName.get(name) ?? []).filter(({ address }) => {
       return !address.equals(from)
     })
-    this.#formerByName.delete(name)
-    this.#formerByName.set(
+    this.#formerByName.setNewest(
       name,
       [{ address: from, untilMs: now + DEPARTED_KEPT_MS }, ...others].slice(0, FORMER_MAX),
     )
-    const oldest = this.#formerByName.keys().next()
-    if (this.#formerByName.size > MOVED_MAX && oldest.done !== true) {
-      this.#formerByName.delete(oldest.value)
-    }
   }
 
   /** Earlier addresses of a name, the latest first. */

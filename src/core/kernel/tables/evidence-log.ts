@@ -1,13 +1,14 @@
 // Stores the evidence about members for `why`: each observation with its author and time. Bounded
 // for each member and in total; the oldest entries are dropped first.
 
+import { BoundedMap } from '../../base/bounded-map.ts'
 import type { Evidence } from '../../contract/io.ts'
 
 const ENTRIES_MAX = 64
 const CASES_MAX = 10_000
 
 export class EvidenceLog {
-  readonly #caseByName = new Map<string, Evidence[]>()
+  readonly #caseByName = new BoundedMap<string, Evidence[]>(CASES_MAX)
 
   /** The evidence about `name`, oldest first. */
   about(name: string): readonly Evidence[] {
@@ -17,7 +18,6 @@ export class EvidenceLog {
   add(name: string, evidence: Evidence): void {
     const known = this.#caseByName.get(name)
     if (known === undefined) {
-      this.#makeRoom()
       this.#caseByName.set(name, [evidence])
       return
     }
@@ -27,11 +27,5 @@ export class EvidenceLog {
 
   close(name: string): void {
     this.#caseByName.delete(name)
-  }
-
-  #makeRoom(): void {
-    if (this.#caseByName.size < CASES_MAX) return
-    const oldest = this.#caseByName.keys().next()
-    if (oldest.done !== true) this.#caseByName.delete(oldest.value)
   }
 }

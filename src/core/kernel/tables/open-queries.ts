@@ -1,5 +1,6 @@
 // The open questions to other members, with the members that have not answered yet.
 
+import { BoundedMap } from '../../base/bounded-map.ts'
 import type {
   CommandId,
   EventId,
@@ -49,7 +50,7 @@ export type Question = ViewQuestion | EventQuestion | CaseQuestion | KeyQuestion
 const OPEN_MAX = 64
 
 export class Questions {
-  readonly #questionById = new Map<number, Question>()
+  readonly #questionById = new BoundedMap<number, Question>(OPEN_MAX)
   #id = 0
 
   /**
@@ -57,13 +58,7 @@ export class Questions {
    */
   open(question: Question): { readonly id: number; readonly crowdedOut: Question | undefined } {
     this.#id = (this.#id + 1) >>> 0
-    this.#questionById.set(this.#id, question)
-    const oldest = this.#questionById.entries().next()
-    if (this.#questionById.size <= OPEN_MAX || oldest.done === true) {
-      return { id: this.#id, crowdedOut: undefined }
-    }
-    this.#questionById.delete(oldest.value[0])
-    return { id: this.#id, crowdedOut: oldest.value[1] }
+    return { id: this.#id, crowdedOut: this.#questionById.setNewest(this.#id, question) }
   }
 
   find(id: number): Question | undefined {

@@ -2,6 +2,7 @@
 // streams.ts and table-merge.ts do the work.
 
 import type { Address } from '../../base/address.ts'
+import { streamIds } from '../../base/stream-ids.ts'
 import type { CommandId, JoinFailure, JoinTarget, StreamId } from '../../contract/io.ts'
 import type { NodeState, StreamMessage } from '../../wire/messages.ts'
 import type { StreamReader } from '../../wire/stream.ts'
@@ -77,7 +78,7 @@ export class Exchanges {
   readonly #exchangeByStream = new Map<StreamId, Exchange>()
   readonly merges: Merge[] = []
   readonly busy = new Set<StreamId>()
-  #nextDialled = 1
+  readonly takeStreamId = streamIds('core')
   #accepted = 0
 
   get size(): number {
@@ -115,13 +116,6 @@ export class Exchanges {
       if (purpose.kind === 'accepted' && other.host === peer.host) count++
     }
     return count
-  }
-
-  /** The id of the next stream we dial: odd. */
-  takeStreamId(): StreamId {
-    const stream = this.#nextDialled
-    this.#nextDialled += 2
-    return stream
   }
 
   add(exchange: Exchange): void {

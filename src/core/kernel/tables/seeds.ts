@@ -1,11 +1,10 @@
 // The configured seeds, and the delay between tries to join them. The delay doubles from 1 s to 30
 // s; tries never end.
 
+import { BACK_OFF_MS_MIN, backOffMs } from '../../base/back-off.ts'
 import type { JoinTarget, Millis } from '../../contract/io.ts'
 import { Joins } from './join-queue.ts'
 
-const FIRST_RETRY_MS = 1000
-const LAST_RETRY_MS = 30_000
 /** A seed that closes more connections than this is not busy, but has another key or label. */
 const BUSY_TRIES_MAX = 16
 
@@ -77,9 +76,11 @@ export class Seeds {
   nextDelayMs(chance: number): Millis {
     const isBusy = this.#wasTurnedAway && this.#attempts < BUSY_TRIES_MAX
     this.#wasTurnedAway = false
-    const delay = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#attempts)
+    const delay = backOffMs(this.#attempts)
     this.#attempts = Math.min(this.#attempts + 1, BUSY_TRIES_MAX)
-    return isBusy ? FIRST_RETRY_MS * (0.25 + chance * this.#attempts) : delay * (0.9 + 0.2 * chance)
+    return isBusy
+      ? BACK_OFF_MS_MIN * (0.25 + chance * this.#attempts)
+      : delay * (0.9 + 0.2 * chance)
   }
 
   succeeded(): void {
