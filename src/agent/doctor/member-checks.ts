@@ -1,6 +1,7 @@
 // Checks of data that the agent already has: members, options, counters. All are pure functions
 // from facts to findings.
 
+import { isLoopbackHost } from '../../core/base/address.ts'
 import { hearsayVersion, withOffers } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import { metricOf } from '../http/agent-side.ts'
@@ -293,8 +294,4 @@ function alertmanagerOrder({ self, members }: AgentFacts): readonly Finding[] {
   return [
     warning('alertmanager', message, 'choose a name that sorts last, such as --name z-hearsay'),
   ]
-}
-
-function isLoopbackHost(host: string): boolean {
-  return host === '::1' || host.startsWith('127.')
 }

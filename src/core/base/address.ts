@@ -117,3 +117,8 @@ function longestZeroRun(groups: readonly number[]): { at: number; length: number
   }
   return best
 }
+
+/** Takes the `host` of an address, not a name. */
+export function isLoopbackHost(host: string): boolean {
+  return host === '::1' || host.startsWith('127.')
+}

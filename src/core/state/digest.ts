@@ -2,13 +2,14 @@
 // fingerprint is a salted sum over all records in a range of places, so that equal ranges cost
 // seven bytes, however many feeds lie in them (range-based set reconciliation, Meyer 2022).
 
+import { mix } from '../base/hash.ts'
 import type { Reach } from '../wire/acknowledgement.ts'
 import type { Fingerprint, PlaceRange } from '../wire/state-messages.ts'
 import type { FeedRecord, Place } from '../wire/state-parts.ts'
 import { SHARED_CHANNEL } from './feed-id.ts'
 import type { Feed, FeedIndex, Scope } from './feed-index.ts'
 import type { FeedSummary } from './packed-feeds.ts'
-import { isIn, mix, sixteenthsOf, WHOLE_SPACE } from './place.ts'
+import { isIn, sixteenthsOf, WHOLE_SPACE } from './place.ts'
 import type { Store } from './store.ts'
 
 const TWO_32 = 4_294_967_296

@@ -1,6 +1,7 @@
 // The place of a feed in the space that anti-entropy divides into ranges: a 64-bit hash of its key,
 // as two numbers of 32 bits. A range has all places that begin with the same hexadecimal digits.
 
+import { fnv, mix } from '../base/hash.ts'
 import type { PlaceRange } from '../wire/state-messages.ts'
 import type { Place } from '../wire/state-parts.ts'
 
@@ -11,20 +12,6 @@ export const ALL_SIXTEENTHS = 0xffff
 /** The place of a feed, by its `feedKeyOf`. It must be the same in every release. */
 export function placeOf(feedKey: string): Place {
   return { high: mix(fnv(feedKey)) >>> 0, low: mix(fnv(feedKey, 0x9747b28c)) >>> 0 }
-}
-
-/** The FNV-1a hash of the UTF-16 units of a text. */
-export function fnv(text: string, seed = 0x811c9dc5): number {
-  let hash = seed
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)
-  return hash
-}
-
-/** The last step of MurmurHash3: each bit of the input changes about half of the output. */
-export function mix(value: number): number {
-  let hash = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
-  return hash ^ (hash >>> 16)
 }
 
 /** Negative if `one` comes first, positive if `other` does. */

@@ -3,15 +3,14 @@
 // order, and repeatedly: the result is the same. The store decides which deltas are applied.
 
 import { EMPTY } from '../base/bytes.ts'
+import { fnv } from '../base/hash.ts'
 import { utf8Length } from '../base/text.ts'
 import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
 import type { Resume } from '../wire/state-pull.ts'
 import { type Entry, type KeyChange, type ReceivedEntry, wireEntry } from './entry.ts'
 import type { FeedId } from './feed-id.ts'
-import { fnv } from './place.ts'
 import { NO_RANGES, withRange } from './ranges-above-gaps.ts'
-import type { Amount } from './room.ts'
-import { isPage, minus, NO_AMOUNT, plus } from './room.ts'
+import { type Amount, isPage, minus, NO_AMOUNT, plus } from './room.ts'
 import { VersionOrder } from './version-order.ts'
 
 const GAPS_MAX = 64

@@ -2,10 +2,10 @@
 // of all slots of that key. Rows change with the feeds, so that a read only looks up one row.
 
 import { EMPTY, equalBytes } from '../base/bytes.ts'
+import { fnv, mix } from '../base/hash.ts'
 import type { KeyChange } from './entry.ts'
 import { type Lattice, type Lattices, leaseHolder } from './lattices/index.ts'
 import { type SlotPlace, slotKey, slotPlace } from './lattices/slot-key.ts'
-import { fnv, mix } from './place.ts'
 
 /** The slots of one key. */
 export interface SlotRow extends SlotPlace {

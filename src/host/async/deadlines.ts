@@ -3,6 +3,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import { NEVER } from '../base/deadline.ts'
 
 export interface Expiring {
   readonly deadlineMs: Millis
@@ -12,7 +13,6 @@ export interface Expiring {
   expire(): void
 }
 
-const NEVER = Number.POSITIVE_INFINITY
 const deadlinesByClock = new WeakMap<Clock, Deadlines>()
 
 export class Deadlines {

@@ -2,6 +2,8 @@
 // own it. When a member goes, only its own keys move. The scores are part of the public contract:
 // members of different releases must find the same owner, so this function never changes.
 
+import { mix } from '../../core/base/hash.ts'
+
 /** Two 32-bit hashes of a text, so that two names practically never have the same pair. */
 interface Hash {
   readonly low: number
@@ -18,13 +20,6 @@ export function hashOf(text: string): Hash {
     high = Math.imul(high ^ unit, 0x5f356495)
   }
   return { low: mix(low ^ text.length), high: mix(high ^ (low >>> 16)) }
-}
-
-/** Makes every bit of the result depend on every bit of the value. */
-export function mix(value: number): number {
-  let mixed = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
-  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)
-  return mixed ^ (mixed >>> 16)
 }
 
 /** The members that may own keys. */

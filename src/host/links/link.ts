@@ -6,6 +6,7 @@ import type { Address, CloseReason, Millis, StreamId } from '../../core/index.ts
 import type { Greeting, WireSettings } from '../../core/wire/index.ts'
 import { IGNORED, type Settle } from '../async/waiting.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import { NEVER } from '../base/deadline.ts'
 import type { Transport } from '../base/transport.ts'
 import type { Connection } from './connection.ts'
 import { notTaken, REASON_TEXT } from './errors.ts'
@@ -54,7 +55,6 @@ export interface LinkParts extends LinkUser {
   readonly remembersMs: () => Millis
 }
 
-const NEVER = Number.POSITIVE_INFINITY
 const REDIAL_MS = [50, 250, 1000] as const
 /** Without any answer to a written message for so long, another stream is tried. */
 const STALL_MS = 5000

@@ -3,7 +3,8 @@
 
 import { BACK_OFF_MS_MAX, backOffMs } from '../../core/base/back-off.ts'
 import type { Millis, Reads } from '../../core/index.ts'
-import type { Alarm, Clock } from '../base/clock.ts'
+import type { Clock } from '../base/clock.ts'
+import { Deadline } from '../base/deadline.ts'
 
 export interface WatchParts {
   readonly clock: Clock
@@ -18,20 +19,18 @@ export interface WatchParts {
 const FOLLOW_MS_PER_MEMBER = 10
 /** The watch also follows when no member has changed for this long. */
 const QUIET_MS = 1000
-const NEVER = Number.POSITIVE_INFINITY
 
 export class Watch {
   readonly #parts: WatchParts
-  readonly #alarm: Alarm
+  readonly #alarm: Deadline
   #names: readonly string[] = []
   /** The first and the last change that the watch has not followed yet. */
   #changes: { readonly firstMs: Millis; lastMs: Millis } | undefined
-  #alarmAtMs = NEVER
   #retries = 0
 
   constructor(parts: WatchParts) {
     this.#parts = parts
-    this.#alarm = parts.clock.alarm(() => this.#update())
+    this.#alarm = new Deadline(parts.clock, () => this.#update())
   }
 
   has(name: string): boolean {
@@ -61,22 +60,16 @@ export class Watch {
   }
 
   stop(): void {
-    // No later update is due sooner, so none sets the alarm again.
-    this.#alarmAtMs = -NEVER
-    this.#alarm.clear()
+    this.#alarm.stop()
   }
 
   #updateWithin(delayMs: Millis): void {
-    const atMs = this.#parts.clock.now() + delayMs
-    if (atMs >= this.#alarmAtMs) return
-    this.#alarmAtMs = atMs
-    this.#alarm.set(atMs)
+    this.#alarm.by(this.#parts.clock.now() + delayMs)
   }
 
   /** Connections to former neighbours close when they are idle, as all others do. */
   #update(): void {
     const { connect, machine } = this.#parts
-    this.#alarmAtMs = NEVER
     const waitMs = this.#followsInMs()
     if (waitMs >= 1) return this.#updateWithin(waitMs)
     this.#changes = undefined

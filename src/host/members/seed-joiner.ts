@@ -2,6 +2,7 @@
 // core asks, without end, so that a cluster that started with outdated names recovers. The core
 // dials and retries. If no name has an address, this file resolves them again with a back-off.
 
+import { isLoopbackHost } from '../../core/base/address.ts'
 import { backOffMs } from '../../core/base/back-off.ts'
 import type { JoinFailure, JoinTarget, Outcome } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
@@ -217,6 +218,5 @@ function namesPort({ seed, reason }: JoinFailure): boolean {
  */
 function isNobody({ reason, address }: JoinFailure): boolean {
   if (reason === 'self') return true
-  const isLoopback = address.host === '::1' || address.host.startsWith('127.')
-  return reason === 'refused' && isLoopback
+  return reason === 'refused' && isLoopbackHost(address.host)
 }

@@ -2,7 +2,8 @@
 // each further character holds six bits. Missing characters count as full, so a filter may be cut
 // to fit. Members of all releases must compute the same bits.
 
-import { hashOf, mix } from '../base/rendezvous.ts'
+import { mix } from '../../core/base/hash.ts'
+import { hashOf } from '../base/rendezvous.ts'
 
 const BITS_PER_CHARACTER = 6
 const BITS_PER_NAME = 8

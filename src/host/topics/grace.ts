@@ -3,7 +3,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
-import { Deadline } from './deadline.ts'
+import { Deadline } from '../base/deadline.ts'
 
 /** A connection, its greeting and the lists take about half as many round trips. */
 const STEPS = 8

@@ -6,11 +6,11 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
+import { type Deadline, NEVER } from '../base/deadline.ts'
 import type { QueueSize } from '../links/limits.ts'
 import type { Verdict } from '../links/verdict.ts'
 import type { Channels } from '../messages/channels.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
-import { type Deadline, NEVER } from './deadline.ts'
 import type { Gaps } from './gaps.ts'
 import type { Stamp } from './stamp.ts'
 import type { Position } from './update.ts'

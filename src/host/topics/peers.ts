@@ -6,11 +6,11 @@
 // outlive idle connections: whichever side loses one begins the next, and a restart shows in the marks.
 
 import type { Change, MemberView, Millis } from '../../core/index.ts'
+import { Deadline, NEVER } from '../base/deadline.ts'
 import type { Links } from '../links/links.ts'
 import type { SessionEnd } from '../links/session.ts'
 import { PING_AWAITED_MS } from '../messages/requests.ts'
 import type { Sender } from '../messages/sender.ts'
-import { Deadline, NEVER } from './deadline.ts'
 import type { Gaps } from './gaps.ts'
 import { Peer, type PeerParts } from './peer.ts'
 import type { Roles } from './roles.ts'

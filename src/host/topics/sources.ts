@@ -6,13 +6,13 @@
 // the first message of a further topic just before its end, so all topics get a gap.
 
 import type { Change, MemberView, Millis } from '../../core/index.ts'
+import { Deadline, NEVER } from '../base/deadline.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
 import type { SessionEnd } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
 import type { Channels } from '../messages/channels.ts'
 import type { Batch } from './batch.ts'
-import { Deadline, NEVER } from './deadline.ts'
 import { type Arrival, Inbox, type InboxParts } from './inbox.ts'
 import type { Roles } from './roles.ts'
 import type { Update } from './update.ts'

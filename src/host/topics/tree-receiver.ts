@@ -3,11 +3,11 @@
 
 import type { Millis, Notice } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
+import { Deadline, NEVER } from '../base/deadline.ts'
 import type { LargeEvents } from '../large-events/large-events.ts'
 import type { MessageLimits } from '../links/limits.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import { decodeBatch, FORM } from './batch.ts'
-import { Deadline, NEVER } from './deadline.ts'
 import type { Gaps } from './gaps.ts'
 import { MISSING_MS } from './inbox.ts'
 import type { Sources } from './sources.ts'

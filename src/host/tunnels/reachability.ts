@@ -6,6 +6,7 @@
 // port scans and processes on this host get through where members do not. After a failure, only a
 // trial counts.
 
+import { isLoopbackHost } from '../../core/base/address.ts'
 import { BoundedMap } from '../../core/base/bounded-map.ts'
 import { isDialled } from '../../core/base/stream-ids.ts'
 import {
@@ -86,7 +87,8 @@ export class Reachability {
       return
     }
     // On loopback all members are local, so any connection shows that they get through.
-    if (this.#known === 'nothing' && isLoopback(this.#parts.ownAddress())) return this.stop()
+    if (this.#known === 'nothing' && isLoopbackHost(this.#parts.ownAddress().host))
+      return this.stop()
     if (this.#trial !== undefined) this.#trial.hasConnection = true
     this.#accepted.set(stream, peer)
   }
@@ -185,10 +187,6 @@ export class Reachability {
   }
 
   #isLocal(address: Address): boolean {
-    return address.host === this.#parts.ownAddress().host || isLoopback(address)
+    return address.host === this.#parts.ownAddress().host || isLoopbackHost(address.host)
   }
-}
-
-function isLoopback({ host }: Address): boolean {
-  return host.startsWith('127.') || host === '::1'
 }

@@ -2,6 +2,7 @@
 // the few feeds in which they differ. Each feed adds a hash of its last event number to one bucket.
 // A bucket hides a difference once in 256 times; the next summary has another salt, and reveals it.
 
+import { mix } from '../../base/hash.ts'
 import type { DigestItem, EventSummary } from '../../wire/event-messages.ts'
 
 const BUCKETS = 256
@@ -12,8 +13,8 @@ type Item = Pick<DigestItem, 'generation' | 'last'>
 export function summarize(items: readonly Item[], salt: number, buckets = BUCKETS): EventSummary {
   const sums = new Uint8Array(buckets)
   for (const { generation, last } of items) {
-    const hash = mix(generation ^ salt)
-    sums[hash % buckets] = (sums[hash % buckets] ?? 0) + mix(hash + last)
+    const hash = unsignedMix(generation ^ salt)
+    sums[hash % buckets] = (sums[hash % buckets] ?? 0) + unsignedMix(hash + last)
   }
   return { kind: 'summary', salt, sums }
 }
@@ -26,12 +27,7 @@ export function differingItems<T extends Item>(
   const own = summarize(items, salt, sums.length).sums
   const differs = (bucket: number) => own[bucket] !== sums[bucket]
   if (!sums.some((_, bucket) => differs(bucket))) return undefined
-  return items.filter(({ generation }) => differs(mix(generation ^ salt) % sums.length))
+  return items.filter(({ generation }) => differs(unsignedMix(generation ^ salt) % sums.length))
 }
 
-/** Each bit of the result depends on all 32 bits of the value. */
-function mix(value: number): number {
-  const once = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
-  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35)
-  return (twice ^ (twice >>> 16)) >>> 0
-}
+const unsignedMix = (value: number) => mix(value) >>> 0

@@ -2,6 +2,7 @@
 // They are small on purpose: a cluster of a thousand members holds a million of them.
 
 import type { Address } from '../../base/address.ts'
+import { fnv, mix } from '../../base/hash.ts'
 import type { Suspicion } from './suspicion.ts'
 
 export type MemberStatus = 'alive' | 'suspect' | 'dead' | 'left'
@@ -100,9 +101,5 @@ const NO_BYTES = new Uint8Array(0)
 
 /** FNV-1a with a final mix: spreads similar names evenly over 0 … 2³²−1. */
 function placeOf(name: string): number {
-  let hash = 0x811c9dc5
-  for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193)
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
-  return (hash ^ (hash >>> 16)) >>> 0
+  return mix(fnv(name)) >>> 0
 }

@@ -1,7 +1,7 @@
 // An alarm that rings at the earliest of the times that it was given.
 
 import type { Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../base/clock.ts'
+import type { Alarm, Clock } from './clock.ts'
 
 export const NEVER = Number.POSITIVE_INFINITY
 
