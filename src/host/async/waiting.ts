@@ -45,6 +45,7 @@ export function wait<T>(parts: WaitParts<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const one = new NamedWait<T>(parts, { resolve, reject })
     one.onEnd = begin(bound(one))
+    // If `begin` has settled at once, the wait ended before it had this function to call.
     if (one.hasEnded) one.onEnd()
     else one.limit(clock, waiting)
   })

@@ -4,6 +4,11 @@
 //
 // Among few members, each one asks all others. Among many, it presumes that each member has the table,
 // and asks only those that it needs. A newcomer then waits for its rows instead of asking for them.
+//
+// A table is unused, joining, open or closed. It is filling while it joins or expects rows, and
+// callers can wait for that to end. Invariant: a node that leaves takes no rows and says so, so their
+// sender keeps them. Otherwise two leaving members could hand a row to each other. A status is ignored
+// if other news of its member came while it was under way, since it may be that of an earlier process.
 
 import type { Millis } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'

@@ -1,5 +1,11 @@
-// Sends rows to those of their owners that may lack them, one batch at a time. A row counts as placed
-// only when all of them have confirmed it.
+// Sends rows to those of their owners that may lack them, one batch at a time. Keepers are the members
+// that have the table, and the owners of a row are the keepers nearest to its key. A placement is the
+// set of keepers at one moment. Each change makes a new object, so `===` compares placements.
+//
+// A row is unplaced, sent or placed; `row.placed` is the placement whose owners have it. Invariant:
+// the mover drops a row only after each member that it was sent to has confirmed it. The row may
+// change while it is under way. `changed` then takes it out of `#sent`, so that the confirmation of
+// the old value neither places nor drops the new one.
 
 import { type Keepers, ownersIn, type Placement } from './keepers.ts'
 import { FEW } from './roster.ts'
@@ -39,14 +45,14 @@ export class Mover<Row extends Placed> {
     void this.#run()
   }
 
-  /** Notes that a row has changed here. With `isPlaced`, its other owners get that change in another way. */
-  changed(key: string, isPlaced: boolean): void {
+  /** Notes that a row has changed here. With `isAtOwners`, its other owners get that change in another way. */
+  changed(key: string, isAtOwners: boolean): void {
     const { keepers, table } = this.#parts
     this.#sent.delete(key)
     const row = table.get(key)
     if (row === undefined) return
-    row.placed = isPlaced ? keepers.placement : undefined
-    if (isPlaced) return
+    row.placed = isAtOwners ? keepers.placement : undefined
+    if (isAtOwners) return
     this.#changed.add(key)
     void this.#run()
   }
@@ -95,6 +101,7 @@ export class Mover<Row extends Placed> {
       if (!(await send(owner, moved))) for (const key of moved) this.#sent.delete(key)
     })
     await Promise.all(sending)
+    // Rows that have changed or were refused during the wait are no longer in `#sent`.
     for (const [key, row] of this.#sent) {
       row.placed = placement
       if (foreign.has(key)) table.drop?.(key)
@@ -114,6 +121,7 @@ export class Mover<Row extends Placed> {
     if (!isCommon && placed.keeperByName.has(selfName) && !now.keeperByName.has(selfName))
       return others
     const before = new Set(ownersIn(placed, key, table.copies(row)))
+    // A member that has restarted has another keeper object, and none of its rows.
     const isSame = (name: string) => placed.keeperByName.get(name) === now.keeperByName.get(name)
     return others.filter((owner) => !before.has(owner) || !isSame(owner))
   }

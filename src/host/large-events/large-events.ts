@@ -1,5 +1,10 @@
 // Events that do not fit into a packet. A small event announces them, and each member fetches the
 // payload from a member that holds it. So the author need not send a copy to each member.
+//
+// An event of this node waits for room, is stored, and is then announced. Invariant: its payload is
+// stored before any member learns its id. The author may leave before others have fetched it, so a
+// leaving node hands its recent payloads over. A receiver that is leaving too says so, and the next
+// member is asked.
 
 import type { Message } from '../api/messages-api.ts'
 import type { Settle } from '../async/waiting.ts'
@@ -145,10 +150,15 @@ export class LargeEvents {
     }
   }
 
+  get #isLeaving(): boolean {
+    return this.#unsaved !== undefined
+  }
+
+  /** Fetches the payloads of a leaving member, and answers whether this node stays. */
   async #keep({ from, text }: Message): Promise<Uint8Array> {
     const lacking = decodeIds(text).filter((id) => !this.#get(id))
     const fetched = await Promise.all(lacking.map((id) => this.fetcher.fetch(id, [from])))
     if (fetched.includes(false)) throw new Error('it could not fetch all payloads')
-    return payloadBytes(this.#unsaved === undefined)
+    return payloadBytes(!this.#isLeaving)
   }
 }

@@ -1,5 +1,9 @@
 // The payloads of large messages to many members. The sender asks each member to fetch the payload,
 // and then sends it the message with an id in its place. `messages/backlogs.ts` keeps the order meanwhile.
+//
+// For each member, a payload is offered, prefetched and then restored. Invariant: the short message
+// goes only to the session that has confirmed the fetch. A process that restarts in between would
+// otherwise get an id without a payload. After a failed fetch, the member gets the whole message.
 
 import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import { concat } from '../../core/index.ts'

@@ -1,5 +1,9 @@
 // Passes payloads from member to member. A holder sends a few copies of each, and refers further
 // members to those that got one. So each payload spreads along a tree of members that were just alive.
+//
+// A fetch ends as fetched, referred or failed. A referral can overtake the copy that its relay is
+// still receiving, so the relay answers only after its own request has ended. Invariant: a member
+// waits only for one that had the payload or its event earlier, so the waits form no cycle.
 
 import type { Millis } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'

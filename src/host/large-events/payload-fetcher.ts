@@ -1,5 +1,9 @@
 // Fetches the payloads that this node lacks. It first asks the members that are likely to hold one.
 // If they fail, it asks one member after the other which of the missing payloads it holds.
+//
+// A payload is missing until it is fetched or given up, and is reported once if that takes long.
+// Invariant: only the first copy that arrives is delivered. The announcement, a hand-over and the
+// search may all ask for it at the same time.
 
 import { type Millis, Random } from '../../core/index.ts'
 import { waitAtMost } from '../async/waiting.ts'

@@ -1,5 +1,10 @@
 // The greetings with which a stream becomes the connection of a link. Both sides say how many
 // messages of the other they have taken, so that a new stream continues where the last one ended.
+//
+// Our dial waits for the welcome; the member's offer waits for its first frame. Invariant: a stream
+// replaces the connection only after an answer to our fresh nonce, so a replayed hello ends no
+// session. If both sides dial at once, each would drop its stream for the other's. The earlier name
+// prevails.
 
 import { type Address, concat, equalBytes, type Millis, type StreamId } from '../../core/index.ts'
 import {

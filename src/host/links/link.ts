@@ -1,6 +1,10 @@
 // The link to one member: its session, and the stream that carries it. A lost stream is opened again,
 // and continues behind the last message that arrived. A link that gives up ends for good; the next
 // message creates another one.
+//
+// A link is without a stream, in a handshake, connected or ended. Invariant: messages are delivered in
+// order, and each at most once. A member may take a message and restart before its receipt is sent. So
+// a new session gets only those messages that provably reached no process; the others fail.
 
 import type { Address, CloseReason, Millis, StreamId } from '../../core/index.ts'
 import type { Greeting, WireSettings } from '../../core/wire/index.ts'

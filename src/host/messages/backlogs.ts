@@ -1,5 +1,8 @@
 // Keeps the messages to a member in order while it fetches the payload of one of them. They wait
 // here, not in the link, which must carry the fetch. They count against the limits of the link.
+//
+// A held message is ready once its fetch has ended, or at once if it needs none. Invariant: only the
+// first one is released, so a small message never overtakes a large one.
 
 import type { Settle } from '../async/waiting.ts'
 import type { QueueSize } from '../links/limits.ts'

@@ -1,6 +1,9 @@
-// Asks members, the nearest to a key first, to note that a run has taken it. All runs ask the first
-// three members one after the other, so that one of several runs wins. A run that finds the key taken
-// withdraws the votes that it has.
+// The two rounds in which a run asks members for a key: `vote` collects their votes, the nearest to
+// the key first, and `confirm` asks them all at once whether the run has the key.
+//
+// A ballot ends as won, lost, alone or full. Invariant: unless it is won, each vote is withdrawn, also
+// at silent members, which may have received the question. All runs ask the first three members one
+// after the other. If they asked at once, three runs could get one vote each, and none would win.
 
 import { type Claim, hasBegun } from './claims.ts'
 
@@ -117,4 +120,27 @@ class Ballot {
     for (const member of [...this.voters, ...this.#silent]) this.#parts.withdraw(member)
     return verdict
   }
+}
+
+/**
+ * Resolves with true as soon as the quorum has confirmed, or without one all members. `onRival` receives
+ * each other run that a member has for the key, also after that.
+ */
+export function confirm(
+  parts: Omit<BallotParts, 'withdraw'>,
+  onRival?: (rival: Claim) => void,
+): Promise<boolean> {
+  const { ask, members, needed, claim } = parts
+  let { size } = parts
+  let confirmed = 0
+  return new Promise((resolve) => {
+    const asked = members.map(async (member) => {
+      const vote = await ask(member)
+      size = Math.max(size, vote.size)
+      if (vote.claim?.run === claim.run) confirmed++
+      else if (vote.claim !== null) onRival?.(vote.claim)
+      if (confirmed >= (needed(size) ?? members.length)) resolve(true)
+    })
+    void Promise.allSettled(asked).then(() => resolve(false))
+  })
 }

@@ -1,5 +1,9 @@
 // The keys that this member remembers as taken, each with the run that took it. Time and the state
 // of members come in as arguments.
+//
+// A claim is asked, running or done, and tentative until its run has begun. Invariant: `acquire` never
+// takes a key from another run that is past `asked`. Copies of a claim also arrive by hand-over, in
+// any order. So released runs are remembered for a minute: a late copy would take the key again.
 
 import type { Millis } from '../../core/index.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'

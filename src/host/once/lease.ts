@@ -1,5 +1,9 @@
 // Renews the key of a running job, and aborts the job's signal when the key is lost. With a quorum, that
 // is before the voters let the key expire. Where two runs have begun, one aborts when a voter reports the other.
+//
+// A lease is held, then perhaps lost, then ended; a lost one is never held again. Invariant: it counts
+// from the moment at which a renewal was sent, and each voter from a later one. After a pause, the job
+// may continue before any timer runs, so each read of the signal checks the time.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'

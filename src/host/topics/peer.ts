@@ -1,6 +1,10 @@
 // The subscriptions of one session: keeps the member's list, and sends it ours if it wants that. One
 // update is under way at a time, and later changes are merged, so a slow member costs no more than the
 // list itself.
+//
+// The member's list is unknown until its last part arrives, and messages to it are held until then.
+// Invariant: the answer to an added topic goes out before any message of that topic. It states how far
+// this node has published, so the subscriber does not mistake earlier messages for lost ones.
 
 import type { Millis } from '../../core/index.ts'
 import { type Deferred, deferred, IGNORED } from '../async/waiting.ts'

@@ -45,7 +45,10 @@ export class TunnelPeers {
     return this.#byAddress.get(key)
   }
 
-  /** Other programs would pass a hello to their application, so an unknown address gets one only where none runs. */
+  /**
+   * Tunnels need wire version 8: memberlist would pass the hello on to its application. An address
+   * without a member counts as taking tunnels only if all living members speak that version.
+   */
   takesTunnels(address: Address): boolean {
     const member = this.at(address)
     return (member === undefined ? this.living() : [member]).every(({ speaksV8 }) => speaksV8)

@@ -1,5 +1,10 @@
 // One TCP connection that stands in for UDP between two addresses. Like UDP it has no session and
 // repeats nothing, so it also reaches a process that counts as failed or is no member yet.
+//
+// A tunnel is connecting, greeting, open or closed. Invariant: it opens only with a valid frame, which
+// depends on the nonces of both sides, so a replayed hello opens none. Closing an idle tunnel could
+// lose a packet that the other side has just sent. So this side sends `end`, and reads until the other
+// closes.
 
 import {
   type Address,

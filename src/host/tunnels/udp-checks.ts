@@ -1,5 +1,8 @@
 // Tests UDP beside a tunnel: the side that has dialled sends datagrams, and the other returns them. They
 // count as lost only after a later round trip over TCP, so a slow process does not look like a firewall.
+//
+// A check awaits its datagrams, then the pong, then the next round. Invariant: no timer gives a
+// verdict; only a returned datagram or a pong does.
 
 import { concat, equalBytes, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
