@@ -1,6 +1,9 @@
 // The contents of a node's state file: its own feeds of all process runs, and copies of the shared
 // feeds of other members. The next run starts from it, and a shorter file can be written from it. It
 // does no I/O.
+//
+// Invariant: the generation and the limit for stamps only rise. So a run that starts after the clock
+// was set back uses no number of an earlier run.
 
 import { concatAll, EMPTY } from '../base/bytes.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'

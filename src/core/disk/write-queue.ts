@@ -1,7 +1,11 @@
-// Decides when and how records are written to the state file. It collects them into groups, and
-// gives the host one job at a time: append to the file, or replace it. The file is replaced when it
-// has grown too much, when a write has failed, since its end may be damaged, and for each new
-// generation, which must be in the head.
+// Decides when and how records are written to the state file. It collects them into groups, and gives
+// the host one job at a time: append to the file, or replace it. The file is replaced when it has
+// grown too much, when a write has failed, since its end may be damaged, and for each new generation,
+// which must be in the head.
+//
+// A record waits, is part of the running job, and is then written. Invariant: nothing is appended
+// after a failure until the file is replaced. Recovery stops at the first damaged record, and would
+// lose all writes behind it.
 
 import { assert } from '../base/assert.ts'
 import { backOffMs } from '../base/back-off.ts'

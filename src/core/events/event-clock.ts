@@ -1,9 +1,9 @@
 // Learns the Lamport time of events from the members that we have just joined. Without it, Serf agents
 // and earlier releases would take our first events for old ones, or for those of our last run.
 //
-// After its first join a node asks, asks others with growing pauses, and ends with an answer or after
-// six tries. Invariant: `ready()` waits until then, so that an application's first event cannot
-// overtake the answer.
+// A node that was alone asks the first member that it meets, and then random ones with growing pauses.
+// It stops at an answer, or after six tries. `ready()` waits until then, so that an event sent after
+// it does not overtake the answer.
 
 import { backOffMs } from '../base/back-off.ts'
 import type { MemberChange } from '../kernel/port/news.ts'

@@ -7,8 +7,8 @@
 // stay small, and repeated requests are answered by TCP. So repair also works on a path that drops
 // large packets, where the same full packet would be lost again and again.
 //
-// A known event is missing, asked for, and then received or given up. Invariant: a given-up event from
-// our time as a member is reported as missed. A digest could overtake the gossip and cause needless
+// A known event is missing, asked for, and then received or given up. Giving up is reported, unless
+// the event is too old to concern this node. A digest could overtake the gossip and cause needless
 // requests, so outside bursts it names only the events that existed at the previous digest.
 
 import type { Millis } from '../contract/io.ts'

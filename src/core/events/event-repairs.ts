@@ -2,7 +2,8 @@
 //
 // The sender keeps no state: a cut answer says `more`, and the asker continues behind its last event.
 // Invariant: a member passes each batch on once. A repair may deliver an event before its batch
-// arrives, so that is recorded apart from the delivery; the subtree would otherwise get nothing.
+// arrives, so the feed records separately which events came in a batch. Otherwise the batch would look
+// like an echo, and the subtree would get nothing.
 
 import { openUser } from '../kernel/port/dialling.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'

@@ -3,8 +3,8 @@
 //
 // Ages decide between two equal halves of a cluster: the half without the oldest member has the
 // majority. So a deployment that starts all new members before it kills the old ones needs no
-// operator. Only one half wins as long as both know the same members. Members that start or restart
-// during a partition can give each side a majority.
+// operator. Both sides can still have a majority: if members start or restart during a partition, or
+// if the size falls on one side only.
 
 import { wallMs } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'

@@ -1,9 +1,11 @@
-// The cluster size from which majorities are computed: the highest number of members that were
-// alive at the same time. A leave or a removal lowers it at once. Failures lower it after a while,
-// and only where most members are alive, so that the smaller side of a partition gets no majority
+// The cluster size from which majorities are computed: the highest number of members that were alive
+// at the same time.
+//
+// A leave or a removal lowers it at once. Failures lower it after a while, and only where most members
+// are alive, not counting short-lived ones. Otherwise every side of a partition would get a majority
 // by waiting. A new member replaces a failed one: after a deployment with new names, majorities work
-// at once. The price is that both sides can have one if members start during a partition.
-// Short-lived members do not decide where most members are.
+// at once. Both sides can have one if members start during a partition, or if the size falls on one
+// side only.
 
 export interface FailedMember {
   readonly name: string
@@ -150,7 +152,7 @@ export class CountedMembers {
     this.#otherNames = [...missing, ...placeholders]
   }
 
-  /** Makes exactly half of the members a majority. The other half must not do the same. */
+  /** Makes exactly half of the members a majority. The caller has found it to be the newer half. */
   winTie(nowMs: number): void {
     if (2 * this.#living.size !== this.#size) return
     this.#size--

@@ -5,9 +5,10 @@
 // States: complete, members missing, replacement seen, settled. A member that stays sees the cluster
 // grow and shrink. If none stays, the new ones compare their ages.
 //
-// Invariant: only a majority ends a deployment, and at least a half may follow it. A partition during
-// a deployment looks like its end. So the decision waits for a minute, and until each living member
-// has been in contact.
+// A member ends a deployment only with a majority by its own count, and follows a neighbour only with
+// at least half. A partition during a deployment looks like its end. So the decision waits for a
+// minute, and until each living member has been in contact. A longer partition can still lower the
+// size on one side only.
 
 import { wallMs } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'

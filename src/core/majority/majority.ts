@@ -21,7 +21,7 @@ export class Count {
   joinedMs: number | undefined
 }
 
-/** The feeds of each member, newest first. A generation is the time at which a run began. */
+/** The feeds of each member, oldest first. A generation is the time at which a run began. */
 interface Generations {
   find(name: string): { readonly generation: number } | undefined
   feedsOf(name: string): readonly { readonly generation: number }[]

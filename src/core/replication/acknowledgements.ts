@@ -1,6 +1,10 @@
-// Builds and reads the acknowledgement that travels with every comparison and every chunk: up to
-// which version the sender holds the receiver's feeds, whether their stamps are too far in the future for
+// Builds and reads the acknowledgement that travels with every comparison and every chunk: up to which
+// version the sender holds the receiver's feeds, whether their stamps are too far in the future for
 // it, and how far the sender has written itself.
+//
+// An acknowledgement names a generation and a base, so it covers all writes up to there, and a later
+// one replaces a lost one. It also names its receiver. Otherwise a new node at an old address could
+// take it for its own.
 
 import { drop, wallMs } from '../kernel/port/parts.ts'
 import { reachOf } from '../state/digest.ts'

@@ -1,5 +1,12 @@
-// Finds out up to which moment all members that count hold the same shared keys: tombstones from before
-// it can be forgotten. Each comparison with another member contributes to it.
+// Finds out up to which moment all members that count hold the same shared keys: tombstones from
+// before it can be forgotten. Each comparison with another member contributes to it.
+//
+// An agreement records how far this node holds each feed. Each other member must then show that it
+// holds as much, and afterwards say how far it has written. The agreement is complete once those
+// writes are here. It is dropped if a member is awaited, or if the living members have changed.
+//
+// The second step prevents a race: a member writes a key just before it receives the tombstone. If
+// that write arrived after the tombstone was forgotten, the key would return.
 
 import type { AgreementView } from '../contract/io.ts'
 import { Agreement } from '../state/agreement.ts'

@@ -1,7 +1,12 @@
-// Anti-entropy: once a second, each member compares its state with one other, in a shuffled order. Equal
-// stores exchange one packet each way. Where they differ, the two narrow the difference down to single feeds
-// and send each other the missing deltas, in packets or over a TCP stream. Neither keeps anything between
-// two messages of a comparison.
+// Anti-entropy: once a second, each member compares its state with one other, in a shuffled order.
+// Equal stores exchange one packet each way. Where they differ, the two narrow the difference down to
+// single feeds and send each other the missing deltas, in packets or over a TCP stream. Each message
+// says all that its answer needs, so a lost one only leaves the rest to the next comparison.
+//
+// The messages go from a total over fingerprints and records to deltas, and may skip steps. Writes can
+// keep two stores different for ever, so a comparison ends after `HOPS_MAX` answers. An answer that
+// says "equal" counts for an agreement only with the salt of a comparison that began during it. A late
+// answer would confirm an older store.
 
 import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
@@ -21,7 +26,6 @@ import { RECORD_BYTES } from '../wire/state-parts.ts'
 import { acknowledgementOf, isForUs, noteAcknowledgement } from './acknowledgements.ts'
 import { applyDelta } from './deltas.ts'
 import { Differences, digestOf } from './differences.ts'
-import { comparedWith, saltFor } from './dormant-feeds.ts'
 import { encodeDeltaFor } from './empty-feeds.ts'
 import { exchangeWhole } from './full-sync.ts'
 import { judgeAnswer } from './leases.ts'
@@ -30,7 +34,7 @@ import { reactToLeases } from './reactions.ts'
 import type { Group } from './replication-state.ts'
 import { deltaRoom, payloadRoom, sendState, takeFitting } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
-import { hurry, isLikelyEqual } from './sync-schedule.ts'
+import { comparedWith, hurry, isLikelyEqual, saltFor } from './sync-schedule.ts'
 
 type Uses = Exclude<Group, 'ring'>
 

@@ -1,10 +1,14 @@
-// Implements `sync()`: catches up with enough members. It compares with each of them until both hold the
-// same, and fetches everything from a member if comparisons alone do not get there.
+// Implements `sync()`: catches up with enough members. It compares with each of them until both hold
+// the same, and fetches everything from a member if comparisons alone do not get there.
+//
+// Calls are numbered, and each asked member is caught up with up to some number. Invariant: a
+// comparison or a pull counts only for the calls before its start. One that was under way could miss a
+// write that was acknowledged just before the call. Later calls share the next comparison.
 
 import type { Command, CommandId } from '../contract/io.ts'
 import { done } from '../kernel/port/parts.ts'
-import { Asked } from '../state/catch-ups.ts'
 import { ALL_SIXTEENTHS } from '../state/place.ts'
+import { Asked } from '../state/waits.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
 import { exchangeWhole } from './full-sync.ts'

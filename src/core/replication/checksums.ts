@@ -1,6 +1,10 @@
 // Members that have seen the same writes may still read different values: one of them forgot a
 // deletion before an older write arrived. So they compare checksums of all they read, and get
 // everything from each other where those differ.
+//
+// A difference counts only between equal causal contexts. Otherwise each write on its way would cause
+// a whole exchange. The same message asks for the time of a member (wall-clock.ts). Only an answer
+// with the salt of the last question counts, since the round trip bounds its error.
 
 import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'
@@ -9,13 +13,12 @@ import { ANSWER_MS } from '../state/peer-clocks.ts'
 import type { StateContent } from '../wire/state-content.ts'
 import { encodeContent } from '../wire/state-messages.ts'
 import { rejectedBy } from './clock-ahead.ts'
-import { retryAllEarlyFeeds } from './early-feeds.ts'
 import { exchangeWhole } from './full-sync.ts'
 import { partnerTest } from './partners.ts'
 import type { Group } from './replication-state.ts'
 import { sendState } from './rumor-packets.ts'
 import { machineWallMs, type PacketParts, type PullParts, type StateFacts } from './state-parts.ts'
-import { isClockChecked, notePeerClock } from './wall-clock.ts'
+import { isClockChecked, notePeerClock, retryAllEarlyFeeds } from './wall-clock.ts'
 
 type Uses = Exclude<Group, 'ring'>
 

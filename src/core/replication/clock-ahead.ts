@@ -1,6 +1,9 @@
-// Refuses writes while most other members refuse them, because our clock is ahead: own keys from a day on,
-// shared keys from a minute on. A node cannot see the clocks of others, but they report it with their
-// acknowledgements. Without this check, the writes would exist on this node alone.
+// Refuses writes while most other members refuse them, because our clock is ahead: own keys from a day
+// on, shared keys from a minute on. A node cannot see the clocks of others, but they report it with
+// their acknowledgements. Without this check, the writes would exist on this node alone.
+//
+// A report holds until the member's next acknowledgement, or until it is too old. It counts only for
+// versions that this run has written, so the wrong clock of an earlier run blocks no writes.
 
 import type { Millis, Outcome, Quorum } from '../contract/io.ts'
 import { log } from '../kernel/port/parts.ts'

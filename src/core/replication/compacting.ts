@@ -1,6 +1,10 @@
-// Frees the feeds of ended process runs that added to a counter, added a set element again, or changed a custom
-// value. Later writes never replace such slots. Any member may merge them into a new feed, and each member
-// that holds this feed forgets the slots that it covers. Two members that do so at once only waste bytes.
+// Frees the feeds of ended process runs that added to a counter, added a set element again, or changed
+// a custom value. Later writes never replace such slots. Any member may merge them into a new feed,
+// and each member that holds this feed forgets the slots that it covers. Two members that do so at
+// once only waste bytes.
+//
+// Invariant: a compaction changes no value that readers see. A run that seems ended may only be cut
+// off. Its later writes are not covered by the new feed, and so they still count.
 
 import { EMPTY } from '../base/bytes.ts'
 import {
@@ -8,9 +12,10 @@ import {
   compactedName,
   isCompactable,
   isCompacted,
+  markerOf,
+  mergeCustom,
   mergeSlots,
 } from '../state/compaction.ts'
-import { markerOf, mergeCustom } from '../state/custom-compaction.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import type { SlotRow } from '../state/slots.ts'

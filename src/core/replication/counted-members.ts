@@ -1,9 +1,10 @@
 // Acts on the verdicts of `../majority/`: follows the members that hold state, ends deployments, and
 // tells the neighbours.
 //
-// A member is living, missing (failed, but it still counts), or gone. Invariant: a failure alone does
-// not lower the number that a majority needs. A newcomer never saw the missing members, and would take
-// its side of a partition for the whole cluster. So its neighbours send it their names.
+// A member is living, missing (failed, but it still counts), or gone. A failure does not lower the
+// cluster size at once, unless exactly the newer half is left. A newcomer never saw the missing
+// members, and would take its side of a partition for the whole cluster. So its neighbours send it
+// their names.
 
 import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'

@@ -1,4 +1,9 @@
 // Checks the deltas of other members and applies them to the store. Sends nothing.
+//
+// A delta is refused, taken, or taken without its range. The last happens if the sender has forgotten
+// versions of shared keys that this node never saw. One of them may have deleted a slot in another
+// feed, which is still here. With a higher base, this node would seem to have seen that deletion. So
+// the base stays, and a whole exchange follows (full-sync.ts).
 
 import { equalBytes } from '../base/bytes.ts'
 import { drop, log } from '../kernel/port/parts.ts'
@@ -7,9 +12,9 @@ import { feedKeyOf, OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { deletionsIn } from '../state/lattices/index.ts'
 import type { RoomFor, Shortage } from '../state/room.ts'
 import type { Delta } from '../wire/state-parts.ts'
-import { countDelay } from './delays.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { replaceFormerFeed } from './generations.ts'
+import { countDelay } from './lag.ts'
 import { reactToDelta } from './reactions.ts'
 import type { Group } from './replication-state.ts'
 import { type Checked, checkSlots, isFutureGeneration, noteEarly } from './slot-checks.ts'

@@ -1,6 +1,10 @@
 // Compares the items of one anti-entropy message with the store, and collects the differences. Ranges
 // that differ are narrowed down: to a list where there are few feeds, otherwise to sixteenths.
 // anti-entropy.ts sends the answer.
+//
+// Invariant: a list has all compared feeds of its range, since the reader takes an unlisted feed as
+// lacking. `equalMask` is set only for a message that covers the whole space: `sync()` and agreements
+// rely on it.
 
 import * as digest from '../state/digest.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'

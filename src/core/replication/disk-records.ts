@@ -1,5 +1,9 @@
-// Restores the feeds of earlier runs from disk, and gives the host the records for what has changed. The
-// records come before all messages of the same step, so other members never hold what the disk lacks.
+// Restores the feeds of earlier runs from disk, and gives the host the records for what has changed.
+//
+// Invariant: the host gets the records of a step before its messages and outcomes. When they reach the
+// disk depends on the durability (disk/write-queue.ts). If copies have changed, the records form a
+// group that counts only as a whole. A crash could otherwise leave a deleted value without its
+// tombstone.
 
 import type { Kept, KeptCopy } from '../disk/contents.ts'
 import type { KeptRecord } from '../disk/records.ts'

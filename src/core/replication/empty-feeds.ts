@@ -2,6 +2,9 @@
 // deleted, for members that return with them. It stays for 30 days. Members count these in calendar
 // days and pass the first one on, so they all drop a feed at the same time, however new they are.
 // Meanwhile it is packed, so that it takes next to no memory.
+//
+// Invariant: a node does not take an unknown feed whose days are over. Otherwise it would fetch the
+// feed back from a member that drops it a moment later.
 
 import { log, wallMs } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'

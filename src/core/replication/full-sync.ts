@@ -1,6 +1,10 @@
 // A member that lacks writes whose tombstones others have forgotten gets everything from one of them.
 // First it takes all slots that it has not seen. Then it drops what the other has seen and no longer
 // holds, each key in one step. From then on it has seen what the other has seen.
+//
+// Invariant: the exchange drops no slot and raises no base until all slots that the other member sent
+// are here. So an interrupted one only adds slots. A transfer is no snapshot: the sender may send a
+// value, and then forget it with its tombstone. So a tombstone that arrived during the exchange stays.
 
 import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'

@@ -1,6 +1,11 @@
-// Opens the feeds of this node. Each process run has a generation, a number from the wall clock, so that
-// versions are never used twice. If other members hold a feed under our name that this run did not write, a
-// new generation begins, and replaces it. With a data folder, a generation is on disk before it begins.
+// Opens the feeds of this node. Each process run has a generation, a number from the wall clock, so
+// that versions are never used twice. If other members hold a feed under our name that this run did
+// not write, a new generation begins, and replaces it. With a data folder, a generation is on disk
+// before it begins.
+//
+// A feed is unopened, open, or waits for a new generation (`renewing`). Invariant: the generation of a
+// channel only rises. Two living nodes with one name would replace each other's feeds without end, so
+// renewals have a budget.
 
 import { drop, log, wallMs } from '../kernel/port/parts.ts'
 import { startedAt } from '../majority/ages.ts'

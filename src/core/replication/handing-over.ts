@@ -1,8 +1,12 @@
 // Before this node leaves, waits until other members hold all its writes.
 //
-// A few holders are not enough, since they may be leaving too. So it waits for each of the next members on the ring
-// that answers. A large delta counts only once it is complete: if all members shared the budget for pulls, none
-// might finish in time. So three at a time are preferred, and fetch outside that budget.
+// A few holders are not enough, since they may be leaving too. So it waits for each of the next
+// members on the ring that answers. A large delta counts only once it is complete: if all members
+// shared the budget for pulls, none might finish in time. So three at a time are preferred, and fetch
+// outside that budget.
+//
+// The wait ends when no member is awaited, or after its share of the time limit. New writes are
+// refused meanwhile, so none can follow the last acknowledgement.
 
 import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'

@@ -15,11 +15,8 @@ import {
   receiveMissing,
   updateCounted,
 } from './counted-members.ts'
-import { updateDormant } from './dormant-feeds.ts'
-import { retryEarlyFeeds } from './early-feeds.ts'
 import { beatTick, receiveBeats } from './heartbeats.ts'
-import { leaseTick } from './lease-queries.ts'
-import { receiveLeases, reportLeasesTo, reportNewAges } from './lease-reports.ts'
+import { leaseTick, receiveLeases, reportLeasesTo, reportNewAges } from './lease-reports.ts'
 import { collectTombstones, expireKeys } from './own-keys.ts'
 import { isSharing } from './partners.ts'
 import { retryPulls } from './pulls.ts'
@@ -28,9 +25,10 @@ import type { Group, StateTask } from './replication-state.ts'
 import { passToNeighbour } from './ring.ts'
 import { announceAgain, receiveRumor, spreadNews } from './rumors.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
-import { syncTick } from './sync-schedule.ts'
+import { syncTick, updateDormant } from './sync-schedule.ts'
 import { endOverload, expectTask, forgetPauseMs } from './tasks.ts'
 import { forgetSome } from './tombstone-gc.ts'
+import { retryEarlyFeeds } from './wall-clock.ts'
 
 type Uses = Group
 

@@ -1,9 +1,13 @@
-// Gives all members one clock for the leases and own keys of absent runs. A member that never saw a run alive asks
-// others how long it has been absent. Otherwise each newcomer would start the day anew, and a cluster that deploys
-// daily would never free them. No report changes a run whose member is alive here.
+// The messages about leases; leases.ts has the states. A member that has returned is asked for its
+// generation until it answers, and is then compared with until its writes are here.
 //
-// The same message tells a living member how many of its leases the sender holds. If some were freed during
-// a partition, it makes a whole exchange, which ends them there too and emits `resync`.
+// Reports give all members one clock for the leases and own keys of absent runs. Otherwise each
+// newcomer would start the day anew, and a cluster that deploys daily would never free them.
+// Invariant: a report only makes an absent run older. It counts only if its sender holds as much of
+// the feed as this node, since the run may have written after the sender lost contact.
+//
+// A report also tells a living member how many of its leases the sender holds. If some were freed
+// during a partition, it makes a whole exchange, which ends them there too and emits `resync`.
 
 import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
@@ -12,13 +16,16 @@ import type { Feed } from '../state/feed-index.ts'
 import { register } from '../state/lattices/register.ts'
 import type { LeaseRun } from '../state/leases.ts'
 import { type AbsentRun, encodeLeases, type StateLeases } from '../wire/state-leases.ts'
+import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { exchangeWhole } from './full-sync.ts'
 import { backdate } from './lease-ages.ts'
 import { isAbsent, isOver } from './leases.ts'
-import { isSharing, neighbours } from './partners.ts'
+import { findPartner, isSharing, neighbours } from './partners.ts'
+import { reactToLeases, updateLeases } from './reactions.ts'
 import type { Group } from './replication-state.ts'
 import { payloadRoom, sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
+import { expectTask } from './tasks.ts'
 import { orphanedFeeds, ownerAbsentMs } from './unknown-members.ts'
 
 type Uses = Exclude<Group, 'ring'>
@@ -135,4 +142,45 @@ function compareAges(parts: LocalParts<Uses>, theirs: AbsentRun): AbsentRun | un
   if (feed.channel !== SHARED_CHANNEL) goneMs.set(feed, parts.now - theirs.absentMs)
   else if (run !== undefined && !knowsBetter) backdate(parts, run, theirs.absentMs)
   return undefined
+}
+
+// ---- members that have returned ---------------------------------------------------------
+
+/** Time until the next question without an answer. */
+const ASK_EVERY_MS = 1000
+/** Time for other members to bring the feeds of a member that this node cannot ask. */
+const RELAYED_MS = 3000
+
+/** Decides about the leases that are due, and asks members that have returned. */
+export function leaseTick(parts: PacketParts<Uses>): void {
+  const { leases } = parts.state
+  for (const name of leases.due.takeAll(parts.now)) {
+    updateLeases(parts, name)
+    askIfReturned(parts, name)
+  }
+  expectTask(parts, 'leases', leases.due.next)
+}
+
+function askIfReturned(parts: PacketParts<Uses>, name: string): void {
+  const { leases } = parts.state
+  const returned = leases.runsOf(name).filter(({ hidden }) => hidden === 'returned')
+  if (returned.length === 0) return
+  leases.due.clear(name)
+  const member = findPartner(parts, name)
+  if (member === undefined) return
+  leases.due.set(name, parts.now + ASK_EVERY_MS, name)
+  if (!parts.members.canReach(member)) {
+    if (parts.now < member.aliveSinceMs + RELAYED_MS) return
+    return reactToLeases(
+      parts,
+      returned.map((run) => [run, undefined]),
+    )
+  }
+  if (returned.every((run) => run.awaitedVersion !== undefined))
+    return void compareWith(parts, member)
+  parts.counters.add('state_lease_questions_total')
+  // A repeated question keeps its salt, since the answer may take longer than the time between two.
+  const isRepeated = returned.every(({ askedSalt }) => askedSalt !== undefined)
+  const salt = askForAcknowledgement(parts, member, isRepeated ? returned[0]?.askedSalt : undefined)
+  for (const run of returned) run.askedSalt = salt
 }

@@ -1,7 +1,14 @@
 // Decides about leases: keys of shared maps that readers see only while the run that set them lives.
-// Each node decides by its own member table. It hides the leases of a member some time after a failure, and
-// at once after a leave or a restart. When a member returns, it must first confirm that it is the same run.
-// Its writes up to that moment must be here as well, or leases that it ended meanwhile would reappear.
+// Each node decides by its own member table. reactions.ts applies the verdicts, and lease-reports.ts
+// has the messages.
+//
+// The leases of a run are shown, or hidden: some time after a failure, and at once after a crash or a
+// leave, or if the member is unknown. When it is back, they stay hidden as `returned`. Another
+// generation makes them `restarted`, which is final.
+//
+// A returned member must confirm its generation, since another process may have taken the name. Its
+// writes up to that answer must be here as well, or leases that it ended meanwhile would reappear.
+// Only a member that this node cannot reach is believed without an answer, after a wait.
 
 import { DEPARTED_KEPT_MS } from '../kernel/tables/departed.ts'
 import type { Feed } from '../state/feed-index.ts'

@@ -1,5 +1,10 @@
-// Sets, deletes and expires the own keys of this node, and forgets their tombstones once all members have
-// acknowledged them.
+// Sets, deletes and expires the own keys of this node, and forgets their tombstones once all members
+// have acknowledged them.
+//
+// A key is set, then a tombstone, then forgotten. If room is short, tombstones go without
+// acknowledgements. The GC version rises either way, so a member that missed a deletion gets the whole
+// feed in place of its copy. With a data folder, the host gets the record of a tombstone first, or a
+// restart would restore the key.
 
 import { utf8Length } from '../base/text.ts'
 import type { Command, CommandId, Outcome } from '../contract/io.ts'

@@ -1,5 +1,5 @@
 // Writes entries into the two feeds of this node: own keys, and shared keys. Each entry gets the next
-// version, and goes to other members at once if it fits into a packet.
+// version, and goes to other members in a packet if it fits; state/write-pace.ts decides when.
 
 import { utf8Length } from '../base/text.ts'
 import { log } from '../kernel/port/parts.ts'

@@ -1,5 +1,10 @@
-// Answers the pulls of other members (pulls.ts) with one chunk of at most 256 KiB. Small feeds come first,
-// so they never wait for a large one. This node keeps nothing between two chunks.
+// Answers the pulls of other members (pulls.ts) with one chunk of at most 256 KiB. Small feeds come
+// first, so they never wait for a large one. The request says where to continue.
+//
+// Invariant: only the last delta of a chunk may be cut. Between two chunks, this node could forget the
+// tombstone of a value that it has sent. So a cut feed starts again if its GC version has changed. A
+// running transfer from the first version continues, and delays the forgetting instead
+// (state/answered-pulls.ts).
 
 import { utf8Length } from '../base/text.ts'
 import type { Refusal } from '../contract/counter-names.ts'

@@ -1,6 +1,10 @@
 // Completes writes once enough members hold them. Members acknowledge our feeds in every comparison.
-// Those that have not acknowledged a write in time are asked: first for an acknowledgement alone, then by
-// a full comparison. Calls of `sync` (catching-up.ts) end by the same rules.
+// Those that have not acknowledged a write in time are asked: first for an acknowledgement alone, then
+// by a full comparison. Calls of `sync` (catching-up.ts) end by the same rules.
+//
+// A wait ends once: with enough members, or at its time limit with the number so far. After half a
+// second, the newer half counts as a majority. Invariant: only members that are living now count. A
+// failed member and its replacement would otherwise count twice for one place.
 
 import type { CommandId, Millis, Outcome, Quorum } from '../contract/io.ts'
 import { done, log } from '../kernel/port/parts.ts'

@@ -1,10 +1,11 @@
-// Repairs lost writes. Each member keeps a delta until its neighbours on the ring have confirmed it, by a receipt
-// or by sending the same. So every write can reach each member on two more ways.
+// Repairs lost writes. Each member keeps a delta until its neighbours on the ring have confirmed it,
+// by a receipt or by sending the same. After too many sends or seconds, it leaves the delta to
+// anti-entropy. So every write can reach each member on two more ways.
 //
-// While writes are rare, neighbours get a copy at once, which costs no more than a receipt. Beyond that the ring
-// is busy: they get receipts, and a copy only if their own receipt stays out. Otherwise copies of writes that have
-// arrived would use up the budget. While packets get lost, the receipts carry copies again.
-// docs/internals/decisions/0010-writers-tell-all.md has the alternatives.
+// While writes are rare, neighbours get a copy at once, which costs no more than a receipt. Beyond
+// that the ring is busy: they get receipts, and a copy only if their own receipt stays out. Otherwise
+// copies of writes that have arrived would use up the budget. While packets get lost, the receipts
+// carry copies again. docs/internals/decisions/0010-writers-tell-all.md has the alternatives.
 
 import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'

@@ -1,6 +1,9 @@
-// Spreads news. A write reaches each member once, from its writer or along a tree (write-tree.ts), and ring.ts
-// repairs losses. A write that fits no packet is announced by gossip, and members fetch it.
+// Spreads news. A write reaches each member once, from its writer or along a tree (write-tree.ts), and
+// ring.ts repairs losses. A write that fits no packet is announced by gossip, and members fetch it.
 // docs/internals/decisions/0010-writers-tell-all.md has the reasons.
+//
+// A received delta is news or an echo. Invariant: only news is passed on, so copies that cross on the
+// tree and the ring do not multiply. An echo confirms that its sender has the delta.
 
 import type { Member } from '../kernel/swim/member.ts'
 import { compare, recordOf } from '../state/digest.ts'

@@ -1,5 +1,10 @@
-// Writes shared keys. An operation changes only this node's own slot of the key, which then spreads like
-// every other write. Reads merge the slots of all members, so concurrent writes need no coordination.
+// Writes shared keys. An operation changes only this node's own slot of the key, which then spreads
+// like every other write. Reads merge the slots of all members, so concurrent writes need no
+// coordination.
+//
+// Members acknowledge feeds, not keys. A write with `acks` may change nothing, because the slot of
+// another member has its value. It then copies that value into our slot. Otherwise it would be
+// confirmed while only two members hold the value.
 
 import { equalBytes } from '../base/bytes.ts'
 import { utf8Length } from '../base/text.ts'

@@ -1,7 +1,10 @@
 // Applies fetched chunks in slices, one in each step, so that pings never wait for a newcomer's ten
-// megabytes. Small deltas are applied at once. A large one is checked first, then its entries appear slice
-// by slice, and the version of the feed rises at the end. A delta that replaces a feed is applied at once,
-// because it may delete keys.
+// megabytes. Small deltas are applied at once. A large one is checked first, then its entries appear
+// slice by slice, and the version of the feed rises at the end. A delta that replaces a feed is
+// applied at once, because it may delete keys.
+//
+// Invariant: the base never covers an entry that is not applied. Comparisons run between two slices,
+// and would acknowledge writes that this node lacks.
 
 import { feedKeyOf } from '../state/feed-id.ts'
 import { laterOf, type Stamp } from '../state/lattices/clock.ts'

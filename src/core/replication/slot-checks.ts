@@ -1,5 +1,8 @@
 // Checks the slots in a received delta before it is applied: each must be well-formed, and stamped at
 // most a minute in the future. A feed with later stamps waits until its time has come.
+//
+// One such slot refuses the whole delta, since its range would cover the slot. An accepted stamp from
+// the future would move our clock, and win over concurrent writes until then.
 
 import type { Millis } from '../contract/io.ts'
 import { drop, log, notify, wallMs } from '../kernel/port/parts.ts'
@@ -85,7 +88,7 @@ function isForeignLease({ name, generation }: Delta, { value }: StateEntry): boo
   return holder !== undefined && (holder.name !== name || holder.generation !== generation)
 }
 
-/** Refuses a feed until its stamps are acceptable, then fetches it again (early-feeds.ts). */
+/** Refuses a feed until its stamps are acceptable, then fetches it again (wall-clock.ts). */
 function postpone(parts: LocalParts<'held' | 'skew'>, delta: Delta, { ms }: Stamp): void {
   const { state, now, counters } = parts
   const waitMs = Math.min(RETRY_MS_MAX, ms - wallMs(parts) - DRIFT_MAX_MS)

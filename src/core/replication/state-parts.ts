@@ -58,7 +58,7 @@ export function machineWallMs({ now, state }: StateFacts<'time'>): number {
   return now + state.machineOffsetMs
 }
 
-/** The Unix time by which shared keys expire; see expiry-clock.ts. */
+/** The Unix time by which shared keys expire; see wall-clock.ts. */
 export function expiryClockMs({ now, state }: StateFacts<'time'>): number {
   return now + (state.machineOffsetMs + state.expiryAheadMs)
 }

@@ -1,12 +1,16 @@
 // Forgets what no member needs any more. A tombstone goes once all members that count hold it, or
 // earlier when there are too many. The same holds for a slot whose content another slot has as well.
 // Members that lack what was forgotten get everything at once (full-sync.ts).
+//
+// A key with a tombstone or several slots is unsettled. It is examined once it is older than the last
+// complete agreement (agreeing.ts). Invariant: the slots of a deleted key go in one step, or all wait.
+// If the tombstone went first, readers would see the value again. Forgetting early gives up the
+// protection of the agreement; docs/state.md lists when a key can return.
 
 import { equalBytes } from '../base/bytes.ts'
 import { log, wallMs } from '../kernel/port/parts.ts'
 import type { Agreement } from '../state/agreement.ts'
-import { coveredBy, isCompactable } from '../state/compaction.ts'
-import { markerOf } from '../state/custom-compaction.ts'
+import { coveredBy, isCompactable, markerOf } from '../state/compaction.ts'
 import { OWN_CHANNEL, SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { DAY_MS, DRIFT_MAX_MS } from '../state/lattices/clock.ts'

@@ -1,9 +1,10 @@
 // Handles Serf's intents: messages that a member joins or leaves. memberlist alone decides which
 // members are there; an intent decides whether a gone member has left or failed.
 //
-// Serf sees a member as alive, leaving, left or failed. Invariant: only an intent with a later Lamport
-// time changes that. Intents and memberlist's messages overtake each other, so a leave intent also
-// changes a failed member to left, and this node refutes one about itself.
+// Serf sees a member as alive, leaving, left or failed. Invariant: an intent counts only with a later
+// Lamport time than the last one about that member. Intents and memberlist's messages overtake each
+// other, so a leave intent also changes a failed member to left. This node refutes a leave intent
+// about itself, unless it is leaving.
 
 import { log, notify, setTimer } from '../kernel/port/parts.ts'
 import { remove } from '../kernel/port/removing.ts'

@@ -1,9 +1,9 @@
 // Serf's part of a push/pull, its user state: clocks, the last intent about each member, and recent
 // events. A new member learns from it what happened before, and which members left.
 //
-// Invariant: an exchange has the same effect as the intents and events that it repeats, but passes
-// none of them on. Members may hold the leave of an earlier run of this node. It then joins again with
-// a later time, or Serf would show it as left.
+// Its intents and events are judged like those from gossip, but are not passed on. Events from before
+// our first exchange are ignored. Members may hold the leave of an earlier run of this node. This node
+// then joins again with a later time, or Serf would show it as left.
 
 import { takeEvent } from '../events/user-events.ts'
 import { drop } from '../kernel/port/parts.ts'

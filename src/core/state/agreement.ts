@@ -1,7 +1,5 @@
-// Finds out when all members hold everything that this node held at one moment. It records which
-// ranges each member was seen to hold in anti-entropy since then. In the end, this node must also
-// hold what each member had written by then. Then no member can send a write that is older than the
-// tombstones of that moment, and this node may forget them.
+// The progress of one agreement: which ranges each member was seen to hold since its start, and how
+// far that member had written afterwards. replication/agreeing.ts has the protocol.
 
 import type { Reach } from '../wire/acknowledgement.ts'
 import type { PlaceRange } from '../wire/state-messages.ts'

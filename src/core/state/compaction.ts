@@ -1,11 +1,16 @@
 // Merges the slots that ended process runs have in counters and set elements. The result goes into a
 // compacted feed, which has no writer and never grows. It copies nothing that a deletion could end:
 // counters have no deletions, and of a set element it has only cancelled adds.
+//
+// Of a custom value, only a member with the application's merge function can tell which slots the
+// result covers. So the compacted feed names each of them by a marker: a deleted entry that readers
+// never see.
 
-import { equalBytes } from '../base/bytes.ts'
+import { EMPTY, equalBytes } from '../base/bytes.ts'
+import type { Feed } from './feed-index.ts'
 import { byGeneration } from './lattices/actors.ts'
 import { cancel } from './lattices/element.ts'
-import type { LatticeKind } from './lattices/index.ts'
+import { type Lattice, type LatticeKind, slotKey } from './lattices/index.ts'
 import {
   encodeTable,
   isAdd,
@@ -76,4 +81,45 @@ export function coveredBy(merged: Uint8Array, bytesByFeed: ReadonlyMap<string, U
     const isTwin = isCompacted(key) && equalBytes(slot, merged)
     return !isTwin && slot.length <= merged.length && tableOf(slot).every(isInTable) ? [key] : []
   })
+}
+
+// ---- custom values ----------------------------------------------------------------------
+
+/** Most new slots of one key in a compacted feed, since each needs a marker. */
+const SLOTS_MAX = 500
+/** No further new slot is merged after so many bytes, so that pings do not wait. */
+const CUSTOM_BYTES_MAX = 524_288
+
+type Slots<K> = readonly (readonly [feed: K, slot: Uint8Array])[]
+
+/** The key of the marker for a feed's present slot. A later write has another version, and stays. */
+export function markerOf({ place, replica }: Feed, key: string): string {
+  const name = `${place.high}.${place.low}.${replica.find(key)?.version}`
+  return slotKey({ lattice: 'custom', map: 'hearsay:merged', key: name })
+}
+
+/**
+ * Merges as many `slots` of one key as fit, then the `earlier` results. Also returns the feeds that it took,
+ * and the bytes that it merged. It takes nothing if none of the `slots` is valid.
+ */
+export function mergeCustom<K>(rules: Lattice, slots: Slots<K>, earlier: Slots<K>) {
+  const taken: K[] = []
+  let value: Uint8Array = EMPTY
+  let bytes = 0
+  for (const [at, [feed, slot]] of [...slots, ...earlier].entries()) {
+    const hasRoom = taken.length < SLOTS_MAX && bytes <= CUSTOM_BYTES_MAX
+    const isWanted = at < slots.length ? hasRoom : taken.length > 0
+    if (!isWanted || !isMergeable(rules, slot)) continue
+    bytes += value.length + slot.length
+    const merged = rules.merge(value, slot)
+    if (!isMergeable(rules, merged)) continue
+    value = merged
+    taken.push(feed)
+  }
+  return { value, taken, bytes }
+}
+
+/** Whether merging keeps all of a slot. It drops values that this member's rules find invalid. */
+function isMergeable(rules: Lattice, slot: Uint8Array): boolean {
+  return rules.isSlot(slot) && equalBytes(rules.merge(slot, slot), slot)
 }

@@ -1,5 +1,5 @@
-// A feed that this node writes. It gives each write a version, and puts writes that are close
-// together into one delta. It forgets a tombstone only when every member has acknowledged it.
+// A feed that this node writes. It gives each write a version, and puts writes that are close together
+// into one delta. It records how far each member has acknowledged it.
 
 import { EMPTY, equalBytes } from '../base/bytes.ts'
 import type { Reach } from '../wire/acknowledgement.ts'

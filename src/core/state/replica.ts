@@ -1,6 +1,10 @@
-// One feed as this node holds it. Up to version `base` it is complete: each key has its latest
-// entry at or below that. Above `base` there may be ranges after a gap. Deltas may arrive in any
-// order, and repeatedly: the result is the same. The store decides which deltas are applied.
+// One feed as this node holds it. Up to version `base` it is complete: each key has its latest entry
+// at or below that. Above `base` there may be ranges after a gap. Deltas may arrive in any order, and
+// repeatedly: the result is the same. The store decides which deltas are applied.
+//
+// Invariant: the base and the GC version only rise, and the GC version never passes the base. An
+// arriving entry at or below the base is ignored. So a late packet cannot restore a key whose
+// tombstone is forgotten.
 
 import { EMPTY } from '../base/bytes.ts'
 import { fnv } from '../base/hash.ts'

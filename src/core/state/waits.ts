@@ -51,3 +51,30 @@ export class Waits {
     return late
   }
 }
+
+// ---- calls of `sync` --------------------------------------------------------------------
+
+/** The progress with one member. */
+export class Asked {
+  /** The last call for which this node has caught up with it. */
+  caughtUp = 0
+  /** Comparisons and pulls since then. */
+  tries = 0
+  /** The salt of the last comparison, and the last call before its start. */
+  comparison = { salt: 0, call: 0 }
+  /** When to try again. */
+  againMs = Number.NEGATIVE_INFINITY
+  /** When the first comparison began that it has not answered. */
+  unansweredMs = Number.POSITIVE_INFINITY
+}
+
+/** How far this node has caught up with each member. */
+export class CatchUps {
+  /** The number of the last call. */
+  calls = 0
+  readonly askedByName = new Map<string, Asked>()
+
+  heldBy(name: string): number {
+    return this.askedByName.get(name)?.caughtUp ?? 0
+  }
+}

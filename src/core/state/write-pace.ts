@@ -1,9 +1,16 @@
-// Decides when the writes of a feed are sent. A key that is written again and again waits a moment,
-// so that only its latest value travels.
+// Decides when the writes of a feed are sent. A key that is written again and again waits a moment, so
+// that only its latest value travels.
+//
+// A feed is idle, waiting (`dueMs` is in the future), or due. Each write calls `noteWrite` and then
+// `schedule`. A repeat, which replaces a recent write, waits for a budget of packets. Any other write,
+// or `hurry`, makes all unsent writes due. The sender calls `take`, which makes a due feed idle.
+//
+// Invariant: a due feed stays due until it is taken, so a busy key cannot delay the write of another
+// one.
 
 import { TokenBucket } from '../base/token-bucket.ts'
 
-/** A write counts as recent for one to two such periods. */
+/** A write counts as recent for at least one such period, and for less than three. */
 const PERIOD_MS = 200
 /** The packets that repeated writes may cause. */
 const PACKETS_AT_ONCE = 90
@@ -12,25 +19,35 @@ const PACKETS_PER_SECOND = 300
 const COST_MAX = 30
 const NEVER = Number.POSITIVE_INFINITY
 
+/** Tells recent versions from old ones, without a time for each. Versions rise with time, so one bound is enough. */
+class RecentVersions {
+  /** The lowest recent version: the first of the previous period, unless that is long ago. */
+  lowest = 0
+  #period = { sinceMs: Number.NEGATIVE_INFINITY, firstVersion: 0 }
+
+  /** Records a write. It begins a new period if the last one is over. */
+  note(version: number, nowMs: number): void {
+    const ageMs = nowMs - this.#period.sinceMs
+    if (ageMs < PERIOD_MS) return
+    this.lowest = ageMs < 2 * PERIOD_MS ? this.#period.firstVersion : version
+    this.#period = { sinceMs: nowMs, firstVersion: version }
+  }
+}
+
 export class WritePace {
-  /** When the unsent writes are due; Infinity if none is scheduled. */
+  /** When the unsent writes are due; Infinity while idle. */
   dueMs = NEVER
   readonly #packets = new TokenBucket(PACKETS_AT_ONCE, PACKETS_PER_SECOND)
-  /** The packets that the next send is charged with. */
-  #cost = 0
-  /** When the present period began, and the first version written in it. */
-  #period = { sinceMs: Number.NEGATIVE_INFINITY, first: 0 }
-  #firstRecent = 0
+  readonly #recent = new RecentVersions()
+  /** From `noteWrite` for `schedule`: the last write has replaced a recent one. */
   #isRepeat = false
+  /** From `schedule` for `take`: the packets that the send is charged with. */
+  #cost = 0
 
   /** Records that `version` replaces the entry with version `replaced`; 0 if there was none. */
   noteWrite(version: number, replaced: number, nowMs: number): void {
-    const ageMs = nowMs - this.#period.sinceMs
-    if (ageMs >= PERIOD_MS) {
-      this.#firstRecent = ageMs < 2 * PERIOD_MS ? this.#period.first : version
-      this.#period = { sinceMs: nowMs, first: version }
-    }
-    this.#isRepeat = replaced >= this.#firstRecent
+    this.#recent.note(version, nowMs)
+    this.#isRepeat = replaced >= this.#recent.lowest
   }
 
   /** Sets `dueMs` for the last write, which so many members need. */

@@ -48,7 +48,7 @@ export interface EventDigest {
   readonly items: readonly DigestItem[]
 }
 
-/** Stands for a digest that would be too large; events/feed-summary.ts computes it. */
+/** Stands for a digest that would be too large; events/log/feed-summary.ts computes it. */
 export interface EventSummary {
   readonly kind: 'summary'
   readonly salt: number

@@ -1,7 +1,7 @@
 // Merging the slots of a custom value: the result is a valid slot, loses nothing, and takes little time.
 
 import { expect, test } from 'vitest'
-import { mergeCustom } from '../../../src/core/state/custom-compaction.ts'
+import { mergeCustom } from '../../../src/core/state/compaction.ts'
 import { custom, encodeCustom } from '../../../src/core/state/lattices/custom.ts'
 
 /** A value is a set of numbers below its length. Each number has one byte, 1 if it is in the set. */

@@ -2,8 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { feedKeyOf } from '../../../src/core/state/feed-id.ts'
-import { Receivers } from '../../../src/core/state/receivers.ts'
-import { RumorPool, rumorItem } from '../../../src/core/state/rumor-pool.ts'
+import { Receivers, RumorPool, rumorItem } from '../../../src/core/state/rumor-pool.ts'
 import { delta } from './feeds.ts'
 
 describe('the pool', () => {

@@ -1,5 +1,5 @@
 // Recognizes a stream of events, and cuts our own events of it into batches of one packet each.
-// Sends nothing; gossip/event-tree.ts does.
+// Sends nothing; ../event-tree.ts does.
 
 import { TokenBucket } from '../../base/token-bucket.ts'
 import type { SerfEvent } from '../../wire/serf-messages.ts'

@@ -2,7 +2,7 @@
 // sees it, so that it can refute a suspicion at once.
 //
 // A relayed ping waits, may send one nack, and ends with the target's ack or its timer. Invariant:
-// this node answers only under its own name, so a new process at an old address cannot keep a failed
+// this node answers no ping for another name, so another node at an old address cannot keep a failed
 // member alive. A source address can be forged, so an answer to a stranger stays small, and only
 // members are pinged for others.
 

@@ -2,9 +2,9 @@
 // tables with those that answer. The ping contains the member's name, so that another node that now
 // has the address does not answer.
 //
-// A lost member is pinged by packet, then perhaps by stream, and joined after an ack. Invariant: a
-// round starts at most three exchanges. When a partition ends, all lost members answer at once, and
-// the first table already brings them back.
+// A lost member is pinged by packet, then perhaps by stream, and joined after an ack. A round has a
+// budget of three exchanges; only the wait for a crashed member adds to it. When a partition ends, all
+// lost members answer at once, and the first table already brings them back.
 
 import type { Address } from '../../base/address.ts'
 import { encodeMessage, type NodeState } from '../../wire/messages.ts'

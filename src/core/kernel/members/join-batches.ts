@@ -2,9 +2,9 @@
 // Instead, a member exchanges digests with one random member after another, until its table stops
 // growing. Slow rounds lengthen the pauses, so an overloaded cluster does less.
 //
-// A node gossips joins, or runs rounds while it holds some. Invariant: a held join leaves the list
-// only after an exchange that began after it arrived, or as a rumor. So a join that arrives during a
-// round is not lost with that round.
+// A node gossips joins, or runs rounds while it holds some. Invariant: the join of an alive member
+// leaves the list only after a successful exchange that began after it arrived, or as a rumor. So a
+// join that arrives during a round is not lost with that round.
 
 import { encodeMessage } from '../../wire/messages.ts'
 import { log, type Parts, tellServices } from '../port/parts.ts'

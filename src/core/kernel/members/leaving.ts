@@ -2,8 +2,8 @@
 // then the kernel sends memberlist's leave message.
 //
 // Invariant: the leave message comes last, because members ignore a node that has left. The command is
-// answered once: when that message was sent often enough, or its time is over. A service that never
-// finishes its hand-over cannot hold the node.
+// answered once: when that message was sent often enough, no other member is left, or its time is
+// over. A service that never finishes its hand-over cannot hold the node.
 
 import type { CommandId, Millis, Outcome } from '../../contract/io.ts'
 import type { LeaveStep } from '../port/news.ts'

@@ -3,8 +3,8 @@
 // the questions; name-conflicts.ts judges the results.
 //
 // A check is pending, answered, or vacant (the holder was silent or gave the name up). Invariant: a
-// name has one check at a time, about its present address. Further claims join it, so that two
-// claimants cannot both find the name free.
+// name has one check at a time, about its present address. Further claims join it and cause no more
+// pings. If the name is vacant, the claim with the highest incarnation gets it.
 
 import { Address } from '../../base/address.ts'
 import { encodeMessage } from '../../wire/messages.ts'

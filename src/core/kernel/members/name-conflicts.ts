@@ -1,9 +1,8 @@
 // Judges claims to a name that another address holds. A holder that answers keeps the name; a silent
 // one loses it to the claimant.
 //
-// name-checks.ts has the states. Invariant: silence counts only if this node was running while it
-// waited. After its own pause it asks again, since it would otherwise give away the name of a living
-// member.
+// name-checks.ts has the states. A node that was paused may have missed the answer, and would give
+// away the name of a living member. So a pause restarts the check, up to three times.
 
 import type { Address } from '../../base/address.ts'
 import type { Parts } from '../port/parts.ts'

@@ -1,11 +1,11 @@
 // Decides whether we keep our own name when members have it at another address. If no node answers
 // there, it was an earlier run of this node: we take a higher incarnation and announce our address
-// until members agree. If another node answers, the majority of members decides, and the loser gives
-// the name up.
+// until members agree. If another node answers, most of the members that were asked decide, and the
+// loser gives the name up.
 //
 // A conflict is open, yielded (`hasName`: the other node has it), or settled. Invariant: a node that
-// has yielded sends no rumor about the name. Both nodes can yield at the same moment, so the one with
-// the lower address takes the name back.
+// has yielded no longer announces itself; it passes on the other node's alive message. Both nodes can
+// yield at the same moment, so the one with the lower address takes the name back.
 
 import type { Address } from '../../base/address.ts'
 import { encodeMessage, type Message, type Ping } from '../../wire/messages.ts'

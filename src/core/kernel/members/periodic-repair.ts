@@ -1,8 +1,8 @@
 // Runs the periodic repairs: push/pulls with random members, an early one after a change, and the
 // healer, which never stops looking for failed members and unreached seeds.
 //
-// Each repair is one timer without further state. Invariant: a node that is leaving starts none,
-// because its outdated table would bring back members that the others have forgotten.
+// A node that has sent its leave message starts none of them, because its outdated table would bring
+// back members that the others have forgotten.
 
 import type { Millis } from '../../contract/io.ts'
 import { syncWith } from '../port/dialling.ts'

@@ -1,10 +1,11 @@
 // Runs the probe rounds of the failure detector (SWIM §4.1, Lifeguard §4, memberlist `probeNode`): a
 // direct ping, then indirect pings and a stream, then a suspicion.
 //
-// A round is direct, then indirect, then closed. Any ack closes it, and only one round runs at a time.
-// Invariant: a round accuses the incarnation that it began with, so it cannot undo a refutation that
-// arrived meanwhile. A late process could take its own delay for the member's silence. So a late tick
-// extends the round, and a pause drops it.
+// A round is direct, then indirect, then closed. An ack in a packet closes it early
+// (receiving-acks.ts), and only one round runs at a time. Invariant: a round accuses the incarnation
+// that it began with, so it cannot undo a refutation that arrived meanwhile. A late process could take
+// its own delay for the member's silence. So a late tick extends the round, and a sudden long pause
+// drops it.
 
 import { encodeMessage } from '../../wire/messages.ts'
 import { log, notify, type Parts, tellServices } from '../port/parts.ts'

@@ -1,9 +1,9 @@
 // Passes each received ack and nack to what waits for it: the probe round, a relayed ping, a command
 // of the application, the healer, or a check of a name.
 //
-// A sequence number is pending until its ack or its timer, whichever comes first. A later ack is
-// dropped. Another process may have taken a member's address or seen the ping, so an ack from an
-// unexpected host counts only after a check over TCP.
+// A sequence number is pending until its ack or its timer, and a later ack is dropped. Checks of
+// crashes and of holders keep theirs until they end. Another node may have seen a ping. So if an
+// unexpected host answers a probe, a ping over TCP decides, where one can be sent.
 
 import type { Address } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'

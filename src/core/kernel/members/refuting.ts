@@ -1,8 +1,8 @@
 // Refutes accusations of this node, and queues rumors about members.
 //
-// Invariant: only a member raises its own incarnation, and it goes above every accusation that it has
-// seen. A flood of accusations must not become a flood of rumors, so refutations have a budget. Beyond
-// it, only the highest accusation waits for an answer.
+// A refutation has a higher incarnation than its accusation, up to the ceiling, so it wins in
+// whichever order the two arrive. A flood of accusations must not become a flood of rumors, so
+// refutations have a budget. Beyond it, only the highest accusation waits for an answer.
 
 import { encodeMessage } from '../../wire/messages.ts'
 import { log, type Parts } from '../port/parts.ts'

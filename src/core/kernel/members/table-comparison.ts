@@ -1,9 +1,9 @@
 // Compares member tables by checksum after a change. periodic-repair.ts chooses the partners.
 //
 // A comparison is scheduled, then waits for the partner's checksum, and opens a stream if that differs
-// or does not come. Invariant: each change is followed by a comparison, so a rumor that missed a
-// member is repaired in seconds. Tables always differ while a rumor spreads, so the comparison waits
-// for a quiet moment, and streams have a budget.
+// or does not come. This repairs a lost rumor long before the periodic push/pull. Tables differ while
+// a rumor spreads, so the comparison waits up to three seconds for a quiet moment, and streams have a
+// budget.
 
 import type { ViewReply } from '../../wire/own-messages.ts'
 import type { Parts } from '../port/parts.ts'

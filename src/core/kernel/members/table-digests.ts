@@ -1,8 +1,8 @@
 // Both sides of a push/pull. A small table travels whole. Of a large one, only differing rows travel.
 //
-// The asker sends a checksum for each living row. The answer has the rows that the asker lacks, and
-// the checksums that the other side wants. A second stream brings those rows. A busy seed answers a
-// new node with a referral to another member instead.
+// The asker sends a checksum for each other alive member, and the remaining rows whole. The answer has
+// the rows that the asker lacks, and the checksums that the other side wants. A second stream brings
+// those rows. A busy seed answers a new node with a referral to another member instead.
 //
 // Invariant: a second stream causes no third, and a referred join is not referred again. Tables keep
 // changing during a flood of joins, so either could otherwise go on without end.

@@ -1,5 +1,5 @@
 // Applies verdicts about members: queues rumors, sets suspicion timers, records evidence and sends
-// events to the host. The only file where a change of the member table has effects.
+// events to the host. It also tells the services of each change.
 //
 // A member is alive, suspect, dead or left; swim/membership.ts decides which statement wins.
 // Invariant: a member has a suspicion timer only while it is suspect, and at most one rumor about it
@@ -16,9 +16,8 @@ import { addObstacle } from '../port/readiness-blockers.ts'
 import { trace } from '../port/removing.ts'
 import { aliveMessage, viewOf } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
-import type { AliveOptions } from '../swim/membership.ts'
 import type { NameClaim } from '../swim/name-check.ts'
-import type { AliveUpdate, Verdict } from '../swim/statements.ts'
+import type { AliveOptions, AliveUpdate, Verdict } from '../swim/statements.ts'
 import { holdJoin, isBatched } from './join-batches.ts'
 import {
   addressOf,

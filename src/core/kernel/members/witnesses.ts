@@ -1,9 +1,9 @@
 // Asks other members whether the port of a member refuses them too, and answers such requests. A
 // witness that reaches the member sends an ack instead, which ends the asker's check.
 //
-// A witness keeps no state: it dials once for a request, unless its own check was refused already.
-// Invariant: it answers only about the incarnation that it has itself. After a restart, asker and
-// witness could otherwise mean different processes.
+// A witness keeps no state: it dials once for a request, unless the port has already refused its own
+// check. Invariant: it answers only if its table has the member at the incarnation in the request.
+// After a restart, asker and witness could otherwise mean different processes.
 
 import { EMPTY } from '../../base/bytes.ts'
 import { encodeMessage } from '../../wire/messages.ts'

@@ -5,8 +5,8 @@
 // fuller.
 //
 // A rumor is new, then partly sent, and ends at its limit of copies or after enough echoes. Invariant:
-// a tick is scheduled while a rumor waits and a member could receive it. A short loss could take all
-// eager copies at once, so the rest follows a whole interval later.
+// unless ticks are turned off, one is scheduled while a rumor waits and a member could receive it. A
+// short loss could take all eager copies at once, so the rest follows a whole interval later.
 
 import { encodeMessage } from '../../wire/messages.ts'
 import type { Member } from '../swim/member.ts'

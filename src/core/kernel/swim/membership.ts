@@ -1,47 +1,26 @@
 // Judges statements about members: which statement wins, and what follows from it (SWIM §4.2,
 // memberlist `state.go`). Returns a verdict; the caller sends rumors, sets timers and emits events.
 // Statements arrive decoded and range-checked.
+//
+// A member is alive, suspect, dead or left. At one address, an accusation needs the member's present
+// incarnation or a higher one, and an alive message needs a higher one. So a late alive message cannot
+// undo a failure, and a late accusation cannot undo a refutation.
 
 import { Address, addressKey } from '../../base/address.ts'
 import { equalBytes } from '../../base/bytes.ts'
 import { Member, type MemberStatus } from './member.ts'
 import type { Members } from './members.ts'
-import type { Accusation, AliveUpdate, CrashReport, Verdict } from './statements.ts'
-import { Suspicion, type SuspicionRules, shortenedSuspicion, suspicionAmong } from './suspicion.ts'
+import type {
+  Accusation,
+  AliveOptions,
+  AliveUpdate,
+  CrashReport,
+  MembershipRules,
+  Verdict,
+} from './statements.ts'
+import { Suspicion, shortenedSuspicion, suspicionAmong } from './suspicion.ts'
 
-/** The part of the configuration that the judgement depends on. */
-export interface MembershipRules extends SuspicionRules {
-  readonly strict: boolean
-  readonly deadReclaimMs: number
-  readonly membersMax: number
-  readonly hearsayVersion: (meta: Uint8Array) => number
-  readonly announcesLeaf: (meta: Uint8Array) => boolean
-  /**
-   * Whether this node remembers that this incarnation, or a later one, left or died at this
-   * address.
-   */
-  readonly remembersGone: (name: string, address: Address, incarnation: number) => boolean
-}
-
-export interface AliveOptions {
-  /** The old holder of the name did not answer, so that the name may move. */
-  readonly holderSilent?: boolean
-  /** The member itself has answered from this address. */
-  readonly verified?: boolean
-  /**
-   * Comes from an exchange that we started or that is authenticated: no admission limit applies.
-   */
-  readonly invited?: boolean
-  /**
-   * Whether the sender is neither a member nor the subject itself. A forged packet could name any
-   * address.
-   */
-  readonly isFromStranger?: () => boolean
-}
-
-/**
- * 2³²−2: the highest incarnation that a member may take, so that every accusation can be refuted.
- */
+/** 2³²−2: the highest incarnation that a member may take, so that every accusation can be refuted. */
 export const INCARNATION_CEILING = 4_294_967_294
 
 const IGNORED = { kind: 'ignored', echo: false } as const
@@ -367,10 +346,7 @@ export class Membership {
     return confirmer !== undefined && confirmer !== accused && confirmer.status === 'alive'
   }
 
-  /**
-   * Raises the incarnation to that of an accepted statement, so that a late alive message cannot
-   * undo it.
-   */
+  /** Raises the incarnation to that of an accepted statement, so that a late alive message cannot undo it. */
   #raise(member: Member, incarnation: number): void {
     if (this.#rules.strict || member === this.#members.self) return
     if (incarnation <= member.incarnation) return
@@ -378,10 +354,7 @@ export class Membership {
     this.#members.touch(member)
   }
 
-  /**
-   * Sets the status and marks the row as changed. Called for every change, even if the status is
-   * the same.
-   */
+  /** Sets the status, and marks the row as changed even if the status is the same. */
   #enter(member: Member, status: MemberStatus, nowMs: number): void {
     this.#members.touch(member)
     if (status === 'alive') member.known = true

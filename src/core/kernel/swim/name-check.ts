@@ -1,5 +1,8 @@
-// One check of the address that has a name, made because another address claims the name. Collects
-// the results of several pings, relays and a stream; the caller sends and sets timers.
+// One check of the address that has a name, made because another address claims the name. Collects the
+// results of several pings, relays and a stream; the caller sends and sets timers.
+//
+// A check is pending, and then answered, silent or free. Silence counts only if a ping was really sent
+// (`wasAsked`), or a node whose sends fail would give names away.
 
 import type { Address } from '../../base/address.ts'
 import type { StreamOutcome } from './probe.ts'

@@ -1,5 +1,8 @@
 // Collects reports that another address has our own name. That is an earlier run of this node, or
 // another node with the same name. Decides who keeps the name; the caller sends the pings.
+//
+// Each member has one vote, its latest report. The two nodes may ask different members, so both can
+// win or lose. members/own-name.ts has the states.
 
 import type { Address } from '../../base/address.ts'
 import type { AliveUpdate } from './statements.ts'

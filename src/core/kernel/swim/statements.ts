@@ -1,7 +1,9 @@
-// The statements that members make about each other, and the verdicts that membership.ts returns for them.
+// The statements that members make about each other, the rules by which membership.ts judges them, and
+// its verdicts.
 
 import type { Address } from '../../base/address.ts'
 import type { Member, MemberStatus } from './member.ts'
+import type { SuspicionRules } from './suspicion.ts'
 
 /** An alive message: the statement of a member about itself. */
 export interface AliveUpdate {
@@ -83,3 +85,33 @@ export type Verdict =
       readonly by: string
       readonly witness?: string
     }
+
+/** The part of the configuration that the judgement depends on. */
+export interface MembershipRules extends SuspicionRules {
+  readonly strict: boolean
+  readonly deadReclaimMs: number
+  readonly membersMax: number
+  readonly hearsayVersion: (meta: Uint8Array) => number
+  readonly announcesLeaf: (meta: Uint8Array) => boolean
+  /**
+   * Whether this node remembers that this incarnation, or a later one, left or died at this
+   * address.
+   */
+  readonly remembersGone: (name: string, address: Address, incarnation: number) => boolean
+}
+
+export interface AliveOptions {
+  /** The old holder of the name did not answer, so that the name may move. */
+  readonly holderSilent?: boolean
+  /** The member itself has answered from this address. */
+  readonly verified?: boolean
+  /**
+   * Comes from an exchange that we started or that is authenticated: no admission limit applies.
+   */
+  readonly invited?: boolean
+  /**
+   * Whether the sender is neither a member nor the subject itself. A forged packet could name any
+   * address.
+   */
+  readonly isFromStranger?: () => boolean
+}

@@ -1,5 +1,8 @@
 // How long a member stays suspect before it is declared dead (Lifeguard §4.2, memberlist
 // `suspicion.go`): long at first, shorter with each independent accuser.
+//
+// Invariant: each accuser counts once. Gossip brings many copies of one accusation, which would
+// otherwise take away the member's time to refute.
 
 export interface SuspicionOptions {
   /** The first accuser. Repeating its accusation confirms nothing. */
