@@ -24,6 +24,8 @@ const CASES_MIN = {
   'event arrives': 2400,
   'event arrives in time': 2000,
   'write arrives in time': 1100,
+  'write for all is readable when it resolves': 200,
+  'write for all resolves in time': 40,
   'copies are limited': 20,
   'ping takes the right protocol': 140,
   'leave ends in time': 20,
