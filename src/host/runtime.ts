@@ -5,6 +5,7 @@ import { type Config, HearsayError, type Millis } from '../core/index.ts'
 import type { Logger, Node, Ready } from './api/node-api.ts'
 import type { Unfinished, Waiting } from './api/waiting-api.ts'
 import { Commands } from './async/commands.ts'
+import { ENDED } from './async/on-abort.ts'
 import { IGNORED, wait } from './async/waiting.ts'
 import type { Clock } from './base/clock.ts'
 import type { Part } from './base/part.ts'
@@ -341,7 +342,7 @@ export class Runtime {
 
   async #shutdown(error: Error | undefined): Promise<void> {
     this.#platform.signal?.removeEventListener('abort', this.#abort)
-    this.#ended.abort()
+    this.#ended.abort(ENDED)
     this.#platform.told?.stop()
     for (const part of this.parts) part.stop?.()
     const why =

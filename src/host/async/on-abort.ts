@@ -2,6 +2,12 @@
 // starts, and Node.js warns of a memory leak from eleven listeners on. So each signal gets one
 // listener, which makes all calls.
 
+/**
+ * The reason of aborts that no application sees. Without one, each abort makes a `DOMException`, which Node.js
+ * enters in a table that never shrinks.
+ */
+export const ENDED = new Error('this work has ended')
+
 const callsBySignal = new WeakMap<AbortSignal, Set<() => void>>()
 
 /** Calls `call` once when the signal aborts. Returns a function that cancels this. */

@@ -13,6 +13,7 @@
 import type { Millis } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
 import { Condition } from '../async/condition.ts'
+import { ENDED } from '../async/on-abort.ts'
 import { pause } from '../async/waiting.ts'
 import type { Alarm } from '../base/clock.ts'
 import { exchange, readStatus } from './exchange.ts'
@@ -220,7 +221,7 @@ export class HandOver<Row extends Placed> {
     this.#poll.clear()
     this.#announced.clear()
     this.#mover.close()
-    this.#closed.abort()
+    this.#closed.abort(ENDED)
     this.#check()
   }
 

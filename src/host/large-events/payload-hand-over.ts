@@ -1,6 +1,7 @@
 // Passes the recent payloads of a leaving node to a member that stays, so that all others can still
 // fetch them.
 
+import { ENDED } from '../async/on-abort.ts'
 import { pause, waitAtMost } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { reasonOf } from '../links/errors.ts'
@@ -29,7 +30,7 @@ export async function handOver(
   const asked: Promise<boolean>[] = []
   const ask = async (name: string) => {
     const outcome = await askToKeep(parts, name, { ids, signal: stop.signal })
-    if (outcome === 'kept') stop.abort()
+    if (outcome === 'kept') stop.abort(ENDED)
     return outcome === 'leaves'
   }
   const { links, others } = parts

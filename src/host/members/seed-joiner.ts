@@ -7,6 +7,7 @@ import { backOffMs } from '../../core/base/back-off.ts'
 import type { JoinFailure, JoinTarget, Outcome } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
+import { ENDED } from '../async/on-abort.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
@@ -73,7 +74,7 @@ export class Joining implements Part {
   run(): void {
     if (this.#stop.signal.aborted || this.#parts.seeds.length === 0) return
     this.#retry.clear()
-    this.#round.abort()
+    this.#round.abort(ENDED)
     this.#round = new AbortController()
     // A round is aborted only by the next one or by closing, so its rejection needs no handling.
     this.#hold(this.#round.signal).catch(() => {})
@@ -85,9 +86,9 @@ export class Joining implements Part {
   }
 
   stop(): void {
-    this.#stop.abort()
+    this.#stop.abort(ENDED)
     this.#aloneAlarm.clear()
-    this.#round.abort()
+    this.#round.abort(ENDED)
     this.#retry.clear()
   }
 

@@ -3,6 +3,7 @@
 
 import { concat, TOPIC_EVENT } from '../../core/index.ts'
 import { type Commands, errorFor } from '../async/commands.ts'
+import { ENDED } from '../async/on-abort.ts'
 import { pause } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { codeOf } from '../base/thrown.ts'
@@ -59,7 +60,7 @@ export class TreeSender {
   }
 
   close(): void {
-    this.#closed.abort()
+    this.#closed.abort(ENDED)
   }
 
   async #sendAll(): Promise<void> {
