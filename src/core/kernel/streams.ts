@@ -78,7 +78,11 @@ function sendRequest(parts: Parts, exchange: Exchange): void {
   const request =
     purpose.kind === 'push-pull' ? encodeMessage(tableRequest(parts, purpose)) : purpose.request
   write(parts, exchange, request)
-  limitSilence(parts, stream, parts.config.tcpTimeoutMs)
+  limitSilence(
+    parts,
+    stream,
+    purpose.kind === 'request' ? purpose.withinMs : parts.config.tcpTimeoutMs,
+  )
   if (purpose.kind !== 'user') return
   end(parts, stream)
   if (purpose.id !== undefined)

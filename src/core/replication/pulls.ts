@@ -1,5 +1,9 @@
-// Fetches state that does not fit into packets, over TCP streams: one question, one chunk (pull-answers.ts),
-// and again while there is more. A feed that needs several chunks is applied once it is complete.
+// Fetches state that does not fit into packets, over TCP streams: one question, one chunk
+// (pull-answers.ts), and again while there is more.
+//
+// A pull waits for a chunk, applies it, or pauses after a refusal. Invariant: a feed that needs
+// several chunks is applied only once it is complete. The sender may overwrite keys between two
+// chunks, so a part alone would claim versions whose entries it lacks.
 
 import { EMPTY } from '../base/bytes.ts'
 import { dial } from '../kernel/port/dialling.ts'
@@ -24,6 +28,8 @@ import type { PullParts, StateFacts } from './state-parts.ts'
 import { interruptPull } from './tasks.ts'
 
 type Uses = Exclude<Group, 'ring'>
+
+const PATIENCE = 3
 
 /** Fetches what this node lacks in some sixteenths of the space, unless too many fetches run. */
 export function startPull(
@@ -60,13 +66,21 @@ function askForChunk(parts: PullParts<Uses>, name: string): void {
   const resume = pulls.resume(name, parts.now)
   const payload = encodePull({ name: parts.config.name, mask: pull.mask, records, resume })
   parts.counters.add('state_pulls_total')
+  const [startMs, withinMs] = [parts.now, patienceMs(parts)]
   const ended = (answer: StreamMessage | undefined) => {
+    pulls.slowestMs.note(parts.now - startMs, parts.now)
     if (answer !== undefined) return receiveChunk(parts, name, answer)
     interruptPull(parts, name)
     parts.counters.add('state_pulls_failed_total')
   }
   const request = encodeMessage({ kind: 'userStream', payload })
-  dial(parts, member.address, { kind: 'request', request, ended })
+  dial(parts, member.address, { kind: 'request', request, withinMs, ended }, withinMs)
+}
+
+/** A pull from a lost host blocks one of two places. So it ends soon, unless recent ones were slow too. */
+function patienceMs({ config, state, now }: StateFacts<'pull'>): number {
+  const usualMs = Math.max(config.probeTimeoutMs, state.pulls.slowestMs.at(now))
+  return Math.min(config.tcpTimeoutMs, PATIENCE * usualMs)
 }
 
 /** Whether a whole exchange is going to fetch the rest anyway, or another one has finished first. */

@@ -5,6 +5,7 @@ import type { Resume, StateChunk } from '../wire/state-messages.ts'
 import type { Delta, FeedRecord, StateEntry } from '../wire/state-parts.ts'
 import { feedKeyOf } from './feed-id.ts'
 import { placeOf } from './place.ts'
+import { RecentMaximum } from './recent-maximum.ts'
 import type { Staged } from './staged.ts'
 
 export interface Pull {
@@ -54,6 +55,8 @@ const INCOMPLETE_MS = 300_000
 const INCOMPLETE_BYTES_MAX = 25 * 1_048_576
 
 export class Pulls {
+  /** How long recent questions took, with or without an answer. */
+  readonly slowestMs = new RecentMaximum()
   readonly #pullByName = new Map<string, Pull>()
   readonly #incompleteByName = new Map<string, IncompleteDelta>()
   readonly #paused: string[] = []

@@ -68,3 +68,20 @@ test('a writer logs that it writes more than it can send, and the writes still a
   await cluster.run(1000)
   expect(cluster.node('n2').state.map('m').keys()).toHaveLength(1100)
 })
+
+test.each([10, 20, 30])(
+  'a host that is lost %d ms into a pull does not hold up the writes of its successor',
+  async (ms) => {
+    await using cluster = await simCluster({ nodes: 2, delayMs: 10 })
+    const write = (key: string) => cluster.node('n2').state.map('m').set(key, 'x'.repeat(5000))
+    await cluster.complete(write('before'))
+    while (!cluster.node('n1').metrics().state_pulls_total) await cluster.run(1)
+    await cluster.run(ms)
+    cluster.crash('n2')
+    await cluster.run(100)
+    cluster.start('n2')
+    await cluster.complete(write('after'))
+    await cluster.run(4000)
+    expect(cluster.node('n1').state.map('m').has('after')).toBe(true)
+  },
+)

@@ -37,6 +37,8 @@ export type Purpose =
   /** A request of a service. `ended` receives the answer, or undefined if the stream has failed. */
   | {
       readonly kind: 'request'
+      /** The time for the first byte of the answer. */
+      readonly withinMs: number
       readonly request: Uint8Array
       readonly ended: (answer: StreamMessage | undefined) => void
     }
