@@ -104,6 +104,8 @@ function memberChanged(parts: StateParts, news: MemberChange): void {
   const { change, member, goneSinceMs, isFromTable } = news
   if (change !== 'suspect') reactToMember(parts, change, member)
   if (change !== 'join') return
+  // This may be a new process, which holds nothing of what its name has acknowledged.
+  for (const own of [parts.state.owned, parts.state.shared]) own?.forget(member.name)
   // A table counts as a whole: its first rows alone would look like a small, slowly growing cluster.
   if (!isFromTable) showAgeIfOlder(parts)
   if (goneSinceMs !== undefined) wakeFeeds(parts, goneSinceMs)

@@ -69,19 +69,28 @@ test('a writer logs that it writes more than it can send, and the writes still a
   expect(cluster.node('n2').state.map('m').keys()).toHaveLength(1100)
 })
 
-test.each([10, 20, 30])(
-  'a host that is lost %d ms into a pull does not hold up the writes of its successor',
-  async (ms) => {
-    await using cluster = await simCluster({ nodes: 2, delayMs: 10 })
-    const write = (key: string) => cluster.node('n2').state.map('m').set(key, 'x'.repeat(5000))
-    await cluster.complete(write('before'))
-    while (!cluster.node('n1').metrics().state_pulls_total) await cluster.run(1)
-    await cluster.run(ms)
-    cluster.crash('n2')
-    await cluster.run(100)
-    cluster.start('n2')
-    await cluster.complete(write('after'))
-    await cluster.run(4000)
-    expect(cluster.node('n1').state.map('m').has('after')).toBe(true)
-  },
-)
+test('a host that is lost during a pull does not hold up the writes of its successor', async () => {
+  await using cluster = await simCluster({ nodes: 2, delayMs: 10 })
+  const write = (key: string) => cluster.node('n2').state.map('m').set(key, 'x'.repeat(5000))
+  await cluster.complete(write('before'))
+  while (!cluster.node('n1').metrics().state_pulls_total) await cluster.run(1)
+  cluster.freeze('n2', 1000)
+  await cluster.run(100)
+  cluster.crash('n2')
+  await cluster.run(100)
+  cluster.start('n2')
+  await cluster.complete(write('after'))
+  await cluster.run(4000)
+  expect(cluster.node('n1').state.map('m').has('after')).toBe(true)
+})
+
+test('a writer that leaves does not count on what an earlier process of a member held', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  await cluster.complete(cluster.node('n1').state.map('m').set('k', 1, { acks: 'all' }))
+  await cluster.complete(cluster.node('n2').leave())
+  const writer = cluster.node('n1')
+  writer.on('member-join', () => void writer.leave())
+  const successor = cluster.start('n2')
+  await cluster.run(5000)
+  expect(successor.state.map('m').get('k')).toBe(1)
+})
