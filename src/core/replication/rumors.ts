@@ -70,12 +70,13 @@ export function announceAgain(parts: PacketParts<'held' | 'push'>): void {
 
 function announce(parts: PacketParts<'held' | 'push'>, near: readonly Member[]): void {
   const { state, members, config, now } = parts
-  const { feeds } = state.rumors
+  const feeds = state.rumors.feeds.slice(0, HAVES_MAX)
   if (feeds.length === 0) return
-  const haves = state.store.findAll(feeds.slice(0, HAVES_MAX)).map((feed) => recordOf(feed, now))
+  const haves = state.store.findAll(feeds).map((feed) => recordOf(feed, now))
   const receivers = withRandomOnes(parts, near)
   for (const receiver of receivers) sendState(parts, receiver, encodeRumor([], haves))
   state.rumors.countAnnouncements(
+    feeds,
     Math.max(1, receivers.length),
     Math.ceil(Math.log(members.size)) + 2,
   )

@@ -117,11 +117,12 @@ export class RumorPool {
     for (const key of [...this.#itemsByFeed.keys()]) this.#removeWhere(key, isOver)
   }
 
-  /** Counts announcements of all feeds, and removes those with `sendsMax`. */
-  countAnnouncements(times: number, sendsMax: number): void {
-    for (const [key, sends] of this.#sendsByFeed) {
-      if (sends + times >= sendsMax) this.#sendsByFeed.delete(key)
-      else this.#sendsByFeed.set(key, sends + times)
+  /** Counts announcements of some feeds. They go behind the others, or end at `sendsMax`. */
+  countAnnouncements(keys: readonly string[], times: number, sendsMax: number): void {
+    for (const key of keys) {
+      const sends = (this.#sendsByFeed.get(key) ?? 0) + times
+      this.#sendsByFeed.delete(key)
+      if (sends < sendsMax) this.#sendsByFeed.set(key, sends)
     }
   }
 

@@ -26,6 +26,14 @@ describe('the pool', () => {
     expect(list(pool)).toEqual(['a6', 'b1'])
   })
 
+  test('gives the next turn to the feeds that did not fit an announcement', () => {
+    const pool = new RumorPool()
+    for (const key of 'abc') pool.announce(key)
+    pool.countAnnouncements(['a', 'b'], 2, 4)
+    pool.countAnnouncements(['c', 'a'], 2, 4)
+    expect(pool.feeds).toEqual(['b', 'c'])
+  })
+
   test('takes a delta that a member sends back as its confirmation', () => {
     const pool = new RumorPool()
     for (const upTo of [2, 4]) pool.add(rumorItem(delta('a', upTo - 1, upTo), origin))
