@@ -268,6 +268,7 @@ export class Link {
     this.#connection = connection
     transport.lend?.(connection.stream)
     if (this.session.isContinuedBy(greeting)) this.#queue.resume(greeting)
+    else if (this.session.isUnopenedAt(greeting)) this.#queue.resume({ ...greeting, taken: 0 })
     else if (this.session.theirId !== 0) this.#replaceSession(agreed)
     this.#queue.beginStream()
     this.session.theirId = greeting.session

@@ -42,6 +42,11 @@ export class Session {
     return session === this.theirId && of === this.ourId
   }
 
+  /** Whether the member's side of our first handshake never completed. No message has then arrived on either side. */
+  isUnopenedAt({ session, of }: Greeting): boolean {
+    return session === this.theirId && of === 0 && this.taken === 0
+  }
+
   /** Sends a message that must not reach a later session, such as an answer. */
   send(message: Parcel, settle: Settle<void>, scope: Exclude<Scope, 'member'>): void {
     if (this.end === undefined) this.#send(message, settle, scope)

@@ -114,3 +114,18 @@ test('a handler that throws a value without a text fails only its request', asyn
     reason: 'failed',
   })
 })
+
+test('a message arrives once if the first connection breaks at any step of its handshake', async () => {
+  for (let breakMs = 10; breakMs < 160; breakMs += 10) {
+    const options = { fastCrashDetection: false }
+    await using cluster = await simCluster({ nodes: 2, delayMs: 20, options })
+    await cluster.run(1000)
+    const heard = [listen(cluster, 'n1'), listen(cluster, 'n2')]
+    const there = cluster.node('n2').channel('x').send('n1', 'there')
+    await cluster.run(breakMs)
+    cluster.disconnect('n1')
+    const back = cluster.node('n1').channel('x').send('n2', 'back')
+    await cluster.complete(Promise.all([there, back]))
+    expect(heard).toEqual([['there'], ['back']])
+  }
+})
