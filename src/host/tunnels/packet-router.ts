@@ -25,12 +25,18 @@ interface PacketRouterParts {
   readonly isSilent: (name: string, timeoutMs: Millis) => Promise<boolean>
 }
 
+interface SentPacket {
+  readonly to: Address
+  readonly bytes: Uint8Array
+  readonly atMs: Millis
+}
+
 const PINGS = 3
 /** The share of the probe timeout that datagrams get before TCP may overtake them. */
 const HEAD_START = 0.4
 /** After a tunnel that was not needed, missed pings are ignored for so long. */
 const FALSE_ALARM_MS = 10_000
-const FIRST_PACKETS_MAX = 256
+const KEPT_PACKETS_MAX = 256
 const FIRST_PACKETS_MS = 5000
 
 export class PacketRouter {
@@ -41,7 +47,9 @@ export class PacketRouter {
   /** Tunnels that get a check of UDP when they open. */
   readonly #toCheck = new WeakSet<Tunnel>()
   /** Packets sent before any has arrived. They are sent again by TCP, or a short script would lose its events. */
-  #firstPackets: { to: Address; bytes: Uint8Array; atMs: Millis }[] | undefined = []
+  #firstPackets: SentPacket[] | undefined = []
+  /** Packets to leaves without a tunnel. A leaf becomes a member some round trips before its tunnels open. */
+  #earlyPackets: SentPacket[] = []
   #isPinging = false
   #ignoreUntilMs = 0
 
@@ -63,10 +71,10 @@ export class PacketRouter {
   }
 
   send(to: Address, bytes: Uint8Array): void {
-    const { clock, pool, transport } = this.#parts
+    const { peers, pool, transport } = this.#parts
+    if (peers.isLeaf(to) && pool.find(to) === undefined) this.#keep(this.#earlyPackets, to, bytes)
     if (!this.usesTcp(to)) {
-      if (this.#firstPackets?.length === FIRST_PACKETS_MAX) this.#firstPackets.shift()
-      this.#firstPackets?.push({ to, bytes, atMs: clock.now() })
+      if (this.#firstPackets !== undefined) this.#keep(this.#firstPackets, to, bytes)
       return transport.send(to, bytes)
     }
     const tunnel = pool.reach(to)
@@ -108,11 +116,25 @@ export class PacketRouter {
     else if (kind === 'tcp-only' || kind === 'outbound-only') {
       this.#checks.stop(tunnel)
       this.#routes.useTcp(tunnel.address, 'chosen')
+      this.#sendEarlyPackets(tunnel.address)
     }
   }
 
   onClose(tunnel: Tunnel): void {
     this.#checks.stop(tunnel)
+  }
+
+  #keep(packets: SentPacket[], to: Address, bytes: Uint8Array): void {
+    if (packets.push({ to, bytes, atMs: this.#parts.clock.now() }) > KEPT_PACKETS_MAX)
+      packets.shift()
+  }
+
+  #sendEarlyPackets(address: Address): void {
+    const { clock, config } = this.#parts
+    const sinceMs = clock.now() - config.probeTimeoutMs
+    const recent = this.#earlyPackets.filter(({ atMs }) => atMs >= sinceMs)
+    this.#earlyPackets = recent.filter(({ to }) => !to.equals(address))
+    for (const { to, bytes } of recent) if (to.equals(address)) this.send(to, bytes)
   }
 
   /** UDP gets a copy while the tunnel is in doubt, because TCP may be the blocked protocol by now. */

@@ -149,3 +149,16 @@ test('tags of 512 bytes still work, with a warning', async () => {
   expect(cluster.viewsAgree()).toBe(true)
   expect(lines).toContainEqual(expect.stringContaining('shorten them by one byte'))
 })
+
+test('a worker answers a ping that was sent before its tunnel opened', async () => {
+  await using cluster = await simCluster({ nodes: 1, delayMs: 20 })
+  const server = cluster.node('n1')
+  const pinging = new Promise((resolve) =>
+    server.on('member-join', ({ member }) => {
+      if (member.name === 'worker') resolve(server.ping('worker'))
+    }),
+  )
+  startWorker(cluster, 'worker')
+  cluster.block('udp', ['worker'])
+  expect(await cluster.complete(pinging)).toMatchObject({ protocol: 'tcp' })
+})
