@@ -63,9 +63,12 @@ export async function leaveCluster(
   await commands.outcome({ kind: 'leave', timeoutMs: leftMs() }, waiting).catch(() => {})
   // A job that ends in this time can still free its key.
   await poll(parts, leftMs() - 2 * FINISH_MS, () => coordination.runningJobs === 0)
-  await poll(parts, leftMs(), () => isNone(parts.drain()) && coordination.tables.unplaced === 0)
+  const isIdle = () => isNone(parts.drain()) && coordination.tables.unplaced === 0
+  // Work that never ends must not take the time of the subscribers, or they would report a gap.
+  await poll(parts, leftMs() - Math.min(FINISH_MS, leftMs() / 2), isIdle)
   if (signal.aborted) return undefined
   await waitAtMost(clock, { timeoutMs: Math.min(FINISH_MS, leftMs()) }, messenger.finish())
+  await poll(parts, Math.min(FINISH_MS, leftMs()), isIdle)
   await poll(parts, Math.min(TUNNELS_MS, leftMs()), parts.endTunnels())
   return signal.aborted ? undefined : report(parts, timeoutMs)
 }

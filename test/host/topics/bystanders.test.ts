@@ -218,3 +218,25 @@ describe('a gap', () => {
     expect(heard).toEqual(['gap in a', 'gap in a'])
   })
 })
+
+test('a publisher whose leave runs out of time for an open request causes no gap', async () => {
+  await using cluster = await start({ nodes: 3, delayMs: 5 })
+  const publisher = cluster.node('n1')
+  const heard = await cluster.listen('n2', 'a', 'b')
+  await cluster.complete(publisher.topic('a').publish('only'))
+  cluster.node('n3').onRequest('work', () => new Promise<never>(() => {}))
+  publisher.request('n3', 'work', '', { timeoutMs: 60_000 }).catch(() => {})
+  // A receipt that meets the closed socket resets the connection.
+  for (let atMs = 4950; atMs < 5000; atMs++)
+    cluster.after(
+      atMs,
+      () =>
+        void publisher
+          .channel('x')
+          .send('n2', '')
+          .catch(() => {}),
+    )
+  await cluster.complete(publisher.leave())
+  await cluster.run(40_000)
+  expect(heard).toEqual(['only'])
+})
