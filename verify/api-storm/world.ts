@@ -229,7 +229,9 @@ export class World {
   #excuseOf(call: Call<unknown>, to: Run, untilMs: number): string | undefined {
     const { run, atMs } = call
     const isFull = OVERLOADS.includes(causeOf(errorAt(call, to)) ?? '')
-    if (isFull && this.plan.hasTinyLimits && atMs < this.recoveredMs) return 'a full queue'
+    // A busy process reads its receipts late, so the votes of one round can fill a tiny queue at any time.
+    const mayFill = atMs < this.recoveredMs || run.turnMs + to.turnMs > 0
+    if (isFull && this.plan.hasTinyLimits && mayFill) return 'a full queue'
     if (atMs <= run.readyMs && this.#hasOnlyNewSeeds(run)) return 'seeds that have just started'
     // A leave and a join have their own time limits, which a short outage can use up.
     const mayFail = (outage: Outage) =>

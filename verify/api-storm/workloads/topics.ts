@@ -232,9 +232,9 @@ function checkSubscribe(world: World, call: Call<unknown>): void {
   if (error !== undefined && !(world.plan.hasTinyLimits && causeOf(error) === 'HEARSAY_NO_ROOM')) {
     world.report('delivery', call, `rejects: ${error.message}`)
   }
-  const tookMs = Math.floor(
-    settledMs - Math.max(atMs, Math.min(run.readyMs + OTHER_SEEDS_MS, run.startMs + JOIN_MS)),
-  )
+  // The first members start at 0, and may still be joining when the storm begins.
+  const joinedMs = Math.min(run.readyMs + OTHER_SEEDS_MS, Math.max(0, run.startMs) + JOIN_MS)
+  const tookMs = Math.floor(settledMs - Math.max(atMs, joinedMs))
   world.judge('subscribe resolves in time')
   if (tookMs > SUBSCRIBE_MS + 4 * run.turnMs) world.report('partition', call, `takes ${tookMs} ms`)
 }
@@ -325,5 +325,5 @@ function needsGap(world: World, call: Publish, subscription: Subscription): bool
   const fromMs = call.run.stopMs === NEVER ? call.atMs : metMs.get(call.run)
   if (fromMs === undefined) return false
   world.judge('loss has a gap')
-  return !gapsMs.some((gapMs) => gapMs >= fromMs)
+  return !gapsMs.some((gapMs) => gapMs >= Math.min(fromMs, call.atMs))
 }
