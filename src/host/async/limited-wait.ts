@@ -59,7 +59,7 @@ export abstract class LimitedWait<T> implements Settle<T> {
   expire(): void {
     if (this.hasEnded) return
     const [what, late] = this.describe()
-    const text = `${what}: not within ${this.#timeoutMs} ms${late === undefined ? '' : `: ${late}`}`
+    const text = `${what}: not within ${Math.round(this.#timeoutMs ?? 0)} ms${late === undefined ? '' : `: ${late}`}`
     this.reject(new HearsayError('HEARSAY_TIMEOUT', text))
   }
 

@@ -2,10 +2,10 @@
 // and holds the keys that the application needs.
 
 import { HearsayError, type MemberView } from '../../core/index.ts'
-import type { Logger } from '../api/node-api.ts'
+import type { Logger, Waiting } from '../api/node-api.ts'
 import type { StateReady, StateReadyOptions } from '../api/shared-api.ts'
 import type { SharedMap } from '../api/shared-kinds-api.ts'
-import { isTimeout, wait } from '../async/waiting.ts'
+import { isTimeout, wait, waitAtMost } from '../async/waiting.ts'
 import { checkListOfTexts, checkWaiting, configError, readFlag, show } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
 import { checkNames } from '../base/option-names.ts'
@@ -32,6 +32,7 @@ const READY_MS = 10_000
  * The member that we joined through and two more, so that a single outdated one does not decide.
  */
 const PEERS = 3
+const RECOUNT_MS = 250
 
 const UNSETTLED =
   'state.ready() has timed out, so reads may miss shared values; pass { required: true } to reject instead'
@@ -52,8 +53,7 @@ export async function stateReady(
   let peersSynced = 0
   try {
     await parts.joined(left())
-    const peers = Math.min(PEERS, reachablePeers(parts))
-    if (peers > 0) peersSynced = (await parts.sync({ ...left(), peers })).synced
+    peersSynced = await syncWithLiving(parts, left)
     for (const one of wanted) await present(parts, one, left())
     return { settled: true, peersSynced }
   } catch (error) {
@@ -64,6 +64,25 @@ export async function stateReady(
     parts.logger.warn({ timeoutMs, reason }, UNSETTLED)
     return { settled: false, peersSynced }
   }
+}
+
+/** Needs fewer members if some fail or leave meanwhile, but never none: the values may have ended with them. */
+async function syncWithLiving(parts: StateReadyParts, left: () => Waiting): Promise<number> {
+  let peers = Math.min(PEERS, reachablePeers(parts))
+  if (peers === 0) return 0
+  let syncing = parts.sync({ ...left(), peers })
+  const hasEnded = () =>
+    syncing.then(
+      () => true,
+      () => true,
+    )
+  while ((await waitAtMost(parts.clock, { timeoutMs: RECOUNT_MS }, hasEnded())) !== true) {
+    const living = Math.max(1, reachablePeers(parts))
+    if (living >= peers) continue
+    peers = living
+    syncing = Promise.race([syncing, parts.sync({ ...left(), peers })])
+  }
+  return (await syncing).synced
 }
 
 /** Two workers that only dial out cannot reach each other. */

@@ -384,3 +384,15 @@ test('ready warns on a node that cannot join, or rejects if the values are requi
     code: 'HEARSAY_TIMEOUT',
   })
 })
+
+test('a newcomer becomes ready once a paused member has failed', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  await cluster.complete(cluster.node('n1').state.map('m').set('k', 1, { acks: 'all' }))
+  cluster.freeze('n2', 60_000)
+  const { state } = cluster.start('new')
+  expect(await cluster.complete(state.ready({ required: true }))).toEqual({
+    settled: true,
+    peersSynced: 2,
+  })
+  expect(state.map('m').get('k')).toBe(1)
+})
