@@ -249,8 +249,11 @@ function checkSubscribers(history: History, call: Call<readonly string[]>, topic
 
 function checkPublish(history: History, call: Publish, topic: string): void {
   const { world, arrivals, subscriptions } = history
+  const taken = (call.value?.taken ?? []).filter(
+    (name) => !endsInBuffer(history, call, topic, name),
+  )
   // A loop may drop a message that it has taken. The check of gaps below covers that.
-  if (topic !== LOOPED) arrivals.checkTaken(call, call.value?.taken ?? [])
+  if (topic !== LOOPED) arrivals.checkTaken(call, taken)
   if (
     call.what === WITHOUT_RECEIPTS &&
     call.atMs > call.run.readyMs + OTHER_SEEDS_MS + world.slackMs &&
@@ -293,6 +296,22 @@ function checkPublish(history: History, call: Publish, topic: string): void {
     else if (needsGap(world, call, subscription))
       world.report('delivery', call, `is lost, and ${run.id} has no gap`)
   }
+}
+
+/** Whether a subscription ended while this message waited there for an earlier one without receipts. */
+function endsInBuffer(history: History, call: Publish, topic: string, name: string): boolean {
+  const earlier = history.published.findLast(
+    ({ topic: other, call: { id, run, what } }) =>
+      other === topic && run === call.run && id < call.id && what === WITHOUT_RECEIPTS,
+  )
+  if (earlier === undefined) return false
+  return history.subscriptions.some(({ topic: other, call: { run }, lastIds, stopMs }) => {
+    const lastedMs = Math.min(stopMs, run.endMs) - call.atMs
+    const isWaiting = (lastIds.get(call.run) ?? -1) < earlier.call.id
+    return (
+      other === topic && run.name === name && isWaiting && lastedMs >= 0 && lastedMs < UNDER_WAY_MS
+    )
+  })
 }
 
 /** Whether the call has no receipts, or such a call follows it before it has settled. */
