@@ -341,21 +341,23 @@ export class Link {
     this.#alarmAtMs = NEVER
     this.#handshake.expire(timeoutMs)
     if (this.#connection !== undefined) this.#lookAtConnection(this.#connection, nowMs)
-    const isOverdue = nowMs - (this.#waitingSinceMs ?? nowMs) >= timeoutMs
+    const dueAtMs = (this.#waitingSinceMs ?? NEVER) + timeoutMs
+    const isOverdue = nowMs >= dueAtMs
     if (this.#connection === undefined && (isOverdue || this.hasMemberLeft)) return this.giveUp()
+    if (!isOverdue) this.#lookBy(dueAtMs)
     if (this.#queue.size === 0) this.#pingIfDue(nowMs)
     else if (this.#connection === undefined) this.#connect(nowMs)
     if (this.#queue.size > 0 || this.#handshake.isRunning) this.#lookBy(nowMs + LOOK_MS)
   }
 
   #lookAtConnection(connection: Connection, nowMs: Millis): void {
-    const isStalled = nowMs - (connection.awaitingSinceMs ?? nowMs) >= STALL_MS
+    const stallAtMs = (connection.awaitingSinceMs ?? NEVER) + STALL_MS
     const isWatched = this.#parts.watch.has(this.name)
     const idleMs = isWatched ? KEEP_ALIVE_MS : IDLE_MS
     const idleAtMs = Math.max(connection.heardMs, connection.toldMs) + idleMs
-    if (isStalled || (nowMs >= idleAtMs && !isWatched)) this.#dropConnection()
+    if (nowMs >= stallAtMs || (nowMs >= idleAtMs && !isWatched)) this.#dropConnection()
     else if (nowMs >= idleAtMs) this.#flush({ always: true })
-    else this.#lookBy(idleAtMs)
+    else this.#lookBy(Math.min(idleAtMs, stallAtMs))
   }
 
   /** Only a message reveals that the member has restarted, or has given the session up. */

@@ -129,3 +129,18 @@ test('a message arrives once if the first connection breaks at any step of its h
     expect(heard).toEqual([['there'], ['back']])
   }
 })
+
+test.each([100, 500])(
+  'a message into a silent connection fails after 15 s, also %i ms behind an earlier one',
+  async (apartMs) => {
+    await using cluster = await simCluster({ nodes: 2, options: { suspicionMult: 64 } })
+    const { send } = cluster.node('n1').channel('x')
+    listen(cluster, 'n2')
+    await cluster.complete(send('n2', 'before'))
+    await cluster.run(apartMs)
+    cluster.partition(['n2'])
+    await expect(cluster.complete(send('n2', ''), { withinMs: 15_050 })).rejects.toMatchObject({
+      reason: 'unreachable',
+    })
+  },
+)
