@@ -44,8 +44,8 @@ export class NaiveModel {
   readonly #departed = new Map<string, NaiveRow>()
   /** Messages that take effect only after a question to the present holder of the name. */
   readonly #doubts = new Map<string, NaiveAlive>()
-  /** By name: the first member that reported a death without an earlier suspicion. */
-  readonly #accuserByName = new Map<string, string>()
+  /** Members whose death was reported before they had time to refute. */
+  readonly #reported = new Set<string>()
   #leaving = false
   #answers = REFUTATIONS_A_SECOND
   #answersAtMs = Number.NEGATIVE_INFINITY
@@ -83,13 +83,13 @@ export class NaiveModel {
   /**
    * Another member reports suspect, dead or left; the caller distinguishes a death from a leave.
    */
-  accused(to: Status, { name, incarnation, from }: Accused, nowMs: Millis): Prediction | undefined {
+  accused(to: Status, { name, incarnation }: Accused, nowMs: Millis): Prediction | undefined {
     const row = this.#rows.get(name)
     if (row === undefined || incarnation < row.incarnation) return undefined
     const isNews = to === 'suspect' ? row.status === 'alive' : !GONE.includes(row.status)
     if (!isNews) return this.#raise(row, incarnation)
     if (name === this.#rules.name) return this.#answer(incarnation, nowMs)
-    if (to === 'dead' && this.#mustBeHeard(row, { name, incarnation, from }, nowMs)) {
+    if (to === 'dead' && this.#mustBeHeard(row, nowMs)) {
       if (row.status === 'alive') {
         return this.#put({ ...row, status: 'suspect', incarnation, goneMs: nowMs })
       }
@@ -106,14 +106,13 @@ export class NaiveModel {
     return this.#rows.get(name)?.incarnation === incarnation
   }
 
-  /** A reported death counts after two probe intervals of suspicion, or with a second reporter. */
-  #mustBeHeard(row: NaiveRow, { name, incarnation, from }: Accused, nowMs: Millis): boolean {
+  /** A reported death counts after two probe intervals of suspicion. */
+  #mustBeHeard(row: NaiveRow, nowMs: Millis): boolean {
     const { strict, probeIntervalMs } = this.#rules
-    if (strict || probeIntervalMs === 0 || from === this.#rules.name) return false
-    const accuser = this.#accuserByName.get(name)
-    if (accuser !== undefined) return accuser === from && incarnation === row.incarnation
+    if (strict || probeIntervalMs === 0) return false
+    if (this.#reported.has(row.name)) return true
     if (row.status === 'suspect' && nowMs - row.goneMs >= 2 * probeIntervalMs) return false
-    this.#accuserByName.set(name, from)
+    this.#reported.add(row.name)
     return true
   }
 
@@ -209,10 +208,11 @@ export class NaiveModel {
   }
 
   /** Refutes with the next higher incarnation, at most ten times a second. */
-  #answer(accused: number, nowMs: Millis): Prediction | undefined {
+  #answer(latest: number, nowMs: Millis): Prediction | undefined {
+    const accused = Math.max(this.#waiting ?? 0, latest)
     const { strict } = this.#rules
     if (!strict && !this.#mayAnswer(nowMs)) {
-      this.#waiting = Math.max(this.#waiting ?? 0, accused)
+      this.#waiting = accused
       return undefined
     }
     this.#waiting = undefined
@@ -248,7 +248,7 @@ export class NaiveModel {
 
   #put(row: NaiveRow): Prediction {
     this.#rows.set(row.name, row)
-    if (row.status !== 'suspect') this.#accuserByName.delete(row.name)
+    if (row.status !== 'suspect') this.#reported.delete(row.name)
     return { subject: row.name, to: row.status, incarnation: row.incarnation }
   }
 

@@ -77,6 +77,7 @@ describe('incarnations', () => {
     rig.packet(PEER, { kind: 'dead', incarnation: 1, node: 'x', from: 'y' })
     rig.packet(PEER, { kind: 'dead', incarnation: 10, node: 'x', from: 'y' })
     rig.packet(PEER, aliveOf('x', PEER, { incarnation: 2 }))
+    rig.run(2100)
     expect(rig.core.memberView('x')).toMatchObject({ status: 'dead', incarnation: 10 })
   })
 
@@ -87,6 +88,15 @@ describe('incarnations', () => {
     rig.run(1000)
     expect(rig.core.memberView('me')?.incarnation).toBe(501)
     expect(rig.count('refutations_total')).toBe(11)
+  })
+
+  it('the answer to a lower accusation also refutes the one that waits', () => {
+    const rig = new Rig()
+    for (let i = 1; i <= 50; i++) rig.packet(PEER, accuse(i * 10))
+    rig.now += 100
+    rig.packet(PEER, accuse(200))
+    rig.run(1000)
+    expect(rig.core.memberView('me')?.incarnation).toBe(501)
   })
 })
 

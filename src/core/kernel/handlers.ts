@@ -132,7 +132,7 @@ function suspicionEnded(parts: Parts, name: string): void {
   const { incarnation } = member
   const from = parts.members.self.name
   parts.evidenceLog.add(name, { kind: 'dead', atMs: parts.now, by: from, incarnation, heldMs })
-  applyVerdict(parts, parts.membership.dead({ node: name, incarnation, from }, parts.now), name, {
-    how: 'own',
-  })
+  const accusation = { node: name, incarnation, from }
+  const verdict = parts.membership.dead(accusation, parts.now, { isOwn: true })
+  applyVerdict(parts, verdict, name, { how: 'own' })
 }

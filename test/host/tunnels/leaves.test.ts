@@ -162,3 +162,11 @@ test('a worker answers a ping that was sent before its tunnel opened', async () 
   cluster.block('udp', ['worker'])
   expect(await cluster.complete(pinging)).toMatchObject({ protocol: 'tcp' })
 })
+
+test('all workers learn within a second that most servers were killed', async () => {
+  await using cluster = await withWorkers(10, WORKERS)
+  const failed = namesIn(cluster, 'member-failed')
+  for (let n = 3; n <= 10; n++) cluster.kill(`n${n}`)
+  await cluster.run(1000)
+  expect(failed).toHaveLength(8 * 22)
+})

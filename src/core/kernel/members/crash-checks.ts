@@ -16,7 +16,7 @@ import { awaitRestart } from './healing.ts'
 import { askRelays } from './indirect-pings.ts'
 import { queueRumor } from './refuting.ts'
 import { addEvidence, applyVerdict, type Origin } from './verdicts.ts'
-import { askWitnesses, pingFor } from './witnesses.ts'
+import { askWitnesses, isKnownToRefuse, pingFor } from './witnesses.ts'
 
 /** Relays are asked in this many rounds of a check. */
 const RELAY_ROUNDS = 2
@@ -59,7 +59,8 @@ export function takeCrashReport(parts: Parts, dead: Dead): boolean {
   for (const name of [dead.from, witness]) check.addRefused(members.find(name))
   if (check.prove(members)) {
     spreadReport(parts, check)
-    if (check.startMs < parts.now && !check.isQuick) startRound(parts, check)
+    if (check.isQuick) scheduleRoundEnd(parts, check)
+    else startRound(parts, check)
   }
   return true
 }
@@ -84,8 +85,21 @@ function startRound(parts: Parts, check: CrashCheck): void {
   if (check.isPingDue) {
     parts.outbox.send(member.address, pingFor(parts, member, seqNo), { bare: true })
   }
-  const endMs = parts.now + (check.hasNack ? check.roundMs : parts.awareness.scale(check.roundMs))
-  parts.timers.set(`crash:${member.name}`, endMs, { kind: 'crash', seqNo })
+  const { hasNack, roundMs } = check
+  check.roundEndMs = parts.now + (hasNack ? roundMs : parts.awareness.scale(roundMs))
+  scheduleRoundEnd(parts, check)
+}
+
+function scheduleRoundEnd(parts: Parts, check: CrashCheck): void {
+  const { member, roundEndMs, seqNo } = check
+  const ackMs = check.report === undefined ? 0 : check.startMs + ackWithinMs(parts, member)
+  parts.timers.set(`crash:${member.name}`, Math.max(roundEndMs, ackMs), { kind: 'crash', seqNo })
+}
+
+/** Two round trips. A report leaves a check one round, which is too short for a distant or busy member. */
+function ackWithinMs({ config, members }: Parts, member: Member): number {
+  const rttMs = member.rttMs ?? members.detours.lastReached?.rttMs ?? 0
+  return Math.min(2 * rttMs, config.probeTimeoutMs)
 }
 
 /** Takes the next step of a check at the end of a round. */
@@ -135,14 +149,13 @@ function askOthers(parts: Parts, check: CrashCheck): void {
  * together, and those in the middle of a row have no watcher left.
  */
 function checkAlongRing(parts: Parts): void {
-  const { config, members, now, pendingPings } = parts
+  const { members, pendingPings } = parts
   if (members.self.isLeaf) return
   for (const direction of [1, -1] as const) {
     let reach = 0
     for (const row of members.fromSelf(direction)) {
       const check = pendingPings.crashCheckOf(row)
-      const hasJustCrashed = row.hasCrashed && now - row.sinceMs < config.probeIntervalMs
-      if (hasJustCrashed || check?.isRefused === true) reach += REACH_PER_CRASH
+      if (isKnownToRefuse(parts, row)) reach += REACH_PER_CRASH
       else if (row.isGone || !mayCrash(row)) continue
       else if (check?.isAnswered === true || reach-- === 0) break
       else begin(parts, row)

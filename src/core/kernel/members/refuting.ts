@@ -12,10 +12,10 @@ import { aliveMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import { scheduleComparison } from './table-comparison.ts'
 /** Refutes an accusation of this node with a higher incarnation, at most ten times a second. */
-export function refute(parts: Parts, accused: number, by: string): void {
+export function refute(parts: Parts, incarnation: number, by: string): void {
+  const accused = Math.max(parts.unanswered?.incarnation ?? 0, incarnation)
   if (!parts.config.strict && !parts.budgets.refutations.spend(parts.now)) {
-    const worst = Math.max(parts.unanswered?.incarnation ?? 0, accused)
-    parts.unanswered = { incarnation: worst, by }
+    parts.unanswered = { incarnation: accused, by }
     parts.timers.set('refute', parts.budgets.refutations.nextAt(parts.now), { kind: 'refute' })
     return
   }

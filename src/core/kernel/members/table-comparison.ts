@@ -46,13 +46,22 @@ export function compareWith(parts: Parts, member: Member): void {
 /** Compares over a stream, because packets to or from this member may be lost. */
 export function compareTimedOut(parts: Parts, name: string): void {
   const member = parts.members.find(name)
-  if (member?.status === 'alive') syncSoon(parts, member)
+  if (member?.status === 'alive' && !parts.membership.leaving) syncSoon(parts, member)
 }
 
 export function takeComparison(parts: Parts, { checksum }: ViewReply, member: Member): void {
   parts.timers.clear(`compare:${member.name}`)
   if (parts.membership.leaving || checksum === parts.viewChecksum.value) return
-  syncSoon(parts, member)
+  if (member.isLeaf && hasJustLostNeighbour(parts)) reconcileWith(parts, member)
+  else syncSoon(parts, member)
+}
+
+/** The leaves of a lost neighbour have missed its news all at once, so they must not wait for the budget. */
+function hasJustLostNeighbour({ config, members, now }: Parts): boolean {
+  const isRecent = (row: Member) => now - row.sinceMs < config.probeIntervalMs
+  return members
+    .neighbours((row) => !row.isLeaf && (!row.isGone || isRecent(row)))
+    .some((row) => row.isGone)
 }
 
 /** Opens a stream if the budget allows it; otherwise schedules another comparison. */

@@ -1,8 +1,8 @@
 // Asks other members whether the port of a member refuses them too, and answers such requests. A
 // witness that reaches the member sends an ack instead, which ends the asker's check.
 //
-// A witness keeps no state: it dials once for a request, unless the port has already refused its own
-// check. Invariant: it answers only if its table has the member at the incarnation in the request.
+// A witness keeps no state: it dials once for a request, unless the port is already known to
+// refuse. Invariant: it answers only if its table has the member at the incarnation in the request.
 // After a restart, asker and witness could otherwise mean different processes.
 
 import { EMPTY } from '../../base/bytes.ts'
@@ -66,7 +66,7 @@ function answerAsWitness(parts: Parts, request: WitnessMessage, asker: Member): 
   if (!detectsCrashes(parts.config) || parts.members.self.isLeaf || member.isLeaf === true) return
   const confirm = () =>
     sendBytes(parts, asker, encodeWitnessMessage({ ...request, kind: 'refused' }))
-  if (row && parts.pendingPings.crashCheckOf(row)?.isRefused === true) return confirm()
+  if (row && isKnownToRefuse(parts, row)) return confirm()
   if (!parts.budgets.relays.spend(parts.now)) return drop(parts, 'relay')
   openPing(parts, member.address, seqNo, pingFor(parts, member, seqNo), (outcome) => {
     if (outcome === 'refused') confirm()
@@ -74,6 +74,12 @@ function answerAsWitness(parts: Parts, request: WitnessMessage, asker: Member): 
       parts.outbox.send(asker.address, encodeMessage({ kind: 'ack', seqNo, payload: EMPTY }))
     }
   })
+}
+
+/** Whether the member's port has refused a running check, or one that has just proved its crash. */
+export function isKnownToRefuse({ config, now, pendingPings }: Parts, member: Member): boolean {
+  const hasJustCrashed = member.hasCrashed && now - member.sinceMs < config.probeIntervalMs
+  return hasJustCrashed || pendingPings.crashCheckOf(member)?.isRefused === true
 }
 
 /** An encoded ping to a member. */

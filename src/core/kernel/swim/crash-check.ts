@@ -69,6 +69,7 @@ export class CrashCheck {
   /** False if only silence can count against this member. */
   readonly takesRefusals: boolean
   seqNo = 0
+  roundEndMs = 0
   /** The outcome of our last connection to the member. */
   stream: StreamOutcome | undefined
   /** An answered check stays for its quick rounds, so that the same cause starts no second one. */

@@ -122,11 +122,11 @@ export class Membership {
     return this.#doubt(member, accusation, nowMs)
   }
 
-  /** Judges a dead message. If the accuser is the accused, the member has left. */
-  dead(accusation: Accusation, nowMs: number): Verdict {
+  /** Judges a dead message, or our own verdict. If the accuser is the accused, the member has left. */
+  dead(accusation: Accusation, nowMs: number, { isOwn = false } = {}): Verdict {
     const member = this.#members.find(accusation.node)
     if (member === undefined || accusation.incarnation < member.incarnation) return IGNORED
-    const heard = this.#judgeReport(member, accusation, nowMs)
+    const heard = isOwn ? undefined : this.#judgeReport(member, accusation, nowMs)
     if (heard !== undefined) return heard
     member.suspicion = undefined
     if (member.isGone) {
@@ -145,13 +145,13 @@ export class Membership {
 
   /** Gives the accused time to refute a dead message; undefined if the message counts at once. */
   #judgeReport(member: Member, accusation: Accusation, nowMs: number): Verdict | undefined {
-    const { name } = this.#members.self
-    const isOwnWord = accusation.from === member.name || accusation.from === name
-    const isOpen = !isOwnWord && member.name !== name && !member.isGone
+    // A message under our own name is a report too: an earlier process may have sent it.
+    const isLeave = accusation.from === member.name
+    const isOpen = !isLeave && member !== this.#members.self && !member.isGone
     if (this.#rules.strict || !isOpen) return undefined
-    const host = this.#members.find(accusation.from)?.address.host ?? accusation.from
-    const shortened = shortenedSuspicion(member, { host, ...accusation }, nowMs, this.#rules)
-    if (shortened === undefined || shortened === member.suspicion) return shortened && ECHO
+    const shortened = shortenedSuspicion(member, accusation.from, nowMs, this.#rules)
+    if (shortened === undefined) return undefined
+    if (shortened === member.suspicion && accusation.incarnation === member.incarnation) return ECHO
     member.suspicion = shortened
     if (member.status === 'alive') return this.#doubt(member, accusation, nowMs)
     this.#raise(member, accusation.incarnation)

@@ -12,13 +12,13 @@ export interface SuspicionOptions {
   readonly needed: number
   readonly minMs: number
   readonly maxMs: number
-  readonly declaringHost?: string
+  readonly isShortened?: boolean
 }
 
 export class Suspicion {
   readonly needed: number
-  /** The host of a member that has already declared this one dead. The suspicion is short then. */
-  readonly declaringHost: string | undefined
+  /** Another member has already declared this one dead. */
+  readonly isShortened: boolean
   #startMs: number
   #minMs: number
   #maxMs: number
@@ -28,7 +28,7 @@ export class Suspicion {
   constructor(options: SuspicionOptions) {
     this.#startMs = options.startMs
     this.needed = options.needed
-    this.declaringHost = options.declaringHost
+    this.isShortened = options.isShortened === true
     this.#minMs = options.minMs
     this.#maxMs = options.needed < 1 ? options.minMs : options.maxMs
     this.#accusers = new Set([options.from])
@@ -103,26 +103,21 @@ const REFUTE_INTERVALS = 2
 interface Accused {
   readonly status: string
   readonly sinceMs: number
-  readonly incarnation: number
   readonly suspicion: Suspicion | undefined
 }
 
 /**
  * Returns the short suspicion that follows a dead message. Its author may be cut off itself, so the
  * accused first gets time to refute. Undefined if the message counts at once, because that time is
- * over or a member of another host says the same.
+ * over. Further authors prove no more: after a partition, a whole side sends the same verdict.
  */
 export function shortenedSuspicion(
-  { status, sinceMs, incarnation, suspicion }: Accused,
-  accusation: { readonly from: string; readonly host: string; readonly incarnation: number },
+  { status, sinceMs, suspicion }: Accused,
+  from: string,
   nowMs: number,
   { probeIntervalMs }: SuspicionRules,
 ): Suspicion | undefined {
-  const { from, host } = accusation
-  if (suspicion?.declaringHost !== undefined) {
-    const isCopy = suspicion.declaringHost === host && accusation.incarnation === incarnation
-    return isCopy ? suspicion : undefined
-  }
+  if (suspicion?.isShortened === true) return suspicion
   const startMs = status === 'alive' ? nowMs : sinceMs
   const lastsMs = REFUTE_INTERVALS * probeIntervalMs
   if (nowMs >= startMs + lastsMs) return undefined
@@ -132,7 +127,7 @@ export function shortenedSuspicion(
     needed: 0,
     minMs: lastsMs,
     maxMs: lastsMs,
-    declaringHost: host,
+    isShortened: true,
   })
 }
 
