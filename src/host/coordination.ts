@@ -16,6 +16,7 @@ import type { Hub } from './events/hub.ts'
 import { Roster } from './hand-over/roster.ts'
 import type { TableHost } from './hand-over/table.ts'
 import { Tables } from './hand-over/tables.ts'
+import type { NodeLimits } from './links/limits.ts'
 import type { Reader } from './members/member-reads.ts'
 import type { Messenger } from './messenger.ts'
 import { Leases } from './once/leases.ts'
@@ -28,6 +29,7 @@ export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 
   readonly commands: Commands
   readonly config: Config
   readonly hub: Hub
+  readonly limits: NodeLimits
   readonly machine: Reads
   readonly messenger: Messenger
   readonly reader: Reader
@@ -61,7 +63,7 @@ export class Coordination implements Part {
       processId: clock.seed().toString(36),
       roster: new Roster({ clock, machine, selfName, announce }),
     })
-    const leases = new Leases(this.tables, this.ownership.owners)
+    const leases = new Leases(this.tables, this.ownership.owners, parts.limits)
     activity.jobs.stalls = () => leases.stalls.list()
     this.lock = lockOf(leases)
     this.#leases = leases

@@ -126,7 +126,7 @@ export class Runtime {
     const { hub, reader, messenger } = this
     const ready = (waiting: Waiting) => this.ready(waiting)
     const shared = { ...parts, commands, hub, logger }
-    this.coordination = new Coordination({ ...shared, reader, messenger, ready })
+    this.coordination = new Coordination({ ...shared, limits, reader, messenger, ready })
     this.presence = presenceOf({ ...shared, state: this.state, selfName: config.name })
     const { contact, readiness, joining } = makeJoinParts({
       ...shared,

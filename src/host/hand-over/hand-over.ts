@@ -51,7 +51,7 @@ export class HandOver<Row extends Placed> {
   /** The members from which rows are expected; false if one only passes on those of others. */
   readonly #isSourceByName = new Map<string, boolean>()
   readonly #filled: Condition
-  readonly #placed: Condition
+  readonly #placings = new Set<Condition>()
   readonly #closed = new AbortController()
   #phase: 'unused' | 'joining' | 'open' | 'closed' = 'unused'
   #isLeaving = false
@@ -71,7 +71,7 @@ export class HandOver<Row extends Placed> {
     this.#mover = new Mover({
       ...{ clock, selfName, table, keepers: this.#keepers },
       send: (to, keys) => this.#send(to, keys),
-      onIdle: () => this.#check(),
+      onProgress: () => this.#check(),
     })
     this.#poll = clock.alarm(() => this.#pollMembers())
     this.#announced = clock.alarm(() => {
@@ -79,7 +79,6 @@ export class HandOver<Row extends Placed> {
       this.#check()
     })
     this.#filled = new Condition(clock, () => !this.#isOpen || !this.#isFilling)
-    this.#placed = new Condition(clock, () => this.isPlaced)
     host.onRequest(table.name, (message) => this.#answer(message))
   }
 
@@ -211,9 +210,17 @@ export class HandOver<Row extends Placed> {
     return isLast || this.#table.keys().length === 0
   }
 
-  /** Resolves when `isPlaced` holds, or at this time. */
-  async placed(untilMs: Millis): Promise<void> {
-    await this.#placed.until(untilMs)
+  /** Resolves when `isPlaced` holds, when the rows of `keys` are at their owners, or at this time. */
+  async placed(untilMs: Millis, keys?: readonly string[]): Promise<void> {
+    const isAtOwners = (key: string) => {
+      const row = this.#table.get(key)
+      return row === undefined || row.placed?.keeperByName.has(this.#host.selfName) === false
+    }
+    const isDone = () => this.isPlaced || keys?.every(isAtOwners) === true
+    const placing = new Condition(this.#host.clock, isDone)
+    this.#placings.add(placing)
+    await placing.until(untilMs)
+    this.#placings.delete(placing)
   }
 
   close(): void {
@@ -254,7 +261,7 @@ export class HandOver<Row extends Placed> {
 
   #check(): void {
     this.#filled.check()
-    this.#placed.check()
+    for (const placing of this.#placings) placing.check()
   }
 
   #expectRows(from: string): void {
@@ -338,10 +345,11 @@ export class HandOver<Row extends Placed> {
 
   /** Release 0.3 knows no leaves. To it, a leaf is another process that is leaving. */
   #status(): object {
+    const awaitsChanges = this.#isLeaving && this.#table.awaitsPlacement === true
     return {
       processId: this.#isLeaf ? `${this.#host.processId} leaf` : this.#host.processId,
       isLeaving: this.#isLeaving || this.#isLeaf,
-      isSending: this.#mover.isBusy,
+      isSending: awaitsChanges ? this.#mover.isScanning : this.#mover.isBusy,
       isReceiving: [...this.#isSourceByName.values()].includes(true),
     }
   }

@@ -19,7 +19,8 @@ export interface MoverParts<Row extends Placed> extends Pick<TableHost, 'clock' 
   readonly keepers: Keepers
   /** Resolves with whether the member took the rows. If not, the placement has changed. */
   readonly send: (to: string, keys: readonly string[]) => Promise<boolean>
-  readonly onIdle: () => void
+  /** Called after each batch, and when no work is left. */
+  readonly onProgress: () => void
 }
 
 export class Mover<Row extends Placed> {
@@ -28,6 +29,7 @@ export class Mover<Row extends Placed> {
   /** The rows of the present batch that have not changed since they were sent. */
   readonly #sent = new Map<string, Row>()
   #needsScan = false
+  #isInScan = false
   #isBusy = false
   #isClosed = false
 
@@ -37,6 +39,11 @@ export class Mover<Row extends Placed> {
 
   get isBusy(): boolean {
     return this.#isBusy
+  }
+
+  /** Whether rows must still move because the placement has changed. */
+  get isScanning(): boolean {
+    return this.#needsScan || this.#isInScan
   }
 
   /** Checks all rows against the present placement. */
@@ -62,22 +69,25 @@ export class Mover<Row extends Placed> {
   }
 
   async #run(): Promise<void> {
-    const { clock, onIdle, table } = this.#parts
+    const { clock, onProgress, table } = this.#parts
     if (this.#isBusy) return
     this.#isBusy = true
     const nextTurn = () => new Promise<void>((resolve) => clock.soon(resolve))
     await nextTurn()
     while (this.#needsScan || this.#changed.size > 0) {
       const keys = this.#needsScan ? table.keys() : [...this.#changed]
+      this.#isInScan = this.#needsScan
       this.#needsScan = false
       this.#changed.clear()
       for (let at = 0; at < keys.length && !this.#isClosed; at += BATCH_ROWS) {
         await this.#move(keys.slice(at, at + BATCH_ROWS))
+        onProgress()
         await nextTurn()
       }
     }
+    this.#isInScan = false
     this.#isBusy = false
-    onIdle()
+    onProgress()
   }
 
   async #move(keys: readonly string[]): Promise<void> {

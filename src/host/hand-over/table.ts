@@ -31,6 +31,8 @@ export interface Table<Row extends Placed> {
   readonly isPolling?: () => boolean
   /** Sends rows to a member of release 0.2. Also without keys, it rejects if the member has no such table. */
   readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>
+  /** A leaving node confirms a change only after `placed`, so other members need not wait for such rows. */
+  readonly awaitsPlacement?: boolean
 }
 
 export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {

@@ -7,6 +7,7 @@ import { Condition } from '../async/condition.ts'
 import { remaining } from '../async/waiting.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
+import { lacksHeap, type NodeLimits, whyFull } from '../links/limits.ts'
 import {
   Attempt,
   type AttemptParts,
@@ -30,6 +31,7 @@ const SETTLE_MS = 2000
 const READY_MS = 100
 /** How long a vote may stay undecided by default. */
 const DECIDE_MS = 60_000
+const WAITING_CALLS_MAX = 100_000
 
 type Miss = Exclude<Outcome, { kind: 'won' }>
 
@@ -40,15 +42,18 @@ export class Leases {
   readonly #parts: AttemptParts
   readonly #held = new Set<Lease>()
   readonly #ended: Condition
+  readonly #limits: NodeLimits
+  #waitingCalls = 0
   #readyUntilMs = 0
   #isReleaseReported = false
 
-  constructor(tables: Tables, owners: AttemptParts['owners']) {
+  constructor(tables: Tables, owners: AttemptParts['owners'], limits: NodeLimits) {
     const { host } = tables
     const pauses = new Pauses(host.clock)
     const random = new Random(host.clock.seed())
     const voter = new Voter(tables)
     this.host = host
+    this.#limits = limits
     this.pauses = pauses
     this.stalls = new Stalls(host)
     this.#parts = { host, owners, pauses, voter, below: (limit) => random.below(limit) }
@@ -89,6 +94,20 @@ export class Leases {
 
   /** Waits for the lease, or until another run has finished. `onMiss` receives the reason for each wait. */
   async awaitEnd(call: Call, onMiss?: (why: string) => void): Promise<Lease | Claim> {
+    const isAtLimit = this.#waitingCalls >= WAITING_CALLS_MAX
+    if (call.kind !== 'singleton' && (isAtLimit || lacksHeap(this.#limits, this.#waitingCalls))) {
+      const text = `${call.kind} ${call.name}: ${this.#waitingCalls} calls wait for keys, ${whyFull(isAtLimit)}; await earlier ones before you call again`
+      throw new HearsayError('HEARSAY_QUEUE_FULL', text)
+    }
+    this.#waitingCalls++
+    try {
+      return await this.#waitInLine(call, onMiss)
+    } finally {
+      this.#waitingCalls--
+    }
+  }
+
+  async #waitInLine(call: Call, onMiss?: (why: string) => void): Promise<Lease | Claim> {
     const waiting = remaining(this.host.clock, call)
     await this.#joined(call)
     let why = this.#entersFirst(call) ? 'other calls wait for the key' : undefined

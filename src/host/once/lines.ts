@@ -172,10 +172,14 @@ export class Lines {
 
   async #takePlace(line: Line): Promise<void> {
     const { key, silent } = line
-    const parent = parentsOf(this.#host, key).find((name) => !silent.has(name))
+    const { request, roster } = this.#host
+    const parents = parentsOf(this.#host, key)
+    // The wait for a suspect could outlast a short lease. Its refutation ends the detour.
+    for (const name of parents)
+      if (roster.isFew && roster.view(name)?.status === 'suspect') silent.add(name)
+    const parent = parents.find((name) => !silent.has(name))
     if (parent === undefined) return
     line.parent = parent
-    const { request, roster } = this.#host
     const isTrusted = !roster.isFew && roster.view(parent)?.status === 'alive'
     const timeoutMs = isTrusted ? ENTER_AMONG_MANY_MS : ENTER_MS
     const asking = request(parent, ENTER_REQUEST, { key }, { timeoutMs })

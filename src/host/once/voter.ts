@@ -51,6 +51,7 @@ export class Voter {
       keys: () => this.#claims.keys(clock.now()),
       get: (key) => this.#won(key),
       copies: copiesOf,
+      awaitsPlacement: true,
       write: (_, claim) => writeClaim(claim, clock.now()),
       merge: (written) => this.#receive(readClaim(written, clock.now())),
       isPolling: () => this.#claims.lastUntilMs > clock.now(),
@@ -113,8 +114,11 @@ export class Voter {
     if (filling !== undefined) await filling
     if (free !== undefined) this.#free(free, hasWon)
     const claims = put.map((claim) => this.#put(claim, request))
-    // The vote of a member that leaves must outlast it.
-    if (handOver.isLeaving) await handOver.placed(clock.now() + ASK_MS / 2)
+    // The vote of a member that leaves must outlast it. Under load, some other row is always under way.
+    if (handOver.isLeaving) {
+      const keys = put.map(({ key }) => key)
+      await handOver.placed(clock.now() + ASK_MS / 2, keys)
+    }
     const isNew = !roster.isFew && clock.now() < roster.metMs + FILL_MS
     return { size: roster.size, isNew: isNew || undefined, claims }
   }

@@ -3,6 +3,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { simCluster } from '../../../src/testing/index.ts'
+import { settled as promisesSettled, start, telling } from '../fake-node.ts'
 import { messagesOf, type Run, recordedJob, settled } from './rig.ts'
 
 test.each([undefined, 'majority'] as const)(
@@ -146,4 +147,31 @@ test('requests with arbitrary content leave jobs and locks working', async () =>
       { withinMs: 100 },
     ),
   ).toBe(7)
+})
+
+test('on a full heap, calls beyond 128 are refused until earlier ones have ended', async () => {
+  const { node, clock } = start(telling([]), { limits: { isHeapFull: () => true } })
+  const lock = () => node.lock('k', () => {}, { timeoutMs: 100 }).catch(({ code }) => code)
+  for (let round = 0; round < 2; round++) {
+    const codes = Promise.all(Array.from({ length: 129 }, lock))
+    await promisesSettled()
+    clock.run(100)
+    expect((await codes).indexOf('HEARSAY_QUEUE_FULL')).toBe(128)
+    // A call that has timed out counts until its vote has ended.
+    for (let turn = 0; turn < 100; turn++) await promisesSettled().then(() => clock.run(1000))
+  }
+})
+
+test('a leaving voter answers without waiting for the hand-over of other keys', async () => {
+  await using cluster = await settled({ nodes: 3, delayMs: 20 })
+  void cluster.node('n3').lock('delays the leave', () => new Promise(() => {}))
+  await cluster.run(1000)
+  void cluster.node('n3').leave()
+  let sections = 0
+  for (let i = 0; i < 80; i++) {
+    const locking = cluster.node('n1').lock(`k${i}`, () => sections++)
+    locking.catch(() => {})
+    await cluster.run(10)
+  }
+  expect(sections).toBeGreaterThan(40)
 })

@@ -116,3 +116,14 @@ test('wrong arguments and a closed node are refused', async () => {
   await close()
   expect(() => singleton('a', () => {})).toThrow('closed')
 })
+
+test('it does not wait in line at a suspected holder', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  const holder = cluster.node(cluster.node('n1').owner('hearsay:singleton poller') ?? '')
+  holder.singleton('poller', () => {}, { leaseMs: 1000 })
+  await cluster.run(3000)
+  const { runs } = await poll(cluster, { leaseMs: 1000 })
+  cluster.crash(holder.name)
+  await cluster.until(() => cluster.nodes.every((node) => node.metrics().suspicions_total === 1))
+  await cluster.until(() => runs.length === 1, { withinMs: 2500 })
+})
