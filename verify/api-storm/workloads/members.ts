@@ -19,6 +19,7 @@ const OF_TCP: readonly Outage['kind'][] = ['tcp', 'resets', 'disconnect', 'rejec
 interface Failure {
   readonly by: Run
   readonly name: string
+  readonly address: string
   readonly atMs: number
 }
 
@@ -31,8 +32,8 @@ export const members: MakeWorkload = (world) => {
       const suspects = new Set<string>()
       run.node.on('member-suspect', ({ member }) => suspects.add(member.name))
       run.node.on('member-refuted', ({ member }) => suspects.delete(member.name))
-      run.node.on('member-failed', ({ member: { name } }) => {
-        const failure = { by: run, name, atMs: world.nowMs }
+      run.node.on('member-failed', ({ member: { name, address } }) => {
+        const failure = { by: run, name, address, atMs: world.nowMs }
         if (!suspects.delete(name)) report(world, 'order', failure, 'without a suspicion')
         failures.push(failure)
       })
@@ -62,6 +63,8 @@ function checkCause(world: World, failure: Failure): void {
   const run = world.runs.findLast((one) => one.name === name && one.startMs <= atMs)
   // The verdict may be about its predecessor.
   if (run === undefined || run.stopMs <= atMs || run.startMs + KNOWN_MS > atMs) return
+  const isOfOldAddress = failure.address !== run.node.address
+  if (isOfOldAddress && run.startMs + KNOWN_MS + world.slackMs > atMs) return
   const outages = world.outagesIn(atMs, atMs, by, run)
   const hasUdp = world.plan.network === undefined && ![by.role, run.role].includes('worker')
   const isHarmless = ({ kind }: Outage) => hasUdp && OF_TCP.includes(kind)
@@ -123,7 +126,7 @@ function observersOf({ runs, slackMs }: World, fromMs: number, toMs: number): re
 }
 
 /** Whether none of the listed cases applies in which a crash is detected as slowly as silence. */
-function hasEvidence(world: World, { isRefusing, role, stopMs }: Run): boolean {
+export function hasEvidence(world: World, { isRefusing, role, stopMs }: Run): boolean {
   if (isRefusing !== true || role === 'worker' || world.plan.network === 'tcp-only') return false
   const witnesses = observersOf(world, stopMs, stopMs + KILL_KNOWN_MS).filter(
     (run) => run.role !== 'worker',

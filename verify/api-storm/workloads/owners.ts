@@ -34,7 +34,12 @@ export const owners: MakeWorkload = (world) => {
     if (other === undefined) return
     world.judge('owners agree in time')
     const key = KEYS.find((one) => run.node.owner(one) !== other.node.owner(one))
-    if (key !== undefined) report('time', run, `and ${other.id} have different owners for ${key}`)
+    if (key === undefined) return
+    // A busy process emits the event of a change some turns after `owner` shows it.
+    world.cluster.after(world.slackMs, () => {
+      if (isSteady(run) && isSteady(other))
+        report('time', run, `and ${other.id} have different owners for ${key}`)
+    })
   }
 
   return {

@@ -1,12 +1,15 @@
 // Checks the row of `singleton`: never two runs where one is promised, and exactly one after the faults.
 
 import { pick } from '../plan.ts'
-import { type MakeWorkload, NEVER, type World } from '../world.ts'
+import { type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
 import { isConnected, quorumsOf, stopsIn } from './conditions.ts'
 import { Executions } from './executions.ts'
+import { hasEvidence } from './members.ts'
 
 /** A kill is known within a second. A waiting member then has to ask, and to win the vote. */
 const MOVES_MS = 3000
+/** The members that vote on a key without a quorum. */
+const VOTERS = 3
 
 export const singletons: MakeWorkload = (world, random) => {
   const tasks = quorumsOf(world).map((quorum) => new Executions(world, 'singleton', quorum))
@@ -55,6 +58,7 @@ function checkMoves(world: World, task: Executions, leaseMs: number): void {
     if (
       !task.hadQuorum(atMs, toMs) ||
       hasSilentVoter ||
+      lacksMostVoters(world, atMs, toMs) ||
       hasRival ||
       !isConnected(world, atMs - leaseMs, toMs)
     )
@@ -66,4 +70,14 @@ function checkMoves(world: World, task: Executions, leaseMs: number): void {
       limitMs,
     )
   }
+}
+
+/** Whether half of the voters were killed without evidence. Until they fail, they may be running the task. */
+function lacksMostVoters(world: World, fromMs: number, toMs: number): boolean {
+  const votes = ({ role }: Run) => role !== 'worker'
+  const silent = stopsIn(world, fromMs, toMs).filter(
+    (run) => votes(run) && run.isKilled && !hasEvidence(world, run),
+  )
+  const living = world.runs.filter((run) => votes(run) && run.readyMs < fromMs && run.stopMs > toMs)
+  return silent.length >= Math.min(living.length, VOTERS)
 }
