@@ -236,6 +236,7 @@ export class Runtime {
       unixMs: () => this.reader.unixMs(),
       logger: this.logger,
       isDevelopment: isDevelopment === true,
+      aloneAfterMs: this.#platform.aloneAfterMs,
     })
   }
 

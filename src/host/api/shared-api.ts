@@ -42,7 +42,7 @@ export interface Synced {
 
 /** Options of `ready`. */
 export interface StateReadyOptions {
-  /** Default 10 000. */
+  /** Default 10 000. With `required`, the node's `aloneAfterMs` comes on top. */
   readonly timeoutMs?: number | undefined
   /** Aborting it ends the wait. */
   readonly signal?: AbortSignal | undefined

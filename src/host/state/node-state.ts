@@ -25,6 +25,7 @@ import { type StateReadyParts, stateReady } from './state-ready.ts'
 export interface NodeStateParts extends StateAsker, CompareParts {
   readonly clock: Clock
   readonly selfName: string
+  readonly aloneAfterMs?: number | undefined
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
   /** Resolves once this node has joined, or is alone by design. */

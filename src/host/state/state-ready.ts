@@ -16,6 +16,7 @@ export interface StateReadyParts extends Pick<StateAsker, 'sync'> {
   readonly clock: Clock
   readonly logger: Logger
   readonly selfName: string
+  readonly aloneAfterMs?: number | undefined
   readonly memberView: (name: string) => MemberView | undefined
   /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
@@ -44,9 +45,11 @@ export async function stateReady(
 ): Promise<StateReady> {
   checkWaiting(options)
   checkNames('ready', options)
-  const { timeoutMs = READY_MS, keys = [], signal } = options
-  checkListOfTexts('keys', keys)
   const isRequired = readFlag('required', options)
+  // The first instance of a service waits for `aloneAfterMs`, and must not fail because of that.
+  const defaultMs = READY_MS + (isRequired ? (parts.aloneAfterMs ?? 0) : 0)
+  const { timeoutMs = defaultMs, keys = [], signal } = options
+  checkListOfTexts('keys', keys)
   const wanted = keys.map(wantedOf)
   const endMs = parts.clock.now() + timeoutMs
   const left = () => ({ signal, timeoutMs: Math.max(0, endMs - parts.clock.now()) })

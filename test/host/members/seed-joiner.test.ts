@@ -267,6 +267,19 @@ describe('the first instance', () => {
   const NO_NAME = { seed: 's', reason: 'name', detail: 'no such name', isAbsent: true } as const
   const NO_SERVER = { seed: 's', reason: 'timeout', detail: 'no answer' } as const
 
+  test('that requires the shared values outlasts its wait for other members', async () => {
+    const resolve = async () => ({ targets: [], failures: [NO_NAME] })
+    const { node, clock } = start(new FakeMachine(), {
+      seeds: ['s'],
+      resolve,
+      aloneAfterMs: 12_000,
+    })
+    const ready = node.state.ready({ required: true })
+    await settled()
+    clock.run(13_000)
+    expect(await ready).toEqual({ settled: true, peersSynced: 0 })
+  })
+
   test.each([
     { aloneAfterMs: 2000, failure: NO_NAME, isReady: true, line: 'starts alone' },
     { aloneAfterMs: 9000, failure: NO_NAME, isReady: false, line: 'resolved again' },
