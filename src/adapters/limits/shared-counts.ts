@@ -22,6 +22,8 @@ const MOVE_WITHIN_MS = 500
 const HOPS_MAX = 4
 /** After so many requests without a count, a member counts by itself. Each of them may have been counted too. */
 const TRIES = 2
+/** The ids of so many changes are remembered. A repeat follows within two seconds. */
+const IDS_MAX = 10_000
 const NO_KEEPER =
   'this node only dials out, and reaches no member with a rate limit, so it counts alone; create a limiter on a member that accepts connections'
 const STOPPED =
@@ -29,6 +31,8 @@ const STOPPED =
 
 /** A change on its way to the owner. */
 interface Routed extends Change {
+  /** Set outside batches. A chain of forwards can outlast its time limit, and its repeat must not count again. */
+  readonly id?: string
   /** How many members have sent it. Undefined from release 0.2. */
   readonly hops?: number
   /** The owner that has just failed to answer the sender. */
@@ -42,6 +46,8 @@ export class SharedCounts {
   readonly #table: CountTable
   readonly #handOver: HandOver<CountRow>
   readonly #batches: Batches
+  readonly #countById = new Map<string, Count>()
+  readonly #newId: () => string
   readonly #warnOfNoKeeper: (changes: number) => void
   /** Set once the node has stopped. */
   #warnOfStop: ((changes: number) => void) | undefined
@@ -53,9 +59,10 @@ export class SharedCounts {
       `this node keeps ${ROWS_MAX} counts of rate limits and forgets the oldest; use shorter windows or more members`,
     )
     const table = new CountTable(clock.now, ROWS_MAX, onEvicted)
-    let shares = 0
-    const newId = () => `${tables.host.processId}-${++shares}`
+    let ids = 0
+    const newId = () => `${tables.host.processId}-${++ids}`
     this.#node = node
+    this.#newId = newId
     this.#warnOfNoKeeper = tables.overflow(NO_KEEPER)
     this.#table = table
     this.#handOver = tables.add<CountRow>({
@@ -116,12 +123,19 @@ export class SharedCounts {
     return this.#table.apply(checked)
   }
 
-  async #applyAnywhere(change: Change): Promise<Count> {
+  async #applyAnywhere(first: Change): Promise<Count> {
+    let change: Routed = first
     let silent: string | undefined
     for (let tries = 0; tries < TRIES; tries++) {
       const owner = await this.#ownerOf(change.key)
       if (owner === this.#node.name) break
-      const count = await this.#ask(owner, change, silent)
+      const isBatched = tries === 0 && !this.#handOver.isLegacy(owner)
+      let count = isBatched ? await this.#batches.add(owner, change) : null
+      if (count === null) {
+        change = { id: this.#newId(), ...change }
+        const routed = { hops: 1, silent, ...change }
+        count = await this.#request<Outcome>(owner, REQUEST, routed, ANSWER_WITHIN_MS)
+      }
       if (count) return count
       silent = count === undefined ? owner : undefined
     }
@@ -160,19 +174,20 @@ export class SharedCounts {
     return this.#ownerOf(change.key) === this.#node.name ? this.#applyHere(change) : null
   }
 
-  #applyHere(change: Change): Count {
+  #applyHere(change: Routed): Count {
+    const id = change.id && shortName(change.id)
+    const earlier = id && this.#countById.get(id)
+    if (earlier) return earlier
     if (this.#handOver.lacksKeepers) this.#warnOfNoKeeper(1)
     const count = this.#table.apply(change)
     this.#handOver.changed(change.key, 1)
+    if (id) this.#remember(id, count)
     return count
   }
 
-  /** Sends a change in a batch, and alone if the owner cannot apply it that way. */
-  async #ask(owner: string, change: Change, silent: string | undefined): Promise<Outcome> {
-    const isBatched = silent === undefined && !this.#handOver.isLegacy(owner)
-    const outcome = isBatched ? await this.#batches.add(owner, change) : null
-    if (outcome !== null) return outcome
-    return await this.#request(owner, REQUEST, { hops: 1, silent, ...change }, ANSWER_WITHIN_MS)
+  #remember(id: string, count: Count): void {
+    const [oldest = id] = this.#countById.set(id, count).keys()
+    if (this.#countById.size > IDS_MAX) this.#countById.delete(oldest)
   }
 
   /** Undefined if the owner did not answer; it is passed over then. */
