@@ -227,6 +227,9 @@ describe('by default', () => {
     'sm-alive-inc0 step 1': 'incarnation 0 is no lawful start: nothing is stored',
     'sm-dead step 3': UNHEARD,
     'sm-dead step 4': UNHEARD,
+    'sm-dead step 5': UNHEARD,
+    'sm-dead step 6': UNHEARD,
+    'sm-dead step 7': UNHEARD,
     'sm-left step 5': 'a name that left moves only once its old address is silent',
     'sm-suspect-dead step 3': UNHEARD,
     'sm-self-conflict step 1':
