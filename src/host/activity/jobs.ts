@@ -39,6 +39,10 @@ export class Jobs extends Calls {
     this.#clock = clock
   }
 
+  protected override isRunning(name: string): boolean {
+    return [...this.running].some((run) => run.name === name)
+  }
+
   beginRun(kind: Run['kind'], key: string): EndJob {
     const clock = this.#clock
     const { name } = this.of(jobNameOf(kind, key))

@@ -1,6 +1,7 @@
 // Counts by name. Applications choose the names, so their number is limited. Two rules keep room for
 // lasting names: numbered ones share a row once half of the table is taken, and a row that has been
-// idle for longer than it was in use gives way.
+// idle for longer than it was in use gives way. A new numbered name also replaces those of its kind
+// that have been overdue for a day, so that a lasting process does not collect them.
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
@@ -17,6 +18,7 @@ const IDS = /(?<![a-z\d])(?:[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|\d+(?:[:.T-]\d+
 const LASTING_MS = 60_000
 /** Any name takes a row that is overdue by this time. Each change costs Prometheus new series. */
 const STALE_MS = 1_800_000
+const DAY_MS = 86_400_000
 const WAITING_MAX = 1000
 
 /** Replaces the parts of a name that differ from use to use. */
@@ -61,9 +63,16 @@ export class Rows<Row extends object> {
     return this.list().reduce((sum, row) => sum + read(row), read(this.#retired))
   }
 
+  protected isRunning(_name: string): boolean {
+    return false
+  }
+
   #entryFor(given: string, nowMs: Millis): Entry<Row> {
     const entries = this.#entryByName
-    const wanted = entries.size < NAMES_MAX / 2 ? given : patternOf(given)
+    const pattern = patternOf(given)
+    const wanted = entries.size < NAMES_MAX / 2 ? given : pattern
+    const isFormer = (name: string) => patternOf(name) === pattern && !this.isRunning(name)
+    if (wanted !== pattern) while (this.#retireOne(nowMs - DAY_MS, isFormer));
     const fits = entries.has(wanted) || entries.size < NAMES_MAX || this.#makeRoom(wanted, nowMs)
     const name = fits ? wanted : OTHER
     const entry = entries.get(name) ?? { row: this.#create(name), firstMs: nowMs, lastMs: nowMs }
@@ -88,9 +97,9 @@ export class Rows<Row extends object> {
   }
 
   /** Removes a row that, at this time, had been idle for as long as it was in use. */
-  #retireOne(atMs: Millis): boolean {
+  #retireOne(atMs: Millis, mayGo = (name: string) => name !== OTHER): boolean {
     for (const [name, { row, firstMs, lastMs }] of this.#entryByName) {
-      if (name === OTHER || atMs - lastMs < lastMs - firstMs) continue
+      if (atMs - lastMs < lastMs - firstMs || !mayGo(name)) continue
       const retired = this.#retired as Record<string, number>
       for (const [field, value] of Object.entries(row))
         if (typeof value === 'number') retired[field] = (retired[field] ?? 0) + value

@@ -1,0 +1,16 @@
+// A process that runs for months does not collect the rows of numbered names.
+
+import { expect, test } from 'vitest'
+import { Jobs } from '../../src/host/activity/jobs.ts'
+import type { Clock } from '../../src/host/base/clock.ts'
+
+test('a numbered singleton replaces the rows of those that ended a day ago, and the total stays', () => {
+  let nowMs = 0
+  const jobs = new Jobs({ now: () => nowMs, wallOffset: () => 0 } as Clock)
+  for (const name of ['weekly', 'shard 1', 'shard 2']) jobs.beginRun('singleton', name)('succeeded')
+  jobs.beginRun('singleton', 'shard 3')
+  nowMs = 25 * 3_600_000
+  jobs.beginRun('singleton', 'shard 4')
+  expect(jobs.list().map(({ name }) => name)).toEqual(['weekly', 'shard 3', 'shard 4'])
+  expect(jobs.sum(({ count }) => count)).toBe(3)
+})
