@@ -2,6 +2,7 @@
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { ExpiringRows } from '../../host/hand-over/expiring-rows.ts'
 import { listOf } from '../../host/hand-over/fields.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
@@ -24,6 +25,7 @@ const HOPS_MAX = 4
 const TRIES = 2
 /** The ids of so many changes are remembered. A repeat follows within two seconds. */
 const IDS_MAX = 10_000
+const IDS_MS = 60_000
 const NO_KEEPER =
   'this node only dials out, and reaches no member with a rate limit, so it counts alone; create a limiter on a member that accepts connections'
 const STOPPED =
@@ -46,7 +48,8 @@ export class SharedCounts {
   readonly #table: CountTable
   readonly #handOver: HandOver<CountRow>
   readonly #batches: Batches
-  readonly #countById = new Map<string, Count>()
+  readonly #countById = new ExpiringRows<{ count: Count; untilMs: Millis }>(IDS_MAX)
+  readonly #now: () => Millis
   readonly #newId: () => string
   readonly #warnOfNoKeeper: (changes: number) => void
   /** Set once the node has stopped. */
@@ -63,6 +66,7 @@ export class SharedCounts {
     const newId = () => `${tables.host.processId}-${++ids}`
     this.#node = node
     this.#newId = newId
+    this.#now = clock.now
     this.#warnOfNoKeeper = tables.overflow(NO_KEEPER)
     this.#table = table
     this.#handOver = tables.add<CountRow>({
@@ -176,7 +180,7 @@ export class SharedCounts {
 
   #applyHere(change: Routed): Count {
     const id = change.id && shortName(change.id)
-    const earlier = id && this.#countById.get(id)
+    const earlier = id && this.#countById.get(id, this.#now())?.count
     if (earlier) return earlier
     if (this.#handOver.lacksKeepers) this.#warnOfNoKeeper(1)
     const count = this.#table.apply(change)
@@ -186,8 +190,7 @@ export class SharedCounts {
   }
 
   #remember(id: string, count: Count): void {
-    const [oldest = id] = this.#countById.set(id, count).keys()
-    if (this.#countById.size > IDS_MAX) this.#countById.delete(oldest)
+    this.#countById.setEvicting(id, { count, untilMs: this.#now() + IDS_MS }, this.#now())
   }
 
   /** Undefined if the owner did not answer; it is passed over then. */
