@@ -5,6 +5,7 @@ import { type Config, HearsayError, type Millis } from '../core/index.ts'
 import type { Logger, Node, Ready } from './api/node-api.ts'
 import type { Unfinished, Waiting } from './api/waiting-api.ts'
 import { Commands } from './async/commands.ts'
+import { Deadlines } from './async/deadlines.ts'
 import { ENDED } from './async/on-abort.ts'
 import { IGNORED, wait } from './async/waiting.ts'
 import type { Clock } from './base/clock.ts'
@@ -353,6 +354,7 @@ export class Runtime {
     for (const part of this.parts) part.close?.(why)
     await this.#keeper.close()
     await this.#platform.transport.shutdown()
+    Deadlines.release(this.clock)
     this.#resolveClosed(error)
   }
 

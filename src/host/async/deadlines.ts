@@ -32,6 +32,12 @@ export class Deadlines {
     return deadlinesByClock.get(clock) ?? new Deadlines(clock)
   }
 
+  /** For a node that has ended. A weak map does not shrink when the garbage collector removes its keys. */
+  static release(clock: Clock): void {
+    const deadlines = deadlinesByClock.get(clock)
+    if (deadlines !== undefined && deadlines.#heap.length === 0) deadlinesByClock.delete(clock)
+  }
+
   add(entry: Expiring): void {
     entry.order = ++this.#lastOrder
     entry.place = this.#heap.push(entry) - 1

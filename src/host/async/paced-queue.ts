@@ -64,7 +64,8 @@ export class PacedQueue {
 
   #countBusy(change: number): number {
     const count = (busyByClock.get(this.#clock) ?? 0) + change
-    busyByClock.set(this.#clock, count)
+    if (count === 0) busyByClock.delete(this.#clock)
+    else busyByClock.set(this.#clock, count)
     return count
   }
 }
