@@ -1,5 +1,10 @@
 // The steps of `leave()`, all within one time limit. The node finishes the work that it has begun,
 // announces its leave, and then answers the requests that came before the others knew.
+//
+// Invariant: each wait before the announcement takes at most half of the time that is left. So work
+// that never ends cannot prevent the announcement. Members send requests until they receive it, so a
+// busy node never becomes idle before that. The first drain therefore awaits only the handlers that
+// began before `leave()`, and a second one follows the announcement.
 
 import type { Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'

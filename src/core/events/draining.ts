@@ -1,4 +1,9 @@
 // A leaving node first sends the messages in its backlog, because no other member has them.
+//
+// The node waits until its events are sent, and then until digests have named the recent ones. Gossip
+// may lose every copy of an event, and members can ask for it only while its author is there.
+// Invariant: the wait takes at most half of the time limit, so the hand-over and the leave message get
+// the rest.
 
 import type { LeaveStep } from '../kernel/port/news.ts'
 import { setTimer } from '../kernel/port/parts.ts'

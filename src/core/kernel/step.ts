@@ -1,5 +1,9 @@
-// One step of the kernel: takes an input, passes it to the handlers, and returns the effects. Keeps
-// the time of the step, and makes no decisions itself.
+// One step of the kernel: takes an input, passes it to the handlers, and returns the effects. Drops
+// packets that are invalid or over the budget before a handler sees them.
+//
+// A step handles its input, lets the services finish, and then flushes the outbox. Invariant: the time
+// never goes back, and only a tick runs timers. After a pause, the next packet may be the awaited
+// answer, so no other input may judge a timeout.
 
 import type { Address } from '../base/address.ts'
 import { assert } from '../base/assert.ts'
@@ -32,8 +36,6 @@ export function step(parts: Parts, now: Millis, input: Input): readonly Effect[]
     runTimers(parts)
     warnOfKeyUse(parts)
   } else {
-    // Timeouts are judged only in ticks: after a pause, the next packet may be the awaited
-    // answer.
     take(parts, input)
   }
   endLeaveIfSent(parts)

@@ -1,5 +1,9 @@
 // Promises that can be cancelled: by an AbortSignal (rejects with its reason) or after a time
 // (rejects with `HEARSAY_TIMEOUT`). Every end of a wait removes its listeners and alarms.
+//
+// A wait is open, and ends once: by its outcome, its time or its signal. Invariant: the function that
+// `begin` returns is called once, after that end. `begin` may settle the wait before it has returned
+// that function, so `wait` then calls it itself.
 
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'

@@ -1,5 +1,10 @@
 // Changes the encryption keys of the whole cluster, one step at a time. Before a step that could
 // cut members off, it asks all of them, and refuses if one would be cut off.
+//
+// A key is installed, then used, then removed. Each call first reads all keyrings, and then takes one
+// of these steps. Invariant: without `force`, `use` begins only if each living member has the key, and
+// `remove` only if none encrypts with it. Members change at different moments, so one of them would
+// otherwise receive packets that it cannot decrypt.
 
 import { HearsayError, type KeyAnswer, type Millis } from '../../core/index.ts'
 import { KEY_ID_BYTES, keyProblem } from '../../core/wire/index.ts'

@@ -1,5 +1,9 @@
 // Passes the recent payloads of a leaving node to a member that stays, so that all others can still
 // fetch them.
+//
+// Each asked member keeps the payloads, leaves too, or fails. Invariant: only a member that keeps them
+// ends the search early. Two members that leave together could otherwise hand them to each other. An
+// earlier release cannot answer, so it counts as keeping them after a pause.
 
 import { ENDED } from '../async/on-abort.ts'
 import { pause, waitAtMost } from '../async/waiting.ts'

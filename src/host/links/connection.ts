@@ -1,5 +1,9 @@
 // One stream of a link while it carries frames. Each frame says how far its sender has received, so
 // that the other side can forget confirmed messages and limits what is under way.
+//
+// A received message is read, taken, and then confirmed. Invariant: a frame confirms only messages
+// that are taken, and none behind a refusal that is still unsent. Otherwise the sender would count a
+// waiting or refused message as delivered.
 
 import type { Millis, StreamId } from '../../core/index.ts'
 import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, type LinkFrames } from '../../core/wire/index.ts'

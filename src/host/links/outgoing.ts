@@ -1,6 +1,11 @@
 // The messages to one member that it has not confirmed yet, in order. They are written as one
 // sequence of bytes, each message with its length in front, and can be written again on a new
 // stream.
+//
+// A message is unwritten, written, and then confirmed or rejected. Invariant: it is settled once, and
+// keeps its number within a session. A receipt can arrive while its message is being written again.
+// The message then stays until its last byte is out, because the receiver finds the next one by its
+// length.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import { type Greeting, REFUSALS_MAX } from '../../core/wire/index.ts'

@@ -1,5 +1,10 @@
 // Takes keys for `once`, `claim`, `singleton` and `lock`, at once or after waiting in line. Keeps the
 // leases of this node until their jobs or the node have ended.
+//
+// A call waits for the join and makes an attempt (attempt.ts). It then holds a lease (lease.ts), gives
+// up, or waits in line. Invariant: a call gets a key only before its claim has expired. The process
+// may pause after the vote, and another node may have the key by then. So the call reads the clock
+// again after its last wait.
 
 import { HearsayError, type Millis, Random } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'

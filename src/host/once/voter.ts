@@ -1,4 +1,8 @@
 // Remembers for other members which keys are taken, and asks other voters for the runs of this node.
+//
+// claims.ts has the states of a key. Invariant: only claims that have won are handed over, never
+// votes. A new voter may lack a taken key that is still on its way, and would vote for a second run.
+// So it waits for the hand-over before it votes, for `FILL_MS` at most.
 
 import type { Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'

@@ -1,5 +1,9 @@
 // The members that own keys, with their tags. Changes wait here for a moment, so that a member that
 // fails and returns at once moves no keys. A leave or a confirmed crash does not wait.
+//
+// A change is pending for `holdMs`, and is then applied, unless the member has changed back.
+// Invariant: it applies the member's row of that moment, so further changes neither prolong the wait
+// nor get lost. A node that has just joined adds members at once, or it would own all keys meanwhile.
 
 import type { MemberView, Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'

@@ -2,6 +2,10 @@
 // new generation is on disk, and lets writes wait until they are as durable as promised. If the
 // disk fails or hangs, waiting writes reject with an error code; the node continues, logs the problem and
 // tries again. `core/disk/write-queue.ts` decides when to write.
+//
+// One job runs at a time, and ends as done or failed. Invariant: the core may use a new generation
+// only after its record is on disk. After a crash in between, the next run could use the same
+// generation and its versions again.
 
 import {
   type Command,

@@ -1,5 +1,9 @@
 // Publishes messages, and chooses their route. With receipts, a message goes directly to each subscriber.
 // Without them it takes the tree if it has too many subscribers, or if asking all members would cost more.
+//
+// A message is checked, numbered, and then sent on one route. Invariant: a message that is refused for
+// all members gets no number, or subscribers would report a gap. The route may change between two
+// messages, and one route can overtake the other. The stamp lets inbox.ts restore their order.
 
 import { HearsayError } from '../../core/index.ts'
 import type { Activity } from '../activity/activity.ts'

@@ -1,5 +1,9 @@
 // Sends each packet by UDP or through a tunnel, and changes between the two. A missed ping leads to more
 // pings, their loss to a tunnel, and only a failed check beside that tunnel to TCP.
+//
+// An address uses UDP, is being checked, or uses TCP (tcp-routes.ts). Invariant: missed pings alone
+// change no route, since a busy member misses them too. TCP may become the blocked protocol later. So
+// UDP gets a copy of each packet while its tunnel is unusable or silent, unless an option forbids UDP.
 
 import type { Address, Config, MemberView, Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'

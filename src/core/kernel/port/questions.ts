@@ -1,5 +1,8 @@
 // Opens and closes questions to other members, and sends hearsay's own messages. A question ends with
 // its last answer or its time limit, and then answers the command that asked it.
+//
+// A question is open until then, or until too many newer ones displace it. Invariant: its command gets
+// one outcome. The last answer and the timer may both come, and the second of them finds no question.
 
 import type { Outcome } from '../../contract/io.ts'
 import { encodeMessage } from '../../wire/messages.ts'
