@@ -2,6 +2,7 @@
 // than half a minute, this node's clock is wrong, and replicated state corrects it. For the expiry of
 // keys, smaller differences count as well.
 
+import { BoundedMap } from '../base/bounded-map.ts'
 import { DRIFT_MAX_MS } from './lattices/clock.ts'
 
 /** The clocks that suffice for a median in any cluster. */
@@ -14,7 +15,7 @@ export const TOLERANCE_MS = 250
 
 export class PeerClocks {
   /** How far the clock of each member is ahead of this node's. */
-  readonly #aheadByName = new Map<string, number>()
+  readonly #aheadByName = new BoundedMap<string, number>(ENTRIES_MAX)
 
   /** How far the fastest known clock is ahead of this node's; minus infinity if none is known. */
   get mostAheadMs(): number {
@@ -27,9 +28,7 @@ export class PeerClocks {
    */
   note(name: string, leastMs: number, tookMs = 0): void {
     const aheadMs = Math.min(leastMs + tookMs, Math.max(leastMs, this.#aheadByName.get(name) ?? 0))
-    this.#aheadByName.delete(name)
-    this.#aheadByName.set(name, aheadMs)
-    this.#keepLatest(ENTRIES_MAX)
+    this.#aheadByName.setNewest(name, aheadMs)
   }
 
   #keepLatest(count: number): void {

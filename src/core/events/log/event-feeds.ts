@@ -1,6 +1,7 @@
 // The known feeds of events, by author and process run. Of a feed that has been silent for days,
 // one number stays: its author may be behind a partition, and then continues where it was.
 
+import { BoundedMap } from '../../base/bounded-map.ts'
 import type { FeedName } from '../../wire/event-messages.ts'
 import { EventFeed } from './event-feed.ts'
 
@@ -15,7 +16,7 @@ const PACKED_MAX = 1024
 export class EventFeeds {
   /** Feeds that were found too recent to drop are moved to the end. */
   readonly #feeds = new Map<string, EventFeed>()
-  readonly #packedByKey = new Map<string, number>()
+  readonly #packedByKey = new BoundedMap<string, number>(PACKED_MAX)
 
   find(name: FeedName): EventFeed | undefined {
     return this.#feeds.get(keyOf(name))
@@ -40,9 +41,6 @@ export class EventFeeds {
       if (!isSilent || feed.isIncomplete || !mayPack(feed)) continue
       this.#feeds.delete(key)
       if (feed.packed !== 0) this.#packedByKey.set(key, feed.packed)
-    }
-    for (const oldest of this.#packedByKey.keys()) {
-      if (this.#packedByKey.size > PACKED_MAX) this.#packedByKey.delete(oldest)
     }
   }
 

@@ -8,6 +8,7 @@
 
 import { Address, addressKey } from '../../base/address.ts'
 import { equalBytes } from '../../base/bytes.ts'
+import { TokenBucket } from '../../base/token-bucket.ts'
 import { Member, type MemberStatus } from './member.ts'
 import type { Members } from './members.ts'
 import type {
@@ -39,8 +40,7 @@ export class Membership {
   readonly #reportedIncarnations = new WeakMap<Member, number>()
   /** Set by `leave`: from then on this node refutes no accusations. */
   #leaving = false
-  #admissions = ADMISSION_BURST
-  #admissionsAtMs = 0
+  readonly #admissions = new TokenBucket(ADMISSION_BURST, ADMISSIONS_PER_SECOND)
   #lastVsn: Uint8Array = new Uint8Array(0)
   #lastMeta: Uint8Array = new Uint8Array(0)
 
@@ -386,12 +386,6 @@ export class Membership {
   }
 
   #spendAdmission(nowMs: number): boolean {
-    if (this.#members.size < ADMISSION_FREE_ROWS) return true
-    const earned = ((nowMs - this.#admissionsAtMs) / 1000) * ADMISSIONS_PER_SECOND
-    this.#admissions = Math.min(ADMISSION_BURST, this.#admissions + earned)
-    this.#admissionsAtMs = nowMs
-    if (this.#admissions < 1) return false
-    this.#admissions--
-    return true
+    return this.#members.size < ADMISSION_FREE_ROWS || this.#admissions.spend(nowMs)
   }
 }
