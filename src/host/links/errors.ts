@@ -1,6 +1,7 @@
-// The errors of messages that a member did not take.
+// The errors of messages that a member did not take, or that are too large to send.
 
 import { type CloseReason, HearsayError } from '../../core/index.ts'
+import { PAYLOAD_BYTES_MAX, type Parcel } from './parcel.ts'
 
 /** Stable reasons, as `reason` of the error. */
 export type NotTakenReason =
@@ -50,4 +51,11 @@ export const REASON_TEXT: Readonly<Record<CloseReason, string>> = {
   timeout: 'no answer',
   reset: 'the connection was reset',
   limit: 'too many open connections',
+}
+
+/** The error for a message beyond the limit; otherwise undefined. */
+export function tooLarge(call: 'send' | 'publish', { body }: Parcel): HearsayError | undefined {
+  if (body.length <= PAYLOAD_BYTES_MAX) return undefined
+  const text = `${call}: ${body.length} bytes, but a message has at most ${PAYLOAD_BYTES_MAX}`
+  return new HearsayError('HEARSAY_TOO_LARGE', `${text}; send a reference to it instead`)
 }

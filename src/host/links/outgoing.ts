@@ -7,12 +7,12 @@
 // The message then stays until its last byte is out, because the receiver finds the next one by its
 // length.
 
-import { HearsayError, type Millis } from '../../core/index.ts'
+import type { Millis } from '../../core/index.ts'
 import { type Greeting, REFUSALS_MAX } from '../../core/wire/index.ts'
 import { IGNORED, type Settle } from '../async/waiting.ts'
-import { type NotTakenReason, notTaken } from './errors.ts'
+import { type NotTakenReason, notTaken, tooLarge } from './errors.ts'
 import { type MessageLimits, QueueSize } from './limits.ts'
-import { EMPTY_PARCEL, LARGE_BYTES, PAYLOAD_BYTES_MAX, type Parcel, sizeOf } from './parcel.ts'
+import { EMPTY_PARCEL, LARGE_BYTES, type Parcel, sizeOf } from './parcel.ts'
 import { refusedNumber, refusedReason } from './verdict.ts'
 
 /** The length in front of each message. */
@@ -89,7 +89,9 @@ export class Outgoing {
   /** Adds a message. If it is too large or too many wait, it is rejected, and the result is false. */
   add(parcel: Parcel, settle: Settle<void>, scope: Scope): boolean {
     const refusal =
-      scope === 'control' ? undefined : (tooLarge(parcel) ?? this.waiting.add(sizeOf(parcel)))
+      scope === 'control'
+        ? undefined
+        : (tooLarge('send', parcel) ?? this.waiting.add(sizeOf(parcel)))
     if (refusal === undefined)
       this.#items.push({ parcel, settle, scope, writtenMs: undefined, refused: undefined })
     else settle.reject(refusal)
@@ -269,10 +271,4 @@ export class Outgoing {
     this.#next -= this.#head
     this.#head = 0
   }
-}
-
-function tooLarge({ body }: Parcel): HearsayError | undefined {
-  if (body.length <= PAYLOAD_BYTES_MAX) return undefined
-  const text = `send: ${body.length} bytes, but a message has at most ${PAYLOAD_BYTES_MAX}`
-  return new HearsayError('HEARSAY_TOO_LARGE', `${text}; send a reference to it instead`)
 }

@@ -12,7 +12,7 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { IGNORED, type Settle, settleWithin } from '../async/waiting.ts'
 import { checkWaiting } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
-import { notTaken } from '../links/errors.ts'
+import { notTaken, tooLarge } from '../links/errors.ts'
 import type { MessageLimits } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
 import { PAYLOAD_BYTES_MAX, type Parcel, sizeOf } from '../links/parcel.ts'
@@ -155,7 +155,7 @@ export class Publisher {
     for (const peer of peers.living()) if (peer.maySubscribe(topic)) names.push(peer.name)
     for (const name of unreachable) if (roles.has(name, 'subscribes')) names.push(name)
     // A message that cannot be sent gets no number, which subscribers would miss.
-    const refusal = waiting.signal?.aborted ? waiting.signal.reason : tooLarge(message)
+    const refusal = waiting.signal?.aborted ? waiting.signal.reason : tooLarge('publish', message)
     if (refusal !== undefined) return deliver(names, (_, settle) => settle.reject(refusal))
     const publication = this.#publication(topic, message)
     const isLimited = waiting.signal !== undefined || waiting.timeoutMs !== undefined
@@ -170,7 +170,7 @@ export class Publisher {
 
   #send(topic: string, message: Parcel, copy?: BodyCopy): void {
     const { channels, direct, peers, sender, selfName } = this.#parts
-    const refusal = this.closed ?? tooLarge(message)
+    const refusal = this.closed ?? tooLarge('publish', message)
     if (refusal !== undefined) throw refusal
     const takesTree = sizeOf(message) <= TREE_BYTES_MAX && this.#takesTree(topic)
     let publication: Publication | undefined
@@ -237,10 +237,4 @@ export class Publisher {
     for (const member of sample) if ((await ask(member, topic)) !== false) return
     peers.living()
   }
-}
-
-function tooLarge({ body }: Parcel): HearsayError | undefined {
-  if (body.length <= PAYLOAD_BYTES_MAX) return undefined
-  const text = `publish: ${body.length} bytes, but a message has at most ${PAYLOAD_BYTES_MAX}`
-  return new HearsayError('HEARSAY_TOO_LARGE', `${text}; send a reference to it instead`)
 }
