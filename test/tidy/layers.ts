@@ -58,6 +58,14 @@ const TYPED = [
 export const layers: readonly Layer[] = [
   { folder: 'src/core/base', may: [], npm: [], node: false },
   { folder: 'src/core/wire', may: ['src/core/base'], npm: [], node: false },
+  // The kernel loads the contract, which must therefore load no service.
+  {
+    folder: 'src/core/contract',
+    may: ['src/core/base', 'src/core/wire'],
+    mayTypes: ['src/core/state', 'src/core/disk'],
+    npm: [],
+    node: false,
+  },
   { folder: 'src/core/kernel/swim', ...PART },
   { folder: 'src/core/events/log', ...PART },
   { folder: 'src/core/state', ...PART },
