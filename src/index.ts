@@ -4,7 +4,7 @@ import type { Node, NodeEvent, NodeOptions } from './host/index.ts'
 
 /**
  * Starts a node. Resolves when its sockets are open, and joins the others in the background. Rejects with
- * `HEARSAY_CONFIG`, which lists every wrong option, or with `HEARSAY_BIND_FAILED`.
+ * `HEARSAY_CONFIG`, which lists every wrong option, with `HEARSAY_BIND_FAILED`, or with `HEARSAY_DATA_DIR`.
  * @example
  * import { createNode } from 'hearsay'
  *

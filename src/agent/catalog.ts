@@ -131,7 +131,7 @@ export const commandRows: readonly CommandRow[] = [
     examples: ['hearsay event deploy v42 --wait', 'cat flags.json | hearsay event flags -'],
     flags: [
       { flags: '--wait', help: 'show how it spreads, until all members have received it' },
-      { flags: '--coalesce', help: 'receivers may keep only the newest event of this name' },
+      { flags: '--coalesce', help: 'Serf agents may keep only the newest event of this name' },
     ],
     takes: ['output', 'agent', 'dry-run'],
     load: async () => (await import('./commands/event.ts')).event,
@@ -191,7 +191,8 @@ export const commandRows: readonly CommandRow[] = [
   },
   {
     name: 'doctor',
-    summary: 'check this host and the cluster; list problems, worst first, each with a fix',
+    summary:
+      'check this host and the cluster; list problems, worst first, each with a fix; exit code 1 if there are any',
     examples: ['hearsay doctor', 'hearsay doctor -o json'],
     flags: [],
     takes: ['output', 'agent'],
@@ -203,7 +204,13 @@ export const commandRows: readonly CommandRow[] = [
     name: 'keygen',
     summary: 'print a new encryption key',
     examples: ['hearsay keygen', '(umask 077; hearsay keygen > keys)'],
-    flags: [{ flags: '--bytes <n>', help: 'length of the key', choices: ['16', '24', '32'] }],
+    flags: [
+      {
+        flags: '--bytes <n>',
+        help: 'length of the key, 32 by default',
+        choices: ['16', '24', '32'],
+      },
+    ],
     takes: ['output'],
     load: async () => (await import('./commands/keygen.ts')).keygen,
   },

@@ -12,7 +12,7 @@ const POOL_NONCES = 512
 
 const OPTIONS = { authTagLength: TAG_BYTES }
 
-/** Caches the key schedule of a key for as long as its bytes exist. */
+/** AES-GCM by `node:crypto`. Caches the key schedule of a key for as long as its bytes exist. */
 export class NodeCipher implements Cipher {
   readonly #keyByBytes = new WeakMap<Uint8Array, KeyObject>()
 

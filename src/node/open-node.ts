@@ -62,7 +62,7 @@ export interface OpenExtras {
   readonly seed?: number | undefined
 }
 
-/** Binds and starts a node. Rejects with `HEARSAY_CONFIG` or `HEARSAY_BIND_FAILED`. */
+/** Binds and starts a node. Rejects with `HEARSAY_CONFIG`, `HEARSAY_BIND_FAILED` or `HEARSAY_DATA_DIR`. */
 export async function openNode(
   options: NodeOptions,
   makeMachine: MakeMachine,

@@ -19,7 +19,7 @@ const EVENTS = `| kind | further fields |
 | \`clock-skew\` | \`node\`, \`aheadMs\`: its clock is ahead. Its writes to shared maps are delayed, and from a day on all its writes are rejected. |
 | \`state-silent\` | \`node\`, \`phi\`, \`silentMs\`: the member is alive, but has sent no heartbeat of replicated state for long. Needs \`stateBeat\`. |
 | \`evicted\` | \`node\`, \`generation\`, \`by\`, \`reason\`: an absent member no longer counts for majorities and tombstones. [Reasons](api/node.md#evictionreason) |
-| \`resync\` | \`kept\`, \`dropped\`: how many of its own writes to shared maps this node kept after a long absence |
+| \`resync\` | \`kept\`, \`dropped\`: how many of its own writes to shared maps this node kept and dropped, such as after a long absence |
 | \`gap\` | \`missed\`: how many events are missing. Read \`/v1/members\` again. With \`topics\`, the application may have missed messages of these topics instead. |`
 
 export const routes = {
@@ -88,7 +88,7 @@ export const routes = {
     path: '/v1/members/:name/why',
     scope: 'read',
     asksMembers: true,
-    does: 'Why a member has its status: the evidence of all members, oldest first, and advice.',
+    does: 'Why a member has its status: the evidence of the agent and of up to eight accusers, oldest first, and advice.',
     query: shapes.noQuery,
     body: undefined,
     answer: { kind: 'json', shape: shapes.why },
@@ -128,7 +128,7 @@ export const routes = {
     method: 'POST',
     path: '/v1/join',
     scope: 'admin',
-    does: 'Joins members at these addresses. The answer says which did not respond, and why.',
+    does: 'Joins members at these addresses. The answer says which did not respond, and why. It is 200 also if none did.',
     query: shapes.noQuery,
     body: shapes.joinRequest,
     answer: { kind: 'json', shape: shapes.joined },
@@ -191,7 +191,7 @@ export const routes = {
     path: '/v1/checks',
     scope: 'read',
     asksMembers: true,
-    does: 'Runs the checks of `hearsay doctor` for the agent. Pings every member once.',
+    does: 'Runs the checks of `hearsay doctor` for the agent. Pings up to 32 members.',
     query: shapes.noQuery,
     body: undefined,
     answer: { kind: 'json', shape: shapes.checks },

@@ -13,7 +13,7 @@ export const clusterGroups: readonly MetricGroup[] = [
       crashes_total:
         'Those failures that were declared at once, because a port refused connections.',
       crash_checks_total:
-        'Checks of a ring neighbour after a connection closed. Most end with one ping.',
+        'Checks for a crash: after the connection to a ring neighbour closed, or after the report or table of another member.',
       suspicions_total: 'Times that a member became suspect.',
       refutations_total: 'Suspicions of this member that it answered.',
       incarnation_ceiling_total:
@@ -33,7 +33,7 @@ export const clusterGroups: readonly MetricGroup[] = [
         'Probes that were answered over TCP alone: check the UDP port and the firewall.',
       probes_failed_total: 'Probes without any answer.',
       relays_total: 'Pings and Serf responses relayed for other members.',
-      late_ticks_total: 'Pauses of this process after which it dropped its own probe.',
+      late_ticks_total: 'Pauses of this process of more than two probe intervals.',
     },
   },
   {
@@ -81,7 +81,7 @@ export const clusterGroups: readonly MetricGroup[] = [
       packet_bytes_sent_total: 'Bytes of the packets that the protocol made.',
       packet_bytes_received_total: 'Bytes of the packets that the protocol read.',
       bytes_sent_total: 'Bytes of the packets that the UDP socket sent.',
-      packets_failed_total: 'Packets that could not be sent, as the protocol learned of it.',
+      packets_failed_total: 'Packets whose failure the transport reported to the protocol.',
       packets_send_failed_total: 'Errors of the UDP socket.',
       packets_overflowed_total: 'Received packets dropped because 4096 others waited.',
       stream_bytes_sent_total: 'Bytes written to TCP connections for single exchanges.',
@@ -107,10 +107,10 @@ export const clusterGroups: readonly MetricGroup[] = [
       sealed_messages_cluster:
         'Estimate of the messages that all members have encrypted with it; the limit is 2³².',
       loop_lag_ms: 'Delay of the last timer of the protocol.',
-      loop_lag_ms_max: 'Longest delay of a timer of the protocol.',
+      loop_lag_ms_max: 'Longest delay of a timer of the protocol since the start.',
       ticks_total: 'Timers of the protocol that fired.',
-      loop_lag_seconds: 'Delay of the event loop, 99th percentile.',
-      loop_lag_max_seconds: 'Longest delay of the event loop.',
+      loop_lag_seconds: 'Delay of the event loop, 99th percentile. It is reset every minute.',
+      loop_lag_max_seconds: 'Longest delay of the event loop. It is reset every minute.',
       process_resident_bytes: 'Resident memory.',
       process_heap_bytes: 'JavaScript heap in use.',
       start_time_seconds: 'Unix time of the start. Only in the HTTP API.',

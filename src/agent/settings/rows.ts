@@ -100,7 +100,7 @@ const identityRows: readonly OptionRow[] = [
   row(
     'durability',
     choice('none', 'async', 'fsync'),
-    'Keeps nothing, keeps writes soon after, or keeps each write before it succeeds.',
+    'When a write reaches the data folder: never, within a second, or before it succeeds.',
     'async',
   ),
   row(

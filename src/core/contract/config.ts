@@ -91,7 +91,7 @@ export const optionTable = {
   tcpPings: flag(
     true,
     'Also try TCP when a member did not answer a ping over UDP.',
-    'Without it, a network that drops UDP makes healthy members fail.',
+    'Without it, an unanswered probe does not move packets to TCP, so a network that drops UDP makes healthy members fail.',
   ),
   fastCrashDetection: flag(
     true,
@@ -140,7 +140,7 @@ export const optionTable = {
   gossipIntervalMs: ms(
     [200, 500, 100],
     'Time between two rounds of gossip, while there is news.',
-    'Shorter spreads news sooner, in emptier packets. 0 leaves the copies that a member sends at once, and those in pings and acks.',
+    'Shorter spreads news sooner, in emptier packets. With 0 there are no rounds: news travels only in the copies that a member sends at once, and in pings and acks.',
   ),
   gossipNodes: count(
     [3, 4, 3],
@@ -150,8 +150,8 @@ export const optionTable = {
   ),
   gossipToTheDeadMs: ms(
     [30_000, 60_000, 15_000],
-    'How long a failed member stays in the table and receives gossip.',
-    'It must be long enough for the member to learn that it was declared failed, and to answer.',
+    'How long a failed member receives gossip, and counts for the formulas of the protocol. It stays in the list of members for a day.',
+    'The gossip must last long enough for the member to learn that it was declared failed, and to answer.',
   ),
   pushPullIntervalMs: ms(
     [30_000, 60_000, 15_000],
@@ -161,12 +161,12 @@ export const optionTable = {
   healIntervalMs: ms(
     [30_000, 30_000, 30_000],
     'Time between two searches for failed members and for seeds that are not members, so that the parts of a split cluster join again.',
-    'Shorter heals a partition sooner. A search costs up to 24 pings and one connection. 0 switches it off, as in memberlist.',
+    'Shorter heals a partition sooner. A search costs up to 24 pings and a few connections. 0 switches it off, as in memberlist.',
   ),
   stateSyncIntervalMs: ms(
     [1000, 3000, 500],
     'Time between two comparisons of replicated state with another member, while there is any state.',
-    'Shorter finds missed writes sooner. A comparison costs about 150 bytes if nothing differs. 0 leaves gossip alone.',
+    'Shorter finds missed writes sooner. A comparison costs about 150 bytes if nothing differs. 0 switches comparisons off; writes are still sent.',
   ),
   stateEvictAfterMs: number(
     'ms',
@@ -188,7 +188,7 @@ export const optionTable = {
   tcpTimeoutMs: ms(
     [10_000, 30_000, 1000],
     'Longest time for a TCP connection to open, and again for the exchange over it.',
-    'If it is too short, exchanges of large tables over slow links fail.',
+    'If it is too short, exchanges of large tables over slow links fail. Messages to a member also fail when no connection has worked for this time.',
   ),
   deadReclaimMs: ms(
     [30_000, 30_000, 30_000],
@@ -216,7 +216,7 @@ export const optionTable = {
   ),
   compression: flag(
     true,
-    'Compress packets that get smaller by it, and all messages over TCP (LZW).',
+    'Compress packets that get smaller by it, and single exchanges over TCP (LZW). Channels and requests are not compressed.',
     'Without it, messages need less processor time and more bytes. Nodes always read both forms.',
   ),
   verifyIncoming: flag(

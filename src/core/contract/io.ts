@@ -43,10 +43,10 @@ export type {
 /** A point in time or a span in milliseconds. Points come from the host's monotonic clock. */
 export type Millis = number
 
-/** Streams we dial have odd ids, given by the core; accepted ones even, given by the host. */
+/** Identifies a TCP connection. Dialled ones have odd ids, accepted ones even ids. */
 export type StreamId = number
 
-/** Given by the host; the outcome comes back as a `done` notice with the same id. */
+/** Identifies a command. Given by the host; the outcome comes back as a `done` notice with the same id. */
 export type CommandId = number
 
 /** Everything that goes into the core. */
@@ -63,7 +63,7 @@ export type Input =
   /** The deadline has come; `now` shows the core how late. */
   | { readonly kind: 'tick' }
 
-/** `end`: the other side closed in good order. The rest are failures. */
+/** Why a stream has closed. `end`: the other side closed in good order. The rest are failures. */
 export type CloseReason = 'end' | 'refused' | 'unreachable' | 'timeout' | 'reset' | 'limit'
 
 /** Everything that the core asks its host to do. */

@@ -2,7 +2,7 @@
 
 import type { Address } from '../base/address.ts'
 
-/** `dead` on the wire is shown as `failed` to users. */
+/** The status of a member. `dead` on the wire is shown as `failed` to users. */
 export type Status = 'alive' | 'suspect' | 'dead' | 'left'
 
 /** A frozen copy of one row of the member table. */

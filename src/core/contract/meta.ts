@@ -10,7 +10,7 @@ export const HEARSAY_TAG = 'hs'
 export const HEARSAY_VERSION = '9'
 /** Follows the version of a leaf. Earlier releases read only the digits. */
 const LEAF_MARK = 'L'
-/** Further letters behind the version. They say what this run of the process has done with topics. */
+/** Letters behind the version in the tag `hs`. They say what this run of the process has done with topics. */
 export const MARK = { publishes: 'P', subscribes: 'S', wantsLists: 'W' } as const
 const MARKS = Object.values(MARK)
 /** Random small letters behind the marks tell one run of a process from the next. */

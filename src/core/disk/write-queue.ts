@@ -14,8 +14,8 @@ import type { FileContents } from './contents.ts'
 import { encodeRecord, type KeptRecord } from './records.ts'
 
 /**
- * `none`: only generations and limits for stamps are stored. `async`: everything is stored, but
- * writes do not wait for the disk. `fsync`: a write succeeds once it is on disk.
+ * How safely state is stored. `none`: only generations and limits for stamps are stored. `async`: everything is stored,
+ * but writes do not wait for the disk. `fsync`: a write succeeds once it is on disk.
  */
 export type Durability = 'none' | 'async' | 'fsync'
 

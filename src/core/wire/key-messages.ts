@@ -15,7 +15,7 @@ const ACTIONS = ['look', 'install', 'use', 'remove'] as const
 const PROBLEMS = ['none', 'full', 'open', 'invalid'] as const
 const KEY_BYTES_MAX = 32
 
-/** `look` changes nothing. */
+/** The step that a key request asks for. `look` changes nothing. */
 export type KeyAction = (typeof ACTIONS)[number]
 
 /**

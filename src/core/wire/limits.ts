@@ -46,7 +46,7 @@ export const NAME_BYTES_MAX = 255
 export const META_BYTES_MAX = 512
 /** 2³²−2: the highest incarnation an alive may carry. */
 export const INCARNATION_MAX = 4_294_967_294
-/** Accusations must leave room for one refutation. */
+/** The highest incarnation in an accusation. It leaves room for one refutation. */
 export const ACCUSED_INCARNATION_MAX = INCARNATION_MAX - 1
 
 // ---- msgpack ------------------------------------------------------------------------
@@ -62,7 +62,7 @@ export const LIST_ENTRIES_MAX = 65_536
 export const STREAM_BYTES_MAX = 20 * 1_048_576
 /** Limit for the decompressed size of one stream. */
 export const INFLATED_STREAM_BYTES_MAX = 2 * STREAM_BYTES_MAX
-/** The highest possible ratio of LZW is about 1 370 to 1. */
+/** Limit for the ratio of decompressed to received bytes. LZW reaches about 1 370 to 1. */
 export const INFLATE_RATIO_MAX = 1_500
 /** A stream may decompress to this many bytes beyond that ratio. */
 export const INFLATE_SLACK_BYTES = 65_536
@@ -72,7 +72,7 @@ export const PUSH_PULL_NODES_HARD_MAX = 131_072
  * Limit for one member in a push/pull, or the header of a message, on a stream of unknown length.
  */
 export const STREAM_ITEM_BYTES_MAX = 65_536
-/** No valid member takes fewer bytes. Compared with the number of bytes left, if that is known. */
+/** The fewest bytes of a valid member in a push/pull. Compared with the number of bytes left, if that is known. */
 export const NODE_STATE_BYTES_MIN = 20
 /** Work done by one call of a stream's `read` before it answers `busy`. */
 export const STEP_INFLATED_BYTES = 262_144

@@ -8,7 +8,7 @@ import type { DropReason } from './limits.ts'
 import { open, sealedBytes, sealInParts } from './sealing.ts'
 import { isSealing, openingOf, sealOf, type WireSettings } from './settings.ts'
 
-/** The most content of a frame that is encrypted, or collected from several messages. */
+/** The most content of a frame that collects several messages, and of an encrypted one before wire version 8. */
 export const LINK_FRAME_BYTES_MAX = 65_000
 /** From wire version 8 on, an encrypted frame may have this much, so that more messages fit one whole. */
 const SEALED_BYTES_MAX = 132_000
@@ -16,7 +16,7 @@ const SEALED_BYTES_MAX = 132_000
 export const LINK_PLAIN_BYTES_MAX = 1_048_576
 /** The first piece of a frame has at least so many bytes, or the whole content. */
 export const LINK_PIECE_BYTES_MIN = 2048
-/** The caller leaves room for the length in front of the content. */
+/** Size of the length of a frame. The caller leaves this room in front of the content. */
 export const LINK_LENGTH_BYTES = 4
 
 const SEALED_BIT = 0x80

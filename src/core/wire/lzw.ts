@@ -173,7 +173,8 @@ export function deflateWithin(input: Uint8Array, lengthMax: number): Uint8Array 
 // ---- decompressing ------------------------------------------------------------------
 
 /**
- * `busy`: call again. `done`: see `output`. `broken`: not LZW. `bomb`: more output than the limit.
+ * The progress of a decompression. `busy`: call again. `done`: see `output`. `broken`: not LZW. `bomb`: more output
+ * than the limit.
  */
 export type InflateStatus = 'busy' | 'done' | 'broken' | 'bomb'
 

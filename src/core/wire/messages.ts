@@ -127,18 +127,18 @@ type ValueOf<S> = S extends Struct<infer T> ? T : never
 export type Ping = ValueOf<typeof PING>
 /** Asks a member to ping another one. */
 export type IndirectPing = ValueOf<typeof INDIRECT_PING>
-/** An empty payload and none mean the same. */
+/** The answer to a ping. An empty payload and none mean the same. */
 export type Ack = ValueOf<typeof ACK>
 /** Reports that an indirect ping got no answer. */
 export type Nack = ValueOf<typeof NACK>
 /** Reports that a member did not answer. */
 export type Suspect = ValueOf<typeof SUSPECT>
-/** With `from` equal to `node` the member left by itself. */
+/** Reports that a member has failed. With `from` equal to `node` the member left by itself. */
 export type Dead = Omit<ValueOf<typeof DEAD>, 'witness'> & {
   /** Marks a crash: the port of `node` has refused both `from` and this member. */
   readonly witness?: string | undefined
 }
-/** `vsn` is PMin, PMax, PCur, DMin, DMax, DCur. */
+/** Announces a living member. `vsn` is PMin, PMax, PCur, DMin, DMax, DCur. */
 export type Alive = ValueOf<typeof ALIVE>
 /** An application's message in a packet. */
 export interface User {

@@ -68,7 +68,7 @@ export type ViewRow = ValueOf<typeof VIEW_ROW>
 export type ViewReply = ValueOf<typeof VIEW_REPLY>
 /** Asks when, and from which member, an event was first received. */
 export type ReceiptRequest = ValueOf<typeof RECEIPT_REQUEST>
-/** `wallMs` is Unix time in milliseconds; `from` is empty at the origin. */
+/** The answer to a receipt request. `wallMs` is Unix time in milliseconds; `from` is empty at the origin. */
 export type ReceiptReply = ValueOf<typeof RECEIPT_REPLY>
 
 /** A message about views and events that only hearsay understands. */

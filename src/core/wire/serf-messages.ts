@@ -128,9 +128,9 @@ export type SerfState = ValueOf<typeof STATE>
 export type SerfEvent = Omit<ValueOf<typeof EVENT>, 'origin'> & {
   readonly origin?: EventOrigin | undefined
 }
-/** `timeout` is in nanoseconds; flag 1 asks for acks, flag 2 forbids re-broadcasting. */
+/** A query of Serf. `timeout` is in nanoseconds; flag 1 asks for acks, flag 2 forbids re-broadcasting. */
 export type SerfQuery = ValueOf<typeof QUERY>
-/** Flag 1 marks an ack. */
+/** The answer to a query of Serf. Flag 1 marks an ack. */
 export type SerfResponse = ValueOf<typeof RESPONSE>
 
 /** A message of Serf. */

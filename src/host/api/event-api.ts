@@ -43,7 +43,10 @@ export interface Member {
   readonly phi: number | undefined
   /** Unix time at which this node last received a packet from it. */
   readonly seenMs: number | undefined
-  /** While it is suspect: the time it has left to object, and how many members accuse it. */
+  /**
+   * While it is suspect: the time it has left to object, how many members have confirmed the first accuser, and how
+   * many confirmations make that time shortest.
+   */
   readonly suspicion:
     | { readonly remainingMs: number; readonly confirmations: number; readonly needed: number }
     | undefined
@@ -80,7 +83,7 @@ export type NodeEvent =
       readonly member: Member
       readonly rejoin: boolean
     }
-  /** A member changed its tags or its address. */
+  /** A member changed its tags or its address, or is `alive` again after a suspicion. */
   | { readonly kind: 'member-update'; readonly atMs: number; readonly member: Member }
   /** A member did not answer. It may still object. */
   | {
@@ -105,7 +108,7 @@ export type NodeEvent =
     }
   /** A member left on purpose; a node that leaves receives its own, too. */
   | { readonly kind: 'member-leave'; readonly atMs: number; readonly member: Member }
-  /** A member that had failed or left is no longer in the table. */
+  /** `members()` no longer lists a member that had failed or left: usually after a day, or after `remove`. */
   | { readonly kind: 'member-forget'; readonly atMs: number; readonly member: Member }
   /**
    * An event of the application, sent by `broadcast`. This node receives its own as well: then `author`

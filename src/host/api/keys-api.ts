@@ -3,7 +3,8 @@
 
 /**
  * The encryption keys of all members, changed without a restart. To replace a key: install the new one, use it, remove
- * the old one. All calls need encrypted gossip, and take 5 seconds at most unless `timeoutMs` says otherwise.
+ * the old one. All calls need encrypted gossip, and take `timeoutMs` at most. Its default is 5 seconds, or ten times
+ * `probeTimeoutMs` if that is longer.
  */
 export interface NodeKeys {
   /**

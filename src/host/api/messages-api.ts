@@ -93,8 +93,8 @@ export interface Channel<In = Payload, T = In> {
   readonly name: string
   /**
    * Sends a message of up to 32 MiB to one member. Resolves when it has arrived at a listener; rejects with
-   * `HEARSAY_NOT_TAKEN` if the member has none or is gone, and with `HEARSAY_QUEUE_FULL` while 64 MiB wait for it. Do not
-   * change the bytes of a message before that.
+   * `HEARSAY_NOT_TAKEN` if the member has none or is gone, and with `HEARSAY_QUEUE_FULL` while 100,000 messages or 64
+   * MiB wait for it. Do not change the bytes of a message until the call has settled.
    * @example
    * channel.on(({ from, text }) => console.log(from, text))
    * await channel.send(node.name, 'hello')
@@ -125,8 +125,9 @@ export interface Channel<In = Payload, T = In> {
 export interface Topic<In = Payload, T = In, Result = Delivery> {
   readonly name: string
   /**
-   * Sends a message of up to 32 MiB to every member that subscribes, this node included. Resolves when
-   * they have it; the result also says who could not be reached. With `receipts: false`, it resolves at once.
+   * Sends a message of up to 32 MiB to every member that subscribes, this node included. Resolves when they have it;
+   * the result also says who could not be reached. With `receipts: false`, it resolves without a value once the message
+   * is queued.
    * @example
    * const { taken } = await topic.publish({ order: 7 })
    * console.log(taken.length) // 0
@@ -223,9 +224,10 @@ export interface NodeMessages {
   }
   /**
    * Asks one member: by its name, any that has the handler (`{}`), or the owner of a key among those (`{ key }`).
-   * Resolves with its answer. Waits 10 s at most if `timeoutMs` is not given. Rejects with
-   * `HEARSAY_NOT_TAKEN` if the member is gone, has no `onRequest` for the name, or its function failed. The `cause`
-   * then has the `message` and the `code` of that function's error.
+   * Resolves with its answer. Rejects with `HEARSAY_TIMEOUT` after `timeoutMs` (10 s), and with
+   * `HEARSAY_NO_SUCH_MEMBER` for an unknown member. Rejects with `HEARSAY_NOT_TAKEN` if the member is gone, has no
+   * `onRequest` for the name, or its handler threw. In the last case, `cause` has the `message` and the `code` of that
+   * error. If no member has the handler, `{}` and `{ key }` first wait 2 s for one.
    * @example
    * node.onRequest<number[], number>('add', ({ value }) => value.reduce((sum, one) => sum + one))
    * const { value } = await node.request<number[], number>({}, 'add', [1, 2, 3])

@@ -76,7 +76,10 @@ export interface NodeOptions extends Partial<Tunables> {
   readonly aloneAfterMs?: number | undefined
   /** Facts about this node that all members see, such as its role. */
   readonly tags?: Readonly<Record<string, string>> | undefined
-  /** Raw bytes in place of tags, for other memberlist programs. Such a node cannot share state. */
+  /**
+   * Raw bytes in place of tags, for other memberlist programs. Such a node cannot share state, and gets no requests or
+   * messages of topics.
+   */
   readonly meta?: Uint8Array | undefined
   /** Set of protocol defaults: `lan`, `wan` or `local`. Default `lan`. */
   readonly profile?: Profile | undefined
@@ -89,7 +92,11 @@ export interface NodeOptions extends Partial<Tunables> {
    * error, at most 30 lines a minute for all nodes of the process.
    */
   readonly logger?: LoggerOption | undefined
-  /** A folder that keeps this node's own keys and all shared values over restarts. Needs `name`. */
+  /**
+   * `{ dataDir, durability }`: a folder that keeps this node's own keys and all shared values over restarts. Needs
+   * `name`. With `fsync` a write waits for the disk, with `async` (the default) it does not, and `none` stores no
+   * values.
+   */
   readonly state?: StateOptions | undefined
   /** How long `leave` may take. Default 5000. */
   readonly leaveTimeoutMs?: number | undefined
@@ -168,9 +175,9 @@ export interface CoverageReport {
 
 /** The result of `ready`. */
 export interface Ready {
-  /** Living members, this node included. */
+  /** Members that are `alive`, this node included; suspects do not count. */
   readonly size: number
-  /** True if there is no other member. */
+  /** True if no other member is `alive`. */
   readonly alone: boolean
 }
 
@@ -183,7 +190,8 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
   /** The address to which the sockets are bound. */
   readonly bound: string
   /**
-   * Lists members, all or those that match. Reads memory and never waits.
+   * Lists members, all or those that match. Members that failed or left stay in the list for a day. Reads memory and
+   * never waits.
    * @example
    * const databases = node.members({ status: 'alive', tags: { role: 'db' } })
    * console.log(databases.map(({ name }) => name)) // [ 'api-2' ]
@@ -218,10 +226,12 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
     readonly kinds?: readonly NodeEventKind[]
   }) => AsyncIterableIterator<NodeEvent>
   /**
-   * Sends an event to every living member, this node included. Each receives it once. Bytes and text arrive as they are,
-   * anything else as JSON. Up to 512 bytes travel by gossip. Larger payloads, of up to 32 MiB, take longer, since members
-   * fetch them from each other. Resolves when the event is on its way, before the listeners receive it. Rejects with
-   * `HEARSAY_QUEUE_FULL` while 4096 events of this node wait to be sent. Waits while members fetch 64 MiB of earlier ones.
+   * Sends an event to every living member, this node included. Each receives it once. Bytes and text arrive as they
+   * are, anything else as JSON. Up to 512 bytes of name and payload travel by gossip. Larger payloads, of up to 32 MiB,
+   * take longer, since members fetch them from each other; with `application: 'serf'` they are rejected. `coalesce`
+   * affects only Serf agents, which may then merge events of one name. Resolves when the event is on its way, before
+   * the listeners receive it. Rejects with `HEARSAY_QUEUE_FULL` while 4096 events of this node wait to be sent. Waits
+   * while members fetch 64 MiB of earlier ones.
    * @example
    * await node.broadcast('price-changed', { article: 'tea', price: 4 })
    */
@@ -260,7 +270,8 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
     listener: (payload: Uint8Array, from: string, member?: string) => void,
   ) => () => void
   /**
-   * Replaces the tags by up to 512 raw bytes, for other memberlist programs. After that the node cannot share state.
+   * Replaces the tags by up to 512 raw bytes, for other memberlist programs. After that the node cannot share state,
+   * and gets no requests or messages of topics.
    * @example
    * await node.setMeta(new Uint8Array([1, 2, 3]))
    */
@@ -278,7 +289,8 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    */
   readonly why: (name: string) => Why | undefined
   /**
-   * The same, with the checks of other members. Waits `timeoutMs` (500) for their answers.
+   * Like `why`, and also asks up to eight members that have accused it for their checks. Waits `timeoutMs` (500) for
+   * their answers.
    * @example
    * const why = await node.investigate('api-4')
    * for (const { text } of why?.evidence ?? []) console.log(text)
@@ -304,13 +316,15 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
    */
   readonly ready: (options?: Waiting & { readonly atLeast?: number }) => Promise<Ready>
   /**
-   * Removes a member that has failed or left from this node's table, if it will not come back.
+   * Removes a member that has failed or left from this node's table, if it will not come back. It then no longer counts
+   * for this node's majorities. Rejects with `HEARSAY_MEMBER_ALIVE` or `HEARSAY_NO_SUCH_MEMBER`.
    * @example
    * await node.remove('api-4')
    */
   readonly remove: (name: string) => Promise<void>
   /**
-   * Measures the round trip to a member. `protocol` says how packets travel to it.
+   * Measures the round trip to a member. `protocol` says how packets travel to it. Rejects with `HEARSAY_TIMEOUT` after
+   * `timeoutMs`, by default the option `probeTimeoutMs`.
    * @example
    * const { rttMs } = await node.ping('api-2')
    */
@@ -319,7 +333,7 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
     options?: Waiting,
   ) => Promise<{ readonly rttMs: number; readonly protocol?: 'udp' | 'tcp' }>
   /**
-   * Asks all members how they see the cluster.
+   * Asks all members how they see the cluster. Waits `timeoutMs` (2000) for their answers.
    * @example
    * const { groups } = await node.views()
    * console.log(groups.length) // 1
@@ -347,7 +361,8 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
   readonly config: () => Readonly<Record<string, unknown>>
   /**
    * Finishes handlers and requests, passes on waiting messages, events and writes, announces that the node leaves, then
-   * closes it. Takes `leaveTimeoutMs` at most, and logs a warning with the work that it could not finish.
+   * closes it. Takes at most `timeoutMs`, by default the option `leaveTimeoutMs`. Then it resolves, and logs a warning
+   * with the work that it could not finish.
    * @example
    * process.on('SIGTERM', () => node.leave())
    */

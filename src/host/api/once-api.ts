@@ -19,8 +19,9 @@ export interface ClaimOptions extends Waiting {
 /** How a job keeps its key while it runs. */
 export interface LeaseOptions extends Pick<ClaimOptions, 'quorum'> {
   /**
-   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. If you set it, or a `quorum`, a
-   * blocked or silent process keeps its key for this time. Choose more than twice the longest time for which it may block.
+   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. If you set it or a
+   * `quorum`, and in every lock, a blocked or silent process keeps its key for this time. Choose more than twice the
+   * longest time for which it may block.
    */
   readonly leaseMs?: number | undefined
 }
@@ -42,9 +43,10 @@ export interface LockOptions extends LeaseOptions {
 /** Options of `once`. */
 export interface OnceOptions extends ClaimOptions, LeaseOptions {
   /**
-   * True: the call resolves only after some member has finished the job without an error. After a crash, an abort or an error,
-   * a waiting member runs it again from the start. The call rejects if its own run throws, or aborts three times. It rejects
-   * with `HEARSAY_JOB_FAILED` if the job threw in a call without `wait`. Default false.
+   * True: the call resolves only after some member has finished the job without an error. After a crash, an abort or an
+   * error, a waiting member runs it again from the start. The call rejects if its own run throws, or aborts three
+   * times. It rejects with `HEARSAY_JOB_FAILED` if the job threw in a call without `wait`. It also waits while too few
+   * members vote, for ever unless `timeoutMs` is given. Default false.
    */
   readonly wait?: boolean | undefined
 }
@@ -58,7 +60,7 @@ export interface OnceRun {
   readonly signal: AbortSignal
 }
 
-/** Whether the job ran here. */
+/** Whether the job ran here. `by` is the member that ran it, or still runs it. */
 export type OnceResult<T> =
   | { readonly ran: true; readonly by: string; readonly value: T }
   /** `by` is the member that ran it or still runs it. */
@@ -73,9 +75,10 @@ export type OnceResult<T> =
  */
 export interface NodeOnce {
   /**
-   * Runs a job if no other member has taken the key. If this process fails during the run, the key becomes free again. If the
-   * job throws, the call rejects, and without `wait` the key stays taken. Rejects with `HEARSAY_NO_QUORUM` if too few members
-   * vote, and with `HEARSAY_TIMEOUT` if the vote stays undecided, or this node has not joined within `timeoutMs` (10 seconds).
+   * Runs a job if no other member has taken the key. If this process fails during the run, the key becomes free again.
+   * If the job throws, the call rejects, and without `wait` the key stays taken. Rejects with `HEARSAY_NO_QUORUM` if
+   * too few members vote. Rejects with `HEARSAY_TIMEOUT` if this node has not joined within `timeoutMs` (10 seconds),
+   * or [the vote stays undecided](guarantees.md#jobs). A key has up to 1024 characters.
    * @example
    * const { ran, by } = await node.once('report 2026-12-22', () => console.log('writing the report'))
    * console.log(ran ? 'done' : `${by} does it`)
@@ -109,9 +112,10 @@ export interface NodeOnce {
     options?: SingletonOptions,
   ) => () => Promise<void>
   /**
-   * Waits until no other section with this key runs in the cluster, runs this one, and resolves with its result. Rejects with
-   * `HEARSAY_TIMEOUT` if the wait takes too long, or the lock was lost during the section. It is not reentrant.
-   * **In a partition each side has its own lock**, unless it has a [quorum](guarantees.md#locks).
+   * Waits until no other section with this key runs in the cluster, runs this one, and resolves with its result.
+   * Rejects with `HEARSAY_TIMEOUT` if the wait takes too long, or the lock was lost during the section. It is not
+   * reentrant. A key has up to 1000 characters. **In a partition each side has its own lock**, unless it has a
+   * [quorum](guarantees.md#locks).
    * @example
    * const token = await node.lock('refresh token', async () => 'a new token', { timeoutMs: 5000 })
    * console.log(token)

@@ -8,7 +8,7 @@ export interface WriteOptions {
    * that hold state. `all` waits for each living member that this node can reach. Default: does not wait.
    */
   readonly acks?: number | 'majority' | 'all' | undefined
-  /** How long to wait for them. Default 5000. The write stays, even if the time is over. */
+  /** How long to wait for them. Default 5000. Then the call resolves with `acked` below `needed`, and the write stays. */
   readonly timeoutMs?: number | undefined
 }
 

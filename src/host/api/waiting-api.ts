@@ -4,7 +4,10 @@
 export interface Waiting {
   /** Aborting it ends the wait. */
   readonly signal?: AbortSignal | undefined
-  /** Rejects with `HEARSAY_TIMEOUT` after so long. */
+  /**
+   * The time limit. Most calls then reject with `HEARSAY_TIMEOUT`. Calls that collect the answers of many members
+   * resolve with those that they have, and `leave` resolves too.
+   */
   readonly timeoutMs?: number | undefined
 }
 
@@ -18,7 +21,7 @@ export interface Unfinished {
   readonly messages: number
   /** Events that were not sent, or whose payload no remaining member has confirmed. */
   readonly events: number
-  /** Jobs and singletons that had not stopped. Absent if they and `tables` were done. */
+  /** Jobs, singletons and sections of locks that had not stopped. Absent if they and `tables` were done. */
   readonly jobs?: number
   /** Tables whose rows had not all moved: one for the keys of jobs, one for the counts of rate limits. */
   readonly tables?: number

@@ -3,7 +3,7 @@
 
 import type { Observation } from '../observation.ts'
 
-/** `S`: membership, events and packets. `I`: replicated state. */
+/** Identifies an invariant. `S`: membership, events and packets. `I`: replicated state. */
 export type CheckerId = `S${number}` | `I${number}`
 
 /** An invariant that is checked at every observation. */

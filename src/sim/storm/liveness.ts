@@ -7,7 +7,7 @@ import type { VirtualMember } from '../population.ts'
 import { type Bounds, boundsOf, HEAL_JITTER } from './bounds.ts'
 import type { Storm } from './fault.ts'
 
-/** `L`: membership. `I1`, `I9` and `I10`: replicated state. */
+/** Identifies a property that must hold after a storm. `L`: membership. `I1`, `I9` and `I10`: replicated state. */
 export type LivenessId = `L${number}` | 'I1' | 'I9' | 'I10'
 
 /** A measured time and its bound. */

@@ -53,7 +53,7 @@ function tasks(): string {
   return ['| to | use |', '| --- | --- |', ...rows, row('do something else', others)].join('\n')
 }
 
-const SHARED = `\`up\`, \`agent\`, \`explore\`, \`sim\`, \`plan\`, \`keygen\`, \`completion\` and \`version\` work alone. The other commands ask a
+const SHARED = `\`up\`, \`agent\`, \`explore\`, \`sim\`, \`plan\`, \`keygen\`, \`completion\` and \`version\` work alone, and \`doctor\` can. The other commands ask a
 running member of this machine over its [HTTP API](http-api.md): a \`hearsay agent\`, or an application that calls
 \`serveAgent\`. If several run here, choose one with \`--addr\` or the variable \`HEARSAY_ADDR\`. Otherwise the command asks the
 one that started first, or the next if that does not answer, and says so.
@@ -73,6 +73,8 @@ only add fields.
 | 5 | timed out |
 | 6 | no such member or key |
 | 7 | not allowed: token, label or encryption key |
+| 70 | internal error |
+| 130 | interrupted |
 
 Most commands take these flags. \`--help\` lists those of each command.`
 
@@ -82,6 +84,7 @@ function section(row: CommandRow): string {
   return [
     `## hearsay ${row.name}`,
     `${row.summary.charAt(0).toUpperCase()}${row.summary.slice(1)}.`,
+    ...(row.args === undefined ? [] : [`Usage: \`hearsay ${row.name} ${row.args}\``]),
     ...(merged.length === 0 ? [] : [subcommandTable(merged)]),
     ...(merged.length === 0 ? ownFlags(row) : sharedFlags(all)),
     // The flags that its row loads are the agent's options, which have a page of their own.
@@ -127,6 +130,6 @@ function flagTable(flags: readonly FlagRow[]): string {
 }
 
 function cellsOf({ flags, help, choices }: FlagRow): string {
-  const words = choices === undefined ? help : `${help}: ${choices.join(', ')}`
+  const words = choices === undefined ? help : `${help}; one of ${choices.join(', ')}`
   return `| \`${flags}\` | ${words.replaceAll('|', '\\|')} |`
 }

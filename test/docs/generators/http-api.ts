@@ -82,16 +82,16 @@ Send the token in the header \`Authorization: Bearer TOKEN\`. The agent creates 
 
 | rule | error if broken |
 | --- | --- |
-| \`Host\` is \`127.0.0.1\`, \`localhost\` or \`[::1]\` with the port, or a value of \`--http-name\`. An agent that listens beyond loopback also accepts any IP address. | 421 \`wrong-host\` |
+| \`Host\` is \`127.0.0.1\`, \`localhost\` or \`[::1]\` with the port, the address on which the API listens, or a value of \`--http-name\`. An agent that listens beyond loopback also accepts any IP address. | 421 \`wrong-host\` |
 | \`Origin\`, if sent, is the agent's own, and \`Sec-Fetch-Site\` is \`same-origin\` or \`none\`. There are no CORS headers, so pages of other origins can neither read nor change anything. | 403 \`cross-origin\`, \`cross-site\` |
 | The request has the token, if the route needs it. | 401 \`token\` |
 | Names in paths are percent-encoded UTF-8: the key \`flags/new ui\` is \`flags%2Fnew%20ui\`. \`.\` and \`..\` are not allowed. | 400 \`bad-request\` |
 | The path exists. | 404 \`not-found\` |
 | The route supports the method. \`Allow\` lists the supported ones. | 405 \`bad-method\` |
-| POST, PUT and DELETE have \`Content-Type: application/json\`. PUT and DELETE may omit it. There is no \`Content-Encoding\`. | 415 \`media-type\` |
+| POST, PUT and DELETE have \`Content-Type: application/json\`. PUT and DELETE may omit it, and a PUT of a value may have the types below. There is no \`Content-Encoding\`. | 415 \`media-type\` |
 | A body has at most 64 KiB. | 413 \`body-too-large\` |
 | JSON is valid, and has at most 32 levels. | 400 \`bad-json\` |
-| Parameters and fields are those of the route, each given once. Other routes get no body, or \`{}\`. | 400 \`bad-request\` |
+| Parameters and fields are those of the route, each given once. A route without fields takes no body, or \`{}\`. | 400 \`bad-request\` |
 
 **Values** of keys are stored byte for byte. Send them as \`application/octet-stream\` or without a type, as
 \`text/plain\` if they are UTF-8, or as \`application/json\`, which is checked. To read only the value of a key, send
@@ -107,6 +107,20 @@ An error is \`${shapeText(failure, new Map())}\`. Its code is one of those above
 [library](api/node.md#errors). Routes list their own codes. Reads with \`sync\` can also fail with ${listOf(syncErrors)}, and
 all writes below \`/v1/state\` with ${listOf(writeErrors)}.
 
+| status | codes |
+| --- | --- |
+| 400 | \`HEARSAY_CONFIG\` |
+| 404 | \`HEARSAY_NO_SUCH_MEMBER\`, \`no-such-key\`, \`no-such-element\` |
+| 406 | \`not-acceptable\` |
+| 409 | \`HEARSAY_MEMBER_ALIVE\`, \`HEARSAY_NOT_SHARING\`, \`HEARSAY_KEYS\` |
+| 413 | \`HEARSAY_TOO_LARGE\`, \`HEARSAY_NO_ROOM\` |
+| 500 | \`internal\` |
+| 502 | \`HEARSAY_NOT_TAKEN\` |
+| 503 | \`HEARSAY_LEFT\`, \`HEARSAY_CLOSED\`, \`HEARSAY_QUEUE_FULL\`, \`HEARSAY_CLOCK_AHEAD\`, \`HEARSAY_DISK_FAILED\`, \`not-ready\` |
+| 504 | \`HEARSAY_TIMEOUT\` |
+
+A write whose \`acks\` do not arrive in time is no error: it answers 200, with \`acked\` below \`needed\`.
+
 **Event streams** are server-sent events. Each has an \`id\`, its kind as \`event\`, and as \`data\` one JSON object with
 \`apiVersion\`, \`kind\`, \`at\`, \`seenBy\` and further fields. To resume, send the last id as \`Last-Event-ID\`. The agent
 keeps the last 1000 events, at most 1 MiB. If more were missed, a \`gap\` comes first. A comment every 15 s keeps
@@ -119,8 +133,10 @@ Gossip has priority: the API handles one request at a time, and then pauses for 
 | resource | limit | above the limit |
 | --- | --- | --- |
 | requests that make changes | 50 a second, 100 at once | 429 \`too-fast\` |
+| requests with a missing or wrong token | 10 a second, 20 at once | 429 \`too-fast\` |
 | requests that ask other members: \`why\`, \`coverage\`, \`views\`, \`checks\`, \`activity\`, \`keys\`, \`compare\`, \`sync=\` | 10 a second, 50 at once | 429 \`too-fast\` |
-| connections | 256, and 32 of one address beyond loopback | the oldest idle one is closed; without one, 503 \`too-many-connections\` |
+| connections of one address, if the API listens beyond loopback | 32 | 503 \`too-many-connections\` |
+| connections | 256 | the oldest idle one is closed; without one, 503 \`too-many-connections\` |
 | event streams | 32 | 503 \`too-many-streams\` |
 | requests that wait for an answer on one connection | 16 | the connection is closed |
 | client that does not read its answer | 10 seconds, and one more for each 64 KiB | the connection is closed |

@@ -21,7 +21,7 @@ interface Crash {
   readonly heldAfterMs: Map<number, Millis>
 }
 
-/** Watchers are members that neither crash nor stall during the trial. */
+/** Records the verdicts of a trial. Watchers are members that neither crash nor stall during the trial. */
 export class VerdictLog {
   falseAlarms = 0
   falseAlarmsOfTheWell = 0

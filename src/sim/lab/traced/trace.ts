@@ -26,7 +26,7 @@ export interface Crash {
   readonly afterStep: number
 }
 
-/** A page or a terminal could not show the messages of more nodes. */
+/** Most nodes of a traced run. A page or a terminal could not show the messages of more. */
 export const TRACED_NODES_MAX = 10_000
 /**
  * A run stops at this number of messages: 10,000 nodes that send to five others for thirty rounds.

@@ -12,7 +12,10 @@ import { addWeighted, applySender, type Range, trim } from './chain.ts'
 import { binomial, hitTable, pullChance, type Run } from './distributions.ts'
 import { RoundsLaw } from './rounds-law.ts'
 
-/** With more nodes or targets the chain would take too long; samples are as good there. */
+/**
+ * Most nodes with an exact result. With more nodes or targets the Markov chain would take too long; samples are as good
+ * there.
+ */
 export const EXACT_NODES_MAX = 1000
 /** With more than EXACT_NODES_MAX nodes, a chain of more rounds would take many seconds. */
 const LARGE_ROUNDS_MAX = 60
