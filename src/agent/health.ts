@@ -1,6 +1,7 @@
 // Liveness, readiness and the Prometheus page of a node, for the HTTP server of its application.
 
 import type { Node } from '../host/api/node-api.ts'
+import { isLeaving } from '../host/base/is-leaving.ts'
 import { lazyModule } from './http/lazy-module.ts'
 import { measureLoopLag } from './http/loop-lag.ts'
 import { notReadyText } from './not-ready.ts'
@@ -67,7 +68,8 @@ export async function healthOf(node: Node): Promise<NodeHealth> {
   await watched.begun
   const { isClosed, hasJoined } = watched
   if (isClosed) return { live: false, ready: false, reason: 'the node has stopped' }
-  if (node.self().status === 'left') return { live: true, ready: false, reason: 'leaving' }
+  if (isLeaving(node) || node.self().status === 'left')
+    return { live: true, ready: false, reason: 'leaving' }
   return { live: true, ready: hasJoined, reason: hasJoined ? 'ok' : notReadyText(node) }
 }
 

@@ -21,6 +21,7 @@ import {
   readSeeds,
   readTags,
 } from './base/arguments.ts'
+import { IS_LEAVING } from './base/is-leaving.ts'
 import { payloadBytes } from './base/payload.ts'
 import { plainConfig } from './config-view.ts'
 import { TABLES, type Tables } from './hand-over/tables.ts'
@@ -234,6 +235,10 @@ class Hearsay implements Node {
         return () => {}
       },
     })
+  }
+
+  get [IS_LEAVING](): boolean {
+    return this.#runtime.isLeaving
   }
 
   readonly close = (): Promise<void> => this.#runtime.close()

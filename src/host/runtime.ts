@@ -307,6 +307,10 @@ export class Runtime {
     return this.#leaving
   }
 
+  get isLeaving(): boolean {
+    return this.#leaving !== undefined
+  }
+
   close(): Promise<void> {
     return this.#end(undefined)
   }

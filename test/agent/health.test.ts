@@ -41,6 +41,21 @@ test('a node is ready from joining until it leaves', async () => {
   expect(await pages.ask('/livez')).toEqual({ status: 503, text: 'the node has stopped\n' })
 })
 
+test('a leaving node is not ready while it finishes its handlers', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const node = cluster.node('n2')
+  node.onRequest('slow', () => new Promise<void>((resolve) => cluster.after(1000, resolve)))
+  const answer = cluster.node('n1').request('n2', 'slow')
+  await healthOf(node)
+  await cluster.run(100)
+  expect((await healthOf(node)).ready).toBe(true)
+  const leaving = node.leave()
+  await cluster.run(100)
+  expect(node.self().status).toBe('alive')
+  expect(await healthOf(node)).toEqual({ live: true, ready: false, reason: 'leaving' })
+  await cluster.complete(Promise.all([answer, leaving]))
+})
+
 test.each([
   { keyring: [], value: 1 },
   { keyring: [new Uint8Array(32).fill(1)], value: 0 },

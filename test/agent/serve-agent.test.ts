@@ -10,6 +10,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { type Served, type ServeOptions, serveAgent } from '../../src/agent/index.ts'
 import { runningAgents, stateFolder } from '../../src/agent/settings/state-folder.ts'
 import { createNode } from '../../src/index.ts'
+import { simCluster } from '../../src/testing/index.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { partsOf } from './support/terminal.ts'
 
@@ -122,6 +123,18 @@ test.skipIf(process.platform === 'win32')(
     expect(await findings()).toContain(`other users can change the state in ${dataDir}`)
   },
 )
+
+test('the API reports a leave that the application has begun', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const node = cluster.node('n2')
+  const { url, close } = await serveAgent(node)
+  open.push(close)
+  await cluster.run(1)
+  expect((await fetch(`${url}v1/ready`)).status).toBe(200)
+  const leaving = node.leave()
+  expect((await fetch(`${url}v1/ready`)).status).toBe(503)
+  await cluster.complete(leaving)
+})
 
 test('an open event stream does not keep the server of the application from closing', async () => {
   const { server, url } = await application()

@@ -3,6 +3,7 @@
 
 import type { NodeEvent } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { isLeaving } from '../../host/base/is-leaving.ts'
 import { eventKinds } from '../choices.ts'
 import type { LogTrouble } from '../contract.ts'
 import {
@@ -119,7 +120,7 @@ export class NodeSide implements AgentSide {
   }
 
   isReady = (): boolean => this.#isReady
-  isLeaving = (): boolean => this.#isLeaving
+  isLeaving = (): boolean => this.#isLeaving || isLeaving(this.node)
   lag = (): ReturnType<AgentSide['lag']> => this.#lag.read()
 
   /** Runs the checks. They send packets, so callers that ask during a run share its result. */
