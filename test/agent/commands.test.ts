@@ -232,11 +232,17 @@ test('an empty name is rejected with an explanation', async () => {
   expect([exit, err]).toEqual([2, expect.stringContaining('name: must not be empty')])
 })
 
+test('event takes a payload of more than one packet from standard input', async () => {
+  await using agent = await startAmongOthers()
+  const { out } = await agent.ask('event flags - --dry-run', { input: 'x'.repeat(45_000) })
+  expect(out).toMatch(/^would send flags to all members, with 45.?000 bytes/)
+})
+
 test('event stops reading an input that is larger than any payload', async () => {
   await using agent = await startAmongOthers()
-  const { exit, out, err } = await agent.ask('event flags -', { input: 'x'.repeat(513) })
+  const { exit, out, err } = await agent.ask('event flags -', { input: 'x'.repeat(45_001) })
   expect([exit, out]).toEqual([1, ''])
-  expect(err).toContain('larger than 512 bytes')
+  expect(err).toContain('larger than 45000 bytes')
   const { out: dry } = await agent.ask('event deploy y --dry-run')
   expect(dry).toBe('would send deploy to all members, with 1 byte\n')
 })

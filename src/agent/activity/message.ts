@@ -9,8 +9,14 @@ export const SEND_MS = 10_000
 /** In Base64, this leaves room for names and headers in a body of 64 KiB. */
 const PAYLOAD_BYTES_MAX = 45_000
 
-export async function messageOf({ flags, io, print, signal }: CommandContext, given = '') {
-  const headers = Object.fromEntries(listFlag(flags, 'header').map(headerOf))
+export async function messageOf(context: CommandContext, given?: string) {
+  const headers = Object.fromEntries(listFlag(context.flags, 'header').map(headerOf))
+  const payload = await payloadOf(context, given)
+  return { headers, payloadBase64: Buffer.from(payload).toString('base64') }
+}
+
+/** The bytes of an argument, or of standard input if the argument is `-`. */
+export async function payloadOf({ io, print, signal }: CommandContext, given = '') {
   const payload =
     given === '-' ? await io.readInput({ bytesMax: PAYLOAD_BYTES_MAX, signal }) : Buffer.from(given)
   if (payload === undefined || payload.length > PAYLOAD_BYTES_MAX) {
@@ -22,7 +28,7 @@ export async function messageOf({ flags, io, print, signal }: CommandContext, gi
     )
   }
   noteEncoding(print, payload)
-  return { headers, payloadBase64: Buffer.from(payload).toString('base64') }
+  return payload
 }
 
 function headerOf(pair: string): [string, string] {

@@ -1,26 +1,23 @@
 // `hearsay event NAME [PAYLOAD or -]`: sends an event to every member. `--wait` shows which
 // members received it, from whom, when and over how many hops, until all have or time is up.
 
+import { payloadOf } from '../activity/message.ts'
 import type { AgentClient } from '../client.ts'
 import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import type { CoverageJson } from '../http/shapes.ts'
 import { coverageTable, spreadText } from '../terminal/coverage-table.ts'
-import { noteEncoding } from '../terminal/encoding-note.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
 
 const ASK_MS = 500
 const POLL_MS = 100
-/** Limit of the payload. The agent counts the name of the event towards the same limit. */
-const PAYLOAD_BYTES_MAX = 512
 
 /** Sends an event. */
 export const event: RunCommand = async (context) => {
   const { print, flags, arguments: args } = context
   const name = args[0] ?? ''
-  const payload = await payloadOf(context)
-  noteEncoding(context.print, payload)
+  const payload = await payloadOf(context, args[1])
   if (flags.dryRun === true) {
     const line = `would send ${visible(name)} to all members, with ${plural(payload.length, 'byte')}`
     const body = { name, payloadBytes: payload.length }
@@ -39,21 +36,6 @@ export const event: RunCommand = async (context) => {
   const text = () => print.line(`sent ${visible(name)} as ${visible(sent.id)}`)
   print.answer({ kind: sent.kind, body: sent, names: [sent.id], text })
   return exits.done
-}
-
-async function payloadOf(context: CommandContext): Promise<Uint8Array> {
-  const given = context.arguments[1]
-  if (given === undefined) return new Uint8Array()
-  if (given !== '-') return Buffer.from(given, 'utf8')
-  const { io, signal } = context
-  const read = await io.readInput({ bytesMax: PAYLOAD_BYTES_MAX, signal })
-  if (read !== undefined) return read
-  const message = `the payload on standard input is larger than ${PAYLOAD_BYTES_MAX} bytes, the limit for name and payload together`
-  throw new CommandError(
-    exits.failed,
-    message,
-    'store the data elsewhere and send a reference to it',
-  )
 }
 
 /** Shows how an event spreads, until all members have received it or the time is up. */
