@@ -8,7 +8,7 @@ const at = '2026-01-02T03:04:05.678Z'
 const item = (n: number) => ({ apiVersion: 'hearsay/v1' as const, kind: 'user', at, n })
 
 function filled(count: number): EventLog {
-  const log = new EventLog(() => 0)
+  const log = new EventLog('a', () => 0)
   for (let n = 1; n <= count; n++) log.add(item(n))
   return log
 }
@@ -35,12 +35,12 @@ test('a reader that is too far behind receives the number of missed events', () 
   const slow = log.cursor(undefined)
   for (let n = 1; n <= 1500; n++) log.add(item(n))
   const [gap, next] = slow.take()
-  expect(JSON.parse(gap?.json ?? '')).toMatchObject({ kind: 'gap', missed: 500 })
+  expect(JSON.parse(gap?.json ?? '')).toMatchObject({ kind: 'gap', seenBy: 'a', missed: 500 })
   expect(JSON.parse(next?.json ?? '').n).toBe(501)
 })
 
 test('the log is limited by bytes as well as by number of events', () => {
-  const log = new EventLog(() => 0)
+  const log = new EventLog('a', () => 0)
   const slow = log.cursor(undefined)
   for (let n = 1; n <= 100; n++) log.add({ ...item(n), text: 'x'.repeat(50_000) })
   expect(JSON.parse(slow.take(1)[0]?.json ?? '')).toMatchObject({ kind: 'gap', missed: 80 })

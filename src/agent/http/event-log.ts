@@ -41,11 +41,13 @@ export class EventLog {
   #bytes = 0
   #nextSeq = 1
   #closed = false
+  readonly #seenBy: string
   readonly #nowMs: () => number
   readonly #limits: typeof LIMITS
 
-  /** `nowMs` returns Unix time, for the timestamp of a gap. */
-  constructor(nowMs: () => number, limits = LIMITS) {
+  /** A gap has the name `seenBy`, and the Unix time that `nowMs` returns. */
+  constructor(seenBy: string, nowMs: () => number, limits = LIMITS) {
+    this.#seenBy = seenBy
     this.#limits = limits
     this.#nowMs = nowMs
   }
@@ -137,7 +139,7 @@ export class EventLog {
 
   #gap(missed: number, lastSeq: number): LoggedItem {
     const at = timestamp(this.#nowMs())
-    const json = jsonText({ apiVersion, kind: 'gap', at, missed })
+    const json = jsonText({ apiVersion, kind: 'gap', at, seenBy: this.#seenBy, missed })
     return { id: `${this.#run}-${lastSeq}`, kind: 'gap', json, subject: undefined }
   }
 

@@ -84,7 +84,7 @@ export class NodeSide implements AgentSide {
     this.#hostExposure = options.exposure
     this.#hostFindings = options.findings ?? (() => [])
     this.label = typeof inForce.label === 'string' ? inForce.label : ''
-    this.events = new EventLog(nowMs)
+    this.events = new EventLog(node.name, nowMs)
     this.figures = new Figures(node, nowMs)
     this.stateLogs = new StateLogs({ state: node.state, name: node.name, nowMs })
     for (const kind of eventKinds) {

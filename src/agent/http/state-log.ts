@@ -72,7 +72,7 @@ export class StateLogs {
     toJson: (change: C, seen: Seen) => StreamItem,
   ): Following {
     const { name: seenBy, nowMs } = this.#parts
-    const log = new EventLog(nowMs)
+    const log = new EventLog(seenBy, nowMs)
     const ending = new AbortController()
     const end = () => {
       ending.abort()

@@ -50,7 +50,7 @@ export function topicStream(agent: AgentSide, name: string, lastId: string | und
 
 function sharedOf(agent: AgentSide): Shared {
   const shared = sharedByAgent.get(agent) ?? {
-    log: new EventLog(agent.nowMs, LIMITS),
+    log: new EventLog(agent.node.name, agent.nowMs, LIMITS),
     subscriptionByTopic: new Map(),
   }
   sharedByAgent.set(agent, shared)

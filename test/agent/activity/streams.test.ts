@@ -10,7 +10,7 @@ import { simCluster } from '../../../src/testing/index.ts'
 test('a large message is kept once, and reaches the readers of its topic in pieces', async () => {
   await using cluster = await simCluster({ nodes: 1 })
   const node = cluster.node('n1')
-  const agent = { node, nowMs: () => 0, events: new EventLog(() => 0) } as AgentSide
+  const agent = { node, nowMs: () => 0, events: new EventLog('a', () => 0) } as AgentSide
   const { signal } = new AbortController()
   const sources = ['a', 'a', 'b'].map((topic) => topicStream(agent, topic, undefined))
   const rules = { heartbeatMs: 60_000, unreadMs: 60_000, signal, onEnd() {} }
