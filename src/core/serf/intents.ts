@@ -45,6 +45,16 @@ export function takeIntent(parts: SerfParts, intent: Intent): IntentVerdict {
   return verdict
 }
 
+/**
+ * Sends a living member the leave that a push/pull reports of it. That may be the leave of an earlier
+ * run. Until the member refutes it, its crash would count as a leave.
+ */
+export function askToRefute({ config, members, outbox }: SerfParts, intent: Intent): void {
+  const member = members.find(intent.node)
+  if (config.strict || member?.status !== 'alive') return
+  outbox.sendAlone(member, [encodeMessage({ kind: 'user', payload: encodeIntent(intent) })])
+}
+
 // ---- forced out -------------------------------------------------------------------------
 
 /** Changes a failed member to left, so that it is shown as left and no longer searched for. */
@@ -97,12 +107,15 @@ export function sendLeaveIntent(parts: SerfParts): void {
 
 /** Queues an intent as a rumor, and returns its bytes. */
 function gossipIntent(parts: SerfParts, intent: Intent): Uint8Array {
-  const { kind, ltime, node } = intent
-  const bytes = encodeSerfMessage(
-    kind === 'join' ? { kind, ltime, node } : { kind, ltime, node, prune: false },
-  )
+  const bytes = encodeIntent(intent)
   queueUserRumor(parts, bytes, { name: intentName(intent), exclusive: false })
   return bytes
+}
+
+function encodeIntent({ kind, ltime, node }: Intent): Uint8Array {
+  return encodeSerfMessage(
+    kind === 'join' ? { kind, ltime, node } : { kind, ltime, node, prune: false },
+  )
 }
 
 /** The name of the rumor that carries an intent. */

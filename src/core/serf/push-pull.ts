@@ -14,7 +14,7 @@ import {
   type SerfEventSlot,
   type SerfState,
 } from '../wire/serf-messages.ts'
-import { sendJoinIntent, takeIntent } from './intents.ts'
+import { askToRefute, sendJoinIntent, takeIntent } from './intents.ts'
 import type { SerfParts } from './serf-data.ts'
 
 /** The user state that we send in a push/pull. */
@@ -63,7 +63,8 @@ function takeIntents(parts: SerfParts, { statusLtimes, leftMembers }: SerfState)
     // If it counted in each exchange, its time would soon be later than that of an operator's
     // intent.
     if (node === self || members.statusOf(node) === 'left') continue
-    takeIntent(parts, { kind: 'leave', ltime: ltimeOf(node), node })
+    const intent = { kind: 'leave', ltime: ltimeOf(node), node } as const
+    if (takeIntent(parts, intent) === 'new') askToRefute(parts, intent)
   }
   for (const node of statusLtimes.keys()) {
     if (left.has(node) || node === self) continue

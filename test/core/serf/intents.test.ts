@@ -46,6 +46,13 @@ describe('the state in a push/pull', () => {
     expect(exchange(rig).state?.statusLtimes.get('a')).toBe(4n)
   })
 
+  it('asks a living member to refute the leave of its earlier run', () => {
+    const rig = besideAgent()
+    arrive(rig, 'a', 3)
+    const { effects } = exchange(rig, { leftMembers: ['a'], statusLtimes: new Map([['a', 3n]]) })
+    expect(told(rig, effects)).toContainEqual({ kind: 'leave', node: 'a', ltime: 4n, prune: false })
+  })
+
   it('does not raise the time of a leave each time two members exchange it', () => {
     const rig = besideAgent()
     arrive(rig, 'a', 3)
