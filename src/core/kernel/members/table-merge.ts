@@ -125,9 +125,13 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
 }
 
 function checkDeadRow(parts: Parts, { name, incarnation }: NodeState): void {
-  const member = parts.members.find(name)
-  if (member?.status === 'suspect' && member.incarnation === incarnation)
-    checkReported(parts, member)
+  const { config, members, membership, now } = parts
+  const member = members.find(name)
+  if (member?.status !== 'suspect' || member.incarnation !== incarnation) return
+  if (config.strict || members.canReach(member)) return void checkReported(parts, member)
+  // A leaf cannot check another leaf, and no confirmation follows a failure that it has missed.
+  const accusation = { node: name, incarnation, from: members.self.name }
+  applyVerdict(parts, membership.silent(member, accusation, now), name, { how: 'push-pull' })
 }
 
 /**

@@ -171,7 +171,7 @@ export class Membership {
     return isNew
   }
 
-  /** Limits the suspicion of a member that this node has pinged in vain. No rumor needs time to reach it. */
+  /** Limits the suspicion of a member that was pinged in vain. No rumor needs time to reach it. */
   silent(member: Member, accusation: Accusation, nowMs: number): Verdict {
     const verdict = member.status === 'alive' ? this.suspect(accusation, nowMs) : undefined
     member.suspicion?.limit(this.#rules.suspicionMult * this.#rules.probeIntervalMs)
