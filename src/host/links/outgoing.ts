@@ -28,7 +28,7 @@ export type Scope = 'member' | 'session' | 'control'
 
 /** Receives the outcome of a message. */
 export interface Receipt extends Settle<void> {
-  /** The sender has given the message up, so a new stream does not carry it. */
+  /** The sender has given the message up, so it is not queued, and a new stream does not carry it. */
   readonly isWithdrawn?: boolean
   /** Called before `reject` if the message may have arrived all the same. */
   noteUncertain?(): void
@@ -87,7 +87,9 @@ export class Outgoing {
   }
 
   /** Adds a message. If it is too large or too many wait, it is rejected, and the result is false. */
-  add(parcel: Parcel, settle: Settle<void>, scope: Scope): boolean {
+  add(message: Parcel, settle: Receipt, scope: Scope): boolean {
+    // It may have waited elsewhere for longer than its sender did.
+    const parcel = settle.isWithdrawn === true ? EMPTY_PARCEL : message
     const refusal =
       scope === 'control'
         ? undefined

@@ -151,6 +151,18 @@ test('subscribers get a gap if the source crashes while they fetch', async () =>
   expect([cluster.heardBy(), gaps.size]).toEqual([[''], 8])
 })
 
+test('a request that timed out behind a relayed message does not start at a paused member', async () => {
+  await using cluster = await start()
+  cluster.freeze('n2', 3000)
+  const newcomer = cluster.start('n10')
+  await cluster.run(200)
+  void SEND.sendAll(newcomer, large(1))
+  const asking = newcomer.request('n2', 'x', Uint8Array.of(2), { timeoutMs: 500 })
+  await expect(cluster.complete(asking)).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
+  await cluster.run(5000)
+  expect(cluster.heardBy([cluster.node('n2')])).toEqual(['1'])
+})
+
 test.each(['', '7', 'null', '"n1"', '[7]'])('the invalid referral %j names no member', (text) => {
   const id = '0123456789abcdef'
   expect(decodeReferral(id, Buffer.from(id + text))).toEqual([])
