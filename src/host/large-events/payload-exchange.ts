@@ -3,7 +3,8 @@
 //
 // A fetch ends as fetched, referred or failed. A referral can overtake the copy that its relay is
 // still receiving, so the relay answers only after its own request has ended. Invariant: a member
-// waits only for one that had the payload or its event earlier, so the waits form no cycle.
+// waits only for one that had the payload or its event earlier, so the waits form no cycle. A restart
+// breaks that order, so payload-fetcher.ts limits the waits at a young process.
 
 import type { Millis } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
@@ -17,7 +18,7 @@ import { PING_AWAITED_MS, type Requests } from '../messages/requests.ts'
 import { decodeReferral, encodeReferral, ID_LENGTH } from './payload-requests.ts'
 
 /** A relay that is only slow sends parts of the payload, or confirms a ping, within this time. */
-const SILENT_MS = 2 * PING_AWAITED_MS
+export const SILENT_MS = 2 * PING_AWAITED_MS
 /** After so many silent relays, the fault is probably in the network of this node. */
 const SILENT_RELAYS_MAX = 4
 

@@ -10,7 +10,7 @@ import { waitAtMost } from '../async/waiting.ts'
 import type { Alarm } from '../base/clock.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { lacksHeap } from '../links/limits.ts'
-import { PayloadExchange, type PayloadExchangeParts } from './payload-exchange.ts'
+import { PayloadExchange, type PayloadExchangeParts, SILENT_MS } from './payload-exchange.ts'
 import { decodeIds, encodeIds, FETCH, FETCH_EVENT, HOLDS } from './payload-requests.ts'
 import { KEPT_MS } from './payload-store.ts'
 
@@ -47,6 +47,7 @@ export class PayloadFetcher implements Part {
   readonly #exchange: PayloadExchange
   readonly #alarm: Alarm
   readonly #random: Random
+  readonly #startMs: Millis
   /** The members that this pass of the search has not asked yet. */
   #unasked: string[] = []
   #pauseMs = SEARCH_MS_MIN
@@ -54,6 +55,7 @@ export class PayloadFetcher implements Part {
 
   constructor(parts: PayloadFetcherParts) {
     this.#parts = parts
+    this.#startMs = parts.clock.now()
     this.#alarm = parts.clock.alarm(() => this.#search())
     this.#random = new Random(parts.clock.seed())
     this.#exchange = new PayloadExchange(parts, {
@@ -61,7 +63,7 @@ export class PayloadFetcher implements Part {
       timeoutMs: FETCH_MS,
       isControl: false,
       get: parts.get,
-      coming: (id) => this.#missingById.get(id)?.firstAttempt,
+      coming: (id) => this.#coming(id),
     })
     parts.requests.onFetch(FETCH, ({ from, text }) => this.#exchange.copyFor(from, text))
   }
@@ -98,6 +100,17 @@ export class PayloadFetcher implements Part {
   close(): void {
     this.#alarm.clear()
     this.#missingById.clear()
+  }
+
+  /**
+   * The fetch that another member may wait for. That member may have asked an earlier process of this
+   * name, and then had the event before this one. So a young process limits the wait, which could be a cycle.
+   */
+  #coming(id: string): Promise<unknown> | undefined {
+    const { clock } = this.#parts
+    const attempt = this.#missingById.get(id)?.firstAttempt
+    if (attempt === undefined || clock.now() >= this.#startMs + FETCH_MS) return attempt
+    return waitAtMost(clock, { timeoutMs: SILENT_MS }, attempt)
   }
 
   #add(id: string): Missing | undefined {

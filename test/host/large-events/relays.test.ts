@@ -163,6 +163,20 @@ test('a request that timed out behind a relayed message does not start at a paus
   expect(cluster.heardBy([cluster.node('n2')])).toEqual(['1'])
 })
 
+test('a restarted member and one that asked its earlier process do not wait for each other', async () => {
+  await using cluster = await start(3)
+  cluster.cut('n1', 'n3')
+  void SEND.broadcast(cluster.source, large(1))
+  await cluster.run(13)
+  cluster.crash('n2')
+  cluster.start('n2')
+  cluster.cut('n1', 'n2')
+  await cluster.run(2500)
+  cluster.heal()
+  await cluster.run(6000)
+  expect(cluster.heardBy([cluster.node('n3')])).toEqual(['1'])
+})
+
 test.each(['', '7', 'null', '"n1"', '[7]'])('the invalid referral %j names no member', (text) => {
   const id = '0123456789abcdef'
   expect(decodeReferral(id, Buffer.from(id + text))).toEqual([])
