@@ -12,6 +12,11 @@ export interface Settle<T> {
   readonly reject: (error: unknown) => void
 }
 
+export interface Limits extends Waiting {
+  /** The caller's time limit, if `timeoutMs` is only the rest of it. The error names this one. */
+  readonly wholeMs?: Millis | undefined
+}
+
 export abstract class LimitedWait<T> implements Settle<T> {
   deadlineMs: Millis = Number.POSITIVE_INFINITY
   place = 0
@@ -36,13 +41,13 @@ export abstract class LimitedWait<T> implements Settle<T> {
   }
 
   /** Starts the time limit, and follows the signal. */
-  limit(clock: Clock, { signal, timeoutMs }: Waiting): void {
+  limit(clock: Clock, { signal, timeoutMs, wholeMs }: Limits): void {
     if (signal?.aborted) this.reject(signal.reason)
     if (this.hasEnded) return
     if (signal !== undefined)
       this.#stopListening = onAbort(signal, () => this.reject(signal.reason))
     if (timeoutMs === undefined) return
-    this.#timeoutMs = timeoutMs
+    this.#timeoutMs = wholeMs ?? timeoutMs
     this.#deadlines = Deadlines.of(clock)
     this.deadlineMs = clock.now() + timeoutMs
     this.#deadlines.add(this)

@@ -8,7 +8,7 @@
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { codeOf } from '../base/thrown.ts'
-import { LimitedWait, type Settle } from './limited-wait.ts'
+import { LimitedWait, type Limits, type Settle } from './limited-wait.ts'
 
 export type { Settle }
 
@@ -97,10 +97,11 @@ export function pause(clock: Clock, timeoutMs: number, signal?: AbortSignal): Pr
 }
 
 /** Returns a function that gives the same limits, less the time that has passed since now. */
-export function remaining(clock: Clock, { signal, timeoutMs }: Waiting): () => Waiting {
+export function remaining(clock: Clock, limits: Limits): () => Limits {
+  const { signal, timeoutMs, wholeMs = timeoutMs } = limits
   if (timeoutMs === undefined) return () => ({ signal })
   const endMs = clock.now() + timeoutMs
-  return () => ({ signal, timeoutMs: Math.max(0, Math.round(endMs - clock.now())) })
+  return () => ({ signal, wholeMs, timeoutMs: Math.max(0, Math.round(endMs - clock.now())) })
 }
 
 export interface Deferred {
