@@ -253,7 +253,7 @@ export class Leases {
   /** Stops all timers. Jobs may go on, so the voters keep their keys. */
   close(error: Error): void {
     this.abort(error)
-    this.#parts.voter.lines.close()
+    this.#parts.voter.close()
     for (const lease of this.#held) lease.abandon()
   }
 }

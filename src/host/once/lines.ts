@@ -52,12 +52,19 @@ interface Line {
 export class Lines {
   readonly #host: TableHost
   readonly #claimOf: (key: string) => Claim | undefined
+  readonly #onBlocked: (claim: Claim) => void
   readonly #lineByKey = new Map<string, Line>()
   /** The members that have changed in this turn of the event loop. */
   readonly #changed = new Set<string>()
   #isClosed = false
 
-  constructor(host: TableHost, claimOf: (key: string) => Claim | undefined) {
+  /** `onBlocked` receives the run for which a root waits. */
+  constructor(
+    host: TableHost,
+    claimOf: (key: string) => Claim | undefined,
+    onBlocked: (claim: Claim) => void,
+  ) {
+    this.#onBlocked = onBlocked
     this.#host = host
     this.#claimOf = claimOf
     host.onRequest(ENTER_REQUEST, ({ from, text }) => String(this.#admit(read(text).key, from)))
@@ -204,6 +211,7 @@ export class Lines {
       void this.#passTurn(line).then((isUsed) => isUsed || this.keyChanged(line.key, 'ended'))
       return line.nextTurnMs
     }
+    this.#onBlocked(claim)
     // Calls wait for the end of a short `ttlMs`, and then run the job themselves.
     if (!isFinished(claim) || claim.untilMs < nowMs + TURN_MS) return claim.untilMs
     this.#backOff(line)

@@ -51,8 +51,8 @@ export class Runs {
     return id.startsWith(`${this.#host.processId}-`)
   }
 
-  /** Resolves with the present claim of the run; undefined if the holder gives no news. */
-  async ask(claim: Claim): Promise<Claim | 'over' | undefined> {
+  /** Resolves with the present claim of the run, or `open` if it has none yet. Undefined without an answer. */
+  async ask(claim: Claim): Promise<Claim | 'over' | 'open' | undefined> {
     const { clock, request, roster } = this.#host
     const { holder, run } = claim
     if (this.#asked.has(run) || !roster.speaksV9(holder)) return undefined
@@ -62,7 +62,7 @@ export class Runs {
       if (news.claim !== undefined) return readClaim(news.claim, clock.now())
       const isReplaced =
         typeof news.successor === 'string' && endsWithSuccessor(claim, news.successor)
-      return news.isOver === true || isReplaced ? 'over' : undefined
+      return news.isOver === true || isReplaced ? 'over' : 'open'
     } catch {
       // The key then stays taken until its time is over.
       return undefined

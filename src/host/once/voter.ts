@@ -10,6 +10,7 @@ import type { HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { NEAREST, type Vote } from './ballot.ts'
+import { BlockingRuns } from './blocking-runs.ts'
 import { ClaimBatches } from './claim-batches.ts'
 import {
   BATCH_MAX,
@@ -37,6 +38,7 @@ export class Voter {
   readonly runs: Runs
   readonly #host: TableHost
   readonly #batches: ClaimBatches
+  readonly #blocking: BlockingRuns
   readonly #claims: Claims
   readonly #handOver: HandOver<Claim>
   readonly #onFull: (rows: number) => void
@@ -45,7 +47,9 @@ export class Voter {
     const { clock } = tables.host
     this.#host = tables.host
     this.#claims = new Claims({ fateOf: (member) => this.#fateOf(member) })
-    this.lines = new Lines(tables.host, (key) => this.#claims.get(key, clock.now()))
+    const claimOf = (key: string) => this.#claims.get(key, clock.now())
+    this.#blocking = new BlockingRuns({ clock, claimOf, verify: (claim) => this.#verify(claim) })
+    this.lines = new Lines(tables.host, claimOf, (claim) => this.#blocking.add(claim))
     this.runs = new Runs(tables.host)
     this.#onFull = tables.overflow(
       `this node remembers ${CLAIMS_MAX} keys of jobs and refuses further ones; use a shorter ttlMs`,
@@ -74,7 +78,7 @@ export class Voter {
     return { size, isNew, claim: held }
   }
 
-  /** Frees a key at a member. If that fails, the key expires there. */
+  /** Frees a key at a member. If that fails, the member asks about the run later (blocking-runs.ts). */
   free(member: string, { key, run }: Pick<Claim, 'key' | 'run'>, hasWon = false): void {
     this.#send(member, { free: { key, run }, put: [], hasWon }).catch(() => {})
   }
@@ -93,6 +97,11 @@ export class Voter {
       const claim = this.#claims.get(key, nowMs)
       if (claim?.holder === name) void this.#verify(claim)
     }
+  }
+
+  close(): void {
+    this.lines.close()
+    this.#blocking.close()
   }
 
   #fateOf(member: string): Fate {
@@ -145,6 +154,7 @@ export class Voter {
       this.#handOver.changed(key, copiesOf(held))
       this.#noteKept(held)
     } else if (held.stage === 'done') void this.#verify(held)
+    else this.#blocking.add(held)
     return held ?? null
   }
 
@@ -154,12 +164,13 @@ export class Voter {
     this.lines.keyChanged(claim.key, isFinished(claim) ? 'ended' : 'taken')
   }
 
-  /** Asks the holder about a run whose end this node may have missed, or would miss. */
-  async #verify(claim: Claim): Promise<void> {
-    if (isFinished(claim)) return
+  /** Asks the holder about a run whose end this node may have missed, or would miss. False without an answer. */
+  async #verify(claim: Claim): Promise<boolean> {
+    if (isFinished(claim)) return true
     const news = await this.runs.ask(claim)
     if (news === 'over') this.#free(claim, true)
-    else if (news !== undefined) this.#put(news, { put: [], hasWon: true })
+    else if (typeof news === 'object') this.#put(news, { put: [], hasWon: true })
+    return news !== undefined
   }
 
   // ---- handing over -----------------------------------------------------------------------

@@ -66,6 +66,38 @@ test('a blocked holder keeps the lock for its lease, and rejects if it was block
   expect(await cluster.complete(first)).toContain('raise leaseMs')
 })
 
+test.each(['n2', 'n3', 'n4'])(
+  'a free lock works after %s has missed a release in a long pause',
+  async (paused) => {
+    await using cluster = await settled({ nodes: 4, options: { logger: false } })
+    const keys = [...'abcdef']
+    const lockAll = (timeoutMs: number) =>
+      cluster.complete(
+        Promise.all(keys.map((key) => cluster.node('n1').lock(key, () => key, { timeoutMs }))),
+      )
+    await lockAll(1000)
+    cluster.freeze(paused, 20_000)
+    void cluster
+      .node('n1')
+      .channel('x')
+      .send(paused, '')
+      .catch(() => {})
+    await cluster.run(4000)
+    await lockAll(15_000)
+    await cluster.run(20_000)
+    expect(await lockAll(3000)).toEqual(keys)
+  },
+)
+
+test('a call that has first asked the voters names its whole time limit', async () => {
+  await using cluster = await settled({ nodes: 2, delayMs: 10 })
+  const running = cluster.node('n1').once('k', recordedJob(cluster, [], 'n1', 2000))
+  await cluster.run(500)
+  const late = cluster.node('n2').once('k', () => {}, { wait: true, timeoutMs: 1000 })
+  await expect(cluster.complete(late)).rejects.toThrow('not within 1000 ms')
+  await cluster.complete(running)
+})
+
 test('the lock of a killed process moves within a second', async () => {
   await using cluster = await settled({ nodes: 3 })
   cluster

@@ -1,12 +1,13 @@
 // A call tells the truth about its job: under load, after errors, and without enough members.
 
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { runOnce } from '../../../src/adapters/once.ts'
 import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkJobs } from '../../../src/agent/doctor/job-check.ts'
 import { Random } from '../../../src/core/index.ts'
 import { activityOf } from '../../../src/host/activity/activity.ts'
 import { tablesOf } from '../../../src/host/hand-over/tables.ts'
+import { Runs } from '../../../src/host/once/runs.ts'
 import { loggerTo, OnceRig, type Run, recordedJob, settled } from './rig.ts'
 
 const fail = () => Promise.reject(new Error('no database'))
@@ -32,6 +33,8 @@ test.each(['isAsked', 'isTentative'])(
   async (flag) => {
     await using cluster = await settled({ nodes: 2 })
     const { once } = cluster.node('n1')
+    const isOpen = vi.spyOn(Runs.prototype, 'ask').mockResolvedValue('open')
+    onTestFinished(() => isOpen.mockRestore())
     const put = [5000, 500_000].map((ttlMs) => ({
       key: `k${ttlMs}`,
       run: 'x',
