@@ -85,7 +85,8 @@ async function pingAll(node: Node, members: readonly Member[]): Promise<readonly
     return [good(byTcp.length === 0 ? 'udp' : 'ping', message), ...tcpFindings(node, byTcp)]
   }
   const message = `no answer by UDP from ${listed(silent)}`
-  const fix = 'open the gossip port for UDP in both directions; hearsay why NAME shows details'
+  const fix =
+    'check their load, and open the gossip port for UDP in both directions; hearsay why NAME shows details'
   return [
     silent.length === members.length ? broken('udp', message, fix) : warning('udp', message, fix),
     ...tcpFindings(node, byTcp),

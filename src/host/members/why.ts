@@ -140,6 +140,8 @@ function adviceFor(member: Member, evidence: readonly Evidence[]): string {
 
 function aliveAdvice(evidence: readonly Evidence[]): string {
   if (!evidence.some(({ kind }) => kind === 'refuted')) return 'It has no known problem.'
+  const last = evidence.findLast(({ kind }) => kind === 'refuted' || kind === 'joined')
+  if (last?.kind === 'joined') return 'It was gone, and has joined again. The evidence shows why.'
   return 'It was suspected, but has answered. If this happens again, check its load and the packet loss of the network.'
 }
 

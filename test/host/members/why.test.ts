@@ -126,6 +126,12 @@ describe('the advice', () => {
     expect(why({ status: 'suspect' }, [slow]).advice).toContain('api-2 was too busy')
   })
 
+  test('for a member that has returned after a false alarm names its return', () => {
+    const refuted: Evidence = { ...by, kind: 'refuted', incarnation: 2 }
+    const joined: Evidence = { ...by, kind: 'joined', incarnation: 3, address: '10.0.0.2:7946' }
+    expect(why({}, [refuted, joined]).advice).toContain('has joined again')
+  })
+
   test('about healthy members, left members and this node is short', () => {
     expect(why({}).advice).toBe('It has no known problem.')
     expect(why({}, [{ ...by, kind: 'refuted', incarnation: 2 }]).advice).toContain('its load')

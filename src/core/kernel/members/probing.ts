@@ -119,7 +119,8 @@ export function endRound(parts: Parts): void {
     }
     parts.counters.add('probes_saved_by_stream_total')
     const { name } = probe.member
-    const text = 'a member answers by TCP but not by UDP: check its UDP port and firewall'
+    const text =
+      'a member answers by TCP but not by UDP: check its load, its UDP port and the firewall'
     log(parts, 'warn', `udp:${name}`, probe.member.speaksV8 ? text : `${text}; ${NEEDS_UDP}`, {
       name,
     })
