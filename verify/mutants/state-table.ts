@@ -19,7 +19,7 @@ export const stateMutants: readonly Mutant[] = [
           'for (const entry of this.#order.above(after)) {\n      if (least === 0 && entry.version > this.#base) break',
       },
     ],
-    seed: 1,
+    seed: 17,
   },
   {
     name: 'delta-cut-short',
@@ -45,7 +45,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (version > 0 || named.has(key)) continue',
       },
     ],
-    seed: 54,
+    seed: 103,
   },
   {
     name: 'old-copies-taken',
@@ -58,7 +58,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (entry.version > 0) isNews',
       },
     ],
-    seed: 38,
+    seed: 134,
   },
   {
     name: 'delta-from-nothing',
@@ -214,7 +214,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (stamp.ms < 0) this.last = stamp',
       },
     ],
-    seed: 171,
+    seed: 7,
   },
   {
     name: 'least-is-greatest',
@@ -264,8 +264,8 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/leases.ts',
-        find: "run.generation === generation ? whyHidden(parts, run) : 'restarted'",
-        replace: "run.generation === generation ? 'returned' : 'restarted'",
+        find: 'if (hidden === undefined || hasCaughtUp(parts, run)) return undefined',
+        replace: 'if (hidden === undefined) return undefined',
       },
     ],
     seed: 49,
@@ -281,7 +281,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'isPressed ? state.agreedMs : now - 1',
       },
     ],
-    seed: 1773,
+    seed: 229,
   },
   {
     name: 'behind-unnoticed',
@@ -294,7 +294,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (base >= 0) return { ...delta, whole: false }',
       },
     ],
-    seed: 2251,
+    seed: 345,
   },
   {
     name: 'exchange-drops-nothing',
@@ -308,7 +308,7 @@ export const stateMutants: readonly Mutant[] = [
           'for (const [key, held] of needless) if (held.length === 0) forgetSlots(parts, key, held)',
       },
     ],
-    seed: 6,
+    seed: 70,
   },
   {
     name: 'exchange-by-half',
@@ -321,7 +321,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (!feeds.some((feed) => isHere(store.find(feed.key), feed))) return false',
       },
     ],
-    seed: 8687,
+    seed: 4345,
   },
   {
     name: 'checksums-unread',
@@ -334,7 +334,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (state.repairs.spend(now)) return',
       },
     ],
-    seed: 2331,
+    seed: 85,
   },
   {
     name: 'each-drops-another',
@@ -364,33 +364,6 @@ export const stateMutants: readonly Mutant[] = [
     isRare: true,
   },
   {
-    name: 'deletion-replaced',
-    defect: 'lets the next write of a feed take the place of a deletion',
-    aim: 'resurrection',
-    patches: [
-      {
-        file: 'replication/deltas.ts',
-        find: 'if (!row.rules.isSlot(value)) return entry',
-        replace: 'if (!row.rules.isSlot(value) || newer === entry) return entry',
-      },
-    ],
-    seed: 1093,
-  },
-  {
-    name: 'late-deletion-ignored',
-    defect: 'ignores a deletion that arrives after the next write of its feed',
-    aim: 'resurrection',
-    patches: [
-      {
-        file: REPLICA,
-        find: 'entry.isMerged !== true',
-        replace: 'entry.isMerged !== null',
-      },
-    ],
-    seed: 104586,
-    isRare: true,
-  },
-  {
     name: 'values-kept-with-deletions',
     defect: 'keeps values of a slot that a later one of the same writer lacks',
     aim: 'resurrection',
@@ -401,7 +374,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'const deletions = deletionsIn(row.lattice, older.value) ?? older.value',
       },
     ],
-    seed: 744,
+    seed: 78,
   },
   {
     name: 'minority-forgets',

@@ -204,4 +204,20 @@ export const forgettingRows: readonly TestedRow[] = [
     find: ' && !staged.records.some(({ isFull }) => isFull)',
     replace: '',
   },
+  {
+    name: 'deletion-replaced',
+    defect: 'lets the next write of a feed take the place of a deletion',
+    aim: 'core/state/forgotten-deletions',
+    file: 'replication/deltas.ts',
+    find: 'if (!row.rules.isSlot(value)) return entry',
+    replace: 'if (!row.rules.isSlot(value) || newer === entry) return entry',
+  },
+  {
+    name: 'late-deletion-ignored',
+    defect: 'ignores a deletion that arrives after the next write of its feed',
+    aim: 'core/state/forgotten-deletions',
+    file: 'state/replica.ts',
+    find: 'entry.isMerged !== true',
+    replace: 'entry.isMerged !== null',
+  },
 ]
