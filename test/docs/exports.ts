@@ -21,13 +21,11 @@ import { withProject } from './compiler.ts'
 import { root } from './pages.ts'
 
 export interface Export {
-  /** The main name, if this is a further name of the same export. */
-  readonly aliasOf?: string
   readonly name: string
   /** The file in src that declares it. */
   readonly file: string
   readonly kind: 'function' | 'class' | 'interface' | 'type' | 'value'
-  /** The comment as one paragraph; that of an object with examples keeps its paragraphs. */
+  /** The comment and `@deprecated` as one paragraph; an object with examples keeps its paragraphs. */
   readonly description: string
   /** Code of the tag `@example`, empty if there is none. */
   readonly example: string
@@ -64,16 +62,15 @@ function exportsOf({ program, checker, ...rest }: Project, path: string): readon
   const module = file && checker.getSymbolAtLocation(file)
   if (module === undefined) throw new Error(`src/${path} exports nothing`)
   const project = { program, checker, ...rest } as Project
-  const all = checker.getExportsOfModule(module)
-  const resolved = (one: TypeSymbol) =>
-    (one.flags & ALIAS) === 0 ? one : checker.getAliasedSymbol(one)
-  return all
+  return checker
+    .getExportsOfModule(module)
     .map((one) => {
-      const symbol = resolved(one)
-      const found = exportOf(project, symbol)
-      const first = all.find(({ name }) => name === symbol.name)
-      const isSecond = first !== undefined && first !== one && resolved(first) === symbol
-      return { ...found, name: String(one.name), ...(isSecond && { aliasOf: found.name }) }
+      if ((one.flags & ALIAS) === 0) return exportOf(project, one)
+      const found = exportOf(project, checker.getAliasedSymbol(one))
+      const name = String(one.name)
+      // A former name has its tag in the export list, not at the declaration.
+      const deprecation = name === found.name ? '' : deprecationOf(checker, one)
+      return { ...found, name, description: deprecation || found.description }
     })
     .toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }
@@ -84,7 +81,7 @@ function exportOf(project: Project, symbol: TypeSymbol): Export {
   const shape = shapeOf(project, node)
   const words = wordsOf(project.checker, symbol)
   const hasSection = shape.members.some(({ example }) => example !== '')
-  const text = project.checker.getDocumentationCommentOfSymbol(symbol)
+  const text = commentOf(project.checker, symbol)
   const description = hasSection
     ? text
         .split(/\n\s*\n/)
@@ -98,9 +95,20 @@ function exportOf(project: Project, symbol: TypeSymbol): Export {
 function wordsOf(checker: Checker, symbol: TypeSymbol): Pick<Export, 'description' | 'example'> {
   const tags = checker.getJsDocTagsOfSymbol(symbol)
   return {
-    description: paragraph(checker.getDocumentationCommentOfSymbol(symbol)),
+    description: paragraph(commentOf(checker, symbol)),
     example: tags.find(({ name }) => name === 'example')?.text ?? '',
   }
+}
+
+function commentOf(checker: Checker, symbol: TypeSymbol): string {
+  const comment = checker.getDocumentationCommentOfSymbol(symbol)
+  return `${comment}\n\n${deprecationOf(checker, symbol)}`.trim()
+}
+
+/** The tag `@deprecated` with its text, as Markdown; empty if there is none. */
+function deprecationOf(checker: Checker, symbol: TypeSymbol): string {
+  const tag = checker.getJsDocTagsOfSymbol(symbol).find(({ name }) => name === 'deprecated')
+  return tag === undefined ? '' : paragraph(`**Deprecated.** ${tag.text ?? ''}`)
 }
 
 function shapeOf(

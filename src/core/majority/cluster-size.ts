@@ -9,9 +9,8 @@ export interface Headcount {
 }
 
 /**
- * Deprecated. The number of places in a cluster: the most members that lived at the same moment,
- * less those that left. It follows changes one by one, since the moment of the most members may be
- * over.
+ * The number of places in a cluster: the most members that lived at the same moment, less those
+ * that left. It follows changes one by one, since the moment of the most members may be over.
  *
  * @deprecated Read `clusterSize` of a `Core`.
  */

@@ -147,10 +147,7 @@ export interface SlotExplanation {
   readonly coveredBy: readonly string[]
   /** For a slot of this node: members that may not have it yet, so that it is kept here. */
   readonly behind: readonly string[]
-  /**
-   * The name of `behind` in release 0.1.0.
-   * @deprecated
-   */
+  /** @deprecated The name of `behind` in release 0.1.0. */
   readonly unheard: readonly string[]
 }
 

@@ -188,14 +188,8 @@ function fieldsTable(members: readonly Member[]): string {
   return table(['field', 'type', 'meaning'].slice(0, columns), rows)
 }
 
-/** All names of one export share a row. */
 function exportsTable(exports: readonly Export[]): string {
-  const rows = exports
-    .filter(({ aliasOf }) => aliasOf === undefined)
-    .map((one) => {
-      const all = [one, ...exports.filter(({ aliasOf }) => aliasOf === one.name)]
-      return [all.map(({ name }) => `\`${name}\``).join(', also '), one.description]
-    })
+  const rows = exports.map(({ name, description }) => [`\`${name}\``, description])
   return table(['export', 'what it is'], rows)
 }
 
