@@ -18,7 +18,10 @@ export interface Ahead extends Reach {
   readonly ms: number
 }
 
-/** How far the sender holds the receiver's own keys. Quorums and forgetting depend on it. */
+/**
+ * How far the sender holds the receiver's own and shared keys, and how far it has written to shared
+ * maps itself. Quorums and the collection of tombstones depend on it.
+ */
 export interface Acknowledgement extends Reach {
   /** A hash of the receiver's name. A packet may reach another member, with the same generation. */
   readonly to: number

@@ -81,7 +81,10 @@ export function isCaseMessage(payload: Uint8Array): boolean {
   return payload[0] === OWN_TAG && READ[payload[1] ?? 0] !== undefined
 }
 
-/** Reads one message, E7 first. Never throws. The result does not refer to `payload`. */
+/**
+ * Reads a request for evidence about a member, or its reply, E7 first. Never throws. The result
+ * does not refer to `payload`.
+ */
 export function decodeCaseMessage(payload: Uint8Array): CaseMessage | DropReason {
   return decodeFrame(payload, READ)
 }

@@ -244,7 +244,10 @@ export function isSignedRepair(payload: Uint8Array): boolean {
   return payload[0] === OWN_TAG && payload[1] === (NAMED | TYPE.repair)
 }
 
-/** Reads one message, E7 first. Never throws. The result does not refer to `payload`. */
+/**
+ * Reads a batch of events or a message of event repair, E7 first. Never throws. The result does not
+ * refer to `payload`.
+ */
 export function decodeEventMessage(payload: Uint8Array): EventMessage | DropReason {
   return decodeFrame(payload, READ)
 }

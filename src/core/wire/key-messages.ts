@@ -80,7 +80,10 @@ export function isKeyMessage(payload: Uint8Array): boolean {
   return payload[0] === OWN_TAG && READ[payload[1] ?? 0] !== undefined
 }
 
-/** Reads one message, E7 first. Never throws. The result does not refer to `payload`. */
+/**
+ * Reads a request to list or change a keyring, or its reply, E7 first. Never throws. The result
+ * does not refer to `payload`.
+ */
 export function decodeKeyMessage(payload: Uint8Array): KeyMessage | DropReason {
   return decodeFrame(payload, READ)
 }

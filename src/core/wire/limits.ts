@@ -53,18 +53,18 @@ export const ACCUSED_INCARNATION_MAX = INCARNATION_MAX - 1
 
 /** Most fields of a MessagePack struct. */
 export const STRUCT_ENTRIES_MAX = 64
-/** Most items of a MessagePack list. */
+/** Most items of a MessagePack list or map. */
 export const LIST_ENTRIES_MAX = 65_536
 
 // ---- streams ------------------------------------------------------------------------
 
 /** Limit for an encrypted frame, a user message, and the user state of a push/pull. */
 export const STREAM_BYTES_MAX = 20 * 1_048_576
-/** Limit for the decompressed size of one stream. */
+/** Limit for the decompressed size of one message on a stream, and for the bytes received for it. */
 export const INFLATED_STREAM_BYTES_MAX = 2 * STREAM_BYTES_MAX
-/** Limit for the ratio of decompressed to received bytes. LZW reaches about 1 370 to 1. */
+/** Limit for the ratio of decompressed to compressed bytes on a stream. LZW reaches about 1 370 to 1. */
 export const INFLATE_RATIO_MAX = 1_500
-/** A stream may decompress to this many bytes beyond that ratio. */
+/** A stream may decompress to this many bytes beyond what `INFLATE_RATIO_MAX` allows. */
 export const INFLATE_SLACK_BYTES = 65_536
 /** Members in one push/pull, whatever the options say. */
 export const PUSH_PULL_NODES_HARD_MAX = 131_072
@@ -74,7 +74,7 @@ export const PUSH_PULL_NODES_HARD_MAX = 131_072
 export const STREAM_ITEM_BYTES_MAX = 65_536
 /** The fewest bytes of a valid member in a push/pull. Compared with the number of bytes left, if that is known. */
 export const NODE_STATE_BYTES_MIN = 20
-/** Work done by one call of a stream's `read` before it answers `busy`. */
+/** About the most bytes that one call of `read` on a stream decompresses before it returns `busy`. */
 export const STEP_INFLATED_BYTES = 262_144
 /** The most members that one call of `read` on a stream decodes. */
 export const STEP_ENTRIES = 256

@@ -8,7 +8,10 @@ import type { DropReason } from './limits.ts'
 import { open, sealedBytes, sealInParts } from './sealing.ts'
 import { isSealing, openingOf, sealOf, type WireSettings } from './settings.ts'
 
-/** The most content of a frame that collects several messages, and of an encrypted one before wire version 8. */
+/**
+ * The most content that a sender collects for one frame. From wire version 8 on, encrypted frames
+ * have a higher limit.
+ */
 export const LINK_FRAME_BYTES_MAX = 65_000
 /** From wire version 8 on, an encrypted frame may have this much, so that more messages fit one whole. */
 const SEALED_BYTES_MAX = 132_000
@@ -47,7 +50,7 @@ export interface LinkPiece {
   readonly isOwned?: boolean
 }
 
-/** Writes the frames of one side of a stream, and reads those of the other. */
+/** Writes the frames of one side of a link, and reads those of the other. */
 export class LinkFrames {
   readonly #settings: WireSettings
   readonly #speaksV8: boolean

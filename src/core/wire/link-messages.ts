@@ -16,7 +16,7 @@ const TYPE = { hello: 12, welcome: 13 } as const
 /** The most refusals that a greeting repeats. */
 export const REFUSALS_MAX = 256
 
-/** The first message of each side when a stream begins. */
+/** The first message of each side of a link: a stream that stays open for messages of applications. */
 export interface Greeting {
   readonly kind: 'hello' | 'welcome'
   /** The sender and the receiver. */

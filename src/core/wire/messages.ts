@@ -21,7 +21,7 @@ import type { DropReason } from './limits.ts'
 import { type NodeState, writeNodeState } from './node-state.ts'
 import { type Struct, struct } from './struct.ts'
 
-/** The first byte of every message. */
+/** The type byte of each memberlist message and wrapper, by name. */
 export const TAG = {
   ping: 0,
   indirectPing: 1,

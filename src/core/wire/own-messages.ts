@@ -91,7 +91,7 @@ const BY_TYPE: readonly (Struct<OwnMessage> | undefined)[] = [
 
 // ---- codec --------------------------------------------------------------------------
 
-/** Reads one own message, E7 first. */
+/** Reads a request or reply about a view or a receipt, E7 first. Other messages give `type`. */
 export function decodeOwnMessage(payload: Uint8Array): OwnMessage | DropReason {
   if (payload.length === 0) return 'empty'
   const codec = payload[0] === OWN_TAG ? BY_TYPE[payload[1] ?? 0] : undefined
@@ -102,7 +102,7 @@ export function decodeOwnMessage(payload: Uint8Array): OwnMessage | DropReason {
   return reader.left === 0 ? message : 'msgpack'
 }
 
-/** One own message, E7 first. */
+/** Encodes a request or reply about a view or a receipt, E7 first. */
 export function encodeOwnMessage(message: OwnMessage): Uint8Array {
   const writer = borrowWriter()
   writer.u8(OWN_TAG)

@@ -92,8 +92,8 @@ function checkIndirectPing(ask: IndirectPing, context: CheckContext): DropReason
 // ---- names --------------------------------------------------------------------------
 
 /**
- * Whether a member may have this name: 1 … 255 bytes, without characters that break lines or change
- * the direction of text.
+ * Whether a member may have this name: 1 … 255 bytes, without control characters or those that
+ * break lines or change the direction of text.
  */
 export function isName(name: string): boolean {
   if (name.length === 0 || name.length > NAME_BYTES_MAX) return false

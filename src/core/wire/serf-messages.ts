@@ -29,7 +29,7 @@ import {
 import { failureReason } from './messages.ts'
 import { type Struct, struct } from './struct.ts'
 
-/** The first byte of every Serf message. */
+/** The type byte of each `SerfMessage`, by kind. */
 export const SERF_TAG = { leave: 0, join: 1, state: 2, event: 3, query: 4, response: 5 } as const
 
 // ---- tables, in Go's order of declaration -------------------------------------------

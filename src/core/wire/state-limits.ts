@@ -3,7 +3,7 @@
 
 // ---- one entry ------------------------------------------------------------------------
 
-/** Longest key of replicated state. */
+/** Longest key of replicated state. For a shared key, the prefix with the name of its map counts too. */
 export const KEY_BYTES_MAX = 256
 /** Largest value of a key, own or shared. */
 export const VALUE_BYTES_MAX = 65_536
@@ -14,36 +14,51 @@ export const PACKET_VALUE_BYTES_MAX = 900
 
 // ---- one feed, and all feeds ----------------------------------------------------------
 
-/** Keys of one feed, with tombstones, at which writes stop. Deletions and received state may exceed it. */
+/**
+ * Keys of one feed, with tombstones, at which writes of new keys stop. Deletions, presence and
+ * received state may exceed it.
+ */
 export const FEED_KEYS_MAX = 10_000
-/** Most tombstones of one owner: at this number it forgets them without waiting. */
+/** At this many tombstones of its own keys, a node collects them without waiting for other members. */
 export const DELETED_KEYS_MAX = 8000
-/** From this number of tombstones on, the owner no longer waits for failed members. */
+/**
+ * From this many tombstones of its own keys on, a node collects them without waiting for failed
+ * members. With this many shared keys to collect, it waits only a limited time for agreement.
+ */
 export const DELETED_KEYS_PRESSING = 6000
-/** Bytes of one feed at which writes stop. Deletions and received state may exceed it. */
+/**
+ * Bytes of one feed at which writes that add bytes stop. Deletions, presence and received state may
+ * exceed it.
+ */
 export const FEED_BYTES_MAX = 8 * 1_048_576
 /** Above this size, a node's own keys or its shared writes cause a warning. */
 export const OWN_BYTES_WARNED = 1_048_576
-/** Most feeds that a node holds. */
+/** Feeds at which a node refuses further ones from other members. Compacted feeds may exceed it. */
 export const FEEDS_HELD_MAX = 20_000
-/** Keys of all members at which a node's writes stop. Deletions and received state may exceed it. */
+/**
+ * Keys of all members at which a node's writes of new keys stop. Deletions, presence and received
+ * state may exceed it.
+ */
 export const STATE_KEYS_HELD_MAX = 100_000
-/** Bytes of all members at which a node's writes stop. Deletions and received state may exceed it. */
+/**
+ * Bytes of all members at which a node's writes that add bytes stop. Deletions, presence and
+ * received state may exceed it.
+ */
 export const STATE_BYTES_HELD_MAX = 64 * 1_048_576
 /** Most ranges of versions held above a gap, for one feed. */
 export const GAPS_MAX = 64
 /** Most ranges of versions held above a gap, for all feeds together. */
 export const GAPS_HELD_MAX = 50_000
-/** Most versions that one delta may span. */
+/** Most versions in one range of a delta. */
 export const VERSIONS_SPANNED_MAX = 4_294_967_296
 
 // ---- messages ---------------------------------------------------------------------------
 
-/** Most entries in one part of a fetched feed. */
+/** Most entries in any delta, and in all deltas of one answer to a pull together. */
 export const CHUNK_ENTRIES_MAX = 1000
-/** Largest part in which state is fetched over a stream. */
+/** Budget for the deltas in one answer to a pull, by their estimated size. */
 export const CHUNK_BYTES_MAX = 262_144
-/** Largest part, including its headers and its last entry. */
+/** Upper bound for an encoded answer to a pull, with room for headers and one more entry. */
 export const CHUNK_MESSAGE_BYTES_MAX = CHUNK_BYTES_MAX + SLOT_BYTES_MAX + 8192
 
 /** Largest value of an entry: of a member's own keys (channel 0), or of shared ones. */

@@ -163,7 +163,10 @@ function encodeNames(flags: number, names: readonly string[]): Uint8Array {
 
 // ---- reading ----------------------------------------------------------------------------
 
-/** Whether the first two bytes are those of one of these messages. */
+/**
+ * Whether the payload begins with E7 and a type of 0x10 or more. All messages of replicated state
+ * do, but so do some others, which `decodeStateMessage` rejects.
+ */
 export function isStateMessage(payload: Uint8Array): boolean {
   return payload[0] === OWN_TAG && (payload[1] ?? 0) >= 0x10
 }
@@ -171,7 +174,10 @@ export function isStateMessage(payload: Uint8Array): boolean {
 /** The largest part, or the records of the largest store. */
 const MESSAGE_BYTES_MAX = Math.max(CHUNK_MESSAGE_BYTES_MAX, FEEDS_HELD_MAX * 32)
 
-/** Reads one message, E7 first. Never throws. The result does not refer to `payload`. */
+/**
+ * Reads a message of replicated state, E7 first. Never throws. The result does not refer to
+ * `payload`.
+ */
 export function decodeStateMessage(payload: Uint8Array): StateMessage | DropReason {
   return payload.length > MESSAGE_BYTES_MAX ? 'size' : decodeFrame(payload, READ)
 }

@@ -63,7 +63,10 @@ function forCore(records: readonly FeedRecord[]): readonly parts.FeedRecord[] {
   return records.map((one) => ({ ...one, gcVersion: one.gcFloor, gapChecksum: one.fringe }))
 }
 
-/** Reads one message, E7 first. Never throws. The result does not refer to `payload`. */
+/**
+ * Reads a message of replicated state, E7 first. Never throws. The result does not refer to
+ * `payload`.
+ */
 export function decodeStateMessage(payload: Uint8Array): StateMessage | DropReason {
   return renamed(messages.decodeStateMessage(payload)) as StateMessage | DropReason
 }

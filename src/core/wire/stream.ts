@@ -315,8 +315,8 @@ function frameAad(frameHeader: Uint8Array, header: Uint8Array): Uint8Array {
 }
 
 /**
- * Encodes one message for a stream: compressed if enabled, even if that is longer; encrypted in a
- * frame if there is a key; with the label in front if we dialled.
+ * Wraps one encoded message for a stream. Compresses it if enabled, even if that is longer.
+ * Encrypts it if there is a key and `verifyOutgoing` is on. Puts the label in front if we dialled.
  */
 export function packStream(
   message: Uint8Array,
