@@ -15,7 +15,7 @@ import type {
 } from '../core/index.ts'
 import type { DiskFate } from './disk.ts'
 
-/** An event in a virtual cluster, with its time and the member that it concerns. */
+/** An event in a virtual cluster, with its time and the process in which it happened. */
 export type Observation = Seen & Happening
 
 interface Seen {
@@ -52,7 +52,7 @@ export type Happening =
   /** The member has had time to agree with all others on replicated state. */
   | { readonly kind: 'agreed' }
 
-/** A change of status in a member table. */
+/** A change of a row in a member table. The status may stay the same, as in a refutation. */
 export interface Transition {
   readonly kind: 'transition'
   readonly subject: string

@@ -30,8 +30,9 @@ export interface Replay {
 }
 
 /**
- * Replays `steps` on a new core with the configuration of the recorded node; `name` stands for the
- * node in texts. If the core throws, the error contains the number of the input.
+ * Replays `steps` on `machine`, which must be a new core with the configuration and seed of the
+ * recorded node. `name` stands for the node in texts. If the core throws, the error contains the
+ * number of the input.
  */
 export function replay(machine: Machine, name: string, steps: Iterable<ReplayStep>): Replay {
   const journal = new Journal()

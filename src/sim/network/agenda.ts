@@ -13,7 +13,7 @@ interface Entry {
 /** An assertion fails above this rate: members then trigger each other in an endless loop. */
 const ENTRIES_A_SECOND_MAX = 3_000_000
 
-/** The only clock of a virtual cluster; starts at 0. */
+/** The event queue of a virtual cluster, and its true time, which starts at 0. */
 export class Agenda {
   #heap: Entry[] = []
   #planned = 0

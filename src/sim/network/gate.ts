@@ -11,7 +11,7 @@ export function packetBytes(input: Input): number {
   return input.kind === 'packet' ? input.bytes.length : 0
 }
 
-/** Holds messages back while it is shut. */
+/** Holds messages back while it is shut, and drops those that do not fit into `HELD_BYTES_MAX`. */
 export class Gate<T> {
   readonly #sizeOf: (message: T) => number
   #held: T[] | undefined

@@ -25,7 +25,7 @@ export type Strike<K extends FaultName = FaultName> = {
 /** All faults by name. */
 export const faults: { readonly [K in FaultName]: Fault<ParamsOf<K>> } = FAULTS
 
-/** Names of the faults for all storms, in a fixed order. */
+/** Names of the general faults, in a fixed order. Storms with replicated state leave out `wall`. */
 export const faultNames: readonly FaultName[] = namesOf(PLAIN)
 
 /** Names of the faults for storms with replicated state only. */

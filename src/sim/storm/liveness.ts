@@ -10,7 +10,7 @@ import type { Storm } from './fault.ts'
 /** Identifies a property that must hold after a storm. `L`: membership. `I1`, `I9` and `I10`: replicated state. */
 export type LivenessId = `L${number}` | 'I1' | 'I9' | 'I10'
 
-/** A measured time and its bound. */
+/** A measured time and its bound. For `I10`, both are bytes per second instead. */
 export interface Measured {
   readonly id: LivenessId
   readonly tookMs: Millis

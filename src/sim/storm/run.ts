@@ -38,7 +38,7 @@ export interface StormOptions extends DrawOptions {
   readonly secondOpinion?: boolean
 }
 
-/** The invariant that a storm broke, and the last events before it. */
+/** The invariant that a storm broke, or another error, with a description and the time. */
 export interface StormFailure {
   /**
    * The broken invariant; `model` if the naive model differs, `error` for an unexpected error.

@@ -19,7 +19,7 @@ export interface FaultMap {
   readonly values: readonly (readonly (number | undefined)[])[]
 }
 
-/** Draws the map. */
+/** Draws coverage or rounds as a heat map over the shares of lost messages and crashed nodes. */
 export function faultMap(map: FaultMap): string {
   const { losses, crashes, values } = map
   const isCoverage = map.figure === 'coverage'

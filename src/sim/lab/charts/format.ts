@@ -10,7 +10,10 @@ export function countText(value: number, digits = 0): string {
   return `${value < 0 ? '−' : ''}${grouped}${rest === '' ? '' : `.${rest}`}`
 }
 
-/** A number with two or three significant digits: `0.00067`, `0.042`, `1.7`, `34.2`, `8,453`. */
+/**
+ * A number with two or three significant digits, or from 100 on as a whole number: `0.00067`,
+ * `0.042`, `1.7`, `34.2`, `8,453`.
+ */
 export function figureText(value: number): string {
   const size = Math.abs(value)
   if (size >= 100 || Number.isInteger(value)) return countText(value)

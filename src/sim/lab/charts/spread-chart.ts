@@ -1,4 +1,4 @@
-// Charts of how a rumor spreads: the share of alive nodes that have it it after each round. They show
+// Charts of how a rumor spreads: the share of alive nodes that have it after each round. They show
 // samples with a 5–95 % range, the exact expectation where there is one, and the rule of thumb; or
 // the curves of several protocols.
 

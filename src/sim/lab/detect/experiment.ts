@@ -16,7 +16,7 @@ export interface Grid extends Omit<Scenario, 'stalled' | 'stallMs'> {
   readonly runs: number
 }
 
-/** A part of the paper's grid, with 30 combinations. */
+/** A part of the Lifeguard paper's grid, with 30 combinations. */
 export const lifeguardGrid: Grid = {
   nodes: 128,
   crashes: 1,
@@ -29,7 +29,7 @@ export const lifeguardGrid: Grid = {
   seed: 1,
 }
 
-/** The scenarios of a grid: all combinations with one seed, then all with the next. */
+/** The scenarios of a grid: all combinations, `runs` times over. Each scenario has its own seed. */
 export function gridScenarios(grid: Grid): readonly Scenario[] {
   const { stalled, stallMs, runs, seed, ...common } = grid
   const cells = stallMs.flatMap((ms) => stalled.map((count) => ({ stallMs: ms, stalled: count })))
@@ -57,7 +57,7 @@ export interface Comparison {
   readonly holds: boolean
 }
 
-/** Compares each detector in `trials` with plain SWIM; empty if SWIM is missing. */
+/** Compares each of `detectors` with plain SWIM on `trials`; empty if `detectors` lacks `swim`. */
 export function compareWithSwim(
   detectors: readonly DetectorName[],
   trials: readonly Trial[],

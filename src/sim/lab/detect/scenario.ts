@@ -37,7 +37,10 @@ export interface Plot {
   readonly faults: readonly Fault[]
 }
 
-/** All stalls happen together, as in Lifeguard's experiment; no member both stalls and crashes. */
+/**
+ * Draws the faults of a scenario from its seed. All stalls happen together, as in Lifeguard's
+ * experiment; no member both stalls and crashes.
+ */
 export function plotOf(scenario: Scenario): Plot {
   const random = new Random(scenario.seed)
   const order = Array.from({ length: scenario.nodes }, (_, member) => member)

@@ -43,7 +43,7 @@ export function sortedCounts(counts: Counts): readonly (readonly [number, number
   return [...counts].sort(([a], [b]) => a - b)
 }
 
-/** The distribution of the counted values; NaN in all fields if there are none. */
+/** The distribution of the counted values; without values `count` is 0 and the rest NaN. */
 export function distributionOf(counts: Counts): Distribution {
   const rows = sortedCounts(counts)
   const total = totalOf(counts)

@@ -9,7 +9,7 @@ import type { RunResult } from './run-log.ts'
 import { Runner } from './runner.ts'
 import type { SpreadScenario } from './scenario.ts'
 
-/** Counts over all runs; each Map gives the number of runs by value. */
+/** Counts over all runs. Each Map gives the number of runs by value, but `sends` counts nodes. */
 export interface Sample {
   readonly runs: number
   /** Rounds until 50 %, 99 % and all nodes knew, of the runs in which they did. */
@@ -34,7 +34,7 @@ export interface Sample {
   readonly byRound: readonly RoundCounts[]
 }
 
-/** Sums over all runs for one round. */
+/** The figures of one round, each as the number of runs by value. */
 export interface RoundCounts {
   readonly informed: Counts
   readonly messages: Counts

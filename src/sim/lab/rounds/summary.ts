@@ -12,7 +12,7 @@ import {
 import type { Sample } from './sample.ts'
 import { type Plan, planOf, type SpreadScenario } from './scenario.ts'
 
-/** The summary of a sample; each distribution is over runs. */
+/** The summary of a sample. Each distribution is over runs, but `sendsByNode` is over nodes. */
 export interface Summary {
   readonly plan: Plan
   readonly runs: number

@@ -23,7 +23,10 @@ export interface DetectionScenario {
   readonly order?: ProbeOrder
 }
 
-/** Probability that no member has probed it after 0, 1, 2, … periods, until it is negligible. */
+/**
+ * Probability that no member has probed the crashed one after 0, 1, 2, … periods, until it is
+ * negligible.
+ */
 export function undetectedBy(scenario: DetectionScenario): readonly number[] {
   const { probers, others, order } = checked(scenario)
   const alone = (periods: number): number =>
@@ -95,7 +98,10 @@ export function drawRoundRobin(others: number, draws: Draws): number {
   return place >= done ? place - done + 1 : others - done + draws.below(others) + 1
 }
 
-/** Draws the time, in periods, of the first probe of the crashed member, with random phases. */
+/**
+ * Draws the time, in periods, of the first probe of the crashed member, with random phases. It
+ * ignores `order` and always uses random order.
+ */
 export function drawFirstProbe(scenario: DetectionScenario, draws: Draws): number {
   const { probers, others } = checked(scenario)
   let first = Number.POSITIVE_INFINITY
@@ -125,15 +131,15 @@ export function probeFailure({ inTime, relays, working = 1 }: ProbeScenario): nu
 }
 
 /**
- * The paper's rate of false alarms: the expected number of wrong suspicions of one member in a
- * period. If all members work, it is the probability of a failed probe times e / (e − 1).
+ * The SWIM paper's rate of false alarms: the expected wrong suspicions of one member within the
+ * mean time to detect a crash. If all members work, that time is e / (e − 1) periods.
  */
 export function falseAlarmRate(scenario: ProbeScenario): number {
   const { working = 1 } = scenario
   return working * probeFailure(scenario) * (Math.exp(working) / Math.expm1(working))
 }
 
-/** Expected false alarms in the whole cluster in one period: each working member probes once. */
+/** Expected wrong suspicions in the whole cluster in one period: each working member probes once. */
 export function clusterFalseReports(scenario: ProbeScenario, members: number): number {
   return members * (scenario.working ?? 1) * probeFailure(scenario)
 }

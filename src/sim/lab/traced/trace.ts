@@ -43,7 +43,10 @@ export function isTraced(protocol: string): protocol is TracedProtocol {
   return Object.hasOwn(habits, protocol)
 }
 
-/** Simulates one run; throws `HEARSAY_CONFIG` if the scenario cannot be traced. */
+/**
+ * Simulates one run of a protocol that `isTraced` accepts. Throws `HEARSAY_CONFIG` if the scenario
+ * is invalid or has more than `TRACED_NODES_MAX` nodes.
+ */
 export function traceRun(scenario: TracedScenario, options: TraceOptions): TracedRun {
   return toTheEnd(traceRunInSteps(scenario, options))
 }

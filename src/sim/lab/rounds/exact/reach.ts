@@ -28,7 +28,7 @@ export interface ExactReach {
 
 const LIMITED = ['infect-and-die', 'transmit-limited', 'memberlist']
 
-/** Whether `exactReach` supports this scenario. */
+/** Whether `exactReach` supports this scenario; throws `HEARSAY_CONFIG` if it is invalid. */
 export function hasExactReach(scenario: SpreadScenario): boolean {
   const plan = planOf(scenario)
   const isSmall = plan.nodes <= EXACT_NODES_MAX && plan.fanout <= EXACT_FANOUT_MAX

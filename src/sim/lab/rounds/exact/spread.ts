@@ -13,8 +13,8 @@ import { binomial, hitTable, pullChance, type Run } from './distributions.ts'
 import { RoundsLaw } from './rounds-law.ts'
 
 /**
- * Most nodes with an exact result. With more nodes or targets the Markov chain would take too long; samples are as good
- * there.
+ * Most nodes with an exact result, unless `pushNodesMax` allows more for push. With more nodes or
+ * targets the Markov chain would take too long; samples are as good there.
  */
 export const EXACT_NODES_MAX = 1000
 /** With more than EXACT_NODES_MAX nodes, a chain of more rounds would take many seconds. */
@@ -48,8 +48,8 @@ export interface ExactRound {
 }
 
 /**
- * Whether `exactSpread` supports this scenario. A higher `pushNodesMax` allows more nodes for push, which
- * takes about a second for 10 000.
+ * Whether `exactSpread` supports this scenario; throws `HEARSAY_CONFIG` if it is invalid. A higher
+ * `pushNodesMax` allows more nodes for push, which takes about a second for 10 000.
  */
 export function hasExactSpread(
   scenario: SpreadScenario,
