@@ -121,7 +121,7 @@ const BEAT_BYTES = 2 + 8
 export function encodeBeats(beats: StateBeats['beats'], bytesMax: number): Uint8Array {
   const writer = beginFrame(TYPE.beats)
   for (const { name, beat } of beats) {
-    if (writer.length + name.length + BEAT_BYTES + FRAME_CRC_BYTES > bytesMax) break
+    if (writer.length + utf8Length(name) + BEAT_BYTES + FRAME_CRC_BYTES > bytesMax) break
     writeName(writer, name)
     writeVarint(writer, beat)
   }

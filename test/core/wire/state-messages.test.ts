@@ -99,6 +99,12 @@ describe('bytes', () => {
     expect(decodeStateMessage(encodeBeats(beats, 20))).toEqual(one)
   })
 
+  test('of beats stay within their limit if names are not ASCII', () => {
+    const beats = ['東', '西'].map((letter) => ({ name: letter.repeat(20), beat: 1 }))
+    const first = { kind: 'beats', beats: beats.slice(0, 1) }
+    expect(decodeStateMessage(encodeBeats(beats, 110))).toEqual(first)
+  })
+
   test('of missing members, as many as fit', () => {
     expect(plain(encodeRollQuestion())).toBe('e71401')
     const question = { kind: 'roll', asks: true, isCut: false, missing: [] }
