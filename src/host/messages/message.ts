@@ -45,12 +45,16 @@ export class ReceivedMessage extends RawMessage implements TypedMessage<unknown>
     try {
       this.#value ??= JSON.parse(this.text)
     } catch {
-      throw configError(
-        `value: ${this.from} sent ${show(this.text)}, which is not JSON; read text or payload, or use a codec such as codecs.text()`,
-      )
+      throw configError(`value: ${this.from} sent ${whyNotJson(this)}`)
     }
     return this.#value
   }
+}
+
+function whyNotJson({ payload, text }: Message): string {
+  return text === ''
+    ? `${payload.length} bytes that are not UTF-8, such as UTF-16 or binary data; send UTF-8, or read payload`
+    : `${show(text)}, which is not JSON; read text or payload, or use a codec such as codecs.text()`
 }
 
 /** A message that has passed a codec or a schema. */

@@ -123,6 +123,13 @@ describe('types', () => {
     expectTypeOf<ReturnType<typeof a.topic>>().toEqualTypeOf<Topic>()
   })
 
+  test('the value of a payload in UTF-16 throws an error that names the encoding', async () => {
+    await using cluster = await start()
+    cluster.b.onRequest('file', () => Buffer.from('\ufeff[1]', 'utf16le'))
+    const answer = await cluster.complete(cluster.a.request('n2', 'file', ''))
+    expect(() => answer.value).toThrow('n2 sent 8 bytes that are not UTF-8, such as UTF-16')
+  })
+
   test('a mistake in a type is refused with its remedy', async () => {
     await using cluster = await start()
     const { topic } = cluster.a
