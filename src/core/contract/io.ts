@@ -146,8 +146,8 @@ export type Command =
     }
   /** Sets the address at which others reach us, under the next incarnation; outcome `ok`. */
   | { readonly kind: 'move'; readonly address: Address }
-  /** Push/pull with each target; outcome `joined`. */
-  | { readonly kind: 'join'; readonly targets: readonly JoinTarget[] }
+  /** Push/pull with each target, which has `connectMs` to accept the connection; outcome `joined`. */
+  | { readonly kind: 'join'; readonly targets: readonly JoinTarget[]; readonly connectMs?: Millis }
   /** Announces our leave and waits until it was sent often enough; outcome `ok` or `timeout`. */
   | { readonly kind: 'leave'; readonly timeoutMs: Millis }
   /** Sends a Serf user event to all members; outcome `event` or `too-large`. */

@@ -48,9 +48,9 @@ export const perform = {
     done(parts, id, DONE)
   },
 
-  join(parts, { targets }, id) {
+  join(parts, { targets, connectMs }, id) {
     if (parts.membership.leaving) return done(parts, id, { kind: 'leaving' })
-    join(parts, targets, id)
+    join(parts, targets, id, { connectMs })
   },
 
   leave(parts, { timeoutMs }, id) {

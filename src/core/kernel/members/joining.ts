@@ -25,11 +25,11 @@ export function join(
   parts: Parts,
   targets: readonly JoinTarget[],
   id: CommandId,
-  { skipsMembers = false } = {},
+  { skipsMembers = false, connectMs }: Partial<Pick<JoinTask, 'connectMs' | 'skipsMembers'>>,
 ): void {
   const { joins } = parts.seeds
   const results = { open: new Set<JoinTarget>(), reached: [], failures: [] }
-  const task: JoinTask = { id, ...results, reachedMs: parts.now, skipsMembers }
+  const task: JoinTask = { id, ...results, reachedMs: parts.now, skipsMembers, connectMs }
   joins.tasks.add(task)
   for (const target of targets) {
     if (target.address.equals(parts.members.self.address)) {
@@ -68,7 +68,7 @@ function dialTarget(parts: Parts, dial: Dial): void {
   const ended = (outcome: PushPullOutcome) => dialEnded(parts, dial, outcome)
   const isHurried = parts.seeds.joins.isCrowded && !parts.config.strict
   const purpose = { kind: 'push-pull', join: true, target: dial.target, ended } as const
-  openPushPull(parts, purpose, isHurried ? CROWDED_MS : undefined)
+  openPushPull(parts, purpose, dial.connectMs ?? (isHurried ? CROWDED_MS : undefined))
 }
 
 function dialEnded(parts: Parts, dial: Dial, outcome: PushPullOutcome): void {

@@ -1,7 +1,7 @@
 // The queue of addresses to join, with limits on parallel connections. An address that several
 // commands name is dialled once. State only; joining.ts dials.
 
-import type { Address, AddressKey } from '../../base/address.ts'
+import type { Address } from '../../base/address.ts'
 import type { CommandId, JoinFailure, JoinTarget, Millis } from '../../contract/io.ts'
 
 /** One command, or one round over the seeds, and its results so far. */
@@ -18,10 +18,14 @@ export interface JoinTask {
    * not for addresses that the user asks us to reach.
    */
   readonly skipsMembers: boolean
+  /** A shorter time for a target to accept the connection. */
+  readonly connectMs?: Millis | undefined
 }
 
-/** An address to dial. All tasks that name it share the outcome. */
+/** An address to dial. All tasks that name it with the same time limit share the outcome. */
 export interface Dial {
+  readonly key: string
+  readonly connectMs: Millis | undefined
   readonly target: JoinTarget
   readonly askers: { readonly task: JoinTask; readonly target: JoinTarget }[]
 }
@@ -34,7 +38,7 @@ const RUNNING_MAX = 128
 export class Joins {
   /** Commands that wait for their outcome. */
   readonly tasks = new Set<JoinTask>()
-  readonly #dialByAddress = new Map<AddressKey, Dial>()
+  readonly #dialByKey = new Map<string, Dial>()
   #waiting: Dial[] = []
   readonly #running = new Set<Dial>()
   /** Dialled a moment ago. Further addresses wait while there are too many of these. */
@@ -48,17 +52,18 @@ export class Joins {
 
   /** Whether there are more addresses than may be dialled together. */
   get isCrowded(): boolean {
-    return this.#dialByAddress.size > RUNNING_MAX
+    return this.#dialByKey.size > RUNNING_MAX
   }
 
   /** Queues a target, unless its address is already queued or being dialled. */
   add(task: JoinTask, target: JoinTarget): void {
     task.open.add(target)
-    const { key } = target.address
-    const known = this.#dialByAddress.get(key)
+    const { connectMs } = task
+    const key = `${target.address.key} ${connectMs}`
+    const known = this.#dialByKey.get(key)
     if (known !== undefined) return void known.askers.push({ task, target })
-    const dial: Dial = { target, askers: [{ task, target }] }
-    this.#dialByAddress.set(key, dial)
+    const dial: Dial = { key, connectMs, target, askers: [{ task, target }] }
+    this.#dialByKey.set(key, dial)
     this.#waiting.push(dial)
   }
 
@@ -89,7 +94,7 @@ export class Joins {
   }
 
   end(dial: Dial): void {
-    this.#dialByAddress.delete(dial.target.address.key)
+    this.#dialByKey.delete(dial.key)
     this.#running.delete(dial)
     this.#fresh.delete(dial)
   }
