@@ -31,6 +31,7 @@ export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 
   readonly hub: Hub
   readonly limits: NodeLimits
   readonly machine: Reads
+  readonly mayBeSought: () => boolean
   readonly messenger: Messenger
   readonly reader: Reader
 }
@@ -63,7 +64,7 @@ export class Coordination implements Part {
       processId: clock.seed().toString(36),
       roster: new Roster({ clock, machine, selfName, announce }),
     })
-    const leases = new Leases(this.tables, this.ownership.owners, parts.limits)
+    const leases = new Leases(this.tables, this.ownership.owners, parts)
     activity.jobs.stalls = () => leases.stalls.list()
     this.lock = lockOf(leases)
     this.#leases = leases

@@ -5,6 +5,7 @@ import type { Commands } from './async/commands.ts'
 import { FirstContact } from './members/first-contact.ts'
 import { Readiness } from './members/readiness.ts'
 import { Joining } from './members/seed-joiner.ts'
+import { SeedSearch } from './members/seed-search.ts'
 import type { NodeParts } from './node-parts.ts'
 
 interface JoinHost extends NodeParts {
@@ -31,10 +32,12 @@ export function makeJoinParts(host: JoinHost) {
     hasSeeds,
     selfName: config.name,
   })
+  const search = new SeedSearch(host)
   const joining = new Joining({
     ...host,
     hasOthers: () => alive() > 1,
+    onResolved: (targets) => search.seedsResolved(targets),
     onRound: (result) => readiness.roundEnded(result),
   })
-  return { contact, readiness, joining }
+  return { contact, readiness, joining, search }
 }

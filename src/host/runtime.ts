@@ -26,6 +26,7 @@ import type { FirstContact } from './members/first-contact.ts'
 import { Reader } from './members/member-reads.ts'
 import type { Readiness } from './members/readiness.ts'
 import type { Joining } from './members/seed-joiner.ts'
+import type { SeedSearch } from './members/seed-search.ts'
 import { JoinGate } from './messages/join-gate.ts'
 import { Messenger } from './messenger.ts'
 import type { NodeParts } from './node-parts.ts'
@@ -71,6 +72,7 @@ export class Runtime {
   readonly #driver: Driver
   readonly #keeper: Keeper
   readonly #contact: FirstContact
+  readonly #search: SeedSearch
   readonly #abort = () => void this.close()
   readonly #ended = new AbortController()
   #resolveClosed: (error: Error | undefined) => void = () => {}
@@ -116,6 +118,7 @@ export class Runtime {
     this.gate = new JoinGate({ clock, logger, limits, lateText: () => this.#lateText(undefined) })
     const onLinkLost = (name: string, isWatched: boolean) => {
       if (isWatched) commands.tell({ kind: 'link-lost', name })
+      if (isWatched) this.#search.connectionLost(name)
       this.coordination.connectionLost(name)
     }
     this.links = new Links({ ...parts, limits, onLinkLost, user: () => this.messenger })
@@ -127,15 +130,19 @@ export class Runtime {
     const { hub, reader, messenger } = this
     const ready = (waiting: Waiting) => this.ready(waiting)
     const shared = { ...parts, commands, hub, logger }
-    this.coordination = new Coordination({ ...shared, limits, reader, messenger, ready })
+    this.coordination = new Coordination({
+      ...{ ...shared, limits, reader, messenger, ready },
+      mayBeSought: () => this.joining.mayBeSought,
+    })
     this.presence = presenceOf({ ...shared, state: this.state, selfName: config.name })
-    const { contact, readiness, joining } = makeJoinParts({
+    const { contact, readiness, joining, search } = makeJoinParts({
       ...shared,
       alive: () => reader.alive(),
       onPingMissed: (name) => this.tunnels.pingMissed(name),
       onAllTried: () => this.gate.allSeedsTried(),
     })
     this.#contact = contact
+    this.#search = search
     this.readiness = readiness
     this.joining = joining
     this.parts = this.#listParts()
@@ -156,6 +163,7 @@ export class Runtime {
       this.messenger,
       this.#contact,
       this.joining,
+      this.#search,
       this.broadcasting.large.fetcher,
       this.readiness,
       this.coordination,

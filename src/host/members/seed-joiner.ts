@@ -28,6 +28,7 @@ export interface JoiningParts {
   readonly logger: Logger
   /** Whether any other member is alive. */
   readonly hasOthers: () => boolean
+  readonly onResolved?: (targets: readonly JoinTarget[]) => void
   /** Called after each round; `alone` if no other node was there to be joined. */
   readonly onRound: (result: { readonly joined: boolean; readonly alone: boolean }) => void
   /** Called when every seed of a round has answered or failed. */
@@ -89,6 +90,14 @@ export class Joining implements Part {
     return lateText(this.#parts.seeds, this.#last)
   }
 
+  /**
+   * Whether members may run that the seeds do not name, and that are searching for this node. The
+   * ports of `localhost` name every member.
+   */
+  get mayBeSought(): boolean {
+    return this.#last !== undefined && !this.#last.failures.some(isUnusedLocalPort)
+  }
+
   stop(): void {
     this.#stop.abort(ENDED)
     this.#aloneAlarm.clear()
@@ -107,6 +116,7 @@ export class Joining implements Part {
     const resolved = await resolve(seeds, { onTargets, signal: this.#stop.signal })
     if (this.#stop.signal.aborted) return
     this.#logUnresolved(resolved.failures)
+    this.#parts.onResolved?.(resolved.targets)
     if (signal.aborted) return
     if (resolved.targets.length === 0) {
       this.#last = { ...NOBODY, unresolved: resolved.failures }
@@ -215,6 +225,10 @@ const dialledBy = (outcome: Outcome): Dialled => (outcome.kind === 'joined' ? ou
  */
 function namesPort({ seed, reason }: JoinFailure): boolean {
   return reason !== 'self' && /:\d+$/.test(seed)
+}
+
+function isUnusedLocalPort(failure: JoinFailure): boolean {
+  return failure.reason !== 'self' && isNobody(failure) && !namesPort(failure)
 }
 
 /**

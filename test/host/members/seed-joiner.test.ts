@@ -118,6 +118,25 @@ describe('seeds', () => {
     expect(lines).toEqual([])
   })
 
+  test.each([
+    ['localhost', 'does not wait', 1],
+    ['localhost:7947', 'waits', 0],
+  ])('that are free ports of %s: the first job %s to be found', async (seed, _, runs) => {
+    const failures = [{ seed, address: there, reason: 'refused', detail: 'refused' }] as const
+    const machine = answering(({ kind }) =>
+      kind === 'seeds' ? { kind: 'joined', reached: [], failures } : undefined,
+    )
+    machine.rows.push({ ...row('a'), linkable: true })
+    const { node, clock } = seeded(machine)
+    let count = 0
+    void node.once('job', () => count++)
+    for (let turn = 0; turn < 10; turn++) {
+      await settled()
+      clock.run(10)
+    }
+    expect(count).toBe(runs)
+  })
+
   test('that cannot be reached keep a node waiting, and are in the error', async () => {
     const far = ipv4(10, 0, 0, 9, 7946)
     const machine = answering(({ kind }) => (kind === 'seeds' ? round('refused', far) : undefined))

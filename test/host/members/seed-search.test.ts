@@ -1,0 +1,131 @@
+// Tests that seeds which restart together return to their cluster before they vote on jobs.
+// `SEEDS=1000` plays more random restarts.
+
+import { describe, expect, test } from 'vitest'
+import { Random } from '../../../src/core/index.ts'
+import type { Node } from '../../../src/index.ts'
+import { ENDS, type End, FixedSeeds } from './fixed-seeds.ts'
+
+interface Restart {
+  readonly seeds: readonly string[]
+  readonly others: number
+  readonly end: End
+  readonly downMs: number
+  readonly isMoved?: boolean
+}
+
+const RESTARTS = Number(process.env.SEEDS ?? 30)
+const HOUR = { ttlMs: 3_600_000 }
+const SAFE = { migrations: 1, mostPollers: 1, pollers: 1, isWhole: true }
+
+/** Every process asks for the same job and the same singleton as soon as it starts. */
+async function play({ seeds, others, end, downMs, isMoved = false }: Restart, random?: Random) {
+  const cluster = new FixedSeeds(seeds, {}, random)
+  const seen = { migrations: 0, mostPollers: 0, pollers: 0 }
+  const work = (node: Node) => {
+    node.singleton('poller', ({ signal }) => {
+      seen.mostPollers = Math.max(seen.mostPollers, ++seen.pollers)
+      signal.addEventListener('abort', () => seen.pollers--)
+    })
+    return node.once('migration', () => seen.migrations++, HOUR)
+  }
+  await cluster.complete((await cluster.form(others)).map(work))
+  await cluster.time.run(2000)
+  await cluster.end(seeds, end)
+  await cluster.time.run(downMs)
+  const restarted = seeds.map((name) => cluster.start(name, { isMoved }))
+  await cluster.complete(restarted.map(work))
+  await cluster.time.run(35_000)
+  const isWhole = restarted.every((node) => node.metrics().members_alive === seeds.length + others)
+  return { ...seen, isWhole }
+}
+
+describe('no finished job repeats, and no singleton runs twice,', () => {
+  test.each(ENDS)('when the only seed restarts 20 s after a %s', async (end) => {
+    expect(await play({ seeds: ['a'], others: 3, end, downMs: 20_000 })).toEqual(SAFE)
+  })
+
+  test('when the container of the only seed restarts before any probe fails', async () => {
+    const restart = { seeds: ['a'], others: 3, end: 'lost container', downMs: 10 } as const
+    expect(await play(restart)).toEqual(SAFE)
+  })
+
+  test('when two such seeds have different ring neighbours', async () => {
+    const restart = { seeds: ['a', 'b'], others: 5, end: 'lost container', downMs: 10 } as const
+    expect(await play(restart)).toEqual(SAFE)
+  })
+
+  test('when a silent address returns at any moment between two repeated SYNs', async () => {
+    for (let downMs = 10_000; downMs < 20_000; downMs += 1000)
+      expect(await play({ seeds: ['a'], others: 1, end: 'lost host', downMs })).toEqual(SAFE)
+  })
+
+  test('in random restarts of all seeds', async () => {
+    for (let seed = 1; seed <= RESTARTS; seed++) {
+      const random = new Random(seed)
+      const end = ENDS[seed % ENDS.length] ?? 'leave'
+      const bootMs = end === 'lost host' ? 10_000 : 100
+      const restart = {
+        seeds: random.chance(0.5) ? ['a'] : ['a', 'b'],
+        others: 1 + random.below(random.chance(0.2) ? 24 : 5),
+        end,
+        downMs: bootMs + random.below(random.chance(0.5) ? 2000 : 60_000),
+        isMoved: random.chance(0.3),
+      }
+      expect(await play(restart, random), JSON.stringify({ seed, ...restart })).toEqual(SAFE)
+    }
+  })
+})
+
+describe('the search', () => {
+  /** The healer adds about two for each member. */
+  async function lookUpsInAMinute(cluster: FixedSeeds): Promise<number> {
+    const before = cluster.lookUps
+    await cluster.time.run(60_000)
+    return cluster.lookUps - before
+  }
+
+  async function afterLeave(cluster: FixedSeeds, others: number): Promise<FixedSeeds> {
+    await cluster.form(others)
+    await cluster.end(['a'], 'leave')
+    return cluster
+  }
+
+  test('costs twenty members about eight look-ups a second', async () => {
+    const count = await lookUpsInAMinute(await afterLeave(new FixedSeeds(['a']), 20))
+    expect(count).toBeGreaterThan(400)
+    expect(count).toBeLessThan(600)
+  })
+
+  test('does not begin while another seed is alive', async () => {
+    expect(await lookUpsInAMinute(await afterLeave(new FixedSeeds(['a', 'b']), 2))).toBeLessThan(10)
+  })
+
+  test('does not begin if healing is off', async () => {
+    const cluster = new FixedSeeds(['a'], { healIntervalMs: 0 })
+    expect(await lookUpsInAMinute(await afterLeave(cluster, 2))).toBe(0)
+  })
+
+  test('ends when the seed is back', async () => {
+    const cluster = await afterLeave(new FixedSeeds(['a']), 2)
+    cluster.start('a')
+    await cluster.time.run(2000)
+    expect(await lookUpsInAMinute(cluster)).toBeLessThan(10)
+  })
+
+  test('ends after ten minutes', async () => {
+    const cluster = await afterLeave(new FixedSeeds(['a']), 2)
+    await cluster.time.run(540_000)
+    expect(await lookUpsInAMinute(cluster)).toBeGreaterThan(200)
+    expect(await lookUpsInAMinute(cluster)).toBeLessThan(10)
+  })
+})
+
+test.each([
+  ['is its only seed', 2000, ['a']],
+  ['has no seeds', 0, []],
+])('a single node that %s runs its first job after %d ms', async (_, atMs, seeds) => {
+  const cluster = new FixedSeeds(seeds)
+  const job = cluster.start('a').once('job', () => cluster.time.nowMs)
+  expect(await cluster.complete([job])).toMatchObject([{ value: expect.closeTo(atMs, -2) }])
+})
