@@ -107,7 +107,7 @@ function eventLine(event: MemberEvent): Line {
     return { kind, level: 'warn', fields: withAdvice, message: verdict }
   }
   if (event.kind === 'member-refuted') {
-    const message = `${member.name} was suspected, but has answered: a false alarm`
+    const message = `${member.name} was suspected, but has answered: a false alarm, or a quick restart`
     return { kind, level: 'info', fields, message }
   }
   return { kind, level: kind === 'member-update' ? 'debug' : 'info', fields, message: kind }

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { simCluster } from '../../../src/testing/index.ts'
+import { loggerInto } from '../fake-node.ts'
 
 test('the return of a frozen member differs from a change of tags', async () => {
   await using cluster = await simCluster({ nodes: 5, seed: 1 })
@@ -18,4 +19,16 @@ test('the return of a frozen member differs from a change of tags', async () => 
   cluster.freeze('n2', 4000)
   await cluster.run(20_000)
   expect(heard).toEqual(['update n3', 'update n2', 'refuted n2: refuted'])
+})
+
+test('the log does not rule out a restart when a new process refutes the suspicion', async () => {
+  const lines: string[] = []
+  await using cluster = await simCluster({ nodes: 3, options: { logger: loggerInto(lines) } })
+  let isSuspected = false
+  cluster.node('n1').on('member-suspect', () => (isSuspected = true))
+  cluster.crash('n3')
+  await cluster.until(() => isSuspected)
+  cluster.start('n3')
+  await cluster.run(2000)
+  expect(lines).toContainEqual(expect.stringMatching(/n3 was suspected.*or a quick restart/))
 })
