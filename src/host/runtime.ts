@@ -241,6 +241,7 @@ export class Runtime {
       memberView: (name) => machine.memberView(name),
       peerNames,
       joined,
+      mayBeSought: () => this.joining.mayBeSought,
       wallOffsetMs,
       unixMs: () => this.reader.unixMs(),
       logger: this.logger,

@@ -18,6 +18,7 @@ import {
   type SeedRound,
   showsProcess,
 } from './seed-report.ts'
+import { SeedWait } from './seed-wait.ts'
 
 export interface JoiningParts {
   readonly seeds: readonly string[]
@@ -29,6 +30,8 @@ export interface JoiningParts {
   /** Whether any other member is alive. */
   readonly hasOthers: () => boolean
   readonly onResolved?: (targets: readonly JoinTarget[]) => void
+  /** Whether the resolved seeds name this node. */
+  readonly isSeed?: () => boolean
   /** Called after each round; `alone` if no other node was there to be joined. */
   readonly onRound: (result: { readonly joined: boolean; readonly alone: boolean }) => void
   /** Called when every seed of a round has answered or failed. */
@@ -48,6 +51,7 @@ export class Joining implements Part {
   readonly #retry: Alarm
   readonly #stop = new AbortController()
   readonly #aloneAlarm: Alarm
+  readonly #seedWait: SeedWait
   #mayStartAlone = false
   #retries = 0
   /** The present round. Aborted by the next one, and by `stop`. */
@@ -59,6 +63,7 @@ export class Joining implements Part {
 
   constructor(parts: JoiningParts) {
     this.#parts = parts
+    this.#seedWait = new SeedWait(parts.clock)
     this.#retry = parts.clock.alarm(() => this.run())
     this.#aloneAlarm = parts.clock.alarm(() => {
       this.#mayStartAlone = true
@@ -90,15 +95,13 @@ export class Joining implements Part {
     return lateText(this.#parts.seeds, this.#last)
   }
 
-  /**
-   * Whether members may run that the seeds do not name, and that are searching for this node. The
-   * ports of `localhost` name every member.
-   */
+  /** Whether members that the seeds do not name may be about to find this node. */
   get mayBeSought(): boolean {
-    return this.#last !== undefined && !this.#last.failures.some(isUnusedLocalPort)
+    return this.#seedWait.isRunning
   }
 
   stop(): void {
+    this.#seedWait.stop()
     this.#stop.abort(ENDED)
     this.#aloneAlarm.clear()
     this.#round.abort(ENDED)
@@ -117,6 +120,9 @@ export class Joining implements Part {
     if (this.#stop.signal.aborted) return
     this.#logUnresolved(resolved.failures)
     this.#parts.onResolved?.(resolved.targets)
+    // A name may list this node only once it is healthy, long after it has joined.
+    const isNew = this.#last === undefined || !this.#parts.hasOthers()
+    if (isNew && this.#parts.isSeed?.()) this.#seedWait.begin()
     if (signal.aborted) return
     if (resolved.targets.length === 0) {
       this.#last = { ...NOBODY, unresolved: resolved.failures }
@@ -150,6 +156,8 @@ export class Joining implements Part {
     if (joined || failures.length > 0 || !hasOthers || this.#last === undefined)
       this.#last = { reached, failures, unresolved: resolved.failures }
     const alone = resolved.failures.length === 0 && failures.every(isNobody)
+    // The ports of `localhost` name every member, so none can be missing.
+    if (failures.some(isUnusedLocalPort)) this.#seedWait.stop()
     this.#parts.onRound({ joined, alone })
     this.#parts.onAllTried()
     // A seed may have left for good, which is no problem while other members are alive.

@@ -3,7 +3,7 @@
 //
 // A search begins when the last alive seed leaves or becomes suspect. It ends when a seed is alive
 // again, or after ten minutes; the healer goes on more slowly. Several tries fit into the wait of a new
-// node's jobs (once/leases.ts). Otherwise that node would vote alone, and repeat finished jobs.
+// seed (seed-wait.ts). Otherwise that seed would vote alone, and repeat finished jobs.
 //
 // A seed can restart before any probe fails, and the new process answers pings like the old one. So
 // its ring neighbours also search when its connection closes, until they have joined it or it is gone.
@@ -57,6 +57,10 @@ export class SeedSearch implements Part {
     if (parts.config.strict || parts.config.healIntervalMs === 0) this.stop()
   }
 
+  get isSelfSeed(): boolean {
+    return this.#alive.has(this.#parts.config.name)
+  }
+
   /** Takes the result of a look-up. After one without a result, the earlier addresses stay. */
   seedsResolved(targets: readonly JoinTarget[]): void {
     const keys = new Set(targets.map(({ address }) => address.key))
@@ -74,7 +78,7 @@ export class SeedSearch implements Part {
 
   connectionLost(name: string): void {
     // If this node is a seed too, a new process joins it.
-    if (!this.#alive.has(name) || this.#alive.has(this.#parts.config.name)) return
+    if (!this.#alive.has(name) || this.isSelfSeed) return
     this.#disconnected.add(name)
     this.#beginIfNeeded()
   }

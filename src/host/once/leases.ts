@@ -30,10 +30,7 @@ import { Voter } from './voter.ts'
 const LEASE_MS = 30_000
 /** How long `once` and `claim` wait by default until this node has joined. */
 const JOIN_MS = 10_000
-/**
- * A node waits this long after it has met its first other member, so that members that start together
- * know each other. A seed that is alone waits as long to be found (members/seed-search.ts).
- */
+/** A node waits this long after it has met its first other member, so that members that start together know each other. */
 const SETTLE_MS = 2000
 /** Locks rely on a check of the join for this time, since it costs a turn of the event loop. */
 const READY_MS = 100
@@ -58,7 +55,6 @@ export class Leases {
   readonly #ended: Condition
   readonly #limits: NodeLimits
   readonly #mayBeSought: () => boolean
-  readonly #startMs: Millis
   #waitingCalls = 0
   #readyUntilMs = 0
   #isReleaseReported = false
@@ -71,7 +67,6 @@ export class Leases {
     this.host = host
     this.#limits = limits
     this.#mayBeSought = mayBeSought
-    this.#startMs = host.clock.now()
     this.pauses = pauses
     this.stalls = new Stalls(host)
     this.#parts = { host, owners, pauses, voter, below: (limit) => random.below(limit) }
@@ -172,9 +167,7 @@ export class Leases {
     if (kind === 'lock' && clock.now() < this.#readyUntilMs) return
     const joinMs = kind === 'lock' ? timeoutMs || JOIN_MS : (timeoutMs ?? JOIN_MS)
     await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : joinMs })
-    const soughtMs = this.#startMs + SETTLE_MS - clock.now()
-    if (soughtMs > 0 && !Number.isFinite(roster.metMs) && this.#mayBeSought())
-      await this.pauses.pause(soughtMs, { signal })
+    while (this.#mayBeSought()) await this.pauses.pause(READY_MS, { signal })
     const restMs = roster.metMs + SETTLE_MS - clock.now()
     if (restMs > 0) await this.pauses.pause(restMs, { signal })
     this.pauses.throwIfEnded()

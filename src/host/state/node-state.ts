@@ -30,6 +30,8 @@ export interface NodeStateParts extends StateAsker, CompareParts {
   readonly memberView: (name: string) => MemberView | undefined
   /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
+  /** Whether a running cluster may be searching for this node. */
+  readonly mayBeSought: () => boolean
   /** Unix time minus machine time. */
   readonly wallOffsetMs: () => Millis
   readonly unixMs: () => Millis

@@ -5,7 +5,7 @@ import { HearsayError, type MemberView } from '../../core/index.ts'
 import type { Logger, Waiting } from '../api/node-api.ts'
 import type { StateReady, StateReadyOptions } from '../api/shared-api.ts'
 import type { SharedMap } from '../api/shared-kinds-api.ts'
-import { isTimeout, wait, waitAtMost } from '../async/waiting.ts'
+import { isTimeout, pause, wait, waitAtMost } from '../async/waiting.ts'
 import { checkListOfTexts, checkWaiting, configError, readFlag, show } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
 import { checkNames } from '../base/option-names.ts'
@@ -24,6 +24,8 @@ export interface StateReadyParts extends Pick<StateAsker, 'sync'> {
   readonly whyEnded: () => Error | undefined
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
+  /** Whether a running cluster may be searching for this node. */
+  readonly mayBeSought: () => boolean
   /** A shared map with any codec, since only the existence of a key is checked. */
   readonly rawMap: (name: string) => Pick<SharedMap<Uint8Array>, 'has' | 'watch'>
 }
@@ -56,6 +58,7 @@ export async function stateReady(
   let peersSynced = 0
   try {
     await parts.joined(left())
+    if (isRequired) await awaitBeingFound(parts, left)
     peersSynced = await syncWithLiving(parts, left)
     for (const one of wanted) await present(parts, one, left())
     return { settled: true, peersSynced }
@@ -66,6 +69,17 @@ export async function stateReady(
     if (isRequired) throw new HearsayError('HEARSAY_TIMEOUT', text, { cause: error })
     parts.logger.warn({ timeoutMs, reason }, UNSETTLED)
     return { settled: false, peersSynced }
+  }
+}
+
+/** A restarted seed is alone until its cluster finds it. The first instance is never found, and goes on. */
+async function awaitBeingFound(parts: StateReadyParts, left: () => Waiting): Promise<void> {
+  while (parts.mayBeSought() && reachablePeers(parts) === 0) {
+    const { signal, timeoutMs = 0 } = left()
+    if (timeoutMs < RECOUNT_MS) return
+    await pause(parts.clock, RECOUNT_MS, signal)
+    // Rejects after an abort, or if the node has ended.
+    await parts.joined({ signal })
   }
 }
 

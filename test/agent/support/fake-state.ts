@@ -62,6 +62,7 @@ export class FakeState {
       },
     }
     const keys = new StateOfNode({
+      mayBeSought: () => false,
       selfName,
       reads,
       memberView: () => undefined,

@@ -79,6 +79,13 @@ export class FixedSeeds {
     }
   }
 
+  /** Blocks the event loop of a process, as the start of a framework does. */
+  block(name: string, ms: number): void {
+    const loop = this.#runs.get(name)?.process.loop
+    loop?.freeze()
+    this.time.after(ms, () => loop?.thaw())
+  }
+
   async complete<T>(promises: readonly Promise<T>[]): Promise<T[]> {
     let isSettled = false
     void Promise.allSettled(promises).then(() => {

@@ -126,7 +126,7 @@ describe('seeds', () => {
     const machine = answering(({ kind }) =>
       kind === 'seeds' ? { kind: 'joined', reached: [], failures } : undefined,
     )
-    machine.rows.push({ ...row('a'), linkable: true })
+    machine.rows.push({ ...row('a'), address: there, linkable: true })
     const { node, clock } = seeded(machine)
     let count = 0
     void node.once('job', () => count++)

@@ -12,6 +12,8 @@ interface Restart {
   readonly end: End
   readonly downMs: number
   readonly isMoved?: boolean
+  /** The new processes block for this long, just after their start. */
+  readonly blockMs?: number
 }
 
 const RESTARTS = Number(process.env.SEEDS ?? 30)
@@ -19,7 +21,8 @@ const HOUR = { ttlMs: 3_600_000 }
 const SAFE = { migrations: 1, mostPollers: 1, pollers: 1, isWhole: true }
 
 /** Every process asks for the same job and the same singleton as soon as it starts. */
-async function play({ seeds, others, end, downMs, isMoved = false }: Restart, random?: Random) {
+async function play(restart: Restart, random?: Random) {
+  const { seeds, others, end, downMs, isMoved = false, blockMs = 0 } = restart
   const cluster = new FixedSeeds(seeds, {}, random)
   const seen = { migrations: 0, mostPollers: 0, pollers: 0 }
   const work = (node: Node) => {
@@ -34,7 +37,10 @@ async function play({ seeds, others, end, downMs, isMoved = false }: Restart, ra
   await cluster.end(seeds, end)
   await cluster.time.run(downMs)
   const restarted = seeds.map((name) => cluster.start(name, { isMoved }))
-  await cluster.complete(restarted.map(work))
+  const jobs = restarted.map(work)
+  await cluster.time.run(5)
+  for (const name of seeds) cluster.block(name, blockMs)
+  await cluster.complete(jobs)
   await cluster.time.run(35_000)
   const isWhole = restarted.every((node) => node.metrics().members_alive === seeds.length + others)
   return { ...seen, isWhole }
@@ -60,6 +66,15 @@ describe('no finished job repeats, and no singleton runs twice,', () => {
       expect(await play({ seeds: ['a'], others: 1, end: 'lost host', downMs })).toEqual(SAFE)
   })
 
+  test.each([[['a']], [['a', 'b']]])(
+    'when the seeds %j block for 3 s at their start',
+    async (seeds) => {
+      expect(await play({ seeds, others: 3, end: 'leave', downMs: 1100, blockMs: 3000 })).toEqual(
+        SAFE,
+      )
+    },
+  )
+
   test('in random restarts of all seeds', async () => {
     for (let seed = 1; seed <= RESTARTS; seed++) {
       const random = new Random(seed)
@@ -71,9 +86,37 @@ describe('no finished job repeats, and no singleton runs twice,', () => {
         end,
         downMs: bootMs + random.below(random.chance(0.5) ? 2000 : 60_000),
         isMoved: random.chance(0.3),
+        blockMs: random.chance(0.5) ? 0 : random.below(5000),
       }
       expect(await play(restart, random), JSON.stringify({ seed, ...restart })).toEqual(SAFE)
     }
+  })
+})
+
+describe('state.ready({ required: true }) of an only seed', () => {
+  test('waits for the values of its cluster after a restart', async () => {
+    const cluster = new FixedSeeds(['a'])
+    const nodes = await cluster.form(2)
+    await cluster.complete(nodes.map((node) => node.state.map('flags').set(node.name, true)))
+    await cluster.end(['a'], 'leave')
+    const { state } = cluster.start('a')
+    const read = state.ready({ required: true }).then(() => state.map('flags').get('n1'))
+    expect(await cluster.complete([read])).toEqual([true])
+  })
+
+  test.each(['abort', 'close'])('rejects after %s', async (end) => {
+    const cluster = new FixedSeeds(['a'])
+    const [node, stop] = [cluster.start('a'), new AbortController()]
+    const ready = node.state.ready({ required: true, signal: stop.signal })
+    cluster.time.after(600, () => (end === 'abort' ? stop.abort() : void node.close()))
+    await expect(cluster.complete([ready])).rejects.toThrow(end)
+  })
+
+  test.each([500, 10_000])('resolves within %d ms in a new cluster', async (timeoutMs) => {
+    const cluster = new FixedSeeds(['a'])
+    const ready = cluster.start('a').state.ready({ required: true, timeoutMs })
+    expect(await cluster.complete([ready])).toEqual([{ settled: true, peersSynced: 0 }])
+    expect(cluster.time.nowMs).toBeLessThanOrEqual(Math.min(timeoutMs, 2500))
   })
 })
 
