@@ -2,6 +2,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
+import { MISSING_MS } from './inbox.ts'
 import type { Stamp } from './stamp.ts'
 import type { Position } from './update.ts'
 
@@ -52,7 +53,8 @@ export class PublishLog {
       ? { direct, directMs, tree: serial, treeMs: nowMs }
       : { direct: serial, directMs: nowMs, tree, treeMs }
     if (this.#newer.set(topic, progress).size === TOPICS_MAX) this.#rotate(nowMs)
-    const isSwitch = byTree ? direct > tree : tree > direct
+    // Subscribers have given up an older message of the tree, and must not wait for it again.
+    const isSwitch = byTree ? direct > tree : tree > direct && nowMs - treeMs < MISSING_MS
     return { run: this.run, serial, previous: Math.max(direct, tree), isSwitch }
   }
 

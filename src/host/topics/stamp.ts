@@ -10,7 +10,7 @@ export interface Stamp {
   readonly serial: number
   /** The serial of the previous message of this topic; 0 if none is known. */
   readonly previous: number
-  /** The previous message took the other route, so it may arrive later. */
+  /** The previous message took the other route, and may still arrive. */
   readonly isSwitch: boolean
 }
 

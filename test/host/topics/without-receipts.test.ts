@@ -97,6 +97,23 @@ describe('along the tree', () => {
     expect(failed).toMatchObject([{ name: 'n2', error: { reason: 'invalid' } }])
   })
 
+  test('a message that was lost long ago does not delay the next one with receipts', async () => {
+    const limits = { ...options.limits, missingPayloads: 1 }
+    await using cluster = await subscribed({ nodes: 8, options: { ...options, limits } })
+    const { topic } = cluster.node('n1')
+    await cluster.complete(topic('a').subscribers())
+    cluster.block('tcp', ['n2'])
+    for (const name of ['a', 'b']) {
+      await topic(name, NO_RECEIPTS).publish(name.padEnd(3000))
+      await cluster.run(100)
+    }
+    cluster.heal()
+    await cluster.run(40_000)
+    expect(new Set(cluster.heard[0])).toEqual(new Set(['gap in a,b']))
+    await cluster.complete(topic('a').publish('next'))
+    expect(cluster.heard[0]).toContain('next')
+  })
+
   test('a newcomer begins within a stream, without a gap', async () => {
     await using cluster = await subscribed({ nodes: 8, options })
     await cluster.publish('old')
