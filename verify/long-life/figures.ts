@@ -25,12 +25,15 @@ const COST: Readonly<Record<string, number>> = {
 }
 
 const fileByName = new Map<string, FileContents>()
+/** The Unix time of the latest step. A new file leaves out the keys that have expired by then. */
+let wallMs = 0
 
 /** Gives each core that starts from now on a state file in memory. Virtual nodes have no disk. */
 export function recordFiles(): void {
   const { step } = Core.prototype
   Core.prototype.step = function (now, input) {
     const { name, label } = this.config
+    wallMs = now
     if (input.kind === 'command' && input.command.kind === 'start') {
       const file = new FileContents({ name, label }, { generation: 0, ceilingMs: 0 })
       fileByName.set(name, file)
@@ -57,7 +60,7 @@ export async function figuresOf(cluster: SimCluster): Promise<Figures> {
     const all = {
       ...metrics,
       open_feeds: feeds - (metrics.state_packed_feeds ?? 0),
-      file_bytes: fileByName.get(node.name)?.file(0).length ?? 0,
+      file_bytes: fileByName.get(node.name)?.file(wallMs).length ?? 0,
       idle_bytes_a_minute: Math.round((sentIn(metrics) - (before[at] ?? 0)) / IDLE_MINUTES),
     }
     for (const [name, value] of Object.entries(all)) {
