@@ -5,7 +5,7 @@ import { json } from 'node:stream/consumers'
 import { getHeapSnapshot } from 'node:v8'
 import type { Node } from 'hearsay'
 
-type Heap = ReadonlyMap<string, number>
+export type Heap = ReadonlyMap<string, number>
 
 interface Snapshot {
   readonly snapshot: {
@@ -52,11 +52,19 @@ export async function heapOf(node: Node): Promise<Heap> {
   return bytesByHolder
 }
 
-/** Prints both sizes. Returns a problem if the heap has grown by more than `former` ended processes may cost. */
-export function heapGrowthOf(first: Heap, last: Heap, former: number): readonly string[] {
-  const [before = 0, after = 0] = [first, last].map((heap) =>
-    [...heap.values()].reduce((sum, bytes) => sum + bytes, 0),
-  )
+const sizeOf = (heap: Heap) => [...heap.values()].reduce((sum, bytes) => sum + bytes, 0)
+
+/**
+ * Prints both sizes. Returns a problem if the heap has outgrown the first days by more than `former`
+ * ended processes may cost. The largest of them counts, since one may end just after a compaction.
+ */
+export function heapGrowthOf(
+  firstDays: readonly Heap[],
+  last: Heap,
+  former: number,
+): readonly string[] {
+  const first = firstDays.reduce((one, other) => (sizeOf(one) > sizeOf(other) ? one : other))
+  const [before, after] = [sizeOf(first), sizeOf(last)]
   const grown = [...last].map(
     ([holder, bytes]) => [holder, bytes - (first.get(holder) ?? 0)] as const,
   )

@@ -4,7 +4,7 @@
 import { readFlags } from '../../bench/support/flags.ts'
 import { type Figures, figuresOf, growthOf, recordFiles } from './figures.ts'
 import { Fleet } from './fleet.ts'
-import { heapGrowthOf, heapOf } from './heap.ts'
+import { type Heap, heapGrowthOf, heapOf } from './heap.ts'
 
 /** Members remember a former one for a day, so tables are full only after these days. */
 const FIRST_DAYS = 3
@@ -45,14 +45,18 @@ async function play(kind: string): Promise<readonly string[]> {
     return figures
   }
   const first: Figures[] = []
-  for (let day = 1; day <= FIRST_DAYS; day++) first.push(await live(day))
-  const [heap, started] = [await heapOf(fleet.oldest), fleet.started]
+  const firstHeaps: Heap[] = []
+  for (let day = 1; day <= FIRST_DAYS; day++) {
+    first.push(await live(day))
+    firstHeaps.push(await heapOf(fleet.oldest))
+  }
+  const { started } = fleet
   for (let day = FIRST_DAYS + 1; day < days; day++) await live(day)
   const last = await live(days)
   const former = fleet.started - started
   const grown = [
     ...growthOf(first, last, former),
-    ...heapGrowthOf(heap, await heapOf(fleet.oldest), former),
+    ...heapGrowthOf(firstHeaps, await heapOf(fleet.oldest), former),
   ]
   await fleet.cluster.close()
   return [...fleet.failures, ...grown]
