@@ -79,7 +79,7 @@ async function awaitBeingFound(parts: StateReadyParts, left: () => Waiting): Pro
     if (timeoutMs < RECOUNT_MS) return
     await pause(parts.clock, RECOUNT_MS, signal)
     // Rejects after an abort, or if the node has ended.
-    await parts.joined({ signal })
+    await parts.joined(left())
   }
 }
 

@@ -137,6 +137,25 @@ describe('seeds', () => {
     expect(count).toBe(runs)
   })
 
+  test('that name only this node: state.ready keeps its time limit if the name is taken meanwhile', async () => {
+    const obstacle = { kind: 'name-taken', holder: there } as const
+    const machine = answering(({ kind }) => (kind === 'seeds' ? round('self') : undefined))
+    machine.rows.push({ ...row('a'), address: there })
+    const { node, clock, poke } = seeded(machine)
+    let code: unknown
+    node.state.ready({ required: true, timeoutMs: 1000 }).catch((error) => (code = error.code))
+    for (let turn = 0; turn < 12; turn++) {
+      if (turn === 4) {
+        const other = telling([{ kind: 'obstacle', obstacle }])
+        machine.step = (now, input) => other.step(now, input)
+        poke()
+      }
+      await settled()
+      clock.run(100)
+    }
+    expect(code).toBe('HEARSAY_TIMEOUT')
+  })
+
   test('that cannot be reached keep a node waiting, and are in the error', async () => {
     const far = ipv4(10, 0, 0, 9, 7946)
     const machine = answering(({ kind }) => (kind === 'seeds' ? round('refused', far) : undefined))
