@@ -117,8 +117,10 @@ export class Runtime {
     const limits = { ...MESSAGE_LIMITS, ...parts.limits }
     this.gate = new JoinGate({ clock, logger, limits, lateText: () => this.#lateText(undefined) })
     const onLinkLost = (name: string, isWatched: boolean) => {
-      if (isWatched) commands.tell({ kind: 'link-lost', name })
-      if (isWatched) this.#search.connectionLost(name)
+      if (isWatched) {
+        commands.tell({ kind: 'link-lost', name })
+        this.#search.connectionLost(name)
+      }
       this.coordination.connectionLost(name)
     }
     this.links = new Links({ ...parts, limits, onLinkLost, user: () => this.messenger })

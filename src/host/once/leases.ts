@@ -34,6 +34,8 @@ const JOIN_MS = 10_000
 const SETTLE_MS = 2000
 /** Locks rely on a check of the join for this time, since it costs a turn of the event loop. */
 const READY_MS = 100
+/** How often a call checks whether a new seed still waits to be found. */
+const SOUGHT_POLL_MS = 100
 /** How long a vote may stay undecided by default. */
 const DECIDE_MS = 60_000
 const WAITING_CALLS_MAX = 100_000
@@ -167,7 +169,7 @@ export class Leases {
     if (kind === 'lock' && clock.now() < this.#readyUntilMs) return
     const joinMs = kind === 'lock' ? timeoutMs || JOIN_MS : (timeoutMs ?? JOIN_MS)
     await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : joinMs })
-    while (this.#mayBeSought()) await this.pauses.pause(READY_MS, { signal })
+    while (this.#mayBeSought()) await this.pauses.pause(SOUGHT_POLL_MS, { signal })
     const restMs = roster.metMs + SETTLE_MS - clock.now()
     if (restMs > 0) await this.pauses.pause(restMs, { signal })
     this.pauses.throwIfEnded()
