@@ -11,6 +11,7 @@ import type {
   SharedMulti,
   SharedSet,
 } from './shared-kinds-api.ts'
+import type { StandardSchema } from './standard-schema.ts'
 
 export type * from './shared-kinds-api.ts'
 
@@ -152,9 +153,14 @@ export interface SlotExplanation {
 }
 
 /** How a shared map treats its values. All nodes must use the same codec. */
-export interface MapOptions<T> {
+export interface MapOptions<In, T = In> {
   /** Default `codecs.json()`. */
-  readonly codec?: Codec<T> | undefined
+  readonly codec?: Codec<In> | undefined
+  /**
+   * A synchronous Standard Schema validator, as from zod or valibot. A write that it refuses rejects with `HEARSAY_CONFIG`.
+   * A value of another node that it refuses counts as missing.
+   */
+  readonly schema?: StandardSchema<In, T> | undefined
   /** How long keys live unless a write says otherwise. Default: for ever. */
   readonly ttlMs?: number | undefined
 }
@@ -170,7 +176,13 @@ export interface SharedValues {
    * const flags = node.state.map<boolean>('flags')
    * await flags.set('sale', true)
    */
-  readonly map: <T = unknown>(name: string, options?: MapOptions<T>) => SharedMap<T>
+  readonly map: {
+    <In, T = In>(
+      name: string,
+      options: MapOptions<In, T> & { readonly schema: StandardSchema<In, T> },
+    ): SharedMap<In, T>
+    <T = unknown>(name: string, options?: MapOptions<T>): SharedMap<T>
+  }
   /**
    * Keys with values; values written at the same time stay side by side until the next write.
    * @example

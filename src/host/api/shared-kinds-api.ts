@@ -85,18 +85,21 @@ export interface MapWriteOptions extends OwnWriteOptions {
 
 /**
  * Keys that all nodes write; of two writes of a key the later one wins, by a hybrid logical clock.
+ * Writers give an `In`, and readers get a `T`; they differ if the schema transforms values.
  * @example
  * const flags = node.state.map<boolean>('flags')
  */
-export interface SharedMap<T> {
+export interface SharedMap<In, T = In> {
   readonly name: string
+  /** How many keys have a value that can be read. It decodes them all; `keys().length` is faster in a large map. */
+  readonly size: number
   /**
    * Sets a key. Rejects with `HEARSAY_TOO_LARGE`, `HEARSAY_NO_ROOM`, `HEARSAY_NOT_SHARING`, or `HEARSAY_CLOCK_AHEAD` if
    * this machine's clock is over a minute behind the latest write, or ahead of most members.
    * @example
    * await flags.set('sale', true, { ttlMs: 3_600_000 })
    */
-  readonly set: (key: string, value: T, options?: MapWriteOptions) => Promise<Written>
+  readonly set: (key: string, value: In, options?: MapWriteOptions) => Promise<Written>
   /**
    * Deletes a key, if it exists.
    * @example
@@ -112,7 +115,7 @@ export interface SharedMap<T> {
    */
   readonly update: (
     key: string,
-    next: (value: T | undefined) => T | undefined,
+    next: (value: T | undefined) => In | undefined,
     options?: MapWriteOptions,
   ) => Promise<Written>
   /**
@@ -148,6 +151,13 @@ export interface SharedMap<T> {
    * console.log(flags.keys().length) // 1
    */
   readonly keys: (prefix?: string) => readonly string[]
+  /**
+   * The values of `entries`, in the order of their keys.
+   * @example
+   * await flags.set('sale', true)
+   * console.log(flags.values()) // [ true ]
+   */
+  readonly values: (prefix?: string) => readonly T[]
   /**
    * Changes to loop over. Up to 10 000 keys wait for a slow loop; a `gap` says how many changes were dropped.
    * @example

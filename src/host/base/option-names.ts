@@ -26,7 +26,7 @@ const NAMES = {
   topic: ['codec', 'schema', 'receipts'],
   requestType: ['codec', 'schema', 'answer'],
   subscribe: ['signal', 'bufferSize'],
-  map: ['codec', 'ttlMs'],
+  map: ['codec', 'schema', 'ttlMs'],
   multi: ['codec'],
   custom: ['merge', 'validate', 'codec', 'samples'],
   'send or publish': MESSAGE,

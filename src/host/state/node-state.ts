@@ -14,6 +14,7 @@ import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
 import type { Part } from '../base/part.ts'
+import { MAP_READERS } from './map-readers.ts'
 import { OwnState } from './own-keys.ts'
 import { SharedState } from './shared.ts'
 import type { StateAsker } from './state-commands.ts'
@@ -95,6 +96,7 @@ function stateOf(
   return Object.freeze({
     ...{ own: keys, of, query, watch, stats, sync: parts.sync },
     ...{ map, multi, custom, set, counter, flag, max, min },
+    ...{ [MAP_READERS]: shared.readers },
     list: () => listShared(parts.reads),
     laggards: () => laggardsOf(parts.reads),
     explain: (name: string, key = '', kind: SharedKind = 'map') =>

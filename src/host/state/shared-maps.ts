@@ -30,8 +30,11 @@ import { type SharedParts, SharedSpace, type ValueOf, type View } from './shared
 
 type Keyed<C> = Exclude<C, { kind: 'gap' }>
 
-export interface CodedParts<T> extends SharedParts {
-  readonly codec: Codec<T>
+/** A codec whose schema may transform the values that it reads. */
+export type MapCodec<In, T> = Pick<Codec<In>, 'encode'> & Pick<Codec<T>, 'decode'>
+
+export interface CodedParts<In, T = In> extends SharedParts {
+  readonly codec: MapCodec<In, T>
   /** Takes the error of the codec, for each value that it cannot read. */
   readonly onUnreadable: (error: unknown) => void
 }
@@ -41,7 +44,10 @@ interface Box<T> {
   readonly value: T
 }
 
-function open<T>({ codec, onUnreadable }: CodedParts<T>, bytes: Uint8Array): Box<T> | undefined {
+function open<T>(
+  { codec, onUnreadable }: CodedParts<never, T>,
+  bytes: Uint8Array,
+): Box<T> | undefined {
   try {
     return { value: codec.decode(bytes) }
   } catch (error) {
@@ -57,20 +63,20 @@ const NOTHING_DONE: Written = { acked: 1, needed: 1 }
 
 // ---- the later write wins ---------------------------------------------------------------
 
-export interface MapParts<T> extends CodedParts<T> {
+export interface MapParts<In, T> extends CodedParts<In, T> {
   readonly ttlMs: Millis | undefined
   /** Unix time. */
   readonly unixMs: () => Millis
 }
 
-export function sharedMap<T>(parts: MapParts<T>, map: string): SharedMap<T> {
+export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap<In, T> {
   const { codec } = parts
   const space = new SharedSpace(parts, 'register', map)
   const entryOf = (key: string, register: ValueOf<'register'>, item: SharedItem) => {
     const box = open(parts, register.value)
     return box && Object.freeze({ key, value: box.value, ...metaOf(register, item) })
   }
-  const set = async (key: string, value: T, options: MapWriteOptions = {}) => {
+  const set = async (key: string, value: In, options: MapWriteOptions = {}) => {
     checkKey(key)
     const ttlMs = checkStateOptions(options).ttlMs ?? parts.ttlMs
     const endsMs = ttlMs === undefined ? undefined : Math.ceil(parts.unixMs() + ttlMs)
@@ -89,8 +95,16 @@ export function sharedMap<T>(parts: MapParts<T>, map: string): SharedMap<T> {
     const box = found && open(parts, found.value.value)
     return found && box && { box, ...found }
   }
+  const boxes = (prefix: string) => space.list(prefix, (_, { value }) => open(parts, value))
   return {
     name: map,
+    get size() {
+      return boxes('').length
+    },
+    values(prefix = '') {
+      checkText('prefix', prefix)
+      return boxes(prefix).map(({ value }) => value)
+    },
     set,
     get: (key) => read(key)?.box.value,
     async delete(key, options = {}) {

@@ -9,8 +9,16 @@ import { checkFunction, checkMapName, checkStateOptions, isObject } from '../bas
 import type { Clock } from '../base/clock.ts'
 import { checkedCodec, codecOf } from '../base/codecs.ts'
 import { checkNames } from '../base/option-names.ts'
+import { SchemaCodec } from '../messages/schema.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
-import { type CodedParts, sharedCustom, sharedMap, sharedMulti } from './shared-maps.ts'
+import { MapReaders } from './map-readers.ts'
+import {
+  type CodedParts,
+  type MapCodec,
+  sharedCustom,
+  sharedMap,
+  sharedMulti,
+} from './shared-maps.ts'
 import { type SharedParts, type SharedWrite, topicOf } from './shared-space.ts'
 import { sharedCounter, sharedExtreme, sharedFlag, sharedSet } from './shared-values.ts'
 import type { StateAsker } from './state-commands.ts'
@@ -28,6 +36,7 @@ export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
 export class SharedState implements SharedValues {
   readonly #parts: SharedStateParts
   readonly watchers: Watchers<SharedChange>
+  readonly readers = new MapReaders()
   readonly #shared: SharedParts
   readonly #rulesByMap = new Map<string, LawTrial>()
   /** Maps with a value that could not be read. Each one is logged once. */
@@ -40,27 +49,26 @@ export class SharedState implements SharedValues {
     this.#shared = { reads: parts.reads, watchers: this.watchers, write: this.#write }
   }
 
-  readonly map = <T>(name: string, options: MapOptions<T> = {}) => {
+  readonly map: SharedValues['map'] = <In, T>(name: string, options: MapOptions<In, T> = {}) => {
     checkMapName(name)
     const { ttlMs } = checkStateOptions(options)
     checkNames('map', options)
-    return sharedMap<T>(
-      { ttlMs, unixMs: this.#parts.unixMs, ...this.#coded(name, options.codec) },
-      name,
-    )
+    const codec = mapCodecOf(options)
+    this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
+    return sharedMap({ ttlMs, unixMs: this.#parts.unixMs, ...this.#coded(name, codec) }, name)
   }
 
   readonly multi = <T>(name: string, options: Pick<MapOptions<T>, 'codec'> = {}) => {
     checkMapName(name)
     checkNames('multi', options)
-    return sharedMulti<T>(this.#coded(name, options.codec), name)
+    return sharedMulti<T>(this.#coded(name, checkedCodec(codecOf(options.codec))), name)
   }
 
   readonly custom = <T>(name: string, options: CustomOptions<T>) => {
     checkMapName(name)
     checkFunction('merge', isObject(options) ? options.merge : options)
     checkNames('custom', options)
-    const coded = this.#coded(name, options.codec)
+    const coded = this.#coded(name, checkedCodec(codecOf(options.codec)))
     const rules = this.#rulesOf(name, options, coded.codec)
     const check = (bytes: Uint8Array, present: Uint8Array | undefined) => {
       rules.checkValue(bytes)
@@ -130,16 +138,26 @@ export class SharedState implements SharedValues {
   readonly #write = ({ options, ...put }: SharedWrite): Promise<Written> =>
     this.#parts.write({ kind: 'state-put', ...put }, options)
 
-  #coded<T>(map: string, codec: Codec<T> | undefined): CodedParts<T> {
+  #coded<In, T>(map: string, codec: MapCodec<In, T>): CodedParts<In, T> {
     const onUnreadable = (err: unknown) => {
       this.#unreadable++
       if (this.#unreadableMaps.has(map)) return
       this.#unreadableMaps.add(map)
       this.#parts.logger.warn({ map, err }, UNREADABLE)
     }
-    return { codec: checkedCodec(codecOf(codec)), onUnreadable, ...this.#shared }
+    return { codec, onUnreadable, ...this.#shared }
+  }
+}
+
+function mapCodecOf<In, T>({ codec, schema }: MapOptions<In, T>): MapCodec<In, T> {
+  // Without a schema, `T` is `In`.
+  if (schema === undefined) return checkedCodec(codecOf(codec)) as unknown as MapCodec<In, T>
+  const typed = new SchemaCodec(schema, codec as Codec<unknown> | undefined)
+  return {
+    encode: (value) => typed.encodeReadable(value),
+    decode: (bytes) => typed.decode(bytes) as T,
   }
 }
 
 const UNREADABLE =
-  'the codec of a shared map cannot read a value, which is missing here; give all nodes the same codec'
+  'the codec of a shared map cannot read a value, which is missing here; give all nodes the same codec and schema'

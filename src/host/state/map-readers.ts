@@ -1,0 +1,49 @@
+// Remembers how the application reads its shared maps. An agent in the same process can then refuse
+// a value that the application would take for missing.
+
+import { codecs } from '../base/codecs.ts'
+import { messageOf } from '../base/thrown.ts'
+
+/** The key of the readers in `node.state`. All copies of the package share the symbol. */
+export const MAP_READERS: unique symbol = Symbol.for('hearsay.mapReaders')
+
+const MAPS_MAX = 1000
+const READERS_MAX = 4
+
+type Decode = (bytes: Uint8Array) => unknown
+
+export class MapReaders {
+  readonly #readersByMap = new Map<string, Map<unknown, Decode>>()
+
+  /** `type` identifies the reader: its schema, or the function of its codec. */
+  add(map: string, type: unknown, decode: Decode): void {
+    // The agent itself reads every map as bytes.
+    if (type === codecs.bytes().decode) return
+    const readers = this.#readersByMap.get(map) ?? new Map()
+    if (readers.size < READERS_MAX) readers.set(type, decode)
+    if (this.#readersByMap.size < MAPS_MAX) this.#readersByMap.set(map, readers)
+  }
+
+  has(map: string): boolean {
+    return this.#readersByMap.has(map)
+  }
+
+  /** Why no reader of the map accepts these bytes; undefined if one does, or if there is none. */
+  problemOf(map: string, bytes: Uint8Array): string | undefined {
+    let problem: string | undefined
+    for (const decode of this.#readersByMap.get(map)?.values() ?? []) {
+      try {
+        decode(bytes)
+        return undefined
+      } catch (error) {
+        problem = messageOf(error)
+      }
+    }
+    return problem
+  }
+}
+
+/** Undefined for the state of an earlier release. */
+export function mapReadersOf(state: object): MapReaders | undefined {
+  return (state as { readonly [MAP_READERS]?: MapReaders })[MAP_READERS]
+}
