@@ -69,6 +69,10 @@ const HINT_BY_CODE = new Map<string, string>([
   ['HEARSAY_NO_SUCH_MEMBER', 'hearsay members lists the known members'],
   ['not-found', 'the agent may run an earlier release: update it, or ask another one with --addr'],
   ['no-such-key', NO_SUCH_KEY_HINT],
+  [
+    'unreadable',
+    `a JSON string needs quotes, such as '"off"'; to write it as it is, add --as text`,
+  ],
   ['HEARSAY_TIMEOUT', 'hearsay members lists the alive members'],
   ['HEARSAY_CLOCK_AHEAD', 'hearsay doctor checks the clocks'],
   ['no-such-element', 'hearsay kv members SET lists its elements'],

@@ -330,12 +330,12 @@ describe('shared maps', () => {
 
   test('--acks waits for other members, and exits with 5 on timeout', async () => {
     await using agent = await withKeys()
-    expect(await agent.ask('kv set k v --acks majority')).toMatchObject({
+    expect(await agent.ask('kv set k 0 --acks majority')).toMatchObject({
       exit: 0,
       err: 'set k, held by 2 members\n',
     })
-    expect((await agent.ask('kv set k v1 --acks all')).err).toBe('set k, held by 2 members\n')
-    const few = await agent.ask('kv set k v2 --acks 3')
+    expect((await agent.ask('kv set k 1 --acks all')).err).toBe('set k, held by 2 members\n')
+    const few = await agent.ask('kv set k 2 --acks 3')
     expect(few.exit).toBe(5)
     expect(few.err).toContain('2 of 3 members have acknowledged the write in time; it stays')
     expect((await agent.ask('kv set k v --own --acks 2')).exit).toBe(0)

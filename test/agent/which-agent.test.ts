@@ -24,15 +24,15 @@ const LATER_MS = Date.UTC(2100, 0, 1)
 
 test('a command that writes reports which of several agents it chose, beside its JSON', async () => {
   await using agent = await startAgent()
-  expect((await agent.ask('kv set k v')).err).toBe('set k\n')
+  expect((await agent.ask('kv set k 1')).err).toBe('set k\n')
   enterBeside(agent, 'bob', DEAD_URL, { startedMs: LATER_MS })
   const note =
     'note: asked ann, the first-started of your 2 agents on this machine; --addr NAME chooses another\n'
-  expect((await agent.ask('kv set k v')).err).toBe(`${note}set k\n`)
-  const { out, err } = await agent.ask('kv set k v -o json')
+  expect((await agent.ask('kv set k 1')).err).toBe(`${note}set k\n`)
+  const { out, err } = await agent.ask('kv set k 1 -o json')
   expect([JSON.parse(out).kind, err]).toEqual(['SharedWritten', note])
-  expect((await agent.ask('kv set k v --quiet')).err).toBe('')
-  expect((await agent.ask('kv set k v --addr ann')).err).toBe('set k\n')
+  expect((await agent.ask('kv set k 1 --quiet')).err).toBe('')
+  expect((await agent.ask('kv set k 1 --addr ann')).err).toBe('set k\n')
 })
 
 test('a command that reads reports its agent only on a terminal, and once', async () => {
@@ -46,7 +46,7 @@ test('a command that reads reports its agent only on a terminal, and once', asyn
 test('an agent that does not answer is skipped', async () => {
   await using agent = await startAgent()
   enterBeside(agent, 'bob', DEAD_URL)
-  const { exit, err } = await agent.ask('kv set k v')
+  const { exit, err } = await agent.ask('kv set k 1')
   const note = 'note: asked ann, as bob does not answer; --addr NAME chooses another\n'
   expect([exit, err]).toEqual([0, `${note}set k\n`])
   const named = await agent.ask('kv get k --addr bob')
@@ -70,7 +70,7 @@ test('if none of several agents answers, the error names all', async () => {
 test('an entry with the address of a later one is ignored', async () => {
   await using agent = await startAgent()
   enterBeside(agent, 'bob', agent.url)
-  const { exit, err } = await agent.ask('kv set k v')
+  const { exit, err } = await agent.ask('kv set k 1')
   expect([exit, err]).toEqual([0, 'set k\n'])
 })
 
@@ -80,5 +80,5 @@ test('a read passes over an agent that hangs, and a change names the others', as
   await once(hanging, 'listening')
   enterBeside(agent, 'bob', `http://127.0.0.1:${(hanging.address() as AddressInfo).port}`)
   expect((await agent.ask('members -o name')).out).toContain('ann')
-  expect((await agent.ask('kv set k v --timeout 100ms')).err).toContain('among bob and ann')
+  expect((await agent.ask('kv set k 1 --timeout 100ms')).err).toContain('among bob and ann')
 })

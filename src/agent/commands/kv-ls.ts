@@ -4,12 +4,13 @@ import type { AgentClient, Question } from '../client.ts'
 import { type RunCommand, textFlag } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import { LIST_MAX } from '../http/state-shapes.ts'
+import { isInternalMap } from '../internal-maps.ts'
 import { answerMs, syncQuery } from '../kv/acks.ts'
 import { type KvPlace, placeOf } from '../kv/key-scope.ts'
 import { ownKeysTable, sharedKeysTable } from '../terminal/keys-table.ts'
 import type { Printer } from '../terminal/printer.ts'
 import type { Table } from '../terminal/table.ts'
-import { plural, visible } from '../terminal/text.ts'
+import { listed, plural, visible } from '../terminal/text.ts'
 
 /** Lists keys. */
 export const kvLs: RunCommand = async (context) => {
@@ -24,12 +25,24 @@ export const kvLs: RunCommand = async (context) => {
   const client = context.agent()
   if (place.kind === 'map') {
     const list = await client.ask('sharedKeys', { param: place.map, ...question })
-    printList(list, sharedKeysTable(list.keys, list.at), context.print)
+    const isSaid = list.keys.length === 0 || context.flags.map === undefined
+    const where = isSaid ? await otherMapsText(client, place.map) : ''
+    printList(list, sharedKeysTable(list.keys, list.at), context.print, where)
   } else {
     const list = await ownKeysFrom(client, place, question)
     printList(list, ownKeysTable(list.keys, list.at), context.print)
   }
   return exits.done
+}
+
+/** Names the other maps that have keys, so that nobody takes one map for all. Empty if there is none. */
+async function otherMapsText(client: AgentClient, map: string): Promise<string> {
+  const { maps } = await client.ask('sharedMaps')
+  const others = maps
+    .filter(({ type, name }) => type === 'map' && name !== map && !isInternalMap(name))
+    .map(({ name, keys }) => `${visible(name)} (${keys})`)
+  if (others.length === 0) return ''
+  return ` in the map ${visible(map)}; --map NAME lists those of ${listed(others)}`
 }
 
 interface List {
@@ -38,7 +51,7 @@ interface List {
   readonly more: number
 }
 
-function printList(list: List, table: Table, print: Printer): void {
+function printList(list: List, table: Table, print: Printer, where = ''): void {
   const { kind, keys, more } = list
   print.answer({
     kind,
@@ -48,7 +61,7 @@ function printList(list: List, table: Table, print: Printer): void {
     text: () => {
       print.table(table)
       const rest = more === 0 ? '' : `, and ${more} more; give a prefix or a higher --limit`
-      print.talk(print.paintTalk('dim', `${plural(keys.length, 'key')}${rest}`))
+      print.talk(print.paintTalk('dim', `${plural(keys.length, 'key')}${where}${rest}`))
     },
   })
 }

@@ -1,5 +1,5 @@
 // `hearsay kv set KEY VALUE`: stores the exact bytes from the command line, a file or standard
-// input, up to the size limit.
+// input, up to the size limit. kv/readable.ts refuses those that an application could not read.
 
 import { isUtf8 } from 'node:buffer'
 import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
@@ -7,6 +7,7 @@ import { CommandError, codeOf, type Exit, exits } from '../contract.ts'
 import { TTL_MS_MAX, VALUE_BYTES_MAX } from '../http/state-shapes.ts'
 import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
 import { type KvPlace, writtenPlaceOf } from '../kv/key-scope.ts'
+import { judgeValue } from '../kv/readable.ts'
 import { readSmallBytes } from '../settings/bounded-file.ts'
 import { noteEncoding } from '../terminal/encoding-note.ts'
 import { pasted, plural, visible } from '../terminal/text.ts'
@@ -29,7 +30,8 @@ export const kvSet: RunCommand = async (context) => {
   }
   const value = await givenValue(context)
   noteEncoding(context.print, value)
-  checkType(value, textFlag(flags, 'as'))
+  const type = textFlag(flags, 'as')
+  checkType(value, type)
   if (flags.dryRun === true) {
     const line = `would set ${shown} to ${plural(value.length, 'byte')}`
     const body = { key, sizeBytes: value.length }
@@ -38,30 +40,38 @@ export const kvSet: RunCommand = async (context) => {
   }
   const ttl = ttlMs === undefined ? {} : { ttlMs: String(ttlMs) }
   const lease = flags.lease === true ? { lease: 'true' } : {}
-  return await write(context, place, { key, value, life: { ...ttl, ...lease } })
+  return await write(context, place, { key, value, type, life: { ...ttl, ...lease } })
 }
 
 interface Write {
   readonly key: string
   readonly value: Uint8Array
+  /** The value of `--as`. */
+  readonly type: string | undefined
   readonly life: { readonly ttlMs?: string; readonly lease?: string }
 }
 
 async function write(
   context: CommandContext,
   place: Extract<KvPlace, { kind: 'map' | 'own' }>,
-  { key, value: body, life }: Write,
+  { key, value: body, type, life }: Write,
 ): Promise<Exit> {
   const { print } = context
-  const query = { ...life, ...acksQuery(context) }
-  const question = { key, query, body, timeoutMs: answerMs(context) }
+  const acks = acksQuery(context)
   const client = context.agent()
+  const isJudged = place.kind === 'map' && type !== 'text' && type !== 'bytes'
+  const verdict = isJudged
+    ? await judgeValue(client, { map: place.map, key, value: body })
+    : undefined
+  const query = { ...life, ...acks, ...(verdict?.isCheckedByAgent ? { check: 'true' } : {}) }
+  const question = { key, query, body, timeoutMs: answerMs(context) }
   const done =
     place.kind === 'own'
       ? await client.ask('setOwnKey', question)
       : await client.ask('setSharedKey', { param: place.map, ...question })
   const text = () => print.talk(`set ${visible(key)}${ackText(done)}`)
   print.answer({ kind: done.kind, body: done, names: [key], text })
+  if (verdict?.note !== undefined) print.talk(verdict.note)
   return exitOfAcks(done)
 }
 

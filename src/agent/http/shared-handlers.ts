@@ -3,6 +3,7 @@
 
 import type { SharedExtreme, SharedMap, Written } from '../../host/api/shared-kinds-api.ts'
 import { codecs } from '../../host/base/codecs.ts'
+import { mapReadersOf } from '../../host/state/map-readers.ts'
 import { singleKinds } from '../choices.ts'
 import { apiVersion } from '../contract.ts'
 import { timestamp } from '../terminal/time.ts'
@@ -41,6 +42,7 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
       seenBy: agent.node.name,
       map: param,
       keys: items.flatMap((key) => entryOf(map, key) ?? []).map(listedSharedKeyJson),
+      ...(mapReadersOf(agent.node.state)?.has(param) ? { opened: true } : {}),
       more,
     }
   },
@@ -52,8 +54,10 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
     return sharedKeyJson(param, entry)
   },
 
-  setSharedKey: async ({ agent, param, key, query, body }) =>
-    writtenJson(param, key, await mapOf(agent, param).set(key, body, query)),
+  setSharedKey: async ({ agent, param, key, query: { check, ...options }, body }) => {
+    if (check === true) checkReadable(agent, param, body)
+    return writtenJson(param, key, await mapOf(agent, param).set(key, body, options))
+  },
 
   deleteSharedKey: async ({ agent, param, key, query }) => {
     const map = mapOf(agent, param)
@@ -170,6 +174,13 @@ function checkedValue({ name, key = '', type = 'map' }: ExplainQuery) {
 
 function mapOf({ node }: AgentSide, name: string): SharedMap<Uint8Array> {
   return node.state.map(name, { codec: codecs.bytes() })
+}
+
+function checkReadable({ node }: AgentSide, map: string, value: Uint8Array): void {
+  const problem = mapReadersOf(node.state)?.problemOf(map, value)
+  if (problem === undefined) return
+  const message = `the map ${JSON.stringify(map)} of ${node.name} cannot read this value: ${problem}`
+  throw new Refused(refuse(400, 'unreadable', message))
 }
 
 function writtenJson(map: string, key: string, { acked, needed }: Written) {

@@ -59,7 +59,7 @@ export const sharedRoutes = {
     query: sharedWriteQuery,
     body: 'value',
     answer: { kind: 'json', shape: shapes.sharedWritten },
-    errors: WRITES,
+    errors: ['unreadable', ...WRITES],
   },
   deleteSharedKey: {
     method: 'DELETE',

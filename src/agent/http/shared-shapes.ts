@@ -47,6 +47,8 @@ export const sharedKeyList = v.object({
   seenBy: text,
   map: text,
   keys: v.array(listedSharedKey),
+  /** The application of this agent has opened the map, so a write with `check` is tried with its codec. */
+  opened: v.optional(v.literal(true)),
   /** Number of further keys beyond the limit. */
   more: count,
 })

@@ -222,6 +222,15 @@ export const sharedWriteQuery = v.object({
       v.description('with `true` readers see the key only while the agent is alive'),
     ),
   ),
+  check: v.optional(
+    v.pipe(
+      v.picklist(['true', 'false'], 'true or false expected'),
+      v.transform((text) => text === 'true'),
+      v.description(
+        'with `true` an agent inside an application refuses a value that its map cannot read',
+      ),
+    ),
+  ),
   ...acks,
 })
 

@@ -58,8 +58,13 @@ export const kvRows: readonly CommandRow[] = [
   {
     name: 'kv ls',
     args: '[prefix]',
-    summary: 'list all keys, or those with a prefix',
-    examples: ['hearsay kv ls', 'hearsay kv ls svc/ --nodes', 'hearsay kv ls --node web-2 -o name'],
+    summary: 'list the keys of one map, kv by default, or those with a prefix',
+    examples: [
+      'hearsay kv ls',
+      'hearsay kv ls --map flags',
+      'hearsay kv ls svc/ --nodes',
+      'hearsay kv ls --node web-2 -o name',
+    ],
     flags: [
       map,
       own,
@@ -93,9 +98,10 @@ export const kvRows: readonly CommandRow[] = [
     summary: 'set a key; a value of - is read from standard input',
     examples: [
       'hearsay kv set limit 100 --acks majority',
+      `hearsay kv set sale '"off"' --map flags`,
       'hearsay kv set flags --map cfg --as json --file flags.json',
       'date | hearsay kv set seen - --own --ttl 30s',
-      'hearsay kv set leader web-1 --lease',
+      'hearsay kv set leader web-1 --as text --lease',
     ],
     flags: [
       map,
@@ -104,7 +110,7 @@ export const kvRows: readonly CommandRow[] = [
       { flags: '--file <file>', help: 'read the value from this file' },
       {
         flags: '--as <type>',
-        help: 'reject a value that is not of this type',
+        help: 'reject a value that is not of this type; maps read JSON by default, so text and bytes also confirm that the map has such a codec',
         choices: ['json', 'text', 'bytes'],
       },
       { flags: '--ttl <duration>', help: 'expire the key after this time, such as 30s or 2h' },

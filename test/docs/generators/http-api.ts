@@ -85,7 +85,7 @@ Send the token in the header \`Authorization: Bearer TOKEN\`. The agent creates 
 | \`Host\` is \`127.0.0.1\`, \`localhost\` or \`[::1]\` with the port, the address on which the API listens, or a value of \`--http-name\`. An agent that listens beyond loopback also accepts any IP address. | 421 \`wrong-host\` |
 | \`Origin\`, if sent, is the agent's own, and \`Sec-Fetch-Site\` is \`same-origin\` or \`none\`. There are no CORS headers, so pages of other origins can neither read nor change anything. | 403 \`cross-origin\`, \`cross-site\` |
 | The request has the token, if the route needs it. | 401 \`token\` |
-| Names in paths are percent-encoded UTF-8: the key \`flags/new ui\` is \`flags%2Fnew%20ui\`. \`.\` and \`..\` are not allowed. | 400 \`bad-request\` |
+| Names in paths are percent-encoded UTF-8: the key \`flags/new ui\` is \`flags%2Fnew%20ui\`. \`.\` and \`..\` are not allowed. | 400 \`bad-request\`, \`unreadable\` |
 | The path exists. | 404 \`not-found\` |
 | The route supports the method. \`Allow\` lists the supported ones. | 405 \`bad-method\` |
 | POST, PUT and DELETE have \`Content-Type: application/json\`. PUT and DELETE may omit it, and a PUT of a value may have the types below. There is no \`Content-Encoding\`. | 415 \`media-type\` |
