@@ -36,7 +36,7 @@ const NAMES = {
   once: ['wait', 'leaseMs', ...CLAIM],
   singleton: ['quorum', 'leaseMs', 'tags'],
   lock: ['quorum', 'leaseMs', 'timeoutMs', 'signal'],
-  runOnce: ['quorum', 'noOverlap', 'takeOver', 'leaseMs', 'onSkip'],
+  runOnce: ['quorum', 'noOverlap', 'takeOver', 'leaseMs', 'onSkip', 'withSignal'],
 } as const satisfies Readonly<Record<string, readonly string[]>>
 
 /**
