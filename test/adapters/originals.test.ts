@@ -1,8 +1,8 @@
-// Each adapter beside the Redis package that it replaces, and beside the last release. The programs
+// Each adapter beside the Redis package that it replaces, and beside earlier releases. The programs
 // have their own tests, since they import hearsay and the packages as the project of a user does.
 
 import { spawnSync } from 'node:child_process'
-import { cpSync } from 'node:fs'
+import { cpSync, rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { buildRelease, RELEASES } from '../interop/support/earlier-release.ts'
 import { IS_OLDEST, PROJECT } from './support/project.ts'
@@ -27,11 +27,12 @@ test.skipIf(IS_OLDEST).each(['1', '3'])("MQEmitter's own tests pass over %s node
   expectToPass('mqemitter', count)
 })
 
-// That release needs newer packages.
-test.skipIf(IS_OLDEST)(
-  'the adapters exchange messages with those of the last release',
-  async () => {
-    const dist = await buildRelease(RELEASES[1])
+// Those releases need newer packages.
+test.skipIf(IS_OLDEST).each([RELEASES[1], RELEASES[3]])(
+  'the adapters exchange messages with those of release %s',
+  async (release) => {
+    const dist = await buildRelease(release)
+    rmSync(`${PROJECT}/node_modules/released`, { recursive: true, force: true })
     for (const name of ['package.json', 'dist']) {
       cpSync(`${dist}/../${name}`, `${PROJECT}/node_modules/released/${name}`, { recursive: true })
     }

@@ -1,4 +1,4 @@
-// Members of 0.3.0 and of this version act as witnesses for each other, and take each other's reports.
+// Members of 0.3.0 or later and of this version act as witnesses for each other, and take each other's reports.
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
@@ -8,29 +8,33 @@ import { until } from './support/waiting.ts'
 
 const FAMILY = 121
 
-test('a kill in a mixed cluster is known before any suspicion could end', async () => {
-  const [earlier, today] = [await buildRelease(RELEASES[2]), await buildToday()]
-  const addressOf = (at: number) => `${loopback(FAMILY, at + 1)}:7946`
-  const members = [earlier, today, earlier, today].map(
-    (dist, at) =>
-      new ReleaseMember(dist, {
-        name: `m${at}`,
-        bind: addressOf(at),
-        label: 'mixed',
-        join: [addressOf(0)],
-      }),
-  )
-  onTestFinished(async () => void (await Promise.all(members.map((member) => member.kill()))))
-  for (const member of members) {
-    const seesAll = async () => ((await member.ask('alive')) as string[]).length === 4
-    await until(`${member.name} sees all`, seesAll, 20_000)
-  }
-  for (const killed of [['m3'], ['m3', 'm2']]) {
-    // Neighbours connect shortly after each change.
-    await sleep(1500)
-    await members.pop()?.kill()
-    const failed = () => members.map((one) => one.events('member-failed').map(({ name }) => name))
-    await until('all know', () => failed().every(({ length }) => length >= killed.length), 1900)
-    expect(failed()).toEqual(members.map(() => killed))
-  }
-}, 180_000)
+test.each(RELEASES.slice(2))(
+  'a kill beside release %s is known before any suspicion could end',
+  { timeout: 180_000 },
+  async (release) => {
+    const [earlier, today] = [await buildRelease(release), await buildToday()]
+    const addressOf = (at: number) => `${loopback(FAMILY, at + 1)}:7946`
+    const members = [earlier, today, earlier, today].map(
+      (dist, at) =>
+        new ReleaseMember(dist, {
+          name: `m${at}`,
+          bind: addressOf(at),
+          label: 'mixed',
+          join: [addressOf(0)],
+        }),
+    )
+    onTestFinished(async () => void (await Promise.all(members.map((member) => member.kill()))))
+    for (const member of members) {
+      const seesAll = async () => ((await member.ask('alive')) as string[]).length === 4
+      await until(`${member.name} sees all`, seesAll, 20_000)
+    }
+    for (const killed of [['m3'], ['m3', 'm2']]) {
+      // Neighbours connect shortly after each change.
+      await sleep(1500)
+      await members.pop()?.kill()
+      const failed = () => members.map((one) => one.events('member-failed').map(({ name }) => name))
+      await until('all know', () => failed().every(({ length }) => length >= killed.length), 1900)
+      expect(failed()).toEqual(members.map(() => killed))
+    }
+  },
+)

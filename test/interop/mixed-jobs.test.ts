@@ -1,4 +1,4 @@
-// Jobs, locks and counts of rate limits during a rolling update from releases 0.2 and 0.3, as real processes.
+// Jobs, locks and counts of rate limits during a rolling update from each release since 0.2, as real processes.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
@@ -68,7 +68,7 @@ async function checkRound(): Promise<void> {
 const told = (kind: string) =>
   started.flatMap((member) => member.events(kind)).map(({ name }) => name)
 
-describe.each([RELEASES[1], RELEASES[2]])('beside release %s', (release) => {
+describe.each(RELEASES.slice(1))('beside release %s', (release) => {
   beforeAll(async () => {
     dists.old = await buildRelease(release)
     dists.new ||= await buildToday()

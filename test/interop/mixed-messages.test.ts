@@ -1,4 +1,4 @@
-// Tests messages between a member of the first release with links and one of this version, as processes
+// Tests messages between a member of an earlier release and one of this version, as processes
 // with real sockets: every kind of message, in both directions, before and after restarts.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -6,14 +6,15 @@ import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/ear
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
-const [, RELEASED] = RELEASES
+const [, FIRST_WITH_LINKS, , LAST] = RELEASES
 const SIDES = ['old', 'new'] as const
 type Side = (typeof SIDES)[number]
 
 const KEY = Buffer.alloc(32, 7).toString('base64')
 const CLUSTERS = [
-  { title: 'without a key', family: 100, options: {} },
-  { title: 'with a key', family: 101, options: { keyring: [KEY] } },
+  { release: FIRST_WITH_LINKS, title: 'without a key', family: 100, options: {} },
+  { release: FIRST_WITH_LINKS, title: 'with a key', family: 101, options: { keyring: [KEY] } },
+  { release: LAST, title: 'with a key', family: 102, options: { keyring: [KEY] } },
 ]
 
 /** A killed member returns before the other one detects its failure. `first` sends first, so it dials. */
@@ -35,15 +36,17 @@ const lastingTopic = (side: Side) => `for ${side}`
 const otherThan = (side: Side): Side => (side === 'old' ? 'new' : 'old')
 /** Keeps the output of a failure readable. */
 const shorten = (text: string) => text.replace(LARGE, '(large)')
-const dists = { old: '', new: '' }
+let today = ''
 
 /** One member of each side. */
 class Pair {
   readonly #members = new Map<Side, ReleaseMember>()
   readonly #family: number
   readonly #options: object
+  readonly #release: string
 
-  constructor(family: number, options: object) {
+  constructor({ release, family, options }: (typeof CLUSTERS)[number]) {
+    this.#release = release
     this.#family = family
     this.#options = options
   }
@@ -52,7 +55,8 @@ class Pair {
     const place = (one: Side) => `${loopback(this.#family, SIDES.indexOf(one) + 1)}:7946`
     const join = [...this.#members.keys()].map(place)
     const options = { name: side, bind: place(side), join, ...this.#options }
-    this.#members.set(side, new ReleaseMember(dists[side], options))
+    const dist = side === 'old' ? await buildRelease(this.#release) : today
+    this.#members.set(side, new ReleaseMember(dist, options))
     for (const member of this.#members.values()) {
       const seesAll = async () => ((await member.ask('alive')) as string[]).length > join.length
       await until(`${member.name} sees all members`, seesAll, 20_000)
@@ -219,37 +223,35 @@ function testTypes(pair: Pair): void {
 }
 
 beforeAll(async () => {
-  dists.old = await buildRelease(RELEASED)
-  dists.new = await buildToday()
+  for (const { release } of CLUSTERS) await buildRelease(release)
+  today = await buildToday()
 }, 300_000)
 
-describe.concurrent.each(CLUSTERS)(
-  `${RELEASED} (old) and this version (new), $title`,
-  (cluster) => {
-    const pair = new Pair(cluster.family, cluster.options)
-    beforeAll(async () => {
-      for (const side of SIDES) await pair.start(side)
-    })
-    afterAll(async () => {
-      for (const side of SIDES) await pair.end(side, 'kill')
-    })
+describe.concurrent.each(CLUSTERS)('$release (old) and this version (new), $title', (cluster) => {
+  const pair = new Pair(cluster)
+  beforeAll(async () => {
+    for (const side of SIDES) await pair.start(side)
+  })
+  afterAll(async () => {
+    for (const side of SIDES) await pair.end(side, 'kill')
+  })
 
+  if (cluster.release === FIRST_WITH_LINKS)
     describe('types, headers and codes', { concurrent: false }, () => testTypes(pair))
 
-    describe.each(STAGES)('$stage', { concurrent: false }, (step) => {
-      beforeAll(async () => {
-        if (!('restart' in step)) return
-        const [side, how] = step.restart
-        await pair.end(side, how)
-        await pair.start(side)
-      })
-
-      describe.each([step.first, otherThan(step.first)])('from %s', (from) => {
-        const exchange = { pair, from, to: otherThan(from), name: `${from} ${step.stage}` }
-        testChannelsAndEvents(exchange)
-        testRequests(exchange)
-        testTopics(exchange)
-      })
+  describe.each(STAGES)('$stage', { concurrent: false }, (step) => {
+    beforeAll(async () => {
+      if (!('restart' in step)) return
+      const [side, how] = step.restart
+      await pair.end(side, how)
+      await pair.start(side)
     })
-  },
-)
+
+    describe.each([step.first, otherThan(step.first)])('from %s', (from) => {
+      const exchange = { pair, from, to: otherThan(from), name: `${from} ${step.stage}` }
+      testChannelsAndEvents(exchange)
+      testRequests(exchange)
+      testTopics(exchange)
+    })
+  })
+})

@@ -8,7 +8,7 @@ import { until } from './support/waiting.ts'
 
 const TEXTS = ['one', 'x'.repeat(100_000), 'three']
 
-test.each([1, 2] as const)(
+test.each([1, 2, 3] as const)(
   'topics work in both directions beside release number %i, also after restarts',
   async (release) => {
     const dists = { old: await buildRelease(RELEASES[release]), new: await buildToday() }
@@ -64,8 +64,8 @@ test.each([1, 2] as const)(
 test('a wide topic leaves the tree while a member of an earlier release is there, in order and without a gap', async () => {
   const dist = await buildRelease(RELEASES[2])
   const place = (at: number) => ({
-    bind: `${loopback(153, at)}:7946`,
-    join: `${loopback(153, 1)}:7946`,
+    bind: `${loopback(150, at)}:7946`,
+    join: `${loopback(150, 1)}:7946`,
   })
   const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
   const start = async (at: number) => {

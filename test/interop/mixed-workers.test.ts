@@ -1,4 +1,4 @@
-// Tests workers that only dial out beside release 0.3.0, as processes with real sockets. Each worker
+// Tests workers that only dial out beside each release since 0.3.0, as processes with real sockets. Each worker
 // advertises an address at which nothing listens.
 
 import { afterEach, beforeAll, expect, test } from 'vitest'
@@ -27,39 +27,45 @@ async function untilAll(
 const logOf = (member: ReleaseMember) => member.complaints().join('\n')
 
 beforeAll(async () => {
-  dists.old = await buildRelease(RELEASES[2])
+  for (const release of RELEASES.slice(2)) await buildRelease(release)
   dists.new = await buildToday()
 }, 300_000)
 
 afterEach(() => Promise.all(members.splice(0).map((member) => member.kill())))
 
-test('servers and workers of both releases exchange requests, events and values', async () => {
-  const servers = [start('old', 'old-server'), start('new', 'new-server')] as const
-  await servers[0].ask('alive')
-  const workers = [
-    start('old', 'old-worker', { outboundOnly: true, advertise: place(101) }),
-    start('new', 'new-worker', { outboundOnly: true, advertise: place(102) }),
-    start('new', 'unaware-worker', { advertise: place(103) }),
-  ] as const
-  await untilAll('sees all', async (one) => ((await one.ask('alive')) as string[]).length === 5)
-  await until('the worker notices', () => logOf(workers[2]).includes('cannot connect'), 20_000)
-  for (const worker of workers) {
-    for (const server of servers) {
-      expect(await server.ask('request', worker.name, 'echo', ['x'])).toHaveLength(1)
-      expect(await worker.ask('request', server.name, 'echo', ['x'])).toHaveLength(1)
+test.each(RELEASES.slice(2))(
+  'servers and workers of %s and of this version exchange requests, events and values',
+  async (release) => {
+    dists.old = await buildRelease(release)
+    const servers = [start('old', 'old-server'), start('new', 'new-server')] as const
+    await servers[0].ask('alive')
+    const workers = [
+      start('old', 'old-worker', { outboundOnly: true, advertise: place(101) }),
+      start('new', 'new-worker', { outboundOnly: true, advertise: place(102) }),
+      start('new', 'unaware-worker', { advertise: place(103) }),
+    ] as const
+    await untilAll('sees all', async (one) => ((await one.ask('alive')) as string[]).length === 5)
+    await until('the worker notices', () => logOf(workers[2]).includes('cannot connect'), 20_000)
+    for (const worker of workers) {
+      for (const server of servers) {
+        expect(await server.ask('request', worker.name, 'echo', ['x'])).toHaveLength(1)
+        expect(await worker.ask('request', server.name, 'echo', ['x'])).toHaveLength(1)
+      }
     }
-  }
-  for (const member of members) {
-    await member.ask('broadcast', 'small', 'x')
-    await member.ask('broadcast', 'large', 'x'.repeat(5000))
-    await member.ask('add', 1)
-  }
-  await untilAll('has all events', (member) => member.events('user').length === 10)
-  await untilAll('has all values', async (member) => (await member.ask('count')) === 5)
-  expect(members.flatMap((member) => member.events('member-failed'))).toEqual([])
-  expect(logOf(servers[1])).toContain('this worker runs an earlier release')
-  expect(logOf(workers[1])).toContain('this member runs an earlier release')
-}, 120_000)
+    for (const member of members) {
+      await member.ask('broadcast', 'small', 'x')
+      await member.ask('broadcast', 'large', 'x'.repeat(5000))
+      await member.ask('add', 1)
+    }
+    await untilAll('has all events', (member) => member.events('user').length === 10)
+    await untilAll('has all values', async (member) => (await member.ask('count')) === 5)
+    expect(members.flatMap((member) => member.events('member-failed'))).toEqual([])
+    const lacksWorkers = release === RELEASES[2]
+    expect(logOf(servers[1]).includes('this worker runs an earlier release')).toBe(lacksWorkers)
+    expect(logOf(workers[1]).includes('this member runs an earlier release')).toBe(lacksWorkers)
+  },
+  120_000,
+)
 
 test('all logs name two workers with one address', async () => {
   await start('new', 'server').ask('alive')

@@ -12,7 +12,7 @@ const TSC = join(ROOT, 'node_modules', '.bin', 'tsc')
 const MEMBER = fileURLToPath(new URL('./member.mjs', import.meta.url))
 
 /** The commits that were released, oldest first. */
-export const RELEASES = ['32a68c5', '2948638', '2e9a36f'] as const
+export const RELEASES = ['32a68c5', '2948638', '2e9a36f', '2717ceb'] as const
 
 /** The built package of today. */
 export const TODAY = join(ROOT, 'dist')
