@@ -253,6 +253,30 @@ export const stateCases: readonly Case[] = [
   },
   {
     id: 'I11',
+    what: 'a lost write, unless a second process with the name of the reader acknowledged it',
+    valid: [
+      [0, 'a', starts('a')],
+      [0, 'b', starts('b')],
+      [1, 'impostor', starts('b')],
+      [2, 'a', asks(1, { kind: 'state-set', key: 'k', value: new Uint8Array(), acks: MOST })],
+      [2, 'a', shows('a', 1, 'set', 'k', 2)],
+      [2, 'a', holds('a', 1, 2, 0)],
+      [3, 'impostor', { kind: 'stopped' }],
+      [4, 'a', ends(1, { kind: 'acknowledged', acked: 2, needed: 2 })],
+      [5, 'b', asks(2, { kind: 'state-sync', peers: 'majority', timeoutMs: 1 })],
+      [6, 'b', ends(2, { kind: 'synced', synced: 0, needed: 1 })],
+    ],
+    modified: [
+      [7, 'a', asks(3, { kind: 'state-set', key: 'k', value: new Uint8Array(), acks: MOST })],
+      [7, 'a', shows('a', 1, 'set', 'k', 3)],
+      [7, 'a', holds('a', 1, 3, 0)],
+      [8, 'a', ends(3, { kind: 'acknowledged', acked: 2, needed: 2 })],
+      [9, 'b', asks(4, { kind: 'state-sync', peers: 'majority', timeoutMs: 1 })],
+      [10, 'b', ends(4, { kind: 'synced', synced: 0, needed: 1 })],
+    ],
+  },
+  {
+    id: 'I11',
     what: 'a majority that is none',
     valid: [
       [0, 'a', starts('a')],

@@ -2,6 +2,7 @@
 // before, because two majorities have a member in common. Members are counted by name: all that
 // ever ran and have not left. Each start, leave or removal begins a new epoch, and only writes and
 // reads of one epoch are compared, since a restarted member may have lost what it had acknowledged.
+// So does the end of one of two processes with the same name: the other lacks what it acknowledged.
 // The checker also verifies that a reported majority really is one: more than half of the members, or half
 // of four or more after a wait for the others. Such a half lacks the oldest writer, and overlaps every other.
 
@@ -100,8 +101,11 @@ export class MajoritiesOverlap implements Checker {
   #end(observer: string): void {
     const name = this.#nameByObserver.get(observer)
     this.#nameByObserver.delete(observer)
+    const hasLeft = this.#leaving.delete(observer)
+    if (name === undefined) return
+    if ([...this.#nameByObserver.values()].includes(name)) return this.#beginEpoch()
     // A member that has left no longer counts for a majority; a crashed one may come back.
-    if (name === undefined || !this.#leaving.delete(observer)) return
+    if (!hasLeft) return
     this.#names.delete(name)
     this.#beginEpoch()
   }
