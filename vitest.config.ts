@@ -25,6 +25,7 @@ const VIRTUAL = testsIn(
 const ISOLATED = [
   'test/agent/{serve-agent,state-folder}.test.ts',
   'test/docs/{api-examples,examples,programs}.test.ts',
+  'test/host/budget-costs.test.ts',
   'test/host/log/{logging,standard-error}.test.ts',
   'test/node/{async-context,system-errors}.test.ts',
 ]

@@ -3,6 +3,7 @@
 export type * from './api/node-api.ts'
 export type { BindContext } from './async/listeners.ts'
 export { isObject, show, tagProblem } from './base/arguments.ts'
+export { Budget } from './base/budget.ts'
 export { type Alarm, type Clock, realClock } from './base/clock.ts'
 export { codecs } from './base/codecs.ts'
 export { unknownOption } from './base/option-names.ts'

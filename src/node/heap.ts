@@ -1,37 +1,39 @@
-// Tells whether the heap of this process is nearly full. Each queue has a limit of its own, but those of
-// several stalled members together can exceed a small heap.
+// Sizes the budget of hearsay's tables from the limit of the heap. All nodes of a thread share it.
+
+import { Budget } from '../host/index.ts'
 
 const MIB = 1_048_576
-const FREE_SHARE_MIN = 0.25
-const FREE_BYTES_ENOUGH = 256 * MIB
-/** V8's limit includes the young generation, which takes about this much by default. */
+const BUDGET_SHARE = 0.5
+/** V8's limit includes the young generation: three semi-spaces, which take about this much by default. */
+const SEMI_SPACES = 3
 const YOUNG_SHARE = 0.15
 const YOUNG_BYTES_MAX = 192 * MIB
-const CALLS_PER_READING = 128
 
-/** Returns the test. Garbage counts as used, and V8 collects it more often as the heap fills. */
-export function heapTest(): () => boolean {
-  // Bun has no such limit, and walks its whole heap for the statistics.
-  if (process.versions.bun !== undefined) return () => false
-  let calls = 0
-  let isFull = false
-  let fullBytes: number | undefined
-  return () => {
-    if (!isFull && ++calls % CALLS_PER_READING !== 0) return false
-    const heap = process.getBuiltinModule('node:v8').getHeapStatistics()
-    fullBytes ??= fullBytesOf(
-      heap.heap_size_limit,
-      `${process.env.NODE_OPTIONS} ${process.execArgv}`,
-    )
-    isFull = heap.used_heap_size > fullBytes
-    return isFull
-  }
+let shared: Budget | undefined
+
+/** A part of the budget for one node, which closes it at its end. */
+export function nodeBudget(): Budget {
+  // Bun has no limit of the heap.
+  shared ??= new Budget(process.versions.bun ? undefined : BUDGET_SHARE * readOldBytes())
+  return shared.part()
 }
 
-/** The use from which a heap counts as full. */
-export function fullBytesOf(limitBytes: number, flags: string): number {
-  const givenMib = Number([...flags.matchAll(/--max.old.space.size=(\d+)/g)].at(-1)?.[1])
-  const youngBytes = Math.min(YOUNG_BYTES_MAX, limitBytes * YOUNG_SHARE)
-  const oldBytes = givenMib > 0 ? Math.min(givenMib * MIB, limitBytes) : limitBytes - youngBytes
-  return oldBytes - Math.min(FREE_BYTES_ENOUGH, oldBytes * FREE_SHARE_MIN)
+function readOldBytes(): number {
+  const { heap_size_limit } = process.getBuiltinModule('node:v8').getHeapStatistics()
+  const { maxOldGenerationSizeMb } = process.getBuiltinModule('node:worker_threads').resourceLimits
+  const flags = `${process.env.NODE_OPTIONS} ${process.execArgv}`
+  return Math.min(oldBytesOf(heap_size_limit, flags), (maxOldGenerationSizeMb ?? Infinity) * MIB)
 }
+
+/** The size of the old generation, which holds all that lives long. V8 tells only the sum of both. */
+export function oldBytesOf(limitBytes: number, flags: string): number {
+  const oldMib = flagOf(flags, /-max.old.space.size=(\d+)/g)
+  if (oldMib > 0) return Math.min(oldMib * MIB, limitBytes)
+  // V8 rounds a semi-space up to a power of two.
+  const semiMib = 2 ** Math.ceil(Math.log2(flagOf(flags, /-max.semi.space.size=(\d+)/g)))
+  const youngBytes = SEMI_SPACES * semiMib * MIB
+  if (youngBytes > 0 && youngBytes < limitBytes) return limitBytes - youngBytes
+  return limitBytes - Math.min(YOUNG_BYTES_MAX, limitBytes * YOUNG_SHARE)
+}
+
+const flagOf = (flags: string, pattern: RegExp) => Number([...flags.matchAll(pattern)].at(-1)?.[1])

@@ -33,7 +33,7 @@ import { findAddress } from './address-watch.ts'
 import { NodeCipher, nonceSource } from './cipher.ts'
 import { openDataFolder } from './data-folder.ts'
 import { defaultName } from './default-name.ts'
-import { heapTest } from './heap.ts'
+import { nodeBudget } from './heap.ts'
 import { readKeyText } from './key-text.ts'
 import { type Plan, readOptions } from './options.ts'
 import { seedResolver } from './resolve.ts'
@@ -137,6 +137,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
     logMissingSeeds(plan, logger)
     const isDevelopment = process.env.NODE_ENV !== 'production'
     const readKey = readKeyText
+    const budget = nodeBudget()
     const parts = {
       ...plan,
       readKey,
@@ -147,12 +148,14 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
       resolve,
       told,
       bindContext,
-      limits: { isHeapFull: heapTest() },
+      limits: { budget },
       opened,
     }
     // Changes of members are normal events, so they are no warnings on standard error.
     const logsMembers = isObject(plan.logger)
-    return startNode({ ...parts, logger, logsMembers, isDevelopment, record: extras.record })
+    const node = startNode({ ...parts, logger, logsMembers, isDevelopment, record: extras.record })
+    void node.closed.then(() => budget.close())
+    return node
   } catch (error) {
     await transport.shutdown()
     throw error

@@ -8,6 +8,7 @@
 
 import type { Message } from '../api/messages-api.ts'
 import type { Settle } from '../async/waiting.ts'
+import { COST_BYTES } from '../base/budget.ts'
 import type { Alarm } from '../base/clock.ts'
 import { payloadBytes, payloadText } from '../base/payload.ts'
 import { QueueSize } from '../links/limits.ts'
@@ -58,7 +59,11 @@ export class LargeEvents {
         this.#foundById.get(id)?.(payload)
       },
     })
-    this.#waitingSize = new QueueSize(limits, 'members to fetch earlier large events')
+    this.#waitingSize = new QueueSize(
+      limits,
+      'members to fetch earlier large events',
+      COST_BYTES.call,
+    )
     this.#alarm = clock.alarm(() => this.#storeWaiting())
     this.#nextId = idSource(clock)
     requests.onFetch(HOLDS, async ({ text }) =>

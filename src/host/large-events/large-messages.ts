@@ -131,7 +131,8 @@ export class LargeMessages {
     const session = links.sessionWith(member)
     const prefetched = this.#prefetchedBySession.get(session) ?? {
       payloadById: new Map(),
-      size: new QueueSize(limits, member),
+      // They end with their session, and the heap holds little of them.
+      size: new QueueSize(limits, member, 0),
     }
     this.#prefetchedBySession.set(session, prefetched)
     return prefetched

@@ -7,9 +7,10 @@
 
 import { type Millis, Random } from '../../core/index.ts'
 import { waitAtMost } from '../async/waiting.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Alarm } from '../base/clock.ts'
 import type { MemberChange, Part } from '../base/part.ts'
-import { lacksHeap } from '../links/limits.ts'
+import { tableBudget } from '../links/limits.ts'
 import { PayloadExchange, type PayloadExchangeParts, SILENT_MS } from './payload-exchange.ts'
 import { decodeIds, encodeIds, FETCH, FETCH_EVENT, HOLDS } from './payload-requests.ts'
 import { KEPT_MS } from './payload-store.ts'
@@ -43,6 +44,7 @@ interface Missing {
 
 export class PayloadFetcher implements Part {
   readonly #parts: PayloadFetcherParts
+  readonly #budget: Budget
   readonly #missingById = new Map<string, Missing>()
   readonly #exchange: PayloadExchange
   readonly #alarm: Alarm
@@ -57,6 +59,7 @@ export class PayloadFetcher implements Part {
     this.#parts = parts
     this.#startMs = parts.clock.now()
     this.#alarm = parts.clock.alarm(() => this.#search())
+    this.#budget = tableBudget(parts.limits)
     this.#random = new Random(parts.clock.seed())
     this.#exchange = new PayloadExchange(parts, {
       request: FETCH_EVENT,
@@ -116,7 +119,7 @@ export class PayloadFetcher implements Part {
   #add(id: string): Missing | undefined {
     const { clock, limits } = this.#parts
     const { size } = this.#missingById
-    if (size >= limits.missingPayloads || lacksHeap(limits, size)) return undefined
+    if (size >= limits.missingPayloads || this.#budget.isFull) return undefined
     const sinceMs = clock.now()
     const missing: Missing = {
       sinceMs,
@@ -126,7 +129,13 @@ export class PayloadFetcher implements Part {
       isReported: false,
     }
     this.#missingById.set(id, missing)
+    this.#budget.add(COST_BYTES.fetch)
     return missing
+  }
+
+  #remove(id: string): void {
+    this.#missingById.delete(id)
+    this.#budget.remove(COST_BYTES.fetch)
   }
 
   async #attempt(id: string, missing: Missing, name: string): Promise<boolean> {
@@ -134,7 +143,7 @@ export class PayloadFetcher implements Part {
     const isMissing = () => this.#missingById.get(id) === missing
     const keep = (payload: Uint8Array) => {
       if (!isMissing()) return
-      this.#missingById.delete(id)
+      this.#remove(id)
       onFetched(id, payload)
       missing.deliver?.(payload)
     }
@@ -209,8 +218,8 @@ export class PayloadFetcher implements Part {
         missing.isReported = true
         count++
       }
-      const isCrowded = 2 * this.#missingById.size > limits.missingPayloads
-      if (missing.attempts === 0 && (ageMs >= KEPT_MS || isCrowded)) this.#missingById.delete(id)
+      const isCrowded = 2 * this.#missingById.size > limits.missingPayloads || this.#budget.isFull
+      if (missing.attempts === 0 && (ageMs >= KEPT_MS || isCrowded)) this.#remove(id)
     }
     if (count > 0) onMissed(count)
   }

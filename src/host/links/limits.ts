@@ -1,6 +1,7 @@
 // The sizes of the tables and queues that hold messages. Tests on a virtual cluster can lower them.
 
 import { HearsayError } from '../../core/index.ts'
+import { Budget, COST_BYTES } from '../base/budget.ts'
 
 /** The sizes of a node's tables and queues for messages. */
 export interface MessageLimits {
@@ -32,20 +33,23 @@ export const MESSAGE_LIMITS: MessageLimits = {
 
 /** The limits, and what a real process adds to them. */
 export interface NodeLimits extends MessageLimits {
+  /** The node's part of the budget. Virtual clusters have none, so that their runs do not depend on the heap. */
+  readonly budget?: Budget | undefined
   readonly isHeapFull?: () => boolean
 }
 
-/** Shorter tables grow on a full heap too, so a stalled member does not stop calls to the others. */
-const SHORT_ENTRIES = 128
+/** Begins the count of one table. */
+export const tableBudget = ({ budget }: NodeLimits): Budget => budget?.part() ?? new Budget()
 
-/** Whether a table with so many entries must stop growing, because the heap is nearly full. */
-export function lacksHeap(limits: NodeLimits, entries: number): boolean {
-  return entries >= SHORT_ENTRIES && limits.isHeapFull?.() === true
-}
+/** Whether the calls that wait for keys must stop growing. */
+export const lacksHeap = (limits: NodeLimits, entries: number): boolean =>
+  entries >= 128 && limits.isHeapFull?.() === true
 
 /** Completes an error about a table that takes no more. */
 export const whyFull = (isAtLimit: boolean): string =>
-  isAtLimit ? 'which is the limit' : 'and the heap is nearly full (see --max-old-space-size)'
+  isAtLimit
+    ? 'which is the limit'
+    : "and hearsay's share of the heap is nearly used up (see --max-old-space-size)"
 
 /** Counts the messages in one queue against the limits. */
 export class QueueSize {
@@ -53,29 +57,35 @@ export class QueueSize {
   bytes = 0
   readonly #limits: MessageLimits
   readonly #awaited: string
+  readonly #budget: Budget
+  readonly #costBytes: number
 
   /** `awaited` completes the sentence "messages wait for …". */
-  constructor(limits: MessageLimits, awaited: string) {
+  constructor(limits: NodeLimits, awaited: string, costBytes: number = COST_BYTES.message) {
     this.#limits = limits
     this.#awaited = awaited
+    this.#budget = tableBudget(limits)
+    this.#costBytes = costBytes
   }
 
   /** Counts one more message, or returns the error that refuses it. An empty queue takes any size. */
   add(sizeBytes: number): HearsayError | undefined {
     const { waitingBytes, waitingMessages } = this.#limits
     const isFull = this.bytes + sizeBytes > waitingBytes || this.messages >= waitingMessages
-    if ((isFull && this.messages > 0) || lacksHeap(this.#limits, this.messages)) {
+    if ((isFull && this.messages > 0) || this.#budget.isFull) {
       const waiting = `${this.messages} messages with ${this.bytes} bytes wait for ${this.#awaited}`
       const text = `send: ${waiting}, ${whyFull(isFull)}; await earlier ones before you send more`
       return new HearsayError('HEARSAY_QUEUE_FULL', text)
     }
     this.messages++
     this.bytes += sizeBytes
+    this.#budget.add(this.#costBytes)
     return undefined
   }
 
   remove(sizeBytes: number): void {
     this.messages--
     this.bytes -= sizeBytes
+    this.#budget.remove(this.#costBytes)
   }
 }

@@ -9,8 +9,9 @@ import { HearsayError } from '../../core/index.ts'
 import type { RequestTarget } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { IGNORED } from '../async/waiting.ts'
+import type { Budget } from '../base/budget.ts'
 import { reasonOf } from '../links/errors.ts'
-import { lacksHeap, MESSAGE_LIMITS, whyFull } from '../links/limits.ts'
+import { MESSAGE_LIMITS, tableBudget, whyFull } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
 import { NO_BYTES } from '../links/parcel.ts'
 import { stampOf } from '../links/peer-clock.ts'
@@ -35,11 +36,17 @@ export interface AskerParts extends UnplacedParts {
   readonly warnings: MessageWarnings
 }
 
+/** The open requests at one member. */
+interface Attempts {
+  readonly byNumber: Map<number, Attempt>
+  readonly budget: Budget
+}
+
 export class Asker implements RequestEvents {
   readonly unplaced: Unplaced
   readonly #parts: AskerParts
   readonly #providers: Providers
-  readonly #attemptsByMember = new Map<string, Map<number, Attempt>>()
+  readonly #attemptsByMember = new Map<string, Attempts>()
   /** Starts at random, because earlier releases send us the answers for our predecessor. */
   #lastNumber: number
   #closed: Error | undefined
@@ -63,7 +70,7 @@ export class Asker implements RequestEvents {
 
   /** Handles an answer, or the reason why there is none. Late ones are ignored. */
   answered(envelope: Required<Envelope>, message: ReceivedMessage): void {
-    const attempt = this.#attemptsByMember.get(message.from)?.get(envelope.number)
+    const attempt = this.#attemptsByMember.get(message.from)?.byNumber.get(envelope.number)
     if (attempt === undefined) return
     attempt.state = 'over'
     if (envelope.kind === KIND.answer) attempt.request.resolve(message)
@@ -77,14 +84,14 @@ export class Asker implements RequestEvents {
   /** The number of requests without an answer. */
   get open(): number {
     return [...this.#attemptsByMember.values()].reduce(
-      (sum, { size }) => sum + size,
+      (sum, { byNumber }) => sum + byNumber.size,
       this.unplaced.size,
     )
   }
 
   /** Until the member has taken a request, the link decides what the end of a session means for it. */
   sessionEnded(member: string, error: Error): void {
-    for (const attempt of this.#attemptsByMember.get(member)?.values() ?? []) {
+    for (const attempt of this.#attemptsByMember.get(member)?.byNumber.values() ?? []) {
       if (attempt.state !== 'taken') continue
       attempt.state = 'over'
       attempt.request.reject(error)
@@ -145,9 +152,10 @@ export class Asker implements RequestEvents {
     if (request.content === undefined) return
     const { name, payload, encodedHeaders, isControl } = request.content
     const { clock, sender } = this.#parts
-    const attempt = this.#beginAttempt(request, to)
+    this.#forgetAttempt(request)
     const isOwn = name.startsWith(OWN_PREFIX)
     const refusal = isOwn ? undefined : this.#refusalFor(to)
+    const attempt = this.#beginAttempt(request, to)
     if (refusal !== undefined) return attempt.reject(refusal)
     attempt.isTimed = !isInternal(name) && this.#readsDeadlines(to)
     const nowMs = clock.now()
@@ -166,9 +174,10 @@ export class Asker implements RequestEvents {
 
   /** The queue of a link does not count the requests that its member has taken. */
   #refusalFor(to: string): HearsayError | undefined {
-    const earlier = (this.#attemptsByMember.get(to)?.size ?? 0) - 1
+    const { byNumber, budget } = this.#attemptsAt(to)
+    const earlier = byNumber.size
     const isAtLimit = earlier >= MESSAGE_LIMITS.waitingMessages
-    if (!isAtLimit && !lacksHeap(this.#parts.limits, earlier)) return undefined
+    if (!isAtLimit && !budget.isFull) return undefined
     const text = `request: ${earlier} requests wait for ${to}, ${whyFull(isAtLimit)}; await earlier ones before you send more`
     return new HearsayError('HEARSAY_QUEUE_FULL', text)
   }
@@ -177,22 +186,32 @@ export class Asker implements RequestEvents {
     return member === this.#parts.sender.selfName || this.#parts.links.speaksV9(member)
   }
 
+  #attemptsAt(to: string): Attempts {
+    const known = this.#attemptsByMember.get(to)
+    if (known !== undefined) return known
+    const attempts = { byNumber: new Map(), budget: tableBudget(this.#parts.limits) }
+    this.#attemptsByMember.set(to, attempts)
+    return attempts
+  }
+
   #beginAttempt(request: OpenRequest, to: string): Attempt {
-    this.#forgetAttempt(request)
-    const attempts = this.#attemptsByMember.get(to) ?? new Map<number, Attempt>()
+    const { byNumber, budget } = this.#attemptsAt(to)
     do this.#lastNumber = (this.#lastNumber + 1) % NUMBERS
-    while (attempts.has(this.#lastNumber))
+    while (byNumber.has(this.#lastNumber))
     request.attempt = new Attempt(request, to, this.#lastNumber)
-    this.#attemptsByMember.set(to, attempts.set(this.#lastNumber, request.attempt))
+    byNumber.set(this.#lastNumber, request.attempt)
+    budget.add(request.costBytes)
     return request.attempt
   }
 
   #forgetAttempt(request: OpenRequest): void {
     if (request.attempt === undefined) return
     const { to, number } = request.attempt
-    const attempts = this.#attemptsByMember.get(to)
+    const { byNumber, budget } = this.#attemptsAt(to)
     request.attempt = undefined
-    if (attempts?.delete(number) && attempts.size === 0) this.#attemptsByMember.delete(to)
+    byNumber.delete(number)
+    budget.remove(request.costBytes)
+    if (byNumber.size === 0) this.#attemptsByMember.delete(to)
   }
 
   /** If time is left, the member misjudges our clock. Otherwise the request is about to time out. */

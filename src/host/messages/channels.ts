@@ -82,8 +82,8 @@ export class Channels {
     const opened = this.open(name, type)
     return {
       name,
-      send: (to, message, options) => this.#send(opened, to, message, options),
-      sendAll: (message, options) => this.#sendAll(opened, message, options),
+      send: (to, message, options = {}) => this.#send(opened, to, message, options),
+      sendAll: (message, options = {}) => this.#sendAll(opened, message, options),
       on: (listener) => this.listen(opened, listener),
     }
   }
@@ -129,11 +129,14 @@ export class Channels {
     opened: Opened,
     to: string,
     message: unknown,
-    options: MessageOptions = {},
+    options: MessageOptions,
   ): Promise<void> {
     checkName('to', to)
     checkWaiting(options)
     const bytes = this.encode(opened, message, options)
+    // A call that waits would keep the value on the heap, beside its bytes. With a default among the
+    // parameters, V8 would keep it in spite of this assignment.
+    message = undefined
     if (this.#gate.isOpen || to === this.#sender.selfName)
       await this.#sender.send(to, bytes, options)
     else
@@ -160,16 +163,13 @@ export class Channels {
     return parcel
   }
 
-  async #sendAll(
-    opened: Opened,
-    message: unknown,
-    options: MessageOptions = {},
-  ): Promise<Delivery> {
+  async #sendAll(opened: Opened, message: unknown, options: MessageOptions): Promise<Delivery> {
     checkWaiting(options)
     const bytes = this.encode(opened, message, options)
+    message = undefined
     return await this.#gate.pass(sizeOf(bytes), options, (waiting) => {
       const outbound = this.#large.spread(bytes)
-      return deliver(this.#sender.others(), (to, settle) =>
+      return deliver(this.#sender.others(), { calls: this.#sender.calls, waiting }, (to, settle) =>
         this.#sender.begin(to, outbound, settle, waiting),
       )
     })

@@ -2,7 +2,9 @@
 // since a message to many costs little else.
 
 import type { Delivery, Refusal } from '../api/messages-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
 import type { Settle } from '../async/waiting.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 
 /** Accepts an outcome with and without a value. */
 export type Ended = Settle<boolean> & Settle<void>
@@ -13,19 +15,30 @@ export type Ended = Settle<boolean> & Settle<void>
  */
 export function deliver(
   names: readonly string[],
+  { calls, waiting }: { readonly calls: Budget; readonly waiting: Waiting },
   send: (to: string, settle: Ended) => void,
 ): Promise<Delivery> {
   return new Promise((resolve) => {
-    const round: Round = { left: names.length, taken: [], failed: [], resolve }
-    if (names.length === 0) resolve({ taken: [], failed: [] })
+    if (names.length === 0) return resolve({ taken: [], failed: [] })
+    const costBytes = callBytes(names.length, waiting)
+    const round: Round = { left: names.length, taken: [], failed: [], calls, costBytes, resolve }
+    calls.add(costBytes)
     for (const name of names) send(name, new Reply(round, name))
   })
+}
+
+/** The heap that a call takes while it waits for so many members. Their queues count its messages. */
+export function callBytes(members: number, { signal, timeoutMs }: Waiting): number {
+  const isLimited = signal !== undefined || timeoutMs !== undefined
+  return COST_BYTES.call + (isLimited ? members * COST_BYTES.limit : 0)
 }
 
 interface Round {
   left: number
   readonly taken: string[]
   readonly failed: Refusal[]
+  readonly calls: Budget
+  readonly costBytes: number
   readonly resolve: (delivery: Delivery) => void
 }
 
@@ -50,8 +63,9 @@ class Reply implements Ended {
   }
 
   #end(): void {
-    const { taken, failed, resolve } = this.#round
-    this.#round.left--
-    if (this.#round.left === 0) resolve({ taken, failed })
+    const { taken, failed, calls, costBytes, resolve } = this.#round
+    if (--this.#round.left > 0) return
+    calls.remove(costBytes)
+    resolve({ taken, failed })
   }
 }

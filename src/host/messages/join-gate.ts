@@ -8,6 +8,7 @@ import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { LimitedWait } from '../async/limited-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
+import { COST_BYTES } from '../base/budget.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 
@@ -38,7 +39,7 @@ export class JoinGate {
 
   constructor(parts: JoinGateParts) {
     this.#parts = parts
-    this.waiting = new QueueSize(parts.limits, 'the join')
+    this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
     this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
     this.#alarm = parts.clock.alarm(() => this.#expire())
     this.#untilMs = parts.clock.now() + JOIN_MS

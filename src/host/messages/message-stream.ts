@@ -3,14 +3,17 @@
 import type { SubscribeOptions, TypedMessage } from '../api/messages-api.ts'
 import { DONE, Reading } from '../async/iterator-end.ts'
 import { checkNumber, checkWaiting } from '../base/arguments.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import { checkNames } from '../base/option-names.ts'
-import { lacksHeap, type MessageLimits } from '../links/limits.ts'
+import { type MessageLimits, tableBudget } from '../links/limits.ts'
+import { DecodedMessage } from './message.ts'
 
 export interface MessageStreamParts {
   readonly clock: Clock
   readonly limits: MessageLimits
   readonly onDrop: () => void
+  readonly unread: UnreadMessages
 }
 
 type Result = IteratorResult<TypedMessage<unknown>, undefined>
@@ -19,7 +22,31 @@ type Result = IteratorResult<TypedMessage<unknown>, undefined>
 interface Entry {
   readonly message: TypedMessage<unknown>
   readonly sizeBytes: number
+  readonly costBytes: number
   next: Entry | undefined
+}
+
+/** Counts a message once, although the buffers of all loops of its topic hold it. */
+export class UnreadMessages {
+  readonly #budget: Budget
+  readonly #loopsByMessage = new Map<TypedMessage<unknown>, number>()
+
+  constructor(limits: MessageLimits) {
+    this.#budget = tableBudget(limits)
+  }
+
+  add(message: TypedMessage<unknown>): void {
+    const loops = this.#loopsByMessage.get(message) ?? 0
+    this.#loopsByMessage.set(message, loops + 1)
+    if (loops === 0) this.#budget.add(COST_BYTES.message)
+  }
+
+  remove(message: TypedMessage<unknown>): void {
+    const loops = this.#loopsByMessage.get(message) ?? 0
+    if (loops > 1) return void this.#loopsByMessage.set(message, loops - 1)
+    this.#loopsByMessage.delete(message)
+    this.#budget.remove(COST_BYTES.message)
+  }
 }
 
 export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown>> {
@@ -27,6 +54,7 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
   readonly #reading: Reading<TypedMessage<unknown>>
   readonly #signal: AbortSignal | undefined
   readonly #countMax: number
+  readonly #budget: Budget
   #oldest: Entry | undefined
   #newest: Entry | undefined
   #count = 0
@@ -47,7 +75,12 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
     this.#parts = parts
     this.#signal = signal
     this.#countMax = bufferSize
-    this.#reading = new Reading({ clock: parts.clock, signal, onEnd: () => this.#onEnd() })
+    this.#budget = tableBudget(parts.limits)
+    const onEnd = () => {
+      if (signal?.aborted) this.#clear()
+      this.#onEnd()
+    }
+    this.#reading = new Reading({ clock: parts.clock, signal, onEnd })
   }
 
   readonly push = (message: TypedMessage<unknown>): void => {
@@ -58,12 +91,14 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
       this.#take()
       if (this.#drops++ === 0) this.#parts.onDrop()
     }
-    const entry = { message, sizeBytes, next: undefined }
+    const entry = { message, sizeBytes, costBytes: costOf(message), next: undefined }
     if (this.#newest === undefined) this.#oldest = entry
     else this.#newest.next = entry
     this.#newest = entry
     this.#count++
     this.#bytes += sizeBytes
+    this.#budget.add(entry.costBytes)
+    this.#parts.unread.add(message)
   }
 
   /** Calls the function when the stream ends, or now if it has ended. */
@@ -85,8 +120,7 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
 
   return(): Promise<Result> {
     this.end()
-    this.#oldest = undefined
-    this.#newest = undefined
+    this.#clear()
     return Promise.resolve(DONE)
   }
 
@@ -94,8 +128,12 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
     return this
   }
 
+  #clear(): void {
+    while (this.#count > 0) this.#take()
+  }
+
   #hasRoom(sizeBytes: number): boolean {
-    if (lacksHeap(this.#parts.limits, this.#count)) return false
+    if (this.#budget.isFull) return false
     return (
       this.#count < this.#countMax && this.#bytes + sizeBytes <= this.#parts.limits.waitingBytes
     )
@@ -108,6 +146,18 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
     if (entry.next === undefined) this.#newest = undefined
     this.#count--
     this.#bytes -= entry.sizeBytes
+    this.#budget.remove(entry.costBytes)
+    this.#parts.unread.remove(entry.message)
     return entry.message
   }
+}
+
+/** Headers and decoded values are on the heap, where objects take about twice as much as their text. */
+function costOf(message: TypedMessage<unknown>): number {
+  const { headers, payload } = message
+  const value = message instanceof DecodedMessage ? message.value : undefined
+  const isObject = typeof value === 'object' && !(value instanceof Uint8Array)
+  let bytes = typeof value === 'string' ? value.length : isObject ? 2 * payload.length : 0
+  for (const name in headers) bytes += name.length + (headers[name]?.length ?? 0)
+  return COST_BYTES.unread + bytes
 }

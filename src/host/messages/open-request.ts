@@ -2,6 +2,7 @@
 
 import type { RequestTarget } from '../api/messages-api.ts'
 import { LimitedWait, type Settle } from '../async/limited-wait.ts'
+import { COST_BYTES } from '../base/budget.ts'
 import type { Receipt } from '../links/outgoing.ts'
 import { isInternal } from './checks.ts'
 import type { ReceivedMessage } from './message.ts'
@@ -13,6 +14,7 @@ export interface Content {
   readonly encodedHeaders?: Uint8Array | undefined
   /** A full queue takes the message too. The caller limits the number of these. */
   readonly isControl?: boolean | undefined
+  readonly isQuery?: boolean | undefined
 }
 
 export const bytesOf = ({ payload, encodedHeaders }: Content): number =>
@@ -28,6 +30,7 @@ export class OpenRequest extends LimitedWait<ReceivedMessage> {
   readonly events: RequestEvents
   readonly target: string | RequestTarget
   readonly name: string
+  readonly costBytes: number
   /** Kept for another attempt, until a member has taken the request. */
   content: Content | undefined
   attempt: Attempt | undefined
@@ -45,6 +48,7 @@ export class OpenRequest extends LimitedWait<ReceivedMessage> {
     this.events = events
     this.target = target
     this.name = content.name
+    this.costBytes = content.isQuery ? COST_BYTES.query : COST_BYTES.call
     this.content = content
   }
 

@@ -107,7 +107,8 @@ export class Requests {
     const name = wireName(given)
     const { format, answerFormat } = this.#formatsOf(name, options)
     const payload = encodeWith(format, value)
-    return { name, payload, answerFormat, encodedHeaders: encodeHeaders(options.headers) }
+    const encodedHeaders = encodeHeaders(options.headers)
+    return { name, payload, answerFormat, encodedHeaders, isQuery: call === 'query' }
   }
 
   /** Asks one member of a query. Members without the handler, such as agents, are no errors. */

@@ -4,8 +4,10 @@ import { concat, type MemberView } from '../../core/index.ts'
 import type { MemberFilter } from '../api/event-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { type Settle, settleWithin } from '../async/waiting.ts'
+import type { Budget } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import { notTaken } from '../links/errors.ts'
+import { type MessageLimits, tableBudget } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
 import type { Scope } from '../links/outgoing.ts'
 import type { Parcel } from '../links/parcel.ts'
@@ -13,6 +15,7 @@ import type { Session } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { passes } from '../members/snapshots.ts'
 import { Backlogs, type Outbound } from './backlogs.ts'
+import { callBytes } from './delivery.ts'
 import { hasHeaders, withoutHeaders } from './headers.ts'
 import type { MessageWarnings } from './warnings.ts'
 
@@ -21,6 +24,7 @@ export type ReturnPath = Pick<Session, 'send'>
 export interface SenderParts {
   readonly selfName: string
   readonly clock: Clock
+  readonly limits: MessageLimits
   readonly links: Links
   readonly warnings: MessageWarnings
   readonly members: () => readonly MemberView[]
@@ -30,6 +34,8 @@ export interface SenderParts {
 
 export class Sender {
   readonly backlogs: Backlogs
+  /** Counts the calls that wait for receipts. It refuses none: the queue of each member does that. */
+  readonly calls: Budget
   /** Takes the messages to a member while published ones wait for its subscriptions. */
   readonly holds = new Map<string, (message: Outbound, settle: Settle<void>) => void>()
   readonly #parts: SenderParts
@@ -39,6 +45,7 @@ export class Sender {
   constructor(parts: SenderParts) {
     this.#parts = parts
     this.backlogs = new Backlogs(parts.links)
+    this.calls = tableBudget(parts.limits)
   }
 
   get selfName(): string {
@@ -47,7 +54,10 @@ export class Sender {
 
   /** Resolves when the message has arrived at a listener. */
   send(to: string, message: Parcel, waiting: Waiting = {}): Promise<void> {
-    return new Promise((resolve, reject) => this.begin(to, message, { resolve, reject }, waiting))
+    return new Promise((resolve, reject) => {
+      const call = new CountedCall(this.calls, callBytes(1, waiting), { resolve, reject })
+      this.begin(to, message, call, waiting)
+    })
   }
 
   /** The same, without a promise of its own unless the wait has a limit. */
@@ -106,5 +116,29 @@ export class Sender {
   /** A member has come, changed or gone. */
   membersChanged(): void {
     this.#others = undefined
+  }
+}
+
+/** Counts a call in the budget until it settles. */
+class CountedCall implements Settle<void> {
+  readonly #calls: Budget
+  readonly #costBytes: number
+  readonly #settle: Settle<void>
+
+  constructor(calls: Budget, costBytes: number, settle: Settle<void>) {
+    this.#calls = calls
+    this.#costBytes = costBytes
+    this.#settle = settle
+    calls.add(costBytes)
+  }
+
+  resolve(): void {
+    this.#calls.remove(this.#costBytes)
+    this.#settle.resolve()
+  }
+
+  reject(error: unknown): void {
+    this.#calls.remove(this.#costBytes)
+    this.#settle.reject(error)
   }
 }

@@ -2,6 +2,7 @@
 // so they wait for a moment, and are placed again when a member changes.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
+import { COST_BYTES } from '../base/budget.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import { ANNOUNCE_EVERY_MS } from './offers.ts'
@@ -27,7 +28,7 @@ export class Unplaced {
     this.#clock = clock
     this.#place = place
     this.#alarm = clock.alarm(() => clock.soon(() => this.#expire()))
-    this.#waiting = new QueueSize(limits, 'a member with their handler')
+    this.#waiting = new QueueSize(limits, 'a member with their handler', COST_BYTES.call)
   }
 
   get size(): number {

@@ -8,9 +8,10 @@
 
 import type { Millis } from '../../core/index.ts'
 import { type Deferred, deferred, IGNORED } from '../async/waiting.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import { reasonOf } from '../links/errors.ts'
-import { lacksHeap, type MessageLimits, type QueueSize } from '../links/limits.ts'
+import { type MessageLimits, type QueueSize, tableBudget } from '../links/limits.ts'
 import type { Session } from '../links/session.ts'
 import type { Channels } from '../messages/channels.ts'
 import { HeldMessages } from './held-messages.ts'
@@ -57,6 +58,8 @@ export class Peer {
   readonly held: HeldMessages
   readonly sinceMs: Millis
   readonly #parts: PeerParts
+  /** Counts `topics`. */
+  readonly #budget: Budget
   readonly #known = deferred()
   /** Resolves with the first update of the member, which shows its release. */
   readonly #greeted = deferred()
@@ -74,6 +77,7 @@ export class Peer {
 
   constructor(parts: PeerParts) {
     this.#parts = parts
+    this.#budget = tableBudget(parts.limits)
     this.name = parts.name
     this.held = new HeldMessages(parts.waiting)
     this.sinceMs = parts.clock.now()
@@ -108,7 +112,7 @@ export class Peer {
     this.#greeted.resolve()
     if (wants || run === undefined) this.listen()
     if (answers) return this.#answered.resolve()
-    for (const topic of remove) this.topics?.delete(topic)
+    for (const topic of remove) if (this.topics?.delete(topic)) this.#budget.remove(costOf(topic))
     for (const topic of add) this.#addTopic(topic)
     this.hasSubscribed ||= add.length > 0
     if (add.length > 0 && run !== undefined) this.#answer(add)
@@ -164,12 +168,20 @@ export class Peer {
   end(): void {
     const waits = [this.#known, this.#greeted, this.#answered, this.#sending, this.#next]
     for (const one of waits) one?.resolve()
+    this.#budget.close()
   }
 
   #addTopic(topic: string): void {
-    const { limits } = this.#parts
-    const size = this.topics?.add(topic).size ?? 0
-    if (size > limits.topics || lacksHeap(limits, size)) this.topics = undefined
+    if (this.topics === undefined || this.topics.has(topic)) return
+    if (this.topics.size >= this.#parts.limits.topics || this.#budget.isFull)
+      return this.#dropList()
+    this.topics.add(topic)
+    this.#budget.add(costOf(topic))
+  }
+
+  #dropList(): void {
+    this.topics = undefined
+    this.#budget.close()
   }
 
   /** Goes out before any message of these topics. The member sends no further update until it arrives. */
@@ -241,11 +253,13 @@ export class Peer {
       }
     }
     if (session.end !== undefined) return
-    this.topics = undefined
+    this.#dropList()
     this.#noteKnown()
     await Promise.allSettled([...update.add, ...update.remove].map(tell))
   }
 }
+
+const costOf = (topic: string): number => COST_BYTES.listedTopic + topic.length
 
 /** Removes as many entries as fit into one update. */
 function takeSome<T>(byTopic: Map<string, T>): readonly (readonly [string, T])[] {

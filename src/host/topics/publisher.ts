@@ -83,14 +83,12 @@ export class Publisher {
     return sender.others().length <= SMALL_FACTOR * limits.payloadCopies
   }
 
-  async withReceipts(
-    opened: Opened,
-    value: unknown,
-    options: MessageOptions = {},
-  ): Promise<Delivery> {
+  async withReceipts(opened: Opened, value: unknown, options: MessageOptions): Promise<Delivery> {
     const { activity, channels, gate } = this.#parts
     checkWaiting(options)
     const message = channels.encode(opened, value, options, STAMP_BYTES)
+    // A call that waits would keep the value on the heap, beside its bytes (see `Channels`).
+    value = undefined
     const counts = activity.topics.of(opened.name)
     counts.published++
     try {
@@ -105,11 +103,7 @@ export class Publisher {
     }
   }
 
-  async withoutReceipts(
-    opened: Opened,
-    value: unknown,
-    options: MessageOptions = {},
-  ): Promise<void> {
+  async withoutReceipts(opened: Opened, value: unknown, options: MessageOptions): Promise<void> {
     const { activity, channels, gate } = this.#parts
     checkWaiting(options)
     options.signal?.throwIfAborted()
@@ -117,6 +111,7 @@ export class Publisher {
     const isOurs = encoded.body.length === 0 || typeof value === 'string'
     const copy = isOurs ? undefined : new BodyCopy(encoded.body)
     const message = copy === undefined ? encoded : { head: encoded.head, body: copy.bytes }
+    value = undefined
     const counts = activity.topics.of(opened.name)
     counts.published++
     try {
@@ -156,10 +151,11 @@ export class Publisher {
     for (const name of unreachable) if (roles.has(name, 'subscribes')) names.push(name)
     // A message that cannot be sent gets no number, which subscribers would miss.
     const refusal = waiting.signal?.aborted ? waiting.signal.reason : tooLarge('publish', message)
-    if (refusal !== undefined) return deliver(names, (_, settle) => settle.reject(refusal))
+    const call = { calls: sender.calls, waiting }
+    if (refusal !== undefined) return deliver(names, call, (_, settle) => settle.reject(refusal))
     const publication = this.#publication(topic, message)
     const isLimited = waiting.signal !== undefined || waiting.timeoutMs !== undefined
-    return deliver(names, (to: string, settle: Ended) => {
+    return deliver(names, call, (to: string, settle: Ended) => {
       if (to === selfName) return sender.begin(to, withoutStamp(message), settle, waiting)
       if (unreachable.has(to)) return settle.reject(notTaken('unreachable', to, TWO_LEAVES))
       if (!isLimited) return direct.send(peers.of(to), publication, settle)

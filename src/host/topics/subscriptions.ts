@@ -4,11 +4,13 @@ import { HearsayError } from '../../core/index.ts'
 import type { SubscribeOptions } from '../api/messages-api.ts'
 import { waitAtMost } from '../async/waiting.ts'
 import { show } from '../base/arguments.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
-import { lacksHeap, type MessageLimits, whyFull } from '../links/limits.ts'
+import { type MessageLimits, tableBudget, whyFull } from '../links/limits.ts'
 import type { Channels, Hear, Opened } from '../messages/channels.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
-import { MessageStream } from '../messages/message-stream.ts'
+import { MessageStream, UnreadMessages } from '../messages/message-stream.ts'
+import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import type { Gaps } from './gaps.ts'
 import type { Peers } from './peers.ts'
@@ -32,6 +34,7 @@ export interface SubscriptionsParts {
   readonly limits: MessageLimits
   readonly peers: Peers
   readonly roles: Roles
+  readonly sender: Sender
   readonly sources: Sources
   readonly warnings: MessageWarnings
   readonly isClusterSmall: () => boolean
@@ -40,22 +43,26 @@ export interface SubscriptionsParts {
 export class Subscriptions {
   readonly #parts: SubscriptionsParts
   readonly #streams = new Set<MessageStream>()
+  readonly #budget: Budget
+  readonly #unread: UnreadMessages
   #closed: Error | undefined
 
   constructor(parts: SubscriptionsParts) {
     this.#parts = parts
+    this.#budget = tableBudget(parts.limits)
+    this.#unread = new UnreadMessages(parts.limits)
   }
 
   async stream(opened: OpenedTopic, options: SubscribeOptions): Promise<MessageStream> {
-    const { gaps, limits, warnings } = this.#parts
+    const { clock, gaps, limits, warnings } = this.#parts
     let hasDropped = false
     const onDrop = () => {
       hasDropped = true
       gaps.report([opened.name])
       warnings.warn('overflow', { topic: opened.name })
     }
-    const stream = new MessageStream(options, { clock: this.#parts.clock, limits, onDrop })
-    const stop = await this.listen(opened, stream.push).catch((error) => {
+    const stream = new MessageStream(options, { clock, limits, onDrop, unread: this.#unread })
+    const stop = await this.listen(opened, stream.push, COST_BYTES.loop).catch((error) => {
       stream.end()
       throw error
     })
@@ -70,21 +77,31 @@ export class Subscriptions {
     return stream
   }
 
-  async listen(opened: OpenedTopic, listener: Hear): Promise<() => void> {
+  async listen(opened: OpenedTopic, listener: Hear, moreBytes = 0): Promise<() => void> {
     if (this.#closed !== undefined) throw this.#closed
     const topic = opened.name
-    const { channels, gaps, hints, limits, peers, sources } = this.#parts
+    const { channels, gaps, hints, limits, peers, sender, sources } = this.#parts
     const isFirst = !channels.hasListener(topic)
-    const isAtLimit = channels.size >= limits.topics
-    if (isFirst && (isAtLimit || lacksHeap(limits, channels.size))) {
+    const isAtLimit = isFirst && channels.size >= limits.topics
+    if (isAtLimit || this.#budget.isFull) {
       const text = `subscribe ${show(topic)}: this node subscribes to ${channels.size} topics, ${whyFull(isAtLimit)}; end unused subscriptions first`
       throw new HearsayError('HEARSAY_NO_ROOM', text)
     }
     const stop = channels.listen(opened, listener)
+    const costBytes = COST_BYTES.subscription + topic.length + moreBytes
+    this.#budget.add(costBytes)
     if (isFirst) peers.toggle(topic, true)
-    if (!gaps.covers(topic)) await this.#announced(opened)
+    if (!gaps.covers(topic)) {
+      sender.calls.add(COST_BYTES.call)
+      await this.#announced(opened)
+      sender.calls.remove(COST_BYTES.call)
+    }
     gaps.promise(opened)
+    let hasEnded = false
     return () => {
+      if (hasEnded) return
+      hasEnded = true
+      this.#budget.remove(costBytes)
       stop()
       if (channels.hasListener(topic) || !gaps.withdraw(topic)) return
       peers.toggle(topic, false)

@@ -107,8 +107,8 @@ export class Topics {
     return {
       name,
       publish: opened.hasReceipts
-        ? (message, options) => this.#publisher.withReceipts(opened, message, options)
-        : (message, options) => this.#publisher.withoutReceipts(opened, message, options),
+        ? (message, options = {}) => this.#publisher.withReceipts(opened, message, options)
+        : (message, options = {}) => this.#publisher.withoutReceipts(opened, message, options),
       subscribe: subscribe as Topic<unknown>['subscribe'],
       subscribers: (options) => this.#subscribers(opened.name, options),
     }

@@ -9,6 +9,7 @@ import { concat, TOPIC_EVENT } from '../../core/index.ts'
 import { type Commands, errorFor } from '../async/commands.ts'
 import { ENDED } from '../async/on-abort.ts'
 import { pause } from '../async/waiting.ts'
+import { COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import { codeOf } from '../base/thrown.ts'
 import type { LargeEvents } from '../large-events/large-events.ts'
@@ -47,7 +48,7 @@ export class TreeSender {
 
   constructor(parts: TreeSenderParts) {
     this.#parts = parts
-    this.waiting = new QueueSize(parts.limits, 'the tree')
+    this.waiting = new QueueSize(parts.limits, 'the tree', COST_BYTES.relayedMessage)
   }
 
   send(message: Parcel): void {

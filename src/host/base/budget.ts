@@ -1,0 +1,79 @@
+// Counts the heap that hearsay's tables take, against one budget for the process. Each table has a limit
+// of its own, but several together can exceed a small heap. The heap itself is never read, so the data
+// and the garbage of the application cause no refusal.
+//
+// The budget is a tree: the process, its nodes, and their tables. A table stops growing while some of the
+// budget is still free, and a larger one stops sooner. So the queue of a stalled member leaves room for
+// calls to the others. Invariant: a closed part counts nothing, whatever its owner does afterwards.
+
+/** The heap that one entry takes besides its name or key. `test/host/budget-costs.test.ts` measures them. */
+export const COST_BYTES = {
+  /** A message in the queue of one member, or one that waits for its turn at a subscriber. */
+  message: 320,
+  /** A call that waits, and the time limit or signal that it has for each member. */
+  call: 1280,
+  limit: 384,
+  /** A query at one member. */
+  query: 3072,
+  relayedMessage: 896,
+  subscription: 896,
+  loop: 1408,
+  /** A message in the buffer of one more loop. */
+  unread: 80,
+  /** A topic in the list of another member. */
+  listedTopic: 64,
+  fetch: 2048,
+} as const
+
+/** A table may take this multiple of what is still free. */
+const FREE_FACTOR = 8
+/** Shorter tables grow in any case. */
+const SHORT_ENTRIES = 128
+
+export class Budget {
+  bytes = 0
+  #entries = 0
+  #parent: Budget | undefined
+  #process: Budget = this
+  readonly #bytesMax: number
+
+  constructor(bytesMax = Number.POSITIVE_INFINITY) {
+    this.#bytesMax = bytesMax
+  }
+
+  /** The count of one node or table. */
+  part(): Budget {
+    const part = new Budget()
+    part.#parent = this
+    part.#process = this.#process
+    return part
+  }
+
+  /** Whether this table must refuse further entries. */
+  get isFull(): boolean {
+    const freeBytes = this.#process.#bytesMax - this.#process.bytes
+    return this.#entries >= SHORT_ENTRIES && this.bytes >= FREE_FACTOR * freeBytes
+  }
+
+  /** Counts an entry, also beyond the budget. */
+  add(costBytes: number): void {
+    this.#entries++
+    this.#change(costBytes)
+  }
+
+  remove(costBytes: number): void {
+    this.#entries--
+    this.#change(-costBytes)
+  }
+
+  /** Gives back all that this part has counted. */
+  close(): void {
+    this.#change(-this.bytes)
+    this.#parent = undefined
+  }
+
+  #change(byBytes: number): void {
+    for (let part: Budget | undefined = this; part !== undefined; part = part.#parent)
+      part.bytes += byBytes
+  }
+}

@@ -1,0 +1,85 @@
+// The budget counts about as much as each table really takes, and gets all of it back.
+
+import v8 from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import { expect, test } from 'vitest'
+import type { Node } from '../../src/host/index.ts'
+import { codecs } from '../../src/index.ts'
+import { type SimCluster, simCluster } from '../../src/testing/index.ts'
+import { useBudget } from './budget-rig.ts'
+
+type Add = (at: number) => PromiseLike<unknown>
+type Prepare = (node: Node, cluster: SimCluster, signal: AbortSignal) => Add | Promise<Add>
+
+const ENTRIES = 3000
+const LIMITED = { timeoutMs: 60_000 }
+const NO_RECEIPTS = { receipts: false } as const
+const ignore = () => {}
+const longText = () => Buffer.alloc(5000, 'a').toString()
+
+v8.setFlagsFromString('--expose-gc')
+const collect: () => void = runInNewContext('gc')
+
+function heapBytes(): number {
+  collect()
+  return v8.getHeapStatistics().used_heap_size
+}
+
+const loops =
+  (count: number, type?: object): Prepare =>
+  async (node, cluster, signal) => {
+    const topic = node.topic('y', { ...NO_RECEIPTS, ...type })
+    for (let at = 0; at < count; at++) await cluster.complete(topic.subscribe({ signal }))
+    return (at) => topic.publish(type ? { at, text: 'a'.repeat(300), list: [{}, { at }] } : at)
+  }
+
+const TABLES: Readonly<Record<string, Prepare>> = {
+  requests: (node) => (at) => node.request('n2', 'x', at),
+  'requests without a handler': (node) => (at) => node.request({}, 'y', at),
+  queries: (node) => (at) => node.query('x', at),
+  'calls of send': (node) => (at) => node.channel('x').send('n2', at),
+  'calls of send with long texts': (node) => () => node.channel('x').send('n2', longText()),
+  'calls of sendAll with long texts': (node) => () => node.channel('x').sendAll(longText()),
+  'calls of publish with a time limit': (node) => (at) => node.topic('x').publish(at, LIMITED),
+  'calls of publish with long texts': (node) => () => node.topic('x').publish(longText()),
+  'messages without receipts': (node) => (at) => node.topic('x', NO_RECEIPTS).publish(at),
+  'calls before the join': (_, cluster) => {
+    const node = cluster.start('new')
+    return (at) => node.request('n2', 'x', at, LIMITED)
+  },
+  subscriptions: (node, _, signal) => {
+    const stops: (() => void)[] = []
+    signal.onabort = () => stops.map((stop) => stop())
+    return async (at) => stops.push(await node.topic(`room ${at}`).subscribe(ignore))
+  },
+  loops: (node, _, signal) => (at) => node.topic(`room ${at}`).subscribe({ signal }),
+  'unread messages of one loop': loops(1),
+  'unread messages of twenty loops': loops(20),
+  'unread values': loops(2, { codec: codecs.json() }),
+}
+
+test.each(Object.entries(TABLES))('%s count about what they take', async (_, prepare) => {
+  const budget = useBudget()
+  await using cluster = await simCluster({ nodes: 3, options: { logger: false } })
+  const node = cluster.node('n1')
+  for (const other of cluster.nodes.slice(1)) {
+    other.onRequest('x', () => '')
+    await cluster.complete(other.topic('x').subscribe(ignore))
+  }
+  await cluster.complete(node.topic('x').publish(''))
+  await cluster.run(3000)
+  const idleBytes = budget.bytes
+  const ending = new AbortController()
+  const add = await prepare(node, cluster, ending.signal)
+  for (const other of ['n2', 'n3']) cluster.freeze(other, 500)
+  const before = { heap: heapBytes(), counted: budget.bytes }
+  for (let at = 0; at < ENTRIES; at++) add(at).then(ignore, ignore)
+  await cluster.run(1)
+  const ratio = (budget.bytes - before.counted) / (heapBytes() - before.heap)
+  expect(ratio).toBeGreaterThan(0.7)
+  expect(ratio).toBeLessThan(2)
+  await cluster.run(1000)
+  ending.abort()
+  await cluster.run(5000)
+  expect(budget.bytes).toBe(idleBytes)
+})
