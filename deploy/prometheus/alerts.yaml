@@ -31,8 +31,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "More than 5 % of messages miss a subscriber: the metrics by name say which."
+      # `increase` misses an error before the first scrape, so a new series above zero counts too.
       - alert: HearsayJobFailed
-        expr: increase(hearsay_job_errors_total[10m]) > 0
+        expr: >
+          increase(hearsay_job_errors_total[10m]) > 0
+          or (hearsay_job_errors_total > 0 unless last_over_time(hearsay_job_errors_total[1h] offset 10m))
         labels: { severity: warning }
         annotations:
           summary: "A job has thrown an error: the metrics by name say which."

@@ -75,6 +75,11 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     ends: true,
     once: (cluster) => void cluster.node('n1').once('report', fail).catch(ignore),
   },
+  'a job that throws before the first scrape of its process': {
+    fires: ['JobFailed'],
+    ends: true,
+    once: (cluster) => void cluster.start('n4').once('migration', fail).catch(ignore),
+  },
   'a process without the key': {
     fires: ['Exposed', 'Split', 'WrongLabelOrKey'],
     once: (cluster) => cluster.start('stranger', { keyring: [] }),
