@@ -4,12 +4,12 @@
 import type { Node } from '../host/api/node-api.ts'
 import { checkTask } from './once/coordinated-tasks.ts'
 import { grantPermit, takePermit } from './once/permits.ts'
-import { ScheduledJob, type ScheduleOptions } from './once/scheduled-job.ts'
+import { ScheduledJob, type ScheduledRun, type ScheduleOptions } from './once/scheduled-job.ts'
 import { type CronJob, checkCronVersion } from './once/schedules.ts'
 import { checkAppVersion } from './versions.ts'
 import { warn, warnOfUnused } from './warn.ts'
 
-export type { ScheduleOptions } from './once/scheduled-job.ts'
+export type { ScheduledRun, ScheduleOptions } from './once/scheduled-job.ts'
 
 /** What node-cron asks before each run of a task. */
 export interface RunCoordinator {
@@ -19,6 +19,10 @@ export interface RunCoordinator {
 /** The part of a job of `cron` that is needed here. */
 export interface RegisteredJob extends CronJob {
   fireOnTick: () => unknown
+  onComplete?: unknown
+  /** Version 3 calls it `running`. */
+  readonly isActive?: boolean
+  readonly running?: boolean
 }
 
 /** The part of Nest's `SchedulerRegistry` that is needed here. */
@@ -62,24 +66,41 @@ export function runCoordinator(
  *
  * new Cron('0 3 * * *', runOnce(node, 'report', makeReport))
  */
+export function runOnce(
+  node: Node,
+  name: string,
+  job: (run: ScheduledRun) => unknown,
+  options: ScheduleOptions & { readonly withSignal: true },
+): (...fromScheduler: unknown[]) => Promise<void>
 export function runOnce<This, Args extends unknown[]>(
   node: Node,
   name: string,
   job: (this: This, ...args: Args) => unknown,
+  options?: ScheduleOptions,
+): (this: This, ...args: Args) => Promise<void>
+export function runOnce(
+  node: Node,
+  name: string,
+  job: (...args: never[]) => unknown,
   options: ScheduleOptions = {},
-): (this: This, ...args: Args) => Promise<void> {
+): (...args: unknown[]) => Promise<void> {
   const scheduled = new ScheduledJob(node, name, options)
-  return async function (...args) {
-    if (takePermit(node, name)) return void (await job.apply(this, args))
+  const call = (run: ScheduledRun, self: unknown, args: readonly unknown[]) =>
+    Reflect.apply(job, self, options.withSignal ? [run] : args)
+  // An argument would replace the default value of a parameter, and `length` does not count those.
+  scheduled.follow((run) => call(run, undefined, job.length > 0 ? [{ date: run.date }] : []))
+  return async function (this: unknown, ...args) {
+    const permitted = takePermit(node, name)
+    if (permitted !== undefined) return void (await call(permitted, this, args))
     // croner and node-cron describe the job in the first argument, cron in `this`.
-    await scheduled.run([args[0], this], () => job.apply(this, args))
+    await scheduled.run([args[0], this], (run) => call(run, this, args))
   }
 }
 
 /**
  * For Nest: each run of a method with `@Cron` happens on one member. Call it after `app.init()` or `app.listen()`. The
  * decorators need a `name`. Jobs that `addCronJob` adds later run once, too. `@Interval` and `@Timeout` stay as they are.
- * `noOverlap`, `takeOver` and the report of a lost run need the decorator's option `waitForCompletion`.
+ * `noOverlap`, `takeOver`, `withSignal` and the report of a lost run need the decorator's option `waitForCompletion`.
  * @example
  * import { SchedulerRegistry } from '@nestjs/schedule'
  * import { runCronJobsOnce } from 'hearsay/once'
@@ -107,11 +128,12 @@ export function runCronJobsOnce(
       warn('takeOver and noOverlap do not wait for an async job', `give ${name} waitForCompletion`)
     }
     const [scheduled, fire] = [new ScheduledJob(node, name, options), job.fireOnTick.bind(job)]
-    job.fireOnTick = () =>
-      scheduled.run([job], () => {
-        grantPermit(node, name)
-        return fire()
-      })
+    const start = (run: ScheduledRun) => {
+      grantPermit(node, name, run)
+      return options.withSignal ? fireWith(run, job, fire) : fire()
+    }
+    job.fireOnTick = () => scheduled.run([job], start)
+    scheduled.follow(start, () => job.isActive ?? job.running ?? true)
   }
   for (const [name, job] of jobs) wrap(name, job)
   const add = registry.addCronJob?.bind(registry)
@@ -121,6 +143,17 @@ export function runCronJobsOnce(
     wrap(name, job)
     // The name may also be the id of a database row, which all members share.
     if (UUID.test(name)) warn('a cron job runs once only if all members use the same name', name)
+  }
+}
+
+/** `cron` passes its `onComplete` to the method of a job, and Nest has no other way to give it an argument. */
+function fireWith(run: ScheduledRun, job: RegisteredJob, fire: () => unknown): unknown {
+  const { onComplete } = job
+  job.onComplete = run
+  try {
+    return fire()
+  } finally {
+    job.onComplete = onComplete
   }
 }
 

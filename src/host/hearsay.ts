@@ -30,6 +30,7 @@ import { joinOnce } from './members/join-call.ts'
 import { questionsOf } from './members/queries.ts'
 import type { NodeParts } from './node-parts.ts'
 import { Runtime } from './runtime.ts'
+import { OPEN_RUNS, type OpenRuns } from './schedules/open-runs.ts'
 
 export type { NodeParts }
 
@@ -60,6 +61,7 @@ class Hearsay implements Node {
   readonly lock: Node['lock']
   readonly presence: Node['presence']
   readonly [TABLES]: Tables
+  readonly [OPEN_RUNS]: OpenRuns
   readonly [ACTIVITY]: Activity
   readonly channel: Node['channel']
   readonly topic: Node['topic']
@@ -109,6 +111,7 @@ class Hearsay implements Node {
     this.singleton = singletons.singleton
     this.lock = lock
     this[TABLES] = tables
+    this[OPEN_RUNS] = runtime.openRuns
     this[ACTIVITY] = messenger.activity
     this.presence = runtime.presence
   }

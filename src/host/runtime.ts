@@ -32,6 +32,7 @@ import { Messenger } from './messenger.ts'
 import type { NodeParts } from './node-parts.ts'
 import { passNotice } from './notices.ts'
 import { presenceOf } from './presence/presence.ts'
+import { OpenRuns } from './schedules/open-runs.ts'
 import { StateOfNode } from './state/node-state.ts'
 import { type Keeper, keeperOf } from './state/persistence.ts'
 import { StateCommands } from './state/state-commands.ts'
@@ -54,6 +55,7 @@ export class Runtime {
   readonly reader: Reader
   readonly state: StateOfNode
   readonly coordination: Coordination
+  readonly openRuns: OpenRuns
   readonly presence: Node['presence']
   readonly messenger: Messenger
   readonly logger: Logger
@@ -136,6 +138,7 @@ export class Runtime {
       ...{ ...shared, limits, reader, messenger, ready },
       mayBeSought: () => this.joining.mayBeSought,
     })
+    this.openRuns = new OpenRuns(this.coordination.tables)
     this.presence = presenceOf({ ...shared, state: this.state, selfName: config.name })
     const { contact, readiness, joining, search } = makeJoinParts({
       ...shared,
@@ -169,6 +172,7 @@ export class Runtime {
       this.broadcasting.large.fetcher,
       this.readiness,
       this.coordination,
+      this.openRuns,
       this.hub,
       this.state,
       this.memberLog,

@@ -209,6 +209,38 @@ test.each([
   expect(warnings()).toEqual(Array(count).fill(expect.stringContaining('do not wait')))
 })
 
+test('with withSignal, a method of Nest receives its signal and its planned time', async () => {
+  await using cluster = await settledCluster()
+  const [registry, job] = [new SchedulerRegistry(), vi.fn()]
+  registry.addCronJob('job', cronJob(DATE, job, { waitForCompletion: true }))
+  runCronJobsOnce(cluster.node('n1'), registry, { withSignal: true })
+  await advance(cluster, 5000)
+  expect(job.mock.calls).toEqual([[{ date: DATE, signal: expect.any(AbortSignal) }]])
+})
+
+test.each([
+  [true, 2],
+  [false, 1],
+])(
+  'a later Nest process whose job has start: %s brings a cut-off run to %i',
+  async (start, runs) => {
+    await using cluster = await settledCluster()
+    const job = vi.fn(() => new Promise(() => {}))
+    const schedule = (node: Node, options: object) => {
+      const registry = new SchedulerRegistry()
+      const terms = { timeZone: 'Asia/Tokyo', waitForCompletion: true, ...options }
+      registry.addCronJob('job', cronJob(NOON, job, terms))
+      runCronJobsOnce(node, registry, { takeOver: true })
+    }
+    schedule(cluster.node('n1'), {})
+    await advance(cluster, 6000)
+    cluster.kill('n1')
+    schedule(cluster.start('n4'), { start })
+    await advance(cluster, 6000)
+    expect(job).toHaveBeenCalledTimes(runs)
+  },
+)
+
 test('a version of cron that cannot compute planned times is refused by name', async () => {
   await using cluster = await settledCluster()
   const registry = new SchedulerRegistry()

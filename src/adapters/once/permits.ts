@@ -2,20 +2,28 @@
 // never run, so the member that has taken the key permits one such call.
 
 import type { Node } from '../../host/api/node-api.ts'
+import type { ScheduledRun } from './scheduled-job.ts'
+
+interface Permit {
+  readonly run: ScheduledRun
+  readonly timer: NodeJS.Timeout
+}
 
 const VALID_MS = 60_000
-const permitsByNode = new WeakMap<Node, Map<string, NodeJS.Timeout>>()
+const permitsByNode = new WeakMap<Node, Map<string, Permit>>()
 
-export function grantPermit(node: Node, name: string): void {
-  const permits = permitsByNode.get(node) ?? new Map<string, NodeJS.Timeout>()
-  clearTimeout(permits.get(name))
-  permits.set(name, setTimeout(() => permits.delete(name), VALID_MS).unref())
+export function grantPermit(node: Node, name: string, run: ScheduledRun): void {
+  const permits = permitsByNode.get(node) ?? new Map<string, Permit>()
+  clearTimeout(permits.get(name)?.timer)
+  permits.set(name, { run, timer: setTimeout(() => permits.delete(name), VALID_MS).unref() })
   permitsByNode.set(node, permits)
 }
 
-/** False if there is none. */
-export function takePermit(node: Node, name: string): boolean {
+/** The run that the permit is for; undefined if there is none. */
+export function takePermit(node: Node, name: string): ScheduledRun | undefined {
   const permits = permitsByNode.get(node)
-  clearTimeout(permits?.get(name))
-  return permits?.delete(name) ?? false
+  const permit = permits?.get(name)
+  clearTimeout(permit?.timer)
+  permits?.delete(name)
+  return permit?.run
 }

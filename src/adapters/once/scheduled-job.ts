@@ -1,20 +1,29 @@
 // Decides whether this member runs a job that its scheduler has started. One member gets the key of
 // the planned time, and then applies the rules that the scheduler can only apply to one process.
 // The others wait for the end of its run, so that one of them notices if the run is cut off.
+// A member that starts later finds the run in the notes of `host/schedules`, and waits for it too.
 
 import { HearsayError } from '../../core/index.ts'
 import { activityOf } from '../../host/activity/activity.ts'
-import { UNCOUNTED } from '../../host/activity/jobs.ts'
+import { type EndJob, UNCOUNTED } from '../../host/activity/jobs.ts'
 import type { Logger, Node } from '../../host/api/node-api.ts'
-import type { ClaimOptions } from '../../host/api/once-api.ts'
+import type { ClaimOptions, OnceOptions, OnceRun } from '../../host/api/once-api.ts'
 import { realClock } from '../../host/base/clock.ts'
 import { warnOfNames } from '../../host/base/option-names.ts'
 import { codeOf } from '../../host/base/thrown.ts'
 import { TABLES, tablesOf } from '../../host/hand-over/tables.ts'
+import { openRunsOf } from '../../host/schedules/open-runs.ts'
+import type { PlannedRun } from '../../host/schedules/run-notes.ts'
 import { shortName } from '../short-name.ts'
 import { warn } from '../warn.ts'
 import { mayBeTooLate, plannedMs } from './planned-time.ts'
 import { type Schedule, scheduleOf } from './schedules.ts'
+
+/** The argument of a scheduled job with `withSignal`. */
+export interface ScheduledRun extends OnceRun {
+  /** The planned time. A repeat has that of the run that was cut off. */
+  readonly date: Date
+}
 
 /** How scheduled jobs run once. */
 export interface ScheduleOptions {
@@ -29,9 +38,15 @@ export interface ScheduleOptions {
   readonly noOverlap?: boolean | undefined
   /**
    * True: another member repeats a run that a crash or a deployment has cut off. A run that throws is not repeated.
+   * A member that started after the planned time has no arguments from its scheduler, and passes only `{ date }`.
    * Default: another member logs the loss, and counts it in `jobs_lost_total`.
    */
   readonly takeOver?: boolean | undefined
+  /**
+   * True: the job receives `{ signal, date }` in place of the arguments of its scheduler. The signal aborts as for
+   * `node.once`. A job that takes it and ends after the abort counts as cut off, even if it throws. Default false.
+   */
+  readonly withSignal?: boolean | undefined
   /** As for `node.once`. If a process leaves during a run, the others wait up to this time. Default 30 seconds. */
   readonly leaseMs?: number | undefined
   /**
@@ -41,14 +56,17 @@ export interface ScheduleOptions {
   readonly onSkip?: ((error: Error) => void) | undefined
 }
 
-/** How long members remember that a run has ended; their clocks may differ by as much. */
+type Result = Parameters<EndJob>[0]
+
+/** How long members remember that a run has ended; their clocks may differ by as much. It must exceed `NOTE_MS`. */
 const REMEMBERED_MS = 300_000
 /** The key of an interval ends this much earlier, so that it is free for the next run. */
 const INTERVAL_SLACK_MS = 500
 /** Leaves room for the time in a key. */
 const NAME_LENGTH_MAX = 999
-/** A wait ends with these if this node stops, or the other member has reported the error. */
-const QUIET_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED', 'HEARSAY_JOB_FAILED']
+/** A wait ends with these if this node stops. */
+const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
+const OUTDATED = new Error('this process was paused while it waited for a run')
 
 const clock = realClock()
 
@@ -59,10 +77,24 @@ function loggerOf(node: Node): Logger {
   return { trace() {}, debug() {}, info() {}, warn: log, error: log }
 }
 
+/** Calls the job of the application. */
+export type Start = (run: ScheduledRun) => unknown
+
+/** What this member does about one planned time. */
+interface Turn extends PlannedRun {
+  readonly start: Start
+  /** What the job has thrown here. */
+  readonly errors: unknown[]
+  /** Ends the wait for the key. */
+  readonly signal?: AbortSignal
+}
+
 export class ScheduledJob {
   readonly #node: Node
   readonly #name: string
   readonly #options: ScheduleOptions
+  /** The planned times that this member runs or waits for. It can abort the wait for a run that it only found. */
+  readonly #abortByPlannedMs = new Map<number, AbortController | undefined>()
   #lastPlannedMs: number | undefined
   #isHiddenReported = false
 
@@ -73,35 +105,52 @@ export class ScheduledJob {
     warnOfNames('runOnce', options, loggerOf(node))
   }
 
+  /** Also waits for the runs that the scheduler of this process has not started, while the job is active. */
+  follow(start: Start, isActive = () => true): void {
+    openRunsOf(this.#node)?.follow(this.#name, (run) => {
+      if (!this.#abortByPlannedMs.has(run.plannedMs) && isActive()) void this.#adopt(run, start)
+    })
+  }
+
   /** Errors of the job reach the scheduler, and those of the cluster go to `onSkip`. */
-  async run(fromScheduler: readonly unknown[], job: () => unknown): Promise<void> {
+  async run(fromScheduler: readonly unknown[], start: Start): Promise<void> {
     const schedule = scheduleOf(fromScheduler)
     const nowMs = clock.now() + clock.wallOffset()
     this.#warnOfExtraRuns(schedule, nowMs)
-    const time = new Date(this.#timeOf(schedule, nowMs)).toISOString()
-    const errors: unknown[] = []
-    const start = async () => {
-      const end = activityOf(this.#node)?.jobs.beginRun('once', `${this.#name} ${time}`)
-      try {
-        await job()
-      } catch (error) {
-        errors.push(error)
-      }
-      end?.(errors.length > 0 ? 'failed' : 'succeeded')
-    }
+    const { noOverlap = schedule.noOverlap === true, takeOver } = this.#options
+    const atMs = this.#timeOf(schedule, nowMs)
+    const turn: Turn = { job: this.#name, plannedMs: atMs, noOverlap, start, errors: [] }
+    // A clock that is behind starts a run that this member has found already.
+    this.#abortByPlannedMs.get(atMs)?.abort()
+    this.#abortByPlannedMs.set(atMs, undefined)
+    const attending = this.#try(turn, schedule)
+    const watching = attending
+      .then((isOver) => (isOver ? undefined : this.#watch(turn, 'waits')), ignore)
+      .finally(() => this.#abortByPlannedMs.delete(atMs))
     try {
-      const ran = await this.#once(time, () => this.#applyRules(schedule, start))
-      if (!ran && this.#options.takeOver)
-        await this.#ifCutOff(time, () => this.#repeat(schedule, time, start))
-      else if (!ran)
-        this.#ifCutOff(time, () => this.#reportLoss(time)).catch((error) =>
-          warn('a lost run of a job may go unreported', error),
-        )
+      if (!takeOver) watching.catch(warnOfUnwatched)
+      await attending
+      if (takeOver) await watching
     } catch (error) {
       if (!(error instanceof HearsayError)) throw error
       this.#skip(error)
     }
-    if (errors.length > 0) throw errors[0]
+    if (turn.errors.length > 0) throw turn.errors[0]
+  }
+
+  /** No scheduler waits for this run, so its error goes to the log. */
+  async #adopt({ job, plannedMs, noOverlap }: PlannedRun, start: Start): Promise<void> {
+    const abort = new AbortController()
+    const { signal } = abort
+    const turn: Turn = { job, plannedMs, noOverlap, start, errors: [], signal }
+    this.#abortByPlannedMs.set(plannedMs, abort)
+    await this.#watch(turn, 'found').catch(warnOfUnwatched)
+    if (!signal.aborted) this.#abortByPlannedMs.delete(plannedMs)
+    for (const err of turn.errors)
+      loggerOf(this.#node).error(
+        { ...fieldsOf(turn), err },
+        'the repeat of a scheduled job has thrown',
+      )
   }
 
   /** Reports why the cluster may run this job more often than one process would. */
@@ -133,51 +182,115 @@ export class ScheduledJob {
     return atMs
   }
 
-  async #applyRules(schedule: Schedule, start: () => unknown): Promise<void> {
-    const { quorum, noOverlap = schedule.noOverlap } = this.#options
-    const ttlMs = (schedule.intervalMs ?? 0) - INTERVAL_SLACK_MS
-    if (ttlMs > 0 && !(await this.#node.claim(`${this.#name} interval`, { quorum, ttlMs }))) return
-    if (!noOverlap) await start()
-    else if (!(await this.#once('running', start, { ttlMs: 1 }))) await schedule.onOverlap?.()
+  /** Asks once for the key. Resolves with whether the run has come to its end here. */
+  async #try(turn: Turn, schedule: Schedule): Promise<boolean> {
+    let isOver = false
+    await this.#once(timeOf(turn), async (lease) => {
+      const hold = openRunsOf(this.#node)?.hold(turn, 'runs')
+      let isCutOff = false
+      try {
+        isCutOff = (await this.#applyRules(turn, schedule, lease)) === 'interrupted'
+      } finally {
+        isOver = !isCutOff
+        hold?.end(isOver)
+      }
+    })
+    return isOver
   }
 
-  /** Waits for the run of another member. If that never ends, one of the waiting members calls `react`. */
-  async #ifCutOff(time: string, react: () => unknown): Promise<void> {
+  /** Undefined if the run is left out. */
+  async #applyRules(turn: Turn, schedule: Schedule, lease: OnceRun): Promise<Result | undefined> {
+    const { quorum } = this.#options
+    const ttlMs = (schedule.intervalMs ?? 0) - INTERVAL_SLACK_MS
+    if (ttlMs > 0 && !(await this.#node.claim(`${this.#name} interval`, { quorum, ttlMs }))) return
+    const result = await this.#startAlone(turn, lease, false)
+    if (result === undefined) await schedule.onOverlap?.()
+    return result
+  }
+
+  /**
+   * Undefined if another run is in the way. Resolves as soon as the job ends: an abort during the release of
+   * the second key would count a finished run as cut off.
+   */
+  #startAlone(turn: Turn, lease: OnceRun, wait: boolean): Promise<Result | undefined> {
+    if (!turn.noOverlap) return this.#start(turn, lease)
+    return new Promise((resolve, reject) => {
+      const job = () => this.#start(turn, lease).then(resolve)
+      this.#once('running', job, { ttlMs: 1, wait }).then(() => resolve(undefined), reject)
+    })
+  }
+
+  async #start(turn: Turn, lease: OnceRun): Promise<Result> {
+    const end = activityOf(this.#node)?.jobs.beginRun('once', `${this.#name} ${timeOf(turn)}`)
+    const errors: unknown[] = []
+    let taken: AbortSignal | undefined
     try {
-      await this.#once(time, react, { wait: true })
+      await turn.start({
+        date: new Date(turn.plannedMs),
+        get signal() {
+          taken = lease.signal
+          return taken
+        },
+      })
     } catch (error) {
-      if (!QUIET_CODES.includes(codeOf(error))) throw error
+      errors.push(error)
+    }
+    // Most jobs stop by throwing the reason of their signal, which would end a process without a handler.
+    const result = taken?.aborted ? 'interrupted' : errors.length > 0 ? 'failed' : 'succeeded'
+    if (result === 'failed') turn.errors.push(...errors)
+    end?.(result)
+    return result
+  }
+
+  /** Waits for the run of another member. If that never ends, one of the waiting members reacts. */
+  async #watch(turn: Turn, role: 'waits' | 'found'): Promise<void> {
+    const hold = openRunsOf(this.#node)?.hold(turn, role)
+    let hasReacted = false
+    let isOver = true
+    const react = async (lease: OnceRun) => {
+      // The key may be free only because it has expired. The error passes it on to other members.
+      if (hold?.isCurrent() === false) throw OUTDATED
+      hasReacted = true
+      if (this.#options.takeOver) await this.#repeat(turn, lease)
+      else this.#reportLoss(turn)
+    }
+    try {
+      await this.#once(timeOf(turn), react, { wait: true, signal: turn.signal })
+    } catch (error) {
+      const hasFailedElsewhere = codeOf(error) === 'HEARSAY_JOB_FAILED'
+      const hasStopped =
+        error === OUTDATED || turn.signal?.aborted || STOP_CODES.includes(codeOf(error))
+      // After three aborted repeats this member gives up, and must not find the run again.
+      isOver = hasFailedElsewhere || (hasReacted && !hasStopped)
+      if (!hasFailedElsewhere && !hasStopped) throw error
+    } finally {
+      hold?.end(isOver)
     }
   }
 
-  async #repeat(schedule: Schedule, time: string, start: () => unknown): Promise<void> {
-    const { noOverlap = schedule.noOverlap } = this.#options
-    this.#log(time, 'a scheduled job was cut off on another member, and runs again here')
-    await (noOverlap ? this.#once('running', start, { ttlMs: 1, wait: true }) : start())
+  async #repeat(turn: Turn, lease: OnceRun): Promise<void> {
+    this.#log(turn, 'a scheduled job was cut off on another member, and runs again here')
+    // The wait for the second key also ends when the run in the way has just finished.
+    while ((await this.#startAlone(turn, lease, true)) === undefined);
   }
 
-  #reportLoss(time: string): void {
+  #reportLoss(turn: Turn): void {
     const activity = activityOf(this.#node)
     if (activity !== undefined) activity.jobs.lostCount++
     this.#log(
-      time,
+      turn,
       'a scheduled job was cut off on another member; run it by hand, or set takeOver to have it repeated',
     )
   }
 
-  #log(time: string, text: string): void {
-    loggerOf(this.#node).warn({ job: this.#name, plannedFor: time }, text)
+  #log(turn: Turn, text: string): void {
+    loggerOf(this.#node).warn(fieldsOf(turn), text)
   }
 
-  /** Resolves with whether the job ran here. */
-  async #once(
-    what: string,
-    job: () => unknown,
-    { ttlMs = REMEMBERED_MS, wait = false } = {},
-  ): Promise<boolean> {
+  async #once(what: string, job: (lease: OnceRun) => unknown, terms: OnceOptions = {}) {
     const { quorum, leaseMs } = this.#options
-    const options = { quorum, leaseMs, ttlMs, wait, [UNCOUNTED]: true }
-    return (await this.#node.once(`${this.#name} ${what}`, job, options)).ran
+    const options = { quorum, leaseMs, ttlMs: REMEMBERED_MS, ...terms, [UNCOUNTED]: true }
+    await this.#node.once(`${this.#name} ${what}`, job, options)
   }
 
   #skip(error: Error): void {
@@ -185,3 +298,8 @@ export class ScheduledJob {
     else console.warn(`hearsay: a scheduled job did not run here: ${error.message}`)
   }
 }
+
+const timeOf = ({ plannedMs }: PlannedRun) => new Date(plannedMs).toISOString()
+const fieldsOf = (run: PlannedRun) => ({ job: run.job, plannedFor: timeOf(run) })
+const warnOfUnwatched = (error: unknown) => warn('a lost run of a job may go unreported', error)
+const ignore = () => {}

@@ -22,6 +22,12 @@ export function schedule(node: HearsayNode, registry: SchedulerRegistry): () => 
     '* * * * *',
     runOnce(node, 'c', async () => {}),
   )
+  const stoppable = runOnce(node, 'e', ({ signal }) => signal.throwIfAborted(), {
+    withSignal: true,
+  })
+  new Cron('* * * * *', stoppable)
+  new CronJob('* * * * *', stoppable)
+  cron.schedule('* * * * *', stoppable)
   runCronJobsOnce(node, registry, { onSkip: console.error })
   return runOnce(node, 'd', () => {}, { quorum: 'majority' })
 }

@@ -1,0 +1,188 @@
+// A scheduled run that is cut off is repeated or reported, also by members that did not see it begin.
+// A finished one is neither.
+
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { runOnce, type ScheduledRun, type ScheduleOptions } from '../../../src/adapters/once.ts'
+import type { Node } from '../../../src/host/api/node-api.ts'
+import { OpenRuns } from '../../../src/host/schedules/open-runs.ts'
+import { loggerTo, settled } from './rig.ts'
+
+// The planned time is fixed, so each call would warn that it is late.
+beforeEach(() => void vi.spyOn(process, 'emitWarning').mockImplementation(() => {}))
+afterEach(() => void vi.restoreAllMocks())
+
+const DATE = new Date(3_600_000)
+const TICK = { date: DATE, triggeredAt: DATE }
+const TAKE_OVER = { takeOver: true }
+const MINUTE_MS = 60_000
+
+/** A cluster with a job that takes `tookMs`, unless its process ends first. */
+async function rigWith(options: ScheduleOptions, tookMs: number, { nodes = 3 } = {}) {
+  const lines: string[] = []
+  const logger = loggerTo(lines)
+  const cluster = await settled({ nodes, options: { logger } })
+  const [begun, finished, dates]: [string[], string[], Date[]] = [[], [], []]
+  const schedule = (node: Node) => {
+    const job = ({ date }: { date: Date }) =>
+      new Promise<void>((resolve) => {
+        begun.push(node.name)
+        dates.push(date)
+        cluster.after(tookMs, () => {
+          if (!cluster.nodes.includes(node)) return
+          finished.push(node.name)
+          resolve()
+        })
+      })
+    return runOnce(node, 'billing', job, options)
+  }
+  const begin = async (names = cluster.names) => {
+    for (const name of names) void schedule(cluster.node(name))(TICK)
+    await cluster.run(500)
+  }
+  const lost = () =>
+    cluster.nodes.reduce((sum, one) => sum + (one.metrics().jobs_lost_total ?? 0), 0)
+  /** Replaces each member, the one with the job first. */
+  const deploy = async (end: 'leave' | 'kill', prepare: (node: Node) => unknown = schedule) => {
+    for (const name of new Set([...begun, ...cluster.names])) {
+      prepare(cluster.start(`new-${name}`))
+      await cluster.run(3000)
+      if (end === 'kill') cluster.kill(name)
+      else await cluster.complete(cluster.node(name).leave())
+    }
+  }
+  const rig = { cluster, lines, begun, finished, dates, schedule, begin, lost, deploy }
+  return { ...rig, [Symbol.asyncDispose]: () => cluster.close() }
+}
+
+test.each([
+  ['leave', TAKE_OVER],
+  ['kill', TAKE_OVER],
+  ['kill', { ...TAKE_OVER, noOverlap: true }],
+  ['kill', { ...TAKE_OVER, quorum: 2 }],
+] as const)('a run outlasts a deployment by %s with %j', async (end, options) => {
+  await using rig = await rigWith(options, 2 * MINUTE_MS)
+  await rig.begin()
+  await rig.deploy(end)
+  await rig.cluster.run(4 * MINUTE_MS)
+  expect(rig.finished).toEqual([expect.stringMatching(/^new-/)])
+  expect(rig.dates.at(-1)).toEqual(DATE)
+  expect(rig.lost()).toBe(0)
+})
+
+test('without takeOver, one later member reports the loss', async () => {
+  await using rig = await rigWith({}, MINUTE_MS)
+  await rig.begin(['n1'])
+  await rig.deploy('kill')
+  await rig.cluster.run(2 * MINUTE_MS)
+  expect([rig.begun, rig.lost()]).toEqual([['n1'], 1])
+  expect(rig.lines.filter((line) => line.includes('set takeOver'))).toHaveLength(1)
+})
+
+test.each([
+  ['a member', 3, {}],
+  ['a worker', 3, { outboundOnly: true }],
+  ['one of many members', 20, {}],
+])('%s repeats a run that only members without the job have kept', async (_, nodes, options) => {
+  await using rig = await rigWith(TAKE_OVER, 10_000, { nodes })
+  await rig.begin(['n1'])
+  rig.cluster.kill('n1')
+  await rig.cluster.run(MINUTE_MS)
+  rig.schedule(rig.cluster.start('late', options))
+  await rig.cluster.run(20_000)
+  expect(rig.finished).toEqual(['late'])
+})
+
+test('the successor of the only member may define the job after that one has gone', async () => {
+  await using rig = await rigWith(TAKE_OVER, MINUTE_MS, { nodes: 1 })
+  await rig.begin()
+  await rig.deploy('kill', () => {})
+  await rig.cluster.run(5000)
+  rig.schedule(rig.cluster.node('new-n1'))
+  await rig.cluster.run(2 * MINUTE_MS)
+  expect(rig.finished).toEqual(['new-n1'])
+})
+
+test('a run is still known after a quarter of an hour', async () => {
+  await using rig = await rigWith(TAKE_OVER, 20 * MINUTE_MS)
+  await rig.begin(['n1'])
+  await rig.cluster.run(15 * MINUTE_MS)
+  rig.cluster.kill('n1')
+  rig.schedule(rig.cluster.start('late'))
+  await rig.cluster.run(10_000)
+  expect(rig.begun).toEqual(['n1', 'late'])
+})
+
+test('later members leave a run alone that goes on and finishes', async () => {
+  await using rig = await rigWith(TAKE_OVER, MINUTE_MS)
+  await rig.begin(['n1'])
+  rig.schedule(rig.cluster.start('late'))
+  await rig.cluster.run(10 * MINUTE_MS)
+  expect([rig.begun, rig.finished, rig.lost()]).toEqual([['n1'], ['n1'], 0])
+})
+
+test.each([1, 3.9, 5.1])(
+  'a finished run whose note stays open is not repeated by a member that starts %d minutes later',
+  async (minutes) => {
+    await using rig = await rigWith(TAKE_OVER, 1000)
+    const { hold } = OpenRuns.prototype
+    vi.spyOn(OpenRuns.prototype, 'hold').mockImplementationOnce(function (this: OpenRuns, ...args) {
+      const held = hold.apply(this, args)
+      return { ...held, end: () => held.end(false) }
+    })
+    await rig.begin(['n1'])
+    await rig.cluster.run(minutes * MINUTE_MS)
+    rig.schedule(rig.cluster.start('late'))
+    await rig.cluster.run(3 * MINUTE_MS)
+    expect(rig.begun).toEqual(['n1'])
+  },
+)
+
+test('a waiting member that was paused for longer than the key lasts does not repeat the run', async () => {
+  await using rig = await rigWith(TAKE_OVER, 10_000)
+  await rig.begin()
+  rig.cluster.freeze(rig.cluster.names.find((name) => name !== rig.begun[0]) ?? '', 6 * MINUTE_MS)
+  await rig.cluster.run(8 * MINUTE_MS)
+  expect(rig.begun).toHaveLength(1)
+})
+
+test('a later member passes no argument to a job whose parameter has a default', async () => {
+  await using rig = await rigWith(TAKE_OVER, MINUTE_MS)
+  const days: string[] = []
+  await rig.begin(['n1'])
+  rig.cluster.kill('n1')
+  runOnce(rig.cluster.node('n2'), 'billing', (day: string = 'today') => days.push(day), TAKE_OVER)
+  await rig.cluster.run(5000)
+  expect(days).toEqual(['today'])
+})
+
+test('a repeat that throws on a later member is logged, and not repeated', async () => {
+  await using rig = await rigWith(TAKE_OVER, MINUTE_MS)
+  const [job, error] = [vi.fn(() => Promise.reject(new Error('no database'))), vi.fn()]
+  await rig.begin(['n1'])
+  rig.cluster.kill('n1')
+  const late = rig.cluster.start('late', { logger: { ...loggerTo([]), error } })
+  runOnce(late, 'billing', job, TAKE_OVER)
+  await rig.cluster.run(3 * MINUTE_MS)
+  expect(job).toHaveBeenCalledOnce()
+  expect(error.mock.calls).toEqual([
+    [expect.objectContaining({ job: 'billing' }), expect.any(String)],
+  ])
+})
+
+test.each([false, true])(
+  'a job that stops on its signal is repeated at once, and its call does not reject (noOverlap: %s)',
+  async (noOverlap) => {
+    await using cluster = await settled({ nodes: 3, options: { logger: false } })
+    const runs: { name: string; date: Date }[] = []
+    const calls = cluster.nodes.map((node) => {
+      const job = ({ signal, date }: ScheduledRun) =>
+        runs.push({ name: node.name, date }) > 1 ||
+        new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)))
+      return runOnce(node, 'billing', job, { takeOver: true, withSignal: true, noOverlap })(TICK)
+    })
+    await cluster.run(500)
+    const leaving = cluster.node(runs[0]?.name ?? '').leave()
+    await cluster.complete(Promise.all([leaving, ...calls]), { withinMs: 5000 })
+    expect(runs.map(({ date }) => date)).toEqual([DATE, DATE])
+  },
+)
