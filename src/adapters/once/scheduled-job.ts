@@ -11,6 +11,7 @@ import type { ClaimOptions, OnceOptions, OnceRun } from '../../host/api/once-api
 import { realClock } from '../../host/base/clock.ts'
 import { warnOfNames } from '../../host/base/option-names.ts'
 import { codeOf } from '../../host/base/thrown.ts'
+import { visible } from '../../host/base/visible.ts'
 import { TABLES, tablesOf } from '../../host/hand-over/tables.ts'
 import { openRunsOf } from '../../host/schedules/open-runs.ts'
 import type { PlannedRun } from '../../host/schedules/run-notes.ts'
@@ -295,7 +296,7 @@ export class ScheduledJob {
 
   #skip(error: Error): void {
     if (this.#options.onSkip) this.#options.onSkip(error)
-    else console.warn(`hearsay: a scheduled job did not run here: ${error.message}`)
+    else console.warn(`hearsay: a scheduled job did not run here: ${visible(error.message, 1000)}`)
   }
 }
 
