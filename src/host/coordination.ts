@@ -20,7 +20,7 @@ import type { NodeLimits } from './links/limits.ts'
 import type { Reader } from './members/member-reads.ts'
 import type { Messenger } from './messenger.ts'
 import { Leases } from './once/leases.ts'
-import { lockOf } from './once/lock.ts'
+import { Locks } from './once/lock.ts'
 import { Once } from './once/once.ts'
 import { Singletons } from './once/singleton.ts'
 import { Ownership } from './ownership/ownership.ts'
@@ -66,7 +66,7 @@ export class Coordination implements Part {
     })
     const leases = new Leases(this.tables, this.ownership.owners, parts)
     activity.jobs.stalls = () => leases.stalls.list()
-    this.lock = lockOf(leases)
+    this.lock = new Locks(leases).lock
     this.#leases = leases
     this.once = new Once(leases, activity)
     this.singletons = new Singletons({
@@ -74,6 +74,10 @@ export class Coordination implements Part {
       leases,
       tag: (key) => memberView(selfName)?.tags.get(key),
     })
+  }
+
+  start(): void {
+    this.#leases.settling.start()
   }
 
   /** Notes a change of a member. */

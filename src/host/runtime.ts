@@ -263,6 +263,7 @@ export class Runtime {
     if (this.readiness.isJoining) this.#openGateWhenReady()
     else this.gate.open()
     this.joining.run()
+    this.coordination.start()
     this.#platform.told?.start((address) => {
       this.address = address.toString()
       this.tunnels.endTunnels()

@@ -33,7 +33,7 @@ const PROGRESS_EVERY_MS = 20
 /** For this time after its start, a table expects rows from each member that it learns of. */
 const NEW_MS = 1000
 /** Among many members, the time in which they learn of a newcomer and begin to send its rows. */
-const ANNOUNCE_MS = 2000
+export const ANNOUNCE_MS = 2000
 
 export class HandOver<Row extends Placed> {
   readonly #host: TableHost

@@ -29,6 +29,7 @@ export class Roster {
   readonly #earlierReleases = new Set<string>()
   /** The members whose meta has no room for a stamp. */
   readonly #lackingRoom = new Set<string>()
+  readonly #joinedMsByName = new Map<string, Millis>()
   readonly #stampByName = new Map<string, string>()
   /** Made on first use, so that a node without jobs and counts has no cost. */
   #names: Set<string> | undefined
@@ -82,6 +83,14 @@ export class Roster {
     return this.#rendezvous.nearest(key, count)
   }
 
+  /** This node, and the members that it has known for this time. */
+  namesOlderThan(ms: Millis): readonly string[] {
+    const latestMs = this.#parts.clock.now() - ms
+    return [...this.names].filter(
+      (name) => (this.#joinedMsByName.get(name) ?? latestMs) <= latestMs,
+    )
+  }
+
   view(name: string): MemberView | undefined {
     return this.#parts.machine.memberView(name)
   }
@@ -115,6 +124,8 @@ export class Roster {
     const stamp = member.marks?.match(/[a-z]+/)?.[0]
     const { clock, selfName } = this.#parts
     if (name !== selfName && !Number.isFinite(this.metMs)) this.metMs = clock.now()
+    if (change === 'join' && name !== selfName) this.#joinedMsByName.set(name, clock.now())
+    else if (isGone(member)) this.#joinedMsByName.delete(name)
     this.#countFailures(member, change)
     this.#hasMetLeaves ||= member.isLeaf === true
     include(this.#leaves, name, member.isLeaf === true && !isGone(member))

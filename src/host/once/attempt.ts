@@ -14,6 +14,7 @@ import { type BallotParts, confirm, NEAREST, type Shortfall, type Verdict, vote 
 import { type Claim, endsWithSuccessor, hasBegun, type Stage } from './claims.ts'
 import type { Pauses } from './pauses.ts'
 import type { OwnRun } from './runs.ts'
+import type { Settling } from './settling.ts'
 import { ASK_MS, type Asking, copiesOf, type Voter } from './voter.ts'
 
 /** How long a vote lasts that is neither confirmed nor withdrawn. */
@@ -35,6 +36,7 @@ export interface AttemptParts {
   readonly host: TableHost
   readonly voter: Voter
   readonly pauses: Pauses
+  readonly settling: Pick<Settling, 'width'>
   /** Up to `count` members, the nearest to the key first. Leaves out those that have just joined. */
   readonly owners: (key: string, count: number) => readonly string[]
   /** A random whole number below the limit. */
@@ -48,6 +50,8 @@ export interface Call extends Omit<ClaimOptions, 'ttlMs'> {
   readonly name: string
   readonly key: string
   readonly leaseMs?: Millis | undefined
+  /** A lock that gives up if another run has the key. */
+  readonly isTry?: boolean
 }
 
 export interface Terms {
@@ -140,16 +144,19 @@ export class Attempt {
 
   /**
    * Asks for the confirmation without a vote, in one round trip. Runs that meet may all fail, and the
-   * line then orders them. Undefined if a vote must decide.
+   * line then orders them. A try waits in no line, so it gives up only if the nearest voter refuses it.
+   * Undefined if a vote must decide.
    */
   async #seize({ ms, line }: Terms): Promise<Outcome | undefined> {
     for (let tries = 1; ; tries++) {
       const claim = this.#claim('running', ms, true)
       const asking = { hasWon: false, yields: line === 'arriving' }
-      const rivals: Claim[] = []
-      const round = this.#round(claim, this.#members(NEAREST), asking)
-      if (await confirm(round, (rival) => rivals.push(rival))) return this.#won(claim)
-      const [rival] = rivals
+      const members = this.#members(this.#parts.settling.width)
+      const rivalByMember = new Map<string | undefined, Claim>()
+      const round = this.#round(claim, members, asking)
+      if (await confirm(round, (rival, member) => rivalByMember.set(member, rival)))
+        return this.#won(claim)
+      const [rival] = this.#call.isTry ? [rivalByMember.get(members[0])] : rivalByMember.values()
       if (rival === undefined || this.#isOfPredecessor(rival)) return undefined
       if (line !== 'turn' || tries === TURN_TRIES) return { kind: 'lost', claim: rival }
       await this.#parts.pauses.pause(tries, this.#call)
@@ -178,10 +185,7 @@ export class Attempt {
         this.#withdraw()
         const outcome = this.#judge(verdict, line !== undefined, isLast)
         const isDoubtful =
-          line === undefined &&
-          outcome?.kind === 'lost' &&
-          mayBeVote(outcome.claim) &&
-          tookMs < ASK_MS
+          tookMs < ASK_MS && outcome?.kind === 'lost' && this.#mayRivalWithdraw(verdict, line)
         if (outcome !== undefined && !isDoubtful) return outcome
       }
       if (isLast) return { kind: 'undecided' }
@@ -189,6 +193,13 @@ export class Attempt {
       const pauseMs = backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX)
       await pauses.pause(pauseMs / 2 + below(pauseMs / 2), this.#call)
     }
+  }
+
+  /** Whether a call that waits in no line should ask again, since the other run may still withdraw. */
+  #mayRivalWithdraw(verdict: Verdict, line: Terms['line']): boolean {
+    if (verdict.kind !== 'lost') return false
+    if (this.#call.isTry) return verdict.wasAhead && !hasBegun(verdict.to)
+    return line === undefined && mayBeVote(verdict.to)
   }
 
   /** The outcome of a vote that was not won; undefined if another round may change it. */
@@ -251,6 +262,7 @@ export class Attempt {
       claim,
       members,
       size: host.roster.size,
+      width: this.#parts.settling.width,
       ask: (member) => {
         this.#run.keepers.add(member)
         return voter.ask(member, claim, asking)

@@ -28,6 +28,8 @@ export interface BallotParts {
   readonly needed: (size: number) => number | undefined
   /** The size of the cluster, as this node counts. */
   readonly size: number
+  /** How many members are asked without a quorum. Default `NEAREST`. */
+  readonly width?: number
 }
 
 export interface Shortfall {
@@ -38,8 +40,8 @@ export interface Shortfall {
 export type Verdict =
   /** `isSure` is false if as many members were silent as agreed: another run may have won among them. */
   | { readonly kind: 'won'; readonly isSure: boolean; readonly voters: readonly string[] }
-  /** Another run has the key, or a vote for it. */
-  | { readonly kind: 'lost'; readonly to: Claim }
+  /** Another run has the key, or a vote for it. With `wasAhead`, a nearer member has voted for this run. */
+  | { readonly kind: 'lost'; readonly to: Claim; readonly wasAhead: boolean }
   /** Too few members could be reached. */
   | ({ readonly kind: 'alone' } & Shortfall)
   /** The members that were reached have no room for another key. */
@@ -63,7 +65,8 @@ export async function vote(parts: BallotParts): Promise<Verdict> {
   const reached = ballot.voters.length
   // The nearest member that is not new knows whether the key was taken before the new ones came.
   if (ballot.areAllNew && ballot.lostTo === undefined) await ballot.ask(members.slice(next))
-  if (ballot.lostTo !== undefined) return ballot.giveUp({ kind: 'lost', to: ballot.lostTo })
+  if (ballot.lostTo !== undefined)
+    return ballot.giveUp({ kind: 'lost', to: ballot.lostTo, wasAhead: reached > 0 })
   if (reached < needed)
     return ballot.giveUp(ballot.isFull ? { kind: 'full' } : { kind: 'alone', reached, needed })
   for (const member of ballot.voters.splice(reached)) parts.withdraw(member)
@@ -87,7 +90,7 @@ class Ballot {
 
   /** How many more members should be asked. */
   get missing(): number {
-    return (this.#parts.needed(this.#size) ?? NEAREST) - this.voters.length
+    return (this.#parts.needed(this.#size) ?? this.#parts.width ?? NEAREST) - this.voters.length
   }
 
   get needed(): number {
@@ -128,7 +131,7 @@ class Ballot {
  */
 export function confirm(
   parts: Omit<BallotParts, 'withdraw'>,
-  onRival?: (rival: Claim) => void,
+  onRival?: (rival: Claim, member: string) => void,
 ): Promise<boolean> {
   const { ask, members, needed, claim } = parts
   let { size } = parts
@@ -138,7 +141,7 @@ export function confirm(
       const vote = await ask(member)
       size = Math.max(size, vote.size)
       if (vote.claim?.run === claim.run) confirmed++
-      else if (vote.claim !== null) onRival?.(vote.claim)
+      else if (vote.claim !== null) onRival?.(vote.claim, member)
       if (confirmed >= (needed(size) ?? members.length)) resolve(true)
     })
     void Promise.allSettled(asked).then(() => resolve(false))

@@ -29,7 +29,7 @@ export interface ClaimReply {
 export const BATCH_MAX = 500
 export const KEY_LENGTH_MAX = 1024
 export const TTL_MS_MAX = 31 * 24 * 3_600_000
-const SIZE_MAX = 1_000_000
+export const SIZE_MAX = 1_000_000
 
 export function writeRequest({ free, put, hasWon, yields }: ClaimRequest, now: Millis): object {
   return { hasWon, yields, free, put: put.map((claim) => writeClaim(claim, now)) }

@@ -139,7 +139,8 @@ export class Lease {
 
   #lose(why: string): void {
     if (this.#state !== 'held') return
-    const reason = new HearsayError('HEARSAY_TIMEOUT', `${this.#parts.claim.key}: ${why}`)
+    const text = `${this.#parts.claim.key}: ${why}`
+    const reason = new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'lost' })
     this.#loss = reason
     this.#stop('lost')
     this.#parts.onLost(reason)

@@ -7,40 +7,40 @@
 // again after its last wait.
 
 import { HearsayError, type Millis, Random } from '../../core/index.ts'
-import type { Waiting } from '../api/waiting-api.ts'
 import { Condition } from '../async/condition.ts'
+import type { Limits } from '../async/limited-wait.ts'
 import { remaining } from '../async/waiting.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { lacksHeap, type NodeLimits, whyFull } from '../links/limits.ts'
-import {
-  Attempt,
-  type AttemptParts,
-  type Call,
-  type Outcome,
-  type Terms,
-  UNSURE_MS,
-} from './attempt.ts'
+import { Attempt, type AttemptParts, type Call, type Terms, UNSURE_MS } from './attempt.ts'
 import { type Claim, isFinished } from './claims.ts'
 import { Lease } from './lease.ts'
+import {
+  AWAITED,
+  type Delay,
+  delayOf,
+  errorOf,
+  type Miss,
+  timedOut,
+  UNANSWERED,
+  withReason,
+} from './misses.ts'
 import { Pauses } from './pauses.ts'
-import { noQuorumText, Stalls } from './stalls.ts'
+import { Settling } from './settling.ts'
+import { Stalls } from './stalls.ts'
 import { Voter } from './voter.ts'
 
 const LEASE_MS = 30_000
 /** How long `once` and `claim` wait by default until this node has joined. */
 const JOIN_MS = 10_000
-/** A node waits this long after it has met its first other member, so that members that start together know each other. */
-const SETTLE_MS = 2000
 /** Locks rely on a check of the join for this time, since it costs a turn of the event loop. */
 const READY_MS = 100
-/** How often a call checks whether a new seed still waits to be found. */
-const SOUGHT_POLL_MS = 100
 /** How long a vote may stay undecided by default. */
 const DECIDE_MS = 60_000
 const WAITING_CALLS_MAX = 100_000
 
-type Miss = Exclude<Outcome, { kind: 'won' }>
+type OnDelay = (delay: Delay | undefined) => void
 
 interface LeaseParts {
   readonly limits: NodeLimits
@@ -50,13 +50,13 @@ interface LeaseParts {
 
 export class Leases {
   readonly pauses: Pauses
+  readonly settling: Settling
   readonly stalls: Stalls
   readonly host: TableHost
   readonly #parts: AttemptParts
   readonly #held = new Set<Lease>()
   readonly #ended: Condition
   readonly #limits: NodeLimits
-  readonly #mayBeSought: () => boolean
   #waitingCalls = 0
   #readyUntilMs = 0
   #isReleaseReported = false
@@ -66,12 +66,13 @@ export class Leases {
     const pauses = new Pauses(host.clock)
     const random = new Random(host.clock.seed())
     const voter = new Voter(tables)
+    const settling = new Settling({ host, pauses, mayBeSought })
     this.host = host
     this.#limits = limits
-    this.#mayBeSought = mayBeSought
     this.pauses = pauses
+    this.settling = settling
     this.stalls = new Stalls(host)
-    this.#parts = { host, owners, pauses, voter, below: (limit) => random.below(limit) }
+    this.#parts = { host, owners, pauses, settling, voter, below: (limit) => random.below(limit) }
     this.#ended = new Condition(host.clock, () => this.#held.size === 0)
   }
 
@@ -80,7 +81,7 @@ export class Leases {
   /** Takes a key for a fixed time. False if another run has it. */
   async claim(call: Call, ttlMs: Millis): Promise<boolean> {
     const { clock } = this.host
-    await this.#joined(call)
+    await this.joined(call)
     const attempt = new Attempt(this.#parts, call)
     const outcome = await attempt.acquire({
       stage: 'done',
@@ -100,81 +101,107 @@ export class Leases {
 
   /** Resolves with the lease, or with the run that has begun in its place. */
   async acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
-    await this.#joined(call)
+    await this.joined(call)
     const taken = await this.#try(call, { withinMs: decideMs(call, ttlMs) })
     if (taken instanceof Lease) return taken
     if (taken.kind === 'lost') return taken.claim
     throw errorOf(call, taken)
   }
 
-  /** Waits for the lease, or until another run has finished. `onMiss` receives the reason for each wait. */
-  async awaitEnd(call: Call, onMiss?: (why: string) => void): Promise<Lease | Claim> {
-    const isAtLimit = this.#waitingCalls >= WAITING_CALLS_MAX
-    if (call.kind !== 'singleton' && (isAtLimit || lacksHeap(this.#limits, this.#waitingCalls))) {
-      const text = `${call.kind} ${call.name}: ${this.#waitingCalls} calls wait for keys, ${whyFull(isAtLimit)}; await earlier ones before you call again`
-      throw new HearsayError('HEARSAY_QUEUE_FULL', text)
-    }
+  /** Waits for the lease, or until another run has finished. `onDelay` receives the reason for each wait, and undefined for each attempt. */
+  async awaitEnd(call: Call, onDelay?: OnDelay): Promise<Lease | Claim> {
+    if (call.kind === 'once') this.checkRoom(call)
     this.#waitingCalls++
     try {
-      return await this.#waitInLine(call, onMiss)
+      return await this.#waitInLine(call, onDelay)
     } finally {
       this.#waitingCalls--
     }
   }
 
-  async #waitInLine(call: Call, onMiss?: (why: string) => void): Promise<Lease | Claim> {
-    const waiting = remaining(this.host.clock, call)
-    await this.#joined(call)
-    let why = this.#entersFirst(call) ? 'other calls wait for the key' : undefined
+  /** Throws if too many calls wait. `queuedCalls` are those that wait outside this class. */
+  checkRoom({ kind, name }: Call, queuedCalls = 0): void {
+    const calls = this.#waitingCalls + queuedCalls
+    const isAtLimit = calls >= WAITING_CALLS_MAX
+    if (!isAtLimit && !lacksHeap(this.#limits, calls)) return
+    const text = `${kind} ${name}: ${calls} calls wait for keys, ${whyFull(isAtLimit)}; await earlier ones before you call again`
+    throw new HearsayError('HEARSAY_QUEUE_FULL', text)
+  }
+
+  async #waitInLine(call: Call, onDelay?: OnDelay): Promise<Lease | Claim> {
+    const waiting = await this.joined(call)
+    let delay = this.#entersFirst(call) ? AWAITED : undefined
     for (;;) {
-      if (why !== undefined) {
-        onMiss?.(why)
-        await this.#turn(call, waiting(), why)
+      if (delay !== undefined) {
+        // A try takes no place, which would keep the next try from a free lock.
+        if (call.isTry) throw timedOut(call, delay)
+        onDelay?.(delay)
+        await this.#turn(call, waiting(), delay)
       }
-      const taken = await this.#try(call, { withinMs: UNSURE_MS, line: why ? 'turn' : 'arriving' })
+      onDelay?.(undefined)
+      const line = delay ? 'turn' : 'arriving'
+      const taken = await this.#try(call, { withinMs: UNSURE_MS, line })
       if (taken instanceof Lease) return taken
       if (taken.kind === 'lost' && isFinished(taken.claim)) return taken.claim
-      why = textOf(taken)
+      delay = delayOf(taken)
     }
   }
 
   /** The same for a key that is released after each run. */
-  async awaitLease(call: Call, onMiss?: (why: string) => void): Promise<Lease> {
-    const taken = await this.awaitEnd(call, onMiss)
+  async awaitLease(call: Call, onDelay?: OnDelay): Promise<Lease> {
+    const taken = await this.awaitEnd(call, onDelay)
     if (taken instanceof Lease) return taken
     const text = `${call.key}: ${taken.holder} has used this key for a job; rename that job`
     throw new HearsayError('HEARSAY_CONFIG', text)
   }
 
   /** All members of a large cluster may offer a singleton. They must not all connect to its first voter. */
-  #entersFirst({ key, kind }: Call): boolean {
+  #entersFirst({ isTry, key, kind }: Call): boolean {
     if (kind === 'singleton') return !this.host.roster.isFew
-    return kind === 'lock' && this.#parts.voter.lines.isAwaited(key)
+    return kind === 'lock' && !isTry && this.#parts.voter.lines.isAwaited(key)
   }
 
-  #turn({ key, kind, name }: Call, waiting: Waiting, why: string): Promise<void> {
-    return this.pauses.until({
-      waiting,
-      what: `${kind} ${name}`,
-      late: () => why,
-      begin: (settle) => this.#parts.voter.lines.enter(key, () => settle.resolve()),
-    })
+  async #turn(call: Call, waiting: Limits, delay: Delay): Promise<void> {
+    try {
+      await this.pauses.until({
+        waiting,
+        what: `${call.kind} ${call.name}`,
+        late: () => delay.text,
+        begin: (settle) => this.#parts.voter.lines.enter(call.key, () => settle.resolve()),
+      })
+    } catch (error) {
+      throw withReason(error, call, delay)
+    }
   }
 
-  /** Waits until this node has joined and the others know it. */
-  async #joined({ kind, signal, timeoutMs }: Call): Promise<void> {
+  /**
+   * Waits until this node has joined and may ask for keys. Returns a function that gives the rest of the
+   * call's limits. Only the join counts against them, since no caller can shorten the wait after it.
+   */
+  async joined(call: Call): Promise<() => Limits> {
     const { clock, ready, roster } = this.host
+    const { kind, signal, timeoutMs } = call
+    let rest = remaining(clock, call)
     signal?.throwIfAborted()
     this.pauses.throwIfEnded()
-    if (kind === 'lock' && clock.now() < this.#readyUntilMs) return
+    if (kind === 'lock' && clock.now() < this.#readyUntilMs) return rest
     const joinMs = kind === 'lock' ? timeoutMs || JOIN_MS : (timeoutMs ?? JOIN_MS)
-    await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : joinMs })
-    while (this.#mayBeSought()) await this.pauses.pause(SOUGHT_POLL_MS, { signal })
-    const restMs = roster.metMs + SETTLE_MS - clock.now()
-    if (restMs > 0) await this.pauses.pause(restMs, { signal })
+    try {
+      await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : joinMs })
+    } catch (error) {
+      throw withReason(error, call, UNANSWERED)
+    }
+    const settling = this.settling.wait(call)
+    if (settling !== undefined) {
+      const limits = rest()
+      await settling
+      rest = remaining(clock, limits)
+    }
     this.pauses.throwIfEnded()
-    if (Number.isFinite(roster.metMs)) this.#readyUntilMs = clock.now() + READY_MS
+    if (!this.settling.isNew && Number.isFinite(roster.metMs))
+      this.#readyUntilMs = clock.now() + READY_MS
     if (roster.earlierReleases.size > 0) this.#reportEarlierRelease()
+    return rest
   }
 
   #reportEarlierRelease(): void {
@@ -272,15 +299,4 @@ export class Leases {
 /** A vote that outlasts `ttlMs` could win a key whose job has run meanwhile. */
 function decideMs({ timeoutMs = DECIDE_MS }: Call, ttlMs: Millis): Millis {
   return Math.max(UNSURE_MS, Math.min(timeoutMs, ttlMs / 2))
-}
-
-function textOf(miss: Miss): string {
-  if (miss.kind === 'alone') return noQuorumText(miss)
-  if (miss.kind === 'lost') return `${miss.claim.holder || 'another member'} had the key`
-  return 'the members did not decide in time who runs it; try again, and check their load with `hearsay doctor`'
-}
-
-function errorOf({ name }: Call, miss: Miss): HearsayError {
-  const code = miss.kind === 'alone' ? 'HEARSAY_NO_QUORUM' : 'HEARSAY_TIMEOUT'
-  return new HearsayError(code, `${name}: ${textOf(miss)}`)
 }

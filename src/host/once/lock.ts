@@ -1,29 +1,54 @@
 // `lock`: runs the sections of one key one after the other, on whichever members ask.
+//
+// The calls of this process for one key form a queue. Invariant: only the first asks the members, and
+// the next one begins to ask when the first has the lock or has given up. Calls that asked side by side
+// would overtake each other whenever one of them had to ask again.
 
+import type { Millis } from '../../core/index.ts'
 import type { NodeOnce } from '../api/once-api.ts'
-import { wait } from '../async/waiting.ts'
+import { type Settle, wait } from '../async/waiting.ts'
 import type { Call } from './attempt.ts'
 import { checkLock } from './checks.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
+import { type Delay, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
 
 /** Longer than the default lease, so that a call outlasts a silent holder. */
 const WAIT_MS = 60_000
+/** A lock that was busy counts as unanswered once the members have been asked for this time. */
+const SILENT_MS = 500
 
-export function lockOf(leases: Leases): NodeOnce['lock'] {
-  return async (name, section, options = {}) => {
+interface Waiter {
+  /** Set while the call waits only for the earlier ones. */
+  onFirst: (() => void) | undefined
+}
+
+interface Queue {
+  /** In the order of the calls. */
+  readonly waiters: Set<Waiter>
+  /** What has last kept these calls from the lock. */
+  delay: Delay
+  /** Since when the members have been asked without a result. */
+  askedMs?: Millis | undefined
+}
+
+export class Locks {
+  readonly #leases: Leases
+  readonly #queueByName = new Map<string, Queue>()
+  /** The calls that have not begun to ask the members. */
+  #queuedCalls = 0
+
+  constructor(leases: Leases) {
+    this.#leases = leases
+  }
+
+  readonly lock: NodeOnce['lock'] = async (name, section, options = {}) => {
     checkLock(name, section, options)
     const { quorum, leaseMs, signal, timeoutMs = WAIT_MS } = options
     const key = `hearsay:lock ${name}`
-    const lease = await acquire(leases, {
-      kind: 'lock',
-      name,
-      key,
-      quorum,
-      leaseMs,
-      signal,
-      timeoutMs,
-    })
+    const isTry = timeoutMs === 0
+    const call = { kind: 'lock', name, key, quorum, leaseMs, signal, timeoutMs, isTry } as const
+    const lease = await this.#acquire(call)
     try {
       const value = await section({
         get signal() {
@@ -38,29 +63,72 @@ export function lockOf(leases: Leases): NodeOnce['lock'] {
       await undefined
     }
   }
+
+  async #acquire(call: Call): Promise<Lease> {
+    const leases = this.#leases
+    leases.checkRoom(call, this.#queuedCalls)
+    const queue = this.#queueByName.get(call.name) ?? { waiters: new Set(), delay: UNANSWERED }
+    const waiter: Waiter = { onFirst: undefined }
+    this.#queueByName.set(call.name, queue)
+    queue.waiters.add(waiter)
+    let isQueued = true
+    this.#queuedCalls++
+    try {
+      const rest = await leases.joined(call)
+      if (call.isTry && firstOf(queue) !== waiter) throw timedOut(call, BEHIND)
+      const lease = await wait<Lease>({
+        clock: leases.host.clock,
+        // The limits of the call end its wait also during a vote. A try ends with its one attempt.
+        waiting: call.isTry ? { signal: call.signal } : rest(),
+        what: `lock ${call.name}`,
+        late: () => this.#delayOf(queue).text,
+        begin: (settle) => {
+          let isOver = false
+          waiter.onFirst = () => {
+            waiter.onFirst = undefined
+            isQueued = false
+            this.#queuedCalls--
+            this.#ask({ ...call, ...rest() }, queue, settle, () => isOver)
+          }
+          if (firstOf(queue) === waiter) waiter.onFirst()
+          return () => {
+            isOver = true
+            waiter.onFirst = undefined
+          }
+        },
+      })
+      this.#note(queue, heldBy(leases.host.selfName))
+      return lease
+    } catch (error) {
+      throw withReason(error, call, this.#delayOf(queue))
+    } finally {
+      if (isQueued) this.#queuedCalls--
+      queue.waiters.delete(waiter)
+      if (queue.waiters.size === 0) this.#queueByName.delete(call.name)
+      else firstOf(queue)?.onFirst?.()
+    }
+  }
+
+  /** A lease that comes after the end of the call is released. */
+  #ask(call: Call, queue: Queue, settle: Settle<Lease>, isOver: () => boolean): void {
+    this.#leases
+      .awaitLease(call, (delay) => this.#note(queue, delay))
+      .then((lease) => (isOver() ? lease.release() : settle.resolve(lease)), settle.reject)
+  }
+
+  #note(queue: Queue, delay: Delay | undefined): void {
+    queue.delay = delay ?? queue.delay
+    queue.askedMs = delay ? undefined : (queue.askedMs ?? this.#leases.host.clock.now())
+  }
+
+  #delayOf({ askedMs = Number.POSITIVE_INFINITY, delay }: Queue): Delay {
+    const isSilent = this.#leases.host.clock.now() >= askedMs + SILENT_MS
+    return isSilent && delay.reason === 'busy' ? UNANSWERED : delay
+  }
 }
 
-/** The limits of the call end its wait also during a vote. A lease that comes later is released. */
-function acquire(leases: Leases, call: Call): Promise<Lease> {
-  let why = 'this node has only just started, or the members have not answered'
-  return wait<Lease>({
-    clock: leases.host.clock,
-    // A limit of 0 allows one attempt.
-    waiting: { signal: call.signal, timeoutMs: call.timeoutMs || undefined },
-    what: `lock ${call.name}`,
-    late: () => why,
-    begin: (settle) => {
-      let isOver = false
-      const onMiss = (text: string) => {
-        why = text
-      }
-      leases.awaitLease(call, onMiss).then(
-        (lease) => (isOver ? lease.release() : settle.resolve(lease)),
-        (error) => settle.reject(error),
-      )
-      return () => {
-        isOver = true
-      }
-    },
-  })
+const BEHIND: Delay = { reason: 'busy', text: 'an earlier call of this process asks for the key' }
+
+function firstOf({ waiters }: Queue): Waiter | undefined {
+  return waiters.values().next().value
 }

@@ -2,11 +2,12 @@
 //
 // claims.ts has the states of a key. Invariant: only claims that have won are handed over, never
 // votes. A new voter may lack a taken key that is still on its way, and would vote for a second run.
-// So it waits for the hand-over before it votes, for `FILL_MS` at most.
+// So it waits for the hand-over before it votes, for `FILL_MS` at most. Among many members that takes
+// seconds, so it first abstains: the run then asks the next member, which was a voter before the join.
 
 import type { Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import type { HandOver } from '../hand-over/hand-over.ts'
+import { ANNOUNCE_MS, type HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { NEAREST, type Vote } from './ballot.ts'
@@ -123,9 +124,11 @@ export class Voter {
     // Earlier releases ask leaves too. They go on to the next member after an answer without a vote.
     if (!hasWon && put.length > 0 && roster.isSelfLeaf) return { size: roster.size, claims: [] }
     if (put.length > 0) handOver.open()
-    const filling = hasWon ? undefined : handOver.filled(FILL_MS)
+    const abstains = !hasWon && !roster.isFew && clock.now() < roster.metMs + ANNOUNCE_MS
+    const filling = hasWon || abstains ? undefined : handOver.filled(FILL_MS)
     if (filling !== undefined) await filling
     if (free !== undefined) this.#free(free, hasWon)
+    if (abstains) return { size: roster.size, claims: [] }
     const claims = put.map((claim) => this.#put(claim, request))
     // The vote of a member that leaves must outlast it. Under load, some other row is always under way.
     if (handOver.isLeaving) {

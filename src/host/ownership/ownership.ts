@@ -12,7 +12,7 @@ import type { Providers } from '../messages/providers.ts'
 import { SteadyMembers } from './steady-members.ts'
 
 /** How long a member must be alive before it takes keys, and failed before it loses them. */
-const HOLD_MS = 1000
+export const HOLD_MS = 1000
 /** Filters whose members are remembered. More than these are looked up for each call. */
 const FILTERS_MAX = 16
 

@@ -1,0 +1,54 @@
+// The errors of calls that did not get their key. `reason` tells a key that was taken from members that
+// did not decide; in both cases the job or section has not run.
+
+import { HearsayError } from '../../core/index.ts'
+import { isTimeout } from '../async/waiting.ts'
+import type { Call, Outcome } from './attempt.ts'
+import { noQuorumText } from './stalls.ts'
+
+export type Miss = Exclude<Outcome, { kind: 'won' }>
+
+/** Why a call still waits. */
+export interface Delay {
+  readonly reason: 'busy' | 'silent'
+  readonly text: string
+}
+
+export const AWAITED: Delay = { reason: 'busy', text: 'other calls wait for the key' }
+export const UNANSWERED: Delay = {
+  reason: 'silent',
+  text: 'the members have not answered; check them with `hearsay doctor`',
+}
+const UNDECIDED: Delay = {
+  reason: 'silent',
+  text: 'the members did not decide in time who runs it; try again, and check their load with `hearsay doctor`',
+}
+
+export function heldBy(holder: string): Delay {
+  return { reason: 'busy', text: `${holder || 'another member'} had the key` }
+}
+
+export function delayOf(miss: Miss): Delay {
+  if (miss.kind === 'alone') return { reason: 'silent', text: noQuorumText(miss) }
+  return miss.kind === 'lost' ? heldBy(miss.claim.holder) : UNDECIDED
+}
+
+export function errorOf({ name }: Call, miss: Miss): HearsayError {
+  const code = miss.kind === 'alone' ? 'HEARSAY_NO_QUORUM' : 'HEARSAY_TIMEOUT'
+  const { reason, text } = delayOf(miss)
+  return new HearsayError(code, `${name}: ${text}`, { reason })
+}
+
+/** The error of a try. */
+export function timedOut({ kind, name }: Call, { reason, text }: Delay): HearsayError {
+  return new HearsayError('HEARSAY_TIMEOUT', `${kind} ${name}: not within 0 ms: ${text}`, {
+    reason,
+  })
+}
+
+/** Adds the reason to the error of a time limit. The reason of the caller's signal stays as it is. */
+export function withReason(error: unknown, { signal }: Call, { reason }: Delay): unknown {
+  const lacksReason = error instanceof HearsayError && error.reason === undefined
+  if (!lacksReason || !isTimeout(error) || error === signal?.reason) return error
+  return new HearsayError(error.code, error.message, { reason })
+}

@@ -1,0 +1,153 @@
+// Decides when a node that has just started may ask for keys, and how many members it must ask.
+//
+// Members that start together know different parts of the cluster, and a restarted seed may not have
+// been found yet. Two runs could then win among different voters. A node is settled once that time has
+// passed. It need not wait if it has run alone, or if such a member or a settled one vouches for it
+// by naming its voters.
+//
+// Invariant: until it is settled, a node votes only if it knows all of these voters. Among
+// few members it then asks all of them, so it meets the voters of every other run. Among many it asks
+// the nearest, and new members pass such questions on to the earlier voters (voter.ts).
+
+import { backOffMs } from '../../core/base/back-off.ts'
+import type { Millis } from '../../core/index.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import type { Settle } from '../async/waiting.ts'
+import type { Alarm } from '../base/clock.ts'
+import { listOf, textOf } from '../hand-over/fields.ts'
+import { FEW } from '../hand-over/roster.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import { HOLD_MS } from '../ownership/ownership.ts'
+import { NEAREST } from './ballot.ts'
+import { SIZE_MAX } from './claim-messages.ts'
+import type { Pauses } from './pauses.ts'
+
+const REQUEST = 'hearsay:once-voters'
+/** Members that start together know each other this long after they have met the first one. */
+const SETTLE_MS = 2000
+/** How often a waiting node looks at its members and seeds. */
+const CHECK_MS = 50
+/** The pause between two questions to the members doubles from this time. */
+const ASK_EVERY_MS_MIN = 100
+
+export interface SettlingParts {
+  readonly host: TableHost
+  readonly pauses: Pauses
+  /** Whether a running cluster may be searching for this node. */
+  readonly mayBeSought: () => boolean
+}
+
+export class Settling {
+  readonly #parts: SettlingParts
+  readonly #alarm: Alarm
+  readonly #waiters = new Set<Settle<void>>()
+  #readyMs = Number.POSITIVE_INFINITY
+  #hasAskedAlone = false
+  /** The last answer that vouched for this node. Gossip may still have to bring some of its voters. */
+  #named: readonly string[] | undefined
+  /** The number of those voters, once this node knows them all. */
+  #vouchedSize: number | undefined
+  #questions = 0
+  #nextQuestionMs = 0
+
+  constructor(parts: SettlingParts) {
+    this.#parts = parts
+    this.#alarm = parts.host.clock.alarm(() => this.#check())
+    parts.host.onRequest(REQUEST, () => this.#answer())
+  }
+
+  /** Notes when this node becomes ready, to know later whether it has run alone. */
+  start(): void {
+    const { clock, ready } = this.#parts.host
+    const note = () => {
+      this.#readyMs = clock.now()
+    }
+    ready({}).then(note, () => {})
+  }
+
+  /** How many members must agree to a run without a quorum. */
+  get width(): number {
+    return this.isNew && (this.#size ?? 0) <= FEW ? FEW : NEAREST
+  }
+
+  /** Resolves when this node may ask for keys; undefined if it may already. Call it once the node is ready. */
+  wait({ signal }: Waiting): Promise<void> | undefined {
+    if (this.#admit()) return undefined
+    const begin = (settle: Settle<void>) => {
+      if (this.#waiters.add(settle).size === 1) this.#check()
+      return () => {
+        this.#waiters.delete(settle)
+        if (this.#waiters.size === 0) this.#alarm.clear()
+      }
+    }
+    return this.#parts.pauses.until({ begin, waiting: { signal }, what: 'start' })
+  }
+
+  /** Whether this node may not know all members yet, or they may not know it. */
+  get isNew(): boolean {
+    const { host, mayBeSought } = this.#parts
+    return mayBeSought() || host.clock.now() < host.roster.metMs + SETTLE_MS
+  }
+
+  get #hasRunAlone(): boolean {
+    const { host, mayBeSought } = this.#parts
+    const { metMs } = host.roster
+    const aloneUntilMs = Number.isFinite(metMs) ? metMs : host.clock.now()
+    return this.#hasAskedAlone || (aloneUntilMs >= this.#readyMs + SETTLE_MS && !mayBeSought())
+  }
+
+  /** The number of voters before the present joins; undefined if it is unknown. */
+  get #size(): number | undefined {
+    return this.#vouchedSize ?? (this.#hasRunAlone ? 1 : undefined)
+  }
+
+  /** Returns whether this node may ask for keys now. */
+  #admit(): boolean {
+    const { roster } = this.#parts.host
+    if (!this.isNew) {
+      this.#hasAskedAlone ||= !Number.isFinite(roster.metMs)
+      return true
+    }
+    if (this.#named?.every((name) => roster.view(name) !== undefined)) {
+      this.#vouchedSize = this.#named.length
+      this.#named = undefined
+    }
+    // While few members become many, newcomers disagree on whether to ask all.
+    return this.#size !== undefined && (roster.isFew || this.#size > FEW)
+  }
+
+  #check(): void {
+    const { clock } = this.#parts.host
+    if (this.#admit()) {
+      for (const waiter of this.#waiters) waiter.resolve()
+    } else if (this.#waiters.size > 0) {
+      this.#alarm.set(clock.now() + CHECK_MS)
+      if (clock.now() >= this.#nextQuestionMs) this.#askMembers(clock.now())
+    }
+  }
+
+  #askMembers(nowMs: Millis): void {
+    const { roster, selfName } = this.#parts.host
+    const members = roster.nearest(selfName, roster.isFew ? FEW : NEAREST + 1)
+    const others = members.filter((name) => name !== selfName && roster.speaksV9(name))
+    if (others.length === 0) return
+    this.#nextQuestionMs = nowMs + backOffMs(this.#questions++, ASK_EVERY_MS_MIN, SETTLE_MS)
+    // A member that is not settled names no voters, and earlier releases refuse the question.
+    for (const member of others) this.#ask(member).catch(() => {})
+  }
+
+  async #ask(member: string): Promise<void> {
+    const { text } = await this.#parts.host.request(member, REQUEST, '', { timeoutMs: SETTLE_MS })
+    const voters = listOf(JSON.parse(text), SIZE_MAX).map((name) => textOf(name))
+    if (voters.length === 0 || this.#waiters.size === 0) return
+    this.#named = voters
+    this.#check()
+  }
+
+  /** Leaves out members that have just joined, as its own runs do. */
+  #answer(): readonly string[] {
+    const { roster } = this.#parts.host
+    const isSettled = Number.isFinite(roster.metMs) && !this.isNew
+    return isSettled || this.#hasRunAlone ? roster.namesOlderThan(HOLD_MS) : []
+  }
+}
