@@ -1,13 +1,7 @@
 // Connects the parts that divide work among the members: owners of keys, the tables that live at those
 // owners, and jobs that run on one member.
 
-import {
-  type Config,
-  HearsayError,
-  type MemberView,
-  type Millis,
-  type Reads,
-} from '../core/index.ts'
+import type { Config, MemberView, Millis, Reads } from '../core/index.ts'
 import type { NodeOnce } from './api/once-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './async/commands.ts'
@@ -42,7 +36,7 @@ export class Coordination implements Part {
   readonly once: Once
   readonly lock: NodeOnce['lock']
   readonly singletons: Singletons
-  readonly #leases: Leases
+  readonly leases: Leases
 
   constructor(parts: CoordinationParts) {
     const { clock, commands, config, hub, logger, machine, messenger, reader, ready } = parts
@@ -55,7 +49,7 @@ export class Coordination implements Part {
       providers: messenger.requests.providers,
       onChange: (members) => {
         hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members })
-        this.#leases.ownersChanged()
+        this.leases.ownersChanged()
       },
     })
     const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
@@ -67,7 +61,7 @@ export class Coordination implements Part {
     const leases = new Leases(this.tables, this.ownership.owners, parts)
     activity.jobs.stalls = () => leases.stalls.list()
     this.lock = new Locks(leases).lock
-    this.#leases = leases
+    this.leases = leases
     this.once = new Once(leases, activity)
     this.singletons = new Singletons({
       activity,
@@ -77,7 +71,7 @@ export class Coordination implements Part {
   }
 
   start(): void {
-    this.#leases.settling.start()
+    this.leases.settling.start()
   }
 
   /** Notes a change of a member. */
@@ -95,41 +89,33 @@ export class Coordination implements Part {
 
   /** A parent in a line may have restarted. Among few members, its stamp shows that. */
   connectionLost(name: string): void {
-    if (!this.tables.host.roster.isFew) this.#leases.memberChanged(name, false)
+    if (!this.tables.host.roster.isFew) this.leases.memberChanged(name, false)
   }
 
   #follow(member: MemberView, hasRestarted: boolean): void {
     this.tables.memberChanged(member, hasRestarted)
-    this.#leases.memberChanged(member.name, hasRestarted)
+    this.leases.memberChanged(member.name, hasRestarted)
   }
 
-  get runningJobs(): number {
-    return this.#leases.size
-  }
-
-  /** Aborts the jobs of this node, and begins to hand its rows over. Returns whether there is work to wait for. */
-  leave(): boolean {
-    this.#leases.abort(new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster'))
+  /** Begins no further job, and begins to hand the rows of this node over. */
+  leave(timeoutMs: Millis): void {
+    this.leases.leave(timeoutMs)
     this.tables.leave()
-    return this.#leases.size + this.tables.unplaced > 0
   }
 
-  /** Waits for that work, for this time at most. */
-  async finish(withinMs: Millis): Promise<void> {
-    const untilMs = this.tables.host.clock.now() + withinMs
-    await this.#leases.ended(untilMs)
-    await this.tables.placed(untilMs)
+  get isIdle(): boolean {
+    return this.leases.size === 0
   }
 
   /** The work that is not finished; undefined if there is none. */
   unfinished(): Pick<Unfinished, 'jobs' | 'tables'> | undefined {
-    const [jobs, tables] = [this.runningJobs, this.tables.unplaced]
+    const [jobs, tables] = [this.leases.size, this.tables.unplaced]
     return jobs + tables > 0 ? { jobs, tables } : undefined
   }
 
   close(error: Error): void {
     this.ownership.close()
     this.tables.close()
-    this.#leases.close(error)
+    this.leases.close(error)
   }
 }

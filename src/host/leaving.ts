@@ -1,12 +1,18 @@
-// The steps of `leave()`, all within one time limit. The node finishes the work that it has begun,
-// announces its leave, and then answers the requests that came before the others knew.
+// The end of a process that calls `leave()`: its states, all within one time limit. Each state admits less
+// than the one before, and lasts until the work that needs the rest is done.
 //
-// Invariant: each wait before the announcement takes at most half of the time that is left. So work
-// that never ends cannot prevent the announcement. Members send requests until they receive it, so a
-// busy node never becomes idle before that. The first drain therefore awaits only the handlers that
-// began before `leave()`, and a second one follows the announcement.
+//   state       no longer admits                 waits for
+//   finishing   jobs, requests for any member    handlers
+//   stopping    (asks lock sections to stop)     jobs and sections
+//   draining    locks                            the last sections, and queued messages
+//   announcing  writes, events, relayed topics   the members to hold these, and to learn of the leave
+//   flushing    `publish`                        answers and receipts
+//
+// Invariant: the first three states end before the time limit, so work that never ends cannot prevent
+// the announcement. Members send requests by name until they receive it, so a busy node never becomes
+// idle before that. Each wait for work therefore covers only what had begun when the wait began.
 
-import type { Millis, Reads } from '../core/index.ts'
+import type { Config, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './async/commands.ts'
@@ -18,6 +24,12 @@ import type { Messenger } from './messenger.ts'
 
 /** Work is counted at this interval, which costs calls nothing while the node is not leaving. */
 const POLL_MS = 5
+/** The least time that is kept for the last two states, unless it is more than half of the limit. */
+const ANNOUNCE_MS = 500
+/** How long callers get to confirm that they choose other members. */
+const CALLERS_MS = 500
+/** While work goes on, its writes are handed over at this interval. */
+const HAND_OVER_EVERY_MS = 100
 /** How long subscribers get to confirm that this node has stopped publishing. */
 const FINISH_MS = 200
 /** How long the last packets may wait for their TCP connections. */
@@ -27,6 +39,7 @@ const EVENT_TURNS = 3
 
 export interface LeavingParts {
   readonly clock: Clock
+  readonly config: Config
   readonly logger: Logger
   readonly commands: Commands
   readonly messenger: Messenger
@@ -44,46 +57,113 @@ export interface LeavingParts {
   readonly endTunnels: () => () => boolean
 }
 
+interface Leaving extends LeavingParts {
+  readonly timeoutMs: Millis
+  /** Work that has begun can go on until this time. */
+  readonly workEndMs: Millis
+  /** Queues that do not move delay the announcement until this time. */
+  readonly queuesEndMs: Millis
+  readonly leftMs: () => Millis
+}
+
+/** The waits of a state, in their order; undefined where there is nothing to wait for. */
+type Waits = Generator<Promise<unknown> | undefined, void>
+
 /** Resolves with the work that is left when the node may close; undefined if there is none. */
 export async function leaveCluster(
   parts: LeavingParts,
   timeoutMs: Millis,
 ): Promise<Unfinished | undefined> {
-  const { clock, commands, coordination, messenger, signal } = parts
+  const { clock, config, signal } = parts
   const endMs = clock.now() + timeoutMs
-  const leftMs = () => Math.max(0, Math.floor(endMs - clock.now()))
-  const earlier = messenger.requests.leave()
-  if (parts.needsJoin()) await finishJoin(parts, leftMs() / 2)
-  parts.joining.stop()
-  if (coordination.ownership.leave()) await listenersCalled(clock)
-  if (coordination.leave()) await coordination.finish(leftMs() / 2)
-  // A busy node always has handlers at work until the others know that it leaves.
-  const isDrained = () => isNone({ ...parts.drain(), handlers: earlier.working })
-  if (!isDrained()) await poll(parts, leftMs() / 2, isDrained)
-  const prepared = messenger.topics.prepareLeave()
-  if (prepared.length > 0)
-    await waitAtMost(clock, { timeoutMs: leftMs() / 4, signal }, Promise.all(prepared))
-  // The core keeps its time limit. If it does not, this one ends the wait.
-  const waiting = { timeoutMs: leftMs() + 1000 }
-  await commands.outcome({ kind: 'leave', timeoutMs: leftMs() }, waiting).catch(() => {})
-  // A job that ends in this time can still free its key.
-  await poll(parts, leftMs() - 2 * FINISH_MS, () => coordination.runningJobs === 0)
-  const isIdle = () => isNone(parts.drain()) && coordination.tables.unplaced === 0
-  // Work that never ends must not take the time of the subscribers, or they would report a gap.
-  await poll(parts, leftMs() - Math.min(FINISH_MS, leftMs() / 2), isIdle)
-  if (signal.aborted) return undefined
-  await waitAtMost(clock, { timeoutMs: Math.min(FINISH_MS, leftMs()) }, messenger.finish())
-  await poll(parts, Math.min(FINISH_MS, leftMs()), isIdle)
-  await poll(parts, Math.min(TUNNELS_MS, leftMs()), parts.endTunnels())
-  return signal.aborted ? undefined : report(parts, timeoutMs)
+  const leaving: Leaving = {
+    timeoutMs,
+    workEndMs: endMs - Math.min(timeoutMs / 2, Math.max(ANNOUNCE_MS, config.probeTimeoutMs)),
+    queuesEndMs: endMs - timeoutMs / 2,
+    leftMs: () => Math.max(0, Math.floor(endMs - clock.now())),
+    ...parts,
+  }
+  // A node without work announces its leave before `leave()` returns.
+  for (const wait of states(leaving)) if (wait !== undefined) await wait
+  return signal.aborted ? undefined : report(leaving)
 }
 
-async function finishJoin(parts: LeavingParts, timeoutMs: Millis): Promise<void> {
-  await poll(parts, timeoutMs, () => !parts.needsJoin())
-  if (parts.signal.aborted || !parts.needsJoin()) return
+function* states(leaving: Leaving): Waits {
+  const stopHandOvers = handOverWrites(leaving)
+  yield* finishing(leaving)
+  yield* stopping(leaving)
+  yield* draining(leaving)
+  stopHandOvers()
+  yield* announcing(leaving)
+  if (!leaving.signal.aborted) yield* flushing(leaving)
+}
+
+function* finishing(leaving: Leaving): Waits {
+  const { clock, coordination, leftMs, messenger } = leaving
+  const callers = messenger.requests.leave(Math.min(CALLERS_MS, leftMs() / 4))
+  if (leaving.needsJoin()) yield finishJoin(leaving)
+  leaving.joining.stop()
+  if (coordination.ownership.leave()) yield listenersCalled(clock)
+  coordination.leave(leaving.timeoutMs)
+  if (callers.length > 0) yield Promise.all(callers)
+  const earlier = messenger.requests.markWorking()
+  yield poll(leaving, leaving.workEndMs, () => earlier.working === 0)
+}
+
+function* stopping({ coordination, workEndMs }: Leaving): Waits {
+  yield coordination.leases.stop(workEndMs)
+}
+
+function* draining(leaving: Leaving): Waits {
+  const { clock, coordination, workEndMs } = leaving
+  yield coordination.leases.end(workEndMs)
+  const untilMs = Math.max(leaving.queuesEndMs, (clock.now() + workEndMs) / 2)
+  yield poll(leaving, untilMs, () => isIdle(leaving, { handlers: 0 }))
+}
+
+function* announcing(leaving: Leaving): Waits {
+  const { clock, commands, coordination, leftMs, messenger, signal } = leaving
+  const prepared = messenger.topics.prepareLeave()
+  if (prepared.length > 0)
+    yield waitAtMost(clock, { timeoutMs: leftMs() / 4, signal }, Promise.all(prepared))
+  const timeoutMs = Math.floor(beforeFinishMs(leaving) - clock.now())
+  // The core keeps its time limit. If it does not, the second one ends the wait.
+  yield commands
+    .outcome({ kind: 'leave', timeoutMs }, { timeoutMs: timeoutMs + 1000 })
+    .catch(() => {})
+  yield poll(leaving, beforeFinishMs(leaving), () => isIdle(leaving) && coordination.isIdle)
+}
+
+function* flushing(leaving: Leaving): Waits {
+  const { clock, leftMs, messenger } = leaving
+  const within = (ms: Millis) => clock.now() + Math.min(ms, leftMs())
+  yield waitAtMost(clock, { timeoutMs: Math.min(FINISH_MS, leftMs()) }, messenger.finish())
+  yield poll(leaving, within(FINISH_MS), () => isIdle(leaving))
+  yield poll(leaving, within(TUNNELS_MS), leaving.endTunnels())
+}
+
+/** Work that never ends must not take the time of the subscribers, or they would report a gap. */
+function beforeFinishMs({ clock, leftMs }: Leaving): Millis {
+  return clock.now() + leftMs() - Math.min(FINISH_MS, leftMs() / 4)
+}
+
+/** Large writes need longer than the announcement has. Returns a function that stops this. */
+function handOverWrites({ clock, commands, leftMs, signal }: Leaving): () => void {
+  const alarm = clock.alarm(() => {
+    if (signal.aborted) return
+    commands.tell({ kind: 'state-hand-over', timeoutMs: leftMs() })
+    alarm.set(clock.now() + HAND_OVER_EVERY_MS)
+  })
+  alarm.set(clock.now() + HAND_OVER_EVERY_MS)
+  return () => alarm.clear()
+}
+
+async function finishJoin(leaving: Leaving): Promise<void> {
+  await poll(leaving, leaving.queuesEndMs, () => !leaving.needsJoin())
+  if (leaving.signal.aborted || !leaving.needsJoin()) return
   const text =
     'this node leaves before it has joined, so no other member has its writes and events; check the option join'
-  parts.logger.warn({ why: parts.joining.lateText }, text)
+  leaving.logger.warn({ why: leaving.joining.lateText }, text)
 }
 
 /** Lets the application pass on the data of the keys that this node owned. */
@@ -92,32 +172,36 @@ async function listenersCalled(clock: Clock): Promise<void> {
     await new Promise<void>((resolve) => clock.soon(resolve))
 }
 
-async function poll(
-  { clock, signal }: LeavingParts,
-  timeoutMs: Millis,
-  isDone: () => boolean,
-): Promise<void> {
-  const endMs = clock.now() + timeoutMs
-  while (!signal.aborted && !isDone() && clock.now() < endMs) {
-    await pause(clock, Math.min(POLL_MS, endMs - clock.now()), signal)
+function poll(leaving: Leaving, untilMs: Millis, isDone: () => boolean): Promise<void> | undefined {
+  const { clock, signal } = leaving
+  const isOver = () => signal.aborted || isDone() || clock.now() >= untilMs
+  const wait = async () => {
+    do await pause(clock, Math.min(POLL_MS, untilMs - clock.now()), signal)
+    while (!isOver())
   }
+  return isOver() ? undefined : wait()
+}
+
+function isIdle({ coordination, drain }: Leaving, ignored?: Partial<Unfinished>): boolean {
+  return isNone({ ...drain(), ...ignored }) && coordination.tables.unplaced === 0
 }
 
 function isNone(unfinished: Unfinished): boolean {
   return Object.values(unfinished).every((number) => number === 0)
 }
 
-function report(parts: LeavingParts, timeoutMs: Millis): Unfinished | undefined {
-  const writes = parts.machine.unconfirmedWrites ?? 0
+function report(leaving: Leaving): Unfinished | undefined {
+  const { machine, timeoutMs } = leaving
+  const writes = machine.unconfirmedWrites ?? 0
   const unfinished = {
-    ...parts.messenger.drain(),
-    ...parts.coordination.unfinished(),
-    events: parts.broadcasting.drain().events + (parts.machine.unsent ?? 0),
+    ...leaving.messenger.drain(),
+    ...leaving.coordination.unfinished(),
+    events: leaving.broadcasting.drain().events + (machine.unsent ?? 0),
     ...(writes > 0 && { writes }),
   }
   if (isNone(unfinished)) return undefined
   const text =
     'this node leaves with unfinished work; stop new work before leave(), or raise leaveTimeoutMs'
-  parts.logger.warn({ ...unfinished, timeoutMs }, text)
+  leaving.logger.warn({ ...unfinished, timeoutMs }, text)
   return unfinished
 }

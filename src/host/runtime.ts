@@ -334,6 +334,7 @@ export class Runtime {
   async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
     const parts: LeavingParts = {
       ...this,
+      config: this.#platform.config,
       machine: this.#platform.machine,
       signal: this.#ended.signal,
       endTunnels: () => this.tunnels.endTunnels(),

@@ -329,7 +329,7 @@ describe('the end', () => {
     const { node } = start(machine)
     await Promise.all([node.leave(), node[Symbol.asyncDispose]()])
     expect(machine.commands().filter(({ kind }) => kind === 'leave')).toEqual([
-      { kind: 'leave', timeoutMs: 5_000 },
+      { kind: 'leave', timeoutMs: 4_800 },
     ])
     await expect(node.broadcast('x')).rejects.toMatchObject({ code: 'HEARSAY_LEFT' })
     expect(await node.closed).toBeUndefined()

@@ -202,6 +202,8 @@ export type Command =
     }
   /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */
   | { readonly kind: 'state-wait'; readonly keys: 'own' | 'shared'; readonly acks: Quorum }
+  /** Begins to hand over the writes made so far, as `leave` does, but admits further ones. Outcome `ok`, at once. */
+  | { readonly kind: 'state-hand-over'; readonly timeoutMs: Millis }
   /** Sets the rules by which custom values of this map are merged; outcome `ok`. */
   | { readonly kind: 'state-define'; readonly map: string; readonly rules: CustomRules }
   /** Removes a dead or left member from this node; outcome `ok`, `alive`, `unknown`. */

@@ -5,8 +5,9 @@
 // shared the budget for pulls, none might finish in time. So three at a time are preferred, and fetch
 // outside that budget.
 //
-// The wait ends when no member is awaited, or after its share of the time limit. New writes are
-// refused meanwhile, so none can follow the last acknowledgement.
+// The wait ends when no member is awaited, or after its share of the time limit. Earlier hand-overs run
+// while the application finishes its work. The last one refuses new writes, so none can follow the last
+// acknowledgement.
 
 import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'
@@ -29,8 +30,8 @@ const COMPARE_EVERY_MS = 200
 const SHARE = 0.5
 const FETCHING_SHARE = 0.8
 
-/** Calls `then` once the others hold all writes, or the time for that is over. */
-export function handOverThen(parts: PacketParts<Uses>, timeoutMs: Millis, then: () => void): void {
+/** The last hand-over has `then`, which it calls once the others hold all writes, or the time is over. */
+export function handOver(parts: PacketParts<Uses>, timeoutMs: Millis, then?: () => void): void {
   const { state, now: sinceMs } = parts
   for (const owned of [state.owned, state.shared]) if (owned) hurrySpread(parts, owned)
   const check = () => {
@@ -39,14 +40,15 @@ export function handOverThen(parts: PacketParts<Uses>, timeoutMs: Millis, then: 
     if (awaited.length > 0 && parts.now < sinceMs + share * timeoutMs)
       return ask(parts, handover, awaited)
     state.handover = undefined
-    then()
+    then?.()
   }
   const times = {
     sinceMs,
     comparedMs: Number.NEGATIVE_INFINITY,
     fetchedMs: Number.NEGATIVE_INFINITY,
   }
-  const handover: Handover = { check, answered: new Set(), preferred: [], ...times }
+  const isLast = then !== undefined
+  const handover: Handover = { check, isLast, answered: new Set(), preferred: [], ...times }
   state.handover = handover
   check()
 }

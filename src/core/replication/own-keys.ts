@@ -79,7 +79,7 @@ function sizeProblem(key: string, value: Uint8Array): Outcome | undefined {
 
 /** Why this node cannot write anything now, if so. */
 export function sharingProblem(parts: StateFacts<'waits'>): Outcome | undefined {
-  if (parts.membership.leaving || parts.state.handover !== undefined) return { kind: 'leaving' }
+  if (parts.membership.leaving || parts.state.handover?.isLast) return { kind: 'leaving' }
   return isSharing(parts) ? undefined : { kind: 'unannounced' }
 }
 

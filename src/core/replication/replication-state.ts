@@ -37,6 +37,8 @@ const PULL_BYTES_PER_SECOND = 8 * 1_048_576
 /** The progress of handing-over.ts. */
 export interface Handover {
   readonly check: () => void
+  /** The leave message follows this hand-over. */
+  readonly isLast: boolean
   readonly sinceMs: Millis
   /** The members that have sent an acknowledgement since then. */
   readonly answered: Set<string>

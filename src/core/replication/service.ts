@@ -12,7 +12,7 @@ import { catchUp } from './catching-up.ts'
 import { reactToMember, removeCounted, showAgeIfOlder } from './counted-members.ts'
 import { restore, restoreFeeds, writeFeeds } from './disk-records.ts'
 import { generationBegun } from './generations.ts'
-import { handOverThen } from './handing-over.ts'
+import { handOver } from './handing-over.ts'
 import { receiveState } from './handlers.ts'
 import { deleteOwn, setOwn } from './own-keys.ts'
 import { answerPull } from './pull-answers.ts'
@@ -42,6 +42,10 @@ export const stateService = {
       finishWrite(parts, id, keys === 'own' ? parts.state.owned : parts.state.shared, acks)
     },
     'state-sync': catchUp,
+    'state-hand-over'(parts, { timeoutMs }, id) {
+      if (parts.state.handover === undefined) handOver(parts, timeoutMs)
+      done(parts, id, DONE)
+    },
   },
   facts: {
     isMajority: ({ state: { counted } }) => counted.living.size >= majorityOf(counted.size),
@@ -64,7 +68,7 @@ export const stateService = {
   leave(parts, { phase, timeoutMs, next }) {
     const untilMs = parts.now + timeoutMs
     if (phase === 'drain') next(timeoutMs)
-    else handOverThen(parts, timeoutMs, () => next(untilMs - parts.now))
+    else handOver(parts, timeoutMs, () => next(untilMs - parts.now))
   },
 } satisfies Service<StateParts>
 

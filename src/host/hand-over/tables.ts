@@ -2,7 +2,7 @@
 // end of the node on to their hand-overs.
 
 import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
-import { HearsayError, type MemberView, type Millis } from '../../core/index.ts'
+import { HearsayError, type MemberView } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
 import { AWAIT_REQUEST } from './exchange.ts'
 import { textOf } from './fields.ts'
@@ -17,7 +17,7 @@ const AWAITED_TABLES_MAX = 16
 
 type Followed = Pick<
   HandOver<Placed>,
-  'name' | 'meet' | 'selfChanged' | 'memberGone' | 'leave' | 'placed' | 'isPlaced' | 'close'
+  'name' | 'meet' | 'selfChanged' | 'memberGone' | 'leave' | 'isPlaced' | 'close'
 >
 
 export class Tables {
@@ -82,10 +82,6 @@ export class Tables {
   /** The number of tables with rows that have not reached their owners. */
   get unplaced(): number {
     return this.#handOvers.filter(({ isPlaced }) => !isPlaced).length
-  }
-
-  async placed(untilMs: Millis): Promise<void> {
-    await Promise.all(this.#handOvers.map((one) => one.placed(untilMs)))
   }
 
   close(): void {

@@ -15,7 +15,8 @@ const GROUPS_MAX = 256
 export interface ProvidersParts {
   readonly selfName: string
   readonly members: () => readonly MemberView[]
-  readonly isOffered: (name: string) => boolean
+  readonly hasHandler: (name: string) => boolean
+  readonly isOffering: () => boolean
   /** Callers begin their rounds at different members. */
   readonly firstTurn: number
 }
@@ -34,6 +35,8 @@ export class Providers {
   onChange: ((member: string) => void) | undefined
   readonly #parts: ProvidersParts
   readonly #groupByKey = new BoundedMap<string, Group>(GROUPS_MAX)
+  /** Members that have said that they leave, ahead of the member table. */
+  readonly #leaving = new Set<string>()
   #revision = 0
   #groupsMade = 0
 
@@ -43,8 +46,14 @@ export class Providers {
 
   /** A member or a handler of this node has changed. */
   changed(member: string): void {
+    this.#leaving.delete(member)
     this.#revision++
     this.onChange?.(member)
+  }
+
+  /** Chooses a member no more, until its row in the member table changes. */
+  passOver(member: string): void {
+    this.#leaving.add(member)
   }
 
   rendezvous(name: string, tags: RequestTarget['tags']): Rendezvous {
@@ -59,11 +68,26 @@ export class Providers {
   ): string | undefined {
     const group = this.#groupOf(name, tags)
     const { rendezvous, unreachable } = group
-    const isOpen = (member: string) => !tried?.has(member) && !unreachable.has(member)
-    if (key !== undefined) {
-      return rendezvous.nearest(key, 1 + (tried?.size ?? 0) + unreachable.size).find(isOpen)
-    }
-    return nextInTurn(group, 'alive', isOpen) ?? nextInTurn(group, 'suspect', isOpen)
+    const leaving = this.#leaving
+    const isOpen = (member: string) =>
+      !tried?.has(member) && !unreachable.has(member) && !leaving.has(member)
+    const skipped = (tried?.size ?? 0) + unreachable.size + leaving.size
+    const member =
+      key === undefined
+        ? (nextInTurn(group, 'alive', isOpen) ?? nextInTurn(group, 'suspect', isOpen))
+        : rendezvous.nearest(key, 1 + skipped).find(isOpen)
+    return member ?? this.#lastResort(name, tags, isOpen)
+  }
+
+  /** A node that leaves offers no handler, but its own work may need one that no other member has. */
+  #lastResort(
+    name: string,
+    tags: RequestTarget['tags'] = {},
+    isOpen: (member: string) => boolean,
+  ): string | undefined {
+    const { hasHandler, members, selfName } = this.#parts
+    if (!hasHandler(name) || !isOpen(selfName)) return undefined
+    return members().find((view) => view.name === selfName && passes(view, { tags }))?.name
   }
 
   #groupOf(name: string, tags: RequestTarget['tags']): Group {
@@ -80,11 +104,13 @@ export class Providers {
   }
 
   #gather(name: string, tags: RequestTarget['tags'] = {}, turn: number): Group {
-    const { isOffered, members, selfName } = this.#parts
+    const { hasHandler, isOffering, members, selfName } = this.#parts
     const all = members()
     const mayOffer = testFor(name)
     const views = all
-      .filter((view) => (view.name === selfName ? isOffered(name) : mayOffer(view)))
+      .filter((view) =>
+        view.name === selfName ? isOffering() && hasHandler(name) : mayOffer(view),
+      )
       .filter((view) => passes(view, { status: ['alive', 'suspect'], tags }))
       .sort((one, other) => (one.name < other.name ? -1 : 1))
     const isLeaf = all.some((view) => view.name === selfName && view.isLeaf)

@@ -1,7 +1,7 @@
 // Requests as applications call them: checks and encodes the arguments. `asker.ts` sends requests,
 // `handlers.ts` answers them, and `offers.ts` announces which handlers this node has.
 
-import type { MemberView } from '../../core/index.ts'
+import type { MemberView, Millis } from '../../core/index.ts'
 import type {
   Message,
   MessageOptions,
@@ -32,6 +32,7 @@ import { Providers } from './providers.ts'
 export { ANSWER_WITHIN_MS } from './asker.ts'
 /** While a member owes an answer, a ping checks its session after this much silence. */
 export const PING_AWAITED_MS = 1000
+const LEAVING_REQUEST = `${OWN_PREFIX}leaving`
 
 type Priority = Pick<Content, 'isControl'>
 type AnyType = RequestType<unknown, unknown>
@@ -73,10 +74,12 @@ export class Requests {
     this.providers = new Providers({
       selfName,
       members: parts.members,
-      isOffered: (name) => this.#handlers.has(name) && !this.#offers.hasEnded,
+      hasHandler: (name) => this.#handlers.has(name),
+      isOffering: () => !this.#offers.hasEnded,
       firstTurn: parts.clock.seed() % 2 ** 20,
     })
     this.#asker = new Asker(parts, this.providers)
+    this.onRequest(LEAVING_REQUEST, ({ from }) => this.providers.passOver(from))
   }
 
   // ---- asking ---------------------------------------------------------------------------
@@ -222,10 +225,23 @@ export class Requests {
     this.#handlers.sessionEnded(name, error)
   }
 
-  /** Stops offering handlers. Returns a count of those that are at work now, which falls as they end. */
-  leave(): { readonly working: number } {
+  /**
+   * Stops offering handlers. Gossip takes a moment, so it also tells the recent callers. The answer of
+   * each one arrives behind the last request for which it chose this node.
+   */
+  leave(timeoutMs: Millis): readonly Promise<unknown>[] {
+    const { links, sender } = this.#parts
     this.#offers.leave()
-    this.#providerChanged(this.#parts.sender.selfName)
+    this.#providerChanged(sender.selfName)
+    return [...this.#handlers.callers]
+      .filter((name) => Number.isFinite(links.silentMs(name)))
+      .map((name) =>
+        this.ask(name, LEAVING_REQUEST, NO_BYTES, { timeoutMs, isControl: true }).catch(() => {}),
+      )
+  }
+
+  /** Returns a count of the handlers that are at work now, which falls as they end. */
+  markWorking(): { readonly working: number } {
     return this.#handlers.mark()
   }
 

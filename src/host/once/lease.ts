@@ -22,6 +22,8 @@ export interface LeaseParts {
   /** What the voters have confirmed. */
   readonly claim: Claim
   readonly leaseMs: Millis
+  /** It belongs to a lock. */
+  readonly isSection: boolean
   /** Whether the key counts as lost when no renewal is confirmed in time. */
   readonly expires: boolean
   readonly onLost: (reason: Error) => void
@@ -46,6 +48,15 @@ export class Lease {
     this.#renewal = clock.alarm(() => void this.renew())
     this.#expiry = clock.alarm(() => this.#expire())
     this.#extend(claim.untilMs - leaseMs, clock.wallOffset())
+  }
+
+  get isSection(): boolean {
+    return this.#parts.isSection
+  }
+
+  get ageMs(): Millis {
+    const { claim, clock, leaseMs } = this.#parts
+    return clock.now() - (claim.untilMs - leaseMs)
   }
 
   /** Aborts when the job must stop. */

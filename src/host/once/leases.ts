@@ -7,7 +7,6 @@
 // again after its last wait.
 
 import { HearsayError, type Millis, Random } from '../../core/index.ts'
-import { Condition } from '../async/condition.ts'
 import type { Limits } from '../async/limited-wait.ts'
 import { remaining } from '../async/waiting.ts'
 import type { TableHost } from '../hand-over/table.ts'
@@ -15,6 +14,7 @@ import type { Tables } from '../hand-over/tables.ts'
 import { lacksHeap, type NodeLimits, whyFull } from '../links/limits.ts'
 import { Attempt, type AttemptParts, type Call, type Terms, UNSURE_MS } from './attempt.ts'
 import { type Claim, isFinished } from './claims.ts'
+import { HeldLeases } from './held-leases.ts'
 import { Lease } from './lease.ts'
 import {
   AWAITED,
@@ -49,13 +49,14 @@ interface LeaseParts {
 }
 
 export class Leases {
+  /** The waits of jobs. Those of locks end later, since work that has begun may need a lock. */
   readonly pauses: Pauses
   readonly settling: Settling
   readonly stalls: Stalls
   readonly host: TableHost
   readonly #parts: AttemptParts
-  readonly #held = new Set<Lease>()
-  readonly #ended: Condition
+  readonly #lockParts: AttemptParts
+  readonly #held: HeldLeases
   readonly #limits: NodeLimits
   #waitingCalls = 0
   #readyUntilMs = 0
@@ -66,14 +67,19 @@ export class Leases {
     const pauses = new Pauses(host.clock)
     const random = new Random(host.clock.seed())
     const voter = new Voter(tables)
-    const settling = new Settling({ host, pauses, mayBeSought })
+    const settling = new Settling({ host, mayBeSought })
     this.host = host
     this.#limits = limits
     this.pauses = pauses
     this.settling = settling
     this.stalls = new Stalls(host)
     this.#parts = { host, owners, pauses, settling, voter, below: (limit) => random.below(limit) }
-    this.#ended = new Condition(host.clock, () => this.#held.size === 0)
+    this.#lockParts = { ...this.#parts, pauses: new Pauses(host.clock) }
+    this.#held = new HeldLeases(host.clock)
+  }
+
+  #partsOf({ kind }: Call): AttemptParts {
+    return kind === 'lock' ? this.#lockParts : this.#parts
   }
 
   // ---- taking keys ------------------------------------------------------------------------
@@ -163,7 +169,7 @@ export class Leases {
 
   async #turn(call: Call, waiting: Limits, delay: Delay): Promise<void> {
     try {
-      await this.pauses.until({
+      await this.#partsOf(call).pauses.until({
         waiting,
         what: `${call.kind} ${call.name}`,
         late: () => delay.text,
@@ -181,9 +187,10 @@ export class Leases {
   async joined(call: Call): Promise<() => Limits> {
     const { clock, ready, roster } = this.host
     const { kind, signal, timeoutMs } = call
+    const { pauses } = this.#partsOf(call)
     let rest = remaining(clock, call)
     signal?.throwIfAborted()
-    this.pauses.throwIfEnded()
+    pauses.throwIfEnded()
     if (kind === 'lock' && clock.now() < this.#readyUntilMs) return rest
     const joinMs = kind === 'lock' ? timeoutMs || JOIN_MS : (timeoutMs ?? JOIN_MS)
     try {
@@ -191,13 +198,13 @@ export class Leases {
     } catch (error) {
       throw withReason(error, call, UNANSWERED)
     }
-    const settling = this.settling.wait(call)
+    const settling = this.settling.wait(call, pauses)
     if (settling !== undefined) {
       const limits = rest()
       await settling
       rest = remaining(clock, limits)
     }
-    this.pauses.throwIfEnded()
+    pauses.throwIfEnded()
     if (!this.settling.isNew && Number.isFinite(roster.metMs))
       this.#readyUntilMs = clock.now() + READY_MS
     if (roster.earlierReleases.size > 0) this.#reportEarlierRelease()
@@ -216,13 +223,14 @@ export class Leases {
 
   async #try(call: Call, { withinMs, line }: Omit<Terms, 'stage' | 'ms'>): Promise<Lease | Miss> {
     const { leaseMs = LEASE_MS } = call
-    const attempt = new Attempt(this.#parts, call)
+    const parts = this.#partsOf(call)
+    const attempt = new Attempt(parts, call)
     const outcome = await attempt.acquire({ stage: 'running', ms: leaseMs, withinMs, line })
     this.stalls.note(call, outcome)
     if (outcome.kind !== 'won') return outcome
     const lease = this.#hold(call, attempt, outcome.claim)
     const mayBegin = () => lease.loss === undefined && this.host.clock.now() < outcome.claim.untilMs
-    if (mayBegin() && this.pauses.ended === undefined) {
+    if (mayBegin() && parts.pauses.ended === undefined) {
       // No call gives up because of a lock, so its voters need not know that it begins.
       if (call.kind === 'lock') return lease
       void lease.renew()
@@ -230,7 +238,7 @@ export class Leases {
       if (mayBegin()) return lease
     }
     lease.release()
-    this.pauses.throwIfEnded()
+    parts.pauses.throwIfEnded()
     return { kind: 'undecided' }
   }
 
@@ -246,13 +254,11 @@ export class Leases {
       clock,
       leaseMs,
       claim,
+      isSection: kind === 'lock',
       expires: claim.hasQuorum || kind === 'lock',
       onLost: ({ message }) =>
         logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts'),
-      onEnd: () => {
-        this.#held.delete(lease)
-        this.#ended.check()
-      },
+      onEnd: () => this.#held.delete(lease),
     })
     this.#held.add(lease)
     roster.stamp()
@@ -272,29 +278,43 @@ export class Leases {
     for (const lease of this.#held) void lease.renew()
   }
 
-  /** Ends all calls with this error, and aborts the signals of running jobs. */
-  abort(error: Error): void {
-    this.pauses.end(error)
-    for (const lease of this.#held) lease.abort(error)
-  }
-
   /** The number of jobs that have not ended. */
   get size(): number {
     return this.#held.size
   }
 
-  /** Resolves when all jobs have ended, or at this time. */
-  async ended(untilMs: Millis): Promise<void> {
-    await this.#ended.until(untilMs)
+  /**
+   * Ends all calls but those of locks, and aborts the signals of running jobs. A section that is younger
+   * than `briefMs` goes on, since a handler may be waiting for it.
+   */
+  leave(briefMs: Millis): void {
+    const error = leaving()
+    this.pauses.end(error)
+    for (const lease of this.#held)
+      if (!lease.isSection || lease.ageMs > briefMs) lease.abort(error)
+  }
+
+  /** Aborts the signals of sections too. Resolves when they and the jobs have ended, or at this time. */
+  stop(untilMs: Millis): Promise<void> | undefined {
+    return this.#held.stop(leaving(), untilMs)
+  }
+
+  /** Ends the calls of locks. Resolves when the last sections have ended, or at this time. */
+  end(untilMs: Millis): Promise<void> | undefined {
+    this.#lockParts.pauses.end(leaving())
+    return this.#held.stop(leaving(), untilMs)
   }
 
   /** Stops all timers. Jobs may go on, so the voters keep their keys. */
   close(error: Error): void {
-    this.abort(error)
+    for (const { pauses } of [this.#parts, this.#lockParts]) pauses.end(error)
+    for (const lease of this.#held) lease.abort(error)
     this.#parts.voter.close()
     for (const lease of this.#held) lease.abandon()
   }
 }
+
+const leaving = () => new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
 
 /** A vote that outlasts `ttlMs` could win a key whose job has run meanwhile. */
 function decideMs({ timeoutMs = DECIDE_MS }: Call, ttlMs: Millis): Millis {

@@ -32,7 +32,6 @@ const ASK_EVERY_MS_MIN = 100
 
 export interface SettlingParts {
   readonly host: TableHost
-  readonly pauses: Pauses
   /** Whether a running cluster may be searching for this node. */
   readonly mayBeSought: () => boolean
 }
@@ -71,7 +70,7 @@ export class Settling {
   }
 
   /** Resolves when this node may ask for keys; undefined if it may already. Call it once the node is ready. */
-  wait({ signal }: Waiting): Promise<void> | undefined {
+  wait({ signal }: Waiting, pauses: Pauses): Promise<void> | undefined {
     if (this.#admit()) return undefined
     const begin = (settle: Settle<void>) => {
       if (this.#waiters.add(settle).size === 1) this.#check()
@@ -80,7 +79,7 @@ export class Settling {
         if (this.#waiters.size === 0) this.#alarm.clear()
       }
     }
-    return this.#parts.pauses.until({ begin, waiting: { signal }, what: 'start' })
+    return pauses.until({ begin, waiting: { signal }, what: 'start' })
   }
 
   /** Whether this node may not know all members yet, or they may not know it. */
