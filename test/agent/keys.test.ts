@@ -89,6 +89,24 @@ describe('the key file', () => {
     })
   })
 
+  test.each(['utf8', 'utf16le'] as const)(
+    'is read as at the start: %s with a mark',
+    async (form) => {
+      await inFile('', (file) => {
+        writeFileSync(file, Buffer.from(`\ufeff# shop\r\n${OLD}\r\n`, form))
+        expect(storeKeys(file, [OLD], [NEW, OLD])).toBeUndefined()
+        expect(readFileSync(file, 'utf8')).toBe(`# shop\r\n${NEW}\n${OLD}\n`)
+      })
+    },
+  )
+
+  test('takes no key from a file that other users can change', async () => {
+    await inFile(`${OLD}\n${OTHER}\n`, (file) => {
+      chmodSync(file, 0o666)
+      expect(storeKeys(file, [OLD], [NEW])).toContain('other users can change')
+    })
+  })
+
   test('is written through a symbolic link', async () => {
     await inFile(`${OLD}\n`, (file) => {
       const link = `${file}-link`

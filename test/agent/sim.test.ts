@@ -296,6 +296,9 @@ describe('invalid flags exit with 2 and a hint', () => {
     ['{"runs": 0}', 'scenario.json: runs: a whole number from 1 to 10000000 expected, got 0'],
     ['{"nodes": 9, "scenario": {"nodes": 5}}', 'nodes: only options inside scenario are read'],
     ['{"scenario": {"nodes": 5}, "note": 1}', 'unknown option note'],
+    ['{"round": "100ms"}', 'did you mean roundMs?'],
+    ['{"latency": "5ms"}', 'did you mean latencyMs?'],
+    ['{"nodes": 5,\n"runs" 2}', 'scenario.json: line 2, column 8: a colon expected'],
     ['{"scenario": 5}', 'scenario: an object of options expected'],
     [
       '{"apiVersion": "hearsay/v1", "kind": "Detection", "scenario": {"nodes": 5}}',
@@ -320,7 +323,7 @@ test('a scenario file with a scenario, runs and seed is accepted, and numbers ca
     const file = join(folder, 'scenario.json')
     writeFileSync(
       file,
-      '\ufeff{"scenario": {"nodes": 7, "protocol": "tree"}, "runs": 3, "seed": 2}',
+      '\ufeff// a trial\n{"scenario": {"nodes": 7, "protocol": "tree"}, "runs": 3, "seed": 2,}',
     )
     const { out } = await ask(`--scenario ${file} --loss 1E-300 -o json`)
     expect(JSON.parse(out)).toMatchObject({

@@ -1,14 +1,14 @@
 // Keeps the key file of an agent equal to its keyring: members change keys while it runs, and after
 // a restart the old keys would cut it off. If the file cannot be written, the log says what to do.
 
-import { accessSync, constants, readFileSync, realpathSync, statSync } from 'node:fs'
+import { accessSync, constants, realpathSync, statSync } from 'node:fs'
 import type { Node } from '../../host/api/node-api.ts'
 import { reasonOf } from '../contract.ts'
 import { warning } from '../doctor/findings.ts'
 import type { Finding } from '../http/shapes.ts'
 import type { AgentLog } from '../log.ts'
 import { keysIn } from '../settings/keys.ts'
-import { rewriteSecretFile } from '../settings/secret-file.ts'
+import { readSecretFile, rewriteSecretFile } from '../settings/secret-file.ts'
 import { type Settings, textOf } from '../settings/settings.ts'
 import { visible } from '../terminal/text.ts'
 
@@ -69,7 +69,7 @@ export function storeKeys(
     const path = realpathSync(file)
     accessSync(path, constants.W_OK)
     if ((statSync(path).mode & 0o200) === 0) return 'the file is read-only'
-    const text = readFileSync(path, 'utf8')
+    const text = readSecretFile(path, process.platform)
     const there = keysIn(file, text)
     const added = there.filter((key) => !before.includes(key) && !now.includes(key))
     const wanted = [...now, ...added]
@@ -83,6 +83,6 @@ export function storeKeys(
 /** Formats keys as the file had them, with the comments at its head. */
 function textOfKeys(keys: readonly string[], before: string): string {
   if (/^\s*[[{]/.test(before)) return `${JSON.stringify(keys, undefined, 2)}\n`
-  const [head = ''] = /^(?:\s*#.*\n)*/.exec(before) ?? []
+  const [head = ''] = /^(?:\s*#.*\r?\n)*/.exec(before) ?? []
   return `${head}${keys.join('\n')}\n`
 }

@@ -1,5 +1,5 @@
 // Decodes files and standard input: UTF-8, or UTF-16 with its byte-order mark, as editors and
-// PowerShell on Windows write it. Refuses anything else and names the line, since a lineError guess at
+// PowerShell on Windows write it. Refuses anything else and names the line, since a wrong guess at
 // the encoding could change a name or a key unnoticed.
 
 import { isUtf8 } from 'node:buffer'

@@ -4,6 +4,7 @@
 import { spreadOptions } from '../../sim/index.ts'
 import { apiVersion, CommandError, exits, reasonOf } from '../contract.ts'
 import { readSmallFile } from '../settings/bounded-file.ts'
+import { parseJson } from '../settings/json-text.ts'
 import { nearest } from '../settings/suggest.ts'
 import { visible } from '../terminal/text.ts'
 
@@ -54,13 +55,14 @@ function checkKeys(path: string, told: Told, known: readonly string[]): void {
 }
 
 function unknownKey(key: string, known: readonly string[]): string {
-  const near = known.includes(key) ? undefined : nearest(key, known)
+  const inMs = known.find((one) => one === `${key}Ms`)
+  const near = known.includes(key) ? undefined : (inMs ?? nearest(key, known))
   const help = near === undefined ? `the options are ${known.join(', ')}` : `did you mean ${near}?`
   return `unknown option ${visible(key)}; ${help}`
 }
 
 function parseFile(path: string): Told {
-  const parsed = attempt(path, () => JSON.parse(readText(path).replace(/^\ufeff/, '')))
+  const parsed = attempt(path, () => parseJson(readText(path)).value)
   if (isObject(parsed)) return parsed
   throw wrongFile(path, 'a JSON object of options expected')
 }
