@@ -118,9 +118,9 @@ export const commandRows: readonly CommandRow[] = [
   {
     name: 'remove',
     args: '<name>',
-    summary: 'delete a failed or left member from the member table of this agent',
+    summary: 'delete a failed or left member from the tables of all reachable members',
     examples: ['hearsay remove worker-1', 'hearsay remove worker-1 --dry-run'],
-    flags: [],
+    flags: [{ flags: '--local', help: 'remove it at this agent only' }],
     takes: ['output', 'agent', 'confirm', 'dry-run'],
     load: async () => (await import('./commands/remove.ts')).remove,
   },

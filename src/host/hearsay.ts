@@ -28,6 +28,7 @@ import { TABLES, type Tables } from './hand-over/tables.ts'
 import { keysOf } from './keys/keys.ts'
 import { joinOnce } from './members/join-call.ts'
 import { questionsOf } from './members/queries.ts'
+import { Removal } from './members/removal.ts'
 import type { NodeParts } from './node-parts.ts'
 import { Runtime } from './runtime.ts'
 import { OPEN_RUNS, type OpenRuns } from './schedules/open-runs.ts'
@@ -68,6 +69,7 @@ class Hearsay implements Node {
   readonly request: Node['request']
   readonly query: Node['query']
   readonly onRequest: Node['onRequest']
+  readonly remove: Node['remove']
   readonly #parts: NodeParts
   readonly #runtime: Runtime
 
@@ -87,6 +89,11 @@ class Hearsay implements Node {
     this.request = messenger.request
     this.query = messenger.query
     this.onRequest = messenger.onRequest
+    this.remove = new Removal({
+      onRequest: messenger.onRequest,
+      now: () => clock.now(),
+      remove: (name) => commands.ask({ kind: 'remove', name }, 'ok'),
+    }).remove
     this.keys = keysOf({
       commands,
       reader,
@@ -201,11 +208,6 @@ class Hearsay implements Node {
 
   readonly setTags: Node['setTags'] = async (tags) => {
     await this.#runtime.commands.ask({ kind: 'set-tags', tags: readTags(tags) }, 'ok')
-  }
-
-  readonly remove: Node['remove'] = async (name) => {
-    checkName('name', name)
-    await this.#runtime.commands.ask({ kind: 'remove', name }, 'ok')
   }
 
   readonly join: Node['join'] = async (seeds, waiting = {}) => {

@@ -146,6 +146,19 @@ test('join exits with 0 if it reached all addresses, 4 for some, 1 for none, 7 f
   expect((await agent.ask('join 10.0.9.9')).exit).toBe(7)
 })
 
+test('remove names the members that it did not reach, and --local asks none', async () => {
+  await using agent = await startAmongOthers()
+  expect(await agent.ask('remove dan --yes')).toMatchObject({
+    exit: 0,
+    out: 'removed dan at 1 member\n',
+    err: 'note: not at bob and cat: no answer; repeat the command with --yes later\n',
+  })
+  expect(await agent.ask('remove eve --yes --local')).toMatchObject({
+    out: 'removed eve at this agent only\n',
+    err: '',
+  })
+})
+
 test('remove asks for confirmation, and exits with 1 for an alive and 6 for an unknown member', async () => {
   await using agent = await startAmongOthers()
   expect((await agent.ask('remove bob --yes')).exit).toBe(1)

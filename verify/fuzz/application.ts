@@ -25,6 +25,7 @@ const RARE_REQUESTS = {
   'hearsay:once-wait': { key: 'hearsay:lock lock' },
   'hearsay:once-turn': { key: 'hearsay:lock lock', isForAll: true },
   'hearsay:once-run': 'run',
+  'hearsay:remove': 'gone',
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
   'hearsay limits': CHANGE,

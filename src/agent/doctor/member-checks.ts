@@ -64,7 +64,7 @@ function statuses({ members }: AgentFacts): readonly Finding[] {
   const shown = (names: readonly string[]) => listed(names.map((name) => visible(name)))
   const findings: Finding[] = []
   if (failed.length > 0) {
-    const fix = `hearsay why ${pasted(failed[0] ?? '')}; if it will not return: hearsay remove`
+    const fix = `hearsay why ${pasted(failed[0] ?? '')}; if it will not return: hearsay remove ${pasted(failed[0] ?? '')}`
     findings.push(warning('members', `failed: ${shown(failed)}`, fix))
   }
   if (suspect.length > 0) {

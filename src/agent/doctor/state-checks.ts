@@ -107,7 +107,7 @@ function waiting({ metrics, members, waitingFor }: StateFacts): readonly Finding
   const names = new Set(members.map(({ name }) => name))
   const unknown = waitingFor.filter((name) => !names.has(name))
   if (!isMost && unknown.length === 0) return []
-  const fix = `if it will not return: hearsay remove ${pasted(unknown[0] ?? first)} at each member; hearsay kv stats -o name lists all of them`
+  const fix = `if it will not return: hearsay remove ${pasted(unknown[0] ?? first)}; hearsay kv stats -o name lists all of them`
   const shown = (some: readonly string[]) => listed(some.map((name) => visible(name)))
   if (isMost) {
     const message = `majorities fail and tombstones are kept, because half of the members or more are absent: ${shown(waitingFor)}`

@@ -14,6 +14,7 @@ import { payloadOf, tagsOf } from './fields.ts'
 import { refuse } from './guard.ts'
 import { keyHandlers } from './key-handlers.ts'
 import { lazyModule } from './lazy-module.ts'
+import { removeEverywhere } from './remove-everywhere.ts'
 import type { AnswerOf, QueryOf } from './routes.ts'
 import type { JoinedJson } from './shapes.ts'
 import { sharedHandlers } from './shared-handlers.ts'
@@ -86,9 +87,11 @@ export const handlers: Handlers = {
     return whyJson(why, agent.node.name, agent.nowMs())
   },
 
-  remove: async ({ agent, param }) => {
-    await agent.node.remove(param)
-    return { apiVersion, kind: 'Done', name: param }
+  remove: async ({ agent: { node }, param: name, query }) => {
+    const done = { apiVersion, kind: 'Done', name } as const
+    if (query.all === 'true') return { ...done, at: await removeEverywhere(node, name) }
+    await node.remove(name)
+    return done
   },
 
   join: async ({ agent, body, signal }) => {

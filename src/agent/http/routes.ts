@@ -118,10 +118,10 @@ export const routes = {
     method: 'POST',
     path: '/v1/members/:name/remove',
     scope: 'admin',
-    does: 'Removes a failed or left member from the table of this agent.',
-    query: shapes.noQuery,
+    does: 'Removes a failed or left member from the table of this agent, or of all members.',
+    query: shapes.removeQuery,
     body: shapes.nothing,
-    answer: { kind: 'json', shape: shapes.done },
+    answer: { kind: 'json', shape: shapes.removed },
     errors: ['HEARSAY_NO_SUCH_MEMBER', 'HEARSAY_MEMBER_ALIVE'],
   },
   join: {

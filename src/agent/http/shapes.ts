@@ -151,6 +151,28 @@ export const nothing = v.strictObject({})
 
 export const done = v.object({ apiVersion: version, kind: v.literal('Done'), name: text })
 
+export const removeQuery = v.object({
+  all: v.optional(
+    v.pipe(
+      v.picklist(['true', 'false'], 'true or false expected'),
+      v.description('with `true` every living member removes it too'),
+    ),
+  ),
+})
+
+/** The members by their answer to a removal. Those that did not know the name are left out. */
+const removedAt = v.object({
+  removed: v.array(text),
+  /** They take it for alive or suspect, and keep it. */
+  alive: v.array(text),
+  silent: v.array(text),
+  /** They run a release before 0.5.0. */
+  unsupported: v.array(text),
+})
+export type RemovedAt = v.InferOutput<typeof removedAt>
+
+export const removed = v.object({ ...done.entries, at: v.optional(removedAt) })
+
 export const eventRequest = v.strictObject({
   name: filled(256),
   /** The payload as text; `payloadBase64` takes bytes. */
