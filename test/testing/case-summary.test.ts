@@ -37,3 +37,14 @@ test('a false alarm after a failure is a case of its own', async () => {
   expect(headline).toMatch(/a false alarm\.$/)
   expect(verdictMs).toBeUndefined()
 })
+
+test('a quick restart is no false alarm', async () => {
+  await using cluster = await simCluster({ nodes: 5, options: { fastCrashDetection: false } })
+  cluster.kill('n4')
+  await cluster.until(() => cluster.node('n1').members({ status: 'suspect' }).length === 1)
+  cluster.start('n4')
+  await cluster.run(5000)
+  const { headline, answers } = await storyOfN4(cluster)
+  expect(headline).toMatch(/: a quick restart\.$/)
+  expect(answers.at(-1)?.answer).toBe('Yes: this was a quick restart.')
+})

@@ -118,7 +118,12 @@ export const layers: readonly Layer[] = [
   // Runs in browsers: what it imports is bundled into the pages.
   {
     folder: 'src/web',
-    may: ['src/sim/lab', 'src/core/wire/state-limits.ts', 'src/agent/activity/summary.ts'],
+    may: [
+      'src/sim/lab',
+      'src/core/wire/state-limits.ts',
+      'src/agent/activity/summary.ts',
+      'src/agent/internal-maps.ts',
+    ],
     mayTypes: [
       'src/agent/http/activity-shapes.ts',
       'src/agent/http/shapes.ts',

@@ -129,7 +129,7 @@ test('an agent that stops leaves an old picture that says so, and is followed wh
   await headline(page, 'All 4 members are alive')
   const port = new URL(url).port
   agents.get('ann')?.kill('SIGKILL')
-  await page.getByText('no word from this agent').waitFor()
+  await page.getByText('no word from this member').waitFor()
   agents.set('ann', await startAgent({ folder, name: 'ann', flags: ['--ui', '--http', port] }))
   await page.getByText('as seen by ann, live').waitFor()
 })

@@ -181,3 +181,24 @@ describe('changes', () => {
     await page.getByText('This key does not exist, or was deleted.').waitFor()
   })
 })
+
+test('internal maps are hidden, and a refusal is not taken for a missing key', async () => {
+  const { node } = await nodeHolding(2, 2)
+  await node.state.map('hearsay.presence').set('page', 1)
+  const page = await show(await serve(node))
+  await page.getByRole('link', { name: 'flags' }).waitFor()
+  expect(await page.getByText('hearsay.presence').count()).toBe(0)
+  const json = { error: { message: 'too many requests' } }
+  await page.route('**/maps/flags/sale', (route) => route.fulfill({ status: 429, json }))
+  await page.getByRole('link', { name: 'flags' }).click()
+  await page.getByRole('link', { name: 'sale' }).click()
+  await page.getByText('too many requests').waitFor()
+})
+
+test('the tiles of pods show the end of their names', async () => {
+  const { node, world } = await emptyNode()
+  await world.createNode({ name: 'gateway-7d9f8b6c5-x2k4p' })
+  const link = (await show(await serve(node), '#now')).getByRole('link', { name: 'x2k4p' })
+  const hiddenPixels = await link.evaluate((one) => one.scrollWidth - one.clientWidth)
+  expect(hiddenPixels).toBe(0)
+})

@@ -90,8 +90,17 @@ function lastAlarm(evidence: readonly Evidence[], atMs: number): string {
   const end = evidence.findLast((one) => one.kind === 'refuted' || isVerdict(one))
   if (end === undefined) return 'Nobody suspects it.'
   const ago = agoText(atMs - Date.parse(end.at))
-  if (end.kind === 'refuted') return `It was suspected and answered ${ago}: a false alarm.`
+  if (end.kind === 'refuted')
+    return `It was suspected and answered ${ago}: ${refutedText(evidence)}.`
   return `It was declared failed ${ago}, and came back.`
+}
+
+/** A closed port shows a restart, and an accepted connection a process that ran on. */
+function refutedText(evidence: readonly Evidence[]): string {
+  const outcomes = evidence.flatMap(({ kind, outcome }) => (kind === 'stream' ? [outcome] : []))
+  if (outcomes.includes('refused')) return 'a quick restart'
+  const hasRunOn = outcomes.includes('silent') || outcomes.includes('answered')
+  return hasRunOn ? 'a false alarm' : 'a quick restart, or a false alarm'
 }
 
 // ---- the five questions -----------------------------------------------------------------
@@ -160,7 +169,7 @@ function objected(
 ): Answer | undefined {
   const question = 'Did it say that it is alive?'
   if (evidence.some(({ kind }) => kind === 'refuted')) {
-    return { question, answer: 'Yes: this was a false alarm.', mark: 'good' }
+    return { question, answer: `Yes: this was ${refutedText(evidence)}.`, mark: 'good' }
   }
   const confirming = [
     ...new Set(evidence.flatMap(({ kind, by }) => (kind === 'confirm' ? [by] : []))),

@@ -63,9 +63,9 @@ export const unlock = (token: string): Promise<unknown> =>
   send('session', { Authorization: `Bearer ${token}` })
 /** Tells whether this page may change things. */
 export const session = (): Promise<{ readonly mayWrite: boolean }> => get('session')
-/** Makes the agent forget a member that has failed or left. */
+/** Makes every reachable member forget a member that has failed or left. */
 export const remove = (name: string): Promise<unknown> =>
-  send(`v1/members/${encodeURIComponent(name)}/remove`)
+  send(`v1/members/${encodeURIComponent(name)}/remove?all=true`)
 /** Sends an event that no application receives; returns its id. */
 export async function sendTestRumor(): Promise<string> {
   const sent = (await send('v1/events', {}, { name: 'hearsay:trace' })) as { readonly id: string }

@@ -52,7 +52,7 @@ function Forgotten({ name }: { readonly name: string }) {
     <>
       <h1>{name} is forgotten.</h1>
       <p>
-        The other members forget it by themselves. If it runs again, it joins again.{' '}
+        Every member that answered has removed it too. If it runs again, it joins again.{' '}
         <a href="#now">All members</a>
       </p>
     </>
@@ -64,7 +64,7 @@ interface ForgetProps {
   readonly onDone: () => void
 }
 
-/** Removes a member from the agent's list. Asks for the token if the agent refuses without it. */
+/** Removes a member at every reachable member. Asks for the token if the agent refuses without it. */
 function Forget({ name, onDone }: ForgetProps) {
   const problem = useSignal('')
   const forget = async (): Promise<void> => {
@@ -88,7 +88,7 @@ function Forget({ name, onDone }: ForgetProps) {
 
 const WORDS = {
   open: 'is suspected',
-  answered: 'was suspected and answered: a false alarm',
+  answered: 'was suspected, and answered',
   confirmed: 'failed',
 } as const
 
@@ -109,7 +109,7 @@ export function Cases() {
     <section>
       <h1>
         {found.value?.length === 0
-          ? 'No member was suspected since this agent started.'
+          ? 'No member was suspected since this member started.'
           : 'Suspicions, the latest first'}
       </h1>
       <ul class="troubles">

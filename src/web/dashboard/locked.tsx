@@ -17,7 +17,7 @@ export function Locked({ onOpen }: { readonly onOpen: () => void }) {
   }
   return (
     <section>
-      <h1>This agent needs its token.</h1>
+      <h1>This member needs its token.</h1>
       <p>
         It is in the file of <code>--http-token-file</code>, or beside the agent's entry in the
         state folder of its user: <code>~/.local/state/hearsay/agents/PID.token</code>

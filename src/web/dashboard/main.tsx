@@ -96,10 +96,10 @@ function decoded(text: string): string {
 /** Says which agent's view this is, and how old it is. */
 function lineText(): string {
   const ageMs = nowMs.value - (readAtMs.value ?? nowMs.value)
-  if (line.value === 'locked') return 'this agent needs its token'
+  if (line.value === 'locked') return 'this member needs its token'
   if (line.value === 'connecting') return 'asking the agent …'
   if (line.value === 'lost')
-    return `no word from this agent; what you see is from ${agoText(ageMs)}`
+    return `no word from this member; what you see is from ${agoText(ageMs)}`
   return ageMs > STALE_MS ? `as seen by ${seenBy} ${agoText(ageMs)}` : `as seen by ${seenBy}, live`
 }
 

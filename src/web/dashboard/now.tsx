@@ -144,6 +144,6 @@ function Tiles() {
 }
 
 function pingText({ self, rttMs, status }: MemberJson): string {
-  if (self) return 'this agent'
+  if (self) return 'this member'
   return rttMs === null || status !== 'alive' ? '\u00a0' : `ping ${rttMs.toFixed(1)} ms`
 }

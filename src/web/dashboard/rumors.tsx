@@ -28,8 +28,9 @@ export function Rumors({ id }: { readonly id: string }) {
           </button>
         ) : (
           <>
-            <code>hearsay trace</code> sends a test rumor, which no application receives. An agent
-            that was started with <code>--ui-write</code> has a button for it here.
+            <code>hearsay trace</code> sends a test rumor, which no application receives. For a
+            button here, pass <code>write: true</code> to <code>serveAgent</code>, or{' '}
+            <code>--ui-write</code> to an agent.
           </>
         )}{' '}
         <span class="bad" role="alert">
@@ -43,7 +44,7 @@ export function Rumors({ id }: { readonly id: string }) {
         </p>
       )}
       {rumors.value.length === 0 && (
-        <p class="faint">None since this agent started. Failures are under Case.</p>
+        <p class="faint">None since this member started. Failures are under Case.</p>
       )}
       <ul class="troubles">
         {rumors.value.map(({ id: one, name, from, at }) => (

@@ -9,6 +9,8 @@ export interface Latest<T> {
   readonly answer: Signal<T | undefined>
   /** Why the agent refused; empty if it did not. */
   readonly problem: Signal<string>
+  /** The HTTP status of that refusal. */
+  readonly status: Signal<number>
 }
 
 /** Asks about a subject, and again whenever `beatOf` returns another number. */
@@ -19,6 +21,7 @@ export function useLatest<T>(
 ): Latest<T> {
   const answer = useSignal<T | undefined>(undefined)
   const problem = useSignal('')
+  const status = useSignal(0)
   const beat = beatOf(answer.value)
   useEffect(() => {
     if (subject === undefined) return
@@ -31,12 +34,14 @@ export function useLatest<T>(
       },
       (error: unknown) => {
         // If the agent does not answer at all, the header of the page says so.
-        if (isCurrent && error instanceof ApiError) problem.value = error.message
+        if (!isCurrent || !(error instanceof ApiError)) return
+        status.value = error.status
+        problem.value = error.message
       },
     )
     return () => {
       isCurrent = false
     }
-  }, [subject, beat, ask, answer, problem])
-  return { answer, problem }
+  }, [subject, beat, ask, answer, problem, status])
+  return { answer, problem, status }
 }

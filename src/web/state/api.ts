@@ -42,12 +42,15 @@ const ANSWER_MS = 5000
 /** Sets a key of a shared map, or deletes it if there is no value. */
 export async function write(map: string, key: string, value: string | undefined): Promise<void> {
   const type = value === undefined ? 'application/json' : 'text/plain; charset=utf-8'
-  const response = await fetch(pathOf(['maps', map, key]), {
-    method: value === undefined ? 'DELETE' : 'PUT',
-    headers: { 'Content-Type': type },
-    ...(value === undefined ? {} : { body: value }),
-    signal: AbortSignal.timeout(ANSWER_MS),
-  })
+  const response = await fetch(
+    pathOf(['maps', map, key], value === undefined ? {} : { check: 'true' }),
+    {
+      method: value === undefined ? 'DELETE' : 'PUT',
+      headers: { 'Content-Type': type },
+      ...(value === undefined ? {} : { body: value }),
+      signal: AbortSignal.timeout(ANSWER_MS),
+    },
+  )
   if (response.ok) return
   const body = await response.json()
   throw new ApiError(response.status, String(body?.error?.message ?? response.statusText))

@@ -1,6 +1,7 @@
 // The names of all shared values that have keys, and the way to members' own keys.
 
 import { useSignal } from '@preact/signals'
+import { isInternalMap } from '../../agent/internal-maps.ts'
 import { pathOf, type SharedMapListJson } from './api.ts'
 import { stateLink } from './links.ts'
 import { PART, Pager } from './pager.tsx'
@@ -14,7 +15,8 @@ export function Names() {
   const query = { prefix: prefix.value, offset: offset.value, limit: PART }
   const found = useAnswer<SharedMapListJson>(pathOf(['maps'], query)).answer.value
   if (found === undefined) return null
-  const { maps, more } = found
+  const { more } = found
+  const maps = found.maps.filter(({ name }) => !isInternalMap(name))
   return (
     <>
       <h2>Shared maps, counters and sets</h2>
@@ -26,7 +28,7 @@ export function Names() {
       ) : (
         <Table maps={maps} />
       )}
-      <Pager offset={offset} shown={maps.length} more={more} />
+      <Pager offset={offset} shown={found.maps.length} more={more} />
       <p>
         Each member also has <a href={stateLink('own')}>keys of its own</a>, which only it writes.
       </p>

@@ -48,7 +48,8 @@ interface ValueProps {
 
 /** The value of a key as text, and who wrote it. */
 function Value({ map, item, onChange }: ValueProps) {
-  const { answer, problem, ask } = useAnswer<SharedKeyJson>(pathOf(['maps', map, item]))
+  const { answer, problem, status, ask } = useAnswer<SharedKeyJson>(pathOf(['maps', map, item]))
+  if (problem.value !== '' && status.value !== 404) return <p class="bad">{problem}</p>
   if (problem.value !== '') return <p class="lead">This key does not exist, or was deleted.</p>
   if (answer.value === undefined) return null
   const { text, sizeBytes, writer, written, expires, lease } = answer.value
