@@ -3,6 +3,7 @@
 import { LogGate, MINUTE_MS } from '../core/base/log-gate.ts'
 import { realClock } from '../host/base/clock.ts'
 import { messageOf } from '../host/base/thrown.ts'
+import { visible } from '../host/base/visible.ts'
 
 const clock = realClock()
 const gate = new LogGate()
@@ -10,7 +11,7 @@ const gate = new LogGate()
 /** Warns of each problem at most once a minute, and returns whether it did. `problem` is a fixed text; values belong in `detail`. */
 export function warn(problem: string, detail: unknown): boolean {
   if (gate.open(problem, clock.now(), MINUTE_MS) === undefined) return false
-  process.emitWarning(`hearsay: ${problem}: ${messageOf(detail)}`)
+  process.emitWarning(visible(`hearsay: ${problem}: ${messageOf(detail)}`, 2000))
   return true
 }
 

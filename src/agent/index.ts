@@ -7,6 +7,7 @@ import type { Server } from 'node:http'
 import { HearsayError } from '../core/index.ts'
 import type { Node } from '../host/api/node-api.ts'
 import { realClock } from '../host/base/clock.ts'
+import { visible } from '../host/base/visible.ts'
 import { EMBEDDED_PAGES } from './http/embedded-pages.ts'
 import { mount } from './http/mount.ts'
 import { NodeSide } from './http/node-side.ts'
@@ -56,7 +57,8 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
   const clock = realClock()
   const ending = new AbortController()
   const place = { url: '' }
-  const onError = (error: unknown) => process.emitWarning(`hearsay: HTTP API: ${error}`)
+  const onError = (error: unknown) =>
+    process.emitWarning(visible(`hearsay: HTTP API: ${error}`, 2000))
   const agent = new NodeSide({
     node,
     nowMs: () => clock.now() + clock.wallOffset(),
@@ -110,7 +112,7 @@ function enter(entry: {
     return enterAgent(folder, { ...rest, name: node.name, pid: process.pid })
   } catch (error) {
     process.emitWarning(
-      `hearsay: cannot write the state folder, so commands need --addr ${rest.url} and HEARSAY_TOKEN: ${error}`,
+      `hearsay: cannot write the state folder, so commands need --addr ${rest.url} and HEARSAY_TOKEN: ${visible(String(error), 2000)}`,
     )
     return () => undefined
   }

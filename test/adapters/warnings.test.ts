@@ -72,3 +72,9 @@ test('unused options and an id that was never issued are named', () => {
   ]
   expect(warnings).toEqual(names.map((name) => expect.stringContaining(name)))
 })
+
+test('a name with terminal codes or a line break stays text', () => {
+  const warnings = warningsOf(String.raw`import { mqEmitter } from 'hearsay/mqemitter'
+    mqEmitter(node, { ['a\x1b[7m\nb']: 1 })`)
+  expect(warnings).toEqual([expect.stringContaining(String.raw`a\u{1b}[7m\u{a}b; remove them`)])
+})

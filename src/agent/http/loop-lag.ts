@@ -1,6 +1,6 @@
 // Measures the event-loop lag of the last minute: how late the timers of this process are.
 
-import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { type Histogram, monitorEventLoopDelay } from 'node:perf_hooks'
 
 const RESOLUTION_MS = 100
 const WINDOW_MS = 60_000
@@ -16,16 +16,23 @@ export function measureLoopLag(): LoopLag {
   histogram.enable()
   const timer = setInterval(() => histogram.reset(), WINDOW_MS)
   timer.unref()
-  // The histogram counts whole intervals. The part above the resolution is the lag.
-  const lagMs = (nanoseconds: number) => {
-    const ms = nanoseconds / 1e6 - RESOLUTION_MS
-    return Number.isFinite(ms) && histogram.count > 0 ? Math.max(0, ms) : 0
-  }
   return {
-    read: () => ({ p99Ms: lagMs(histogram.percentile(99)), maxMs: lagMs(histogram.max) }),
+    read: () => lagOf(histogram),
     close: () => {
       clearInterval(timer)
       histogram.disable()
     },
+  }
+}
+
+/** The percentile leaves out the worst sample, since one long pause may be a sleep of the machine. */
+export function lagOf(histogram: Histogram): ReturnType<LoopLag['read']> {
+  const { count, max } = histogram
+  // The histogram counts whole intervals. The part above the resolution is the lag.
+  const lagMs = (nanoseconds: number) => Math.max(0, nanoseconds / 1e6 - RESOLUTION_MS)
+  const percent = Math.min(99, (100 * (count - 1)) / count)
+  return {
+    p99Ms: count > 1 ? lagMs(histogram.percentile(percent)) : 0,
+    maxMs: count > 0 ? lagMs(max) : 0,
   }
 }

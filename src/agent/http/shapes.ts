@@ -198,7 +198,7 @@ export const figures = v.object({
 
 const oneCase = v.object({
   name: text,
-  /** `answered` means a false alarm. */
+  /** `answered` means a false alarm, or a quick restart. */
   state: v.picklist(['open', 'answered', 'confirmed']),
   since: timeText,
   /** When the state last changed. */

@@ -99,7 +99,7 @@ export type NodeEvent =
       readonly member: Member
       readonly why: Why
     }
-  /** A suspected member answered: a false alarm. Follows the `member-update`. */
+  /** A suspected member answered: a false alarm, or a quick restart. Follows the `member-update`. */
   | {
       readonly kind: 'member-refuted'
       readonly atMs: number

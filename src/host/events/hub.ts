@@ -1,11 +1,13 @@
 // Delivers events to the application: to callbacks, to async iterators, and to the log.
 
+import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import type { EventOfKind, NodeEvent, NodeEventKind } from '../api/event-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import { type BindContext, Listeners } from '../async/listeners.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Part } from '../base/part.ts'
 import type { MemberLog } from '../log/member-log.ts'
+import { failureOf } from '../messages/failure.ts'
 import { EventStream, type EventStreamOptions } from './event-stream.ts'
 
 export interface HubParts {
@@ -34,6 +36,7 @@ export class Hub implements Part {
   readonly #messageCalls = new Set<(message: Message) => void>()
   readonly #keyCalls = new Set<(keyring: readonly Uint8Array[]) => void>()
   readonly #streams = new Set<EventStream>()
+  readonly #errorGate = new LogGate()
   #closed = false
   #errors = 0
   #dropped = 0
@@ -124,11 +127,20 @@ export class Hub implements Part {
     return { listener_errors_total: this.#errors, events_dropped_total: this.#dropped }
   }
 
-  /** Logs and counts the error of a listener. */
+  /** Counts the error of a listener. The same error is logged once a minute, with the number of repeats. */
   countError(err: unknown, listener: string): void {
     this.#errors++
-    this.#logger.error({ listener, err }, 'a listener threw an error; the node continues')
+    const repeats = this.#errorGate.open(`${listener} ${kindOf(err)}`, this.#clock.now(), MINUTE_MS)
+    if (repeats === undefined) return
+    const fields = repeats === 0 ? { listener, err } : { listener, err, repeats }
+    this.#logger.error(fields, 'a listener threw an error; the node continues')
   }
+}
+
+/** Errors are the same if they have one code, or if their messages differ only in numbers. */
+function kindOf(error: unknown): string {
+  const { code, message } = failureOf(error)
+  return code === undefined ? message.replace(/\d+/g, '0') : String(code)
 }
 
 function isKind<K extends NodeEventKind>(event: NodeEvent, kind: K): event is EventOfKind<K> {

@@ -7,11 +7,14 @@ import type { NodeEvent } from '../api/event-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { Part } from '../base/part.ts'
-import { isCrash } from '../members/why.ts'
+import { isCrash, wasRestarted } from '../members/why.ts'
 
 /** The most lines about single members in one window. The line with the counts comes on top. */
 export const MEMBER_LINES_MAX = 20
 const WINDOW_MS = 1_000
+/** A process that starts is often too busy to answer, so a suspicion of it is no warning yet. */
+const STARTING_MS = 30_000
+const STARTING_MAX = 1000
 const LEFT_OUT =
   'too many changes of members to log each one; the counts are those of the omitted lines'
 
@@ -39,6 +42,7 @@ export class MemberLog implements Part {
   readonly #parts: MemberLogParts
   readonly #windowEnd: Alarm
   readonly #leftOutByKind = new Map<string, number>()
+  readonly #joinedMsByName = new Map<string, number>()
   #windowEndMs = Number.NEGATIVE_INFINITY
   #lines = 0
   #last: Line | undefined
@@ -53,7 +57,22 @@ export class MemberLog implements Part {
   event(event: NodeEvent): void {
     // The failure of a crashed member follows in the same moment.
     if (event.kind === 'member-suspect' && isCrash(event.why.member, event.why.evidence)) return
-    if ('member' in event) this.#write(eventLine(event))
+    if (!('member' in event)) return
+    const line = eventLine(event)
+    this.#write(this.#isStarting(event) ? { ...line, level: 'info' } : line)
+  }
+
+  /** Notes each join, and returns true for the first suspicion that follows one closely. */
+  #isStarting({ kind, member: { name } }: MemberEvent): boolean {
+    const now = this.#parts.clock.now()
+    if (kind === 'member-join') {
+      if (this.#joinedMsByName.size >= STARTING_MAX) this.#joinedMsByName.clear()
+      this.#joinedMsByName.set(name, now)
+    }
+    const joinedMs = this.#joinedMsByName.get(name)
+    if (kind !== 'member-suspect' || joinedMs === undefined) return false
+    this.#joinedMsByName.delete(name)
+    return now - joinedMs < STARTING_MS
   }
 
   /** Logs that two nodes use one name: a mistake in their configuration, or an attack. */
@@ -107,7 +126,10 @@ function eventLine(event: MemberEvent): Line {
     return { kind, level: 'warn', fields: withAdvice, message: verdict }
   }
   if (event.kind === 'member-refuted') {
-    const message = `${member.name} was suspected, but has answered: a false alarm, or a quick restart`
+    const cause = wasRestarted(event.why.evidence)
+      ? 'a quick restart'
+      : 'a false alarm, or a quick restart'
+    const message = `${member.name} was suspected, but has answered: ${cause}`
     return { kind, level: 'info', fields, message }
   }
   return { kind, level: kind === 'member-update' ? 'debug' : 'info', fields, message: kind }

@@ -39,7 +39,8 @@ function verdictOf(member: Member, evidence: readonly Evidence[], unixMs: Millis
   const { remainingMs, confirmations, needed } = member.suspicion
   const most = confirmations < needed ? 'at most ' : ''
   const left = `${most}${spanText(remainingMs)} left to refute it`
-  return `${is}, ${incarnation}; ${left}, ${confirmations} of ${needed} confirmations`
+  const confirmed = needed === 0 ? '' : `, ${confirmations} of ${needed} confirmations`
+  return `${is}, ${incarnation}; ${left}${confirmed}`
 }
 
 /** The local time of day: `14:02:11`. */
@@ -73,7 +74,7 @@ export function evidenceText(one: Evidence): string {
     case 'confirm':
       return `${one.by} confirmed it independently (${one.count} of ${one.needed})`
     case 'refuted':
-      return `it refuted this with incarnation ${one.incarnation}: a false alarm`
+      return `it refuted this with incarnation ${one.incarnation}`
     case 'dead':
       if (one.heldMs === 0) return 'its port is closed and it is silent: declared failed at once'
       return `no refutation in ${spanText(one.heldMs)}: declared failed`
@@ -132,7 +133,7 @@ function adviceFor(member: Member, evidence: readonly Evidence[]): string {
       return aliveAdvice(evidence)
     case 'suspect':
       if (isCrash(member, evidence)) return `${likely(evidence)} It is declared failed at once.`
-      return `${likely(evidence)} It can still refute the suspicion. Next: wait for the time above.`
+      return `${likely(evidence, UNEXPLAINED_SUSPICION)} It can still refute the suspicion. Next: wait until it answers or is declared failed.`
     case 'failed':
       return `${likely(evidence)} It did not leave. ${nextStep(member, evidence)}`
   }
@@ -142,21 +143,39 @@ function aliveAdvice(evidence: readonly Evidence[]): string {
   if (!evidence.some(({ kind }) => kind === 'refuted')) return 'It has no known problem.'
   const last = evidence.findLast(({ kind }) => kind === 'refuted' || kind === 'joined')
   if (last?.kind === 'joined') return 'It was gone, and has joined again. The evidence shows why.'
+  if (wasRestarted(evidence)) {
+    return 'It was restarted quickly: its port was closed, and then it answered. If that was not planned, check its exit code and its log.'
+  }
   return 'It was suspected, but has answered. If this happens again, check its load and the packet loss of the network.'
+}
+
+/** Whether the port of the member was closed in the suspicion that it refuted last. */
+export function wasRestarted(evidence: readonly Evidence[]): boolean {
+  const end = evidence.findLast((one) => one.kind === 'refuted')
+  // Several members may report one refutation; only an earlier incarnation ends an earlier case.
+  const start = evidence.findLastIndex(
+    (one) =>
+      (one.kind === 'refuted' || one.kind === 'joined') &&
+      one.incarnation < (end?.incarnation ?? 0),
+  )
+  return evidence.slice(start + 1).some((one) => one.kind === 'stream' && one.outcome === 'refused')
 }
 
 function lastStream(evidence: readonly Evidence[]): EvidenceOf<'stream'> | undefined {
   return evidence.findLast((one) => one.kind === 'stream')
 }
 
-function likely(evidence: readonly Evidence[]): string {
+const UNEXPLAINED_SUSPICION = 'the process is paused, overloaded or unreachable'
+const UNEXPLAINED_FAILURE = 'the process, its host or the network is down'
+
+function likely(evidence: readonly Evidence[], otherwise = UNEXPLAINED_FAILURE): string {
   const sick = evidence.findLast((one) => one.kind === 'suspect')
   const stream = lastStream(evidence)
   if (stream !== undefined) return `Likely: ${CAUSE[stream.outcome]}.`
   if (sick !== undefined && isSick(sick.health, sick.lagMs)) {
     return `Likely: ${sick.by} was too busy to receive the ack in time.`
   }
-  return 'Likely: the process, its host or the network is down.'
+  return `Likely: ${otherwise}.`
 }
 
 const CAUSE: Readonly<Record<EvidenceOf<'stream'>['outcome'], string>> = {

@@ -32,3 +32,30 @@ test('the log does not rule out a restart when a new process refutes the suspici
   await cluster.run(2000)
   expect(lines).toContainEqual(expect.stringMatching(/n3 was suspected.*or a quick restart/))
 })
+
+test('a restart within the suspicion is no false alarm', async () => {
+  const lines: string[] = []
+  const options = { fastCrashDetection: false, logger: loggerInto(lines) }
+  await using cluster = await simCluster({ nodes: 2, options })
+  const node = cluster.node('n1')
+  cluster.kill('n2')
+  await cluster.until(() => node.members({ status: 'suspect' }).length === 1)
+  cluster.start('n2')
+  await cluster.run(2000)
+  expect(lines).toContainEqual(expect.stringContaining('has answered: a quick restart'))
+  expect(node.why('n2')?.advice).toContain('It was restarted quickly')
+  expect(JSON.stringify(node.why('n2'))).not.toContain('false alarm')
+})
+
+test('only the first suspicion of a member that has just joined is no warning', async () => {
+  const lines: string[] = []
+  const options = (name: string) => ({ logger: name === 'n1' && loggerInto(lines) })
+  await using cluster = await simCluster({ nodes: 2, options })
+  for (const _ of ['first', 'second']) {
+    cluster.freeze('n2', 3500)
+    await cluster.run(10_000)
+  }
+  const suspicions = lines.filter((line) => line.includes('SUSPECT'))
+  expect(suspicions.map((line) => line.slice(0, 4))).toEqual(['info', 'warn'])
+  expect(suspicions.join()).not.toMatch(/0 of 0|time above/)
+})

@@ -81,10 +81,7 @@ describe('the evidence', () => {
       'api-2 reported that it is suspect, incarnation 7; it has at most 5.8 s to refute it, less if others confirm',
     ],
     [{ ...by, kind: 'confirm', count: 1, needed: 2 }, 'api-2 confirmed it independently (1 of 2)'],
-    [
-      { ...by, kind: 'refuted', incarnation: 8 },
-      'it refuted this with incarnation 8: a false alarm',
-    ],
+    [{ ...by, kind: 'refuted', incarnation: 8 }, 'it refuted this with incarnation 8'],
     [
       { ...by, kind: 'dead', incarnation: 7, heldMs: 5_800 },
       'no refutation in 5.8 s: declared failed',

@@ -184,7 +184,7 @@ export function handleLateTick(parts: Parts, lateMs: number): void {
   repeatPings(parts)
   parts.counters.add('late_ticks_total')
   const text =
-    'this process was paused, so it detects failures later; if this repeats, check its load'
+    'this process was paused, so it detects failures later; unless its machine slept, check its load'
   log(parts, 'warn', 'late', text, { lateMs: Math.round(lateMs) })
 }
 
