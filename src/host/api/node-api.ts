@@ -327,7 +327,7 @@ export interface Node extends AsyncDisposable, NodeMessages, NodeOnce, NodeOwner
   readonly remove: (name: string) => Promise<void>
   /**
    * Measures the round trip to a member. `protocol` says how packets travel to it. Rejects with `HEARSAY_TIMEOUT` after
-   * `timeoutMs`, by default the option `probeTimeoutMs`.
+   * `timeoutMs`: by default the option `probeTimeoutMs`, or three times that over TCP, where it may have to connect.
    * @example
    * const { rttMs } = await node.ping('api-2')
    */

@@ -23,6 +23,9 @@ const ASK_MS = 2_000
 /** The time between two questions about an event that is still spreading. */
 const ASK_AGAIN_MS = 50
 
+/** A packet over TCP may need a round trip to connect and one to greet, before its own. */
+const TCP_ROUND_TRIPS = 3
+
 /** The default time for the accusers of a member, and the most accusers that are asked. */
 const CASE_MS = 500
 const ACCUSERS_MAX = 8
@@ -45,8 +48,16 @@ export function questionsOf(parts: QuestionParts): Questions {
     async ping(name, waiting = {}) {
       checkName('name', name)
       checkWaiting(waiting)
-      const { signal, timeoutMs = probeTimeoutMs } = waiting
-      const { rttMs } = await commands.ask({ kind: 'ping', name, timeoutMs }, 'rtt', { signal })
+      const isTcp = parts.protocolTo(name) === 'tcp'
+      const { signal, timeoutMs = probeTimeoutMs * (isTcp ? TCP_ROUND_TRIPS : 1) } = waiting
+      const endMs = clock.now() + timeoutMs
+      let { rttMs } = await commands.ask({ kind: 'ping', name, timeoutMs }, 'rtt', { signal })
+      // The first ping may have waited for its connection, so a second one measures the round trip.
+      if (isTcp) {
+        const leftMs = Math.min(probeTimeoutMs + rttMs, endMs - clock.now())
+        const again = await commands.outcome({ kind: 'ping', name, timeoutMs: leftMs }, { signal })
+        if (again.kind === 'rtt') rttMs = again.rttMs
+      }
       return { rttMs, protocol: parts.protocolTo(name) }
     },
     async views(waiting = {}) {
