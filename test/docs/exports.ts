@@ -146,7 +146,9 @@ function memberOf(checker: Checker, node: Node): readonly Member[] {
   }
   const overloads = type?.kind === SyntaxKind.TypeLiteral ? (type as TypeLiteralNode).members : []
   if (overloads[0]?.kind === SyntaxKind.CallSignature) {
-    const text = overloads.map((one) => oneLine(words.name + one.getText())).join('; ')
+    // An overload with a line comment exists for the compiler alone, and the comment says why.
+    const shown = overloads.filter((one) => !one.getFullText().trimStart().startsWith('//'))
+    const text = shown.map((one) => oneLine(words.name + one.getText())).join('; ')
     return [{ ...words, isMethod: true, text }]
   }
   if (type?.kind !== SyntaxKind.FunctionType) {

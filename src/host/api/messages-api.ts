@@ -3,7 +3,7 @@
 import type { Codec } from './shared-api.ts'
 import type { StandardSchema } from './standard-schema.ts'
 import type { Payload } from './state-api.ts'
-import type { Uninferred } from './uninferred.ts'
+import type { Uninferred, Untyped } from './uninferred.ts'
 import type { Waiting } from './waiting-api.ts'
 
 /** A message of another member, or of this node to itself. */
@@ -212,6 +212,8 @@ export interface NodeMessages {
    * console.log(orders.name) // orders
    */
   readonly topic: {
+    // biome-ignore lint/suspicious/noConfusingVoidType: `any` may or may not ask for receipts, so the result serves as either
+    <In = Payload, T = In>(name: string, options: Untyped): Topic<In, T, Delivery & void>
     <In = Payload, T = In>(
       name: string,
       options: TopicOptions<In, T> & { readonly receipts: false },
@@ -224,6 +226,8 @@ export interface NodeMessages {
       name: string,
       options?: TopicOptions<In, T>,
     ): Topic<In, T, Delivery | undefined>
+    // No call gets this far. `ReturnType<typeof node.topic<T>>` reads the last generic signature.
+    <In = Payload, T = In>(name: string, options?: TopicOptions<In, T>): Topic<In, T>
     (name: string): Topic
   }
   /**
