@@ -60,7 +60,9 @@ export class Coordination implements Part {
     })
     const leases = new Leases(this.tables, this.ownership.owners, parts)
     activity.jobs.stalls = () => leases.stalls.list()
-    this.lock = new Locks(leases).lock
+    const locks = new Locks(leases)
+    activity.locks = locks
+    this.lock = locks.lock
     this.leases = leases
     this.once = new Once(leases, activity)
     this.singletons = new Singletons({

@@ -14,11 +14,12 @@ const reportOf = (count: number) => ({
   subscriptions: [],
   jobs: [{ name: HOSTILE, count: 0, errors: 0, totalMs: 0 }],
   running: [{ name: HOSTILE, key: 'mailer', kind: 'once', forMs: 5000 }],
+  locks: [{ name: 'certificate', heldMs: 95_000, waiting: 3, waitMs: 41_000, timedOut: 2 }],
   queues: [300, 4000].map((waitMs, at) => ({ to: `web-${at}`, messages: 1, bytes: 9, waitMs })),
   unreachable: [],
 })
 
-test('the page shows rates, the slowest receiver and running jobs, with names as text', ({
+test('the page shows rates, the slowest receiver, running jobs and held locks, with names as text', ({
   onTestFinished,
 }) =>
   inFolder(async (folder) => {
@@ -37,6 +38,7 @@ test('the page shows rates, the slowest receiver and running jobs, with names as
     await page.goto(`${served.url}#activity`)
     await page.getByRole('heading', { name: 'web-1 is the slowest receiver' }).waitFor()
     await page.getByRole('row', { name: `${HOSTILE} ann mailer for 5` }).waitFor()
+    await page.getByRole('row', { name: /^certificate ann for .* 41.* 3 2$/ }).waitFor()
     await page.getByText('old: cannot answer').waitFor()
     await page.locator('.requests dd', { hasText: /^250$/ }).waitFor()
     expect(await violations(page)).toEqual([])

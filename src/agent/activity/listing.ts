@@ -9,18 +9,28 @@ import { gapsOf } from './summary.ts'
 
 const ASK_MS = 1500
 
+type Cells = readonly (string | number)[]
+
+/** Further fields of the answer, their rows in the same columns, and notes below the table. */
+interface Extra {
+  readonly body: object
+  readonly rows: readonly Cells[]
+  readonly notes: readonly string[]
+}
+
 interface Listing<Row> {
   readonly kind: string
   readonly field: string
   readonly more: 'moreSubscriptions' | 'moreRunning'
   readonly rowsOf: (survey: Survey) => readonly Row[]
   readonly columns: readonly string[]
-  readonly cellsOf: (row: Row) => readonly (string | number)[]
+  readonly cellsOf: (row: Row) => Cells
+  readonly extraOf?: (survey: Survey, rows: readonly Row[]) => Extra
 }
 
 export async function list<Row extends { readonly name: string }>(
   context: CommandContext,
-  { kind, field, more, rowsOf, columns, cellsOf }: Listing<Row>,
+  { kind, field, more, rowsOf, columns, cellsOf, extraOf }: Listing<Row>,
 ): Promise<Exit> {
   const { print } = context
   const [prefix = ''] = context.arguments
@@ -29,14 +39,17 @@ export async function list<Row extends { readonly name: string }>(
   const { silent, cannotSay, notAsked } = survey
   const truncated = survey.members.filter((one) => one[more]).map(({ member }) => member)
   const rows = rowsOf(survey)
+  const extra = extraOf?.(survey, rows)
   print.answer({
     kind: `${kind}List`,
-    body: { [field]: rows, silent, cannotSay, notAsked, truncated },
+    body: { [field]: rows, ...extra?.body, silent, cannotSay, notAsked, truncated },
     items: { kind, rows },
     names: [...new Set(rows.map(({ name }) => name))],
     text: () => {
-      if (rows.length === 0) print.talk(`no ${field} found`)
-      else print.table({ columns, rows: rows.map((row) => cellsOf(row).map(String)) })
+      const cells = [...rows.map(cellsOf), ...(extra?.rows ?? [])]
+      if (cells.length === 0) print.talk(`no ${field} found`)
+      else print.table({ columns, rows: cells.map((row) => row.map(String)) })
+      for (const note of extra?.notes ?? []) print.talk(note)
     },
   })
   const gaps = gapsOf(survey)

@@ -54,7 +54,7 @@ export const activityRows: readonly CommandRow[] = [
   {
     name: 'jobs',
     args: '[prefix]',
-    summary: 'show which member runs which job, and how many runs have failed',
+    summary: 'show which member runs which job or holds which lock, and how many runs have failed',
     examples: ['hearsay jobs', 'hearsay jobs report -o json'],
     flags: [],
     takes: ['output', 'agent'],

@@ -44,6 +44,31 @@ export function jobsOf({ members }: Survey) {
     .sort((a, b) => b.running.length - a.running.length || byName(a, b))
 }
 
+/** One row for each lock; it has two holders only after a partition. Those with the longest wait come first. */
+export function locksOf({ members }: Survey) {
+  const { rowOf, sorted } = table((name) => ({
+    name,
+    holders: [] as { member: string; forMs: number }[],
+    waiting: 0,
+    waitMs: 0,
+    timedOut: 0,
+  }))
+  for (const { member, locks = [] } of members) {
+    for (const { name, heldMs, waiting, waitMs, timedOut } of locks) {
+      const row = rowOf(name)
+      if (heldMs !== undefined) row.holders.push({ member, forMs: heldMs })
+      row.waiting += waiting
+      row.waitMs = Math.max(row.waitMs, waitMs)
+      row.timedOut += timedOut
+    }
+  }
+  return sorted()
+    .filter(({ holders, waiting }) => holders.length + waiting > 0)
+    .sort((a, b) => b.waitMs - a.waitMs)
+}
+
+export type LockRow = ReturnType<typeof locksOf>[number]
+
 /** The members without a report, by reason. */
 export function gapsOf({ silent, cannotSay, notAsked }: Survey) {
   return [

@@ -73,9 +73,9 @@ export const activityRoutes = {
     path: '/v1/activity',
     scope: 'read',
     asksMembers: true,
-    does: 'Asks up to 256 members for their requests, topics, jobs and queues. `cannotSay` names those of earlier releases and other programs.',
+    does: 'Asks up to 256 members for their requests, topics, jobs, locks and queues. `cannotSay` names those of earlier releases and other programs.',
     query: v.object({
-      prefix: v.optional(described('only topics and jobs whose names begin with this')),
+      prefix: v.optional(described('only topics, jobs and locks whose names begin with this')),
       ...waitQuery.entries,
     }),
     body: undefined,

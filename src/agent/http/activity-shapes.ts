@@ -6,6 +6,13 @@ const text = v.string()
 const number = v.pipe(v.number(), v.finite())
 const names = v.array(text)
 const call = v.object({ name: text, count: number, errors: number, totalMs: number })
+const lock = v.object({
+  name: text,
+  heldMs: v.optional(number),
+  waiting: number,
+  waitMs: number,
+  timedOut: number,
+})
 
 export const report = v.object({
   uptimeMs: number,
@@ -17,6 +24,8 @@ export const report = v.object({
   stalls: v.optional(v.array(v.object({ name: text, reached: number, needed: number }))),
   running: v.array(v.object({ name: text, key: text, kind: text, forMs: number })),
   moreRunning: v.boolean(),
+  locks: v.optional(v.array(lock)),
+  moreLocks: v.optional(v.boolean()),
   queues: v.array(v.object({ to: text, messages: number, bytes: number, waitMs: number })),
   unreachable: names,
 })

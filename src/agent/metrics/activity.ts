@@ -21,6 +21,12 @@ export const activityGroups: readonly MetricGroup[] = [
       jobs_running: 'Jobs and singletons that run on this member now.',
       jobs_lost_total: 'Scheduled runs that were cut off on another member, and not repeated.',
       jobs_without_quorum: 'Jobs, singletons and locks for which this member gets too few votes.',
+      locks_held: 'Locks that this member holds now.',
+      lock_held_seconds: 'For how long it has held the oldest of them.',
+      lock_calls_waiting: 'Calls of `lock` that wait on this member now.',
+      lock_wait_seconds: 'For how long the oldest of them has waited.',
+      lock_timeouts_total:
+        'Calls that did not get their lock in time, except those with `timeoutMs: 0`.',
     },
   },
   {
@@ -34,6 +40,10 @@ export const activityGroups: readonly MetricGroup[] = [
       job_errors_by_name_total: 'Runs that threw.',
       job_last_success_timestamp_seconds:
         'When the last successful run ended on this member, as Unix time.',
+      lock_held_by_name_seconds:
+        'For how long this member has held the lock. Absent if it does not.',
+      lock_calls_waiting_by_name:
+        'Calls that wait for the lock on this member. Absent if none does.',
       topic_published_by_name_total: 'Messages that this member has published.',
       topic_errors_by_name_total: 'Published messages that failed for at least one member.',
       topic_received_by_name_total: 'Messages that arrived for subscribers on this member.',

@@ -2,11 +2,12 @@
 // already, and the histograms of prom-client only take single values.
 
 import type { Activity } from '../../host/activity/activity.ts'
-import { BUCKETS_MS, type CallRow } from '../../host/activity/rows.ts'
+import { byAge, type LockState, totalsOf } from '../../host/activity/locks.ts'
+import { BUCKETS_MS, type CallRow, NAMES_MAX, patternOf } from '../../host/activity/rows.ts'
 import { visible } from '../terminal/text.ts'
 import { metricWords } from './table.ts'
 
-export function textByName({ requests, handlers, jobs, topics }: Activity): string {
+export function textByName({ requests, handlers, jobs, locks, topics }: Activity): string {
   const calls = Object.entries({ request: requests, handler: handlers, job: jobs })
   const successes = jobs
     .list()
@@ -19,10 +20,33 @@ export function textByName({ requests, handlers, jobs, topics }: Activity): stri
       counter(subject, 'errors', rows.list()),
     ]),
     family('job_last_success_timestamp_seconds', 'gauge', successes),
+    lockFamilies(locks.states()),
     ...(['published', 'errors', 'received'] as const).map((field) =>
       counter('topic', field, topics.list()),
     ),
   ].join('')
+}
+
+/** Locks whose names differ only in ids share their series. The oldest ones get a series first. */
+function lockFamilies(states: readonly LockState[]): string {
+  const statesByName = new Map<string, LockState[]>()
+  for (const state of [...states].sort(byAge)) {
+    const name = patternOf(state.name)
+    if (!statesByName.has(name) && statesByName.size < NAMES_MAX) statesByName.set(name, [])
+    statesByName.get(name)?.push(state)
+  }
+  const rows = [...statesByName].map(([name, some]) => ({
+    label: labelOf(name),
+    ...totalsOf(some),
+  }))
+  const ages = rows.flatMap(({ label, held, heldMs }) =>
+    held ? `{${label}} ${heldMs / 1000}` : [],
+  )
+  const calls = rows.flatMap(({ label, waiting }) => (waiting ? `{${label}} ${waiting}` : []))
+  return (
+    family('lock_held_by_name_seconds', 'gauge', ages) +
+    family('lock_calls_waiting_by_name', 'gauge', calls)
+  )
 }
 
 function counter<Field extends string>(

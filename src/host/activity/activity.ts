@@ -1,16 +1,17 @@
-// Counts what the application does with its node: requests, topics and jobs. Metrics read the counts
-// here, and other members ask for them as a report.
+// Counts what the application does with its node: requests, topics, jobs and locks. Metrics read
+// the counts here, and other members ask for them as a report.
 
 import type { Change, Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Links } from '../links/links.ts'
 import type { SessionEnd } from '../links/session.ts'
 import { Jobs } from './jobs.ts'
+import { byAge, type LockReads, totalsOf } from './locks.ts'
 import { Calls, NAMES_MAX, Rows } from './rows.ts'
 
 /** The property of a node that holds its activity. All copies of the package share the symbol. */
 export const ACTIVITY: unique symbol = Symbol.for('hearsay.activity')
-/** Its payload is a prefix of the names of topics and jobs. */
+/** Its payload is a prefix of the names of topics, jobs and locks. */
 export const REPORT_REQUEST = 'hearsay:activity'
 
 /** A link that has given up stays in reports for this time, unless a new one works. */
@@ -21,6 +22,8 @@ export class Activity {
   readonly handlers: Calls
   readonly jobs: Jobs
   readonly topics: Rows<{ name: string; published: number; received: number; errors: number }>
+  /** The node sets this when it has its locks. */
+  locks: LockReads = { timeouts: 0, states: () => [] }
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: Links
@@ -51,6 +54,7 @@ export class Activity {
 
   counters(): Readonly<Record<string, number>> {
     const { requests, handlers, jobs, topics } = this
+    const locks = totalsOf(this.locks.states())
     return {
       requests_total: requests.sum((row) => row.count),
       request_errors_total: requests.sum((row) => row.errors),
@@ -65,6 +69,11 @@ export class Activity {
       jobs_running: jobs.running.size,
       jobs_lost_total: jobs.lostCount,
       jobs_without_quorum: jobs.stalls().length,
+      locks_held: locks.held,
+      lock_held_seconds: locks.heldMs / 1000,
+      lock_calls_waiting: locks.waiting,
+      lock_wait_seconds: locks.waitMs / 1000,
+      lock_timeouts_total: this.locks.timeouts,
       link_failures_total: this.#linkFailures,
       link_wait_seconds: Math.max(0, ...this.#links.queues().map(({ waitMs }) => waitMs)) / 1000,
     }
@@ -76,6 +85,7 @@ export class Activity {
     const totals = (calls: Calls) => calls.list().map(({ buckets: _, ...row }) => row)
     const subscriptions = firstOf(this.#subscribed(), (name) => name.startsWith(prefix))
     const runs = firstOf(this.jobs.running, (run) => matches(run) || run.key.startsWith(prefix))
+    const locks = this.locks.states().filter(matches)
     return {
       uptimeMs: nowMs - this.#startMs,
       requests: totals(this.requests),
@@ -91,6 +101,8 @@ export class Activity {
       stalls: [...this.jobs.stalls()],
       running: runs.items.map(({ startMs, ...run }) => ({ ...run, forMs: nowMs - startMs })),
       moreRunning: runs.hasMore,
+      locks: locks.sort(byAge).slice(0, NAMES_MAX),
+      moreLocks: locks.length > NAMES_MAX,
       queues: this.#links
         .queues()
         .sort((a, b) => b.waitMs - a.waitMs)

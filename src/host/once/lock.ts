@@ -5,8 +5,11 @@
 // would overtake each other whenever one of them had to ask again.
 
 import type { Millis } from '../../core/index.ts'
+import type { LockReads, LockState } from '../activity/locks.ts'
+import { NAMES_MAX } from '../activity/rows.ts'
 import type { NodeOnce } from '../api/once-api.ts'
-import { type Settle, wait } from '../async/waiting.ts'
+import { isTimeout, type Settle, wait } from '../async/waiting.ts'
+import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { Call } from './attempt.ts'
 import { checkLock } from './checks.ts'
 import type { Lease } from './lease.ts'
@@ -17,8 +20,11 @@ import { type Delay, heldBy, timedOut, UNANSWERED, withReason } from './misses.t
 const WAIT_MS = 60_000
 /** A lock that was busy counts as unanswered once the members have been asked for this time. */
 const SILENT_MS = 500
+/** Reports name a lock for this time after a call has timed out on it. */
+const TIMED_OUT_MS = 60_000
 
 interface Waiter {
+  readonly sinceMs: Millis
   /** Set while the call waits only for the earlier ones. */
   onFirst: (() => void) | undefined
 }
@@ -32,9 +38,12 @@ interface Queue {
   askedMs?: Millis | undefined
 }
 
-export class Locks {
+export class Locks implements LockReads {
+  timeouts = 0
   readonly #leases: Leases
   readonly #queueByName = new Map<string, Queue>()
+  readonly #holdByName = new Map<string, { readonly lease: Lease; readonly sinceMs: Millis }>()
+  readonly #timedOut = new ExpiringRows<{ count: number; untilMs: Millis }>(NAMES_MAX)
   /** The calls that have not begun to ask the members. */
   #queuedCalls = 0
 
@@ -49,6 +58,7 @@ export class Locks {
     const isTry = timeoutMs === 0
     const call = { kind: 'lock', name, key, quorum, leaseMs, signal, timeoutMs, isTry } as const
     const lease = await this.#acquire(call)
+    this.#holdByName.set(name, { lease, sinceMs: this.#leases.host.clock.now() })
     try {
       const value = await section({
         get signal() {
@@ -58,17 +68,33 @@ export class Locks {
       if (lease.loss !== undefined) throw lease.loss
       return value
     } finally {
+      // After a lost lease, the next section of this process may have begun.
+      if (this.#holdByName.get(name)?.lease === lease) this.#holdByName.delete(name)
       lease.release()
       // The release is written before the caller continues, which may block or exit.
       await undefined
     }
   }
 
+  states(): readonly LockState[] {
+    const nowMs = this.#leases.host.clock.now()
+    const names = [this.#holdByName.keys(), this.#queueByName.keys(), this.#timedOut.keys(nowMs)]
+    return [...new Set(names.flatMap((some) => [...some]))].flatMap((name) => {
+      const [hold, queue] = [this.#holdByName.get(name), this.#queueByName.get(name)]
+      const heldMs = hold && hold.lease.loss === undefined ? nowMs - hold.sinceMs : undefined
+      const waiting = queue?.waiters.size ?? 0
+      const waitMs = nowMs - ((queue && firstOf(queue))?.sinceMs ?? nowMs)
+      const timedOut = this.#timedOut.get(name, nowMs)?.count ?? 0
+      const isIdle = heldMs === undefined && waiting + timedOut === 0
+      return isIdle ? [] : { name, heldMs, waiting, waitMs, timedOut }
+    })
+  }
+
   async #acquire(call: Call): Promise<Lease> {
     const leases = this.#leases
     leases.checkRoom(call, this.#queuedCalls)
     const queue = this.#queueByName.get(call.name) ?? { waiters: new Set(), delay: UNANSWERED }
-    const waiter: Waiter = { onFirst: undefined }
+    const waiter: Waiter = { sinceMs: leases.host.clock.now(), onFirst: undefined }
     this.#queueByName.set(call.name, queue)
     queue.waiters.add(waiter)
     let isQueued = true
@@ -100,7 +126,9 @@ export class Locks {
       this.#note(queue, heldBy(leases.host.selfName))
       return lease
     } catch (error) {
-      throw withReason(error, call, this.#delayOf(queue))
+      const delay = this.#delayOf(queue)
+      if (!call.isTry && isTimeout(error) && !call.signal?.aborted) this.#countTimeout(call, delay)
+      throw withReason(error, call, delay)
     } finally {
       if (isQueued) this.#queuedCalls--
       queue.waiters.delete(waiter)
@@ -114,6 +142,14 @@ export class Locks {
     this.#leases
       .awaitLease(call, (delay) => this.#note(queue, delay))
       .then((lease) => (isOver() ? lease.release() : settle.resolve(lease)), settle.reject)
+  }
+
+  #countTimeout({ name }: Call, { reason }: Delay): void {
+    this.timeouts++
+    if (reason !== 'busy') return
+    const nowMs = this.#leases.host.clock.now()
+    const count = (this.#timedOut.get(name, nowMs)?.count ?? 0) + 1
+    this.#timedOut.setEvicting(name, { count, untilMs: nowMs + TIMED_OUT_MS }, nowMs)
   }
 
   #note(queue: Queue, delay: Delay | undefined): void {

@@ -1,6 +1,6 @@
-// The page Activity: rates over time, the slowest receiver, and the jobs, requests and topics of all members.
+// The page Activity: rates over time, the slowest receiver, and the jobs, locks, requests and topics of all members.
 
-import { gapsOf, jobsOf, requestsOf, topicsOf } from '../../agent/activity/summary.ts'
+import { gapsOf, jobsOf, locksOf, requestsOf, topicsOf } from '../../agent/activity/summary.ts'
 import type { Survey } from '../../agent/http/activity-shapes.ts'
 import { listText, spanText } from '../case/case-summary.ts'
 import { get } from '../dashboard/api.ts'
@@ -57,6 +57,18 @@ function Reports({ survey }: { readonly survey: Survey }) {
         columns={['job', 'member', 'running', 'ended', 'errors']}
         rows={jobs}
         hasMore={survey.members.some((one) => one.moreRunning)}
+      />
+      <Table
+        title="Locks"
+        columns={['lock', 'holder', 'longest wait', 'waiting calls', 'timed out']}
+        rows={locksOf(survey).map(({ name, holders, waiting, waitMs, timedOut }) => [
+          name,
+          namesText(holders.map(({ member, forMs }) => `${member} for ${spanText(forMs)}`)),
+          waiting > 0 ? spanText(waitMs) : '–',
+          waiting,
+          timedOut,
+        ])}
+        hasMore={survey.members.some((one) => one.moreLocks)}
       />
       <Table
         title="Requests"

@@ -68,7 +68,8 @@ test('request prints the exact answer into a pipe, and escapes it on a terminal'
 test('jobs shows when a job last succeeded', async () => {
   await shop.once('report 1', () => {})
   await shop.once('repair 1', () => Promise.reject(new Error('no database'))).catch(String)
-  const { out } = await agent.ask('jobs rep')
+  const { out, err } = await agent.ask('jobs rep')
+  expect(err).toContain('a * stands for')
   expect(out).toMatch(/repair \*\tshop\t1\t1\t.*\t-\n/)
   expect(out).toMatch(/report \*\tshop\t1\t0\t.*\t[\d-]+T[\d:]+Z\n/)
 })
@@ -77,6 +78,23 @@ test('jobs names the member that runs a job, and owner the one that owns a key',
   await new Promise((resolve) => shop.singleton('mailer', resolve))
   expect((await agent.ask('jobs')).out).toContain('mailer\tshop\t0\t0\tmailer for ')
   expect((await agent.ask('owner user/42 --tag role=api')).out).toBe('shop\n')
+})
+
+test('jobs lists a held lock with its holder and its waiting calls', async () => {
+  const release = await new Promise<() => void>((held) =>
+    shop.lock('certificate', () => new Promise<void>((done) => held(done))),
+  )
+  const next = shop.lock('certificate', () => {})
+  expect((await agent.ask('jobs cert')).out).toMatch(
+    /^lock certificate\tshop\t-\t-\theld for \S+, 1 call waits for \S+\t-\n$/m,
+  )
+  expect(JSON.parse((await agent.ask('jobs cert -o json')).out)).toMatchObject({
+    jobs: [],
+    locks: [{ name: 'certificate', holders: [{ member: 'shop' }], waiting: 1 }],
+  })
+  release()
+  await next
+  expect((await agent.ask('jobs cert')).err).toContain('no jobs found')
 })
 
 test.each([

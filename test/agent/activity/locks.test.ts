@@ -1,0 +1,64 @@
+// Held and awaited locks in the metrics and in doctor, in virtual time.
+
+import { expect, test } from 'vitest'
+import { surveyOf } from '../../../src/agent/activity/survey.ts'
+import { checkJobs } from '../../../src/agent/doctor/job-check.ts'
+import { metricsText } from '../../../src/agent/health.ts'
+import type { SimCluster } from '../../../src/testing/index.ts'
+import { recordedJob, settled } from '../../host/once/rig.ts'
+
+async function findingsOf(cluster: SimCluster): Promise<readonly string[]> {
+  const survey = await cluster.complete(surveyOf(cluster.node('n1'), '', {}))
+  return checkJobs(survey).map(({ message }) => message)
+}
+
+async function holding(key: string, forMs: number): Promise<SimCluster> {
+  const cluster = await settled({ nodes: 2 })
+  void cluster.node('n1').lock(key, recordedJob(cluster, [], 'n1', forMs))
+  await cluster.run(100)
+  return cluster
+}
+
+test('metrics and doctor show a lock that calls have long waited for, until it is free', async () => {
+  await using cluster = await holding('order 17', 40_000)
+  const [holder, other] = [cluster.node('n1'), cluster.node('n2')]
+  const calls = [1, 2].map(() => other.lock('order 17', () => {}))
+  await cluster.run(20_000)
+  expect(await findingsOf(cluster)).toEqual([])
+  expect(holder.metrics()).toMatchObject({ locks_held: 1, lock_calls_waiting: 0 })
+  expect(holder.metrics().lock_held_seconds).toBeCloseTo(20, 0)
+  expect(other.metrics()).toMatchObject({ locks_held: 0, lock_calls_waiting: 2 })
+  expect(other.metrics().lock_wait_seconds).toBeCloseTo(20, 0)
+  expect(await metricsText(holder)).toContain('lock_held_by_name_seconds{name="order *"} 20.')
+  expect(await metricsText(other)).toContain('lock_calls_waiting_by_name{name="order *"} 2\n')
+  await cluster.run(15_000)
+  expect(await findingsOf(cluster)).toEqual([
+    'long waits for locks: order 17 (held by n1 for 35s, 2 calls wait for up to 35s)',
+  ])
+  await cluster.complete(Promise.all(calls))
+  expect(await findingsOf(cluster)).toEqual([])
+  expect(await metricsText(holder)).not.toContain('order')
+})
+
+test('doctor names a long-held lock on which calls time out, but not one that they only try', async () => {
+  await using cluster = await holding('k', 40_000)
+  const { lock, metrics } = cluster.node('n2')
+  await cluster.run(30_000)
+  await cluster.complete(lock('k', () => {}, { timeoutMs: 0 }).catch(String))
+  expect(await findingsOf(cluster)).toEqual([])
+  await cluster.complete(lock('k', () => {}, { timeoutMs: 1000 }).catch(String))
+  expect(await findingsOf(cluster)).toEqual([
+    'long waits for locks: k (held by n1 for 31s, 1 timed out)',
+  ])
+  expect(metrics().lock_timeouts_total).toBe(1)
+})
+
+test('of many locks, a report names the oldest hundred', async () => {
+  await using cluster = await holding('oldest', 1000)
+  const node = cluster.node('n1')
+  for (let i = 0; i < 150; i++) void node.lock(`k${i}`, recordedJob(cluster, [], 'n1', 500))
+  await cluster.run(100)
+  const [own] = (await cluster.complete(surveyOf(node, '', {}))).members
+  expect([own?.locks?.length, own?.locks?.[0]?.name, own?.moreLocks]).toEqual([100, 'oldest', true])
+  expect((await metricsText(node)).match(/^hearsay_lock_held_by_name/gm)).toHaveLength(100)
+})
