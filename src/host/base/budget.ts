@@ -23,6 +23,12 @@ export const COST_BYTES = {
   /** A topic in the list of another member. */
   listedTopic: 64,
   fetch: 2048,
+  /** A call of `once`, `claim` or `lock` that asks the members; one behind it; one that holds its key. */
+  keyCall: 10_240,
+  queuedLock: 3072,
+  lease: 5632,
+  /** A key that a voter remembers. */
+  takenKey: 640,
 } as const
 
 /** A table may take this multiple of what is still free. */
@@ -32,7 +38,7 @@ const SHORT_ENTRIES = 128
 
 export class Budget {
   bytes = 0
-  #entries = 0
+  entries = 0
   #parent: Budget | undefined
   #process: Budget = this
   readonly #bytesMax: number
@@ -52,17 +58,17 @@ export class Budget {
   /** Whether this table must refuse further entries. */
   get isFull(): boolean {
     const freeBytes = this.#process.#bytesMax - this.#process.bytes
-    return this.#entries >= SHORT_ENTRIES && this.bytes >= FREE_FACTOR * freeBytes
+    return this.entries >= SHORT_ENTRIES && this.bytes >= FREE_FACTOR * freeBytes
   }
 
   /** Counts an entry, also beyond the budget. */
   add(costBytes: number): void {
-    this.#entries++
+    this.entries++
     this.#change(costBytes)
   }
 
   remove(costBytes: number): void {
-    this.#entries--
+    this.entries--
     this.#change(-costBytes)
   }
 

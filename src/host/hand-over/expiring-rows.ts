@@ -2,6 +2,7 @@
 // operation does not depend on how full the table is.
 
 import type { Millis } from '../../core/index.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 
 /** A table is searched for expired rows when it has doubled to at least this size, or after this time. */
 const SWEEP_SIZE_MIN = 1024
@@ -12,11 +13,14 @@ const EVICTED_SHARE = 0.01
 
 export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
   readonly #rowsMax: number
+  readonly #budget: Budget | undefined
   readonly #rowByKey = new Map<string, Row>()
   #sweepSize = SWEEP_SIZE_MIN
   #sweptMs = Number.NEGATIVE_INFINITY
 
-  constructor(rowsMax: number) {
+  /** Each row counts in `budget` as a taken key. */
+  constructor(rowsMax: number, budget?: Budget) {
+    this.#budget = budget
     this.#rowsMax = rowsMax
   }
 
@@ -37,12 +41,18 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
 
   /** Stores a row as the newest one. Returns false if the key is new and the table is full. */
   set(key: string, row: Row, now: Millis): boolean {
-    this.#rowByKey.delete(key)
+    this.delete(key)
     const pauseMs = this.size >= this.#rowsMax ? SWEEP_EVERY_MS : SWEEP_AFTER_MS
     if (now >= this.#sweptMs + pauseMs || this.size >= this.#sweepSize) this.#sweep(now)
     if (this.size >= this.#rowsMax) return false
-    this.#rowByKey.set(key, row)
+    this.#add(key, row)
     return true
+  }
+
+  /** Whether the budget has no room for another row, even without the expired ones. */
+  lacksHeap(now: Millis): boolean {
+    if (this.#budget?.isFull && now >= this.#sweptMs + SWEEP_EVERY_MS) this.#sweep(now)
+    return this.#budget?.isFull === true
   }
 
   /** Stores a row, if necessary in place of the oldest ones. Returns how many of those had not expired. */
@@ -51,22 +61,29 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
     let lost = 0
     for (const [oldest, { untilMs }] of this.#rowByKey) {
       if (this.size <= this.#rowsMax * (1 - EVICTED_SHARE)) break
-      this.#rowByKey.delete(oldest)
+      this.delete(oldest)
       if (untilMs > now) lost++
     }
-    this.#rowByKey.set(key, row)
+    this.#add(key, row)
     return lost
   }
 
   delete(key: string): void {
-    this.#rowByKey.delete(key)
+    if (this.#rowByKey.delete(key)) this.#budget?.remove(costOf(key))
+  }
+
+  #add(key: string, row: Row): void {
+    this.#rowByKey.set(key, row)
+    this.#budget?.add(costOf(key))
   }
 
   #sweep(now: Millis): void {
     for (const [key, { untilMs }] of this.#rowByKey) {
-      if (untilMs <= now) this.#rowByKey.delete(key)
+      if (untilMs <= now) this.delete(key)
     }
     this.#sweptMs = now
     this.#sweepSize = Math.max(SWEEP_SIZE_MIN, 2 * this.size)
   }
 }
+
+const costOf = (key: string): number => COST_BYTES.takenKey + key.length

@@ -35,15 +35,10 @@ export const MESSAGE_LIMITS: MessageLimits = {
 export interface NodeLimits extends MessageLimits {
   /** The node's part of the budget. Virtual clusters have none, so that their runs do not depend on the heap. */
   readonly budget?: Budget | undefined
-  readonly isHeapFull?: () => boolean
 }
 
 /** Begins the count of one table. */
 export const tableBudget = ({ budget }: NodeLimits): Budget => budget?.part() ?? new Budget()
-
-/** Whether the calls that wait for keys must stop growing. */
-export const lacksHeap = (limits: NodeLimits, entries: number): boolean =>
-  entries >= 128 && limits.isHeapFull?.() === true
 
 /** Completes an error about a table that takes no more. */
 export const whyFull = (isAtLimit: boolean): string =>

@@ -6,6 +6,7 @@
 // any order. So released runs are remembered for a minute: a late copy would take the key again.
 
 import type { Millis } from '../../core/index.ts'
+import type { Budget } from '../base/budget.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { Placed } from '../hand-over/table.ts'
 
@@ -37,6 +38,7 @@ export interface Claim extends Placed {
 export type Fate = 'alive' | 'silent' | 'left' | 'ended'
 
 export interface ClaimsParts {
+  readonly budget?: Budget
   readonly fateOf: (member: string) => Fate
 }
 
@@ -53,7 +55,7 @@ const RANK: Readonly<Record<Stage, number>> = { asked: 0, running: 1, done: 2 }
 
 export class Claims {
   readonly #parts: ClaimsParts
-  readonly #claims = new ExpiringRows<Claim>(CLAIMS_MAX)
+  readonly #claims: ExpiringRows<Claim>
   /**
    * Leases with a quorum that arrived while another one had their key. That one may be an outdated
    * copy, so they take its place when it ends.
@@ -65,6 +67,7 @@ export class Claims {
 
   constructor(parts: ClaimsParts) {
     this.#parts = parts
+    this.#claims = new ExpiringRows(CLAIMS_MAX, parts.budget)
   }
 
   keys(now: Millis): readonly string[] {
@@ -83,6 +86,8 @@ export class Claims {
   /** Takes a key that no other run has won. Returns the run that has it now; undefined without room. */
   acquire(claim: Claim, now: Millis): Claim | undefined {
     const held = this.get(claim.key, now)
+    // Only a vote may fail for lack of heap: forgetting a run that has won would let another one begin.
+    if (held === undefined && this.#claims.lacksHeap(now)) return undefined
     const isWon = held !== undefined && held.run !== claim.run && held.stage !== 'asked'
     return isWon ? held : this.merge(claim, now)
   }

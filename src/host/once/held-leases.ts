@@ -2,6 +2,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import { Condition } from '../async/condition.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Lease } from './lease.ts'
 
@@ -9,9 +10,11 @@ export class HeldLeases {
   readonly #leases = new Set<Lease>()
   /** The leases whose end `stop` awaits. */
   #awaited = new Set<Lease>()
+  readonly #budget: Budget
   readonly #ended: Condition
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, budget: Budget) {
+    this.#budget = budget
     this.#ended = new Condition(clock, () => this.#awaited.size === 0)
   }
 
@@ -25,10 +28,11 @@ export class HeldLeases {
 
   add(lease: Lease): void {
     this.#leases.add(lease)
+    this.#budget.add(COST_BYTES.lease)
   }
 
   delete(lease: Lease): void {
-    this.#leases.delete(lease)
+    if (this.#leases.delete(lease)) this.#budget.remove(COST_BYTES.lease)
     this.#awaited.delete(lease)
     this.#ended.check()
   }

@@ -9,9 +9,10 @@
 import { HearsayError, type Millis, Random } from '../../core/index.ts'
 import type { Limits } from '../async/limited-wait.ts'
 import { remaining } from '../async/waiting.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
-import { lacksHeap, type NodeLimits, whyFull } from '../links/limits.ts'
+import { type NodeLimits, tableBudget, whyFull } from '../links/limits.ts'
 import { Attempt, type AttemptParts, type Call, type Terms, UNSURE_MS } from './attempt.ts'
 import { type Claim, isFinished } from './claims.ts'
 import { HeldLeases } from './held-leases.ts'
@@ -49,6 +50,8 @@ interface LeaseParts {
 }
 
 export class Leases {
+  /** Counts the calls of this node, until they give up or release their key. */
+  readonly budget: Budget
   /** The waits of jobs. Those of locks end later, since work that has begun may need a lock. */
   readonly pauses: Pauses
   readonly settling: Settling
@@ -57,7 +60,6 @@ export class Leases {
   readonly #parts: AttemptParts
   readonly #lockParts: AttemptParts
   readonly #held: HeldLeases
-  readonly #limits: NodeLimits
   #waitingCalls = 0
   #readyUntilMs = 0
   #isReleaseReported = false
@@ -66,16 +68,16 @@ export class Leases {
     const { host } = tables
     const pauses = new Pauses(host.clock)
     const random = new Random(host.clock.seed())
-    const voter = new Voter(tables)
+    const voter = new Voter(tables, tableBudget(limits))
     const settling = new Settling({ host, mayBeSought })
     this.host = host
-    this.#limits = limits
+    this.budget = tableBudget(limits)
     this.pauses = pauses
     this.settling = settling
     this.stalls = new Stalls(host)
     this.#parts = { host, owners, pauses, settling, voter, below: (limit) => random.below(limit) }
     this.#lockParts = { ...this.#parts, pauses: new Pauses(host.clock) }
-    this.#held = new HeldLeases(host.clock)
+    this.#held = new HeldLeases(host.clock, this.budget)
   }
 
   #partsOf({ kind }: Call): AttemptParts {
@@ -86,6 +88,11 @@ export class Leases {
 
   /** Takes a key for a fixed time. False if another run has it. */
   async claim(call: Call, ttlMs: Millis): Promise<boolean> {
+    this.#checkBudget(call)
+    return await this.#counted(this.#claim(call, ttlMs))
+  }
+
+  async #claim(call: Call, ttlMs: Millis): Promise<boolean> {
     const { clock } = this.host
     await this.joined(call)
     const attempt = new Attempt(this.#parts, call)
@@ -107,6 +114,11 @@ export class Leases {
 
   /** Resolves with the lease, or with the run that has begun in its place. */
   async acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
+    this.#checkBudget(call)
+    return await this.#counted(this.#acquire(call, ttlMs))
+  }
+
+  async #acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
     await this.joined(call)
     const taken = await this.#try(call, { withinMs: decideMs(call, ttlMs) })
     if (taken instanceof Lease) return taken
@@ -119,19 +131,31 @@ export class Leases {
     if (call.kind === 'once') this.checkRoom(call)
     this.#waitingCalls++
     try {
-      return await this.#waitInLine(call, onDelay)
+      return await this.#counted(this.#waitInLine(call, onDelay))
     } finally {
       this.#waitingCalls--
     }
   }
 
   /** Throws if too many calls wait. `queuedCalls` are those that wait outside this class. */
-  checkRoom({ kind, name }: Call, queuedCalls = 0): void {
+  checkRoom(call: Call, queuedCalls = 0): void {
     const calls = this.#waitingCalls + queuedCalls
-    const isAtLimit = calls >= WAITING_CALLS_MAX
-    if (!isAtLimit && !lacksHeap(this.#limits, calls)) return
-    const text = `${kind} ${name}: ${calls} calls wait for keys, ${whyFull(isAtLimit)}; await earlier ones before you call again`
-    throw new HearsayError('HEARSAY_QUEUE_FULL', text)
+    if (calls >= WAITING_CALLS_MAX) throw tooMany(call, `${calls} calls wait for keys`, true)
+    this.#checkBudget(call)
+  }
+
+  #checkBudget(call: Call): void {
+    const { entries, isFull } = this.budget
+    if (isFull) throw tooMany(call, `${entries} calls hold keys or wait for them`, false)
+  }
+
+  async #counted<T>(asking: Promise<T>): Promise<T> {
+    this.budget.add(COST_BYTES.keyCall)
+    try {
+      return await asking
+    } finally {
+      this.budget.remove(COST_BYTES.keyCall)
+    }
   }
 
   async #waitInLine(call: Call, onDelay?: OnDelay): Promise<Lease | Claim> {
@@ -315,6 +339,11 @@ export class Leases {
 }
 
 const leaving = () => new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
+
+function tooMany({ kind, name }: Call, calls: string, isAtLimit: boolean): HearsayError {
+  const text = `${kind} ${name}: ${calls}, ${whyFull(isAtLimit)}; await earlier ones before you call again`
+  return new HearsayError('HEARSAY_QUEUE_FULL', text)
+}
 
 /** A vote that outlasts `ttlMs` could win a key whose job has run meanwhile. */
 function decideMs({ timeoutMs = DECIDE_MS }: Call, ttlMs: Millis): Millis {

@@ -9,6 +9,7 @@ import type { LockReads, LockState } from '../activity/locks.ts'
 import { NAMES_MAX } from '../activity/rows.ts'
 import type { NodeOnce } from '../api/once-api.ts'
 import { isTimeout, type Settle, wait } from '../async/waiting.ts'
+import { COST_BYTES } from '../base/budget.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { Call } from './attempt.ts'
 import { checkLock } from './checks.ts'
@@ -97,8 +98,7 @@ export class Locks implements LockReads {
     const waiter: Waiter = { sinceMs: leases.host.clock.now(), onFirst: undefined }
     this.#queueByName.set(call.name, queue)
     queue.waiters.add(waiter)
-    let isQueued = true
-    this.#queuedCalls++
+    const dequeue = this.#countQueued(queue)
     try {
       const rest = await leases.joined(call)
       if (call.isTry && firstOf(queue) !== waiter) throw timedOut(call, BEHIND)
@@ -112,8 +112,7 @@ export class Locks implements LockReads {
           let isOver = false
           waiter.onFirst = () => {
             waiter.onFirst = undefined
-            isQueued = false
-            this.#queuedCalls--
+            dequeue()
             this.#ask({ ...call, ...rest() }, queue, settle, () => isOver)
           }
           if (firstOf(queue) === waiter) waiter.onFirst()
@@ -130,10 +129,25 @@ export class Locks implements LockReads {
       if (!call.isTry && isTimeout(error) && !call.signal?.aborted) this.#countTimeout(call, delay)
       throw withReason(error, call, delay)
     } finally {
-      if (isQueued) this.#queuedCalls--
+      dequeue()
       queue.waiters.delete(waiter)
       if (queue.waiters.size === 0) this.#queueByName.delete(call.name)
       else firstOf(queue)?.onFirst?.()
+    }
+  }
+
+  /** Returns the function that ends the count. The first of a queue is about to ask, so it costs as much. */
+  #countQueued({ waiters }: Queue): () => void {
+    const { budget } = this.#leases
+    const costBytes = waiters.size === 1 ? COST_BYTES.keyCall : COST_BYTES.queuedLock
+    let isQueued = true
+    this.#queuedCalls++
+    budget.add(costBytes)
+    return () => {
+      if (!isQueued) return
+      isQueued = false
+      this.#queuedCalls--
+      budget.remove(costBytes)
     }
   }
 

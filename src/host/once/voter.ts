@@ -7,6 +7,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
+import type { Budget } from '../base/budget.ts'
 import { ANNOUNCE_MS, type HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
@@ -44,16 +45,16 @@ export class Voter {
   readonly #handOver: HandOver<Claim>
   readonly #onFull: (rows: number) => void
 
-  constructor(tables: Tables) {
+  constructor(tables: Tables, budget: Budget) {
     const { clock } = tables.host
     this.#host = tables.host
-    this.#claims = new Claims({ fateOf: (member) => this.#fateOf(member) })
+    this.#claims = new Claims({ budget, fateOf: (member) => this.#fateOf(member) })
     const claimOf = (key: string) => this.#claims.get(key, clock.now())
     this.#blocking = new BlockingRuns({ clock, claimOf, verify: (claim) => this.#verify(claim) })
     this.lines = new Lines(tables.host, claimOf, (claim) => this.#blocking.add(claim))
     this.runs = new Runs(tables.host)
     this.#onFull = tables.overflow(
-      `this node remembers ${CLAIMS_MAX} keys of jobs and refuses further ones; use a shorter ttlMs`,
+      `this node remembers ${CLAIMS_MAX} keys of jobs, or as many as its heap allows, and refuses further ones; use a shorter ttlMs`,
     )
     this.#handOver = tables.add<Claim>({
       name: 'hearsay:once-rows',

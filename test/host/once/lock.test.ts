@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { Budget } from '../../../src/host/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 import { settled as promisesSettled, start, telling } from '../fake-node.ts'
 import { messagesOf, type Run, recordedJob, settled } from './rig.ts'
@@ -181,8 +182,8 @@ test('requests with arbitrary content leave jobs and locks working', async () =>
   ).toBe(7)
 })
 
-test('on a full heap, calls beyond 128 are refused until earlier ones have ended', async () => {
-  const { node, clock } = start(telling([]), { limits: { isHeapFull: () => true } })
+test('without room in the budget, calls beyond 128 are refused until earlier ones have ended', async () => {
+  const { node, clock } = start(telling([]), { limits: { budget: new Budget(0) } })
   const lock = () => node.lock('k', () => {}, { timeoutMs: 100 }).catch(({ code }) => code)
   for (let round = 0; round < 2; round++) {
     const codes = Promise.all(Array.from({ length: 129 }, lock))
