@@ -36,7 +36,7 @@ export interface SingletonOptions extends LeaseOptions {
 export interface LockOptions extends LeaseOptions {
   /** Ends the wait for the lock. A section that has begun goes on. */
   readonly signal?: AbortSignal | undefined
-  /** How long to wait for the lock. With 0, the call asks once. Default 60 seconds. */
+  /** How long to wait for the lock. With 0, the call only tries: of several tries at a free lock, one wins. Default 60 seconds. */
   readonly timeoutMs?: number | undefined
 }
 
@@ -114,8 +114,9 @@ export interface NodeOnce {
   ) => () => Promise<void>
   /**
    * Waits until no other section with this key runs in the cluster, runs this one, and resolves with its result.
-   * Rejects with `HEARSAY_TIMEOUT` if the wait takes too long, or the lock was lost during the section. It is not
-   * reentrant. A key has up to 1000 characters. **In a partition each side has its own lock**, unless it has a
+   * The calls of one process run in their order. Rejects with `HEARSAY_TIMEOUT`: its `reason` is `busy` or `silent` if
+   * the section did not run, and `lost` if the lock was lost during the section. It is not reentrant. A key has up to
+   * 1000 characters. **In a partition each side has its own lock**, unless it has a
    * [quorum](guarantees.md#locks).
    * @example
    * const token = await node.lock('refresh token', async () => 'a new token', { timeoutMs: 5000 })
