@@ -11,12 +11,15 @@ import { Roster } from './hand-over/roster.ts'
 import type { TableHost } from './hand-over/table.ts'
 import { Tables } from './hand-over/tables.ts'
 import type { NodeLimits } from './links/limits.ts'
+import type { Links } from './links/links.ts'
 import type { Reader } from './members/member-reads.ts'
 import type { Messenger } from './messenger.ts'
 import { Leases } from './once/leases.ts'
+import { Lifeline, type Remains } from './once/lifeline.ts'
 import { Locks } from './once/lock.ts'
 import { Once } from './once/once.ts'
 import { Singletons } from './once/singleton.ts'
+import { candidatesOf, Trustee } from './once/trustee.ts'
 import { Ownership } from './ownership/ownership.ts'
 
 export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 'ready'> {
@@ -24,10 +27,12 @@ export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 
   readonly config: Config
   readonly hub: Hub
   readonly limits: NodeLimits
+  readonly links: Links
   readonly machine: Reads
   readonly mayBeSought: () => boolean
   readonly messenger: Messenger
   readonly reader: Reader
+  readonly remains?: (() => Remains) | undefined
 }
 
 export class Coordination implements Part {
@@ -37,6 +42,9 @@ export class Coordination implements Part {
   readonly lock: NodeOnce['lock']
   readonly singletons: Singletons
   readonly leases: Leases
+  readonly #parts: CoordinationParts
+  readonly #trustee: Trustee
+  #lifeline: Lifeline | undefined
 
   constructor(parts: CoordinationParts) {
     const { clock, commands, config, hub, logger, machine, messenger, reader, ready } = parts
@@ -64,6 +72,12 @@ export class Coordination implements Part {
     activity.locks = locks
     this.lock = locks.lock
     this.leases = leases
+    this.#parts = parts
+    this.#trustee = new Trustee({
+      ...{ config, host: this.tables.host, voter: leases.voter },
+      isConnected: (name) => Number.isFinite(parts.links.silentMs(name)),
+      isLeaving: () => leases.pauses.ended !== undefined,
+    })
     this.once = new Once(leases, activity)
     this.singletons = new Singletons({
       activity,
@@ -91,6 +105,7 @@ export class Coordination implements Part {
 
   /** A parent in a line may have restarted. Among few members, its stamp shows that. */
   connectionLost(name: string): void {
+    this.#trustee.connectionLost(name)
     if (!this.tables.host.roster.isFew) this.leases.memberChanged(name, false)
   }
 
@@ -105,8 +120,21 @@ export class Coordination implements Part {
     this.tables.leave()
   }
 
+  /** Lets other members keep the keys of the runs that have not ended. */
+  depart(): void {
+    const { links, remains } = this.#parts
+    const { host } = this.tables
+    if (remains === undefined || this.leases.size === 0) return
+    const members = candidatesOf(host, host.processId)
+    members.delete(host.selfName)
+    if (members.size === 0) return
+    const { processId } = host
+    this.#lifeline = new Lifeline({ ...remains(), members, processId, wire: links.wire })
+    this.leases.depart(this.#lifeline)
+  }
+
   get isIdle(): boolean {
-    return this.leases.size === 0
+    return this.leases.size === 0 && this.#trustee.isIdle
   }
 
   /** The work that is not finished; undefined if there is none. */
@@ -116,6 +144,12 @@ export class Coordination implements Part {
   }
 
   close(error: Error): void {
+    if (this.leases.size > 0 && this.#lifeline?.hasTrustee === false)
+      this.#parts.logger.warn(
+        { jobs: this.leases.size },
+        'no member follows the jobs and locks that outlast leave(), so their keys may be freed only when their leases end, also if they still run; update members before release 0.5.0, and check the network',
+      )
+    this.#trustee.close()
     this.ownership.close()
     this.tables.close()
     this.leases.close(error)

@@ -123,6 +123,7 @@ function* draining(leaving: Leaving): Waits {
 
 function* announcing(leaving: Leaving): Waits {
   const { clock, commands, coordination, leftMs, messenger, signal } = leaving
+  coordination.depart()
   const prepared = messenger.topics.prepareLeave()
   if (prepared.length > 0)
     yield waitAtMost(clock, { timeoutMs: leftMs() / 4, signal }, Promise.all(prepared))

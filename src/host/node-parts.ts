@@ -9,6 +9,7 @@ import type { Transport } from './base/transport.ts'
 import type { ReadKey } from './keys/keys.ts'
 import type { NodeLimits } from './links/limits.ts'
 import type { ResolveSeeds } from './members/resolver.ts'
+import type { Remains } from './once/lifeline.ts'
 import type { OpenedDisk } from './state/disk.ts'
 
 /** The address that a node advertises. It may change while the node runs. */
@@ -25,6 +26,8 @@ export interface NodeParts {
   readonly config: Config
   readonly transport: Transport
   readonly clock: Clock
+  /** Without it, a job that outlasts `leave()` keeps its key until its lease ends. */
+  readonly remains?: (() => Remains) | undefined
   readonly resolve: ResolveSeeds
   readonly seeds: readonly string[]
   readonly aloneAfterMs?: Millis | undefined

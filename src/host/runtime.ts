@@ -135,7 +135,7 @@ export class Runtime {
     const ready = (waiting: Waiting) => this.ready(waiting)
     const shared = { ...parts, commands, hub, logger }
     this.coordination = new Coordination({
-      ...{ ...shared, limits, reader, messenger, ready },
+      ...{ ...shared, limits, links: this.links, reader, messenger, ready },
       mayBeSought: () => this.joining.mayBeSought,
     })
     this.openRuns = new OpenRuns(this.coordination.tables)

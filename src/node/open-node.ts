@@ -37,6 +37,7 @@ import { nodeBudget } from './heap.ts'
 import { readKeyText } from './key-text.ts'
 import { type Plan, readOptions } from './options.ts'
 import { seedResolver } from './resolve.ts'
+import { Tcp } from './tcp.ts'
 import { bindNodeTransport } from './transport.ts'
 
 export { defaultName }
@@ -145,6 +146,10 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
       config,
       transport,
       clock,
+      remains: () => ({
+        clock: realClock({ isIdle: true }),
+        dialler: new Tcp([], { dialTimeoutMs, isIdle: true }),
+      }),
       resolve,
       told,
       bindContext,

@@ -22,6 +22,8 @@ const LINGER_MS = 5_000
 
 export interface TcpOptions {
   readonly dialTimeoutMs: number
+  /** Its streams do not keep the process from ending, once they are open. */
+  readonly isIdle?: boolean
   /** Receives connections and errors, to notice a lack of descriptors; closed with this object. */
   readonly files?: FileWatch | undefined
 }
@@ -51,6 +53,7 @@ interface Link {
 export class Tcp {
   readonly #servers: readonly net.Server[]
   readonly #dialTimeoutMs: number
+  readonly #isIdle: boolean
   readonly #files: FileWatch | undefined
   /** The async context in which the transport was bound. */
   readonly #context = new AsyncResource('HEARSAY_TRANSPORT')
@@ -67,7 +70,11 @@ export class Tcp {
   #refused = 0
 
   /** `servers` has one server for each address family. */
-  constructor(servers: readonly net.Server[], { dialTimeoutMs, files }: TcpOptions) {
+  constructor(
+    servers: readonly net.Server[],
+    { dialTimeoutMs, files, isIdle = false }: TcpOptions,
+  ) {
+    this.#isIdle = isIdle
     this.#servers = servers
     this.#dialTimeoutMs = dialTimeoutMs
     this.#files = files
@@ -96,6 +103,7 @@ export class Tcp {
     const socket = dial(to.host, to.port, (bytes) => this.#read(link, bytes))
     const link = this.#attach({ stream, socket, acceptedFrom: undefined, timer: undefined })
     link.timer = setTimeout(() => this.#end(link, 'timeout'), this.#dialTimeoutMs)
+    if (this.#isIdle) socket.unref()
     socket.once('connect', () => {
       clearTimeout(link.timer)
       if (this.#isLive(link)) this.#listener?.({ kind: 'opened', stream, peer: to })
@@ -236,6 +244,7 @@ export class Tcp {
   #linger(link: Link): void {
     link.socket.end()
     link.timer = setTimeout(() => link.socket.destroy(), LINGER_MS)
+    if (this.#isIdle) link.timer.unref()
   }
 
   #gone(link: Link): void {

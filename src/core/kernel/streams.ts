@@ -7,6 +7,7 @@
 // close after that, so inputs for an unknown stream are ignored.
 
 import type { Address } from '../base/address.ts'
+import { isDepartedName } from '../base/departed-name.ts'
 import { isDialled } from '../base/stream-ids.ts'
 import type { CloseReason, StreamId } from '../contract/io.ts'
 import { announcesHearsay } from '../contract/meta.ts'
@@ -261,7 +262,8 @@ function handOver(parts: Parts, stream: StreamId, payload: Uint8Array): void {
   }
   const isForUs = hello.kind === 'hello' && hello.to === parts.members.self.name
   // A member that has just joined may not be in our table yet. It tries again.
-  if (!isForUs || parts.members.find(hello.from)?.isGone !== false) return end(parts, stream)
+  const isMember = parts.members.find(hello.from)?.isGone === false
+  if (!isForUs || !(isMember || isDepartedName(hello.from))) return end(parts, stream)
   forget(parts, stream)
   notify(parts, { kind: 'link', stream, hello })
 }

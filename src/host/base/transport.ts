@@ -18,6 +18,9 @@ export type StreamInput = Extract<TransportInput, { stream: StreamId }>
  */
 export type TransportListener = (input: TransportInput) => void
 
+/** The part of a transport that opens streams. */
+export type Dialler = Pick<Transport, 'listen' | 'open' | 'write' | 'close' | 'shutdown'>
+
 export interface Transport {
   /** Where packets and streams arrive. */
   readonly bound: Address

@@ -18,7 +18,7 @@ import {
   type WireSettings,
 } from '../../core/wire/index.ts'
 import type { Clock } from '../base/clock.ts'
-import type { Transport } from '../base/transport.ts'
+import type { Dialler } from '../base/transport.ts'
 import { Connection } from './connection.ts'
 import { stampOf } from './peer-clock.ts'
 import type { Session } from './session.ts'
@@ -28,7 +28,7 @@ export interface HandshakeParts {
   /** The other member. */
   readonly name: string
   readonly clock: Clock
-  readonly transport: Transport
+  readonly transport: Dialler
   readonly speaksV8: (name: string) => boolean
   readonly speaksV9: (name: string) => boolean
   readonly wire: WireSettings

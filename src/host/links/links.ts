@@ -1,6 +1,7 @@
 // The kept connections of a node, one for each member that it exchanges messages with or watches.
 // They begin with their first use and end with the member.
 
+import { isDepartedName } from '../../core/base/departed-name.ts'
 import { streamIds } from '../../core/base/stream-ids.ts'
 import {
   type Change,
@@ -13,6 +14,7 @@ import {
   type StreamId,
   wireSettings,
 } from '../../core/index.ts'
+import type { WireSettings } from '../../core/wire/index.ts'
 import type { Settle } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Transport, TransportInput } from '../base/transport.ts'
@@ -32,6 +34,9 @@ export interface LinksParts extends Pick<WatchParts, 'onLinkLost'> {
   readonly limits: MessageLimits
   readonly user: () => LinkUser
 }
+
+/** Processes that have left the cluster get a link only while there are so few more links than members. */
+const DEPARTED_MAX = 1024
 
 export class Links {
   readonly #parts: LinksParts
@@ -79,6 +84,10 @@ export class Links {
         return user().deliver(message, from)
       },
     }
+  }
+
+  get wire(): WireSettings {
+    return this.#linkParts.wire
   }
 
   /** Whether messages to this member travel over a link. */
@@ -157,8 +166,11 @@ export class Links {
 
   /** A member has opened a stream to keep it. */
   accept({ stream, hello }: Extract<Notice, { kind: 'link' }>): void {
-    const link = this.#closed === undefined ? this.#linkTo(hello.from) : undefined
+    const isDeparted = isDepartedName(hello.from)
+    const hasRoom = !isDeparted || this.#linkByName.size < this.#parts.machine.size + DEPARTED_MAX
+    const link = this.#closed === undefined && hasRoom ? this.#linkTo(hello.from) : undefined
     if (link?.accept(stream, hello) !== true) return this.#parts.transport.close(stream)
+    if (isDeparted) link.hasMemberLeft = true
     this.#linkByStream.set(stream, link)
     this.#parts.transport.keep?.(stream)
   }

@@ -1,12 +1,12 @@
 // Asks about runs that keep other calls from a key. A voter misses the end of a run if it was paused or cut
 // off at that moment. The key would then stay taken there, and so for all, until the lease ends.
 //
-// Invariant: only the holder's answer frees a key. A run is checked when news of it is overdue, so a run
+// Invariant: only news from the holder frees a key. A run is checked when news of it is overdue, so a run
 // that renews its lease costs no message.
 
 import type { Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
-import { type Claim, hasBegun, isFinished } from './claims.ts'
+import { type Claim, DEPARTED, hasBegun, isFinished } from './claims.ts'
 
 /** A run that has not reported its begin is checked after this time. Locks report only with their first renewal. */
 const CHECK_MS = 500
@@ -53,7 +53,9 @@ export class BlockingRuns {
   }
 }
 
-/** A run renews its lease after a third of it. */
+/** A run renews its lease after a third of it. A departed holder does not know who has its key. */
 function overdueMs(claim: Claim, nowMs: Millis): Millis {
-  return hasBegun(claim) ? Math.max(CHECK_MS, (claim.untilMs - nowMs) / 2) : CHECK_MS
+  return hasBegun(claim) && claim.address !== DEPARTED
+    ? Math.max(CHECK_MS, (claim.untilMs - nowMs) / 2)
+    : CHECK_MS
 }

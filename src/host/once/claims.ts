@@ -42,6 +42,8 @@ export interface ClaimsParts {
   readonly fateOf: (member: string) => Fate
 }
 
+/** Stands in place of the address when a run has outlasted `leave()`. News of its holder's name concerns a successor then. */
+export const DEPARTED = 'departed'
 /** The most keys that a member remembers. */
 export const CLAIMS_MAX = 100_000
 /**
@@ -122,6 +124,11 @@ export class Claims {
     this.#released.setEvicting(run, { untilMs: now + RELEASED_MS }, now)
   }
 
+  /** Whether this member knows that a run has ended unfinished. */
+  isReleased(run: string, now: Millis): boolean {
+    return this.#released.get(run, now) !== undefined
+  }
+
   #rivalsOf(key: string, now: Millis): readonly Claim[] {
     return this.#rivals.get(key, now)?.claims.filter((claim) => !this.#hasEnded(claim, now)) ?? []
   }
@@ -143,8 +150,8 @@ export class Claims {
   #hasEnded(claim: Claim, now: Millis): boolean {
     if (claim.untilMs <= now) return true
     if (isFinished(claim)) return false
-    if (this.#released.get(claim.run, now) !== undefined) return true
-    if (claim.stage === 'done' || isSafeLease(claim)) return false
+    if (this.isReleased(claim.run, now)) return true
+    if (claim.stage === 'done' || isSafeLease(claim) || claim.address === DEPARTED) return false
     const fate = this.#parts.fateOf(claim.holder)
     if (claim.stage === 'asked') return fate !== 'alive'
     return fate === 'ended' || (fate === 'silent' && !claim.isFirm)
@@ -165,6 +172,7 @@ export function isFinished(claim: Claim | undefined): boolean {
  */
 export function endsWithSuccessor(claim: Claim, address: string): boolean {
   if (claim.stage !== 'running') return claim.stage === 'asked'
+  if (claim.address === DEPARTED) return false
   return claim.address === address || !(claim.hasQuorum || claim.isFirm)
 }
 

@@ -1,7 +1,7 @@
 // Renews the key of a running job, and aborts the job's signal when the key is lost. With a quorum, that
 // is before the voters let the key expire. Where two runs have begun, one aborts when a voter reports the other.
 //
-// A lease is held, then perhaps lost, then ended; a lost one is never held again. Invariant: it counts
+// A lease is held, then perhaps lost or passed to the lifeline, then ended; it is never held again. Invariant: it counts
 // from the moment at which a renewal was sent, and each voter from a later one. After a pause, the job
 // may continue before any timer runs, so each read of the signal checks the time.
 
@@ -9,6 +9,7 @@ import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { Attempt } from './attempt.ts'
 import { type Claim, mustYield } from './claims.ts'
+import type { Lifeline } from './lifeline.ts'
 
 /** Shares of the lease time: between two renewals, and until a failed one is repeated. */
 const RENEW_SHARE = 1 / 3
@@ -37,7 +38,8 @@ export class Lease {
   readonly #abort = new AbortController()
   #safeUntilMs = Number.NEGATIVE_INFINITY
   #wallOffsetMs: Millis = 0
-  #state: 'held' | 'lost' | 'ended' = 'held'
+  #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
+  #lifeline: Lifeline | undefined
   #isAborted = false
   #loss: Error | undefined
   #signal: AbortSignal | undefined
@@ -86,6 +88,7 @@ export class Lease {
   /** Notes that the job has finished: its key stays taken for this time. */
   async finish(ttlMs: Millis, hasFailed: boolean): Promise<void> {
     this.#stop('ended')
+    this.#reportEnd(ttlMs, { stage: 'done', hasFailed: hasFailed || undefined })
     await this.#parts.attempt.finish(ttlMs, hasFailed)
     this.#parts.onEnd()
   }
@@ -94,14 +97,28 @@ export class Lease {
   release(): void {
     if (this.#state === 'ended') return
     this.#stop('ended')
+    this.#reportEnd(this.#parts.leaseMs)
     this.#parts.attempt.release()
     this.#parts.onEnd()
   }
 
-  /** Stops renewing, and leaves the key to expire. */
+  /** Stops renewing. The lifeline keeps the key from here on. */
+  depart(lifeline: Lifeline): void {
+    if (!this.#checkTime()) return
+    this.#stop('departed')
+    this.#lifeline = lifeline
+    lifeline.add(this.#parts.claim, this.#parts.leaseMs)
+  }
+
+  /** Stops renewing, and leaves the key to expire unless the lifeline has it. */
   abandon(): void {
-    this.#stop('ended')
+    if (this.#state !== 'departed') this.#stop('ended')
     this.#parts.onEnd()
+  }
+
+  #reportEnd(forMs: Millis, changes?: Partial<Claim>): void {
+    const { claim, clock } = this.#parts
+    this.#lifeline?.end({ ...claim, ...changes, untilMs: clock.now() + forMs })
   }
 
   async renew(): Promise<void> {
@@ -158,7 +175,7 @@ export class Lease {
     this.abort(reason)
   }
 
-  #stop(state: 'lost' | 'ended'): void {
+  #stop(state: 'lost' | 'departed' | 'ended'): void {
     this.#state = state
     this.#renewal.clear()
     this.#expiry.clear()

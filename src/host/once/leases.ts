@@ -17,6 +17,7 @@ import { Attempt, type AttemptParts, type Call, type Terms, UNSURE_MS } from './
 import { type Claim, isFinished } from './claims.ts'
 import { HeldLeases } from './held-leases.ts'
 import { Lease } from './lease.ts'
+import type { Lifeline } from './lifeline.ts'
 import {
   AWAITED,
   type Delay,
@@ -56,6 +57,7 @@ export class Leases {
   readonly pauses: Pauses
   readonly settling: Settling
   readonly stalls: Stalls
+  readonly voter: Voter
   readonly host: TableHost
   readonly #parts: AttemptParts
   readonly #lockParts: AttemptParts
@@ -74,6 +76,7 @@ export class Leases {
     this.budget = tableBudget(limits)
     this.pauses = pauses
     this.settling = settling
+    this.voter = voter
     this.stalls = new Stalls(host)
     this.#parts = { host, owners, pauses, settling, voter, below: (limit) => random.below(limit) }
     this.#lockParts = { ...this.#parts, pauses: new Pauses(host.clock) }
@@ -294,7 +297,8 @@ export class Leases {
   memberChanged(name: string, hasRestarted: boolean): void {
     const { voter } = this.#parts
     voter.lines.memberChanged(name)
-    if (hasRestarted) voter.memberRestarted(name)
+    const hasLeft = name !== this.host.selfName && this.host.roster.view(name)?.status === 'left'
+    if (hasRestarted || hasLeft) voter.checkRunsOf(name)
   }
 
   /** Renews all leases at their new voters, which may know of a second run. */
@@ -327,6 +331,11 @@ export class Leases {
   end(untilMs: Millis): Promise<void> | undefined {
     this.#lockParts.pauses.end(leaving())
     return this.#held.stop(leaving(), untilMs)
+  }
+
+  /** Passes the leases of runs that go on to the lifeline. */
+  depart(lifeline: Lifeline): void {
+    for (const lease of this.#held) lease.depart(lifeline)
   }
 
   /** Stops all timers. Jobs may go on, so the voters keep their keys. */

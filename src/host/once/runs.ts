@@ -1,14 +1,18 @@
 // Lets a voter ask a holder about its run. A run reports its end only to the members that it knows to
 // have its key. A member that got the key by a hand-over would otherwise keep it until the lease ends.
+// A holder that has left takes no questions, so the voter asks the other members near the key.
 
 import type { Millis } from '../../core/index.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import { fieldsOf, textOf } from '../hand-over/fields.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { readClaim, writeClaim } from './claim-messages.ts'
-import { type Claim, endsWithSuccessor } from './claims.ts'
+import { type Claim, DEPARTED, endsWithSuccessor } from './claims.ts'
 
 const REQUEST = 'hearsay:once-run'
+/** So many members nearest to a key include its voters, also while some of them are replaced. */
+export const AROUND = 6
+const AROUND_MS = 1000
 const ENDED_MS = 600_000
 const ENDED_MAX = 10_000
 
@@ -23,13 +27,15 @@ export interface OwnRun {
 
 export class Runs {
   readonly #host: TableHost
+  readonly #isReleased: (run: string) => boolean
   readonly #openById = new Map<string, OwnRun>()
   readonly #ended = new ExpiringRows<{ untilMs: Millis; claim: Claim | undefined }>(ENDED_MAX)
   readonly #asked = new Set<string>()
   #count = 0
 
-  constructor(host: TableHost) {
+  constructor(host: TableHost, isReleased: (run: string) => boolean) {
     this.#host = host
+    this.#isReleased = isReleased
     host.onRequest(REQUEST, ({ from, text }) => this.#answer(textOf(text), from))
   }
 
@@ -55,9 +61,12 @@ export class Runs {
   async ask(claim: Claim): Promise<Claim | 'over' | 'open' | undefined> {
     const { clock, request, roster } = this.#host
     const { holder, run } = claim
-    if (this.#asked.has(run) || !roster.speaksV9(holder)) return undefined
+    const isAskable = roster.speaksV9(holder) || claim.address === DEPARTED
+    if (this.#asked.has(run) || !isAskable) return undefined
     this.#asked.add(run)
     try {
+      if (claim.address === DEPARTED || roster.view(holder)?.status === 'left')
+        return await this.#askAround(claim)
       const news = fieldsOf(JSON.parse((await request(holder, REQUEST, run)).text))
       if (news.claim !== undefined) return readClaim(news.claim, clock.now())
       const isReplaced =
@@ -71,9 +80,23 @@ export class Runs {
     }
   }
 
+  /** Rejects unless a member knows that the run was released. */
+  #askAround({ key, run }: Claim): Promise<'over'> {
+    const { request, roster, selfName } = this.#host
+    const members = roster.nearest(key, AROUND)
+    const others = members.filter((name) => name !== selfName && roster.speaksV9(name))
+    return Promise.any(
+      others.map(async (member): Promise<'over'> => {
+        const { text } = await request(member, REQUEST, run, { timeoutMs: AROUND_MS })
+        return fieldsOf(JSON.parse(text)).isOver === true ? 'over' : Promise.reject()
+      }),
+    )
+  }
+
   #answer(id: string, from: string): object {
     const { clock, roster, selfName } = this.#host
-    if (!this.isOwn(id)) return { successor: String(roster.view(selfName)?.address) }
+    if (!this.isOwn(id))
+      return { successor: String(roster.view(selfName)?.address), isOver: this.#isReleased(id) }
     const [open, ended] = [this.#openById.get(id), this.#ended.get(id, clock.now())]
     open?.keepers.add(from)
     const claim = (open ?? ended)?.claim

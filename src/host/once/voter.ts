@@ -52,7 +52,7 @@ export class Voter {
     const claimOf = (key: string) => this.#claims.get(key, clock.now())
     this.#blocking = new BlockingRuns({ clock, claimOf, verify: (claim) => this.#verify(claim) })
     this.lines = new Lines(tables.host, claimOf, (claim) => this.#blocking.add(claim))
-    this.runs = new Runs(tables.host)
+    this.runs = new Runs(tables.host, (run) => this.#claims.isReleased(run, clock.now()))
     this.#onFull = tables.overflow(
       `this node remembers ${CLAIMS_MAX} keys of jobs, or as many as its heap allows, and refuses further ones; use a shorter ttlMs`,
     )
@@ -92,8 +92,8 @@ export class Voter {
     this.#handOver.spread(claim.key)
   }
 
-  /** Checks the runs of a member that is another process now. */
-  memberRestarted(name: string): void {
+  /** Checks the runs of a member that has left, or is another process now. */
+  checkRunsOf(name: string): void {
     const nowMs = this.#host.clock.now()
     for (const key of this.#claims.keys(nowMs)) {
       const claim = this.#claims.get(key, nowMs)

@@ -20,7 +20,7 @@ import { type Network, toyCipher } from '../../sim/network/index.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { Machines } from './machines.ts'
 import { configOf, errorsOnly, type SimNodeOptions, type SimPlan } from './options.ts'
-import { VirtualProcess } from './virtual-process.ts'
+import { LIVES_ON, VirtualProcess } from './virtual-process.ts'
 import type { VirtualTime } from './virtual-time.ts'
 
 /** The latest run of a node. */
@@ -79,6 +79,8 @@ export class VirtualNodes {
       limits: own.limits,
       clock: process.clock,
       transport: process.transport,
+      remains:
+        LIVES_ON in own ? () => ({ clock: process.clock, dialler: process.dialler }) : undefined,
     })
     const entry: NodeEntry = {
       name,
@@ -99,9 +101,11 @@ export class VirtualNodes {
   /** Ends a process at once. Afterwards its machine refuses connections, or is silent. */
   crash(name: string, machine: 'refuses' | 'silent'): void {
     const entry = this.entry(name)
+    const { dialler, loop } = entry.process
+    if (entry.fate === 'runs' || LIVES_ON in entry.options) loop.kill()
+    if (machine === 'refuses') void dialler.shutdown()
     if (entry.fate !== 'runs') return
     entry.fate = 'crashed'
-    entry.process.loop.kill()
     this.#parts.network.detach(entry.address, machine)
     this.#parts.clusterLog.note(`${name} crashes`)
     void entry.node.close()

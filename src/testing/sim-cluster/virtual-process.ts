@@ -15,6 +15,12 @@ import { EventLoop } from './event-loop.ts'
 /** Unix time at virtual time 0: 14 November 2023, 22:13:20 UTC. */
 export const EPOCH_MS = 1_700_000_000_000
 
+/**
+ * An option of a virtual node for hearsay's own checks: its process runs on after `leave()`, until it is killed.
+ * Otherwise a job that outlasts `leave()` keeps its key until its lease ends.
+ */
+export const LIVES_ON: unique symbol = Symbol.for('hearsay.livesOn')
+
 export interface VirtualProcessParts {
   readonly network: Network
   readonly address: Address
@@ -26,6 +32,8 @@ export class VirtualProcess {
   readonly loop: EventLoop
   readonly clock: Clock
   readonly transport: Transport
+  /** Its streams outlast the transport. */
+  readonly dialler: VirtualDialler
   /** How far the wall clock is ahead of the true time. */
   wallOffsetMs: Millis = 0
   readonly #agenda: Agenda
@@ -33,9 +41,9 @@ export class VirtualProcess {
   constructor({ network, address, seed }: VirtualProcessParts) {
     this.#agenda = network.agenda
     this.loop = new EventLoop(network.agenda)
-    this.transport = new VirtualTransport(network, address, (run, sizeBytes) =>
-      this.loop.enqueue('sockets', run, sizeBytes),
-    )
+    const pass: Pass = (run, sizeBytes) => this.loop.enqueue('sockets', run, sizeBytes)
+    this.transport = new VirtualTransport(network, address, pass)
+    this.dialler = new VirtualDialler(network, address, pass)
     this.clock = {
       now: () => EPOCH_MS + this.#agenda.nowMs,
       wallOffset: () => this.wallOffsetMs,
@@ -137,5 +145,51 @@ class VirtualTransport implements Transport {
 
   counters(): Readonly<Record<string, number>> {
     return { ...this.#counters }
+  }
+}
+
+/** Opens streams from the machine of a process, without listening there. */
+class VirtualDialler {
+  readonly #network: Network
+  readonly #address: Address
+  readonly #pass: Pass
+  readonly #streams = new Set<StreamId>()
+  #listener: TransportListener | undefined
+
+  constructor(network: Network, address: Address, pass: Pass) {
+    this.#network = network
+    this.#address = address
+    this.#pass = pass
+  }
+
+  listen(listener: TransportListener): void {
+    this.#listener = listener
+  }
+
+  /** Called by the network. */
+  receive(input: TransportInput): void {
+    if (input.kind === 'closed') this.#streams.delete(input.stream)
+    this.#pass(() => this.#listener?.(input), 0)
+  }
+
+  open(stream: StreamId, to: Address): void {
+    this.#streams.add(stream)
+    this.#network.streams.open(this, this.#address, { stream, to })
+  }
+
+  write(stream: StreamId, bytes: Uint8Array): void {
+    this.#network.streams.write(this, stream, bytes.slice())
+  }
+
+  close(stream: StreamId): void {
+    this.#streams.delete(stream)
+    this.#network.streams.close(this, stream)
+  }
+
+  /** Ends all streams behind their written bytes, as the system does when a process exits. */
+  shutdown(): Promise<void> {
+    this.#listener = undefined
+    for (const stream of this.#streams) this.close(stream)
+    return Promise.resolve()
   }
 }

@@ -1,0 +1,112 @@
+// Acts for processes that have left the cluster while their runs go on (lifeline.ts). Passes their
+// renewals and ends on to the present voters, and frees their keys when they exit.
+//
+// Invariant: an exit frees the same keys as a crash does, and no others. The evidence is a connection that
+// the other side has closed, and has not opened again. A firewall can cause that, so a key with a quorum
+// still waits for its lease.
+
+import { isDepartedName } from '../../core/base/departed-name.ts'
+import type { Address, Config, Millis } from '../../core/index.ts'
+import type { Alarm } from '../base/clock.ts'
+import { ExpiringRows } from '../hand-over/expiring-rows.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import { CLAIMS_MAX, type Claim } from './claims.ts'
+import { AROUND } from './runs.ts'
+import { CANDIDATES_MAX, readReport, TRUSTEE_REQUEST, writeAnswer } from './trustee-messages.ts'
+import type { Voter } from './voter.ts'
+
+/** The time to connect again, in probe timeouts. */
+const GRACE = { exit: 0.2, silence: 8 }
+
+export interface TrusteeParts {
+  readonly host: TableHost
+  readonly voter: Voter
+  readonly config: Config
+  readonly isConnected: (name: string) => boolean
+  readonly isLeaving: () => boolean
+}
+
+export class Trustee {
+  readonly #parts: TrusteeParts
+  readonly #runs = new ExpiringRows<Claim & { readonly process: string }>(CLAIMS_MAX)
+  readonly #graceByProcess = new Map<string, Alarm>()
+
+  constructor(parts: TrusteeParts) {
+    this.#parts = parts
+    parts.host.onRequest(TRUSTEE_REQUEST, ({ from, text }) => this.#answer(from, text))
+  }
+
+  /** Whether no exit waits for its verdict. */
+  get isIdle(): boolean {
+    return this.#graceByProcess.size === 0 || !meansExit(this.#parts.config)
+  }
+
+  connectionLost(process: string): void {
+    if (!isDepartedName(process)) return
+    const { clock } = this.#parts.host
+    const alarm = this.#graceByProcess.get(process) ?? clock.alarm(() => this.#judge(process))
+    this.#graceByProcess.set(process, alarm)
+    alarm.set(clock.now() + graceMs(this.#parts.config))
+  }
+
+  close(): void {
+    for (const alarm of this.#graceByProcess.values()) alarm.clear()
+    this.#graceByProcess.clear()
+  }
+
+  #answer(process: string, text: string): string {
+    const { host, isLeaving } = this.#parts
+    const { put, free } = readReport(text, host.clock.now())
+    for (const claim of put) this.#put(claim, process)
+    for (const claim of free) this.#free(claim)
+    return writeAnswer({ members: candidatesOf(host, process), isLeaving: isLeaving() })
+  }
+
+  #put(claim: Claim, process: string): void {
+    const { host, voter } = this.#parts
+    for (const member of this.#votersOf(claim))
+      voter.ask(member, claim, { hasWon: true }).catch(() => {})
+    if (claim.stage !== 'done') this.#runs.set(claim.run, { process, ...claim }, host.clock.now())
+    else {
+      this.#runs.delete(claim.run)
+      voter.spread(claim)
+    }
+  }
+
+  #free(claim: Claim): void {
+    this.#runs.delete(claim.run)
+    for (const member of this.#votersOf(claim)) this.#parts.voter.free(member, claim, true)
+  }
+
+  #judge(process: string): void {
+    const { config, host, isConnected } = this.#parts
+    const nowMs = host.clock.now()
+    this.#graceByProcess.delete(process)
+    if (isConnected(process)) return
+    for (const run of this.#runs.keys(nowMs)) {
+      const claim = this.#runs.get(run, nowMs)
+      if (claim?.process !== process || claim.hasQuorum) continue
+      if (meansExit(config) || !claim.isFirm) this.#free(claim)
+    }
+  }
+
+  #votersOf({ hasQuorum, key }: Claim): Iterable<string> {
+    const { roster } = this.#parts.host
+    return hasQuorum ? roster.names : roster.nearest(key, AROUND)
+  }
+}
+
+/** The members that can be trustees of a process. Each process begins with others. */
+export function candidatesOf({ roster }: TableHost, process: string): Map<string, Address> {
+  const views = roster.nearest(process, CANDIDATES_MAX).flatMap((name) => roster.view(name) ?? [])
+  return new Map(views.map(({ name, address }) => [name, address]))
+}
+
+/** Without crash detection, or behind the proxies of `tcpOnly`, a closed connection counts only as silence. */
+function meansExit({ fastCrashDetection, tcpOnly }: Config): boolean {
+  return fastCrashDetection && !tcpOnly
+}
+
+function graceMs(config: Config): Millis {
+  return config.probeTimeoutMs * GRACE[meansExit(config) ? 'exit' : 'silence']
+}

@@ -1,0 +1,144 @@
+// Runs that outlast `leave()`: their keys stay taken until they end or their process exits, and no longer.
+
+import { expect, test, vi } from 'vitest'
+import type { SimCluster, SimNodeOptions } from '../../../src/testing/index.ts'
+import { LIVES_ON } from '../../../src/testing/sim-cluster/virtual-process.ts'
+import { settled } from './rig.ts'
+
+const sleep = (cluster: SimCluster, ms: number) =>
+  new Promise<void>((done) => cluster.after(ms, done))
+const forEver = () => new Promise<void>(() => {})
+
+function livingOn(more: SimNodeOptions = {}, nodes = 3): Promise<SimCluster> {
+  const options = { logger: false, [LIVES_ON]: true, ...more } as const
+  return settled({ nodes, options })
+}
+
+/** Notes when a member gets the lock `k`. */
+function nextHolder(cluster: SimCluster, name: string, quorum?: 'majority') {
+  const next: { atMs?: number } = {}
+  const section = () => {
+    next.atMs = cluster.nowMs
+  }
+  const call = cluster.node(name).lock('k', section, { quorum, timeoutMs: 600_000 })
+  call.catch(() => {})
+  return next
+}
+
+async function leaveInSection(cluster: SimCluster, section = forEver, quorum?: 'majority') {
+  void cluster.node('n1').lock('k', section, { quorum })
+  await cluster.run(100)
+  await cluster.complete(cluster.node('n1').leave())
+}
+
+async function replaceAll(cluster: SimCluster): Promise<void> {
+  for (const name of cluster.names) {
+    cluster.start(`new-${name}`)
+    await cluster.run(1000)
+    await cluster.complete(cluster.node(name).leave())
+  }
+}
+
+test.for([{}, { keyring: [new Uint8Array(16).fill(7)], label: 'shop' }])(
+  'a lock stays taken beyond its lease, and is free just after the exit',
+  async (options) => {
+    await using cluster = await livingOn(options)
+    await leaveInSection(cluster)
+    const next = nextHolder(cluster, 'n2')
+    await cluster.run(90_000)
+    expect(next.atMs).toBeUndefined()
+    cluster.kill('n1')
+    await cluster.until(() => next.atMs !== undefined, { withinMs: 200 })
+  },
+)
+
+test.for([undefined, 'majority'] as const)(
+  'with quorum %s, a lock is free when its section ends, also after all other members were replaced',
+  async (quorum) => {
+    await using cluster = await livingOn({}, 4)
+    const endMs = cluster.nowMs + 100 + 60_000
+    await leaveInSection(cluster, () => sleep(cluster, endMs - cluster.nowMs), quorum)
+    await replaceAll(cluster)
+    await replaceAll(cluster)
+    const next = nextHolder(cluster, 'new-new-n2', quorum)
+    await cluster.until(() => next.atMs !== undefined, { withinMs: 90_000 })
+    expect((next.atMs ?? 0) - endMs).toBeGreaterThan(0)
+    expect((next.atMs ?? 0) - endMs).toBeLessThan(50)
+  },
+)
+
+test('a job that ends after the leave, just before the exit, is not repeated', async () => {
+  await using cluster = await livingOn()
+  const job = () => sleep(cluster, 50_000)
+  const first = cluster.node('n1').once('billing', job)
+  void first.then(() => cluster.kill('n1'))
+  await cluster.run(100)
+  await cluster.complete(cluster.node('n1').leave())
+  await replaceAll(cluster)
+  const second = cluster.node('new-n2').once('billing', job, { wait: true })
+  expect(await cluster.complete(second, { withinMs: 60_000 })).toEqual({ ran: false, by: 'n1' })
+  expect(await first).toMatchObject({ ran: true })
+})
+
+test('a successor with the same name and address does not free the key, and neither does its crash', async () => {
+  await using cluster = await livingOn()
+  await leaveInSection(cluster)
+  const next = nextHolder(cluster, 'n2')
+  cluster.start('n1')
+  await cluster.run(3000)
+  const own = cluster.node('n1').lock('k', () => 'ran', { timeoutMs: 3000 })
+  await expect(cluster.complete(own)).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
+  cluster.kill('n1')
+  await cluster.run(40_000)
+  expect(next.atMs).toBeUndefined()
+})
+
+test('a trustee that was paused does not take the process for ended', async () => {
+  await using cluster = await livingOn({}, 4)
+  await leaveInSection(cluster)
+  const next = nextHolder(cluster, 'n2')
+  for (const name of ['n3', 'n4', 'n2']) {
+    cluster.freeze(name, 3500)
+    await cluster.run(8000)
+  }
+  expect(next.atMs).toBeUndefined()
+})
+
+test.for([
+  { why: 'has a quorum', quorum: 'majority', options: {} },
+  { why: 'is behind proxies', quorum: undefined, options: { tcpOnly: true } },
+] as const)('after an exit, a lock that $why waits for its lease, as after a kill', async (one) => {
+  await using cluster = await livingOn(one.options, 4)
+  await leaveInSection(cluster, forEver, one.quorum)
+  const next = nextHolder(cluster, 'n2', one.quorum)
+  cluster.kill('n1')
+  await cluster.run(25_000)
+  expect(next.atMs).toBeUndefined()
+  await cluster.until(() => next.atMs !== undefined, { withinMs: 6000 })
+})
+
+test('a process that reaches no member says that its keys wait for their leases', async () => {
+  const logger = { trace() {}, debug() {}, info() {}, warn: vi.fn(), error() {} }
+  await using cluster = await livingOn({ logger })
+  void cluster.node('n1').lock('k', forEver)
+  await cluster.run(100)
+  cluster.partition(['n1'])
+  await cluster.complete(cluster.node('n1').leave())
+  expect(logger.warn).toHaveBeenCalledWith(
+    expect.objectContaining({ jobs: 1 }),
+    expect.stringContaining('no member follows the jobs and locks'),
+  )
+})
+
+test('a voter that has missed a release learns of it from the others when the holder has left', async () => {
+  await using cluster = await settled({ nodes: 3, options: { logger: false } })
+  const held = cluster.node('n1').lock('k', () => sleep(cluster, 1000))
+  await cluster.run(900)
+  cluster.cut('n1', 'n2')
+  await cluster.complete(held)
+  await cluster.complete(cluster.node('n1').leave({ timeoutMs: 1000 }))
+  await cluster.complete(
+    cluster.node('n2').lock('k', () => {}),
+    { withinMs: 500 },
+  )
+})
