@@ -36,7 +36,12 @@ export const streamSources: StreamSources = {
     return { log: events, lastId: lastId ?? events.idBeforeLast(Number(last), isWanted), isWanted }
   },
 
-  subscribe: (agent, { topic }, lastId) => topicStream(agent, topic, lastId),
+  // The subscription may have ended with the last connection, so a reader resumes with a gap, at the present.
+  subscribe: (agent, { topic }, lastId) => ({
+    ...topicStream(agent, topic),
+    lastId: undefined,
+    first: lastId ? asItems([], gapOf(agent)) : undefined,
+  }),
 
   watchState: (agent, query, lastId = query.after) => {
     const { map, node, prefix = '' } = query

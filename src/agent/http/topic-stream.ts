@@ -23,7 +23,7 @@ interface Shared {
 
 const sharedByAgent = new WeakMap<AgentSide, Shared>()
 
-export function topicStream(agent: AgentSide, name: string, lastId: string | undefined) {
+export function topicStream(agent: AgentSide, name: string) {
   const { log, subscriptionByTopic } = sharedOf(agent)
   const start = async (ended: AbortSignal): Promise<void> => {
     const subscription = subscriptionByTopic.get(name) ?? {
@@ -44,8 +44,7 @@ export function topicStream(agent: AgentSide, name: string, lastId: string | und
     await subscription.started
   }
   const isWanted = ({ subject }: LoggedItem) => subject?.key === name
-  // The subscription may have ended with the last connection, so a reader always resumes with a gap.
-  return { log, start, isWanted, lastId: lastId && log.lostId }
+  return { log, start, isWanted }
 }
 
 function sharedOf(agent: AgentSide): Shared {
