@@ -18,6 +18,17 @@ const REFUSED = Symbol('refused')
 /** Never changes `value`. A field that a transform needs stays, even if the output lacks it. */
 export function stripped(value: unknown, output: unknown, parts: StrippingParts): unknown {
   if (isKeptWhole(value, output)) return value
+  if (parts.isJson && !Object.is(shapedLike(value, output, true), value)) {
+    // The receiver validates what `toJSON` gives out, which may have fields that the instance hides.
+    const seen = { hasToJson: false }
+    const form = jsonFormOf(value, '', seen)
+    const received = outputOf(form, parts)
+    if (seen.hasToJson && received !== REFUSED) return withoutUnread(form, received, parts)
+  }
+  return withoutUnread(value, output, parts)
+}
+
+function withoutUnread(value: unknown, output: unknown, parts: StrippingParts): unknown {
   const shaped = shapedLike(value, output, parts.isJson)
   if (Object.is(shaped, value) || isSame(outputOf(shaped, parts), output)) return shaped
   // A transform renames fields, or a default is random. Only fields that the schema reads can matter.
@@ -29,6 +40,25 @@ export function stripped(value: unknown, output: unknown, parts: StrippingParts)
   if (result === REFUSED) return value
   const isRepeatable = () => isSame(outputOf(value, parts), output)
   return isSame(result, output) || !isRepeatable() ? read : value
+}
+
+/** The value as JSON sends it. Fields are converted when they are read: the others may be circular, or throw. */
+function jsonFormOf(value: unknown, key: string, seen: { hasToJson: boolean }): unknown {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value
+  const form = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON(key) : value
+  // The codec refuses an invalid date, whose form is null.
+  if (typeof form !== 'object' || form === null)
+    return value instanceof Date ? (form ?? value) : form
+  seen.hasToJson ||= form !== value
+  if (Array.isArray(form)) return form.map((item, at) => jsonFormOf(item, `${at}`, seen))
+  if (isOpaque(form)) return value
+  const copy = {}
+  for (const name of Object.keys(form).filter((one) => one !== 'toJSON')) {
+    let field: unknown
+    const get = () => (field ??= jsonFormOf(form[name], name, seen))
+    Object.defineProperty(copy, name, { get, enumerable: true, configurable: true })
+  }
+  return copy
 }
 
 /** The usual case, decided without a copy. */

@@ -29,7 +29,34 @@ class Model {
   }
 }
 
+class Order {
+  id = 1
+  #hidden = { coupon: 'SPRING', at: new Date(0), secret: 'x', order: this }
+  toJSON() {
+    return { id: this.id, ...this.#hidden }
+  }
+}
+
+const Coupon = User.extend({ coupon: z.string().optional() })
+const SPRING = { id: 1, coupon: 'SPRING' }
+
 test.each<[string, unknown, unknown, unknown]>([
+  ['a field that only toJSON gives out', Coupon, new Order(), SPRING],
+  ['the same in a list', z.object({ a: z.array(Coupon) }), { a: [new Order()] }, { a: [SPRING] }],
+  ['the same with a default', User.extend({ coupon: z.string().default('') }), new Order(), SPRING],
+  ['the same for a transform', Coupon.transform(({ coupon }) => coupon), new Order(), SPRING],
+  [
+    'the same, nested',
+    User.extend({ order: Coupon.optional() }),
+    new Order(),
+    { id: 1, order: SPRING },
+  ],
+  [
+    'a date from toJSON',
+    User.extend({ at: z.string().optional() }),
+    new Order(),
+    { id: 1, at: new Date(0) },
+  ],
   ['an object', User, ROW, { id: 1 }],
   ['valibot', v.object({ id: v.number() }), ROW, { id: 1 }],
   ['a list', z.object({ all: z.array(User) }), { all: [ROW] }, { all: [{ id: 1 }] }],
