@@ -1,11 +1,18 @@
 // Implements `node.presence` on one shared map. Each member writes its connections there as leases, which
 // replicated state hides when the member fails and shows again when it returns.
 //
-// The roster changes only together with the calls of the listeners. Otherwise a list could contain a user
-// whose join is still to come. A change of this node waits for the next turn, or for the next read.
+// A list must not contain a user whose join is still to come. So a change of another member reaches the
+// roster together with the listeners. A change of this node shows at once, or a listener that untracks
+// until a count fits would never end. The listeners receive it in the next turn, or before the next read.
 
 import type { Logger } from '../api/node-api.ts'
-import type { NodePresence, Presence, PresenceChange, Tracked } from '../api/presence-api.ts'
+import type {
+  NodePresence,
+  Presence,
+  PresenceChange,
+  PresentUser,
+  Tracked,
+} from '../api/presence-api.ts'
 import type { MapEntry, SharedMap } from '../api/shared-kinds-api.ts'
 import { type BindContext, Listeners } from '../async/listeners.ts'
 import { checkFunction, checkName, checkText } from '../base/arguments.ts'
@@ -20,6 +27,8 @@ import { Roster } from './roster.ts'
 
 /** The core gives this map a room of its own (core/state/room.ts). */
 const MAP = 'hearsay.presence'
+/** A listener that answers each change with another must not block a read for ever. */
+const ROUNDS_MAX = 16
 
 interface PresenceParts {
   readonly clock: Clock
@@ -31,6 +40,13 @@ interface PresenceParts {
 }
 
 type Listener = (change: PresenceChange) => void
+
+/** A change that the roster shows already, with those that listened at the time. */
+interface Pending {
+  readonly room: string
+  readonly change: PresenceChange
+  readonly listeners: readonly Listener[]
+}
 
 /** Returns `node.presence`. A node that never calls it does not index the users of other members. */
 export function presenceOf(parts: PresenceParts): NodePresence['presence'] {
@@ -53,8 +69,10 @@ class Rooms {
     isWatched: (room) => this.#listenersByRoom.has(room),
     onInvalid: (member) => this.#warnOfInvalid(member),
   })
-  readonly #waiting: Parameters<Roster['replace']>[] = []
-  #isApplying = false
+  readonly #pending: Pending[] = []
+  /** The rest of the changes that the listeners are receiving, the next one last. */
+  #round: Pending[] = []
+  #isNotifying = false
   #nextId = 0
   #hasWarned = false
 
@@ -72,10 +90,10 @@ class Rooms {
   }
 
   open(room: string): Presence {
-    const roster = () => this.#applyWaiting()
+    const roster = () => this.#notify()
     return {
       track: (user, meta) => this.#track(room, user, meta),
-      list: () => roster().list(room),
+      list: () => this.#list(room),
       get(user) {
         checkText('user', user)
         return roster().get(room, user)
@@ -85,6 +103,18 @@ class Rooms {
       },
       onChange: (listener) => this.#listen(room, listener),
     }
+  }
+
+  /** Inside a listener, it leaves out the users whose join comes next, until a listener makes a change. */
+  #list(room: string): readonly PresentUser[] {
+    const users = this.#notify().list(room)
+    if (this.#round.length === 0 || this.#pending.length > 0) return users
+    const joining = new Set<string>()
+    for (const { change } of this.#round.filter((one) => one.room === room)) {
+      for (const { user } of change.joins) joining.add(user)
+      for (const { user } of [...change.updates, ...change.leaves]) joining.delete(user)
+    }
+    return users.filter(({ user }) => !joining.has(user))
   }
 
   #track(room: string, user: string, first: unknown): Tracked {
@@ -110,12 +140,12 @@ class Rooms {
     if (page.lineById.get(id) === line) return
     this.#pages.put(page, id, line)
     this.#writer.schedule(page)
-    this.#show(page.key, textOf(page), this.#parts.selfName)
+    this.#showOwn(page)
   }
 
   #listen(room: string, listener: Listener): () => void {
     checkFunction('listener', listener)
-    this.#applyWaiting()
+    this.#notify()
     const bound = this.#listeners.bind('presence', listener)
     const all = this.#listenersByRoom.get(room) ?? new Set()
     this.#listenersByRoom.set(room, all.add(bound))
@@ -129,14 +159,13 @@ class Rooms {
     for await (const change of this.#map.watch()) {
       if (change.kind === 'gap') this.#readAll()
       else this.#read(change.key, change.kind === 'set' ? change : undefined)
-      this.#applyWaiting()
     }
     this.#writer.close()
   }
 
   #readAll(): void {
     const entries = new Map(this.#map.entries().map((entry) => [entry.key, entry]))
-    const keys = new Set([...entries.keys(), ...this.#applyWaiting().pageKeys()])
+    const keys = new Set([...entries.keys(), ...this.#roster.pageKeys()])
     for (const key of keys) this.#read(key, entries.get(key))
   }
 
@@ -144,26 +173,43 @@ class Rooms {
   #read(key: string, entry: MapEntry<string> | undefined): void {
     const own = this.#pages.byKey.get(key)
     const { value = '', writer = '' } = entry ?? {}
-    if (own === undefined) this.#show(key, value, writer)
+    if (own === undefined) this.#showOther(key, value, writer)
     else if (value !== textOf(own)) this.#writer.schedule(own)
   }
 
-  #show(key: string, text: string, member: string): void {
-    if (this.#waiting.push([key, text, member]) === 1)
-      this.#listeners.later(() => this.#applyWaiting())
+  /** Shows a page of this node at once, also to a listener that is running. */
+  #showOwn(page: Page): void {
+    for (const [room, change] of this.#roster.replace(page.key, textOf(page), this.#parts.selfName))
+      this.#queue(room, change)
   }
 
-  /** Brings the roster up to date. Inside a listener, it stays as of that listener's change. */
-  #applyWaiting(): Roster {
-    if (this.#isApplying || this.#waiting.length === 0) return this.#roster
-    this.#isApplying = true
-    for (const page of this.#waiting.splice(0)) {
-      for (const [room, change] of this.#roster.replace(...page)) {
-        const all = this.#listenersByRoom.get(room) ?? new Set()
-        for (const listener of [...all]) if (all.has(listener)) listener(change)
+  #showOther(key: string, text: string, member: string): void {
+    this.#notify()
+    for (const [room, change] of this.#roster.replace(key, text, member)) {
+      this.#queue(room, change)
+      this.#notify()
+    }
+  }
+
+  #queue(room: string, change: PresenceChange): void {
+    const listeners = [...(this.#listenersByRoom.get(room) ?? [])]
+    if (this.#pending.push({ room, change, listeners }) === 1)
+      this.#listeners.later(() => this.#notify(1))
+  }
+
+  /** Passes on the pending changes, and in further rounds those that the listeners make. No listener interrupts another. */
+  #notify(rounds = ROUNDS_MAX): Roster {
+    if (this.#isNotifying) return this.#roster
+    this.#isNotifying = true
+    for (let round = 0; round < rounds && this.#pending.length > 0; round++) {
+      this.#round = this.#pending.splice(0).reverse()
+      for (let next = this.#round.pop(); next !== undefined; next = this.#round.pop()) {
+        const { room, listeners, change } = next
+        for (const listener of listeners)
+          if (this.#listenersByRoom.get(room)?.has(listener)) listener(change)
       }
     }
-    this.#isApplying = false
+    this.#isNotifying = false
     return this.#roster
   }
 

@@ -1,7 +1,7 @@
 // Presence in a virtual cluster: joins and leaves, faults, and limits.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { codecs, type Presence } from '../../../src/index.ts'
+import { codecs, type Presence, type Tracked } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 async function start(nodes = 3) {
@@ -202,6 +202,73 @@ test('a list and the changes after it add up, also inside a listener', async () 
   room.track('cy')
   await cluster.run(100)
   expect(clients).toEqual(Array(4).fill(['ann', 'bob', 'cy']))
+})
+
+test.each([0, 100])(
+  'a listener that allows two connections a user sees its own untrack, with %i ms between them',
+  async (pauseMs) => {
+    const { cluster, lobby } = await start(2)
+    const room = lobby('n1')
+    const open: Tracked[] = []
+    let turns = 0
+    room.onChange(() => {
+      while ((room.get('ann')?.connections.length ?? 0) > 2 && ++turns < 100)
+        open.shift()?.untrack()
+    })
+    for (const device of ['phone', 'tablet', 'laptop', 'watch']) {
+      open.push(room.track('ann', device))
+      if (pauseMs > 0) await cluster.run(pauseMs)
+    }
+    await cluster.run(100)
+    expect(turns).toBe(2)
+    const devices = lobby('n2')
+      .get('ann')
+      ?.connections.map(({ meta }) => meta)
+    expect(devices).toEqual(['laptop', 'watch'])
+  },
+)
+
+test('a listener sees the own changes that follow its change, and receives them in order', async () => {
+  const { cluster, lobby } = await start(1)
+  const room = lobby('n1')
+  const sizes: number[] = []
+  room.onChange(({ joins }) => {
+    if (joins[0]?.user === 'ann') room.track('bot')
+    sizes.push(room.size)
+  })
+  const changes = changesOf(room)
+  room.track('ann').untrack()
+  await cluster.run(100)
+  expect(sizes).toEqual([1, 1, 1])
+  expect(changes).toEqual(['ann joins', 'ann leaves', 'bot joins'])
+})
+
+test('a listener that another one adds receives only the changes after its list', async () => {
+  const { cluster, lobby } = await start(1)
+  const room = lobby('n1')
+  let changes: string[] = []
+  const stop = room.onChange(() => {
+    stop()
+    room.track('bob')
+    changes = changesOf(room)
+    room.track('cy')
+  })
+  room.track('ann')
+  await cluster.run(100)
+  expect(changes).toEqual(['cy joins'])
+})
+
+test('a read returns beside a listener that answers each change with another', async () => {
+  const { cluster, lobby } = await start(1)
+  const room = lobby('n1')
+  const { update } = room.track('ann', 0)
+  let count = 0
+  room.onChange(() => count < 1000 && update(++count))
+  update(-1)
+  expect(room.size).toBe(1)
+  expect(count).toBeLessThan(1000)
+  await cluster.run(100)
+  expect(count).toBe(1000)
 })
 
 test('a further connection of a user reuses the others, and leaves earlier lists as they were', async () => {
