@@ -7,6 +7,7 @@ import type {
   Effect,
   Evidence,
   Input,
+  JoinTarget,
   Machine,
   MemberView,
   Millis,
@@ -93,6 +94,10 @@ export class Core implements Machine, Reads {
 
   watched(): readonly string[] {
     return watchedMembers(this.#parts).map(({ name }) => name)
+  }
+
+  dialled(): readonly JoinTarget[] {
+    return this.#parts.seeds.joins.dialled
   }
 
   viewChecksum(): number {

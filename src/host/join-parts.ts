@@ -36,6 +36,7 @@ export function makeJoinParts(host: JoinHost) {
   const joining = new Joining({
     ...host,
     hasOthers: () => alive() > 1,
+    dialled: () => host.machine.dialled?.() ?? [],
     isSeed: () => search.isSelfSeed,
     onResolved: (targets) => search.seedsResolved(targets),
     onRound: (result) => readiness.roundEnded(result),

@@ -247,6 +247,7 @@ export class Runtime {
       memberView: (name) => machine.memberView(name),
       peerNames,
       joined,
+      joinedMs: () => this.readiness.joinedMs,
       mayBeSought: () => this.joining.mayBeSought,
       wallOffsetMs,
       unixMs: () => this.reader.unixMs(),

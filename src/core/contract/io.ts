@@ -94,6 +94,8 @@ export interface Reads {
   evidence(name: string): readonly Evidence[]
   /** The ring neighbours to which the host should keep a connection; see the command `link-lost`. */
   watched?(): readonly string[]
+  /** The addresses to join that have neither answered nor failed yet. */
+  dialled?(): readonly JoinTarget[]
   /** Members that are alive or suspect, including ourselves. */
   readonly size: number
   /**
@@ -192,12 +194,12 @@ export type Command =
       readonly acks?: Quorum | undefined
     }
   /**
-   * Compares state with this many other members (`majority`: enough to form one with us), until we
-   * hold all that they held. Outcome `synced`, with fewer than needed after a timeout.
+   * Compares state with this many other members (`majority`: enough to form one with us), with all living
+   * ones or with a named one, until we hold all that they held. Outcome `synced`, with fewer than needed after a timeout.
    */
   | {
       readonly kind: 'state-sync'
-      readonly peers: number | 'majority'
+      readonly peers: number | 'majority' | 'all' | { readonly name: string }
       readonly timeoutMs: Millis
     }
   /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */

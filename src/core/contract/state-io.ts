@@ -32,6 +32,8 @@ export interface StateReads {
   laggards(): readonly Laggard[]
   /** The progress of the agreement to forget tombstones; undefined while there are none. */
   sweep(): AgreementView | undefined
+  /** Whether this node is fetching state over a TCP stream. */
+  isFetching?(): boolean
   stats(): StateStats
 }
 

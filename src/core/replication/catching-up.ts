@@ -14,7 +14,14 @@ import { compareWith } from './anti-entropy.ts'
 import { exchangeWhole } from './full-sync.ts'
 import { findPartner, reachablePartners } from './partners.ts'
 import { startPull } from './pulls.ts'
-import { endDueWaits, membersNeeded, SPARE, settleQuorums, waitForQuorum } from './quorum.ts'
+import {
+  countOf,
+  endDueWaits,
+  membersNeeded,
+  SPARE,
+  settleQuorums,
+  waitForQuorum,
+} from './quorum.ts'
 import type { Group } from './replication-state.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -36,12 +43,14 @@ export function catchUp(parts: PullParts<Uses>, { peers, timeoutMs }: Sync, id: 
   if (syncWaits.groups.size === 0) progress.askedByName.clear()
   const isMajority = peers === 'majority'
   // A quorum includes this node; a number of peers does not.
-  const needed = isMajority ? membersNeeded(parts, peers) : peers + 1
-  const finished = (members: number, quorum = needed) =>
+  const count = typeof peers === 'object' ? 1 : peers
+  const needed = typeof count === 'string' ? membersNeeded(parts, count) : count + 1
+  const finished = (members: number, quorum = countOf(parts, needed)) =>
     done(parts, id, { kind: 'synced', synced: members - 1, needed: quorum - 1 })
   const [sinceMs, untilMs] = [parts.now, parts.now + timeoutMs]
   const wait = { version: ++progress.calls, sinceMs, untilMs, finished }
-  if (waitForQuorum(parts, syncWaits, { progress, needed, isMajority }, wait))
+  const counted = typeof peers === 'object' ? progress.only(peers.name) : progress
+  if (waitForQuorum(parts, syncWaits, { progress: counted, needed, isMajority }, wait))
     askDue(parts, untilMs)
 }
 
@@ -67,7 +76,11 @@ function askDue(parts: PullParts<Uses>, untilMs: number): void {
 /** Adds members until enough of those that are asked may answer. Some may be dead, and not yet found. */
 function addMembers(parts: LocalParts<'waits'>): void {
   const { askedByName } = parts.state.catchUps
-  let lacking = Math.max(...[...parts.state.syncWaits.groups].map(({ needed }) => needed - 1))
+  let lacking = 0
+  for (const { progress, needed } of parts.state.syncWaits.groups) {
+    if (progress.name === undefined) lacking = Math.max(lacking, needed - 1)
+    else if (!askedByName.has(progress.name)) askedByName.set(progress.name, new Asked())
+  }
   for (const [name, { unansweredMs }] of askedByName) {
     if (findPartner(parts, name) === undefined) askedByName.delete(name)
     else if (parts.now < unansweredMs + UNANSWERED_MS) lacking--

@@ -110,7 +110,7 @@ export function membersNeeded(
 }
 
 /** A number for `needed`. That of all members changes while a write waits. */
-function countOf(parts: StateFacts, needed: number): number {
+export function countOf(parts: StateFacts, needed: number): number {
   return needed === ALL ? reachablePartners(parts).length + 1 : needed
 }
 

@@ -21,7 +21,7 @@ import { laggardsOf } from './lag.ts'
 import { expiryClockMs, type StateFacts } from './state-parts.ts'
 import { tombstonesOf } from './tombstone-gc.ts'
 
-type Uses = 'held' | 'own' | 'time' | 'skew' | 'gc' | 'push' | 'stats' | 'count'
+type Uses = 'held' | 'own' | 'time' | 'skew' | 'gc' | 'push' | 'stats' | 'count' | 'pull'
 
 /** The most names in the statistics. */
 const NAMED_MAX = 1000
@@ -44,6 +44,7 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     laggards: () => laggardsOf(parts),
     sweep: () => agreementViewOf(parts),
     slots: (place) => slotViews(parts, place),
+    isFetching: () => parts.state.pulls.size > 0,
     stats: () => statsOf(parts),
   }
 }

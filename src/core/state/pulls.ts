@@ -61,6 +61,11 @@ export class Pulls {
   readonly #incompleteByName = new Map<string, IncompleteDelta>()
   readonly #paused: string[] = []
 
+  /** The number of running pulls. */
+  get size(): number {
+    return this.#pullByName.size
+  }
+
   /** Records a pull from a member. Returns false if one is running there, or too many in all. */
   begin(name: string, pull: Pull): boolean {
     if (this.#pullByName.has(name) || this.#pullByName.size >= PULLS_MAX) return false

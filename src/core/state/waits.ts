@@ -3,6 +3,8 @@
 
 /** How far each member has come with numbered things: the writes of a feed, or calls of `sync`. */
 export interface Progress {
+  /** Given if only this member counts. */
+  readonly name?: string
   heldBy(name: string): number
 }
 
@@ -76,5 +78,10 @@ export class CatchUps {
 
   heldBy(name: string): number {
     return this.askedByName.get(name)?.caughtUp ?? 0
+  }
+
+  /** The progress for a call that needs this member. */
+  only(name: string): Progress {
+    return { name, heldBy: (other) => (other === name ? this.heldBy(name) : 0) }
   }
 }

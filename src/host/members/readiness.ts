@@ -3,7 +3,7 @@
 // our own address and free ports of this machine answered. Never resolves while the core reports an
 // obstacle, or before a member that this node has joined answers.
 
-import type { HearsayError, Obstacle } from '../../core/index.ts'
+import type { HearsayError, Millis, Obstacle } from '../../core/index.ts'
 import type { Ready } from '../api/node-api.ts'
 import type { Settle } from '../async/waiting.ts'
 import { show } from '../base/arguments.ts'
@@ -28,6 +28,8 @@ interface Waiter {
 }
 
 export class Readiness implements Part {
+  /** When the join ended; Infinity before. */
+  joinedMs: Millis = Number.POSITIVE_INFINITY
   readonly #parts: ReadinessParts
   readonly #waiters = new Set<Waiter>()
   readonly #check: () => void
@@ -41,6 +43,7 @@ export class Readiness implements Part {
     this.#parts = parts
     this.#settled = !parts.hasSeeds
     if (!parts.hasSeeds) parts.contact.stop()
+    this.#noteJoin()
     this.#check = () => this.#settle()
   }
 
@@ -86,6 +89,7 @@ export class Readiness implements Part {
   /** Checked once a turn, because a push/pull may bring thousands of changes. */
   memberChanged(): void {
     if (this.isJoining) this.#hasMetOthers = this.#parts.alive() > 1
+    this.#noteJoin()
     if (this.#waiters.size === 0 || this.#checkPending) return
     this.#checkPending = true
     this.#parts.clock.soon(this.#check)
@@ -94,6 +98,10 @@ export class Readiness implements Part {
   close(error: HearsayError): void {
     this.#closed = error
     for (const { settle } of [...this.#waiters]) settle.reject(error)
+  }
+
+  #noteJoin(): void {
+    if (!this.isJoining) this.joinedMs = Math.min(this.joinedMs, this.#parts.clock.now())
   }
 
   #settle(): void {

@@ -29,6 +29,8 @@ export interface JoiningParts {
   readonly logger: Logger
   /** Whether any other member is alive. */
   readonly hasOthers: () => boolean
+  /** The addresses that have neither answered nor failed yet. */
+  readonly dialled?: () => readonly JoinTarget[]
   readonly onResolved?: (targets: readonly JoinTarget[]) => void
   /** Whether the resolved seeds name this node. */
   readonly isSeed?: () => boolean
@@ -92,7 +94,7 @@ export class Joining implements Part {
 
   /** Why no other member, or not all of them, could be joined; for an error. */
   get lateText(): string {
-    return lateText(this.#parts.seeds, this.#last)
+    return lateText(this.#parts.seeds, this.#last, this.#parts.dialled?.())
   }
 
   /** Whether members that the seeds do not name may be about to find this node. */

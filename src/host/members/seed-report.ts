@@ -1,7 +1,7 @@
 // Explains the last round over the configured seeds if `ready` has timed out: which seeds were
 // tried, and why each of them was not joined.
 
-import type { JoinFailure } from '../../core/index.ts'
+import type { JoinFailure, JoinTarget } from '../../core/index.ts'
 import { failureLines } from './join-call.ts'
 import type { UnresolvedSeed } from './resolver.ts'
 
@@ -35,9 +35,16 @@ export function isVacant({ reached, failures, unresolved }: SeedRound): boolean 
 }
 
 /** Why `ready` is late, in one sentence, and the next thing to try. */
-export function lateText(seeds: readonly string[], round: SeedRound | undefined): string {
+export function lateText(
+  seeds: readonly string[],
+  round: SeedRound | undefined,
+  dialled: readonly JoinTarget[] = [],
+): string {
   if (seeds.length === 0) {
     return 'no seed was given; pass join: [address], or let another node join this one'
+  }
+  if (round === undefined && dialled.length > 0) {
+    return `no answer yet from ${listed(dialled.map(nameOf))}; check whether a process there is paused or overloaded, and the firewall`
   }
   if (round === undefined) return `no answer yet from ${listed(seeds)}`
   const { reached } = round
@@ -50,6 +57,10 @@ export function lateText(seeds: readonly string[], round: SeedRound | undefined)
     ? FIRST_INSTANCE_HINT
     : `run hearsay doctor on both sides to find the cause${isVacant(round) ? FIRST_DEPLOYMENT_HINT : ''}`
   return `could not join any member: ${listed(problems, '; ')}. The node keeps trying; ${next}`
+}
+
+function nameOf({ seed, address }: JoinTarget): string {
+  return seed === String(address) ? seed : `${seed} at ${address}`
 }
 
 function listed(items: readonly string[], between = ', '): string {

@@ -22,8 +22,12 @@ import { answerComparisons, type CompareParts, compareKey } from './state-compar
 import { explainKey } from './state-explain.ts'
 import { laggardsOf, listShared } from './state-listing.ts'
 import { type StateReadyParts, stateReady } from './state-ready.ts'
+import { Vouching, type VouchingParts } from './vouching.ts'
 
-export interface NodeStateParts extends StateAsker, CompareParts {
+export interface NodeStateParts
+  extends StateAsker,
+    CompareParts,
+    Omit<VouchingParts, 'isFetching'> {
   readonly clock: Clock
   readonly selfName: string
   readonly aloneAfterMs?: number | undefined
@@ -31,8 +35,6 @@ export interface NodeStateParts extends StateAsker, CompareParts {
   readonly memberView: (name: string) => MemberView | undefined
   /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
-  /** Whether a running cluster may be searching for this node. */
-  readonly mayBeSought: () => boolean
   /** Unix time minus machine time. */
   readonly wallOffsetMs: () => Millis
   readonly unixMs: () => Millis
@@ -93,6 +95,8 @@ function stateOf(
   const { own: keys, of, query, watch, stats } = own
   const { map, multi, custom, set, counter, flag, max, min } = shared
   const rawMap = (name: string) => map(name, { codec: codecs.bytes() })
+  const withReads = { ...parts, rawMap, isFetching: () => parts.reads.isFetching?.() === true }
+  const readyParts = { vouching: new Vouching(withReads), ...withReads }
   return Object.freeze({
     ...{ own: keys, of, query, watch, stats, sync: parts.sync },
     ...{ map, multi, custom, set, counter, flag, max, min },
@@ -103,6 +107,6 @@ function stateOf(
       explainKey(parts, kind, { name, key }),
     compare: (name: string, key = '', kind: SharedKind = 'map', options?: Waiting) =>
       compareKey(parts, { kind, name, key }, options),
-    ready: (options?: StateReadyOptions) => stateReady({ ...parts, rawMap }, options),
+    ready: (options?: StateReadyOptions) => stateReady(readyParts, options),
   })
 }

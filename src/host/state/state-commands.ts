@@ -68,6 +68,15 @@ export class StateCommands implements StateAsker {
     throw new HearsayError('HEARSAY_TIMEOUT', `${text}; ${this.#whyFewer(needed)}${hint}`)
   }
 
+  /** Resolves with whether this node has caught up in time: with this member, or else with all. */
+  readonly catchUp = async (from: string | undefined, waiting: Waiting): Promise<boolean> => {
+    const { timeoutMs = WAIT_MS, signal } = waiting
+    const peers = from === undefined ? 'all' : { name: from }
+    const command = { kind: 'state-sync', peers, timeoutMs } as const
+    const { synced, needed } = await this.#parts.commands.ask(command, 'synced', { signal })
+    return synced >= needed
+  }
+
   /** Waits until this node has joined. Returns what is left of the time. */
   async #join(timeoutMs: number, signal?: Waiting['signal']): Promise<number> {
     const { clock, joined } = this.#parts

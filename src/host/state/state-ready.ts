@@ -1,31 +1,28 @@
-// Waits until a node that has just started can answer reads: it has caught up with a few members,
-// and holds the keys that the application needs.
+// Waits until a node that has just started can answer reads: it has caught up with a member that vouches
+// for the values (vouching.ts) and with a few others, and holds the keys that the application needs.
 
-import { HearsayError, type MemberView } from '../../core/index.ts'
+import { HearsayError } from '../../core/index.ts'
 import type { Logger, Waiting } from '../api/node-api.ts'
 import type { StateReady, StateReadyOptions } from '../api/shared-api.ts'
 import type { SharedMap } from '../api/shared-kinds-api.ts'
 import { isTimeout, pause, wait, waitAtMost } from '../async/waiting.ts'
 import { checkListOfTexts, checkWaiting, configError, readFlag, show } from '../base/arguments.ts'
-import type { Clock } from '../base/clock.ts'
 import { checkNames } from '../base/option-names.ts'
 import { messageOf } from '../base/thrown.ts'
 import type { StateAsker } from './state-commands.ts'
+import { Search, type Vouching, type VouchingParts } from './vouching.ts'
 
-export interface StateReadyParts extends Pick<StateAsker, 'sync'> {
-  readonly clock: Clock
+export interface StateReadyParts extends Pick<StateAsker, 'sync'>, VouchingParts {
+  readonly vouching: Vouching
   readonly logger: Logger
   readonly selfName: string
   readonly aloneAfterMs?: number | undefined
-  readonly memberView: (name: string) => MemberView | undefined
   /** Resolves once this node has joined, or is alone by design. */
   readonly joined: (waiting: StateReadyOptions) => Promise<unknown>
   /** Why this node has ended; undefined while it runs. */
   readonly whyEnded: () => Error | undefined
   /** The other living members that hold state. */
   readonly peerNames: () => readonly string[]
-  /** Whether a running cluster may be searching for this node. */
-  readonly mayBeSought: () => boolean
   /** A shared map with any codec, since only the existence of a key is checked. */
   readonly rawMap: (name: string) => Pick<SharedMap<Uint8Array>, 'has' | 'watch'>
 }
@@ -36,6 +33,8 @@ const READY_MS = 10_000
  */
 const PEERS = 3
 const RECOUNT_MS = 250
+/** A cluster that starts waits at most this long for one that may be searching for its seeds. */
+const SOUGHT_MS = 2500
 
 const UNSETTLED =
   'state.ready() has timed out, so reads may miss shared values; pass { required: true } to reject instead'
@@ -56,15 +55,21 @@ export async function stateReady(
   const endMs = parts.clock.now() + timeoutMs
   const left = () => ({ signal, timeoutMs: Math.max(0, endMs - parts.clock.now()) })
   let peersSynced = 0
+  let search: Search | undefined
   try {
     await parts.joined(left())
     if (isRequired) await awaitBeingFound(parts, left)
-    peersSynced = await syncWithLiving(parts, left)
+    if (reachablePeers(parts).length > 0) {
+      search = searchOf(parts, left, isRequired)
+      await parts.vouching.catchUp(search)
+      peersSynced = await syncWithLiving(parts, left)
+      search = undefined
+    }
     for (const one of wanted) await present(parts, one, left())
     return { settled: true, peersSynced }
   } catch (error) {
     if (!isTimeout(error)) throw error
-    const reason = messageOf(error)
+    const reason = `${messageOf(error)}${search?.silentText ?? ''}`
     const text = `state.ready: this node lacks the shared values after ${timeoutMs} ms: ${reason}`
     if (isRequired) throw new HearsayError('HEARSAY_TIMEOUT', text, { cause: error })
     parts.logger.warn({ timeoutMs, reason }, UNSETTLED)
@@ -74,7 +79,7 @@ export async function stateReady(
 
 /** A restarted seed is alone until its cluster finds it. The first instance is never found, and goes on. */
 async function awaitBeingFound(parts: StateReadyParts, left: () => Waiting): Promise<void> {
-  while (parts.mayBeSought() && reachablePeers(parts) === 0) {
+  while (parts.mayBeSought() && reachablePeers(parts).length === 0) {
     const { signal, timeoutMs = 0 } = left()
     if (timeoutMs < RECOUNT_MS) return
     await pause(parts.clock, RECOUNT_MS, signal)
@@ -83,10 +88,20 @@ async function awaitBeingFound(parts: StateReadyParts, left: () => Waiting): Pro
   }
 }
 
+function searchOf(parts: StateReadyParts, left: () => Waiting, isRequired: boolean): Search {
+  const patienceMs = isRequired ? Math.min(SOUGHT_MS, (left().timeoutMs ?? 0) / 2) : 0
+  return new Search(parts, {
+    left,
+    peers: () => reachablePeers(parts),
+    patientUntilMs: parts.clock.now() + patienceMs,
+    whyEnded: parts.whyEnded,
+  })
+}
+
 /** Needs fewer members if some fail or leave meanwhile, but never none: the values may have ended with them. */
 async function syncWithLiving(parts: StateReadyParts, left: () => Waiting): Promise<number> {
-  let peers = Math.min(PEERS, reachablePeers(parts))
-  if (peers === 0) return 0
+  const needed = () => Math.min(PEERS, Math.max(1, reachablePeers(parts).length))
+  let peers = needed()
   let syncing = parts.sync({ ...left(), peers })
   const hasEnded = () =>
     syncing.then(
@@ -94,18 +109,17 @@ async function syncWithLiving(parts: StateReadyParts, left: () => Waiting): Prom
       () => true,
     )
   while ((await waitAtMost(parts.clock, { timeoutMs: RECOUNT_MS }, hasEnded())) !== true) {
-    const living = Math.max(1, reachablePeers(parts))
-    if (living >= peers) continue
-    peers = living
+    if (needed() >= peers) continue
+    peers = needed()
     syncing = Promise.race([syncing, parts.sync({ ...left(), peers })])
   }
   return (await syncing).synced
 }
 
 /** Two workers that only dial out cannot reach each other. */
-function reachablePeers({ peerNames, memberView, selfName }: StateReadyParts): number {
+function reachablePeers({ peerNames, memberView, selfName }: StateReadyParts): readonly string[] {
   const isLeaf = (name: string) => memberView(name)?.isLeaf === true
-  return peerNames().filter((name) => !(isLeaf(selfName) && isLeaf(name))).length
+  return peerNames().filter((name) => !(isLeaf(selfName) && isLeaf(name)))
 }
 
 interface Wanted {

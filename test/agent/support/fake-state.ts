@@ -63,6 +63,8 @@ export class FakeState {
     }
     const keys = new StateOfNode({
       mayBeSought: () => false,
+      joinedMs: () => 0,
+      catchUp: async () => true,
       selfName,
       reads,
       memberView: () => undefined,

@@ -55,6 +55,10 @@ export class Joins {
     return this.#dialByKey.size > RUNNING_MAX
   }
 
+  get dialled(): readonly JoinTarget[] {
+    return [...this.#running].map(({ target }) => target)
+  }
+
   /** Queues a target, unless its address is already queued or being dialled. */
   add(task: JoinTask, target: JoinTarget): void {
     task.open.add(target)

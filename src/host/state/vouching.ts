@@ -1,0 +1,241 @@
+// Finds a member that can vouch for the shared values, and catches up with it. Members that start together
+// hold the same nothing, so a comparison between them proves nothing.
+//
+// Invariant: a member vouches only once it has caught up itself, and it says so before the comparison
+// begins. If none vouches, the search ends after a comparison with all members: that is a cluster that
+// starts. A silent member may be the only one with the values, so it keeps such a search open.
+
+import { HearsayError, type MemberView, type Millis, Random } from '../../core/index.ts'
+import type { NodeMessages } from '../api/messages-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import { Condition } from '../async/condition.ts'
+import { ENDED } from '../async/on-abort.ts'
+import { waitAtMost } from '../async/waiting.ts'
+import type { Clock } from '../base/clock.ts'
+import { reasonOf } from '../links/errors.ts'
+
+export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
+  readonly clock: Clock
+  readonly memberView: (name: string) => MemberView | undefined
+  /** Whether a running cluster may be searching for this node. */
+  readonly mayBeSought: () => boolean
+  /** When this node has joined or found itself alone; Infinity before. */
+  readonly joinedMs: () => Millis
+  /** Whether a large transfer of state to this node is under way. */
+  readonly isFetching: () => boolean
+  /** Resolves with whether this node has caught up in time: with this member, or else with all. */
+  readonly catchUp: (from: string | undefined, waiting: Waiting) => Promise<boolean>
+}
+
+export interface SearchTerms {
+  /** The other living members that this node can compare with. */
+  readonly peers: () => readonly string[]
+  /** The rest of the caller's time, and its signal. */
+  readonly left: () => Waiting
+  /** Until then, the search waits for a cluster that may be about to find a new seed. */
+  readonly patientUntilMs: Millis
+  /** Why this node has ended; undefined while it runs. */
+  readonly whyEnded: () => Error | undefined
+}
+
+/** `sought`: the member has not caught up, and is a new seed that its cluster may not have found yet. */
+type Answer = 'yes' | 'no' | 'sought'
+
+const REQUEST = 'hearsay:caught-up'
+/** A member that does not wait for the values has them after this time, by its routine comparisons. */
+const ROUTINE_MS = 5000
+const ROUND_MS = 250
+/** So many members are asked in a round. The first rounds follow each other without a pause. */
+const ROUND_SIZE = 3
+const HURRIED_ROUNDS = 6
+const NAMED_MAX = 3
+
+export class Vouching {
+  readonly #parts: VouchingParts
+  #hasCaughtUp = false
+  #searches = 0
+  #searchedMs = Number.NEGATIVE_INFINITY
+
+  constructor(parts: VouchingParts) {
+    this.#parts = parts
+    parts.onRequest(REQUEST, (): Answer => {
+      if (this.#vouches()) return 'yes'
+      return parts.mayBeSought() ? 'sought' : 'no'
+    })
+  }
+
+  /** Resolves when this node holds all that a vouching member, or every member, holds. */
+  async catchUp(search: Search): Promise<void> {
+    if (this.#vouches()) return
+    this.#searches++
+    try {
+      if (await search.run()) this.#hasCaughtUp = true
+    } finally {
+      this.#searches--
+      this.#searchedMs = this.#parts.clock.now()
+    }
+  }
+
+  #vouches(): boolean {
+    const { clock, isFetching, joinedMs } = this.#parts
+    const isOld = clock.now() >= Math.max(joinedMs(), this.#searchedMs) + ROUTINE_MS
+    this.#hasCaughtUp ||= isOld && this.#searches === 0 && !isFetching()
+    return this.#hasCaughtUp
+  }
+}
+
+interface Peer {
+  answer?: Answer
+  /** A question to it is open, or the comparison that follows its yes. */
+  step?: 'asked' | 'compared' | undefined
+  /** The last round in which it was asked. */
+  round: number
+}
+
+/** The search of one call. */
+export class Search {
+  readonly #parts: VouchingParts
+  readonly #terms: SearchTerms
+  /** Also has the members that have gone since the search began. */
+  readonly #peerByName = new Map<string, Peer>()
+  readonly #ended = new AbortController()
+  readonly #progress: Condition
+  readonly #random: Random
+  #rounds = 0
+  /** The next round begins as soon as all answers of this one have arrived. */
+  #isHurried = false
+  #isVouchedFor = false
+  #withAll: 'begun' | 'done' | undefined
+
+  constructor(parts: VouchingParts, terms: SearchTerms) {
+    this.#parts = parts
+    this.#terms = terms
+    this.#random = new Random(parts.clock.seed())
+    this.#progress = new Condition(parts.clock, () => this.#isOver || this.#mayHurry)
+    this.#living()
+  }
+
+  /** Resolves with whether this node can vouch for others. It cannot while a cluster may still find a seed. */
+  async run(): Promise<boolean> {
+    const { clock } = this.#parts
+    const { left, whyEnded } = this.#terms
+    try {
+      while (!this.#isOver) {
+        const { signal, timeoutMs = 0 } = left()
+        const why = whyEnded()
+        if (why !== undefined) throw why
+        if (timeoutMs === 0)
+          throw new HearsayError('HEARSAY_TIMEOUT', 'no member could vouch for them')
+        this.#nextRound()
+        const progress = this.#progress.until(clock.now() + Math.min(ROUND_MS, timeoutMs))
+        if (progress !== undefined) await waitAtMost(clock, { signal }, progress)
+        signal?.throwIfAborted()
+      }
+      return this.#isVouchedFor || !this.#isSought()
+    } finally {
+      this.#ended.abort(ENDED)
+    }
+  }
+
+  /** Names the members that have kept this node waiting, for an error; empty if none is known. */
+  get silentText(): string {
+    const views = [...this.#peerByName].flatMap(([name, { step }]) => {
+      const view = this.#parts.memberView(name)
+      const isSilent = step !== undefined || view?.status === 'suspect' || view?.status === 'dead'
+      return view !== undefined && isSilent ? [`${name} at ${view.address}`] : []
+    })
+    if (views.length === 0) return ''
+    const more = views.length > NAMED_MAX ? ` and ${views.length - NAMED_MAX} more` : ''
+    return `; this node waited for ${views.slice(0, NAMED_MAX).join(', ')}${more}: check whether that process is paused, overloaded or cut off`
+  }
+
+  get #isOver(): boolean {
+    return this.#isVouchedFor || this.#withAll === 'done'
+  }
+
+  get #mayHurry(): boolean {
+    return this.#isHurried && [...this.#peerByName.values()].every(({ step }) => step === undefined)
+  }
+
+  /** Whether the values may have gone with a member. One that has crashed or left unasked does not return. */
+  #isMissed(name: string, { answer }: Peer): boolean {
+    const view = this.#parts.memberView(name)
+    if (view?.status === 'alive' || view?.status === 'suspect') return false
+    return answer === undefined ? view?.status === 'dead' && !view.hasCrashed : answer === 'yes'
+  }
+
+  #isSought(): boolean {
+    return this.#parts.mayBeSought() || this.#living().some(([, one]) => one.answer === 'sought')
+  }
+
+  #living(): [string, Peer][] {
+    return this.#terms.peers().map((name) => {
+      const peer = this.#peerByName.get(name) ?? { round: 0 }
+      this.#peerByName.set(name, peer)
+      return [name, peer]
+    })
+  }
+
+  #nextRound(): void {
+    const living = this.#living()
+    const compared = living.filter(([, { step }]) => step === 'compared').length
+    const idle = living.filter(([, { step }]) => step === undefined)
+    this.#random.shuffle(idle)
+    idle.sort(([, one], [, other]) => one.round - other.round)
+    const isWidening = this.#rounds < HURRIED_ROUNDS && idle[0]?.[1].round === 0
+    const mayWait = this.#parts.clock.now() < this.#terms.patientUntilMs && this.#isSought()
+    if (!isWidening && !mayWait && compared === 0) void this.#compareWithAll()
+    // An answer of `sought` holds the search up, so it must not grow old.
+    const seeds = isWidening ? [] : idle.filter(([, { answer }]) => answer === 'sought')
+    const next = idle.slice(0, Math.max(0, ROUND_SIZE - compared))
+    this.#isHurried = isWidening && next.length > 0
+    this.#rounds++
+    for (const [name, peer] of new Set([...next, ...seeds])) void this.#visit(name, peer)
+  }
+
+  async #visit(name: string, peer: Peer): Promise<void> {
+    peer.round = this.#rounds
+    peer.step = 'asked'
+    const answer = await this.#ask(name)
+    // The step of a member without an answer stays for the error.
+    if (this.#ended.signal.aborted) return
+    if (answer !== undefined) peer.answer = answer
+    if (answer === 'yes') {
+      peer.step = 'compared'
+      if (!(await this.#catchUp(name))) return
+      // A new process under the same name may have answered the comparison.
+      const again = (await this.#ask(name)) ?? 'yes'
+      this.#isVouchedFor ||= again === 'yes'
+    }
+    peer.step = undefined
+    this.#progress.check()
+  }
+
+  async #ask(name: string): Promise<Answer | undefined> {
+    try {
+      const { text } = await this.#parts.request(name, REQUEST, '', this.#waiting())
+      return text === 'yes' || text === 'sought' ? text : 'no'
+    } catch (error) {
+      // Earlier releases cannot say, and count as they do among themselves.
+      return reasonOf(error) === 'no-listener' || reasonOf(error) === 'release' ? 'yes' : undefined
+    }
+  }
+
+  async #compareWithAll(): Promise<void> {
+    if (this.#withAll !== undefined) return
+    this.#withAll = 'begun'
+    const isAlike = await this.#catchUp(undefined)
+    const isComplete = ![...this.#peerByName].some(([name, peer]) => this.#isMissed(name, peer))
+    this.#withAll = isAlike && isComplete && this.#living().length > 0 ? 'done' : undefined
+    this.#progress.check()
+  }
+
+  /** `run` reports the end of the node. */
+  #catchUp(from: string | undefined): Promise<boolean> {
+    return this.#parts.catchUp(from, this.#waiting()).catch(() => false)
+  }
+
+  #waiting(): Waiting {
+    return { timeoutMs: this.#terms.left().timeoutMs, signal: this.#ended.signal }
+  }
+}
