@@ -45,7 +45,10 @@ export const programs = {
     oracles: { does: 'the rounds engine against independently computed values' },
     platforms: { does: 'the networks of docs/platforms.md, in namespaces; needs root' },
     prove: { does: 'replicated state in random message orders, against a simple model' },
-    releases: { does: 'the programs of earlier releases against this one', needsPages: true },
+    releases: {
+      does: 'the programs and tests of earlier releases against this one',
+      needsPages: true,
+    },
     storm: { does: 'the core under random faults, with every invariant checked' },
   },
 }

@@ -1,0 +1,91 @@
+// Finds the tests of an unpacked release that use only entry points, and points their imports at today's
+// package. The folder has no source, so a test cannot pass by running code of its own release.
+
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { posix } from 'node:path'
+
+const { dirname, join, relative } = posix
+
+export interface TestFile {
+  readonly path: string
+  /** Equal in two releases if the test and all its helpers are. */
+  readonly hash: string
+}
+
+/** Tests of the repository and its tools, and those that `programs.ts` and `npm run interop` cover. */
+const OTHER_SUBJECTS =
+  /^test\/(bench|ci|deploy|docs|examples|interop|package|sim\/mutants|tidy|verify|web)\b/
+/** Some tests import public types from the file that declares them. */
+const PUBLIC_TYPES = /^src\/host\/(index|api\/[\w-]+)\.ts$/
+/** This helper starts nodes from internal parts. Many tests take only its loggers. */
+const LOGGERS = { path: 'test/host/fake-node.ts', names: /^\{( (loggerInto|loggerOf),?)+ \}$/ }
+/** Such a test depends on more than its imports, so it runs for each release. */
+const READS_FILES = /'node:(fs|child_process|module)\b/
+const IMPORT = /^(?:import|export) ([^'=]*?) from '(\.[^']+)'|\bimport\('(\.[^']+)'\)/gm
+
+/** Writes a file for each entry point in place of its source, and returns the tests that need no other. */
+export function linkTests(folder: string): readonly TestFile[] {
+  const read = (path: string) => readFileSync(join(folder, path), 'utf8')
+  const write = (path: string, text: string) => {
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    writeFileSync(join(folder, path), text)
+  }
+  const entries = entryPointsOf(read('package.json'))
+  for (const [source, built] of entries) write(source, `export * from '${pathTo(built, source)}'\n`)
+  if (existsSync(join(folder, LOGGERS.path))) write(LOGGERS.path, loggersOf(read(LOGGERS.path)))
+
+  /** Adds a file and its helpers to `texts`; false if one of them imports an internal part. */
+  const collect = (path: string, texts: Map<string, string>): boolean => {
+    if (texts.has(path)) return true
+    texts.set(path, read(path))
+    return importsOf(path, read(path)).every(({ target, names }) => {
+      if (entries.has(target)) return true
+      if (PUBLIC_TYPES.test(target) && names.startsWith('type ')) {
+        write(target, `export type * from '${pathTo('dist/index.js', target)}'\n`)
+        return true
+      }
+      if (target.startsWith('src/')) return false
+      // Some tests contain the text of a program, with imports of its own.
+      if (!existsSync(join(folder, target))) return true
+      return (target !== LOGGERS.path || LOGGERS.names.test(names)) && collect(target, texts)
+    })
+  }
+  return testsIn(folder).flatMap((path) => {
+    const texts = new Map<string, string>()
+    if (!collect(path, texts)) return []
+    const all = JSON.stringify([...texts])
+    const hash = createHash('sha256').update(READS_FILES.test(all) ? folder + path : all)
+    return { path, hash: hash.digest('hex') }
+  })
+}
+
+function testsIn(folder: string): readonly string[] {
+  return readdirSync(join(folder, 'test'), { recursive: true, encoding: 'utf8' })
+    .map((name) => join('test', name))
+    .filter((path) => path.endsWith('.test.ts') && !OTHER_SUBJECTS.test(path))
+    .sort()
+}
+
+/** The built file of each entry point, by the path of its source. */
+function entryPointsOf(manifest: string): ReadonlyMap<string, string> {
+  const targets = Object.values<{ default?: string }>(JSON.parse(manifest).exports)
+  const built = targets.flatMap((target) => target.default?.slice('./'.length) ?? [])
+  return new Map(built.map((path) => [path.replace(/^dist(.*)\.js$/, 'src$1.ts'), path]))
+}
+
+function importsOf(path: string, text: string) {
+  return [...text.matchAll(IMPORT)].map(([, names = '', fixed, dynamic = '']) => ({
+    target: join(dirname(path), fixed ?? dynamic),
+    names,
+  }))
+}
+
+function loggersOf(helper: string): string {
+  const functions = helper.match(/^export function logger.*?^\}$/gms) ?? []
+  return ["import type { Logger } from '../../src/index.ts'", ...functions].join('\n')
+}
+
+function pathTo(target: string, importer: string): string {
+  return relative(dirname(importer), target)
+}

@@ -1,0 +1,33 @@
+// Unpacks an earlier release from the history of this repository, with today's package in place of its own.
+
+import { execFileSync } from 'node:child_process'
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+
+export interface Release {
+  readonly version: string
+  readonly commit: string
+}
+
+export const VITEST = resolve('node_modules/vitest/vitest.mjs')
+
+/** The releases whose commit the changelog names, the newest first. */
+export function readReleases(): readonly Release[] {
+  const headings = readFileSync('CHANGELOG.md', 'utf8').matchAll(/^## (\S+) \(commit (\w+)\)$/gm)
+  return [...headings].map(([, version = '', commit = '']) => ({ version, commit }))
+}
+
+/** Returns a new folder below `parent` with the files of the release but its source, and with today's `dist`. */
+export function unpack({ commit }: Release, parent: string): string {
+  const folder = resolve(parent, commit)
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  const archive = join(folder, 'release.tar')
+  execFileSync('git', ['archive', '-o', archive, commit, '--', ':!src'])
+  execFileSync('tar', ['-xf', archive], { cwd: folder })
+  cpSync('dist', join(folder, 'dist'), { recursive: true })
+  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'))
+  const manifest = JSON.parse(readFileSync('package.json', 'utf8'))
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }))
+  return folder
+}
