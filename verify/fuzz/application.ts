@@ -15,6 +15,7 @@ export type Act = (peer: string) => readonly Promise<unknown>[]
 
 const LARGE = 'x'.repeat(20_000)
 const CHANGE = { key: 'client', how: 'add', hits: 1, windowMs: 1000 }
+const RUN = { key: 'job', run: 'run', holder: 'gone', address: 'departed', ttlMs: 1000 }
 
 /** Requests that only earlier releases, large clusters or rare races cause. */
 const RARE_REQUESTS = {
@@ -25,6 +26,8 @@ const RARE_REQUESTS = {
   'hearsay:once-wait': { key: 'hearsay:lock lock' },
   'hearsay:once-turn': { key: 'hearsay:lock lock', isForAll: true },
   'hearsay:once-run': 'run',
+  'hearsay:once-trustee': { put: [RUN], free: [RUN] },
+  'hearsay:leaving': '',
   'hearsay:remove': 'gone',
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',

@@ -237,6 +237,9 @@ const EFFECTS_BELOW = [
   [9, 'workers that only dial out may still be chosen as relays and voters'],
   [9, 'those members announce no handlers, and run requests after their deadline'],
   [9, 'a job that threw may count as finished, and only a quorum keeps the key of a silent holder'],
+  [10, 'those members keep no key for a job or lock that outlasts leave()'],
+  [10, 'those members vouch for newcomers before they have caught up themselves'],
+  [10, 'those members report no held locks, and keep no notes of scheduled runs'],
 ] as const
 
 /** What members of different releases cannot share yet. */

@@ -7,7 +7,9 @@ import { META_BYTES_MAX } from '../wire/limits.ts'
 import { decodeTags, encodeTags } from '../wire/tags.ts'
 /** The reserved tag by which a member announces hearsay's protocol version. */
 export const HEARSAY_TAG = 'hs'
-export const HEARSAY_VERSION = '9'
+export const HEARSAY_VERSION = '10'
+/** Tags that leave no room for a second digit announce this version. No message depends on the difference. */
+const SHORT_VERSION = '9'
 /** Follows the version of a leaf. Earlier releases read only the digits. */
 const LEAF_MARK = 'L'
 /** Letters behind the version in the tag `hs`. They say what this run of the process has done with topics. */
@@ -93,7 +95,7 @@ export function metaOfTags(
   isLeaf = false,
   marks = '',
 ): Uint8Array | undefined {
-  const announced = HEARSAY_VERSION + (isLeaf ? LEAF_MARK : '') + marks
+  const announced = versionFor(tags) + (isLeaf ? LEAF_MARK : '') + marks
   const meta = encodeTags(new Map([...tags, [HEARSAY_TAG, announced]]))
   const isTight = meta === undefined || meta.length > MARKED_BYTES_MAX
   if (isTight && STAMP.test(marks)) return metaOfTags(tags, isLeaf, marks.replace(STAMP, ''))
@@ -101,9 +103,15 @@ export function metaOfTags(
   return meta === undefined && isLeaf ? metaOfTags(tags) : meta
 }
 
+function versionFor(tags: ReadonlyMap<string, string>): string {
+  const longest = HEARSAY_VERSION + LEAF_MARK + MARKS.join('')
+  const sizeBytes = encodeTags(new Map([...tags, [HEARSAY_TAG, longest]]))?.length
+  return sizeBytes !== undefined && sizeBytes <= MARKED_BYTES_MAX ? HEARSAY_VERSION : SHORT_VERSION
+}
+
 /** About how many bytes of meta tags take, the announcement included. */
 export function sizeOfTags(tags: ReadonlyMap<string, string>): number {
-  let sizeBytes = 2 + HEARSAY_TAG.length + HEARSAY_VERSION.length + 2
+  let sizeBytes = 2 + HEARSAY_TAG.length + SHORT_VERSION.length + 2
   for (const [name, value] of tags) sizeBytes += utf8Length(name) + utf8Length(value) + 2
   return sizeBytes
 }
