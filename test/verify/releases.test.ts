@@ -27,6 +27,7 @@ test('a test is taken if it and its helpers import only entry points and public 
     'test/host/types.test.ts': "import type { Node } from '../../src/host/api/node-api.ts'\n",
     'test/host/values.test.ts': "import { startNode } from '../../src/host/index.ts'\n",
     'test/host/internal.test.ts': PUBLIC + INTERNAL,
+    'test/host/mock.test.ts': `${PUBLIC}vi.mock('../../src/host/links/links.ts')\n`,
     'test/host/rig.ts': INTERNAL,
     'test/host/by-helper.test.ts': "import { rig } from './rig.ts'\n",
   })

@@ -14,15 +14,15 @@ export interface TestFile {
 }
 
 /** Tests of the repository and its tools, and those that `programs.ts` and `npm run interop` cover. */
-const OTHER_SUBJECTS =
-  /^test\/(bench|ci|deploy|docs|examples|interop|package|sim\/mutants|tidy|verify|web)\b/
+const OTHER_SUBJECTS = /^test\/(bench|ci|deploy|docs|examples|interop|package|tidy|verify|web)\b/
 /** Some tests import public types from the file that declares them. */
 const PUBLIC_TYPES = /^src\/host\/(index|api\/[\w-]+)\.ts$/
 /** This helper starts nodes from internal parts. Many tests take only its loggers. */
 const LOGGERS = { path: 'test/host/fake-node.ts', names: /^\{( (loggerInto|loggerOf),?)+ \}$/ }
 /** Such a test depends on more than its imports, so it runs for each release. */
 const READS_FILES = /'node:(fs|child_process|module)\b/
-const IMPORT = /^(?:import|export) ([^'=]*?) from '(\.[^']+)'|\bimport\('(\.[^']+)'\)/gm
+/** An import, or any other path into the source, such as that of a mocked module. */
+const IMPORT = /^(?:import|export) ([^'=]*?) from '(\.[^']+)'|'((?:\.\.\/)+src\/[^']*)'/gm
 
 /** Writes a file for each entry point in place of its source, and returns the tests that need no other. */
 export function linkTests(folder: string): readonly TestFile[] {
@@ -45,7 +45,7 @@ export function linkTests(folder: string): readonly TestFile[] {
         write(target, `export type * from '${pathTo('dist/index.js', target)}'\n`)
         return true
       }
-      if (target.startsWith('src/')) return false
+      if (!target.startsWith('test/')) return false
       // Some tests contain the text of a program, with imports of its own.
       if (!existsSync(join(folder, target))) return true
       return (target !== LOGGERS.path || LOGGERS.names.test(names)) && collect(target, texts)
@@ -75,8 +75,8 @@ function entryPointsOf(manifest: string): ReadonlyMap<string, string> {
 }
 
 function importsOf(path: string, text: string) {
-  return [...text.matchAll(IMPORT)].map(([, names = '', fixed, dynamic = '']) => ({
-    target: join(dirname(path), fixed ?? dynamic),
+  return [...text.matchAll(IMPORT)].map(([, names = '', imported, named = '']) => ({
+    target: join(dirname(path), imported ?? named),
     names,
   }))
 }
