@@ -176,13 +176,10 @@ export interface SharedValues {
    * const flags = node.state.map<boolean>('flags')
    * await flags.set('sale', true)
    */
-  readonly map: {
-    <In, T = In>(
-      name: string,
-      options: MapOptions<In, T> & { readonly schema: StandardSchema<In, T> },
-    ): SharedMap<In, T>
-    <T = unknown>(name: string, options?: MapOptions<T>): SharedMap<T>
-  }
+  readonly map: <In = unknown, T = In>(
+    name: string,
+    options?: MapOptions<In, T>,
+  ) => SharedMap<In, T>
   /**
    * Keys with values; values written at the same time stay side by side until the next write.
    * @example
