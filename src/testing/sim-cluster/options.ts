@@ -8,6 +8,8 @@ import {
   makeConfig,
   type Tunables,
 } from '../../core/index.ts'
+import { parseNetwork } from '../../host/base/ip-text.ts'
+import { readKeyText } from '../../host/base/key-text.ts'
 import {
   isObject,
   type Logger,
@@ -25,13 +27,23 @@ export interface SimNodeOptions
   extends Partial<Tunables>,
     Pick<
       NodeOptions,
-      'application' | 'label' | 'leaveTimeoutMs' | 'logger' | 'meta' | 'profile' | 'tags'
+      | 'aloneAfterMs'
+      | 'application'
+      | 'label'
+      | 'leaveTimeoutMs'
+      | 'logger'
+      | 'meta'
+      | 'profile'
+      | 'signal'
+      | 'tags'
     > {
   /**
-   * Encryption keys as 16, 24 or 32 bytes, the first encrypts. The virtual cipher hides nothing.
+   * Encryption keys as base64 text or 16, 24 or 32 bytes, the first encrypts. The virtual cipher hides nothing.
    * Default: no encryption.
    */
-  readonly keyring?: readonly Uint8Array[] | undefined
+  readonly keyring?: readonly (string | Uint8Array)[] | undefined
+  /** Networks (CIDR) to accept. Virtual machines have addresses from 10.0.0.1 on. Default: all. */
+  readonly allow?: readonly string[] | undefined
   /** The name of its machine. Nodes on one machine share an IP address, and `crash` ends them together. Default: a machine of its own. */
   readonly host?: string | undefined
   /** Smaller tables and queues for messages, to test overload with little data. Default: those of production. */
@@ -148,15 +160,57 @@ function namesOf(nodes: SimClusterOptions['nodes']): readonly string[] {
 
 /** The configuration of one node's core. Throws `HEARSAY_CONFIG` with all problems. */
 export function configOf(name: string, advertise: Address, options: SimNodeOptions) {
-  const { logger, leaveTimeoutMs: _leaveTimeoutMs, host, limits, tags, ...core } = options
+  const { logger, leaveTimeoutMs, aloneAfterMs, signal, host, limits, ...others } = options
+  const { tags, keyring, allow, ...core } = others
   const wrongTags = Object.entries(tags ?? {}).flatMap(([key, text]) => tagProblem(key, text) ?? [])
   const problems = [...wrongTags, ...limitProblems(limits), ...[loggerProblem(logger) ?? []].flat()]
   if (host !== undefined && typeof host !== 'string') {
     problems.push(`host: a string expected, got ${show(host)}`)
   }
+  if (aloneAfterMs !== undefined && !(aloneAfterMs >= 0)) {
+    problems.push(`aloneAfterMs: a number from 0 expected, got ${show(aloneAfterMs)}`)
+  }
+  if (signal !== undefined && typeof signal?.addEventListener !== 'function') {
+    problems.push(`signal: an AbortSignal expected, got ${show(signal)}`)
+  }
+  for (const [option, reason] of Object.entries(NOT_VIRTUAL)) {
+    if (Reflect.get(core, option) !== undefined) problems.push(`${option}: ${reason}; leave it out`)
+  }
+  const given = Object.entries(core).filter(([, value]) => value !== undefined)
+  const own: CoreOptions = {
+    ...Object.fromEntries(given),
+    keyring: keyring && keysOf(keyring, problems),
+    allow: allow && networksOf(allow, problems),
+    name,
+    advertise,
+  }
   if (problems.length > 0) throw wrongOptions(problems)
-  const own: CoreOptions = { ...core, name, advertise }
   return makeConfig(tags === undefined ? own : { ...own, tags: new Map(Object.entries(tags)) })
+}
+
+/** The options of `createNode` that need a socket or a disk. */
+const NOT_VIRTUAL = {
+  bind: 'a virtual node has no socket',
+  join: 'virtual nodes join each other by themselves',
+  state: 'a virtual node has no disk',
+}
+
+function keysOf(keyring: readonly (string | Uint8Array)[], problems: string[]): Uint8Array[] {
+  if (!Array.isArray(keyring)) problems.push('keyring: a list of keys expected')
+  return [keyring].flat().flatMap((key, at) => {
+    if (typeof key !== 'string') return [key]
+    const reading = readKeyText(key)
+    if (!reading.ok) problems.push(`keyring[${at}]: ${reading.problem}`)
+    return reading.ok ? [reading.key] : []
+  })
+}
+
+function networksOf(allow: readonly string[], problems: string[]) {
+  return [allow].flat().flatMap((block) => {
+    const network = typeof block === 'string' ? parseNetwork(block) : undefined
+    if (network === undefined) problems.push(`allow: CIDR blocks expected, got ${show(block)}`)
+    return network ?? []
+  })
 }
 
 function wrongOptions(problems: readonly string[]): HearsayError {

@@ -6,7 +6,8 @@ import { SimCluster } from './sim-cluster.ts'
 const FORMED_WITHIN_MS = 120_000
 
 /**
- * Starts nodes that join each other, and resolves when all know each other. Rejects with `HEARSAY_CONFIG`, which lists
+ * Starts nodes that join each other, and resolves when all know each other. Their `ready()` and
+ * `state.ready()` then need no `complete`. Rejects with `HEARSAY_CONFIG`, which lists
  * every wrong option.
  * @example
  * import { simCluster } from 'hearsay/testing'

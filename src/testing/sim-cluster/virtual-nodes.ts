@@ -8,6 +8,7 @@ import {
   type Millis,
   Random,
 } from '../../core/index.ts'
+import { readKeyText } from '../../host/base/key-text.ts'
 import {
   isObject,
   loggerOf,
@@ -22,6 +23,7 @@ import { Machines } from './machines.ts'
 import { configOf, errorsOnly, type SimNodeOptions, type SimPlan } from './options.ts'
 import { LIVES_ON, VirtualProcess } from './virtual-process.ts'
 import type { VirtualTime } from './virtual-time.ts'
+import { WaitingCalls } from './waiting-calls.ts'
 
 /** The latest run of a node. */
 export interface NodeEntry {
@@ -50,9 +52,11 @@ export class VirtualNodes {
   readonly #parts: VirtualNodesParts
   readonly #entries = new Map<string, NodeEntry>()
   readonly #machines = new Machines()
+  readonly #calls: WaitingCalls
 
   constructor(parts: VirtualNodesParts) {
     this.#parts = parts
+    this.#calls = new WaitingCalls(parts.time)
   }
 
   start(name: string, options: SimNodeOptions | undefined, isMoved: boolean): Node {
@@ -67,6 +71,7 @@ export class VirtualNodes {
     const stays = before !== undefined && !isMoved && before.options.host === own.host
     const address = stays ? before.address : this.#machines.nextAddress(own.host)
     const config = configOf(name, address, own)
+    own.signal?.throwIfAborted()
     const seed = this.#parts.random.bits()
     const process = new VirtualProcess({ network: this.#parts.network, address, seed })
     const core = new Core(config, { random: new Random(seed), ...sealingBy(seed) })
@@ -77,6 +82,9 @@ export class VirtualNodes {
       config,
       machine: core,
       limits: own.limits,
+      aloneAfterMs: own.aloneAfterMs,
+      signal: own.signal,
+      readKey: readKeyText,
       clock: process.clock,
       transport: process.transport,
       remains:
@@ -93,6 +101,7 @@ export class VirtualNodes {
       frozenUntilMs: 0,
     }
     this.#entries.set(name, entry)
+    this.#calls.watch(node, before === undefined && this.#parts.plan.names.includes(name))
     this.#parts.clusterLog.follow(node)
     void node.closed.then((error) => this.#ended(entry, error))
     return node

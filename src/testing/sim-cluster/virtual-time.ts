@@ -13,11 +13,18 @@ const MS_MAX = 365 * 24 * 3_600_000
 
 export class VirtualTime {
   readonly agenda = new Agenda()
+  /** Called when a call of the test begins or ceases to let time pass. */
+  onChange = () => {}
   #isRunning = false
   #failure: Error | undefined
 
   get nowMs(): Millis {
     return this.agenda.nowMs
+  }
+
+  /** Whether a call of the test is letting time pass. */
+  get isRunning(): boolean {
+    return this.#isRunning
   }
 
   /** Lets `ms` pass. */
@@ -70,10 +77,12 @@ export class VirtualTime {
       )
     }
     this.#isRunning = true
+    this.onChange()
     try {
       return await action()
     } finally {
       this.#isRunning = false
+      this.onChange()
     }
   }
 }
