@@ -25,6 +25,7 @@ const RARE_REQUESTS = {
   'hearsay:await-table': 'hearsay:once-rows',
   'hearsay:once-wait': { key: 'hearsay:lock lock' },
   'hearsay:once-turn': { key: 'hearsay:lock lock', isForAll: true },
+  'hearsay:once-voters': '',
   'hearsay:once-run': 'run',
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
   'hearsay:leaving': '',
