@@ -153,7 +153,8 @@ export class Channels {
     roomBytes = 0,
   ): Parcel {
     this.#warnings.unknownOptions('send or publish', options)
-    const payload = format?.encode(message) ?? payloadView(message as Payload)
+    const way = this.#kind === KIND.topic ? 'encodeReadable' : 'encode'
+    const payload = format?.encode(message, way) ?? payloadView(message as Payload)
     const headers = encodeHeaders(options.headers)
     const parcel = encodeEnvelope(
       { kind: this.#kind, name, payload },

@@ -74,7 +74,7 @@ function survivesJson(value: unknown): boolean {
 const isPromise = (result: unknown): result is Promise<SchemaResult> => isThenable(result)
 
 /** Some libraries make schemas that are functions. */
-function isSchema(value: unknown): boolean {
+export function isSchema(value: unknown): boolean {
   return typeof (value as Partial<StandardSchema> | null)?.['~standard']?.validate === 'function'
 }
 
