@@ -1,5 +1,6 @@
 // Makes the name of a node that has none from the name of its host, in the characters that a name
-// may have. Two hosts get two names, and a host gets the same one at each start.
+// may have. Two hosts get two names, and a host gets the same one at each start, unless it
+// is a nameless worker.
 
 import type { Address } from '../core/index.ts'
 import { ipKind } from './address-text.ts'
@@ -15,11 +16,18 @@ const LOST = /(?!\p{ASCII})[^\p{P}\p{Z}]/u
 
 /**
  * Returns the host's name, followed by the port unless that is the default. For a machine without a
- * name of its own it adds the advertised address, unless only this machine can dial that.
+ * name of its own it adds the advertised address, unless only this machine can dial that. Workers
+ * behind NAT may share that address too, so such a worker also gets random letters.
  */
-export function defaultName(host: string, port: number, advertise?: Address): string {
+export function defaultName(
+  host: string,
+  port: number,
+  advertise?: Address,
+  isWorker = false,
+): string {
   const isShared = advertise !== undefined && ipKind(advertise.ip) !== 'loopback'
   const address = isShared && NAMELESS.test(host) ? [advertise.host.replaceAll(':', '-')] : []
+  if (isWorker && address.length > 0) address.push(nodeCrypto().randomBytes(4).toString('hex'))
   // Linux reports this if no name was ever set.
   const part = host === '(none)' ? 'node' : hostPart(host)
   return [part, ...address, ...(port === DEFAULT_PORT ? [] : [port])].join('-')

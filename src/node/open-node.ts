@@ -170,7 +170,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
 const familyOf = ({ isIpv4 }: Address) => (isIpv4 ? 'ipv4' : 'ipv6')
 
 function configFor({ plan, self }: Opening, advertise: Address, boundPort: number): Config {
-  const name = plan.name ?? defaultName(hostname(), boundPort, advertise)
+  const name = plan.name ?? defaultName(hostname(), boundPort, advertise, plan.core.outboundOnly)
   self.name = name
   const core: CoreOptions = { ...plan.core, name, advertise }
   return makeConfig(core)

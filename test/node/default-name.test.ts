@@ -62,3 +62,10 @@ test('the name of a node on loopback has no address', () => {
   expect(defaultName('db-1', 7946, here)).toBe('db-1')
   expect(defaultName('(none)', 7946)).toBe('node')
 })
+
+test('nameless workers with one inner address differ, and other workers keep their names', () => {
+  const worker = (host: string) => defaultName(host, 7946, here, true)
+  expect(worker('localhost')).toMatch(/^localhost-10\.0\.0\.5-[0-9a-f]{8}$/)
+  expect(worker('localhost')).not.toBe(worker('localhost'))
+  expect(worker('db-1')).toBe('db-1')
+})
