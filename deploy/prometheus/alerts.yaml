@@ -6,7 +6,7 @@ groups:
         expr: max by (job) (increase(hearsay_failures_total[10m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "A member has gone without leaving: `hearsay why NAME` says why."
+          summary: "A member has gone without leaving: `hearsay why NAME` says why. If it will not return, run `hearsay remove NAME` once, at any member."
       - alert: HearsaySplit
         expr: hearsay_members_alive < on (job) group_left count by (job) (hearsay_members_alive)
         for: 10m

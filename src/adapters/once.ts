@@ -59,7 +59,7 @@ export function runCoordinator(
 /**
  * For croner, cron, node-cron and other schedulers: returns a function that runs the job on one member for each planned
  * time. All members need the same name for it. A scheduler whose plan is unknown, such as `setInterval`, must start it
- * within the same second on all members.
+ * within the same second on all members. From this call on, the process also repeats or reports runs that were cut off elsewhere.
  * @example
  * import { Cron } from 'croner'
  * import { runOnce } from 'hearsay/once'

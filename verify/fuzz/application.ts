@@ -4,6 +4,7 @@ import type { Node } from 'hearsay'
 import { graphqlPubSub } from 'hearsay/graphql'
 import { expressStore } from 'hearsay/limits'
 import { mqEmitter } from 'hearsay/mqemitter'
+import { runOnce } from 'hearsay/once'
 import { socketIoAdapter } from 'hearsay/socketio'
 import type { SimCluster } from 'hearsay/testing'
 import { Revalidations } from '../../src/adapters/next/revalidations.ts'
@@ -30,6 +31,8 @@ const RARE_REQUESTS = {
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
   'hearsay:leaving': '',
   'hearsay:remove': 'gone',
+  'hearsay:schedule-runs': '',
+  'hearsay:caught-up': '',
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
   'hearsay limits': CHANGE,
@@ -71,7 +74,9 @@ function jobs(node: Node, work: () => Promise<string>): Act {
   const store = expressStore(node, 'limit')
   store.init({ windowMs: 60_000 })
   node.singleton('singleton', ignore)
+  const scheduled = runOnce(node, 'scheduled', (_: object) => work(), { onSkip: ignore })
   return (peer) => [
+    scheduled({ date: new Date(0), triggeredAt: new Date(0) }),
     node.once(`job ${peer}`, work, { wait: true }),
     node.lock('lock', work, { timeoutMs: 5000 }),
     store.increment(peer),

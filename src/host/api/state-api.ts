@@ -180,7 +180,7 @@ export interface NodeState extends SharedValues {
     options?: Waiting,
   ) => Promise<KeyComparison>
   /**
-   * Resolves once this node has joined and has the values of a few other members. A node without `join` is ready at
+   * Resolves once this node has joined and has the values of a few others, one of which has caught up itself. A node without `join` is ready at
    * once; a first node whose seeds do not resolve or answer needs `aloneAfterMs`. Wait for it after the start, before the
    * first read. With `required` it rejects when the time is over. Without, it logs a warning, and `settled` is false.
    * @example
