@@ -66,30 +66,22 @@ export function runCoordinator(
  *
  * new Cron('0 3 * * *', runOnce(node, 'report', makeReport))
  */
-export function runOnce(
+export function runOnce<This, Args extends unknown[], WithSignal extends boolean = false>(
   node: Node,
   name: string,
-  job: (run: ScheduledRun) => unknown,
-  options: ScheduleOptions & { readonly withSignal: true },
-): (...fromScheduler: unknown[]) => Promise<void>
-export function runOnce<This, Args extends unknown[]>(
-  node: Node,
-  name: string,
-  job: (this: This, ...args: Args) => unknown,
-  options?: ScheduleOptions,
-): (this: This, ...args: Args) => Promise<void>
-export function runOnce(
-  node: Node,
-  name: string,
-  job: (...args: never[]) => unknown,
-  options: ScheduleOptions = {},
-): (...args: unknown[]) => Promise<void> {
+  job: [WithSignal] extends [true]
+    ? (run: ScheduledRun) => unknown
+    : (this: This, ...args: Args) => unknown,
+  options: ScheduleOptions & { readonly withSignal?: WithSignal | undefined } = {},
+): [WithSignal] extends [true]
+  ? (...fromScheduler: unknown[]) => Promise<void>
+  : (this: This, ...args: Args) => Promise<void> {
   const scheduled = new ScheduledJob(node, name, options)
   const call = (run: ScheduledRun, self: unknown, args: readonly unknown[]) =>
     Reflect.apply(job, self, options.withSignal ? [run] : args)
   // An argument would replace the default value of a parameter, and `length` does not count those.
   scheduled.follow((run) => call(run, undefined, job.length > 0 ? [{ date: run.date }] : []))
-  return async function (this: unknown, ...args) {
+  return async function (this: unknown, ...args: unknown[]) {
     const permitted = takePermit(node, name)
     if (permitted !== undefined) return void (await call(permitted, this, args))
     // croner and node-cron describe the job in the first argument, cron in `this`.
