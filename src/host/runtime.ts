@@ -118,13 +118,7 @@ export class Runtime {
     })
     const limits = { ...MESSAGE_LIMITS, ...parts.limits }
     this.gate = new JoinGate({ clock, logger, limits, lateText: () => this.#lateText(undefined) })
-    const onLinkLost = (name: string, isWatched: boolean) => {
-      if (isWatched) {
-        commands.tell({ kind: 'link-lost', name })
-        this.#search.connectionLost(name)
-      }
-      this.coordination.connectionLost(name)
-    }
+    const onLinkLost = (name: string, isWatched: boolean) => this.#linkLost(name, isWatched)
     this.links = new Links({ ...parts, limits, onLinkLost, user: () => this.messenger })
     this.messenger = this.#makeMessenger(limits)
     const steady = { now: () => clock.now(), wallOffset: () => this.#driver.wallOffsetMs }
@@ -177,6 +171,14 @@ export class Runtime {
       this.state,
       this.memberLog,
     ]
+  }
+
+  #linkLost(name: string, isWatched: boolean): void {
+    if (isWatched) {
+      this.commands.tell({ kind: 'link-lost', name })
+      this.#search.connectionLost(name)
+    }
+    this.coordination.connectionLost(name)
   }
 
   #makeTunnels(parts: NodeParts, logger: Logger): TunnelTransport {

@@ -122,6 +122,9 @@ export interface Reads {
 
 // ---- commands ---------------------------------------------------------------------
 
+/** So many members, enough to form a majority with us, all living ones, or a named one. */
+type SyncPeers = number | 'majority' | 'all' | { readonly name: string }
+
 /** A request of the application to the core. */
 export type Command =
   /**
@@ -193,15 +196,8 @@ export type Command =
       readonly op: SlotOp
       readonly acks?: Quorum | undefined
     }
-  /**
-   * Compares state with this many other members (`majority`: enough to form one with us), with all living
-   * ones or with a named one, until we hold all that they held. Outcome `synced`, with fewer than needed after a timeout.
-   */
-  | {
-      readonly kind: 'state-sync'
-      readonly peers: number | 'majority' | 'all' | { readonly name: string }
-      readonly timeoutMs: Millis
-    }
+  /** Compares state with other members until we hold all that they held. Outcome `synced`, also after a timeout. */
+  | { readonly kind: 'state-sync'; readonly peers: SyncPeers; readonly timeoutMs: Millis }
   /** Waits until members hold all earlier writes of own or of shared keys; outcome `acknowledged`. */
   | { readonly kind: 'state-wait'; readonly keys: 'own' | 'shared'; readonly acks: Quorum }
   /** Begins to hand over the writes made so far, as `leave` does, but admits further ones. Outcome `ok`, at once. */

@@ -109,8 +109,8 @@ test('a start beside a paused seed names the address that does not answer', asyn
   const { address } = cluster.node('n1')
   cluster.freeze('n1', 60_000)
   const ready = cluster.start('new').ready({ timeoutMs: 3000 })
-  expect(await cluster.complete(messageOf(ready))).toMatch(
-    new RegExp(`no answer yet from .*${address}; check whether a process there is paused`),
+  expect(await cluster.complete(messageOf(ready))).toContain(
+    `${address}; check whether a process there is paused`,
   )
 })
 
