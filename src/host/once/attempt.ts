@@ -185,7 +185,9 @@ export class Attempt {
         this.#withdraw()
         const outcome = this.#judge(verdict, line !== undefined, isLast)
         const isDoubtful =
-          tookMs < ASK_MS && outcome?.kind === 'lost' && this.#mayRivalWithdraw(verdict, line)
+          tookMs < ASK_MS &&
+          outcome?.kind === 'lost' &&
+          this.#mayRivalWithdraw(verdict, line, retries)
         if (outcome !== undefined && !isDoubtful) return outcome
       }
       if (isLast) return { kind: 'undecided' }
@@ -196,10 +198,11 @@ export class Attempt {
   }
 
   /** Whether a call that waits in no line should ask again, since the other run may still withdraw. */
-  #mayRivalWithdraw(verdict: Verdict, line: Terms['line']): boolean {
+  #mayRivalWithdraw(verdict: Verdict, line: Terms['line'], retries: number): boolean {
     if (verdict.kind !== 'lost') return false
-    if (this.#call.isTry) return verdict.wasAhead && !hasBegun(verdict.to)
-    return line === undefined && mayBeVote(verdict.to)
+    if (!this.#call.isTry) return line === undefined && mayBeVote(verdict.to)
+    // After a join, a try that was ahead may meet a handed-over copy of one that has given up.
+    return !hasBegun(verdict.to) && (verdict.wasAhead || (retries > 0 && retries < TURN_TRIES))
   }
 
   /** The outcome of a vote that was not won; undefined if another round may change it. */
