@@ -334,6 +334,7 @@ export class HandOver<Row extends Placed> {
       const key = this.#table.merge(row)
       if (key !== undefined) this.#mover.changed(key, this.#isCommon(key))
     }
+    if (rows.length > 0 && fields.isSending === true) this.#mover.continueScan()
     return this.#status()
   }
 
@@ -345,11 +346,10 @@ export class HandOver<Row extends Placed> {
 
   /** Release 0.3 knows no leaves. To it, a leaf is another process that is leaving. */
   #status(): object {
-    const awaitsChanges = this.#isLeaving && this.#table.awaitsPlacement === true
     return {
       processId: this.#isLeaf ? `${this.#host.processId} leaf` : this.#host.processId,
       isLeaving: this.#isLeaving || this.#isLeaf,
-      isSending: awaitsChanges ? this.#mover.isScanning : this.#mover.isBusy,
+      isSending: this.#table.awaitsPlacement ? this.#mover.isScanning : this.#mover.isBusy,
       isReceiving: [...this.#isSourceByName.values()].includes(true),
     }
   }

@@ -29,6 +29,8 @@ export class Mover<Row extends Placed> {
   /** The rows of the present batch that have not changed since they were sent. */
   readonly #sent = new Map<string, Row>()
   #needsScan = false
+  /** Some of `#changed` came from the scan of another member. */
+  #continuesScan = false
   #isInScan = false
   #isBusy = false
   #isClosed = false
@@ -41,9 +43,9 @@ export class Mover<Row extends Placed> {
     return this.#isBusy
   }
 
-  /** Whether rows must still move because the placement has changed. */
+  /** Whether rows must still move because the placement has changed, here or at the member that sent them. */
   get isScanning(): boolean {
-    return this.#needsScan || this.#isInScan
+    return this.#needsScan || this.#continuesScan || this.#isInScan
   }
 
   /** Checks all rows against the present placement. */
@@ -64,6 +66,11 @@ export class Mover<Row extends Placed> {
     void this.#run()
   }
 
+  /** Counts the changed rows as part of a scan. */
+  continueScan(): void {
+    this.#continuesScan ||= this.#changed.size > 0
+  }
+
   close(): void {
     this.#isClosed = true
   }
@@ -76,8 +83,9 @@ export class Mover<Row extends Placed> {
     await nextTurn()
     while (this.#needsScan || this.#changed.size > 0) {
       const keys = this.#needsScan ? table.keys() : [...this.#changed]
-      this.#isInScan = this.#needsScan
+      this.#isInScan = this.#needsScan || this.#continuesScan
       this.#needsScan = false
+      this.#continuesScan = false
       this.#changed.clear()
       for (let at = 0; at < keys.length && !this.#isClosed; at += BATCH_ROWS) {
         await this.#move(keys.slice(at, at + BATCH_ROWS))

@@ -83,12 +83,10 @@ export class Roster {
     return this.#rendezvous.nearest(key, count)
   }
 
-  /** This node, and the members that it has known for this time. */
-  namesOlderThan(ms: Millis): readonly string[] {
-    const latestMs = this.#parts.clock.now() - ms
-    return [...this.names].filter(
-      (name) => (this.#joinedMsByName.get(name) ?? latestMs) <= latestMs,
-    )
+  /** Whether this node has known a member for less than this time. */
+  hasJoinedWithin(name: string, ms: Millis): boolean {
+    const joinedMs = this.#joinedMsByName.get(name)
+    return joinedMs !== undefined && this.#parts.clock.now() < joinedMs + ms
   }
 
   view(name: string): MemberView | undefined {

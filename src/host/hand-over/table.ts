@@ -31,7 +31,10 @@ export interface Table<Row extends Placed> {
   readonly isPolling?: () => boolean
   /** Sends rows to a member of release 0.2. Also without keys, it rejects if the member has no such table. */
   readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>
-  /** A leaving node confirms a change only after `placed`, so other members need not wait for such rows. */
+  /**
+   * Each change reaches an owner by itself, and a leaving node confirms one only after `placed`. So members
+   * wait only for rows that move with the placement: under load, some changed row is always under way.
+   */
   readonly awaitsPlacement?: boolean
 }
 

@@ -36,7 +36,7 @@ export interface AttemptParts {
   readonly host: TableHost
   readonly voter: Voter
   readonly pauses: Pauses
-  readonly settling: Pick<Settling, 'width'>
+  readonly settling: Pick<Settling, 'widthFor'>
   /** Up to `count` members, the nearest to the key first. Leaves out those that have just joined. */
   readonly owners: (key: string, count: number) => readonly string[]
   /** A random whole number below the limit. */
@@ -151,7 +151,9 @@ export class Attempt {
     for (let tries = 1; ; tries++) {
       const claim = this.#claim('running', ms, true)
       const asking = { hasWon: false, yields: line === 'arriving' }
-      const members = this.#members(this.#parts.settling.width)
+      const nearest = this.#members(NEAREST)
+      const width = this.#parts.settling.widthFor(nearest)
+      const members = width > NEAREST ? this.#members(width) : nearest
       const rivalByMember = new Map<string | undefined, Claim>()
       const round = this.#round(claim, members, asking)
       if (await confirm(round, (rival, member) => rivalByMember.set(member, rival)))
@@ -223,7 +225,9 @@ export class Attempt {
   }
 
   #vote(asking: Asking): Promise<Verdict> {
-    return vote(this.#round(this.#claim('asked', VOTE_MS), this.#members(), asking))
+    const members = this.#members()
+    const width = this.#parts.settling.widthFor(members.slice(0, NEAREST))
+    return vote({ width, ...this.#round(this.#claim('asked', VOTE_MS), members, asking) })
   }
 
   #won(claim: Claim): Outcome {
@@ -265,7 +269,6 @@ export class Attempt {
       claim,
       members,
       size: host.roster.size,
-      width: this.#parts.settling.width,
       ask: (member) => {
         this.#run.keepers.add(member)
         return voter.ask(member, claim, asking)

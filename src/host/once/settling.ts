@@ -64,9 +64,15 @@ export class Settling {
     ready({}).then(note, () => {})
   }
 
-  /** How many members must agree to a run without a quorum. */
-  get width(): number {
-    return this.isNew && (this.#size ?? 0) <= FEW ? FEW : NEAREST
+  /**
+   * How many members must agree to a run without a quorum. If its nearest voters have all just joined,
+   * other members may still ask the earlier ones.
+   */
+  widthFor(nearest: readonly string[]): number {
+    const { roster } = this.#parts.host
+    if (this.isNew) return (this.#size ?? 0) > FEW ? NEAREST : FEW
+    const haveJoined = nearest.every((name) => roster.hasJoinedWithin(name, SETTLE_MS))
+    return haveJoined && roster.isFew ? FEW : NEAREST
   }
 
   /** Resolves when this node may ask for keys; undefined if it may already. Call it once the node is ready. */
@@ -147,6 +153,7 @@ export class Settling {
   #answer(): readonly string[] {
     const { roster } = this.#parts.host
     const isSettled = Number.isFinite(roster.metMs) && !this.isNew
-    return isSettled || this.#hasRunAlone ? roster.namesOlderThan(HOLD_MS) : []
+    if (!isSettled && !this.#hasRunAlone) return []
+    return [...roster.names].filter((name) => !roster.hasJoinedWithin(name, HOLD_MS))
   }
 }

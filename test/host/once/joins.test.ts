@@ -42,6 +42,36 @@ test.each([
   },
 )
 
+test('a join does not stall members that take a lock every 8 ms', async () => {
+  await using cluster = await settled({ nodes: 4, seed: 3, delayMs: 2 })
+  const waits: number[] = []
+  const keepLocking = async ({ lock, name, ready }: Node) => {
+    await ready()
+    const calls = namesOf(300, `${name} `).map(async (key, i) => {
+      await sleep(cluster, 8 * i)
+      const startMs = cluster.nowMs
+      await lock(key, () => sleep(cluster, waits.push(cluster.nowMs - startMs) && 20))
+    })
+    await Promise.all(calls)
+  }
+  const nodes = [cluster.node('n1'), cluster.node('n2'), cluster.start('a'), cluster.start('b')]
+  await cluster.complete(Promise.all(nodes.map(keepLocking)))
+  expect(Math.max(...waits)).toBeLessThan(250)
+})
+
+test('one of several tries wins while members join', async () => {
+  await using cluster = await settled({ nodes: 3 })
+  const nodes = [cluster.node('n1'), ...namesOf(3, 'new').map((name) => cluster.start(name))]
+  const won: string[] = []
+  for (const key of namesOf(40, 'k')) {
+    const hold = () => sleep(cluster, won.push(key) && 60_000)
+    for (const { lock } of nodes) lock(key, hold, { timeoutMs: 0 }).catch(() => {})
+    await cluster.run(25)
+  }
+  await cluster.run(500)
+  expect(won.sort()).toEqual(namesOf(40, 'k').sort())
+})
+
 test('the wait of members that all start together does not count against the time limit', async () => {
   await using cluster = await simCluster({ nodes: 3 })
   const { lock, once } = cluster.node('n2')
