@@ -1,4 +1,4 @@
-// The link from a process that has left the cluster to one member. It carries requests over one stream,
+// The link from a process that has left the cluster to one member. It carries messages over one stream,
 // and has no timers. Unlike `link.ts`, it never closes a stream because the member is slow: the member
 // would take that for the exit of the process.
 
@@ -6,13 +6,12 @@ import type { Address, StreamId } from '../../core/index.ts'
 import type { WireSettings } from '../../core/wire/index.ts'
 import { IGNORED } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
-import { payloadBytes, payloadText } from '../base/payload.ts'
 import type { Dialler, StreamInput } from '../base/transport.ts'
-import { decodeEnvelope, encodeEnvelope, KIND } from '../messages/envelope.ts'
 import type { Connection } from './connection.ts'
 import { Handshake } from './handshake.ts'
 import { MESSAGE_LIMITS } from './limits.ts'
 import { Outgoing } from './outgoing.ts'
+import type { Parcel } from './parcel.ts'
 import { Session } from './session.ts'
 
 export interface DepartedLinkParts {
@@ -23,8 +22,7 @@ export interface DepartedLinkParts {
   readonly name: string
   readonly address: Address
   readonly stream: StreamId
-  /** Receives the answers, in the order of the requests. */
-  readonly onAnswer: (text: string) => void
+  readonly onMessage: (message: Uint8Array) => void
   readonly onClosed: () => void
 }
 
@@ -53,8 +51,7 @@ export class DepartedLink {
   }
 
   /** Writes at once if the link is connected. */
-  request(name: string, text: string): void {
-    const message = encodeEnvelope({ kind: KIND.request, name, payload: payloadBytes(text) })
+  send(message: Parcel): void {
     this.#queue.add(message, IGNORED, 'control')
     this.#flush()
   }
@@ -82,8 +79,7 @@ export class DepartedLink {
     const connection = this.#connection
     const isGood = connection.read(this.#queue, (message) => {
       this.#taken = connection.noteTaken(message)
-      const envelope = decodeEnvelope(message)
-      if (envelope?.kind === KIND.answer) this.#parts.onAnswer(payloadText(envelope.payload))
+      this.#parts.onMessage(message)
     })
     if (isGood) this.#flush()
     else this.close()

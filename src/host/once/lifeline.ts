@@ -14,7 +14,7 @@ import type { Alarm, Clock } from '../base/clock.ts'
 import type { Dialler } from '../base/transport.ts'
 import { DepartedLink } from '../links/departed-link.ts'
 import { type Claim, DEPARTED } from './claims.ts'
-import { CANDIDATES_MAX, readAnswer, TRUSTEE_REQUEST, writeReport } from './trustee-messages.ts'
+import { CANDIDATES_MAX, readAnswer, writeReport } from './trustee-messages.ts'
 
 /** One trustee may end together with this process. */
 const TRUSTEES = 2
@@ -113,7 +113,7 @@ export class Lifeline {
     const link = new DepartedLink({
       ...{ name, address, selfName: departedName(this.#parts.processId) },
       stream: this.#nextStream(),
-      onAnswer: (text) => this.#answered(name, contact, text),
+      onMessage: (message) => this.#answered(name, contact, message),
       onClosed: () => this.#closed(name, link.isConnected ? address : undefined),
       ...this.#parts,
     })
@@ -141,11 +141,11 @@ export class Lifeline {
       untilMs: nowMs + leaseMs,
     }))
     contact.reports.push({ sentMs: nowMs, ends })
-    contact.link.request(TRUSTEE_REQUEST, writeReport(renewals, ends, nowMs))
+    contact.link.send(writeReport(renewals, ends, nowMs))
   }
 
-  #answered(name: string, contact: Contact, text: string): void {
-    const answer = readAnswer(text)
+  #answered(name: string, contact: Contact, message: Uint8Array): void {
+    const answer = readAnswer(message)
     if (answer === undefined) return
     for (const claim of contact.reports.shift()?.ends ?? []) this.#ends.delete(claim)
     this.hasTrustee = true

@@ -1,7 +1,11 @@
-// The report of a departed process to its trustee, and the answer, as JSON.
+// The report of a departed process to its trustee, and the answer, as JSON. Answers come in the order of
+// the reports, so these need no numbers.
 
 import { Address, type Millis } from '../../core/index.ts'
+import { payloadBytes, payloadText } from '../base/payload.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../hand-over/fields.ts'
+import type { Parcel } from '../links/parcel.ts'
+import { decodeEnvelope, encodeEnvelope, KIND } from '../messages/envelope.ts'
 import { readClaim, writeClaim } from './claim-messages.ts'
 import { CLAIMS_MAX, type Claim } from './claims.ts'
 
@@ -25,10 +29,12 @@ export function writeReport(
   renewals: readonly Claim[],
   ends: readonly Claim[],
   now: Millis,
-): string {
+): Parcel {
   const write = (claims: readonly Claim[]) => claims.map((claim) => writeClaim(claim, now))
   const put = write([...renewals, ...ends.filter(({ stage }) => stage === 'done')])
-  return JSON.stringify({ put, free: write(ends.filter(({ stage }) => stage !== 'done')) })
+  const free = write(ends.filter(({ stage }) => stage !== 'done'))
+  const payload = payloadBytes(JSON.stringify({ put, free }))
+  return encodeEnvelope({ kind: KIND.request, name: TRUSTEE_REQUEST, payload })
 }
 
 /** Throws if the text is no report. */
@@ -43,10 +49,12 @@ export function writeAnswer({ members, isLeaving }: Answer): string {
   return JSON.stringify({ members: written, isLeaving })
 }
 
-/** Undefined if the text is no answer. */
-export function readAnswer(text: string): Answer | undefined {
+/** Undefined if the message is no answer. */
+export function readAnswer(message: Uint8Array): Answer | undefined {
+  const envelope = decodeEnvelope(message)
+  if (envelope?.kind !== KIND.answer) return undefined
   try {
-    const { members, isLeaving } = fieldsOf(JSON.parse(text))
+    const { members, isLeaving } = fieldsOf(JSON.parse(payloadText(envelope.payload)))
     const entries = listOf(members, CANDIDATES_MAX).map(readMember)
     return { members: new Map(entries), isLeaving: isLeaving === true }
   } catch {

@@ -1,8 +1,8 @@
 // Work that has begun when a node calls `leave()`.
 
-import { simCluster } from 'hearsay/testing'
 import { expect, test } from 'vitest'
 import type { Node } from '../../../src/host/index.ts'
+import { simCluster } from '../../../src/testing/index.ts'
 
 type Cluster = Awaited<ReturnType<typeof simCluster>>
 
