@@ -8,3 +8,5 @@ export type MetaCommand =
   | { readonly kind: 'add-marks'; readonly marks: string }
   /** Announces the filter of this node's handlers. Outcome `ok` or `leaving`, at once. */
   | { readonly kind: 'set-offers'; readonly offers: string }
+  /** Sends our row to these members at once, ahead of the gossip. Outcome `ok`, at once. */
+  | { readonly kind: 'send-meta'; readonly names: readonly string[]; readonly copies: number }

@@ -23,7 +23,7 @@ import { applyVerdict } from './members/verdicts.ts'
 import { openUser } from './port/dialling.ts'
 import { DONE, done, type Parts, type Service, tellServices } from './port/parts.ts'
 import { remove } from './port/removing.ts'
-import { pingMessage, viewOf } from './port/views.ts'
+import { aliveMessage, pingMessage, viewOf } from './port/views.ts'
 import { askCase } from './queries/evidence-queries.ts'
 import { askKeys } from './queries/key-queries.ts'
 import { askViews } from './queries/view-queries.ts'
@@ -91,6 +91,18 @@ export const perform = {
 
   'set-meta'(parts, { meta }, id) {
     setMeta(parts, meta, id)
+  },
+
+  'send-meta'(parts, { names, copies }, id) {
+    const { members, membership, outbox, ownNameConflict } = parts
+    const alive = [encodeMessage(aliveMessage(members.self))]
+    // While another node holds our name, members would take the row as news about that node.
+    for (const name of membership.leaving || ownNameConflict?.hasName ? [] : names) {
+      const member = members.find(name)
+      for (let copy = 0; member !== undefined && copy < copies; copy++)
+        outbox.sendAlone(member, alive)
+    }
+    done(parts, id, DONE)
   },
 
   gossip(parts, { payload }, id) {

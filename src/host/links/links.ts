@@ -30,7 +30,7 @@ export interface LinksParts extends Pick<WatchParts, 'onLinkLost'> {
   readonly clock: Clock
   readonly config: Config
   readonly machine: Reads
-  readonly transport: Transport
+  readonly transport: Transport & { protocolTo?(name: string): 'udp' | 'tcp' }
   readonly limits: MessageLimits
   readonly user: () => LinkUser
 }
@@ -116,6 +116,11 @@ export class Links {
   /** Counts the messages that wait for a living member. */
   waitingFor(name: string): QueueSize {
     return this.#linkTo(name).waiting
+  }
+
+  /** Whether packets to a member go by TCP. */
+  isTunnelled(name: string): boolean {
+    return this.#parts.transport.protocolTo?.(name) === 'tcp'
   }
 
   /** For how long no bytes have arrived from a member. Infinity without a stream. */

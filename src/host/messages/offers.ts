@@ -42,6 +42,13 @@ export class Offers {
     else clock.soon(() => this.#announce())
   }
 
+  /** Announces the names without a pause. The caller limits the number of these. */
+  announceNow(): void {
+    if (this.hasEnded) return
+    this.#filter = filterOf(this.#names())
+    this.#parts.announceOffers(this.#filter)
+  }
+
   /** Shorter tags may have made room for a filter that was cut. */
   metaChanged(announced: () => string | undefined): void {
     if (this.#filter !== '' && announced() !== this.#filter) this.namesChanged()
@@ -60,11 +67,10 @@ export class Offers {
 
   #announce(): void {
     if (this.hasEnded) return
-    const { announceOffers, clock } = this.#parts
+    const { clock } = this.#parts
     this.#state = 'idle'
     this.#nextMs =
       Math.max(this.#nextMs, clock.now() - BURST * ANNOUNCE_EVERY_MS) + ANNOUNCE_EVERY_MS
-    this.#filter = filterOf(this.#names())
-    announceOffers(this.#filter)
+    this.announceNow()
   }
 }

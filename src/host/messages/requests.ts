@@ -214,6 +214,10 @@ export class Requests {
     this.#offers.namesChanged()
   }
 
+  announceOffers(): void {
+    this.#offers.announceNow()
+  }
+
   memberChanged(name: string): void {
     this.#providerChanged(name)
     if (name !== this.#parts.sender.selfName) return

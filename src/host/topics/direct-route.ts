@@ -1,10 +1,10 @@
 // Sends a published message to a member over its link. While the member's list is unknown, the message
 // is held. Its caller then waits only if that member is likely to subscribe.
 //
-// A member that joins after this node began to want lists sends its own before its `subscribe` resolves,
-// so no caller waits for it. An earlier member is awaited if its meta names the topic. That news may still
-// be on its way, although `subscribe` has resolved. So the others are awaited once, for a few round trips.
-// Otherwise a script that publishes and exits would lose its message to a healthy subscriber, without a gap.
+// A member whose meta names the topic is awaited. One that joins after this node began to want lists sends
+// its own before its `subscribe` resolves, so it costs nothing else. The meta of an earlier member may still
+// be on its way, although `subscribe` has resolved. So these get a few round trips to answer, and then their
+// witnesses decide. Otherwise a script that publishes and exits would lose its message, without a gap.
 
 import type { MemberView } from '../../core/index.ts'
 import { IGNORED, type Settle } from '../async/waiting.ts'
@@ -22,7 +22,8 @@ import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Roles } from './roles.ts'
 import { withoutStamp } from './stamp.ts'
-import { hintsAt } from './topic-hints.ts'
+import { filterOfTopics, hintsAt, namesTopic } from './topic-hints.ts'
+import type { Witnesses } from './witnesses.ts'
 
 /** After this time, a joining member learns from its seed that this node wants lists. */
 const SPREAD_MS = 400
@@ -35,6 +36,7 @@ export interface DirectRouteParts {
   readonly roles: Roles
   readonly sender: Sender
   readonly warnings: MessageWarnings
+  readonly witnesses: Witnesses
 }
 
 export class DirectRoute {
@@ -43,6 +45,7 @@ export class DirectRoute {
   readonly #graced = new WeakSet<Peer>()
   /** The lists from broken sessions with living members. */
   readonly #formerByName = new Map<string, ReadonlySet<string> | undefined>()
+  #isReviewPlanned = false
 
   constructor(parts: DirectRouteParts) {
     this.#parts = parts
@@ -50,10 +53,7 @@ export class DirectRoute {
     this.#grace = new Grace({
       clock,
       roundTripsMs: () => peers.all.flatMap(({ name }) => memberView(name)?.rttMs ?? []),
-      onEnd: () => {
-        for (const peer of peers.all)
-          peer.held.releaseCallers((topic) => !this.#isLikely(peer, topic))
-      },
+      onEnd: () => this.#releaseCallers(),
     })
   }
 
@@ -80,10 +80,22 @@ export class DirectRoute {
     if (settle === IGNORED) this.#parts.warnings.warn('behind', { member: peer.name, topic })
   }
 
+  /** Judges the silent members again, once for all the news of a turn. */
+  review(): void {
+    if (this.#isReviewPlanned || this.#grace.isRunning) return
+    this.#isReviewPlanned = true
+    this.#parts.clock.soon(() => {
+      this.#isReviewPlanned = false
+      if (!this.#grace.isRunning) this.#releaseCallers()
+    })
+  }
+
   listArrived(peer: Peer): void {
     this.#formerByName.delete(peer.name)
     if (this.#isEarly(peer)) this.#grace.extend()
     this.#release(peer)
+    // The member may be a witness of one that is still silent.
+    if (this.#isEarly(peer)) this.review()
   }
 
   sessionEnded({ name, reason, error }: SessionEnd, peer: Peer): void {
@@ -123,12 +135,21 @@ export class DirectRoute {
     }
   }
 
+  /** Lets callers go on without the silent members that do not subscribe. */
+  #releaseCallers(): void {
+    for (const peer of this.#parts.peers.all)
+      peer.held.releaseCallers((topic) => !this.#isLikely(peer, topic))
+  }
+
   #isLikely(peer: Peer, topic: string): boolean {
-    const { memberView, roles } = this.#parts
+    const { memberView, roles, witnesses } = this.#parts
     const { name } = peer
-    if (roles.earlier.has(name)) return true
+    const filter = filterOfTopics(memberView(name))
+    if (roles.earlier.has(name) || namesTopic(filter, topic)) return true
     if (this.#formerByName.has(name)) return this.#formerByName.get(name)?.has(topic) !== false
-    return this.#isEarly(peer) && roles.has(name, 'subscribes') && hintsAt(memberView(name), topic)
+    if (filter !== undefined && hintsAt(filter, topic)) return true
+    // Without a filter, the tags of the member leave no room for one.
+    return this.#isEarly(peer) && (filter === undefined || witnesses.maySubscribe(peer, topic))
   }
 
   #isEarly({ sinceMs }: Peer): boolean {

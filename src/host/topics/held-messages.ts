@@ -64,7 +64,8 @@ export class HeldMessages {
   /** Lets the callers go on without this member. The messages stay. */
   releaseCallers(isReleased: (topic: string) => boolean): void {
     for (const held of this.#held) {
-      if ('other' in held || !isReleased(held.publication.topic)) continue
+      if ('other' in held || held.settle === IGNORED || !isReleased(held.publication.topic))
+        continue
       held.settle.resolve(false)
       held.settle = IGNORED
     }

@@ -91,7 +91,7 @@ export class Subscriptions {
     const costBytes = COST_BYTES.subscription + topic.length + moreBytes
     this.#budget.add(costBytes)
     if (isFirst) peers.toggle(topic, true)
-    if (!gaps.covers(topic)) {
+    if (!gaps.covers(topic) || (opened.hasReceipts && !hints.has(topic))) {
       sender.calls.add(COST_BYTES.call)
       await this.#announced(opened)
       sender.calls.remove(COST_BYTES.call)
@@ -116,18 +116,17 @@ export class Subscriptions {
     for (const stream of this.#streams) stream.end()
   }
 
-  /** Waits until the publishers have our subscriptions, except for those that are slow. */
+  /** Waits until the publishers have our subscriptions, except for those that are slow, and later ones can find them. */
   async #announced({ hasReceipts, name }: OpenedTopic): Promise<void> {
     const { clock, gate, hints, isClusterSmall, peers, roles } = this.#parts
     if (!gate.isOpen) await gate.opened
     // The mark costs every member a rumor, and matters only for receipts.
-    if (hasReceipts || isClusterSmall()) {
-      roles.take('subscribes')
-      hints.add(name)
-    }
+    const isHinted = hasReceipts || isClusterSmall()
+    if (isHinted) roles.take('subscribes')
+    const hinted = isHinted ? hints.add(name) : undefined
     const prompt = peers.listening().filter(({ silentMs }) => silentMs < SUBSCRIBE_MS)
-    if (prompt.length === 0) return
-    const confirmed = Promise.all(prompt.map(({ updated }) => updated))
+    if (prompt.length === 0) return void (await hinted)
+    const confirmed = Promise.all([hinted, ...prompt.map(({ updated }) => updated)])
     await waitAtMost(clock, { timeoutMs: SUBSCRIBE_MS }, confirmed)
   }
 }

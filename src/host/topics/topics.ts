@@ -29,6 +29,7 @@ import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
 import { TopicHints } from './topic-hints.ts'
 import { TreeReceiver } from './tree-receiver.ts'
 import { TreeSender, type TreeSenderParts } from './tree-sender.ts'
+import { Witnesses } from './witnesses.ts'
 
 /** Release 0.2 exchanges no lists. It asks about each topic, and expects to receive its changes. */
 const ASK = 'hearsay:subscribes'
@@ -75,7 +76,8 @@ export class Topics {
         requests.ask(member, TELL, payloadBytes({ topic, isOn: channels.hasListener(topic) }), {}),
     })
     const parts = { ...base, sources: this.#sources, peers: this.peers }
-    this.#direct = new DirectRoute(parts)
+    const witnesses = new Witnesses({ ...parts, onAnswered: () => this.#direct.review() })
+    this.#direct = new DirectRoute({ ...parts, witnesses })
     this.#treeSender = new TreeSender(parts)
     this.#treeReceiver = new TreeReceiver({
       ...parts,
@@ -87,7 +89,13 @@ export class Topics {
     })
     this.#subscriptions = new Subscriptions({
       ...parts,
-      hints: new TopicHints((names) => requests.offerBesides(names)),
+      hints: new TopicHints({
+        offer: (names) => requests.offerBesides(names),
+        announce: () => {
+          requests.announceOffers()
+          return witnesses.tell()
+        },
+      }),
       isClusterSmall: () => this.#publisher.isClusterSmall,
     })
     requests.onRequest(ASK, ({ text }) => channels.hasListener(text))

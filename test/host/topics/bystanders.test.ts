@@ -58,7 +58,7 @@ test('a frozen member with other topics, or none any more, costs one call a few 
     expect(await cluster.complete(publish(''), { withinMs })).toEqual({ taken: ['n2'], failed: [] })
 })
 
-test('the first publish reaches a member that froze before it could announce its topic', async () => {
+test('the first publish waits for a member that froze in the turn of its subscribe', async () => {
   await using cluster = await start({ nodes: 3 })
   const heard: string[] = []
   for (const name of ['n2', 'n3'])
@@ -68,8 +68,90 @@ test('the first publish reaches a member that froze before it could announce its
       .subscribe(() => heard.push(name))
   cluster.freeze('n3', 2000)
   const { taken } = await cluster.complete(cluster.node('n1').topic('a').publish(''))
-  await cluster.run(3000)
-  expect([taken, heard]).toEqual([['n2'], ['n2', 'n3']])
+  expect([taken, heard]).toEqual([
+    ['n2', 'n3'],
+    ['n2', 'n3'],
+  ])
+})
+
+test.each<[string, Parameters<typeof start>[0]]>([
+  ['two members', { nodes: 2 }],
+  ['lost packets', { nodes: 2, loss: 0.2 }],
+  ['tunnels', { nodes: 12, options: { tcpOnly: true } }],
+  ['a slow network', { nodes: 12, delayMs: 80 }],
+  ['more members than witnesses', { nodes: 20 }],
+])(
+  'with %s, a first publish finds the last of ten new topics of a frozen member',
+  async (_, settings) => {
+    await using cluster = await start(settings)
+    await cluster.run(5000)
+    const [subscriber = '', ...publishers] = cluster.names
+    const subscribeAndFreeze = async () => {
+      for (let at = 0; at < 10; at++)
+        await cluster
+          .node(subscriber)
+          .topic(`room ${at}`)
+          .subscribe(() => {})
+      cluster.freeze(subscriber, 2000)
+    }
+    await cluster.complete(subscribeAndFreeze())
+    const calls = publishers.map((name) => cluster.node(name).topic('room 9').publish(''))
+    const deliveries = await cluster.complete(Promise.all(calls))
+    expect(deliveries).toEqual(publishers.map(() => ({ taken: [subscriber], failed: [] })))
+  },
+)
+
+test('a first publish finds all members that subscribe and freeze together', async () => {
+  await using cluster = await start({ nodes: 20 })
+  await cluster.run(5000)
+  const names = cluster.names.filter((name) => name !== 'n1')
+  for (const name of names) {
+    await cluster
+      .node(name)
+      .topic('a')
+      .subscribe(() => {})
+    cluster.freeze(name, 2000)
+  }
+  const { taken } = await cluster.complete(cluster.node('n1').topic('a').publish(''))
+  expect(taken.toSorted()).toEqual(names.toSorted())
+})
+
+test('among many members, frozen ones that have just subscribed to other topics cost a few round trips', async () => {
+  await using cluster = await start({ nodes: 20 })
+  await cluster.run(5000)
+  for (const name of ['n2', 'n3', 'n4', 'n5', 'n6']) {
+    for (let at = 0; at < 10; at++)
+      await cluster
+        .node(name)
+        .topic(`room ${at}`)
+        .subscribe(() => {})
+    cluster.freeze(name, 2000)
+  }
+  const delivery = await cluster.complete(cluster.node('n1').topic('a').publish(''), {
+    withinMs: 80,
+  })
+  expect(delivery).toEqual({ taken: [], failed: [] })
+})
+
+test('a frozen member whose handlers fill its filter is no subscriber', async () => {
+  await using cluster = await start({ nodes: 3 })
+  for (let at = 0; at < 2000; at++) cluster.node('n2').onRequest(`name ${at}`, () => '')
+  await cluster.run(500)
+  cluster.freeze('n2', 3000)
+  await cluster.complete(cluster.node('n1').topic('a').publish(''), { withinMs: 500 })
+})
+
+test('a publish waits for a newcomer whose meta names the topic, but whose list is late', async () => {
+  await using cluster = await start({ nodes: 2 })
+  const { publish } = cluster.node('n1').topic('a')
+  await cluster.complete(publish(''))
+  await cluster.run(1000)
+  cluster.node('n1').on('member-join', () => cluster.block('tcp', ['n1']))
+  cluster.start('new')
+  await cluster.listen('new', 'a')
+  cluster.after(500, () => cluster.heal())
+  const { taken, failed } = await cluster.complete(publish(''))
+  expect([...taken, ...failed.map(({ name }) => name)]).toEqual(['new'])
 })
 
 test('a member with many topics stops announcing them, and counts as a subscriber of each', async () => {
