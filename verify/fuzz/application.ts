@@ -35,6 +35,7 @@ const RARE_REQUESTS = {
   'hearsay:caught-up': '',
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
+  'hearsay:topic-hints': 'gone',
   'hearsay limits': CHANGE,
   'hearsay limits moved': [CHANGE],
 }

@@ -143,9 +143,13 @@ test('subscribers get a gap if the source crashes while they fetch', async () =>
   await using cluster = await start()
   const gaps = new Set<Node>()
   for (const node of cluster.others) node.on('gap', () => gaps.add(node))
+  const received = (node: Node) => node.metrics().link_messages_received_total ?? 0
+  const before = cluster.others.map(received)
   void SEND.publish(cluster.source, large(1))
   void SEND.publish(cluster.source, Uint8Array.of(2))
-  await cluster.run(12)
+  // Delays are random. Each subscriber must have the name of the topic, and the offer of the payload.
+  while (cluster.others.some((node, at) => received(node) < (before[at] ?? 0) + 2))
+    await cluster.run(1)
   cluster.crash('n1')
   await cluster.run(20_000)
   expect([cluster.heardBy(), gaps.size]).toEqual([[''], 8])
