@@ -16,8 +16,8 @@ export interface Row {
   readonly payloadCopies?: number
   /** The calls settle, and this time passes. Without it they stay open, and no time passes. */
   readonly restMs?: number
-  /** The table stops growing when the heap is nearly full, so its fixed limit may need more. */
-  readonly watchesHeap?: boolean
+  /** The table counts in the budget of the process, so its fixed limit may need more. */
+  readonly isCounted?: boolean
   readonly prepare: (node: Node, cluster: SimCluster) => Add | Promise<Add>
 }
 
@@ -29,7 +29,7 @@ const times = <T>(length: number, make: (at: number) => T) =>
 
 /** Calls that wait for a second member. */
 const waiting = (prepare: Row['prepare']): Row => ({
-  ...{ entries: 100_000, nodes: 2, watchesHeap: true },
+  ...{ entries: 100_000, nodes: 2, isCounted: true },
   async prepare(node, cluster) {
     for (const one of cluster.nodes) one.onRequest('x', () => '')
     await cluster.complete(cluster.node('n2').topic('x').subscribe(ignore))
@@ -57,7 +57,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   noReceipts: { ...waiting(toFrozen), restMs: 0 },
   tree: {
     entries: 100_000,
-    watchesHeap: true,
+    isCounted: true,
     prepare: (node) => (at) => node.topic('x', NO_RECEIPTS).publish(at),
     nodes: 5,
     payloadCopies: 1,
@@ -70,15 +70,15 @@ export const ROWS: Readonly<Record<string, Row>> = {
   events: kept(16_384, (node) => (at) => node.broadcast('x', at)),
   payloads: kept(32_768, largeEvents),
   fetched: kept(32_768, largeEvents, { nodes: 2, sample: 4000, restMs: 40_000 }),
-  fetches: kept(65_536, withoutTcp, { nodes: 2, sample: 4000, restMs: 3000, watchesHeap: true }),
+  fetches: kept(65_536, withoutTcp, { nodes: 2, sample: 4000, restMs: 3000, isCounted: true }),
   relayed: kept(1024, relayed, { nodes: 4, payloadCopies: 2 }),
   iterator: kept(1024, (node) => unread(node, 'x')),
   iterator64KiB: kept(1024, (node) => unread(node, 'x'.repeat(65_536))),
-  loop: kept(100_000, loop, { watchesHeap: true }),
+  loop: kept(100_000, loop, { isCounted: true }),
   topics: kept(1_000_000, (node) => (at) => node.topic(`room ${at}`).subscribe(ignore), {
-    watchesHeap: true,
+    isCounted: true,
   }),
-  lists: kept(1_000_000, lists, { nodes: 2, sample: 20_000, watchesHeap: true }),
+  lists: kept(1_000_000, lists, { nodes: 2, sample: 20_000, isCounted: true }),
   lastMessages: kept(50_000, (node) => (at) => node.topic(`room ${at}`).publish('')),
   keys: kept(100_000, (node) => (at) => node.claim(`job ${at}`, { ttlMs: 3_600_000 })),
   lines: kept(100_000, lines, { sample: 4000, restMs: 40_000 }),
