@@ -31,13 +31,13 @@ interface Report {
 const TSC = resolve('node_modules/typescript/bin/tsc')
 
 /** Node.js loads the package as it does for users. Errors outside a test would be missing from the report. */
-const CONFIG = `import { mergeConfig } from 'vitest/config'
+const configFor = (workers: number) => `import { mergeConfig } from 'vitest/config'
 import { appendFileSync } from 'node:fs'
 import own from './vitest.config.ts'
 const onUnhandledError = ({ VITEST_TEST_PATH: path, message, stack }) =>
   appendFileSync('unhandled.ndjson', JSON.stringify({ path, message, stack }) + '\\n')
 export default mergeConfig(own, {
-  test: { onUnhandledError, server: { deps: { external: [/\\/dist\\//] } } },
+  test: { maxWorkers: ${workers}, onUnhandledError, server: { deps: { external: [/\\/dist\\//] } } },
 })
 `
 
@@ -64,11 +64,11 @@ export function runTests(
   workers: number,
 ): { readonly passed: number; readonly failures: readonly Failure[] } {
   for (const name of ['report.json', 'unhandled.ndjson']) rmSync(join(cwd, name), { force: true })
-  writeFileSync(join(cwd, 'today.config.mjs'), CONFIG)
+  writeFileSync(join(cwd, 'today.config.mjs'), configFor(workers))
   // A test of the adapters builds an earlier release from the history.
   const GIT_DIR = execFileSync('git', ['rev-parse', '--absolute-git-dir']).toString().trim()
   const reporters = ['--reporter=default', '--reporter=json', '--outputFile.json=report.json']
-  const words = [VITEST, 'run', '-c', 'today.config.mjs', `--maxWorkers=${workers}`, ...reporters]
+  const words = [VITEST, 'run', '-c', 'today.config.mjs', ...reporters]
   const { status } = spawnSync(
     'sh',
     [
