@@ -2,6 +2,7 @@
 // release, so it must go on compiling. `npm run types` checks this file; at run time it does nothing.
 
 import { expectTypeOf, test } from 'vitest'
+import { runOnce } from '../../src/adapters/once.ts'
 import type {
   Channel,
   Delivery,
@@ -20,6 +21,9 @@ interface Order {
 declare const node: HearsayNode
 // biome-ignore lint/suspicious/noExplicitAny: options from JSON or from JavaScript have this type
 declare const untyped: any
+
+/** Keeps the type parameters of a function only if that has a single signature. */
+const cached = <A extends unknown[], R>(make: (...given: A) => R) => make
 
 /** Has the compiler check the calls, without making them. */
 const compiles = (_calls: () => unknown) => {}
@@ -80,9 +84,19 @@ test('generic wrappers pass their options on', () => {
 
 test('a function that takes topic or map as a callback keeps the type of their values', () => {
   compiles(() => {
-    const cached = <A extends unknown[], R>(make: (...given: A) => R) => make
     expectTypeOf(cached(node.topic<Order>)('a')).toEqualTypeOf<Topic<Order>>()
+    expectTypeOf(cached(node.state.map)<Order>('a')).toEqualTypeOf<SharedMap<Order>>()
     expectTypeOf(node.state.map.bind(node.state)<Order>('a')).toEqualTypeOf<SharedMap<Order>>()
     expectTypeOf(node.state.map<Order>('a', untyped)).toEqualTypeOf<SharedMap<Order>>()
+  })
+})
+
+test('a scheduled job gets the arguments of its scheduler, also with untyped options or in a wrapper', () => {
+  compiles(() => {
+    const schedule = (_job: (context: { readonly task: string }) => unknown) => {}
+    schedule(runOnce(node, 'a', (context) => context.task, untyped))
+    expectTypeOf(cached(runOnce)(node, 'a', (id: number) => id)).parameters.toEqualTypeOf<
+      [number]
+    >()
   })
 })
