@@ -13,16 +13,17 @@ let shared: Budget | undefined
 
 /** A part of the budget for one node, which closes it at its end. */
 export function nodeBudget(): Budget {
-  // Bun has no limit of the heap.
-  shared ??= new Budget(process.versions.bun ? undefined : BUDGET_SHARE * readOldBytes())
+  // Bun has no limit of the heap. Reading it loads two modules, which most programs never need.
+  shared ??= new Budget(process.versions.bun ? undefined : () => BUDGET_SHARE * readOldBytes())
   return shared.part()
 }
 
 function readOldBytes(): number {
   const { heap_size_limit } = process.getBuiltinModule('node:v8').getHeapStatistics()
-  const { maxOldGenerationSizeMb } = process.getBuiltinModule('node:worker_threads').resourceLimits
+  const threadMib =
+    process.getBuiltinModule('node:worker_threads').resourceLimits?.maxOldGenerationSizeMb
   const flags = `${process.env.NODE_OPTIONS} ${process.execArgv}`
-  return Math.min(oldBytesOf(heap_size_limit, flags), (maxOldGenerationSizeMb ?? Infinity) * MIB)
+  return Math.min(oldBytesOf(heap_size_limit, flags), (threadMib ?? Infinity) * MIB)
 }
 
 /** The size of the old generation, which holds all that lives long. V8 tells only the sum of both. */

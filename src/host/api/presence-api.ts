@@ -57,6 +57,7 @@ export interface Presence<Meta = unknown> {
   ) => Tracked<Meta>
   /**
    * All users, sorted by name. Listeners first get the changes that still wait, so the list and all later changes add up.
+   * Inside a listener, it leaves out users whose join is still to come, until a listener makes a change.
    * @example
    * for (const { user, connections } of room.list()) console.log(user, connections.length)
    */

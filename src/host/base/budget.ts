@@ -6,7 +6,7 @@
 // budget is still free, and a larger one stops sooner. So the queue of a stalled member leaves room for
 // calls to the others. Invariant: a closed part counts nothing, whatever its owner does afterwards.
 
-/** The heap that one entry takes besides its name or key. `test/host/budget-costs.test.ts` measures them. */
+/** The heap that one entry takes besides its name or key. `test/host/budget-costs.test.ts` checks those of messages. */
 export const COST_BYTES = {
   /** A message in the queue of one member, or one that waits for its turn at a subscriber. */
   message: 320,
@@ -21,8 +21,8 @@ export const COST_BYTES = {
   /** A message in the buffer of one more loop. */
   unread: 80,
   /** A topic in the list of another member. */
-  listedTopic: 64,
-  fetch: 2048,
+  listedTopic: 80,
+  fetch: 4096,
   /** A call of `once`, `claim` or `lock` that asks the members; one behind it; one that holds its key. */
   keyCall: 10_240,
   queuedLock: 3072,
@@ -41,9 +41,10 @@ export class Budget {
   entries = 0
   #parent: Budget | undefined
   #process: Budget = this
-  readonly #bytesMax: number
+  #bytesMax: number | (() => number)
 
-  constructor(bytesMax = Number.POSITIVE_INFINITY) {
+  /** A function is called once, when the first table grows long. */
+  constructor(bytesMax: number | (() => number) = Number.POSITIVE_INFINITY) {
     this.#bytesMax = bytesMax
   }
 
@@ -57,8 +58,7 @@ export class Budget {
 
   /** Whether this table must refuse further entries. */
   get isFull(): boolean {
-    const freeBytes = this.#process.#bytesMax - this.#process.bytes
-    return this.entries >= SHORT_ENTRIES && this.bytes >= FREE_FACTOR * freeBytes
+    return this.entries >= SHORT_ENTRIES && this.bytes >= FREE_FACTOR * this.#process.#freeBytes()
   }
 
   /** Counts an entry, also beyond the budget. */
@@ -76,6 +76,11 @@ export class Budget {
   close(): void {
     this.#change(-this.bytes)
     this.#parent = undefined
+  }
+
+  #freeBytes(): number {
+    if (typeof this.#bytesMax === 'function') this.#bytesMax = this.#bytesMax()
+    return this.#bytesMax - this.bytes
   }
 
   #change(byBytes: number): void {
