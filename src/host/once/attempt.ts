@@ -154,15 +154,24 @@ export class Attempt {
       const nearest = this.#members(NEAREST)
       const width = this.#parts.settling.widthFor(nearest)
       const members = width > NEAREST ? this.#members(width) : nearest
-      const rivalByMember = new Map<string | undefined, Claim>()
-      const round = this.#round(claim, members, asking)
-      if (await confirm(round, (rival, member) => rivalByMember.set(member, rival)))
-        return this.#won(claim)
-      const [rival] = this.#call.isTry ? [rivalByMember.get(members[0])] : rivalByMember.values()
+      const rival = await this.#confirmOrMeet(this.#round(claim, members, asking))
+      if (rival === 'confirmed') return this.#won(claim)
       if (rival === undefined || this.#isOfPredecessor(rival)) return undefined
       if (line !== 'turn' || tries === TURN_TRIES) return { kind: 'lost', claim: rival }
       await this.#parts.pauses.pause(tries, this.#call)
     }
+  }
+
+  /** Resolves with the run that is in the way, if one is known. A try ends early, since the winner waits for that. */
+  #confirmOrMeet(round: BallotParts): Promise<'confirmed' | Claim | undefined> {
+    return new Promise((resolve) => {
+      let first: Claim | undefined
+      const onRival = (rival: Claim, member: string) => {
+        if (!this.#call.isTry) first ??= rival
+        else if (member === round.members[0]) resolve(rival)
+      }
+      void confirm(round, onRival).then((isWon) => resolve(isWon ? 'confirmed' : first))
+    })
   }
 
   async #decide({ stage, ms, withinMs, line }: Terms): Promise<Outcome> {
