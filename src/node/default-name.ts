@@ -5,6 +5,7 @@
 import type { Address } from '../core/index.ts'
 import { ipKind } from './address-text.ts'
 import { nodeCrypto } from './builtins.ts'
+import type { Plan } from './options.ts'
 import { DEFAULT_PORT } from './transport.ts'
 
 /** Leaves room for a digest and a port within the 128 characters of a name. */
@@ -16,21 +17,30 @@ const LOST = /(?!\p{ASCII})[^\p{P}\p{Z}]/u
 
 /**
  * Returns the host's name, followed by the port unless that is the default. For a machine without a
- * name of its own it adds the advertised address, unless only this machine can dial that. Workers
- * behind NAT may share that address too, so such a worker also gets random letters.
+ * name of its own it adds the advertised address, unless only this machine can dial that.
  */
-export function defaultName(
-  host: string,
-  port: number,
-  advertise?: Address,
-  isWorker = false,
-): string {
+export function defaultName(host: string, port: number, advertise?: Address): string {
   const isShared = advertise !== undefined && ipKind(advertise.ip) !== 'loopback'
   const address = isShared && NAMELESS.test(host) ? [advertise.host.replaceAll(':', '-')] : []
-  if (isWorker && address.length > 0) address.push(nodeCrypto().randomBytes(4).toString('hex'))
   // Linux reports this if no name was ever set.
   const part = host === '(none)' ? 'node' : hostPart(host)
   return [part, ...address, ...(port === DEFAULT_PORT ? [] : [port])].join('-')
+}
+
+/**
+ * Workers behind NAT may have the same host name and the same inner address, and members tell workers
+ * apart by name and address. So a worker on a nameless host that has chosen neither gets a random name,
+ * and a port that the system picks. If two get the same port, members see two names and log that.
+ */
+export function withOwnIdentity(plan: Plan, host: string): Plan {
+  const { name, bind, advertise, core } = plan
+  const isChosen = [name, bind.port, advertise.host, advertise.port].some(
+    (one) => one !== undefined,
+  )
+  const isOpen = [undefined, '0.0.0.0', '::'].includes(bind.host)
+  if (core.outboundOnly !== true || isChosen || !isOpen || !NAMELESS.test(host)) return plan
+  const letters = nodeCrypto().randomBytes(6).toString('hex')
+  return { ...plan, name: `worker-${letters}`, bind: { ...bind, port: 0 } }
 }
 
 function hostPart(host: string): string {

@@ -32,7 +32,7 @@ import { ipKind } from './address-text.ts'
 import { findAddress } from './address-watch.ts'
 import { NodeCipher, nonceSource } from './cipher.ts'
 import { openDataFolder } from './data-folder.ts'
-import { defaultName } from './default-name.ts'
+import { defaultName, withOwnIdentity } from './default-name.ts'
 import { nodeBudget } from './heap.ts'
 import { readKeyText } from './key-text.ts'
 import { type Plan, readOptions } from './options.ts'
@@ -69,7 +69,7 @@ export async function openNode(
   makeMachine: MakeMachine,
   extras: OpenExtras = {},
 ): Promise<Node> {
-  const plan = readOptions(options)
+  const plan = withOwnIdentity(readOptions(options), hostname())
   plan.signal?.throwIfAborted()
   const clock = realClock()
   const self = { name: plan.name }
@@ -170,7 +170,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
 const familyOf = ({ isIpv4 }: Address) => (isIpv4 ? 'ipv4' : 'ipv6')
 
 function configFor({ plan, self }: Opening, advertise: Address, boundPort: number): Config {
-  const name = plan.name ?? defaultName(hostname(), boundPort, advertise, plan.core.outboundOnly)
+  const name = plan.name ?? defaultName(hostname(), boundPort, advertise)
   self.name = name
   const core: CoreOptions = { ...plan.core, name, advertise }
   return makeConfig(core)

@@ -2,8 +2,10 @@
 
 import { expect, test } from 'vitest'
 import { Address, type Config, ipv4, makeConfig } from '../../src/core/index.ts'
+import type { NodeOptions } from '../../src/index.ts'
 import { parseIp } from '../../src/node/address-text.ts'
-import { defaultName } from '../../src/node/default-name.ts'
+import { defaultName, withOwnIdentity } from '../../src/node/default-name.ts'
+import { readOptions } from '../../src/node/options.ts'
 
 const here = ipv4(10, 0, 0, 5, 7946)
 const there = ipv4(10, 0, 0, 6, 7946)
@@ -63,9 +65,20 @@ test('the name of a node on loopback has no address', () => {
   expect(defaultName('(none)', 7946)).toBe('node')
 })
 
-test('nameless workers with one inner address differ, and other workers keep their names', () => {
-  const worker = (host: string) => defaultName(host, 7946, here, true)
-  expect(worker('localhost')).toMatch(/^localhost-10\.0\.0\.5-[0-9a-f]{8}$/)
-  expect(worker('localhost')).not.toBe(worker('localhost'))
-  expect(worker('db-1')).toBe('db-1')
+test('workers on nameless hosts get names and ports of their own', () => {
+  const worker = () => withOwnIdentity(readOptions({ outboundOnly: true }), 'localhost')
+  expect(worker()).toMatchObject({ name: expect.stringMatching(/^worker-/), bind: { port: 0 } })
+  expect(worker().name).not.toBe(worker().name)
+})
+
+test.each<[string, NodeOptions]>([
+  ['db-1', { outboundOnly: true }],
+  ['localhost', {}],
+  ['localhost', { outboundOnly: true, name: 'w' }],
+  ['localhost', { outboundOnly: true, bind: '0.0.0.0:7946' }],
+  ['localhost', { outboundOnly: true, bind: 'localhost' }],
+  ['localhost', { outboundOnly: true, advertise: '10.0.0.5' }],
+])('a node on %s with %j keeps its name and port', (host, options) => {
+  const plan = readOptions(options)
+  expect(withOwnIdentity(plan, host)).toBe(plan)
 })

@@ -60,7 +60,7 @@ export type FindSeeds = (options: {
 
 /** Options of `createNode`. All have defaults. */
 export interface NodeOptions extends Partial<Tunables> {
-  /** Unique in the cluster. Default: the host name, with the port if it is not 7946. */
+  /** Unique in the cluster. Default: the host name, with the port if it is not 7946. With `outboundOnly` on a host called `localhost`, name and port are random. */
   readonly name?: string | undefined
   /** Where to listen: `host`, `host:port`, `[v6]:port` or the parts. Default 0.0.0.0:7946, or the next free port up to 7965. */
   readonly bind?: string | { readonly host?: string; readonly port?: number } | undefined
