@@ -28,9 +28,9 @@ export function Rumors({ id }: { readonly id: string }) {
           </button>
         ) : (
           <>
-            <code>hearsay trace</code> sends a test rumor, which no application receives. For a
-            button here, pass <code>write: true</code> to <code>serveAgent</code>, or{' '}
-            <code>--ui-write</code> to an agent.
+            <code>hearsay trace</code> sends a test rumor, which no application receives. <br />
+            For a button here, start an agent with <code>--ui-write</code>, or pass{' '}
+            <code>write: true</code> to <code>serveAgent</code>.
           </>
         )}{' '}
         <span class="bad" role="alert">
