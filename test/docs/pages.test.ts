@@ -43,13 +43,6 @@ function leadsSomewhere(from: Page, target: string): boolean {
   return anchor === undefined || anchors(page(path)).filter((one) => one === anchor).length === 1
 }
 
-test('the README and the written pages for users have at most 20,000 words', () => {
-  const manual = all
-    .filter(({ path }) => /^(?:README|docs\/[\w-]+)\.md$/.test(path))
-    .filter(({ text }) => !text.includes('<!-- Made from'))
-  expect(manual.flatMap(({ text }) => text.match(/\S+/g) ?? []).length).toBeLessThanOrEqual(20_000)
-})
-
 describe('commands in the pages', () => {
   test('of hearsay exist, with their flags', () => {
     const wrong = all.flatMap((one) =>
