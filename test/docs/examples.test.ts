@@ -52,7 +52,19 @@ describe('examples that open no port', () => {
   }
 })
 
+/** Only the tests of adapters install these packages, and run their examples: `guide-page.test.ts`. */
+const UNINSTALLED = `declare module 'croner'
+declare module 'fastify' {
+  type Reply = { code(status: number): Reply; send(text: string): Reply }
+  export default function Fastify(): {
+    get(path: string, handler: (request: unknown, reply: Reply) => unknown): void
+    listen(options: { port: number }): Promise<string>
+  }
+}
+`
+
 test('examples have the types they claim', () => {
+  writeScratch('types/uninstalled.d.ts', UNINSTALLED)
   for (const example of all) writeScratch(`types/${blockPath(example)}`, example.code)
   writeScratch('types/api-examples.ts', apiExamplesModule())
   const source = (path: string) => [join(root, 'src', path)]
@@ -86,7 +98,7 @@ test('examples have the types they claim', () => {
         'hearsay/testing': source('testing/index.ts'),
       },
     },
-    files: ['api-examples.ts', ...all.map(blockPath)],
+    files: ['api-examples.ts', 'uninstalled.d.ts', ...all.map(blockPath)],
   }
   const project = writeScratch('types/tsconfig.json', JSON.stringify(config, undefined, 2))
   const files = config.files.map((path) => join(dirname(project), path))

@@ -128,11 +128,15 @@ describe('the guide', () => {
   })
 
   test('leaves on a signal', async () => {
-    const machine = machineOf()
+    class Cron {
+      stop() {}
+    }
+    const machine = machineOf({ modules: { croner: { Cron } } })
     const watcher = await machine.open(guide('alive.mjs'))
     await watcher.shows('1 alive: laptop')
     const second = await machine.open(guide('goodbye.mjs'))
     await watcher.shows('2 alive: laptop, laptop-7947')
+    await second.ended
     second.signal('SIGINT')
     await Promise.all([second.shows('left'), watcher.shows('1 alive: laptop')])
   })
