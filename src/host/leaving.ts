@@ -26,8 +26,6 @@ import type { Messenger } from './messenger.ts'
 const POLL_MS = 5
 /** The least time that is kept for the last two states, unless it is more than half of the limit. */
 const ANNOUNCE_MS = 500
-/** How long callers get to confirm that they choose other members. */
-const CALLERS_MS = 500
 /** While work goes on, its writes are handed over at this interval. */
 const HAND_OVER_EVERY_MS = 100
 /** How long subscribers get to confirm that this node has stopped publishing. */
@@ -99,14 +97,12 @@ function* states(leaving: Leaving): Waits {
 }
 
 function* finishing(leaving: Leaving): Waits {
-  const { clock, coordination, leftMs, messenger } = leaving
-  const callers = messenger.requests.leave(Math.min(CALLERS_MS, leftMs() / 4))
+  const { clock, coordination, messenger } = leaving
+  const earlier = messenger.requests.leave()
   if (leaving.needsJoin()) yield finishJoin(leaving)
   leaving.joining.stop()
   if (coordination.ownership.leave()) yield listenersCalled(clock)
   coordination.leave(leaving.timeoutMs)
-  if (callers.length > 0) yield Promise.all(callers)
-  const earlier = messenger.requests.markWorking()
   yield poll(leaving, leaving.workEndMs, () => earlier.working === 0)
 }
 

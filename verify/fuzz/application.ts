@@ -29,7 +29,6 @@ const RARE_REQUESTS = {
   'hearsay:once-voters': '',
   'hearsay:once-run': 'run',
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
-  'hearsay:leaving': '',
   'hearsay:remove': 'gone',
   'hearsay:schedule-runs': '',
   'hearsay:caught-up': '',

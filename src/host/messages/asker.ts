@@ -16,7 +16,7 @@ import type { Links } from '../links/links.ts'
 import { NO_BYTES } from '../links/parcel.ts'
 import { stampOf } from '../links/peer-clock.ts'
 import { isInternal, OWN_PREFIX } from './checks.ts'
-import { type Envelope, encodeEnvelope, KIND } from './envelope.ts'
+import { type Envelope, encodeEnvelope, KIND, MOVABLE } from './envelope.ts'
 import { remoteError } from './failure.ts'
 import { MARGIN_MS } from './handlers.ts'
 import { withHeaders } from './headers.ts'
@@ -28,7 +28,6 @@ import { Unplaced, type UnplacedParts } from './unplaced.ts'
 import type { MessageWarnings } from './warnings.ts'
 
 export const ANSWER_WITHIN_MS = 10_000
-const NUMBERS = 2 ** 30
 
 export interface AskerParts extends UnplacedParts {
   readonly sender: Sender
@@ -54,7 +53,7 @@ export class Asker implements RequestEvents {
   constructor(parts: AskerParts, providers: Providers) {
     this.#parts = parts
     this.#providers = providers
-    this.#lastNumber = parts.clock.seed() % NUMBERS
+    this.#lastNumber = parts.clock.seed() % MOVABLE
     this.unplaced = new Unplaced(parts, (request) => this.#place(request))
   }
 
@@ -196,12 +195,19 @@ export class Asker implements RequestEvents {
 
   #beginAttempt(request: OpenRequest, to: string): Attempt {
     const { byNumber, budget } = this.#attemptsAt(to)
-    do this.#lastNumber = (this.#lastNumber + 1) % NUMBERS
-    while (byNumber.has(this.#lastNumber))
-    request.attempt = new Attempt(request, to, this.#lastNumber)
-    byNumber.set(this.#lastNumber, request.attempt)
+    const offset = this.#isMovable(request) ? MOVABLE : 0
+    do this.#lastNumber = (this.#lastNumber + 1) % MOVABLE
+    while (byNumber.has(offset + this.#lastNumber))
+    request.attempt = new Attempt(request, to, offset + this.#lastNumber)
+    byNumber.set(request.attempt.number, request.attempt)
     budget.add(request.costBytes)
     return request.attempt
+  }
+
+  /** Whether a further member is left to ask after this attempt. */
+  #isMovable({ name, target, tried }: OpenRequest): boolean {
+    if (typeof target === 'string' || isInternal(name)) return false
+    return this.#providers.count(name, target) > 1 + (tried?.size ?? 0)
   }
 
   #forgetAttempt(request: OpenRequest): void {

@@ -23,6 +23,8 @@ export const KIND = {
 type Kind = (typeof KIND)[keyof typeof KIND]
 /** The first byte of the headers that may stand before an envelope. */
 export const HEADERS_KIND = 8
+/** Added to the number of a request whose caller can ask another member instead. */
+export const MOVABLE = 2 ** 30
 
 const NUMBER_BYTES = 4
 const encoder = new TextEncoder()

@@ -54,8 +54,6 @@ interface Asked {
 export class Handlers {
   /** The number of handlers at work. */
   working = 0
-  /** The members whose present session has brought a request of the application. */
-  readonly callers = new Set<string>()
   readonly #parts: HandlersParts
   readonly #onChange: (name: string) => void
   readonly #serveByName = new Map<string, (request: Asked) => void>()
@@ -101,7 +99,6 @@ export class Handlers {
     const nowMs = clock.now()
     const isTimed = kind === KIND.timedRequest
     if (isTimed && from !== sender.selfName) {
-      this.callers.add(from)
       const lateMs = links.sessionWith(from).clock.note(stamp, nowMs)
       if (lateMs > timeoutMs - Math.min(MARGIN_MS, timeoutMs / 10)) return 'expired'
     }
@@ -119,7 +116,6 @@ export class Handlers {
   sessionEnded(member: string, error: Error): void {
     const runs = this.#runsByMember.get(member)
     this.#runsByMember.delete(member)
-    this.callers.delete(member)
     for (const run of runs?.values() ?? []) run.abort(error)
   }
 

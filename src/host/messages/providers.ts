@@ -35,8 +35,6 @@ export class Providers {
   onChange: ((member: string) => void) | undefined
   readonly #parts: ProvidersParts
   readonly #groupByKey = new BoundedMap<string, Group>(GROUPS_MAX)
-  /** Members that have said that they leave, ahead of the member table. */
-  readonly #leaving = new Set<string>()
   #revision = 0
   #groupsMade = 0
 
@@ -46,14 +44,14 @@ export class Providers {
 
   /** A member or a handler of this node has changed. */
   changed(member: string): void {
-    this.#leaving.delete(member)
     this.#revision++
     this.onChange?.(member)
   }
 
-  /** Chooses a member no more, until its row in the member table changes. */
-  passOver(member: string): void {
-    this.#leaving.add(member)
+  /** The number of members that this node can ask. */
+  count(name: string, { tags }: RequestTarget): number {
+    const { unreachable, views } = this.#groupOf(name, tags)
+    return views.length - unreachable.size
   }
 
   rendezvous(name: string, tags: RequestTarget['tags']): Rendezvous {
@@ -68,10 +66,8 @@ export class Providers {
   ): string | undefined {
     const group = this.#groupOf(name, tags)
     const { rendezvous, unreachable } = group
-    const leaving = this.#leaving
-    const isOpen = (member: string) =>
-      !tried?.has(member) && !unreachable.has(member) && !leaving.has(member)
-    const skipped = (tried?.size ?? 0) + unreachable.size + leaving.size
+    const isOpen = (member: string) => !tried?.has(member) && !unreachable.has(member)
+    const skipped = (tried?.size ?? 0) + unreachable.size
     const member =
       key === undefined
         ? (nextInTurn(group, 'alive', isOpen) ?? nextInTurn(group, 'suspect', isOpen))

@@ -1,7 +1,7 @@
 // Requests as applications call them: checks and encodes the arguments. `asker.ts` sends requests,
 // `handlers.ts` answers them, and `offers.ts` announces which handlers this node has.
 
-import type { MemberView, Millis } from '../../core/index.ts'
+import type { MemberView } from '../../core/index.ts'
 import type {
   Message,
   MessageOptions,
@@ -19,7 +19,7 @@ import { cutCopy, cutText } from '../links/slab.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { Asker, type AskerParts } from './asker.ts'
 import { isInternal, OWN_PREFIX, readTarget, wireName } from './checks.ts'
-import { type Envelope, KIND } from './envelope.ts'
+import { type Envelope, KIND, MOVABLE } from './envelope.ts'
 import { checkType, type Format, formatOf } from './format.ts'
 import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
 import { encodeHeaders } from './headers.ts'
@@ -32,8 +32,6 @@ import { Providers } from './providers.ts'
 export { ANSWER_WITHIN_MS } from './asker.ts'
 /** While a member owes an answer, a ping checks its session after this much silence. */
 export const PING_AWAITED_MS = 1000
-const LEAVING_REQUEST = `${OWN_PREFIX}leaving`
-
 type Priority = Pick<Content, 'isControl'>
 type AnyType = RequestType<unknown, unknown>
 export type RequestOptions = MessageOptions & AnyType
@@ -79,7 +77,6 @@ export class Requests {
       firstTurn: parts.clock.seed() % 2 ** 20,
     })
     this.#asker = new Asker(parts, this.providers)
-    this.onRequest(LEAVING_REQUEST, ({ from }) => this.providers.passOver(from))
   }
 
   // ---- asking ---------------------------------------------------------------------------
@@ -200,6 +197,8 @@ export class Requests {
   receive(envelope: Required<Envelope>, message: ReceivedMessage): Verdict {
     const { clock, links } = this.#parts
     const { kind, number } = envelope
+    // Gossip takes a moment to withdraw the handlers. A run that began now could outlast the leave.
+    if (kind === KIND.timedRequest && number >= MOVABLE && this.#offers.hasEnded) return false
     if (kind === KIND.request || kind === KIND.timedRequest)
       return this.#handlers.serve(envelope, message)
     if (kind === KIND.cancel) this.#handlers.cancel(message.from, number)
@@ -229,23 +228,10 @@ export class Requests {
     this.#handlers.sessionEnded(name, error)
   }
 
-  /**
-   * Stops offering handlers. Gossip takes a moment, so it also tells the recent callers. The answer of
-   * each one arrives behind the last request for which it chose this node.
-   */
-  leave(timeoutMs: Millis): readonly Promise<unknown>[] {
-    const { links, sender } = this.#parts
+  /** Stops offering handlers. Returns a count of those that are at work now, which falls as they end. */
+  leave(): { readonly working: number } {
     this.#offers.leave()
-    this.#providerChanged(sender.selfName)
-    return [...this.#handlers.callers]
-      .filter((name) => Number.isFinite(links.silentMs(name)))
-      .map((name) =>
-        this.ask(name, LEAVING_REQUEST, NO_BYTES, { timeoutMs, isControl: true }).catch(() => {}),
-      )
-  }
-
-  /** Returns a count of the handlers that are at work now, which falls as they end. */
-  markWorking(): { readonly working: number } {
+    this.#providerChanged(this.#parts.sender.selfName)
     return this.#handlers.mark()
   }
 

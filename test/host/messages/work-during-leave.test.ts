@@ -78,7 +78,7 @@ test('handlers that wait for a taken lock get it while their node leaves', async
   expect(await cluster.complete(results)).toEqual(Array(20).fill('ok'))
 })
 
-test('requests that are under way when a member leaves can still write there', async () => {
+test('requests that are under way when a member leaves go to another one', async () => {
   await using cluster = await settled({ delayMs: 20 })
   const caller = cluster.node('n1')
   for (const node of cluster.nodes.slice(1))
@@ -86,7 +86,7 @@ test('requests that are under way when a member leaves can still write there', a
       sleep(cluster, 200).then(() => node.state.map('saved').set(text, 1)),
     )
   await cluster.run(2000)
-  await cluster.complete(Promise.all([0, 1].map(() => caller.request({}, 'save', 'first'))))
+  await cluster.complete(caller.request('n2', 'save', 'connects'))
   const leaving = cluster.node('n2').leave()
   const results: Promise<string>[] = []
   for (let i = 0; i < 50; i++) {
@@ -95,6 +95,17 @@ test('requests that are under way when a member leaves can still write there', a
   }
   await cluster.complete(leaving)
   expect(await cluster.complete(Promise.all(results))).toEqual(Array(50).fill('ok'))
+})
+
+test('the last member with a handler answers a request that is under way when it leaves', async () => {
+  await using cluster = await settled({ delayMs: 20 })
+  const [caller, server] = [cluster.node('n1'), cluster.node('n2')]
+  server.onRequest('read', () => 'value')
+  await cluster.run(2000)
+  await cluster.complete(caller.request({}, 'read'))
+  const result = outcome(caller.request({}, 'read'))
+  await cluster.complete(server.leave())
+  expect(await cluster.complete(result)).toBe('ok')
 })
 
 test('a handler on a node that leaves begins no job', async () => {
