@@ -143,11 +143,18 @@ function objectSection(one: Export, called: string, heading: string): string {
     ...(described.length === 0 ? [] : [fieldsTable(described)]),
     ...methods.flatMap((method) => [
       `### ${called.includes(' ') ? 'max' : called}.${method.name}`,
-      `\`${method.text}\``,
+      signatures(method),
       method.description,
       code(method.example),
     ]),
   ].join('\n\n')
+}
+
+/** One line for each overload. `Uninferred` only guides the compiler, so its argument stands for it. */
+function signatures({ name, text }: Export['members'][number]): string {
+  const plain = text.replaceAll(/Uninferred<(\w+)>/g, '$1')
+  const lines = plain.split(new RegExp(`; (?=${name}[<(])`)).map((one) => `\`${one}\``)
+  return lines.length === 1 ? lines.join('') : lines.map((line) => `- ${line}`).join('\n')
 }
 
 /** Types that have no section of their own above. */
