@@ -12,11 +12,12 @@ export const stateGroups: readonly MetricGroup[] = [
     title: 'Replicated state: size',
     words: {
       ...figuresOf('size'),
-      state_leases_hidden_total: 'Leases hidden because their member was absent or restarted.',
+      state_leases_hidden_total:
+        'Ephemeral keys hidden because their member was absent or restarted.',
       state_leases_shown_total:
-        'Leases shown again because their member returned without a restart.',
+        'Ephemeral keys shown again because their member returned without a restart.',
       state_lease_questions_total:
-        'Questions to members whether the process of a lease still runs.',
+        'Questions to members whether the process of an ephemeral key still runs.',
     },
   },
   {

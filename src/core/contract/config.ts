@@ -177,8 +177,8 @@ export const optionTable = {
   ),
   stateDeadVisibleMs: ms(
     [5000, 15_000, 1000],
-    'How long the leases of a failed member can still be read.',
-    'Longer bridges false alarms. Shorter ends the leases of a lost host sooner. They end at once if a member leaves, or its port shows that it has crashed.',
+    'How long the ephemeral keys of a failed member can still be read.',
+    'Longer bridges false alarms. Shorter ends the keys of a lost host sooner. They end at once if a member leaves, or its port shows that it has crashed.',
   ),
   stateBeat: flag(
     false,

@@ -62,14 +62,14 @@ export const stateFigures = {
     label: 'shared keys',
   },
   leases: {
-    help: 'Keys of shared maps that are leases, bound to the run of the process that set them.',
+    help: 'Ephemeral keys of shared maps: those with `lease`, which end with the process that set them.',
     unit: 'count',
     metric: 'state_leases',
     topic: 'size',
     label: 'leases',
   },
   leasesHidden: {
-    help: 'Leases that readers do not see now, because their member is absent or has restarted.',
+    help: 'Ephemeral keys that readers do not see now, because their member is absent or has restarted.',
     unit: 'count',
     metric: 'state_leases_hidden',
     topic: 'size',
@@ -90,7 +90,7 @@ export const stateFigures = {
     label: 'tombstones',
   },
   tombstones: {
-    help: 'Deleted keys of shared maps that cannot be forgotten yet, without expired keys and ended leases.',
+    help: 'Deleted keys of shared maps that cannot be forgotten yet, without expired and ephemeral ones.',
     unit: 'count',
     metric: 'state_tombstones',
     topic: 'deletion',

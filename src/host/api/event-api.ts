@@ -162,8 +162,8 @@ export type NodeEvent =
       readonly by: string
     }
   /**
-   * This node has dropped some of its own shared writes, for example because the others ended its leases during
-   * a long absence. Set leases again. The fields count the shared keys that it has written.
+   * This node has dropped some of its own shared writes, for example because the others ended its ephemeral keys during
+   * a long absence. Set those again. The fields count the shared keys that it has written.
    */
   | {
       readonly kind: 'resync'

@@ -139,7 +139,7 @@ export interface SlotExplanation {
   readonly self: boolean
   /** A description of this part alone, such as who set it and when. */
   readonly text: string
-  /** For a lease that readers do not see: what happened to the node that wrote it. */
+  /** For an ephemeral key that readers do not see: what happened to the node that wrote it. */
   readonly hidden: 'failed' | 'left' | 'unknown' | 'returned' | 'restarted' | undefined
   /**
    * Nodes whose slots contain all of this one. Once all members have those, this one can be

@@ -79,7 +79,7 @@ export type MapChange<T> =
 
 /** How a key of a map is set. */
 export interface MapWriteOptions extends OwnWriteOptions {
-  /** The key can be read only while this node lives: not after it left, failed or restarted. */
+  /** Makes an ephemeral key, which can be read only while this node lives: not after it left, failed or restarted. */
   readonly lease?: boolean | undefined
 }
 
