@@ -18,7 +18,7 @@ test('members agree on the owner of each key while all start together', async ()
   expect(new Set(opinions(cluster)[0]?.split(','))).toEqual(new Set(cluster.names))
 })
 
-test('a crashed member loses its keys one second after it has failed, and others keep theirs', async () => {
+test('a member on a lost host loses its keys one second after it has failed, and others keep theirs', async () => {
   await using cluster = await simCluster({ nodes: 5, seed: 2, loss: 0.1 })
   const node = cluster.node('n1')
   const before = KEYS.map((key) => node.owners(key, 2))
