@@ -58,18 +58,7 @@ function Reports({ survey }: { readonly survey: Survey }) {
         rows={jobs}
         hasMore={survey.members.some((one) => one.moreRunning)}
       />
-      <Table
-        title="Locks"
-        columns={['lock', 'holder', 'longest wait', 'waiting calls', 'timed out']}
-        rows={locksOf(survey).map(({ name, holders, waiting, waitMs, timedOut }) => [
-          name,
-          namesText(holders.map(({ member, forMs }) => `${member} for ${spanText(forMs)}`)),
-          waiting > 0 ? spanText(waitMs) : '–',
-          waiting,
-          timedOut,
-        ])}
-        hasMore={survey.members.some((one) => one.moreLocks)}
-      />
+      <Locks survey={survey} />
       <Table
         title="Requests"
         columns={['request', 'ended', 'errors', 'mean time']}
@@ -104,6 +93,23 @@ function Reports({ survey }: { readonly survey: Survey }) {
         ])}
       />
     </>
+  )
+}
+
+function Locks({ survey }: { readonly survey: Survey }) {
+  return (
+    <Table
+      title="Locks"
+      columns={['lock', 'holder', 'longest wait', 'waiting calls', 'timed out']}
+      rows={locksOf(survey).map(({ name, holders, waiting, waitMs, timedOut }) => [
+        name,
+        namesText(holders.map(({ member, forMs }) => `${member} for ${spanText(forMs)}`)),
+        waiting > 0 ? spanText(waitMs) : '–',
+        waiting,
+        timedOut,
+      ])}
+      hasMore={survey.members.some((one) => one.moreLocks)}
+    />
   )
 }
 
