@@ -195,10 +195,7 @@ export class Attempt {
       } else {
         this.#withdraw()
         const outcome = this.#judge(verdict, line !== undefined, isLast)
-        const isDoubtful =
-          tookMs < ASK_MS &&
-          outcome?.kind === 'lost' &&
-          this.#mayRivalWithdraw(verdict, line, retries)
+        const isDoubtful = this.#mayRivalWithdraw(verdict, line, retries, tookMs)
         if (outcome !== undefined && !isDoubtful) return outcome
       }
       if (isLast) return { kind: 'undecided' }
@@ -209,11 +206,20 @@ export class Attempt {
   }
 
   /** Whether a call that waits in no line should ask again, since the other run may still withdraw. */
-  #mayRivalWithdraw(verdict: Verdict, line: Terms['line'], retries: number): boolean {
+  #mayRivalWithdraw(
+    verdict: Verdict,
+    line: Terms['line'],
+    retries: number,
+    tookMs: Millis,
+  ): boolean {
     if (verdict.kind !== 'lost') return false
-    if (!this.#call.isTry) return line === undefined && mayBeVote(verdict.to)
+    if (!this.#call.isTry) return line === undefined && mayBeVote(verdict.to) && tookMs < ASK_MS
+    if (hasBegun(verdict.to)) return false
     // After a join, a try that was ahead may meet a handed-over copy of one that has given up.
-    return !hasBegun(verdict.to) && (verdict.wasAhead || (retries > 0 && retries < TURN_TRIES))
+    // Its first rounds have no time limit, since they take seconds among busy members.
+    return retries < TURN_TRIES
+      ? verdict.wasAhead || retries > 0
+      : verdict.wasAhead && tookMs < ASK_MS
   }
 
   /** The outcome of a vote that was not won; undefined if another round may change it. */
