@@ -13,6 +13,12 @@ export interface Excuse {
 
 export const EXCUSES: readonly Excuse[] = [
   {
+    until: '0.4.0',
+    file: 'test/host/topics/bystanders.test.ts',
+    failures: ['the first publish reaches a member that froze before it could announce its topic'],
+    reason: 'Wrong result: that subscriber was in neither `taken` nor `failed`. It is in `taken`.',
+  },
+  {
     until: '0.3.0',
     file: 'test/host/once/leases.test.ts',
     failures: ['with a sixth member on the small side of five, quorum 4 runs on 0 sides'],
