@@ -151,9 +151,9 @@ function objectSection(one: Export, called: string, heading: string): string {
 }
 
 /** One line for each overload. `Uninferred` only guides the compiler, so its argument stands for it. */
-function signatures({ name, text }: Export['members'][number]): string {
+function signatures({ text }: Export['members'][number]): string {
   const plain = text.replaceAll(/Uninferred<(\w+)>/g, '$1')
-  const lines = plain.split(new RegExp(`; (?=${name}[<(])`)).map((one) => `\`${one}\``)
+  const lines = plain.split(/; (?=\w+[<(])/).map((one) => `\`${one}\``)
   return lines.length === 1 ? lines.join('') : lines.map((line) => `- ${line}`).join('\n')
 }
 
