@@ -155,7 +155,7 @@ export class Attempt {
       const width = this.#parts.settling.widthFor(nearest)
       const members = width > NEAREST ? this.#members(width) : nearest
       const rival = await this.#confirmOrMeet(this.#round(claim, members, asking))
-      if (rival === 'confirmed') return this.#won(claim)
+      if (rival === 'confirmed') return this.#isCurrent() ? this.#won(claim) : undefined
       if (rival === undefined || this.#isOfPredecessor(rival)) return undefined
       if (line !== 'turn' || tries === TURN_TRIES) return { kind: 'lost', claim: rival }
       await this.#parts.pauses.pause(tries, this.#call)
@@ -191,7 +191,7 @@ export class Attempt {
         const members = claim.hasQuorum ? this.#members() : verdict.voters
         const isSure = verdict.isSure || claim.hasQuorum || (isPatient && tookMs >= UNSURE_MS)
         const round = this.#round(claim, members, { hasWon: false, timeoutMs })
-        if (isSure && (await confirm(round))) return this.#won(claim)
+        if (isSure && (await confirm(round)) && this.#isCurrent()) return this.#won(claim)
       } else {
         this.#withdraw()
         const outcome = this.#judge(verdict, line !== undefined, isLast)
@@ -243,6 +243,12 @@ export class Attempt {
     const members = this.#members()
     const width = this.#parts.settling.widthFor(members.slice(0, NEAREST))
     return vote({ width, ...this.#round(this.#claim('asked', VOTE_MS), members, asking) })
+  }
+
+  /** Joins may replace all voters during a slow round. Another run could then win among the new ones. */
+  #isCurrent(): boolean {
+    if (this.#call.quorum !== undefined) return true
+    return this.#members(NEAREST).some((member) => this.#run.keepers.has(member))
   }
 
   #won(claim: Claim): Outcome {

@@ -1,0 +1,27 @@
+// An attempt whose voters are replaced while it asks them.
+
+import { expect, test } from 'vitest'
+import { Attempt, type AttemptParts } from '../../../src/host/once/attempt.ts'
+import type { Claim } from '../../../src/host/once/claims.ts'
+
+test.each(['claim', 'lock'] as const)('a %s loses to a run at the new voters', async (kind) => {
+  let voters = ['a', 'b', 'c']
+  const ask = async (member: string, claim: Claim) => {
+    if (claim.isTentative) voters = ['x', 'y', 'z']
+    const rival = { ...claim, run: 'other', holder: 'x', stage: 'running', isTentative: undefined }
+    return { size: 6, claim: 'abc'.includes(member) ? claim : rival }
+  }
+  const roster = { view: () => undefined, leaves: new Set(), names: new Set(), size: 6 }
+  const runs = { begin: () => ({ id: 'own', keepers: new Set() }), end() {} }
+  const parts = {
+    host: { clock: { now: () => 0, wallOffset: () => 0 }, roster, selfName: 'a' },
+    voter: { ask, free() {}, runs },
+    pauses: { async pause() {}, throwIfEnded() {} },
+    settling: { widthFor: () => 3 },
+    owners: () => voters,
+    below: () => 0,
+  }
+  const attempt = new Attempt(parts as unknown as AttemptParts, { kind, name: 'k', key: 'k' })
+  const outcome = await attempt.acquire({ stage: 'running', ms: 30_000, withinMs: 15_000 })
+  expect(outcome).toMatchObject({ kind: 'lost', claim: { holder: 'x' } })
+})
