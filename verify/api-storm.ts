@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { readFlags } from '../bench/support/flags.ts'
 import { Progress } from '../bench/support/progress.ts'
 import { shortfalls } from './api-storm/coverage.ts'
-import { drawLargePlan, drawPlan, type Plan } from './api-storm/plan.ts'
+import { drawDeployment, drawLargePlan, drawPlan, type Plan } from './api-storm/plan.ts'
 import type { Outcome } from './api-storm/run.ts'
 import { shrink } from './api-storm/shrink.ts'
 import { groupsOf, planOf, WORKLOADS } from './api-storm/workloads/all.ts'
@@ -17,12 +17,13 @@ const REQUIRED: readonly (keyof Plan)[] = ['seed', 'nodes', 'delayMs', 'workload
 const NAMES = Object.keys(WORKLOADS)
 
 const flags = readFlags(
-  'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B [--large]] [--shrink 3] [--workers 2]',
-  `Checks the guarantees of the public API under random faults. --only takes ${NAMES.join(', ')}.`,
+  'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B [--large]] [--deploy] [--shrink 3] [--workers 2]',
+  `Checks the guarantees of the public API under random faults. --deploy plays only deployments. --only takes ${NAMES.join(', ')}.`,
 )
 
 const only = flags.text('only', '')
-const draw = flags.has('large') ? drawLargePlan : drawPlan
+const isDeploy = flags.has('deploy')
+const draw = flags.has('large') ? drawLargePlan : isDeploy ? drawDeployment : drawPlan
 const plans = readPlans()
 const unknown = plans[0]?.workloads.find((name) => !NAMES.includes(name))
 if (unknown !== undefined)
@@ -53,7 +54,8 @@ progress.end()
 for (const failure of failures.slice(0, flags.integer('shrink', 3, 0)))
   printFailure(await shrink(failure))
 for (const [name, count] of [...counts].sort()) console.log(`${String(count).padStart(8)}  ${name}`)
-const lacking = only === '' ? shortfalls(counts, new Set(plans.map(({ seed }) => seed)).size) : []
+const isWhole = only === '' && !isDeploy
+const lacking = isWhole ? shortfalls(counts, new Set(plans.map(({ seed }) => seed)).size) : []
 for (const line of lacking) console.log(line)
 const seconds = Math.round((performance.now() - startMs) / 1000)
 console.log(`${played - failures.length} of ${played} storms of the API hold; ${seconds} s`)
@@ -62,8 +64,11 @@ process.exitCode = failures.length + lacking.length === 0 ? 0 : 1
 function readPlans(): readonly Plan[] {
   const file = flags.text('plan', '')
   if (file !== '') return [readPlan(file)]
-  const plansOf = (seed: number) =>
-    only === '' ? groupsOf(seed).map((group) => planOf(seed, group)) : [draw(seed, only.split(','))]
+  const plansOf = (seed: number) => {
+    if (only !== '') return [draw(seed, only.split(','))]
+    if (isDeploy) return [planOf(seed, 'deployments')]
+    return groupsOf(seed).map((group) => planOf(seed, group))
+  }
   if (flags.text('seed', '') !== '') return plansOf(flags.integer('seed', 1, 0))
   const from = flags.integer('from', 1, 0)
   return Array.from({ length: flags.integer('seeds', 200) }, (_, at) => plansOf(from + at)).flat()

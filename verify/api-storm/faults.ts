@@ -1,8 +1,9 @@
 // Applies the faults of a plan to the cluster, and records which members each outage touches.
 
 import { Random } from 'hearsay/core'
+import { Deployments } from './deployments.ts'
 import { type Outage, retryMsAfter, touches } from './outages.ts'
-import { type Fault, type FaultKind, pick } from './plan.ts'
+import { type Deployment, type Fault, type FaultKind, pick } from './plan.ts'
 import { firstHostOf, optionsOf, roleOf } from './processes.ts'
 import { NEVER, type Run, type World } from './world.ts'
 
@@ -38,15 +39,21 @@ const across =
     names.includes(one) !== names.includes(other)
 
 export class Faults {
+  readonly deployments: Deployments
   readonly #world: World
   /** Each entry applies one of the present network faults. */
   readonly #present = new Set<() => void>()
   #withoutUdp: readonly string[] = []
-  readonly #strike: Readonly<Record<FaultKind, (strike: Strike) => void>>
+  readonly #strike: Readonly<Record<Exclude<FaultKind, Deployment>, (strike: Strike) => void>>
 
   constructor(world: World) {
     const { cluster } = world
     this.#world = world
+    this.deployments = new Deployments(world, {
+      start: (name) => this.#start(name),
+      leave: (run, lingerMs) => this.#leave(run, lingerMs),
+      pause: (run, forMs) => this.#pause(run, forMs),
+    })
     this.#strike = {
       kill: ({ victim, forMs }) => this.#restart([victim], 'kill', forMs),
       'kill-many': ({ victims, forMs }) => this.#restart(victims, 'kill', forMs),
@@ -64,11 +71,7 @@ export class Faults {
         world.skewMs = Math.min(world.skewMs, world.nowMs)
         cluster.skewClock(victim.name, pick(random, SKEWS_MS))
       },
-      pause: (strike) => {
-        strike.victim.pausedUntilMs = world.nowMs + strike.forMs
-        cluster.freeze(strike.victim.name, strike.forMs)
-        this.#record(strike, around([strike.victim]))
-      },
+      pause: ({ victim, forMs }) => this.#pause(victim, forMs),
       tcp: (strike) =>
         this.#during(strike, around(strike.victims), () =>
           cluster.block('tcp', namesOf(strike.victims)),
@@ -95,6 +98,7 @@ export class Faults {
   apply({ kind, forMs, seed }: Fault): void {
     const world = this.#world
     const random = new Random(seed)
+    if (this.deployments.has(kind)) return this.deployments.apply(kind, forMs, random)
     const runs = world.active.filter(({ readyMs }) => readyMs < NEVER)
     random.shuffle(runs)
     const other = runs.find(({ role }) => role === 'service')
@@ -144,7 +148,7 @@ export class Faults {
   /** The processes on the hosts of these victims. The host of `other` is spared. */
   #onHostsOf(victims: readonly Run[], other: Run): readonly Run[] {
     const hosts = victims.map(({ host }) => host).filter((host) => host !== other.host)
-    return this.#world.runs.filter(({ host, endMs }) => hosts.includes(host) && endMs === NEVER)
+    return this.#world.runs.filter(({ host, exitMs }) => hosts.includes(host) && exitMs === NEVER)
   }
 
   #loseHosts({ kind, forMs, other }: Strike, victims: readonly Run[]): void {
@@ -158,23 +162,34 @@ export class Faults {
       // The fault that made a process leave also decides whether it returns.
       if (victim.stopMs === NEVER) cluster.after(downMs, () => this.#start(victim.name, host))
       victim.stopMs = Math.min(victim.stopMs, nowMs)
+      victim.exitMs = nowMs
       victim.isKilled = true
       victim.isRefusing = how === 'kill'
       cluster[how === 'kill' ? 'kill' : 'crash'](victim.name)
     }
   }
 
-  /** Makes some last calls, and leaves without awaiting them. */
-  async #leave(run: Run): Promise<void> {
+  /** Makes some last calls, and leaves without awaiting them. The process exits `lingerMs` after its leave. */
+  async #leave(run: Run, lingerMs = 0): Promise<void> {
     const world = this.#world
     world.act(run)
     run.stopMs = world.nowMs
     const call = world.call(run, 'leave', () => run.node.leave())
     await run.node.closed
     world.checkTime('leave ends in time', call, world.nowMs, LEAVE_MS + 3 * run.turnMs)
+    if (lingerMs > 0) await world.sleep(run, lingerMs)
+    if (run.exitMs < NEVER) return
+    run.exitMs = world.nowMs
+    world.cluster.kill(run.name)
   }
 
   // ---- outages ------------------------------------------------------------------------
+
+  #pause(victim: Run, forMs: number): void {
+    victim.pausedUntilMs = this.#world.nowMs + forMs
+    this.#world.cluster.freeze(victim.name, forMs)
+    this.#record({ kind: 'pause', forMs }, around([victim]))
+  }
 
   #cut(strike: Strike): void {
     const [from, to] = [strike.victim.name, strike.other.name]
@@ -227,7 +242,7 @@ export class Faults {
     })
   }
 
-  #record({ kind, forMs }: Strike, separates: Pairs): void {
+  #record({ kind, forMs }: Pick<Fault, 'kind' | 'forMs'>, separates: Pairs): void {
     const { cluster, outages, nowMs } = this.#world
     const outage = { kind, separates, fromMs: nowMs, toMs: nowMs + forMs, overMs: NEVER }
     outages.push(outage)

@@ -33,7 +33,12 @@ const OUTAGES = [
  */
 const DISCONNECTS = ['disconnect', 'reject', 'backlog'] as const
 
-export type FaultKind = (typeof PROCESS_FAULTS | typeof OUTAGES | typeof DISCONNECTS)[number]
+/** A rolling deployment, many new processes at once, and a start during which members pause. */
+export type Deployment = 'roll' | 'surge' | 'start-beside-paused'
+
+export type FaultKind =
+  | (typeof PROCESS_FAULTS | typeof OUTAGES | typeof DISCONNECTS)[number]
+  | Deployment
 
 export interface Fault {
   readonly kind: FaultKind
@@ -67,6 +72,8 @@ export interface Plan {
   readonly roles?: readonly Role[] | undefined
   /** How long each turn of their event loops takes, repeated in the same way. */
   readonly turnsMs?: readonly number[] | undefined
+  /** The shared values that a new process must fetch. Default: one. */
+  readonly storeKeys?: number | undefined
   readonly workloads: readonly string[]
   readonly faults: readonly Fault[]
 }
@@ -132,6 +139,40 @@ export function drawLargePlan(seed: number, workloads: readonly string[]): Plan 
   // A rejected host is dangerous when its members can be each other's witnesses.
   const membersPerHost = losses.some(({ kind }) => kind === 'firewall') ? 4 : plan.membersPerHost
   return { ...plan, membersPerHost, nodes: 8 + random.below(13), faults: [...losses, ...later] }
+}
+
+/** A plan that replaces all of one to four members. Every third one meets another fault meanwhile. */
+export function drawDeployment(seed: number, workloads: readonly string[]): Plan {
+  const plan = drawPlan(seed, workloads)
+  const random = new Random(seed + 0.5e9)
+  const draw = (kind: FaultKind, atMs: number, durationsMs: readonly number[]): Fault => ({
+    kind,
+    atMs,
+    forMs: pick(random, durationsMs),
+    seed: random.bits(),
+  })
+  const first = pick(random, [
+    draw('surge', 4000, [3000]),
+    draw('surge', 4000, [3000]),
+    draw('start-beside-paused', 4000, [15_000]),
+    draw('roll', 4000, [0]),
+  ])
+  const roll = draw(
+    'roll',
+    first.kind === 'start-beside-paused' ? 40_000 : 12_000,
+    [0, 4000, 10_000],
+  )
+  const others = plan.faults.slice(0, random.chance(1 / 3) ? 1 : 0)
+  return {
+    ...plan,
+    nodes: 1 + random.below(4),
+    hasTinyLimits: false,
+    payloadCopies: undefined,
+    network: random.chance(0.2) ? pick(random, ['no-udp', 'tcp-only'] as const) : undefined,
+    roles: plan.roles && ['service', 'service', 'worker'],
+    storeKeys: pick(random, [1, 300, 2000]),
+    faults: [first, roll, ...others.map((one) => ({ ...one, atMs: roll.atMs + one.atMs }))],
+  }
 }
 
 /** The conditions of production. They last for the whole storm. */

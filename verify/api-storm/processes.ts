@@ -6,6 +6,9 @@ import type { Plan, Role } from './plan.ts'
 
 export type LoggerOf = (name: string) => Logger
 
+/** With this option a virtual process runs on after `leave()`, until it is killed. */
+const LIVES_ON: symbol = Symbol.for('hearsay.livesOn')
+
 const TINY_LIMITS = {
   waitingMessages: 8,
   waitingBytes: 30_000,
@@ -15,6 +18,11 @@ const TINY_LIMITS = {
 }
 
 const indexOf = (name: string) => Number(name.slice(1)) - 1
+
+/** A new name with the same role and load. The step is a multiple of the length of each list in a plan. */
+export function successorOf(name: string): string {
+  return `n${indexOf(name) + 601}`
+}
 
 export function roleOf({ roles = [] }: Plan, name: string): Role {
   return roles[indexOf(name) % roles.length] ?? 'service'
@@ -38,6 +46,7 @@ export function optionsOf(
 ): SimNodeOptions {
   const { isEncrypted, hasTinyLimits, payloadCopies, network } = plan
   return {
+    [LIVES_ON]: true,
     host,
     logger: loggerOf?.(name) ?? false,
     tcpOnly: network === 'tcp-only',

@@ -62,7 +62,7 @@ async function playFaults(world: World, faults: Faults): Promise<void> {
     pick(random, [500, 1500, 15_000]),
     (2 * (endMs - world.nowMs)) / ROUNDS_MAX,
   )
-  while (world.nowMs < endMs) {
+  while (world.nowMs < endMs || faults.deployments.isUnderWay) {
     if (world.active.length > 0) world.act(pick(random, world.active))
     await cluster.run(random.below(apartMs))
   }

@@ -11,6 +11,7 @@ const SETTINGS = [
   'packetBytesMax',
   'network',
   'payloadCopies',
+  'storeKeys',
 ] as const
 
 export async function shrink(failed: Outcome, play = runPlan): Promise<Outcome> {

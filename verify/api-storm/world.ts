@@ -46,7 +46,10 @@ export interface Run {
   readyMs: number
   /** When it was killed, or began to leave. */
   stopMs: number
+  /** When its node closed. */
   endMs: number
+  /** When the process ended, which may be long after its leave. */
+  exitMs: number
   isKilled: boolean
   /** Its machine stayed up after the kill. */
   isRefusing?: boolean
@@ -70,6 +73,8 @@ interface Moment {
   readonly atMs: number
 }
 
+type Cause = Call<unknown> | Moment
+
 /** Makes calls of one kind, and checks their history. */
 export interface Workload {
   /** It runs on agents too. */
@@ -78,6 +83,8 @@ export interface Workload {
   start(run: Run): void
   /** Makes some calls. */
   act(run: Run): void
+  /** Begins work that is in progress when a deployment stops this process, after `inMs`. */
+  beforeLeave?(run: Run, inMs: number): void
   /** Reports violations, after the last call had time to settle. */
   check(): void
 }
@@ -143,6 +150,7 @@ export class World {
       role: roleOf(this.plan, name),
       turnMs: turnMsOf(this.plan, name),
       isKilled: false,
+      exitMs: NEVER,
       ...times,
     }
     this.runs.push(run)
@@ -190,7 +198,7 @@ export class World {
       const ring = () => {
         if (run.pausedUntilMs >= this.nowMs)
           this.cluster.after(run.pausedUntilMs - this.nowMs + 1, ring)
-        else if (run.endMs === NEVER) resolve()
+        else if (run.exitMs === NEVER) resolve()
       }
       this.cluster.after(ms, ring)
     })
@@ -256,18 +264,24 @@ export class World {
   }
 
   /** Judges that something had happened at `doneMs`, at most `limitMs` after its cause. */
-  checkTime(check: Check, cause: Call<unknown> | Moment, doneMs: number, limitMs: number): void {
+  checkTime(check: Check, cause: Cause, doneMs: number, limitMs: number): void {
     this.judge(check)
     const tookMs = Math.floor(doneMs - cause.atMs)
     if (tookMs > limitMs)
       this.report('time', cause, `takes ${tookMs} ms; "${check}" allows ${Math.round(limitMs)}`)
   }
 
+  /** Judges a case, and reports it with `text` unless it holds. */
+  checkThat(check: Check, rule: Rule, cause: Cause, holds: boolean, text: string): void {
+    this.judge(check)
+    if (!holds) this.report(rule, cause, `${text}, against "${check}"`)
+  }
+
   count(situation: string): void {
     this.counts[situation] = (this.counts[situation] ?? 0) + 1
   }
 
-  report(rule: Rule, cause: Call<unknown> | Moment, text: string): void {
+  report(rule: Rule, cause: Cause, text: string): void {
     const subject = 'run' in cause ? `${cause.what} ${cause.id} of ${cause.run.id}` : cause.what
     this.violations.push({ rule, what: `${subject} at ${Math.round(cause.atMs)} ms ${text}` })
   }

@@ -8,6 +8,11 @@ export type Quorum = ClaimOptions['quorum']
 /** In a healthy network, lost copies of a key are replaced within this time. */
 const REFILL_MS = 10_000
 const COPIES = 3
+/** Half of the time that members which start together wait for each other. */
+const GRANT_MS = 1000
+const GRANT_DELAYS = 30
+/** A silent member delays votes until it has failed. */
+const FAIL_MS = 45_000
 
 /** No quorum, a majority, and a fixed one that sometimes allows for more members than the first ones. */
 export function quorumsOf({ plan }: World): readonly Quorum[] {
@@ -24,6 +29,17 @@ export function stopsIn(world: World, fromMs: number, toMs: number): readonly Ru
   return world.runs.filter(
     ({ stopMs, endMs }) => stopMs < NEVER && stopMs <= toMs && endMs >= fromMs,
   )
+}
+
+/** Whether only starts and leaves met this period, which excuse nothing. */
+export function isCalm(world: World, fromMs: number, toMs: number): boolean {
+  const hasKill = stopsIn(world, fromMs - FAIL_MS, toMs).some(({ isKilled }) => isKilled)
+  return !hasKill && isConnected(world, fromMs - REFILL_MS, toMs)
+}
+
+/** The time for a free key while members join. Each round of its vote may need a new connection. */
+export function firstGrantMs({ plan, slackMs }: World): number {
+  return GRANT_MS + GRANT_DELAYS * plan.delayMs + 2 * slackMs
 }
 
 /** Whether a key that was taken at `fromMs` must still exclude other runs at `toMs`. */

@@ -1,0 +1,106 @@
+// Checks that ready means ready: a new process has the shared values and gets free keys, and its join
+// stalls no other member. A start that fails names the member that does not answer.
+
+import { pick } from '../plan.ts'
+import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { firstGrantMs, isCalm } from './conditions.ts'
+
+const MAP = 'flags'
+/** When a running member takes a free lock, after the start of another. */
+const PROBES_MS = [0, 150, 600]
+
+interface Start {
+  readonly call: Call<number>
+  /** The members that had all values when it began. */
+  readonly keepers: readonly Run[]
+}
+
+const keysAt = ({ node }: Run) => node.state.map(MAP).keys().length
+
+export const starts: MakeWorkload = (world, random) => {
+  const { storeKeys = 1 } = world.plan
+  const all: Start[] = []
+  const grants: Call<unknown>[] = []
+  const probes: Call<unknown>[] = []
+  const take = (run: Run, kind: 'lock' | 'once') =>
+    world.call<unknown>(run, `free ${kind}`, (id) => run.node[kind](`free ${id}`, () => {}))
+
+  async function probe(run: Run, afterMs: number): Promise<void> {
+    await world.sleep(run, afterMs)
+    if (run.stopMs === NEVER) probes.push(take(run, 'lock'))
+  }
+
+  async function takeWhenReady(run: Run, kind: 'lock' | 'once'): Promise<void> {
+    await run.node.ready()
+    if (run.stopMs === NEVER) grants.push(take(run, kind))
+  }
+
+  return {
+    start(run) {
+      if (world.runs.length === 1) fill(run, storeKeys)
+      const isFirst = run.startMs < 0
+      const keepers = world.active.filter(
+        (one) => !isFirst && one.role === 'service' && keysAt(one) === storeKeys,
+      )
+      const call = world.call(run, 'state.ready', async () => {
+        await run.node.state.ready({ required: true })
+        return keysAt(run)
+      })
+      all.push({ call, keepers })
+      const [oldest] = keepers
+      if (oldest === undefined) return
+      takeWhenReady(run, pick(random, ['lock', 'once'] as const)).catch(() => {})
+      void probe(oldest, pick(random, PROBES_MS))
+    },
+    act() {},
+    check() {
+      for (const start of all) checkStart(world, start, storeKeys)
+      for (const call of grants) checkGrant(world, 'ready process gets a free key in time', call)
+      for (const call of probes) checkGrant(world, 'join stalls no member', call)
+    },
+  }
+}
+
+function fill({ node }: Run, keys: number): void {
+  const flags = node.state.map(MAP)
+  for (let at = 0; at < keys; at++)
+    flags.set(`flag ${at}`, { isOn: true, note: `rule ${at * 7919}` }).catch(() => {})
+}
+
+function checkStart(world: World, { call, keepers }: Start, storeKeys: number): void {
+  const { atMs, error, run, settledMs, value } = call
+  if (run.stopMs <= settledMs) return
+  if (isCalm(world, atMs, settledMs))
+    world.checkThat('process becomes ready', 'recovers', call, !error, `fails: ${error?.message}`)
+  if (error !== undefined) return checkBlame(world, call, error)
+  const hasKeeper = keepers.some(({ stopMs }) => stopMs > settledMs)
+  if (!hasKeeper || !world.isHealthy(atMs, settledMs)) return
+  const text = `resolves with ${value} of ${storeKeys} values`
+  world.checkThat('ready process has the store', 'delivery', call, value === storeKeys, text)
+}
+
+/** Applies if paused members are the only cause. */
+function checkBlame(world: World, call: Call<unknown>, { message }: Error): void {
+  const { atMs, settledMs } = call
+  const paused = world.runs.filter(({ pausedUntilMs }) => pausedUntilMs > settledMs)
+  const isOnlyCause =
+    world.outagesIn(atMs, settledMs).every(({ kind }) => kind === 'pause') &&
+    !world.runs.some(({ isKilled, stopMs }) => isKilled && stopMs <= settledMs)
+  if (paused.length === 0 || !isOnlyCause) return
+  const words = message.split(/[\s,;'"()]+/).map((word) => word.replace(/[:.]$/, ''))
+  const isNamed = paused.some(({ name, node }) =>
+    [name, node.address].some((one) => words.includes(one)),
+  )
+  const text = `fails with "${message}"`
+  world.checkThat('failed start names the silent member', 'errors', call, isNamed, text)
+}
+
+function checkGrant(
+  world: World,
+  check: 'ready process gets a free key in time' | 'join stalls no member',
+  call: Call<unknown>,
+): void {
+  const { atMs, error, run, settledMs } = call
+  if (run.stopMs <= settledMs || !isCalm(world, atMs, settledMs)) return
+  world.checkTime(check, call, error ? NEVER : settledMs, firstGrantMs(world))
+}
