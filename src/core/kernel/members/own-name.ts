@@ -33,6 +33,7 @@ export function ownNameConflictDue(parts: Parts): void {
 
 function judge(parts: Parts, conflict: OwnNameConflict): void {
   const { members } = parts
+  conflict.dropReports((name) => members.find(name)?.isGone === true)
   const { answer, hasName } = conflict
   const others = members.livingCount - 1
   const isFirst = String(members.self.address.key) < String(conflict.address.key)

@@ -76,6 +76,11 @@ export class OwnNameConflict {
     if (this.#holdsUs.size < WORDS_MAX || this.#holdsUs.has(from)) this.#holdsUs.set(from, holdsUs)
   }
 
+  /** A member that has left or failed cannot change its report, and could outvote the others for ever. */
+  dropReports(isGone: (name: string) => boolean): void {
+    for (const name of this.#holdsUs.keys()) if (isGone(name)) this.#holdsUs.delete(name)
+  }
+
   /** Whether this member has our name at our address. */
   isConvinced(name: string): boolean {
     return this.#holdsUs.get(name) === true
