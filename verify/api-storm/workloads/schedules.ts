@@ -9,8 +9,8 @@ import { isCalm, mustExclude } from './conditions.ts'
 const JOBS = 4
 /** Jobs that end during the leave, soon after it, and after the whole deployment. */
 const WORK_MS = [3000, 10_000, 40_000]
-/** The Unix time at which a virtual cluster starts. */
-const EPOCH_MS = 1_700_000_000_000
+/** Planned times count from here. Those in the past of the real clock would cause a warning. */
+const EPOCH_MS = Date.UTC(2200, 0)
 /** The schedulers of the other members ring so much later, so that the leaving one gets the job. */
 const LATER_MS = 300
 /** A member whose scheduler rings after a run was cut off finds the key free, and runs the job itself. */
