@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { allCheckers, FLAWS } from '../../src/sim/index.ts'
 import { apiMutants } from '../../verify/mutants/api-table.ts'
+import { deploymentMutants } from '../../verify/mutants/deployments-table.ts'
 import { jobMutants } from '../../verify/mutants/jobs-table.ts'
 import { stateMutants } from '../../verify/mutants/state-table.ts'
 import { testedStateMutants } from '../../verify/mutants/state-tests-table.ts'
@@ -12,7 +13,7 @@ import { mutants } from '../../verify/mutants/table.ts'
 
 const src = new URL('../../src/', import.meta.url)
 
-const ofApi = [...apiMutants, ...jobMutants]
+const ofApi = [...apiMutants, ...jobMutants, ...deploymentMutants]
 const all = [...ofApi, ...mutants, ...stateMutants, ...testedStateMutants]
 
 for (const mutant of all) {

@@ -1,0 +1,96 @@
+// Defects of the start and the end of a process, each with the rule of `npm run verify api-storm` that it breaks.
+
+import type { Mutant } from './mutant.ts'
+
+const SURGE = [['surge', 4000, 0]] as const
+const ROLL = [['roll', 4000, 0]] as const
+
+export const deploymentMutants: readonly Mutant[] = [
+  {
+    name: 'newcomer-vouches',
+    situation: { workloads: ['starts'], faults: SURGE, nodes: 1, delayMs: 0.5, storeKeys: 2000 },
+    defect: 'vouches for the shared values before it has caught up',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'host/state/vouching.ts',
+        find: "if (this.#vouches()) return 'yes'",
+        replace: "return 'yes'",
+      },
+    ],
+  },
+  {
+    name: 'join-delays-keys',
+    situation: { workloads: ['starts'], faults: SURGE },
+    defect: 'waits two seconds after each join before it asks for a key',
+    aim: 'time',
+    patches: [
+      {
+        file: 'host/once/settling.ts',
+        find: 'return this.#size !== undefined &&',
+        replace: 'return false &&',
+      },
+    ],
+  },
+  {
+    name: 'leave-refuses-locks',
+    situation: { workloads: ['handlers'], faults: ROLL },
+    defect: 'ends the lock calls of running handlers when leave() begins',
+    aim: 'leave',
+    patches: [
+      {
+        file: 'host/once/leases.ts',
+        find: 'this.pauses.end(error)',
+        replace: 'this.pauses.end(error); this.#lockParts.pauses.end(error)',
+      },
+    ],
+  },
+  {
+    name: 'leave-frees-running-key',
+    situation: { workloads: ['long-runs'], faults: ROLL },
+    defect: 'frees the key of a run that outlasts leave()',
+    aim: 'duplicates',
+    patches: [
+      {
+        file: 'host/once/trustee.ts',
+        find: 'this.#put(claim, process)',
+        replace: 'this.#free(claim)',
+      },
+    ],
+  },
+  {
+    name: 'exit-keeps-key',
+    situation: { workloads: ['long-runs'], faults: ROLL },
+    defect: 'keeps the keys of a process that has exited until their leases end',
+    aim: 'time',
+    patches: [
+      { file: 'host/once/trustee.ts', find: 'if (isConnected(process)) return', replace: 'return' },
+    ],
+  },
+  {
+    name: 'later-member-ignores-run',
+    situation: { workloads: ['schedules'], faults: ROLL },
+    defect: 'follows only the scheduled runs whose planned time it has seen',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'adapters/once/scheduled-job.ts',
+        find: 'void this.#adopt(run, start)',
+        replace: 'return',
+      },
+    ],
+  },
+  {
+    name: 'lock-calls-race',
+    situation: { workloads: ['contention'], faults: ROLL },
+    defect: 'lets all calls of a process ask for a lock at once',
+    aim: 'order',
+    patches: [
+      {
+        file: 'host/once/lock.ts',
+        find: 'if (firstOf(queue) === waiter) waiter.onFirst()',
+        replace: 'waiter.onFirst()',
+      },
+    ],
+  },
+]
