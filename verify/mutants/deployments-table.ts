@@ -2,7 +2,7 @@
 
 import type { Mutant } from './mutant.ts'
 
-const SURGE = [['surge', 4000, 0]] as const
+const SURGE = [['surge', 4000, 3000]] as const
 const ROLL = [['roll', 4000, 0]] as const
 
 export const deploymentMutants: readonly Mutant[] = [

@@ -99,6 +99,8 @@ export const handlers: MakeWorkload = (world, random) => {
     beforeLeave(run, inMs) {
       const witness = world.active.findLast((one) => one !== run && one.role === 'service')
       if (witness === undefined) return
+      // A leaving process may refuse a late request only if its caller has another choice.
+      witness.node.onRequest(`${NAME} ${run.id}`, () => 'moved')
       for (let left = random.below(TASKS + 1); left > 0; left--) {
         const stepMs = world.nowMs + inMs + pick(random, STEPS_AFTER_MS)
         const step = pick(random, STEPS)
@@ -112,7 +114,7 @@ export const handlers: MakeWorkload = (world, random) => {
           hasEffect: false,
         }
         tasks.push(task)
-        if (random.chance(0.8)) calls.set(task, begin(task))
+        if (random.chance(0.7)) calls.set(task, begin(task))
         else world.cluster.after(inMs - world.plan.delayMs / 4, () => beginLate(task))
       }
       void world.sleep(run, inMs + 1).then(() => checkNoNewJob(world, run))
@@ -142,7 +144,7 @@ async function checkNoNewJob(world: World, run: Run): Promise<void> {
 function checkTask(world: World, task: Task, call: Call<unknown>): void {
   const { beganMs, run, step, stepMs, witness } = task
   const untilMs = stepMs + KNOWN_MS
-  const hasBegun = beganMs <= run.stopMs || (call.what.startsWith('late') && beganMs < NEVER)
+  const hasBegun = beganMs <= run.stopMs || call.what.startsWith('late')
   // Busy processes also need time for the sections that are ahead.
   const slackMs = step === 'lock' ? 2 * world.slackMs : world.slackMs
   const isInTime = hasBegun && stepMs + slackMs <= run.stopMs + FINISH_MS
@@ -157,7 +159,12 @@ function checkTask(world: World, task: Task, call: Call<unknown>): void {
     !error,
     `fails ${at}: ${error?.message}`,
   )
-  if (error || witness.stopMs <= untilMs || !['write', 'publish', 'broadcast'].includes(step))
+  if (
+    error ||
+    beganMs === NEVER ||
+    witness.stopMs <= untilMs ||
+    !['write', 'publish', 'broadcast'].includes(step)
+  )
     return
   const text = `succeeds ${at}, but does not reach ${witness.id}`
   world.checkThat('work in progress takes effect', 'delivery', call, task.hasEffect, text)

@@ -79,7 +79,11 @@ export const schedules: MakeWorkload = (world, random) => {
       // This is the argument of node-cron, which states the planned time.
       const date = new Date(EPOCH_MS + world.nowMs)
       const tick = (run: Run) => job?.ticks.get(run)?.({ date, triggeredAt: date })
-      for (const run of world.active)
+      // The scheduler of a newer process may have started after the planned time.
+      const isMissed = random.chance(0.6)
+      for (const run of world.active.filter(
+        ({ startMs }) => !isMissed || startMs <= leaving.startMs,
+      ))
         void world.sleep(run, run === leaving ? 0 : LATER_MS).then(() => tick(run))
     },
     check() {
