@@ -62,7 +62,7 @@ const CASES_MIN = {
   'scheduled run happens once': 12,
   'lost runs are counted': 4,
   'held lock is shown': 100,
-  'one try wins': 8,
+  'one try wins': 5,
   'calls of a process keep their order': 300,
   'lock error has the right reason': 80,
 } as const

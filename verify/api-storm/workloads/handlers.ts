@@ -27,18 +27,18 @@ interface Task {
   hasEffect: boolean
 }
 
+const CALLS: Record<Exclude<Task['step'], 'lock'>, (task: Task) => Promise<unknown>> = {
+  write: ({ run, id }) => run.node.state.map(NAME).set(`${id}`, true),
+  publish: ({ run, id }) => run.node.topic(NAME, { receipts: id % 2 === 0 }).publish(`${id}`),
+  broadcast: ({ run, id }) => run.node.broadcast(NAME, `${id}`),
+  'ask another': ({ run, witness }) => run.node.request(witness.name, 'mail'),
+  'ask itself': ({ run }) => run.node.request({}, `render ${run.id}`),
+}
+
 export const handlers: MakeWorkload = (world, random) => {
   const tasks: Task[] = []
   const calls = new Map<Task, Call<unknown>>()
   const account = new Executions(world, 'account', undefined)
-  const steps: Record<Task['step'], (task: Task) => Promise<unknown>> = {
-    lock: ({ run }) => lockAccount(run),
-    write: ({ run, id }) => run.node.state.map(NAME).set(`${id}`, true),
-    publish: ({ run, id }) => run.node.topic(NAME, { receipts: id % 2 === 0 }).publish(`${id}`),
-    broadcast: ({ run, id }) => run.node.broadcast(NAME, `${id}`),
-    'ask another': ({ run, witness }) => run.node.request(witness.name, 'mail'),
-    'ask itself': ({ run }) => run.node.request({}, `render ${run.id}`),
-  }
 
   function lockAccount(run: Run): Promise<void> {
     return run.node.lock(account.key, ({ signal }) =>
@@ -55,7 +55,7 @@ export const handlers: MakeWorkload = (world, random) => {
     // Another member has the lock first, so the task must wait for it.
     if (task.step === 'lock' && world.active.includes(task.witness))
       lockAccount(task.witness).catch(() => {})
-    await steps[task.step](task)
+    await (task.step === 'lock' ? lockAccount(task.run) : CALLS[task.step](task))
   }
 
   function begin(task: Task): Call<unknown> {
@@ -78,23 +78,7 @@ export const handlers: MakeWorkload = (world, random) => {
   }
 
   return {
-    start(run) {
-      const { node } = run
-      const note = (text: string) => {
-        const task = tasks[Number(text)]
-        if (task?.witness === run) task.hasEffect = true
-      }
-      for (const name of [NAME, `${NAME} ${run.id}`])
-        node.onRequest(name, ({ text }) => work(tasks[Number(text)] as Task))
-      watchKeys(run, note).catch(() => {})
-      node.onRequest('mail', () => 'sent')
-      node.onRequest(`render ${run.id}`, () => 'page')
-      node.on('user', ({ name, text }) => name === NAME && note(text))
-      node
-        .topic(NAME)
-        .subscribe(({ text }) => note(text))
-        .catch(() => {})
-    },
+    start: (run) => serve(run, tasks, work),
     act() {},
     beforeLeave(run, inMs) {
       const witness = world.active.findLast((one) => one !== run && one.role === 'service')
@@ -104,15 +88,8 @@ export const handlers: MakeWorkload = (world, random) => {
       for (let left = random.below(TASKS + 1); left > 0; left--) {
         const stepMs = world.nowMs + inMs + pick(random, STEPS_AFTER_MS)
         const step = pick(random, STEPS)
-        const task = {
-          id: tasks.length,
-          run,
-          step,
-          stepMs,
-          witness,
-          beganMs: NEVER,
-          hasEffect: false,
-        }
+        const id = tasks.length
+        const task = { id, run, step, stepMs, witness, beganMs: NEVER, hasEffect: false }
         tasks.push(task)
         if (random.chance(0.7)) calls.set(task, begin(task))
         else world.cluster.after(inMs - world.plan.delayMs / 4, () => beginLate(task))
@@ -123,6 +100,24 @@ export const handlers: MakeWorkload = (world, random) => {
       for (const [task, call] of calls) checkTask(world, task, call)
     },
   }
+}
+
+function serve(run: Run, tasks: readonly Task[], work: (task: Task) => Promise<void>): void {
+  const { node } = run
+  const note = (text: string) => {
+    const task = tasks[Number(text)]
+    if (task?.witness === run) task.hasEffect = true
+  }
+  for (const name of [NAME, `${NAME} ${run.id}`])
+    node.onRequest(name, ({ text }) => work(tasks[Number(text)] as Task))
+  watchKeys(run, note).catch(() => {})
+  node.onRequest('mail', () => 'sent')
+  node.onRequest(`render ${run.id}`, () => 'page')
+  node.on('user', ({ name, text }) => name === NAME && note(text))
+  node
+    .topic(NAME)
+    .subscribe(({ text }) => note(text))
+    .catch(() => {})
 }
 
 async function watchKeys({ node }: Run, note: (key: string) => void): Promise<void> {
