@@ -264,7 +264,7 @@ export const apiMutants: readonly Mutant[] = [
     defect: 'sends answers to a name, where each run numbers its requests from 1',
     aim: 'restart',
     patches: [
-      { file: 'host/messages/asker.ts', find: 'parts.clock.seed() % NUMBERS', replace: '0' },
+      { file: 'host/messages/asker.ts', find: 'parts.clock.seed() % MOVABLE', replace: '0' },
       {
         file: 'host/messages/handlers.ts',
         find: 'sender.returnPath(from)',
