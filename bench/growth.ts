@@ -7,7 +7,7 @@
 import { events, listeners, questions, readers, requests } from './growth/api.ts'
 import { log, networks, tags } from './growth/configuration.ts'
 import { measureGrowth } from './growth/measure.ts'
-import { members, names } from './growth/members.ts'
+import { fullTable, members, names } from './growth/members.ts'
 import { dnsSeeds, seeds } from './growth/seeds.ts'
 import { readFlags } from './support/flags.ts'
 import { progress } from './support/lines.ts'
@@ -15,7 +15,7 @@ import { progress } from './support/lines.ts'
 const flags = readFlags('npm run bench growth -- [--only TEXT]')
 const only = flags.text('only', '')
 const subjects = [
-  ...[members, names, questions, tags, log],
+  ...[members, fullTable, names, questions, tags, log],
   ...[seeds, dnsSeeds, networks, events, listeners, readers, requests],
 ]
 

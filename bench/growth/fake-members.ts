@@ -64,6 +64,12 @@ export class Crowd {
     }
   }
 
+  /** One member stops to answer. */
+  remove(index: number): void {
+    this.#rowByName.delete(nameOf(index))
+    this.#nameByAddress.delete(String(addressOf(index)))
+  }
+
   /** All members stop to answer. */
   clear(): void {
     this.#rowByName.clear()

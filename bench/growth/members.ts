@@ -1,7 +1,7 @@
 // A member's whole life with many others: a real core in virtual time, among pretended members that
 // join, change, are suspected, leave, fail and are forgotten.
 
-import { Core, type Input, ipv4, makeConfig, Random } from 'hearsay/core'
+import { Core, type Input, ipv4, makeConfig, metaOfTags, Random } from 'hearsay/core'
 import type { Message } from 'hearsay/wire'
 import { addressOf, Crowd, nameOf } from './fake-members.ts'
 import type { Subject } from './measure.ts'
@@ -16,9 +16,9 @@ class VirtualMember {
   #now = 1_000_000
   #id = 0
 
-  constructor() {
+  constructor(membersMax = 100_000) {
     const me = { name: 'me', advertise: ipv4(127, 0, 0, 1, 7946) }
-    const config = makeConfig({ ...me, membersMax: 100_000 })
+    const config = makeConfig({ ...me, membersMax })
     this.#core = new Core(config, { random: new Random(1) })
     this.crowd = new Crowd(this.#core)
     this.#step({ kind: 'command', id: 0, command: { kind: 'start' } })
@@ -35,6 +35,11 @@ class VirtualMember {
     this.run(10 * SECOND)
   }
 
+  /** Throws unless the core has this many living members, itself included. */
+  expectSize(size: number): void {
+    if (this.#core.size !== size) throw new Error(`${this.#core.size} members live, not ${size}`)
+  }
+
   run(ms: number): void {
     const end = this.#now + ms
     while (this.#core.deadline <= end) {
@@ -49,9 +54,9 @@ class VirtualMember {
   }
 }
 
-function aliveOf(index: number, incarnation: number): Message {
+function aliveOf(index: number, incarnation: number, meta?: Uint8Array): Message {
   const { ip: addr, port } = addressOf(index)
-  const fields = { addr, port, meta: new Uint8Array(0), vsn: VERSIONS }
+  const fields = { addr, port, meta: meta ?? new Uint8Array(0), vsn: VERSIONS }
   return { kind: 'alive', incarnation, node: nameOf(index), ...fields }
 }
 
@@ -101,6 +106,43 @@ export const members: Subject = {
       member.run(MINUTE)
     })
     await measure('they are forgotten, too', () => member.run(5 * MINUTE))
+  },
+}
+
+/** A table with `membersMax` rows, through a deployment of five members a second and a mass crash. */
+export const fullTable: Subject = {
+  name: 'a full table',
+  sizes: [1000, 10_000],
+  run: async (size, measure) => {
+    const member = new VirtualMember(size)
+    const { crowd } = member
+    const [replaced, crashed] = [range(3, size / 10), range(size / 2, size / 10)]
+    crowd.grow(1, size - 1)
+    await measure('join', () => {
+      member.join(1)
+      member.run(10 * SECOND)
+    })
+    await measure('a quiet minute', () => member.run(MINUTE))
+    await measure('a tenth are replaced', () => {
+      for (const index of replaced) {
+        crowd.remove(index)
+        crowd.grow(size + index, 1)
+        const newcomer = aliveOf(size + index, 1, metaOfTags(new Map()))
+        crowd.say(1, [accusationOf('dead', index, index), newcomer])
+        member.run(SECOND / 5)
+      }
+    })
+    member.expectSize(size)
+    await measure('a tenth crash', () => {
+      for (const index of crashed) crowd.remove(index)
+      const report = { kind: 'dead', incarnation: 1, from: nameOf(1), witness: nameOf(2) } as const
+      crowd.say(
+        1,
+        crashed.map((index) => ({ node: nameOf(index), ...report })),
+      )
+      member.run(SECOND)
+    })
+    member.expectSize(size - crashed.length)
   },
 }
 

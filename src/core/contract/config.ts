@@ -205,7 +205,7 @@ export const optionTable = {
   membersMax: count(
     [10_000, 10_000, 10_000],
     [2, 100_000],
-    'Rows of the member table, including members that have just failed or left. Further members are refused.',
+    'Rows of the member table, including members that have just failed or left. Further members are refused, unless a table of 1000 rows or more has such a row to give them.',
     'A row takes about 1 KiB. The limit protects the memory from invented members.',
   ),
   protocolVersion: count(

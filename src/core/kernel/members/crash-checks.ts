@@ -36,8 +36,12 @@ export function checkForCrash(parts: Parts, name: string): void {
 }
 
 /** Checks a member that another member holds dead, or has forgotten. */
-export function checkReported(parts: Parts, member: Member): CrashCheck | undefined {
-  const check = begin(parts, member)
+export function checkReported(
+  parts: Parts,
+  member: Member,
+  refused: readonly string[] = [],
+): CrashCheck | undefined {
+  const check = begin(parts, member, refused)
   if (check !== undefined) check.isReported = true
   return check
 }
@@ -54,26 +58,32 @@ export function takeCrashReport(parts: Parts, dead: Dead): boolean {
     outbox.echo(outbox.membership, member.name)
     return true
   }
-  const check = checkReported(parts, member)
-  if (check === undefined) return true
-  for (const name of [dead.from, witness]) check.addRefused(members.find(name))
-  if (check.prove(members)) {
-    spreadReport(parts, check)
-    if (check.isQuick) scheduleRoundEnd(parts, check)
-    else startRound(parts, check)
-  }
+  const check = checkReported(parts, member, [dead.from, witness])
+  if (check?.report === undefined) return true
+  spreadReport(parts, check)
+  if (check.isQuick) scheduleRoundEnd(parts, check)
+  else startRound(parts, check)
   return true
 }
 
-/** Returns the running check of a member, or a new one; undefined if this node cannot check it. */
-function begin(parts: Parts, member: Member): CrashCheck | undefined {
+/**
+ * Returns the running check of a member, or a new one; undefined if this node cannot check it.
+ * `refused` names the members that its port has refused, according to a report.
+ */
+function begin(
+  parts: Parts,
+  member: Member,
+  refused: readonly string[] = [],
+): CrashCheck | undefined {
   const { config, members, pendingPings } = parts
   if (config.strict || config.probeIntervalMs === 0) return undefined
   if (member.isGone || member === members.self) return undefined
   if (!members.canReach(member)) return undefined
   const running = pendingPings.crashCheckOf(member)
-  if (running?.isAnswered === false) return running
-  const check = new CrashCheck(member, parts.now, config)
+  const check = running?.isAnswered === false ? running : new CrashCheck(member, parts.now, config)
+  for (const name of refused) check.addRefused(members.find(name))
+  if (refused.length > 0) check.prove(members)
+  if (check === running) return running
   if (!pendingPings.expectCrash(check)) return undefined
   parts.counters.add('crash_checks_total')
   startRound(parts, check)
@@ -158,7 +168,7 @@ function checkAlongRing(parts: Parts): void {
       if (isKnownToRefuse(parts, row)) reach += REACH_PER_CRASH
       else if (row.isGone || !mayCrash(row)) continue
       else if (check?.isAnswered === true || reach-- === 0) break
-      else begin(parts, row)
+      else if (begin(parts, row) === undefined) break
     }
   }
 }

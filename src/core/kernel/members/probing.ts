@@ -9,9 +9,9 @@
 
 import { encodeMessage } from '../../wire/messages.ts'
 import { log, notify, type Parts, tellServices } from '../port/parts.ts'
-import { announceForgotten, trace } from '../port/removing.ts'
+import { announceForgotten, recordDeparted } from '../port/removing.ts'
 import { gossipToLastContacts } from '../port/rumors.ts'
-import { pingMessage, viewOf } from '../port/views.ts'
+import { pingMessage } from '../port/views.ts'
 import { detectsCrashes } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
 import { ProbeRound } from '../swim/probe.ts'
@@ -34,19 +34,11 @@ export function probeTick(parts: Parts, dueMs: number): void {
   timers.set('probe-tick', next, { kind: 'probe-tick' })
   if (parts.probe !== undefined || parts.membership.leaving) return
   const { target, forgotten } = parts.members.nextToProbe(now - config.gossipToTheDeadMs)
-  for (const member of forgotten) forget(parts, member)
+  for (const member of forgotten) recordDeparted(parts, member)
   if (forgotten.length > 0) {
     for (const view of parts.departed.expire(now)) announceForgotten(parts, view)
   }
   if (target !== undefined) startRound(parts, target)
-}
-
-/** Moves a member that died or left a while ago from the member table to the longer records. */
-function forget(parts: Parts, member: Member): void {
-  trace(parts, member, member.status, 'forgotten', 'forgotten')
-  if (!member.known) return
-  const crowdedOut = parts.departed.add(viewOf(member), member.aliveSinceMs)
-  if (crowdedOut !== undefined) announceForgotten(parts, crowdedOut)
 }
 
 /** Pings the member, and sets the timers for the next steps. */

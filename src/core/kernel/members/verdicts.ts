@@ -13,7 +13,7 @@ import { encodeMessage } from '../../wire/messages.ts'
 import type { MemberChange } from '../port/news.ts'
 import { drop, notify, type Parts, tellServices } from '../port/parts.ts'
 import { addObstacle } from '../port/readiness-blockers.ts'
-import { trace } from '../port/removing.ts'
+import { recordDeparted, trace } from '../port/removing.ts'
 import { aliveMessage, viewOf } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { NameClaim } from '../swim/name-check.ts'
@@ -105,6 +105,7 @@ function applyByKind(parts: Parts, verdict: Verdict, about: string, origin: Orig
 
 function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   const { member, before } = verdict
+  if (verdict.displaced !== undefined) recordDeparted(parts, verdict.displaced)
   noteMove(parts, verdict)
   // The holder of a free name has returned, so the next claim needs a new check.
   const check = before === 'dead' || before === 'left' ? checkOf(parts, member) : undefined

@@ -25,6 +25,14 @@ export function remove(parts: Port, name: string): Outcome {
   return { kind: 'ok' }
 }
 
+/** Adds a dead or left member to the longer records, after the member table has removed its row. */
+export function recordDeparted(parts: Port, member: Member): void {
+  trace(parts, member, member.status, 'forgotten', 'forgotten')
+  if (!member.known) return
+  const crowdedOut = parts.departed.add(viewOf(member), member.aliveSinceMs)
+  if (crowdedOut !== undefined) announceForgotten(parts, crowdedOut)
+}
+
 /** Deletes the last records of a dead or left member, and emits the `forget` event. */
 export function announceForgotten(parts: Port, view: MemberView): void {
   parts.evidenceLog.close(view.name)

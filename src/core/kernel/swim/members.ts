@@ -146,6 +146,18 @@ export class Members {
     if (ringAt >= 0) this.#ring.splice(ringAt, 1)
   }
 
+  /** Removes and returns the row that has been dead or left longest; undefined if all are living. */
+  removeLongestGone(): Member | undefined {
+    if (this.livingCount === this.size) return undefined
+    let longest: Member | undefined
+    for (const row of this.#probeOrder) {
+      if (row.isGone && row !== this.self && row.sinceMs < (longest?.sinceMs ?? Infinity))
+        longest = row
+    }
+    if (longest !== undefined) this.remove(longest)
+    return longest
+  }
+
   /** Updates the address index for a member whose address may have changed. */
   moved(member: Member, oldKey: AddressKey): void {
     this.touch(member)

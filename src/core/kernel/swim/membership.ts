@@ -31,7 +31,7 @@ const ECHO = { kind: 'ignored', echo: true } as const
  * Limits for new names once the table is large: a burst, then a rate per second. They keep forged
  * names from filling the table quickly.
  */
-const ADMISSION_FREE_ROWS = 1000
+const LARGE_TABLE_ROWS = 1000
 const ADMISSION_BURST = 1000
 const ADMISSIONS_PER_SECOND = 200
 
@@ -260,17 +260,20 @@ export class Membership {
   #admit(update: AliveUpdate, address: Address, nowMs: number, options: AliveOptions): Verdict {
     const { strict, membersMax } = this.#rules
     if (!strict && update.incarnation === 0) return { kind: 'refused', reason: 'incarnation' }
-    if (this.#members.size >= membersMax) return { kind: 'refused', reason: 'table_full' }
     if (!strict && options.invited !== true && !this.#spendAdmission(nowMs)) {
       return { kind: 'refused', reason: 'table_full' }
     }
+    // Former members are forgotten after a round of probes, which takes hours in a large table.
+    const needsRow = !strict && this.#members.size >= Math.max(membersMax, LARGE_TABLE_ROWS)
+    const displaced = needsRow ? this.#members.removeLongestGone() : undefined
+    if (this.#members.size >= membersMax) return { kind: 'refused', reason: 'table_full' }
     const member = new Member(update.node, address, nowMs)
     member.meta = this.#sharedMeta(update.meta)
     this.#takeVersions(member, update.vsn)
     this.#members.add(member)
     if (update.incarnation === 0) return IGNORED
     const verdict = this.#accept(member, update, address, nowMs, false)
-    return verdict.kind === 'alive' ? { ...verdict, before: 'unknown' } : verdict
+    return verdict.kind === 'alive' ? { ...verdict, before: 'unknown', displaced } : verdict
   }
 
   /**
@@ -392,6 +395,6 @@ export class Membership {
   }
 
   #spendAdmission(nowMs: number): boolean {
-    return this.#members.size < ADMISSION_FREE_ROWS || this.#admissions.spend(nowMs)
+    return this.#members.size < LARGE_TABLE_ROWS || this.#admissions.spend(nowMs)
   }
 }

@@ -42,13 +42,17 @@ export type Claim =
   /** To a forgotten member, after an alive message that may be outdated. */
   | { readonly kind: 'claim'; readonly update: AliveUpdate; readonly to: Address }
 
-/** The most pings that may wait at a time. */
+/** The most pings that may wait at a time, besides those for proven crash reports. */
 const WAITING_MAX = 1024
 /**
  * The most of them that may be about claims, so that a flood of claims cannot stop our own probes.
  */
 const CLAIMS_MAX = 256
-const CRASH_CHECKS_MAX = 512
+/**
+ * The most crash checks that may open connections. A check that begins with a proven report only
+ * pings, so each member can have one.
+ */
+const UNPROVEN_CHECKS_MAX = 512
 /** Where numbers count up, pings that decide about a name use numbers from here on. */
 const HALF = 2 ** 31
 
@@ -57,6 +61,7 @@ export class PendingPings {
   /** By kind and name: each name has at most one claim of each kind under check. */
   readonly #seqNoByClaim = new Map<string, number>()
   readonly #crashCheckByName = new Map<string, CrashCheck>()
+  readonly #unprovenChecks = new Set<CrashCheck>()
   readonly #random: Random | undefined
   #seqNo = 0
 
@@ -71,7 +76,15 @@ export class PendingPings {
 
   /** The number for a new ping; undefined if too many are in flight. */
   expect(waiting: Exclude<Waiting, Claim>): number | undefined {
-    if (this.#waitingBySeqNo.size >= WAITING_MAX) return undefined
+    return this.#isFull ? undefined : this.#add(waiting)
+  }
+
+  get #isFull(): boolean {
+    const proven = this.crashChecks - this.#unprovenChecks.size
+    return this.size - proven >= WAITING_MAX
+  }
+
+  #add(waiting: Waiting): number {
     const seqNo = this.#free() ?? this.#count()
     this.#waitingBySeqNo.set(seqNo, waiting)
     return seqNo
@@ -95,7 +108,7 @@ export class PendingPings {
    * taken near `wanted`, so that a late ack for another ping does not match.
    */
   expectUnlike(waiting: Waiting, wanted: number): number | undefined {
-    if (this.#waitingBySeqNo.size >= WAITING_MAX) return undefined
+    if (this.#isFull) return undefined
     let seqNo = this.#free() ?? HALF + (Math.floor(wanted) % HALF)
     while (this.#waitingBySeqNo.has(seqNo)) seqNo = HALF + ((seqNo + 1) % HALF)
     this.#waitingBySeqNo.set(seqNo, waiting)
@@ -118,9 +131,11 @@ export class PendingPings {
   expectCrash(check: CrashCheck): boolean {
     const earlier = this.#crashCheckByName.get(check.member.name)
     if (earlier !== undefined) this.take(earlier.seqNo)
-    const seqNo = this.crashChecks < CRASH_CHECKS_MAX ? this.expect(check) : undefined
-    if (seqNo === undefined) return false
-    check.seqNo = seqNo
+    if (check.report === undefined) {
+      if (this.#isFull || this.#unprovenChecks.size >= UNPROVEN_CHECKS_MAX) return false
+      this.#unprovenChecks.add(check)
+    }
+    check.seqNo = this.#add(check)
     this.#crashCheckByName.set(check.member.name, check)
     return true
   }
@@ -155,7 +170,10 @@ export class PendingPings {
   take(seqNo: number): Waiting | undefined {
     const waiting = this.#waitingBySeqNo.get(seqNo)
     this.#waitingBySeqNo.delete(seqNo)
-    if (waiting?.kind === 'crash') this.#crashCheckByName.delete(waiting.member.name)
+    if (waiting?.kind === 'crash') {
+      this.#crashCheckByName.delete(waiting.member.name)
+      this.#unprovenChecks.delete(waiting)
+    }
     if (waiting !== undefined && 'update' in waiting) {
       this.#seqNoByClaim.delete(claimKey(waiting.kind, waiting.update.node))
     }

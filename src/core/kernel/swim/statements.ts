@@ -72,6 +72,8 @@ export type Verdict =
       readonly movedFrom: Address | undefined
       /** It was alive in this table before. */
       readonly returned: boolean
+      /** A dead or left member whose row was removed to make room for this one. */
+      readonly displaced?: Member | undefined
     }
   | { readonly kind: 'suspect'; readonly member: Member; readonly by: string }
   | { readonly kind: 'confirm'; readonly member: Member; readonly by: string }
