@@ -7,6 +7,7 @@ import { Address, isMappedIpv4 } from '../core/index.ts'
 import type { TransportListener } from '../host/index.ts'
 import { parseIp } from './address-text.ts'
 import { nodeDgram } from './builtins.ts'
+import { type SendBuffer, sendBufferOf } from './send-buffer.ts'
 
 /** Packets within a millisecond that count as a burst. */
 const BURST_PACKETS = 16
@@ -67,11 +68,18 @@ function widen(socket: dgram.Socket): void {
   }
 }
 
+/** A socket with what each send needs. */
+interface Outlet {
+  readonly socket: dgram.Socket
+  readonly buffer: SendBuffer | undefined
+  readonly onSent: (error: Error | null) => void
+}
+
 export class Udp {
-  readonly #sockets: UdpSockets
+  readonly #ipv4: Outlet | undefined
+  readonly #ipv6: Outlet | undefined
   readonly #now: () => number
   readonly #known = new Map<string, Map<number, Address>>()
-  readonly #onSent: (error: Error | null) => void
   readonly #onTurn: () => void
   #knownCount = 0
   #listener: TransportListener | undefined
@@ -89,15 +97,22 @@ export class Udp {
 
   /** `now`: milliseconds of a monotonic clock. */
   constructor(sockets: UdpSockets, now: () => number) {
-    this.#sockets = sockets
     this.#now = now
-    this.#onSent = (error) => error && this.#sendFailed(error)
     this.#onTurn = () => this.#turn()
-    for (const socket of [sockets.ipv4, sockets.ipv6]) {
-      socket?.on('message', (message, from) => this.#arrived(message, from))
-      // A receive error (ICMP on Windows) does not concern our socket, so it stays open.
-      socket?.on('error', () => this.#failed++)
+    this.#ipv4 = sockets.ipv4 && this.#attach(sockets.ipv4)
+    this.#ipv6 = sockets.ipv6 && this.#attach(sockets.ipv6)
+  }
+
+  #attach(socket: dgram.Socket): Outlet {
+    const buffer = sendBufferOf(socket, this.#now)
+    socket.on('message', (message, from) => this.#arrived(message, from, buffer))
+    // A receive error (ICMP on Windows) does not concern our socket, so it stays open.
+    socket.on('error', () => this.#failed++)
+    const onSent = (error: Error | null) => {
+      buffer?.progressed()
+      if (error) this.#sendFailed(error)
     }
+    return { socket, buffer, onSent }
   }
 
   listen(listener: TransportListener): void {
@@ -108,21 +123,23 @@ export class Udp {
   send(to: Address, bytes: Uint8Array): void {
     // Only a forged sender has port 0, for which Node would throw an error.
     if (this.#closed || to.port === 0) return
-    this.#sent++
-    this.#sentBytes += bytes.length
     const isMapped = !to.isIpv4 && isMappedIpv4(to.ip)
     const host = isMapped ? to.host.slice('::ffff:'.length) : to.host
-    const socket = to.isIpv4 || isMapped ? this.#sockets.ipv4 : this.#sockets.ipv6
-    if (socket === undefined) setImmediate(() => this.#cannotSend(to, 'EAFNOSUPPORT'))
-    else socket.send(bytes, to.port, host, this.#onSent)
+    const outlet = to.isIpv4 || isMapped ? this.#ipv4 : this.#ipv6
+    // To the core this is a lost packet: after a failed send, silence would not count against the host.
+    if (outlet?.buffer?.admits(host) === false) return void this.#failed++
+    this.#sent++
+    this.#sentBytes += bytes.length
+    if (outlet === undefined) return void setImmediate(() => this.#cannotSend(to, 'EAFNOSUPPORT'))
+    outlet.socket.send(bytes, to.port, host, outlet.onSent)
+    outlet.buffer?.watch()
   }
 
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
     this.#waiting = []
-    const { ipv4, ipv6 } = this.#sockets
-    await Promise.all([ipv4, ipv6].map((socket) => socket && closed(socket)))
+    await Promise.all([this.#ipv4, this.#ipv6].map((outlet) => outlet && closed(outlet)))
   }
 
   counters(): Readonly<Record<string, number>> {
@@ -146,10 +163,11 @@ export class Udp {
     if (!this.#closed && to !== undefined) this.#listener?.({ kind: 'sendFailed', to, reason })
   }
 
-  #arrived(message: Uint8Array, from: dgram.RemoteInfo): void {
+  #arrived(message: Uint8Array, from: dgram.RemoteInfo, buffer: SendBuffer | undefined): void {
     this.#received++
     const address = this.#addressOf(from.address, from.port)
     if (address === undefined || this.#closed) return
+    buffer?.heard(address.isIpv4 ? from.address : address.host)
     // Pass on a plain Uint8Array: `slice` of a Buffer shares memory instead of copying it.
     const bytes = new Uint8Array(message.buffer, message.byteOffset, message.byteLength)
     const packet = { kind: 'packet', from: address, bytes } as const
@@ -243,7 +261,8 @@ export class Udp {
   }
 }
 
-function closed(socket: dgram.Socket): Promise<void> {
+function closed({ socket, buffer }: Outlet): Promise<void> {
+  buffer?.close()
   return new Promise((resolve) => socket.close(resolve))
 }
 

@@ -82,7 +82,8 @@ export const clusterGroups: readonly MetricGroup[] = [
       packet_bytes_received_total: 'Bytes of the packets that the protocol read.',
       bytes_sent_total: 'Bytes of the packets that the UDP socket sent.',
       packets_failed_total: 'Packets whose failure the transport reported to the protocol.',
-      packets_send_failed_total: 'Errors of the UDP socket.',
+      packets_send_failed_total:
+        'Errors of the UDP socket, and packets for silent hosts that were dropped to keep it from blocking.',
       packets_overflowed_total: 'Received packets dropped because 4096 others waited.',
       stream_bytes_sent_total: 'Bytes written to TCP connections for single exchanges.',
       tunnels_open: 'TCP connections that carry packets in place of UDP.',
