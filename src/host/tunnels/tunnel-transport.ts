@@ -21,6 +21,7 @@ import { LeafTunnels } from './leaf-tunnels.ts'
 import { OutboundMode } from './outbound-mode.ts'
 import { PacketRouter } from './packet-router.ts'
 import { Reachability } from './reachability.ts'
+import { Redials } from './redials.ts'
 import { TrialDials } from './trial-dials.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
@@ -54,6 +55,7 @@ export class TunnelTransport implements Required<Transport> {
   /** The connections that this node has dialled as a leaf, beside its tunnels. */
   readonly #direct = new Map<StreamId, { readonly to: Address; readonly sinceMs: Millis }>()
   readonly #trials: TrialDials
+  readonly #redials: Redials
   readonly #streams = new TunnelledStreams((input) => this.#listener(input))
   #listener: TransportListener = () => {}
 
@@ -88,6 +90,7 @@ export class TunnelTransport implements Required<Transport> {
     })
     this.#pool = pool
     this.#trials = new TrialDials(shared)
+    this.#redials = new Redials({ ...shared, pool })
     this.#outbound = new OutboundMode({
       ...shared,
       pool,
@@ -157,7 +160,8 @@ export class TunnelTransport implements Required<Transport> {
   }
 
   shutdown(): Promise<void> {
-    for (const part of [this.#reachability, this.#outbound, this.#leaves]) part.stop()
+    for (const part of [this.#reachability, this.#outbound, this.#leaves, this.#redials])
+      part.stop()
     this.#pool.close()
     return this.#parts.transport.shutdown()
   }
@@ -187,6 +191,7 @@ export class TunnelTransport implements Required<Transport> {
     const { config, machine, onFailure } = this.#parts
     const member = machine.memberView(name)
     this.#outbound.pingMissed()
+    this.#redials.pingMissed()
     if (config.strict || !config.tcpPings || member?.speaksV8 !== true) return
     this.#router.pingMissed(member).catch(onFailure)
   }
