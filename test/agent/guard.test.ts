@@ -217,7 +217,7 @@ describe('a real server', () => {
 
   test('an error has a code and a message, and never a stack or a path', async () => {
     await using agent = await startAgent()
-    const answer = await change(agent, '/v1/members/nobody/remove', '{}')
+    const answer = await change(agent, '/v1/members/broken/remove', '{}')
     expect(answer.status).toBe(500)
     expect(answer.body).toBe(
       '{"error":{"code":"internal","message":"internal error of the agent; its log has the details"}}\n',

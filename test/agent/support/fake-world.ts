@@ -234,6 +234,7 @@ function doings(world: FakeWorld, name: string) {
       joinFake(world, typeof seeds === 'string' ? [seeds] : seeds),
     remove: async (one: string) => {
       if (world.state.waitingFor.includes(one)) return
+      if (one === 'broken') throw new Error('a fault in /the/source.ts')
       if (!world.rowByName.has(one)) throw new HearsayError('HEARSAY_NO_SUCH_MEMBER', one)
       if (world.member(one, name).status === 'alive') {
         throw new HearsayError('HEARSAY_MEMBER_ALIVE', `${one} is alive`)
