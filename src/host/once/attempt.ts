@@ -11,7 +11,7 @@ import type { ClaimOptions } from '../api/once-api.ts'
 import { FEW } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { type BallotParts, confirm, NEAREST, type Shortfall, type Verdict, vote } from './ballot.ts'
-import { type Claim, endsWithSuccessor, hasBegun, type Stage } from './claims.ts'
+import { type Claim, endsWithSuccessor, hasBegun, isLater, type Stage } from './claims.ts'
 import type { Pauses } from './pauses.ts'
 import type { OwnRun } from './runs.ts'
 import type { Settling } from './settling.ts'
@@ -157,6 +157,7 @@ export class Attempt {
       const rival = await this.#confirmOrMeet(this.#round(claim, members, asking))
       if (rival === 'confirmed') return this.#isCurrent() ? this.#won(claim) : undefined
       if (rival === undefined || this.#isOfPredecessor(rival)) return undefined
+      if (this.#call.isTry && this.#precedes(rival)) return undefined
       if (line !== 'turn' || tries === TURN_TRIES) return { kind: 'lost', claim: rival }
       await this.#parts.pauses.pause(tries, this.#call)
     }
@@ -218,8 +219,13 @@ export class Attempt {
     // After a join, a try that was ahead may meet a handed-over copy of one that has given up.
     // Its first rounds have no time limit, since they take seconds among busy members.
     return retries < TURN_TRIES
-      ? verdict.wasAhead || retries > 0
+      ? verdict.wasAhead || retries > 0 || this.#precedes(verdict.to)
       : verdict.wasAhead && tookMs < ASK_MS
+  }
+
+  /** While members come or go, two tries can have different nearest voters. The earlier one then goes on. */
+  #precedes(rival: Claim): boolean {
+    return rival.holder !== '' && !hasBegun(rival) && isLater(rival, this.#claim('asked', 0))
   }
 
   /** The outcome of a vote that was not won; undefined if another round may change it. */

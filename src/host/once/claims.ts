@@ -200,6 +200,6 @@ export function mustYield(own: Claim, rival: Claim): boolean {
 }
 
 /** The later of two runs wins, since the earlier one may be left over from a process that has ended. */
-function isLater(claim: Claim, held: Claim): boolean {
+export function isLater(claim: Claim, held: Claim): boolean {
   return claim.sinceMs === held.sinceMs ? claim.run > held.run : claim.sinceMs > held.sinceMs
 }

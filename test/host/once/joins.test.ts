@@ -72,6 +72,26 @@ test('one of several tries wins while members join', async () => {
   expect(won.sort()).toEqual(namesOf(40, 'k').sort())
 })
 
+test('one of several tries wins while members disagree on the nearest voter', async () => {
+  await using cluster = await settled({ nodes: 4, delayMs: 20, seed: 2 })
+  const nodes = [...cluster.nodes]
+  const won: string[] = []
+  const keys = Array.from({ length: 100 }, (_, at) => `k${at}`)
+  for (const name of ['new0', 'new1', 'new2']) {
+    nodes.push(cluster.start(name))
+    await cluster.run(60)
+  }
+  // Each member begins to count a newcomer a second after it has learned of it.
+  await cluster.run(900)
+  for (const key of keys) {
+    const hold = () => sleep(cluster, won.push(key) && 60_000)
+    for (const { lock } of nodes) lock(key, hold, { timeoutMs: 0 }).catch(() => {})
+    await cluster.run(5)
+  }
+  await cluster.run(3000)
+  expect(won.sort()).toEqual(keys.sort())
+})
+
 test('the wait of members that all start together does not count against the time limit', async () => {
   await using cluster = await simCluster({ nodes: 3 })
   const { lock, once } = cluster.node('n2')
