@@ -153,6 +153,12 @@ const calls = {
     }
     return node.lock ? await Promise.all([1, 2].map(() => node.lock(key, section, options))) : []
   },
+  holdLock: (key, options) =>
+    new Promise((begun) => void node.lock(key, () => new Promise(() => begun()), options)),
+  askForLock: (key, options) => node.lock(key, () => 'ran', options).catch(({ code }) => code),
+  leaveAndStay: async (options) => await node.leave(options),
+  // The process then exits unless hearsay keeps it alive.
+  stopReading: () => void process.stdin.unref(),
   limit: async (method, keys) => {
     const { expressStore } = await import(pathToFileURL(`${dist}/adapters/limits.js`).href)
     await node.ready()

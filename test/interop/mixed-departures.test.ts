@@ -1,0 +1,51 @@
+// A lock whose section outlasts `leave()`, beside release 0.4.0, as real processes.
+
+import { afterEach, beforeAll, expect, test } from 'vitest'
+import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { loopback } from './support/place.ts'
+import { until } from './support/waiting.ts'
+
+const FAMILY = 163
+const LEASE_MS = 4000
+const dists = { old: '', new: '' }
+const members: ReleaseMember[] = []
+
+beforeAll(async () => {
+  dists.old = await buildRelease(RELEASES[3])
+  dists.new = await buildToday()
+}, 240_000)
+afterEach(() => Promise.all(members.splice(0).map((member) => member.kill())))
+
+/** Starts a member at the host of this number, and waits until the first member counts as many. */
+async function start(release: keyof typeof dists, host: number) {
+  const [bind, join] = [host, 1].map((one) => `${loopback(FAMILY, one)}:7946`)
+  const member = new ReleaseMember(dists[release], { name: `m${host}`, label: 'end', bind, join })
+  members.push(member)
+  const [first = member] = members
+  const isKnown = async () => ((await first.ask('alive')) as string[]).length === host
+  await until(`${member.name} joins`, isKnown, 20_000)
+  return member
+}
+
+test('an earlier release gets the lock only once the process has exited by itself', async () => {
+  const old = await start('old', 1)
+  await start('new', 2)
+  const holder = await start('new', 3)
+  await holder.ask('holdLock', 'k', { leaseMs: LEASE_MS })
+  await holder.ask('leaveAndStay', { timeoutMs: 2000 })
+  // The successor has the port and the name of the holder.
+  await until('the leave is known', () => old.events('member-leave').length > 0, 20_000)
+  await start('new', 3)
+  expect(await old.ask('askForLock', 'k', { timeoutMs: 1.5 * LEASE_MS })).toBe('HEARSAY_TIMEOUT')
+  await holder.ask('stopReading')
+  expect(await old.ask('askForLock', 'k', { timeoutMs: LEASE_MS / 2 })).toBe('ran')
+})
+
+test('beside only an earlier release, the process says that its key waits for the lease', async () => {
+  const old = await start('old', 1)
+  const holder = await start('new', 2)
+  await holder.ask('holdLock', 'k', { leaseMs: LEASE_MS })
+  await holder.ask('leaveAndStay', { timeoutMs: 2000 })
+  expect(await old.ask('askForLock', 'k', { timeoutMs: 3 * LEASE_MS })).toBe('ran')
+  expect(holder.complaints().join('\n')).toContain('no member follows the jobs and locks')
+})
