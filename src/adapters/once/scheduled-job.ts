@@ -296,7 +296,10 @@ export class ScheduledJob {
 
   #skip(error: Error): void {
     if (this.#options.onSkip) this.#options.onSkip(error)
-    else console.warn(`hearsay: a scheduled job did not run here: ${visible(error.message, 1000)}`)
+    else {
+      const why = `${visible(error.message, 1000)} (job ${visible(this.#name)})`
+      console.warn(`hearsay: a scheduled job did not run here: ${why}`)
+    }
   }
 }
 
