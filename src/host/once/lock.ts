@@ -33,7 +33,7 @@ interface Waiter {
 interface Queue {
   /** In the order of the calls. */
   readonly waiters: Set<Waiter>
-  /** What has last kept these calls from the lock. */
+  /** The last reason why these calls did not get the lock. */
   delay: Delay
   /** Since when the members have been asked without a result. */
   askedMs?: Millis | undefined
