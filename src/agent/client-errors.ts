@@ -71,7 +71,7 @@ const HINT_BY_CODE = new Map<string, string>([
   ['no-such-key', NO_SUCH_KEY_HINT],
   [
     'unreadable',
-    `a JSON string needs quotes, such as '"off"'; to write it as it is, add --as text`,
+    `correct the value; a JSON string needs quotes, such as '"off"'. To write it unchecked, add --as text`,
   ],
   ['HEARSAY_TIMEOUT', 'hearsay members lists the alive members'],
   ['HEARSAY_CLOCK_AHEAD', 'hearsay doctor checks the clocks'],

@@ -2,7 +2,9 @@
 
 import { describe, expect, test } from 'vitest'
 import { z } from 'zod'
+import { findRefusal } from '../../src/agent/http/unreadable.ts'
 import { codecs } from '../../src/index.ts'
+import { simCluster } from '../../src/testing/index.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { startAgent } from './support/running-agent.ts'
 
@@ -48,6 +50,22 @@ describe('an agent inside the application', () => {
 })
 
 describe('an agent beside the application', () => {
+  test('has the members that read the map try the value, and passes over a silent one', async () => {
+    await using cluster = await simCluster({ nodes: ['agent', 'web', 'paused', 'other'] })
+    cluster.node('web').state.map('flags', { schema: z.object({ off: z.boolean() }) })
+    cluster.freeze('paused', 60_000)
+    const refusalOf = (map: string, text: string) =>
+      cluster.complete(findRefusal(cluster.node('agent'), map, Buffer.from(text)))
+    expect(await refusalOf('flags', '{"off":"yes"}')).toEqual({
+      member: 'web',
+      problem: expect.stringContaining('value.off'),
+    })
+    expect(await refusalOf('flags', '{"off":true}')).toBeUndefined()
+    expect(await refusalOf('unread', 'text')).toBeUndefined()
+    cluster.node('other').state.map('flags', { codec: codecs.text() })
+    expect(await refusalOf('flags', 'text')).toBeUndefined()
+  })
+
   test.each(['on', true, { percent: 5 }])('refuses to replace %j by text', async (value) => {
     await using agent = await startAgent()
     const flags = agent.world.state.of('bob').map('flags')

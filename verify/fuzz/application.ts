@@ -30,6 +30,7 @@ const RARE_REQUESTS = {
   'hearsay:once-run': 'run',
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
   'hearsay:remove': 'gone',
+  'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': '',
   'hearsay:caught-up': '',
   'hearsay:subscribes': 'narrow',

@@ -15,6 +15,7 @@ import type { ExplainQuery } from './shared-shapes.ts'
 import { entryOf, listedSharedKeyJson, sharedKeyJson } from './shared-views.ts'
 import { LIST_MAX } from './state-shapes.ts'
 import { windowOf } from './state-views.ts'
+import { findRefusal } from './unreadable.ts'
 
 export const sharedHandlers: Handlers<SharedRouteId> = {
   sharedMaps: async ({ agent, query }) => {
@@ -42,7 +43,7 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
       seenBy: agent.node.name,
       map: param,
       keys: items.flatMap((key) => entryOf(map, key) ?? []).map(listedSharedKeyJson),
-      ...(mapReadersOf(agent.node.state)?.has(param) ? { opened: true } : {}),
+      opened: mapReadersOf(agent.node.state)?.has(param) === true,
       more,
     }
   },
@@ -55,7 +56,7 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
   },
 
   setSharedKey: async ({ agent, param, key, query: { check, ...options }, body }) => {
-    if (check === true) checkReadable(agent, param, body)
+    if (check === true) await checkReadable(agent, param, body)
     return writtenJson(param, key, await mapOf(agent, param).set(key, body, options))
   },
 
@@ -176,10 +177,10 @@ function mapOf({ node }: AgentSide, name: string): SharedMap<Uint8Array> {
   return node.state.map(name, { codec: codecs.bytes() })
 }
 
-function checkReadable({ node }: AgentSide, map: string, value: Uint8Array): void {
-  const problem = mapReadersOf(node.state)?.problemOf(map, value)
-  if (problem === undefined) return
-  const message = `the map ${JSON.stringify(map)} of ${node.name} cannot read this value: ${problem}`
+async function checkReadable({ node }: AgentSide, map: string, value: Uint8Array): Promise<void> {
+  const refusal = await findRefusal(node, map, value)
+  if (refusal === undefined) return
+  const message = `the map ${JSON.stringify(map)} of ${refusal.member} cannot read this value: ${refusal.problem}`
   throw new Refused(refuse(400, 'unreadable', message))
 }
 

@@ -47,8 +47,8 @@ export const sharedKeyList = v.object({
   seenBy: text,
   map: text,
   keys: v.array(listedSharedKey),
-  /** The application of this agent has opened the map, so a write with `check` is tried with its codec. */
-  opened: v.optional(v.literal(true)),
+  /** Whether the application of this agent has opened the map. Agents without this field do not know `check`. */
+  opened: v.optional(v.boolean()),
   /** Number of further keys beyond the limit. */
   more: count,
 })

@@ -227,7 +227,7 @@ export const sharedWriteQuery = v.object({
       v.picklist(['true', 'false'], 'true or false expected'),
       v.transform((text) => text === 'true'),
       v.description(
-        'with `true` an agent inside an application refuses a value that its map cannot read',
+        'with `true` the agent refuses a value that the map of the application cannot read, here or at other members',
       ),
     ),
   ),

@@ -1,6 +1,6 @@
 // Keeps `kv set` from writing a value that an application takes for missing, since maps read JSON
-// by default. An agent inside the application tries the value with the codec and schema of the map.
-// Any other agent has only the present value of the key to judge by.
+// by default. The agent has the value tried with the codec and schema of the map. The members that read
+// the map may be down or of an earlier release, so the present value of the key counts too.
 
 import { isUtf8 } from 'node:buffer'
 import type { AgentClient } from '../client.ts'
@@ -24,15 +24,16 @@ export async function judgeValue(
 ): Promise<Verdict> {
   const query = { prefix: key, limit: '1' }
   const { keys, opened, seenBy } = await client.ask('sharedKeys', { param: map, query })
-  if (opened === true || isJson(value)) return { isCheckedByAgent: opened === true }
+  const isCheckedByAgent = opened !== undefined
+  if (opened === true || isJson(value)) return { isCheckedByAgent }
   const present = keys.find((one) => one.key === key)
   if (present !== undefined && present.writer !== seenBy && holdsJson(present)) {
     const message = `${visible(present.writer)} wrote ${visible(key)} as JSON, and could not read this value, which is not JSON`
     throw new CommandError(exits.usage, message, adviceFor(value))
   }
-  if (present !== undefined && isPlainText(present)) return { isCheckedByAgent: false }
+  if (present !== undefined && isPlainText(present)) return { isCheckedByAgent }
   const note = `note: the value is not JSON, so a map with the default codec cannot read it; ${adviceFor(value)}`
-  return { isCheckedByAgent: false, note }
+  return { isCheckedByAgent, note }
 }
 
 function adviceFor(value: Uint8Array): string {

@@ -1,11 +1,21 @@
-// Remembers how the application reads its shared maps. An agent in the same process can then refuse
-// a value that the application would take for missing.
+// Remembers how the application reads its shared maps. An agent can then refuse a value
+// that the application would take for missing.
 
 import { codecs } from '../base/codecs.ts'
+import { payloadText } from '../base/payload.ts'
 import { messageOf } from '../base/thrown.ts'
 
 /** The key of the readers in `node.state`. All copies of the package share the symbol. */
 export const MAP_READERS: unique symbol = Symbol.for('hearsay.mapReaders')
+
+/** Its payload is the name of a map, a zero byte and a value. Its answer is a `Readability` as JSON. */
+export const READABLE_REQUEST = 'hearsay:readable'
+
+export interface Readability {
+  readonly isOpened: boolean
+  /** Why no reader of the map accepts the value. */
+  readonly problem?: string | undefined
+}
 
 const MAPS_MAX = 1000
 const READERS_MAX = 4
@@ -28,8 +38,17 @@ export class MapReaders {
     return this.#readersByMap.has(map)
   }
 
-  /** Why no reader of the map accepts these bytes; undefined if one does, or if there is none. */
-  problemOf(map: string, bytes: Uint8Array): string | undefined {
+  judge(map: string, bytes: Uint8Array): Readability {
+    return { isOpened: this.has(map), problem: this.#problemOf(map, bytes) }
+  }
+
+  /** Answers `READABLE_REQUEST`. */
+  answer(payload: Uint8Array): Readability {
+    const end = payload.indexOf(0)
+    return this.judge(payloadText(payload.subarray(0, end)), payload.slice(end + 1))
+  }
+
+  #problemOf(map: string, bytes: Uint8Array): string | undefined {
     let problem: string | undefined
     for (const decode of this.#readersByMap.get(map)?.values() ?? []) {
       try {

@@ -14,7 +14,7 @@ import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
 import type { Part } from '../base/part.ts'
-import { MAP_READERS } from './map-readers.ts'
+import { MAP_READERS, READABLE_REQUEST } from './map-readers.ts'
 import { OwnState } from './own-keys.ts'
 import { SharedState } from './shared.ts'
 import type { StateAsker } from './state-commands.ts'
@@ -57,6 +57,7 @@ export class StateOfNode implements Part {
     this.#shared = new SharedState(parts)
     this.state = stateOf({ ...parts, whyEnded: () => this.#whyEnded }, this.#own, this.#shared)
     answerComparisons(parts)
+    parts.onRequest(READABLE_REQUEST, ({ payload }) => this.#shared.readers.answer(payload))
   }
 
   /** Undefined while the node runs. */
