@@ -28,6 +28,8 @@ const isBase = below(
 )
 /** What `import 'hearsay'` loads beside that, before it creates a node. */
 const isCodecs = below('src/host/base/codecs.ts', 'src/host/base/json.ts', 'src/host/base/texts.ts')
+/** The command line shares these with `hearsay/testing`, which must load no module of Node. */
+const isParser = below('src/host/base/ip-text.ts', 'src/host/base/key-text.ts')
 /** What the command line loads before it has read the command. */
 const START = importedBy('src/agent/run.ts', 'src/agent/demo/children.ts')
 /** What commands that ask an agent add to it. */
@@ -94,6 +96,7 @@ async function bundle() {
     codeSplitting: {
       groups: [
         { name: 'base', test: isBase, priority: 10 },
+        { name: 'parsers', test: isParser, priority: 9.5 },
         {
           name: 'node-base',
           test: (id) => isNode(id) && (START.has(id) || CLIENT.has(id)),
