@@ -36,6 +36,6 @@ test.skipIf(IS_OLDEST).each([RELEASES[1], RELEASES[3]])(
     for (const name of ['package.json', 'dist']) {
       cpSync(`${dist}/../${name}`, `${PROJECT}/node_modules/released/${name}`, { recursive: true })
     }
-    expectToPass('upgrade')
+    expectToPass('upgrade', release === RELEASES[1] ? 'dates-as-text' : 'dates')
   },
 )
