@@ -180,10 +180,12 @@ export class Attempt {
     const startMs = host.clock.now()
     const yields = line === 'arriving' && this.#call.kind === 'lock'
     let shortfalls = 0
+    let firstMs: Millis | undefined
     for (let retries = 0; ; retries++) {
       const timeoutMs = backOffMs(shortfalls, ASK_MS, ASK_MS_MAX)
       const verdict = await this.#vote({ hasWon: false, yields, timeoutMs })
       const tookMs = host.clock.now() - startMs
+      firstMs ??= tookMs
       const isPatient = timeoutMs === ASK_MS_MAX
       const isLast = tookMs >= withinMs && (isPatient || verdict.kind !== 'won')
       pauses.throwIfEnded()
@@ -196,7 +198,7 @@ export class Attempt {
       } else {
         this.#withdraw()
         const outcome = this.#judge(verdict, line !== undefined, isLast)
-        const isDoubtful = this.#mayRivalWithdraw(verdict, line, retries, tookMs)
+        const isDoubtful = this.#mayRivalWithdraw(verdict, line, { retries, tookMs, firstMs })
         if (outcome !== undefined && !isDoubtful) return outcome
       }
       if (isLast) return { kind: 'undecided' }
@@ -210,15 +212,15 @@ export class Attempt {
   #mayRivalWithdraw(
     verdict: Verdict,
     line: Terms['line'],
-    retries: number,
-    tookMs: Millis,
+    { retries, tookMs, firstMs }: { retries: number; tookMs: Millis; firstMs: Millis },
   ): boolean {
     if (verdict.kind !== 'lost') return false
     if (!this.#call.isTry) return line === undefined && mayBeVote(verdict.to) && tookMs < ASK_MS
     if (hasBegun(verdict.to)) return false
     // After a join, a try that was ahead may meet a handed-over copy of one that has given up.
-    // Its first rounds have no time limit, since they take seconds among busy members.
-    return retries < TURN_TRIES
+    // Rounds take seconds among busy members, and no time if this node's own voter refuses. So the try
+    // gets some rounds, and at least the time that they would take at the speed of the first.
+    return retries < TURN_TRIES || tookMs < TURN_TRIES * firstMs
       ? verdict.wasAhead || retries > 0 || this.#precedes(verdict.to)
       : verdict.wasAhead && tookMs < ASK_MS
   }

@@ -72,14 +72,17 @@ test('one of several tries wins while members join', async () => {
   expect(won.sort()).toEqual(namesOf(40, 'k').sort())
 })
 
-test('one of several tries wins while members disagree on the nearest voter', async () => {
-  await using cluster = await settled({ nodes: 4, delayMs: 20, seed: 2 })
+test.for([
+  { when: 'members disagree on the nearest voter', seed: 2, newcomers: 3, gapMs: 60 },
+  { when: 'a withdrawn one is handed over', seed: 4, newcomers: 2, gapMs: 100 },
+])('one of several tries wins while $when', async ({ seed, newcomers, gapMs }) => {
+  await using cluster = await settled({ nodes: 4, delayMs: 20, seed })
   const nodes = [...cluster.nodes]
   const won: string[] = []
   const keys = Array.from({ length: 100 }, (_, at) => `k${at}`)
-  for (const name of ['new0', 'new1', 'new2']) {
-    nodes.push(cluster.start(name))
-    await cluster.run(60)
+  for (let at = 0; at < newcomers; at++) {
+    nodes.push(cluster.start(`new${at}`))
+    await cluster.run(gapMs)
   }
   // Each member begins to count a newcomer a second after it has learned of it.
   await cluster.run(900)
