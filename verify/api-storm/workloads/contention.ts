@@ -3,13 +3,11 @@
 
 import { pick } from '../plan.ts'
 import { type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
-import { isCalm, stopsIn } from './conditions.ts'
+import { isCalm } from './conditions.ts'
 import { Executions } from './executions.ts'
 import { type LockCall, LockCalls } from './lock-calls.ts'
 
 const TRIERS_MAX = 4
-/** After a join or a leave, members may disagree this long on the voter that decides between tries. */
-const AGREED_MS = 2000
 const BURST_CALLS = 5
 /** The share of rounds of calls with tries, and with a burst. */
 const SHARE = 0.15
@@ -52,13 +50,8 @@ function checkTries(world: World, round: readonly LockCall[]): void {
   const [first, second] = round
   if (first === undefined || second === undefined) return
   const untilMs = Math.max(...round.map(({ call }) => call.settledMs))
-  const sinceMs = first.call.atMs - AGREED_MS - world.slackMs
-  const hasChange =
-    stopsIn(world, sinceMs, untilMs).length > 0 ||
-    world.runs.some(
-      ({ startMs, readyMs }) => startMs <= untilMs && startMs > 0 && readyMs > sinceMs,
-    )
-  if (hasChange || !isCalm(world, first.call.atMs, untilMs)) return
+  const hasStop = round.some(({ call }) => call.run.stopMs <= untilMs)
+  if (hasStop || !isCalm(world, first.call.atMs, untilMs)) return
   const hasWinner = round.some(({ beganMs }) => beganMs < NEVER)
   const text = `and ${round.length - 1} other tries all fail: ${first.call.error?.message}`
   world.checkThat('one try wins', 'delivery', first.call, hasWinner, text)
