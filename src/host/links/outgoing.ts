@@ -32,6 +32,8 @@ export interface Receipt extends Settle<void> {
   readonly isWithdrawn?: boolean
   /** Called before `reject` if the message may have arrived all the same. */
   noteUncertain?(): void
+  /** Asked when the path to the member breaks. True rejects the message at once, so that it can go another way. */
+  takesDetour?(mayHaveArrived: boolean): boolean
 }
 
 interface Item {
@@ -225,6 +227,24 @@ export class Outgoing {
       if (item.settle.isWithdrawn !== true) continue
       if (item.scope !== 'control') this.waiting.bytes -= sizeOf(item.parcel)
       item.parcel = EMPTY_PARCEL
+    }
+  }
+
+  /** Rejects the messages that take a detour. Unwritten ones become pings; written ones may still arrive. */
+  recall(error: Error): void {
+    const recalled: [Receipt, boolean][] = []
+    for (const item of this.#items.slice(this.#head)) {
+      const isWritten = item.writtenMs !== undefined
+      if (item.settle.takesDetour?.(isWritten) !== true) continue
+      recalled.push([item.settle, isWritten])
+      item.settle = IGNORED
+      if (isWritten) continue
+      if (item.scope !== 'control') this.waiting.bytes -= sizeOf(item.parcel)
+      item.parcel = EMPTY_PARCEL
+    }
+    for (const [settle, isWritten] of recalled) {
+      if (isWritten) settle.noteUncertain?.()
+      settle.reject(error)
     }
   }
 
