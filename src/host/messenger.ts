@@ -168,6 +168,10 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     this.topics.sessionEnded(end)
   }
 
+  pathChanged(name: string): void {
+    this.requests.memberChanged(name)
+  }
+
   pingAfterMs(name: string): Millis {
     return this.requests.awaits(name) ? PING_AWAITED_MS : this.topics.peers.pingAfterMs(name)
   }

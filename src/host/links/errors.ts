@@ -53,6 +53,9 @@ export const REASON_TEXT: Readonly<Record<CloseReason, string>> = {
   limit: 'too many open connections',
 }
 
+export const UNEXPECTED_TEXT =
+  'its answer was not the expected one: does another process use its address?'
+
 /** The error for a message beyond the limit; otherwise undefined. */
 export function tooLarge(call: 'send' | 'publish', { body }: Parcel): HearsayError | undefined {
   if (body.length <= PAYLOAD_BYTES_MAX) return undefined

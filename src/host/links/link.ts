@@ -13,13 +13,14 @@ import type { Alarm, Clock } from '../base/clock.ts'
 import { NEVER } from '../base/deadline.ts'
 import type { Transport } from '../base/transport.ts'
 import type { Connection } from './connection.ts'
-import { notTaken, REASON_TEXT } from './errors.ts'
+import { notTaken, REASON_TEXT, UNEXPECTED_TEXT } from './errors.ts'
 import { Flusher } from './flusher.ts'
 import { type Agreed, Handshake } from './handshake.ts'
 import { Inbox } from './inbox.ts'
 import type { MessageLimits, QueueSize } from './limits.ts'
 import { Outgoing, type Scope } from './outgoing.ts'
 import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
+import type { Paths } from './paths.ts'
 import { type EndReason, Session, type SessionEnd } from './session.ts'
 import { refusedNumber, type Verdict } from './verdict.ts'
 import type { Watch } from './watch.ts'
@@ -29,12 +30,14 @@ export interface LinkUser {
   /** Passes a message to its listeners. */
   deliver(message: Uint8Array, from: string): Verdict
   sessionEnded(end: SessionEnd): void
+  /** `Links.canConnect` has another answer for this member. */
+  pathChanged(name: string): void
   /** After how much silence a ping must check the session. Infinity if nothing depends on it. */
   pingAfterMs(name: string): Millis
 }
 
 /** What the links of a node share. */
-export interface LinkParts extends LinkUser {
+export interface LinkParts extends Omit<LinkUser, 'pathChanged'> {
   readonly selfName: string
   readonly clock: Clock
   readonly transport: Transport
@@ -51,6 +54,7 @@ export interface LinkParts extends LinkUser {
   readonly release: (stream: StreamId) => void
   readonly countSent: () => void
   readonly watch: Watch
+  readonly paths: Paths
   /** Forgets a link that has ended. */
   readonly remove: (name: string) => void
   /** A number that no link of this name had before, in this process or an earlier one. */
@@ -62,6 +66,8 @@ export interface LinkParts extends LinkUser {
 const REDIAL_MS = [50, 250, 1000] as const
 /** Without any answer to a written message for so long, another stream is tried. */
 const STALL_MS = 5000
+/** Without any byte in answer to a written message for so long, a dial checks the path. */
+const CHECK_AFTER_MS = 900
 const IDLE_MS = 60_000
 /** A watched connection carries an empty frame after this silence, so that neither side, nor a NAT, closes it. */
 const KEEP_ALIVE_MS = 25_000
@@ -203,11 +209,11 @@ export class Link {
   // ---- streams --------------------------------------------------------------------------
 
   /** Dials once, although no message waits. A failure leaves the session as it is. */
-  open(): void {
+  open(attempt: number): void {
     if (this.#connection !== undefined || this.#handshake.isRunning || this.#queue.size > 0) return
     const { addressOf, claim, clock } = this.#parts
     const address = addressOf(this.name)
-    if (address !== undefined) this.#handshake.dial(claim(this), address, 1)
+    if (address !== undefined) this.#handshake.dial(claim(this), address, attempt)
     this.#lookBy(clock.now() + LOOK_MS)
   }
 
@@ -235,15 +241,13 @@ export class Link {
       return this.#read(this.#connection)
     }
     const agreed = this.#handshake.received(stream, bytes)
-    if (agreed === false) {
-      this.#lastReason =
-        'its answer was not the expected one: does another process use its address?'
-    } else if (agreed !== undefined) this.#begin(agreed)
+    if (agreed === false) this.#noteFailedDial(UNEXPECTED_TEXT)
+    else if (agreed !== undefined) this.#begin(agreed)
   }
 
   closed(stream: StreamId, reason: CloseReason): void {
     this.#parts.release(stream)
-    if (this.#handshake.closed(stream)) this.#lastReason = REASON_TEXT[reason]
+    if (this.#handshake.closed(stream)) this.#noteFailedDial(REASON_TEXT[reason])
     if (this.#connection?.stream === stream) {
       this.#connection = undefined
       this.#parts.watch.connectionLost(this.name)
@@ -253,6 +257,11 @@ export class Link {
     const isRefused = reason === 'refused' && this.#queue.size > 0
     if (isRefused && !this.#handshake.isRunning) return this.giveUp()
     this.#redialLater()
+  }
+
+  #noteFailedDial(reason: string): void {
+    this.#lastReason = reason
+    if (this.#connection === undefined) this.#parts.paths.failed(this.name, reason)
   }
 
   #redialLater(): void {
@@ -283,6 +292,7 @@ export class Link {
     if (agreed.isDialled) this.#flush({ always: true })
     else this.#read(connection)
     if (this.#queue.size === 0) this.#noteProgress()
+    this.#parts.paths.clear(this.name)
   }
 
   #read(connection: Connection): void {
@@ -298,6 +308,7 @@ export class Link {
     if (connection.hasProgressed || this.#queue.size === 0) this.#noteProgress()
     if (connection.owesReceipt) this.#flusher.planReceipt(connection)
     if (this.#queue.isUnwritten) this.#flusher.plan()
+    this.#parts.paths.clear(this.name)
   }
 
   /** A handshake alone is no progress: some networks pass greetings, and drop full-sized segments. */
@@ -339,7 +350,9 @@ export class Link {
     const { clock, timeoutMs } = this.#parts
     const nowMs = clock.now()
     this.#alarmAtMs = NEVER
+    const wasDialling = this.#handshake.isRunning
     this.#handshake.expire(timeoutMs)
+    if (wasDialling && !this.#handshake.isRunning) this.#noteFailedDial(REASON_TEXT.timeout)
     if (this.#connection !== undefined) this.#lookAtConnection(this.#connection, nowMs)
     const dueAtMs = (this.#waitingSinceMs ?? NEVER) + timeoutMs
     const isOverdue = nowMs >= dueAtMs
@@ -351,8 +364,11 @@ export class Link {
   }
 
   #lookAtConnection(connection: Connection, nowMs: Millis): void {
+    const { paths, watch } = this.#parts
     const stallAtMs = (connection.awaitingSinceMs ?? NEVER) + STALL_MS
-    const isWatched = this.#parts.watch.has(this.name)
+    const silentMs = nowMs - Math.max(connection.awaitingSinceMs ?? NEVER, connection.heardMs)
+    if (silentMs >= CHECK_AFTER_MS && silentMs < CHECK_AFTER_MS + LOOK_MS) paths.check(this.name)
+    const isWatched = watch.has(this.name)
     const idleMs = isWatched ? KEEP_ALIVE_MS : IDLE_MS
     const idleAtMs = Math.max(connection.heardMs, connection.toldMs) + idleMs
     if (nowMs >= stallAtMs || (nowMs >= idleAtMs && !isWatched)) this.#dropConnection()

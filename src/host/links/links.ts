@@ -23,6 +23,7 @@ import type { MessageLimits, QueueSize } from './limits.ts'
 import { Link, type LinkParts, type LinkUser } from './link.ts'
 import type { Scope } from './outgoing.ts'
 import type { Parcel } from './parcel.ts'
+import { Paths } from './paths.ts'
 import type { Session } from './session.ts'
 import { Watch, type WatchParts } from './watch.ts'
 
@@ -38,7 +39,11 @@ export interface LinksParts extends Pick<WatchParts, 'onLinkLost'> {
 /** Processes that have left the cluster get a link only while there are so few more links than members. */
 const DEPARTED_MAX = 1024
 
+/** A trial gets the time of a second dial, so that a distant member can pass it. */
+const TRIAL_ATTEMPT = 2
+
 export class Links {
+  readonly paths: Paths
   readonly #parts: LinksParts
   readonly #linkParts: LinkParts
   readonly #linkByName = new Map<string, Link>()
@@ -57,13 +62,20 @@ export class Links {
     this.#parts = parts
     this.#lastSession = Math.floor(clock.seed() / 2)
     this.#forgotMs = clock.now()
+    this.paths = new Paths({
+      ...{ clock, transport, nextStream: this.#nextStream },
+      addressOf: (name) => (this.reaches(name) ? machine.memberView(name)?.address : undefined),
+      connect: (name) => this.#connect(name, TRIAL_ATTEMPT),
+      onChange: (name) => clock.soon(() => this.#pathChanged(name)),
+    })
     this.#linkParts = {
+      paths: this.paths,
       selfName: config.name,
       clock,
       transport,
       limits,
       wire: machine.wire ?? wireSettings(config, undefined, undefined),
-      watch: new Watch({ ...parts, connect: (name) => this.#connect(name) }),
+      watch: new Watch({ ...parts, connect: (name) => this.#connect(name, 1) }),
       timeoutMs: config.tcpTimeoutMs,
       addressOf: (name) => machine.memberView(name)?.address,
       speaksV8: (name) => this.speaksV8(name),
@@ -142,6 +154,11 @@ export class Links {
     return this.#parts.machine.memberView(name)?.isLeaf === true
   }
 
+  /** False while the path to the member is broken, and between two workers. */
+  canConnect(name: string): boolean {
+    return this.paths.faultOf(name) === undefined && this.canReach(name)
+  }
+
   /** False if both this node and the member only dial out. */
   canReach(name: string): boolean {
     return !this.isLeaf(this.#parts.config.name) || !this.isLeaf(name)
@@ -162,7 +179,7 @@ export class Links {
   take(input: TransportInput): boolean {
     if (input.kind === 'packet' || input.kind === 'sendFailed') return false
     const link = this.#linkByStream.get(input.stream)
-    if (link === undefined) return false
+    if (link === undefined) return this.paths.take(input)
     if (input.kind === 'received') link.received(input.stream, input.bytes)
     else if (input.kind === 'opened') link.opened(input.stream)
     else link.closed(input.stream, input.reason)
@@ -183,6 +200,7 @@ export class Links {
   /** Follows the member table. A member that leaves may still answer on its open stream. */
   memberChanged(name: string, change: Change): void {
     if (change !== 'suspect' && change !== 'forget') this.#linkParts.watch.membersChanged()
+    this.paths.memberChanged(name)
     const link = this.#linkByName.get(name)
     if (link === undefined) return
     if (change === 'failed') link.end('gone', notTaken('gone', name, 'has failed'))
@@ -214,6 +232,7 @@ export class Links {
   close(error: Error): void {
     this.#closed ??= error
     this.#linkParts.watch.stop()
+    this.paths.stop()
     for (const link of this.#linkByName.values()) link.end('closed', error)
   }
 
@@ -236,9 +255,13 @@ export class Links {
     return link
   }
 
-  #connect(name: string): boolean {
+  #pathChanged(name: string): void {
+    if (this.#closed === undefined) this.#parts.user().pathChanged(name)
+  }
+
+  #connect(name: string, attempt: number): boolean {
     const link = this.#linkTo(name)
-    link.open()
+    link.open(attempt)
     return link.isConnected
   }
 
