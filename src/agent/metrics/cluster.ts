@@ -55,6 +55,7 @@ export const clusterGroups: readonly MetricGroup[] = [
     title: 'Events and messages',
     words: {
       events_delivered_total: 'Events delivered to this process.',
+      events_relayed_total: 'Events of other members that this one passed down their tree.',
       events_repaired_total: 'Events sent to members that had missed them.',
       events_missed_total: 'Events that this member missed, and that no member holds any more.',
       events_dropped_total: 'Events dropped because a loop over `node.events()` was too slow.',

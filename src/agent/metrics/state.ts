@@ -46,6 +46,7 @@ export const stateGroups: readonly MetricGroup[] = [
     words: {
       ...figuresOf('gossip'),
       state_rumors_sent_total: 'Deltas sent by gossip, counted once per receiver.',
+      state_rumors_relayed_total: 'Deltas of other members that this one passed down their tree.',
       state_rumors_new_total: 'Deltas received by gossip that were new.',
       state_rumors_repeated_total: 'Deltas received by gossip that were known already.',
       state_rumors_shared_sent_total: 'Of the deltas sent, those of shared maps.',
