@@ -1,6 +1,6 @@
 // The processor time of a rate-limit hit among few and many clients, and among few and many members.
 // Measures the member that receives the hits; the others share a second process, on loopback.
-// Then compares hits a second with Redis. Ends with status 1 if a cost more than doubles, or Redis is faster.
+// Ends with status 1 if a cost more than doubles.
 //
 //   npm run bench limits
 
@@ -8,12 +8,12 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { createNode } from 'hearsay'
 import { expressStore } from 'hearsay/limits'
-import { besideRedis } from './limits/beside-redis.ts'
-import { startServer } from './messages/processes.ts'
+import { holdApplicationHeap } from './support/application-heap.ts'
 import { readFlags } from './support/flags.ts'
 import { median } from './support/lines.ts'
 
 readFlags('npm run bench limits')
+holdApplicationHeap()
 
 const ROUNDS = 7
 const RATIO_MAX = 2
@@ -75,12 +75,3 @@ for (const [name, small, large] of PAIRS) {
   )
   if (many > RATIO_MAX * few) process.exitCode = 1
 }
-
-const server = await startServer('redis')
-// The server ends when this process exits.
-server.child.unref()
-const { hearsay, redis, ratio } = await besideRedis(Number(server.address.split(':')[1]))
-console.log(
-  `hits a second, with a key and on Redis: ${hearsay.toFixed(0)} and ${redis.toFixed(0)}, ratio ${ratio.toFixed(2)}`,
-)
-if (ratio < 1) process.exitCode = 1

@@ -38,8 +38,11 @@ for (const name of NAMES.filter((one) => only.some((part) => one.includes(part))
 
 async function compare(task: Task): Promise<ReadonlyMap<System, readonly Figures[]>> {
   const turns: { system: System; group: Group; figures: Figures[] }[] = []
-  for (const system of ['hearsay', ...task.brokers] as const)
-    turns.push({ system, group: await Group.start(system, task), figures: [] })
+  for (const system of ['hearsay', ...task.brokers] as const) {
+    const group = await Group.start(system, task)
+    await task.prepare?.(group)
+    turns.push({ system, group, figures: [] })
+  }
   for (let round = 0; round <= rounds; round++) {
     for (const { group, figures } of turns) {
       await sleep(REST_MS)

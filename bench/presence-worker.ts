@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { EventEmitter, once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createNode, type Tracked } from 'hearsay'
+import { holdApplicationHeap } from './support/application-heap.ts'
 
 /** Adds or removes `change` users, and waits until the room has `size`. */
 export interface Step {
@@ -14,6 +15,7 @@ export interface Step {
 
 export type Result = Readonly<Record<'cpuUs' | 'tookMs' | 'heapMiB', number>>
 
+holdApplicationHeap()
 const join = process.argv.slice(2)
 const node = await createNode({ name: `n${join.length}`, bind: '127.0.0.1:0', join })
 const room = node.presence('lobby')
@@ -32,10 +34,16 @@ async function perform({ change, size, apartMs }: Step): Promise<Result> {
   const [{ user, system }, tookMs] = [process.cpuUsage(before), performance.now() - startMs]
   // Only the first step reports the heap.
   if (change === tracked.length) globalThis.gc?.()
-  return { cpuUs: user + system, tookMs, heapMiB: process.memoryUsage().heapUsed / 2 ** 20 }
+  return { cpuUs: user + system, tookMs, heapMiB: heapMiB() - emptyMiB }
+}
+
+function heapMiB(): number {
+  return process.memoryUsage().heapUsed / 2 ** 20
 }
 
 process.on('disconnect', () => process.exit())
 process.on('message', async (step: Step) => process.send?.(await perform(step)))
 await node.ready()
+globalThis.gc?.()
+const emptyMiB = heapMiB()
 process.send?.(node.address)

@@ -7,7 +7,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import type { Result, Step } from './presence-worker.ts'
 import { readFlags } from './support/flags.ts'
-import { median } from './support/lines.ts'
+import { emit, median, round } from './support/lines.ts'
 
 readFlags('npm run bench presence')
 
@@ -39,19 +39,26 @@ async function costAmong(users: number): Promise<number> {
   }
   const filled = await all({ change: users / PROCESSES })
   const costs: number[] = []
-  for (let round = 0; round < ROUNDS; round++) {
-    const results = await all(JOINS)
-    costs.push(results.reduce((sum, { cpuUs }) => sum + cpuUs, 0) / PROCESSES / JOINS.change)
+  while (costs.length < ROUNDS) {
+    costs.push(processorUs(await all(JOINS)) / PROCESSES / JOINS.change)
     await all({ change: -JOINS.change })
   }
   for (const worker of workers) worker.disconnect()
-  const most = (name: keyof Result) => Math.max(...filled.map((one) => one[name])).toFixed(0)
-  console.log(
-    `${users} users: all listed after ${most('tookMs')} ms, heap of ${most('heapMiB')} MiB, ${median(costs).toFixed(0)} µs a join`,
-  )
+  const most = (name: keyof Result) => Math.round(Math.max(...filled.map((one) => one[name])))
+  emit({
+    users,
+    all_listed_ms: most('tookMs'),
+    cpu_ms: Math.round(processorUs(filled) / 1000),
+    heap_growth_mib: most('heapMiB'),
+    cpu_us_per_join: Math.round(median(costs)),
+  })
   return median(costs)
 }
 
+function processorUs(results: readonly Result[]): number {
+  return results.reduce((sum, { cpuUs }) => sum + cpuUs, 0)
+}
+
 const [few, many] = [await costAmong(5000), await costAmong(50_000)]
-console.log(`ratio ${(many / few).toFixed(2)}`)
+emit({ ratio: round(many / few, 2) })
 if (many > RATIO_MAX * few) process.exitCode = 1

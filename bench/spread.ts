@@ -1,5 +1,5 @@
 // What each call costs its source, the busiest member and the whole cluster, and how long it takes.
-// Whole nodes run in virtual time. Prints the table of docs/performance.md.
+// Whole nodes run in virtual time. Prints the table of docs/performance.md, with the medians of several seeds.
 
 import { randomBytes } from 'node:crypto'
 import type { Node } from 'hearsay'
@@ -7,6 +7,7 @@ import { type SimCluster, simCluster } from 'hearsay/testing'
 import { type Call, calls } from './spread/calls.ts'
 import { readFlags } from './support/flags.ts'
 import { progress } from './support/lines.ts'
+import { medianOf } from './support/median-of.ts'
 
 const SIZES = [10, 100, 1000]
 const STREAM_CALLS = 200
@@ -14,20 +15,42 @@ const STREAM_CALLS = 200
 const TAIL_MS = 1000
 const CALM_MS = 5000
 
-const flags = readFlags('npm run bench spread -- [--members N]')
+const flags = readFlags('npm run bench spread -- [--members N] [--rounds 3]')
 const only = flags.integer('members', 0, 0)
+const rounds = flags.integer('rounds', 3)
+
+interface Row {
+  readonly call: string
+  /** Sent by the source, by the busiest member, and by all. */
+  readonly bytes: readonly number[]
+  readonly links: number
+  /** The median and the 99th percentile. */
+  readonly delaysMs: readonly number[]
+}
 
 console.log('| members | call | source | busiest | all | links | median ms | p99 ms |')
 console.log('| ---: | --- | ---: | ---: | ---: | ---: | ---: | ---: |')
 for (const members of only > 0 ? [only] : SIZES) {
-  progress(`forming ${members} members`)
-  const cluster = await simCluster({ nodes: members, seed: 1, options: { logger: false } })
-  await cluster.run(CALM_MS)
-  for (const call of calls) await measure(cluster, call)
-  await cluster.close()
+  const tables: Row[][] = []
+  for (let seed = 1; seed <= rounds; seed++) tables.push(await measureAll(members, seed))
+  for (const { call, bytes, links, delaysMs } of medianOf(tables)) {
+    const times = delaysMs.map((ms) => ms.toFixed(1))
+    console.log(`| ${[members, call, ...bytes.map(sizeText), links, ...times].join(' | ')} |`)
+  }
 }
 
-async function measure(cluster: SimCluster, call: Call): Promise<void> {
+async function measureAll(members: number, seed: number): Promise<Row[]> {
+  progress(`${members} members, seed ${seed}`)
+  const cluster = await simCluster({ nodes: members, seed, options: { logger: false } })
+  await cluster.run(CALM_MS)
+  const rows: Row[] = []
+  for (const call of calls) rows.push(...(await measure(cluster, call)))
+  await cluster.close()
+  return rows
+}
+
+async function measure(cluster: SimCluster, call: Call): Promise<Row[]> {
+  const rows: Row[] = []
   const { nodes } = cluster
   const receivers = nodes.slice(1).slice(0, call.receiversMax)
   let delays: number[] = []
@@ -51,16 +74,15 @@ async function measure(cluster: SimCluster, call: Call): Promise<void> {
     await cluster.run(TAIL_MS)
     const sent = nodes.map((node, at) => (bytesSentBy(node) - (before[at] ?? 0)) / count)
     delays.sort((one, other) => one - other)
-    const cells = [
-      nodes.length,
-      `\`${call.name}\`, ${sizeText(bytes)}${perSecond ? `, ${perSecond} a second` : ''}`,
-      ...[sent[0] ?? 0, Math.max(...sent), sent.reduce((sum, one) => sum + one)].map(sizeText),
-      Math.max(...nodes.map((node) => node.metrics().links_open ?? 0)),
-      ...[0.5, 0.99].map((share) => delays[Math.floor(share * delays.length)]?.toFixed(1)),
-    ]
-    console.log(`| ${cells.join(' | ')} |`)
+    rows.push({
+      call: `\`${call.name}\`, ${sizeText(bytes)}${perSecond ? `, ${perSecond} a second` : ''}`,
+      bytes: [sent[0] ?? 0, Math.max(...sent), sent.reduce((sum, one) => sum + one)],
+      links: Math.max(...nodes.map((node) => node.metrics().links_open ?? 0)),
+      delaysMs: [0.5, 0.99].map((share) => delays[Math.floor(share * delays.length)] ?? Number.NaN),
+    })
   }
   for (const stop of stops) stop()
+  return rows
 }
 
 function sizeText(bytes: number): string {

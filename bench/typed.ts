@@ -6,10 +6,12 @@
 import { codecs, createNode, type Topic, type TypedMessage } from 'hearsay'
 import * as v from 'valibot'
 import { z } from 'zod'
+import { holdApplicationHeap } from './support/application-heap.ts'
 import { readFlags } from './support/flags.ts'
 import { median } from './support/lines.ts'
 
 readFlags('npm run bench typed')
+holdApplicationHeap()
 
 const WARM_ROUNDS = 5
 const ROUNDS = 60

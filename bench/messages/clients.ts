@@ -1,8 +1,8 @@
-// The same few calls over hearsay, Redis and NATS. A process loads only the package that it uses:
-// large messages cause many garbage collections, which take longer with more code in memory.
+// The same few calls over hearsay, Redis and NATS. A process loads only the packages that it uses.
 
 import { createRequire } from 'node:module'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { RateLimiterAbstract } from 'rate-limiter-flexible'
 
 export type Broker = 'redis' | 'nats'
 export type System = Broker | 'hearsay'
@@ -25,9 +25,15 @@ export interface Client {
   write?(keys: readonly string[], value: string): Promise<unknown>
   /** Left out where every process can read a confirmed write. */
   read?(key: string): unknown
+  limiter?(): Promise<Pick<RateLimiterAbstract, 'consume' | 'get'>>
+  lock?(key: string, section: () => Promise<unknown>): Promise<unknown>
 }
 
-export const NATS_FOLDER = new URL('../../../bench/messages/nats/', import.meta.url)
+/** The folders with the packages that only this benchmark needs. */
+export const PACKAGES: Readonly<Record<Broker, URL>> = {
+  nats: new URL('../../../bench/messages/nats/', import.meta.url),
+  redis: new URL('../../../bench/messages/redlock/', import.meta.url),
+}
 export const CONNECT: Readonly<Record<System, (start: Start) => Promise<Client>>> = {
   hearsay,
   redis,
@@ -36,6 +42,8 @@ export const CONNECT: Readonly<Record<System, (start: Start) => Promise<Client>>
 
 /** A pipeline of ioredis copies its messages, which slows larger ones down. */
 const PIPELINED_BYTES_MAX = 4096
+const LIMIT = { points: 1e9, duration: 60 }
+const LEASE_MS = 30_000
 
 async function hearsay({ index, address, members, usesEvents }: Start): Promise<Client> {
   const { createNode } = await import('hearsay')
@@ -65,6 +73,8 @@ async function hearsay({ index, address, members, usesEvents }: Start): Promise<
       await nextTurn()
     },
     read: (key) => map.get(key),
+    limiter: async () => (await import('hearsay/limits/flexible')).flexibleLimiter(node, LIMIT),
+    lock: (key, section) => node.lock(key, section),
   }
 }
 
@@ -72,6 +82,8 @@ async function redis({ address }: Start): Promise<Client> {
   const { Redis } = await import('ioredis')
   const client = new Redis(`redis://${address}`)
   await client.ping()
+  const { default: Redlock } = createRequire(PACKAGES.redis)('redlock')
+  const redlock = new Redlock([client], { retryCount: -1 })
   return {
     publish(topic, messages) {
       if (messages.length > 1 && messages.every(({ length }) => length <= PIPELINED_BYTES_MAX))
@@ -85,6 +97,11 @@ async function redis({ address }: Start): Promise<Client> {
         .subscribe(topic),
     write: (keys, value) =>
       client.pipeline(keys.map((key) => ['hset', 'bench', key, value])).exec(),
+    async limiter() {
+      const { RateLimiterRedis } = await import('rate-limiter-flexible')
+      return new RateLimiterRedis({ storeClient: client, ...LIMIT })
+    },
+    lock: (key, section) => redlock.using([key], LEASE_MS, section),
   }
 }
 
@@ -94,7 +111,7 @@ interface NatsMessage {
 }
 
 async function nats({ index, address }: Start): Promise<Client> {
-  const { connect } = createRequire(NATS_FOLDER)('@nats-io/transport-node')
+  const { connect } = createRequire(PACKAGES.nats)('@nats-io/transport-node')
   const client = await connect({ servers: address, noAsyncTraces: true })
   const listen = (subject: string, take: (message: NatsMessage) => void) => {
     client.subscribe(subject, { callback: (_: unknown, message: NatsMessage) => take(message) })

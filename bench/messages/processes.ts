@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import net from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { progress } from '../support/lines.ts'
-import { type Broker, NATS_FOLDER, type Start, type System } from './clients.ts'
+import { type Broker, PACKAGES, type Start, type System } from './clients.ts'
 import type { Commands } from './worker.ts'
 
 const SERVER_OPTIONS: Readonly<Record<Broker, readonly string[]>> = {
@@ -52,9 +52,9 @@ interface Server {
   readonly address: string
 }
 
-export async function startServer(broker: Broker): Promise<Server> {
-  if (broker === 'nats' && !existsSync(new URL('node_modules', NATS_FOLDER)))
-    execFileSync('npm', ['ci', '--ignore-scripts', '--loglevel=error'], { cwd: NATS_FOLDER })
+async function startServer(broker: Broker): Promise<Server> {
+  if (!existsSync(new URL('node_modules', PACKAGES[broker])))
+    execFileSync('npm', ['ci', '--ignore-scripts', '--loglevel=error'], { cwd: PACKAGES[broker] })
   const port = await freePort()
   const options = [...SERVER_OPTIONS[broker], '--port', String(port)]
   const child = watch(spawn(`${broker}-server`, options, { stdio: 'ignore' }))

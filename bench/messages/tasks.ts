@@ -1,6 +1,6 @@
 // The rows of the comparison: what each measures, beside which brokers, and the bars for its ratios.
 
-import { randomBytes } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import type { Broker, Start } from './clients.ts'
 import type { Group } from './processes.ts'
 
@@ -17,29 +17,31 @@ export interface Bar {
 export interface Task extends Pick<Start, 'members' | 'usesEvents'> {
   readonly brokers: readonly Broker[]
   readonly bar?: Bar
+  readonly prepare?: (group: Group) => Promise<unknown>
   /** Measures one round of about this time. */
   readonly measure: (group: Group, ms: number) => Promise<Figures>
 }
 
+/** Runs for about this time, and returns the number of its deliveries or calls. */
+type Work = (group: Group, ms: number) => Promise<number>
+
 const RATE = 'per second'
 const MEDIAN = 'p50 µs'
+const PROCESSOR = 'processor µs each'
 const KEYS = 5000
+/** Long enough for the wait of a cold start, and for V8 to compile the code of a lock. */
+const LOCKS_WARM_UP_MS = 4000
 
 const rateOver = (over: Broker, atLeast: number): Bar => ({ figure: RATE, over, atLeast })
 
 export const TASKS: Readonly<Record<string, Task>> = {
   'latency-to-1': latency(1, 1000),
-  'latency-to-9': latency(9, 1000),
-  'broadcast-to-9': {
-    ...latency(9, 100),
-    usesEvents: true,
-    brokers: ['redis'],
-    bar: { figure: MEDIAN, over: 'redis', atMost: 1.2 },
-  },
+  'latency-to-9': { ...latency(9, 1000), bar: { figure: MEDIAN, over: 'nats', atMost: 1.1 } },
+  'broadcast-to-9': { ...latency(9, 100), usesEvents: true, brokers: ['redis'] },
   'publish-100B-to-1': { ...flood(1, 100, 256), bar: rateOver('nats', 1.2) },
   'publish-100B-to-4': { ...flood(4, 100, 256), bar: rateOver('nats', 1) },
-  'publish-64KiB-to-1': { ...flood(1, 65_536, 16), bar: rateOver('nats', 1.2) },
-  'publish-64KiB-to-4': { ...flood(4, 65_536, 16), bar: rateOver('nats', 1) },
+  'publish-64KiB-to-1': { ...flood(1, 65_536, 16), bar: rateOver('nats', 1.5) },
+  'publish-64KiB-to-4': { ...flood(4, 65_536, 16), bar: rateOver('nats', 1.3) },
   'publish-1MiB-to-1': flood(1, 1_048_576, 2),
   requests: {
     members: 2,
@@ -56,15 +58,45 @@ export const TASKS: Readonly<Record<string, Task>> = {
       return group.sum((worker) => worker.ask('write', KEYS, value).then(() => KEYS))
     }),
   },
+  'limit-hits': {
+    members: 3,
+    brokers: ['redis'],
+    bar: rateOver('redis', 1),
+    prepare: ({ workers }) => Promise.all(workers.map((worker) => worker.ask('openLimiter'))),
+    measure: hits,
+  },
+  'locks-of-one-key': locks((group) => group.sum((worker) => worker.ask('lockOneKey', 10, 20))),
+  'locks-by-96-callers': locks((group, ms) => group.sum((one) => one.ask('lockFreeKeys', 32, ms))),
+  'locks-by-1-caller': locks(({ sender }, ms) => sender.ask('lockFreeKeys', 1, ms)),
+}
+
+/** Throws unless each hit was counted once. */
+async function hits(group: Group, ms: number): Promise<Figures> {
+  const round = randomUUID().slice(0, 8)
+  let made = 0
+  const figures = await rate(async () => {
+    made = await group.sum((worker) => worker.ask('hit', round, ms))
+    return made
+  })(group, ms)
+  const counted = await group.sender.ask('countHits', round)
+  if (counted !== made) throw new Error(`${made} hits, but ${counted} were counted`)
+  return figures
+}
+
+function locks(work: Work): Task {
+  const prepare = (group: Group) => group.sum((one) => one.ask('lockFreeKeys', 8, LOCKS_WARM_UP_MS))
+  return { members: 3, brokers: ['redis'], prepare, measure: rate(work) }
 }
 
 function latency(receivers: number, perSecond: number): Task {
   const measure = async (group: Group, ms: number) => {
     const count = Math.round((2 * ms * perSecond) / 1000)
+    const beforeUs = await group.cpuUs()
     await group.sender.ask('pace', 100, perSecond, count)
     const delaysUs = (await received(group, count)).flat().sort((a, b) => a - b)
     const at = (share: number) => delaysUs[Math.floor(delaysUs.length * share)] ?? Number.NaN
-    return { [MEDIAN]: at(0.5), 'p99 µs': at(0.99) }
+    const eachUs = ((await group.cpuUs()) - beforeUs) / (count * receivers)
+    return { [MEDIAN]: at(0.5), 'p99 µs': at(0.99), [PROCESSOR]: eachUs }
   }
   return { members: receivers + 1, brokers: ['redis', 'nats'], measure }
 }
@@ -82,15 +114,14 @@ function received({ receivers }: Group, count: number): Promise<number[][]> {
   return Promise.all(receivers.map((receiver) => receiver.ask('received', count)))
 }
 
-/** `work` returns the number of its operations. */
-function rate(work: (group: Group, ms: number) => Promise<number>): Task['measure'] {
+function rate(work: Work): Task['measure'] {
   return async (group, ms) => {
     const beforeUs = await group.cpuUs()
     const startMs = performance.now()
     const count = await work(group, ms)
     return {
       [RATE]: (count * 1000) / (performance.now() - startMs),
-      'processor µs each': ((await group.cpuUs()) - beforeUs) / count,
+      [PROCESSOR]: ((await group.cpuUs()) - beforeUs) / count,
     }
   }
 }

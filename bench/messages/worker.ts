@@ -3,6 +3,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { holdApplicationHeap } from '../support/application-heap.ts'
 import { type Client, CONNECT, type Start, type System } from './clients.ts'
 
 /** A message begins with its number, its purpose and the time at which it was sent. */
@@ -12,9 +13,12 @@ const OPEN_BATCHES = 4
 const OPEN_CALLS = 64
 const WRITES_AT_ONCE = 250
 const ARRIVAL_MS_MAX = 20_000
+const LIMITED_CLIENTS = 1000
 
 let client: Client
 let self: Start
+let limiter: Awaited<ReturnType<NonNullable<Client['limiter']>>> | undefined
+let locks = 0
 let heard = { count: 0, isOrdered: true, delaysUs: [] as number[] }
 /** For each receiver, the batches that wait for its confirmation. */
 let unconfirmed: (() => void)[][] = []
@@ -54,6 +58,7 @@ async function until(what: string, isDone: () => boolean): Promise<void> {
 const commands = {
   async start(system: System, start: Start) {
     self = start
+    holdApplicationHeap()
     client = await CONNECT[system](start)
     return client.address
   },
@@ -122,6 +127,32 @@ const commands = {
         if (!isHeld()) await until(`the key ${key}`, isHeld)
       }
     }
+  },
+
+  async openLimiter() {
+    limiter = await client.limiter?.()
+  },
+
+  /** Each round has its own clients. */
+  hit(round: string, ms: number) {
+    let hits = 0
+    return loop(OPEN_CALLS, ms, () => limiter?.consume(`${round}-${hits++ % LIMITED_CLIENTS}`))
+  },
+
+  async countHits(round: string) {
+    const counts = await Promise.all(times(LIMITED_CLIENTS, (at) => limiter?.get(`${round}-${at}`)))
+    return counts.reduce((sum, one) => sum + (one?.consumedPoints ?? 0), 0)
+  },
+
+  /** Each section is empty, and has a key of its own. */
+  lockFreeKeys(callers: number, ms: number) {
+    return loop(callers, ms, () => client.lock?.(`${self.index} ${locks++}`, async () => {}))
+  },
+
+  /** Each caller runs one section. */
+  async lockOneKey(callers: number, sectionMs: number) {
+    await Promise.all(times(callers, () => client.lock?.('shared', () => sleep(sectionMs))))
+    return callers
   },
 
   async cpuUs() {
