@@ -1,5 +1,7 @@
 // Tells the maps that hearsay keeps for itself from those of the application.
 
+export const PRESENCE_MAP = 'hearsay.presence'
+
 export function isInternalMap(name: string): boolean {
-  return name === 'hearsay.presence'
+  return name === PRESENCE_MAP
 }

@@ -188,6 +188,9 @@ test('internal maps are hidden, and a refusal is not taken for a missing key', a
   const page = await show(await serve(node))
   await page.getByRole('link', { name: 'flags' }).waitFor()
   expect(await page.getByText('hearsay.presence').count()).toBe(0)
+  await page.getByText('full, with presence').first().waitFor()
+  const total = await page.locator('.figures dd').first().textContent()
+  expect(total).toBe(`${node.state.stats().keys - 1}`)
   const json = { error: { message: 'too many requests' } }
   await page.route('**/maps/flags/sale', (route) => route.fulfill({ status: 429, json }))
   await page.getByRole('link', { name: 'flags' }).click()

@@ -1,9 +1,10 @@
 // The start of the State page: one sentence, how much is held, what waits, and all names.
 
+import { PRESENCE_MAP } from '../../agent/internal-maps.ts'
 import { agoText } from '../case/case-summary.ts'
 import { list, nowMs, skewMs } from '../dashboard/cluster.ts'
 import { caseLink } from '../dashboard/links.ts'
-import type { LaggardListJson, StateStatsJson } from './api.ts'
+import type { LaggardListJson, SharedMapListJson, StateStatsJson } from './api.ts'
 import { pathOf } from './api.ts'
 import { Names } from './names.tsx'
 import { calmText, noticesOf, numberText, percentText, shares, sizeText } from './summary.ts'
@@ -41,12 +42,21 @@ export function Overview() {
 
 const isPresent = (status: string): boolean => status === 'alive' || status === 'suspect'
 
+/** The keys of presence take room, but the page lists none of them. So the total leaves them out. */
 function Figures({ stats }: { readonly stats: StateStatsJson }) {
   const [keys, bytes] = shares(stats)
+  const path = pathOf(['maps'], { prefix: PRESENCE_MAP })
+  const maps = useAnswer<SharedMapListJson>(path).answer.value?.maps
+  const presenceKeys = maps?.find(({ name }) => name === PRESENCE_MAP)?.keys ?? 0
+  const full = presenceKeys > 0 ? 'full, with presence' : 'full'
   return (
     <dl class="figures">
-      <Figure name="keys" value={numberText(stats.keys)} note={`${percentText(keys)} full`} />
-      <Figure name="size" value={sizeText(stats.bytes)} note={`${percentText(bytes)} full`} />
+      <Figure
+        name="keys"
+        value={numberText(Math.max(0, stats.keys - presenceKeys))}
+        note={`${percentText(keys)} ${full}`}
+      />
+      <Figure name="size" value={sizeText(stats.bytes)} note={`${percentText(bytes)} ${full}`} />
       <Figure
         name="deleted keys"
         value={numberText(stats.tombstones + stats.graves)}
