@@ -119,7 +119,11 @@ export class MemberLog implements Part {
 
 function eventLine(event: MemberEvent): Line {
   const { kind, member } = event
-  const fields = { member: member.name, address: member.address }
+  const fields = {
+    member: member.name,
+    address: member.address,
+    ...(member.self && { self: true }),
+  }
   if (event.kind === 'member-failed' || event.kind === 'member-suspect') {
     const { advice, verdict } = event.why
     const withAdvice = { ...fields, advice }

@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest'
 import type { Notice } from '../../../src/core/index.ts'
 import { MEMBER_LINES_MAX } from '../../../src/host/log/member-log.ts'
+import { simCluster } from '../../../src/testing/index.ts'
 import { row } from '../fake-machine.ts'
 import { heard, joined, loggerOf, start, telling, there } from '../fake-node.ts'
 
@@ -40,6 +41,17 @@ test('a few changes of members have one line each', () => {
   expect(lines).toHaveLength(2)
   expect(lines[0]).toBe('info member-join')
   expect(lines[1]).toMatch(/^warn b is FAILED/)
+})
+
+test("the line about the node's own join says so", async () => {
+  const log: object[] = []
+  const logger = loggerOf(() => (fields, message) => void log.push({ ...fields, message }))
+  const options = (name: string) => (name === 'n1' ? { logger } : {})
+  const cluster = await simCluster({ nodes: 2, options })
+  const join = { message: 'member-join', address: expect.any(String) }
+  expect(log).toContainEqual({ ...join, member: 'n1', self: true })
+  expect(log).toContainEqual({ ...join, member: 'n2' })
+  await cluster.close()
 })
 
 test('many changes have a few lines per second, and one with the number of the others by kind', () => {
