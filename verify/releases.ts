@@ -5,7 +5,7 @@ import { readFlags } from '../bench/support/flags.ts'
 import { checkPlants } from './releases/planted.ts'
 import { checkPrograms } from './releases/programs.ts'
 import { checkTests } from './releases/tests.ts'
-import { readReleases } from './releases/unpack.ts'
+import { RELEASES } from './releases/unpack.ts'
 import { isAtLeast } from './releases/verdict.ts'
 
 /** The tests are taken from this release on. */
@@ -19,10 +19,9 @@ const flags = readFlags(
   --offline  leaves out the examples and the tests of adapters, which need a registry`,
 )
 
-const all = readReleases()
 const version = flags.choice(
   'release',
-  all.map(({ version }) => version),
+  RELEASES.map(({ version }) => version),
 )
 const only =
   flags.choice('only', ['programs', 'tests', 'planted']) ??
@@ -30,7 +29,7 @@ const only =
 const words = flags.text('files', '').split(',')
 const workers = flags.integer('workers', 2)
 const hasRegistry = !flags.has('offline')
-const releases = all.filter((release) => version === undefined || release.version === version)
+const releases = RELEASES.filter((release) => version === undefined || release.version === version)
 const withTests = releases.filter((release) => isAtLeast(release.version, TESTS_FROM))
 const isWanted = (path: string) =>
   words.some((word) => path.includes(word)) && (hasRegistry || !path.startsWith('test/adapters/'))

@@ -11,11 +11,13 @@ export interface Release {
 
 export const VITEST = resolve('node_modules/vitest/vitest.mjs')
 
-/** The releases whose commit the changelog names, the newest first. */
-export function readReleases(): readonly Release[] {
-  const headings = readFileSync('CHANGELOG.md', 'utf8').matchAll(/^## (\S+) \(commit (\w+)\)$/gm)
-  return [...headings].map(([, version = '', commit = '']) => ({ version, commit }))
-}
+/** The newest first. */
+export const RELEASES: readonly Release[] = [
+  { version: '0.4.0', commit: '2717ceb' },
+  { version: '0.3.0', commit: '2e9a36f' },
+  { version: '0.2.0', commit: '2948638' },
+  { version: '0.1.0', commit: '32a68c5' },
+]
 
 /** Returns a new folder below `parent` with the files of the release but its source, and with today's `dist`. */
 export function unpack({ commit }: Release, parent: string): string {
