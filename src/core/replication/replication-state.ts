@@ -179,8 +179,6 @@ class Push {
   /** Bytes a second of packets: writes on their first way, and all but those and the copies of the ring. */
   readonly writeBytes = new TokenBucket(2 * PACKET_BYTES_PER_SECOND, WRITE_BYTES_PER_SECOND)
   readonly egress = new TokenBucket(PACKET_BYTES_PER_SECOND, PACKET_BYTES_PER_SECOND)
-  /** Writes that go to all members in one hop. Further ones take the tree. */
-  readonly toAll = new TokenBucket(PACKET_BYTES_PER_SECOND / 4, PACKET_BYTES_PER_SECOND / 2)
 }
 
 /** The copies for the neighbours on the ring. */

@@ -34,7 +34,7 @@ interface KernelFacts extends Pick<StateParts, 'config' | 'now' | 'started' | 'w
   readonly departed: Some<'departed', 'find' | 'views'>
   readonly membership: Some<'membership', 'leaving'>
   readonly seeds: Some<'seeds', 'areConfigured' | 'targets' | 'wereSought'>
-  readonly outbox: Some<'outbox', 'messageBytesMax'>
+  readonly outbox: Some<'outbox', 'limit' | 'messageBytesMax'>
 }
 
 /** For a function that decides. It cannot send, set a timer or emit an event. */

@@ -1,5 +1,6 @@
-// Sends writes along a tree, so that each member receives one copy. The subtree of a member at level n has all
-// members whose places end in the same n decimal digits. It serves one relay for each next digit.
+// Sends writes along a tree, so that each member receives one copy, and the writer sends about as many as for an
+// event. The subtree of a member at level n has all members whose places end in the same n decimal digits. It
+// serves one relay for each next digit.
 //
 // Members need not agree on their tables, and the level rises with each hop, so no write circles. The last
 // digits of a place say nothing about the order of the ring. So the members behind a lost packet are scattered,
@@ -8,7 +9,7 @@
 import type { Member } from '../kernel/swim/member.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
-import { partnerTest } from './partners.ts'
+import { asksForWrites, partnerTest } from './partners.ts'
 import { deltasFor, rumorRoom, sendToEach, takePacket } from './rumor-packets.ts'
 import type { PacketParts, StateFacts } from './state-parts.ts'
 
@@ -17,8 +18,11 @@ type Uses = 'waits' | 'push' | 'count'
 const FANOUT = 10
 /** A subtree up to this size needs no further relays. */
 const DIRECT_MAX = 16
-/** A writer serves up to this many members itself, within a budget. */
-const ALL_MAX = 128
+/** A writer sends at most this many copies for each copy of an event, but may always send `COPIES_MIN`. */
+const COPIES_PER_EVENT_COPY = 1.5
+const COPIES_MIN = 6
+/** A relay at this level serves the members after it on the ring, up to the writer. */
+const REST_LEVEL = 13
 /**
  * A writer pauses while its neighbours have not confirmed so many bytes of the last half second. Otherwise a burst
  * would fill the sockets of busy members, where pings would wait behind it.
@@ -73,19 +77,35 @@ export function relay(
   const { level = LAST_LEVEL, asks = false } = rumor
   if (level === LAST_LEVEL) return
   const items = takePacket([...news], rumorRoom(parts))
-  const served = subtree(parts, level).filter(({ name }) => name !== items[0]?.delta.name)
-  if (items.length > 0) send(parts, branchesOf(served, level), items, asks)
+  const isWriter = ({ name }: Member) => name === items[0]?.delta.name
+  const all = subtree(parts, level === REST_LEVEL ? 0 : level)
+  const served = level === REST_LEVEL ? all.slice(0, all.findIndex(isWriter) + 1) : all
+  const others = served.filter((one) => !isWriter(one))
+  const isDirect = others.length <= DIRECT_MAX || level === REST_LEVEL
+  if (items.length > 0)
+    send(parts, isDirect ? [[others, LAST_LEVEL]] : byNextDigit(others, level), items, asks)
 }
 
-function rootBranches(parts: StateFacts<'push'>): readonly Branch[] {
-  const { state, members, now } = parts
+/** The members that get the writes of this node without a relay. */
+export function firstReceivers(parts: StateFacts): readonly Member[] {
+  return rootBranches(parts).flatMap(([receivers]) => receivers)
+}
+
+function rootBranches(parts: StateFacts): readonly Branch[] {
   const served = subtree(parts, 0)
   // A worker that only dials out cannot reach other such workers, so a relay is the root of its tree.
-  const root = members.self.isLeaf ? served.find(isRelay) : undefined
+  const root = parts.members.self.isLeaf ? served.find(isRelay) : undefined
   if (root !== undefined) return [[[root], 0]]
-  const sizeBytes = state.rumors.unsent.reduce((sum, item) => sum + item.sizeBytes, 0)
-  const isDirect = served.length <= ALL_MAX && state.toAll.spend(now, served.length * sizeBytes)
-  return isDirect ? [[served, LAST_LEVEL]] : branchesOf(served, 0)
+  const copiesMax = Math.max(COPIES_MIN, COPIES_PER_EVENT_COPY * parts.outbox.limit)
+  if (served.length <= copiesMax) return [[served, LAST_LEVEL]]
+  // So few members may all end in different digits.
+  const first = served.length <= FANOUT ? served.slice(0, copiesMax) : []
+  const last = first.findLastIndex((one) => isRelay(one) && asksForWrites(one))
+  if (last < 0) return byNextDigit(served, 0)
+  return [
+    [first.slice(0, last), LAST_LEVEL],
+    [first.slice(last, last + 1), REST_LEVEL],
+  ]
 }
 
 /** In ring order from this node on, so that each sender chooses other relays. */
@@ -97,8 +117,7 @@ function subtree(parts: StateFacts, level: number): readonly Member[] {
   )
 }
 
-function branchesOf(served: readonly Member[], level: number): readonly Branch[] {
-  if (served.length <= DIRECT_MAX) return [[served, LAST_LEVEL]]
+function byNextDigit(served: readonly Member[], level: number): readonly Branch[] {
   const modulus = FANOUT ** (level + 1)
   const relayByEnding = new Map(
     served

@@ -1,5 +1,4 @@
-// In a small cluster a writer sends each write to all members, and ring neighbours resend what was
-// lost.
+// A write reaches all members directly or through relays, and ring neighbours resend what was lost.
 
 import { expect } from 'vitest'
 import type { Cluster } from '../../../src/sim/index.ts'
@@ -18,13 +17,21 @@ function missing(cluster: Cluster, name: string): readonly string[] {
   return cluster.living().filter((id) => cluster.held(id, name).length === 0)
 }
 
-scenario('a write reaches all members after one hop', ({ start }) => {
-  const cluster = start({ members: 100, seed: 431, options })
-  cluster.disturb({ delayMinMs: 50, delayMeanMs: 0 })
-  cluster.set('m1', 'role', 'search')
-  cluster.run(51)
-  expect(missing(cluster, 'm1')).toEqual([])
-})
+for (const [members, hops] of [
+  [7, 1],
+  [9, 2],
+  [13, 1],
+  [100, 2],
+] as const) {
+  scenario(`a write reaches ${members} members within ${hops} × the delay`, ({ start }) => {
+    const cluster = start({ members, seed: 431, options })
+    const [writer = ''] = cluster.living()
+    cluster.disturb({ delayMinMs: 50, delayMeanMs: 0 })
+    cluster.set(writer, 'role', 'search')
+    cluster.run(50 * hops + 1)
+    expect(missing(cluster, writer)).toEqual([])
+  })
+}
 
 scenario('a write costs each member one packet, and two more on the ring', ({ start }) => {
   const cluster = start({ members: 25, seed: 432, options })
