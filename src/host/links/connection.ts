@@ -4,6 +4,9 @@
 // A received message is read, taken, and then confirmed. Invariant: a frame confirms only messages
 // that are taken, and none behind a refusal that is still unsent. Otherwise the sender would count a
 // waiting or refused message as delivered.
+//
+// A frame has a mark if its sender awaits none of its open receipts. So the latest frame alone says whether
+// a receipt may be late, and an empty one without the mark asks for it.
 
 import type { Millis, StreamId } from '../../core/index.ts'
 import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, type LinkFrames } from '../../core/wire/index.ts'
@@ -26,6 +29,8 @@ const NUMBER_BYTES = 6
 /** Messages taken, bytes received, and the number of refusals. */
 const HEAD_BYTES = 2 * NUMBER_BYTES + 1
 const REFUSALS_PER_FRAME = 255
+/** The mark, which is added to the received bytes. */
+const UNAWAITED = 2 ** 47
 /** The first piece of a longer frame has at least this much. */
 const LARGE_FRAME_BYTES = 2048
 
@@ -34,6 +39,8 @@ export interface ConnectionParts {
   readonly frames: LinkFrames
   /** Messages of the other side that were taken before this stream began. */
   readonly taken: number
+  /** Whether the other side has announced that in its greeting. */
+  readonly readsMarks: boolean
   readonly nowMs: Millis
 }
 
@@ -53,6 +60,7 @@ export class Connection {
   /** Messages of the other side that were taken before this stream began. */
   readonly takenBefore: number
   readonly #frames: LinkFrames
+  readonly #readsMarks: boolean
   /** The next piece to read. */
   #piece: ReturnType<LinkFrames['next']>
   readonly #incoming = new Incoming()
@@ -73,11 +81,14 @@ export class Connection {
   awaitingSinceMs: Millis | undefined
   /** Whether this stream has made any progress. */
   hasProgressed = false
+  /** Whether the other side may be waiting for a receipt. */
+  isAwaited = true
 
-  constructor({ stream, frames, taken, nowMs }: ConnectionParts) {
+  constructor({ stream, frames, taken, readsMarks, nowMs }: ConnectionParts) {
     this.stream = stream
     this.takenBefore = taken
     this.#frames = frames
+    this.#readsMarks = readsMarks
     this.#number = taken
     this.#toldNumber = taken
     this.toldMs = nowMs
@@ -146,7 +157,8 @@ export class Connection {
     // Messages behind the last refusal that fits are confirmed by the next frame.
     const confirmed = refused.length > 0 ? refusedNumber(told.at(-1) ?? taken) : taken
     let at = writeNumber(frame, LINK_LENGTH_BYTES, confirmed)
-    at = writeNumber(frame, at, this.#receivedBytes)
+    const mark = this.#readsMarks && !queue.isAwaited ? UNAWAITED : 0
+    at = writeNumber(frame, at, this.#receivedBytes + mark)
     frame[at++] = told.length
     for (const number of told) at = writeNumber(frame, at, number)
     queue.fill(frame, at, nowMs)
@@ -193,7 +205,9 @@ export class Connection {
       queue.refuse(readNumber(content, HEAD_BYTES + i * NUMBER_BYTES))
     }
     queue.confirm(readNumber(content, 0))
-    const confirmedBytes = Math.min(readNumber(content, NUMBER_BYTES), this.#writtenBytes)
+    const marked = readNumber(content, NUMBER_BYTES)
+    this.isAwaited = marked < UNAWAITED
+    const confirmedBytes = Math.min(marked % UNAWAITED, this.#writtenBytes)
     // The member has all bytes of a message and still waits for its end, so its length was damaged.
     if (confirmedBytes >= queue.oldestEndBytes && refusals < REFUSALS_PER_FRAME) return undefined
     // Small frames without a new receipt are no progress. Behind large ones, a receipt may be on its way.

@@ -11,6 +11,9 @@ export interface FlusherParts {
   readonly flush: () => void
 }
 
+/** A receipt that nobody awaits only frees memory at the sender, and shows it that the connection works. */
+const UNAWAITED_MS = 200
+
 export class Flusher {
   readonly #parts: FlusherParts
   readonly #alarm: Alarm
@@ -41,7 +44,7 @@ export class Flusher {
     // One turn of the event loop may read megabytes, and the sender would stand still meanwhile.
     if (connection.owesMuch) return this.plan()
     const nowMs = connection.heardMs
-    const delayMs = this.#pace.arrived(nowMs)
+    const delayMs = connection.isAwaited ? this.#pace.arrived(nowMs) : UNAWAITED_MS
     if (nowMs + delayMs >= this.#receiptAtMs) return
     this.#receiptAtMs = nowMs + delayMs
     if (delayMs > 0) return this.#alarm.set(this.#receiptAtMs)
@@ -52,16 +55,28 @@ export class Flusher {
     })
   }
 
+  /** Confirms messages that have waited for their delivery. */
+  delivered(connection: Connection): void {
+    if (connection.isAwaited) this.plan()
+    else this.planReceipt(connection)
+  }
+
   stop(): void {
     this.#alarm.clear()
   }
 
   #sendReceipt(): void {
-    const { clock, flush, connection } = this.#parts
+    const { clock, flush } = this.#parts
+    const connection = this.#parts.connection()
     this.#receiptAtMs = Number.POSITIVE_INFINITY
     const nowMs = clock.now()
-    const waitMs = this.#pace.due(nowMs, connection()?.toldMs ?? nowMs)
-    if (waitMs === 0) return flush()
+    const toldMs = connection?.toldMs ?? nowMs
+    // Another frame may have carried a receipt meanwhile.
+    const waitMs =
+      connection?.isAwaited === false
+        ? toldMs + UNAWAITED_MS - nowMs
+        : this.#pace.due(nowMs, toldMs)
+    if (waitMs <= 0) return flush()
     this.#receiptAtMs = nowMs + waitMs
     this.#alarm.set(this.#receiptAtMs)
   }

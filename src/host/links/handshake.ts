@@ -195,7 +195,8 @@ export class Handshake {
     const { clock, name, session, speaksV8, wire } = this.#parts
     const taken = session().isContinuedBy(greeting) ? session().taken : 0
     const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: speaksV8(name) })
-    return new Connection({ stream, frames, taken, nowMs: clock.now() })
+    const readsMarks = greeting.readsMarks === true
+    return new Connection({ stream, frames, taken, readsMarks, nowMs: clock.now() })
   }
 
   #greeting(kind: Greeting['kind'], nonce: Uint8Array, isStamped: boolean): Greeting {
@@ -207,6 +208,7 @@ export class Handshake {
       taken: theirId === 0 ? remembersMs() : taken,
       refused,
       stamp: isStamped ? stampOf(clock.now()) : undefined,
+      readsMarks: true,
     }
     return { kind, from: selfName, to: name, nonce, answers: new Uint8Array(0), ...progress }
   }

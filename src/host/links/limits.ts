@@ -46,6 +46,9 @@ export const whyFull = (isAtLimit: boolean): string =>
     ? 'which is the limit'
     : "and hearsay's share of the heap is nearly used up (see --max-old-space-size)"
 
+/** Messages that wait only for a late receipt may take this share of a queue. */
+const LATE_SHARE = 1 / 64
+
 /** Counts the messages in one queue against the limits. */
 export class QueueSize {
   messages = 0
@@ -61,6 +64,12 @@ export class QueueSize {
     this.#awaited = awaited
     this.#budget = tableBudget(limits)
     this.#costBytes = costBytes
+  }
+
+  /** Whether so much waits that the room should be freed soon. */
+  get isFilling(): boolean {
+    const { waitingBytes, waitingMessages } = this.#limits
+    return this.messages > waitingMessages * LATE_SHARE || this.bytes > waitingBytes * LATE_SHARE
   }
 
   /** Counts one more message, or returns the error that refuses it. An empty queue takes any size. */

@@ -28,6 +28,8 @@ export type Scope = 'member' | 'session' | 'control'
 
 /** Receives the outcome of a message. */
 export interface Receipt extends Settle<void> {
+  /** Nothing waits for `resolve`, so the member may send its receipt late. */
+  readonly isUnawaited?: boolean
   /** The sender has given the message up, so it is not queued, and a new stream does not carry it. */
   readonly isWithdrawn?: boolean
   /** Called before `reject` if the message may have arrived all the same. */
@@ -36,11 +38,15 @@ export interface Receipt extends Settle<void> {
   takesDetour?(mayHaveArrived: boolean): boolean
 }
 
+/** For a message whose outcome does not matter to its sender. */
+export const UNAWAITED: Receipt = { isUnawaited: true, ...IGNORED }
+
 interface Item {
   /** Both are replaced once the message is confirmed, so that the list does not keep their memory. */
   parcel: Parcel
   settle: Receipt
   readonly scope: Scope
+  readonly isAwaited: boolean
   /** When its first byte was written in this session. */
   writtenMs: Millis | undefined
   refused: NotTakenReason | undefined
@@ -49,6 +55,8 @@ interface Item {
 export class Outgoing {
   /** The messages that count against the limits. */
   readonly waiting: QueueSize
+  /** All receipts are awaited, since this node is leaving. */
+  isHurried = false
   readonly #to: string
   /** Items before `#head` are confirmed; they are removed from time to time. */
   #items: Item[] = []
@@ -60,6 +68,8 @@ export class Outgoing {
   #offset = 0
   /** The bytes of the present stream that belong to confirmed messages. */
   #confirmedBytes = 0
+  /** The number of unconfirmed messages whose receipt is awaited. */
+  #awaited = 0
 
   constructor(to: string, limits: MessageLimits) {
     this.#to = to
@@ -69,6 +79,11 @@ export class Outgoing {
   /** Messages that are not confirmed. */
   get size(): number {
     return this.#items.length - this.#head
+  }
+
+  /** Whether this node waits for the receipt of one of them, or for their room. */
+  get isAwaited(): boolean {
+    return this.#awaited > 0 || this.isHurried || this.waiting.isFilling
   }
 
   /** When the oldest of them was first written. */
@@ -96,10 +111,14 @@ export class Outgoing {
       scope === 'control'
         ? undefined
         : (tooLarge('send', parcel) ?? this.waiting.add(sizeOf(parcel)))
-    if (refusal === undefined)
-      this.#items.push({ parcel, settle, scope, writtenMs: undefined, refused: undefined })
-    else settle.reject(refusal)
-    return refusal === undefined
+    if (refusal !== undefined) {
+      settle.reject(refusal)
+      return false
+    }
+    const isAwaited = settle.isUnawaited !== true
+    this.#items.push({ parcel, settle, scope, isAwaited, writtenMs: undefined, refused: undefined })
+    if (isAwaited) this.#awaited++
+    return true
   }
 
   /** The bytes left to write, up to `atMost`. A large message begins a new frame, which saves a copy of it. */
@@ -279,6 +298,7 @@ export class Outgoing {
   #settle(item: Item, error: Error | undefined): void {
     const { parcel, scope, settle } = item
     if (scope !== 'control') this.waiting.remove(sizeOf(parcel))
+    if (item.isAwaited) this.#awaited--
     item.parcel = EMPTY_PARCEL
     item.settle = IGNORED
     if (error === undefined) return settle.resolve()

@@ -3,8 +3,7 @@
 // TCP connections.
 
 import { type Greeting, REFUSALS_MAX } from '../../core/wire/index.ts'
-import type { Settle } from '../async/waiting.ts'
-import type { Scope } from './outgoing.ts'
+import type { Receipt, Scope } from './outgoing.ts'
 import type { Parcel } from './parcel.ts'
 import { PeerClock } from './peer-clock.ts'
 
@@ -18,7 +17,7 @@ export interface SessionEnd {
   readonly error: Error
 }
 
-type Send = (message: Parcel, settle: Settle<void>, scope: Scope) => void
+type Send = (message: Parcel, settle: Receipt, scope: Scope) => void
 
 export class Session {
   /** The two ids together identify the session. The member's is 0 until the first handshake. */
@@ -48,7 +47,7 @@ export class Session {
   }
 
   /** Sends a message that must not reach a later session, such as an answer. */
-  send(message: Parcel, settle: Settle<void>, scope: Exclude<Scope, 'member'>): void {
+  send(message: Parcel, settle: Receipt, scope: Exclude<Scope, 'member'>): void {
     if (this.end === undefined) this.#send(message, settle, scope)
     else settle.reject(this.end.error)
   }

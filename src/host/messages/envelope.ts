@@ -25,6 +25,8 @@ type Kind = (typeof KIND)[keyof typeof KIND]
 export const HEADERS_KIND = 8
 /** Added to the number of a request whose caller can ask another member instead. */
 export const MOVABLE = 2 ** 30
+/** The number of a request that wants no answer. Earlier releases send one, which matches no open request. */
+export const NO_ANSWER = 2 ** 31
 
 const NUMBER_BYTES = 4
 const encoder = new TextEncoder()
