@@ -242,6 +242,10 @@ class NodeTransport implements BoundTransport {
     this.#udp.send(to, bytes)
   }
 
+  holdsPackets(): boolean {
+    return this.#udp.holdsPackets
+  }
+
   open(stream: StreamId, to: Address): void {
     this.#tcp.open(stream, to)
   }

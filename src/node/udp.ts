@@ -115,6 +115,10 @@ export class Udp {
     return { socket, buffer, onSent }
   }
 
+  get holdsPackets(): boolean {
+    return this.#waiting.length > 0
+  }
+
   listen(listener: TransportListener): void {
     this.#listener = listener
   }
@@ -200,7 +204,7 @@ export class Udp {
   }
 
   #mayHandOver(): boolean {
-    if (this.#waiting.length > 0) return false
+    if (this.holdsPackets) return false
     if (!this.#turnPending) this.#noteQuietTurn()
     return this.#hasBudget()
   }

@@ -4,16 +4,20 @@
 // An address uses UDP, is being checked, or uses TCP (tcp-routes.ts). Invariant: missed pings alone
 // change no route, since a busy member misses them too. TCP may become the blocked protocol later. So
 // UDP gets a copy of each packet while its tunnel is unusable or silent, unless an option forbids UDP.
+//
+// A node with long turns may read fewer datagrams than arrive (backlog.ts), while one read of a tunnel takes
+// hundreds of packets. It sends a packet through a tunnel to a sender, who then uses that tunnel until it ends.
 
 import type { Address, Config, MemberView, Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Transport } from '../base/transport.ts'
+import type { Backlog } from './backlog.ts'
 import { TcpRoutes } from './tcp-routes.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
 import type { TunnelPeers } from './tunnel-peers.ts'
-import type { TunnelPool } from './tunnel-pool.ts'
+import { TUNNELS_KEPT, type TunnelPool } from './tunnel-pool.ts'
 import { UdpChecks, type UdpVerdict } from './udp-checks.ts'
 
 interface PacketRouterParts {
@@ -23,6 +27,7 @@ interface PacketRouterParts {
   readonly transport: Transport
   readonly peers: TunnelPeers
   readonly pool: TunnelPool
+  readonly backlog: Backlog
   /** Whether this node wants all packets by TCP. */
   readonly isTcpOnly: () => boolean
   /** Pings a member; true if the time passes without an answer. */
@@ -36,10 +41,13 @@ interface SentPacket {
 }
 
 const PINGS = 3
-/** The share of the probe timeout that datagrams get before TCP may overtake them. */
-const HEAD_START = 0.4
-/** After a tunnel that was not needed, missed pings are ignored for so long. */
+/** The share of the probe timeout that the datagrams of an attempt get before TCP may overtake them. */
+const HEAD_START = 0.2
+/** After a tunnel that was not needed, missed pings are ignored for so long, unless UDP falls silent. */
 const FALSE_ALARM_MS = 10_000
+/** How long a tunnel relieves a backlog, and the pause before the next one, so that few senders get one. */
+const RELIEF_MS = 30_000
+const RELIEF_EVERY_MS = 20
 const KEPT_PACKETS_MAX = 256
 const FIRST_PACKETS_MS = 5000
 
@@ -56,6 +64,7 @@ export class PacketRouter {
   #earlyPackets: SentPacket[] = []
   #isPinging = false
   #ignoreUntilMs = 0
+  #nextReliefMs = 0
 
   constructor(parts: PacketRouterParts) {
     this.#parts = parts
@@ -63,6 +72,8 @@ export class PacketRouter {
     this.#checks = new UdpChecks({
       ...parts,
       waitMs: parts.config.probeTimeoutMs * HEAD_START,
+      hasBacklog: () => parts.backlog.exists,
+      isUdpSilent: () => this.#routes.isUdpSilent,
       tunnels: () => parts.pool.all,
       onVerdict: (tunnel, verdict) => this.#act(tunnel, verdict),
     })
@@ -70,7 +81,8 @@ export class PacketRouter {
 
   usesTcp(to: Address): boolean {
     const { isTcpOnly, peers, pool } = this.#parts
-    if (pool.find(to)?.hasBroughtPackets === true) return true
+    const tunnel = pool.find(to)
+    if (tunnel?.hasBroughtPackets === true || tunnel?.reliefUntilMs !== undefined) return true
     return (isTcpOnly() || this.#routes.causeOf(to) !== undefined) && peers.takesTunnels(to)
   }
 
@@ -92,30 +104,42 @@ export class PacketRouter {
   take(from: Address, bytes: Uint8Array): boolean {
     this.#firstPackets = undefined
     this.#routes.datagramArrived()
+    this.#parts.backlog.datagramArrived()
+    if (this.#parts.backlog.isLasting) this.#seekRelief(from)
     // No check can take place while TCP is blocked.
     const state = this.#parts.pool.find(from)?.state
     if (state === 'connecting' || state === 'closed') this.#routes.useUdp(from)
     return this.#checks.take(bytes)
   }
 
-  async pingMissed({ name, address }: MemberView): Promise<void> {
+  /** The pings stay open during the check, so the answers of a distant member have several round trips to arrive. */
+  async pingMissed(member: MemberView): Promise<void> {
     const { clock, config, isSilent, pool } = this.#parts
-    if (this.#isPinging || clock.now() < this.#ignoreUntilMs || this.usesTcp(address)) return
+    const { name, address } = member
+    const { isUdpSilent } = this.#routes
+    const isIgnored = clock.now() < this.#ignoreUntilMs && !isUdpSilent
+    if (this.#isPinging || isIgnored || !this.#mayTunnel(member) || this.usesTcp(address)) return
     this.#isPinging = true
-    const pings = Array.from({ length: PINGS }, () => isSilent(name, config.probeTimeoutMs))
-    const areAllLost = (await Promise.all(pings)).every(Boolean)
+    const pings = Array.from({ length: PINGS }, () => isSilent(name, config.tcpTimeoutMs))
+    const areMissed =
+      isUdpSilent || (await Promise.race([isSilent(name, config.probeTimeoutMs), ...pings]))
     this.#isPinging = false
-    const tunnel = areAllLost ? pool.reach(address) : undefined
-    if (tunnel !== undefined) this.#check(tunnel)
+    const tunnel = areMissed ? pool.reach(address) : undefined
+    if (tunnel === undefined) return
+    this.#check(tunnel)
+    const areLost = await Promise.race(pings)
+    if (!areLost && tunnel.isDialled && !this.usesTcp(address)) this.#act(tunnel, 'lossy')
   }
 
   onOpen(tunnel: Tunnel): void {
     if (!this.#parts.isTcpOnly() && this.#toCheck.has(tunnel)) this.#checks.start(tunnel)
   }
 
-  onMessage(tunnel: Tunnel, { kind }: TunnelMessage): void {
-    if (kind === 'pong') this.#checks.pongReceived(tunnel)
-    else if (kind === 'udp-blocked') this.#fallBack(tunnel.address)
+  onMessage(tunnel: Tunnel, { kind, number }: TunnelMessage): void {
+    if (kind === 'pong') this.#checks.pongReceived(tunnel, number === 1)
+    // Earlier releases take the backlog of this node for a firewall.
+    else if (kind === 'udp-blocked' && !this.#parts.backlog.isLasting)
+      this.#fallBack(tunnel.address)
     else if (kind === 'udp-works') this.#routes.useUdp(tunnel.address)
     else if (kind === 'tcp-only' || kind === 'outbound-only') {
       this.#checks.stop(tunnel)
@@ -126,6 +150,29 @@ export class PacketRouter {
 
   onClose(tunnel: Tunnel): void {
     this.#checks.stop(tunnel)
+  }
+
+  #mayTunnel({ speaksV8 }: MemberView): boolean {
+    const { config } = this.#parts
+    return speaksV8 === true && config.tcpPings && !config.strict
+  }
+
+  #seekRelief(from: Address): void {
+    const { clock, peers, pool } = this.#parts
+    if (clock.now() < this.#nextReliefMs || pool.find(from)?.reliefUntilMs !== undefined) return
+    const member = peers.at(from)
+    if (member?.status !== 'alive' || member.isLeaf || !this.#mayTunnel(member)) return
+    this.#nextReliefMs = clock.now() + RELIEF_EVERY_MS
+    const tunnel = pool.all.length < TUNNELS_KEPT ? pool.reach(from) : undefined
+    if (tunnel !== undefined) this.#relieve(tunnel)
+  }
+
+  #relieve(tunnel: Tunnel): void {
+    const { clock, config, isSilent, peers } = this.#parts
+    if (tunnel.reliefUntilMs === undefined) this.#routes.log('backlog', tunnel.address)
+    tunnel.reliefUntilMs = clock.now() + RELIEF_MS
+    const member = peers.at(tunnel.address)
+    if (member !== undefined) void isSilent(member.name, config.probeTimeoutMs)
   }
 
   #keep(packets: SentPacket[], to: Address, bytes: Uint8Array): void {
@@ -161,6 +208,8 @@ export class PacketRouter {
       tunnel.send('udp-blocked')
       return this.#fallBack(tunnel.address)
     }
+    if (verdict === 'overrun') return this.#relieve(tunnel)
+    if (this.#parts.clock.now() < (tunnel.reliefUntilMs ?? 0)) return
     const isFalseAlarm = this.#routes.causeOf(tunnel.address) === undefined
     if (isFalseAlarm) this.#ignoreUntilMs = this.#parts.clock.now() + FALSE_ALARM_MS
     else if (verdict === 'lossy') return

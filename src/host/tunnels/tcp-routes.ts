@@ -20,9 +20,13 @@ interface TcpRoutesParts {
 const LINES = {
   blocked: [
     'warn',
-    'UDP to a member does not get through, so its packets go by TCP; open the port for UDP, or set tcpOnly, unless one of the two is only too busy to read its packets',
+    'UDP to a member does not get through, so its packets go by TCP; open the port for UDP, or set tcpOnly',
   ],
   chosen: ['info', 'packets to a member go by TCP, as it has asked'],
+  backlog: [
+    'info',
+    'packets to a member go by TCP for a while, since datagrams are read too slowly',
+  ],
   udp: ['info', 'packets to a member go by UDP again'],
 } as const
 /** A firewall affects many members at once. Further lines within this time have the level debug. */
@@ -41,6 +45,12 @@ export class TcpRoutes {
     this.#causes = new BoundedMap(parts.config.membersMax)
   }
 
+  /** Whether no datagram has arrived for longer than a probe takes. */
+  get isUdpSilent(): boolean {
+    const { clock, config } = this.#parts
+    return clock.now() - this.#datagramMs > config.probeIntervalMs + config.probeTimeoutMs
+  }
+
   causeOf({ key }: Address): TcpCause | undefined {
     return this.#causes.get(key) ?? (this.#isAllBlocked ? 'blocked' : undefined)
   }
@@ -51,19 +61,17 @@ export class TcpRoutes {
   }
 
   useTcp(address: Address, cause: TcpCause): void {
-    const { clock, config } = this.#parts
     if (this.#causes.get(address.key) === cause) return
     this.#causes.set(address.key, cause)
-    const isSilent = clock.now() - this.#datagramMs > config.probeIntervalMs + config.probeTimeoutMs
-    if (cause === 'blocked' && isSilent) this.#isAllBlocked = true
-    this.#log(cause, address)
+    if (cause === 'blocked' && this.isUdpSilent) this.#isAllBlocked = true
+    this.log(cause, address)
   }
 
   useUdp(address: Address): void {
-    if (this.#causes.delete(address.key)) this.#log('udp', address)
+    if (this.#causes.delete(address.key)) this.log('udp', address)
   }
 
-  #log(line: keyof typeof LINES, address: Address): void {
+  log(line: keyof typeof LINES, address: Address): void {
     const { clock, logger, peers } = this.#parts
     const [level, text] = LINES[line]
     const isQuiet = this.#logGate.open(line, clock.now(), QUIET_MS) === undefined

@@ -1,9 +1,11 @@
 // Dials a member that asks whether it accepts connections, and reports a failure through its tunnel.
+// A dial fails only once a later ping has overtaken it, so a busy or distant member gets more time.
 
 import type { Millis, StreamId } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { StreamInput, Transport } from '../base/transport.ts'
 import type { Tunnel } from './tunnel.ts'
+import type { TunnelMessage } from './tunnel-messages.ts'
 
 interface TrialDialsParts {
   readonly clock: Clock
@@ -15,9 +17,15 @@ interface TrialDialsParts {
 /** Leaves time for one repeated SYN. */
 const DIAL_TICKS = 1.5
 
+interface Dial {
+  readonly tunnel: Tunnel
+  readonly alarm: Alarm
+  isOverdue: boolean
+}
+
 export class TrialDials {
   readonly #parts: TrialDialsParts
-  readonly #dials = new Map<StreamId, { readonly tunnel: Tunnel; readonly alarm: Alarm }>()
+  readonly #dials = new Map<StreamId, Dial>()
 
   constructor(parts: TrialDialsParts) {
     this.#parts = parts
@@ -26,12 +34,15 @@ export class TrialDials {
   /** Each tunnel has one trial at a time. */
   start(tunnel: Tunnel): void {
     const { clock, takeStreamId, tickMs, transport } = this.#parts
-    if ([...this.#dials.values()].some((dial) => dial.tunnel === tunnel)) return
+    if ([...this.#dials.values()].some((one) => one.tunnel === tunnel)) return
     const stream = takeStreamId()
-    // After a long turn of the event loop, the alarm rings before the open connection is reported.
-    const alarm = clock.alarm(() => clock.soon(() => this.#finish(stream)?.send('dial-failed')))
+    const alarm = clock.alarm(() => {
+      dial.isOverdue = true
+      tunnel.send('ping')
+    })
+    const dial: Dial = { tunnel, alarm, isOverdue: false }
     alarm.set(clock.now() + DIAL_TICKS * tickMs)
-    this.#dials.set(stream, { tunnel, alarm })
+    this.#dials.set(stream, dial)
     transport.open(stream, tunnel.address)
   }
 
@@ -41,6 +52,12 @@ export class TrialDials {
     // A lack of descriptors here says nothing about the member.
     if (input.kind === 'closed' && input.reason !== 'limit') tunnel?.send('dial-failed')
     return tunnel !== undefined
+  }
+
+  onMessage(tunnel: Tunnel, { kind }: TunnelMessage): void {
+    if (kind !== 'pong') return
+    for (const [stream, dial] of this.#dials)
+      if (dial.tunnel === tunnel && dial.isOverdue) this.#finish(stream)?.send('dial-failed')
   }
 
   onClose(tunnel: Tunnel): void {

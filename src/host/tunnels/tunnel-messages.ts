@@ -7,6 +7,7 @@ import { NO_BYTES } from '../links/parcel.ts'
 /** Only append: members of other releases read these numbers, and ignore unknown ones. */
 const KINDS = [
   'ping',
+  /** Its number is 1 if datagrams wait for the sender. */
   'pong',
   /** The sender writes nothing more, and the receiver closes the connection. */
   'end',

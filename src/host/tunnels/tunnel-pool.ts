@@ -13,6 +13,7 @@ interface TunnelPoolParts extends TunnelListener {
   readonly transport: Transport
   readonly wire: WireSettings
   readonly isTcpOnly: () => boolean
+  readonly hasBacklog: () => boolean
   /** Whether a leaf has this address, and opens the tunnel itself. */
   readonly isAwaited: (address: Address) => boolean
   readonly tickMs: Millis

@@ -17,6 +17,7 @@ import type { Clock } from '../base/clock.ts'
 import type { MemberChange } from '../base/part.ts'
 import { payloadText } from '../base/payload.ts'
 import type { Transport, TransportInput, TransportListener } from '../base/transport.ts'
+import { Backlog } from './backlog.ts'
 import { LeafTunnels } from './leaf-tunnels.ts'
 import { OutboundMode } from './outbound-mode.ts'
 import { PacketRouter } from './packet-router.ts'
@@ -43,7 +44,7 @@ interface TunnelTransportParts {
 
 const TICK_MS_MIN = 1000
 
-export class TunnelTransport implements Required<Transport> {
+export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>> {
   readonly bound: Address
   readonly #parts: TunnelTransportParts
   readonly #peers: TunnelPeers
@@ -64,10 +65,12 @@ export class TunnelTransport implements Required<Transport> {
     this.bound = transport.bound
     this.#parts = parts
     this.#peers = new TunnelPeers(machine, config.name)
+    const backlog = new Backlog(parts)
     const shared = {
       ...parts,
       peers: this.#peers,
       isTcpOnly: () => config.tcpOnly || this.#outbound.isOn,
+      hasBacklog: () => backlog.exists,
       tickMs: Math.max(TICK_MS_MIN, 2 * config.probeTimeoutMs),
       ownAddress: () => machine.memberView(config.name)?.address ?? config.advertise,
       takeStreamId: streamIds('tunnel'),
@@ -103,7 +106,7 @@ export class TunnelTransport implements Required<Transport> {
         isReachable ? this.#outbound.switchOff() : this.#outbound.switchOn(),
     })
     this.#leaves = new LeafTunnels({ ...shared, pool, open: (stream, to) => this.open(stream, to) })
-    this.#router = new PacketRouter({ ...shared, pool })
+    this.#router = new PacketRouter({ ...shared, pool, backlog })
   }
 
   listen(listener: TransportListener): void {
@@ -188,12 +191,11 @@ export class TunnelTransport implements Required<Transport> {
   }
 
   pingMissed(name: string): void {
-    const { config, machine, onFailure } = this.#parts
+    const { machine, onFailure } = this.#parts
     const member = machine.memberView(name)
     this.#outbound.pingMissed()
     this.#redials.pingMissed()
-    if (config.strict || !config.tcpPings || member?.speaksV8 !== true) return
-    this.#router.pingMissed(member).catch(onFailure)
+    if (member !== undefined) this.#router.pingMissed(member).catch(onFailure)
   }
 
   memberChanged({ member }: MemberChange): void {
@@ -244,7 +246,13 @@ export class TunnelTransport implements Required<Transport> {
       this.#parts.machine.memberView(payloadText(bytes))?.address.equals(from)
     )
       this.#trials.start(tunnel)
-    for (const part of [this.#reachability, this.#leaves, this.#router, this.#streams])
+    for (const part of [
+      this.#reachability,
+      this.#trials,
+      this.#leaves,
+      this.#router,
+      this.#streams,
+    ])
       part.onMessage(tunnel, message)
   }
 }

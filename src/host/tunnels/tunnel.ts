@@ -38,6 +38,7 @@ interface TunnelParts extends TunnelListener {
   readonly transport: Transport
   readonly wire: WireSettings
   readonly isTcpOnly: () => boolean
+  readonly hasBacklog: () => boolean
 }
 
 /** Messages that may wait for the handshake. */
@@ -64,6 +65,8 @@ export class Tunnel {
   /** One side accepts no connections, so the tunnel stays open while it is idle. */
   isPinned = false
   hasBroughtPackets = false
+  /** Until when it carries packets because one side cannot keep up with its datagrams. */
+  reliefUntilMs: Millis | undefined
   idleTicks = 0
   silentTicks = 0
   /** When `ping` was called, until the next received byte. */
@@ -130,7 +133,8 @@ export class Tunnel {
 
   received(bytes: Uint8Array): void {
     this.pingedMs = undefined
-    if (bytes.length >= SEGMENT_BYTES_MIN) this.#showProgress()
+    // The ping of a leaf may wait behind its own large message, and it would take the tunnel for dead.
+    if (bytes.length >= SEGMENT_BYTES_MIN && this.isPinned && !this.isDialled) this.#showProgress()
     const framed = this.#frames === undefined ? this.#readAnswer(bytes) : bytes
     this.#frames?.push(framed)
     while (this.state !== 'closed') {
@@ -180,10 +184,12 @@ export class Tunnel {
     if (this.#parts.isTcpOnly()) this.#write(encodeTunnelMessage('tcp-only'))
   }
 
-  /** The ping of a leaf may wait behind its own large message, and it would take the tunnel for dead. */
   #showProgress(): void {
-    if (this.isPinned && !this.isDialled && this.#parts.clock.now() - this.#wroteMs >= PROGRESS_MS)
-      this.send('pong')
+    if (this.#parts.clock.now() - this.#wroteMs >= PROGRESS_MS) this.#pong()
+  }
+
+  #pong(): void {
+    this.send('pong', NO_BYTES, Number(this.#parts.hasBacklog()))
   }
 
   #open(): void {
@@ -196,10 +202,12 @@ export class Tunnel {
     const message = decodeTunnelMessage(bytes)
     if (message === undefined || this.state === 'closed') return
     if (message.kind === 'end') return this.close()
-    if (message.kind === 'ping') return void this.send('pong')
+    if (message.kind === 'ping') return this.#pong()
     if (message.kind === 'packet') {
       this.idleTicks = 0
       this.hasBroughtPackets = true
+      // Beside a silent tunnel, the sender would copy each packet to UDP.
+      if (this.reliefUntilMs !== undefined) this.#showProgress()
     }
     this.#parts.onMessage(this, message)
   }

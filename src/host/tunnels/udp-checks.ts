@@ -1,22 +1,26 @@
 // Tests UDP beside a tunnel: the side that has dialled sends datagrams, and the other returns them. They
-// count as lost only after a later round trip over TCP, so a slow process does not look like a firewall.
+// count as lost only after later round trips over TCP, during which no datagrams waited for either side. So a
+// paused process, a queue in its socket, or an overflow of that queue does not look like a firewall.
 //
-// A check awaits its datagrams, then the pong, then the next round. Invariant: no timer gives a
-// verdict; only a returned datagram or a pong does.
+// An attempt awaits its datagrams, then the pong. A round repeats attempts until it has a verdict.
+// Invariant: no timer gives a verdict; only a returned datagram or a pong does.
 
 import { concat, equalBytes, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { Transport } from '../base/transport.ts'
 import type { Tunnel } from './tunnel.ts'
 
-/** All datagrams of a round have returned, some, or none. */
-export type UdpVerdict = 'works' | 'lossy' | 'blocked'
+/** All datagrams of an attempt have returned, some, or none. With `overrun`, a backlog may be the cause. */
+export type UdpVerdict = 'works' | 'lossy' | 'blocked' | 'overrun'
 
 interface UdpChecksParts {
   readonly clock: Clock
   readonly transport: Transport
   /** The head start of the datagrams. */
   readonly waitMs: Millis
+  readonly hasBacklog: () => boolean
+  /** Whether no datagram at all has arrived for a while. */
+  readonly isUdpSilent: () => boolean
   readonly tunnels: () => readonly Tunnel[]
   readonly onVerdict: (tunnel: Tunnel, verdict: UdpVerdict) => void
 }
@@ -24,13 +28,18 @@ interface UdpChecksParts {
 interface Check {
   readonly alarm: Alarm
   awaits: 'datagrams' | 'pong' | 'next round'
+  roundMs: Millis
   returned: number
+  /** Attempts in a row whose datagrams no backlog can have delayed. */
+  losses: number
 }
 
 /** A datagram is this mark and the nonce of its tunnel. No packet of memberlist begins so. */
 const MARK = Uint8Array.of(0xe7, 0x29)
 const DATAGRAMS = 4
 const INTERVAL_MS = 5000
+/** After so long, datagrams behind a backlog are as good as lost. */
+const OVERRUN_MS = 2000
 
 export class UdpChecks {
   readonly #parts: UdpChecksParts
@@ -44,7 +53,7 @@ export class UdpChecks {
   start(tunnel: Tunnel): void {
     if (this.#checks.has(tunnel) || !tunnel.isDialled || !tunnel.isUsable) return
     const alarm = this.#parts.clock.alarm(() => this.#advance(tunnel, check))
-    const check: Check = { alarm, awaits: 'next round', returned: 0 }
+    const check: Check = { alarm, awaits: 'next round', roundMs: 0, returned: 0, losses: 0 }
     this.#checks.set(tunnel, check)
     this.#advance(tunnel, check)
   }
@@ -67,22 +76,40 @@ export class UdpChecks {
     return true
   }
 
-  pongReceived(tunnel: Tunnel): void {
+  pongReceived(tunnel: Tunnel, peerHasBacklog: boolean): void {
     const check = this.#checks.get(tunnel)
     if (check?.awaits !== 'pong') return
+    check.losses = peerHasBacklog || this.#parts.hasBacklog() ? 0 : check.losses + 1
+    const verdict = this.#judge(check)
+    if (verdict === undefined) return this.#attempt(tunnel, check)
     check.awaits = 'next round'
-    this.#parts.onVerdict(tunnel, check.returned === 0 ? 'blocked' : 'lossy')
+    this.#parts.onVerdict(tunnel, verdict)
+  }
+
+  #judge({ losses, returned, roundMs }: Check): UdpVerdict | undefined {
+    const { clock, isUdpSilent } = this.#parts
+    if (returned > 0) return 'lossy'
+    // A process that wakes may answer a ping before it reads any datagram, so one loss needs further evidence.
+    if (losses >= (isUdpSilent() ? 1 : 2)) return 'blocked'
+    return losses === 0 && clock.now() - roundMs >= OVERRUN_MS ? 'overrun' : undefined
   }
 
   #advance(tunnel: Tunnel, check: Check): void {
-    const { clock, waitMs } = this.#parts
+    const { clock } = this.#parts
     if (check.awaits === 'datagrams') {
       check.awaits = 'pong'
       tunnel.send('ping')
       return check.alarm.set(clock.now() + INTERVAL_MS)
     }
-    check.awaits = 'datagrams'
+    check.roundMs = clock.now()
     check.returned = 0
+    check.losses = 0
+    this.#attempt(tunnel, check)
+  }
+
+  #attempt(tunnel: Tunnel, check: Check): void {
+    const { clock, waitMs } = this.#parts
+    check.awaits = 'datagrams'
     for (let i = 0; i < DATAGRAMS; i++) this.#sendDatagram(tunnel)
     check.alarm.set(clock.now() + waitMs)
   }

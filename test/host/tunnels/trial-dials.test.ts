@@ -1,4 +1,4 @@
-// A member that is busy during a trial must not make a leaf of a node that accepts connections.
+// A member that is busy or distant during a trial must not make a leaf of a node that accepts connections.
 
 import { expect, test, vi } from 'vitest'
 import { ipv4 } from '../../../src/core/index.ts'
@@ -6,9 +6,9 @@ import { TrialDials } from '../../../src/host/tunnels/trial-dials.ts'
 import { ManualClock } from '../../../src/testing/index.ts'
 
 test.each([
-  [true, []],
-  [false, [['dial-failed']]],
-])('a late alarm waits for the news of its turn; connected: %s', (isOpen, sent) => {
+  [true, [['ping']]],
+  [false, [['ping'], ['dial-failed']]],
+])('an overdue dial has until the answer to a ping; connected: %s', (isOpen, sent) => {
   const clock = new ManualClock()
   const alarm = vi.spyOn(clock, 'alarm')
   const transport = { open() {}, close() {} } as never
@@ -17,7 +17,8 @@ test.each([
   trials.start(tunnel as never)
   const [ring] = alarm.mock.calls[0] ?? []
   ring?.()
-  if (isOpen) trials.take({ kind: 'opened', stream: 1, peer: tunnel.address })
   clock.turn()
+  if (isOpen) trials.take({ kind: 'opened', stream: 1, peer: tunnel.address })
+  trials.onMessage(tunnel as never, { kind: 'pong', number: 0, body: new Uint8Array() })
   expect(tunnel.send.mock.calls).toEqual(sent)
 })

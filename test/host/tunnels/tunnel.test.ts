@@ -20,6 +20,7 @@ function side(nonce?: Uint8Array) {
     transport: transport as Transport,
     wire: wireSettings(config, new NodeCipher(), nonceSource()),
     isTcpOnly: () => false,
+    hasBacklog: () => false,
     onOpen() {},
     onClose() {},
     onMessage: (_, { kind, body }) => kind === 'packet' && packets.push(body),
