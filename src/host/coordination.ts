@@ -63,6 +63,7 @@ export class Coordination implements Part {
     const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
     this.tables = new Tables({
       ...{ clock, logger, selfName, ready, request, onRequest },
+      tell: messenger.requests.tell,
       processId: clock.seed().toString(36),
       roster: new Roster({ clock, machine, selfName, announce }),
     })

@@ -45,6 +45,8 @@ export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   /** Identifies this run of the process. */
   readonly processId: string
   readonly roster: Roster
+  /** Sends a request that wants no answer. */
+  readonly tell: (to: string, name: string, text: string) => void
   /** Resolves once this node has joined, or is alone by design. */
   readonly ready: (waiting: Waiting) => Promise<unknown>
 }

@@ -153,6 +153,12 @@ export class Link {
     this.#connect(this.#parts.clock.now())
   }
 
+  /** Asks for all receipts at once from now on, also for those that could be late so far. */
+  hurry(): void {
+    this.#queue.isHurried = true
+    if (this.#queue.size > 0) this.#flush({ always: true })
+  }
+
   // ---- sessions -------------------------------------------------------------------------
 
   /** Ends the link and its session. The member sees the stream close, and another id in the next greeting. */
@@ -318,7 +324,7 @@ export class Link {
   }
 
   #confirmDelivered(): void {
-    if (this.#connection !== undefined) this.#flusher.plan()
+    if (this.#connection !== undefined) this.#flusher.delivered(this.#connection)
     else if (this.hasMemberLeft && this.session.end === undefined) this.giveUp()
   }
 

@@ -54,6 +54,7 @@ export class Links {
   /** When this process started, or last forgot a session. */
   #forgotMs: Millis
   #closed: Error | undefined
+  #isHurried = false
   #sent = 0
   #received = 0
 
@@ -212,6 +213,12 @@ export class Links {
     else link.checkAddress()
   }
 
+  /** Lets no receipt be late any more, since a node that leaves waits for all of them. */
+  hurry(): void {
+    this.#isHurried = true
+    for (const link of this.#linkByName.values()) link.hurry()
+  }
+
   /** The number of messages that wait for their receipts. */
   get waiting(): number {
     return [...this.#linkByName.values()].reduce((sum, { waiting }) => sum + waiting.messages, 0)
@@ -251,6 +258,7 @@ export class Links {
     const known = this.#linkByName.get(name)
     if (known !== undefined) return known
     const link = new Link(name, this.#linkParts)
+    if (this.#isHurried) link.hurry()
     this.#linkByName.set(name, link)
     return link
   }

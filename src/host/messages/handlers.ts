@@ -6,14 +6,14 @@ import type { Activity } from '../activity/activity.ts'
 import type { TypedMessage } from '../api/messages-api.ts'
 import type { Payload } from '../api/state-api.ts'
 import { type BindContext, isThenable } from '../async/listeners.ts'
-import { IGNORED } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { payloadBytes } from '../base/payload.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { Links } from '../links/links.ts'
+import { UNAWAITED } from '../links/outgoing.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { OWN_PREFIX } from './checks.ts'
-import { type Envelope, encodeEnvelope, KIND } from './envelope.ts'
+import { type Envelope, encodeEnvelope, KIND, NO_ANSWER } from './envelope.ts'
 import { type Failure, failureOf } from './failure.ts'
 import type { Format } from './format.ts'
 import type { ReceivedMessage } from './message.ts'
@@ -50,6 +50,8 @@ interface Asked {
   readonly back: ReturnPath
   readonly run: RunSignal
 }
+
+const NOWHERE: ReturnPath = { send: () => {} }
 
 export class Handlers {
   /** The number of handlers at work. */
@@ -104,7 +106,8 @@ export class Handlers {
     }
     // The delay is an estimate, so it does not shorten the run. The caller cancels on time.
     const run = new RunSignal(clock, isTimed ? nowMs + timeoutMs : undefined)
-    serve({ name, number, message, run, back: sender.returnPath(from) })
+    const back = number === NO_ANSWER ? NOWHERE : sender.returnPath(from)
+    serve({ name, number, message, run, back })
     return true
   }
 
@@ -158,7 +161,7 @@ export class Handlers {
       const reject = (error: unknown) => isUnsendable(error) && fail(error)
       back.send(
         encodeEnvelope({ kind: KIND.answer, number, payload }),
-        { resolve: IGNORED.resolve, reject },
+        { isUnawaited: true, resolve: UNAWAITED.resolve, reject },
         isControl ? 'control' : 'session',
       )
     } catch (error) {
@@ -177,7 +180,7 @@ export class Handlers {
     const send = (kind: Envelope['kind'], content: Payload) =>
       back.send(
         encodeEnvelope({ kind, number, payload: payloadBytes(content) }),
-        IGNORED,
+        UNAWAITED,
         'control',
       )
     if (failure.code === undefined && !failure.invalid) return send(KIND.failure, failure.message)

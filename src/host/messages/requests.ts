@@ -13,13 +13,14 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { checkFunction, checkWaiting } from '../base/arguments.ts'
 import { exactJson } from '../base/json.ts'
 import { notTaken, reasonOf } from '../links/errors.ts'
+import { UNAWAITED } from '../links/outgoing.ts'
 import { NO_BYTES } from '../links/parcel.ts'
 import type { SessionEnd } from '../links/session.ts'
 import { cutCopy, cutText } from '../links/slab.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { Asker, type AskerParts } from './asker.ts'
 import { isInternal, OWN_PREFIX, readTarget, wireName } from './checks.ts'
-import { type Envelope, KIND, MOVABLE } from './envelope.ts'
+import { type Envelope, encodeEnvelope, KIND, MOVABLE, NO_ANSWER } from './envelope.ts'
 import { checkType, type Format, formatOf } from './format.ts'
 import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
 import { encodeHeaders } from './headers.ts'
@@ -144,6 +145,15 @@ export class Requests {
     return this.#asker.ask(to, { name, payload, isControl: options.isControl }, options)
   }
 
+  /** Sends a request of the library that wants no answer. It keeps its place among the others. */
+  readonly tell = (to: string, name: string, text: string): void => {
+    const { gate, sender } = this.#parts
+    const payload = cutText(text)
+    const message = encodeEnvelope({ kind: KIND.request, number: NO_ANSWER, name, payload })
+    const send = async () => sender.passAhead(to, message, UNAWAITED, 'member')
+    gate.pass(payload.length, {}, send).catch(() => {})
+  }
+
   awaits(member: string): boolean {
     return this.#asker.awaits(member)
   }
@@ -228,8 +238,9 @@ export class Requests {
     this.#handlers.sessionEnded(name, error)
   }
 
-  /** Stops offering handlers. Returns a count of those that are at work now, which falls as they end. */
+  /** Stops offering handlers, and waiting for late receipts. Returns a count of those that are at work now, which falls as they end. */
   leave(): { readonly working: number } {
+    this.#parts.links.hurry()
     this.#offers.leave()
     this.#providerChanged(this.#parts.sender.selfName)
     return this.#handlers.mark()
