@@ -38,6 +38,7 @@ export class Readiness implements Part {
   #checkPending = false
   #closed: HearsayError | undefined
   #obstacle: Obstacle | undefined
+  #problem: string | undefined
 
   constructor(parts: ReadinessParts) {
     this.#parts = parts
@@ -77,10 +78,16 @@ export class Readiness implements Part {
     this.memberChanged()
   }
 
+  /** The same for an obstacle that the host has found, as text. */
+  problemChanged(problem: string | undefined): void {
+    this.#problem = problem
+    this.memberChanged()
+  }
+
   /** The present obstacle and the next step, as text; undefined if there is none. */
   get obstacleText(): string | undefined {
     const obstacle = this.#obstacle
-    if (obstacle === undefined) return this.#parts.contact.problem
+    if (obstacle === undefined) return this.#problem ?? this.#parts.contact.problem
     if (obstacle.kind === 'event-clock') return 'no member has answered since this node joined'
     const name = show(this.#parts.selfName)
     return `the node at ${obstacle.holder} has the same name ${name}; give one of them another name`
