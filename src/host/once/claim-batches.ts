@@ -1,4 +1,5 @@
 // Carries requests about keys to other members, in order. Those of one moment share a message.
+// A message that only frees keys gets no answer, since no caller reads one.
 
 import type { Millis } from '../../core/index.ts'
 import type { Settle } from '../async/waiting.ts'
@@ -16,6 +17,7 @@ import {
 /** Its payload is one request or, from version 9 on, a list of them. Applications see none of them. */
 const REQUEST = 'hearsay:once'
 const REQUESTS_MAX = 100
+const NO_REPLY: ClaimReply = { size: 0, claims: [] }
 
 interface Batch {
   readonly timeoutMs: Millis
@@ -73,8 +75,13 @@ export class ClaimBatches {
     const { clock } = this.#host
     const sentMs = clock.now()
     const written = entries.map(({ request }) => writeRequest(request, sentMs))
+    const payload = JSON.stringify(isList ? written : written[0])
+    if (entries.every(({ request }) => request.free !== undefined && request.put.length === 0)) {
+      this.#host.tell(member, REQUEST, payload)
+      for (const { resolve } of entries) resolve(NO_REPLY)
+      return
+    }
     try {
-      const payload = JSON.stringify(isList ? written : written[0])
       const { text } = await this.#host.request(member, REQUEST, payload, { timeoutMs })
       const replies = isList ? listOf(JSON.parse(text), REQUESTS_MAX) : [JSON.parse(text)]
       const nowMs = clock.now()
