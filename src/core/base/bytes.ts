@@ -83,11 +83,11 @@ export class ByteReader {
   }
 
   /** A copy of the next `count` bytes, so that decoded values do not keep the input in memory. */
-  take(count: number): Uint8Array {
+  take(count: number, copy = copyBytes): Uint8Array {
     if (count === 0 || !this.has(count)) return EMPTY
     const from = this.at
     this.at += count
-    return copyBytes(this.bytes, from, this.at)
+    return copy(this.bytes, from, this.at)
   }
 
   skip(count: number): void {
@@ -119,6 +119,11 @@ export class ByteWriter {
   /** A copy of what was written. */
   take(): Uint8Array {
     return this.#bytes.slice(0, this.#length)
+  }
+
+  /** The same as a `keptCopy`. */
+  keep(): Uint8Array {
+    return keptCopy(this.#bytes, 0, this.#length)
   }
 
   u8(value: number): void {
@@ -198,6 +203,30 @@ export function copyBytes(bytes: Uint8Array, from = 0, to: number = bytes.length
   // For an address or a name, a loop is faster than the call.
   if (copy.length > 32) copy.set(bytes.subarray(from, to))
   else for (let i = 0; i < copy.length; i++) copy[i] = bytes[from + i] ?? 0
+  return copy
+}
+
+/** V8 holds arrays up to this size in its heap, which is faster than a shared buffer. */
+const ON_HEAP_BYTES_MAX = 64
+const SHARING_BYTES_MAX = 256
+const COPIES_PER_BUFFER = 4
+let shared = new ArrayBuffer(0)
+let sharedLeftBytes = 0
+
+/**
+ * `copyBytes` for stored values that applications do not get. Small ones share a buffer, which saves 70 bytes
+ * for each and half the time. The last of them keeps it in memory, so it has room for only four: 1 KiB at most.
+ */
+export function keptCopy(bytes: Uint8Array, from = 0, to: number = bytes.length): Uint8Array {
+  const length = to - from
+  if (length <= ON_HEAP_BYTES_MAX || length > SHARING_BYTES_MAX) return copyBytes(bytes, from, to)
+  if (length > sharedLeftBytes) {
+    sharedLeftBytes = COPIES_PER_BUFFER * length
+    shared = new ArrayBuffer(sharedLeftBytes)
+  }
+  sharedLeftBytes -= length
+  const copy = new Uint8Array(shared, sharedLeftBytes, length)
+  copy.set(bytes.subarray(from, to))
   return copy
 }
 

@@ -1,7 +1,7 @@
 // Text, bytes and lists with their length in front, as a varint. The caller limits the length. Reading
 // never throws: on invalid input the reader fails.
 
-import type { ByteReader, ByteWriter } from './bytes.ts'
+import { type ByteReader, type ByteWriter, copyBytes } from './bytes.ts'
 import { decodeUtf8, utf8Length } from './text.ts'
 import { readVarint, writeVarint } from './varint.ts'
 
@@ -30,10 +30,10 @@ export function writeBytes(writer: ByteWriter, bytes: Uint8Array): void {
 }
 
 /** Reads at most `bytesMax` bytes. */
-export function readBytes(reader: ByteReader, bytesMax: number): Uint8Array {
+export function readBytes(reader: ByteReader, bytesMax: number, copy = copyBytes): Uint8Array {
   const length = readVarint(reader)
   if (length > bytesMax) reader.fail('form')
-  return reader.take(length)
+  return reader.take(length, copy)
 }
 
 /** Writes a list behind its length. `writeItem` also receives the item before, if there is one. */

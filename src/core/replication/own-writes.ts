@@ -56,10 +56,8 @@ export function deleteEntry(parts: LocalParts<Uses>, owned: OwnFeed, key: string
  * so this comes before the next write.
  */
 function sealUnlessFits(parts: LocalParts<'push'>, owned: OwnFeed, sizeBytes: number): void {
-  if (!owned.hasUnsent) return
-  let total = sizeBytes + ENTRY_OVERHEAD_BYTES
-  for (const entry of owned.unsent()) total += entry.sizeBytes + ENTRY_OVERHEAD_BYTES
-  if (total > deltaRoom(parts)) queueUnsent(parts, owned)
+  const total = owned.unsentBytes + sizeBytes + ENTRY_OVERHEAD_BYTES
+  if (owned.hasUnsent && total > deltaRoom(parts)) queueUnsent(parts, owned)
 }
 
 function warnOfSize(parts: LocalParts, { feed }: OwnFeed): void {

@@ -3,11 +3,11 @@
 
 import { EMPTY, equalBytes } from '../base/bytes.ts'
 import type { Reach } from '../wire/acknowledgement.ts'
-import type { Delta } from '../wire/state-parts.ts'
+import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import { type Entry, type KeyChange, wireEntry } from './entry.ts'
 import type { Feed } from './feed-index.ts'
 import { RecentValues } from './recent-values.ts'
-import type { DeltaBody } from './replica.ts'
+import { type DeltaBody, ENTRY_OVERHEAD_BYTES, sizeOf } from './replica.ts'
 import { WritePace } from './write-pace.ts'
 
 export interface Write {
@@ -24,6 +24,7 @@ export class OwnFeed {
   readonly #heldByName = new Map<string, number>()
   /** Writes up to this version are in a delta, or too large for one. */
   #sentVersion = 0
+  #unsentBytes = 0
 
   constructor(feed: Feed) {
     this.feed = feed
@@ -44,28 +45,32 @@ export class OwnFeed {
     return generation === this.feed.generation && base <= this.feed.replica.base
   }
 
-  /** The entries written since the last delta, ascending by version. */
-  unsent(): readonly Entry[] {
-    return [...this.feed.replica.above(this.#sentVersion)]
+  /** The most bytes that the writes since the last delta take in one. */
+  get unsentBytes(): number {
+    return this.#unsentBytes
   }
 
   /** Writes a key, unless it has this value already and never expires. */
   set({ key, value, ttlMs }: Write, nowMs: number): readonly KeyChange[] {
-    const { replica } = this.feed
-    const held = replica.find(key)
+    const held = this.feed.replica.find(key)
     const isSame = held?.kind === 'set' && held.expiresMs === Number.POSITIVE_INFINITY
     if (isSame && ttlMs === undefined && equalBytes(held.value, value)) return []
-    this.pace.noteWrite(replica.base + 1, held?.version ?? 0, nowMs)
-    return replica.write({ key, kind: 'set', value, ttlMs }, nowMs)
+    return this.#write({ key, kind: 'set', value, ttlMs }, held, nowMs)
   }
 
   /** Deletes a key, if it exists. */
   delete(key: string, nowMs: number): readonly KeyChange[] {
-    const { replica } = this.feed
-    const held = replica.find(key)
+    const held = this.feed.replica.find(key)
     if (held?.kind !== 'set') return []
-    this.pace.noteWrite(replica.base + 1, held.version, nowMs)
-    return replica.write({ key, kind: 'deleted', value: EMPTY, ttlMs: undefined }, nowMs)
+    return this.#write({ key, kind: 'deleted', value: EMPTY, ttlMs: undefined }, held, nowMs)
+  }
+
+  #write(entry: Omit<StateEntry, 'version'>, held: Entry | undefined, nowMs: number) {
+    const { replica } = this.feed
+    const isUnsent = held !== undefined && held.version > this.#sentVersion
+    this.#unsentBytes += sizeOf(entry) + (isUnsent ? -held.sizeBytes : ENTRY_OVERHEAD_BYTES)
+    this.pace.noteWrite(replica.base + 1, held?.version ?? 0, nowMs)
+    return replica.write(entry, nowMs)
   }
 
   /**
@@ -76,14 +81,15 @@ export class OwnFeed {
     const { replica } = this.feed
     const { base: upTo, gcVersion } = replica
     const above = Math.max(replica.newestAt(this.#sentVersion), gcVersion)
-    const entries = this.unsent().map((entry) => wireEntry(entry, nowMs))
-    this.#sentVersion = upTo
+    const entries = [...replica.above(this.#sentVersion)].map((entry) => wireEntry(entry, nowMs))
+    this.skipDelta()
     return deltaOf(this.feed, { above, upTo, gcVersion, whole: false, aboveGaps: [], entries })
   }
 
   /** Skips writes that are too large for a delta. Other members fetch them over a stream. */
   skipDelta(): void {
     this.#sentVersion = this.feed.replica.base
+    this.#unsentBytes = 0
   }
 
   /** Records the acknowledgement of a member. One of another generation means that it holds nothing. */

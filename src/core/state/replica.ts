@@ -168,10 +168,12 @@ export class Replica {
   }
 
   #put(entry: ReceivedEntry, nowMs: number, changes: KeyChange[]): boolean {
-    const { key, version, ttlMs } = entry
-    const held = this.#entryByKey.get(key)
+    const { version, ttlMs } = entry
+    const held = this.#entryByKey.get(entry.key)
     if (held !== undefined && held.version >= version && entry.isMerged !== true) return false
-    if (held !== undefined) this.#forget(held)
+    if (held !== undefined) this.#retire(held)
+    // Indexes keep the first string of a key. Another one would take memory, and be hashed again.
+    const key = held?.key ?? entry.key
     const expiresMs = ttlMs === undefined ? Number.POSITIVE_INFINITY : nowMs + ttlMs
     const { kind, value } = entry
     const sizeBytes = sizeOf(entry)
@@ -195,6 +197,10 @@ export class Replica {
 
   #forget(entry: Entry): void {
     this.#entryByKey.delete(entry.key)
+    this.#retire(entry)
+  }
+
+  #retire(entry: Entry): void {
     this.#order.retire(entry)
     this.#bytes -= entry.sizeBytes
     if (isPageEntry(entry)) this.#pages = minus(this.#pages, { size: 1, bytes: entry.sizeBytes })
@@ -331,7 +337,7 @@ function isPageEntry({ key, expiresMs }: Entry): boolean {
 }
 
 /** About the most bytes of an entry in a message besides its key and value. */
-const ENTRY_OVERHEAD_BYTES = 20
+export const ENTRY_OVERHEAD_BYTES = 20
 
 /** The bytes of a key and its value. */
 export function sizeOf({ key, value }: Pick<StateEntry, 'key' | 'value'>): number {

@@ -1,6 +1,7 @@
 // The entries of a feed, sorted by version. Overwritten entries stay in the list until they are at
 // its end or outnumber the others. So a write costs the same however many keys there are.
 
+import { EMPTY } from '../base/bytes.ts'
 import { firstNotBefore } from '../base/search.ts'
 import type { Entry } from './entry.ts'
 
@@ -16,9 +17,10 @@ export class VersionOrder {
     else this.#entries.splice(this.#firstAbove(entry.version), 0, entry)
   }
 
-  /** Marks an entry as overwritten or removed. */
+  /** Marks an entry as overwritten or removed, and frees its value. */
   retire(entry: Entry): void {
     entry.isCurrent = false
+    entry.value = EMPTY
     this.#stale++
     const current = this.#entries.length - this.#stale
     if (this.#stale <= current) return

@@ -2,7 +2,14 @@
 // record says how far a member holds a feed. A place is the position of a feed in the space that
 // anti-entropy divides into ranges.
 
-import { type ByteReader, type ByteWriter, borrowWriter, EMPTY } from '../base/bytes.ts'
+import {
+  type ByteReader,
+  type ByteWriter,
+  borrowWriter,
+  copyBytes,
+  EMPTY,
+  keptCopy,
+} from '../base/bytes.ts'
 import { readBytes, readList, readText, writeBytes, writeList, writeText } from '../base/sized.ts'
 import { readVarint, writeVarint, writeVarints } from '../base/varint.ts'
 import { NAME_BYTES_MAX } from './limits.ts'
@@ -184,7 +191,9 @@ export function readEntry(reader: ByteReader, lastVersion: number, channel: numb
   if (kind === undefined || flags > 7) reader.fail('form')
   const key = readText(reader, KEY_BYTES_MAX)
   const ttlMs = (flags & HAS_TTL) === 0 ? undefined : readVarint(reader)
-  const value = kind === 'set' ? readBytes(reader, entryBytesMax(channel)) : EMPTY
+  // Own keys reach applications and their codecs as they are.
+  const copy = channel === 0 ? copyBytes : keptCopy
+  const value = kind === 'set' ? readBytes(reader, entryBytesMax(channel), copy) : EMPTY
   return { key, version, kind: kind ?? 'deleted', value, ttlMs }
 }
 
