@@ -39,17 +39,24 @@ export class Commands implements Part {
   /** Gives a command to the core; resolves with any outcome. */
   outcome(command: Command, waiting?: Waiting): Promise<Outcome> {
     if (this.#closed !== undefined) return Promise.reject(this.#closed)
+    if (waiting === undefined)
+      return new Promise((resolve, reject) => void this.#give(command, { resolve, reject }))
     return wait({
       clock: this.#parts.clock,
       waiting,
       what: command.kind,
       begin: (settle) => {
-        const id = ++this.#lastId
-        this.#settleById.set(id, settle)
-        this.#parts.feed(id, command)
+        const id = this.#give(command, settle)
         return () => this.#settleById.delete(id)
       },
     })
+  }
+
+  #give(command: Command, settle: Settle<Outcome>): CommandId {
+    const id = ++this.#lastId
+    this.#settleById.set(id, settle)
+    this.#parts.feed(id, command)
+    return id
   }
 
   /** Gives a command to the core without waiting for the outcome. */
@@ -60,12 +67,14 @@ export class Commands implements Part {
   /** Handles the outcome of a command. Ignored if the wait for it has ended. */
   done(id: CommandId, outcome: Outcome): void {
     this.#settleById.get(id)?.resolve(outcome)
+    this.#settleById.delete(id)
   }
 
   /** Rejects all waiting commands, and all later ones. */
   close(error: HearsayError): void {
     this.#closed ??= error
     for (const settle of [...this.#settleById.values()]) settle.reject(error)
+    this.#settleById.clear()
   }
 }
 

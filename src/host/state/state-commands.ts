@@ -49,7 +49,10 @@ export class StateCommands implements StateAsker {
   }
 
   readonly write = async (command: StateWrite, options: WriteOptions): Promise<Written> => {
-    const written = await this.#written(command, options)
+    const { acks, timeoutMs = WAIT_MS } = options
+    let written = { acked: 1, needed: 1 }
+    if (acks === undefined) await this.#parts.commands.ask(command, 'ok')
+    else written = await this.#acknowledged(command, acks, timeoutMs)
     await this.#parts.settled()
     return written
   }
@@ -95,19 +98,15 @@ export class StateCommands implements StateAsker {
 
   readonly tell = (command: Command): void => this.#parts.commands.tell(command)
 
-  async #written(
+  async #acknowledged(
     command: StateWrite,
-    { acks, timeoutMs = WAIT_MS }: WriteOptions,
+    acks: NonNullable<WriteOptions['acks']>,
+    timeoutMs: number,
   ): Promise<Written> {
-    const { commands } = this.#parts
-    if (acks === undefined) {
-      await commands.ask(command, 'ok')
-      return { acked: 1, needed: 1 }
-    }
     if (typeof acks === 'string' && this.#parts.isJoining())
       return await this.#writtenEarly(command, acks, timeoutMs)
     const asking = { acks: { needed: acks, timeoutMs }, ...command }
-    const { acked, needed } = await commands.ask(asking, 'acknowledged')
+    const { acked, needed } = await this.#parts.commands.ask(asking, 'acknowledged')
     return { acked, needed }
   }
 
