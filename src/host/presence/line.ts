@@ -20,10 +20,17 @@ export function encodeLine({ id, room, user, meta }: Connection): string {
 /** Undefined for an invalid line. `meta` is frozen, because all readers get the same object. */
 export function decodeLine(line: string): Connection | undefined {
   try {
-    const [id, room, user, meta]: unknown[] = JSON.parse(line, (_, value) => Object.freeze(value))
+    const [id, room, user, meta]: unknown[] = JSON.parse(line)
     const isValid = typeof id === 'number' && typeof room === 'string' && typeof user === 'string'
-    return isValid ? { id, room, user, meta } : undefined
+    return isValid ? { id, room, user, meta: frozen(meta) } : undefined
   } catch {
     return undefined
   }
+}
+
+/** A reviver would make `JSON.parse` several times slower. */
+function frozen(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  for (const part of Object.values(value)) frozen(part)
+  return Object.freeze(value)
 }

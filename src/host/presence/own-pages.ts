@@ -2,6 +2,7 @@
 // one page, so its cost does not depend on the number of users. A connection never moves to another
 // page: other members would see it leave and join.
 
+import { utf8Length } from '../../core/base/text.ts'
 import { HearsayError } from '../../core/index.ts'
 
 /** A page of this size takes no further connection. It usually still fits into a packet. */
@@ -18,8 +19,7 @@ export interface Page {
   isOpen: boolean
 }
 
-const encoder = new TextEncoder()
-const bytesOf = (line: string | undefined) => (line === undefined ? 0 : encoder.encode(line).length)
+const bytesOf = (line: string | undefined) => (line === undefined ? 0 : utf8Length(line))
 
 export function textOf({ lineById }: Page): string {
   return [...lineById.values()].join('\n')

@@ -178,14 +178,15 @@ class Rooms {
   }
 
   /** Shows a page of this node at once, also to a listener that is running. */
-  #showOwn(page: Page): void {
-    for (const [room, change] of this.#roster.replace(page.key, textOf(page), this.#parts.selfName))
+  #showOwn({ key, lineById }: Page): void {
+    for (const [room, change] of this.#roster.replace(key, lineById.values(), this.#parts.selfName))
       this.#queue(room, change)
   }
 
   #showOther(key: string, text: string, member: string): void {
     this.#notify()
-    for (const [room, change] of this.#roster.replace(key, text, member)) {
+    const lines = text === '' ? [] : text.split('\n')
+    for (const [room, change] of this.#roster.replace(key, lines, member)) {
       this.#queue(room, change)
       this.#notify()
     }

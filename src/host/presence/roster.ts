@@ -1,4 +1,4 @@
-// The connections of all members, by room and user. Takes the new text of a page, and returns the joins
+// The connections of all members, by room and user. Takes the new lines of a page, and returns the joins
 // and leaves that follow from it.
 
 import type { PresenceChange, PresentUser } from '../api/presence-api.ts'
@@ -22,6 +22,8 @@ interface Connections {
 
 /** What a new page changes for one user. */
 type Edit = Record<'added' | 'removed', Entry[]>
+
+const NO_PAGE: ReadonlyMap<string, Entry> = new Map()
 
 export class Roster {
   readonly #parts: RosterParts
@@ -51,11 +53,15 @@ export class Roster {
     return connections && { user, connections }
   }
 
-  /** Replaces a page; an empty text removes it. Yields the change of each room before it touches the next. */
-  *replace(key: string, text: string, member: string): Generator<[string, PresenceChange]> {
-    const old = this.#pages.get(key) ?? new Map<string, Entry>()
+  /** Replaces a page; one without lines is removed. Yields the change of each room before it touches the next. */
+  *replace(
+    key: string,
+    lines: Iterable<string>,
+    member: string,
+  ): Generator<[string, PresenceChange]> {
+    const old = this.#pages.get(key) ?? NO_PAGE
     const page = new Map<string, Entry>()
-    for (const line of text === '' ? [] : text.split('\n')) {
+    for (const line of lines) {
       const entry = old.get(line) ?? entryOf(line, member)
       if (entry === undefined) this.#parts.onInvalid(member)
       else page.set(line, entry)
@@ -132,11 +138,15 @@ function indexFor(entries: readonly Entry[], entry: Entry): number {
 
 function entryOf(line: string, member: string): Entry | undefined {
   const connection = decodeLine(line)
-  return connection && { member, ...connection }
+  if (connection === undefined) return undefined
+  const { id, room, user, meta } = connection
+  return { member, id, room, user, meta }
 }
 
 function without(page: ReadonlyMap<string, Entry>, other: ReadonlyMap<string, Entry>): Entry[] {
-  return [...page].filter(([line]) => !other.has(line)).map(([, entry]) => entry)
+  const entries: Entry[] = []
+  for (const [line, entry] of page) if (!other.has(line)) entries.push(entry)
+  return entries
 }
 
 function compare(one: Entry, other: Entry): number {
