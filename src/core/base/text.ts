@@ -18,6 +18,14 @@ export function decodeUtf8Lossy(bytes: Uint8Array, from = 0, to: number = bytes.
   return decode(bytes, { from, to, strict: false }) ?? ''
 }
 
+/** Whether bytes `from` … `to`−1 are valid UTF-8. */
+export function isUtf8(bytes: Uint8Array, from: number, to: number): boolean {
+  for (let at = from; at < to; at++) {
+    if ((bytes[at] ?? 0) >= 0x80) return decodeUtf8(bytes, at, to) !== undefined
+  }
+  return true
+}
+
 interface Span {
   readonly from: number
   readonly to: number

@@ -18,6 +18,8 @@ export interface StateReads {
   nodes(): readonly string[]
   /** The present value of a key of a shared map; undefined if there is none. */
   slot(lattice: LatticeKind, map: string, key: string): SharedItem | undefined
+  /** The same value of a register, without a copy. The caller must neither change nor keep these bytes. */
+  valueView?(map: string, key: string): Uint8Array | undefined
   /** The keys of a shared map that begin with `prefix`, in no order. */
   map(lattice: LatticeKind, map: string, prefix: string): readonly SharedItem[]
   /** The same keys without decoding their values, so also those of custom values that cannot be merged here. */

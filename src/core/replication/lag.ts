@@ -7,7 +7,7 @@ import { wallMs } from '../kernel/port/parts.ts'
 import { reachOf } from '../state/digest.ts'
 import { compareStamps, type Stamp } from '../state/lattices/clock.ts'
 import { slotPlace } from '../state/lattices/index.ts'
-import { register } from '../state/lattices/register.ts'
+import { register, writerOf } from '../state/lattices/register.ts'
 import type { Writings } from '../state/stability.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { partnerNames } from './partners.ts'
@@ -76,10 +76,11 @@ export function countDelay(parts: LocalParts<'skew' | 'count'>, delta: Delta, la
 
 /** Whether the latest stamp is that of the feed's writer, and not of a copied value. */
 function isByItsOwner({ name, generation, entries }: Delta, latest: Stamp): boolean {
-  for (const { key, value } of entries) {
-    const read = slotPlace(key)?.lattice === 'register' ? register.read(value, 0) : undefined
-    if (read?.kind !== 'register' || compareStamps(read.stamp, latest) !== 0) continue
-    return read.writer.name === name && read.writer.generation === generation
-  }
-  return false
+  const entry = entries.findLast(({ key, value }) => {
+    const isSet = slotPlace(key)?.lattice === 'register' && !register.isTombstone(value, 0)
+    const stamp = isSet ? register.stampOf(value) : undefined
+    return stamp !== undefined && compareStamps(stamp, latest) === 0
+  })
+  const writer = entry && writerOf(entry.value)
+  return writer?.name === name && writer.generation === generation
 }

@@ -19,6 +19,7 @@ import {
   type SlotOp,
   type SlotPlace,
   slotKey,
+  slotPrefixBytes,
 } from '../state/lattices/index.ts'
 import type { Write } from '../state/own-feed.ts'
 import { isPage } from '../state/room.ts'
@@ -64,7 +65,7 @@ function put(parts: LocalParts<Uses>, place: SlotPlace, { op, acks }: Put): Outc
   const stamp = op.lattice === 'register' ? (clock.next(atMs) ?? anyStamp) : NO_STAMP
   if (stamp === undefined) return { kind: 'clock-ahead', aheadMs: clock.last.ms - atMs }
   const { name, generation, replica, key: feedKey } = openShared(parts).feed
-  const row = slots.find(key)
+  const row = slots.at(place)
   const rules = lattices.of(place.lattice, place.map)
   const actor = { name, generation }
   const own = ownSlot(row, feedKey, actor)
@@ -117,7 +118,7 @@ function roomForDeletion(parts: StateFacts) {
 function copyOfOthers(row: SlotRow | undefined, feedKey: string): Applied {
   // An addition changes a counter, unless it adds 0.
   if (row?.joined === undefined || row.lattice === 'counter') return { kind: 'same' }
-  const own = row.bytesByFeed.get(feedKey)
+  const own = row.slotOf(feedKey)
   const joined = withoutEndedLease(row.slotKey, row.joined)
   const bytes = own === undefined ? joined : row.rules.merge(own, joined)
   if (own !== undefined && equalBytes(bytes, own)) return { kind: 'same' }
@@ -127,7 +128,7 @@ function copyOfOthers(row: SlotRow | undefined, feedKey: string): Applied {
 /** The problem if a key is too long together with its kind and map. */
 function keyProblem(place: SlotPlace): Outcome | undefined {
   const sizeBytes = utf8Length(place.key)
-  const maxBytes = KEY_BYTES_MAX - (utf8Length(slotKey(place)) - sizeBytes)
+  const maxBytes = KEY_BYTES_MAX - slotPrefixBytes(place.map)
   if (sizeBytes <= maxBytes) return undefined
   const what = place.lattice === 'element' ? 'element' : 'key'
   return { kind: 'too-large', what, sizeBytes, maxBytes }
@@ -135,7 +136,7 @@ function keyProblem(place: SlotPlace): Outcome | undefined {
 
 /** Our slot of a key, or what stands for it. */
 function ownSlot(row: SlotRow | undefined, feedKey: string, actor: Actor): Uint8Array | undefined {
-  const own = row?.bytesByFeed.get(feedKey)
+  const own = row?.slotOf(feedKey)
   if (own !== undefined || row?.lattice !== 'element' || row.joined === undefined) return own
   return formerOwn(actor, row.joined, row.bytesByFeed.values())
 }

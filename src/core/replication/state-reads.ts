@@ -11,7 +11,7 @@ import type {
 import { wallMs } from '../kernel/port/parts.ts'
 import type { Entry } from '../state/entry.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
-import { slotKey } from '../state/lattices/index.ts'
+import { isLease, valueView } from '../state/lattices/register.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import type { SlotRow } from '../state/slots.ts'
 import { agreementViewOf } from './agreeing.ts'
@@ -36,7 +36,11 @@ export function readsOf(parts: StateFacts<Uses>): StateReads {
     items: (node, prefix) => matching(store.find(node)?.replica.entries ?? [], prefix, itemOf),
     nodes: () =>
       store.feeds.filter(({ channel }) => channel === OWN_CHANNEL).map(({ name }) => name),
-    slot: (lattice, map, key) => sharedItem(slots.find(slotKey({ lattice, map, key }))),
+    slot: (lattice, map, key) => sharedItem(slots.at({ lattice, map, key })),
+    valueView(map, key) {
+      const joined = shownJoin(parts, slots.at({ lattice: 'register', map, key }))
+      return joined && valueView(joined, expiryClockMs(parts))
+    },
     map: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, sharedItem),
     keys: (lattice, map, prefix) => matching(slots.of({ lattice, map }), prefix, visibleKey),
     seen: (name, generation) => store.seen(name, generation),
@@ -69,23 +73,26 @@ function matching<Row extends { readonly key: string }, Item>(
   return items
 }
 
+/** The join of a row, unless it is a hidden lease. */
+function shownJoin(parts: StateFacts<'held'>, row: SlotRow | undefined): Uint8Array | undefined {
+  if (row?.joined === undefined) return undefined
+  return isLease(row.joined) && parts.state.leases.isHidden(row.slotKey) ? undefined : row.joined
+}
+
 function sharedItemOf(
   parts: StateFacts<'held' | 'time'>,
   row: SlotRow | undefined,
 ): SharedItem | undefined {
-  if (row?.joined === undefined || parts.state.leases.isHidden(row.slotKey)) return undefined
-  const { key, joined, rules, bytesByFeed } = row
-  const value = rules.read(joined, expiryClockMs(parts))
-  return value && { key, value, joined, slots: bytesByFeed.size }
+  const joined = shownJoin(parts, row)
+  if (row === undefined || joined === undefined) return undefined
+  const value = row.rules.read(joined, expiryClockMs(parts))
+  return value && { key: row.key, value, joined, slots: row.size }
 }
 
 /** Whether a key is neither deleted, expired nor a hidden lease. */
-function isVisible(
-  parts: StateFacts<'held' | 'time'>,
-  { rules, slotKey, joined }: SlotRow,
-): boolean {
-  if (joined === undefined || parts.state.leases.isHidden(slotKey)) return false
-  return !rules.isTombstone(joined, expiryClockMs(parts))
+function isVisible(parts: StateFacts<'held' | 'time'>, row: SlotRow): boolean {
+  const joined = shownJoin(parts, row)
+  return joined !== undefined && !row.rules.isTombstone(joined, expiryClockMs(parts))
 }
 
 type Counted = { -readonly [Name in keyof SpaceView]: SpaceView[Name] }

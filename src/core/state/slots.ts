@@ -4,24 +4,72 @@
 import { EMPTY, equalBytes } from '../base/bytes.ts'
 import { fnv, mix } from '../base/hash.ts'
 import type { KeyChange } from './entry.ts'
-import { type Lattice, type Lattices, leaseHolder } from './lattices/index.ts'
-import { type SlotPlace, slotKey, slotPlace } from './lattices/slot-key.ts'
+import { type Lattice, type LatticeKind, type Lattices, leaseHolder } from './lattices/index.ts'
+import { type SlotPlace, slotPlace } from './lattices/slot-key.ts'
 
 /** The slots of one key. */
 export interface SlotRow extends SlotPlace {
   readonly slotKey: string
   /** The lattice of the key. */
   readonly rules: Lattice
+  /** The number of slots. */
+  readonly size: number
   readonly bytesByFeed: ReadonlyMap<string, Uint8Array>
   /** The join of all slots; undefined once the last one is gone. */
   readonly joined: Uint8Array | undefined
+  /** The slot of one feed, if it has one. */
+  slotOf(feedKey: string): Uint8Array | undefined
+}
+
+/** The rows of one map, and what they have in common. */
+interface Table extends Space {
+  rules: Lattice
+  readonly rowByKey: Map<string, Row>
 }
 
 /** Mutable inside `Slots`, and nowhere else. */
-interface Row extends SlotRow {
-  rules: Lattice
-  readonly bytesByFeed: Map<string, Uint8Array>
-  joined: Uint8Array | undefined
+class Row implements SlotRow {
+  readonly table: Table
+  readonly slotKey: string
+  readonly key: string
+  /** Most keys have one slot, which is the join. They keep only the key of its feed, since a `Map` takes 200 bytes. */
+  feeds: string | Map<string, Uint8Array>
+  joined: Uint8Array | undefined = undefined
+  /** Its part of the checksum. */
+  weight = 0
+
+  constructor(table: Table, slotKey: string, key: string, feedKey: string) {
+    this.table = table
+    this.slotKey = slotKey
+    this.key = key
+    this.feeds = feedKey
+  }
+
+  get lattice(): LatticeKind {
+    return this.table.lattice
+  }
+
+  get map(): string {
+    return this.table.map
+  }
+
+  get rules(): Lattice {
+    return this.table.rules
+  }
+
+  get size(): number {
+    return typeof this.feeds === 'string' ? 1 : this.feeds.size
+  }
+
+  get bytesByFeed(): Map<string, Uint8Array> {
+    const { feeds, joined = EMPTY } = this
+    return typeof feeds === 'string' ? new Map([[feeds, joined]]) : feeds
+  }
+
+  slotOf(feedKey: string): Uint8Array | undefined {
+    if (typeof this.feeds !== 'string') return this.feeds.get(feedKey)
+    return this.feeds === feedKey ? this.joined : undefined
+  }
 }
 
 /** A changed join; undefined if there was none before, or is none after. */
@@ -36,12 +84,14 @@ export type Space = Omit<SlotPlace, 'key'>
 
 export class Slots {
   readonly #lattices: Lattices
-  readonly #rowBySlotKey = new Map<string, Row>()
-  readonly #rowsBySpace = new Map<string, Map<string, Row>>()
+  readonly #tablesByKind = new Map<LatticeKind, Map<string, Table>>()
   readonly #unsettledMs = new Map<string, number>()
+  /** The table that was found last. Reads and writes of one map often follow each other. */
+  #lastTable: Table | undefined
+  #size = 0
   #sum = 0
-  /** Changed counters, with the join that `#sum` still has. Many writers make a join long to hash. */
-  readonly #summedJoins = new Map<Row, Uint8Array | undefined>()
+  /** Changed counters, whose weight is out of date. Many writers make a join long to hash. */
+  readonly #unweighed = new Set<Row>()
 
   constructor(lattices: Lattices) {
     this.#lattices = lattices
@@ -49,26 +99,32 @@ export class Slots {
 
   /** Keys that have a slot. */
   get size(): number {
-    return this.#rowBySlotKey.size
+    return this.#size
   }
 
   find(key: string): SlotRow | undefined {
-    return this.#rowBySlotKey.get(key)
+    return this.#find(key)
+  }
+
+  /** Like `find`, without making the key of the slot. */
+  at(place: SlotPlace): SlotRow | undefined {
+    return this.#tableOf(place)?.rowByKey.get(place.key)
   }
 
   get rows(): Iterable<SlotRow> {
-    return this.#rowBySlotKey.values()
+    const tables = [...this.#tablesByKind.values()].flatMap((byMap) => [...byMap.values()])
+    return tables.flatMap(({ rowByKey }) => [...rowByKey.values()])
   }
 
   /** The rows of a map, in no particular order. */
   of(space: Space): Iterable<SlotRow> {
-    return this.#rowsBySpace.get(spaceOf(space))?.values() ?? []
+    return this.#tableOf(space)?.rowByKey.values() ?? []
   }
 
   /** A checksum of all permanent values. Members that read the same have the same one. */
   get sum(): number {
-    for (const [row, before] of this.#summedJoins) this.#updateSum(row, before)
-    this.#summedJoins.clear()
+    for (const row of this.#unweighed) this.#updateSum(row)
+    this.#unweighed.clear()
     return this.#sum
   }
 
@@ -95,8 +151,8 @@ export class Slots {
   follow(feedKey: string, changes: readonly KeyChange[], nowMs: number): readonly RowChange[] {
     const rowChanges: RowChange[] = []
     for (const { kind, key, value } of changes) {
-      const change = kind === 'set' ? this.#set(feedKey, key, value) : this.#delete(key, [feedKey])
-      this.#updateUnsettled(key, nowMs)
+      const change =
+        kind === 'set' ? this.#set(feedKey, key, value, nowMs) : this.drop(key, [feedKey], nowMs)
       if (change !== undefined) rowChanges.push(change)
     }
     return rowChanges
@@ -104,81 +160,104 @@ export class Slots {
 
   /** Removes several slots of a key in one step, so that no reader sees a join of the others. */
   drop(key: string, feedKeys: readonly string[], nowMs: number): RowChange | undefined {
-    const change = this.#delete(key, feedKeys)
-    this.#updateUnsettled(key, nowMs)
+    const row = this.#find(key)
+    const change = row && this.#delete(row, feedKeys)
+    this.#updateUnsettled(key, row, nowMs)
     return change
   }
 
-  #updateUnsettled(key: string, nowMs: number): void {
-    const row = this.#rowBySlotKey.get(key)
+  #updateUnsettled(key: string, row: Row | undefined, nowMs: number): void {
     if (row?.joined === undefined) return this.settle(key)
-    if (row.bytesByFeed.size === 1 && !row.rules.isTombstone(row.joined, 0)) this.settle(key)
-    else this.unsettle(key, nowMs)
+    if (row.size === 1 && !row.rules.isTombstone(row.joined, 0)) this.settle(key)
+    else this.unsettle(row.slotKey, nowMs)
   }
 
   /** Computes all joins of a map again, after the application has changed its merge rules. */
   rejoin(space: Space): readonly RowChange[] {
-    const rows = [...(this.#rowsBySpace.get(spaceOf(space))?.values() ?? [])]
-    for (const row of rows) row.rules = this.#lattices.of(space.lattice, space.map)
-    return rows.flatMap((row) => this.#setJoin(row, joinOf(row)) ?? [])
+    const table = this.#tableOf(space)
+    if (table === undefined) return []
+    table.rules = this.#lattices.of(space.lattice, space.map)
+    return [...table.rowByKey.values()].flatMap((row) => this.#setJoin(row, joinOf(row)) ?? [])
   }
 
-  #set(feedKey: string, key: string, bytes: Uint8Array): RowChange | undefined {
-    const row = this.#rowBySlotKey.get(key) ?? this.#add(key)
+  #set(feedKey: string, key: string, bytes: Uint8Array, nowMs: number): RowChange | undefined {
+    const row = this.#find(key) ?? this.#add(key, feedKey)
     if (row === undefined) return undefined
-    const last = row.bytesByFeed.get(feedKey)
-    row.bytesByFeed.set(feedKey, bytes)
-    return this.#setJoin(row, joinWith(row, bytes, last))
+    const last = row.slotOf(feedKey)
+    if (row.feeds !== feedKey) row.feeds = row.bytesByFeed.set(feedKey, bytes)
+    const change = this.#setJoin(row, joinWith(row, bytes, last))
+    this.#updateUnsettled(key, row, nowMs)
+    return change
   }
 
-  #delete(key: string, feedKeys: readonly string[]): RowChange | undefined {
-    const row = this.#rowBySlotKey.get(key)
-    if (row === undefined) return undefined
-    for (const feedKey of feedKeys) row.bytesByFeed.delete(feedKey)
-    if (row.bytesByFeed.size === 0) this.#remove(row)
+  #delete(row: Row, feedKeys: readonly string[]): RowChange | undefined {
+    const { bytesByFeed } = row
+    for (const feedKey of feedKeys) bytesByFeed.delete(feedKey)
+    row.feeds = bytesByFeed
+    if (row.size === 0) this.#remove(row)
     // A custom slot goes only if another one covers it, and merging the rest again may take seconds.
     const isCustom = row.lattice === 'custom' && row.bytesByFeed.size > 1
     if (isCustom && row.rules.read(row.joined ?? EMPTY, 0) !== undefined) return undefined
-    return this.#setJoin(row, joinOf(row))
+    const change = this.#setJoin(row, joinOf(row))
+    if (row.size === 1) for (const feedKey of bytesByFeed.keys()) row.feeds = feedKey
+    return change
   }
 
   #setJoin(row: Row, after: Uint8Array | undefined): RowChange | undefined {
     const before = row.joined
     row.joined = after
-    if (row.lattice !== 'counter') this.#updateSum(row, before)
-    else if (!this.#summedJoins.has(row)) this.#summedJoins.set(row, before)
+    if (row.lattice === 'counter') this.#unweighed.add(row)
+    else this.#updateSum(row)
     const isSame =
       before === undefined || after === undefined ? before === after : equalBytes(before, after)
     return isSame ? undefined : { row, before, after }
   }
 
-  #updateSum(row: Row, before: Uint8Array | undefined): void {
-    this.#sum = (this.#sum + weigh(row, row.joined) - weigh(row, before)) >>> 0
+  #updateSum(row: Row): void {
+    const weight = weigh(row)
+    this.#sum = (this.#sum + weight - row.weight) >>> 0
+    row.weight = weight
   }
 
-  #add(key: string): Row | undefined {
+  #tableOf({ lattice, map }: Space): Table | undefined {
+    if (this.#lastTable?.map !== map || this.#lastTable.lattice !== lattice)
+      this.#lastTable = this.#tablesByKind.get(lattice)?.get(map)
+    return this.#lastTable
+  }
+
+  #find(key: string): Row | undefined {
+    const place = slotPlace(key)
+    return place && this.#tableOf(place)?.rowByKey.get(place.key)
+  }
+
+  #add(key: string, feedKey: string): Row | undefined {
     const place = slotPlace(key)
     if (place === undefined) return undefined
-    const rules = this.#lattices.of(place.lattice, place.map)
-    // With the spread first, V8 gives each row a hidden class of its own.
-    const row: Row = { slotKey: key, rules, bytesByFeed: new Map(), joined: undefined, ...place }
-    this.#rowBySlotKey.set(key, row)
-    const rows = this.#rowsBySpace.get(spaceOf(place)) ?? new Map<string, Row>()
-    rows.set(key, row)
-    this.#rowsBySpace.set(spaceOf(place), rows)
+    const table = this.#tableOf(place) ?? this.#addTable(place)
+    const row = new Row(table, key, place.key, feedKey)
+    table.rowByKey.set(row.key, row)
+    this.#size++
     return row
   }
 
-  #remove(row: Row): void {
-    this.#rowBySlotKey.delete(row.slotKey)
-    const rows = this.#rowsBySpace.get(spaceOf(row))
-    rows?.delete(row.slotKey)
-    if (rows?.size === 0) this.#rowsBySpace.delete(spaceOf(row))
+  #addTable({ lattice, map }: Space): Table {
+    const table = { lattice, map, rules: this.#lattices.of(lattice, map), rowByKey: new Map() }
+    const tableByMap = this.#tablesByKind.get(lattice) ?? new Map<string, Table>()
+    this.#tablesByKind.set(lattice, tableByMap.set(map, table))
+    return table
+  }
+
+  #remove({ table, key }: Row): void {
+    table.rowByKey.delete(key)
+    this.#size--
+    if (table.rowByKey.size > 0) return
+    this.#tablesByKind.get(table.lattice)?.delete(table.map)
+    this.#lastTable = undefined
   }
 }
 
 /** The part of one value in the checksum; 0 if members may drop the value at different times. */
-function weigh({ lattice, rules, slotKey: key }: Row, bytes: Uint8Array | undefined): number {
+function weigh({ lattice, rules, slotKey: key, joined: bytes }: Row): number {
   // Members without the application's merge rules read custom values differently.
   if (bytes === undefined || lattice === 'custom') return 0
   if (lattice === 'counter') return mix(hashOf(key, bytes))
@@ -196,7 +275,7 @@ function weigh({ lattice, rules, slotKey: key }: Row, bytes: Uint8Array | undefi
 
 /** The join after a slot changed from `last` to `bytes`. All slots are read only if it shrank. */
 function joinWith(row: Row, bytes: Uint8Array, last?: Uint8Array): Uint8Array | undefined {
-  if (row.bytesByFeed.size === 1) return bytes
+  if (row.size === 1) return bytes
   const { joined, rules } = row
   const hasGrown = last === undefined || rules.covers(bytes, last)
   return joined === undefined || !hasGrown ? joinOf(row) : rules.merge(joined, bytes)
@@ -219,8 +298,4 @@ function hashOf(key: string, bytes: Uint8Array): number {
   let hash = fnv(key)
   for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] ?? 0), 0x01000193)
   return hash >>> 0
-}
-
-function spaceOf({ lattice, map }: Space): string {
-  return slotKey({ lattice, map, key: '' })
 }

@@ -8,6 +8,22 @@ import { checkUnicode, configError, isObject, show } from './texts.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+/** Up to this length, as for numbers and flags, a loop is faster than the call of the decoder. */
+const SHORT_BYTES = 12
+
+function textOf(bytes: Uint8Array): string {
+  return (bytes.length <= SHORT_BYTES ? asciiOf(bytes) : undefined) ?? decoder.decode(bytes)
+}
+
+function asciiOf(bytes: Uint8Array): string | undefined {
+  let text = ''
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] ?? 0
+    if (byte >= 0x80) return undefined
+    text += String.fromCharCode(byte)
+  }
+  return text
+}
 
 /**
  * For everything that JSON can represent. Encoding throws `HEARSAY_CONFIG` for other values, and
@@ -19,7 +35,7 @@ function json<T>(): Codec<T> {
 
 // One function for all, because codecs are compared by their functions.
 const encodeJson = (value: unknown) => encoder.encode(exactJson('value', value))
-const decodeJson = (bytes: Uint8Array) => JSON.parse(decoder.decode(bytes))
+const decodeJson = (bytes: Uint8Array) => JSON.parse(textOf(bytes))
 
 /** Text as UTF-8. */
 function text(): Codec<string> {
@@ -34,7 +50,7 @@ const textCodec: Codec<string> = {
     checkUnicode('value', value)
     return encoder.encode(value)
   },
-  decode: (bytes) => decoder.decode(bytes),
+  decode: textOf,
 }
 
 /** Bytes as they are; copied both ways. */
@@ -57,6 +73,11 @@ const bytesCodec: Codec<Uint8Array> = {
  * await notes.set('today', 'closed')
  */
 export const codecs = { json, text, bytes }
+
+/** Whether a codec decodes with one of these functions, which neither change nor keep their input. */
+export function isBuiltInCodec({ decode }: Pick<Codec<unknown>, 'decode'>): boolean {
+  return decode === decodeJson || decode === textCodec.decode || decode === bytesCodec.decode
+}
 
 /** The codec in the options of a call; JSON if left out. */
 export function codecOf<T>(codec: Codec<T> | undefined): Codec<T> {

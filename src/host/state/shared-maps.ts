@@ -2,6 +2,7 @@
 // `multi` keeps values that were written at the same time. In `custom`, the application merges
 // them.
 
+import { copyBytes } from '../../core/base/bytes.ts'
 import type { HearsayError, Millis, SharedItem } from '../../core/index.ts'
 import type { Codec } from '../api/shared-api.ts'
 import type {
@@ -64,6 +65,8 @@ const NOTHING_DONE: Written = { acked: 1, needed: 1 }
 // ---- the later write wins ---------------------------------------------------------------
 
 export interface MapParts<In, T> extends CodedParts<In, T> {
+  /** The codec neither changes nor keeps the bytes that it decodes, so it needs no copy. */
+  readonly isBuiltIn: boolean
   readonly ttlMs: Millis | undefined
   /** Unix time. */
   readonly unixMs: () => Millis
@@ -74,7 +77,10 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
   const space = new SharedSpace(parts, 'register', map)
   const entryOf = (key: string, register: ValueOf<'register'>, item: SharedItem) => {
     const box = open(parts, register.value)
-    return box && Object.freeze({ key, value: box.value, ...metaOf(register, item) })
+    if (box === undefined) return undefined
+    const { writer, writtenMs, counter, expiresMs, lease, slots } = metaOf(register, item)
+    const { value } = box
+    return Object.freeze({ key, value, writer, writtenMs, counter, expiresMs, lease, slots })
   }
   const set = async (key: string, value: In, options: MapWriteOptions = {}) => {
     checkKey(key)
@@ -85,17 +91,13 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
     const op = { lattice: 'register', kind: 'set', value: bytes, endsMs, lease } as const
     return await space.put(key, op, options)
   }
-  const find = (key: string) => {
-    checkText('key', key)
-    return space.find(key)
-  }
-  /** A key that exists and can be decoded. All reads use this, so that they agree. */
+  /** The value of a key that exists and can be decoded. All reads use this, so that they agree. */
   const read = (key: string) => {
-    const found = find(key)
-    const box = found && open(parts, found.value.value)
-    return found && box && { box, ...found }
+    checkText('key', key)
+    const bytes = bytesOf(parts, space, key)
+    return bytes && open(parts, bytes)
   }
-  const boxes = (prefix: string) => space.list(prefix, (_, { value }) => open(parts, value))
+  const boxes = (prefix: string) => space.keys(prefix).flatMap((key) => read(key) ?? [])
   return {
     name: map,
     get size() {
@@ -106,7 +108,7 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       return boxes(prefix).map(({ value }) => value)
     },
     set,
-    get: (key) => read(key)?.box.value,
+    get: (key) => read(key)?.value,
     async delete(key, options = {}) {
       checkKey(key)
       return await space.put(key, { lattice: 'register', kind: 'delete' }, options)
@@ -115,14 +117,14 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       checkFunction('next', next)
       checkNames('mapSet', options)
       const found = read(key)
-      const unread = found === undefined ? find(key) : undefined
+      const unread = found === undefined ? space.find(key) : undefined
       if (unread !== undefined) throw unreadable(map, key, unread.value)
-      const value = next(found?.box.value)
+      const value = next(found?.value)
       return value === undefined ? NOTHING_DONE : await set(key, value, options)
     },
     has: (key) => read(key) !== undefined,
     meta(key) {
-      const found = read(key)
+      const found = read(key) && space.find(key)
       return found && Object.freeze(metaOf(found.value, found.item))
     },
     keys(prefix = '') {
@@ -135,6 +137,17 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
     },
     watch: (options) => space.watch(mapView(entryOf), options),
   }
+}
+
+/** The encoded value of a key. A codec of the application gets a copy. */
+function bytesOf(
+  { reads, isBuiltIn }: Pick<MapParts<never, unknown>, 'reads' | 'isBuiltIn'>,
+  space: SharedSpace<'register'>,
+  key: string,
+): Uint8Array | undefined {
+  if (reads.valueView === undefined) return space.find(key)?.value.value
+  const view = reads.valueView(space.name, key)
+  return isBuiltIn ? view : view && copyBytes(view)
 }
 
 /**

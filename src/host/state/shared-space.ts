@@ -34,7 +34,7 @@ export interface SharedWrite {
 }
 
 export interface SharedParts {
-  readonly reads: Pick<StateReads, 'slot' | 'map' | 'keys'>
+  readonly reads: Pick<StateReads, 'slot' | 'valueView' | 'map' | 'keys'>
   readonly watchers: Watchers<SharedChange>
   /** Gives a write to the core; rejects if it fails. */
   readonly write: (write: SharedWrite) => Promise<Written>

@@ -7,8 +7,10 @@ import type { Codec, CustomOptions, MapOptions, SharedValues } from '../api/shar
 import type { Written } from '../api/shared-kinds-api.ts'
 import { checkFunction, checkMapName, checkStateOptions, isObject } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
-import { checkedCodec, codecOf } from '../base/codecs.ts'
+import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
+import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
+import { cutText } from '../links/slab.ts'
 import { SchemaCodec } from '../messages/schema.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
 import { MapReaders } from './map-readers.ts'
@@ -55,7 +57,9 @@ export class SharedState implements SharedValues {
     checkNames('map', options)
     const codec = mapCodecOf(options)
     this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
-    return sharedMap({ ttlMs, unixMs: this.#parts.unixMs, ...this.#coded(name, codec) }, name)
+    const { unixMs } = this.#parts
+    const isBuiltIn = isBuiltInCodec(codecOf(options.codec))
+    return sharedMap({ isBuiltIn, ttlMs, unixMs, ...this.#coded(name, codec) }, name)
   }
 
   readonly multi = <T>(name: string, options: Pick<MapOptions<T>, 'codec'> = {}) => {
@@ -135,8 +139,8 @@ export class SharedState implements SharedValues {
     return this.#unreadable
   }
 
-  readonly #write = ({ options, ...put }: SharedWrite): Promise<Written> =>
-    this.#parts.write({ kind: 'state-put', ...put }, options)
+  readonly #write = ({ map, key, op, options }: SharedWrite): Promise<Written> =>
+    this.#parts.write({ kind: 'state-put', map, key, op }, options)
 
   #coded<In, T>(map: string, codec: MapCodec<In, T>): CodedParts<In, T> {
     const onUnreadable = (err: unknown) => {
@@ -149,7 +153,14 @@ export class SharedState implements SharedValues {
   }
 }
 
+/** The default codec of maps. The core copies the encoded value into a slot, so it needs no buffer of its own. */
+const OWN_JSON: Codec<unknown> = {
+  encode: (value) => cutText(exactJson('value', value)),
+  decode: codecs.json().decode,
+}
+
 function mapCodecOf<In, T>({ codec, schema }: MapOptions<In, T>): MapCodec<In, T> {
+  if (schema === undefined && codec === undefined) return OWN_JSON as MapCodec<In, T>
   // Without a schema, `T` is `In`.
   if (schema === undefined) return checkedCodec(codecOf(codec)) as unknown as MapCodec<In, T>
   const typed = new SchemaCodec(schema, codec as Codec<unknown> | undefined)

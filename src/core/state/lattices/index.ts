@@ -22,7 +22,7 @@ import { tableOf } from './tables.ts'
 export type { CustomRules } from './custom.ts'
 export * from './lattice.ts'
 export { leaseHolder, withoutLease } from './register.ts'
-export { type SlotPlace, slotKey, slotPlace } from './slot-key.ts'
+export { type SlotPlace, slotKey, slotPlace, slotPrefixBytes } from './slot-key.ts'
 
 /** The lattice of each kind, and the application's merge rules for each map of custom values. */
 export class Lattices {
