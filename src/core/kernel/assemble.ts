@@ -86,6 +86,7 @@ export function assemble(
     wallOffsetMs: 0,
     lagMs: 0,
     probe: undefined,
+    sweep: undefined,
     keyEdition: undefined,
     ownNameConflict: undefined,
     started: false,

@@ -16,6 +16,7 @@ import { earlyPushPull, healTick, pushPullTick } from './members/periodic-repair
 import { endRound, probeIndirectly, probeTick } from './members/probing.ts'
 import { ackTimedOut, receiveAck, receiveNack, relayNackDue } from './members/receiving-acks.ts'
 import { refute } from './members/refuting.ts'
+import { continueSweep } from './members/sweeps.ts'
 import { compareTimedOut } from './members/table-comparison.ts'
 import { continueMerging } from './members/table-merge.ts'
 import { applyVerdict, type Origin } from './members/verdicts.ts'
@@ -90,6 +91,7 @@ export const due: DueTable = {
   'probe-tick': (parts, _timer, dueMs) => probeTick(parts, dueMs),
   'probe-direct': (parts) => probeIndirectly(parts),
   'probe-end': (parts) => endRound(parts),
+  sweep: (parts) => continueSweep(parts),
   ack: (parts, { seqNo }) => ackTimedOut(parts, seqNo),
   nack: (parts, { seqNo }) => relayNackDue(parts, seqNo),
   suspicion: (parts, { name }) => suspicionEnded(parts, name),

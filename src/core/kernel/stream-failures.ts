@@ -1,6 +1,7 @@
 // Passes the failure of a dialled stream on to the join, probe or service that waits for it.
 
 import type { CloseReason, JoinFailure } from '../contract/io.ts'
+import { roundOf } from './members/receiving-acks.ts'
 import type { PingPurpose } from './port/dialling.ts'
 import { silenceText } from './port/foreign-clusters.ts'
 import { log, notify, type Parts } from './port/parts.ts'
@@ -55,10 +56,11 @@ export function streamPinged(
   outcome: StreamOutcome,
 ): void {
   if (ended !== undefined) return ended(outcome)
-  if (parts.probe?.seqNo !== seqNo) return parts.pendingPings.noteStream(seqNo, outcome)
-  parts.probe.stream = outcome
-  parts.probe.streamMs = parts.now
-  if (outcome === 'refused' && !parts.config.strict) endSoon(parts, parts.probe)
+  const round = roundOf(parts, seqNo)
+  if (round === undefined) return parts.pendingPings.noteStream(seqNo, outcome)
+  round.stream = outcome
+  round.streamMs = parts.now
+  if (outcome === 'refused' && round === parts.probe && !parts.config.strict) endSoon(parts, round)
 }
 
 /** The share of the probe timeout that relays still get once the process is known to be gone. */

@@ -12,6 +12,7 @@ import { openPing } from '../port/dialling.ts'
 import type { Parts } from '../port/parts.ts'
 import { CrashCheck, detectsCrashes, mayCrash } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
+import { limitSuspicion } from './accusing.ts'
 import { awaitRestart } from './healing.ts'
 import { askRelays } from './indirect-pings.ts'
 import { queueRumor } from './refuting.ts'
@@ -122,7 +123,7 @@ export function endCrashRound(parts: Parts, seqNo: number): void {
   if (step === 'report' && doAllCheck(parts)) spreadReport(parts, check)
   if (step !== 'end' && step !== 'crashed' && step !== 'silent') return startRound(parts, check)
   parts.pendingPings.take(seqNo)
-  if (step === 'silent') declareSilence(parts, check)
+  if (step === 'silent') limitSuspicion(parts, check)
   if (step !== 'crashed') return
   declareCrash(parts, check)
   if (check.stream === 'refused') awaitRestart(parts, check.member.name)
@@ -199,20 +200,4 @@ function declareCrash(parts: Parts, check: CrashCheck): void {
   if (isOwn) addEvidence(parts, member, { kind: 'dead', incarnation, heldMs: 0 })
   parts.counters.add('crashes_total')
   applyVerdict(parts, membership.crashed(member, report, now), node, origin)
-}
-
-/**
- * Gives a member that was silent throughout a check the shortest suspicion. No confirmation would
- * shorten it: the other members have finished with this one, or have crashed too.
- */
-function declareSilence(parts: Parts, check: CrashCheck): void {
-  const { members, membership, now } = parts
-  const { member, incarnation, stream } = check
-  const { name: node } = member
-  addEvidence(parts, member, { kind: 'no-ack', timeoutMs: now - check.startMs })
-  if (stream !== undefined && stream !== 'pending') {
-    addEvidence(parts, member, { kind: 'stream', outcome: stream })
-  }
-  const accusation = { node, incarnation, from: members.self.name }
-  applyVerdict(parts, membership.silent(member, accusation, now), node, { how: 'own' })
 }

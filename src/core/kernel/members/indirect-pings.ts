@@ -1,4 +1,4 @@
-// Reaches a member in other ways than by a direct ping: other members ping it for us, and a stream
+// Pings a member directly and in two indirect ways: other members ping it for us, and a stream
 // carries the ping where datagrams are lost. All answers have the same sequence number.
 
 import { encodeMessage } from '../../wire/messages.ts'
@@ -6,10 +6,32 @@ import { openPing } from '../port/dialling.ts'
 import type { Parts } from '../port/parts.ts'
 import { pingMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
+import type { ProbeRound } from '../swim/probe.ts'
 
 /** The first memberlist protocol versions that understand pings over streams, and nacks. */
 const STREAM_PING_PROTOCOL = 3
 const NACK_PROTOCOL = 4
+
+/**
+ * A sweep sends each request `alone`. A receiver takes only one ping from a packet, and dead members
+ * would use up the copies of our rumors.
+ */
+interface PingOptions {
+  readonly alone?: boolean
+}
+
+/** Sends the ping of a round, and a suspect its suspicion. */
+export function pingDirectly(parts: Parts, round: ProbeRound, { alone }: PingOptions = {}): void {
+  const { config, members, outbox } = parts
+  const { member, seqNo } = round
+  const ping = encodeMessage(pingMessage(members.self, member.name, seqNo))
+  if (member.status === 'suspect' && config.buddyPings) {
+    const { name: node, incarnation } = member
+    const accusation = { kind: 'suspect', incarnation, node, from: members.self.name } as const
+    outbox.sendAlone(member, [ping, encodeMessage(accusation)])
+  } else if (alone === true) outbox.sendAlone(member, [ping])
+  else outbox.send(member.address, ping)
+}
 
 /** Members that were asked to ping for us. */
 export interface Relays {
@@ -19,12 +41,21 @@ export interface Relays {
 }
 
 /** Asks some other members to ping `member` for us. */
-export function askRelays(parts: Parts, member: Member, seqNo: number): Relays {
+export function askRelays(
+  parts: Parts,
+  member: Member,
+  seqNo: number,
+  { alone, qualifies = () => true }: PingOptions & { qualifies?: (row: Member) => boolean } = {},
+): Relays {
   const { members, config, outbox } = parts
   const { sourceAddr, sourcePort, sourceNode } = pingMessage(members.self, member.name, seqNo)
   const { ip: target, port } = member.address
   const isRelay = (row: Member) =>
-    row.status === 'alive' && !row.isLeaf && row !== members.self && row !== member
+    row.status === 'alive' &&
+    !row.isLeaf &&
+    row !== members.self &&
+    row !== member &&
+    qualifies(row)
   const relays = pickRelays(parts, member, isRelay)
   let nacks = 0
   for (const relay of relays) {
@@ -32,7 +63,9 @@ export function askRelays(parts: Parts, member: Member, seqNo: number): Relays {
     if (nack) nacks++
     const source = { sourceAddr, sourcePort, sourceNode }
     const ask = { kind: 'indirectPing', seqNo, target, port, node: member.name, nack } as const
-    outbox.send(relay.address, encodeMessage({ ...ask, ...source }))
+    const request = encodeMessage({ ...ask, ...source })
+    if (alone === true) outbox.sendAlone(relay, [request])
+    else outbox.send(relay.address, request)
   }
   // Even if more relays than usual were asked, the usual number of nacks is enough to judge our
   // health.

@@ -1,5 +1,6 @@
 // Runs the probe rounds of the failure detector (SWIM §4.1, Lifeguard §4, memberlist `probeNode`): a
-// direct ping, then indirect pings and a stream, then a suspicion.
+// direct ping, then indirect pings and a stream, then a suspicion. A sweep then looks for
+// further silent members (sweeps.ts).
 //
 // A round is direct, then indirect, then closed. An ack in a packet closes it early
 // (receiving-acks.ts), and only one round runs at a time. Invariant: a round accuses the incarnation
@@ -15,9 +16,10 @@ import { pingMessage } from '../port/views.ts'
 import { detectsCrashes } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
 import { ProbeRound } from '../swim/probe.ts'
-import { askRelays, pingByStream } from './indirect-pings.ts'
+import { accuse } from './accusing.ts'
+import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
+import { endSweep, startSweep } from './sweeps.ts'
 import { scheduleComparison } from './table-comparison.ts'
-import { addEvidence, applyVerdict } from './verdicts.ts'
 
 /** A delay of more than this share of the probe timeout extends the round. */
 const LATE_SHARE = 0.1
@@ -43,21 +45,14 @@ export function probeTick(parts: Parts, dueMs: number): void {
 
 /** Pings the member, and sets the timers for the next steps. */
 function startRound(parts: Parts, member: Member): void {
-  const { config, now, outbox, timers, members } = parts
+  const { config, now, timers } = parts
   const seqNo = parts.pendingPings.expect({ kind: 'probe' })
   if (seqNo === undefined) return
   const extraMs = patienceMs(parts)
   const endMs = now + extraMs + parts.awareness.scale(config.probeIntervalMs)
   parts.probe = new ProbeRound(member, seqNo, now, endMs)
   parts.counters.add('probes_total')
-  const ping = encodeMessage(pingMessage(members.self, member.name, seqNo))
-  if (member.status === 'suspect' && config.buddyPings) {
-    const { name: node, incarnation } = member
-    const accusation = { kind: 'suspect', incarnation, node, from: members.self.name } as const
-    outbox.sendAlone(member, [ping, encodeMessage(accusation)])
-  } else {
-    outbox.send(member.address, ping)
-  }
+  pingDirectly(parts, parts.probe)
   timers.set('probe-direct', Math.min(now + extraMs + config.probeTimeoutMs, endMs), {
     kind: 'probe-direct',
     seqNo,
@@ -122,35 +117,11 @@ export function endRound(parts: Parts): void {
   parts.awareness.add(probe.missedNacks)
   parts.counters.add('probes_failed_total')
   parts.members.detours.missed(probe.member)
-  recordFailedRound(parts, probe)
   if (probe.stream === 'refused') logEarlierRelease(parts, probe.member)
-  const { name: node } = probe.member
-  const accusation = { node, incarnation: probe.incarnation, from: parts.members.self.name }
-  const verdict = parts.membership.suspect(accusation, parts.now)
-  applyVerdict(parts, verdict, node, { how: 'own', health })
-  if (verdict.kind === 'suspect') gossipToLastContacts(parts)
-}
-
-/**
- * Records as evidence for `why` how the round failed, unless the member is already dead or left.
- */
-function recordFailedRound(parts: Parts, probe: ProbeRound): void {
-  const { member, relays, nacks, stream, indirectMs, streamMs } = probe
-  if (member.isGone) return
-  const { probeTimeoutMs: timeoutMs } = parts.config
-  addEvidence(parts, member, { kind: 'no-ack', timeoutMs }, { atMs: indirectMs })
-  if (stream !== undefined) {
-    const outcome = stream === 'pending' ? waitingFor(parts, probe) : stream
-    addEvidence(parts, member, { kind: 'stream', outcome }, { atMs: streamMs })
-  }
-  if (relays.length > 0) {
-    addEvidence(parts, member, { kind: 'relays', asked: relays, answers: 0, nacks })
-  }
-}
-
-/** Tells a hanging process (`silent`) from a silent host: only the former accepts connections. */
-function waitingFor(parts: Parts, { seqNo }: ProbeRound): 'silent' | 'timeout' {
-  return parts.exchanges.findPing(seqNo)?.isOpen === true ? 'silent' : 'timeout'
+  const { kind } = accuse(parts, probe, health)
+  if (kind === 'suspect') gossipToLastContacts(parts)
+  const isNews = kind !== 'ignored' || probe.missedNacks > 0
+  if (isNews && patienceMs(parts) === 0) startSweep(parts, probe, health)
 }
 
 /** Ends the round, whatever its result. */
@@ -173,6 +144,7 @@ export function handleLateTick(parts: Parts, lateMs: number): void {
   if (isLong && awareness.notePause(now, lateMs) === 'sudden') handlePause(parts, lateMs)
   else if (lateMs > awareness.scale(config.probeTimeoutMs)) awareness.add(1)
   if (!isLong) return
+  endSweep(parts)
   repeatPings(parts)
   parts.counters.add('late_ticks_total')
   const text =

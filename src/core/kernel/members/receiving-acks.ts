@@ -1,5 +1,5 @@
-// Passes each received ack and nack to what waits for it: the probe round, a relayed ping, a command
-// of the application, the healer, or a check of a name.
+// Passes each received ack and nack to what waits for it: the probe round, a sweep, a relayed ping, a
+// command of the application, the healer, or a check of a name.
 //
 // A sequence number is pending until its ack or its timer, and a later ack is dropped. Checks of
 // crashes and of holders keep theirs until they end. Another node may have seen a ping. So if an
@@ -10,6 +10,7 @@ import { EMPTY } from '../../base/bytes.ts'
 import { type Ack, encodeMessage, type Nack } from '../../wire/messages.ts'
 import { drop, notify, type Parts } from '../port/parts.ts'
 import type { Claim, Waiting } from '../swim/pending-pings.ts'
+import type { ProbeRound } from '../swim/probe.ts'
 import { sendNack } from './answering-pings.ts'
 import { lostAnswered, lostTimedOut } from './healing.ts'
 import { claimAnswered, claimDue } from './name-conflicts.ts'
@@ -36,6 +37,8 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
       return drop(parts, 'unknown_ack')
     case 'probe':
       return probeAcked(parts, from)
+    case 'sweep':
+      return void waiting.rounds.delete(ack.seqNo)
     case 'relay': {
       parts.timers.clear(`ack:${ack.seqNo}`)
       parts.timers.clear(`nack:${ack.seqNo}`)
@@ -97,11 +100,15 @@ function probeAcked(parts: Parts, from: Address): void {
   closeRound(parts, probe)
 }
 
-export function receiveNack(
-  { probe, pendingPings, ownNameConflict }: Parts,
-  { seqNo }: Nack,
-): void {
-  if (probe?.seqNo === seqNo) probe.nacks++
+/** The round with this number, of the probe or of the sweep. */
+export function roundOf({ probe, sweep }: Parts, seqNo: number): ProbeRound | undefined {
+  return probe?.seqNo === seqNo ? probe : sweep?.rounds.get(seqNo)
+}
+
+export function receiveNack(parts: Parts, { seqNo }: Nack): void {
+  const { pendingPings, ownNameConflict } = parts
+  const round = roundOf(parts, seqNo)
+  if (round !== undefined) round.nacks++
   if (ownNameConflict?.seqNo === seqNo) ownNameConflict.answer = 'nack'
   const waiting = pendingPings.find(seqNo)
   if (waiting?.kind === 'holder') waiting.nacks++

@@ -29,6 +29,7 @@ import type { Membership } from '../swim/membership.ts'
 import type { OwnNameConflict } from '../swim/own-name-conflict.ts'
 import type { PendingPings } from '../swim/pending-pings.ts'
 import type { ProbeRound } from '../swim/probe.ts'
+import type { Sweep } from '../swim/sweep.ts'
 import type { Departed } from '../tables/departed.ts'
 import type { EvidenceLog } from '../tables/evidence-log.ts'
 import type { JoinFlood } from '../tables/join-flood.ts'
@@ -45,6 +46,7 @@ export type Timer =
   | { readonly kind: 'probe-tick' }
   | { readonly kind: 'probe-direct'; readonly seqNo: number }
   | { readonly kind: 'probe-end'; readonly seqNo: number }
+  | { readonly kind: 'sweep' }
   /** No ack for a relay, a ping command or a check of a name's holder. */
   | { readonly kind: 'ack'; readonly seqNo: number }
   /** A relayed ping has no ack yet: send a nack to its asker. */
@@ -120,6 +122,7 @@ export interface Parts extends Port {
   /** How late the last tick was. */
   lagMs: Millis
   probe: ProbeRound | undefined
+  sweep: Sweep | undefined
   /** Changes with our keyring; undefined until it is first needed. */
   keyEdition: number | undefined
   /** Another address at which members hold our own name. */

@@ -8,6 +8,7 @@ import type { Member } from './member.ts'
 import type { NameCheck } from './name-check.ts'
 import type { StreamOutcome } from './probe.ts'
 import type { AliveUpdate } from './statements.ts'
+import type { Sweep } from './sweep.ts'
 
 export type Waiting =
   /** The ping of the present probe round. */
@@ -31,6 +32,7 @@ export type Waiting =
       readonly by: 'packet' | 'stream'
     }
   | CrashCheck
+  | Sweep
   /** A ping to another node that has our name. */
   | { readonly kind: 'own-name-conflict' }
   | Claim

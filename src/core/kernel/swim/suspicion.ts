@@ -68,9 +68,14 @@ export class Suspicion {
     this.#maxMs = Math.min(this.#maxMs, lengthMs)
   }
 
+  /** Whether an accusation by this member would shorten the suspicion. */
+  needs(from: string): boolean {
+    return this.#confirmations < this.needed && !this.#accusers.has(from)
+  }
+
   /** Counts an accuser; true if it is a new one and was still needed. */
   confirm(from: string): boolean {
-    if (this.#confirmations >= this.needed || this.#accusers.has(from)) return false
+    if (!this.needs(from)) return false
     this.#accusers.add(from)
     this.#confirmations++
     return true

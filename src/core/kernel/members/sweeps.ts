@@ -1,0 +1,105 @@
+// Runs the sweep that follows a failed probe; swim/sweep.ts has the states and judges. Only one sweep
+// runs at a time, beside the probe rounds. An ack by any route takes its member out of the sweep.
+
+import type { Parts } from '../port/parts.ts'
+import type { Member } from '../swim/member.ts'
+import { ProbeRound } from '../swim/probe.ts'
+import { Sweep, sweepWidth } from '../swim/sweep.ts'
+import { accuse, limitSuspicion } from './accusing.ts'
+import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
+
+/** The first wait, as a share of the probe timeout. A slower member can still answer during the next. */
+const FIRST_WAIT_SHARE = 0.5
+
+/** Pings many members after the round `failed`. `health` is our score before that round ended. */
+export function startSweep(parts: Parts, failed: ProbeRound, health: number): void {
+  const { config, members, now, random } = parts
+  const { livingCount } = members
+  const width = sweepWidth(livingCount)
+  if (config.strict || parts.sweep !== undefined || width === 0) return
+  const sweep = new Sweep(failed, { nowMs: now, health, livingCount }, config)
+  const others = [...members.fromSelf()].filter((row) => !row.isGone)
+  random.shuffle(others)
+  for (const member of others.slice(0, width)) {
+    const seqNo = parts.pendingPings.expect(sweep)
+    if (seqNo !== undefined) sweep.rounds.set(seqNo, new ProbeRound(member, seqNo, now, Infinity))
+  }
+  parts.sweep = sweep
+  pingAndWait(parts, sweep, config.probeTimeoutMs * FIRST_WAIT_SHARE)
+}
+
+/** Takes the next step of the sweep. */
+export function continueSweep(parts: Parts): void {
+  const { config, members, now, sweep } = parts
+  if (sweep === undefined) return
+  dropRounds(parts, sweep, isSettled)
+  const isWitness = sweep.witnessTest(members.self)
+  const step = parts.membership.leaving ? 'end' : sweep.next(now, [...members.rows].some(isWitness))
+  const rounds = [...sweep.rounds.values()]
+  switch (step) {
+    case 'ask':
+      return askWitnesses(parts, sweep, isWitness)
+    case 'accuse-all':
+      for (const round of rounds) dial(parts, round)
+      for (const round of rounds) accuse(parts, round, sweep.health)
+      return pingAndWait(parts, sweep, config.probeTimeoutMs)
+    case 'ping':
+      return pingAndWait(parts, sweep, config.probeTimeoutMs)
+    case 'accuse-nacked':
+      accuseNacked(parts, sweep)
+      break
+    case 'fail-all':
+      for (const round of rounds) limitSuspicion(parts, round)
+  }
+  endSweep(parts)
+}
+
+/** Ends the sweep, if one runs, without a further verdict. */
+export function endSweep(parts: Parts): void {
+  if (parts.sweep !== undefined) dropRounds(parts, parts.sweep, () => true)
+  parts.timers.clear('sweep')
+  parts.sweep = undefined
+}
+
+function isSettled({ member, incarnation, stream }: ProbeRound): boolean {
+  return stream === 'answered' || member.isGone || member.incarnation !== incarnation
+}
+
+function dropRounds(parts: Parts, { rounds }: Sweep, isOver: (round: ProbeRound) => boolean): void {
+  for (const round of rounds.values()) {
+    if (!isOver(round)) continue
+    parts.pendingPings.take(round.seqNo)
+    rounds.delete(round.seqNo)
+  }
+}
+
+function pingAndWait(parts: Parts, { rounds }: Sweep, waitMs: number): void {
+  for (const round of rounds.values()) pingDirectly(parts, round, { alone: true })
+  parts.timers.set('sweep', parts.now + waitMs, { kind: 'sweep' })
+}
+
+/** Asks the witnesses about each silent member whose suspicion this node could raise or confirm. */
+function askWitnesses(parts: Parts, sweep: Sweep, isWitness: (row: Member) => boolean): void {
+  const { probeIntervalMs, probeTimeoutMs } = parts.config
+  const { name } = parts.members.self
+  dropRounds(parts, sweep, ({ member }) => member.suspicion?.needs(name) === false)
+  const options = { alone: true, qualifies: isWitness }
+  for (const round of sweep.rounds.values()) {
+    round.relays = askRelays(parts, round.member, round.seqNo, options).names
+    dial(parts, round)
+  }
+  const restMs = (sweep.health + 1) * probeIntervalMs - probeTimeoutMs
+  pingAndWait(parts, sweep, Math.max(probeTimeoutMs, restMs))
+}
+
+function dial(parts: Parts, round: ProbeRound): void {
+  round.indirectMs = parts.now
+  if (pingByStream(parts, round.member, round.seqNo)) round.stream = 'pending'
+}
+
+/** Further silent members explain the nacks that the failed probe missed, so our health recovers. */
+function accuseNacked(parts: Parts, { health, rounds }: Sweep): void {
+  const nacked = [...rounds.values()].filter(({ nacks }) => nacks > 0)
+  for (const round of nacked) accuse(parts, round, health)
+  if (nacked.length > 0) parts.awareness.add(Math.min(0, health - parts.awareness.score))
+}
