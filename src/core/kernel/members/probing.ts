@@ -91,8 +91,6 @@ export function probeIndirectly(parts: Parts): void {
   if (pingByStream(parts, member, seqNo)) probe.stream = 'pending'
 }
 
-const NEEDS_UDP = 'only hearsay 0.3 or later receives events and shared values without UDP'
-
 /** Ends a round without an ack. The member becomes suspect, unless it answered over the stream. */
 export function endRound(parts: Parts): void {
   const { probe } = parts
@@ -105,12 +103,7 @@ export function endRound(parts: Parts): void {
       return
     }
     parts.counters.add('probes_saved_by_stream_total')
-    const { name } = probe.member
-    const text =
-      'a member answers by TCP but not by UDP: check its load, its UDP port and the firewall'
-    log(parts, 'warn', `udp:${name}`, probe.member.speaksV8 ? text : `${text}; ${NEEDS_UDP}`, {
-      name,
-    })
+    warnOfMissingUdp(parts, probe.member)
     return tellServices(parts, { kind: 'packets-lost' })
   }
   const health = parts.awareness.score
@@ -123,6 +116,16 @@ export function endRound(parts: Parts): void {
   const isNews = kind !== 'ignored' || probe.missedNacks > 0
   if (isNews && patienceMs(parts) === 0) startSweep(parts, probe, health)
 }
+
+/** The ack may only be late. Where it can, the host checks UDP itself, and warns with evidence. */
+function warnOfMissingUdp(parts: Parts, { name, speaksV8 }: Member): void {
+  if (speaksV8 && !parts.config.strict) return
+  const text =
+    'a member answers by TCP but not by UDP: check its load, its UDP port and the firewall'
+  log(parts, 'warn', `udp:${name}`, speaksV8 ? text : `${text}; ${NEEDS_UDP}`, { name })
+}
+
+const NEEDS_UDP = 'only hearsay 0.3 or later receives events and shared values without UDP'
 
 /** Ends the round, whatever its result. */
 export function closeRound(parts: Parts, probe: ProbeRound): void {
