@@ -35,7 +35,8 @@ function judge(parts: Parts, conflict: OwnNameConflict): void {
   const { members } = parts
   conflict.dropReports((name) => members.find(name)?.isGone === true)
   const { answer, hasName } = conflict
-  const others = members.livingCount - 1
+  // A leaf cannot ask other leaves, and would wait for their reports for ever.
+  const others = (members.self.isLeaf && members.innerCount) || members.livingCount - 1
   const isFirst = String(members.self.address.key) < String(conflict.address.key)
   conflict.silentRounds = answer === 'none' ? conflict.silentRounds + 1 : 0
   const isLeftToUs = answer === 'nack' && !hasName
