@@ -8,9 +8,6 @@ import { Sweep, sweepWidth } from '../swim/sweep.ts'
 import { accuse, limitSuspicion } from './accusing.ts'
 import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
 
-/** The first wait, as a share of the probe timeout. A slower member can still answer during the next. */
-const FIRST_WAIT_SHARE = 0.5
-
 /** Pings many members after the round `failed`. `health` is our score before that round ended. */
 export function startSweep(parts: Parts, failed: ProbeRound, health: number): void {
   const { config, members, now, random } = parts
@@ -25,12 +22,12 @@ export function startSweep(parts: Parts, failed: ProbeRound, health: number): vo
     if (seqNo !== undefined) sweep.rounds.set(seqNo, new ProbeRound(member, seqNo, now, Infinity))
   }
   parts.sweep = sweep
-  pingAndWait(parts, sweep, config.probeTimeoutMs * FIRST_WAIT_SHARE)
+  pingAndWait(parts, sweep)
 }
 
 /** Takes the next step of the sweep. */
 export function continueSweep(parts: Parts): void {
-  const { config, members, now, sweep } = parts
+  const { members, now, sweep } = parts
   if (sweep === undefined) return
   dropRounds(parts, sweep, isSettled)
   const isWitness = sweep.witnessTest(members.self)
@@ -42,9 +39,9 @@ export function continueSweep(parts: Parts): void {
     case 'accuse-all':
       for (const round of rounds) dial(parts, round)
       for (const round of rounds) accuse(parts, round, sweep.health)
-      return pingAndWait(parts, sweep, config.probeTimeoutMs)
+      return pingAndWait(parts, sweep)
     case 'ping':
-      return pingAndWait(parts, sweep, config.probeTimeoutMs)
+      return pingAndWait(parts, sweep)
     case 'accuse-nacked':
       accuseNacked(parts, sweep)
       break
@@ -73,14 +70,13 @@ function dropRounds(parts: Parts, { rounds }: Sweep, isOver: (round: ProbeRound)
   }
 }
 
-function pingAndWait(parts: Parts, { rounds }: Sweep, waitMs: number): void {
-  for (const round of rounds.values()) pingDirectly(parts, round, { alone: true })
-  parts.timers.set('sweep', parts.now + waitMs, { kind: 'sweep' })
+function pingAndWait(parts: Parts, sweep: Sweep): void {
+  for (const round of sweep.rounds.values()) pingDirectly(parts, round, { alone: true })
+  parts.timers.set('sweep', parts.now + sweep.waitMs(parts.now), { kind: 'sweep' })
 }
 
 /** Asks the witnesses about each silent member whose suspicion this node could raise or confirm. */
 function askWitnesses(parts: Parts, sweep: Sweep, isWitness: (row: Member) => boolean): void {
-  const { probeIntervalMs, probeTimeoutMs } = parts.config
   const { name } = parts.members.self
   dropRounds(parts, sweep, ({ member }) => member.suspicion?.needs(name) === false)
   const options = { alone: true, qualifies: isWitness }
@@ -88,8 +84,7 @@ function askWitnesses(parts: Parts, sweep: Sweep, isWitness: (row: Member) => bo
     round.relays = askRelays(parts, round.member, round.seqNo, options).names
     dial(parts, round)
   }
-  const restMs = (sweep.health + 1) * probeIntervalMs - probeTimeoutMs
-  pingAndWait(parts, sweep, Math.max(probeTimeoutMs, restMs))
+  pingAndWait(parts, sweep)
 }
 
 function dial(parts: Parts, round: ProbeRound): void {

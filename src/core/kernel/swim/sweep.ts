@@ -16,6 +16,12 @@ import type { SuspicionRules } from './suspicion.ts'
 
 /** Up to this many members, a sweep pings all of them. */
 const WHOLE_MAX = 32
+/** The first wait, as a share of the probe timeout. A slower member can still answer during the next. */
+const FIRST_WAIT_SHARE = 0.5
+
+interface SweepRules extends SuspicionRules {
+  readonly probeTimeoutMs: number
+}
 
 /**
  * How many members a sweep pings. The number falls in larger clusters, where more members sweep,
@@ -35,6 +41,7 @@ export class Sweep {
   readonly startMs: number
   /** Our health score before the failed probe. Dead relays may have raised it since. */
   readonly health: number
+  readonly #rules: SweepRules
   readonly #isWhole: boolean
   readonly #objectionMs: number
   #accuseAtMs: number
@@ -43,8 +50,10 @@ export class Sweep {
   constructor(
     failed: ProbeRound,
     { nowMs, health, livingCount }: { nowMs: number; health: number; livingCount: number },
-    { probeIntervalMs, suspicionMaxTimeoutMult, suspicionMult }: SuspicionRules,
+    rules: SweepRules,
   ) {
+    const { probeIntervalMs, suspicionMaxTimeoutMult, suspicionMult } = rules
+    this.#rules = rules
     this.startMs = nowMs
     this.health = health
     this.#isWhole = livingCount <= WHOLE_MAX
@@ -59,6 +68,17 @@ export class Sweep {
     const areAllLocal = [...this.rounds.values()].every(({ member }) => isLocal(member))
     return (row) =>
       !row.isLeaf && (row.seenMs ?? 0) > this.startMs && (areAllLocal || !isLocal(row))
+  }
+
+  /** While this node is alone, the waits double until it accuses. Then a suspect gets every chance. */
+  waitMs(nowMs: number): number {
+    const { probeIntervalMs, probeTimeoutMs } = this.#rules
+    if (this.#state === 'accusing') return probeTimeoutMs
+    if (this.#state === 'asking') {
+      return Math.max(probeTimeoutMs, (this.health + 1) * probeIntervalMs - probeTimeoutMs)
+    }
+    const doubledMs = Math.min(nowMs - this.startMs, this.#accuseAtMs - nowMs)
+    return Math.max(probeTimeoutMs * FIRST_WAIT_SHARE, doubledMs)
   }
 
   /** Ends a wait for answers. */
