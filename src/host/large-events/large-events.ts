@@ -21,6 +21,8 @@ import { PayloadStore } from './payload-store.ts'
 export const LARGE_EVENT = 'hearsay:large'
 /** A leaving node hands over the payloads that it got within this time. */
 const RECENT_MS = 60_000
+/** The later messages of a publisher wait behind an awaited payload, so a second copy costs less than a wait. */
+const AWAITED_SILENT_MS = 400
 
 export interface LargeEvent {
   readonly name: string
@@ -95,7 +97,7 @@ export class LargeEvents {
     const found = (payload: Uint8Array) =>
       deliver({ name: text.slice(ID_LENGTH), payload: payload.slice() })
     const payload = this.#get(id)
-    if (payload === undefined) void this.fetcher.fetch(id, from, found)
+    if (payload === undefined) void this.fetcher.fetch(id, from, { deliver: found })
     else found(payload)
   }
 
@@ -110,7 +112,7 @@ export class LargeEvents {
     if (payload !== undefined) return void found(payload)
     if (id.length !== ID_LENGTH) return undefined
     this.#foundById.set(id, found)
-    void this.fetcher.fetch(id, from)
+    void this.fetcher.fetch(id, from, { silentMs: AWAITED_SILENT_MS })
     return () => void this.#foundById.delete(id)
   }
 

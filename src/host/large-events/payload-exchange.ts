@@ -8,17 +8,15 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
-import { waitAtMost } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { payloadBytes } from '../base/payload.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { MessageLimits } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
-import { PING_AWAITED_MS, type Requests } from '../messages/requests.ts'
+import type { Requests } from '../messages/requests.ts'
 import { decodeReferral, encodeReferral, ID_LENGTH } from './payload-requests.ts'
+import { SILENT_MS, unlessSilent } from './silence.ts'
 
-/** A relay that is only slow sends parts of the payload, or confirms a ping, within this time. */
-export const SILENT_MS = 2 * PING_AWAITED_MS
 /** After so many silent relays, the fault is probably in the network of this node. */
 const SILENT_RELAYS_MAX = 4
 
@@ -68,11 +66,15 @@ export class PayloadExchange {
     parts.requests.onFetch(kind.request, (message) => this.#serve(message), kind)
   }
 
-  /** Asks a member for a payload, and follows its referrals. Calls `keep` at most once, and before it resolves. */
+  /**
+   * Asks a member for a payload, and follows its referrals. Calls `keep` at most once, and before it resolves.
+   * It passes over a relay that is silent for `silentMs`.
+   */
   async fetch(
     id: string,
     from: string,
     keep: (payload: Uint8Array) => void,
+    silentMs: Millis = SILENT_MS,
   ): Promise<FetchOutcome> {
     const holders: Holder[] = [{ name: from, referrer: '' }]
     const seen = new Set([from])
@@ -88,10 +90,12 @@ export class PayloadExchange {
       holders.unshift(...relays.map((name) => ({ name, referrer: holder.name })))
     }
     for (let next = holders.shift(); next && silent < SILENT_RELAYS_MAX; next = holders.shift()) {
-      const asking = next.name === from ? ask(next) : this.#unlessSilent(next.name, ask(next))
-      this.#asking.set(id + next.name, asking)
+      const { name } = next
+      const asking =
+        name === from ? ask(next) : unlessSilent(this.#parts, { name, silentMs }, ask(next))
+      this.#asking.set(id + name, asking)
       if ((await asking) === 'silent') silent++
-      this.#asking.delete(id + next.name)
+      this.#asking.delete(id + name)
       if (isOver) return 'fetched'
     }
     isOver = true
@@ -150,17 +154,5 @@ export class PayloadExchange {
       .catch((error) => (reasonOf(error) === 'restarted' ? ask() : undefined))
       .catch(() => undefined)
     return answer?.payload
-  }
-
-  /** Waits for a request for as long as bytes arrive from the member. */
-  async #unlessSilent(name: string, request: Promise<void>): Promise<'answered' | 'silent'> {
-    const { clock, links } = this.#parts
-    const answered = request.then(() => true)
-    let timeoutMs = SILENT_MS
-    while (timeoutMs > 0) {
-      if ((await waitAtMost(clock, { timeoutMs }, answered)) === true) return 'answered'
-      timeoutMs = Math.floor(SILENT_MS - links.silentMs(name))
-    }
-    return 'silent'
   }
 }

@@ -1,5 +1,6 @@
 // Fetches the payloads that this node lacks. It first asks the members that are likely to hold one.
-// If they fail, it asks one member after the other which of the missing payloads it holds.
+// If they fail, it asks one member after the other which of the missing payloads it holds. A silent
+// member counts as failed, but its late answer is still taken.
 //
 // A payload is missing until it is fetched or given up, and is reported once if that takes long.
 // Invariant: only the first copy that arrives is delivered. The announcement, a hand-over and the
@@ -11,9 +12,10 @@ import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Alarm } from '../base/clock.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { tableBudget } from '../links/limits.ts'
-import { PayloadExchange, type PayloadExchangeParts, SILENT_MS } from './payload-exchange.ts'
+import { PayloadExchange, type PayloadExchangeParts } from './payload-exchange.ts'
 import { decodeIds, encodeIds, FETCH, FETCH_EVENT, HOLDS } from './payload-requests.ts'
 import { KEPT_MS } from './payload-store.ts'
+import { SILENT_MS, unlessSilent } from './silence.ts'
 
 const FETCH_MS = 30_000
 /** A second fetch of a payload waits so long for the first. */
@@ -32,10 +34,18 @@ export interface PayloadFetcherParts extends PayloadExchangeParts {
   readonly onMissed: (count: number) => void
 }
 
+export interface FetchOptions {
+  /** Called with the payload, also if the search finds it later. */
+  readonly deliver?: (payload: Uint8Array) => void
+  /** The next member is asked when one is silent for so long. */
+  readonly silentMs?: Millis
+}
+
 interface Missing {
   readonly sinceMs: Millis
+  readonly silentMs: Millis
   /** Undefined until the announcement has arrived. */
-  deliver: ((payload: Uint8Array) => void) | undefined
+  deliver: FetchOptions['deliver']
   /** Other members may wait for it: it asks a member that had the event earlier, so the waits form no cycle. */
   firstAttempt: Promise<boolean> | undefined
   attempts: number
@@ -71,9 +81,13 @@ export class PayloadFetcher implements Part {
     parts.requests.onFetch(FETCH, ({ from, text }) => this.#exchange.copyFor(from, text))
   }
 
-  /** Asks these members in turn; resolves with whether the payload has come by then. `deliver` may follow later. */
-  async fetch(id: string, from: readonly string[], deliver?: Missing['deliver']): Promise<boolean> {
-    const missing = this.#missingById.get(id) ?? this.#add(id)
+  /** Asks these members in turn; resolves with whether the payload has come by then. */
+  async fetch(
+    id: string,
+    from: readonly string[],
+    { deliver, silentMs = SILENT_MS }: FetchOptions = {},
+  ): Promise<boolean> {
+    const missing = this.#missingById.get(id) ?? this.#add(id, silentMs)
     if (missing === undefined) {
       if (deliver !== undefined) this.#parts.onMissed(1)
       return false
@@ -116,13 +130,14 @@ export class PayloadFetcher implements Part {
     return waitAtMost(clock, { timeoutMs: SILENT_MS }, attempt)
   }
 
-  #add(id: string): Missing | undefined {
+  #add(id: string, silentMs: Millis): Missing | undefined {
     const { clock, limits } = this.#parts
     const { size } = this.#missingById
     if (size >= limits.missingPayloads || this.#budget.isFull) return undefined
     const sinceMs = clock.now()
     const missing: Missing = {
       sinceMs,
+      silentMs,
       deliver: undefined,
       firstAttempt: undefined,
       attempts: 0,
@@ -139,6 +154,17 @@ export class PayloadFetcher implements Part {
   }
 
   async #attempt(id: string, missing: Missing, name: string): Promise<boolean> {
+    missing.attempts++
+    await unlessSilent(
+      this.#parts,
+      { name, silentMs: missing.silentMs },
+      this.#ask(id, missing, name),
+    )
+    missing.attempts--
+    return this.#missingById.get(id) !== missing
+  }
+
+  async #ask(id: string, missing: Missing, name: string): Promise<void> {
     const { links, onFetched, requests } = this.#parts
     const isMissing = () => this.#missingById.get(id) === missing
     const keep = (payload: Uint8Array) => {
@@ -147,21 +173,19 @@ export class PayloadFetcher implements Part {
       onFetched(id, payload)
       missing.deliver?.(payload)
     }
-    missing.attempts++
     const needsCopy =
-      !links.speaksV8(name) || (await this.#exchange.fetch(id, name, keep)) === 'referred'
+      !links.speaksV8(name) ||
+      (await this.#exchange.fetch(id, name, keep, missing.silentMs)) === 'referred'
     if (needsCopy && isMissing()) {
       const answer = await requests
         .ask(name, FETCH, encodeIds([id]), { timeoutMs: FETCH_MS })
         .catch(() => undefined)
       if (answer !== undefined) keep(answer.payload)
     }
-    missing.attempts--
-    return !isMissing()
   }
 
   #reachable(names: readonly string[]): string[] {
-    return names.filter((name) => this.#parts.links.canReach(name))
+    return names.filter((name) => this.#parts.links.canConnect(name))
   }
 
   #hurry(): void {
