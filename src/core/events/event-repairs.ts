@@ -165,7 +165,9 @@ function takeBatch(parts: EventParts, batch: EventBatch, { name: from }: Member)
     takeEvent(parts, event, { bytes, from, isPassedOn: false })
     if (parts.events.feeds.find(event.origin)?.noteInBatch(event.origin.seq)) isFirst = true
   }
-  if (isFirst) sendToSubtree(parts, batch)
+  if (!isFirst) return
+  if (batch.span > 0) parts.counters.add('events_relayed_total', batch.events.length)
+  sendToSubtree(parts, batch)
 }
 
 function eventOf(parts: EventParts, bytes: Uint8Array): SerfEvent | undefined {
