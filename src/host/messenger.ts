@@ -170,6 +170,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
 
   pathChanged(name: string): void {
     this.requests.memberChanged(name)
+    this.topics.pathChanged(name)
   }
 
   pingAfterMs(name: string): Millis {

@@ -396,6 +396,8 @@ export type Notice =
       readonly author: string
       readonly from: string
       readonly payload: Uint8Array
+      /** When its author sent it, apart from the delays of the network. */
+      readonly sentMs: Millis
     }
   /** Such events from before this time will not come. */
   | { readonly kind: 'topic-events-missed'; readonly beforeMs: Millis }

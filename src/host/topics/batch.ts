@@ -14,6 +14,16 @@ export const FORM = { batch: 0, lastBatch: 1, fetched: 2 } as const
 const HEAD_BYTES = 5
 const LENGTH_BYTES = 4
 
+/** How many of the first messages fit a batch of this size. */
+export function countWithin(messages: readonly Parcel[], bytesMax: number): number {
+  let free = bytesMax - HEAD_BYTES
+  const end = messages.findIndex((message) => {
+    free -= LENGTH_BYTES + sizeOf(message)
+    return free < 0
+  })
+  return end < 0 ? messages.length : end
+}
+
 export function encodeBatch({ run, isLast, messages }: Batch<Parcel>): Uint8Array {
   const sizeBytes = messages.reduce((sum, one) => sum + LENGTH_BYTES + sizeOf(one), HEAD_BYTES)
   const bytes = new Uint8Array(sizeBytes)

@@ -16,13 +16,14 @@ import type { SessionEnd } from '../links/session.ts'
 import type { Outbound } from '../messages/backlogs.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
+import type { Detour } from './detour.ts'
 import { Grace } from './grace.ts'
 import type { Publication } from './held-messages.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Roles } from './roles.ts'
 import { withoutStamp } from './stamp.ts'
-import { filterOfTopics, hintsAt, namesTopic } from './topic-hints.ts'
+import { filterOfTopics, hintsAt } from './topic-hints.ts'
 import type { Witnesses } from './witnesses.ts'
 
 /** After this time, a joining member learns from its seed that this node wants lists. */
@@ -30,6 +31,8 @@ const SPREAD_MS = 400
 
 export interface DirectRouteParts {
   readonly clock: Clock
+  readonly detour: Detour
+  readonly isClusterSmall: () => boolean
   readonly large: LargeMessages
   readonly memberView: (name: string) => MemberView | undefined
   readonly peers: Peers
@@ -43,8 +46,6 @@ export class DirectRoute {
   readonly #parts: DirectRouteParts
   readonly #grace: Grace
   readonly #graced = new WeakSet<Peer>()
-  /** The lists from broken sessions with living members. */
-  readonly #formerByName = new Map<string, ReadonlySet<string> | undefined>()
   #isReviewPlanned = false
 
   constructor(parts: DirectRouteParts) {
@@ -71,7 +72,14 @@ export class DirectRoute {
     const message = peer.run === undefined ? this.#plain(publication) : publication.message
     if (message.shorten !== undefined) peer.announce(publication.topic)
     publication.copy?.retain()
+    publication.holders++
     this.#parts.sender.pass(peer.name, message, new Receipt(this, peer, publication, settle))
+  }
+
+  /** A member has confirmed a message, or will never do so. */
+  ended(publication: Publication, reason?: string): void {
+    if (reason === 'unreachable') this.#parts.detour.resend()
+    this.#parts.detour.release(publication)
   }
 
   /** A queue had no room for a message. */
@@ -91,20 +99,43 @@ export class DirectRoute {
   }
 
   listArrived(peer: Peer): void {
-    this.#formerByName.delete(peer.name)
     if (this.#isEarly(peer)) this.#grace.extend()
     this.#release(peer)
     // The member may be a witness of one that is still silent.
     if (this.#isEarly(peer)) this.review()
   }
 
-  sessionEnded({ name, reason, error }: SessionEnd, peer: Peer): void {
-    if (peer.isKnown) this.#formerByName.set(name, peer.topics)
+  sessionEnded({ reason, error }: SessionEnd, peer: Peer): void {
+    if (reason === 'unreachable') this.#parts.detour.gaveUp(peer)
     this.#release(peer, reason === 'restarted' ? undefined : error)
   }
 
-  memberGone(name: string): void {
-    this.#formerByName.delete(name)
+  /** Messages are no longer held for an unreachable member. Held ones would hide the later losses from it. */
+  pathChanged(name: string): void {
+    const { detour, peers } = this.#parts
+    detour.pathChanged(name)
+    const peer = peers.find(name)
+    if (peer && detour.unreachable().includes(name)) this.#release(peer, detour.errorFor(name))
+  }
+
+  /** A member with another filter may have subscribed behind a broken path. */
+  memberChanged(name: string): void {
+    const { detour, memberView, peers } = this.#parts
+    const peer = peers.find(name)
+    const filter = filterOfTopics(memberView(name))
+    if (peer === undefined || peer.filter === filter) return
+    peer.filter = filter
+    if (peers.wantsLists && peer.isKnown && filter !== '') void detour.check(peer)
+  }
+
+  /** Whether a member without a list counts as a subscriber by its meta. */
+  isHinted(name: string, topic: string): boolean {
+    const { isClusterSmall, memberView, peers, roles } = this.#parts
+    // In a large cluster, a subscription without receipts has no hint.
+    if (roles.earlier.has(name) || (peers.lapsed.has(name) && !isClusterSmall())) return true
+    // Without a filter, the tags of the member leave no room for one.
+    const filter = filterOfTopics(memberView(name))
+    return filter === undefined || hintsAt(filter, topic)
   }
 
   close(): void {
@@ -118,20 +149,23 @@ export class DirectRoute {
     const held = isAwaited ? settle : IGNORED
     if (held !== settle) settle.resolve(false)
     const refusal = peer.held.add(publication, held)
-    if (refusal === undefined)
+    if (refusal === undefined) {
+      publication.holders++
       return void this.#parts.sender.holds.set(peer.name, peer.held.addOther)
+    }
     this.refused(peer, publication, held)
     held.reject(refusal)
   }
 
   /** Sends the held messages in the present session, or rejects them. */
   #release({ name, held }: Peer, error?: Error): void {
-    const { peers, sender } = this.#parts
+    const { detour, peers, sender } = this.#parts
     sender.holds.delete(name)
     for (const one of held.takeAll()) {
       if (error !== undefined) one.settle.reject(error)
       else if ('other' in one) sender.pass(name, one.other, one.settle)
       else this.send(peers.of(name), one.publication, one.settle)
+      if ('publication' in one) detour.release(one.publication)
     }
   }
 
@@ -142,14 +176,8 @@ export class DirectRoute {
   }
 
   #isLikely(peer: Peer, topic: string): boolean {
-    const { memberView, roles, witnesses } = this.#parts
-    const { name } = peer
-    const filter = filterOfTopics(memberView(name))
-    if (roles.earlier.has(name) || namesTopic(filter, topic)) return true
-    if (this.#formerByName.has(name)) return this.#formerByName.get(name)?.has(topic) !== false
-    if (filter !== undefined && hintsAt(filter, topic)) return true
-    // Without a filter, the tags of the member leave no room for one.
-    return this.#isEarly(peer) && (filter === undefined || witnesses.maySubscribe(peer, topic))
+    if (this.isHinted(peer.name, topic)) return true
+    return this.#isEarly(peer) && this.#parts.witnesses.maySubscribe(peer, topic)
   }
 
   #isEarly({ sinceMs }: Peer): boolean {
@@ -186,13 +214,19 @@ class Receipt implements Settle<void> {
     this.#settle = settle
   }
 
+  get isUnawaited(): boolean {
+    return this.#settle === IGNORED
+  }
+
   resolve(): void {
     this.#publication.copy?.release()
+    this.#route.ended(this.#publication)
     this.#settle.resolve(true)
   }
 
   reject(error: unknown): void {
     const reason = reasonOf(error)
+    this.#route.ended(this.#publication, reason)
     if (reason === 'no-listener') return this.#settle.resolve(false)
     if (reason === 'HEARSAY_QUEUE_FULL')
       this.#route.refused(this.#peer, this.#publication, this.#settle)

@@ -1,6 +1,7 @@
 // The published messages that wait for the list of a member. Other messages to it wait between them,
 // so that a request does not overtake a message that was published before it.
 
+import type { Millis } from '../../core/index.ts'
 import { IGNORED, type Settle } from '../async/waiting.ts'
 import type { QueueSize } from '../links/limits.ts'
 import { sizeOf } from '../links/parcel.ts'
@@ -12,6 +13,7 @@ import type { Progress } from './publish-log.ts'
 export interface Publication {
   readonly topic: string
   readonly serial: number
+  readonly atMs: Millis
   readonly message: Outbound
   /** The memory of its body, if that can be used again. */
   readonly copy: BodyCopy | undefined
@@ -19,6 +21,8 @@ export interface Publication {
   readonly before: Progress
   /** The message without its stamp, once an earlier release has needed that. */
   plain: Outbound | undefined
+  /** Counts the members that may still need it from the detour. */
+  holders: number
 }
 
 type Held =

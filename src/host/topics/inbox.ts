@@ -93,6 +93,17 @@ export class Inbox {
     this.#release(topic)
   }
 
+  /** Prepares for a message that may still come, by skipping it if it is older than the subscription. */
+  expect([topic, serial, ageMs, byTree]: Position): void {
+    const { clock, gaps } = this.#parts
+    const cursor = this.#cursorOf(topic)
+    if (serial > cursor.settled && gaps.covers(topic, clock.now() - ageMs)) return
+    cursor.settled = Math.max(cursor.settled, serial)
+    this.#release(topic)
+    // A message that is sent again may have reached an earlier subscription of this process.
+    if (byTree) cursor.delivered = Math.max(cursor.delivered, serial)
+  }
+
   /** Delivers the messages whose wait ends by this time. */
   expire(nowMs: Millis): void {
     for (const [topic, { untilMs }] of this.#waiting) {

@@ -53,6 +53,8 @@ export class Peer {
   hasSubscribed = false
   /** The member leaves, and all that it has published has arrived. */
   hasFinished = false
+  /** The filter in the member's meta when its path was last checked. */
+  filter: string | undefined
   /** When messages of the member were last noticed. */
   newsMs = Number.NEGATIVE_INFINITY
   readonly held: HeldMessages

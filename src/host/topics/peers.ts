@@ -15,6 +15,7 @@ import type { Gaps } from './gaps.ts'
 import { Peer, type PeerParts } from './peer.ts'
 import type { Roles } from './roles.ts'
 import type { Sources } from './sources.ts'
+import { filterOfTopics } from './topic-hints.ts'
 import { decodeUpdate } from './update.ts'
 
 const RECONNECT_MS = 1000
@@ -29,6 +30,7 @@ export interface PeersParts extends Pick<PeerParts, 'clock' | 'limits' | 'channe
   readonly gaps: Gaps
   readonly roles: Roles
   readonly sources: Sources
+  readonly memberView: (name: string) => MemberView | undefined
   /** Sends one change to a member of release 0.2. */
   readonly tell: (member: string, topic: string) => Promise<unknown>
   readonly onKnown: (peer: Peer) => void
@@ -37,6 +39,8 @@ export interface PeersParts extends Pick<PeerParts, 'clock' | 'limits' | 'channe
 export class Peers {
   /** Since when this node wants the lists of all members. */
   wantedMs = NEVER
+  /** The living members whose session has ended, until their next list arrives. */
+  readonly lapsed = new Set<string>()
   readonly #parts: PeersParts
   readonly #peerByName = new Map<string, Peer>()
   /** Members of earlier releases whose last session broke, until the next one works. */
@@ -133,6 +137,7 @@ export class Peers {
     }
     sources.memberChanged(name, change, view)
     if (change === 'forget') this.#interrupted.delete(name)
+    if (change === 'failed' || change === 'leave' || change === 'forget') this.lapsed.delete(name)
     this.#connectAfter(0)
   }
 
@@ -143,6 +148,7 @@ export class Peers {
     if (peer === undefined) return undefined
     this.#peerByName.delete(name)
     peer.end()
+    if (this.wantsLists && this.#parts.links.reaches(name)) this.lapsed.add(name)
     this.#parts.sources.sessionEnded(end)
     if (this.#isEarlier(peer)) this.#earlierEnded(end, peer)
     // The greeting of the next session shows whether the publisher is still the same run.
@@ -178,19 +184,24 @@ export class Peers {
   }
 
   #begin(name: string): Peer {
-    const { channels, clock, gaps, limits, links, log, onKnown, roles, sources, tell } = this.#parts
+    const { channels, clock, gaps, limits, links, log, memberView } = this.#parts
+    const { onKnown, roles, sources, tell } = this.#parts
     const peer: Peer = new Peer({
       ...{ name, channels, clock, limits, log, session: links.sessionWith(name) },
       waiting: links.waitingFor(name),
       wantsLists: () => this.wantsLists,
       tell: (topic) => tell(name, topic),
-      onKnown: () => onKnown(peer),
+      onKnown: () => {
+        this.lapsed.delete(name)
+        onKnown(peer)
+      },
       onAdded: (topics) => peer.run === undefined && gaps.report(topics),
       onListed: () => {
         if (this.#interrupted.delete(name)) gaps.reportAll()
         if (peer.run !== undefined) sources.listed(name, peer.run, peer.hasFinished)
       },
     })
+    peer.filter = filterOfTopics(memberView(name))
     if (roles.wantingLists.has(name)) peer.listen()
     if (this.#isClosed) peer.finish()
     this.#peerByName.set(name, peer)

@@ -2,6 +2,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
+import type { Publication } from './held-messages.ts'
 import { MISSING_MS } from './inbox.ts'
 import type { Stamp } from './stamp.ts'
 import type { Position } from './update.ts'
@@ -56,6 +57,28 @@ export class PublishLog {
     // Subscribers have given up an older message of the tree, and must not wait for it again.
     const isSwitch = byTree ? direct > tree : tree > direct && nowMs - treeMs < MISSING_MS
     return { run: this.run, serial, previous: Math.max(direct, tree), isSwitch }
+  }
+
+  /** A direct message was sent again along the tree. Call this for the newest one first. */
+  moveToTree({ topic, serial, atMs, before }: Publication): void {
+    const progress = this.#find(topic)
+    if (progress?.direct !== serial) return
+    const { tree, treeMs } = progress.tree > serial ? progress : { tree: serial, treeMs: atMs }
+    const table = this.#newer.has(topic) ? this.#newer : this.#older
+    table.set(topic, { ...before, tree, treeMs })
+  }
+
+  directPosition(topic: string): Position {
+    const { direct, directMs } = this.progressOf(topic)
+    return [topic, direct, Math.floor(this.#clock.now() - directMs), false]
+  }
+
+  directPositionsSince(sinceMs: Millis): readonly Position[] {
+    const topics = new Set<string>()
+    for (const table of [this.#older, this.#newer])
+      for (const [topic, { direct, directMs }] of table)
+        if (direct > 0 && directMs >= sinceMs) topics.add(topic)
+    return [...topics].map((topic) => this.directPosition(topic))
   }
 
   /** `before` replaces the progress while messages of the topic are held. The result then names the topic in any case. */

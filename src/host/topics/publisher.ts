@@ -1,5 +1,6 @@
 // Publishes messages, and chooses their route. With receipts, a message goes directly to each subscriber.
-// Without them it takes the tree if it has too many subscribers, or if asking all members would cost more.
+// Without them it takes the tree if it has too many subscribers, if asking all members would cost more,
+// or if this node cannot connect to some member (detour.ts).
 //
 // A message is checked, numbered, and then sent on one route. Invariant: a message that is refused for
 // all members gets no number, or subscribers would report a gap. The route may change between two
@@ -12,9 +13,8 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { IGNORED, type Settle, settleWithin } from '../async/waiting.ts'
 import { checkWaiting } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
-import { notTaken, tooLarge } from '../links/errors.ts'
+import { tooLarge } from '../links/errors.ts'
 import type { MessageLimits } from '../links/limits.ts'
-import type { Links } from '../links/links.ts'
 import { PAYLOAD_BYTES_MAX, type Parcel, sizeOf } from '../links/parcel.ts'
 import type { Channels, Opened } from '../messages/channels.ts'
 import { deliver, type Ended } from '../messages/delivery.ts'
@@ -22,6 +22,7 @@ import type { JoinGate } from '../messages/join-gate.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import { BodyCopy } from './body-copy.ts'
+import type { Detour } from './detour.ts'
 import type { DirectRoute } from './direct-route.ts'
 import type { Publication } from './held-messages.ts'
 import type { Peers } from './peers.ts'
@@ -41,20 +42,17 @@ const TURN_BYTES = 1_048_576
 const MESSAGE_COST_BYTES = 1024
 /** A batch must fit one payload. A larger message goes directly, and its receivers relay it. */
 const TREE_BYTES_MAX = PAYLOAD_BYTES_MAX - 1024
-const NOBODY: ReadonlySet<string> = new Set()
-const TWO_LEAVES = 'neither member accepts connections; publish with receipts: false'
 
 export interface PublisherParts {
   readonly selfName: string
-  /** False beside Serf agents, and without digests. */
   readonly hasTree: boolean
   readonly activity: Activity
   readonly channels: Channels
   readonly clock: Clock
+  readonly detour: Detour
   readonly direct: DirectRoute
   readonly gate: JoinGate
   readonly limits: MessageLimits
-  readonly links: Links
   readonly log: PublishLog
   readonly peers: Peers
   readonly roles: Roles
@@ -125,12 +123,6 @@ export class Publisher {
     if (this.#turnBytes >= TURN_BYTES) await this.#yield()
   }
 
-  /** The members that only dial out, if this node does so too. Only the tree reaches them. */
-  get #unreachable(): ReadonlySet<string> {
-    const { links, roles, selfName } = this.#parts
-    return roles.leaves.size > 0 && links.isLeaf(selfName) ? roles.leaves : NOBODY
-  }
-
   #yield(): Promise<void> {
     this.#nextTurn ??= new Promise((resolve) =>
       this.#parts.clock.soon(() => {
@@ -143,21 +135,23 @@ export class Publisher {
   }
 
   #deliver(topic: string, message: Parcel, waiting: Waiting): Promise<Delivery> {
-    const { channels, clock, direct, peers, roles, sender, selfName } = this.#parts
+    const { channels, clock, detour, direct, peers, sender, selfName } = this.#parts
     if (this.closed !== undefined) return Promise.reject(this.closed)
     const names = channels.hasListener(topic) ? [selfName] : []
-    const unreachable = this.#unreachable
-    for (const peer of peers.living()) if (peer.maySubscribe(topic)) names.push(peer.name)
-    for (const name of unreachable) if (roles.has(name, 'subscribes')) names.push(name)
+    const unreachable = detour.unreachable()
+    for (const peer of peers.living())
+      if (peer.maySubscribe(topic) && !unreachable.includes(peer.name)) names.push(peer.name)
+    for (const name of unreachable) if (direct.isHinted(name, topic)) names.push(name)
     // A message that cannot be sent gets no number, which subscribers would miss.
     const refusal = waiting.signal?.aborted ? waiting.signal.reason : tooLarge('publish', message)
     const call = { calls: sender.calls, waiting }
     if (refusal !== undefined) return deliver(names, call, (_, settle) => settle.reject(refusal))
     const publication = this.#publication(topic, message)
+    if (unreachable.length > 0) detour.noteLosses(publication.atMs)
     const isLimited = waiting.signal !== undefined || waiting.timeoutMs !== undefined
     return deliver(names, call, (to: string, settle: Ended) => {
       if (to === selfName) return sender.begin(to, withoutStamp(message), settle, waiting)
-      if (unreachable.has(to)) return settle.reject(notTaken('unreachable', to, TWO_LEAVES))
+      if (unreachable.includes(to)) return settle.reject(detour.errorFor(to))
       if (!isLimited) return direct.send(peers.of(to), publication, settle)
       const begin = (ended: Settle<boolean>) => direct.send(peers.of(to), publication, ended)
       settleWithin<boolean>({ clock, waiting, what: `send to ${to}` }, begin, settle)
@@ -165,16 +159,18 @@ export class Publisher {
   }
 
   #send(topic: string, message: Parcel, copy?: BodyCopy): void {
-    const { channels, direct, peers, sender, selfName } = this.#parts
+    const { channels, detour, direct, peers, sender, selfName } = this.#parts
     const refusal = this.closed ?? tooLarge('publish', message)
     if (refusal !== undefined) throw refusal
-    const takesTree = sizeOf(message) <= TREE_BYTES_MAX && this.#takesTree(topic)
+    const fitsTree = sizeOf(message) <= TREE_BYTES_MAX
     let publication: Publication | undefined
-    if (takesTree) this.#sendByTree(topic, message)
+    if (fitsTree && this.#takesTree(topic)) this.#sendByTree(topic, message)
     else {
       const living = peers.living()
       publication = this.#publication(topic, message, copy)
+      if (fitsTree) detour.keep(publication)
       for (const peer of living) direct.send(peer, publication, IGNORED)
+      detour.release(publication)
     }
     if (channels.hasListener(topic)) sender.pass(selfName, withoutStamp(message), IGNORED)
     publication?.copy?.release()
@@ -184,18 +180,18 @@ export class Publisher {
     const { direct, log, roles } = this.#parts
     roles.take('publishes')
     const before = log.progressOf(topic)
-    const stamp = log.add(topic, false)
-    writeStamp(stamp, whole.head)
+    writeStamp(log.add(topic, false), whole.head)
     const message = direct.spread(topic, whole)
     const copy = message.shorten === undefined ? bodyCopy : undefined
-    return { topic, serial: stamp.serial, message, copy, before, plain: undefined }
+    const { direct: serial, directMs: atMs } = log.progressOf(topic)
+    return { topic, serial, atMs, message, copy, before, plain: undefined, holders: 1 }
   }
 
   #takesTree(topic: string): boolean {
-    const { hasTree, peers, roles, tree, warnings } = this.#parts
-    if (!hasTree || (tree.isFinished && peers.wantsLists && this.#unreachable.size === 0))
-      return false
-    if (this.#unreachable.size === 0 && !this.#mayBeWide(topic)) return false
+    const { detour, hasTree, peers, roles, tree, warnings } = this.#parts
+    if (!hasTree) return false
+    const mustGoDirectly = tree.isFinished && peers.wantsLists
+    if (!detour.isNeeded && (mustGoDirectly || !this.#mayBeWide(topic))) return false
     const [member] = roles.earlier
     if (member !== undefined) warnings.warn('tree', { member })
     return member === undefined
@@ -211,12 +207,14 @@ export class Publisher {
   }
 
   #sendByTree(topic: string, message: Parcel): void {
-    const { log, peers, roles, tree } = this.#parts
+    const { detour, log, peers, roles, tree } = this.#parts
     if (tree.isFinished) throw new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
     const refusal = tree.waiting.add(sizeOf(message))
     if (refusal !== undefined) throw refusal
     roles.take('publishes')
-    writeStamp(log.add(topic, true), message.head)
+    const stamp = log.add(topic, true)
+    if (stamp.isSwitch) detour.beforeSwitch(topic)
+    writeStamp(stamp, message.head)
     tree.send(message)
     if (!peers.wantsLists && ++this.#unsampled >= SAMPLE_MESSAGES) void this.#sample(topic)
   }

@@ -4,11 +4,15 @@
 // If contact with an open run breaks, the topics that it has used get a gap, and the run is in doubt.
 // The doubt ends when the run is back and has stated its positions. Otherwise it may have published
 // the first message of a further topic just before its end, so all topics get a gap.
+//
+// A run that cannot connect to this node says so along the tree, and names each loss there. That closes
+// its direct route without a gap.
 
 import type { Change, MemberView, Millis } from '../../core/index.ts'
 import { Deadline, NEVER } from '../base/deadline.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
+import type { PathFault } from '../links/paths.ts'
 import type { SessionEnd } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
 import type { Channels } from '../messages/channels.ts'
@@ -19,12 +23,15 @@ import type { Update } from './update.ts'
 
 /** How long a run may stay in doubt. */
 const DOUBT_MS = 30_000
+/** A publisher behind a broken path has sent an update along the tree by then, if it can. */
+const DETOUR_MS = 20_000
 /** Repairs can still bring events of earlier runs of a member. */
 const RUNS_MAX = 3
 /** Repairs can also bring events of members that the table has never had, and so never forgets. */
 const MEMBERS_MAX = 16_384
 
 export interface SourcesParts extends Pick<InboxParts, 'clock' | 'gaps' | 'deliver'> {
+  readonly selfName: string
   readonly channels: Channels
   readonly limits: MessageLimits
   readonly links: Links
@@ -46,6 +53,8 @@ interface Source {
   hasPublished: boolean
   /** A session has ended, and no later one has stated the positions. */
   owesPositions: boolean
+  /** The run reports its losses along the tree, until a session has stated the positions. */
+  takesDetour: boolean
   /** Counts the direct messages since `hasNews`. */
   news: number
   doubt: Doubt | undefined
@@ -54,6 +63,7 @@ interface Source {
 export class Sources {
   readonly #parts: SourcesParts & InboxParts
   readonly #sourcesByName = new Map<string, Source[]>()
+  readonly #reportedFaults = new WeakSet<PathFault>()
   #isLeaving = false
 
   constructor(parts: SourcesParts) {
@@ -68,7 +78,7 @@ export class Sources {
     source.hasPublished = true
     if (!arrival.byTree && source.news++ === 0) source.open.add('direct')
     const { topic, stamp, message } = arrival
-    // Between two members that only dial out, the direct predecessor will never come.
+    // Between two workers, the direct predecessor will never come. Release 0.4 sends no update about it.
     if (stamp.isSwitch && arrival.byTree && !this.#parts.links.canReach(message.from))
       source.inbox.compare([topic, stamp.previous, 0, false])
     return source.inbox.receive(arrival)
@@ -101,10 +111,31 @@ export class Sources {
     }
   }
 
+  /** Handles an update that came along the tree. It may be old, if it was repaired. */
+  takeDetour(name: string, { run, positions, cutOff, lacking }: Update, ageMs: Millis): void {
+    const { channels, links, selfName } = this.#parts
+    if (run === undefined) return
+    const source = this.#sourceOf(name, run)
+    if (cutOff?.includes(selfName) && links.reaches(name) && links.silentMs(name) > ageMs) {
+      source.takesDetour = true
+      source.open.delete('direct')
+      source.news = 0
+      source.doubt = undefined
+    }
+    const isLacking = lacking?.includes(selfName) || !links.canReach(name)
+    for (const [topic, serial, sentAgeMs, byTree] of positions) {
+      if (!channels.hasListener(topic)) continue
+      const position = [topic, serial, sentAgeMs + ageMs, byTree] as const
+      if (isLacking && !byTree) source.inbox.compare(position)
+      else source.inbox.expect(position)
+    }
+  }
+
   /** A run has our whole list, and has stated its positions. */
   listed(name: string, run: number, hasFinished: boolean): void {
     const source = this.#sourceOf(name, run)
     source.owesPositions = false
+    source.takesDetour = false
     if (hasFinished) source.open.delete('direct')
     if (this.#parts.links.reaches(name)) source.doubt = undefined
   }
@@ -117,6 +148,7 @@ export class Sources {
       // After `restarted` there is a new connection already, which says more.
       if (reason !== 'restarted') this.#report(source, source.inbox.topics())
     }
+    this.#reportBrokenPath(name)
   }
 
   memberChanged(name: string, change: Change, view: MemberView | undefined): void {
@@ -168,6 +200,7 @@ export class Sources {
       open: new Set(),
       hasPublished: sources.length === 0 && this.#parts.roles.has(name, 'publishes'),
       owesPositions: false,
+      takesDetour: false,
       news: 0,
       doubt: undefined,
     }
@@ -183,6 +216,17 @@ export class Sources {
       source.inbox.expire(NEVER)
     }
     this.#sourcesByName.delete(name)
+  }
+
+  /** Release 0.4 takes no detour, and may never have reached this node. So a lasting fault is a gap in all topics. */
+  #reportBrokenPath(name: string): void {
+    const { clock, gaps, links, roles } = this.#parts
+    const fault = links.paths.faultOf(name)
+    if (fault === undefined || clock.now() < fault.sinceMs + DETOUR_MS) return
+    const sendsDirectly = roles.has(name, 'publishes') && roles.wantingLists.has(name)
+    if (!sendsDirectly || this.#sourcesByName.get(name)?.[0]?.takesDetour) return
+    if (!this.#isLeaving && !this.#reportedFaults.has(fault)) gaps.reportAll()
+    this.#reportedFaults.add(fault)
   }
 
   #doubt(source: Source): Doubt {

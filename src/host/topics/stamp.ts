@@ -29,6 +29,13 @@ export function writeStamp(stamp: Stamp, bytes: Uint8Array): void {
   writeNumber(bytes, AT.previous, stamp.previous)
 }
 
+/** A copy for the tree. Its predecessor may have taken only the direct route. */
+export function asSwitch({ head, body }: Parcel): Parcel {
+  const copy = new Uint8Array(head)
+  copy[AT.isSwitch] = 1
+  return { head: copy, body }
+}
+
 export function withoutStamp({ head, body }: Parcel): Parcel {
   return { head: head.subarray(STAMP_BYTES), body }
 }

@@ -6,6 +6,7 @@ import { waitAtMost } from '../async/waiting.ts'
 import { show } from '../base/arguments.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
+import { Deadline, NEVER } from '../base/deadline.ts'
 import { type MessageLimits, tableBudget, whyFull } from '../links/limits.ts'
 import type { Channels, Hear, Opened } from '../messages/channels.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
@@ -14,12 +15,15 @@ import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import type { Gaps } from './gaps.ts'
 import type { Peers } from './peers.ts'
-import type { Roles } from './roles.ts'
 import type { Sources } from './sources.ts'
 import type { TopicHints } from './topic-hints.ts'
 
 /** How long `subscribe` waits for a publisher. Messages that it misses afterwards cause a `gap` event. */
 const SUBSCRIBE_MS = 500
+/** A publisher that is silent for so long may be cut off. Gossip can still tell it before `subscribe` resolves. */
+const NUDGE_AFTER_MS = SUBSCRIBE_MS / 2
+/** Each nudge is a rumor, and a busy publisher is silent often. */
+const NUDGE_EVERY_MS = 10_000
 
 export interface OpenedTopic extends Opened {
   readonly hasReceipts: boolean
@@ -33,7 +37,6 @@ export interface SubscriptionsParts {
   readonly hints: TopicHints
   readonly limits: MessageLimits
   readonly peers: Peers
-  readonly roles: Roles
   readonly sender: Sender
   readonly sources: Sources
   readonly warnings: MessageWarnings
@@ -45,12 +48,15 @@ export class Subscriptions {
   readonly #streams = new Set<MessageStream>()
   readonly #budget: Budget
   readonly #unread: UnreadMessages
+  readonly #deadline: Deadline
+  #nudgedMs = -NEVER
   #closed: Error | undefined
 
   constructor(parts: SubscriptionsParts) {
     this.#parts = parts
     this.#budget = tableBudget(parts.limits)
     this.#unread = new UnreadMessages(parts.limits)
+    this.#deadline = new Deadline(parts.clock, () => this.#nudgeIfStuck())
   }
 
   async stream(opened: OpenedTopic, options: SubscribeOptions): Promise<MessageStream> {
@@ -113,20 +119,35 @@ export class Subscriptions {
   /** Ends the loops. */
   close(error: Error): void {
     this.#closed = error
+    this.#deadline.stop()
     for (const stream of this.#streams) stream.end()
   }
 
   /** Waits until the publishers have our subscriptions, except for those that are slow, and later ones can find them. */
   async #announced({ hasReceipts, name }: OpenedTopic): Promise<void> {
-    const { clock, gate, hints, isClusterSmall, peers, roles } = this.#parts
+    const { clock, gate, hints, isClusterSmall, peers } = this.#parts
     if (!gate.isOpen) await gate.opened
-    // The mark costs every member a rumor, and matters only for receipts.
-    const isHinted = hasReceipts || isClusterSmall()
-    if (isHinted) roles.take('subscribes')
-    const hinted = isHinted ? hints.add(name) : undefined
-    const prompt = peers.listening().filter(({ silentMs }) => silentMs < SUBSCRIBE_MS)
+    // A hint costs every member a rumor, and matters mainly for receipts.
+    const hinted = hasReceipts || isClusterSmall() ? hints.add(name) : undefined
+    const listening = peers.listening()
+    const prompt = listening.filter(({ silentMs }) => silentMs < SUBSCRIBE_MS)
+    if (prompt.length < listening.length) this.#deadline.by(clock.now())
+    else if (prompt.length > 0) this.#deadline.by(clock.now() + NUDGE_AFTER_MS)
     if (prompt.length === 0) return void (await hinted)
     const confirmed = Promise.all([hinted, ...prompt.map(({ updated }) => updated)])
     await waitAtMost(clock, { timeoutMs: SUBSCRIBE_MS }, confirmed)
+  }
+
+  /** A publisher that has nothing to send to this node would never notice a cut. */
+  #nudgeIfStuck(): void {
+    const { clock, hints, peers } = this.#parts
+    const nowMs = clock.now()
+    let dueMs = NEVER
+    for (const { isListening, updated, silentMs } of peers.all)
+      if (isListening && updated) dueMs = Math.min(dueMs, nowMs - silentMs + NUDGE_AFTER_MS)
+    dueMs = Math.max(dueMs, this.#nudgedMs + NUDGE_EVERY_MS)
+    if (dueMs >= nowMs + 1) return this.#deadline.by(dueMs)
+    this.#nudgedMs = nowMs
+    hints.nudge()
   }
 }

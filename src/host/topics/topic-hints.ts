@@ -1,15 +1,20 @@
 // Names this node's topics in the filter of its meta, so that a new publisher can tell a silent subscriber
 // from a silent bystander. Each change is a rumor to all members. So a node with many topics, or with
 // changing ones, announces once that it may subscribe to any.
+//
+// A changed filter also makes publishers check their path to this node, since gossip passes a cut.
 
 import { MARK, type MemberView } from '../../core/index.ts'
 import { mayContain } from '../messages/name-filter.ts'
+import type { Roles } from './roles.ts'
 
 /** No handler of an application begins like this. Without a name behind it, it stands for all topics. */
 const PREFIX = 'hearsay:topic:'
+const NUDGE_PREFIX = 'hearsay:nudge:'
 const SUBSCRIPTIONS_MAX = 32
 
 export interface TopicHintsParts {
+  readonly roles: Roles
   /** Changes the names in the filter, which is announced soon. */
   readonly offer: (names: readonly string[]) => void
   /** Announces the filter at once. Resolves when that no longer needs the event loop. */
@@ -20,6 +25,7 @@ export class TopicHints {
   readonly #parts: TopicHintsParts
   readonly #names = new Set<string>()
   #left = SUBSCRIPTIONS_MAX
+  #nudges = 0
   #isPlanned = false
   #announced: Promise<unknown> | undefined
 
@@ -36,13 +42,26 @@ export class TopicHints {
     if (this.has(topic)) return this.#announced
     const hasRoom = this.#left-- > 0
     if (!hasRoom) this.#names.clear()
-    this.#parts.offer([...this.#names.add(hasRoom ? PREFIX + topic : PREFIX)])
-    if (!this.#isPlanned) this.#announced = this.#announce()
-    return this.#announced
+    this.#names.add(hasRoom ? PREFIX + topic : PREFIX)
+    return this.#changed()
   }
 
   remove(topic: string): void {
     if (this.#names.delete(PREFIX + topic)) this.#parts.offer([...this.#names])
+  }
+
+  /** Changes the filter without a new topic. */
+  nudge(): void {
+    this.#names.delete(NUDGE_PREFIX + this.#nudges)
+    this.#names.add(NUDGE_PREFIX + ++this.#nudges)
+    void this.#changed()
+  }
+
+  #changed(): Promise<unknown> | undefined {
+    this.#parts.roles.take('subscribes')
+    this.#parts.offer([...this.#names])
+    if (!this.#isPlanned) this.#announced = this.#announce()
+    return this.#announced
   }
 
   async #announce(): Promise<unknown> {
@@ -58,12 +77,7 @@ export function filterOfTopics(view: MemberView | undefined): string | undefined
   return view?.marks?.includes(MARK.subscribes) ? view.offers : ''
 }
 
-/** Whether a filter names this very topic. */
-export function namesTopic(filter: string | undefined, topic: string): boolean {
-  return filter !== undefined && mayContain(filter, PREFIX + topic)
-}
-
 /** Whether a filter names a topic, or stands for all. */
 export function hintsAt(filter: string, topic: string): boolean {
-  return namesTopic(filter, topic) || mayContain(filter, PREFIX)
+  return mayContain(filter, PREFIX + topic) || mayContain(filter, PREFIX)
 }

@@ -1,7 +1,7 @@
 // Publish and subscribe, as applications call them. Connects the parts of this folder with each other,
 // and passes them the messages, sessions and members of the node.
 
-import type { Change, MemberView, Notice } from '../../core/index.ts'
+import type { Change, MemberView, Millis, Notice } from '../../core/index.ts'
 import type { SubscribeOptions, Topic, TopicOptions } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { remaining, waitAtMost } from '../async/waiting.ts'
@@ -16,6 +16,7 @@ import { checkType } from '../messages/format.ts'
 import { decodeHeaders, endOfHeaders } from '../messages/headers.ts'
 import { ReceivedMessage } from '../messages/message.ts'
 import { ANSWER_WITHIN_MS, type Requests } from '../messages/requests.ts'
+import { Detour } from './detour.ts'
 import { DirectRoute, type DirectRouteParts } from './direct-route.ts'
 import { Gaps, type GapsParts } from './gaps.ts'
 import type { Peer } from './peer.ts'
@@ -29,6 +30,7 @@ import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
 import { TopicHints } from './topic-hints.ts'
 import { TreeReceiver } from './tree-receiver.ts'
 import { TreeSender, type TreeSenderParts } from './tree-sender.ts'
+import { decodeUpdate } from './update.ts'
 import { Witnesses } from './witnesses.ts'
 
 /** Release 0.2 exchanges no lists. It asks about each topic, and expects to receive its changes. */
@@ -36,9 +38,7 @@ const ASK = 'hearsay:subscribes'
 const TELL = 'hearsay:subscribed'
 
 /** What topics need from outside the messenger. */
-export interface TopicsHost
-  extends Pick<TreeSenderParts, 'commands' | 'largeEvents'>,
-    Pick<PublisherParts, 'hasTree'> {
+export interface TopicsHost extends Pick<TreeSenderParts, 'commands' | 'hasTree' | 'largeEvents'> {
   readonly memberView: (name: string) => MemberView | undefined
 }
 
@@ -56,6 +56,7 @@ export class Topics {
   readonly #parts: TopicsParts
   readonly #gaps: Gaps
   readonly #sources: Sources
+  readonly #detour: Detour
   readonly #direct: DirectRoute
   readonly #treeSender: TreeSender
   readonly #treeReceiver: TreeReceiver
@@ -75,13 +76,22 @@ export class Topics {
       tell: (member, topic) =>
         requests.ask(member, TELL, payloadBytes({ topic, isOn: channels.hasListener(topic) }), {}),
     })
-    const parts = { ...base, sources: this.#sources, peers: this.peers }
+    const isClusterSmall = () => this.#publisher.isClusterSmall
+    this.#treeSender = new TreeSender(base)
+    this.#detour = new Detour({ ...base, peers: this.peers, tree: this.#treeSender })
+    const parts = {
+      ...base,
+      isClusterSmall,
+      detour: this.#detour,
+      sources: this.#sources,
+      peers: this.peers,
+    }
     const witnesses = new Witnesses({ ...parts, onAnswered: () => this.#direct.review() })
     this.#direct = new DirectRoute({ ...parts, witnesses })
-    this.#treeSender = new TreeSender(parts)
     this.#treeReceiver = new TreeReceiver({
       ...parts,
-      onMessage: (bytes, from) => this.receive(bytes, from, true),
+      onMessage: (bytes, from, sentMs) =>
+        this.receive(bytes, from, true) ?? this.#takeDetour(bytes, from, sentMs),
     })
     this.#publisher = new Publisher({
       ...{ ...parts, direct: this.#direct, tree: this.#treeSender },
@@ -90,13 +100,13 @@ export class Topics {
     this.#subscriptions = new Subscriptions({
       ...parts,
       hints: new TopicHints({
+        roles: base.roles,
         offer: (names) => requests.offerBesides(names),
         announce: () => {
           requests.announceOffers()
           return witnesses.tell()
         },
       }),
-      isClusterSmall: () => this.#publisher.isClusterSmall,
     })
     requests.onRequest(ASK, ({ text }) => channels.hasListener(text))
     // Without an answer, release 0.2 repeats this request every second.
@@ -151,8 +161,11 @@ export class Topics {
     const { memberView, selfName } = this.#parts
     if (name === selfName) return this.peers.selfChanged()
     this.peers.memberChanged(name, change, memberView(name))
-    if (change === 'failed' || change === 'leave' || change === 'forget')
-      this.#direct.memberGone(name)
+    this.#direct.memberChanged(name)
+  }
+
+  pathChanged(name: string): void {
+    this.#direct.pathChanged(name)
   }
 
   sessionEnded(end: SessionEnd): void {
@@ -168,6 +181,7 @@ export class Topics {
   /** Begins what must precede the announcement of a leave. */
   prepareLeave(): readonly Promise<void>[] {
     this.#sources.leave()
+    this.#detour.prepareLeave()
     const lastBatch = this.#treeSender.finish()
     return [...this.peers.prepareLeave(), ...(lastBatch === undefined ? [] : [lastBatch])]
   }
@@ -181,8 +195,14 @@ export class Topics {
   close(error: Error): void {
     this.#publisher.closed = error
     this.#subscriptions.close(error)
-    const routes = [this.#direct, this.#treeSender, this.#treeReceiver]
+    const routes = [this.#direct, this.#detour, this.#treeSender, this.#treeReceiver]
     for (const part of [this.peers, this.#sources, this.#gaps, ...routes]) part.close()
+  }
+
+  #takeDetour(bytes: Uint8Array, from: string, sentMs: Millis): void {
+    const envelope = decodeEnvelope(bytes)
+    const update = envelope?.kind === KIND.subscriptions && decodeUpdate(envelope.payload)
+    if (update) this.#sources.takeDetour(from, update, this.#parts.clock.now() - sentMs)
   }
 
   #open(name: string, options: TopicOptions<unknown> | undefined): OpenedTopic {

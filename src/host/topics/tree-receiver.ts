@@ -19,11 +19,12 @@ export interface TreeReceiverParts {
   readonly sources: Sources
   readonly warnings: MessageWarnings
   readonly largeEvents: () => LargeEvents
-  readonly onMessage: (bytes: Uint8Array, from: string) => void
+  readonly onMessage: (bytes: Uint8Array, from: string, sentMs: Millis) => void
 }
 
 interface Entry {
   readonly sinceMs: Millis
+  readonly sentMs: Millis
   batch: Uint8Array | undefined
   stopWaiting: (() => void) | undefined
 }
@@ -42,9 +43,9 @@ export class TreeReceiver {
     })
   }
 
-  receive({ author, from, payload }: Extract<Notice, { kind: 'topic-event' }>): void {
+  receive({ author, from, payload, sentMs }: Extract<Notice, { kind: 'topic-event' }>): void {
     const { clock, largeEvents } = this.#parts
-    const entry: Entry = { sinceMs: clock.now(), batch: undefined, stopWaiting: undefined }
+    const entry: Entry = { sinceMs: clock.now(), sentMs, batch: undefined, stopWaiting: undefined }
     this.#entriesByAuthor.set(author, (this.#entriesByAuthor.get(author) ?? new Set()).add(entry))
     this.#count++
     const found = (batch: Uint8Array) => {
@@ -86,6 +87,6 @@ export class TreeReceiver {
       return gaps.reportAll(entry.sinceMs)
     }
     sources.takeBatch(author, batch)
-    for (const message of batch.messages) onMessage(message, author)
+    for (const message of batch.messages) onMessage(message, author, entry.sentMs)
   }
 }

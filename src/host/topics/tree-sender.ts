@@ -14,24 +14,34 @@ import type { Clock } from '../base/clock.ts'
 import { codeOf } from '../base/thrown.ts'
 import type { LargeEvents } from '../large-events/large-events.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
+import type { Links } from '../links/links.ts'
 import { type Parcel, sizeOf } from '../links/parcel.ts'
 import { failureText } from '../messages/failure.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
-import { encodeBatch, FORM } from './batch.ts'
+import { countWithin, encodeBatch, FORM } from './batch.ts'
 import type { PublishLog } from './publish-log.ts'
+import type { Roles } from './roles.ts'
 
 /** A batch takes further messages up to this size. */
 const BATCH_BYTES = 1_048_576
 /** A larger batch fits no packet. */
 const INLINE_BYTES_MAX = 1200
+/** Beside a broken path, small messages go in packets until so much waits. The member may have no TCP at all. */
+const IN_PACKETS_BYTES_MAX = 262_144
+/** A batch of this size fits a packet of the default size, also with long names and encryption. */
+const PACKET_BYTES = 900
 /** The pause after a large batch, which costs each member a request, and while the core has no room. */
 const PAUSE_MS = 5
 
 export interface TreeSenderParts {
+  /** False beside Serf agents, and without digests. */
+  readonly hasTree: boolean
   readonly clock: Clock
   readonly commands: Commands
   readonly limits: MessageLimits
+  readonly links: Links
   readonly log: PublishLog
+  readonly roles: Roles
   readonly warnings: MessageWarnings
   readonly largeEvents: () => LargeEvents
 }
@@ -49,6 +59,22 @@ export class TreeSender {
   constructor(parts: TreeSenderParts) {
     this.#parts = parts
     this.waiting = new QueueSize(parts.limits, 'the tree', COST_BYTES.relayedMessage)
+  }
+
+  /** Releases before 0.4 take no messages from the tree. */
+  get reachesAll(): boolean {
+    return this.#parts.hasTree && this.#parts.roles.earlier.size === 0
+  }
+
+  get isOpen(): boolean {
+    return this.reachesAll && !this.isFinished
+  }
+
+  /** Counts a message and sends it; false if there is no room. */
+  offer(message: Parcel): boolean {
+    const hasRoom = this.waiting.add(sizeOf(message)) === undefined
+    if (hasRoom) this.send(message)
+    return hasRoom
   }
 
   send(message: Parcel): void {
@@ -87,12 +113,12 @@ export class TreeSender {
   }
 
   #takeBatch(): readonly Parcel[] {
-    let free = Math.min(BATCH_BYTES, this.#parts.limits.payloadBytes / 4)
-    const end = this.#queue.findIndex((message) => {
-      free -= sizeOf(message)
-      return free < 0
-    })
-    return this.#queue.splice(0, end < 0 ? this.#queue.length : Math.max(1, end))
+    const { limits, links } = this.#parts
+    const prefersPackets =
+      this.waiting.bytes <= IN_PACKETS_BYTES_MAX && links.paths.broken().length > 0
+    const inPacket = prefersPackets ? countWithin(this.#queue, PACKET_BYTES) : 0
+    const bytesMax = Math.min(BATCH_BYTES, limits.payloadBytes / 4)
+    return this.#queue.splice(0, inPacket || countWithin(this.#queue, bytesMax) || 1)
   }
 
   async #sendBatch(batch: Uint8Array): Promise<void> {

@@ -1,5 +1,6 @@
 // The message with which a member reports its subscriptions: first all of them, then the changes.
-// A publisher answers with one, which says how far it has come in those topics.
+// A publisher answers with one, which says how far it has come in those topics. It also sends
+// positions along the tree, for the members to which it cannot connect (detour.ts).
 
 import { payloadBytes, payloadText } from '../base/payload.ts'
 import type { Parcel } from '../links/parcel.ts'
@@ -25,6 +26,9 @@ export interface Update {
   /** Answers an update that has added topics. */
   readonly answers: boolean
   readonly positions: readonly Position[]
+  /** Only along the tree: the members behind a broken path, and those that will never get the direct messages. */
+  readonly cutOff?: readonly string[]
+  readonly lacking?: readonly string[]
 }
 
 export function encodeUpdate(update: Partial<Update>): Parcel {
@@ -35,12 +39,15 @@ export function encodeUpdate(update: Partial<Update>): Parcel {
 /** Undefined if the payload is no update. */
 export function decodeUpdate(payload: Uint8Array): Update | undefined {
   try {
-    const { add, remove, run, positions = [], ...flags } = JSON.parse(payloadText(payload))
-    const isValid = add.every(isName) && remove.every(isName) && positions.every(isPosition)
+    const fields = JSON.parse(payloadText(payload))
+    const { add, remove, run, positions = [], cutOff = [], lacking = [] } = fields
+    const isValid =
+      [add, remove, cutOff, lacking].every((names) => names.every(isName)) &&
+      positions.every(isPosition)
     if (!isValid || (run !== undefined && !isCount(run))) return undefined
-    const has = (flag: keyof Update) => flags[flag] === true
+    const has = (flag: keyof Update) => fields[flag] === true
     return {
-      ...{ add, remove, run, positions, more: has('more'), missed: has('missed') },
+      ...{ add, remove, run, positions, cutOff, lacking, more: has('more'), missed: has('missed') },
       ...{ last: has('last'), wants: has('wants'), answers: has('answers') },
     }
   } catch {
