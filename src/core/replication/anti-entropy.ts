@@ -111,7 +111,7 @@ function answer(parts: PullParts<Uses>, sync: StateSync, member: Member, hasNews
   if (!parts.state.answers.spend(parts.now)) return drop(parts, 'state_answers')
   const found = new Differences(parts, member.name, comparedWith(parts, member, salt))
   for (const item of sync.items) found.add(item)
-  if (sync.pullMask !== 0) startPull(parts, member, { mask: sync.pullMask, isOptional: true })
+  if (sync.pullMask !== 0) pullDifference(parts, member, sync.pullMask)
   parts.counters.add('state_streams_differing_total', found.wants.length + found.lacking.size)
   if (hops >= HOPS_MAX) return
   addWants(parts, member, found)
@@ -122,11 +122,16 @@ function answer(parts: PullParts<Uses>, sync: StateSync, member: Member, hasNews
   send(parts, member, { hops: hops + 1, salt, equalMask: found.equalMask, pullMask }, found.items)
 }
 
+function pullDifference(parts: PullParts<Uses>, member: Member, mask: number): void {
+  if (parts.state.overload.admitsRepair(parts.now))
+    startPull(parts, member, { mask, isOptional: true })
+}
+
 /** Asks for missing feeds, over a TCP stream if there are many. */
 function addWants(parts: PullParts<Uses>, member: Member, { wants, items }: Differences): void {
   const fit = Math.floor((payloadRoom(parts) - SYNC_HEAD_BYTES - 4) / RECORD_BYTES)
   const mask = wants.reduce((bits, { place }) => bits | sixteenthBit(place), 0)
-  if (wants.length > fit) startPull(parts, member, { mask, isOptional: true })
+  if (wants.length > fit) pullDifference(parts, member, mask)
   else if (wants.length > 0) items.push(encodeItem({ kind: 'want', records: wants }))
 }
 

@@ -22,13 +22,14 @@ import { isSharing } from './partners.ts'
 import { retryPulls } from './pulls.ts'
 import { quorumTick, settleQuorums } from './quorum.ts'
 import type { Group, StateTask } from './replication-state.ts'
-import { passToNeighbour } from './ring.ts'
+import { passToNeighbours } from './ring.ts'
 import { announceAgain, receiveRumor, spreadNews } from './rumors.ts'
 import type { LocalParts, PullParts } from './state-parts.ts'
 import { syncTick, updateDormant } from './sync-schedule.ts'
 import { endOverload, expectTask, forgetPauseMs } from './tasks.ts'
 import { forgetSome } from './tombstone-gc.ts'
 import { retryEarlyFeeds } from './wall-clock.ts'
+import { askForMissing } from './wants.ts'
 
 type Uses = Group
 
@@ -42,7 +43,8 @@ export const stateTimers: Readonly<Record<StateTask, (parts: PullParts<Uses>) =>
     checkClockOnce(parts)
   },
   announce: announceAgain,
-  'pass-on': passToNeighbour,
+  'pass-on': passToNeighbours,
+  want: askForMissing,
   sync(parts) {
     const partner = syncTick(parts)
     if (partner !== undefined) {

@@ -37,6 +37,23 @@ export function neighbours(parts: StateFacts): readonly Member[] {
   return parts.members.neighbours(partnerTest(parts))
 }
 
+/** The members that this node repairs. Workers that only dial out hang beside the ring, and pass nothing on. */
+export function ringNeighbours(parts: StateFacts): readonly Member[] {
+  const isPartner = partnerTest(parts)
+  return [
+    ...parts.members.neighbours((one) => isPartner(one) && !one.isLeaf),
+    ...parts.members.ownLeaves(),
+  ]
+}
+
+/** The longest round trip that a ping to a living member has last taken; 0 if there was none. */
+export function slowestRttMs({ members }: StateFacts): Millis {
+  let slowestMs = 0
+  for (const { isGone, rttMs = 0 } of members.rows)
+    if (!isGone && rttMs > slowestMs) slowestMs = rttMs
+  return slowestMs
+}
+
 /** The names of the members that can receive replicated state now. */
 export function partnerNames(parts: StateFacts): string[] {
   return [...parts.members.rows].filter(partnerTest(parts)).map(({ name }) => name)

@@ -14,10 +14,11 @@ import type { OwnFeed } from '../state/own-feed.ts'
 import type { Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { isMajority, recounted } from './counted-members.ts'
-import { partnerNames, reachablePartners } from './partners.ts'
+import { partnerNames, reachablePartners, slowestRttMs } from './partners.ts'
 import type { Group } from './replication-state.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask, hurrySpread } from './tasks.ts'
+import { asksAll, firstReceivers } from './write-tree.ts'
 
 type Uses = Exclude<Group, 'ring'>
 
@@ -61,7 +62,14 @@ export function finishWrite(
   if (waits.groups.size === 0) asksByName.clear()
   const group = { progress: owned, needed, isMajority: acks.needed === 'majority' }
   if (!waitForQuorum(parts, waits, group, wait)) return
-  expectTask(parts, 'quorum', Math.min(parts.now + FIRST_ASK_MS, untilMs))
+  expectTask(parts, 'quorum', Math.min(parts.now + firstAskMs(parts), untilMs))
+}
+
+/** Asking all members before their answers can be here would cost the writer what its relays save. */
+function firstAskMs(parts: StateFacts<'waits' | 'count'>): Millis {
+  const isRelayed =
+    asksAll(parts) && firstReceivers(parts).length < parts.state.counted.living.size - 1
+  return FIRST_ASK_MS + (isRelayed ? 2 * slowestRttMs(parts) : 0)
 }
 
 /** Callers of `acks: 'all'` seldom read the result. */
@@ -181,12 +189,18 @@ export function quorumTick(parts: PacketParts<Uses>): void {
 }
 
 /** The missing number of members, and a few more. */
-function toAsk(parts: LocalParts, { progress, needed, waits }: QuorumGroup): readonly Member[] {
+function toAsk(
+  parts: LocalParts<'waits'>,
+  { progress, needed, waits }: QuorumGroup,
+): readonly Member[] {
   // A member that holds the newest write holds all of them.
   const version = waits.at(-1)?.version ?? 0
   const lacks = (name: string) => progress.heldBy(name) < version
   const silent = reachablePartners(parts).filter(({ name }) => lacks(name))
   parts.random.shuffle(silent)
+  // The first question must not overtake a relay.
+  const first = new Set(parts.state.asksByName.size === 0 ? firstReceivers(parts) : [])
+  silent.sort((one, other) => Number(first.has(other)) - Number(first.has(one)))
   const acked = heldVersions(parts, progress).filter((held) => held >= version).length
   return silent.slice(0, Math.ceil((needed - acked) * SPARE) + 1)
 }

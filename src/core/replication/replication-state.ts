@@ -15,6 +15,7 @@ import { InvalidMessages } from '../state/invalid-messages.ts'
 import { HybridClock } from '../state/lattices/clock.ts'
 import { Lattices } from '../state/lattices/index.ts'
 import { Leases } from '../state/leases.ts'
+import { MissingWrites } from '../state/missing-writes.ts'
 import { Overload } from '../state/overload.ts'
 import type { OwnFeed } from '../state/own-feed.ts'
 import { PeerClocks } from '../state/peer-clocks.ts'
@@ -31,7 +32,7 @@ import type { DiskProgress } from './disk-progress.ts'
 
 const NEVER = Number.NEGATIVE_INFINITY
 const PACKET_BYTES_PER_SECOND = 262_144
-const WRITE_BYTES_PER_SECOND = 8 * 1_048_576
+const ASKED_BYTES_PER_SECOND = 8 * 1_048_576
 const PULL_BYTES_PER_SECOND = 8 * 1_048_576
 
 /** The progress of handing-over.ts. */
@@ -53,6 +54,7 @@ export type StateTask =
   | 'spread'
   | 'announce'
   | 'pass-on'
+  | 'want'
   | 'sync'
   | 'expire'
   | 'leases'
@@ -176,26 +178,26 @@ class Push {
   readonly rumors = new RumorPool()
   /** When the last rumors were sent. */
   spreadMs = NEVER
-  /** Bytes a second of packets: writes on their first way, and all but those and the copies of the ring. */
-  readonly writeBytes = new TokenBucket(2 * PACKET_BYTES_PER_SECOND, WRITE_BYTES_PER_SECOND)
+  /** When a neighbour last confirmed a delta. */
+  readonly confirmedMs = new WeakMap<Member, Millis>()
+  /** Bytes a second of all packets but those of the tree and the ring. */
   readonly egress = new TokenBucket(PACKET_BYTES_PER_SECOND, PACKET_BYTES_PER_SECOND)
 }
 
-/** The copies for the neighbours on the ring. */
+/** The repair of lost writes. */
 class Ring {
-  /** Bytes a second of further copies of writes. */
+  readonly missing = new MissingWrites()
+  /** Bytes a second of further copies of writes: for members that ask, and for earlier releases. */
+  readonly askedBytes = new TokenBucket(2 * PACKET_BYTES_PER_SECOND, ASKED_BYTES_PER_SECOND)
   readonly copyBytes = new TokenBucket(PACKET_BYTES_PER_SECOND, 2 * PACKET_BYTES_PER_SECOND)
-  /** Deltas that neighbours get unasked. Further ones make the ring busy, until `busyUntilMs`. */
-  readonly eagerBytes = new TokenBucket(8192, 8192)
-  busyUntilMs = NEVER
-  /** After a repair, a busy ring also sends deltas unasked: until then, and within this budget. */
-  lossyUntilMs = NEVER
-  readonly lossyBytes = new TokenBucket(8192, PACKET_BYTES_PER_SECOND)
-  /** How often packets may go to neighbours, and whose turn it is. */
-  readonly passes = new TokenBucket(4, 10)
-  turn = 0
-  /** By neighbour: feeds for which it waits for a receipt. */
+  /** Copies that members get unasked while writes get lost. */
+  readonly lossyBytes = new TokenBucket(8192, 32_768)
+  /** How often the neighbours may get receipts and offers. */
+  readonly passes = new TokenBucket(4, 30)
+  /** By member: feeds for which it waits for a receipt. */
   readonly receipts = new Map<string, Set<string>>()
+  /** The bytes of new deltas since the last receipts. */
+  owedBytes = 0
 }
 
 /** Anti-entropy. */

@@ -2,6 +2,7 @@
 // than a packet it sends only the version, and the receiver fetches the rest. rumors.ts chooses the
 // receivers.
 
+import type { TokenBucket } from '../base/token-bucket.ts'
 import type { Millis } from '../contract/io.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { log } from '../kernel/port/parts.ts'
@@ -11,21 +12,28 @@ import type { OwnFeed } from '../state/own-feed.ts'
 import { ITEMS_MAX, rumorItem, type StateRumorItem } from '../state/rumor-pool.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import { encodeMessage } from '../wire/messages.ts'
+import { GAPS_MAX } from '../wire/state-limits.ts'
+import { encodeRumor, type RumorExtras } from '../wire/state-messages.ts'
 import {
   DELTA_OVERHEAD_BYTES,
   type Delta,
   ENTRY_OVERHEAD_BYTES,
   encodeDelta,
+  type FeedRecord,
+  RECORD_BYTES,
+  type VersionRange,
 } from '../wire/state-parts.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 
 /** Largest encoding of a version range, and of one UTF-16 code unit. */
-export const RANGE_BYTES = 16
+const RANGE_BYTES = 16
 const UTF8_BYTES_MAX = 3
 /** The type byte of a user message, and its length in a packet of several. */
 const MESSAGE_OVERHEAD_BYTES = 3
 /** The first three bytes, two counts, and the checksum. */
 const RUMOR_HEAD_BYTES = 13
+/** Most packets of records, or of copies, to one member in a step. */
+const PACKETS_MAX = 32
 
 /** Room for one message of state, without the name of its author. */
 export function payloadRoom({ outbox }: StateFacts): number {
@@ -55,7 +63,12 @@ export function sendState(
 }
 
 /** Sends a message outside any budget. Receivers get the same object, so that it is compressed once. */
-export function sendToEach(parts: PacketParts, receivers: readonly Member[], message: Uint8Array) {
+export function sendToEach(
+  parts: PacketParts,
+  receivers: readonly Member[],
+  message: Uint8Array,
+  isRaw = false,
+) {
   let last: { speaksV7: boolean; sizeBytes: number; bytes: Uint8Array } | undefined
   for (const receiver of receivers) {
     const { speaksV7, address } = receiver
@@ -69,8 +82,57 @@ export function sendToEach(parts: PacketParts, receivers: readonly Member[], mes
     }
     parts.counters.add('state_messages_sent_total')
     parts.counters.add('state_bytes_sent_total', last.sizeBytes)
-    parts.outbox.send(address, last.bytes, { bare: true })
+    parts.outbox.send(address, last.bytes, { bare: true, isRaw })
   }
+}
+
+/** A feed in a receipt or a request. */
+interface Listed {
+  readonly record: FeedRecord
+  readonly ranges: readonly VersionRange[]
+}
+
+/** Sends receipts, or with `wants` requests, in as few packets as possible. */
+export function sendRecords(
+  parts: PacketParts,
+  to: Member,
+  listed: readonly Listed[],
+  { asks, wants }: RumorExtras,
+): void {
+  const rangesMax = Math.min(GAPS_MAX, (rumorRoom(parts) - RECORD_BYTES - 1) / RANGE_BYTES)
+  const rest = listed.map(({ record, ranges }) => ({ record, ranges: ranges.slice(0, rangesMax) }))
+  const bytesOf = ({ ranges }: Listed) => RECORD_BYTES + 1 + ranges.length * RANGE_BYTES
+  for (let packets = 0; packets < PACKETS_MAX; packets++) {
+    const some = takeFitting(rest, rumorRoom(parts), bytesOf)
+    if (some.length === 0) return
+    const hasRanges = some.some(({ ranges }) => ranges.length > 0)
+    const ranges = hasRanges ? some.map((one) => one.ranges) : undefined
+    const records = some.map(({ record }) => record)
+    sendToEach(parts, [to], encodeRumor([], records, true, { asks, wants, ranges }))
+  }
+}
+
+/** Sends further copies of deltas, as many as the budget allows. `toAll` as in a rumor. */
+export function sendCopies(
+  parts: PacketParts,
+  to: Member,
+  items: readonly StateRumorItem[],
+  budget: TokenBucket,
+  toAll: boolean,
+): void {
+  const rest = [...items]
+  for (let packets = 0; packets < PACKETS_MAX && budget.nextAt(parts.now) <= parts.now; packets++) {
+    const some = takePacket(rest, rumorRoom(parts))
+    if (some.length === 0) break
+    const rumor = encodeRumor(deltasFor(parts, some, 1), [], toAll)
+    sendToEach(parts, [to], rumor)
+    budget.charge(parts.now, rumor.length)
+    for (const item of some) {
+      item.sends++
+      item.reached.noteSent(to.name, parts.now)
+    }
+  }
+  if (rest.length > 0) parts.counters.add('state_rumors_rationed_total', rest.length)
 }
 
 /** Removes and returns the first items, as many as fit into `room` bytes. */
@@ -107,8 +169,9 @@ export function queueUnsent(parts: LocalParts<'push'>, owned: OwnFeed | undefine
   const { rumors } = parts.state
   if (item === undefined) return
   if (rumors.unsent.length < ITEMS_MAX) return void rumors.unsent.push(item)
-  rumors.announce(feedKeyOf(item.delta))
-  if (parts.members.size > 1) reportOverload(parts, 1)
+  if (parts.members.size > 1) reportOverload(parts, ITEMS_MAX + 1)
+  // A member that fetches this write gets the waiting ones as well.
+  for (const { delta } of [item, ...rumors.unsent.splice(0)]) rumors.announce(feedKeyOf(delta))
 }
 
 /** Reports deltas that had no room. Members fetch these writes over streams instead. */

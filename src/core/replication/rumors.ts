@@ -2,31 +2,26 @@
 // ring.ts repairs losses. A write that fits no packet is announced by gossip, and members fetch it.
 // docs/internals/decisions/0010-writers-tell-all.md has the reasons.
 //
-// A received delta is news or an echo. Invariant: only news is passed on, so copies that cross on the
-// tree and the ring do not multiply. An echo confirms that its sender has the delta.
+// A received delta is news or an echo. Invariant: outside the tree, only news is passed on, so copies that
+// cross do not multiply. An echo confirms that its sender has the delta.
 
 import type { Member } from '../kernel/swim/member.ts'
 import { compare, recordOf } from '../state/digest.ts'
-import { SHARED_CHANNEL } from '../state/feed-id.ts'
+import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { sixteenthBit } from '../state/place.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
-import { encodeRumor, type StateRumor } from '../wire/state-messages.ts'
+import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { acknowledge } from './anti-entropy.ts'
 import { applyDelta } from './deltas.ts'
-import { findPartner, isSharing, partnerTest } from './partners.ts'
+import { findPartner, isSharing, partnerTest, ringNeighbours } from './partners.ts'
 import { startPull } from './pulls.ts'
 import type { Group } from './replication-state.ts'
-import {
-  keepForNeighbours,
-  oweReceipts,
-  receiveReceipts,
-  ringNeighbours,
-  sendCopies,
-} from './ring.ts'
+import { keepForNeighbours, offer, oweReceipts, receiveReceipts } from './ring.ts'
 import { itemOf, queueUnsent, sendState } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, PullParts, StateFacts } from './state-parts.ts'
-import { expectSpread, expectTask } from './tasks.ts'
+import { expectSpread, expectTask, runIfDue } from './tasks.ts'
+import { answerWants, isHeld, noteDelta } from './wants.ts'
 import { relay, sendUnsent } from './write-tree.ts'
 
 type Uses = Group
@@ -37,10 +32,8 @@ const FANOUT = 2
 const HAVES_MAX = 8
 /** The shortest time between two announcements of a feed. */
 const AGAIN_MIN_MS = 20
-/** Time until the next try if the budget is used up. */
-const RATIONED_MS = 5
-/** After a repair, further losses are expected for this time. */
-const LOSSY_MS = 500
+/** Time until the next try if the window is full and no receipt comes. */
+const RATIONED_MS = 50
 
 // ---- sending ------------------------------------------------------------------------------
 
@@ -56,7 +49,7 @@ export function spreadNews(parts: PacketParts<Uses>): void {
   const near = isSharing(parts) ? ringNeighbours(parts) : []
   // Members that join later get the news by anti-entropy.
   if (near.length === 0) return rumors.clear()
-  keepForNeighbours(parts, sendUnsent(parts, near), near)
+  keepForNeighbours(parts, sendUnsent(parts, near))
   announce(parts, near)
   if (rumors.unsent.length === 0) return
   parts.counters.add('state_rumors_rationed_total')
@@ -92,21 +85,15 @@ function withRandomOnes(parts: StateFacts, near: readonly Member[]): readonly Me
 
 /** Applies news, passes it on, and fetches what is too large for a packet. */
 export function receiveRumor(parts: PullParts<Uses>, rumor: StateRumor, member: Member): void {
-  const news = rumor.deltas.flatMap((delta) => take(parts, delta, member) ?? [])
-  // A copy has only overtaken the tree, so that was no loss.
-  if (rumor.level !== undefined && news.length < rumor.deltas.length)
-    parts.state.lossyUntilMs = parts.now
-  const near = ringNeighbours(parts)
-  if (news.length > 0 && !parts.members.self.isLeaf) {
-    keepForNeighbours(parts, news, near)
-    const isFromWriter = rumor.toAll && news.every(({ delta }) => delta.name === member.name)
-    if (rumor.level !== undefined || isFromWriter) relay(parts, news, rumor)
-    else gossip(parts, news, near)
-  } else if (news.length > 0) for (const one of near) oweReceipts(parts, one, rumor.deltas)
-  if (near.includes(member)) oweReceipts(parts, member, rumor.deltas)
-  const writer = rumor.asks ? findPartner(parts, rumor.deltas[0]?.name ?? '') : undefined
-  if (writer !== undefined && parts.members.canReach(writer)) acknowledge(parts, writer)
-  if (rumor.toAll) return receiveReceipts(parts, rumor, member)
+  if (rumor.wants) return answerWants(parts, rumor, member)
+  if (rumor.deltas.length > 0) receiveDeltas(parts, rumor, member)
+  if (rumor.toAll) {
+    receiveReceipts(parts, rumor, member)
+    // A timer could wait long in a busy process.
+    if (rumor.haves.length > 0 && parts.state.rumors.unsent.length > 0)
+      keepForNeighbours(parts, sendUnsent(parts, ringNeighbours(parts)))
+    return runIfDue(parts, 'want')
+  }
   for (const have of rumor.haves) {
     const held = parts.state.store.at(have.place)
     const weLack = held === undefined || compare(held, have).weLack
@@ -114,28 +101,61 @@ export function receiveRumor(parts: PullParts<Uses>, rumor: StateRumor, member: 
   }
 }
 
+function receiveDeltas(parts: PacketParts<Uses>, rumor: StateRumor, member: Member): void {
+  const isFromTree = rumor.level !== undefined
+  const news = rumor.deltas.flatMap((delta) => take(parts, delta, member, isFromTree) ?? [])
+  const near = ringNeighbours(parts)
+  const owed = news.length > 0 ? near : near.filter((one) => one === member)
+  const newBytes = news.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+  oweReceipts(parts, owed, rumor.deltas.map(feedKeyOf), newBytes)
+  if (!parts.members.self.isLeaf) {
+    keepForNeighbours(parts, news)
+    const isFromWriter = rumor.toAll && news.every(({ delta }) => delta.name === member.name)
+    if (isFromTree) relay(parts, withOvertaken(parts, news, rumor), rumor)
+    else if (news.length > 0 && !isFromWriter) gossip(parts, news, near)
+  }
+  const writer = rumor.asks ? findPartner(parts, rumor.deltas[0]?.name ?? '') : undefined
+  if (writer !== undefined && parts.members.canReach(writer)) acknowledge(parts, writer)
+}
+
+/** Adds the deltas that this node already had by a copy. Its subtree still waits for them. */
+function withOvertaken(
+  parts: StateFacts<'held' | 'push'>,
+  news: readonly StateRumorItem[],
+  { deltas, level }: StateRumor,
+): readonly StateRumorItem[] {
+  if (news.length === deltas.length || level === LAST_LEVEL) return news
+  return deltas.flatMap((delta) => (isHeld(parts, delta) ? (itemOf(parts, delta) ?? []) : []))
+}
+
 /** Applies a delta. Returns it if it is news that this node can pass on. */
-function take(parts: LocalParts<Uses>, delta: Delta, from: Member): StateRumorItem | undefined {
+function take(
+  parts: LocalParts<Uses>,
+  delta: Delta,
+  from: Member,
+  isFromTree: boolean,
+): StateRumorItem | undefined {
   const isNews = applyDelta(parts, delta)
   parts.counters.add(isNews ? 'state_rumors_new_total' : 'state_rumors_repeated_total')
   const shared = isNews ? 'state_rumors_shared_new_total' : 'state_rumors_shared_repeated_total'
   if (delta.channel === SHARED_CHANNEL) parts.counters.add(shared)
+  const holders = noteDelta(parts, delta, isFromTree)
   if (!isNews) return void parts.state.rumors.echo(delta, from.name)
   const item = itemOf(parts, delta, from.name)
   if (item === undefined) expectTask(parts, 'spread', parts.now)
+  for (const name of holders) item?.reached.confirm(name)
   return item
 }
 
 /** The tree has not brought this news, so other members may lack it as well. Earlier releases have no tree. */
 function gossip(
-  parts: PacketParts<'ring'>,
+  parts: PacketParts<Uses>,
   news: readonly StateRumorItem[],
   near: readonly Member[],
 ): void {
-  parts.state.lossyUntilMs = parts.now + LOSSY_MS
   for (const receiver of withRandomOnes(parts, near)) {
     const { name } = receiver
     const items = news.filter(({ reached, delta }) => !reached.has(name) && delta.name !== name)
-    sendCopies(parts, receiver, items, [], false)
+    offer(parts, receiver, items, false)
   }
 }

@@ -16,6 +16,7 @@ const NEWCOMER_MS = 20
 const PULL_RETRY_MS = 100
 /** Writes within this time go into one packet. */
 const GATHER_MS = 5
+const ALARM_LATE_MS = 20
 
 /** The pause between two looks for tombstones while nothing changes. Agreements advance only with comparisons. */
 export function forgetPauseMs({ config }: StateFacts): Millis {
@@ -29,6 +30,16 @@ export function expectTask(parts: LocalParts, task: StateTask, at: Millis): void
   if ((parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY) <= at) return
   // A key from disk may have expired before the start. That must not look like a late process.
   setTimer(parts, key, Math.max(at, parts.now), () => parts.runTask(task))
+}
+
+/** Runs a task that has just become due, since the host's alarm rings up to `ALARM_LATE_MS` later. */
+export function runIfDue(parts: LocalParts, task: StateTask): void {
+  const key = `state:${task}`
+  const lateMs = parts.now - (parts.timers.dueAt(key) ?? Number.POSITIVE_INFINITY)
+  // After a longer pause, unread packets may make the task needless. A tick reads them first.
+  if (lateMs < 0 || lateMs >= ALARM_LATE_MS) return
+  parts.timers.clear(key)
+  parts.runTask(task)
 }
 
 /** Sends the unsent writes of a feed when they are due. */

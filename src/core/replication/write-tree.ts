@@ -13,7 +13,7 @@ import { asksForWrites, partnerTest } from './partners.ts'
 import { deltasFor, rumorRoom, sendToEach, takePacket } from './rumor-packets.ts'
 import type { PacketParts, StateFacts } from './state-parts.ts'
 
-type Uses = 'waits' | 'push' | 'count'
+type Uses = 'waits' | 'push' | 'count' | 'sync'
 
 const FANOUT = 10
 /** A subtree up to this size needs no further relays. */
@@ -24,53 +24,70 @@ const COPIES_MIN = 6
 /** A relay at this level serves the members after it on the ring, up to the writer. */
 const REST_LEVEL = 13
 /**
- * A writer pauses while its neighbours have not confirmed so many bytes of the last half second. Otherwise a burst
- * would fill the sockets of busy members, where pings would wait behind it.
+ * A writer pauses while a neighbour has not confirmed so many bytes. Otherwise a burst would fill the sockets of
+ * busy members, where pings would wait behind it.
  */
 const WINDOW_BYTES = 98_304
-const WINDOW_MS = 500
+/** A neighbour is stalled if it confirms nothing for this time and two round trips, or refuses a write for long. */
+const SILENT_MS = 500
+const REFUSED_MS = 3000
+/** So many waiting packets are a burst. */
+const BURST_PACKETS = 20
 
 /** Receivers, and the level that they have in the tree. */
 type Branch = readonly [receivers: readonly Member[], level: number]
 
-/** Sends the waiting writes of this node, as far as the budget allows. Returns those that it has sent. */
+/** Sends the waiting writes of this node, as far as the window allows. Returns those that it has sent. */
 export function sendUnsent(
   parts: PacketParts<Uses>,
   near: readonly Member[],
 ): readonly StateRumorItem[] {
-  const { rumors, writeBytes, waits, counted } = parts.state
-  const { unsent } = rumors
+  const { unsent } = parts.state.rumors
   if (unsent.length === 0) return []
+  if (unsent.length >= BURST_PACKETS) parts.state.overload.noteBurst(parts.now)
   let room = WINDOW_BYTES - unconfirmedBytes(parts, near)
   const branches = room > 0 ? rootBranches(parts) : []
-  // A write that needs few members asks them itself (quorum.ts).
-  const asks = [...waits.groups].some(({ needed }) => 2 * needed > counted.living.size)
+  const asks = asksAll(parts)
   const sent: StateRumorItem[] = []
-  while (unsent.length > 0 && room > 0 && writeBytes.nextAt(parts.now) <= parts.now) {
+  while (unsent.length > 0 && room > 0) {
     const items = takePacket(unsent, rumorRoom(parts))
     // Packets may have become smaller since the write. Anti-entropy sends it then.
     if (items.length === 0) unsent.shift()
-    else writeBytes.charge(parts.now, send(parts, branches, items, asks && unsent.length === 0))
+    else send(parts, branches, items, asks && unsent.length === 0)
     for (const { sizeBytes } of items) room -= sizeBytes
     sent.push(...items)
   }
   return sent
 }
 
+/** Whether writes ask all members for an acknowledgement. One that needs few asks them itself (quorum.ts). */
+export function asksAll({ state }: StateFacts<'waits' | 'count'>): boolean {
+  return [...state.waits.groups].some(({ needed }) => 2 * needed > state.counted.living.size)
+}
+
+/** The most that a neighbour has yet to confirm. A stalled one counts only if all are. */
 function unconfirmedBytes(
   { state, config, now }: StateFacts<'push'>,
   near: readonly Member[],
 ): number {
-  const isOpen = ({ delta, copyMs, reached }: StateRumorItem) =>
-    delta.name === config.name &&
-    now < copyMs + WINDOW_MS &&
-    near.some(({ name }) => !reached.isConfirmed(name))
-  return state.rumors.items.filter(isOpen).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+  const own = state.rumors.items.filter(({ delta }) => delta.name === config.name)
+  const backlogs = near.map((member) => {
+    const open = own.filter(({ reached }) => !reached.isConfirmed(member.name))
+    const confirmedMs = state.confirmedMs.get(member) ?? 0
+    const silentMs = SILENT_MS + 2 * (member.rttMs ?? 0)
+    const awaited = open.filter(
+      ({ keptMs }) => now < Math.max(keptMs, confirmedMs) + silentMs && now < keptMs + REFUSED_MS,
+    )
+    const bytes = awaited.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+    return { bytes, isStalled: awaited.length < open.length }
+  })
+  const moving = backlogs.filter(({ isStalled }) => !isStalled)
+  return Math.max(0, ...(moving.length > 0 ? moving : backlogs).map(({ bytes }) => bytes))
 }
 
 /** Passes the news of one packet on to the subtree of this node. */
 export function relay(
-  parts: PacketParts,
+  parts: PacketParts<'sync'>,
   news: readonly StateRumorItem[],
   rumor: StateRumor,
 ): void {
@@ -82,8 +99,9 @@ export function relay(
   const served = level === REST_LEVEL ? all.slice(0, all.findIndex(isWriter) + 1) : all
   const others = served.filter((one) => !isWriter(one))
   const isDirect = others.length <= DIRECT_MAX || level === REST_LEVEL
-  if (items.length > 0)
-    send(parts, isDirect ? [[others, LAST_LEVEL]] : byNextDigit(others, level), items, asks)
+  if (items.length === 0 || others.length === 0) return
+  parts.counters.add('state_rumors_relayed_total', items.length)
+  send(parts, isDirect ? [[others, LAST_LEVEL]] : byNextDigit(others, level), items, asks)
 }
 
 /** The members that get the writes of this node without a relay. */
@@ -136,19 +154,17 @@ function isRelay({ status, speaksV9, isLeaf }: Member): boolean {
   return status === 'alive' && speaksV9 && !isLeaf
 }
 
-/** Sends one packet to each receiver. Returns the bytes of all. */
+/** Sends one packet to each receiver. */
 function send(
-  parts: PacketParts,
+  parts: PacketParts<'sync'>,
   branches: readonly Branch[],
   items: readonly StateRumorItem[],
   asks: boolean,
-): number {
-  let sizeBytes = 0
+): void {
   for (const [receivers, level] of branches) {
     if (receivers.length === 0) continue
     const rumor = encodeRumor(deltasFor(parts, items, receivers.length), [], true, { level, asks })
-    sendToEach(parts, receivers, rumor)
-    sizeBytes += receivers.length * rumor.length
+    // Packets are filled before compression, so it saves none. A burst needs the processor time more.
+    sendToEach(parts, receivers, rumor, parts.state.overload.isInBurst(parts.now))
   }
-  return sizeBytes
 }

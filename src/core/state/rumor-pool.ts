@@ -14,10 +14,23 @@ export interface StateRumorItem {
   readonly atMs: number
   /** Set when it is sent for the first time. */
   encoded: Uint8Array | undefined
-  /** From then on, a neighbour that has not confirmed it gets a copy. */
-  copyMs: number
+  /** Since when it waits for the receipts of the neighbours. */
+  keptMs: number
+  /** Until then it stays in any case: a member that sends no receipt may ask for it. */
+  offeredUntilMs: number
   readonly reached: Receivers
+  /** The copies that were sent after its first way. */
   sends: number
+}
+
+/** How far a member holds a feed, and which ranges above that. */
+export interface Held extends Reach {
+  readonly ranges: readonly VersionRange[]
+}
+
+/** Whether all versions of a range are held. */
+export function holds({ base, ranges }: Held, { above, upTo }: VersionRange): boolean {
+  return upTo <= base || ranges.some((range) => range.above <= above && upTo <= range.upTo)
 }
 
 interface Origin extends Pick<StateRumorItem, 'sizeBytes' | 'atMs'> {
@@ -27,14 +40,23 @@ interface Origin extends Pick<StateRumorItem, 'sizeBytes' | 'atMs'> {
 
 export function rumorItem(delta: Delta, { sizeBytes, atMs, source }: Origin): StateRumorItem {
   const reached = new Receivers(source)
-  return { delta, sizeBytes, atMs, encoded: undefined, copyMs: atMs, reached, sends: 0 }
+  return {
+    delta,
+    sizeBytes,
+    atMs,
+    encoded: undefined,
+    keptMs: atMs,
+    offeredUntilMs: 0,
+    reached,
+    sends: 0,
+  }
 }
 
 export const ITEMS_MAX = 1024
 const BYTES_MAX = 1_048_576
 
 export class RumorPool {
-  /** Writes of this node that wait for the budget, the oldest first. */
+  /** Writes of this node that wait for the window, the oldest first. */
   readonly unsent: StateRumorItem[] = []
   readonly #itemsByFeed = new Map<string, StateRumorItem[]>()
   /** How often each feed was announced that other members have to fetch, by `feedKeyOf`. */
@@ -98,13 +120,29 @@ export class RumorPool {
     }
   }
 
-  /** Records how far a member holds a feed, and which ranges above that. */
-  confirm(key: string, held: Reach, name: string, ranges: readonly VersionRange[] = []): void {
+  /** Records the receipt of a member. Returns whether it confirms a further delta. */
+  confirm(key: string, held: Held, name: string): boolean {
+    let isProgress = false
     for (const { delta, reached } of this.#itemsByFeed.get(key) ?? []) {
-      const covers = ({ above, upTo }: VersionRange) => above <= delta.above && delta.upTo <= upTo
-      const isHeld = delta.upTo <= held.base || ranges.some(covers)
-      if (isHeld && delta.generation === held.generation) reached.confirm(name)
+      const isNew = delta.generation === held.generation && !reached.isConfirmed(name)
+      if (!isNew || !holds(held, delta)) continue
+      reached.confirm(name)
+      isProgress = true
     }
+    return isProgress
+  }
+
+  /** The deltas of a feed that have a version in one of these ranges. */
+  overlapping(
+    key: string,
+    generation: number,
+    ranges: readonly VersionRange[],
+  ): readonly StateRumorItem[] {
+    return (this.#itemsByFeed.get(key) ?? []).filter(
+      ({ delta }) =>
+        delta.generation === generation &&
+        ranges.some(({ above, upTo }) => above < delta.upTo && delta.above < upTo),
+    )
   }
 
   /** The deltas that wait for confirmations. */
@@ -194,8 +232,9 @@ export class Receivers {
     return name === this.#source || this.#sentMsByName?.has(name) === true
   }
 
-  /** When this node last sent the delta to a member; minus infinity if never. */
+  /** When this node last sent the delta to a member: minus infinity if never, and infinity once it is confirmed. */
   sentMs(name: string): number {
+    if (name === this.#source) return CONFIRMED
     return this.#sentMsByName?.get(name) ?? NEVER
   }
 

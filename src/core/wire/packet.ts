@@ -161,23 +161,27 @@ export class PacketCodec {
 
   /**
    * Packs 1 … 255 encoded messages into one datagram. `crc`: the receiver is known as a member
-   * and understands checksums. The result may be the only part itself.
+   * and understands checksums. `isRaw`: no compression. The result may be the only part itself.
    */
-  pack(parts: readonly Uint8Array[], options: { readonly crc: boolean }): Uint8Array {
-    const bytes = this.#inside(parts, options.crc || this.#settings.crcEverywhere === true)
+  pack(
+    parts: readonly Uint8Array[],
+    options: { readonly crc: boolean; readonly isRaw?: boolean },
+  ): Uint8Array {
+    const crc = options.crc || this.#settings.crcEverywhere === true
+    const bytes = this.#inside(parts, crc, options.isRaw === true)
     const how = sealOf(this.#settings, this.#labelText)
     if (how !== undefined) return seal(bytes, how, this.#labelHeader)
     return this.#labelHeader.length === 0 ? bytes : concat(this.#labelHeader, bytes)
   }
 
   /** Encodes everything inside label and encryption. */
-  #inside(parts: readonly Uint8Array[], crc: boolean): Uint8Array {
+  #inside(parts: readonly Uint8Array[], crc: boolean, isRaw: boolean): Uint8Array {
     const [first] = parts
     assert(first !== undefined, 'a packet has at least one message')
     const last = this.#last
     if (last.crc === crc && areSame(last.parts, parts)) return last.bytes
     let bytes = parts.length === 1 ? first : joinCompound(parts)
-    if (this.#settings.compression) bytes = compressIfShorter(bytes)
+    if (this.#settings.compression && !isRaw) bytes = compressIfShorter(bytes)
     if (crc) bytes = withCrc(bytes)
     this.#last = { parts: parts.slice(), crc, bytes }
     return bytes

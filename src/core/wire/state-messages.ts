@@ -44,15 +44,17 @@ export * from './state-sync.ts'
 export interface RumorExtras {
   /** The level of the receiver in the writer's tree, up to `LAST_LEVEL`. */
   readonly level?: number | undefined
-  /** The writer waits for an acknowledgement. */
+  /** The writer waits for an acknowledgement. Without deltas, from version 10 on: the sender waits for receipts. */
   readonly asks?: boolean | undefined
   /** For each of `haves`: the ranges that the sender holds above a gap. */
   readonly ranges?: readonly (readonly VersionRange[])[] | undefined
+  /** From version 10 on: `haves` only name feeds, and the sender asks for their `ranges`. */
+  readonly wants?: boolean | undefined
 }
 
 /** A receiver at this level has no subtree. */
 export const LAST_LEVEL = 14
-const RUMOR = { toAll: 1, asks: 2, hasRanges: 4, levelShift: 4 }
+const RUMOR = { toAll: 1, asks: 2, hasRanges: 4, wants: 8, levelShift: 4 }
 
 /** New writes: complete deltas, and records of feeds whose changes are too large for one. */
 export interface StateRumor extends RumorExtras {
@@ -98,11 +100,11 @@ export function encodeRumor(
   deltas: readonly Uint8Array[],
   haves: readonly FeedRecord[],
   toAll = false,
-  { level = -1, asks, ranges }: RumorExtras = {},
+  { level = -1, asks, ranges, wants }: RumorExtras = {},
 ): Uint8Array {
   const writer = beginFrame(TYPE.rumor)
   const flags = (toAll ? RUMOR.toAll : 0) | (asks ? RUMOR.asks : 0) | (ranges ? RUMOR.hasRanges : 0)
-  writer.u8(flags | ((level + 1) << RUMOR.levelShift))
+  writer.u8(flags | (wants ? RUMOR.wants : 0) | ((level + 1) << RUMOR.levelShift))
   writeDeltas(writer, deltas)
   writeRecords(writer, haves)
   for (const list of ranges ?? []) writeList(writer, list, writeRange)
@@ -202,7 +204,9 @@ function readRumor(reader: ByteReader): StateRumor {
   const ranges =
     flags & RUMOR.hasRanges ? haves.map(() => readList(reader, GAPS_MAX, readRange)) : undefined
   const level = flags >> RUMOR.levelShift === 0 ? undefined : (flags >> RUMOR.levelShift) - 1
-  return { kind: 'rumor', toAll, deltas, haves, level, asks: (flags & RUMOR.asks) !== 0, ranges }
+  const asks = (flags & RUMOR.asks) !== 0
+  const wants = flags & RUMOR.wants ? true : undefined
+  return { kind: 'rumor', toAll, deltas, haves, level, asks, ranges, wants }
 }
 
 function readBeats(reader: ByteReader): StateBeats {

@@ -50,10 +50,10 @@ describe('the pool', () => {
     const pool = new RumorPool()
     for (const upTo of [2, 4]) pool.add(rumorItem(delta('a', upTo - 1, upTo), origin))
     const key = feedKeyOf(delta('a', 1, 2))
-    pool.confirm(key, { generation: 1, base: 3 }, 'c')
-    pool.confirm(key, { generation: 7, base: 9 }, 'd')
+    pool.confirm(key, { generation: 1, base: 3, ranges: [] }, 'c')
+    pool.confirm(key, { generation: 7, base: 9, ranges: [] }, 'd')
     expect(holders(pool)).toEqual(['b c', 'b'])
-    pool.confirm(key, { generation: 1, base: 0 }, 'd', [{ above: 2, upTo: 4 }])
+    pool.confirm(key, { generation: 1, base: 0, ranges: [{ above: 2, upTo: 4 }] }, 'd')
     expect(holders(pool)).toEqual(['b c', 'b d'])
   })
 

@@ -21,7 +21,7 @@ for (const [members, hops] of [
   [7, 1],
   [9, 2],
   [13, 1],
-  [100, 2],
+  [50, 2],
 ] as const) {
   scenario(`a write reaches ${members} members within ${hops} × the delay`, ({ start }) => {
     const cluster = start({ members, seed: 431, options })

@@ -34,6 +34,14 @@ interface Draft {
   sizeBytes: number
   takesRumors: boolean
   readonly checksum: boolean
+  isRaw: boolean
+}
+
+interface SendOptions {
+  /** Keeps rumors out of the packet. */
+  readonly bare?: boolean
+  /** Leaves the packet uncompressed. */
+  readonly isRaw?: boolean
 }
 
 /** Bytes that a part of a compound packet needs for its length. */
@@ -115,12 +123,13 @@ export class Outbox {
     return this.payloadRoom + this.#spareBytes
   }
 
-  /** Sends a message with this step; `bare` keeps rumors out of its packet. */
-  send(to: Address, message: Uint8Array, options: { readonly bare?: boolean } = {}): void {
+  /** Sends a message with this step. */
+  send(to: Address, message: Uint8Array, options: SendOptions = {}): void {
     const draft = this.#draftFor(to, message.length)
     draft.parts.push(message)
     draft.sizeBytes += message.length + PART_OVERHEAD_BYTES
     if (options.bare === true || draft.member === undefined) draft.takesRumors = false
+    draft.isRaw = options.isRaw === true
   }
 
   /** Sends messages in a packet of their own with a checksum, as memberlist's SendBestEffort. */
@@ -132,6 +141,7 @@ export class Outbox {
       sizeBytes: 0,
       takesRumors: false,
       checksum: understandsCrc(member),
+      isRaw: false,
     })
   }
 
@@ -219,7 +229,8 @@ export class Outbox {
       if (draft.takesRumors && this.#rider.copies > 0) this.#takeRider(draft)
       // The copies of one packet are encrypted once. A nonce never covers two different texts.
       const isCopy = last?.checksum === draft.checksum && areSame(last.parts, draft.parts)
-      if (!isCopy) bytes = this.#codec.pack(draft.parts, { crc: draft.checksum })
+      if (!isCopy)
+        bytes = this.#codec.pack(draft.parts, { crc: draft.checksum, isRaw: draft.isRaw })
       last = draft
       this.#counters.add('packets_sent_total')
       this.#counters.add('packet_bytes_sent_total', bytes.length)
@@ -247,7 +258,15 @@ export class Outbox {
       if (draft.takesRumors && fits) return draft
     }
     const member = this.#members.findByAddress(to.key)
-    const draft: Draft = { to, member, parts: [], sizeBytes: 0, takesRumors: true, checksum: false }
+    const draft: Draft = {
+      to,
+      member,
+      parts: [],
+      sizeBytes: 0,
+      takesRumors: true,
+      checksum: false,
+      isRaw: false,
+    }
     this.#drafts.push(draft)
     this.#openByAddress.set(to.key, [...open, draft])
     return draft

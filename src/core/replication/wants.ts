@@ -1,0 +1,111 @@
+// Asks for lost writes, and answers such requests from the deltas that ring.ts keeps.
+//
+// Only the member that lacks a write can tell a lost packet from one that waits in its socket, or at a
+// busy relay. So it asks for the write. state/missing-writes.ts decides when.
+// Each further request goes to the next of the known holders and the neighbours, or to two while writes get lost.
+
+import type { Member } from '../kernel/swim/member.ts'
+import { noRecord } from '../state/digest.ts'
+import { feedKeyOf } from '../state/feed-id.ts'
+import type { Feed } from '../state/feed-index.ts'
+import type { Want } from '../state/missing-writes.ts'
+import { type Held, holds, type StateRumorItem } from '../state/rumor-pool.ts'
+import type { StateRumor } from '../wire/state-messages.ts'
+import type { Delta, Place } from '../wire/state-parts.ts'
+import { asksForWrites, findPartner, isSharing, ringNeighbours, slowestRttMs } from './partners.ts'
+import { sendCopies, sendRecords } from './rumor-packets.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
+import { expectTask } from './tasks.ts'
+
+type Uses = 'held' | 'ring'
+
+const EVERYTHING = Number.POSITIVE_INFINITY
+
+function heldOf({ generation, replica }: Feed): Held {
+  return { generation, base: replica.base, ranges: replica.aboveGaps }
+}
+
+/** What this node holds of one generation of a feed. It needs nothing of a generation that has ended. */
+function heldAt({ state }: StateFacts<'held'>, place: Place, generation: number): Held {
+  const feed = state.store.at(place)
+  if (feed?.generation === generation) return heldOf(feed)
+  return { generation, base: (feed?.generation ?? 0) > generation ? EVERYTHING : 0, ranges: [] }
+}
+
+/** Whether this node holds all versions of a delta. */
+export function isHeld({ state }: StateFacts<'held'>, delta: Delta): boolean {
+  const feed = state.store.find(feedKeyOf(delta))
+  return feed?.generation === delta.generation && holds(heldOf(feed), delta)
+}
+
+/** Notes that a feed has these versions, in case this node lacks some. `name` is a member that holds them. */
+export function noteVersions(parts: LocalParts<Uses>, place: Place, theirs: Held, name?: string) {
+  const { state, now } = parts
+  const ours = heldAt(parts, place, theirs.generation)
+  if ((theirs.ranges.at(-1)?.upTo ?? theirs.base) <= ours.base) return
+  state.missing.note(place, ours, theirs, now, name)
+  expectTask(parts, 'want', now + state.missing.patienceMs(now))
+}
+
+/** Notes a gap below a received delta, and how late it is. Returns the members known to hold it. */
+export function noteDelta(
+  parts: LocalParts<Uses>,
+  delta: Delta,
+  isFromTree: boolean,
+): readonly string[] {
+  const { store, missing } = parts.state
+  const feed = store.find(feedKeyOf(delta))
+  if (feed === undefined) return []
+  const { generation, above } = delta
+  if (above > feed.replica.base)
+    noteVersions(parts, feed.place, { generation, base: above, ranges: [] })
+  if (missing.isEmpty) return []
+  missing.noteArrival(feed.place, delta, isFromTree, parts.now)
+  return missing.holdersOf(feed.place, delta)
+}
+
+/** Asks for the writes that are overdue. */
+export function askForMissing(parts: PacketParts<Uses | 'sync'>): void {
+  const near = ringNeighbours(parts)
+  const wantsByMember = new Map<Member, Want[]>()
+  const ask = (want: Want, holders: readonly string[], tries: number) => {
+    const known = holders.flatMap((name) => findPartner(parts, name) ?? [])
+    const members = [...new Set([...known, ...near])].filter(asksForWrites)
+    if (!isSharing(parts)) return 0
+    const copies = parts.state.missing.isLossy(parts.now) ? 2 : 1
+    const chosen = new Set(
+      Array.from({ length: copies }, (_, at) => members[(tries + at) % members.length]),
+    )
+    let rttMs = 0
+    for (const member of chosen) {
+      if (member === undefined) continue
+      wantsByMember.set(member, [...(wantsByMember.get(member) ?? []), want])
+      rttMs = Math.max(rttMs, member.rttMs ?? slowestRttMs(parts))
+    }
+    return rttMs
+  }
+  const held = (place: Place, generation: number) => heldAt(parts, place, generation)
+  const { missing, overload } = parts.state
+  expectTask(parts, 'want', missing.askForDue(parts.now, held, ask, overload.backlogMs(parts.now)))
+  for (const [member, wants] of wantsByMember) {
+    const listed = wants.map(({ place, generation, ranges }) => {
+      return { record: { ...noRecord(place, false), generation }, ranges }
+    })
+    sendRecords(parts, member, listed, { wants: true })
+  }
+}
+
+/** Sends the kept deltas that a member asks for. */
+export function answerWants(
+  parts: PacketParts<Uses | 'push'>,
+  { haves, ranges }: StateRumor,
+  member: Member,
+): void {
+  const { store, rumors, askedBytes } = parts.state
+  const items = new Set<StateRumorItem>()
+  for (const [at, { place, generation }] of haves.entries()) {
+    const key = store.at(place)?.key ?? ''
+    for (const item of rumors.overlapping(key, generation, ranges?.[at] ?? [])) items.add(item)
+  }
+  sendCopies(parts, member, [...items], askedBytes, false)
+}

@@ -1,0 +1,196 @@
+// The writes that this node knows of but lacks, and when to ask for them. A receipt of another member,
+// or a delta above a gap, shows such a hole in a feed. Most holes fill by themselves, because the write is
+// still on its way. So a hole first waits longer than late writes have recently taken.
+//
+// A write counts as lost only if a copy has filled its hole, and the write itself never came. So busy members
+// do not take each other for a bad network.
+
+import type { Delta, Place, VersionRange } from '../wire/state-parts.ts'
+import { comparePlaces } from './place.ts'
+import { type Held, holds } from './rumor-pool.ts'
+
+/** The shortest wait for a late write, and the longest lateness that counts. */
+const PATIENCE_MIN_MS = 3
+const LATE_MAX_MS = 1000
+/** The highest lateness fades with time, and with each later write: one in a thousand must not delay all requests. */
+const LATE_HALF_LIFE_MS = 5000
+const LATE_KEPT = 0.95
+/** After a lost write, further losses are expected for this time. */
+const LOSSY_MS = 30_000
+/** After so many requests without progress, a hole is left to anti-entropy. */
+const TRIES_MAX = 8
+const FEEDS_MAX = 1024
+const HOLES_MAX = 256
+
+interface Hole extends VersionRange {
+  readonly sinceMs: number
+  /** When to look at it again; undefined before the first request. */
+  dueMs: number | undefined
+  tries: number
+  /** The versions that it lacked at the last request. */
+  lacking: number
+  /** How a write in it has arrived. The tree counts even if it comes second. */
+  filledBy: 'tree' | 'copy' | undefined
+}
+
+interface Lack {
+  readonly place: Place
+  readonly generation: number
+  /** The highest version that is known to exist. */
+  upTo: number
+  holes: Hole[]
+  /** The receipts that showed more than this node held. */
+  readonly heldByName: Map<string, Held>
+}
+
+/** Missing versions of a feed. */
+export interface Want {
+  readonly place: Place
+  readonly generation: number
+  readonly ranges: readonly VersionRange[]
+}
+
+/** Asks for versions, given the members known to hold them. Returns the round-trip time to expect. */
+type Ask = (want: Want, holders: readonly string[], tries: number) => number
+
+export class MissingWrites {
+  readonly #lackByPlace = new Map<number, Lack>()
+  #late = { ms: 0, atMs: 0 }
+  #lossyUntilMs = Number.NEGATIVE_INFINITY
+  /** A burst cannot wait for that proof, so a requested copy counts until the tree follows one. */
+  #suspectedUntilMs = Number.NEGATIVE_INFINITY
+
+  get isEmpty(): boolean {
+    return this.#lackByPlace.size === 0
+  }
+
+  isLossy(nowMs: number): boolean {
+    return nowMs < Math.max(this.#lossyUntilMs, this.#suspectedUntilMs)
+  }
+
+  /** How long a new hole waits. While writes get lost, a needless request is the smaller harm. */
+  patienceMs(nowMs: number): number {
+    return PATIENCE_MIN_MS + (this.isLossy(nowMs) ? 0.5 : 1.5) * this.#lateMs(nowMs)
+  }
+
+  /** Records that a feed has the versions of `theirs`. `name` is the member that holds them, if known. */
+  note(place: Place, ours: Held, theirs: Held, nowMs: number, name?: string): void {
+    const { generation } = theirs
+    const upTo = theirs.ranges.at(-1)?.upTo ?? theirs.base
+    const lack = this.#find(place, generation) ?? this.#begin(place, generation)
+    if (lack === undefined) return
+    if (name !== undefined) lack.heldByName.set(name, theirs)
+    for (const range of lackingIn(ours, { above: lack.upTo, upTo })) {
+      if (lack.holes.length === HOLES_MAX) return
+      lack.holes.push({
+        sinceMs: nowMs,
+        dueMs: undefined,
+        tries: 0,
+        lacking: 0,
+        filledBy: undefined,
+        ...range,
+      })
+      lack.upTo = range.upTo
+    }
+  }
+
+  /** The members whose receipts came before this delta. */
+  holdersOf(place: Place, delta: Delta): readonly string[] {
+    return holdersIn(this.#find(place, delta.generation), delta)
+  }
+
+  /** Learns how late the tree is, also from a delta that a copy has overtaken. */
+  noteArrival(place: Place, { generation, upTo }: Delta, isFromTree: boolean, nowMs: number): void {
+    const holes = this.#find(place, generation)?.holes
+    const hole = holes?.find((one) => one.above < upTo && upTo <= one.upTo)
+    if (hole === undefined) return
+    if (!isFromTree) {
+      hole.filledBy ??= 'copy'
+      if (hole.filledBy === 'copy' && hole.dueMs !== undefined)
+        this.#suspectedUntilMs = nowMs + LATE_MAX_MS
+      return
+    }
+    if (hole.filledBy === 'copy') this.#suspectedUntilMs = nowMs
+    hole.filledBy = 'tree'
+    const ms = Math.max(
+      LATE_KEPT * this.#lateMs(nowMs),
+      Math.min(LATE_MAX_MS, nowMs - hole.sinceMs),
+    )
+    this.#late = { ms, atMs: nowMs }
+  }
+
+  /** Asks for the holes that are due. Returns when the next one is. `backlogMs` prolongs each wait. */
+  askForDue(
+    nowMs: number,
+    heldAt: (place: Place, generation: number) => Held,
+    ask: Ask,
+    backlogMs = 0,
+  ): number {
+    const patienceMs = this.patienceMs(nowMs)
+    let nextMs = Number.POSITIVE_INFINITY
+    for (const [key, lack] of this.#lackByPlace) {
+      const ours = heldAt(lack.place, lack.generation)
+      lack.holes = lack.holes.filter((hole) => {
+        const ranges = lackingIn(ours, hole)
+        const isOpen = ranges.length > 0 && hole.tries < TRIES_MAX
+        const dueMs = () => (hole.dueMs ?? hole.sinceMs + patienceMs) + backlogMs
+        if (isOpen && dueMs() <= nowMs) askFor(lack, hole, ranges, ask, nowMs)
+        const untilMs = isOpen ? dueMs() : this.#close(hole, nowMs)
+        if (untilMs > nowMs) nextMs = Math.min(nextMs, untilMs)
+        return untilMs > nowMs
+      })
+      if (lack.holes.length === 0) this.#lackByPlace.delete(key)
+    }
+    return nextMs
+  }
+
+  /** Returns until when a hole stays that needs no more requests: the tree may still follow a copy. */
+  #close({ filledBy, sinceMs }: Hole, nowMs: number): number {
+    if (filledBy !== 'copy') return nowMs
+    if (sinceMs + LATE_MAX_MS <= nowMs) this.#lossyUntilMs = nowMs + LOSSY_MS
+    return sinceMs + LATE_MAX_MS
+  }
+
+  #lateMs(nowMs: number): number {
+    return this.#late.ms * 2 ** ((this.#late.atMs - nowMs) / LATE_HALF_LIFE_MS)
+  }
+
+  #find(place: Place, generation: number): Lack | undefined {
+    const lack = this.#lackByPlace.get(place.high)
+    const isSame = lack?.generation === generation && comparePlaces(lack.place, place) === 0
+    return isSame ? lack : undefined
+  }
+
+  #begin(place: Place, generation: number): Lack | undefined {
+    if (this.#lackByPlace.size >= FEEDS_MAX) return undefined
+    const lack = { place, generation, upTo: 0, holes: [], heldByName: new Map() }
+    this.#lackByPlace.set(place.high, lack)
+    return lack
+  }
+}
+
+function askFor(lack: Lack, hole: Hole, ranges: readonly VersionRange[], ask: Ask, nowMs: number) {
+  const { place, generation } = lack
+  const lacking = ranges.reduce((sum, { above, upTo }) => sum + upTo - above, 0)
+  if (lacking < hole.lacking) hole.tries = 0
+  hole.lacking = lacking
+  const holders = holdersIn(lack, { above: hole.upTo - 1, upTo: hole.upTo })
+  const rttMs = ask({ place, generation, ranges }, holders, hole.tries)
+  hole.dueMs = nowMs + 1.5 * rttMs + PATIENCE_MIN_MS * 2 ** hole.tries++
+}
+
+function holdersIn(lack: Lack | undefined, range: VersionRange): readonly string[] {
+  return [...(lack?.heldByName ?? [])].flatMap(([name, held]) => (holds(held, range) ? name : []))
+}
+
+/** The parts of a range that are not held. */
+function lackingIn({ base, ranges }: Held, within: VersionRange): readonly VersionRange[] {
+  const lacking: VersionRange[] = []
+  let above = Math.max(base, within.above)
+  for (const range of ranges) {
+    if (range.above >= within.upTo) break
+    if (range.above > above) lacking.push({ above, upTo: range.above })
+    above = Math.max(above, range.upTo)
+  }
+  return above < within.upTo ? [...lacking, { above, upTo: within.upTo }] : lacking
+}
