@@ -1,7 +1,7 @@
 // Builds the parts of a running node, and takes them through their life cycle (`base/part.ts`).
 // `notices.ts` passes them the notices of the core; `hearsay.ts` has the methods for applications.
 
-import { type Config, HearsayError, type Millis } from '../core/index.ts'
+import { type Address, type Config, HearsayError, type Millis } from '../core/index.ts'
 import type { Logger, Node, Ready } from './api/node-api.ts'
 import type { Unfinished, Waiting } from './api/waiting-api.ts'
 import { Commands } from './async/commands.ts'
@@ -187,10 +187,14 @@ export class Runtime {
         ({ kind }) => kind === 'timeout',
         () => false,
       )
+    const move = (address: Address) => this.#move(address)
+    const onProblem = (problem: string | undefined) => this.readiness.problemChanged(problem)
+    const hasObstacle = () => this.readiness.obstacleText !== undefined
     return new TunnelTransport({
       ...parts,
       logger,
       isSilent,
+      ...{ move, onProblem, hasObstacle },
       tell: (command) => this.commands.tell(command),
       onFailure: (error) => this.#fail(error),
     })
@@ -267,12 +271,14 @@ export class Runtime {
     else this.gate.open()
     this.joining.run()
     this.coordination.start()
-    this.#platform.told?.start((address) => {
-      this.address = address.toString()
-      this.tunnels.endTunnels()
-      this.commands.tell({ kind: 'move', address })
-    })
+    this.#platform.told?.start((address) => this.#move(address))
     this.#platform.signal?.addEventListener('abort', this.#abort, { once: true })
+  }
+
+  #move(address: Address): void {
+    this.address = address.toString()
+    this.tunnels.endTunnels()
+    this.commands.tell({ kind: 'move', address })
   }
 
   #openGateWhenReady(): void {

@@ -16,3 +16,6 @@ export function streamIds(range: keyof typeof FIRST_ID): () => number {
 }
 
 export const isDialled = (stream: number): boolean => stream % 2 === 1
+
+export const isOfLink = (stream: number): boolean =>
+  stream >= FIRST_ID.link && stream < FIRST_ID.acceptedInTunnel

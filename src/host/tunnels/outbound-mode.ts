@@ -39,6 +39,8 @@ export class OutboundMode {
   isOn: boolean
   readonly #parts: OutboundModeParts
   readonly #alarm: Alarm
+  /** Random, and never 0, which earlier releases send. */
+  readonly #processId: number
   /** The silent tunnel that each spare may replace. */
   readonly #spares = new Map<Tunnel, Tunnel>()
   /** Living members to which a tunnel has been open. */
@@ -49,6 +51,7 @@ export class OutboundMode {
 
   constructor(parts: OutboundModeParts) {
     this.#parts = parts
+    this.#processId = 1 + (parts.clock.seed() % (2 ** 32 - 1))
     this.isOn = parts.config.outboundOnly
     this.#alarm = parts.clock.alarm(() => this.#tick())
   }
@@ -157,7 +160,11 @@ export class OutboundMode {
   }
 
   #pin(tunnel: Tunnel): void {
-    tunnel.isPinned ||= tunnel.send('outbound-only', payloadBytes(this.#parts.config.name))
+    tunnel.isPinned ||= tunnel.send(
+      'outbound-only',
+      payloadBytes(this.#parts.config.name),
+      this.#processId,
+    )
   }
 
   #dialSpareIfSilent(tunnel: Tunnel): void {

@@ -17,7 +17,7 @@ const KINDS = [
   'udp-works',
   /** The sender wants all packets by TCP. */
   'tcp-only',
-  /** The sender, whose name is the body, also wants all streams through this tunnel. */
+  /** The sender, whose name is the body, also wants all streams through this tunnel. The number identifies its process. */
   'outbound-only',
   /** Asks for a trial connection to the sender, whose name is the body. Only a failure is answered. */
   'dial-me',
@@ -25,8 +25,12 @@ const KINDS = [
   'stream-open',
   'stream-data',
   'stream-close',
-  /** Another leaf, whose name is the body, advertises the address of the receiver. */
+  /** Another leaf, whose name is the body, advertises the address of the receiver. The number is 1 if it moves. */
   'address-shared',
+  /** The leaf whose name is the body keeps that address, and the receiver must move. Only for a leaf that has identified its process. */
+  'address-taken',
+  /** The sender asks whether an earlier leaf at the address of the receiver still runs. */
+  'address-contested',
 ] as const
 
 export type TunnelMessageKind = (typeof KINDS)[number]

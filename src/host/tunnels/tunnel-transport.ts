@@ -1,7 +1,7 @@
 // The transport that the core and the links use. It wraps that of the platform, and leads packets and
 // streams through tunnels where the network does not carry them (decision 22).
 
-import { streamIds } from '../../core/base/stream-ids.ts'
+import { isOfLink, streamIds } from '../../core/base/stream-ids.ts'
 import {
   type Address,
   type Command,
@@ -23,6 +23,7 @@ import { OutboundMode } from './outbound-mode.ts'
 import { PacketRouter } from './packet-router.ts'
 import { Reachability } from './reachability.ts'
 import { Redials } from './redials.ts'
+import { SharedAddress } from './shared-address.ts'
 import { TrialDials } from './trial-dials.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
@@ -39,7 +40,16 @@ interface TunnelTransportParts {
   /** Pings a member; true if the time passes without an answer. */
   readonly isSilent: (name: string, timeoutMs: Millis) => Promise<boolean>
   readonly tell: (command: Command) => void
+  readonly move: (address: Address) => void
+  /** Gives the reason why this node is not ready, or withdraws it. */
+  readonly onProblem: (problem: string | undefined) => void
+  readonly hasObstacle: () => boolean
   readonly onFailure: (error: unknown) => void
+}
+
+interface DirectDial {
+  readonly to: Address
+  readonly sinceMs: Millis
 }
 
 const TICK_MS_MIN = 1000
@@ -53,8 +63,9 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
   readonly #outbound: OutboundMode
   readonly #reachability: Reachability
   readonly #leaves: LeafTunnels
-  /** The connections that this node has dialled as a leaf, beside its tunnels. */
-  readonly #direct = new Map<StreamId, { readonly to: Address; readonly sinceMs: Millis }>()
+  /** The connections that this node has dialled, beside its tunnels. */
+  readonly #direct = new Map<StreamId, DirectDial>()
+  readonly #shared: SharedAddress
   readonly #trials: TrialDials
   readonly #redials: Redials
   readonly #streams = new TunnelledStreams((input) => this.#listener(input))
@@ -92,12 +103,14 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
       },
     })
     this.#pool = pool
+    this.#shared = new SharedAddress({ ...shared, move: (address) => this.#move(address) })
     this.#trials = new TrialDials(shared)
     this.#redials = new Redials({ ...shared, pool })
     this.#outbound = new OutboundMode({
       ...shared,
       pool,
-      onForgotten: (to, sinceMs) => this.#resetDirect(to, sinceMs),
+      onForgotten: (address, beforeMs) =>
+        this.#resetDirect((_, { to, sinceMs }) => to.equals(address) && sinceMs < beforeMs),
     })
     this.#reachability = new Reachability({
       ...shared,
@@ -124,15 +137,16 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
   }
 
   send(to: Address, bytes: Uint8Array): void {
-    this.#router.send(to, bytes)
+    if (this.#shared.former?.equals(to) !== true) this.#router.send(to, bytes)
   }
 
   open(stream: StreamId, to: Address): void {
     const tunnel = this.#pool.find(to)
     if (tunnel?.isPinned === true && !tunnel.isDialled) this.#streams.open(stream, tunnel)
-    else if (this.#isAwaited(to)) this.#leaves.waiting.set(stream, to)
+    else if (this.#isAwaited(to) || (isOfLink(stream) && this.#shared.lacksName))
+      this.#leaves.waiting.set(stream, to)
     else {
-      if (this.#outbound.isOn) this.#direct.set(stream, { to, sinceMs: this.#parts.clock.now() })
+      this.#direct.set(stream, { to, sinceMs: this.#parts.clock.now() })
       this.#parts.transport.open(stream, to)
     }
   }
@@ -163,7 +177,13 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
   }
 
   shutdown(): Promise<void> {
-    for (const part of [this.#reachability, this.#outbound, this.#leaves, this.#redials])
+    for (const part of [
+      this.#reachability,
+      this.#outbound,
+      this.#leaves,
+      this.#redials,
+      this.#shared,
+    ])
       part.stop()
     this.#pool.close()
     return this.#parts.transport.shutdown()
@@ -218,9 +238,14 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
     return !this.#outbound.isOn && this.#peers.isLeaf(address)
   }
 
-  #resetDirect(address: Address, beforeMs: Millis): void {
-    for (const [stream, { to, sinceMs }] of [...this.#direct]) {
-      if (!to.equals(address) || sinceMs >= beforeMs) continue
+  #move(address: Address): void {
+    this.#parts.move(address)
+    if (this.#shared.lacksName) this.#resetDirect(isOfLink)
+  }
+
+  #resetDirect(isDue: (stream: StreamId, dial: DirectDial) => boolean): void {
+    for (const [stream, dial] of [...this.#direct]) {
+      if (!isDue(stream, dial)) continue
       this.close(stream)
       this.#listener({ kind: 'closed', stream, reason: 'reset' })
     }
@@ -239,6 +264,7 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
     const { address: from } = tunnel
     const { kind, body: bytes } = message
     this.#outbound.onMessage(tunnel, message)
+    this.#shared.onMessage(tunnel, message)
     if (kind === 'packet') return this.#listener({ kind, from, bytes })
     // Only members are dialled, or any host could use this node to scan a network.
     if (
