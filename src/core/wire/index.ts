@@ -12,6 +12,7 @@ export {
   LINK_FRAME_BYTES_MAX,
   LINK_LENGTH_BYTES,
   LINK_PLAIN_BYTES_MAX,
+  LINK_SHARERS_MAX,
   LinkFrames,
   type LinkPiece,
 } from './link-frames.ts'

@@ -1,11 +1,16 @@
 // The frames of a link: a length of four bytes, then the content, encrypted if this node encrypts.
 // The highest bit of the length says whether it is. Encryption binds each frame to its stream, its
 // direction and its place, so recorded frames cannot be repeated, moved or left out.
+//
+// A shared frame is encrypted once for several streams. It has the next bit of the length too, and lists
+// its places, which encryption authenticates. A place is the reader's nonce, combined with the number of
+// the frame. No two readers choose the same nonce, so a place names stream, direction and position as well.
 
+import { assert } from '../base/assert.ts'
 import { concat, copyBytes, EMPTY } from '../base/bytes.ts'
 import { labelHeader } from './label.ts'
 import type { DropReason } from './limits.ts'
-import { open, sealedBytes, sealInParts } from './sealing.ts'
+import { NONCE_BYTES, open, type Seal, sealedBytes, sealInParts } from './sealing.ts'
 import { isSealing, openingOf, sealOf, type WireSettings } from './settings.ts'
 
 /**
@@ -21,11 +26,14 @@ export const LINK_PLAIN_BYTES_MAX = 1_048_576
 export const LINK_PIECE_BYTES_MIN = 2048
 /** Size of the length of a frame. The caller leaves this room in front of the content. */
 export const LINK_LENGTH_BYTES = 4
+/** The most streams that share one frame. Each adds 12 bytes to it. */
+export const LINK_SHARERS_MAX = 16
 
 const SEALED_BIT = 0x80
+const SHARED_BITS = SEALED_BIT | 0x40
 const FRAME_NUMBER_BYTES = 6
 /** A frame with what encryption adds to it. */
-const RECEIVED_BYTES_MAX = SEALED_BYTES_MAX + 64
+const RECEIVED_BYTES_MAX = SEALED_BYTES_MAX + 64 + LINK_SHARERS_MAX * NONCE_BYTES
 /** Up to this size, the parts of an encrypted frame are joined for one simple write. */
 const JOINED_BYTES_MAX = 4096
 
@@ -64,6 +72,8 @@ export class LinkFrames {
   #filled = 0
   /** Bytes of the present unencrypted frame that have not arrived. */
   #plainLeft = 0
+  /** Whether the present frame is a shared one. */
+  #isShared = false
 
   constructor(settings: WireSettings, { nonces, dialled, speaksV8 = false }: LinkFramesOptions) {
     this.#speaksV8 = speaksV8
@@ -98,10 +108,19 @@ export class LinkFrames {
     const length = frame.length - LINK_LENGTH_BYTES
     const how = followingBytes > 0 ? undefined : sealOf(settings, aad)
     if (how === undefined) return [writeLength(frame, length + followingBytes, 0)]
-    const head = new Uint8Array(LINK_LENGTH_BYTES)
-    writeLength(head, sealedBytes(length, settings.cipherVersion), SEALED_BIT)
-    const parts = sealInParts(frame.subarray(LINK_LENGTH_BYTES), how, head)
-    return length > JOINED_BYTES_MAX ? parts : [concat(...parts)]
+    return sealFrame(frame, how, new Uint8Array(LINK_LENGTH_BYTES), SEALED_BIT)
+  }
+
+  /** The same as the next frame of all these streams, which must be encrypted ones of one node. */
+  static packShared(all: readonly LinkFrames[], frame: Uint8Array): readonly Uint8Array[] {
+    const head = new Uint8Array(LINK_LENGTH_BYTES + 1 + all.length * NONCE_BYTES)
+    const places = head.subarray(LINK_LENGTH_BYTES)
+    places[0] = all.length
+    for (const [at, one] of all.entries())
+      places.set(one.#written.nextPlace(), 1 + at * NONCE_BYTES)
+    const how = all[0] && sealOf(all[0].#settings, places)
+    assert(how !== undefined, 'only encrypted streams share frames')
+    return sealFrame(frame, how, head, SHARED_BITS)
   }
 
   /** Adds received bytes. `next` must have returned undefined before. */
@@ -121,7 +140,8 @@ export class LinkFrames {
     const from = this.#at + LINK_LENGTH_BYTES
     if (this.#bytes.length < from) return this.#keepRest()
     const first = this.#bytes[this.#at] ?? 0
-    const length = this.#readLength(first & ~SEALED_BIT)
+    this.#isShared = first >= SHARED_BITS
+    const length = this.#readLength(first & ~(this.#isShared ? SHARED_BITS : SEALED_BIT))
     return first >= SEALED_BIT ? this.#beginSealed(from, length) : this.#beginPlain(from, length)
   }
 
@@ -186,9 +206,11 @@ export class LinkFrames {
   }
 
   #open(sealed: Uint8Array): LinkPiece | DropReason {
-    const aad = this.#read.next()
+    const from = this.#isShared ? 1 + (sealed[0] ?? 0) * NONCE_BYTES : 0
+    const aad = this.#isShared ? sealed.subarray(0, from) : this.#read.next()
+    if (this.#isShared && !hasPlace(aad, this.#read.nextPlace())) return 'crypto'
     const keys = openingOf(this.#settings)
-    const bytes = keys && open(sealed, { ...keys, aad })
+    const bytes = keys && open(sealed.subarray(from), { aad, ...keys })
     return bytes === undefined ? 'crypto' : { bytes, isFirst: true, isOwned: true }
   }
 }
@@ -196,10 +218,24 @@ export class LinkFrames {
 /** The additional data of the frames of one direction: label, nonces, direction and number. */
 class Binding {
   readonly #aad: Uint8Array
+  /** Where the nonce of the reader stands in it. */
+  readonly #nonceAt: number
+  readonly #place = new Uint8Array(NONCE_BYTES)
   #number = 0
 
   constructor(bound: Uint8Array, direction: 1 | 2) {
     this.#aad = concat(bound, Uint8Array.of(direction), new Uint8Array(FRAME_NUMBER_BYTES))
+    this.#nonceAt = bound.length - direction * NONCE_BYTES
+  }
+
+  /** Counts a shared frame. Returns the reader's nonce XOR its number, valid until the next call. */
+  nextPlace(): Uint8Array {
+    const aad = this.next()
+    for (let i = 0; i < NONCE_BYTES; i++) {
+      const digit = i < FRAME_NUMBER_BYTES ? aad[aad.length - 1 - i] : 0
+      this.#place[i] = (aad[this.#nonceAt + i] ?? 0) ^ (digit ?? 0)
+    }
+    return this.#place
   }
 
   next(): Uint8Array {
@@ -211,6 +247,23 @@ class Binding {
     }
     return aad
   }
+}
+
+function hasPlace(places: Uint8Array, place: Uint8Array): boolean {
+  for (let at = 1; at < places.length; at += NONCE_BYTES) {
+    let equal = 0
+    while (equal < NONCE_BYTES && places[at + equal] === place[equal]) equal++
+    if (equal === NONCE_BYTES) return true
+  }
+  return false
+}
+
+/** `head` has room for the length, and all else that precedes the encrypted content. */
+function sealFrame(frame: Uint8Array, how: Seal, head: Uint8Array, bits: number) {
+  const content = frame.subarray(LINK_LENGTH_BYTES)
+  const length = head.length - LINK_LENGTH_BYTES + sealedBytes(content.length, how.version)
+  const parts = sealInParts(content, how, writeLength(head, length, bits))
+  return content.length > JOINED_BYTES_MAX ? parts : [concat(...parts)]
 }
 
 function writeLength(frame: Uint8Array, length: number, bit: number): Uint8Array {

@@ -41,7 +41,7 @@ export interface Greeting {
   readonly refused: readonly number[]
   /** The sender's monotonic clock in milliseconds, modulo 2³². Only for members of version 9. */
   readonly stamp?: number | undefined
-  /** The sender reads the marks that frames have from release 0.5 on. It travels only with a stamp. */
+  /** The sender reads the marks of release 0.5, for unawaited and for shared frames. It travels only with a stamp. */
   readonly readsMarks?: boolean | undefined
 }
 

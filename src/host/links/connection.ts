@@ -9,7 +9,7 @@
 // a receipt may be late, and an empty one without the mark asks for it.
 
 import type { Millis, StreamId } from '../../core/index.ts'
-import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, type LinkFrames } from '../../core/wire/index.ts'
+import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, LinkFrames } from '../../core/wire/index.ts'
 import { Incoming } from './incoming.ts'
 import { MESSAGE_LENGTH_BYTES, type Outgoing } from './outgoing.ts'
 import { borrowBytes, cutBytes } from './slab.ts'
@@ -53,6 +53,11 @@ export interface FrameHead {
   readonly nowMs: Millis
   /** Write a frame even if there is nothing new. */
   readonly always: boolean
+}
+
+export interface Sharer {
+  readonly connection: Connection
+  readonly queue: Outgoing
 }
 
 export class Connection {
@@ -122,6 +127,43 @@ export class Connection {
     )
   }
 
+  get #roomBytes(): number {
+    return UNDER_WAY_BYTES_MAX - (this.#writtenBytes - this.#confirmedBytes)
+  }
+
+  /** Whether the next frames may be shared ones. A receipt that is due needs a frame of this stream alone. */
+  get mayShare(): boolean {
+    if (!this.#readsMarks || !this.#frames.isSealing || this.#roomBytes < WRITE_BYTES) return false
+    return !(this.owesReceipt && (this.isAwaited || this.owesMuch))
+  }
+
+  /** The arrays of the next few frames of connections that may share them, and whose queues are alike. */
+  static writeShared(all: readonly Sharer[], queue: Outgoing, nowMs: Millis): Uint8Array[] {
+    const frames = all.map(({ connection }) => connection.#frames)
+    const most = Math.min(...frames.map(({ bytesMax }) => bytesMax)) - HEAD_BYTES
+    const mark = all.some((one) => one.queue.isAwaited) ? 0 : UNAWAITED
+    const from = LINK_LENGTH_BYTES + HEAD_BYTES
+    const parts: Uint8Array[] = []
+    let dataBytes = 0
+    while (queue.isUnwritten && dataBytes + most <= WRITE_BYTES) {
+      const frame = borrowBytes(from + queue.unwrittenBytes(most, true)).fill(0, 0, from)
+      writeNumber(frame, LINK_LENGTH_BYTES + NUMBER_BYTES, mark)
+      queue.fill(frame, from, nowMs)
+      dataBytes += frame.length - from
+      parts.push(...LinkFrames.packShared(frames, frame))
+    }
+    for (const one of all) {
+      one.queue.follow(queue, nowMs)
+      one.connection.#noteWritten(dataBytes, nowMs)
+    }
+    return parts
+  }
+
+  #noteWritten(dataBytes: number, nowMs: Millis): void {
+    if (dataBytes > 0) this.awaitingSinceMs ??= nowMs
+    this.#writtenBytes += dataBytes
+  }
+
   /** The arrays of the next few frames. */
   writeSome(queue: Outgoing, head: FrameHead): readonly Uint8Array[] {
     const endBytes = this.#writtenBytes + WRITE_BYTES
@@ -140,7 +182,7 @@ export class Connection {
    */
   write(queue: Outgoing, head: FrameHead): readonly Uint8Array[] | undefined {
     const { taken, refused, nowMs, always } = head
-    const room = UNDER_WAY_BYTES_MAX - (this.#writtenBytes - this.#confirmedBytes)
+    const room = this.#roomBytes
     const headBytes = HEAD_BYTES + NUMBER_BYTES * Math.min(refused.length, REFUSALS_PER_FRAME)
     const most = Math.min(room, this.#frames.bytesMax - headBytes)
     // Much of one message is written without a copy, unless it is encrypted.
@@ -164,9 +206,7 @@ export class Connection {
     queue.fill(frame, at, nowMs)
     const largeMax = Math.min(room, LINK_PLAIN_BYTES_MAX) - headBytes - copiedBytes
     const large = isLarge ? queue.takeLarge(largeMax) : undefined
-    const dataBytes = copiedBytes + (large?.length ?? 0)
-    if (dataBytes > 0) this.awaitingSinceMs ??= nowMs
-    this.#writtenBytes += dataBytes
+    this.#noteWritten(copiedBytes + (large?.length ?? 0), nowMs)
     this.#toldBytes = this.#receivedBytes
     this.#toldNumber = this.#number
     this.toldMs = nowMs
@@ -207,9 +247,11 @@ export class Connection {
     queue.confirm(readNumber(content, 0))
     const marked = readNumber(content, NUMBER_BYTES)
     this.isAwaited = marked < UNAWAITED
-    const confirmedBytes = Math.min(marked % UNAWAITED, this.#writtenBytes)
+    const receivedBytes = Math.min(marked % UNAWAITED, this.#writtenBytes)
     // The member has all bytes of a message and still waits for its end, so its length was damaged.
-    if (confirmedBytes >= queue.oldestEndBytes && refusals < REFUSALS_PER_FRAME) return undefined
+    if (receivedBytes >= queue.oldestEndBytes && refusals < REFUSALS_PER_FRAME) return undefined
+    // A shared frame has zeros in place of a receipt.
+    const confirmedBytes = Math.max(receivedBytes, this.#confirmedBytes)
     // Small frames without a new receipt are no progress. Behind large ones, a receipt may be on its way.
     if (confirmedBytes > this.#confirmedBytes || content.length >= LARGE_FRAME_BYTES) {
       this.hasProgressed = true

@@ -111,14 +111,41 @@ export class Outgoing {
       scope === 'control'
         ? undefined
         : (tooLarge('send', parcel) ?? this.waiting.add(sizeOf(parcel)))
-    if (refusal !== undefined) {
-      settle.reject(refusal)
-      return false
-    }
+    if (refusal === undefined) this.#push(parcel, settle, scope)
+    else settle.reject(refusal)
+    return refusal === undefined
+  }
+
+  #push(parcel: Parcel, settle: Receipt, scope: Scope): void {
     const isAwaited = settle.isUnawaited !== true
     this.#items.push({ parcel, settle, scope, isAwaited, writtenMs: undefined, refused: undefined })
     if (isAwaited) this.#awaited++
+  }
+
+  /** The message that is written next. */
+  get next(): Parcel | undefined {
+    return this.#items[this.#next]?.parcel
+  }
+
+  /** Whether both have the same bytes left to write. */
+  isLike(other: Outgoing): boolean {
+    const left = this.#items.length - this.#next
+    if (this.#offset !== other.#offset || left !== other.#items.length - other.#next) return false
+    for (let i = 0; i < left; i++)
+      if (this.#items[this.#next + i]?.parcel !== other.#items[other.#next + i]?.parcel)
+        return false
     return true
+  }
+
+  /** Counts as written what a like queue has written since. */
+  follow(other: Outgoing, nowMs: Millis): void {
+    const next = this.#items.length - (other.#items.length - other.#next)
+    this.#offset = other.#offset
+    for (let i = this.#next; i < (this.#offset > 0 ? next + 1 : next); i++) {
+      const item = this.#items[i]
+      if (item !== undefined) item.writtenMs ??= nowMs
+    }
+    this.#next = next
   }
 
   /** The bytes left to write, up to `atMost`. A large message begins a new frame, which saves a copy of it. */
