@@ -20,6 +20,7 @@ import { makeJoinParts } from './join-parts.ts'
 import { type LeavingParts, leaveCluster } from './leaving.ts'
 import { MESSAGE_LIMITS, type MessageLimits } from './links/limits.ts'
 import { Links } from './links/links.ts'
+import { PathLog } from './links/path-log.ts'
 import { guardedLogger } from './log/logging.ts'
 import { MemberLog } from './log/member-log.ts'
 import type { FirstContact } from './members/first-contact.ts'
@@ -119,10 +120,15 @@ export class Runtime {
     const limits = { ...MESSAGE_LIMITS, ...parts.limits }
     this.gate = new JoinGate({ clock, logger, limits, lateText: () => this.#lateText(undefined) })
     const onLinkLost = (name: string, isWatched: boolean) => this.#linkLost(name, isWatched)
-    this.links = new Links({ ...parts, limits, onLinkLost, user: () => this.messenger })
+    const ping = (name: string) =>
+      commands.outcome({ kind: 'ping', name, timeoutMs: config.probeIntervalMs }).then(
+        ({ kind }) => kind === 'rtt',
+        () => false,
+      )
+    this.links = new Links({ ...parts, limits, onLinkLost, ping, user: () => this.messenger })
     this.messenger = this.#makeMessenger(limits)
     const steady = { now: () => clock.now(), wallOffset: () => this.#driver.wallOffsetMs }
-    this.reader = new Reader(parts.machine, steady, config.name)
+    this.reader = new Reader(parts.machine, steady, config.name, this.links)
     this.broadcasting = this.#makeBroadcasting(limits)
     this.state = this.#stateOf(steady.wallOffset)
     const { hub, reader, messenger } = this
@@ -149,7 +155,8 @@ export class Runtime {
 
   /** The order matters: a part reads what earlier ones have noted about a member. */
   #listParts(): readonly Part[] {
-    const { tunnels } = this
+    const { clock, logger, tunnels } = this
+    const { config, machine } = this.#platform
     return [
       // A transport closes single streams. It shuts down last, after the disk.
       {
@@ -170,6 +177,7 @@ export class Runtime {
       this.hub,
       this.state,
       this.memberLog,
+      new PathLog({ clock, logger, machine, selfName: config.name }, this.links.paths),
     ]
   }
 

@@ -1,4 +1,5 @@
-// Finds stuck links in the reports of the members: a message waits for seconds, or the link gave up.
+// Finds broken paths and stuck links in the reports of the members. A link is stuck if a message waits
+// for seconds, or if it gave up.
 
 import type { Survey } from '../http/activity-shapes.ts'
 import type { Finding } from '../http/shapes.ts'
@@ -10,7 +11,22 @@ const STUCK_MS = 3000
 const FIX =
   'check that the event loop of the receiver is not blocked, and that its gossip port is open for TCP'
 
-export function checkLinks({ members, silent }: Survey): readonly Finding[] {
+export function checkLinks(survey: Survey): readonly Finding[] {
+  return [...linkFindings(survey), ...pathFindings(survey)]
+}
+
+function pathFindings({ members }: Survey): readonly Finding[] {
+  const broken = members.flatMap(({ member, brokenPaths = [] }) =>
+    brokenPaths.map(({ to, protocol, reason }) =>
+      visible(`from ${member} to ${to} over ${protocol} (${reason})`, 400),
+    ),
+  )
+  if (broken.length === 0) return []
+  const fix = 'open the gossip port between these members, and check their routes and proxies'
+  return [warning('paths', `no connection ${listed(broken, 5)}`, fix)]
+}
+
+function linkFindings({ members, silent }: Survey): readonly Finding[] {
   const stuck = members.flatMap(stuckLinks)
   if (stuck.length > 0) return [warning('links', `stuck: ${listed(stuck, 5)}`, FIX)]
   if (members.length > 0 && silent.length > 0) {

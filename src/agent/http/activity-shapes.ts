@@ -28,6 +28,7 @@ export const report = v.object({
   moreLocks: v.optional(v.boolean()),
   queues: v.array(v.object({ to: text, messages: number, bytes: number, waitMs: number })),
   unreachable: names,
+  brokenPaths: v.optional(v.array(v.object({ to: text, protocol: text, reason: text }))),
 })
 
 export const survey = v.object({

@@ -4,6 +4,7 @@
 import type { Change, Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Links } from '../links/links.ts'
+import { protocolsOf } from '../links/path-log.ts'
 import type { SessionEnd } from '../links/session.ts'
 import { Jobs } from './jobs.ts'
 import { byAge, type LockReads, totalsOf } from './locks.ts'
@@ -111,7 +112,16 @@ export class Activity {
         .filter(([name, ms]) => nowMs - ms < Math.min(FAILURE_KEPT_MS, this.#links.silentMs(name)))
         .map(([name]) => name)
         .slice(0, NAMES_MAX),
+      brokenPaths: this.#brokenPaths().slice(0, NAMES_MAX),
     }
+  }
+
+  #brokenPaths() {
+    const { paths } = this.#links
+    return paths.broken().flatMap((to) => {
+      const fault = paths.faultOf(to)
+      return fault ? { to, protocol: protocolsOf(fault), reason: fault.reason } : []
+    })
   }
 }
 

@@ -7,67 +7,31 @@
 // a new session gets only those messages that provably reached no process; the others fail.
 
 import type { Address, CloseReason, Millis, StreamId } from '../../core/index.ts'
-import type { Greeting, WireSettings } from '../../core/wire/index.ts'
+import type { Greeting } from '../../core/wire/index.ts'
 import { IGNORED, type Settle } from '../async/waiting.ts'
-import type { Alarm, Clock } from '../base/clock.ts'
+import type { Alarm } from '../base/clock.ts'
 import { NEVER } from '../base/deadline.ts'
-import type { Transport } from '../base/transport.ts'
 import type { Connection } from './connection.ts'
 import { notTaken, REASON_TEXT, UNEXPECTED_TEXT } from './errors.ts'
 import { Flusher } from './flusher.ts'
 import { type Agreed, Handshake } from './handshake.ts'
 import { Inbox } from './inbox.ts'
-import type { MessageLimits, QueueSize } from './limits.ts'
+import type { QueueSize } from './limits.ts'
+import type { LinkParts } from './link-parts.ts'
 import { Outgoing, type Scope } from './outgoing.ts'
 import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
-import type { Paths } from './paths.ts'
-import { type EndReason, Session, type SessionEnd } from './session.ts'
-import { refusedNumber, type Verdict } from './verdict.ts'
-import type { Watch } from './watch.ts'
+import { type EndReason, Session } from './session.ts'
+import { refusedNumber } from './verdict.ts'
 
-/** The part of a node that uses its links. */
-export interface LinkUser {
-  /** Passes a message to its listeners. */
-  deliver(message: Uint8Array, from: string): Verdict
-  sessionEnded(end: SessionEnd): void
-  /** `Links.canConnect` has another answer for this member. */
-  pathChanged(name: string): void
-  /** After how much silence a ping must check the session. Infinity if nothing depends on it. */
-  pingAfterMs(name: string): Millis
-}
-
-/** What the links of a node share. */
-export interface LinkParts extends Omit<LinkUser, 'pathChanged'> {
-  readonly selfName: string
-  readonly clock: Clock
-  readonly transport: Transport
-  readonly speaksV8: (name: string) => boolean
-  readonly speaksV9: (name: string) => boolean
-  readonly wire: WireSettings
-  readonly limits: MessageLimits
-  /** How long messages wait for a connection. */
-  readonly timeoutMs: Millis
-  /** The address of a living member. */
-  readonly addressOf: (name: string) => Address | undefined
-  /** The id of the next stream that a link opens; its inputs come to that link. */
-  readonly claim: (link: Link) => StreamId
-  readonly release: (stream: StreamId) => void
-  readonly countSent: () => void
-  readonly watch: Watch
-  readonly paths: Paths
-  /** Forgets a link that has ended. */
-  readonly remove: (name: string) => void
-  /** A number that no link of this name had before, in this process or an earlier one. */
-  readonly takeSessionId: () => number
-  /** For how long this process has run without forgetting a session. */
-  readonly remembersMs: () => Millis
-}
+export type { LinkUser } from './link-parts.ts'
 
 const REDIAL_MS = [50, 250, 1000] as const
 /** Without any answer to a written message for so long, another stream is tried. */
 const STALL_MS = 5000
 /** Without any byte in answer to a written message for so long, a dial checks the path. */
-const CHECK_AFTER_MS = 900
+const CHECK_AFTER_MS = 300
+/** A busy member is often silent for that long, so checks keep this distance. */
+const CHECK_EVERY_MS = 10_000
 const IDLE_MS = 60_000
 /** A watched connection carries an empty frame after this silence, so that neither side, nor a NAT, closes it. */
 const KEEP_ALIVE_MS = 25_000
@@ -94,6 +58,7 @@ export class Link {
   #wallOffsetMs: Millis = 0
   #dials = 0
   #redialAtMs = 0
+  #nextCheckMs = 0
   #lastReason = 'no answer'
   /** Since when messages wait without a working connection. */
   #waitingSinceMs: Millis | undefined
@@ -159,6 +124,11 @@ export class Link {
     if (this.#queue.size > 0) this.#flush({ always: true })
   }
 
+  /** Rejects the unwritten messages that can go to another member. */
+  recall(error: Error): void {
+    this.#queue.recall(error)
+  }
+
   // ---- sessions -------------------------------------------------------------------------
 
   /** Ends the link and its session. The member sees the stream close, and another id in the next greeting. */
@@ -219,7 +189,7 @@ export class Link {
     if (this.#connection !== undefined || this.#handshake.isRunning || this.#queue.size > 0) return
     const { addressOf, claim, clock } = this.#parts
     const address = addressOf(this.name)
-    if (address !== undefined) this.#handshake.dial(claim(this), address, attempt)
+    if (address !== undefined) this.#handshake.dial(claim(this.name), address, attempt)
     this.#lookBy(clock.now() + LOOK_MS)
   }
 
@@ -231,6 +201,7 @@ export class Link {
   }
 
   opened(stream: StreamId): void {
+    this.#parts.paths.endDial(stream)
     this.#handshake.opened(stream)
   }
 
@@ -339,7 +310,7 @@ export class Link {
       if (parts.length === 0) return
       if (parts.length > 1 && transport.writeAll) transport.writeAll(connection.stream, parts)
       else for (const bytes of parts) transport.write(connection.stream, bytes)
-      this.#lookBy(nowMs + LOOK_MS)
+      this.#lookBy(nowMs + (connection.awaitingSinceMs === undefined ? LOOK_MS : CHECK_AFTER_MS))
     }
   }
 
@@ -370,16 +341,22 @@ export class Link {
   }
 
   #lookAtConnection(connection: Connection, nowMs: Millis): void {
-    const { paths, watch } = this.#parts
+    this.#checkIfDue(connection, nowMs)
     const stallAtMs = (connection.awaitingSinceMs ?? NEVER) + STALL_MS
-    const silentMs = nowMs - Math.max(connection.awaitingSinceMs ?? NEVER, connection.heardMs)
-    if (silentMs >= CHECK_AFTER_MS && silentMs < CHECK_AFTER_MS + LOOK_MS) paths.check(this.name)
-    const isWatched = watch.has(this.name)
+    const isWatched = this.#parts.watch.has(this.name)
     const idleMs = isWatched ? KEEP_ALIVE_MS : IDLE_MS
     const idleAtMs = Math.max(connection.heardMs, connection.toldMs) + idleMs
     if (nowMs >= stallAtMs || (nowMs >= idleAtMs && !isWatched)) this.#dropConnection()
     else if (nowMs >= idleAtMs) this.#flush({ always: true })
     else this.#lookBy(Math.min(idleAtMs, stallAtMs))
+  }
+
+  #checkIfDue({ awaitingSinceMs = NEVER, heardMs }: Connection, nowMs: Millis): void {
+    const silentSinceMs = Math.max(awaitingSinceMs, heardMs)
+    const atMs = Math.max(silentSinceMs + CHECK_AFTER_MS, this.#nextCheckMs)
+    if (nowMs < atMs) return this.#lookBy(atMs)
+    this.#nextCheckMs = nowMs + CHECK_EVERY_MS
+    this.#parts.paths.check(this.name)
   }
 
   /** Only a message reveals that the member has restarted, or has given the session up. */
@@ -396,7 +373,8 @@ export class Link {
     if (this.#handshake.isRunning) return
     if (nowMs < this.#redialAtMs) return this.#lookBy(this.#redialAtMs)
     const address = this.#parts.addressOf(this.name)
-    if (address !== undefined) this.#handshake.dial(this.#parts.claim(this), address, ++this.#dials)
+    if (address !== undefined)
+      this.#handshake.dial(this.#parts.claim(this.name), address, ++this.#dials)
     this.#lookBy(nowMs + LOOK_MS)
   }
 

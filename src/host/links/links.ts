@@ -20,14 +20,15 @@ import type { Clock } from '../base/clock.ts'
 import type { Transport, TransportInput } from '../base/transport.ts'
 import { notTaken } from './errors.ts'
 import type { MessageLimits, QueueSize } from './limits.ts'
-import { Link, type LinkParts, type LinkUser } from './link.ts'
+import { Link } from './link.ts'
+import type { LinkParts, LinkUser } from './link-parts.ts'
 import type { Scope } from './outgoing.ts'
 import type { Parcel } from './parcel.ts'
-import { Paths } from './paths.ts'
+import { Paths, type PathsParts } from './paths.ts'
 import type { Session } from './session.ts'
 import { Watch, type WatchParts } from './watch.ts'
 
-export interface LinksParts extends Pick<WatchParts, 'onLinkLost'> {
+export interface LinksParts extends Pick<WatchParts, 'onLinkLost'>, Pick<PathsParts, 'ping'> {
   readonly clock: Clock
   readonly config: Config
   readonly machine: Reads
@@ -64,11 +65,12 @@ export class Links {
     this.#lastSession = Math.floor(clock.seed() / 2)
     this.#forgotMs = clock.now()
     this.paths = new Paths({
-      ...{ clock, transport, nextStream: this.#nextStream },
+      ...{ clock, transport, ping: parts.ping, nextStream: this.#nextStream },
       addressOf: (name) => (this.reaches(name) ? machine.memberView(name)?.address : undefined),
       connect: (name) => this.#connect(name, TRIAL_ATTEMPT),
-      onChange: (name) => clock.soon(() => this.#pathChanged(name)),
+      onDoubt: (name, error) => this.#linkByName.get(name)?.recall(error),
     })
+    this.paths.onChange((name) => user().pathChanged(name))
     this.#linkParts = {
       paths: this.paths,
       selfName: config.name,
@@ -81,7 +83,7 @@ export class Links {
       addressOf: (name) => machine.memberView(name)?.address,
       speaksV8: (name) => this.speaksV8(name),
       speaksV9: (name) => this.speaksV9(name),
-      claim: (link) => this.#claim(link),
+      claim: (name) => this.#claim(name),
       takeSessionId: () => ++this.#lastSession,
       remembersMs: () => Math.floor(clock.now() - this.#forgotMs),
       remove: (name) => void this.#linkByName.delete(name),
@@ -91,7 +93,10 @@ export class Links {
         user().sessionEnded(end)
       },
       countSent: () => void this.#sent++,
-      release: (stream) => void this.#linkByStream.delete(stream),
+      release: (stream) => {
+        this.#linkByStream.delete(stream)
+        this.paths.endDial(stream)
+      },
       deliver: (message, from) => {
         this.#received++
         return user().deliver(message, from)
@@ -131,9 +136,23 @@ export class Links {
     return this.#linkTo(name).waiting
   }
 
+  /**
+   * The members that a request passes over if it has a choice. A key moves only after the time for which
+   * its link would wait, so that a short outage does not give it a second owner.
+   */
+  avoided(hasKey: boolean): readonly string[] {
+    return this.paths.doubted(hasKey ? this.#linkParts.timeoutMs : 0)
+  }
+
   /** Whether packets to a member go by TCP. */
   isTunnelled(name: string): boolean {
     return this.#parts.transport.protocolTo?.(name) === 'tcp'
+  }
+
+  /** False if this node sends all packets by TCP by design. */
+  get expectsUdp(): boolean {
+    const { name, tcpOnly } = this.#parts.config
+    return !tcpOnly && !this.isLeaf(name)
   }
 
   /** For how long no bytes have arrived from a member. Infinity without a stream. */
@@ -263,19 +282,16 @@ export class Links {
     return link
   }
 
-  #pathChanged(name: string): void {
-    if (this.#closed === undefined) this.#parts.user().pathChanged(name)
-  }
-
   #connect(name: string, attempt: number): boolean {
     const link = this.#linkTo(name)
     link.open(attempt)
     return link.isConnected
   }
 
-  #claim(link: Link): StreamId {
+  #claim(name: string): StreamId {
     const stream = this.#nextStream()
-    this.#linkByStream.set(stream, link)
+    this.#linkByStream.set(stream, this.#linkTo(name))
+    this.paths.dialled(stream, name)
     return stream
   }
 }

@@ -1,16 +1,15 @@
 // Judges whether this node can connect to a living member. Links report their dials here.
 //
-// A path works, is doubted after one failed dial, and is broken once dials have failed for
-// `BROKEN_AFTER_MS`. This file then repeats the dial, so no caller waits for a trial. Invariant: only a
-// failed dial counts, never a late answer. The system of a busy or paused member still accepts
-// connections, and a restart is over before the time has passed.
+// A path works, is doubted once a dial is late, and is broken once dials have failed for
+// `BROKEN_AFTER_MS`. This file repeats the dial until one works, so no caller waits for a trial.
+// Invariant: only dials count, never a late answer. The system of a busy or paused member still accepts
+// connections at once. A member that restarts refuses them, which delays nobody and so raises no doubt.
 
-import { backOffMs } from '../../core/base/back-off.ts'
 import type { Address, Millis, StreamId } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { Dialler, StreamInput } from '../base/transport.ts'
-import { REASON_TEXT } from './errors.ts'
+import { notTaken, REASON_TEXT } from './errors.ts'
 
 export interface PathsParts {
   readonly clock: Clock
@@ -20,7 +19,10 @@ export interface PathsParts {
   readonly addressOf: (name: string) => Address | undefined
   /** Dials a member unless its link is connected or dials already. Returns whether it is connected. */
   readonly connect: (name: string) => boolean
-  readonly onChange: (name: string) => void
+  /** Resolves with whether the member answers a ping. */
+  readonly ping: (name: string) => Promise<boolean>
+  /** Called after each failed dial to a doubted member. */
+  readonly onDoubt: (name: string, error: Error) => void
 }
 
 /** Why dials to a member fail. */
@@ -29,129 +31,227 @@ export interface PathFault {
   /** When the first of them began. */
   readonly sinceMs: Millis
   readonly reason: string
+  /** The member answers pings, so it lives, and only TCP is broken. */
+  readonly answersPings: boolean
 }
 
-interface Doubt extends PathFault {
+interface Row extends PathFault {
+  state: 'refused' | 'doubted' | 'broken'
   reason: string
-  failures: number
-  isBroken: boolean
+  answersPings: boolean
+  answeredMs: Millis
   retryAtMs: Millis
+  pingAtMs: Millis
 }
 
-/** A dial that only tests the path, beside a connection whose receipts are late. */
-interface Check {
+interface Dial {
   readonly name: string
-  readonly untilMs: Millis
+  readonly sinceMs: Millis
+  readonly lateMs: Millis
+  /** It belongs to no link, and only tests the path. */
+  readonly isCheck: boolean
+}
+
+interface Waiter {
+  readonly name: string
+  readonly reject: (error: Error) => void
 }
 
 const BROKEN_AFTER_MS = 2000
-/** The time that a first dial has for its answer. */
-const DIAL_MS = 1000
+/** A dial is late after this time. Further checks get twice as much, which is enough for any distance. */
+const LATE_MS = 500
+/** The pause between two trials is a quarter of the fault's age, within these limits. */
 const RETRY_MS_MIN = 500
 const RETRY_MS_MAX = 4000
+const PING_EVERY_MS = 2000
+/** An answered ping counts for this time, since single ones get lost. */
+const ANSWER_KEPT_MS = 15_000
 
 export class Paths {
   readonly #parts: PathsParts
   readonly #alarm: Deadline
-  readonly #doubtByName = new Map<string, Doubt>()
-  readonly #checkByStream = new Map<StreamId, Check>()
+  readonly #rowByName = new Map<string, Row>()
+  readonly #dialByStream = new Map<StreamId, Dial>()
+  readonly #waiters = new Set<Waiter>()
+  readonly #listeners: ((name: string) => void)[] = []
+  #isStopped = false
 
   constructor(parts: PathsParts) {
     this.#parts = parts
-    this.#alarm = new Deadline(parts.clock, () => this.#look())
+    // After a pause of this process, the answers to its dials are read first.
+    this.#alarm = new Deadline(parts.clock, () => this.#soon(() => this.#look()))
   }
+
+  // ---- verdicts ---------------------------------------------------------------------------
 
   /** Undefined unless the path to the member is broken. */
   faultOf(name: string): PathFault | undefined {
-    const doubt = this.#doubtByName.get(name)
-    return doubt?.isBroken === true ? doubt : undefined
+    const row = this.#rowByName.get(name)
+    return row?.state === 'broken' ? row : undefined
   }
 
   /** The members to which the path is broken. */
   broken(): readonly string[] {
-    return [...this.#doubtByName].filter(([, doubt]) => doubt.isBroken).map(([name]) => name)
+    return this.doubted().filter((name) => this.faultOf(name) !== undefined)
   }
 
-  /** Notes a dial that has failed. */
-  failed(name: string, reason: string): void {
-    const { addressOf, clock, onChange } = this.#parts
+  /** Whether a call that has a choice should avoid the member. That includes broken paths. */
+  isDoubted(name: string): boolean {
+    return (this.#rowByName.get(name)?.state ?? 'refused') !== 'refused'
+  }
+
+  /** The members that have been doubted for this time or longer. */
+  doubted(forMs: Millis = 0): readonly string[] {
+    const names: string[] = []
+    for (const [name, { sinceMs }] of this.#rowByName)
+      if (this.isDoubted(name) && this.#parts.clock.now() - sinceMs >= forMs) names.push(name)
+    return names
+  }
+
+  /** Settles as `asking` does, but rejects as soon as the member is doubted. */
+  unlessDoubted<T>(name: string, asking: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const waiter = { name, reject }
+      if (this.isDoubted(name)) reject(this.#errorFor(name))
+      else this.#waiters.add(waiter)
+      void asking.then(resolve, reject).then(() => this.#waiters.delete(waiter))
+    })
+  }
+
+  /** Calls `listener` in a later turn when a path has broken, and when that has ended. */
+  onChange(listener: (name: string) => void): void {
+    this.#listeners.push(listener)
+  }
+
+  // ---- evidence ---------------------------------------------------------------------------
+
+  /** Notes a dial of a link, to find out whether it is late. */
+  dialled(stream: StreamId, name: string): void {
+    this.#follow(stream, name, LATE_MS, false)
+  }
+
+  /** Opens a stream and closes it at once. Beside a silent connection, that tells a broken path from a busy member. */
+  check(name: string): void {
+    const { addressOf, nextStream, transport } = this.#parts
     const address = addressOf(name)
     if (address === undefined) return
-    const nowMs = clock.now()
-    const sinceMs = reason === REASON_TEXT.timeout ? nowMs - DIAL_MS : nowMs
-    const first = { address, sinceMs, reason, failures: 0, isBroken: false, retryAtMs: 0 }
-    const doubt = this.#doubtByName.get(name) ?? first
-    this.#doubtByName.set(name, doubt)
-    doubt.reason = reason
-    doubt.retryAtMs =
-      nowMs + backOffMs(Math.floor(doubt.failures++ / 4), RETRY_MS_MIN, RETRY_MS_MAX)
-    this.#alarm.by(doubt.retryAtMs)
-    if (doubt.isBroken || nowMs - doubt.sinceMs < BROKEN_AFTER_MS) return
-    doubt.isBroken = true
-    onChange(name)
-  }
-
-  /** Forgets the failures, because bytes have arrived from the member, or it has gone. */
-  clear(name: string): void {
-    const doubt = this.#doubtByName.get(name)
-    if (doubt === undefined) return
-    this.#doubtByName.delete(name)
-    if (doubt.isBroken) this.#parts.onChange(name)
-  }
-
-  /** Failures at one address say nothing about another. */
-  memberChanged(name: string): void {
-    const address = this.#doubtByName.get(name)?.address
-    if (address && this.#parts.addressOf(name)?.equals(address) !== true) this.clear(name)
-  }
-
-  /** Opens a stream and closes it at once. That tells a broken path from a busy member. */
-  check(name: string): void {
-    const { addressOf, clock, nextStream, transport } = this.#parts
-    const address = addressOf(name)
-    if (address === undefined || this.#isChecking(name)) return
-    const [stream, untilMs] = [nextStream(), clock.now() + DIAL_MS]
-    this.#checkByStream.set(stream, { name, untilMs })
-    this.#alarm.by(untilMs)
+    const stream = nextStream()
+    this.#follow(stream, name, this.#rowByName.has(name) ? 2 * LATE_MS : LATE_MS, true)
     transport.open(stream, address)
   }
 
-  /** Handles an input of the transport if it belongs to a check; false if it does not. */
+  /** Handles an input of the transport that belongs to no link; false unless it belongs to a check. */
   take(input: StreamInput): boolean {
-    const name = this.#endCheck(input.stream)
+    const name = this.endDial(input.stream)?.name
     if (name === undefined) return false
     if (input.kind === 'closed') this.failed(name, REASON_TEXT[input.reason])
     else this.clear(name)
     return true
   }
 
+  /** Stops waiting for a dial. */
+  endDial(stream: StreamId): Dial | undefined {
+    const dial = this.#dialByStream.get(stream)
+    this.#dialByStream.delete(stream)
+    if (dial?.isCheck) this.#parts.transport.close(stream)
+    return dial
+  }
+
+  /** Notes a dial that has failed. */
+  failed(name: string, reason: string, sinceMs = this.#parts.clock.now()): void {
+    const row = this.#rowByName.get(name) ?? this.#addRow(name, sinceMs)
+    if (row === undefined) return
+    const nowMs = this.#parts.clock.now()
+    const ageMs = nowMs - row.sinceMs
+    row.reason = reason
+    row.retryAtMs = nowMs + Math.min(Math.max(RETRY_MS_MIN, ageMs / 4), RETRY_MS_MAX)
+    this.#alarm.by(row.retryAtMs)
+    if (ageMs >= BROKEN_AFTER_MS) this.#noteBroken(name, row)
+    else if (reason === REASON_TEXT.timeout) row.state = 'doubted'
+    if (row.state !== 'refused') this.#soon(() => this.#endWaits(name))
+  }
+
+  /** Forgets the failures, because bytes have arrived from the member, or it has gone. */
+  clear(name: string): void {
+    const row = this.#rowByName.get(name)
+    if (row === undefined) return
+    this.#rowByName.delete(name)
+    if (row.state === 'broken') this.#announce(name)
+  }
+
+  /** Failures at one address say nothing about another. */
+  memberChanged(name: string): void {
+    const address = this.#rowByName.get(name)?.address
+    if (address && this.#parts.addressOf(name)?.equals(address) !== true) this.clear(name)
+  }
+
   stop(): void {
+    this.#isStopped = true
     this.#alarm.stop()
-    for (const stream of this.#checkByStream.keys()) this.#endCheck(stream)
+    for (const stream of this.#dialByStream.keys()) this.endDial(stream)
   }
 
-  #isChecking(name: string): boolean {
-    return [...this.#checkByStream.values()].some((check) => check.name === name)
+  #addRow(name: string, sinceMs: Millis): Row | undefined {
+    const address = this.#parts.addressOf(name)
+    if (address === undefined) return undefined
+    const times = { sinceMs, answeredMs: Number.NEGATIVE_INFINITY, retryAtMs: 0, pingAtMs: 0 }
+    const row: Row = { address, state: 'refused', reason: '', answersPings: false, ...times }
+    this.#rowByName.set(name, row)
+    return row
   }
 
-  #endCheck(stream: StreamId): string | undefined {
-    const name = this.#checkByStream.get(stream)?.name
-    if (this.#checkByStream.delete(stream)) this.#parts.transport.close(stream)
-    return name
+  #noteBroken(name: string, row: Row): void {
+    const { clock, ping } = this.#parts
+    if (row.state !== 'broken') this.#announce(name)
+    row.state = 'broken'
+    if (clock.now() < row.pingAtMs) return
+    row.pingAtMs = clock.now() + PING_EVERY_MS
+    this.#soon(async () => {
+      if (await ping(name)) row.answeredMs = clock.now()
+      row.answersPings = clock.now() - row.answeredMs < ANSWER_KEPT_MS
+    })
+  }
+
+  #announce(name: string): void {
+    for (const listener of this.#listeners) this.#soon(() => listener(name))
+  }
+
+  #endWaits(name: string): void {
+    if (!this.isDoubted(name)) return
+    const error = this.#errorFor(name)
+    for (const waiter of this.#waiters)
+      if (waiter.name === name && this.#waiters.delete(waiter)) waiter.reject(error)
+    this.#parts.onDoubt(name, error)
+  }
+
+  #errorFor(name: string): Error {
+    return notTaken('unreachable', name, this.#rowByName.get(name)?.reason)
+  }
+
+  // ---- time -------------------------------------------------------------------------------
+
+  #soon(run: () => void): void {
+    this.#parts.clock.soon(() => this.#isStopped || run())
+  }
+
+  #follow(stream: StreamId, name: string, withinMs: Millis, isCheck: boolean): void {
+    const sinceMs = this.#parts.clock.now()
+    this.#dialByStream.set(stream, { name, sinceMs, lateMs: sinceMs + withinMs, isCheck })
+    this.#alarm.by(sinceMs + withinMs)
   }
 
   #look(): void {
     const nowMs = this.#parts.clock.now()
-    for (const [stream, { name, untilMs }] of this.#checkByStream) {
-      if (nowMs < untilMs) this.#alarm.by(untilMs)
-      else if (this.#endCheck(stream)) this.failed(name, REASON_TEXT.timeout)
+    for (const [stream, { name, sinceMs, lateMs }] of this.#dialByStream) {
+      if (nowMs < lateMs) this.#alarm.by(lateMs)
+      else if (this.endDial(stream)) this.failed(name, REASON_TEXT.timeout, sinceMs)
     }
-    for (const [name, doubt] of this.#doubtByName) {
-      if (nowMs >= doubt.retryAtMs) {
-        doubt.retryAtMs = nowMs + RETRY_MS_MAX
+    for (const [name, row] of this.#rowByName) {
+      if (nowMs >= row.retryAtMs) {
+        row.retryAtMs = nowMs + RETRY_MS_MAX
         if (this.#parts.connect(name)) this.check(name)
       }
-      this.#alarm.by(doubt.retryAtMs)
+      this.#alarm.by(row.retryAtMs)
     }
   }
 }

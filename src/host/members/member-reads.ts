@@ -9,17 +9,25 @@ import {
 } from '../../core/index.ts'
 import type { Member, MemberFilter, Why } from '../api/event-api.ts'
 import type { Clock } from '../base/clock.ts'
+import type { Links } from '../links/links.ts'
 import { mergedEvidence } from './merged-evidence.ts'
 import type { OwnView } from './reports.ts'
 import { memberOf, passes } from './snapshots.ts'
-import { explain } from './why.ts'
+import { explain, type Path } from './why.ts'
 
 export class Reader {
   readonly #reads: Reads
   readonly #clock: Pick<Clock, 'now' | 'wallOffset'>
   readonly #selfName: string
+  readonly #links: Links
 
-  constructor(reads: Reads, clock: Pick<Clock, 'now' | 'wallOffset'>, selfName: string) {
+  constructor(
+    reads: Reads,
+    clock: Pick<Clock, 'now' | 'wallOffset'>,
+    selfName: string,
+    links: Links,
+  ) {
+    this.#links = links
     this.#reads = reads
     this.#clock = clock
     this.#selfName = selfName
@@ -58,7 +66,13 @@ export class Reader {
 
   explain(view: MemberView, evidence: readonly Evidence[]): Why {
     const times = { nowMs: this.#clock.now(), wallOffsetMs: this.#clock.wallOffset() }
-    return explain(this.snapshot(view), evidence, times)
+    return explain(this.snapshot(view), evidence, times, this.#pathTo(view))
+  }
+
+  #pathTo({ name, isLeaf }: MemberView): Path {
+    const links = this.#links
+    const lacksUdp = links.isTunnelled(name) && !isLeaf && links.expectsUdp
+    return { from: this.#selfName, fault: links.paths.faultOf(name), lacksUdp }
   }
 
   /** Members alive now, including ourselves. */

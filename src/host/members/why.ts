@@ -4,12 +4,23 @@
 
 import type { Evidence, Millis } from '../../core/index.ts'
 import type { Member, Why } from '../api/event-api.ts'
+import { protocolsOf } from '../links/path-log.ts'
+import type { PathFault } from '../links/paths.ts'
+
+/** What the node `from` knows about its path to the member. */
+export interface Path {
+  readonly from: string
+  readonly fault: PathFault | undefined
+  /** Packets go by TCP, although this node would use UDP. */
+  readonly lacksUdp: boolean
+}
 
 /** Builds the explanation. `evidence` is in machine time. */
 export function explain(
   member: Member,
   evidence: readonly Evidence[],
   clock: { readonly nowMs: Millis; readonly wallOffsetMs: Millis },
+  path?: Path,
 ): Why {
   return Object.freeze({
     member,
@@ -19,7 +30,7 @@ export function explain(
       atMs: one.atMs + clock.wallOffsetMs,
       text: evidenceText(one),
     })),
-    advice: adviceFor(member, evidence),
+    advice: (path && pathAdvice(member, path, clock.nowMs)) ?? adviceFor(member, evidence),
   })
 }
 
@@ -123,6 +134,19 @@ function accuserText({ health, lagMs }: EvidenceOf<'suspect'>): string {
 
 const SICK_LAG_MS = 200
 const isSick = (health: number, lagMs: Millis) => health > 0 || lagMs > SICK_LAG_MS
+
+function pathAdvice(member: Member, path: Path, nowMs: Millis): string | undefined {
+  const { name, address, status } = member
+  const { from, fault, lacksUdp } = path
+  if (status !== 'alive') return undefined
+  if (fault !== undefined) {
+    const protocols = protocolsOf(fault)
+    const detail = `${fault.reason}, for ${spanText(nowMs - fault.sinceMs)}`
+    return `${from} cannot reach ${name} over ${protocols} (${detail}), so calls that name it fail. Next: allow ${protocols} between ${from} and ${address}, and check their routes and proxies.`
+  }
+  if (!lacksUdp) return undefined
+  return `Packets between ${from} and ${name} go by TCP. Next: unless ${name} has tcpOnly, allow UDP between ${from} and ${address}.`
+}
 
 function adviceFor(member: Member, evidence: readonly Evidence[]): string {
   if (member.self) return 'This is the node you asked.'

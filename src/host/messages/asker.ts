@@ -123,7 +123,7 @@ export class Asker implements RequestEvents {
       return this.#send(request, to)
     if (!movesOn(request.target, reason)) return request.reject(error)
     this.#forgetAttempt(request)
-    request.tried = (request.tried ?? new Set()).add(to)
+    if (attempt.state !== 'recalled') request.tried = (request.tried ?? new Set()).add(to)
     if (reason !== 'no-listener') request.lastError = error
     this.#place(request)
   }
@@ -139,10 +139,11 @@ export class Asker implements RequestEvents {
     const { lastError, name, target, tried } = request
     if (typeof target === 'string') return this.#send(request, target)
     if (this.#closed !== undefined) return request.reject(this.#closed)
-    const to = this.#providers.choose(name, target, tried)
-    if (to !== undefined) {
+    const choice = this.#providers.choose(name, target, tried)
+    if (choice !== undefined) {
       this.unplaced.delete(request)
-      this.#send(request, to)
+      request.hasNext = choice.hasNext
+      this.#send(request, choice.member)
     } else if (reasonOf(lastError) === 'HEARSAY_QUEUE_FULL') request.reject(lastError)
     else this.unplaced.add(request)
   }
@@ -195,19 +196,13 @@ export class Asker implements RequestEvents {
 
   #beginAttempt(request: OpenRequest, to: string): Attempt {
     const { byNumber, budget } = this.#attemptsAt(to)
-    const offset = this.#isMovable(request) ? MOVABLE : 0
+    const offset = request.hasNext && !isInternal(request.name) ? MOVABLE : 0
     do this.#lastNumber = (this.#lastNumber + 1) % MOVABLE
     while (byNumber.has(offset + this.#lastNumber))
     request.attempt = new Attempt(request, to, offset + this.#lastNumber)
     byNumber.set(request.attempt.number, request.attempt)
     budget.add(request.costBytes)
     return request.attempt
-  }
-
-  /** Whether a further member is left to ask after this attempt. */
-  #isMovable({ name, target, tried }: OpenRequest): boolean {
-    if (typeof target === 'string' || isInternal(name)) return false
-    return this.#providers.count(name, target) > 1 + (tried?.size ?? 0)
   }
 
   #forgetAttempt(request: OpenRequest): void {

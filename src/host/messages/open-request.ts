@@ -37,6 +37,8 @@ export class OpenRequest extends LimitedWait<ReceivedMessage> {
   /** The members at which it did not arrive, and the last of their errors. */
   tried: Set<string> | undefined
   lastError: unknown
+  /** Whether a further member is left to ask after the present one. */
+  hasNext = false
 
   constructor(
     events: RequestEvents,
@@ -71,8 +73,8 @@ export class Attempt implements Receipt {
   readonly number: number
   /** It carries its deadline, and can be cancelled. */
   isTimed = false
-  /** `over`: it was answered, or its session has ended. */
-  state: 'sent' | 'uncertain' | 'taken' | 'over' = 'sent'
+  /** `recalled`: it was never written. `over`: it was answered, or its session has ended. */
+  state: 'sent' | 'recalled' | 'uncertain' | 'taken' | 'over' = 'sent'
 
   constructor(request: OpenRequest, to: string, number: number) {
     this.request = request
@@ -82,6 +84,15 @@ export class Attempt implements Receipt {
 
   get isWithdrawn(): boolean {
     return this.request.hasEnded && !isInternal(this.request.name)
+  }
+
+  /** A key waits for its owner, as a request to a named member does. */
+  takesDetour(mayHaveArrived: boolean): boolean {
+    const { hasNext, target } = this.request
+    if (mayHaveArrived || !hasNext || typeof target === 'string' || target.key !== undefined)
+      return false
+    this.state = 'recalled'
+    return true
   }
 
   noteUncertain(): void {

@@ -11,22 +11,31 @@ import { mayContain } from './name-filter.ts'
 
 /** Pairs of a name and tags whose members are remembered. Beyond that, the oldest goes. */
 const GROUPS_MAX = 256
+const NONE: ReadonlySet<string> = new Set()
 
 export interface ProvidersParts {
   readonly selfName: string
   readonly members: () => readonly MemberView[]
   readonly hasHandler: (name: string) => boolean
   readonly isOffering: () => boolean
+  /** The members to which no connection works. They are asked only if no other is left. */
+  readonly avoided: (hasKey: boolean) => readonly string[]
   /** Callers begin their rounds at different members. */
   readonly firstTurn: number
+}
+
+export interface Choice {
+  readonly member: string
+  /** Whether a further member is left to ask after this one. */
+  readonly hasNext: boolean
 }
 
 interface Group {
   readonly revision: number
   readonly rendezvous: Rendezvous
   readonly views: readonly MemberView[]
-  /** Workers that only dial out cannot reach each other. */
-  readonly unreachable: ReadonlySet<string>
+  /** The names of the views, except other workers on a worker, since they cannot reach each other. */
+  readonly reachable: ReadonlySet<string>
   turn: number
 }
 
@@ -48,12 +57,6 @@ export class Providers {
     this.onChange?.(member)
   }
 
-  /** The number of members that this node can ask. */
-  count(name: string, { tags }: RequestTarget): number {
-    const { unreachable, views } = this.#groupOf(name, tags)
-    return views.length - unreachable.size
-  }
-
   rendezvous(name: string, tags: RequestTarget['tags']): Rendezvous {
     return this.#groupOf(name, tags).rendezvous
   }
@@ -62,27 +65,24 @@ export class Providers {
   choose(
     name: string,
     { key, tags }: RequestTarget,
-    tried?: ReadonlySet<string>,
-  ): string | undefined {
+    tried: Iterable<string> = NONE,
+  ): Choice | undefined {
     const group = this.#groupOf(name, tags)
-    const { rendezvous, unreachable } = group
-    const isOpen = (member: string) => !tried?.has(member) && !unreachable.has(member)
-    const skipped = (tried?.size ?? 0) + unreachable.size
-    const member =
-      key === undefined
-        ? (nextInTurn(group, 'alive', isOpen) ?? nextInTurn(group, 'suspect', isOpen))
-        : rendezvous.nearest(key, 1 + skipped).find(isOpen)
-    return member ?? this.#lastResort(name, tags, isOpen)
+    const avoided = this.#parts.avoided(key !== undefined)
+    const choice = chooseIn(group, key, avoided.length === 0 ? tried : [...tried, ...avoided])
+    if (choice !== undefined) return choice
+    const member = this.#lastResort(name, tags, tried) ?? chooseIn(group, key, tried)?.member
+    return member === undefined ? undefined : { member, hasNext: false }
   }
 
   /** A node that leaves offers no handler, but its own work may need one that no other member has. */
   #lastResort(
     name: string,
     tags: RequestTarget['tags'] = {},
-    isOpen: (member: string) => boolean,
+    tried: Iterable<string>,
   ): string | undefined {
     const { hasHandler, members, selfName } = this.#parts
-    if (!hasHandler(name) || !isOpen(selfName)) return undefined
+    if (!hasHandler(name) || [...tried].includes(selfName)) return undefined
     return members().find((view) => view.name === selfName && passes(view, { tags }))?.name
   }
 
@@ -110,11 +110,11 @@ export class Providers {
       .filter((view) => passes(view, { status: ['alive', 'suspect'], tags }))
       .sort((one, other) => (one.name < other.name ? -1 : 1))
     const isLeaf = all.some((view) => view.name === selfName && view.isLeaf)
-    const leaves = views.filter((view) => isLeaf && view.isLeaf && view.name !== selfName)
+    const reachable = views.filter((view) => !isLeaf || !view.isLeaf || view.name === selfName)
     return {
       ...{ views, turn, revision: this.#revision },
       rendezvous: new Rendezvous(views.map((view) => view.name)),
-      unreachable: new Set(leaves.map((view) => view.name)),
+      reachable: new Set(reachable.map((view) => view.name)),
     }
   }
 }
@@ -127,6 +127,22 @@ function testFor(name: string): (view: MemberView) => boolean {
     if (!verdictByFilter.has(offers)) verdictByFilter.set(offers, mayContain(offers, name))
     return verdictByFilter.get(offers) === true
   }
+}
+
+function chooseIn(
+  group: Group,
+  key: string | undefined,
+  skipped: Iterable<string>,
+): Choice | undefined {
+  const { reachable, rendezvous, views } = group
+  const closed = skipped === NONE ? NONE : new Set([...skipped].filter((one) => reachable.has(one)))
+  const openCount = reachable.size - closed.size
+  const isOpen = (member: string) => reachable.has(member) && !closed.has(member)
+  const member =
+    key === undefined
+      ? (nextInTurn(group, 'alive', isOpen) ?? nextInTurn(group, 'suspect', isOpen))
+      : rendezvous.nearest(key, 1 + views.length - openCount).find(isOpen)
+  return member === undefined ? undefined : { member, hasNext: openCount > 1 }
 }
 
 function nextInTurn(

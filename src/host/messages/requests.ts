@@ -75,6 +75,7 @@ export class Requests {
       members: parts.members,
       hasHandler: (name) => this.#handlers.has(name),
       isOffering: () => !this.#offers.hasEnded,
+      avoided: (hasKey) => parts.links.avoided(hasKey),
       firstTurn: parts.clock.seed() % 2 ** 20,
     })
     this.#asker = new Asker(parts, this.providers)
