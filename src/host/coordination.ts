@@ -50,6 +50,7 @@ export class Coordination implements Part {
     const { clock, commands, config, hub, logger, machine, messenger, reader, ready } = parts
     const selfName = config.name
     const { activity, request, onRequest } = messenger
+    const { paths } = parts.links
     const memberViews = () => machine.memberViews()
     const memberView = (name: string) => machine.memberView(name)
     this.ownership = new Ownership({
@@ -62,12 +63,13 @@ export class Coordination implements Part {
     })
     const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
     this.tables = new Tables({
-      ...{ clock, logger, selfName, ready, request, onRequest },
+      ...{ clock, logger, paths, selfName, ready, request, onRequest },
       tell: messenger.requests.tell,
       processId: clock.seed().toString(36),
       roster: new Roster({ clock, machine, selfName, announce }),
     })
     const leases = new Leases(this.tables, this.ownership.owners, parts)
+    paths.onChange((name) => leases.memberChanged(name, false))
     activity.jobs.stalls = () => leases.stalls.list()
     const locks = new Locks(leases)
     activity.locks = locks

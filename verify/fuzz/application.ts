@@ -28,6 +28,7 @@ const RARE_REQUESTS = {
   'hearsay:once-turn': { key: 'hearsay:lock lock', isForAll: true },
   'hearsay:once-voters': '',
   'hearsay:once-run': 'run',
+  'hearsay:once-run-relay': RUN,
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
   'hearsay:remove': 'gone',
   'hearsay:readable': 'map\0{}',

@@ -4,6 +4,7 @@ import type { NodeMessages } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
+import type { Paths } from '../links/paths.ts'
 import type { Placement } from './keepers.ts'
 import type { Roster } from './roster.ts'
 
@@ -41,6 +42,7 @@ export interface Table<Row extends Placed> {
 export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
   readonly logger: Logger
+  readonly paths: Pick<Paths, 'faultOf' | 'isDoubted' | 'unlessDoubted'>
   readonly selfName: string
   /** Identifies this run of the process. */
   readonly processId: string

@@ -4,6 +4,10 @@
 // Invariant: a run begins only after its voters have confirmed it, and a voter confirms one run at a time.
 // Votes and tentative claims may still be withdrawn. If a run gave up because of those, two runs could
 // each leave the job to the other.
+//
+// A run does not wait for a voter to which no connection opens, but counts it as silent. That changes no
+// overlap: fewer members are silent than agree, so all winners have three of the five nearest. A run that
+// fails this test asks again, and then waits for each member.
 
 import { backOffMs } from '../../core/base/back-off.ts'
 import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
@@ -21,7 +25,7 @@ import { ASK_MS, type Asking, copiesOf, type Voter } from './voter.ts'
 const VOTE_MS = 30_000
 /**
  * If too many members are silent, a run without a quorum asks again until they have answered or failed,
- * and starts after this time in any case.
+ * and starts after this time unless it is cut off from most living members.
  */
 export const UNSURE_MS = 15_000
 /** The time for an answer doubles up to this after each round with too few, since members may only be busy. */
@@ -73,6 +77,7 @@ export type Outcome =
   | { readonly kind: 'undecided' }
 
 const WON: Asking = { hasWon: true }
+const FINISHED: Asking = { hasWon: true, isHasty: true }
 
 export class Attempt {
   readonly #parts: AttemptParts
@@ -125,7 +130,7 @@ export class Attempt {
     const claim = { ...this.#claim('done', ttlMs), hasFailed: hasFailed || undefined }
     const members = this.#members(copiesOf(claim))
     voter.runs.end(this.#run, claim)
-    const confirming = confirm(this.#round(claim, members, WON))
+    const confirming = confirm(this.#round(claim, members, FINISHED))
     for (const member of this.#audience()) {
       if (!members.includes(member)) voter.ask(member, claim, WON).catch(() => {})
       // Release 0.3 keeps the lease if this time is over on arrival.
@@ -150,10 +155,11 @@ export class Attempt {
   async #seize({ ms, line }: Terms): Promise<Outcome | undefined> {
     for (let tries = 1; ; tries++) {
       const claim = this.#claim('running', ms, true)
-      const asking = { hasWon: false, yields: line === 'arriving' }
+      const asking = { hasWon: false, yields: line === 'arriving', isHasty: true }
       const nearest = this.#members(NEAREST)
       const width = this.#parts.settling.widthFor(nearest)
       const members = width > NEAREST ? this.#members(width) : nearest
+      if (members.some((member) => this.#parts.host.paths.isDoubted(member))) return undefined
       const rival = await this.#confirmOrMeet(this.#round(claim, members, asking))
       if (rival === 'confirmed') return this.#isCurrent() ? this.#won(claim) : undefined
       if (rival === undefined || this.#isOfPredecessor(rival)) return undefined
@@ -180,10 +186,11 @@ export class Attempt {
     const startMs = host.clock.now()
     const yields = line === 'arriving' && this.#call.kind === 'lock'
     let shortfalls = 0
+    let isHasty = true
     let firstMs: Millis | undefined
     for (let retries = 0; ; retries++) {
       const timeoutMs = backOffMs(shortfalls, ASK_MS, ASK_MS_MAX)
-      const verdict = await this.#vote({ hasWon: false, yields, timeoutMs })
+      const verdict = await this.#vote({ hasWon: false, yields, timeoutMs, isHasty })
       const tookMs = host.clock.now() - startMs
       firstMs ??= tookMs
       const isPatient = timeoutMs === ASK_MS_MAX
@@ -192,11 +199,14 @@ export class Attempt {
       if (verdict.kind === 'won') {
         const claim = this.#claim(stage, ms, true)
         const members = claim.hasQuorum ? this.#members() : verdict.voters
-        const isSure = verdict.isSure || claim.hasQuorum || (isPatient && tookMs >= UNSURE_MS)
-        const round = this.#round(claim, members, { hasWon: false, timeoutMs })
+        const mayStartAnyway = isPatient && tookMs >= UNSURE_MS && !this.#isCutOff(verdict.voters)
+        const isSure = verdict.isSure || claim.hasQuorum || mayStartAnyway
+        const round = this.#round(claim, members, { hasWon: false, timeoutMs, isHasty })
+        isHasty &&= isSure
         if (isSure && (await confirm(round)) && this.#isCurrent()) return this.#won(claim)
       } else {
         this.#withdraw()
+        isHasty &&= verdict.kind !== 'alone'
         const outcome = this.#judge(verdict, line !== undefined, isLast)
         const isDoubtful = this.#mayRivalWithdraw(verdict, line, { retries, tookMs, firstMs })
         if (outcome !== undefined && !isDoubtful) return outcome
@@ -206,6 +216,14 @@ export class Attempt {
       const pauseMs = backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX)
       await pauses.pause(pauseMs / 2 + below(pauseMs / 2), this.#call)
     }
+  }
+
+  /** Whether most members answer pings, but not over TCP. They will not fail, and decide without this node. */
+  #isCutOff(voters: readonly string[]): boolean {
+    const { paths } = this.#parts.host
+    return (
+      this.#members().filter((name) => paths.faultOf(name)?.answersPings).length > voters.length
+    )
   }
 
   /** Whether a call that waits in no line should ask again, since the other run may still withdraw. */

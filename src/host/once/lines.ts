@@ -136,10 +136,12 @@ export class Lines {
     return line
   }
 
-  /** A member that counts as failed keeps its place, since it may not know of that verdict. */
+  /** A member that counts as failed or unreachable keeps its place, since it may not know of that verdict. */
   #first({ untilMsByWaiter }: Line): Waiter | undefined {
+    const { paths, roster } = this.#host
     for (const waiter of untilMsByWaiter.keys())
-      if (typeof waiter !== 'string' || !this.#host.roster.isGone(waiter)) return waiter
+      if (typeof waiter !== 'string' || !(roster.isGone(waiter) || paths.isDoubted(waiter)))
+        return waiter
     return undefined
   }
 
@@ -179,18 +181,19 @@ export class Lines {
 
   async #takePlace(line: Line): Promise<void> {
     const { key, silent } = line
-    const { request, roster } = this.#host
+    const { paths, request, roster } = this.#host
     const parents = parentsOf(this.#host, key)
     // The wait for a suspect could outlast a short lease. Its refutation ends the detour.
     for (const name of parents)
-      if (roster.isFew && roster.view(name)?.status === 'suspect') silent.add(name)
+      if (paths.isDoubted(name) || (roster.isFew && roster.view(name)?.status === 'suspect'))
+        silent.add(name)
     const parent = parents.find((name) => !silent.has(name))
     if (parent === undefined) return
     line.parent = parent
     const isTrusted = !roster.isFew && roster.view(parent)?.status === 'alive'
     const timeoutMs = isTrusted ? ENTER_AMONG_MANY_MS : ENTER_MS
     const asking = request(parent, ENTER_REQUEST, { key }, { timeoutMs })
-    const answer = await asking.catch(() => undefined)
+    const answer = await paths.unlessDoubted(parent, asking).catch(() => undefined)
     if (answer?.text === 'true' || line.parent !== parent) return
     silent.add(parent)
     line.parent = undefined
@@ -227,11 +230,15 @@ export class Lines {
   async #takeTurn({ key, isForAll }: ReturnType<typeof read>): Promise<boolean> {
     const line = this.#lineByKey.get(key)
     if (line === undefined) return false
+    const standsIn = this.#host.roster.isFew && typeof this.#first(line) === 'string'
+    if (typeof this.#first(line) === 'string')
+      this.#host.logger.debug({ key }, 'passes the turn at a key on to a member that waits here')
     line.parent = undefined
     if (isForAll) this.#wakeAll(line)
     const passing = this.#passTurn(line)
     this.#update(line)
-    return await passing
+    // Among few, a member waits here only if it cannot reach the root, which then misses the end of its run.
+    return (await passing) && !standsIn
   }
 
   /** Resolves with false if no call waits any more. */

@@ -1,15 +1,17 @@
 // Lets a voter ask a holder about its run. A run reports its end only to the members that it knows to
 // have its key. A member that got the key by a hand-over would otherwise keep it until the lease ends.
-// A holder that has left takes no questions, so the voter asks the other members near the key.
+// A holder that has left takes no questions, so the voter asks the other members near the key. Without
+// a connection to a living holder, it lets these members ask in its place.
 
 import type { Millis } from '../../core/index.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import { fieldsOf, textOf } from '../hand-over/fields.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { readClaim, writeClaim } from './claim-messages.ts'
-import { type Claim, DEPARTED, endsWithSuccessor } from './claims.ts'
+import { type Claim, DEPARTED, endsWithSuccessor, isFinished } from './claims.ts'
 
 const REQUEST = 'hearsay:once-run'
+const RELAY_REQUEST = 'hearsay:once-run-relay'
 /** So many members nearest to a key include its voters, also while some of them are replaced. */
 export const AROUND = 6
 const AROUND_MS = 1000
@@ -25,6 +27,8 @@ export interface OwnRun {
   claim: Claim | undefined
 }
 
+type News = Claim | 'over' | 'open'
+
 export class Runs {
   readonly #host: TableHost
   readonly #isReleased: (run: string) => boolean
@@ -37,6 +41,12 @@ export class Runs {
     this.#host = host
     this.#isReleased = isReleased
     host.onRequest(REQUEST, ({ from, text }) => this.#answer(textOf(text), from))
+    host.onRequest(RELAY_REQUEST, async ({ text }) => {
+      const claim = readClaim(JSON.parse(text), host.clock.now())
+      const news = await this.#askHolder(claim, AROUND_MS).catch(() => 'open' as const)
+      if (typeof news === 'string') return { isOver: news === 'over' }
+      return isFinished(news) ? { claim: writeClaim(news, host.clock.now()) } : {}
+    })
   }
 
   begin(): OwnRun {
@@ -58,20 +68,19 @@ export class Runs {
   }
 
   /** Resolves with the present claim of the run, or `open` if it has none yet. Undefined without an answer. */
-  async ask(claim: Claim): Promise<Claim | 'over' | 'open' | undefined> {
-    const { clock, request, roster } = this.#host
+  async ask(claim: Claim): Promise<News | undefined> {
+    const { clock, roster } = this.#host
     const { holder, run } = claim
     const isAskable = roster.speaksV9(holder) || claim.address === DEPARTED
     if (this.#asked.has(run) || !isAskable) return undefined
     this.#asked.add(run)
     try {
       if (claim.address === DEPARTED || roster.view(holder)?.status === 'left')
-        return await this.#askAround(claim)
-      const news = fieldsOf(JSON.parse((await request(holder, REQUEST, run)).text))
-      if (news.claim !== undefined) return readClaim(news.claim, clock.now())
-      const isReplaced =
-        typeof news.successor === 'string' && endsWithSuccessor(claim, news.successor)
-      return news.isOver === true || isReplaced ? 'over' : 'open'
+        return await this.#askAround(claim, REQUEST, run)
+      return await this.#askHolder(claim).catch((error) => {
+        if (!this.#host.paths.isDoubted(holder)) throw error
+        return this.#askAround(claim, RELAY_REQUEST, writeClaim(claim, clock.now()))
+      })
     } catch {
       // The key then stays taken until its time is over.
       return undefined
@@ -80,17 +89,35 @@ export class Runs {
     }
   }
 
-  /** Rejects unless a member knows that the run was released. */
-  #askAround({ key, run }: Claim): Promise<'over'> {
+  async #askHolder(claim: Claim, timeoutMs?: Millis): Promise<News> {
+    const { paths, request } = this.#host
+    const { holder, run } = claim
+    const { text } = await paths.unlessDoubted(holder, request(holder, REQUEST, run, { timeoutMs }))
+    return this.#read(text, claim)
+  }
+
+  /** Rejects unless a member knows of the end of the run. The holder would not report a later end to this node. */
+  #askAround(claim: Claim, name: string, payload: string | object): Promise<News> {
     const { request, roster, selfName } = this.#host
-    const members = roster.nearest(key, AROUND)
-    const others = members.filter((name) => name !== selfName && roster.speaksV9(name))
+    const isOther = (member: string) => member !== selfName && roster.speaksV9(member)
     return Promise.any(
-      others.map(async (member): Promise<'over'> => {
-        const { text } = await request(member, REQUEST, run, { timeoutMs: AROUND_MS })
-        return fieldsOf(JSON.parse(text)).isOver === true ? 'over' : Promise.reject()
-      }),
+      roster
+        .nearest(claim.key, AROUND)
+        .filter(isOther)
+        .map(async (member) => {
+          const { text } = await request(member, name, payload, { timeoutMs: AROUND_MS })
+          const news = this.#read(text)
+          return news === 'open' ? Promise.reject() : news
+        }),
     )
+  }
+
+  /** `asked` is given if the answer is that of a process under the holder's name. */
+  #read(text: string, asked?: Claim): News {
+    const { claim, isOver, successor } = fieldsOf(JSON.parse(text))
+    if (claim !== undefined) return readClaim(claim, this.#host.clock.now())
+    const isReplaced = asked && typeof successor === 'string' && endsWithSuccessor(asked, successor)
+    return isOver === true || isReplaced ? 'over' : 'open'
   }
 
   #answer(id: string, from: string): object {

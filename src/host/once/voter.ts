@@ -33,6 +33,8 @@ const FILL_MS = 10_000
 /** How a run asks. */
 export interface Asking extends Pick<ClaimRequest, 'hasWon' | 'yields'> {
   readonly timeoutMs?: Millis
+  /** A member counts as silent as soon as the path to it is doubted. */
+  readonly isHasty?: boolean
 }
 
 export class Voter {
@@ -72,9 +74,12 @@ export class Voter {
 
   /** Asks a member, or this node itself, to note that a key is taken. */
   async ask(member: string, claim: Claim, asking: Asking): Promise<Vote> {
-    const { hasWon, yields, timeoutMs } = asking
-    const request = { put: [claim], hasWon, yields }
-    const { size, isNew, claims } = await this.#send(member, request, timeoutMs)
+    const { paths } = this.#host
+    const { hasWon, yields, timeoutMs, isHasty } = asking
+    // A vote that came late would only keep other runs from the key.
+    if (isHasty && !hasWon && paths.isDoubted(member)) throw new Error(`${member} is not asked`)
+    const sending = this.#send(member, { put: [claim], hasWon, yields }, timeoutMs)
+    const { size, isNew, claims } = await (isHasty ? paths.unlessDoubted(member, sending) : sending)
     const [held] = claims
     if (held === undefined) throw new Error(`${member} did not answer for the key`)
     return { size, isNew, claim: held }
@@ -128,6 +133,7 @@ export class Voter {
     const abstains = !hasWon && !roster.isFew && clock.now() < roster.metMs + ANNOUNCE_MS
     const filling = hasWon || abstains ? undefined : handOver.filled(FILL_MS)
     if (filling !== undefined) await filling
+    if (free !== undefined && hasWon) this.#passRelease(free)
     if (free !== undefined) this.#free(free, hasWon)
     if (abstains) return { size: roster.size, claims: [] }
     const claims = put.map((claim) => this.#put(claim, request))
@@ -145,6 +151,15 @@ export class Voter {
     const wasHeld = this.#claims.get(key, nowMs)?.run === run
     this.#claims[hasWon ? 'release' : 'withdraw'](key, run, nowMs)
     if (wasHeld) this.lines.keyChanged(key, hasWon ? 'ended' : 'withdrawn')
+  }
+
+  /** A member that stood in for a voter has handed the key over to it. The holder may not reach that voter. */
+  #passRelease({ key, run }: Pick<Claim, 'key' | 'run'>): void {
+    const { clock, roster, selfName } = this.#host
+    const held = this.#claims.get(key, clock.now())
+    if (held?.run !== run || held.hasQuorum || held.holder === selfName) return
+    const voters = roster.nearest(key, NEAREST)
+    if (!voters.includes(selfName)) for (const voter of voters) this.free(voter, held, true)
   }
 
   #put(claim: Claim, { hasWon, yields }: ClaimRequest): Claim | null {

@@ -13,8 +13,9 @@ test.each(['claim', 'lock'] as const)('a %s loses to a run at the new voters', a
   }
   const roster = { view: () => undefined, leaves: new Set(), names: new Set(), size: 6 }
   const runs = { begin: () => ({ id: 'own', keepers: new Set() }), end() {} }
+  const paths = { isDoubted: () => false }
   const parts = {
-    host: { clock: { now: () => 0, wallOffset: () => 0 }, roster, selfName: 'a' },
+    host: { clock: { now: () => 0, wallOffset: () => 0 }, paths, roster, selfName: 'a' },
     voter: { ask, free() {}, runs },
     pauses: { async pause() {}, throwIfEnded() {} },
     settling: { widthFor: () => 3 },
