@@ -119,7 +119,7 @@ export class Coordination implements Part {
 
   /** Begins no further job, and begins to hand the rows of this node over. */
   leave(timeoutMs: Millis): void {
-    this.leases.leave(timeoutMs)
+    this.leases.stopJobs(timeoutMs)
     this.tables.leave()
   }
 

@@ -107,12 +107,12 @@ function* finishing(leaving: Leaving): Waits {
 }
 
 function* stopping({ coordination, workEndMs }: Leaving): Waits {
-  yield coordination.leases.stop(workEndMs)
+  yield coordination.leases.stopSections(workEndMs)
 }
 
 function* draining(leaving: Leaving): Waits {
   const { clock, coordination, workEndMs } = leaving
-  yield coordination.leases.end(workEndMs)
+  yield coordination.leases.refuseLocks(workEndMs)
   const untilMs = Math.max(leaving.queuesEndMs, (clock.now() + workEndMs) / 2)
   yield poll(leaving, untilMs, () => isIdle(leaving, { handlers: 0 }))
 }

@@ -10,7 +10,7 @@
 // fails this test asks again, and then waits for each member.
 
 import { backOffMs } from '../../core/base/back-off.ts'
-import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
+import { HearsayError, type Millis, majorityOf, type Random } from '../../core/index.ts'
 import type { ClaimOptions } from '../api/once-api.ts'
 import { FEW } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
@@ -39,12 +39,11 @@ const TURN_TRIES = 4
 export interface AttemptParts {
   readonly host: TableHost
   readonly voter: Voter
-  readonly pauses: Pauses
   readonly settling: Pick<Settling, 'widthFor'>
   /** Up to `count` members, the nearest to the key first. Leaves out those that have just joined. */
   readonly owners: (key: string, count: number) => readonly string[]
-  /** A random whole number below the limit. */
-  readonly below: (limit: number) => number
+  readonly random: Pick<Random, 'below'>
+  pausesOf(call: Call): Pauses
 }
 
 /** A call of the application. */
@@ -165,7 +164,7 @@ export class Attempt {
       if (rival === undefined || this.#isOfPredecessor(rival)) return undefined
       if (this.#call.isTry && this.#precedes(rival)) return undefined
       if (line !== 'turn' || tries === TURN_TRIES) return { kind: 'lost', claim: rival }
-      await this.#parts.pauses.pause(tries, this.#call)
+      await this.#parts.pausesOf(this.#call).pause(tries, this.#call)
     }
   }
 
@@ -182,7 +181,8 @@ export class Attempt {
   }
 
   async #decide({ stage, ms, withinMs, line }: Terms): Promise<Outcome> {
-    const { below, host, pauses } = this.#parts
+    const { host, random } = this.#parts
+    const pauses = this.#parts.pausesOf(this.#call)
     const startMs = host.clock.now()
     const yields = line === 'arriving' && this.#call.kind === 'lock'
     let shortfalls = 0
@@ -214,7 +214,7 @@ export class Attempt {
       if (isLast) return { kind: 'undecided' }
       if (verdict.kind !== 'lost') shortfalls++
       const pauseMs = backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX)
-      await pauses.pause(pauseMs / 2 + below(pauseMs / 2), this.#call)
+      await pauses.pause(pauseMs / 2 + random.below(pauseMs / 2), this.#call)
     }
   }
 

@@ -50,7 +50,7 @@ interface LeaseParts {
   readonly mayBeSought: () => boolean
 }
 
-export class Leases {
+export class Leases implements AttemptParts {
   /** Counts the calls of this node, until they give up or release their key. */
   readonly budget: Budget
   /** The waits of jobs. Those of locks end later, since work that has begun may need a lock. */
@@ -59,8 +59,9 @@ export class Leases {
   readonly stalls: Stalls
   readonly voter: Voter
   readonly host: TableHost
-  readonly #parts: AttemptParts
-  readonly #lockParts: AttemptParts
+  readonly owners: AttemptParts['owners']
+  readonly random: Random
+  readonly #lockPauses: Pauses
   readonly #held: HeldLeases
   #waitingCalls = 0
   #readyUntilMs = 0
@@ -68,23 +69,20 @@ export class Leases {
 
   constructor(tables: Tables, owners: AttemptParts['owners'], { limits, mayBeSought }: LeaseParts) {
     const { host } = tables
-    const pauses = new Pauses(host.clock)
-    const random = new Random(host.clock.seed())
-    const voter = new Voter(tables, tableBudget(limits))
-    const settling = new Settling({ host, mayBeSought })
     this.host = host
+    this.owners = owners
+    this.random = new Random(host.clock.seed())
     this.budget = tableBudget(limits)
-    this.pauses = pauses
-    this.settling = settling
-    this.voter = voter
+    this.pauses = new Pauses(host.clock)
+    this.voter = new Voter(tables, tableBudget(limits))
+    this.settling = new Settling({ host, mayBeSought })
     this.stalls = new Stalls(host)
-    this.#parts = { host, owners, pauses, settling, voter, below: (limit) => random.below(limit) }
-    this.#lockParts = { ...this.#parts, pauses: new Pauses(host.clock) }
+    this.#lockPauses = new Pauses(host.clock)
     this.#held = new HeldLeases(host.clock, this.budget)
   }
 
-  #partsOf({ kind }: Call): AttemptParts {
-    return kind === 'lock' ? this.#lockParts : this.#parts
+  pausesOf({ kind }: Call): Pauses {
+    return kind === 'lock' ? this.#lockPauses : this.pauses
   }
 
   // ---- taking keys ------------------------------------------------------------------------
@@ -98,7 +96,7 @@ export class Leases {
   async #claim(call: Call, ttlMs: Millis): Promise<boolean> {
     const { clock } = this.host
     await this.joined(call)
-    const attempt = new Attempt(this.#parts, call)
+    const attempt = new Attempt(this, call)
     const outcome = await attempt.acquire({
       stage: 'done',
       ms: ttlMs,
@@ -191,16 +189,16 @@ export class Leases {
   /** All members of a large cluster may offer a singleton. They must not all connect to its first voter. */
   #entersFirst({ isTry, key, kind }: Call): boolean {
     if (kind === 'singleton') return !this.host.roster.isFew
-    return kind === 'lock' && !isTry && this.#parts.voter.lines.isAwaited(key)
+    return kind === 'lock' && !isTry && this.voter.lines.isAwaited(key)
   }
 
   async #turn(call: Call, waiting: Limits, delay: Delay): Promise<void> {
     try {
-      await this.#partsOf(call).pauses.until({
+      await this.pausesOf(call).until({
         waiting,
         what: `${call.kind} ${call.name}`,
         late: () => delay.text,
-        begin: (settle) => this.#parts.voter.lines.enter(call.key, () => settle.resolve()),
+        begin: (settle) => this.voter.lines.enter(call.key, () => settle.resolve()),
       })
     } catch (error) {
       throw withReason(error, call, delay)
@@ -214,7 +212,7 @@ export class Leases {
   async joined(call: Call): Promise<() => Limits> {
     const { clock, ready, roster } = this.host
     const { kind, signal, timeoutMs } = call
-    const { pauses } = this.#partsOf(call)
+    const pauses = this.pausesOf(call)
     let rest = remaining(clock, call)
     signal?.throwIfAborted()
     pauses.throwIfEnded()
@@ -250,14 +248,14 @@ export class Leases {
 
   async #try(call: Call, { withinMs, line }: Omit<Terms, 'stage' | 'ms'>): Promise<Lease | Miss> {
     const { leaseMs = LEASE_MS } = call
-    const parts = this.#partsOf(call)
-    const attempt = new Attempt(parts, call)
+    const pauses = this.pausesOf(call)
+    const attempt = new Attempt(this, call)
     const outcome = await attempt.acquire({ stage: 'running', ms: leaseMs, withinMs, line })
     this.stalls.note(call, outcome)
     if (outcome.kind !== 'won') return outcome
     const lease = this.#hold(call, attempt, outcome.claim)
     const mayBegin = () => lease.loss === undefined && this.host.clock.now() < outcome.claim.untilMs
-    if (mayBegin() && parts.pauses.ended === undefined) {
+    if (mayBegin() && pauses.ended === undefined) {
       // No call gives up because of a lock, so its voters need not know that it begins.
       if (call.kind === 'lock') return lease
       void lease.renew()
@@ -265,7 +263,7 @@ export class Leases {
       if (mayBegin()) return lease
     }
     lease.release()
-    parts.pauses.throwIfEnded()
+    pauses.throwIfEnded()
     return { kind: 'undecided' }
   }
 
@@ -295,7 +293,7 @@ export class Leases {
   // ---- following the node -----------------------------------------------------------------
 
   memberChanged(name: string, hasRestarted: boolean): void {
-    const { voter } = this.#parts
+    const { voter } = this
     voter.lines.memberChanged(name)
     const hasLeft = name !== this.host.selfName && this.host.roster.view(name)?.status === 'left'
     if (hasRestarted || hasLeft) voter.checkRunsOf(name)
@@ -311,38 +309,41 @@ export class Leases {
     return this.#held.size
   }
 
+  // ---- the states of leave(), in their order (leaving.ts) -----------------------------------
+
   /**
-   * Ends all calls but those of locks, and aborts the signals of running jobs. A section that is younger
-   * than `briefMs` goes on, since a handler may be waiting for it.
+   * Finishing: ends all calls but those of locks, and aborts the signals of running jobs. A section that is
+   * younger than `briefMs` goes on, since a handler may be waiting for it.
    */
-  leave(briefMs: Millis): void {
+  stopJobs(briefMs: Millis): void {
     const error = leaving()
     this.pauses.end(error)
     for (const lease of this.#held)
       if (!lease.isSection || lease.ageMs > briefMs) lease.abort(error)
   }
 
-  /** Aborts the signals of sections too. Resolves when they and the jobs have ended, or at this time. */
-  stop(untilMs: Millis): Promise<void> | undefined {
+  /** Stopping: aborts the signals of sections too. Resolves when they and the jobs have ended, or at this time. */
+  stopSections(untilMs: Millis): Promise<void> | undefined {
     return this.#held.stop(leaving(), untilMs)
   }
 
-  /** Ends the calls of locks. Resolves when the last sections have ended, or at this time. */
-  end(untilMs: Millis): Promise<void> | undefined {
-    this.#lockParts.pauses.end(leaving())
-    return this.#held.stop(leaving(), untilMs)
+  /** Draining: ends the calls of locks. Resolves when the last sections have ended, or at this time. */
+  refuseLocks(untilMs: Millis): Promise<void> | undefined {
+    this.#lockPauses.end(leaving())
+    return this.stopSections(untilMs)
   }
 
-  /** Passes the leases of runs that go on to the lifeline. */
+  /** Announcing: passes the leases of runs that go on to the lifeline. */
   depart(lifeline: Lifeline): void {
     for (const lease of this.#held) lease.depart(lifeline)
   }
 
   /** Stops all timers. Jobs may go on, so the voters keep their keys. */
   close(error: Error): void {
-    for (const { pauses } of [this.#parts, this.#lockParts]) pauses.end(error)
+    this.pauses.end(error)
+    this.#lockPauses.end(error)
     for (const lease of this.#held) lease.abort(error)
-    this.#parts.voter.close()
+    this.voter.close()
     for (const lease of this.#held) lease.abandon()
   }
 }

@@ -17,10 +17,10 @@ test.each(['claim', 'lock'] as const)('a %s loses to a run at the new voters', a
   const parts = {
     host: { clock: { now: () => 0, wallOffset: () => 0 }, paths, roster, selfName: 'a' },
     voter: { ask, free() {}, runs },
-    pauses: { async pause() {}, throwIfEnded() {} },
+    pausesOf: () => ({ async pause() {}, throwIfEnded() {} }),
     settling: { widthFor: () => 3 },
     owners: () => voters,
-    below: () => 0,
+    random: { below: () => 0 },
   }
   const attempt = new Attempt(parts as unknown as AttemptParts, { kind, name: 'k', key: 'k' })
   const outcome = await attempt.acquire({ stage: 'running', ms: 30_000, withinMs: 15_000 })
