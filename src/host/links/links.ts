@@ -66,7 +66,8 @@ export class Links {
     this.#forgotMs = clock.now()
     this.paths = new Paths({
       ...{ clock, transport, ping: parts.ping, nextStream: this.#nextStream },
-      addressOf: (name) => (this.reaches(name) ? machine.memberView(name)?.address : undefined),
+      addressOf: (name) =>
+        this.reaches(name) && this.canReach(name) ? machine.memberView(name)?.address : undefined,
       connect: (name) => this.#connect(name, TRIAL_ATTEMPT),
       onDoubt: (name, error) => this.#linkByName.get(name)?.recall(error),
     })

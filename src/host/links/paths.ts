@@ -15,7 +15,7 @@ export interface PathsParts {
   readonly clock: Clock
   readonly transport: Dialler
   readonly nextStream: () => StreamId
-  /** The address of a living member that has links. */
+  /** The address of a living member, if a link to it is possible. */
   readonly addressOf: (name: string) => Address | undefined
   /** Dials a member unless its link is connected or dials already. Returns whether it is connected. */
   readonly connect: (name: string) => boolean
