@@ -89,6 +89,20 @@ test.each([25.5, 26, 27, 40])(
   },
 )
 
+test('a member that returns while it suspects all others tells each of them at once', () => {
+  const cluster = formed(20)
+  cluster.partition(['a'])
+  cluster.runUntil(
+    () => cluster.transitions({ observer: 'a', to: 'suspect' }).length === 19,
+    seconds(25),
+  )
+  cluster.run(seconds(2.1))
+  cluster.heal()
+  cluster.command('b', { kind: 'ping', name: 'a', timeoutMs: 500 })
+  cluster.run(seconds(1))
+  cluster.expectAgreement({ alive: idsOf(20) }, ['a'])
+})
+
 test('a member that is cut off suspects only the members that it probes, for the first 20 s', () => {
   const cluster = formed(12)
   cluster.partition(['a'])

@@ -78,9 +78,9 @@ function pingAndWait(parts: Parts, sweep: Sweep): void {
 /** Asks the witnesses about each silent member whose suspicion this node could raise or confirm. */
 function askWitnesses(parts: Parts, sweep: Sweep, isWitness: (row: Member) => boolean): void {
   const { name } = parts.members.self
-  dropRounds(parts, sweep, ({ member }) => member.suspicion?.needs(name) === false)
   const options = { alone: true, qualifies: isWitness }
   for (const round of sweep.rounds.values()) {
+    if (round.member.suspicion?.needs(name) === false) continue
     round.relays = askRelays(parts, round.member, round.seqNo, options).names
     dial(parts, round)
   }
