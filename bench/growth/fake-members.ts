@@ -42,12 +42,12 @@ const ALIVE = 0
 
 export class Crowd {
   readonly #codec = new PacketCodec(WIRE)
-  readonly #machine: Machine
+  readonly #machine: Pick<Machine, 'step'>
   readonly #rowByName = new Map<string, NodeState>()
   readonly #nameByAddress = new Map<string, string>()
   readonly #waiting: Input[] = []
 
-  constructor(machine: Machine) {
+  constructor(machine: Pick<Machine, 'step'>) {
     this.#machine = machine
   }
 
@@ -83,6 +83,15 @@ export class Crowd {
       const bytes = this.#codec.pack(parts, { crc: false })
       this.#waiting.push({ kind: 'packet', from: addressOf(from), bytes })
     }
+  }
+
+  /** Lets a member ask for the table, as it does when it joins. The core's next step answers. */
+  askForTable(index: number): void {
+    const nodes = [this.#rowByName.get(nameOf(index))].filter((row) => row !== undefined)
+    const request = encodeMessage({ kind: 'pushPull', join: true, nodes, userState: NOTHING })
+    const [stream, bytes] = [2 * index, packStream(request, WIRE, { dialled: true })]
+    this.#waiting.push({ kind: 'opened', stream, peer: addressOf(index) })
+    this.#waiting.push({ kind: 'received', stream, bytes })
   }
 
   /** A step of the core, and of all that members answer to it at once. */

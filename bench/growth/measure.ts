@@ -1,6 +1,14 @@
 // Runs one thing at its usual size and at ten times that size, and compares the costs of each step.
 
-import { collectGarbage, cpuMs, emit, median, progress, round } from '../support/lines.ts'
+import {
+  collectGarbage,
+  cpuMs,
+  emit,
+  type Fields,
+  median,
+  progress,
+  round,
+} from '../support/lines.ts'
 
 /** Something that users can make larger. */
 export interface Subject {
@@ -13,7 +21,7 @@ export interface Subject {
 
 /**
  * Runs a step and records its cost: processor time; wall time for other processes; or the
- * milliseconds that the step itself returns.
+ * milliseconds that the step itself returns. It can also return `Figures`.
  */
 export type Measure = (
   step: string,
@@ -21,7 +29,11 @@ export type Measure = (
   clock?: 'processor' | 'wall' | 'own',
 ) => Promise<void>
 
+/** The milliseconds that a step has measured itself, and further figures for its line. */
+export type Figures = Fields & { readonly ms: number }
+
 interface Cost {
+  readonly figures?: Fields | undefined
   readonly ms: number
   /** Memory that the step left in use. */
   readonly mib: number
@@ -61,8 +73,9 @@ async function costsOf(run: Subject['run'], size: number): Promise<ReadonlyMap<s
     const heldBytes = usedBytes()
     const from = read()
     const result: unknown = await action()
-    const ms = clock === 'own' ? Number(result) : read() - from
-    costs.set(step, { ms, mib: (usedBytes() - heldBytes) / 1_048_576 })
+    const figures = clock === 'own' && typeof result === 'object' ? (result as Figures) : undefined
+    const ms = clock === 'own' ? Number(figures?.ms ?? result) : read() - from
+    costs.set(step, { figures, ms, mib: (usedBytes() - heldBytes) / 1_048_576 })
   })
   return costs
 }
@@ -78,10 +91,8 @@ function medians(runs: readonly ReadonlyMap<string, Cost>[]): ReadonlyMap<string
   return new Map(
     steps.map((step) => {
       const costs = runs.flatMap((run) => run.get(step) ?? [])
-      return [
-        step,
-        { ms: median(costs.map(({ ms }) => ms)), mib: median(costs.map(({ mib }) => mib)) },
-      ]
+      const [ms, mib] = [median(costs.map(({ ms }) => ms)), median(costs.map(({ mib }) => mib))]
+      return [step, { figures: costs[0]?.figures, ms, mib }]
     }),
   )
 }
@@ -98,7 +109,7 @@ interface Row {
 /** Prints a row; false if the cost has grown faster than the size. */
 function report({ name, step, size, cost, before }: Row): boolean {
   const base = { peer: 'hearsay', measure: 'growth', name, step, n: size }
-  const costs = { ms: round(cost.ms, 1), mib: round(cost.mib, 1) }
+  const costs = { ...cost.figures, ms: round(cost.ms, 1), mib: round(cost.mib, 1) }
   if (before === undefined) {
     emit({ ...base, ...costs })
     return true

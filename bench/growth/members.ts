@@ -1,10 +1,11 @@
 // A member's whole life with many others: a real core in virtual time, among pretended members that
 // join, change, are suspected, leave, fail and are forgotten.
 
-import { Core, type Input, ipv4, makeConfig, metaOfTags, Random } from 'hearsay/core'
+import { Core, type Effect, type Input, ipv4, makeConfig, metaOfTags, Random } from 'hearsay/core'
 import type { Message } from 'hearsay/wire'
+import { cpuMs, type Fields, round } from '../support/lines.ts'
 import { addressOf, Crowd, nameOf } from './fake-members.ts'
-import type { Subject } from './measure.ts'
+import type { Figures, Subject } from './measure.ts'
 
 const VERSIONS = Uint8Array.of(1, 5, 2, 0, 0, 0)
 const SECOND = 1000
@@ -15,12 +16,14 @@ class VirtualMember {
   readonly #core: Core
   #now = 1_000_000
   #id = 0
+  /** Processor time in the core alone, without that of the crowd. */
+  #coreMs = 0
 
   constructor(membersMax = 100_000) {
     const me = { name: 'me', advertise: ipv4(127, 0, 0, 1, 7946) }
     const config = makeConfig({ ...me, membersMax })
     this.#core = new Core(config, { random: new Random(1) })
-    this.crowd = new Crowd(this.#core)
+    this.crowd = new Crowd({ step: (now, input) => this.#timedStep(now, input) })
     this.#step({ kind: 'command', id: 0, command: { kind: 'start' } })
   }
 
@@ -40,6 +43,33 @@ class VirtualMember {
     if (this.#core.size !== size) throw new Error(`${this.#core.size} members live, not ${size}`)
   }
 
+  /** Runs until the core has this many living members; returns the virtual time that it took. */
+  runToSize(size: number): number {
+    const startMs = this.#now
+    while (this.#core.size !== size && this.#now - startMs < MINUTE) this.run(10)
+    this.expectSize(size)
+    return this.#now - startMs
+  }
+
+  /** The core's processor time during an action, and the figures that the action returns. */
+  costOf(action: () => Fields | undefined): Figures {
+    const fromMs = this.#coreMs
+    return { ...action(), ms: this.#coreMs - fromMs }
+  }
+
+  /** How much a counter of the core rises during an action. */
+  riseOf(counter: string, action: () => void): number {
+    const read = () => this.#core.counters()[counter] ?? 0
+    const before = read()
+    action()
+    return read() - before
+  }
+
+  /** Lets the core receive what members have said, without waiting for its next timer. */
+  wake(): void {
+    this.#step({ kind: 'tick' })
+  }
+
   run(ms: number): void {
     const end = this.#now + ms
     while (this.#core.deadline <= end) {
@@ -47,6 +77,13 @@ class VirtualMember {
       this.#step({ kind: 'tick' })
     }
     this.#now = end
+  }
+
+  #timedStep(now: number, input: Input): readonly Effect[] {
+    const fromMs = cpuMs()
+    const effects = this.#core.step(now, input)
+    this.#coreMs += cpuMs() - fromMs
+    return effects
   }
 
   #step(input: Input): void {
@@ -109,7 +146,10 @@ export const members: Subject = {
   },
 }
 
-/** A table with `membersMax` rows, through a deployment of five members a second and a mass crash. */
+/**
+ * A table with `membersMax` rows, through a deployment of five members a second and a mass crash.
+ * `ms` is the processor time of the core alone, and `mib` of the join is the memory of the table.
+ */
 export const fullTable: Subject = {
   name: 'a full table',
   sizes: [1000, 10_000],
@@ -117,33 +157,48 @@ export const fullTable: Subject = {
     const member = new VirtualMember(size)
     const { crowd } = member
     const [replaced, crashed] = [range(3, size / 10), range(size / 2, size / 10)]
+    const step = (name: string, action: () => Fields | undefined) =>
+      measure(name, () => member.costOf(action), 'own')
     crowd.grow(1, size - 1)
-    await measure('join', () => {
+    await step('join', () => {
       member.join(1)
-      member.run(10 * SECOND)
+      member.runToSize(size)
     })
-    await measure('a quiet minute', () => member.run(MINUTE))
-    await measure('a tenth are replaced', () => {
-      for (const index of replaced) {
-        crowd.remove(index)
-        crowd.grow(size + index, 1)
-        const newcomer = aliveOf(size + index, 1, metaOfTags(new Map()))
-        crowd.say(1, [accusationOf('dead', index, index), newcomer])
-        member.run(SECOND / 5)
-      }
+    member.run(10 * SECOND)
+    await step('serve a join', () => {
+      crowd.askForTable(2)
+      const sentBytes = member.riseOf('stream_bytes_sent_total', () => member.wake())
+      member.run(10)
+      return { sent_kb: round(sentBytes / 1000, 1) }
     })
+    await step('a quiet minute', () => void member.run(MINUTE))
+    await step('a tenth are replaced', () => ({
+      refused: member.riseOf('rx_drop_table_full_total', () => {
+        for (const index of replaced) replace(member, index, size + index)
+      }),
+    }))
     member.expectSize(size)
-    await measure('a tenth crash', () => {
+    await step('a tenth crash', () => {
       for (const index of crashed) crowd.remove(index)
       const report = { kind: 'dead', incarnation: 1, from: nameOf(1), witness: nameOf(2) } as const
       crowd.say(
         1,
         crashed.map((index) => ({ node: nameOf(index), ...report })),
       )
-      member.run(SECOND)
+      member.wake()
+      const failedMs = member.runToSize(size - crashed.length)
+      member.run(Math.max(0, SECOND - failedMs))
+      return { all_failed_ms: failedMs }
     })
-    member.expectSize(size - crashed.length)
   },
+}
+
+function replace(member: VirtualMember, leaving: number, joining: number): void {
+  const { crowd } = member
+  crowd.remove(leaving)
+  crowd.grow(joining, 1)
+  crowd.say(1, [accusationOf('dead', leaving, leaving), aliveOf(joining, 1, metaOfTags(new Map()))])
+  member.run(SECOND / 5)
 }
 
 /** Names that come and go: none is there twice, as with containers. */
