@@ -11,11 +11,13 @@ import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { recordOf } from '../state/digest.ts'
 import { feedKeyOf } from '../state/feed-id.ts'
+import type { Feed } from '../state/feed-index.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
+import type { FeedRecord } from '../wire/state-parts.ts'
 import { asksForWrites, findPartner, isSharing, partnerTest, ringNeighbours } from './partners.ts'
 import { reportOverload, sendCopies, sendRecords } from './rumor-packets.ts'
-import type { LocalParts, PacketParts } from './state-parts.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 import { noteVersions } from './wants.ts'
 
@@ -86,16 +88,23 @@ function sendOwedReceipts(parts: PacketParts<Uses>): void {
 }
 
 function sendReceipts(
-  parts: PacketParts<'held'>,
+  parts: PacketParts<'held' | 'push'>,
   to: Member,
   keys: Iterable<string>,
   asks = false,
 ) {
   const listed = parts.state.store.findAll(keys).map((feed) => ({
-    record: recordOf(feed, parts.now),
+    record: receiptOf(parts, feed),
     ranges: to.speaksV9 ? feed.replica.aboveGaps : [],
   }))
   sendRecords(parts, to, listed, { asks })
+}
+
+/** A writer leaves out the writes that it has not sent yet, or members would take them for late. */
+function receiptOf({ state, config, now }: StateFacts<'push'>, feed: Feed): FeedRecord {
+  const record = recordOf(feed, now)
+  const base = feed.name === config.name ? state.rumors.newestOf(feed.key) : undefined
+  return base === undefined ? record : { ...record, base, gcVersion: 0 }
 }
 
 export function receiveReceipts(

@@ -28,7 +28,7 @@ const REST_LEVEL = 13
  * busy members, where pings would wait behind it.
  */
 const WINDOW_BYTES = 98_304
-/** A neighbour is stalled if it confirms nothing for this time and two round trips, or refuses a write for long. */
+/** A neighbour is stalled if it confirms nothing for this time beyond the expected delays, or refuses a write for long. */
 const SILENT_MS = 500
 const REFUSED_MS = 3000
 /** So many waiting packets are a burst. */
@@ -67,14 +67,14 @@ export function asksAll({ state }: StateFacts<'waits' | 'count'>): boolean {
 
 /** The most that a neighbour has yet to confirm. A stalled one counts only if all are. */
 function unconfirmedBytes(
-  { state, config, now }: StateFacts<'push'>,
+  { state, config, now }: StateFacts<'push' | 'sync'>,
   near: readonly Member[],
 ): number {
   const own = state.rumors.items.filter(({ delta }) => delta.name === config.name)
   const backlogs = near.map((member) => {
     const open = own.filter(({ reached }) => !reached.isConfirmed(member.name))
     const confirmedMs = state.confirmedMs.get(member) ?? 0
-    const silentMs = SILENT_MS + 2 * (member.rttMs ?? 0)
+    const silentMs = SILENT_MS + 2 * (member.rttMs ?? 0) + state.overload.backlogMs(now)
     const awaited = open.filter(
       ({ keptMs }) => now < Math.max(keptMs, confirmedMs) + silentMs && now < keptMs + REFUSED_MS,
     )

@@ -132,6 +132,11 @@ export class RumorPool {
     return isProgress
   }
 
+  /** The last version in the newest kept delta of a feed. */
+  newestOf(key: string): number | undefined {
+    return this.#itemsByFeed.get(key)?.at(-1)?.delta.upTo
+  }
+
   /** The deltas of a feed that have a version in one of these ranges. */
   overlapping(
     key: string,
