@@ -3,37 +3,30 @@
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { Connection } from './connection.ts'
 import { ReceiptPace } from './receipt-pace.ts'
+import type { SharedFrames, Writer } from './shared-frames.ts'
 
-export interface FlusherParts {
+export interface FlusherParts extends Omit<Writer, 'isPlanned'> {
   readonly clock: Clock
-  readonly connection: () => Connection | undefined
-  /** Writes all that is due. */
-  readonly flush: () => void
+  readonly shared: SharedFrames
 }
 
 /** A receipt that nobody awaits only frees memory at the sender, and shows it that the connection works. */
 const UNAWAITED_MS = 200
 
 export class Flusher {
-  readonly #parts: FlusherParts
+  readonly #parts: FlusherParts & Writer
   readonly #alarm: Alarm
   readonly #pace = new ReceiptPace()
   #receiptAtMs = Number.POSITIVE_INFINITY
-  #isPlanned = false
 
   constructor(parts: FlusherParts) {
-    this.#parts = parts
+    this.#parts = { isPlanned: false, ...parts }
     this.#alarm = parts.clock.alarm(() => this.#sendReceipt())
   }
 
   /** Writes once the present code has sent all its messages. */
   plan(): void {
-    if (this.#isPlanned) return
-    this.#isPlanned = true
-    void Promise.resolve().then(() => {
-      this.#isPlanned = false
-      this.#parts.flush()
-    })
+    this.#parts.shared.plan(this.#parts)
   }
 
   /**

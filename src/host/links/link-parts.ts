@@ -7,6 +7,7 @@ import type { Transport } from '../base/transport.ts'
 import type { MessageLimits } from './limits.ts'
 import type { Paths } from './paths.ts'
 import type { SessionEnd } from './session.ts'
+import type { SharedFrames } from './shared-frames.ts'
 import type { Verdict } from './verdict.ts'
 import type { Watch } from './watch.ts'
 
@@ -38,6 +39,7 @@ export interface LinkParts extends Omit<LinkUser, 'pathChanged'> {
   readonly claim: (name: string) => StreamId
   readonly release: (stream: StreamId) => void
   readonly countSent: () => void
+  readonly shared: SharedFrames
   readonly watch: Watch
   readonly paths: Paths
   /** Forgets a link that has ended. */

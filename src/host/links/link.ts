@@ -75,6 +75,9 @@ export class Link {
       clock,
       connection: () => this.#connection,
       flush: () => this.#flush(),
+      write: (connection, bytes) => this.#write(connection, bytes),
+      queue: this.#queue,
+      shared: parts.shared,
     })
     this.#inbox = new Inbox({
       clock,
@@ -303,15 +306,19 @@ export class Link {
     const connection = this.#connection
     if (connection === undefined) return
     const nowMs = this.#parts.clock.now()
-    const { transport } = this.#parts
     const head = { taken: this.session.taken, refused: this.#refusalsToTell, nowMs, always }
     for (; ; head.always = false) {
       const parts = connection.writeSome(this.#queue, head)
       if (parts.length === 0) return
-      if (parts.length > 1 && transport.writeAll) transport.writeAll(connection.stream, parts)
-      else for (const bytes of parts) transport.write(connection.stream, bytes)
-      this.#lookBy(nowMs + (connection.awaitingSinceMs === undefined ? LOOK_MS : CHECK_AFTER_MS))
+      this.#write(connection, parts)
     }
+  }
+
+  #write({ awaitingSinceMs, stream }: Connection, parts: readonly Uint8Array[]): void {
+    const { clock, transport } = this.#parts
+    if (parts.length > 1 && transport.writeAll) transport.writeAll(stream, parts)
+    else for (const bytes of parts) transport.write(stream, bytes)
+    this.#lookBy(clock.now() + (awaitingSinceMs === undefined ? LOOK_MS : CHECK_AFTER_MS))
   }
 
   // ---- time -------------------------------------------------------------------------------

@@ -26,6 +26,7 @@ import type { Scope } from './outgoing.ts'
 import type { Parcel } from './parcel.ts'
 import { Paths, type PathsParts } from './paths.ts'
 import type { Session } from './session.ts'
+import { SharedFrames } from './shared-frames.ts'
 import { Watch, type WatchParts } from './watch.ts'
 
 export interface LinksParts extends Pick<WatchParts, 'onLinkLost'>, Pick<PathsParts, 'ping'> {
@@ -78,6 +79,7 @@ export class Links {
       clock,
       transport,
       limits,
+      shared: new SharedFrames(clock),
       wire: machine.wire ?? wireSettings(config, undefined, undefined),
       watch: new Watch({ ...parts, connect: (name) => this.#connect(name, 1) }),
       timeoutMs: config.tcpTimeoutMs,
