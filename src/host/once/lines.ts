@@ -181,11 +181,12 @@ export class Lines {
 
   async #takePlace(line: Line): Promise<void> {
     const { key, silent } = line
-    const { paths, request, roster } = this.#host
+    const { paths, request, roster, selfName } = this.#host
     const parents = parentsOf(this.#host, key)
-    // The wait for a suspect could outlast a short lease. Its refutation ends the detour.
+    // The wait for a suspect could outlast a short lease. Among many only voters move, or load would send all to them.
+    const skipsSuspects = roster.isFew || roster.nearest(key, NEAREST).includes(selfName)
     for (const name of parents)
-      if (paths.isDoubted(name) || (roster.isFew && roster.view(name)?.status === 'suspect'))
+      if (paths.isDoubted(name) || (skipsSuspects && roster.view(name)?.status === 'suspect'))
         silent.add(name)
     const parent = parents.find((name) => !silent.has(name))
     if (parent === undefined) return
