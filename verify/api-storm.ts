@@ -6,7 +6,13 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { readFlags } from '../bench/support/flags.ts'
 import { Progress } from '../bench/support/progress.ts'
 import { shortfalls } from './api-storm/coverage.ts'
-import { drawDeployment, drawLargePlan, drawPlan, type Plan } from './api-storm/plan.ts'
+import {
+  drawDeployment,
+  drawLargePlan,
+  drawSmallPlan,
+  drawWidePlan,
+  type Plan,
+} from './api-storm/plan.ts'
 import type { Outcome } from './api-storm/run.ts'
 import { shrink } from './api-storm/shrink.ts'
 import { groupsOf, planOf, WORKLOADS } from './api-storm/workloads/all.ts'
@@ -17,13 +23,18 @@ const REQUIRED: readonly (keyof Plan)[] = ['seed', 'nodes', 'delayMs', 'workload
 const NAMES = Object.keys(WORKLOADS)
 
 const flags = readFlags(
-  'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B [--large]] [--deploy] [--shrink 3] [--workers 2]',
+  'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B [--large | --wide]] [--deploy] [--shrink 3] [--workers 2]',
   `Checks the guarantees of the public API under random faults. --deploy plays only deployments. --only takes ${NAMES.join(', ')}.`,
 )
 
 const only = flags.text('only', '')
 const isDeploy = flags.has('deploy')
-const draw = flags.has('large') ? drawLargePlan : isDeploy ? drawDeployment : drawPlan
+const drawSize = flags.has('wide')
+  ? drawWidePlan
+  : flags.has('large')
+    ? drawLargePlan
+    : drawSmallPlan
+const draw = isDeploy ? drawDeployment : drawSize
 const plans = readPlans()
 const unknown = plans[0]?.workloads.find((name) => !NAMES.includes(name))
 if (unknown !== undefined)

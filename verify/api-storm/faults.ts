@@ -5,24 +5,22 @@ import { Deployments } from './deployments.ts'
 import { type Outage, retryMsAfter, touches } from './outages.ts'
 import { type Deployment, type Fault, type FaultKind, pick } from './plan.ts'
 import { firstHostOf, optionsOf, roleOf } from './processes.ts'
-import { NEVER, type Run, type World } from './world.ts'
+import { NEVER, type Run, type Struck, votes, type World } from './world.ts'
 
 /** Timers of the core ring up to 20 ms late. */
 const LEAVE_MS = 5020
 const SKEWS_MS = [-3_600_000, -30_000, 30_000, 3_600_000]
+/** Only writes that are further ahead have to wait. */
+const TOLERATED_SKEW_MS = 60_000
 /** Members try to reach failed ones every 30 s. One try may have begun just before the outage ended. */
 const MEET_AGAIN_MS = 60_000
 /** A worker has replaced its silent connections after this time. */
 const FAILOVER_MS = 3500
 const LOOK_EVERY_MS = 500
+const FLOOD_JOINS = 44
 
-interface Strike extends Pick<Fault, 'kind' | 'forMs'> {
+interface Strike extends Struck {
   readonly random: Random
-  readonly victim: Run
-  /** The victim, and any share of the other members, but never all. */
-  readonly victims: readonly Run[]
-  /** A service that is no victim. */
-  readonly other: Run
 }
 
 type Pairs = Outage['separates']
@@ -66,25 +64,24 @@ export class Faults {
       },
       'scale-up': ({ victims }) => victims.slice(0, 3).map(() => this.#start()),
       'scale-down': ({ victims }) => victims.map((run) => this.#leave(run)),
+      flood: () => Array.from({ length: FLOOD_JOINS }, () => this.#start()),
       script: () => this.#leave(this.#start()),
       clock: ({ victim, random }) => {
-        world.skewMs = Math.min(world.skewMs, world.nowMs)
-        cluster.skewClock(victim.name, pick(random, SKEWS_MS))
+        const skewMs = pick(random, SKEWS_MS)
+        if (Math.abs(skewMs) > TOLERATED_SKEW_MS) victim.skewedMs ??= world.nowMs
+        cluster.skewClock(victim.name, skewMs)
       },
       pause: ({ victim, forMs }) => this.#pause(victim, forMs),
-      tcp: (strike) =>
-        this.#during(strike, around(strike.victims), () =>
-          cluster.block('tcp', namesOf(strike.victims)),
-        ),
+      tcp: (strike) => this.#blockTcp(strike, strike.victims),
+      'no-tcp': (strike) => this.#blockTcp(strike, [strike.victim]),
       udp: (strike) =>
         this.#during(strike, around(strike.victims), () => {
           this.#withoutUdp = namesOf(strike.victims)
         }),
       'one-way': (strike) => this.#cut(strike),
-      partition: (strike) => {
-        const names = namesOf(strike.victims)
-        this.#during(strike, across(names), () => cluster.partition(names))
-      },
+      cut: (strike) => this.#cut(strike),
+      partition: (strike) => this.#partition(strike),
+      halves: (strike) => this.#partition(strike),
       firewall: (strike) => this.#rejectHost(strike),
       loss: (strike) => this.#during(strike, allPairs, () => cluster.lose(0.25)),
       resets: (strike) => this.#during(strike, allPairs, () => cluster.resetStreams(0.2)),
@@ -107,16 +104,21 @@ export class Faults {
       runs.sort((one, next) => world.runs.indexOf(one) - world.runs.indexOf(next))
     const [victim, ...rest] = runs.filter((run) => run !== other)
     if (other === undefined || victim === undefined) return void this.#start()
-    const victims = [victim, ...rest.slice(0, random.below(rest.length + 1))]
+    const victims =
+      kind === 'halves'
+        ? [victim, ...rest].filter(votes).slice(0, Math.max(1, runs.filter(votes).length / 2))
+        : [victim, ...rest.slice(0, random.below(rest.length + 1))]
     // The fault meets calls that are under way.
     world.act(victim)
     // The victim may be a relay for the payloads of this member.
     if (world.plan.payloadCopies !== undefined && world.plan.workloads.includes('channels'))
       world.act(other)
     world.cluster.after(random.fraction() * 6 * world.plan.delayMs, () => {
-      if (![other, ...victims].every((run) => world.active.includes(run))) return
+      if (![other, victim, ...victims].every((run) => world.active.includes(run))) return
       world.count(`fault: ${kind}`)
-      this.#strike[kind]({ kind, forMs, random, victim, victims, other })
+      const strike = { kind, forMs, random, victim, victims, other }
+      this.#strike[kind](strike)
+      for (const workload of world.workloads) workload.afterFault?.(strike)
     })
   }
 
@@ -138,7 +140,7 @@ export class Faults {
     host = firstHostOf(this.#world.plan, name),
   ): Run {
     const world = this.#world
-    const options = optionsOf(world.plan, name, host, world.loggerOf)
+    const options = optionsOf(world.plan, name, host, world.log.loggerOf)
     const run = world.add(world.cluster.start(name, options), host)
     this.shapeNetwork()
     world.act(run)
@@ -194,7 +196,19 @@ export class Faults {
   #cut(strike: Strike): void {
     const [from, to] = [strike.victim.name, strike.other.name]
     const pair: Pairs = (...names) => names.includes(from) && names.includes(to)
-    this.#during(strike, pair, () => this.#world.cluster.cut(from, to))
+    this.#during(strike, pair, () => {
+      this.#world.cluster.cut(from, to)
+      if (strike.kind === 'cut') this.#world.cluster.cut(to, from)
+    })
+  }
+
+  #partition(strike: Strike): void {
+    const names = namesOf(strike.victims)
+    this.#during(strike, across(names), () => this.#world.cluster.partition(names))
+  }
+
+  #blockTcp(strike: Strike, victims: readonly Run[]): void {
+    this.#during(strike, around(victims), () => this.#world.cluster.block('tcp', namesOf(victims)))
   }
 
   /** The gateway of a worker drops its connections in silence. Those of other members are reset. */

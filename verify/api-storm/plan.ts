@@ -22,6 +22,7 @@ const OUTAGES = [
   'tcp',
   'udp',
   'one-way',
+  'cut',
   'partition',
   'firewall',
   'loss',
@@ -36,8 +37,12 @@ const DISCONNECTS = ['disconnect', 'reject', 'backlog'] as const
 /** A rolling deployment, many new processes at once, and a start during which members pause. */
 export type Deployment = 'roll' | 'surge' | 'start-beside-paused'
 
+/** Faults that only begin a plan: a partition into equal halves, one member without TCP, and a flood of joins. */
+type Opening = 'halves' | 'no-tcp' | 'flood'
+
 export type FaultKind =
   | (typeof PROCESS_FAULTS | typeof OUTAGES | typeof DISCONNECTS)[number]
+  | Opening
   | Deployment
 
 export interface Fault {
@@ -74,6 +79,10 @@ export interface Plan {
   readonly turnsMs?: readonly number[] | undefined
   /** The shared values that a new process must fetch. Default: one. */
   readonly storeKeys?: number | undefined
+  /** Rounds of calls between the faults, on average. Default: 25. */
+  readonly rounds?: number | undefined
+  /** The rest before the last calls, and the time that they have. Default: 40 s, in which every `gap` comes. */
+  readonly restMs?: number | undefined
   readonly workloads: readonly string[]
   readonly faults: readonly Fault[]
 }
@@ -94,6 +103,15 @@ const LOSSES = [
   'crash-many',
   'firewall',
 ] as const
+
+/** The workloads that leave no call to wait for. */
+export const WITHOUT_CALLS = ['members', 'owners']
+/** Long enough for both sides to fail each other, and to ask for keys afterwards. */
+const PARTITION_MS = 35_000
+/** Long enough for every time limit of a connection. */
+export const LASTING_MS = 40_000
+/** The first members have settled by then. */
+const OPENING_AT_MS = 6000
 
 function isOutage({ kind }: Pick<Fault, 'kind'>): boolean {
   return [...OUTAGES, ...DISCONNECTS].some((outage) => outage === kind)
@@ -124,6 +142,68 @@ export function drawPlan(seed: number, workloads: readonly string[]): Plan {
   }
 }
 
+/**
+ * A plan for three to six members. Random faults overlap and excuse each other, so two seeds of three begin with
+ * one that lasts and comes alone: a partition if the plan has jobs, or a broken path.
+ */
+export function drawSmallPlan(seed: number, workloads: readonly string[]): Plan {
+  const plan = drawPlan(seed, workloads)
+  const inTurn = (kinds: readonly FaultKind[]) =>
+    kinds[Math.floor(seed / 3) % kinds.length] as FaultKind
+  if (seed % 3 === 1 && workloads.includes('quorums')) {
+    const kind = inTurn(['halves', 'partition'])
+    const nodes = kind === 'halves' ? plan.nodes + (plan.nodes % 2) : plan.nodes
+    return beginWith({ ...plan, nodes }, kind, PARTITION_MS)
+  }
+  if (seed % 3 !== 2) return plan
+  return beginWith(plan, inTurn(['cut', 'no-tcp', 'cut', 'reject', 'one-way']), LASTING_MS)
+}
+
+function beginWith(plan: Plan, kind: FaultKind, forMs: number): Plan {
+  const later = plan.faults.map((one) => ({ ...one, atMs: OPENING_AT_MS + forMs + one.atMs }))
+  return { ...plan, faults: [{ kind, atMs: OPENING_AT_MS, forMs, seed: plan.seed }, ...later] }
+}
+
+/** A plan for 20 to 24 members, which relay for each other. It begins with the loss of one host. */
+export function drawWidePlan(seed: number, workloads: readonly string[]): Plan {
+  const plan = drawPlan(seed, workloads)
+  const faults = plan.faults
+    .slice(0, 1)
+    .map((one) => ({ ...one, forMs: Math.min(one.forMs, 12_000) }))
+  const roles = plan.roles && [...Array<Role>(9).fill('service'), 'worker' as const]
+  const wide = { nodes: 20 + (seed % 5), rounds: 4, roles, faults }
+  const plain = { membersPerHost: undefined, turnsMs: undefined, hasTinyLimits: false }
+  return beginWith({ ...plan, ...wide, ...plain }, 'crash', 12_000)
+}
+
+/** A plan in which joins take the cluster beyond the 128 members from which they travel in batches. */
+export function drawFlood(seed: number, workloads: readonly string[]): Plan {
+  return beginWith({ ...calmPlan(seed, workloads), nodes: 96, restMs: 0 }, 'flood', 0)
+}
+
+/** A plan without faults, whose members are so distant or busy that their answers come late. */
+export function drawSlowPlan(seed: number, workloads: readonly string[]): Plan {
+  const slow = [{ delayMs: 300 }, { turnsMs: [0, 0, 700] }, { delayMs: 150, turnsMs: [300] }]
+  return { ...calmPlan(seed, workloads), ...pick(new Random(seed), slow) }
+}
+
+/** Whether members relay for each other. */
+export function isWide({ nodes }: Plan): boolean {
+  return nodes >= 20
+}
+
+function calmPlan(seed: number, workloads: readonly string[]): Plan {
+  return {
+    seed,
+    nodes: 4,
+    delayMs: 0.5,
+    isEncrypted: false,
+    hasTinyLimits: false,
+    workloads,
+    faults: [],
+  }
+}
+
 /** A plan for 8 to 20 members. It begins with two losses, whose victims stay down until all must know. */
 export function drawLargePlan(seed: number, workloads: readonly string[]): Plan {
   const plan = drawPlan(seed, workloads)
@@ -138,7 +218,14 @@ export function drawLargePlan(seed: number, workloads: readonly string[]): Plan 
   const later = plan.faults.slice(0, 2).map((fault) => ({ ...fault, atMs: endMs + fault.atMs }))
   // A rejected host is dangerous when its members can be each other's witnesses.
   const membersPerHost = losses.some(({ kind }) => kind === 'firewall') ? 4 : plan.membersPerHost
-  return { ...plan, membersPerHost, nodes: 8 + random.below(13), faults: [...losses, ...later] }
+  const restMs = workloads.every((name) => WITHOUT_CALLS.includes(name)) ? 5000 : undefined
+  return {
+    ...plan,
+    membersPerHost,
+    restMs,
+    nodes: 8 + random.below(13),
+    faults: [...losses, ...later],
+  }
 }
 
 /** A plan that replaces all of one to four members. Every third one meets another fault meanwhile. */

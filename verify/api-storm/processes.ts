@@ -42,13 +42,13 @@ export function optionsOf(
   plan: Plan,
   name: string,
   host: string,
-  loggerOf?: LoggerOf,
+  loggerOf: LoggerOf,
 ): SimNodeOptions {
   const { isEncrypted, hasTinyLimits, payloadCopies, network } = plan
   return {
     [LIVES_ON]: true,
     host,
-    logger: loggerOf?.(name) ?? false,
+    logger: loggerOf(name),
     tcpOnly: network === 'tcp-only',
     outboundOnly: roleOf(plan, name) === 'worker',
     ...(isEncrypted && { keyring: [new Uint8Array(16).fill(1)] }),

@@ -4,10 +4,11 @@
 import { Random } from 'hearsay/core'
 import { simCluster } from 'hearsay/testing'
 import { Faults } from './faults.ts'
-import { type Plan, pick } from './plan.ts'
+import { Log } from './log.ts'
+import { isWide, type Plan, pick } from './plan.ts'
 import { firstHostOf, type LoggerOf, optionsOf } from './processes.ts'
 import { WORKLOADS } from './workloads/all.ts'
-import { NEVER, type Violation, World } from './world.ts'
+import { type Call, NEVER, type Violation, World } from './world.ts'
 
 export interface Outcome {
   readonly plan: Plan
@@ -27,9 +28,11 @@ const REST_MS = 40_000
 
 export async function runPlan(plan: Plan, loggerOf?: LoggerOf): Promise<Outcome> {
   const { nodes, seed, delayMs } = plan
-  const options = (name: string) => optionsOf(plan, name, firstHostOf(plan, name), loggerOf)
+  const log = new Log(loggerOf)
+  const options = (name: string) => optionsOf(plan, name, firstHostOf(plan, name), log.loggerOf)
   const cluster = await simCluster({ nodes, seed, delayMs, options })
-  const world = new World(cluster, plan, loggerOf)
+  log.nowMs = () => cluster.nowMs
+  const world = new World(cluster, plan, log)
   // Each workload has its own random numbers, so leaving one out changes little for the others.
   for (const [index, [name, make]] of Object.entries(WORKLOADS).entries()) {
     if (plan.workloads.includes(name))
@@ -60,7 +63,7 @@ async function playFaults(world: World, faults: Faults): Promise<void> {
   // Steady traffic repairs much by itself, so some storms have long silences.
   const apartMs = Math.max(
     pick(random, [500, 1500, 15_000]),
-    (2 * (endMs - world.nowMs)) / ROUNDS_MAX,
+    (2 * (endMs - world.nowMs)) / (plan.rounds ?? ROUNDS_MAX),
   )
   while (world.nowMs < endMs || faults.deployments.isUnderWay) {
     if (world.active.length > 0) world.act(pick(random, world.active))
@@ -70,6 +73,7 @@ async function playFaults(world: World, faults: Faults): Promise<void> {
 
 async function recover(world: World): Promise<void> {
   const { cluster } = world
+  const { restMs = REST_MS } = world.plan
   const agree = () => cluster.until(() => cluster.viewsAgree(), { withinMs: AGREE_MS })
   await agree().catch((error: Error) => {
     if (!mayLackSeeds(world)) throw error
@@ -78,16 +82,17 @@ async function recover(world: World): Promise<void> {
     for (const node of cluster.nodes) node.join(cluster.names).catch(() => {})
     return agree()
   })
-  await cluster.run(REST_MS)
+  await cluster.run(restMs)
   world.recoveredMs = world.nowMs
   const callers = [...world.callers]
   new Random(world.plan.seed).shuffle(callers)
-  callers.splice(LAST_CALLERS)
+  callers.splice(isWide(world.plan) ? 1 : LAST_CALLERS)
   for (const run of [...callers, ...callers]) {
     world.act(run)
     await cluster.run(1000)
   }
-  await cluster.run(REST_MS)
+  await cluster.run(restMs / 2)
+  if (world.calls.some(isOpen)) await cluster.run(restMs / 2)
 }
 
 /** The seeds of a virtual node are fixed names, and all of them may have left for good. */
@@ -95,10 +100,11 @@ function mayLackSeeds({ cluster, runs }: World): boolean {
   return runs.some(({ name }) => !cluster.names.includes(name))
 }
 
+function isOpen({ run, settledMs }: Call<unknown>): boolean {
+  return settledMs === NEVER && !run.isKilled
+}
+
 function check(world: World): void {
-  for (const call of world.calls) {
-    if (call.settledMs === NEVER && !call.run.isKilled)
-      world.report('settles', call, 'never settles')
-  }
+  for (const call of world.calls.filter(isOpen)) world.report('settles', call, 'never settles')
   for (const workload of world.workloads) workload.check()
 }

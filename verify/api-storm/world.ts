@@ -5,9 +5,10 @@ import type { Node, Refusal } from 'hearsay'
 import type { Random } from 'hearsay/core'
 import type { SimCluster } from 'hearsay/testing'
 import type { Check } from './coverage.ts'
+import type { Log } from './log.ts'
 import { isShort, KNOWN_MS, meetsJoin, type Outage, touches } from './outages.ts'
-import type { Plan, Role } from './plan.ts'
-import { type LoggerOf, roleOf, turnMsOf } from './processes.ts'
+import type { Fault, Plan, Role } from './plan.ts'
+import { roleOf, turnMsOf } from './processes.ts'
 
 /** The columns of `docs/guarantees.md`, and the rules that hold for every call. */
 export type Rule =
@@ -54,6 +55,17 @@ export interface Run {
   /** Its machine stayed up after the kill. */
   isRefusing?: boolean
   pausedUntilMs: number
+  /** When its clock was set so wrong that writes may wait. */
+  skewedMs?: number
+}
+
+/** A fault, and the members that it has met. */
+export interface Struck extends Pick<Fault, 'kind' | 'forMs'> {
+  readonly victim: Run
+  /** The victims of a fault that strikes several: any share of the members, but never all. */
+  readonly victims: readonly Run[]
+  /** A service that is no victim. */
+  readonly other: Run
 }
 
 /** A recorded call of the API. */
@@ -85,6 +97,8 @@ export interface Workload {
   act(run: Run): void
   /** Begins work that is in progress when a deployment stops this process, after `inMs`. */
   beforeLeave?(run: Run, inMs: number): void
+  /** Makes the calls that this fault puts to the test, right after it has begun. */
+  afterFault?(fault: Struck): void
   /** Reports violations, after the last call had time to settle. */
   check(): void
 }
@@ -100,7 +114,7 @@ const OVERLOADS = ['HEARSAY_QUEUE_FULL', 'HEARSAY_NO_ROOM', 'failed']
 export class World {
   readonly cluster: SimCluster
   readonly plan: Plan
-  readonly loggerOf: LoggerOf | undefined
+  readonly log: Log
   readonly runs: Run[] = []
   readonly calls: Call<unknown>[] = []
   readonly workloads: Workload[] = []
@@ -112,15 +126,13 @@ export class World {
   readonly slackMs: number
   /** When the cluster had rested after the last fault. */
   recoveredMs = NEVER
-  /** When the first clock was set wrong. */
-  skewMs = NEVER
   /** The storm had to stand in for service discovery. */
   wasJoinedByHand = false
 
-  constructor(cluster: SimCluster, plan: Plan, loggerOf?: LoggerOf) {
+  constructor(cluster: SimCluster, plan: Plan, log: Log) {
     this.cluster = cluster
     this.plan = plan
-    this.loggerOf = loggerOf
+    this.log = log
     this.slackMs = SLACK_TURNS * Math.max(0, ...(plan.turnsMs ?? []))
   }
 
@@ -217,6 +229,16 @@ export class World {
     return this.outagesIn(fromMs, toMs, ...pair).length === 0
   }
 
+  /** Whether a wrong clock may have delayed writes in this period: anywhere, or between two processes. */
+  hasWrongClock(fromMs: number, toMs: number, ...pair: [] | [Run, Run]): boolean {
+    const skewed = this.runs.filter(
+      ({ skewedMs = NEVER, endMs }) => skewedMs <= toMs && endMs >= fromMs,
+    )
+    // Several wrong clocks can outvote the right ones.
+    if (pair.length === 0 || skewed.length > 1) return skewed.length > 0
+    return pair.some((run) => skewed.includes(run))
+  }
+
   /**
    * Whether nothing excuses a failure of the call at `to`. The caller may be joining or about to leave. With `check`
    * it counts the case, so ask before you look at the outcome.
@@ -295,6 +317,11 @@ export function areWorkers(one: Run, other: Run): boolean {
 /** Whether a process has handlers and subscriptions. */
 export function serves({ role }: Run): boolean {
   return role === 'service' || role === 'worker'
+}
+
+/** Whether a process votes, relays, and counts for a quorum. */
+export function votes({ role }: Run): boolean {
+  return role !== 'worker'
 }
 
 /** The error of a call, or of its part for one member. */

@@ -1,6 +1,15 @@
 // The workloads by name. Append new ones: the place of a row decides its random numbers.
 
-import { drawDeployment, drawLargePlan, drawPlan, type Plan } from '../plan.ts'
+import {
+  drawDeployment,
+  drawFlood,
+  drawLargePlan,
+  drawSlowPlan,
+  drawSmallPlan,
+  drawWidePlan,
+  type Plan,
+  WITHOUT_CALLS,
+} from '../plan.ts'
 import type { MakeWorkload } from '../world.ts'
 import { channels } from './channels.ts'
 import { contention } from './contention.ts'
@@ -13,7 +22,10 @@ import { locks } from './locks.ts'
 import { longRuns } from './long-runs.ts'
 import { members } from './members.ts'
 import { owners } from './owners.ts'
+import { paths } from './paths.ts'
 import { presence } from './presence.ts'
+import { quorums } from './quorums.ts'
+import { relays } from './relays.ts'
 import { requests } from './requests.ts'
 import { routes } from './routes.ts'
 import { schedules } from './schedules.ts'
@@ -21,6 +33,7 @@ import { singletons } from './singletons.ts'
 import { starts } from './starts.ts'
 import { topics } from './topics.ts'
 import { transport } from './transport.ts'
+import { warnings } from './warnings.ts'
 
 export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   channels,
@@ -42,33 +55,42 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   'long-runs': longRuns,
   schedules,
   contention,
+  quorums,
+  paths,
+  relays,
+  warnings,
 }
 
-const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits']
+const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
 const USUAL = Object.keys(WORKLOADS).filter((name) => !OF_DEPLOYMENTS.includes(name))
 
 /** The smaller groups have storms of their own, because steady traffic hides faults of idle connections. */
 const GROUPS = {
-  all: USUAL,
-  messages: USUAL.filter((name) => ![...OF_JOBS, 'presence'].includes(name)),
-  jobs: OF_JOBS,
-  large: ['members', 'owners'],
-  deployments: [...OF_DEPLOYMENTS, 'jobs', 'singletons'],
-}
+  all: [drawSmallPlan, USUAL],
+  messages: [drawSmallPlan, USUAL.filter((name) => ![...OF_JOBS, 'presence'].includes(name))],
+  jobs: [drawSmallPlan, [...OF_JOBS, 'paths']],
+  large: [drawLargePlan, WITHOUT_CALLS],
+  wide: [drawWidePlan, USUAL],
+  flood: [drawFlood, ['members', 'relays']],
+  slow: [drawSlowPlan, ['warnings']],
+  deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons']],
+} as const
 
 type Group = keyof typeof GROUPS
 
 /** The length is prime to 10, since the last digit of a seed decides its network. */
 const IN_TURN: readonly Group[] = ['all', 'messages', 'all', 'jobs', 'all', 'messages', 'jobs']
 
-/** Each seed is played with one group on a small cluster, and then on a large one or with deployments. */
+/** Each seed is played with one group on a small cluster, and then on a larger one or with deployments. */
 export function groupsOf(seed: number): readonly Group[] {
-  const group = IN_TURN[seed % IN_TURN.length] ?? 'all'
-  return [group, seed % 3 === 0 ? 'deployments' : 'large']
+  const first = IN_TURN[seed % IN_TURN.length] ?? 'all'
+  const second = seed % 3 === 0 ? 'deployments' : seed % 13 === 0 ? 'wide' : 'large'
+  const rare = seed % 40 === 20 ? 'flood' : seed % 10 === 5 ? 'slow' : undefined
+  return rare === undefined ? [first, second] : [first, second, rare]
 }
 
 export function planOf(seed: number, group: Group): Plan {
-  if (group === 'deployments') return drawDeployment(seed, GROUPS[group])
-  return (group === 'large' ? drawLargePlan : drawPlan)(seed, GROUPS[group])
+  const [draw, workloads] = GROUPS[group]
+  return draw(seed, workloads)
 }

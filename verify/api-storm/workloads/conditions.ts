@@ -1,7 +1,9 @@
 // The conditions that `docs/guarantees.md` attaches to its promises about jobs and counts.
 
 import type { ClaimOptions } from 'hearsay'
-import { NEVER, type Run, type World } from '../world.ts'
+import { KNOWN_MS, type Outage } from '../outages.ts'
+import { NEVER, type Run, votes, type World } from '../world.ts'
+import { ghostsIn } from './detection.ts'
 
 export type Quorum = ClaimOptions['quorum']
 
@@ -11,8 +13,6 @@ const COPIES = 3
 /** Half of the time that members which start together wait for each other. */
 const GRANT_MS = 1000
 const GRANT_DELAYS = 30
-/** A silent member delays votes until it has failed. */
-const FAIL_MS = 45_000
 
 /** No quorum, a majority, and a fixed one that sometimes allows for more members than the first ones. */
 export function quorumsOf({ plan }: World): readonly Quorum[] {
@@ -33,8 +33,31 @@ export function stopsIn(world: World, fromMs: number, toMs: number): readonly Ru
 
 /** Whether only starts and leaves met this period, which excuse nothing. */
 export function isCalm(world: World, fromMs: number, toMs: number): boolean {
-  const hasKill = stopsIn(world, fromMs - FAIL_MS, toMs).some(({ isKilled }) => isKilled)
-  return !hasKill && isConnected(world, fromMs - REFILL_MS, toMs)
+  const hasGhost = ghostsIn(world, fromMs, toMs).length > 0
+  return !hasGhost && isConnected(world, fromMs - REFILL_MS, toMs)
+}
+
+/** Whether an outage has met a steady cluster, and nothing else has happened until `toMs`. */
+export function isOnlyFault(world: World, outage: Outage, toMs: number): boolean {
+  const { fromMs } = outage
+  return (
+    world.outagesIn(fromMs - REFILL_MS, toMs).every((one) => one === outage) &&
+    world.runs.every(({ startMs }) => startMs + KNOWN_MS < fromMs || startMs > toMs) &&
+    stopsIn(world, fromMs - KNOWN_MS, toMs).length === 0 &&
+    ghostsIn(world, fromMs, toMs).length === 0
+  )
+}
+
+/** Whether an outage only cuts two voters apart until `toMs`, and both reach a third. That is no partition. */
+export function hasDetour(world: World, outage: Outage, toMs: number): boolean {
+  if (outage.kind !== 'cut' && outage.kind !== 'one-way') return false
+  const voters = world.runs.filter(
+    (run) => votes(run) && run.startMs < outage.fromMs && run.stopMs > toMs,
+  )
+  const cutVoters = voters.some((one) =>
+    voters.some((other) => outage.separates(one.name, other.name)),
+  )
+  return cutVoters && voters.length >= 3 && isOnlyFault(world, outage, toMs)
 }
 
 /** The time for a free key while members join. Each round of its vote may need a new connection. */
@@ -44,10 +67,11 @@ export function firstGrantMs({ plan, slackMs }: World): number {
 
 /** Whether a key that was taken at `fromMs` must still exclude other runs at `toMs`. */
 export function mustExclude(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
-  if (mayForget(world, fromMs, toMs)) return false
+  if (mayForget(world, quorum, fromMs, toMs)) return false
   if (isConnected(world, fromMs, toMs)) return true
-  if (quorum === undefined) return false
   const [outage] = world.outagesIn(fromMs, toMs)
+  if (outage && !world.plan.hasTinyLimits && hasDetour(world, outage, toMs)) return true
+  if (quorum === undefined) return false
   const sinceMs = world.plan.hasTinyLimits ? 0 : (outage?.fromMs ?? 0) - REFILL_MS
   const counted = world.runs.filter(({ startMs, endMs }) => startMs <= toMs && endMs >= sinceMs)
   if (quorum !== 'majority') return counted.length < 2 * quorum
@@ -56,14 +80,14 @@ export function mustExclude(world: World, quorum: Quorum, fromMs: number, toMs: 
   )
 }
 
-/** Whether all copies of a key may have been killed before they were replaced. */
-function mayForget(world: World, fromMs: number, toMs: number): boolean {
+/** Whether all copies of a key may have been killed before they were replaced. With a quorum, every voter has one. */
+function mayForget(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
   const kills = stopsIn(world, fromMs - REFILL_MS, toMs).filter(({ isKilled }) => isKilled)
   return kills.some(({ stopMs }) => {
     const recent = kills.filter((run) => run.stopMs <= stopMs && run.stopMs > stopMs - REFILL_MS)
     const hasSurvivor = world.runs.some(
       (run) => run.role !== 'worker' && run.startMs < stopMs - REFILL_MS && run.stopMs > stopMs,
     )
-    return recent.length >= COPIES || !hasSurvivor
+    return (quorum === undefined && recent.length >= COPIES) || !hasSurvivor
   })
 }

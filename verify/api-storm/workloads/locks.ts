@@ -1,8 +1,9 @@
 // Checks the row of `lock`: sections do not overlap, and a free lock goes to a waiting call at once.
 
-import { pick } from '../plan.ts'
+import { isWide, pick } from '../plan.ts'
 import type { MakeWorkload, Run, World } from '../world.ts'
-import { firstGrantMs, isConnected, quorumsOf, stopsIn } from './conditions.ts'
+import { firstGrantMs, isConnected, quorumsOf } from './conditions.ts'
+import { ghostsIn } from './detection.ts'
 import { Executions } from './executions.ts'
 import { type LockCall, LockCalls } from './lock-calls.ts'
 
@@ -12,8 +13,8 @@ const WAIT_MS = 15_000
 const WAKE_MS = 900
 /** Members that start together wait for each other, and a later one opens its connections, within this time. */
 const SETTLE_MS = 3000
-/** A silent member delays votes until it has failed. */
-const FAIL_MS = 45_000
+/** So many calls meet at a lock in a wide cluster, whose members also wait at each other. */
+const CROWD = 6
 
 export const locks: MakeWorkload = (world, random) => {
   const keys = quorumsOf(world).map((quorum) => new Executions(world, 'lock', quorum))
@@ -25,7 +26,10 @@ export const locks: MakeWorkload = (world, random) => {
     act(run) {
       if (random.chance(0.5)) return
       const sections = pick(random, keys)
-      for (const asker of [run, pick(random, world.callers)]) ask(sections, asker)
+      const others = Array.from({ length: isWide(world.plan) ? CROWD - 1 : 1 }, () =>
+        pick(random, world.callers),
+      )
+      for (const asker of [run, ...others]) ask(sections, asker)
     },
     check() {
       calls.check()
@@ -40,7 +44,8 @@ function checkWake(world: World, { call, sections, beganMs }: LockCall): void {
   const toMs = Math.min(beganMs, settledMs)
   const hasFault =
     !isConnected(world, atMs - LEASE_MS, toMs) ||
-    stopsIn(world, atMs - FAIL_MS, toMs).some((one) => one.isKilled || one === run)
+    ghostsIn(world, atMs, toMs).length > 0 ||
+    run.stopMs <= toMs
   const isNew = run.readyMs + SETTLE_MS > atMs
   const hasVoucher = world.runs.some(
     (one) => one.role !== 'worker' && one.readyMs + SETTLE_MS < atMs && one.stopMs > toMs,

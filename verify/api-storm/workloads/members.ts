@@ -3,18 +3,26 @@
 
 import { isShort, KNOWN_MS, meetsJoin, type Outage } from '../outages.ts'
 import { type MakeWorkload, NEVER, type Rule, type Run, type World } from '../world.ts'
+import { hasDetour } from './conditions.ts'
+import {
+  hasEvidence,
+  KILL_KNOWN_MS,
+  lossAround,
+  observersOf,
+  silenceKnownMs,
+  WATCHED_MS,
+} from './detection.ts'
 
-const KILL_KNOWN_MS = 1000
-/** Probes reach a lost host within a few rounds, and an unconfirmed suspicion among 20 members lasts 31 s. */
-const SILENCE_KNOWN_MS = 45_000
-/** When most members are lost at once, the survivors doubt their own health, and probe more slowly. */
-const SLOWDOWN_MAX = 8
 const SILENCE_MS_MIN = 4000
 const FIRST_TO_LAST_MS = 3000
-/** Neighbours are connected this long after a join, and after an outage. */
-const WATCHED_MS = 1000
-const WATCHED_AGAIN_MS = 30_000
-const OF_TCP: readonly Outage['kind'][] = ['tcp', 'resets', 'disconnect', 'reject', 'backlog']
+const OF_TCP: readonly Outage['kind'][] = [
+  'tcp',
+  'no-tcp',
+  'resets',
+  'disconnect',
+  'reject',
+  'backlog',
+]
 
 interface Failure {
   readonly by: Run
@@ -39,6 +47,12 @@ export const members: MakeWorkload = (world) => {
       })
     },
     act() {},
+    afterFault({ kind, forMs, victims }) {
+      // `checkCause` judges these: the outage touches no pair of the other members.
+      if (kind === 'partition' && victims.length === 1 && forMs > SILENCE_MS_MIN)
+        world.judge('member that was cut off alone fails nobody')
+      if (kind === 'flood') checkFlood(world)
+    },
     check() {
       for (const failure of failures) checkCause(world, failure)
       for (const run of world.runs.filter(({ isKilled }) => isKilled)) {
@@ -47,6 +61,14 @@ export const members: MakeWorkload = (world) => {
       }
     },
   }
+}
+
+function checkFlood(world: World): void {
+  const cause = { what: 'the flood of joins', atMs: world.nowMs }
+  world.cluster.after(KNOWN_MS, () => {
+    const isKnown = world.cluster.viewsAgree()
+    world.checkThat('flood of joins is known in time', 'time', cause, isKnown, 'is still spreading')
+  })
 }
 
 /** A busy application gives the core an input in each turn. This one causes no traffic. */
@@ -69,7 +91,8 @@ function checkCause(world: World, failure: Failure): void {
   // A join needs TCP. While an outage prevents it, the verdict is still about the predecessor.
   if (run.readyMs > atMs && outages.some((one) => !isShort(one) && meetsJoin(one, run))) return
   const hasUdp = world.plan.network === undefined && ![by.role, run.role].includes('worker')
-  const isHarmless = ({ kind }: Outage) => hasUdp && OF_TCP.includes(kind)
+  const isHarmless = (one: Outage) =>
+    (hasUdp && OF_TCP.includes(one.kind)) || hasDetour(world, one, atMs)
   if (outages.every(isHarmless) || outages.every(isShort))
     report(world, 'partition', failure, 'while it runs and can be reached')
 }
@@ -108,9 +131,13 @@ function checkDetection(world: World, victim: Run, failures: readonly Failure[])
       KILL_KNOWN_MS,
     )
   }
-  const lost = world.runs.filter((run) => run.stopMs === stopMs)
-  const slowdown = lost.length > observersOf(world, stopMs, stopMs).length ? SLOWDOWN_MAX : 1
-  checkAllKnow('lost host is known in time', stopMs, SILENCE_KNOWN_MS * slowdown)
+  checkAllKnow(
+    lossAround(world, victim).isMost
+      ? 'most hosts are known in time'
+      : 'lost host is known in time',
+    stopMs,
+    silenceKnownMs(world, victim),
+  )
   const [first] = failures
   if (first === undefined || first.atMs >= nextMs || !world.isHealthy(stopMs, first.atMs)) return
   checkAllKnow('last member learns soon after the first', first.atMs, FIRST_TO_LAST_MS)
@@ -118,32 +145,6 @@ function checkDetection(world: World, victim: Run, failures: readonly Failure[])
   world.judge('failure follows four seconds of silence')
   if (first.atMs < stopMs + SILENCE_MS_MIN)
     report(world, 'time', first, 'too soon after its host was lost')
-}
-
-/** The processes that knew the cluster at `fromMs`, and still run at `toMs`. */
-function observersOf({ runs, slackMs }: World, fromMs: number, toMs: number): readonly Run[] {
-  return runs.filter(
-    ({ readyMs, stopMs }) => readyMs + WATCHED_MS + slackMs <= fromMs && stopMs > toMs,
-  )
-}
-
-/** Whether none of the listed cases applies in which a crash is detected as slowly as silence. */
-export function hasEvidence(world: World, { isRefusing, role, stopMs }: Run): boolean {
-  if (isRefusing !== true || role === 'worker' || world.plan.network === 'tcp-only') return false
-  const witnesses = observersOf(world, stopMs, stopMs + KILL_KNOWN_MS).filter(
-    (run) => run.role !== 'worker',
-  )
-  const isWatched = world.outages.every(
-    (one) => isShort(one) || one.fromMs > stopMs || one.toMs + WATCHED_AGAIN_MS < stopMs,
-  )
-  const hosts = hostsOf(
-    world.runs.filter(({ role, startMs }) => role !== 'worker' && startMs < stopMs),
-  )
-  return isWatched && witnesses.length >= 2 && (hosts < 3 || hostsOf(witnesses) >= 2)
-}
-
-function hostsOf(runs: readonly Run[]): number {
-  return new Set(runs.map(({ host }) => host)).size
 }
 
 function report(world: World, rule: Rule, { by, name, atMs }: Failure, text: string): void {

@@ -4,14 +4,14 @@
 import type { PresentUser, Tracked } from 'hearsay'
 import { pick } from '../plan.ts'
 import { type MakeWorkload, NEVER, type Rule, type Run, type World } from '../world.ts'
+import { silenceKnownMs } from './detection.ts'
 
 const ROOMS = ['a', 'b']
 const USERS = ['ann', 'bob', 'cy', 'di', 'ed', 'flo', 'gus', 'hal']
 /** Connections that share a page, fill one, and fit into no packet. */
 const TEXT_LENGTHS = [0, 0, 200, 950]
-/** In a healthy network, all members have a change after this time, and have noticed a crash after that one. */
+/** In a healthy network, all members have a change after this time. */
 const SPREAD_MS = 10_000
-const DETECT_MS = 50_000
 /** `stateDeadVisibleMs`, and the delay of timers. */
 const VISIBLE_MS = 5100
 
@@ -57,7 +57,8 @@ export const presence: MakeWorkload = (world, random) => {
     act(run) {
       const sinceMs = world.nowMs - SPREAD_MS
       // Writes with a clock that is ahead wait until the members have compared their times.
-      if (world.skewMs === NEVER && run.readyMs < sinceMs && world.isHealthy(sinceMs, world.nowMs))
+      const hasWrongClock = world.hasWrongClock(sinceMs, world.nowMs)
+      if (!hasWrongClock && run.readyMs < sinceMs && world.isHealthy(sinceMs, world.nowMs))
         checkLists(world, 'delivery', run, versions)
       for (let left = 1 + random.below(3); left > 0; left--) change(run)
     },
@@ -116,7 +117,7 @@ function checkLists(world: World, rule: Rule, reader: Run, versions: readonly Ve
   for (const [id, version] of versions.entries()) {
     const text = `${id}: ${version.user} in ${version.room} at ${version.run.name}`
     const isListed = listed.includes(text)
-    if (isListed ? mustBeGone(version, world.nowMs) : mustBeListed(version, world.nowMs))
+    if (isListed ? mustBeGone(world, version) : mustBeListed(version, world.nowMs))
       report(world, rule, reader, `${isListed ? 'still lists' : 'lacks'} connection ${text}`)
   }
 }
@@ -125,8 +126,10 @@ function mustBeListed({ run, fromMs, toMs }: Version, nowMs: number): boolean {
   return toMs === NEVER && run.stopMs === NEVER && Math.max(fromMs, run.readyMs) + SPREAD_MS < nowMs
 }
 
-function mustBeGone({ run, toMs }: Version, nowMs: number): boolean {
-  return toMs + SPREAD_MS < Math.min(nowMs, run.stopMs) || run.stopMs + DETECT_MS < nowMs
+function mustBeGone(world: World, { run, toMs }: Version): boolean {
+  const { nowMs, slackMs } = world
+  if (toMs + SPREAD_MS < Math.min(nowMs, run.stopMs)) return true
+  return run.endMs + silenceKnownMs(world, run) + VISIBLE_MS + slackMs < nowMs
 }
 
 function report(world: World, rule: Rule, run: Run, text: string): void {

@@ -1,10 +1,10 @@
 // Checks the row of `singleton`: never two runs where one is promised, and exactly one after the faults.
 
 import { pick } from '../plan.ts'
-import { type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
+import { type MakeWorkload, NEVER, votes, type World } from '../world.ts'
 import { isConnected, quorumsOf, stopsIn } from './conditions.ts'
+import { ghostsIn, hasEvidence } from './detection.ts'
 import { Executions } from './executions.ts'
-import { hasEvidence } from './members.ts'
 
 /** A kill is known within a second. A waiting member then has to ask, and to win the vote. */
 const MOVES_MS = 3000
@@ -51,8 +51,8 @@ function checkMoves(world: World, task: Executions, leaseMs: number): void {
     const limitMs = MOVES_MS + world.slackMs + (run.isKilled ? leaseMs : 0)
     const nextMs = all[index + 1]?.fromMs ?? NEVER
     const toMs = Math.min(nextMs, atMs + limitMs)
-    const hasSilentVoter = stopsIn(world, atMs - 45_000, toMs).some(
-      (one) => one.isKilled && one.isRefusing !== true && one !== run,
+    const hasSilentVoter = ghostsIn(world, atMs, toMs).some(
+      (one) => one.isRefusing !== true && one !== run,
     )
     const hasRival = all.slice(0, index).some((one) => one.untilMs > atMs)
     if (
@@ -74,7 +74,6 @@ function checkMoves(world: World, task: Executions, leaseMs: number): void {
 
 /** Whether half of the voters were killed without evidence. Until they fail, they may be running the task. */
 function lacksMostVoters(world: World, fromMs: number, toMs: number): boolean {
-  const votes = ({ role }: Run) => role !== 'worker'
   const silent = stopsIn(world, fromMs, toMs).filter(
     (run) => votes(run) && run.isKilled && !hasEvidence(world, run),
   )

@@ -6,8 +6,6 @@ import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../wo
 import { firstGrantMs, isCalm } from './conditions.ts'
 
 const MAP = 'flags'
-/** Where UDP is blocked, a new voter answers only once it has changed to TCP. */
-const FALLBACK_MS = 500
 /** When a running member takes a free lock, after the start of another. */
 const PROBES_MS = [0, 150, 600]
 
@@ -104,6 +102,5 @@ function checkGrant(
 ): void {
   const { atMs, error, run, settledMs } = call
   if (run.stopMs <= settledMs || !isCalm(world, atMs, settledMs)) return
-  const fallbackMs = world.plan.network === 'no-udp' ? FALLBACK_MS : 0
-  world.checkTime(check, call, error ? NEVER : settledMs, firstGrantMs(world) + fallbackMs)
+  world.checkTime(check, call, error ? NEVER : settledMs, firstGrantMs(world))
 }

@@ -215,15 +215,27 @@ function hasCause(
 ): boolean {
   const { run, atMs } = subscription.call
   const sinceMs = gapMs - GAP_MS - world.slackMs
-  return published.some(({ topic, call }) => {
-    if (call.atMs > gapMs) return false
-    const isOurs = topic === subscription.topic
-    if (isOurs && call.settledMs >= atMs && call.atMs > sinceMs && !arrivals.of(call).includes(run))
-      return true
-    if (areWorkers(call.run, run) || !world.isHealthy(sinceMs, gapMs, call.run, run)) return true
-    const { isKilled, stopMs } = call.run
-    return isKilled && stopMs <= gapMs && stopMs > sinceMs
-  })
+  const hasMissed = published.some(
+    ({ topic, call }) =>
+      topic === subscription.topic &&
+      call.atMs <= gapMs &&
+      call.atMs > sinceMs &&
+      call.settledMs >= atMs &&
+      !arrivals.of(call).includes(run),
+  )
+  // Other workloads publish too.
+  const publishes = world.calls.filter(
+    (call) => call.what.includes('publish') && call.atMs <= gapMs,
+  )
+  return (
+    hasMissed ||
+    [...new Set(publishes.map((call) => call.run))].some((publisher) => {
+      if (areWorkers(publisher, run) || !world.isHealthy(sinceMs, gapMs, publisher, run))
+        return true
+      const { isKilled, stopMs } = publisher
+      return isKilled && stopMs <= gapMs && stopMs > sinceMs
+    })
+  )
 }
 
 function checkSubscribe(world: World, call: Call<unknown>): void {
@@ -340,9 +352,17 @@ function joinsAmongNewcomers({ runs, plan }: World, { run, atMs }: Publish): boo
 function needsGap(world: World, call: Publish, subscription: Subscription): boolean {
   const { call: subscribed, stopMs, gapsMs, metMs } = subscription
   if (call.error !== undefined || stopMs < NEVER || subscribed.run.stopMs < NEVER) return false
-  // A publisher that has ended cannot report a loss. The gap came when the two lost each other.
-  const fromMs = call.run.stopMs === NEVER ? call.atMs : metMs.get(call.run)
-  if (fromMs === undefined) return false
+  if (call.run.stopMs < NEVER && !metMs.has(call.run)) return false
   world.judge('loss has a gap')
-  return !gapsMs.some((gapMs) => gapMs >= Math.min(fromMs, call.atMs))
+  const fromMs = earliestGapMs(world, call, subscribed.run)
+  return !gapsMs.some((gapMs) => gapMs >= fromMs)
+}
+
+/** A publisher that ends before it reaches a subscriber again reports no loss. The gap came when the two lost each other. */
+function earliestGapMs(world: World, { run, atMs }: Publish, subscriber: Run): number {
+  if (run.stopMs === NEVER) return atMs
+  let fromMs = run.stopMs
+  for (const outage of world.outagesIn(0, fromMs, run, subscriber).toReversed())
+    if (outage.overMs >= fromMs) fromMs = outage.fromMs
+  return Math.min(fromMs, atMs)
 }

@@ -5,13 +5,11 @@ import { pick } from '../plan.ts'
 import { areWorkers, type Call, type MakeWorkload, type Run, type World } from '../world.ts'
 import { textOf } from './arrivals.ts'
 import { stopsIn } from './conditions.ts'
+import { ghostsIn } from './detection.ts'
 
 const SPREAD_MS = 5000
 /** Members check every 5 s whether UDP works again, or every 15 s if they accepted no connections. */
 const RETURN_MS = 15_000
-
-/** A killed member delays writes for all until it has failed. */
-const DETECT_MS = 50_000
 
 /** The processes at the moment when a write resolved. */
 interface WriteForAll {
@@ -22,15 +20,18 @@ interface WriteForAll {
 
 function checkWriteForAll(world: World, { call, readers, lacking }: WriteForAll): void {
   const { atMs, settledMs } = call
-  if (world.skewMs < settledMs || !world.isHealthy(atMs, settledMs)) return
+  if (!world.isHealthy(atMs, settledMs)) return
   for (const run of readers) {
     if (
+      !world.hasWrongClock(atMs, settledMs, call.run, run) &&
       world.mustReach(call, run, 'write for all is readable when it resolves') &&
       lacking.includes(run)
     )
       world.report('order', call, `resolves before ${run.id} can read it`)
   }
-  if (stopsIn(world, atMs - DETECT_MS, settledMs).length === 0)
+  // A killed member delays writes for all until it has failed.
+  const stops = [...stopsIn(world, atMs, settledMs), ...ghostsIn(world, atMs, settledMs)]
+  if (stops.length === 0 && !world.hasWrongClock(atMs, settledMs))
     world.checkTime('write for all resolves in time', call, settledMs, SPREAD_MS + world.slackMs)
 }
 
@@ -74,7 +75,8 @@ export const transport: MakeWorkload = (world, random) => {
       for (const { call, run, hasValue } of reads) {
         const readMs = call.atMs + spreadMs
         // A wrong clock delays writes on any network.
-        if (world.skewMs < readMs || !world.isHealthy(call.atMs, readMs)) continue
+        if (world.hasWrongClock(call.atMs, readMs, call.run, run)) continue
+        if (!world.isHealthy(call.atMs, readMs)) continue
         if (world.mustReach(call, run, 'write arrives in time') && !hasValue)
           world.report('network', call, `does not reach ${run.id}`)
       }
