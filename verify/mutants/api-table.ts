@@ -85,6 +85,15 @@ const rows: readonly Row[] = [
     replace: '',
   },
   {
+    name: 'suspicions-last-thrice',
+    situation: { workloads: ['members'], faults: [['crash', 5000, 20_000]], restMs: 0 },
+    defect: 'lets suspicions last three times as long',
+    aim: 'time',
+    file: 'core/kernel/swim/suspicion.ts',
+    find: 'const minMs = suspicionMinMs(',
+    replace: 'const minMs = 3 * suspicionMinMs(',
+  },
+  {
     name: 'refusal-outweighs-ack',
     situation: { workloads: ['members'], faults: [['reject', 5000, 7000]] },
     defect: 'fails a member whose port refuses connections, although it answers pings',
@@ -215,8 +224,8 @@ const rows: readonly Row[] = [
     defect: 'drops a message at a full queue, and reports success',
     aim: 'delivery',
     file: 'host/links/outgoing.ts',
-    find: 'else settle.reject(refusal)',
-    replace: 'else settle.resolve()',
+    find: 'settle.reject(refusal)',
+    replace: 'settle.resolve()',
   },
   {
     name: 'full-table-drops',

@@ -40,8 +40,8 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/once/leases.ts',
-        find: 'this.pauses.end(error)',
-        replace: 'this.pauses.end(error); this.#lockParts.pauses.end(error)',
+        find: 'stopJobs(briefMs: Millis): void {',
+        replace: 'stopJobs(briefMs: Millis): void { this.#lockPauses.end(leaving())',
       },
     ],
   },

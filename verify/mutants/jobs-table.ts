@@ -34,6 +34,15 @@ const rows: readonly Mutant[] = [
     ],
   },
   {
+    name: 'half-is-a-majority',
+    situation: { workloads: ['quorums'], faults: [['halves', 6000, 15_000]], restMs: 0 },
+    defect: 'takes half of the members for a majority',
+    aim: 'partition',
+    patches: [
+      { file: 'host/once/attempt.ts', find: 'majorityOf(count)', replace: 'Math.ceil(count / 2)' },
+    ],
+  },
+  {
     name: 'signal-aborts-late',
     situation: { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] },
     defect: 'aborts the signal after the lease has ended',

@@ -194,8 +194,8 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'kernel/swim/suspicion.ts',
-        find: 'if (this.#confirmations >= this.needed || this.#accusers.has(from)) return false',
-        replace: 'if (this.#confirmations >= this.needed) return false',
+        find: ' && !this.#accusers.has(from)',
+        replace: '',
       },
     ],
     seed: 1,
@@ -212,8 +212,8 @@ const safetyMutants: readonly Mutant[] = [
       },
       {
         file: 'kernel/swim/suspicion.ts',
-        find: 'if (this.#confirmations >= this.needed || this.#accusers.has(from)) return false',
-        replace: 'if (this.#confirmations >= this.needed) return false',
+        find: ' && !this.#accusers.has(from)',
+        replace: '',
       },
     ],
     seed: 1,
@@ -274,8 +274,8 @@ const safetyMutants: readonly Mutant[] = [
       },
       {
         file: 'wire/packet.ts',
-        find: 'if (this.#settings.compression) bytes = compressIfShorter(bytes)',
-        replace: '',
+        find: 'bytes = compressIfShorter(bytes)',
+        replace: 'void 0',
       },
     ],
     seed: 7,
