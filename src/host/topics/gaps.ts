@@ -34,6 +34,7 @@ export class Gaps {
   readonly #episodes = new Map<string, Episode>()
   readonly #due = new Set<string>()
   readonly #deadline: Deadline
+  #isClosed = false
 
   constructor(parts: GapsParts) {
     this.#parts = parts
@@ -59,6 +60,7 @@ export class Gaps {
 
   /** Reports the loss of messages that were published until `untilMs`. */
   report(topics: Iterable<string>, untilMs: Millis = NEVER): void {
+    if (this.#isClosed) return
     const nowMs = this.#parts.clock.now()
     for (const topic of topics) {
       if (!this.covers(topic, untilMs) || this.#due.has(topic)) continue
@@ -75,7 +77,9 @@ export class Gaps {
     this.report(this.#promised.keys(), untilMs)
   }
 
+  /** Reports no further losses. */
   close(): void {
+    this.#isClosed = true
     this.#deadline.stop()
   }
 

@@ -64,7 +64,6 @@ export class Sources {
   readonly #parts: SourcesParts & InboxParts
   readonly #sourcesByName = new Map<string, Source[]>()
   readonly #reportedFaults = new WeakSet<PathFault>()
-  #isLeaving = false
 
   constructor(parts: SourcesParts) {
     const deadline = new Deadline(parts.clock, () => this.#look())
@@ -181,11 +180,6 @@ export class Sources {
       for (const { inbox } of sources) inbox.drop(topic)
   }
 
-  /** Publishers end their sessions with a node that leaves, which is no gap. */
-  leave(): void {
-    this.#isLeaving = true
-  }
-
   close(): void {
     this.#parts.deadline.stop()
   }
@@ -225,7 +219,7 @@ export class Sources {
     if (fault === undefined || clock.now() < fault.sinceMs + DETOUR_MS) return
     const sendsDirectly = roles.has(name, 'publishes') && roles.wantingLists.has(name)
     if (!sendsDirectly || this.#sourcesByName.get(name)?.[0]?.takesDetour) return
-    if (!this.#isLeaving && !this.#reportedFaults.has(fault)) gaps.reportAll()
+    if (!this.#reportedFaults.has(fault)) gaps.reportAll()
     this.#reportedFaults.add(fault)
   }
 
@@ -239,7 +233,6 @@ export class Sources {
 
   /** Reports each topic once in a doubt. */
   #report(source: Source, topics: Iterable<string>, untilMs: Millis = NEVER): void {
-    if (this.#isLeaving) return
     const { reported } = this.#doubt(source)
     const due = [...topics].filter((topic) => !reported.has(topic))
     for (const topic of due) reported.add(topic)

@@ -180,7 +180,8 @@ export class Topics {
 
   /** Begins what must precede the announcement of a leave. */
   prepareLeave(): readonly Promise<void>[] {
-    this.#sources.leave()
+    // Publishers stop sending to a node that leaves, which is no gap.
+    this.#gaps.close()
     this.#detour.prepareLeave()
     const lastBatch = this.#treeSender.finish()
     return [...this.peers.prepareLeave(), ...(lastBatch === undefined ? [] : [lastBatch])]
