@@ -24,6 +24,7 @@ interface Connections {
 type Edit = Record<'added' | 'removed', Entry[]>
 
 const NO_PAGE: ReadonlyMap<string, Entry> = new Map()
+const NO_CONNECTIONS: Connections = { entries: [], shown: [] }
 
 export class Roster {
   readonly #parts: RosterParts
@@ -82,13 +83,15 @@ export class Roster {
       updates: [],
     }
     const users = this.#rooms.get(room) ?? new Map<string, Connections>()
+    const isWatched = this.#parts.isWatched(room)
     for (const [user, edit] of editByUser) {
-      const held = users.get(user) ?? { entries: [], shown: [] }
+      const held = users.get(user) ?? NO_CONNECTIONS
       const stays = held.entries.length + edit.added.length > edit.removed.length
       const kind = stays ? (users.has(user) ? 'updates' : 'joins') : 'leaves'
-      if (stays) users.set(user, applyEdit(held, edit))
+      const last = stays ? applyEdit(held, edit) : held
+      if (stays) users.set(user, last)
       else users.delete(user)
-      if (this.#parts.isWatched(room)) change[kind].push({ user, connections: held.shown.slice() })
+      if (isWatched) change[kind].push({ user, connections: last.shown.slice() })
     }
     if (users.size === 0) this.#rooms.delete(room)
     else this.#rooms.set(room, users)
@@ -110,6 +113,11 @@ function editsByRoom(all: Edit): ReadonlyMap<string, ReadonlyMap<string, Edit>> 
 }
 
 function applyEdit(held: Connections, { added, removed }: Edit): Connections {
+  if (held === NO_CONNECTIONS) {
+    // Most users have one connection, and a list that grows would take room for 17.
+    const sorted = added.toSorted(compare)
+    return { entries: sorted, shown: sorted.map(shownOf) }
+  }
   const { entries, shown } = held
   for (const entry of removed) {
     // Two runs of one member use the same ids.
@@ -120,9 +128,13 @@ function applyEdit(held: Connections, { added, removed }: Edit): Connections {
   for (const entry of added) {
     const at = indexFor(entries, entry)
     entries.splice(at, 0, entry)
-    shown.splice(at, 0, { member: entry.member, meta: entry.meta })
+    shown.splice(at, 0, shownOf(entry))
   }
   return held
+}
+
+function shownOf({ member, meta }: Entry) {
+  return { member, meta }
 }
 
 /** The first index whose entry does not come before this one. */
