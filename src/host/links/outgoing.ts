@@ -34,8 +34,8 @@ export interface Receipt extends Settle<void> {
   readonly isWithdrawn?: boolean
   /** Called before `reject` if the message may have arrived all the same. */
   noteUncertain?(): void
-  /** Asked when the path to the member breaks. True rejects the message at once, so that it can go another way. */
-  takesDetour?(mayHaveArrived: boolean): boolean
+  /** Asked of an unwritten message when the path breaks. True rejects it at once, so that it can go another way. */
+  takesDetour?(): boolean
 }
 
 /** For a message whose outcome does not matter to its sender. */
@@ -269,29 +269,24 @@ export class Outgoing {
   /** Prepares for a new stream. Withdrawn messages become pings, so that the others keep their numbers. */
   beginStream(): void {
     this.#confirmedBytes = 0
-    for (const item of this.#items) {
-      if (item.settle.isWithdrawn !== true) continue
-      if (item.scope !== 'control') this.waiting.bytes -= sizeOf(item.parcel)
-      item.parcel = EMPTY_PARCEL
-    }
+    for (const item of this.#items) if (item.settle.isWithdrawn === true) this.#makePing(item)
   }
 
-  /** Rejects the messages that take a detour. Unwritten ones become pings; written ones may still arrive. */
+  /** Rejects the unwritten messages that take a detour. They become pings. */
   recall(error: Error): void {
-    const recalled: [Receipt, boolean][] = []
+    const recalled: Receipt[] = []
     for (const item of this.#items.slice(this.#head)) {
-      const isWritten = item.writtenMs !== undefined
-      if (item.settle.takesDetour?.(isWritten) !== true) continue
-      recalled.push([item.settle, isWritten])
+      if (item.writtenMs !== undefined || item.settle.takesDetour?.() !== true) continue
+      recalled.push(item.settle)
       item.settle = IGNORED
-      if (isWritten) continue
-      if (item.scope !== 'control') this.waiting.bytes -= sizeOf(item.parcel)
-      item.parcel = EMPTY_PARCEL
+      this.#makePing(item)
     }
-    for (const [settle, isWritten] of recalled) {
-      if (isWritten) settle.noteUncertain?.()
-      settle.reject(error)
-    }
+    for (const settle of recalled) settle.reject(error)
+  }
+
+  #makePing(item: Item): void {
+    if (item.scope !== 'control') this.waiting.bytes -= sizeOf(item.parcel)
+    item.parcel = EMPTY_PARCEL
   }
 
   /** Rejects all messages. */

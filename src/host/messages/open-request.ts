@@ -87,10 +87,9 @@ export class Attempt implements Receipt {
   }
 
   /** A key waits for its owner, as a request to a named member does. */
-  takesDetour(mayHaveArrived: boolean): boolean {
+  takesDetour(): boolean {
     const { hasNext, target } = this.request
-    if (mayHaveArrived || !hasNext || typeof target === 'string' || target.key !== undefined)
-      return false
+    if (!hasNext || typeof target === 'string' || target.key !== undefined) return false
     this.state = 'recalled'
     return true
   }
