@@ -23,8 +23,6 @@ import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
 import { type EndReason, Session } from './session.ts'
 import { refusedNumber } from './verdict.ts'
 
-export type { LinkUser } from './link-parts.ts'
-
 const REDIAL_MS = [50, 250, 1000] as const
 /** Without any answer to a written message for so long, another stream is tried. */
 const STALL_MS = 5000
