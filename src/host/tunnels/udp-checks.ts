@@ -29,6 +29,7 @@ interface Check {
   readonly alarm: Alarm
   awaits: 'datagrams' | 'pong' | 'next round'
   roundMs: Millis
+  attempts: number
   returned: number
   /** Attempts in a row whose datagrams no backlog can have delayed. */
   losses: number
@@ -53,7 +54,14 @@ export class UdpChecks {
   start(tunnel: Tunnel): void {
     if (this.#checks.has(tunnel) || !tunnel.isDialled || !tunnel.isUsable) return
     const alarm = this.#parts.clock.alarm(() => this.#advance(tunnel, check))
-    const check: Check = { alarm, awaits: 'next round', roundMs: 0, returned: 0, losses: 0 }
+    const check: Check = {
+      alarm,
+      awaits: 'next round',
+      roundMs: 0,
+      attempts: 0,
+      returned: 0,
+      losses: 0,
+    }
     this.#checks.set(tunnel, check)
     this.#advance(tunnel, check)
   }
@@ -80,17 +88,19 @@ export class UdpChecks {
     const check = this.#checks.get(tunnel)
     if (check?.awaits !== 'pong') return
     check.losses = peerHasBacklog || this.#parts.hasBacklog() ? 0 : check.losses + 1
-    const verdict = this.#judge(check)
+    const verdict = this.#judge(tunnel, check)
     if (verdict === undefined) return this.#attempt(tunnel, check)
     check.awaits = 'next round'
     this.#parts.onVerdict(tunnel, verdict)
   }
 
-  #judge({ losses, returned, roundMs }: Check): UdpVerdict | undefined {
+  #judge(tunnel: Tunnel, { attempts, losses, returned, roundMs }: Check): UdpVerdict | undefined {
     const { clock, isUdpSilent } = this.#parts
     if (returned > 0) return 'lossy'
-    // A process that wakes may answer a ping before it reads any datagram, so one loss needs further evidence.
-    if (losses >= (isUdpSilent() ? 1 : 2)) return 'blocked'
+    // A busy process may answer a ping before it reads its datagrams, so one loss needs further evidence.
+    // Silence is such evidence only before the tunnel carries the packets.
+    const isSilent = attempts === 1 && !tunnel.hasBroughtPackets && isUdpSilent()
+    if (losses >= (isSilent ? 1 : 2)) return 'blocked'
     return losses === 0 && clock.now() - roundMs >= OVERRUN_MS ? 'overrun' : undefined
   }
 
@@ -110,6 +120,7 @@ export class UdpChecks {
   #attempt(tunnel: Tunnel, check: Check): void {
     const { clock, waitMs } = this.#parts
     check.awaits = 'datagrams'
+    check.attempts++
     for (let i = 0; i < DATAGRAMS; i++) this.#sendDatagram(tunnel)
     check.alarm.set(clock.now() + waitMs)
   }
