@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest'
 import { ipv4 } from '../../src/core/index.ts'
 import type { Cluster, MemberOptions } from '../../src/sim/index.ts'
+import { aliveOf, peerAddress, Rig } from '../core/rig.ts'
 import { idsOf, newCluster, seconds } from './scenario.ts'
 
 function formed(members: number, { perHost = 1, options = {} as MemberOptions } = {}): Cluster {
@@ -118,6 +119,21 @@ test('the loss of most hosts does not count against the health of the survivors'
   const running = cluster.population.members.filter(({ process }) => process.isRunning)
   expect(running.map(({ process }) => process.machine.health)).toEqual([0, 0, 0])
 })
+
+test.each([
+  { members: 64, pinged: 32 },
+  { members: 65, pinged: 0 },
+])(
+  'among $members members, a failed probe is followed by $pinged pings at once',
+  ({ members, pinged }) => {
+    const rig = new Rig({ pushPullIntervalMs: 0, gossipIntervalMs: 0 })
+    for (let at = 2; at <= members; at++)
+      rig.packet(peerAddress(at), aliveOf(`m${at}`, peerAddress(at)))
+    let sent = rig.sent([])
+    while (rig.count('probes_failed_total') === 0) sent = rig.sent(rig.run(50))
+    expect(sent.filter(({ message }) => message.kind === 'ping')).toHaveLength(pinged)
+  },
+)
 
 test('with strict, a member probes one lost host at a time, as memberlist does', () => {
   const cluster = formed(12, { options: { strict: true } })

@@ -113,8 +113,7 @@ export function endRound(parts: Parts): void {
   if (probe.stream === 'refused') logEarlierRelease(parts, probe.member)
   const { kind } = accuse(parts, probe, health)
   if (kind === 'suspect') gossipToLastContacts(parts)
-  const isNews = kind !== 'ignored' || probe.missedNacks > 0
-  if (isNews && patienceMs(parts) === 0) startSweep(parts, probe, health)
+  if (kind !== 'ignored' || probe.missedNacks > 0) startSweep(parts, probe, health)
 }
 
 /** The ack may only be late. Where it can, the host checks UDP itself, and warns with evidence. */

@@ -4,7 +4,7 @@
 import type { Parts } from '../port/parts.ts'
 import type { Member } from '../swim/member.ts'
 import { ProbeRound } from '../swim/probe.ts'
-import { Sweep, sweepWidth } from '../swim/sweep.ts'
+import { SWEEP_MEMBERS_MAX, SWEEP_PINGS_MAX, Sweep } from '../swim/sweep.ts'
 import { accuse, limitSuspicion } from './accusing.ts'
 import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
 
@@ -12,12 +12,11 @@ import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
 export function startSweep(parts: Parts, failed: ProbeRound, health: number): void {
   const { config, members, now, random } = parts
   const { livingCount } = members
-  const width = sweepWidth(livingCount)
-  if (config.strict || parts.sweep !== undefined || width === 0) return
+  if (config.strict || parts.sweep !== undefined || livingCount > SWEEP_MEMBERS_MAX) return
   const sweep = new Sweep(failed, { nowMs: now, health, livingCount }, config)
   const others = [...members.fromSelf()].filter((row) => !row.isGone)
   random.shuffle(others)
-  for (const member of others.slice(0, width)) {
+  for (const member of others.slice(0, SWEEP_PINGS_MAX)) {
     const seqNo = parts.pendingPings.expect(sweep)
     if (seqNo !== undefined) sweep.rounds.set(seqNo, new ProbeRound(member, seqNo, now, Infinity))
   }

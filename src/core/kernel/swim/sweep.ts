@@ -14,21 +14,15 @@ import type { Member } from './member.ts'
 import type { ProbeRound } from './probe.ts'
 import type { SuspicionRules } from './suspicion.ts'
 
-/** Up to this many members, a sweep pings all of them. */
-const WHOLE_MAX = 32
+/** The most members that a sweep pings. */
+export const SWEEP_PINGS_MAX = 32
+/** Larger clusters do not sweep: they have more probes anyway, and each suspicion costs them more. */
+export const SWEEP_MEMBERS_MAX = 64
 /** The first wait, as a share of the probe timeout. A slower member can still answer during the next. */
 const FIRST_WAIT_SHARE = 0.5
 
 interface SweepRules extends SuspicionRules {
   readonly probeTimeoutMs: number
-}
-
-/**
- * How many members a sweep pings. The number falls in larger clusters, where more members sweep,
- * and each suspicion costs more.
- */
-export function sweepWidth(livingCount: number): number {
-  return Math.floor(WHOLE_MAX ** 2 / livingCount)
 }
 
 /** What to do about the members that are still silent. The last three end the sweep. */
@@ -56,7 +50,7 @@ export class Sweep {
     this.#rules = rules
     this.startMs = nowMs
     this.health = health
-    this.#isWhole = livingCount <= WHOLE_MAX
+    this.#isWhole = livingCount <= SWEEP_PINGS_MAX
     this.#objectionMs = suspicionMult * probeIntervalMs
     this.#accuseAtMs =
       failed.startMs + probeIntervalMs + (suspicionMaxTimeoutMult - 1) * this.#objectionMs
