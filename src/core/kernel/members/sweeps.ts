@@ -1,10 +1,9 @@
-// Runs the sweep that follows a failed probe; swim/sweep.ts has the states and judges. Only one sweep
+// Runs the sweep that follows a failed probe; swim/probe.ts has the states and judges. Only one sweep
 // runs at a time, beside the probe rounds. An ack by any route takes its member out of the sweep.
 
 import type { Parts } from '../port/parts.ts'
 import type { Member } from '../swim/member.ts'
-import { ProbeRound } from '../swim/probe.ts'
-import { SWEEP_MEMBERS_MAX, SWEEP_PINGS_MAX, Sweep } from '../swim/sweep.ts'
+import { ProbeRound, SWEEP_MEMBERS_MAX, SWEEP_PINGS_MAX, Sweep } from '../swim/probe.ts'
 import { accuse, limitSuspicion } from './accusing.ts'
 import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
 

@@ -6,9 +6,8 @@ import type { Random } from '../../base/random.ts'
 import type { CrashCheck } from './crash-check.ts'
 import type { Member } from './member.ts'
 import type { NameCheck } from './name-check.ts'
-import type { StreamOutcome } from './probe.ts'
+import type { StreamOutcome, Sweep } from './probe.ts'
 import type { AliveUpdate } from './statements.ts'
-import type { Sweep } from './sweep.ts'
 
 export type Waiting =
   /** The ping of the present probe round. */
