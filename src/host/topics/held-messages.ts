@@ -1,24 +1,18 @@
 // The published messages that wait for the list of a member. Other messages to it wait between them,
 // so that a request does not overtake a message that was published before it.
 
-import type { Millis } from '../../core/index.ts'
 import { IGNORED, type Settle } from '../async/waiting.ts'
 import type { QueueSize } from '../links/limits.ts'
 import { sizeOf } from '../links/parcel.ts'
 import type { Outbound } from '../messages/backlogs.ts'
 import type { BodyCopy } from './body-copy.ts'
-import type { Progress } from './publish-log.ts'
+import type { Logged, Progress } from './publish-log.ts'
 
 /** A message on the direct route. All its receivers share this object. */
-export interface Publication {
-  readonly topic: string
-  readonly serial: number
-  readonly atMs: Millis
+export interface Publication extends Logged {
   readonly message: Outbound
   /** The memory of its body, if that can be used again. */
   readonly copy: BodyCopy | undefined
-  /** The progress of its topic without it. */
-  readonly before: Progress
   /** The message without its stamp, once an earlier release has needed that. */
   plain: Outbound | undefined
   /** Counts the members that may still need it from the detour. */

@@ -2,7 +2,6 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
-import type { Publication } from './held-messages.ts'
 import { MISSING_MS } from './inbox.ts'
 import type { Stamp } from './stamp.ts'
 import type { Position } from './update.ts'
@@ -13,6 +12,15 @@ export interface Progress {
   readonly directMs: Millis
   readonly tree: number
   readonly treeMs: Millis
+}
+
+/** The place of a direct message in the log. */
+export interface Logged {
+  readonly topic: string
+  readonly serial: number
+  readonly atMs: Millis
+  /** The progress of its topic without it. */
+  readonly before: Progress
 }
 
 const NOTHING: Progress = { direct: 0, directMs: 0, tree: 0, treeMs: 0 }
@@ -60,7 +68,7 @@ export class PublishLog {
   }
 
   /** A direct message was sent again along the tree. Call this for the newest one first. */
-  moveToTree({ topic, serial, atMs, before }: Publication): void {
+  moveToTree({ topic, serial, atMs, before }: Logged): void {
     const progress = this.#find(topic)
     if (progress?.direct !== serial) return
     const { tree, treeMs } = progress.tree > serial ? progress : { tree: serial, treeMs: atMs }
