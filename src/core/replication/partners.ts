@@ -46,12 +46,10 @@ export function ringNeighbours(parts: StateFacts): readonly Member[] {
   ]
 }
 
-/** The longest round trip that a ping to a living member has last taken; 0 if there was none. */
-export function slowestRttMs({ members }: StateFacts): Millis {
-  let slowestMs = 0
-  for (const { isGone, rttMs = 0 } of members.rows)
-    if (!isGone && rttMs > slowestMs) slowestMs = rttMs
-  return slowestMs
+/** The median round trip of the last pings to living members; 0 if there was none. */
+export function usualRttMs({ members }: StateFacts): Millis {
+  const rtts = [...members.rows].flatMap(({ isGone, rttMs }) => (isGone ? [] : (rttMs ?? [])))
+  return rtts.sort((one, other) => one - other)[rtts.length >> 1] ?? 0
 }
 
 /** The names of the members that can receive replicated state now. */

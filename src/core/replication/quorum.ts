@@ -14,7 +14,7 @@ import type { OwnFeed } from '../state/own-feed.ts'
 import type { Progress, QuorumGroup, QuorumWait, Waits } from '../state/waits.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
 import { isMajority, recounted } from './counted-members.ts'
-import { partnerNames, reachablePartners, slowestRttMs } from './partners.ts'
+import { partnerNames, reachablePartners, usualRttMs } from './partners.ts'
 import type { Group } from './replication-state.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask, hurrySpread } from './tasks.ts'
@@ -69,7 +69,7 @@ export function finishWrite(
 function firstAskMs(parts: StateFacts<'waits' | 'count'>): Millis {
   const isRelayed =
     asksAll(parts) && firstReceivers(parts).length < parts.state.counted.living.size - 1
-  return FIRST_ASK_MS + (isRelayed ? 2 * slowestRttMs(parts) : 0)
+  return FIRST_ASK_MS + (isRelayed ? 2 * usualRttMs(parts) : 0)
 }
 
 /** Callers of `acks: 'all'` seldom read the result. */

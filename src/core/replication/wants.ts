@@ -2,7 +2,6 @@
 //
 // Only the member that lacks a write can tell a lost packet from one that waits in its socket, or at a
 // busy relay. So it asks for the write. state/missing-writes.ts decides when.
-// Each further request goes to the next of the known holders and the neighbours, or to two while writes get lost.
 
 import type { Member } from '../kernel/swim/member.ts'
 import { noRecord } from '../state/digest.ts'
@@ -12,7 +11,7 @@ import type { Want } from '../state/missing-writes.ts'
 import { type Held, holds, type StateRumorItem } from '../state/rumor-pool.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import type { Delta, Place } from '../wire/state-parts.ts'
-import { asksForWrites, findPartner, isSharing, ringNeighbours, slowestRttMs } from './partners.ts'
+import { asksForWrites, findPartner, isSharing, ringNeighbours, usualRttMs } from './partners.ts'
 import { sendCopies, sendRecords } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -66,33 +65,34 @@ export function noteDelta(
 
 /** Asks for the writes that are overdue. */
 export function askForMissing(parts: PacketParts<Uses | 'sync'>): void {
-  const near = ringNeighbours(parts)
+  const { state, now } = parts
   const wantsByMember = new Map<Member, Want[]>()
   const ask = (want: Want, holders: readonly string[], tries: number) => {
-    const known = holders.flatMap((name) => findPartner(parts, name) ?? [])
-    const members = [...new Set([...known, ...near])].filter(asksForWrites)
-    if (!isSharing(parts)) return 0
-    const copies = parts.state.missing.isLossy(parts.now) ? 2 : 1
-    const chosen = new Set(
-      Array.from({ length: copies }, (_, at) => members[(tries + at) % members.length]),
-    )
-    let rttMs = 0
-    for (const member of chosen) {
-      if (member === undefined) continue
-      wantsByMember.set(member, [...(wantsByMember.get(member) ?? []), want])
-      rttMs = Math.max(rttMs, member.rttMs ?? slowestRttMs(parts))
-    }
-    return rttMs
+    const members = membersToAsk(parts, holders, tries)
+    for (const one of members) wantsByMember.set(one, [...(wantsByMember.get(one) ?? []), want])
+    return Math.max(0, ...members.map(({ rttMs }) => rttMs ?? usualRttMs(parts)))
   }
   const held = (place: Place, generation: number) => heldAt(parts, place, generation)
-  const { missing, overload } = parts.state
-  expectTask(parts, 'want', missing.askForDue(parts.now, held, ask, overload.backlogMs(parts.now)))
+  expectTask(parts, 'want', state.missing.askForDue(now, held, ask, state.overload.backlogMs(now)))
   for (const [member, wants] of wantsByMember) {
     const listed = wants.map(({ place, generation, ranges }) => {
       return { record: { ...noRecord(place, false), generation }, ranges }
     })
     sendRecords(parts, member, listed, { wants: true })
   }
+}
+
+/** The known holders and the neighbours take turns, two at a time while writes get lost. */
+function membersToAsk(
+  parts: StateFacts<'ring'>,
+  holders: readonly string[],
+  tries: number,
+): readonly Member[] {
+  if (!isSharing(parts)) return []
+  const known = holders.flatMap((name) => findPartner(parts, name) ?? [])
+  const members = [...new Set([...known, ...ringNeighbours(parts)])].filter(asksForWrites)
+  const turned = [...members.slice(tries % members.length), ...members]
+  return turned.slice(0, Math.min(members.length, parts.state.missing.isLossy(parts.now) ? 2 : 1))
 }
 
 /** Sends the kept deltas that a member asks for. */

@@ -54,6 +54,8 @@ export function rumorItem(delta: Delta, { sizeBytes, atMs, source }: Origin): St
 
 export const ITEMS_MAX = 1024
 const BYTES_MAX = 1_048_576
+/** An older delta only waits for a stalled neighbour, so dropping it shows no overload. */
+const YOUNG_MS = 1000
 
 export class RumorPool {
   /** Writes of this node that wait for the window, the oldest first. */
@@ -86,7 +88,7 @@ export class RumorPool {
     return [...this.#sendsByFeed.keys()]
   }
 
-  /** Adds a delta, and removes those that it replaces. Returns how many others had to make room. */
+  /** Adds a delta, and removes those that it replaces. Returns how many young ones had to make room. */
   add(item: StateRumorItem): number {
     const { delta, sizeBytes } = item
     const key = feedKeyOf(delta)
@@ -100,7 +102,9 @@ export class RumorPool {
     this.#count++
     this.#bytes += sizeBytes
     let crowdedOut = 0
-    for (; this.#count > ITEMS_MAX || this.#bytes > BYTES_MAX; crowdedOut++) this.#dropOldest()
+    while (this.#count > ITEMS_MAX || this.#bytes > BYTES_MAX) {
+      if (item.keptMs - this.#dropOldest() < YOUNG_MS) crowdedOut++
+    }
     return crowdedOut
   }
 
@@ -175,10 +179,11 @@ export class RumorPool {
     this.#sendsByFeed.clear()
   }
 
-  #dropOldest(): void {
-    for (const [key, [oldest]] of this.#itemsByFeed) {
-      return this.#removeWhere(key, (item) => item === oldest)
-    }
+  /** Returns since when the dropped delta was kept. */
+  #dropOldest(): number {
+    const [key = '', [oldest] = []] = this.#itemsByFeed.entries().next().value ?? []
+    this.#removeWhere(key, (item) => item === oldest)
+    return oldest?.keptMs ?? 0
   }
 
   #removeWhere(key: string, isOver: (item: StateRumorItem) => boolean): void {

@@ -57,6 +57,13 @@ describe('the pool', () => {
     expect(holders(pool)).toEqual(['b c', 'b d'])
   })
 
+  test('counts no delta as crowded out that has waited a second for a stalled neighbour', () => {
+    const pool = new RumorPool()
+    for (let at = 0; at < 1024; at++) pool.add(rumorItem(delta('a', at, at + 1), origin))
+    expect(pool.add(rumorItem(delta('b', 0, 1), { ...origin, atMs: 500 }))).toBe(1)
+    expect(pool.add(rumorItem(delta('b', 1, 2), { ...origin, atMs: 1000 }))).toBe(0)
+  })
+
   test('holds at most 1 024 deltas and 1 MiB, and drops the oldest', () => {
     const pool = new RumorPool()
     for (let i = 0; i < 1100; i++) pool.add(rumorItem(delta(`m${i}`, 0, 1), origin))

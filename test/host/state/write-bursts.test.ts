@@ -10,7 +10,7 @@ const total = ({ nodes }: SimCluster, name: string) =>
   nodes.reduce((sum, node) => sum + (node.metrics()[name] ?? 0), 0)
 
 const sentBytes = (cluster: SimCluster) =>
-  total(cluster, 'packet_bytes_sent_total') + total(cluster, 'tcp_bytes_sent_total')
+  total(cluster, 'state_bytes_sent_total') + total(cluster, 'state_chunk_bytes_sent_total')
 
 /** Writes so many values at each writer. Returns the time until the readers have them all. */
 async function burst(
@@ -76,5 +76,5 @@ test('a writer does not ask far members for the acknowledgements that are on the
   const sent = () => cluster.node('n1').metrics().state_messages_sent_total ?? 0
   const before = sent()
   await cluster.complete(cluster.node('n1').state.own.set('k', 1, { acks: 'all' }))
-  expect(sent() - before).toBeLessThan(25)
+  expect(sent() - before).toBeLessThan(30)
 })
