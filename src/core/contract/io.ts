@@ -390,13 +390,12 @@ export type Notice =
   | { readonly kind: 'events-missed'; readonly author: string; readonly missed: number }
   /** Only the reserved tag of a member has changed, which is no event for applications. */
   | { readonly kind: 'marks'; readonly member: MemberView }
-  /** An event with messages of topics. Those of one author come in their order. */
+  /** An event with messages of topics. Those of one author come in their order, some long after `sentMs`. */
   | {
       readonly kind: 'topic-event'
       readonly author: string
       readonly from: string
       readonly payload: Uint8Array
-      /** When its author sent it, apart from the delays of the network. */
       readonly sentMs: Millis
     }
   /** Such events from before this time will not come. */
