@@ -14,8 +14,8 @@ interface BacklogParts {
 const DATAGRAMS_A_TURN = 32
 /** Waiting for the end of a turn costs more than a datagram, so it begins only after so many. */
 const WATCH_AFTER = 16
-/** A backlog lasts once it is this old, and a single pause cannot be the cause. */
-const LASTING_MS = 500
+/** A backlog lasts once it is too old for a short burst, and a single pause cannot be the cause. */
+const LASTING_MS = 1500
 const LASTING_TURNS = 3
 /** With shorter turns the processor is the limit, and no other protocol is quicker. */
 const LONG_TURN_MS = 10

@@ -27,7 +27,7 @@ test('a member with long turns keeps up with events, blames no firewall, and ret
   cluster.busy('n1', 200)
   const delays = await broadcastFor(cluster, 5000, 300)
   expect(delays).toHaveLength(1500)
-  expect(Math.max(...delays)).toBeLessThan(1500)
+  expect(Math.max(...delays)).toBeLessThan(2000)
   expect(lines.filter((line) => line.startsWith('warn'))).toEqual([])
   await cluster.run(35_000)
   expect(total(cluster, 'tunnels_open')).toBe(0)
