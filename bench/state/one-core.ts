@@ -227,11 +227,11 @@ export async function measureSharedKeys(rounds: number): Promise<void> {
     const cpu = cpuMs()
     for (let at = 0; at < 10 * KEYS; at += 1) {
       const key = keyOf(at % KEYS)
-      if (core.state.slot('register', 'm', key) === undefined) throw new Error(`${key} is missing`)
+      if (core.state.valueView?.('m', key) === undefined) throw new Error(`${key} is missing`)
     }
     return ((cpuMs() - cpu) * 1000) / (10 * KEYS)
   }
-  const read_cpu_us = round(median(Array.from({ length: rounds }, readUs)), 1)
+  const read_cpu_us = round(median(Array.from({ length: rounds }, readUs)), 2)
   report('shared_keys', { bytes_per_key_of_100, read_cpu_us, keys: KEYS })
 }
 
