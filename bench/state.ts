@@ -40,7 +40,7 @@ if (isWanted('virtual')) {
   for (const members of isQuick ? [25] : [25, 100]) {
     for (const loss of [0, 0.1, 0.3]) measureSpreading(members, loss)
   }
-  measureUpdates(isQuick ? 5 : 20)
+  measureUpdates(isQuick ? 5 : 20, rounds)
   measureResting()
 }
 if (isWanted('nodes')) {

@@ -4,6 +4,7 @@
 import { Core, Random } from 'hearsay/core'
 import { Cluster } from 'hearsay/sim'
 import { progress, round } from '../support/lines.ts'
+import { medianOf } from '../support/median-of.ts'
 import { report } from './report.ts'
 
 const UPDATES_PER_SECOND = 300
@@ -90,10 +91,19 @@ export function measureSpreading(members: number, loss: number): void {
 }
 
 /** Continuous writes by all members, with 10 % packet loss. */
-export function measureUpdates(seconds: number): void {
+export function measureUpdates(seconds: number, rounds: number): void {
+  const runs = Array.from({ length: Math.min(3, rounds) }, (_, at) => update(seconds, 11 + at))
+  report(
+    'updates_300_per_second',
+    medianOf(runs.map(({ fields }) => fields)),
+    runs.every(({ isHeld }) => isHeld),
+  )
+}
+
+function update(seconds: number, seed: number) {
   const members = 100
-  progress(`${UPDATES_PER_SECOND} updates a second among ${members}`)
-  const { cluster, ids, write, total, everywhereMs, random } = form(members, 0.1, 11)
+  progress(`${UPDATES_PER_SECOND} updates a second among ${members}, seed ${seed}`)
+  const { cluster, ids, write, total, everywhereMs, random } = form(members, 0.1, seed)
   const waiting: number[] = []
   const bytesBefore = total('state_bytes_sent_total')
   for (let second = 0; second < seconds; second += 1) {
@@ -112,9 +122,8 @@ export function measureUpdates(seconds: number): void {
     Math.max(...some),
   )
   const isGrowing = (late ?? 0) > 1.5 * (early ?? 0)
-  report(
-    'updates_300_per_second',
-    {
+  return {
+    fields: {
       members,
       loss: 0.1,
       all_p50_ms: at(everywhereMs(), 0.5),
@@ -124,8 +133,8 @@ export function measureUpdates(seconds: number): void {
       waiting_max_late: late ?? 0,
       bytes_per_node_s: Math.round(bytes / seconds / members),
     },
-    p99 >= 0 && p99 < P99_MS_MAX && !isGrowing,
-  )
+    isHeld: p99 >= 0 && p99 < P99_MS_MAX && !isGrowing,
+  }
 }
 
 /** A hundred idle members with one key each. */
