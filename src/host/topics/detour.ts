@@ -16,6 +16,7 @@ import { notTaken } from '../links/errors.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
 import { sizeOf } from '../links/parcel.ts'
+import { Chain } from './chain.ts'
 import type { Publication } from './held-messages.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
@@ -50,7 +51,7 @@ export class Detour {
   readonly #parts: DetourParts
   readonly #broken = new Set<string>()
   /** In the order of their serials. */
-  readonly #kept = new Set<Publication>()
+  readonly #kept = new Chain<Publication>()
   readonly #keptSize: QueueSize
   /** For each running check of a path, the messages since its start. */
   readonly #checks = new Set<Publication[]>()
@@ -92,7 +93,7 @@ export class Detour {
   /** Keeps a direct message while it has holders. Its caller is the first. */
   keep(publication: Publication): void {
     if (this.#keptSize.add(sizeOf(publication.message)) !== undefined) return
-    this.#kept.add(publication)
+    this.#kept.append(publication)
     publication.copy?.retain()
     for (const messages of this.#checks) {
       messages.push(publication)
@@ -101,7 +102,7 @@ export class Detour {
   }
 
   release(publication: Publication): void {
-    if (--publication.holders > 0 || !this.#kept.delete(publication)) return
+    if (--publication.holders > 0 || !this.#kept.remove(publication)) return
     this.#keptSize.remove(sizeOf(publication.message))
     publication.copy?.release()
   }
@@ -119,9 +120,8 @@ export class Detour {
   /** Sends the kept messages again. Their ages go first, so that a newer subscription can skip them. */
   resend(): void {
     const { clock, log, tree } = this.#parts
-    if (this.#kept.size === 0 || !tree.isOpen) return
-    const kept = [...this.#kept]
-    this.#kept.clear()
+    if (this.#kept.first === undefined || !tree.isOpen) return
+    const kept = this.#kept.takeAll()
     const nowMs = clock.now()
     const ages: Position[] = []
     const topics = new Set<string>()
@@ -168,7 +168,7 @@ export class Detour {
 
   /** The tree is about to close, so all that it can still bring or report must go now. */
   prepareLeave(): void {
-    const [oldest] = this.#kept
+    const oldest = this.#kept.first
     if (oldest !== undefined && this.#parts.clock.now() >= oldest.atMs + OVERDUE_MS) this.resend()
     const waiting = [...this.#broken].filter((name) => !this.#parts.peers.lapsed.has(name))
     for (const name of waiting) this.noteLosses(this.#cutMs(name))

@@ -6,10 +6,11 @@ import type { QueueSize } from '../links/limits.ts'
 import { sizeOf } from '../links/parcel.ts'
 import type { Outbound } from '../messages/backlogs.ts'
 import type { BodyCopy } from './body-copy.ts'
+import type { Linked } from './chain.ts'
 import type { Logged, Progress } from './publish-log.ts'
 
 /** A message on the direct route. All its receivers share this object. */
-export interface Publication extends Logged {
+export interface Publication extends Logged, Linked<Publication> {
   readonly message: Outbound
   /** The memory of its body, if that can be used again. */
   readonly copy: BodyCopy | undefined

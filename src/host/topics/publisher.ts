@@ -184,7 +184,18 @@ export class Publisher {
     const message = direct.spread(topic, whole)
     const copy = message.shorten === undefined ? bodyCopy : undefined
     const { direct: serial, directMs: atMs } = log.progressOf(topic)
-    return { topic, serial, atMs, message, copy, before, plain: undefined, holders: 1 }
+    return {
+      topic,
+      serial,
+      atMs,
+      message,
+      copy,
+      before,
+      plain: undefined,
+      holders: 1,
+      earlier: undefined,
+      later: undefined,
+    }
   }
 
   #takesTree(topic: string): boolean {
