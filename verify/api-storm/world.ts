@@ -75,6 +75,8 @@ export interface Call<T> {
   readonly run: Run
   readonly atMs: number
   settledMs: number
+  /** The size of a published message. */
+  sizeBytes?: number
   value?: T
   error?: Error
 }

@@ -27,6 +27,7 @@ const NOTICED_MS = 16_000
 const SPREAD_MS = 5000
 /** A publisher's messages may stay missing for this time before the `gap`. */
 const GAP_MS = 32_000
+const PACKET_BYTES = 800
 
 /** One end of a broken path, which makes calls. */
 interface End {
@@ -60,6 +61,13 @@ export const paths: MakeWorkload = (world) => {
     },
     check: () => rounds.check(),
   }
+}
+
+/** A message that fits no packet cannot pass without TCP. Later ones keep their order, and wait until it is given up. */
+function stallMs({ calls, nowMs }: World, { outage, run }: End): number {
+  if (CUTS.includes(outage.kind)) return 0
+  const large = calls.findLast((call) => call.run === run && (call.sizeBytes ?? 0) > PACKET_BYTES)
+  return large === undefined ? 0 : large.atMs + GAP_MS - nowMs
 }
 
 class Rounds {
@@ -113,7 +121,7 @@ class Rounds {
     const message = world.call(run, 'publish around', (id) =>
       node.topic('around', { receipts: false }).publish(textOf(id, 20)),
     )
-    const noticeMs = Math.max(0, outage.fromMs + NOTICED_MS - world.nowMs)
+    const noticeMs = Math.max(0, outage.fromMs + NOTICED_MS - world.nowMs, stallMs(world, end))
     this.#expect(
       end,
       'message goes around a broken path',

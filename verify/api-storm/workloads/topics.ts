@@ -90,6 +90,7 @@ export const topics: MakeWorkload = (world, random) => {
         const call = world.call(run, receipts ? 'publish' : WITHOUT_RECEIPTS, (id) =>
           run.node.topic(topic, { receipts }).publish(textOf(id, size), optionsOf(id)),
         )
+        call.sizeBytes = size
         history.published.push({ topic, call })
       }
     },
