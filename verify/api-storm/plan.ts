@@ -171,7 +171,9 @@ export function drawWidePlan(seed: number, workloads: readonly string[]): Plan {
     .slice(0, 1)
     .map((one) => ({ ...one, forMs: Math.min(one.forMs, 12_000) }))
   const roles = plan.roles && [...Array<Role>(9).fill('service'), 'worker' as const]
-  const wide = { nodes: 20 + (seed % 5), rounds: 4, roles, faults }
+  // So many members relay at the default limit. That of small plans would put them all into one chain.
+  const payloadCopies = plan.payloadCopies && 16
+  const wide = { nodes: 20 + (seed % 5), rounds: 4, payloadCopies, roles, faults }
   const plain = { membersPerHost: undefined, turnsMs: undefined, hasTinyLimits: false }
   return beginWith({ ...plan, ...wide, ...plain }, 'crash', 12_000)
 }
