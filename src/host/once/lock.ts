@@ -15,7 +15,7 @@ import type { Call } from './attempt.ts'
 import { checkLock } from './checks.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
-import { type Delay, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
+import { AWAITED, type Delay, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
 
 /** Longer than the default lease, so that a call outlasts a silent holder. */
 const WAIT_MS = 60_000
@@ -102,7 +102,7 @@ export class Locks implements LockReads {
     try {
       const rest = await leases.joined(call)
       if (call.isTry && firstOf(queue) !== waiter) throw timedOut(call, BEHIND)
-      const lease = await wait<Lease>({
+      return await wait<Lease>({
         clock: leases.host.clock,
         // The limits of the call end its wait also during a vote. A try ends with its one attempt.
         waiting: call.isTry ? { signal: call.signal } : rest(),
@@ -122,8 +122,6 @@ export class Locks implements LockReads {
           }
         },
       })
-      this.#note(queue, heldBy(leases.host.selfName))
-      return lease
     } catch (error) {
       const delay = this.#delayOf(queue)
       if (!call.isTry && isTimeout(error) && !call.signal?.aborted) this.#countTimeout(call, delay)
@@ -153,9 +151,21 @@ export class Locks implements LockReads {
 
   /** A lease that comes after the end of the call is released. */
   #ask(call: Call, queue: Queue, settle: Settle<Lease>, isOver: () => boolean): void {
-    this.#leases
-      .awaitLease(call, (delay) => this.#note(queue, delay))
-      .then((lease) => (isOver() ? lease.release() : settle.resolve(lease)), settle.reject)
+    const onDelay = (delay?: Delay) => {
+      if (!this.#isEcho(call, queue, delay)) this.#note(queue, delay)
+    }
+    this.#leases.awaitLease(call, onDelay).then((lease) => {
+      this.#note(queue, heldBy(this.#leases.host.selfName))
+      if (isOver()) lease.release()
+      else settle.resolve(lease)
+    }, settle.reject)
+  }
+
+  /** While members are silent, the vote of an earlier call goes on, and delays later ones. That is no busy lock. */
+  #isEcho({ name }: Call, queue: Queue, delay: Delay | undefined): boolean {
+    if (delay === AWAITED) return queue.delay !== UNANSWERED || queue.askedMs !== undefined
+    const isOurs = delay?.holder === this.#leases.host.selfName && !this.#holdByName.has(name)
+    return isOurs && this.#leases.host.clock.now() >= (queue.askedMs ?? Infinity) + SILENT_MS
   }
 
   #countTimeout({ name }: Call, { reason }: Delay): void {

@@ -12,6 +12,7 @@ export type Miss = Exclude<Outcome, { kind: 'won' }>
 export interface Delay {
   readonly reason: 'busy' | 'silent'
   readonly text: string
+  readonly holder?: string
 }
 
 export const AWAITED: Delay = { reason: 'busy', text: 'other calls wait for the key' }
@@ -25,7 +26,7 @@ const UNDECIDED: Delay = {
 }
 
 export function heldBy(holder: string): Delay {
-  return { reason: 'busy', text: `${holder || 'another member'} had the key` }
+  return { reason: 'busy', text: `${holder || 'another member'} had the key`, holder }
 }
 
 export function delayOf(miss: Miss): Delay {

@@ -91,3 +91,17 @@ test('a job that waits for another run rejects as busy', async () => {
   const call = cluster.node('n2').once('k', () => {}, { wait: true, timeoutMs: 200 })
   expect(await cluster.complete(outcomeOf(call))).toBe('HEARSAY_TIMEOUT busy')
 })
+
+test('calls of a member that is cut off fail as silent, not because of each other', async () => {
+  await using cluster = await settled({ nodes: 5 })
+  const { lock } = cluster.node('n4')
+  await cluster.complete(lock('key', () => {}))
+  cluster.partition(['n4'])
+  const calls: Promise<string>[] = []
+  for (let count = 0; count < 15; count++) {
+    calls.push(outcomeOf(lock('key', () => {}, { timeoutMs: 3000 })))
+    await cluster.run(700)
+  }
+  const outcomes = await cluster.complete(Promise.all(calls))
+  expect(new Set(outcomes)).toEqual(new Set(['HEARSAY_TIMEOUT silent']))
+})
