@@ -26,8 +26,8 @@ import { asSwitch } from './stamp.ts'
 import type { TreeSender } from './tree-sender.ts'
 import { encodeUpdate, type Position } from './update.ts'
 
-/** Losses are reported at most so often. */
-const REPORT_EVERY_MS = 2000
+/** Losses are reported at most so often. After a pause of 2 s, a subscriber would take each report for a first loss. */
+const REPORT_EVERY_MS = 1000
 /** A subscription may have been stuck for so long when this node notices the fault. */
 const UNNOTICED_MS = 15_000
 /** A leaving node waits for no verdict on a message that has been unconfirmed for so long. */

@@ -175,6 +175,21 @@ describe('with receipts', () => {
     expect(heard.toSorted()).toEqual(['gap in a', 'one', 'two'])
   })
 
+  test('losses that go on are collected into few gaps', async () => {
+    await using cluster = await four()
+    const heard = await cluster.listen('n2', 'a')
+    const { publish } = cluster.node('n1').topic('a')
+    cluster.cut('n1', 'n2')
+    cluster.cut('n2', 'n1')
+    for (let count = 0; count < 200; count++) {
+      void publish('')
+      await cluster.run(200)
+    }
+    expect(heard).toEqual(['gap in a'])
+    await cluster.run(5000)
+    expect(heard).toEqual(['gap in a', 'gap in a'])
+  })
+
   test('a subscriber gets a gap from a publisher that has no tree', async () => {
     await using cluster = await start({ nodes: 4, options: { logger: false, application: 'serf' } })
     await cluster.run(3000)
