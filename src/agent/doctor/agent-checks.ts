@@ -105,7 +105,7 @@ function tcpFindings(node: Node, names: readonly string[]): readonly Finding[] {
   if (tcpOnly === true || outboundOnly === true)
     return [good('packets', `${message}, as configured`)]
   const fix =
-    'unless those members have chosen TCP, open the gossip port for UDP in both directions'
+    'if the log says that UDP does not get through, open the gossip port for UDP in both directions; otherwise those members have chosen TCP, or one side was busy'
   return [note('packets', message, fix)]
 }
 
