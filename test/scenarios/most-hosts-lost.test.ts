@@ -104,6 +104,16 @@ test('a member that returns while it suspects all others tells each of them at o
   cluster.expectAgreement({ alive: idsOf(20) }, ['a'])
 })
 
+test('two silent members among many are left to the probes, since packet loss looks the same', () => {
+  const cluster = formed(12)
+  loseAllBut(cluster, 10)
+  for (const observer of cluster.living()) {
+    const evidence = ['k', 'l'].flatMap((name) => cluster.why(observer, name))
+    const accusations = evidence.filter((line) => line.includes('"kind":"relays"'))
+    expect(accusations.length).toBeLessThanOrEqual(cluster.counter(observer, 'probes_failed_total'))
+  }
+})
+
 test('a member that is cut off suspects only the members that it probes, for the first 20 s', () => {
   const cluster = formed(12)
   cluster.partition(['a'])

@@ -7,7 +7,8 @@
 // A sweep pings until a witness sends anything: a member on another host, which proves that this node
 // is not cut off. The witnesses then ping the silent members, and the sweep ends.
 // Invariant: a sweep accuses a member only after a witness has sent a nack for it, so a node with a bad
-// connection accuses no more members than its probes do.
+// connection accuses no more members than its probes do. Nor does it accuse one or two silent members:
+// packet loss causes that too, and the early confirmations would shorten their time to object.
 //
 // The last survivor of a small cluster has no witness, and cannot be told from a node that is cut off.
 // It goes on pinging for the longest suspicion, and accuses all members for the last part of that time.
@@ -78,6 +79,8 @@ export const SWEEP_PINGS_MAX = 32
 export const SWEEP_MEMBERS_MAX = 64
 /** The first wait, as a share of the probe timeout. A slower member can still answer during the next. */
 const FIRST_WAIT_SHARE = 0.5
+/** A sweep accuses only if so many members stay silent, or half of a smaller cluster. */
+const SILENT_MIN = 3
 
 interface SweepRules extends SuspicionRules {
   readonly probeTimeoutMs: number
@@ -95,6 +98,7 @@ export class Sweep {
   readonly health: number
   readonly #rules: SweepRules
   readonly #isWhole: boolean
+  readonly #silentMin: number
   readonly #objectionMs: number
   #accuseAtMs: number
   #state: 'pinging' | 'asking' | 'accusing' = 'pinging'
@@ -109,6 +113,7 @@ export class Sweep {
     this.startMs = nowMs
     this.health = health
     this.#isWhole = livingCount <= SWEEP_PINGS_MAX
+    this.#silentMin = Math.min(SILENT_MIN, livingCount / 2)
     this.#objectionMs = suspicionMult * probeIntervalMs
     this.#accuseAtMs =
       failed.startMs + probeIntervalMs + (suspicionMaxTimeoutMult - 1) * this.#objectionMs
@@ -136,7 +141,8 @@ export class Sweep {
   /** Ends a wait for answers. */
   next(nowMs: number, hasWitness: boolean): SweepStep {
     if (this.rounds.size === 0) return 'end'
-    if (this.#state === 'asking') return 'accuse-nacked'
+    if (this.#state === 'asking')
+      return this.rounds.size < this.#silentMin ? 'end' : 'accuse-nacked'
     if (hasWitness) {
       this.#state = 'asking'
       return 'ask'
