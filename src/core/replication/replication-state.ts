@@ -194,6 +194,9 @@ class Ring {
   readonly lossyBytes = new TokenBucket(8192, 32_768)
   /** How often the neighbours may get receipts and offers. */
   readonly passes = new TokenBucket(4, 30)
+  /** The last pass, and the least time until the next. */
+  passedMs = NEVER
+  calmMs = 0
   /** By member: feeds for which it waits for a receipt. */
   readonly receipts = new Map<string, Set<string>>()
   /** The bytes of new deltas since the last receipts. */

@@ -15,7 +15,14 @@ import type { Feed } from '../state/feed-index.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
-import { asksForWrites, findPartner, isSharing, partnerTest, ringNeighbours } from './partners.ts'
+import {
+  asksForWrites,
+  findPartner,
+  isSharing,
+  partnerTest,
+  ringNeighbours,
+  usualRttMs,
+} from './partners.ts'
 import { reportOverload, sendCopies, sendRecords } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -35,6 +42,8 @@ const ASK_WITHIN_MS = 250
 /** After so many copies, and one for each neighbour, or after this time, a delta is left to anti-entropy. */
 const SENDS_ENOUGH = 8
 const KEPT_MS = 5000
+/** From this round trip on, the neighbours get one pass in each. */
+const DISTANT_MS = 30
 /** Most feeds for which one member waits for a receipt. */
 const OWED_MAX = 1024
 /** After so many new bytes, receipts leave at once, since the writer's window waits for them. */
@@ -73,7 +82,7 @@ export function oweReceipts(
   state.owedBytes += newBytes
   const isBurst = state.owedBytes >= PROMPT_BYTES
   if (isBurst) state.overload.noteBurst(parts.now)
-  if (isBurst || state.passes.spend(parts.now)) sendOwedReceipts(parts)
+  if (isBurst || (state.calmMs === 0 && state.passes.spend(parts.now))) sendOwedReceipts(parts)
   else expectPassing(parts, 0)
 }
 
@@ -130,7 +139,11 @@ export function receiveReceipts(
 
 function expectPassing(parts: LocalParts<'ring'>, waitMs: Millis): void {
   const { state, now } = parts
-  expectTask(parts, 'pass-on', Math.max(now + waitMs, state.passes.nextAt(now)))
+  expectTask(
+    parts,
+    'pass-on',
+    Math.max(now + waitMs, state.passes.nextAt(now), state.passedMs + state.calmMs),
+  )
 }
 
 /** Sends the receipts that are owed, and offers the deltas that neighbours have not confirmed in time. */
@@ -148,8 +161,17 @@ export function passToNeighbours(parts: PacketParts<Uses>): void {
   }
   sendOwedReceipts(parts)
   offerToRandom(parts, items, near)
-  if (hasSent) state.passes.spend(now)
+  if (hasSent) notePass(parts)
   expectNext(parts, near, items)
+}
+
+/** Between distant members, several passes in a round trip would only repeat offers whose answers are on their way. */
+function notePass(parts: LocalParts<'ring'>): void {
+  const { state, now } = parts
+  const rttMs = usualRttMs(parts)
+  state.passes.spend(now)
+  state.passedMs = now
+  state.calmMs = rttMs < DISTANT_MS ? 0 : Math.min(rttMs, RETRY_MS)
 }
 
 function expectNext(
