@@ -119,7 +119,10 @@ export class Sweep {
       failed.startMs + probeIntervalMs + (suspicionMaxTimeoutMult - 1) * this.#objectionMs
   }
 
-  /** Members of our own host are cut off with us, so they can vouch only for each other. */
+  /**
+   * A witness is a member whose recent packet proves that this node has a working network. A packet from
+   * the same host proves nothing about other hosts, so it counts only if all silent members are local too.
+   */
   witnessTest(self: Member): (row: Member) => boolean {
     const isLocal = ({ address }: Member) => address.hasHostOf(self.address)
     const areAllLocal = [...this.rounds.values()].every(({ member }) => isLocal(member))
