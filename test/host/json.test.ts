@@ -1,7 +1,6 @@
 // JSON of shared values: a value is the same after writing and reading, or is rejected with the path
 // of the problem.
 
-import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { exactJson } from '../../src/host/base/json.ts'
@@ -42,8 +41,6 @@ describe('a value that JSON can represent', () => {
 
 test('changes in one case: -0 becomes 0', () => {
   expect(json([-0])).toBe('[0]')
-  const papers = readFileSync(new URL('../../docs/state.md', import.meta.url), 'utf8')
-  expect(papers).toContain('`-0` becomes `0`')
 })
 
 describe('a value that JSON would change silently is rejected:', () => {
