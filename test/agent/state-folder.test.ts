@@ -59,11 +59,13 @@ test.skipIf(platform === 'win32')(
   },
 )
 
-test('the first-started agent comes first', async () => {
+test('the first-started agent comes first, whatever its name, process id and port', async () => {
   await inFolder(async (folder) => {
-    enterAgent(folder, entry('bob', 11, 2000, 7981))
-    enterAgent(folder, entry('ann', 12, 1000, 7980))
-    expect(runningAgents(folder, platform, allRun).map((one) => one.name)).toEqual(['ann', 'bob'])
+    enterAgent(folder, entry('ann', 11, 2000, 7980))
+    enterAgent(folder, entry('bob', 12, 1000, 7981))
+    enterAgent(folder, entry('cat', 13, 3000, 7982))
+    const names = runningAgents(folder, platform, allRun).map((one) => one.name)
+    expect(names).toEqual(['bob', 'ann', 'cat'])
   })
 })
 

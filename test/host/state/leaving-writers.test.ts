@@ -9,10 +9,15 @@ test('a large transfer reaches all members, though the writer has no time to ser
     options: { compression: false, logger: false },
   })
   const writer = cluster.node('n1')
-  for (let at = 0; at < 200; at++) void writer.state.map('m').set(`${at}`, 'x'.repeat(12_000))
+  const keys = Array.from({ length: 200 }, (_, at) => `${at}`)
+  const valueFor = (key: string) => key.padEnd(12_000, 'x')
+  for (const key of keys) void writer.state.map('m').set(key, valueFor(key))
   await cluster.complete(writer.leave({ timeoutMs: 600 }))
   await cluster.run(10_000)
-  expect(cluster.nodes.map(({ state }) => state.map('m').has('199'))).toEqual(Array(11).fill(true))
+  const wrongKeys = cluster.nodes.map(({ state }) =>
+    keys.filter((key) => state.map('m').get(key) !== valueFor(key)),
+  )
+  expect(wrongKeys).toEqual(Array(11).fill([]))
 })
 
 test('writers that leave together wait for the slow member that stays', async () => {
