@@ -3,6 +3,7 @@
 // rows too. For actions that the core takes by itself (probes, timers, leaves) it checks only that
 // they are allowed. It supports only tables small enough to be merged in one step.
 
+import { releaseOf } from '../core/base/releases.ts'
 import {
   addressKey,
   assert,
@@ -165,7 +166,8 @@ class SecondOpinion {
 
   /** Whether the message counts as the report of a crash. The model reads no versions from tags. */
   #hearOfCrash({ node: name, incarnation, from, witness }: Dead): boolean {
-    if (witness === undefined || this.#core.memberView(name)?.speaksV8 !== true) return false
+    if (witness === undefined || !releaseOf(this.#core.memberView(name)).witnessesCrashes)
+      return false
     return this.#model.startsCheck({ name, incarnation, from })
   }
 

@@ -76,7 +76,7 @@ export const layers: readonly Layer[] = [
   inCore('replication', 'kernel/port', 'state', 'disk', 'majority'),
   { folder: 'src/core', may: ['src/core'], npm: [], node: false },
   { folder: 'src/sim/network', may: CORE_ENTRIES, npm: [], node: false },
-  { folder: 'src/sim', may: [...CORE_ENTRIES, 'src/sim'], npm: [], node: false },
+  { folder: 'src/sim', may: [...CORE_WITH_BASE, 'src/sim'], npm: [], node: false },
   { folder: 'src/host', may: CORE_WITH_BASE, npm: [], node: false },
   {
     folder: 'src/testing',

@@ -172,7 +172,7 @@ const rows: readonly TestedRow[] = [
     defect: 'forgets tombstones beside an earlier release',
     aim: 'scenarios/state/earlier-release',
     file: 'replication/counted-members.ts',
-    find: '!isGone && !speaksV7',
+    find: '!isGone && !release.collectsTombstones',
     replace: 'false',
   },
   {
@@ -180,7 +180,7 @@ const rows: readonly TestedRow[] = [
     defect: 'lets each newcomer count the 30 days anew',
     aim: 'scenarios/state/short-lived',
     file: 'replication/empty-feeds.ts',
-    find: '!to.speaksV7',
+    find: '!to.release.readsEmptyDays',
     replace: 'true',
   },
   {
@@ -220,7 +220,7 @@ const rows: readonly TestedRow[] = [
     defect: 'sends totals to earlier releases',
     aim: 'scenarios/state/totals',
     file: 'replication/sync-schedule.ts',
-    find: 'QUIET_MS && member.speaksV7',
+    find: 'QUIET_MS && member.release.readsShortDigests',
     replace: 'QUIET_MS',
   },
   {

@@ -1,6 +1,7 @@
 // Exchanges counts with members of release 0.2. They find counting members by a topic, and add
 // each count that they receive, so none may be sent to them twice.
 
+import { releaseAt } from '../../core/base/releases.ts'
 import { hearsayVersion } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
@@ -13,7 +14,6 @@ import type { Change, CountTable } from './count-table.ts'
 
 const TOPIC = 'hearsay limits'
 const REQUEST = 'hearsay limits moved'
-const LEGACY_VERSION = 7
 
 export function receiveLegacyCounts(
   node: Node,
@@ -34,7 +34,10 @@ export function receiveLegacyCounts(
 
 /** Calls `begin` once. Without such a member, the topic would connect all members for nothing. */
 function whenLegacyMemberLives(node: Node, begin: () => void): void {
-  const isLegacy = ({ meta }: Member) => hearsayVersion(meta) === LEGACY_VERSION
+  const isLegacy = ({ meta }: Member) => {
+    const { keepsLinks, handsOverTables } = releaseAt(hearsayVersion(meta))
+    return keepsLinks && !handsOverTables
+  }
   const hasEarlier = tablesOf(node).host.roster.earlierReleases.size > 0
   if (hasEarlier && node.members({ status: ['alive', 'suspect'] }).some(isLegacy)) return begin()
   const stops = (['member-join', 'member-update'] as const).map((kind) =>

@@ -1,6 +1,7 @@
 // Asks the living members for their reports of requests, topics, jobs and queues.
 
 import * as v from 'valibot'
+import { releaseAt } from '../../core/base/releases.ts'
 import { hearsayVersion } from '../../core/index.ts'
 import { activityOf, REPORT_REQUEST } from '../../host/activity/activity.ts'
 import type { Node } from '../../host/api/node-api.ts'
@@ -9,7 +10,6 @@ import { report, type Survey } from '../http/activity-shapes.ts'
 
 /** Each question needs a connection. */
 const ASKED_MAX = 256
-const FIRST_VERSION = 8
 
 export async function surveyOf(node: Node, prefix: string, waiting: Waiting): Promise<Survey> {
   // The own report comes first, so that its queues do not show the questions.
@@ -19,7 +19,7 @@ export async function surveyOf(node: Node, prefix: string, waiting: Waiting): Pr
   const asked: string[] = []
   const others = node.members({ status: ['alive', 'suspect'] }).filter(({ self }) => !self)
   for (const { name, meta } of others.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    if (hearsayVersion(meta) < FIRST_VERSION) survey.cannotSay.push(name)
+    if (!releaseAt(hearsayVersion(meta)).reportsActivity) survey.cannotSay.push(name)
     else if (asked.length < ASKED_MAX) asked.push(name)
     else survey.notAsked.push(name)
   }

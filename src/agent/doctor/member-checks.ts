@@ -2,6 +2,7 @@
 // from facts to findings.
 
 import { isLoopbackHost } from '../../core/base/address.ts'
+import { releaseAt } from '../../core/base/releases.ts'
 import { hearsayVersion, withOffers } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import { metricOf } from '../http/agent-side.ts'
@@ -215,31 +216,55 @@ function versions({ self, members }: AgentFacts): readonly Finding[] {
   return [note('version', message, 'normal during an upgrade; complete it')]
 }
 
-/** What a member prevents if its version of hearsay's messages is below a number; the worst first. */
-const EFFECTS_BELOW = [
-  [7, 'members cannot free all memory of deleted keys yet'],
-  [7, 'a member that has reached its limit of keys or bytes cannot delete those of others yet'],
-  [7, 'hearsay kv compare cannot ask all members yet'],
-  [8, 'joins do not travel in batches yet, which slows a start of hundreds of members'],
-  [8, 'those members need UDP, and cannot reach a member that accepts no connections'],
-  [8, 'those members end shared keys by their own clock, even if it is wrong'],
-  [8, 'a crash of those members takes seconds to detect'],
-  [8, 'those members get no headers of messages, and exchange no codes of errors'],
-  [8, 'those members relay no large messages, so the sender sends each of them a copy'],
-  [8, 'those members report no topics, jobs or stuck links'],
-  [8, 'streams of events are slower, and need more packets'],
+/** What a member prevents if it lacks a capability; the worst first. */
+const EFFECTS_WITHOUT = [
+  ['collectsTombstones', 'members cannot free all memory of deleted keys yet'],
   [
-    9,
+    'collectsTombstones',
+    'a member that has reached its limit of keys or bytes cannot delete those of others yet',
+  ],
+  ['keepsLinks', 'hearsay kv compare cannot ask all members yet'],
+  [
+    'readsTableDigests',
+    'joins do not travel in batches yet, which slows a start of hundreds of members',
+  ],
+  [
+    'acceptsTunnels',
+    'those members need UDP, and cannot reach a member that accepts no connections',
+  ],
+  ['expiresByClusterTime', 'those members end shared keys by their own clock, even if it is wrong'],
+  ['witnessesCrashes', 'a crash of those members takes seconds to detect'],
+  [
+    'readsHeadersAndCodes',
+    'those members get no headers of messages, and exchange no codes of errors',
+  ],
+  [
+    'relaysPayloads',
+    'those members relay no large messages, so the sender sends each of them a copy',
+  ],
+  ['reportsActivity', 'those members report no topics, jobs or stuck links'],
+  ['relaysEvents', 'streams of events are slower, and need more packets'],
+  [
+    'announcesTopicRoles',
     'topics need a connection to each subscriber, and a crash of those members is a gap in all topics',
   ],
-  [9, 'those members take reports of crashes unchecked'],
-  [9, 'lost events of many authors and steady writes arrive later'],
-  [9, 'workers that only dial out may still be chosen as relays and voters'],
-  [9, 'those members announce no handlers, and run requests after their deadline'],
-  [9, 'a job that threw may count as finished, and only a quorum keeps the key of a silent holder'],
-  [10, 'those members keep no key for a job or lock that outlasts leave()'],
-  [10, 'those members vouch for newcomers before they have caught up themselves'],
-  [10, 'those members report no held locks, and keep no notes of scheduled runs'],
+  ['checksCrashReports', 'those members take reports of crashes unchecked'],
+  ['relaysWrites', 'lost events of many authors and steady writes arrive later'],
+  ['servesLeaves', 'workers that only dial out may still be chosen as relays and voters'],
+  [
+    'announcesHandlers',
+    'those members announce no handlers, and run requests after their deadline',
+  ],
+  [
+    'notesFailedRuns',
+    'a job that threw may count as finished, and only a quorum keeps the key of a silent holder',
+  ],
+  ['keepsDepartedKeys', 'those members keep no key for a job or lock that outlasts leave()'],
+  [
+    'vouchesWhenCaughtUp',
+    'those members vouch for newcomers before they have caught up themselves',
+  ],
+  ['reportsLocks', 'those members report no held locks, and keep no notes of scheduled runs'],
 ] as const
 
 /** What members of different releases cannot share yet. */
@@ -251,8 +276,8 @@ function releases({ self, members }: AgentFacts): readonly Finding[] {
   })
   if (earlier.length === 0) return []
   const names = listed(earlier.map((one) => visible(one.name)))
-  const oldest = Math.min(...earlier.map(({ meta }) => hearsayVersion(meta)))
-  const effects = EFFECTS_BELOW.filter(([below]) => oldest < below).map(([, effect]) => effect)
+  const oldest = releaseAt(Math.min(...earlier.map(({ meta }) => hearsayVersion(meta))))
+  const effects = EFFECTS_WITHOUT.filter(([name]) => !oldest[name]).map(([, effect]) => effect)
   const message = `an earlier release runs on ${names}, so ${effects.join('; ')}`
   return [note('release', message, 'normal during an upgrade; complete it')]
 }

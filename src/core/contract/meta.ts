@@ -2,14 +2,15 @@
 // marks and its handlers.
 
 import { EMPTY, equalBytes } from '../base/bytes.ts'
+import { type Release, releaseAt, VERSION } from '../base/releases.ts'
 import { utf8Length } from '../base/text.ts'
 import { META_BYTES_MAX } from '../wire/limits.ts'
 import { decodeTags, encodeTags } from '../wire/tags.ts'
 /** The reserved tag by which a member announces hearsay's protocol version. */
 export const HEARSAY_TAG = 'hs'
-export const HEARSAY_VERSION = '10'
+export const HEARSAY_VERSION = String(VERSION['0.5'])
 /** Tags that leave no room for a second digit announce this version. No message depends on the difference. */
-const SHORT_VERSION = '9'
+const SHORT_VERSION = String(VERSION['0.4'])
 /** Follows the version of a leaf. Earlier releases read only the digits. */
 const LEAF_MARK = 'L'
 /** Letters behind the version in the tag `hs`. They say what this run of the process has done with topics. */
@@ -51,6 +52,10 @@ export function hearsayVersion(meta: Uint8Array): number {
   return last.version
 }
 
+export function announcedRelease(meta: Uint8Array): Release {
+  return releaseAt(hearsayVersion(meta))
+}
+
 /** True if the meta announces a member that accepts no connections. */
 export function announcesLeaf(meta: Uint8Array): boolean {
   return hearsayVersion(meta) > 0 && last.isLeaf
@@ -58,13 +63,13 @@ export function announcesLeaf(meta: Uint8Array): boolean {
 
 /** The letters of `MARK` that a meta announces, and its stamp. */
 export function marksOf(meta: Uint8Array): string {
-  if (hearsayVersion(meta) < 9) return ''
+  if (!announcedRelease(meta).announcesTopicRoles) return ''
   return meta.length > MARKED_BYTES_MAX ? MARKS.join('') : last.marks
 }
 
 /** The filter of handlers in a meta; undefined for an earlier release, or if the tags leave no room. */
 export function offersOf(meta: Uint8Array): string | undefined {
-  if (hearsayVersion(meta) < 9) return undefined
+  if (!announcedRelease(meta).announcesHandlers) return undefined
   return last.offers === '' && meta.length >= OFFERED_BYTES_MAX ? undefined : last.offers
 }
 

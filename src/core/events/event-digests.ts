@@ -16,7 +16,7 @@ import { MARK, marksOf } from '../contract/meta.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { log, notify, setTimer } from '../kernel/port/parts.ts'
 import { sendBytes } from '../kernel/port/questions.ts'
-import { doDigestsSuffice, lowestEventVersion } from '../kernel/port/rumors.ts'
+import { doDigestsSuffice, releaseOfReceivers } from '../kernel/port/rumors.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import {
@@ -137,7 +137,8 @@ function digestOf(parts: EventParts, feeds: readonly EventFeed[]): Uint8Array | 
     return events.isCrowded ? feed.last : before
   })
   const [digest, more] = someDigests(parts, items, 2)
-  const isSummary = (more !== undefined || events.wantsSummary) && lowestEventVersion(parts) >= 9
+  const isSummary =
+    (more !== undefined || events.wantsSummary) && releaseOfReceivers(parts).readsEventSummaries
   return isSummary ? encodeSummary(summarize(itemsOf(parts, feeds), random.bits())) : digest
 }
 
@@ -232,7 +233,12 @@ function askForMissing(parts: EventParts, feeds: readonly EventFeed[]): void {
 }
 
 function canRepair({ members }: EventParts, member: Member): boolean {
-  return member !== members.self && !member.isGone && member.speaksV7 && members.canReach(member)
+  return (
+    member !== members.self &&
+    !member.isGone &&
+    member.release.repairsEvents &&
+    members.canReach(member)
+  )
 }
 
 /**
@@ -241,7 +247,7 @@ function canRepair({ members }: EventParts, member: Member): boolean {
  */
 function ask(parts: EventParts, member: Member, feeds: readonly EventFeed[], from = 1): void {
   if (parts.config.strict) return
-  const isStalled = member.speaksV9 && feeds.some((feed) => feed.isStalled)
+  const isStalled = member.release.repairsEventsByTcp && feeds.some((feed) => feed.isStalled)
   const byTcp = isStalled && parts.events.tcpBudgets.requests.spend(parts.now)
   const items = feeds.flatMap((feed, at): readonly RequestItem[] => {
     const missing = feed.missing(at === 0 ? from : 1)

@@ -9,7 +9,7 @@ import { openUser } from '../kernel/port/dialling.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { drop, log } from '../kernel/port/parts.ts'
 import { sendBytes } from '../kernel/port/questions.ts'
-import { lowestEventVersion } from '../kernel/port/rumors.ts'
+import { releaseOfReceivers } from '../kernel/port/rumors.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import {
@@ -148,7 +148,7 @@ function takeRepair(parts: EventParts, repair: EventRepair, member: Member): voi
     const event = eventOf(parts, bytes)
     if (event === undefined) continue
     // Nearly all members have the events of a stream from the tree.
-    const isStream = events.batcher.isStream(parts.now) && lowestEventVersion(parts) >= 8
+    const isStream = events.batcher.isStream(parts.now) && releaseOfReceivers(parts).relaysEvents
     if (isStream) scheduleDigest(parts, { isCrowded: true })
     takeEvent(parts, event, { bytes, from: member.name, ageMs, isPassedOn: !isStream })
     last = event.origin ?? last

@@ -8,7 +8,7 @@
 
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { drop, log, setTimer } from '../kernel/port/parts.ts'
-import { lowestEventVersion } from '../kernel/port/rumors.ts'
+import { releaseOfReceivers } from '../kernel/port/rumors.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import type { Members } from '../kernel/swim/members.ts'
 import { OWN_WAITING_MAX } from '../kernel/tables/backlog.ts'
@@ -32,12 +32,12 @@ export function takesTree(parts: EventParts, { event, bytes }: EncodedEvent): bo
   const { events, members, now } = parts
   if (event.name === TOPIC_EVENT) return true
   if (!events.batcher.isStream(now) || !members.hasPeers) return false
-  const version = lowestEventVersion(parts)
-  if (version > 0 && version < 8) {
+  const { readsOwnMessages, relaysEvents } = releaseOfReceivers(parts)
+  if (readsOwnMessages && !relaysEvents) {
     const text = 'streams of events are slower while members run an earlier release; update them'
     log(parts, 'info', 'event-tree', text, {})
   }
-  return version >= 8 && bytes.length <= eventBytesMax(parts)
+  return relaysEvents && bytes.length <= eventBytesMax(parts)
 }
 
 /** The largest event that fits a batch. */
@@ -103,7 +103,7 @@ function childrenOf(members: Members, span: number): readonly Child[] {
   const served: Member[] = []
   for (const member of members.fromSelf()) {
     if (distance(members.self, member) > span) break
-    if (member.status === 'alive' && member.speaksV8) served.push(member)
+    if (member.status === 'alive' && member.release.relaysEvents) served.push(member)
   }
   const { isLeaf } = members.self
   const heads = served.length <= FANOUT ? served : headsOf(served)

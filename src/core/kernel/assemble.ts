@@ -8,7 +8,7 @@ import type { Random } from '../base/random.ts'
 import { Timers } from '../base/timers.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
 import type { Config } from '../contract/config.ts'
-import { announcesLeaf, hearsayVersion } from '../contract/meta.ts'
+import { announcedRelease, announcesLeaf } from '../contract/meta.ts'
 import { PacketCodec } from '../wire/packet.ts'
 import { type Cipher, Keyring } from '../wire/sealing.ts'
 import type { WireSettings } from '../wire/settings.ts'
@@ -65,7 +65,7 @@ export function assemble(
     members,
     membership: new Membership(members, {
       ...config,
-      hearsayVersion,
+      announcedRelease,
       announcesLeaf,
       remembersGone: (name, address, incarnation) => departed.remembers(name, address, incarnation),
     }),

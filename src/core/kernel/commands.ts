@@ -106,7 +106,9 @@ export const perform = {
   },
 
   gossip(parts, { payload }, id) {
-    const areAllNew = [...parts.members.rows].every((member) => member.isGone || member.speaksV7)
+    const areAllNew = [...parts.members.rows].every(
+      (member) => member.isGone || member.release.unwrapsRawMessages,
+    )
     const marked = areAllNew ? markRaw(payload) : payload
     const problem = rawProblem(parts, marked)
     if (problem !== undefined) return done(parts, id, problem)
@@ -117,7 +119,7 @@ export const perform = {
     const member = parts.members.find(to)
     if (member === undefined || member.isGone) return done(parts, id, { kind: 'unknown' })
     if (reliable) return openUser(parts, member.address, id, payload)
-    const marked = member.speaksV7 ? markRaw(payload) : payload
+    const marked = member.release.unwrapsRawMessages ? markRaw(payload) : payload
     const problem = rawProblem(parts, marked)
     if (problem !== undefined) return done(parts, id, problem)
     parts.outbox.sendAlone(member, [encodeMessage({ kind: 'user', payload: marked })])

@@ -44,7 +44,7 @@ export function sendContent(parts: PacketParts<Uses>, member: Member): void {
 
 function sendChecksum(parts: PacketParts<Uses>, member: Member, salt: number, asks: boolean): void {
   const { state } = parts
-  if (!member.speaksV7) return
+  if (!member.release.comparesChecksums) return
   const wallMs = machineWallMs(parts)
   const payload = encodeContent({
     salt,

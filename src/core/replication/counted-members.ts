@@ -105,8 +105,8 @@ function seeksOthers({ state, seeds, members }: StateFacts<'count'>): boolean {
 /** The living members of release 0.1. They prevent tombstone GC and compaction. */
 export function v1Members(parts: StateFacts): string[] {
   const names: string[] = []
-  for (const { name, hearsay, isGone, speaksV7 } of parts.members.rows) {
-    if (hearsay && !isGone && !speaksV7) names.push(name)
+  for (const { name, hearsay, isGone, release } of parts.members.rows) {
+    if (hearsay && !isGone && !release.collectsTombstones) names.push(name)
   }
   return names
 }

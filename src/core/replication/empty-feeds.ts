@@ -112,7 +112,7 @@ export function encodeDeltaFor(
   delta: Delta,
   to: Member,
 ): Uint8Array {
-  if (delta.entries.length > 0 || !to.speaksV7) return encodeDelta(delta)
+  if (delta.entries.length > 0 || !to.release.readsEmptyDays) return encodeDelta(delta)
   return encodeDelta({ ...delta, emptyDay: state.store.find(feedKeyOf(delta))?.emptyDay })
 }
 

@@ -15,11 +15,6 @@ export function partnerTest(parts: StateFacts): (member: Member) => boolean {
   return (member) => member.hearsay && !member.isGone && member !== parts.members.self
 }
 
-/** Whether a member asks for the writes that it lacks, and relays to the rest of the ring: from release 0.5 on. */
-export function asksForWrites({ hearsayVersion }: Member): boolean {
-  return hearsayVersion >= 10
-}
-
 /** The member with this name, if it can receive replicated state now. */
 export function findPartner(parts: StateFacts, name: string): Member | undefined {
   const member = parts.members.find(name)

@@ -15,14 +15,7 @@ import type { Feed } from '../state/feed-index.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
-import {
-  asksForWrites,
-  findPartner,
-  isSharing,
-  partnerTest,
-  ringNeighbours,
-  usualRttMs,
-} from './partners.ts'
+import { findPartner, isSharing, partnerTest, ringNeighbours, usualRttMs } from './partners.ts'
 import { reportOverload, sendCopies, sendRecords } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -104,7 +97,7 @@ function sendReceipts(
 ) {
   const listed = parts.state.store.findAll(keys).map((feed) => ({
     record: receiptOf(parts, feed),
-    ranges: to.speaksV9 ? feed.replica.aboveGaps : [],
+    ranges: to.release.readsGapRanges ? feed.replica.aboveGaps : [],
   }))
   sendRecords(parts, to, listed, { asks })
 }
@@ -190,7 +183,7 @@ function expectNext(
 /** When a neighbour gets the next offer of a delta, while so many are kept. */
 function dueMs({ reached, keptMs }: StateRumorItem, neighbour: Member, kept: number): Millis {
   const sentMs = reached.sentMs(neighbour.name)
-  if (asksForWrites(neighbour)) return Math.max(keptMs + OFFER_MS, 2 * sentMs - keptMs)
+  if (neighbour.release.asksForWrites) return Math.max(keptMs + OFFER_MS, 2 * sentMs - keptMs)
   return Math.max(keptMs + (kept > FEW_DELTAS ? BUSY_RECEIPT_MS : OFFER_MS), sentMs + RETRY_MS)
 }
 
@@ -228,7 +221,8 @@ export function offer(
   const { receipts, copyBytes, lossyBytes, missing } = parts.state
   const sizeBytes = items.reduce((sum, item) => sum + item.sizeBytes, 0)
   const isEager = missing.isLossy(parts.now) && lossyBytes.spend(parts.now, sizeBytes)
-  if (isEager || !asksForWrites(to)) return sendCopies(parts, to, items, copyBytes, needsReceipt)
+  if (isEager || !to.release.asksForWrites)
+    return sendCopies(parts, to, items, copyBytes, needsReceipt)
   const feeds = new Set(receipts.get(to.name))
   receipts.delete(to.name)
   for (const item of items) {

@@ -69,13 +69,14 @@ export function sendToEach(
   message: Uint8Array,
   isRaw = false,
 ) {
-  let last: { speaksV7: boolean; sizeBytes: number; bytes: Uint8Array } | undefined
+  let last: { readsAuthors: boolean; sizeBytes: number; bytes: Uint8Array } | undefined
   for (const receiver of receivers) {
-    const { speaksV7, address } = receiver
-    if (last?.speaksV7 !== speaksV7) {
+    const { address } = receiver
+    const { readsAuthors } = receiver.release
+    if (last?.readsAuthors !== readsAuthors) {
       const payload = signedFor(receiver, message, parts.members.self)
       last = {
-        speaksV7,
+        readsAuthors,
         sizeBytes: payload.length,
         bytes: encodeMessage({ kind: 'user', payload }),
       }

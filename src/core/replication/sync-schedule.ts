@@ -83,7 +83,7 @@ export function hurry(parts: LocalParts<'sync'>): void {
 /** Whether to begin with one fingerprint of everything. A difference then takes one more message. */
 export function isLikelyEqual({ state, now }: StateFacts<'sync'>, member: Member): boolean {
   const quietMs = now - Math.max(state.differedMs, member.aliveSinceMs)
-  return quietMs > QUIET_MS && member.speaksV7
+  return quietMs > QUIET_MS && member.release.readsShortDigests
 }
 
 // ---- dormant feeds ----------------------------------------------------------------------
@@ -103,7 +103,7 @@ export function comparedWith(
   member: Member,
   salt: number,
 ): Compared {
-  const isActive = salt % 2 === 1 && member.speaksV7
+  const isActive = salt % 2 === 1 && member.release.readsShortDigests
   return { store: state.store, scope: isActive ? 'active' : 'all', salt }
 }
 

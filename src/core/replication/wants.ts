@@ -11,7 +11,7 @@ import type { Want } from '../state/missing-writes.ts'
 import { type Held, holds, type StateRumorItem } from '../state/rumor-pool.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import type { Delta, Place } from '../wire/state-parts.ts'
-import { asksForWrites, findPartner, isSharing, ringNeighbours, usualRttMs } from './partners.ts'
+import { findPartner, isSharing, ringNeighbours, usualRttMs } from './partners.ts'
 import { sendCopies, sendRecords } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
@@ -90,7 +90,9 @@ function membersToAsk(
 ): readonly Member[] {
   if (!isSharing(parts)) return []
   const known = holders.flatMap((name) => findPartner(parts, name) ?? [])
-  const members = [...new Set([...known, ...ringNeighbours(parts)])].filter(asksForWrites)
+  const members = [...new Set([...known, ...ringNeighbours(parts)])].filter(
+    ({ release }) => release.asksForWrites,
+  )
   const turned = [...members.slice(tries % members.length), ...members]
   return turned.slice(0, Math.min(members.length, parts.state.missing.isLossy(parts.now) ? 2 : 1))
 }

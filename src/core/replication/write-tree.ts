@@ -9,7 +9,7 @@
 import type { Member } from '../kernel/swim/member.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
-import { asksForWrites, partnerTest } from './partners.ts'
+import { partnerTest } from './partners.ts'
 import { deltasFor, rumorRoom, sendToEach, takePacket } from './rumor-packets.ts'
 import type { PacketParts, StateFacts } from './state-parts.ts'
 
@@ -118,7 +118,7 @@ function rootBranches(parts: StateFacts): readonly Branch[] {
   if (served.length <= copiesMax) return [[served, LAST_LEVEL]]
   // So few members may all end in different digits.
   const first = served.length <= FANOUT ? served.slice(0, copiesMax) : []
-  const last = first.findLastIndex((one) => isRelay(one) && asksForWrites(one))
+  const last = first.findLastIndex((one) => isRelay(one) && one.release.asksForWrites)
   if (last < 0) return byNextDigit(served, 0)
   return [
     [first.slice(0, last), LAST_LEVEL],
@@ -150,8 +150,8 @@ function byNextDigit(served: readonly Member[], level: number): readonly Branch[
   ]
 }
 
-function isRelay({ status, speaksV9, isLeaf }: Member): boolean {
-  return status === 'alive' && speaksV9 && !isLeaf
+function isRelay({ status, release, isLeaf }: Member): boolean {
+  return status === 'alive' && release.relaysWrites && !isLeaf
 }
 
 /** Sends one packet to each receiver. */

@@ -61,7 +61,7 @@ export interface LinkPiece {
 /** Writes the frames of one side of a link, and reads those of the other. */
 export class LinkFrames {
   readonly #settings: WireSettings
-  readonly #speaksV8: boolean
+  readonly #sendsLongFrames: boolean
   readonly #written: Binding
   readonly #read: Binding
   /** Received bytes that are not read yet. */
@@ -76,7 +76,7 @@ export class LinkFrames {
   #isShared = false
 
   constructor(settings: WireSettings, { nonces, dialled, speaksV8 = false }: LinkFramesOptions) {
-    this.#speaksV8 = speaksV8
+    this.#sendsLongFrames = speaksV8
     this.#settings = settings
     const bound = concat(labelHeader(settings.label), nonces)
     this.#written = new Binding(bound, dialled ? 1 : 2)
@@ -90,7 +90,7 @@ export class LinkFrames {
 
   /** The most content to collect for one frame. */
   get bytesMax(): number {
-    return this.#speaksV8 && this.isSealing ? SEALED_BYTES_MAX : LINK_FRAME_BYTES_MAX
+    return this.#sendsLongFrames && this.isSealing ? SEALED_BYTES_MAX : LINK_FRAME_BYTES_MAX
   }
 
   /**

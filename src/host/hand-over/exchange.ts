@@ -60,7 +60,7 @@ async function exchangeOnce<Row extends Placed>(
     return readStatus(JSON.parse(text))
   }
   const sendWithoutTable = async (): Promise<Status> => {
-    if (roster.speaksV9(to)) {
+    if (roster.releaseOf(to).awaitsTables) {
       const { text } = await request(to, AWAIT_REQUEST, table.name, { timeoutMs })
       return text === 'true' ? await send() : { keeper: { state: 'absent' } }
     }

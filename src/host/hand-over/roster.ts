@@ -4,6 +4,7 @@
 // A process that restarts quickly looks unchanged in that table, although it has lost its rows. So
 // a process adds a random stamp to its entry once others depend on its memory. Its successor lacks that stamp.
 
+import { releaseOf, type ViewedRelease } from '../../core/base/releases.ts'
 import { type Change, type MemberView, type Millis, Random, type Reads } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Rendezvous } from '../base/rendezvous.ts'
@@ -98,8 +99,8 @@ export class Roster {
     return isGone(this.view(name))
   }
 
-  speaksV9(name: string): boolean {
-    return this.view(name)?.speaksV9 === true
+  releaseOf(name: string): ViewedRelease {
+    return releaseOf(this.view(name))
   }
 
   /** Makes a restart of this process visible to all members. */
@@ -127,7 +128,7 @@ export class Roster {
     this.#countFailures(member, change)
     this.#hasMetLeaves ||= member.isLeaf === true
     include(this.#leaves, name, member.isLeaf === true && !isGone(member))
-    include(this.#earlierReleases, name, !member.speaksV9 && mayKeep(member))
+    include(this.#earlierReleases, name, !releaseOf(member).batchesClaims && mayKeep(member))
     include(this.#lackingRoom, name, member.meta.length > STAMPED_BYTES_MAX && mayKeep(member))
     if (this.#names && include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
     const before = this.#stampByName.get(name)

@@ -81,7 +81,9 @@ export class LargeMessages {
     const offer = { id: this.#nextId(), payload: body.subarray(), fetching: 0 }
     const short = encodeEnvelope({ kind: KIND.prefetched, name: offer.id, payload: head })
     const shorten = (to: string) =>
-      links.speaksV8(to) ? this.#offer(to, offer, short) : this.#warn(to, EARLIER_RELEASE)
+      links.releaseOf(to).relaysPayloads
+        ? this.#offer(to, offer, short)
+        : this.#warn(to, EARLIER_RELEASE)
     return { head, body, shorten }
   }
 

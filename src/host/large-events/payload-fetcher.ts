@@ -174,7 +174,7 @@ export class PayloadFetcher implements Part {
       missing.deliver?.(payload)
     }
     const needsCopy =
-      !links.speaksV8(name) ||
+      !links.releaseOf(name).relaysPayloads ||
       (await this.#exchange.fetch(id, name, keep, missing.silentMs)) === 'referred'
     if (needsCopy && isMissing()) {
       const answer = await requests

@@ -2,6 +2,7 @@
 // and has no timers. Unlike `link.ts`, it never closes a stream because the member is slow: the member
 // would take that for the exit of the process.
 
+import { OTHER_PROGRAM } from '../../core/base/releases.ts'
 import type { Address, StreamId } from '../../core/index.ts'
 import type { WireSettings } from '../../core/wire/index.ts'
 import { IGNORED } from '../async/waiting.ts'
@@ -40,7 +41,7 @@ export class DepartedLink {
     this.#queue = new Outgoing(name, MESSAGE_LIMITS)
     this.#handshake = new Handshake({
       ...{ transport: dialler, session: () => session, hangUp: () => this.close() },
-      ...{ speaksV8: () => false, speaksV9: () => false, remembersMs: () => 0 },
+      ...{ releaseOf: () => OTHER_PROGRAM, remembersMs: () => 0 },
       ...parts,
     })
     this.#handshake.dial(stream, address, 1)

@@ -6,6 +6,7 @@
 // session. If both sides dial at once, each would drop its stream for the other's. The earlier name
 // prevails.
 
+import type { ViewedRelease } from '../../core/base/releases.ts'
 import { type Address, concat, equalBytes, type Millis, type StreamId } from '../../core/index.ts'
 import {
   decodeGreeting,
@@ -29,8 +30,7 @@ export interface HandshakeParts {
   readonly name: string
   readonly clock: Clock
   readonly transport: Dialler
-  readonly speaksV8: (name: string) => boolean
-  readonly speaksV9: (name: string) => boolean
+  readonly releaseOf: (name: string) => ViewedRelease
   readonly wire: WireSettings
   readonly session: () => Session
   /** For how long this process has run without forgetting a session. */
@@ -98,8 +98,8 @@ export class Handshake {
   opened(stream: StreamId): void {
     if (this.#dial?.stream !== stream) return
     this.#dial.isOpen = true
-    const { name, speaksV9 } = this.#parts
-    this.#write(stream, this.#greeting('hello', this.#dial.nonce, speaksV9(name)))
+    const { name, releaseOf } = this.#parts
+    this.#write(stream, this.#greeting('hello', this.#dial.nonce, releaseOf(name).readsDeadlines))
   }
 
   /** Answers the hello of the member. False if the stream is not wanted. */
@@ -192,9 +192,10 @@ export class Handshake {
     nonces: Uint8Array,
     dialled: boolean,
   ): Connection {
-    const { clock, name, session, speaksV8, wire } = this.#parts
+    const { clock, name, session, releaseOf, wire } = this.#parts
     const taken = session().isContinuedBy(greeting) ? session().taken : 0
-    const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: speaksV8(name) })
+    const { readsLongFrames } = releaseOf(name)
+    const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: readsLongFrames })
     const readsMarks = greeting.readsMarks === true
     return new Connection({ stream, frames, taken, readsMarks, nowMs: clock.now() })
   }

@@ -1,5 +1,6 @@
 // What a link needs from its node, and what the node gets from it.
 
+import type { ViewedRelease } from '../../core/base/releases.ts'
 import type { Address, Millis, StreamId } from '../../core/index.ts'
 import type { WireSettings } from '../../core/wire/index.ts'
 import type { Clock } from '../base/clock.ts'
@@ -27,8 +28,7 @@ export interface LinkParts extends Omit<LinkUser, 'pathChanged'> {
   readonly selfName: string
   readonly clock: Clock
   readonly transport: Transport
-  readonly speaksV8: (name: string) => boolean
-  readonly speaksV9: (name: string) => boolean
+  readonly releaseOf: (name: string) => ViewedRelease
   readonly wire: WireSettings
   readonly limits: MessageLimits
   /** How long messages wait for a connection. */

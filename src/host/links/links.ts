@@ -2,6 +2,7 @@
 // They begin with their first use and end with the member.
 
 import { isDepartedName } from '../../core/base/departed-name.ts'
+import { releaseOf, type ViewedRelease } from '../../core/base/releases.ts'
 import { streamIds } from '../../core/base/stream-ids.ts'
 import {
   type Change,
@@ -84,8 +85,7 @@ export class Links {
       watch: new Watch({ ...parts, connect: (name) => this.#connect(name, 1) }),
       timeoutMs: config.tcpTimeoutMs,
       addressOf: (name) => machine.memberView(name)?.address,
-      speaksV8: (name) => this.speaksV8(name),
-      speaksV9: (name) => this.speaksV9(name),
+      releaseOf: (name) => this.releaseOf(name),
       claim: (name) => this.#claim(name),
       takeSessionId: () => ++this.#lastSession,
       remembersMs: () => Math.floor(clock.now() - this.#forgotMs),
@@ -164,13 +164,8 @@ export class Links {
     return this.#parts.clock.now() - heardMs
   }
 
-  speaksV8(name: string): boolean {
-    return this.#parts.machine.memberView(name)?.speaksV8 === true
-  }
-
-  /** Whether the member runs release 0.4 or later. */
-  speaksV9(name: string): boolean {
-    return this.#parts.machine.memberView(name)?.speaksV9 === true
+  releaseOf(name: string): ViewedRelease {
+    return releaseOf(this.#parts.machine.memberView(name))
   }
 
   isLeaf(name: string): boolean {
@@ -187,10 +182,10 @@ export class Links {
     return !this.isLeaf(this.#parts.config.name) || !this.isLeaf(name)
   }
 
-  /** Whether a member has links, but not version 8. False for one that has connected before its join is known here. */
+  /** Whether a member has links, but reads no headers or codes. False for one that has connected before its join is known here. */
   isEarlierRelease(name: string): boolean {
-    const member = this.#parts.machine.memberView(name)
-    return member?.linkable === true && member.speaksV8 !== true
+    const { keepsLinks, readsHeadersAndCodes } = this.releaseOf(name)
+    return keepsLinks && !readsHeadersAndCodes
   }
 
   /** The present session with a member that is alive, or whose message is being delivered. */

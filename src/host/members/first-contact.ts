@@ -2,6 +2,7 @@
 // does not show that the addresses that members advertise lead anywhere.
 
 import { backOffMs } from '../../core/base/back-off.ts'
+import { releaseOf } from '../../core/base/releases.ts'
 import type { Config, MemberView, Reads } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
@@ -78,7 +79,7 @@ export class FirstContact implements Part {
     const member = this.#pickMember()
     // Without UDP, other programs and earlier releases answer only the pings of probes over TCP.
     const hasAnswered = (machine.counters().probes_saved_by_stream_total ?? 0) > 0
-    if (hasAnswered && member?.speaksV8 !== true) return this.#succeed()
+    if (hasAnswered && !releaseOf(member).acceptsTunnels) return this.#succeed()
     if (this.#pings === WARNING_PINGS) logger.warn({}, `not ready: ${this.problem}`)
     this.#tryLater()
     if (member === undefined) return

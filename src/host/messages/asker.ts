@@ -183,7 +183,9 @@ export class Asker implements RequestEvents {
   }
 
   #readsDeadlines(member: string): boolean {
-    return member === this.#parts.sender.selfName || this.#parts.links.speaksV9(member)
+    return (
+      member === this.#parts.sender.selfName || this.#parts.links.releaseOf(member).readsDeadlines
+    )
   }
 
   #attemptsAt(to: string): Attempts {

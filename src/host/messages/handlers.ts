@@ -186,7 +186,7 @@ export class Handlers {
     if (failure.code === undefined && !failure.invalid) return send(KIND.failure, failure.message)
     if (links.isEarlierRelease(from)) warnings.warn('code', { member: from })
     else send(KIND.error, failure)
-    if (!links.speaksV8(from)) send(KIND.failure, failure.message)
+    if (!links.releaseOf(from).readsHeadersAndCodes) send(KIND.failure, failure.message)
   }
 }
 

@@ -366,5 +366,6 @@ function mayBeVote({ stage, address }: Claim): boolean {
 }
 
 function isRelease03({ roster }: TableHost, member: string): boolean {
-  return roster.view(member)?.speaksV8 === true && !roster.speaksV9(member)
+  const { handsOverTables, acceptsExpiredEnds } = roster.releaseOf(member)
+  return handsOverTables && !acceptsExpiredEnds
 }

@@ -16,7 +16,7 @@ export function parentsOf({ roster, selfName }: TableHost, key: string): readonl
   const innerCount = Math.ceil((roster.names.size + roster.leaves.size) / FEW)
   const ranked = roster
     .nearest(key, innerCount + NEAREST - 1)
-    .filter((name) => roster.speaksV9(name))
+    .filter((name) => roster.releaseOf(name).keepsLines)
   const rank = ranked.indexOf(selfName)
   const first =
     rank >= 0

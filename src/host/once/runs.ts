@@ -71,7 +71,7 @@ export class Runs {
   async ask(claim: Claim): Promise<News | undefined> {
     const { clock, roster } = this.#host
     const { holder, run } = claim
-    const isAskable = roster.speaksV9(holder) || claim.address === DEPARTED
+    const isAskable = roster.releaseOf(holder).reportsRuns || claim.address === DEPARTED
     if (this.#asked.has(run) || !isAskable) return undefined
     this.#asked.add(run)
     try {
@@ -99,7 +99,7 @@ export class Runs {
   /** Rejects unless a member knows of the end of the run. The holder would not report a later end to this node. */
   #askAround(claim: Claim, name: string, payload: string | object): Promise<News> {
     const { request, roster, selfName } = this.#host
-    const isOther = (member: string) => member !== selfName && roster.speaksV9(member)
+    const isOther = (member: string) => member !== selfName && roster.releaseOf(member).reportsRuns
     return Promise.any(
       roster
         .nearest(claim.key, AROUND)

@@ -134,7 +134,7 @@ export class Settling {
   #askMembers(nowMs: Millis): void {
     const { roster, selfName } = this.#parts.host
     const members = roster.nearest(selfName, roster.isFew ? FEW : NEAREST + 1)
-    const others = members.filter((name) => name !== selfName && roster.speaksV9(name))
+    const others = members.filter((name) => name !== selfName && roster.releaseOf(name).namesVoters)
     if (others.length === 0) return
     this.#nextQuestionMs = nowMs + backOffMs(this.#questions++, ASK_EVERY_MS_MIN, SETTLE_MS)
     // A member that is not settled names no voters, and earlier releases refuse the question.

@@ -210,7 +210,7 @@ export class Peers {
   }
 
   #isEarlier({ name, run, isKnown }: Peer): boolean {
-    return run === undefined && (isKnown || !this.#parts.links.speaksV9(name))
+    return run === undefined && (isKnown || !this.#parts.links.releaseOf(name).announcesTopicRoles)
   }
 
   /** An earlier release states no positions, so any broken session is a gap in all topics. */

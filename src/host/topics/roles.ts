@@ -1,6 +1,7 @@
 // The part that each member has in topics. Members announce it by marks in the member table, so a
 // newcomer knows the publishers from its join on, without a connection to any other member.
 
+import { releaseOf } from '../../core/base/releases.ts'
 import { MARK, type MemberView } from '../../core/index.ts'
 import type { Commands } from '../async/commands.ts'
 
@@ -43,7 +44,7 @@ export class Roles {
     if (marks === '') this.#marksByName.delete(name)
     else this.#marksByName.set(name, marks)
     const isLiving = view?.status === 'alive' || view?.status === 'suspect'
-    const isEarlier = isLiving && view.hearsay && view.speaksV9 !== true
+    const isEarlier = isLiving && view.hearsay && !releaseOf(view).announcesTopicRoles
     const wantsLists = isEarlier ? view.linkable === true : marks.includes(MARK.wantsLists)
     include(this.leaves, name, isLiving && view.isLeaf === true)
     include(this.earlier, name, isEarlier)

@@ -4,6 +4,7 @@
 // seconds. So any missed ping leads to a ping in every tunnel, and silence to a spare tunnel. The spare
 // replaces the old one only if it opens and answers a ping first, since a paused member serves both at once.
 
+import { releaseOf } from '../../core/base/releases.ts'
 import type { Address, Command, Config, MemberView, Millis, Reads } from '../../core/index.ts'
 import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Logger } from '../api/node-api.ts'
@@ -145,10 +146,12 @@ export class OutboundMode {
     this.#alarm.set(atMs)
   }
 
-  #keepTunnel({ address, isLeaf, name, speaksV8, speaksV9 }: MemberView): void {
+  #keepTunnel(member: MemberView): void {
+    const { address, isLeaf, name } = member
+    const release = releaseOf(member)
     const { pool } = this.#parts
-    if (!speaksV8 || isLeaf) return
-    if (!speaksV9) this.#warnOnce({ name }, EARLIER_RELEASE)
+    if (!release.acceptsTunnels || isLeaf) return
+    if (!release.servesLeaves) this.#warnOnce({ name }, EARLIER_RELEASE)
     // Members open their streams only in a tunnel that this node has dialled.
     const present = pool.find(address)
     if (present?.isDialled === false && !present.isPinned) present.end()
@@ -156,7 +159,7 @@ export class OutboundMode {
     if (tunnel?.isDialled !== true || this.#spares.has(tunnel)) return
     this.#pin(tunnel)
     // Earlier releases are also silent while they receive a large message.
-    if (speaksV9) this.#dialSpareIfSilent(tunnel)
+    if (release.answersDuringTransfers) this.#dialSpareIfSilent(tunnel)
   }
 
   #pin(tunnel: Tunnel): void {

@@ -8,6 +8,7 @@
 // A node with long turns may read fewer datagrams than arrive (backlog.ts), while one read of a tunnel takes
 // hundreds of packets. It sends a packet through a tunnel to a sender, who then uses that tunnel until it ends.
 
+import { releaseOf } from '../../core/base/releases.ts'
 import type { Address, Config, MemberView, Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
@@ -152,9 +153,9 @@ export class PacketRouter {
     this.#checks.stop(tunnel)
   }
 
-  #mayTunnel({ speaksV8 }: MemberView): boolean {
+  #mayTunnel(member: MemberView): boolean {
     const { config } = this.#parts
-    return speaksV8 === true && config.tcpPings && !config.strict
+    return releaseOf(member).acceptsTunnels && config.tcpPings && !config.strict
   }
 
   #seekRelief(from: Address): void {

@@ -8,6 +8,7 @@
 
 import { isLoopbackHost } from '../../core/base/address.ts'
 import { BoundedMap } from '../../core/base/bounded-map.ts'
+import { releaseOf } from '../../core/base/releases.ts'
 import { isDialled } from '../../core/base/stream-ids.ts'
 import {
   type Address,
@@ -181,9 +182,9 @@ export class Reachability {
     this.#trial = undefined
   }
 
-  #mayTry({ address, isLeaf, speaksV8 }: MemberView): boolean {
-    if (!speaksV8 || isLeaf) return false
-    return this.#known !== 'reached from this host' || !this.#isLocal(address)
+  #mayTry(member: MemberView): boolean {
+    if (!releaseOf(member).acceptsTunnels || member.isLeaf) return false
+    return this.#known !== 'reached from this host' || !this.#isLocal(member.address)
   }
 
   #isLocal(address: Address): boolean {

@@ -1,6 +1,7 @@
 // Knows which addresses accept tunnels. It reads the member table only when it is asked after a change,
 // so it costs nothing while UDP works.
 
+import { releaseOf } from '../../core/base/releases.ts'
 import type { Address, AddressKey, MemberView, Reads } from '../../core/index.ts'
 
 export class TunnelPeers {
@@ -46,12 +47,13 @@ export class TunnelPeers {
   }
 
   /**
-   * Tunnels need wire version 8: memberlist would pass the hello on to its application. An address
-   * without a member counts as taking tunnels only if all living members speak that version.
+   * memberlist would pass the hello of a tunnel on to its application. An address
+   * without a member counts as taking tunnels only if all living members accept them.
    */
   takesTunnels(address: Address): boolean {
     const member = this.at(address)
-    return (member === undefined ? this.living() : [member]).every(({ speaksV8 }) => speaksV8)
+    const candidates = member === undefined ? this.living() : [member]
+    return candidates.every((one) => releaseOf(one).acceptsTunnels)
   }
 }
 

@@ -1,6 +1,7 @@
 // Members relay large payloads, so that none sends many copies. Order, receipts and limits stay as they are.
 
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import { releaseAt, VERSION } from '../../../src/core/base/releases.ts'
 import type { MessageLimits, Node } from '../../../src/host/index.ts'
 import { decodeReferral } from '../../../src/host/large-events/payload-requests.ts'
 import { Links } from '../../../src/host/links/links.ts'
@@ -132,7 +133,9 @@ test('members that reach only the source get their copies from it, with a warnin
 
 test('members of an earlier release get their copies from the source, with a warning', async () => {
   await using cluster = await start()
-  vi.spyOn(Links.prototype, 'speaksV8').mockImplementation((name) => name < 'n7')
+  vi.spyOn(Links.prototype, 'releaseOf').mockImplementation((name) =>
+    releaseAt(VERSION[name < 'n7' ? '0.5' : '0.2']),
+  )
   await cluster.complete(SEND.publish(cluster.source, large(1)))
   expect(cluster.heardBy()).toEqual(['1'])
   expect(copiesOf(cluster.source)).toBe(2 + 3)

@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { releaseAt, VERSION } from '../../../src/core/base/releases.ts'
 import { LINK_FRAME_BYTES_MAX, LinkFrames } from '../../../src/core/wire/index.ts'
 import { Links } from '../../../src/host/links/links.ts'
 import { simCluster } from '../../../src/testing/index.ts'
@@ -36,6 +37,6 @@ test('a listener may transfer each payload, also one that had a frame to itself'
 })
 
 test('a member of an earlier release gets no longer frames than it reads', async () => {
-  vi.spyOn(Links.prototype, 'speaksV8').mockReturnValue(false)
+  vi.spyOn(Links.prototype, 'releaseOf').mockReturnValue(releaseAt(VERSION['0.2']))
   expect(await exchange()).toBe(LINK_FRAME_BYTES_MAX)
 })

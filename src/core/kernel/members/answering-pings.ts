@@ -13,8 +13,8 @@ import { drop, type Parts } from '../port/parts.ts'
 import { aliveMessage, pingMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import { checkOf } from './name-checks.ts'
-import { sendIncarnation } from './notify-suspect.ts'
 import { answerOwnNameConflict, newsForSender } from './own-name.ts'
+import { sendIncarnation } from './refuting.ts'
 
 /**
  * A relay sends its nack after this share of the probe timeout. memberlist waits for the whole

@@ -132,7 +132,7 @@ export function endCrashRound(parts: Parts, seqNo: number): void {
 
 /** Earlier releases and other programs act on a report at once, so they must get only verdicts. */
 function doAllCheck({ members }: Parts): boolean {
-  return [...members.rows].every((row) => row.isGone || row.speaksV9)
+  return [...members.rows].every((row) => row.isGone || row.release.checksCrashReports)
 }
 
 function dial(parts: Parts, check: CrashCheck): void {

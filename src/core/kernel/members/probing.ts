@@ -117,11 +117,13 @@ export function endRound(parts: Parts): void {
 }
 
 /** The ack may only be late. Where it can, the host checks UDP itself, and warns with evidence. */
-function warnOfMissingUdp(parts: Parts, { name, speaksV8 }: Member): void {
-  if (speaksV8 && !parts.config.strict) return
+function warnOfMissingUdp(parts: Parts, { name, release }: Member): void {
+  if (release.acceptsTunnels && !parts.config.strict) return
   const text =
     'a member answers by TCP but not by UDP: check its load, its UDP port and the firewall'
-  log(parts, 'warn', `udp:${name}`, speaksV8 ? text : `${text}; ${NEEDS_UDP}`, { name })
+  log(parts, 'warn', `udp:${name}`, release.acceptsTunnels ? text : `${text}; ${NEEDS_UDP}`, {
+    name,
+  })
 }
 
 const NEEDS_UDP = 'only hearsay 0.3 or later receives events and shared values without UDP'
@@ -178,8 +180,8 @@ function handlePause(parts: Parts, lateMs: number): void {
 }
 
 /** Explains the slow detection if a member with a closed port runs an earlier release. */
-function logEarlierRelease(parts: Parts, { hearsay, name, speaksV8 }: Member): void {
-  if (!hearsay || speaksV8 || !detectsCrashes(parts.config)) return
+function logEarlierRelease(parts: Parts, { hearsay, name, release }: Member): void {
+  if (!hearsay || release.witnessesCrashes || !detectsCrashes(parts.config)) return
   const text =
     'this member runs an earlier release, so its crash takes seconds to detect; update it'
   log(parts, 'info', 'slow-crash', text, { name })

@@ -9,7 +9,7 @@
 
 import { Address } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'
-import { hearsayVersion } from '../../contract/meta.ts'
+import { announcedRelease } from '../../contract/meta.ts'
 import type { NodeState, PushPull } from '../../wire/messages.ts'
 import { checkNodeState } from '../../wire/semantics.ts'
 import { decodeTableMessage, encodeTableMessage } from '../../wire/table-messages.ts'
@@ -21,12 +21,10 @@ import type { PushPullOutcome, PushPullPurpose } from '../tables/open-streams.ts
 
 /** Up to this size a whole table costs less than a second stream. */
 const WHOLE_ROWS_MAX = 32
-/** The first version of hearsay's messages that follows a referral. */
-const REFERRALS_VERSION = 8
 
 /** Whether this node may use digests and referrals. Serf needs the user state for itself. */
 export function usesTableMessages({ config, members }: Parts): boolean {
-  return !config.strict && config.application !== 'serf' && members.self.speaksV8
+  return !config.strict && config.application !== 'serf' && members.self.release.readsTableDigests
 }
 
 /** Exchanges tables with a member: by digest, if the table is large and the member can read one. */
@@ -35,7 +33,10 @@ export function reconcileWith(
   member: Member,
   ended?: PushPullPurpose['ended'],
 ): void {
-  const isShort = usesTableMessages(parts) && member.speaksV8 && parts.members.size > WHOLE_ROWS_MAX
+  const isShort =
+    usesTableMessages(parts) &&
+    member.release.readsTableDigests &&
+    parts.members.size > WHOLE_ROWS_MAX
   const target = { address: member.address, seed: member.name }
   openPushPull(parts, {
     kind: 'push-pull',
@@ -99,7 +100,7 @@ export function referralFor(parts: Parts, request: PushPull): PushPull | undefin
   if (budgets.joinRows.spend(now, members.size)) return undefined
   // A member that has sent us nothing may not have received a table itself yet.
   const canServe = (row: Member) =>
-    row.status === 'alive' && row.speaksV8 && !row.isUnseen && !row.isLeaf
+    row.status === 'alive' && row.release.readsTableDigests && !row.isUnseen && !row.isLeaf
   const isOther = (row: Member) => row !== members.self && row.name !== request.nodes[0]?.name
   const [member] = members.pick(1, (row) => canServe(row) && isOther(row))
   if (member === undefined) return undefined
@@ -109,7 +110,7 @@ export function referralFor(parts: Parts, request: PushPull): PushPull | undefin
 
 function isFirstJoin({ join, nodes, userState }: PushPull): boolean {
   const isAlone = join && nodes.length === 1 && userState.length === 0
-  return isAlone && nodes.every(({ meta }) => hearsayVersion(meta) >= REFERRALS_VERSION)
+  return isAlone && nodes.every(({ meta }) => announcedRelease(meta).readsTableDigests)
 }
 
 function wholeTable(parts: Parts): Content {

@@ -28,9 +28,8 @@ import {
   release,
   vacate,
 } from './name-checks.ts'
-import { notifyAccused, sendIncarnation } from './notify-suspect.ts'
 import { noteNameIsOurs, takeOwnNameLeave, takeOwnNameReport } from './own-name-reports.ts'
-import { queueRumor, refute } from './refuting.ts'
+import { notifyAccused, queueRumor, refute, sendIncarnation } from './refuting.ts'
 import { scheduleComparison } from './table-comparison.ts'
 
 /** How a statement reached this node, for evidence and logs. */

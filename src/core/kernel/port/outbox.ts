@@ -4,6 +4,7 @@
 
 import type { Address, AddressKey } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'
+import { OTHER_PROGRAM } from '../../base/releases.ts'
 import type { Effect } from '../../contract/io.ts'
 import { areSame, type PacketCodec } from '../../wire/packet.ts'
 import type { Member } from '../swim/member.ts'
@@ -69,8 +70,8 @@ export class Outbox {
   readonly user = new TransmitQueue(QUEUE_MAX, ({ message }) => this.#news.push(message))
   /** Our own user messages that wait for room in the user queue. */
   readonly backlog = new Backlog(this.user)
-  /** Caches `lowestEventVersion` for one revision of the member table. */
-  reach = { revision: -1, version: 0 }
+  /** Caches `releaseOfReceivers` for one revision of the member table. */
+  reach = { revision: -1, release: OTHER_PROGRAM }
   readonly #members: Members
   readonly #codec: PacketCodec
   readonly #rules: OutboxRules
@@ -245,7 +246,7 @@ export class Outbox {
 
   #takeRider({ parts, member }: Draft): void {
     const { message, copies } = this.#rider
-    const isReader = member?.isGone === false && member.speaksV7
+    const isReader = member?.isGone === false && member.release.repairsEvents
     if (!isReader || this.#room(sizeOf(parts)) < message.length + PART_OVERHEAD_BYTES) return
     parts.push(message)
     this.#rider = { message, copies: copies - 1 }
@@ -303,7 +304,7 @@ export class Outbox {
    * it.
    */
   #nameFor(receiver: Member | undefined, room: number): readonly Uint8Array[] {
-    if (this.user.size === 0 || receiver?.speaksV7 !== true) return []
+    if (this.user.size === 0 || receiver?.release.readsAuthors !== true) return []
     const name = [this.#ourName()]
     const free = room - PART_OVERHEAD_BYTES - this.user.longestBytes
     return free >= 0 && free < sizeOf(name) ? [] : name

@@ -8,6 +8,7 @@
 // unless ticks are turned off, one is scheduled while a rumor waits and a member could receive it. A
 // short loss could take all eager copies at once, so the rest follows a whole interval later.
 
+import { earlierOf, OTHER_PROGRAM, type Release } from '../../base/releases.ts'
 import { encodeMessage } from '../../wire/messages.ts'
 import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
@@ -155,20 +156,20 @@ export function refill(parts: Port): void {
 
 /** Whether every member that may receive our events understands digests of them. */
 export function doDigestsSuffice(parts: Port): boolean {
-  return lowestEventVersion(parts) >= 7
+  return releaseOfReceivers(parts).repairsEvents
 }
 
-/** The lowest version of hearsay's messages among the receivers of events; 0 beside Serf. */
-export function lowestEventVersion({ outbox, members, config }: Port): number {
+/** The capabilities that all receivers of events have; none beside Serf. */
+export function releaseOfReceivers({ outbox, members, config }: Port): Release {
   const { revision } = members
-  if (outbox.reach.revision === revision) return outbox.reach.version
-  let version = config.strict ? 0 : members.self.hearsayVersion
+  if (outbox.reach.revision === revision) return outbox.reach.release
+  let release = config.strict ? OTHER_PROGRAM : members.self.release
   for (const row of members.rows) {
     const hearsEvents = row.hearsay || config.application === 'serf'
-    if (hearsEvents && !row.isGone) version = Math.min(version, row.hearsayVersion)
+    if (hearsEvents && !row.isGone) release = earlierOf(release, row.release)
   }
-  outbox.reach = { revision, version }
-  return version
+  outbox.reach = { revision, release }
+  return release
 }
 
 function eagerCopies(parts: Port): number {

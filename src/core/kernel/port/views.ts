@@ -2,6 +2,7 @@
 // whether two nodes see the same cluster.
 
 import type { Address } from '../../base/address.ts'
+import { VERSION } from '../../base/releases.ts'
 import { encodeUtf8 } from '../../base/text.ts'
 import type { MemberView, Status } from '../../contract/io.ts'
 import { marksOf, offersOf, publicTags } from '../../contract/meta.ts'
@@ -47,9 +48,9 @@ class View implements MemberView {
     this.versions = member.vsn
     this.sinceMs = member.sinceMs
     this.hearsay = member.hearsay
-    this.linkable = member.speaksV7
-    this.speaksV8 = member.speaksV8
-    this.speaksV9 = member.speaksV9
+    this.linkable = member.release.keepsLinks
+    this.speaksV8 = member.release.version >= VERSION['0.3']
+    this.speaksV9 = member.release.version >= VERSION['0.4']
     this.isLeaf = member.isLeaf
     this.hasCrashed = member.hasCrashed
     this.rttMs = member.rttMs

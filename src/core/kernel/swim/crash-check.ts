@@ -49,8 +49,8 @@ export function crashCheckMs(rules: CrashRules): number | undefined {
 }
 
 /** Whether a refusal by this member's port can mean a crash. Only such members are witnesses. */
-export function mayCrash({ speaksV8, isLeaf }: Member): boolean {
-  return speaksV8 && !isLeaf
+export function mayCrash({ release, isLeaf }: Member): boolean {
+  return release.witnessesCrashes && !isLeaf
 }
 
 interface CheckRules extends CrashRules {

@@ -3,6 +3,7 @@
 
 import type { Address } from '../../base/address.ts'
 import { fnv, mix } from '../../base/hash.ts'
+import { OTHER_PROGRAM } from '../../base/releases.ts'
 import type { Suspicion } from './suspicion.ts'
 
 export type MemberStatus = 'alive' | 'suspect' | 'dead' | 'left'
@@ -21,10 +22,8 @@ export class Member {
   sinceMs: number
   aliveSinceMs: number
   suspicion: Suspicion | undefined = undefined
-  /**
-   * The version of hearsay's own messages that it announces in the reserved tag `hs`; 0 if none.
-   */
-  hearsayVersion = 0
+  /** The release of hearsay that it announces in the reserved tag `hs`. */
+  release = OTHER_PROGRAM
   /** It only dials out, so other leaves cannot reach it. Never a witness, relay, voter or keeper. */
   isLeaf = false
   /** Another node last sent from its address, such as a neighbour behind the same gateway. */
@@ -73,22 +72,7 @@ export class Member {
 
   /** Announces hearsay's own messages. */
   get hearsay(): boolean {
-    return this.hearsayVersion > 0
-  }
-
-  /** Runs release 0.2 or later. Release 0.1 announces version 1. */
-  get speaksV7(): boolean {
-    return this.hearsayVersion >= 7
-  }
-
-  /** Runs release 0.3 or later. */
-  get speaksV8(): boolean {
-    return this.hearsayVersion >= 8
-  }
-
-  /** Runs release 0.4 or later. */
-  get speaksV9(): boolean {
-    return this.hearsayVersion >= 9
+    return this.release.readsOwnMessages
   }
 
   /** The highest memberlist protocol version that it understands; 0 if never received. */

@@ -62,7 +62,7 @@ export class Membership {
     const changed = !equalBytes(metaBefore, meta)
     self.incarnation = Math.min(self.incarnation + 1, INCARNATION_CEILING)
     self.meta = meta
-    self.hearsayVersion = this.#rules.hearsayVersion(meta)
+    self.release = this.#rules.announcedRelease(meta)
     self.isLeaf = this.#rules.announcesLeaf(meta)
     const { known: returned, sinceMs: beforeMs } = self
     this.#enter(self, 'alive', nowMs)
@@ -322,7 +322,7 @@ export class Membership {
     const changed = !equalBytes(member.meta, update.meta)
     member.incarnation = update.incarnation
     if (changed) member.meta = this.#sharedMeta(update.meta)
-    member.hearsayVersion = this.#rules.hearsayVersion(member.meta)
+    member.release = this.#rules.announcedRelease(member.meta)
     member.isLeaf = this.#rules.announcesLeaf(member.meta)
     this.#takeVersions(member, update.vsn)
     const movedFrom = reclaimed ? member.address : undefined

@@ -2,6 +2,7 @@
 // its verdicts.
 
 import type { Address } from '../../base/address.ts'
+import type { Release } from '../../base/releases.ts'
 import type { Member, MemberStatus } from './member.ts'
 import type { SuspicionRules } from './suspicion.ts'
 
@@ -93,7 +94,7 @@ export interface MembershipRules extends SuspicionRules {
   readonly strict: boolean
   readonly deadReclaimMs: number
   readonly membersMax: number
-  readonly hearsayVersion: (meta: Uint8Array) => number
+  readonly announcedRelease: (meta: Uint8Array) => Release
   readonly announcesLeaf: (meta: Uint8Array) => boolean
   /**
    * Whether this node remembers that this incarnation, or a later one, left or died at this

@@ -45,5 +45,5 @@ export class JoinFlood {
 }
 
 function isEarlier(member: Member): boolean {
-  return !member.speaksV8 && !member.isGone
+  return !member.release.readsTableDigests && !member.isGone
 }
