@@ -4,7 +4,7 @@
 import { AgentClient, type ClientOptions } from './client.ts'
 import type { CommandContext } from './command.ts'
 import type { Io } from './contract.ts'
-import { type AgentPlace, findAgent, type Search } from './find-agent.ts'
+import { type FoundAgent, findAgent, type Search } from './find-agent.ts'
 import { isLoopback } from './http/loopback.ts'
 import { nearest } from './settings/suggest.ts'
 import type { Printer } from './terminal/printer.ts'
@@ -22,10 +22,10 @@ export async function agentChooser(
   let agent: AgentClient | undefined
   return () => {
     if (agent !== undefined) return agent
-    const place = findAgent(search)
+    const found = findAgent(search)
     for (const remark of strays) print.talk(`note: ${remark}`)
-    if (isInClear(place)) print.talk(`note: the token is sent to ${place.url} unencrypted`)
-    agent = new AgentClient(place, { timeoutMs, signal, onAnswer: remarker(print, io) })
+    if (isInClear(found)) print.talk(`note: the token is sent to ${found.url} unencrypted`)
+    agent = new AgentClient(found, { timeoutMs, signal, onAnswer: remarker(print, io) })
     return agent
   }
 }
@@ -64,6 +64,6 @@ function isLikeOurs(name: string): boolean {
 }
 
 /** True if the token crosses the network unencrypted: the API has no TLS. */
-function isInClear({ url, token }: AgentPlace): boolean {
+function isInClear({ url, token }: FoundAgent): boolean {
   return token !== undefined && !isLoopback(new URL(url).hostname)
 }

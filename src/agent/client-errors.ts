@@ -3,7 +3,7 @@
 
 import * as v from 'valibot'
 import { CommandError, codeOf, type Exit, exits } from './contract.ts'
-import type { AgentPlace } from './find-agent.ts'
+import type { FoundAgent } from './find-agent.ts'
 import { failure } from './http/shapes.ts'
 import { listed, visible } from './terminal/text.ts'
 import { durationText } from './terminal/time.ts'
@@ -13,7 +13,7 @@ export class TimeoutError extends Error {}
 
 /** Builds the error for a request that got no answer. */
 export function unreachable(
-  { url, foundBy, names = [] }: AgentPlace,
+  { url, foundBy, names = [] }: FoundAgent,
   error: unknown,
   timeoutMs: number,
 ): CommandError {
@@ -42,7 +42,7 @@ export function unreachable(
 }
 
 /** Builds the error for an answer that does not match the schema of its route. */
-export function strangeAnswer({ url }: AgentPlace): CommandError {
+export function strangeAnswer({ url }: FoundAgent): CommandError {
   const message = `the answer of ${url} is not from a hearsay agent`
   return new CommandError(
     exits.failed,
@@ -83,7 +83,7 @@ const HINT_BY_CODE = new Map<string, string>([
 ])
 
 /** Builds the error for an answer with a status other than 200, from its status and body. */
-export function refusal({ url }: AgentPlace, status: number, said: unknown): CommandError {
+export function refusal({ url }: FoundAgent, status: number, said: unknown): CommandError {
   const result = v.safeParse(failure, said)
   const exit = EXIT_BY_STATUS.get(status) ?? exits.failed
   if (!result.success) return new CommandError(exit, `${url} answered ${status}`)

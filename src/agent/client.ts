@@ -7,7 +7,7 @@ import * as v from 'valibot'
 import { nodeHttp } from '../node/builtins.ts'
 import { refusal, strangeAnswer, TimeoutError, unreachable } from './client-errors.ts'
 import { CommandError, codeOf, exits } from './contract.ts'
-import type { AgentPlace } from './find-agent.ts'
+import type { FoundAgent } from './find-agent.ts'
 import { isLoopback } from './http/loopback.ts'
 import { isReading, type Route } from './http/route.ts'
 import {
@@ -24,7 +24,7 @@ export interface ClientOptions {
   readonly timeoutMs: number
   readonly signal: AbortSignal
   /** Called at every answer with the agent that sent it, and true if the request only reads. */
-  readonly onAnswer?: (place: AgentPlace, isRead: boolean) => void
+  readonly onAnswer?: (found: FoundAgent, isRead: boolean) => void
 }
 
 export interface Question<Id extends JsonRouteId> {
@@ -43,26 +43,26 @@ const ANSWER_BYTES_MAX = 64 * 1_048_576
 const HANGS_MS = 1000
 
 export class AgentClient {
-  #place: AgentPlace
+  #found: FoundAgent
   /** True once the agent has required the token for a read. */
   #needsToken = false
   #hasChosen = false
   /** The first choice, if it was passed over although its process runs. */
-  #hanging: AgentPlace | undefined
+  #hanging: FoundAgent | undefined
   readonly #timeoutMs: number
   readonly #signal: AbortSignal
   readonly #onAnswer: ClientOptions['onAnswer']
 
-  constructor(place: AgentPlace, options: ClientOptions) {
-    this.#place = place
+  constructor(found: FoundAgent, options: ClientOptions) {
+    this.#found = found
     this.#timeoutMs = options.timeoutMs
     this.#signal = options.signal
     this.#onAnswer = options.onAnswer
   }
 
   /** The agent that receives requests. If it refuses the connection, the next candidate does. */
-  get place(): AgentPlace {
-    return this.#place
+  get found(): FoundAgent {
+    return this.#found
   }
 
   /** Asks a JSON route. Throws a `CommandError` for any answer other than 200. */
@@ -74,10 +74,10 @@ export class AgentClient {
       timeoutMs: question.timeoutMs ?? this.#timeoutMs,
     })
     const said = parseJson(await bodyText(response))
-    if (response.statusCode !== 200) throw refusal(this.place, response.statusCode ?? 0, said)
+    if (response.statusCode !== 200) throw refusal(this.found, response.statusCode ?? 0, said)
     const shape = 'shape' in route.answer ? route.answer.shape : v.unknown()
     const result = v.safeParse(shape, said)
-    if (!result.success) throw strangeAnswer(this.place)
+    if (!result.success) throw strangeAnswer(this.found)
     // The schema belongs to this route, but the compiler cannot connect the two types.
     return result.output as AnswerOf<Id>
   }
@@ -105,7 +105,7 @@ export class AgentClient {
     const response = await this.#send(route, { path, body: undefined, timeoutMs: this.#timeoutMs })
     if (response.statusCode !== 200) {
       const said = parseJson(await bodyText(response))
-      throw refusal(this.place, response.statusCode ?? 0, said)
+      throw refusal(this.found, response.statusCode ?? 0, said)
     }
     // `until` may have aborted while the request was waiting for its answer.
     if (until?.aborted) response.destroy()
@@ -131,14 +131,14 @@ export class AgentClient {
   /** Asks for a sign of life first, since the request itself may take long on a healthy agent. */
   async #passOverSilent(): Promise<void> {
     const probe = { path: routes.live.path, body: undefined, timeoutMs: HANGS_MS }
-    for (let place = this.#place; place.next !== undefined; place = place.next) {
-      const error = await this.#sendTo(place, routes.live, probe).then(
+    for (let found = this.#found; found.next !== undefined; found = found.next) {
+      const error = await this.#sendTo(found, routes.live, probe).then(
         (response) => void response.resume(),
         (thrown: unknown) => thrown,
       )
-      if (error instanceof TimeoutError) this.#hanging ??= place
+      if (error instanceof TimeoutError) this.#hanging ??= found
       else if (codeOf(error) !== 'ECONNREFUSED') break
-      this.#place = place.next
+      this.#found = found.next
     }
     this.#hasChosen = true
   }
@@ -152,24 +152,24 @@ export class AgentClient {
     }
     if (!this.#hasChosen) await this.#passOverSilent()
     for (;;) {
-      const { place } = this
+      const { found } = this
       try {
-        const response = await this.#sendTo(place, route, options)
-        this.#onAnswer?.(place, isReading(route.scope))
+        const response = await this.#sendTo(found, route, options)
+        this.#onAnswer?.(found, isReading(route.scope))
         return response
       } catch (error) {
         this.#signal.throwIfAborted()
         // A refused connection carried no request, so asking another agent repeats no action.
-        if (place.next === undefined || codeOf(error) !== 'ECONNREFUSED') {
-          throw unreachable(place, error, options.timeoutMs)
+        if (found.next === undefined || codeOf(error) !== 'ECONNREFUSED') {
+          throw unreachable(found, error, options.timeoutMs)
         }
-        this.#place = place.next
+        this.#found = found.next
       }
     }
   }
 
   async #sendTo(
-    { url, token }: Pick<AgentPlace, 'url' | 'token'>,
+    { url, token }: Pick<FoundAgent, 'url' | 'token'>,
     route: Route,
     options: Sent,
   ): Promise<IncomingMessage> {

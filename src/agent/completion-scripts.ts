@@ -11,8 +11,8 @@ import {
   type Rows,
   TAKES_MEMBER,
   twoWords,
-  type ValuePlace,
-  valuePlaces,
+  type ValueContext,
+  valueContexts,
 } from './completion-words.ts'
 
 /** Functions that build a script, by shell name. They take all commands with their common flags. */
@@ -59,7 +59,7 @@ _hearsay() {
     esac
   fi
   case "$command $before" in
-${valuePlaces(rows).map(bashValue).join('\n')}
+${valueContexts(rows).map(bashValue).join('\n')}
   esac
   case "$command" in
 ${cases.join('\n')}
@@ -76,8 +76,8 @@ complete -o default -F _hearsay hearsay
 }
 
 /** The shell offers file names when it gets no words; `compopt +o default` switches that off. */
-function bashValue({ value, places }: ValuePlace): string {
-  const pattern = `    ${quotedPattern(places)})`
+function bashValue({ value, contexts }: ValueContext): string {
+  const pattern = `    ${quotedPattern(contexts)})`
   if (value.kind === 'words') {
     return `${pattern} COMPREPLY=($(compgen -W "${value.words.join(' ')}" -- "$current")); return ;;`
   }
@@ -222,9 +222,11 @@ function pwsh(rows: Rows): string {
     const words = [...flagWordsOf(row).map((word) => word.long), ...argumentWords(row, rows)]
     return `    '${row.name}' = ${pwshList(words)}`
   })
-  const values = valuePlaces(rows).flatMap(({ value, places }) => {
+  const values = valueContexts(rows).flatMap(({ value, contexts }) => {
     const words = value.kind === 'words' ? value.words : []
-    return words.length === 0 ? [] : places.map((place) => `    '${place}' = ${pwshList(words)}`)
+    return words.length === 0
+      ? []
+      : contexts.map((context) => `    '${context}' = ${pwshList(words)}`)
   })
   return `# PowerShell completion for hearsay; use it with:
 # hearsay completion pwsh | Out-String | Invoke-Expression

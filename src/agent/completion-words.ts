@@ -59,23 +59,23 @@ export function twoWords(rows: Rows): readonly string[] {
 }
 
 /** A value to offer, and each `command --flag` that takes it. */
-export interface ValuePlace {
+export interface ValueContext {
   readonly value: FlagValue
-  readonly places: readonly string[]
+  readonly contexts: readonly string[]
 }
 
 /** Lists all flags that take a value; those with equal values share one entry. */
-export function valuePlaces(rows: Rows): readonly ValuePlace[] {
-  const placesByValue = new Map<string, { value: FlagValue; places: string[] }>()
+export function valueContexts(rows: Rows): readonly ValueContext[] {
+  const contextsByValue = new Map<string, { value: FlagValue; contexts: string[] }>()
   for (const row of rows) {
     for (const { long, short, value } of flagWordsOf(row)) {
       if (value.kind === 'none') continue
       const key = JSON.stringify(value)
-      const held = placesByValue.get(key) ?? { value, places: [] }
+      const held = contextsByValue.get(key) ?? { value, contexts: [] }
       const names = short === undefined ? [long] : [short, long]
-      held.places.push(...names.map((name) => `${row.name} ${name}`))
-      placesByValue.set(key, held)
+      held.contexts.push(...names.map((name) => `${row.name} ${name}`))
+      contextsByValue.set(key, held)
     }
   }
-  return [...placesByValue.values()]
+  return [...contextsByValue.values()]
 }

@@ -8,7 +8,7 @@ import { type AgentEntry, readToken, runningAgents, stateFolder } from './settin
 import { listed, visible } from './terminal/text.ts'
 
 /** The address of an agent, and the token for it. */
-export interface AgentPlace {
+export interface FoundAgent {
   /** `http://127.0.0.1:7980`. */
   readonly url: string
   readonly token: string | undefined
@@ -19,7 +19,7 @@ export interface AgentPlace {
   /** Says which agent was chosen, once it has answered; only if the user named none. */
   readonly remark?: string
   /** The agent to ask if this one does not listen; only if the user named none. */
-  readonly next?: AgentPlace
+  readonly next?: FoundAgent
 }
 
 export interface Search {
@@ -29,11 +29,11 @@ export interface Search {
 }
 
 /** Finds the agent. Throws exit 3 if there is none. */
-export function findAgent(search: Search): AgentPlace {
+export function findAgent(search: Search): FoundAgent {
   const { addr, env, platform } = search
   const entries = listening(runningAgents(stateFolder(env, platform), platform))
   const given = addr ?? env.HEARSAY_ADDR
-  if (given === undefined || given === '') return firstPlace(entries, search)
+  if (given === undefined || given === '') return firstAgent(entries, search)
   // This user's agents can be given by name. Take the last entry: a restart may leave an old one.
   const named = entries.findLast((entry) => entry.name === given)
   const foundBy = addr === undefined ? 'environment' : 'flag'
@@ -62,29 +62,29 @@ export function urlOf(addr: string): string {
   )
 }
 
-function firstPlace(entries: readonly AgentEntry[], search: Search): AgentPlace {
-  const place = chainOf(entries, search)
-  if (place === undefined) {
+function firstAgent(entries: readonly AgentEntry[], search: Search): FoundAgent {
+  const agent = chainOf(entries, search)
+  if (agent === undefined) {
     throw new CommandError(
       exits.noAgent,
       'no agent of this user runs on this machine',
       'start one: hearsay agent --dev      or, to see the node of your program, call serveAgent(node) in it',
     )
   }
-  return place
+  return agent
 }
 
 /** Chains the agents, first-started first: each names the next to ask if it does not listen. */
-function chainOf(entries: readonly AgentEntry[], search: Search): AgentPlace | undefined {
+function chainOf(entries: readonly AgentEntry[], search: Search): FoundAgent | undefined {
   const names = entries.map(({ name }) => name)
-  return entries.reduceRight<AgentPlace | undefined>((next, entry, index) => {
-    const place = {
+  return entries.reduceRight<FoundAgent | undefined>((next, entry, index) => {
+    const agent = {
       url: entry.url,
       token: tokenOf(entry, search),
       foundBy: 'state-folder',
     } as const
     const remark = names.length < 2 ? {} : { remark: remarkOn(names, index) }
-    return { ...place, names, ...remark, ...(next === undefined ? {} : { next }) }
+    return { ...agent, names, ...remark, ...(next === undefined ? {} : { next }) }
   }, undefined)
 }
 

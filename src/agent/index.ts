@@ -56,14 +56,14 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
   const pages = pagesOf(Object.keys(EMBEDDED_PAGES), read, 'dashboard.html')
   const clock = realClock()
   const ending = new AbortController()
-  const place = { url: '' }
+  const served = { url: '' }
   const onError = (error: unknown) =>
     process.emitWarning(visible(`hearsay: HTTP API: ${error}`, 2000))
   const agent = new NodeSide({
     node,
     nowMs: () => clock.now() + clock.wallOffset(),
-    url: () => place.url,
-    config: () => configRowsOf({ byKey: new Map() }, { ...node.config(), http: place.url }),
+    url: () => served.url,
+    config: () => configRowsOf({ byKey: new Map() }, { ...node.config(), http: served.url }),
     leave: () => void node.leave().catch(onError),
     logTrouble: () => ({ lostLines: 0, failure: undefined }),
     signal: ending.signal,
@@ -76,7 +76,7 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
     throw error
   })
   running.unref()
-  place.url = running.url
+  served.url = running.url
   const unmount = server && mount(server, { ...shared, path })
   const withdraw = enter({ node, url: running.url, token, startedMs: agent.startedMs })
   const close = async (): Promise<void> => {

@@ -34,7 +34,7 @@ export async function parse(argv: readonly string[], io: Io): Promise<Parsed> {
     const group = groupOf(row.name)
     const parent = program.commands.find((one) => one.name() === group) ?? program
     command.action(() => {
-      if (group !== undefined) checkPlace(parent, row)
+      if (group !== undefined) checkFlagOrder(parent, row)
       parsed = { kind: 'run', row, args: texts(command.processedArgs), flags: command.opts() }
     })
     parent.addCommand(command)
@@ -75,7 +75,7 @@ function isCommand(word: string): boolean {
 }
 
 /** Refuses flags between `sim` and `compare`, which commander would take for flags of `sim`. */
-function checkPlace(parent: Command, { name, examples }: CommandRow): void {
+function checkFlagOrder(parent: Command, { name, examples }: CommandRow): void {
   const [lost] = Object.keys(parent.opts())
   if (lost === undefined) return
   const flag = parent.options.find((one) => one.attributeName() === lost)?.long ?? ''

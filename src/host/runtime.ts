@@ -35,7 +35,7 @@ import { passNotice } from './notices.ts'
 import { presenceOf } from './presence/presence.ts'
 import { OpenRuns } from './schedules/open-runs.ts'
 import { StateOfNode } from './state/node-state.ts'
-import { type Keeper, keeperOf } from './state/persistence.ts'
+import { type Persistence, persistenceOf } from './state/persistence.ts'
 import { StateCommands } from './state/state-commands.ts'
 import { TunnelTransport } from './tunnels/tunnel-transport.ts'
 
@@ -73,7 +73,7 @@ export class Runtime {
   address: string
   readonly #platform: NodeParts
   readonly #driver: Driver
-  readonly #keeper: Keeper
+  readonly #persistence: Persistence
   readonly #contact: FirstContact
   readonly #search: SeedSearch
   readonly #abort = () => void this.close()
@@ -99,7 +99,7 @@ export class Runtime {
       ...parts,
       gridMs: gridOf(config),
       onNotice: (notice) => passNotice(this, notice),
-      keep: (records) => this.#keeper.keep(records),
+      keep: (records) => this.#persistence.keep(records),
       take: (input) => this.links.take(input),
       onFailure: (error) => this.#fail(error),
     })
@@ -109,7 +109,7 @@ export class Runtime {
     })
     this.commands = commands
     this.memberLog = new MemberLog({ clock, logger, selfName: config.name })
-    this.#keeper = keeperOf({ opened: parts.opened, clock, logger, tell: commands.tell })
+    this.#persistence = persistenceOf({ opened: parts.opened, clock, logger, tell: commands.tell })
     this.hub = new Hub({
       clock,
       logger,
@@ -247,7 +247,7 @@ export class Runtime {
     const { clock, config, machine, isDevelopment } = this.#platform
     const { commands } = this
     const peerNames = () => this.reader.peerNames()
-    const settled = () => this.#keeper.settled()
+    const settled = () => this.#persistence.settled()
     const isJoining = () => this.readiness.isJoining
     // Only `sync()` passes this timeout on to the application.
     const joined = (waiting: Waiting) => this.ready(waiting, 'sync: joining the cluster')
@@ -273,7 +273,7 @@ export class Runtime {
 
   start(): void {
     this.#driver.start()
-    this.#keeper.begin()
+    this.#persistence.begin()
     this.commands.tell({ kind: 'start' })
     if (this.readiness.isJoining) this.#openGateWhenReady()
     else this.gate.open()
@@ -323,7 +323,7 @@ export class Runtime {
     return {
       ...machine.counters(),
       ...Object.assign({}, ...this.parts.map((part) => part.counters?.())),
-      ...this.#keeper.counters(),
+      ...this.#persistence.counters(),
       invalid_messages_total: this.messenger.warnings.invalidCount,
       health_score: machine.health,
       members_alive: machine.size,
@@ -390,7 +390,7 @@ export class Runtime {
         ? new HearsayError('HEARSAY_CLOSED', 'this node has been closed', { cause: error })
         : new HearsayError('HEARSAY_LEFT', 'this node has left the cluster')
     for (const part of this.parts) part.close?.(why)
-    await this.#keeper.close()
+    await this.#persistence.close()
     await this.#platform.transport.shutdown()
     Deadlines.release(this.clock)
     this.#resolveClosed(error)

@@ -6,7 +6,7 @@ import { Address } from '../core/index.ts'
 import type { Alarm, Clock, Logger, ToldAddress } from '../host/index.ts'
 import { ipKind, parseIp } from './address-text.ts'
 import { type Advertised, advertiseConfigured, type Families } from './advertise.ts'
-import { type MachineAddress, machineAddresses, tableMark } from './interfaces.ts'
+import { type MachineAddress, machineAddresses, tableFingerprint } from './interfaces.ts'
 import { type NameService, systemNames } from './names.ts'
 import { isLoopback } from './own-names.ts'
 import { addressTowards, type SourceOf, systemSourceOf } from './route.ts'
@@ -33,7 +33,7 @@ export interface AddressWatchParts {
 
 export interface Machine {
   /** Changes whenever an address of the machine changes. */
-  readonly mark: () => string
+  readonly fingerprint: () => string
   readonly addresses: () => readonly MachineAddress[]
   readonly names: NameService
   readonly sourceOf: SourceOf
@@ -42,14 +42,14 @@ export interface Machine {
 /** Finds the address to advertise. Throws `HEARSAY_CONFIG` if the configured one is wrong. */
 export async function findAddress(parts: AddressWatchParts): Promise<AddressWatch> {
   const machine = parts.machine ?? {
-    mark: tableMark,
+    fingerprint: tableFingerprint,
     addresses: machineAddresses,
     names: systemNames(),
     sourceOf: systemSourceOf,
   }
-  const mark = machine.mark()
+  const fingerprint = machine.fingerprint()
   const told = await adviseAgain({ ...parts, machine })
-  return new AddressWatch({ ...parts, machine }, told, mark)
+  return new AddressWatch({ ...parts, machine }, told, fingerprint)
 }
 
 type Parts = AddressWatchParts & { readonly machine: Machine }
@@ -64,7 +64,7 @@ export class AddressWatch implements ToldAddress {
   readonly #parts: Parts
   readonly #alarm: Alarm
   #advertised: Advertised
-  #mark: string
+  #fingerprint: string
   #own: ReadonlySet<string> = new Set()
   /** The new address that the last check found, if the next check has to confirm it. */
   #expected: Address | undefined
@@ -75,10 +75,10 @@ export class AddressWatch implements ToldAddress {
   #lookMs = LOOK_MS
   #moved: ((address: Address) => void) | undefined
 
-  constructor(parts: Parts, told: Advertised, mark: string) {
+  constructor(parts: Parts, told: Advertised, fingerprint: string) {
     this.#parts = parts
     this.#advertised = told
-    this.#mark = mark
+    this.#fingerprint = fingerprint
     this.#alarm = parts.clock.alarm(() => void this.#check())
     this.#noteOwn()
     this.#logChange(told)
@@ -171,12 +171,12 @@ export class AddressWatch implements ToldAddress {
   async #compare(): Promise<void> {
     const { host, machine, clock } = this.#parts
     const beganMs = clock.now()
-    const mark = machine.mark()
+    const fingerprint = machine.fingerprint()
     this.#lookMs = Math.max(LOOK_MS, (clock.now() - beganMs) * CHECK_SHARE)
     const isNameDue = host !== undefined && ++this.#looks % CHECKS_PER_NAME === 0
-    if (mark !== this.#mark || this.#expected !== undefined || isNameDue) {
+    if (fingerprint !== this.#fingerprint || this.#expected !== undefined || isNameDue) {
       this.#noteOwn()
-      this.#mark = mark
+      this.#fingerprint = fingerprint
       // If the name has no answer now, keep its last address.
       const found =
         (await this.#towards(this.#seeds)) ??
@@ -206,11 +206,11 @@ export class AddressWatch implements ToldAddress {
   }
 
   /** A new address must be better; if the present one is gone, it need only be as good. */
-  #isBetter({ address, doubt = 0, isRouted }: Advertised): boolean {
+  #isBetter({ address, penalty = 0, isRouted }: Advertised): boolean {
     if (address.equals(this.address)) return false
     if (this.#parts.host !== undefined || isRouted) return true
-    const present = this.#advertised.doubt ?? 0
-    return this.#own.has(this.address.host) ? doubt < present : doubt <= present
+    const present = this.#advertised.penalty ?? 0
+    return this.#own.has(this.address.host) ? penalty < present : penalty <= present
   }
 
   #noteOwn(): void {

@@ -3,7 +3,7 @@
 
 import { Address, HearsayError } from '../core/index.ts'
 import { ipKind, parseIp } from './address-text.ts'
-import { chooseAddress, DOUBTFUL } from './choose-address.ts'
+import { chooseAddress, INNER_PENALTY } from './choose-address.ts'
 import { type MachineAddress, machineAddresses } from './interfaces.ts'
 import { type NameService, systemNames } from './names.ts'
 import { isLoopback, ownAddresses } from './own-names.ts'
@@ -18,7 +18,7 @@ export interface Advertised {
   /** Why this one, and which others there are; undefined if there was no choice. */
   readonly reason?: string | undefined
   /** How doubtful it is that others reach a chosen address: 0 is best. */
-  readonly doubt?: number | undefined
+  readonly penalty?: number | undefined
   /** The route to the seeds begins at this address. */
   readonly isRouted?: boolean | undefined
 }
@@ -127,10 +127,11 @@ export function advertiseBound(
   const all = addresses()
   // A node that is bound to :: prefers IPv6.
   const ipv6 = bound.isIpv4 ? undefined : chooseAddress(all, { ipv4: false, ipv6: true })
-  const choice = ipv6 !== undefined && ipv6.doubt < DOUBTFUL ? ipv6 : chooseAddress(all, families)
+  const choice =
+    ipv6 !== undefined && ipv6.penalty < INNER_PENALTY ? ipv6 : chooseAddress(all, families)
   if (choice !== undefined) {
-    const { ip, reason, doubt } = choice
-    return { address: new Address(ip, bound.port), warning: undefined, reason, doubt }
+    const { ip, reason, penalty } = choice
+    return { address: new Address(ip, bound.port), warning: undefined, reason, penalty }
   }
   const warning =
     'this machine has only loopback addresses, so nodes on other machines cannot reach this one; a later address is used automatically, or set advertise'
@@ -139,6 +140,6 @@ export function advertiseBound(
     address,
     warning,
     reason: 'there are only loopback addresses',
-    doubt: Number.POSITIVE_INFINITY,
+    penalty: Number.POSITIVE_INFINITY,
   }
 }

@@ -10,7 +10,7 @@ export interface Choice {
   /** `eth0, the interface of the default route; also there: docker0 172.17.0.1` */
   readonly reason: string
   /** How doubtful it is that others reach it: 0 is best, and the lowest one wins. */
-  readonly doubt: number
+  readonly penalty: number
 }
 
 /** Interfaces of containers, virtual machines and VPNs, by their usual names. */
@@ -34,8 +34,8 @@ export interface Candidate extends MachineAddress {
   readonly rank: readonly number[]
 }
 
-/** From this doubt on, an address belongs to containers, virtual machines or VPNs. */
-export const DOUBTFUL = 2
+/** From this penalty on, an address belongs to containers, virtual machines or VPNs. */
+export const INNER_PENALTY = 2
 
 /** Returns the addresses that others may dial, the best first. */
 export function rankAddresses(
@@ -46,7 +46,7 @@ export function rankAddresses(
   return candidates.filter(({ ip }) => (ip.length === 4 ? ipv4 : ipv6))
 }
 
-export const doubtAbout = ({ rank: [doubt = 0] }: Candidate) => doubt
+export const penaltyOf = ({ rank: [penalty = 0] }: Candidate) => penalty
 
 /** Chooses an address; undefined if the machine has none beyond loopback in these families. */
 export function chooseAddress(
@@ -60,7 +60,7 @@ export function chooseAddress(
   )
   const also = others.length === 0 ? '' : `; other addresses: ${listed(others)}`
   const where = best.name === undefined ? '' : `${best.name}, `
-  return { ip: best.ip, reason: `${where}${whyFirst(best, rest)}${also}`, doubt: doubtAbout(best) }
+  return { ip: best.ip, reason: `${where}${whyFirst(best, rest)}${also}`, penalty: penaltyOf(best) }
 }
 
 const OTHERS_SHOWN = 4
@@ -84,7 +84,7 @@ function candidateOf(one: MachineAddress): readonly Candidate[] {
 function rankOf(one: MachineAddress, ip: Uint8Array): readonly number[] {
   const kind = ipKind(ip)
   return [
-    kind === 'link-local' ? DOUBTS.linkLocal : doubtOf(one),
+    kind === 'link-local' ? PENALTY.linkLocal : interfacePenalty(one),
     ip.length === 4 ? 0 : 1,
     isCarrierGrade(ip) ? 2 : kind === 'private' ? 0 : 1,
     one.gateway === undefined ? 1 : 0,
@@ -99,16 +99,16 @@ export function floatingSigns({ address, cidr, isSecondary }: MachineAddress): n
   return (hasNoNetwork ? 1 : 0) + (isSecondary ? 1 : 0)
 }
 
-/** Doubts about an address; a lower number is better. */
-const DOUBTS = { none: 0, tunnel: 1, shared: 1, inner: DOUBTFUL, loopback: 3, linkLocal: 4 }
+/** Penalties for kinds of addresses; a lower number is better. */
+const PENALTY = { none: 0, tunnel: 1, shared: 1, inner: INNER_PENALTY, loopback: 3, linkLocal: 4 }
 
-function doubtOf({ internal, name = '', mac, gateway, isBridge }: MachineAddress): number {
-  if (internal) return DOUBTS.loopback
-  if (INNER_NAMES.some((pattern) => pattern.test(name))) return DOUBTS.inner
+function interfacePenalty({ internal, name = '', mac, gateway, isBridge }: MachineAddress): number {
+  if (internal) return PENALTY.loopback
+  if (INNER_NAMES.some((pattern) => pattern.test(name))) return PENALTY.inner
   const isRouted = gateway !== undefined
-  if ((isBridge || BRIDGE_NAME.test(name)) && !isRouted) return DOUBTS.inner
-  if (gateway === SHARED_GATEWAY) return DOUBTS.shared
-  return mac === NO_MAC ? DOUBTS.tunnel : DOUBTS.none
+  if ((isBridge || BRIDGE_NAME.test(name)) && !isRouted) return PENALTY.inner
+  if (gateway === SHARED_GATEWAY) return PENALTY.shared
+  return mac === NO_MAC ? PENALTY.tunnel : PENALTY.none
 }
 
 /** 100.64.0.0/10 is the internal network of an internet provider, or Tailscale's. */

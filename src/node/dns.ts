@@ -5,8 +5,8 @@ import { Resolver } from 'node:dns/promises'
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { codeOf } from '../host/base/thrown.ts'
-import { Places } from './places.ts'
 import { completeNames, searchRules } from './resolver-files.ts'
+import { Semaphore } from './semaphore.ts'
 
 /** Timeout of one server; c-ares checks its clock only at multiples, so it takes twice as long. */
 const TRY_MS = 500
@@ -56,7 +56,7 @@ export class Dns {
   #conf: string | undefined
   /** The resolver of each running search. */
   readonly #busy: Resolver[] = []
-  readonly #places = new Places(NAMES_AT_ONCE)
+  readonly #semaphore = new Semaphore(NAMES_AT_ONCE)
 
   constructor(options: DnsOptions = {}) {
     this.#options = options
@@ -64,13 +64,13 @@ export class Dns {
 
   /** Returns the IPv4 and IPv6 addresses of a name; it tries the search domains as well. */
   async addresses(name: string): Promise<readonly string[]> {
-    return await this.#places.run(() => this.#search(name, bothFamilies))
+    return await this.#semaphore.run(() => this.#search(name, bothFamilies))
   }
 
   /** Returns the SRV records of a name; it tries the search domains as well. */
   async services(name: string): Promise<readonly Service[]> {
     const ask = (resolver: Resolver, complete: string) => resolver.resolveSrv(complete)
-    return await this.#places.run(() => this.#search(name, ask))
+    return await this.#semaphore.run(() => this.#search(name, ask))
   }
 
   /** Cancels all running queries, which would keep the process from exiting. */

@@ -81,11 +81,11 @@ function secondaryAddresses(table: Table): ReadonlySet<string> {
 }
 
 /** Returns a text that changes whenever an address changes, and that costs little to make. */
-export function tableMark(table: Table = readTable()): string {
-  const marks = Object.entries(table).map(
+export function tableFingerprint(table: Table = readTable()): string {
+  const rows = Object.entries(table).map(
     ([name, addresses = []]) => `${name} ${addresses.map(({ cidr }) => cidr).join(' ')}`,
   )
-  return marks.join('\n')
+  return rows.join('\n')
 }
 
 /** Throws `HEARSAY_BIND_FAILED` if the system refuses: it needs a socket to list the addresses. */

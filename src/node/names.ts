@@ -6,8 +6,8 @@
 import type { LookupAddress } from 'node:dns'
 import { lookup } from 'node:dns/promises'
 import { Dns, type DnsOptions, readText, type Service } from './dns.ts'
-import { Places } from './places.ts'
 import { hostsAddresses } from './resolver-files.ts'
+import { Semaphore } from './semaphore.ts'
 
 /** The name service of the system; tests replace it. */
 export interface NameService {
@@ -99,7 +99,7 @@ async function getAddresses(name: string): Promise<readonly string[]> {
 class OneByOne {
   readonly #ask: (name: string) => Promise<readonly string[]>
   readonly #answers = new Map<string, Promise<readonly string[]>>()
-  readonly #place = new Places(1)
+  readonly #semaphore = new Semaphore(1)
 
   constructor(ask: (name: string) => Promise<readonly string[]>) {
     this.#ask = ask
@@ -109,7 +109,7 @@ class OneByOne {
     const known = this.#answers.get(name)
     if (known !== undefined) return known
     if (this.#answers.size >= WAITING_MAX) return Promise.reject(new Error('too many names'))
-    const answer = this.#place.run(() => this.#ask(name))
+    const answer = this.#semaphore.run(() => this.#ask(name))
     const forget = () => void this.#answers.delete(name)
     this.#answers.set(name, answer)
     answer.then(forget, forget)

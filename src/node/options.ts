@@ -36,8 +36,8 @@ const LABEL_BYTES_MAX = 255
 /** The checked options; addresses are not resolved yet. */
 export interface Plan {
   readonly name: string | undefined
-  readonly bind: Place
-  readonly advertise: Place
+  readonly bind: PartialEndpoint
+  readonly advertise: PartialEndpoint
   readonly seeds: readonly string[]
   readonly findSeeds: FindSeeds | undefined
   readonly aloneAfterMs: number | undefined
@@ -55,7 +55,7 @@ export interface StatePlan {
   readonly durability: Durability
 }
 
-export interface Place {
+export interface PartialEndpoint {
   readonly host?: string | undefined
   readonly port?: number | undefined
 }
@@ -75,8 +75,8 @@ export function readOptions(options: NodeOptions): Plan {
     if (!KNOWN.includes(key)) report(`${unknownOption(key, KNOWN)}${meantBy(key)}`)
   const plan: Plan = {
     name: nameOf(options.name, report),
-    bind: placeOf('bind', options.bind, report),
-    advertise: placeOf('advertise', options.advertise, report),
+    bind: partialEndpointOf('bind', options.bind, report),
+    advertise: partialEndpointOf('advertise', options.advertise, report),
     seeds: seedsOf(options.join, report),
     findSeeds: typeof options.join === 'function' ? options.join : undefined,
     aloneAfterMs: waitOf('aloneAfterMs', options.aloneAfterMs, report),
@@ -145,16 +145,20 @@ function nameOf(value: unknown, report: Report): string | undefined {
   return undefined
 }
 
-function placeOf(name: string, value: NodeOptions['bind'], report: Report): Place {
+function partialEndpointOf(
+  name: string,
+  value: NodeOptions['bind'],
+  report: Report,
+): PartialEndpoint {
   if (value === undefined) return {}
-  const endpoint: Place | undefined =
+  const endpoint: PartialEndpoint | undefined =
     typeof value === 'string' ? parseEndpoint(value) : partsOf(value)
   if (endpoint !== undefined) return endpoint
   report(`${name}: host, host:port, [v6]:port or { host, port } expected, got ${show(value)}`)
   return {}
 }
 
-function partsOf(value: unknown): Place | undefined {
+function partsOf(value: unknown): PartialEndpoint | undefined {
   if (typeof value !== 'object' || value === null) return undefined
   const { host, port, ...rest }: { host?: unknown; port?: unknown } = value
   if (Object.keys(rest).length > 0) return undefined

@@ -25,7 +25,7 @@ export interface OwnerOptions {
   readonly onWatch?: ((watchMs: number) => void) | undefined
 }
 
-/** Marks the folder as used by this process; returns the function that removes the mark. */
+/** Marks the folder as used by this process; returns the function that removes the file. */
 export async function enterOwner(
   folder: string,
   machine = machineName(),

@@ -15,7 +15,7 @@ export class ResolveRound {
   }
 
   /**
-   * Adds addresses. They are passed on in the next turn of the event loop, so that the many seeds
+   * Adds addresses. They are passed on in the next event loop iteration, so that the many seeds
    * without a look-up go together, or with the result if that comes first.
    */
   add(targets: readonly JoinTarget[]): void {

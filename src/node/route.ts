@@ -1,5 +1,5 @@
 // Finds the address of this machine from which the system reaches the seeds. Members there can reach
-// it in turn, which may not hold for the address of the default route.
+// it too, which may not hold for the address of the default route.
 
 import { Address } from '../core/index.ts'
 import { ipKind, parseIp } from './address-text.ts'
@@ -45,12 +45,12 @@ export async function addressTowards(
  * address as the source, and a seed may be a floating address that this machine holds just now.
  */
 function lastingBeside(best: Candidate, candidates: readonly Candidate[]): Candidate | undefined {
-  const doubt = (one: Candidate) => (one.isPassing ? 3 : floatingSigns(one))
+  const penalty = (one: Candidate) => (one.isPassing ? 3 : floatingSigns(one))
   return candidates.find(
     (one) =>
       deviceOf(one.name) === deviceOf(best.name) &&
       ipKind(one.ip) === ipKind(best.ip) &&
-      doubt(one) < doubt(best),
+      penalty(one) < penalty(best),
   )
 }
 

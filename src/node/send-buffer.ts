@@ -87,7 +87,7 @@ export class SendBuffer {
   watch(): void {
     if (this.#timer !== undefined || this.#socket.getSendQueueCount() === 0) return
     this.#hasProgressed = false
-    // Two timers in a row have a turn of the event loop between them, however busy the process is.
+    // Two timers in a row have an event loop iteration between them, however busy the process is.
     this.#after(STALL_MS, () => this.#after(1, () => this.#judge()))
   }
 

@@ -1,5 +1,5 @@
 // UDP packets by node:dgram. Sending needs no name look-up and keeps no state. Received packets are
-// passed on in limited numbers a turn of the event loop, so that a flood cannot delay timers. If
+// passed on in limited numbers per event loop iteration, so that a flood cannot delay timers. If
 // the node cannot keep up, it drops the oldest ones.
 
 import type dgram from 'node:dgram'
@@ -11,11 +11,11 @@ import { type SendBuffer, sendBufferOf } from './send-buffer.ts'
 
 /** Packets within a millisecond that count as a burst. */
 const BURST_PACKETS = 16
-const QUIET_TURN_MS = 1
-/** Limits of packets passed on in one turn of the event loop: their number, and the time. */
-const PACKETS_A_TURN_MAX = 256
-const TURN_MS_MAX = 5
-/** Packets that may wait for a later turn; beyond that the oldest are dropped. */
+const QUIET_ITERATION_MS = 1
+/** Limits of packets passed on in one event loop iteration: their number, and the time. */
+const ITERATION_PACKETS_MAX = 256
+const ITERATION_MS_MAX = 5
+/** Packets that may wait for a later iteration; beyond that the oldest are dropped. */
 const WAITING_MAX = 4096
 /** The size that memberlist asks for; the system may give less. */
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024
@@ -80,13 +80,13 @@ export class Udp {
   readonly #ipv6: Outlet | undefined
   readonly #now: () => number
   readonly #known = new Map<string, Map<number, Address>>()
-  readonly #onTurn: () => void
+  readonly #onIteration: () => void
   #knownCount = 0
   #listener: TransportListener | undefined
   #closed = false
-  #handedThisTurn = 0
-  #turnStartMs = 0
-  #turnPending = false
+  #handedInIteration = 0
+  #iterationStartMs = 0
+  #isIterationPending = false
   #waiting: Packet[] = []
   #waitingFrom = 0
   #sent = 0
@@ -98,7 +98,7 @@ export class Udp {
   /** `now`: milliseconds of a monotonic clock. */
   constructor(sockets: UdpSockets, now: () => number) {
     this.#now = now
-    this.#onTurn = () => this.#turn()
+    this.#onIteration = () => this.#beginIteration()
     this.#ipv4 = sockets.ipv4 && this.#attach(sockets.ipv4)
     this.#ipv6 = sockets.ipv6 && this.#attach(sockets.ipv6)
   }
@@ -205,57 +205,58 @@ export class Udp {
 
   #mayHandOver(): boolean {
     if (this.holdsPackets) return false
-    if (!this.#turnPending) this.#noteQuietTurn()
+    if (!this.#isIterationPending) this.#noteQuietIteration()
     return this.#hasBudget()
   }
 
   /**
-   * Begins a new turn if the present one is over a millisecond old. Waiting for the real end of a
-   * turn wakes the event loop, which costs more than a packet, so that happens only in a burst.
+   * Begins a new iteration if the present one is over a millisecond old. Waiting for the real end of a
+   * iteration wakes the event loop, which costs more than a packet, so that happens only in a burst.
    */
-  #noteQuietTurn(): void {
+  #noteQuietIteration(): void {
     const now = this.#now()
-    if (now - this.#turnStartMs > QUIET_TURN_MS) {
-      this.#turnStartMs = now
-      this.#handedThisTurn = 0
+    if (now - this.#iterationStartMs > QUIET_ITERATION_MS) {
+      this.#iterationStartMs = now
+      this.#handedInIteration = 0
     }
-    if (this.#handedThisTurn >= BURST_PACKETS) this.#endTurnLater()
+    if (this.#handedInIteration >= BURST_PACKETS) this.#endIterationLater()
   }
 
   #hasBudget(): boolean {
-    if (this.#handedThisTurn >= PACKETS_A_TURN_MAX) return false
-    if (this.#handedThisTurn > 0 && this.#now() - this.#turnStartMs > TURN_MS_MAX) return false
-    this.#handedThisTurn++
+    if (this.#handedInIteration >= ITERATION_PACKETS_MAX) return false
+    if (this.#handedInIteration > 0 && this.#now() - this.#iterationStartMs > ITERATION_MS_MAX)
+      return false
+    this.#handedInIteration++
     return true
   }
 
-  #endTurnLater(): void {
-    if (this.#turnPending) return
-    this.#turnPending = true
-    setImmediate(this.#onTurn)
+  #endIterationLater(): void {
+    if (this.#isIterationPending) return
+    this.#isIterationPending = true
+    setImmediate(this.#onIteration)
   }
 
   #keep(packet: Packet): void {
     this.#waiting.push(packet)
-    this.#endTurnLater()
+    this.#endIterationLater()
     if (this.#waiting.length - this.#waitingFrom > WAITING_MAX) {
       this.#waitingFrom++
       this.#dropped++
     }
   }
 
-  /** Begins a turn: passes on waiting packets first, and leaves the rest for the next turn. */
-  #turn(): void {
-    this.#turnPending = false
-    this.#handedThisTurn = 0
+  /** Begins an iteration: passes on waiting packets first, and leaves the rest for the next iteration. */
+  #beginIteration(): void {
+    this.#isIterationPending = false
+    this.#handedInIteration = 0
     if (this.#waiting.length === 0) return
-    this.#turnStartMs = this.#now()
+    this.#iterationStartMs = this.#now()
     while (this.#waitingFrom < this.#waiting.length && this.#hasBudget()) {
       const packet = this.#waiting[this.#waitingFrom++]
       if (packet !== undefined) this.#listener?.({ kind: 'packet', ...packet })
     }
     this.#compact()
-    this.#endTurnLater()
+    this.#endIterationLater()
   }
 
   #compact(): void {

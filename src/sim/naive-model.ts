@@ -43,7 +43,7 @@ export class NaiveModel {
   readonly #rows = new Map<string, NaiveRow>()
   readonly #departed = new Map<string, NaiveRow>()
   /** Messages that take effect only after a question to the present holder of the name. */
-  readonly #doubts = new Map<string, NaiveAlive>()
+  readonly #unchecked = new Map<string, NaiveAlive>()
   /** Members whose death was reported before they had time to refute. */
   readonly #reported = new Set<string>()
   #leaving = false
@@ -118,8 +118,8 @@ export class NaiveModel {
 
   /** The effect of a doubtful message after the question; several may claim one incarnation. */
   resolve({ name, incarnation }: Named, address: string, nowMs: Millis): Prediction | undefined {
-    const doubt = this.#doubts.get(`${name}@${incarnation} ${address}`)
-    return doubt === undefined ? undefined : this.alive(doubt, nowMs, true)
+    const said = this.#unchecked.get(`${name}@${incarnation} ${address}`)
+    return said === undefined ? undefined : this.alive(said, nowMs, true)
   }
 
   /** Announces the next incarnation, after a start or a change of tags. */
@@ -179,7 +179,7 @@ export class NaiveModel {
    */
   hearOfNewcomer(said: NaiveAlive): boolean {
     if (this.#rules.strict || this.#rows.has(said.name) || said.incarnation === 0) return false
-    this.#doubt(said)
+    this.#awaitCheck(said)
     return true
   }
 
@@ -191,7 +191,7 @@ export class NaiveModel {
     if (incarnation === 0) return undefined
     const before = this.#departed.get(said.name)
     const isOld = before?.address === said.address && incarnation <= before.incarnation
-    if (isOld && !isSure && !strict) return this.#doubt(said)
+    if (isOld && !isSure && !strict) return this.#awaitCheck(said)
     this.#departed.delete(said.name)
     return this.#revive(said)
   }
@@ -203,7 +203,7 @@ export class NaiveModel {
     const isLongDead = row.status === 'dead' && isReclaimable
     if (strict) return row.status === 'left' || isLongDead
     if (isSure || isLongDead) return said.incarnation > row.incarnation
-    if (row.status === 'left' || deadReclaimMs > 0) this.#doubt(said)
+    if (row.status === 'left' || deadReclaimMs > 0) this.#awaitCheck(said)
     return false
   }
 
@@ -231,8 +231,8 @@ export class NaiveModel {
     return answers >= 1
   }
 
-  #doubt(said: NaiveAlive): undefined {
-    this.#doubts.set(`${said.name}@${said.incarnation} ${said.address}`, said)
+  #awaitCheck(said: NaiveAlive): undefined {
+    this.#unchecked.set(`${said.name}@${said.incarnation} ${said.address}`, said)
   }
 
   #revive(said: NaiveAlive): Prediction {

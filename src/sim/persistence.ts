@@ -16,7 +16,7 @@ import {
 import type { VirtualDisk } from './disk.ts'
 import type { Agenda } from './network/agenda.ts'
 
-export interface KeeperParts {
+export interface PersistenceParts {
   readonly agenda: Agenda
   readonly disk: VirtualDisk
   readonly owner: DiskOwner
@@ -32,18 +32,18 @@ interface Waiter {
   readonly then: () => void
 }
 
-export class Keeper {
+export class Persistence {
   /** The state read from the file, for the start of the core. */
   readonly kept: Kept
   /** Bytes at the end of the file that could not be read. */
   readonly lostBytes: number
-  readonly #parts: KeeperParts
+  readonly #parts: PersistenceParts
   readonly #queue: WriteQueue
   #waiters: Waiter[] = []
   #lives: { readonly upTo: number; readonly generation: number }[] = []
   #alarmMs = Number.POSITIVE_INFINITY
 
-  constructor(parts: KeeperParts) {
+  constructor(parts: PersistenceParts) {
     const { disk, owner, durability, wallMs } = parts
     this.#parts = parts
     const found = disk.bytes.length === 0 ? undefined : recover(disk.bytes, owner)

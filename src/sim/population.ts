@@ -22,7 +22,7 @@ import { Journal } from './journal.ts'
 import { hostAddress } from './network/host-address.ts'
 import type { Network } from './network/network.ts'
 import type { Happening, Observation } from './observation.ts'
-import { Keeper } from './persistence.ts'
+import { Persistence } from './persistence.ts'
 import { Process } from './process.ts'
 
 /** Options of one member. The name defaults to the id, the address to the next unused one. */
@@ -67,7 +67,7 @@ export interface VirtualMember {
   readonly wallAheadMs: Millis
   /** Its disk, if members have one, and the part that writes its state there. */
   readonly disk: VirtualDisk | undefined
-  readonly keeper: Keeper | undefined
+  readonly keeper: Persistence | undefined
 }
 
 /** The former name of `VirtualMember`. */
@@ -84,7 +84,7 @@ interface OwnMember extends VirtualMember {
   seedIds: readonly string[]
   /** Its address before the last move to another one. */
   formerAddress: Address | undefined
-  keeper: Keeper | undefined
+  keeper: Persistence | undefined
   wallAheadMs: Millis
 }
 
@@ -271,12 +271,12 @@ export class Population {
   }
 
   /** Opens the member's state file on its disk, as a host does before it opens a socket. */
-  #openDisk(member: OwnMember): Keeper | undefined {
+  #openDisk(member: OwnMember): Persistence | undefined {
     const { durability, network } = this.#parts
     const { disk, config, process, id } = member
     if (durability === undefined || disk === undefined) return undefined
     const { agenda } = network
-    return new Keeper({
+    return new Persistence({
       ...{ agenda, disk, durability, owner: { label: config.label, name: config.name } },
       wallMs: () => this.wallMs(agenda.nowMs) + member.wallAheadMs,
       isRunning: () => process.isRunning,

@@ -45,7 +45,7 @@ export function isLease(slot: string, bytes: Uint8Array | undefined): boolean {
 /** The key of a slot in readable form. */
 export function textOf(slot: string): string {
   if (!isSlot(slot)) return slot
-  const { lattice, map, key } = placeOf(slot)
+  const { lattice, map, key } = parseSlot(slot)
   return `${lattice} ${map}/${key}`
 }
 
@@ -55,12 +55,12 @@ export function isSlot(key: string): boolean {
 }
 
 function latticeOf(slot: string): Lattice {
-  const { lattice, map } = placeOf(slot)
+  const { lattice, map } = parseSlot(slot)
   return lattices.of(lattice, map)
 }
 
 /** The kind, map and key of a slot. */
-export function placeOf(slot: string): NonNullable<ReturnType<typeof slotPlace>> {
+export function parseSlot(slot: string): NonNullable<ReturnType<typeof slotPlace>> {
   const place = slotPlace(slot)
   if (place === undefined) throw new Error(`${slot} is the key of a slot`)
   return place

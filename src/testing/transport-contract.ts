@@ -115,12 +115,12 @@ async function connect({ a, b }: Bench, stream: StreamId): Promise<{ far: Stream
 }
 
 /** Sends a packet and an answer. Everything sent before has then arrived, or is lost. */
-async function fence({ a, b }: Bench, mark: number): Promise<void> {
-  const isMark = (input: InputOf<'packet'>) => input.bytes[0] === mark
-  a.transport.send(b.transport.bound, Uint8Array.of(mark))
-  await b.first('packet', isMark)
-  b.transport.send(a.transport.bound, Uint8Array.of(mark))
-  await a.first('packet', isMark)
+async function fence({ a, b }: Bench, byte: number): Promise<void> {
+  const isFence = (input: InputOf<'packet'>) => input.bytes[0] === byte
+  a.transport.send(b.transport.bound, Uint8Array.of(byte))
+  await b.first('packet', isFence)
+  b.transport.send(a.transport.bound, Uint8Array.of(byte))
+  await a.first('packet', isFence)
 }
 
 const text = (bytes: Uint8Array) => bytes.join(' ')

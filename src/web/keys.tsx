@@ -36,9 +36,9 @@ export const RUN_KEYS = {
 
 /** Adds the button for the list of keys to the header of a page. */
 export function addKeys(keys: KeysProps['keys']): void {
-  const place = document.createElement('div')
-  document.querySelector('header')?.append(place)
-  render(<Keys keys={keys} />, place)
+  const container = document.createElement('div')
+  document.querySelector('header')?.append(container)
+  render(<Keys keys={keys} />, container)
 }
 
 /** A button that opens the list of keys, as `?` does. */

@@ -108,10 +108,10 @@ describe('the origin of a request', () => {
 
 describe('access control', () => {
   const token = 'a-good-token-of-some-length'
-  const keeper = () => new AccessGuard({ token, openRead: true })
+  const newGuard = () => new AccessGuard({ token, openRead: true })
 
   test('reads need no token, changes do', () => {
-    const guard = keeper()
+    const guard = newGuard()
     expect(guard.judge('read', undefined, 0).kind).toBe('pass')
     expect(guard.judge('write', undefined, 0)).toMatchObject({ refusal: { status: 401 } })
     expect(guard.judge('admin', `Bearer ${token}`, 0).kind).toBe('pass')
@@ -121,7 +121,7 @@ describe('access control', () => {
 
   test('the error for a missing or wrong token names the page that describes it', () => {
     for (const sent of [undefined, 'Bearer guess']) {
-      const verdict = keeper().judge('write', sent, 0)
+      const verdict = newGuard().judge('write', sent, 0)
       const told = verdict.kind === 'refuse' ? verdict.refusal.message : ''
       expect(told).toContain('docs/http-api.md')
     }
@@ -134,11 +134,11 @@ describe('access control', () => {
   })
 
   test('a wrong token is rejected even if none is needed', () => {
-    expect(keeper().judge('read', 'Bearer guess', 0).kind).toBe('refuse')
+    expect(newGuard().judge('read', 'Bearer guess', 0).kind).toBe('refuse')
   })
 
   test('answers are delayed from the sixth wrong token on, until a minute passes without one', () => {
-    const guard = keeper()
+    const guard = newGuard()
     const guess = (nowMs: number) => guard.judge('admin', 'Bearer guess', nowMs)
     for (let i = 0; i < 5; i++) expect(guess(i)).toMatchObject({ slowly: false })
     expect(guess(6)).toMatchObject({ slowly: true })
@@ -146,7 +146,7 @@ describe('access control', () => {
   })
 
   test('many wrong tokens in a row give status 429', () => {
-    const guard = keeper()
+    const guard = newGuard()
     const statuses = Array.from({ length: 40 }, () => guard.judge('admin', 'Bearer guess', 0))
     expect(statuses.at(-1)).toMatchObject({ refusal: { status: 429 } })
   })

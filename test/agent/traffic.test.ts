@@ -5,7 +5,7 @@ import { EventEmitter, once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { connect, type Socket } from 'node:net'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { Turns } from '../../src/agent/http/throttle.ts'
+import { Throttle } from '../../src/agent/http/throttle.ts'
 import { Traffic, UNREAD_BYTES_MAX } from '../../src/agent/http/traffic.ts'
 import { type RunningAgent, startAgent } from './support/running-agent.ts'
 
@@ -15,13 +15,13 @@ describe('turns', () => {
   test('the next task starts after a pause as long as the previous task', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'setImmediate'] })
     const clock = { ms: 0 }
-    const turns = new Turns(() => clock.ms)
+    const throttle = new Throttle(() => clock.ms)
     const begun: string[] = []
-    turns.take(() => {
+    throttle.take(() => {
       begun.push('first')
       clock.ms += 80
     })
-    turns.take(() => begun.push('second'))
+    throttle.take(() => begun.push('second'))
     await vi.advanceTimersByTimeAsync(79)
     expect(begun).toEqual(['first'])
     await vi.advanceTimersByTimeAsync(2)

@@ -1,6 +1,6 @@
 // Builds acknowledgements of feeds, for tests that act as another member.
 
-import { placeOf } from '../../src/core/state/place.ts'
+import { hashOfKey } from '../../src/core/state/feed-hash.ts'
 import type { Acknowledgement } from '../../src/core/wire/acknowledgement.ts'
 
 const NOTHING = { generation: 0, base: 0 }
@@ -8,7 +8,7 @@ const NOTHING = { generation: 0, base: 0 }
 /** An acknowledgement from a member without any data, changed by `said`. */
 export function wordTo(name: string, said: Partial<Acknowledgement> = {}): Acknowledgement {
   return {
-    to: placeOf(name).high,
+    to: hashOfKey(name).high,
     ...NOTHING,
     shared: NOTHING,
     written: NOTHING,

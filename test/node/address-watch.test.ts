@@ -22,7 +22,7 @@ async function machineWith(rows: readonly string[], differs: Partial<AddressWatc
     clock,
     logger: loggerInto(lines),
     machine: {
-      mark: () => {
+      fingerprint: () => {
         state.looks++
         return rowsFor('mark').join()
       },

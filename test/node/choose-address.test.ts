@@ -3,7 +3,11 @@
 import { expect, test } from 'vitest'
 import { Address } from '../../src/core/index.ts'
 import { chooseAddress } from '../../src/node/choose-address.ts'
-import { type MachineAddress, machineAddresses, tableMark } from '../../src/node/interfaces.ts'
+import {
+  type MachineAddress,
+  machineAddresses,
+  tableFingerprint,
+} from '../../src/node/interfaces.ts'
 
 /** Rows as `eth0 10.0.0.1/24`; a `>` before one marks the interface of the default route. */
 function table(...rows: readonly string[]): readonly MachineAddress[] {
@@ -122,7 +126,7 @@ test('on Linux the default routes and temporary IPv6 addresses are known', () =>
 
 test('the checksum of the address table changes with each address', () => {
   const marks = ['10.0.0.1', '10.0.0.2'].map((ip) =>
-    tableMark({ eth0: [eth0(ip, 'IPv4')] } as never),
+    tableFingerprint({ eth0: [eth0(ip, 'IPv4')] } as never),
   )
   expect(new Set(marks).size).toBe(2)
 })

@@ -3,8 +3,8 @@
 import { expect, test, vi } from 'vitest'
 import { Dns } from '../../src/node/dns.ts'
 import { systemNames } from '../../src/node/names.ts'
-import { Places } from '../../src/node/places.ts'
 import { completeNames, hostsAddresses, searchRules } from '../../src/node/resolver-files.ts'
+import { Semaphore } from '../../src/node/semaphore.ts'
 import { startNameServer } from '../../verify/support/name-server.ts'
 
 const POD = 'search ns.svc.cluster.local svc.cluster.local\nnameserver 10.0.0.10\noptions ndots:5'
@@ -134,11 +134,11 @@ test('names that only the system can resolve are found', async () => {
 })
 
 test('a limited number of jobs runs at the same time, and all complete', async () => {
-  const places = new Places(2)
+  const semaphore = new Semaphore(2)
   const ends: (() => void)[] = []
   const begun: number[] = []
   const jobs = [1, 2, 3, 4].map((job) =>
-    places.run(async () => {
+    semaphore.run(async () => {
       begun.push(job)
       await new Promise<void>((resolve) => ends.push(resolve))
       if (job === 1) throw new Error('failed')

@@ -384,8 +384,8 @@ export const majorityRows: readonly TestedRow[] = [
     defect: 'keeps tombstones while another member lists own keys of a stranger',
     aim: 'scenarios/state/deployments',
     file: 'replication/agreeing.ts',
-    find: '!store.refusesOwnKeysAt(place)',
-    replace: 'place !== undefined',
+    find: '!store.refusesOwnKeysAt(hash)',
+    replace: 'hash !== undefined',
   },
   {
     name: 'strangers-stall-answers',

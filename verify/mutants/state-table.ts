@@ -312,13 +312,13 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     name: 'exchange-by-half',
-    defect: 'merges a whole exchange of which some could not be taken',
+    defect: 'merges a full sync of which some could not be taken',
     aim: 'lost',
     patches: [
       {
         file: 'replication/full-sync.ts',
-        find: 'if (!feeds.every((feed) => isHere(store.find(feed.key), feed))) return false',
-        replace: 'if (!feeds.some((feed) => isHere(store.find(feed.key), feed))) return false',
+        find: 'if (!feeds.every((feed) => isHere(store.find(feed.feedKey), feed))) return false',
+        replace: 'if (!feeds.some((feed) => isHere(store.find(feed.feedKey), feed))) return false',
       },
     ],
     seed: 4345,
@@ -330,7 +330,7 @@ export const stateMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'replication/checksums.ts',
-        find: 'if (state.repairs.spend(now)) exchangeWhole(parts, member)',
+        find: 'if (state.repairs.spend(now)) startFullSync(parts, member)',
         replace: 'if (state.repairs.spend(now)) return',
       },
     ],

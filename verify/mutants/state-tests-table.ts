@@ -17,10 +17,10 @@ const rows: readonly TestedRow[] = [
   },
   {
     name: 'no-room-for-exchange',
-    defect: 'has no extra room for a whole exchange',
+    defect: 'has no extra room for a full sync',
     aim: 'scenarios/state/full',
     file: 'replication/pulls.ts',
-    find: "staged === undefined ? 'delta' : 'exchange'",
+    find: "inventory === undefined ? 'delta' : 'fullSync'",
     replace: "'write'",
   },
   {
@@ -105,10 +105,10 @@ const rows: readonly TestedRow[] = [
   },
   {
     name: 'exchange-resumes',
-    defect: 'continues an earlier pull in a whole exchange',
+    defect: 'continues an earlier pull in a full sync',
     aim: 'core/state/pulls',
     file: 'state/pulls.ts',
-    find: 'pull.staged !== undefined && pull.chunkMs === undefined',
+    find: 'pull.inventory !== undefined && pull.chunkMs === undefined',
     replace: 'false',
   },
   {
@@ -145,15 +145,15 @@ const rows: readonly TestedRow[] = [
   },
   {
     name: 'second-exchange-continues',
-    defect: 'continues a whole exchange after another one has finished',
+    defect: 'continues a full sync after another one has finished',
     aim: 'scenarios/state/large-transfers',
     file: 'replication/pulls.ts',
-    find: 'return pull.isOptional === true && pull.staged !== undefined',
+    find: 'return pull.isOptional === true && pull.inventory !== undefined',
     replace: 'return false',
   },
   {
     name: 'pull-continues-beside-exchange',
-    defect: 'continues a pull although a whole exchange will fetch the rest again',
+    defect: 'continues a pull although a full sync will fetch the rest again',
     aim: 'scenarios/state/large-transfers',
     file: 'replication/pulls.ts',
     find: 'return pull.finished === undefined && pull.chunkMs !== undefined',
@@ -164,7 +164,7 @@ const rows: readonly TestedRow[] = [
     defect: 'asks for refused feeds in each part',
     aim: 'scenarios/state/short-lived',
     file: 'replication/pulls.ts',
-    find: 'return isHeld ? [] : [noRecord(placeOf(key), true)]',
+    find: 'return isHeld ? [] : [noRecord(hashOfKey(key), true)]',
     replace: 'return []',
   },
   {

@@ -158,19 +158,19 @@ export const forgettingRows: readonly TestedRow[] = [
   },
   {
     name: 'whole-delta-added',
-    defect: 'keeps the keys of a feed that a later whole delta lacks',
+    defect: 'keeps the keys of a feed that a later snapshot lacks',
     aim: 'core/state/transfers',
-    file: 'state/staged.ts',
-    find: 'delta.whole ? undefined : ',
+    file: 'state/inventory.ts',
+    find: 'isSnapshot ? undefined : ',
     replace: '',
   },
   {
     name: 'exchange-never-ends',
     defect: 'asks for full feeds again and again',
     aim: 'scenarios/state/transfers-and-forgetting',
-    file: 'state/staged.ts',
-    find: 'WHOLES_MAX = 3',
-    replace: 'WHOLES_MAX = 3000',
+    file: 'state/inventory.ts',
+    find: 'SNAPSHOTS_MAX = 3',
+    replace: 'SNAPSHOTS_MAX = 3000',
   },
   {
     name: 'expired-slot-stays',
@@ -198,10 +198,10 @@ export const forgettingRows: readonly TestedRow[] = [
   },
   {
     name: 'synced-with-declined-feed',
-    defect: 'ends sync after a whole exchange that has declined a feed',
+    defect: 'ends sync after a full sync that has declined a feed',
     aim: 'scenarios/state/transfers-and-forgetting',
     file: 'replication/full-sync.ts',
-    find: ' && !staged.records.some(({ isFull }) => isFull)',
+    find: ' && !inventory.hasDeclinedFeed',
     replace: '',
   },
   {

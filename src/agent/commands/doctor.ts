@@ -51,7 +51,7 @@ async function askAgent(
   }
 }
 
-const MARKS: Readonly<Record<Finding['severity'], readonly [string, Shade]>> = {
+const LABELS: Readonly<Record<Finding['severity'], readonly [string, Shade]>> = {
   error: ['✕ error', 'red'],
   warning: ['▲ warning', 'yellow'],
   note: ['· note', 'cyan'],
@@ -64,8 +64,8 @@ function printFindings(
   print: Printer,
 ): void {
   for (const { severity, check, message, fix } of findings) {
-    const [mark, shade] = MARKS[severity]
-    const head = `${print.paint(shade, mark.padEnd(10))} ${visible(check).padEnd(12)}`
+    const [label, shade] = LABELS[severity]
+    const head = `${print.paint(shade, label.padEnd(10))} ${visible(check).padEnd(12)}`
     print.line(`${head} ${visible(message, 1000)}`)
     if (fix !== '') print.line(`${' '.repeat(24)}${print.paint('dim', `→ ${visible(fix, 1000)}`)}`)
   }

@@ -6,16 +6,16 @@ import { CommandError, exits } from '../contract.ts'
 import type { StateKeyJson } from '../http/state-shapes.ts'
 import { answerMs, syncQuery } from '../kv/acks.ts'
 import { askKey } from '../kv/key.ts'
-import { placeOf } from '../kv/key-scope.ts'
+import { scopeOf } from '../kv/key-scope.ts'
 import type { Printer } from '../terminal/printer.ts'
 import { plural, visible } from '../terminal/text.ts'
 
 /** Prints a value; exit 6 if there is no such key. */
 export const kvGet: RunCommand = async (context) => {
   const { print, arguments: args } = context
-  const place = placeOf(context)
+  const scope = scopeOf(context)
   const question = { key: args[0] ?? '', query: syncQuery(context), timeoutMs: answerMs(context) }
-  const found = await askKey(context.agent(), place, question)
+  const found = await askKey(context.agent(), scope, question)
   print.answer({ kind: found.kind, body: found, text: () => printValue(found, print) })
   return exits.done
 }

@@ -6,7 +6,7 @@ import { CommandError, exits } from '../contract.ts'
 import { LIST_MAX } from '../http/state-shapes.ts'
 import { isInternalMap } from '../internal-maps.ts'
 import { answerMs, syncQuery } from '../kv/acks.ts'
-import { type KvPlace, placeOf } from '../kv/key-scope.ts'
+import { type KeyScope, scopeOf } from '../kv/key-scope.ts'
 import { ownKeysTable, sharedKeysTable } from '../terminal/keys-table.ts'
 import type { Printer } from '../terminal/printer.ts'
 import type { Table } from '../terminal/table.ts'
@@ -14,7 +14,7 @@ import { listed, plural, visible } from '../terminal/text.ts'
 
 /** Lists keys. */
 export const kvLs: RunCommand = async (context) => {
-  const place = placeOf(context)
+  const scope = scopeOf(context)
   const limit = limitOf(textFlag(context.flags, 'limit'))
   const query = {
     prefix: context.arguments[0] ?? '',
@@ -23,13 +23,13 @@ export const kvLs: RunCommand = async (context) => {
   }
   const question = { query, timeoutMs: answerMs(context) }
   const client = context.agent()
-  if (place.kind === 'map') {
-    const list = await client.ask('sharedKeys', { param: place.map, ...question })
+  if (scope.kind === 'map') {
+    const list = await client.ask('sharedKeys', { param: scope.map, ...question })
     const isSaid = list.keys.length === 0 || context.flags.map === undefined
-    const where = isSaid ? await otherMapsText(client, place.map) : ''
+    const where = isSaid ? await otherMapsText(client, scope.map) : ''
     printList(list, sharedKeysTable(list.keys, list.at), context.print, where)
   } else {
-    const list = await ownKeysFrom(client, place, question)
+    const list = await ownKeysFrom(client, scope, question)
     printList(list, ownKeysTable(list.keys, list.at), context.print)
   }
   return exits.done
@@ -68,14 +68,14 @@ function printList(list: List, table: Table, print: Printer, where = ''): void {
 
 async function ownKeysFrom(
   client: AgentClient,
-  place: Exclude<KvPlace, { kind: 'map' }>,
+  scope: Exclude<KeyScope, { kind: 'map' }>,
   question: Question<'ownKeys'>,
 ) {
-  switch (place.kind) {
+  switch (scope.kind) {
     case 'own':
       return await client.ask('ownKeys', question)
     case 'node':
-      return await client.ask('nodeKeys', { param: place.node, ...question })
+      return await client.ask('nodeKeys', { param: scope.node, ...question })
     case 'nodes':
       return await client.ask('stateKeys', question)
   }

@@ -4,17 +4,17 @@ import type { RunCommand } from '../command.ts'
 import { exits } from '../contract.ts'
 import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
 import { askKey } from '../kv/key.ts'
-import { writtenPlaceOf } from '../kv/key-scope.ts'
+import { writtenScopeOf } from '../kv/key-scope.ts'
 import { plural, visible } from '../terminal/text.ts'
 
 /** Deletes a key; exit 6 if there is none. */
 export const kvRm: RunCommand = async (context) => {
   const { print, flags, arguments: args } = context
-  const place = writtenPlaceOf(context)
+  const scope = writtenScopeOf(context)
   const key = args[0] ?? ''
   const shown = visible(key)
   const client = context.agent()
-  const { sizeBytes } = await askKey(client, place, { key })
+  const { sizeBytes } = await askKey(client, scope, { key })
   const what = `${shown}, which holds ${plural(sizeBytes, 'byte')}`
   if (flags.dryRun === true) {
     const line = `would delete ${what}`
@@ -27,9 +27,9 @@ export const kvRm: RunCommand = async (context) => {
   }
   const question = { key, query: acksQuery(context), timeoutMs: answerMs(context) }
   const done =
-    place.kind === 'own'
+    scope.kind === 'own'
       ? await client.ask('deleteOwnKey', question)
-      : await client.ask('deleteSharedKey', { param: place.map, ...question })
+      : await client.ask('deleteSharedKey', { param: scope.map, ...question })
   const text = () => print.talk(`deleted ${shown}${ackText(done)}`)
   print.answer({ kind: done.kind, body: done, names: [key], text })
   return exitOfAcks(done)

@@ -6,7 +6,7 @@ import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits } from '../contract.ts'
 import { TTL_MS_MAX, VALUE_BYTES_MAX } from '../http/state-shapes.ts'
 import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
-import { type KvPlace, writtenPlaceOf } from '../kv/key-scope.ts'
+import { type KeyScope, writtenScopeOf } from '../kv/key-scope.ts'
 import { judgeValue } from '../kv/readable.ts'
 import { readSmallBytes } from '../settings/bounded-file.ts'
 import { noteEncoding } from '../terminal/encoding-note.ts'
@@ -16,11 +16,11 @@ import { durationMs } from '../terminal/time.ts'
 /** Sets a key. */
 export const kvSet: RunCommand = async (context) => {
   const { print, flags, arguments: args } = context
-  const place = writtenPlaceOf(context)
+  const scope = writtenScopeOf(context)
   const key = args[0] ?? ''
   const shown = visible(key)
   const ttlMs = ttlOf(context)
-  if (flags.lease === true && place.kind === 'own') {
+  if (flags.lease === true && scope.kind === 'own') {
     const help = `leave out --own: hearsay kv set --lease ${pasted(key)} VALUE`
     throw new CommandError(
       exits.usage,
@@ -40,7 +40,7 @@ export const kvSet: RunCommand = async (context) => {
   }
   const ttl = ttlMs === undefined ? {} : { ttlMs: String(ttlMs) }
   const lease = flags.lease === true ? { lease: 'true' } : {}
-  return await write(context, place, { key, value, type, life: { ...ttl, ...lease } })
+  return await write(context, scope, { key, value, type, life: { ...ttl, ...lease } })
 }
 
 interface Write {
@@ -53,22 +53,22 @@ interface Write {
 
 async function write(
   context: CommandContext,
-  place: Extract<KvPlace, { kind: 'map' | 'own' }>,
+  scope: Extract<KeyScope, { kind: 'map' | 'own' }>,
   { key, value: body, type, life }: Write,
 ): Promise<Exit> {
   const { print } = context
   const acks = acksQuery(context)
   const client = context.agent()
-  const isJudged = place.kind === 'map' && type !== 'text' && type !== 'bytes'
+  const isJudged = scope.kind === 'map' && type !== 'text' && type !== 'bytes'
   const verdict = isJudged
-    ? await judgeValue(client, { map: place.map, key, value: body })
+    ? await judgeValue(client, { map: scope.map, key, value: body })
     : undefined
   const query = { ...life, ...acks, ...(verdict?.isCheckedByAgent ? { check: 'true' } : {}) }
   const question = { key, query, body, timeoutMs: answerMs(context) }
   const done =
-    place.kind === 'own'
+    scope.kind === 'own'
       ? await client.ask('setOwnKey', question)
-      : await client.ask('setSharedKey', { param: place.map, ...question })
+      : await client.ask('setSharedKey', { param: scope.map, ...question })
   const text = () => print.talk(`set ${visible(key)}${ackText(done)}`)
   print.answer({ kind: done.kind, body: done, names: [key], text })
   if (verdict?.note !== undefined) print.talk(verdict.note)

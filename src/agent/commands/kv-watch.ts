@@ -6,7 +6,7 @@ import type { CommandContext, RunCommand } from '../command.ts'
 import { type Exit, exits } from '../contract.ts'
 import { countOf, endOfStream, paced } from '../follow.ts'
 import type { StreamItem } from '../http/shapes.ts'
-import { placeOf } from '../kv/key-scope.ts'
+import { scopeOf } from '../kv/key-scope.ts'
 import { changeLine } from '../terminal/change-line.ts'
 import { jsonText } from '../terminal/text.ts'
 
@@ -18,7 +18,7 @@ export const kvWatch: RunCommand = async (context): Promise<Exit> => {
   const client = context.agent()
   const until = context.untilTimeout()
   const items = await changesFrom(client, context, until)
-  print.talk(print.paintTalk('dim', `watching keys at ${client.place.url}; Ctrl-C stops`))
+  print.talk(print.paintTalk('dim', `watching keys at ${client.found.url}; Ctrl-C stops`))
   let came = 0
   for await (const item of paced(context, items, until)) {
     print.line(asLines ? changeLine(item, print.paint) : jsonText(item))
@@ -33,16 +33,16 @@ async function changesFrom(
   context: CommandContext,
   until: AbortSignal | undefined,
 ): Promise<AsyncIterable<StreamItem>> {
-  const place = placeOf(context)
+  const scope = scopeOf(context)
   const prefix = context.arguments[0]
   const query = {
     ...(prefix === undefined ? {} : { prefix }),
     ...(context.flags.initial === true ? { initial: 'true' } : {}),
   }
-  if (place.kind === 'map') {
-    return await client.follow('watchState', { ...query, map: place.map }, until)
+  if (scope.kind === 'map') {
+    return await client.follow('watchState', { ...query, map: scope.map }, until)
   }
-  if (place.kind === 'nodes') return await client.follow('watchState', query, until)
-  const node = place.kind === 'node' ? place.node : (await client.ask('health')).name
+  if (scope.kind === 'nodes') return await client.follow('watchState', query, until)
+  const node = scope.kind === 'node' ? scope.node : (await client.ask('health')).name
   return await client.follow('watchState', { ...query, node }, until)
 }

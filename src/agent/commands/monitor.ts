@@ -22,7 +22,7 @@ export const monitor: RunCommand = async (context) => {
   const client = context.agent()
   const until = context.untilTimeout()
   const stream = await client.events(kinds, until)
-  print.talk(print.paintTalk('dim', `printing the events of ${client.place.url}; Ctrl-C stops`))
+  print.talk(print.paintTalk('dim', `printing the events of ${client.found.url}; Ctrl-C stops`))
   for await (const item of paced(context, stream, until)) {
     const line = asLines ? eventLine(item, print.paint) : jsonText(item)
     if (pattern !== undefined && !pattern.test(line)) continue

@@ -82,8 +82,8 @@ export class DemoOutput {
       })
       return step
     }
-    const mark = step.ok ? print.paint('green', '✓') : print.paint('red', '✗')
-    this.#line(`   ${mark} ${this.#verdict(step)} (limit ${measuredText(step.boundMs)})`)
+    const sign = step.ok ? print.paint('green', '✓') : print.paint('red', '✗')
+    this.#line(`   ${sign} ${this.#verdict(step)} (limit ${measuredText(step.boundMs)})`)
     return step
   }
 

@@ -4,7 +4,7 @@
 import { createSocket } from 'node:dgram'
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { DOUBTFUL, doubtAbout, rankAddresses } from '../../node/choose-address.ts'
+import { INNER_PENALTY, penaltyOf, rankAddresses } from '../../node/choose-address.ts'
 import { nearestFolder } from '../../node/folders.ts'
 import { type MachineAddress, machineAddresses } from '../../node/interfaces.ts'
 import { codeOf, reasonOf } from '../contract.ts'
@@ -43,7 +43,7 @@ export function runtime(version: string): Finding {
 /** Checks whether other machines are likely to reach this one. */
 export function interfaces(addresses: readonly MachineAddress[] = machineAddresses()): Finding {
   const usable = rankAddresses(addresses, { ipv4: true, ipv6: true })
-  const real = usable.filter((one) => doubtAbout(one) < DOUBTFUL)
+  const real = usable.filter((one) => penaltyOf(one) < INNER_PENALTY)
   const shown = (some: typeof usable) =>
     listed(some.map(({ name, address }) => `${address} on ${name}`))
   if (real.length > 0) return good('network', shown(real))

@@ -54,7 +54,7 @@ const STATUS_BY_CODE: Readonly<
 
 export interface AppOptions {
   readonly agent: AgentSide
-  readonly keeper: AccessGuard
+  readonly accessGuard: AccessGuard
   /** The sessions of browsers, if pages are served. */
   readonly sessions?: Sessions | undefined
   /** Receives internal errors; the caller only learns that there was one. */
@@ -107,12 +107,12 @@ function openSessions(app: Hono, sessions: Sessions, options: AppOptions): void 
 }
 
 async function judge(
-  { agent, keeper, sessions }: AppOptions,
+  { agent, accessGuard, sessions }: AppOptions,
   { scope }: Pick<Route, 'scope'>,
   { req }: Context,
 ): Promise<Refusal | undefined> {
   const isKnown = sessions?.admits(req.header('cookie'), scope) === true
-  const verdict = keeper.judge(scope, req.header('authorization'), agent.nowMs(), isKnown)
+  const verdict = accessGuard.judge(scope, req.header('authorization'), agent.nowMs(), isKnown)
   if (verdict.kind === 'pass') return undefined
   // A random wait slows down guessing, and hides how long the check of the token took.
   if (verdict.slowly) await wait(randomInt(200, 301))
@@ -121,14 +121,14 @@ async function judge(
 
 async function answer<Id extends Exclude<RouteId, StreamRouteId>>(
   id: Id,
-  { agent, keeper }: AppOptions,
+  { agent, accessGuard }: AppOptions,
   context: Context,
 ): Promise<Response> {
   const route: Route = routes[id]
   const query = readQuery(route.query, context.req.queries())
   if (!query.ok) return refusalResponse(query.refusal)
   const asksMembers = route.asksMembers === true || context.req.query('sync') !== undefined
-  const tooFast = asksMembers ? keeper.judgeQuestion(agent.nowMs()) : undefined
+  const tooFast = asksMembers ? accessGuard.judgeQuestion(agent.nowMs()) : undefined
   if (tooFast !== undefined) return refusalResponse(tooFast)
   const body = await bodyOf(route, context.req.raw)
   if (body !== undefined && !body.ok) return refusalResponse(body.refusal)

@@ -57,7 +57,7 @@ export function eventStream(options: StreamOptions): ReadableStream<Uint8Array> 
     {
       start: (controller) => {
         const id = options.first === undefined ? cursor.id : log.lostId
-        controller.enqueue(encoder.encode(`retry: 2000\n${placeFrame(id)}`))
+        controller.enqueue(encoder.encode(`retry: 2000\n${cursorFrame(id)}`))
       },
       pull: async (controller) => {
         clearTimeout(unread)
@@ -71,7 +71,7 @@ export function eventStream(options: StreamOptions): ReadableStream<Uint8Array> 
           const woken = await changedOrIdle(log, ending.signal, options.heartbeatMs)
           // Items that this reader did not want have moved its position, so send it again.
           if (!woken) {
-            return controller.enqueue(encoder.encode(`: still here\n${placeFrame(cursor.id)}`))
+            return controller.enqueue(encoder.encode(`: still here\n${cursorFrame(cursor.id)}`))
           }
         }
       },
@@ -89,7 +89,7 @@ function* textsOf(
 ): Generator<string, never> {
   if (first !== undefined) {
     for (let item = first.next().value; item; item = first.next().value) yield* frame(item)
-    yield placeFrame(cursor.id)
+    yield cursorFrame(cursor.id)
   }
   for (;;) {
     const items = cursor.take(1)
@@ -111,7 +111,7 @@ function chunkOf(texts: Iterator<string, never>): string {
 }
 
 /** Sends a position without an event: browsers store the id and call no listener. */
-function placeFrame(id: string): string {
+function cursorFrame(id: string): string {
   return `id: ${id}\n\n`
 }
 

@@ -1,25 +1,25 @@
-// Passes the bytes of a connection to the HTTP parser in turns. Node parses at once all that it has
+// Passes the bytes of a connection to the HTTP parser piece by piece. Node parses at once all that it has
 // read, so thousands of small requests at one moment would block this process for seconds.
 
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
-import type { Turns } from './throttle.ts'
+import type { Throttle } from './throttle.ts'
 
 const PIECE_BYTES = 1024
 /** How long a refused caller may take to read why. */
 const DISMISSED_MS = 1000
 
-/** Makes a server read the data of its connections in turns, and serve only those it admits. */
-export function readInTurns(
+/** Makes a server read the data of its connections through a throttle, and serve only those it admits. */
+export function readThrottled(
   server: Server,
-  turns: Turns,
+  throttle: Throttle,
   admit: (socket: GatedSocket) => boolean,
 ): void {
   const serve = server.listeners('connection')
   server.removeAllListeners('connection')
   server.on('connection', (socket: Socket) => {
-    const gated = new GatedSocket(socket, turns)
+    const gated = new GatedSocket(socket, throttle)
     if (!admit(gated)) return
     for (const listener of serve) listener.call(server, gated)
   })
@@ -31,16 +31,16 @@ export class GatedSocket extends Duplex {
   #isWaiting = false
   #isDismissed = false
 
-  constructor(socket: Socket, turns: Turns) {
+  constructor(socket: Socket, throttle: Throttle) {
     super({ allowHalfOpen: true })
     this.#socket = socket
     socket.on('data', (part) => {
       if (this.#isDismissed) return
       this.#isWaiting = true
       socket.pause()
-      turns.take(() => this.#pass(part))
+      throttle.take(() => this.#pass(part))
     })
-    socket.on('end', () => turns.take(() => this.push(null)))
+    socket.on('end', () => throttle.take(() => this.push(null)))
     socket.on('timeout', () => this.emit('timeout'))
     socket.on('error', (error) => this.destroy(error))
     socket.on('close', () => this.destroy())
@@ -57,7 +57,7 @@ export class GatedSocket extends Duplex {
     if (isWanted) this.#socket.resume()
   }
 
-  /** Whether received data waits for its turn. */
+  /** Whether received data waits for the throttle. */
   get isWaiting(): boolean {
     return this.#isWaiting
   }

@@ -4,7 +4,7 @@ import type { Server } from 'node:http'
 
 const PORTS_TO_TRY = 100
 
-export interface Place {
+export interface ListenOptions {
   readonly host: string
   readonly port: number
   /** Tries the ports after it if it is taken. */
@@ -12,7 +12,7 @@ export interface Place {
 }
 
 /** Listens, and returns the port; rejects with the system's error if no port is free. */
-export async function listen(server: Server, options: Place): Promise<number> {
+export async function listen(server: Server, options: ListenOptions): Promise<number> {
   const last = options.fallForward ? Math.min(65_535, options.port + PORTS_TO_TRY) : options.port
   for (let port = options.port; ; port++) {
     const error = await tryListen(server, options.host, port)

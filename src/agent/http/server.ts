@@ -6,7 +6,7 @@ import { getRequestListener } from '@hono/node-server'
 import type { AgentSide } from './agent-side.ts'
 import { createApp } from './app.ts'
 import { connectionLimit } from './connections.ts'
-import { readInTurns } from './gated-socket.ts'
+import { readThrottled } from './gated-socket.ts'
 import {
   AccessGuard,
   allowedHosts,
@@ -61,9 +61,9 @@ export type Handler = (request: IncomingMessage, response: ServerResponse, hosts
 /** Builds the handler of the API, and of its pages if there are any. */
 export function handlerOf(options: HandlerOptions): Handler {
   const { agent, token, openRead, pages, pagesMayWrite = false, schemes, onError } = options
-  const keeper = new AccessGuard({ token, openRead })
+  const accessGuard = new AccessGuard({ token, openRead })
   const sessions = pages && new Sessions({ token, mayWrite: pagesMayWrite })
-  const app = createApp({ agent, keeper, sessions, onError })
+  const app = createApp({ agent, accessGuard, sessions, onError })
   const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false })
   const answer: Handler = (request, response, hosts) => {
     if (pages?.has(pathOf(request)) === true) return answerPage(request, response, hosts, pages)
@@ -94,7 +94,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const server = createServer(limits, (request, response) => handle(request, response, hosts))
   server.maxHeadersCount = 64
   const { traffic } = options.agent
-  readInTurns(server, traffic.turns, connectionLimit(isLoopback(host), traffic))
+  readThrottled(server, traffic.throttle, connectionLimit(isLoopback(host), traffic))
   const port = await listen(server, options)
   // An error such as too many open files concerns one connection, so the server goes on.
   server.on('error', onError)

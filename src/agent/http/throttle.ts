@@ -4,7 +4,7 @@
 /** The longest rest, after a task that took very long. */
 const REST_MS_MAX = 1000
 
-export class Turns {
+export class Throttle {
   readonly #nowMs: () => number
   readonly #waiting: (() => void)[] = []
   #isBusy = false

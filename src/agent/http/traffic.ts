@@ -4,7 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { realClock } from '../../host/base/clock.ts'
-import { Turns } from './throttle.ts'
+import { Throttle } from './throttle.ts'
 
 /** Requests that may wait on one connection while another is answered. */
 export const PIPELINED_MAX = 16
@@ -32,8 +32,8 @@ interface Line {
 export class Traffic {
   readonly #onDropped: (reason: DropReason, count: number) => void
   readonly #nowMs = realClock().now
-  /** All work for callers starts in one of these turns. */
-  readonly turns = new Turns(this.#nowMs)
+  /** All work for callers passes this throttle. */
+  readonly throttle = new Throttle(this.#nowMs)
   readonly #lineBySocket = new Map<Socket, Line>()
   #timer: ReturnType<typeof setInterval> | undefined
 
@@ -55,12 +55,12 @@ export class Traffic {
     return this.#lineBySocket.has(socket)
   }
 
-  /** Runs `answer` when it is the request's turn, or never if its connection closes before. */
+  /** Runs `answer` when the throttle admits the request, or never if its connection closes before. */
   admit({ socket }: IncomingMessage, response: ServerResponse, answer: () => void): void {
     if (socket.destroyed) return
     const begin = () => {
       response.once('close', () => this.#answered(socket))
-      this.turns.take(() => {
+      this.throttle.take(() => {
         this.#makeRoom()
         if (!socket.destroyed) answer()
       })

@@ -13,11 +13,11 @@ const INPUT_BYTES_MAX = 4096
 
 /** Returns the one key in the file that the first argument names, as base64. Throws exit 2. */
 export async function givenKey(context: CommandContext): Promise<string> {
-  const [place = ''] = context.arguments
-  const keys = place === '-' ? await keysOfInput(context) : readKeys(place, context.io.platform)
+  const [source = ''] = context.arguments
+  const keys = source === '-' ? await keysOfInput(context) : readKeys(source, context.io.platform)
   const [key] = keys
   if (key !== undefined && keys.length === 1) return key
-  const message = `${place === '-' ? 'standard input' : place} holds ${keys.length} keys; exactly one expected`
+  const message = `${source === '-' ? 'standard input' : source} holds ${keys.length} keys; exactly one expected`
   throw new CommandError(exits.usage, message, 'put only the new key into the file')
 }
 
@@ -30,8 +30,8 @@ async function keysOfInput({ io, signal }: CommandContext): Promise<readonly str
 
 /** Returns the id of a key. The first argument is the id, or names the file with the key. */
 export async function givenId(context: CommandContext): Promise<string> {
-  const [place = ''] = context.arguments
-  if (/^[0-9a-f]{16}$/i.test(place) && !existsSync(place)) return place.toLowerCase()
+  const [source = ''] = context.arguments
+  if (/^[0-9a-f]{16}$/i.test(source) && !existsSync(source)) return source.toLowerCase()
   return idOfKey(await givenKey(context))
 }
 
@@ -42,7 +42,7 @@ export function idOfKey(key: string): string {
 
 /** Refuses to send a key to another machine, since the connection is not encrypted. */
 export function checkIsHere(context: CommandContext): void {
-  const { url } = context.agent().place
+  const { url } = context.agent().found
   if (isLoopback(new URL(url).hostname)) return
   const message = `the agent at ${url} is on another machine, and the key would be sent unencrypted`
   throw new CommandError(exits.refused, message, 'run this command on the machine of that agent')

@@ -5,7 +5,7 @@ import { type CommandContext, textFlag } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import { listed, pasted } from '../terminal/text.ts'
 
-export type KvPlace =
+export type KeyScope =
   | { readonly kind: 'map'; readonly map: string }
   | { readonly kind: 'own' }
   | { readonly kind: 'node'; readonly node: string }
@@ -15,33 +15,33 @@ export type KvPlace =
 /** The default shared map. */
 export const MAP = 'kv'
 
-/** Returns the place that the flags name. Throws exit 2 if they name several. */
-export function placeOf({ flags }: Pick<CommandContext, 'flags'>): KvPlace {
+/** Returns the scope that the flags name. Throws exit 2 if they name several. */
+export function scopeOf({ flags }: Pick<CommandContext, 'flags'>): KeyScope {
   const map = textFlag(flags, 'map')
   const node = textFlag(flags, 'node')
-  const places: readonly KvPlace[] = [
+  const scopes: readonly KeyScope[] = [
     ...(map === undefined ? [] : [{ kind: 'map', map } as const]),
     ...(flags.own === true ? [{ kind: 'own' } as const] : []),
     ...(node === undefined ? [] : [{ kind: 'node', node } as const]),
     ...(flags.nodes === true ? [{ kind: 'nodes' } as const] : []),
   ]
-  const [place, another] = places
-  if (another === undefined) return place ?? { kind: 'map', map: MAP }
-  const message = `${listed(places.map(({ kind }) => `--${kind}`))} exclude each other`
+  const [scope, another] = scopes
+  if (another === undefined) return scope ?? { kind: 'map', map: MAP }
+  const message = `${listed(scopes.map(({ kind }) => `--${kind}`))} exclude each other`
   throw new CommandError(exits.usage, message, 'keep only one of them')
 }
 
-/** Names the command that lists the keys of a place. */
-export function lsHint(place: KvPlace): string {
-  return `hearsay kv ls${flagOf(place)} lists the existing keys`
+/** Names the command that lists the keys of a scope. */
+export function lsHint(scope: KeyScope): string {
+  return `hearsay kv ls${flagOf(scope)} lists the existing keys`
 }
 
-function flagOf(place: KvPlace): string {
-  switch (place.kind) {
+function flagOf(scope: KeyScope): string {
+  switch (scope.kind) {
     case 'map':
-      return place.map === MAP ? '' : ` --map ${flagWord(place.map)}`
+      return scope.map === MAP ? '' : ` --map ${flagWord(scope.map)}`
     case 'node':
-      return ` --node ${flagWord(place.node)}`
+      return ` --node ${flagWord(scope.node)}`
     case 'own':
       return ' --own'
     case 'nodes':
@@ -52,11 +52,11 @@ function flagOf(place: KvPlace): string {
 /** Quotes the value of a flag. Unlike an argument, it may begin with a dash without a `--`. */
 const flagWord = (name: string): string => pasted(name).replace(/^-- /, '')
 
-/** Returns the place of a key to write; only a member itself can write its own keys. */
-export function writtenPlaceOf(
+/** Returns the scope of a key to write; only a member itself can write its own keys. */
+export function writtenScopeOf(
   context: Pick<CommandContext, 'flags'>,
-): Extract<KvPlace, { kind: 'map' | 'own' }> {
-  const place = placeOf(context)
-  if (place.kind === 'map' || place.kind === 'own') return place
+): Extract<KeyScope, { kind: 'map' | 'own' }> {
+  const scope = scopeOf(context)
+  if (scope.kind === 'map' || scope.kind === 'own') return scope
   throw new CommandError(exits.usage, 'the own keys of another member are read-only')
 }

@@ -11,7 +11,7 @@ import { readSecretFile, writeSecretFile } from '../settings/secret-file.ts'
 import { isOn, listOf, type Settings, textOf } from '../settings/settings.ts'
 import { visible } from '../terminal/text.ts'
 
-export interface HttpPlace {
+export interface HttpAddress {
   readonly host: string
   readonly port: number
   readonly fallForward: boolean
@@ -27,8 +27,8 @@ export function hasPages({ byKey }: Settings): boolean {
   return isOn(byKey, 'ui') || isOn(byKey, 'uiWrite')
 }
 
-/** Returns the place, or undefined for `off`. Throws exit 2 if it is invalid or unsafe. */
-export function httpPlaceOf(settings: Settings): HttpPlace | undefined {
+/** Returns the address, or undefined for `off`. Throws exit 2 if it is invalid or unsafe. */
+export function httpAddressOf(settings: Settings): HttpAddress | undefined {
   const { byKey } = settings
   const given = textOf(byKey, 'http')
   // YAML reads `off` as a boolean, and passes it on as `false`.

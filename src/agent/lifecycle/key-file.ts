@@ -12,7 +12,7 @@ import { readSecretFile, rewriteSecretFile } from '../settings/secret-file.ts'
 import { type Settings, textOf } from '../settings/settings.ts'
 import { visible } from '../terminal/text.ts'
 
-export interface KeyPlace {
+export interface KeyFileParts {
   readonly settings: Pick<Settings, 'byKey' | 'keyring' | 'keysFrom'>
   readonly log: Pick<AgentLog, 'info' | 'warn'>
 }
@@ -20,16 +20,16 @@ export interface KeyPlace {
 /** Stores each change of a node's keys, until `stop`. */
 export class KeyFile {
   readonly stop: () => void
-  readonly #place: KeyPlace
+  readonly #parts: KeyFileParts
   readonly #keysFrom: string
   #keys: readonly string[]
   /** Why the current keys could not be stored, if so. */
   #problem: string | undefined
 
-  constructor({ keys }: Pick<Node, 'keys'>, place: KeyPlace) {
-    this.#place = place
-    this.#keysFrom = place.settings.keysFrom ?? 'its configuration'
-    this.#keys = place.settings.keyring
+  constructor({ keys }: Pick<Node, 'keys'>, parts: KeyFileParts) {
+    this.#parts = parts
+    this.#keysFrom = parts.settings.keysFrom ?? 'its configuration'
+    this.#keys = parts.settings.keyring
     this.stop = keys.onChange((ring) => this.#changed(ring))
   }
 
@@ -41,7 +41,7 @@ export class KeyFile {
   }
 
   #changed(ring: readonly Uint8Array[]): void {
-    const { settings, log } = this.#place
+    const { settings, log } = this.#parts
     const now = ring.map((key) => Buffer.from(key).toString('base64'))
     const isFile = this.#keysFrom === textOf(settings.byKey, 'keyringFile')
     this.#problem = isFile

@@ -47,7 +47,7 @@ export class RecordingFile {
 }
 
 /** Throws the same errors as the constructor, and makes no file. */
-export function checkRecordingPlace(path: string): void {
+export function checkRecordingPath(path: string): void {
   orRefuse(path, () => {
     if (existsSync(path)) throw new Error('the file exists already')
     accessSync(dirname(path), constants.W_OK)

@@ -18,7 +18,7 @@ import type { AgentLog } from '../log.ts'
 import { isOn, nodeOptionsOf, numberOf, type Settings, textOf } from '../settings/settings.ts'
 import { enterAgent, stateFolder } from '../settings/state-folder.ts'
 import { configRowsOf } from './config-rows.ts'
-import { hasPages, httpHint, httpPlaceOf, httpTokenOf } from './http-address.ts'
+import { hasPages, httpAddressOf, httpHint, httpTokenOf } from './http-address.ts'
 import { KeyFile } from './key-file.ts'
 import { startErrorOf } from './start-checks.ts'
 
@@ -63,17 +63,17 @@ export class AgentLife {
   static async start(options: LifeOptions): Promise<AgentLife> {
     const { context, settings, log } = options
     // Check the options before a socket is opened.
-    const place = httpPlaceOf(settings)
+    const httpAddress = httpAddressOf(settings)
     const token = httpTokenOf(settings, context.io.platform)
     const node = await startNode(options)
     const life = new AgentLife(node, token, options)
     try {
       life.#followNode()
-      if (place !== undefined) {
+      if (httpAddress !== undefined) {
         const onError = (error: unknown) => log.error({ error: String(error) }, 'HTTP API')
         life.#server = await startServer({
           agent: life.#side,
-          ...place,
+          ...httpAddress,
           token,
           pages: pagesFor(options),
           pagesMayWrite: isOn(settings.byKey, 'uiWrite'),
@@ -204,14 +204,14 @@ export class AgentLife {
   }
 
   #hostExposure(settings: Settings): HostExposure {
-    const place = httpPlaceOf(settings)
+    const httpAddress = httpAddressOf(settings)
     const isKeyListed = isListed(settings.keyring)
-    const isApiExposed = place !== undefined && !isLoopback(place.host)
-    const hasProxy = place !== undefined && !isApiExposed && place.hostNames.length > 0
+    const isApiExposed = httpAddress !== undefined && !isLoopback(httpAddress.host)
+    const hasProxy = httpAddress !== undefined && !isApiExposed && httpAddress.hostNames.length > 0
     return {
       isKeyListed,
       isApiExposed,
-      trustsProxy: hasProxy && !place.tokenForReads,
+      trustsProxy: hasProxy && !httpAddress.tokenForReads,
     }
   }
 

@@ -8,8 +8,8 @@ import { Mistakes } from '../settings/config-errors.ts'
 import { type OptionRow, optionRows } from '../settings/rows.ts'
 import { nodeOptionsOf, type Settings } from '../settings/settings.ts'
 import { visible } from '../terminal/text.ts'
-import { givenTokenOf, type HttpPlace, httpHint, httpPlaceOf } from './http-address.ts'
-import { checkRecordingPlace } from './recording-file.ts'
+import { givenTokenOf, type HttpAddress, httpAddressOf, httpHint } from './http-address.ts'
+import { checkRecordingPath } from './recording-file.ts'
 
 export interface StartToCheck {
   readonly settings: Settings
@@ -20,7 +20,7 @@ export interface StartToCheck {
 
 /** Finds mistakes in the settings themselves and in the files that they name. */
 export function checkSettings({ settings, platform }: StartToCheck, mistakes: Mistakes): void {
-  mistakes.attempt(() => httpPlaceOf(settings))
+  mistakes.attempt(() => httpAddressOf(settings))
   mistakes.attempt(() => givenTokenOf(settings, platform))
   mistakes.attempt(() => nodeOptionsOf(settings))
   const wrong = findWrongOptions(nodeOptionsOf(withoutDurability(settings)))
@@ -30,10 +30,10 @@ export function checkSettings({ settings, platform }: StartToCheck, mistakes: Mi
 /** Finds problems of this machine with the settings; a start would meet them one by one. */
 export async function checkMachine(start: StartToCheck, mistakes: Mistakes): Promise<void> {
   const { settings, record } = start
-  if (record !== undefined) mistakes.attempt(() => checkRecordingPlace(record))
-  // An invalid place has been reported already.
-  const place = new Mistakes().attempt(() => httpPlaceOf(settings))
-  await mistakes.attemptLater(async () => await checkHttpHost(place))
+  if (record !== undefined) mistakes.attempt(() => checkRecordingPath(record))
+  // An invalid address has been reported already.
+  const httpAddress = new Mistakes().attempt(() => httpAddressOf(settings))
+  await mistakes.attemptLater(async () => await checkHttpHost(httpAddress))
   for (const error of await findObstacles(nodeOptionsOf(withoutDurability(settings)))) {
     if (error.code !== 'HEARSAY_CONFIG') mistakes.note(startErrorOf(error))
     else for (const problem of error.problems) mistakes.add(asGiven(problem, settings))
@@ -54,9 +54,9 @@ function bindHint({ code, message }: HearsayError): string | undefined {
   return 'leave --bind out to use the next free port, or find the process that uses it: ss -lunp'
 }
 
-async function checkHttpHost(place: HttpPlace | undefined): Promise<void> {
-  if (place === undefined || (await isOfThisMachine(place.host))) return
-  const message = `the HTTP API cannot listen: ${visible(place.host)} is not an address of this machine`
+async function checkHttpHost(httpAddress: HttpAddress | undefined): Promise<void> {
+  if (httpAddress === undefined || (await isOfThisMachine(httpAddress.host))) return
+  const message = `the HTTP API cannot listen: ${visible(httpAddress.host)} is not an address of this machine`
   throw new CommandError(exits.failed, message, httpHint('EADDRNOTAVAIL'))
 }
 

@@ -80,7 +80,7 @@ export function enterAgent(folder: string, entry: NewEntry): () => void {
   writeSecretFile(tokenPath(agents, id), `${token}\n`)
   writeSecretFile(entryPath(agents, id), `${JSON.stringify(rest)}\n`)
   return () => {
-    sweep(agents, id)
+    removeFilesOf(agents, id)
     entered.delete(entryPath(agents, id))
   }
 }
@@ -131,7 +131,7 @@ export function runningAgents(
     if (entry !== undefined && entry.table !== undefined && entry.table !== here) continue
     if (entry !== undefined && isRunning(Number(pid))) {
       entries.push({ ...entry, tokenFile: tokenPath(agents, id) })
-    } else if (entry === undefined || entry.table !== undefined) sweep(agents, id)
+    } else if (entry === undefined || entry.table !== undefined) removeFilesOf(agents, id)
   }
   return entries.sort((a, b) => a.startedMs - b.startedMs || (a.name < b.name ? -1 : 1))
 }
@@ -172,7 +172,7 @@ function parseEntry(text: string, id: string): v.InferOutput<typeof entrySchema>
 }
 
 /** Deletes the files of an entry. Files that cannot be deleted do no harm: they are not read. */
-function sweep(agents: string, id: string): void {
+function removeFilesOf(agents: string, id: string): void {
   for (const path of [entryPath(agents, id), tokenPath(agents, id)]) {
     try {
       rmSync(path, { force: true })

@@ -100,8 +100,8 @@ export function liveLines(stage: Stage, asked: Asked) {
     )
     // Leave the last column free, as `progressLines` needs it.
     if (bars < LIVE_BARS_MIN || columns - 1 < columnsMin) return [count]
-    const place = { columns: columns - 1, rows: bars, paint: print.paintTalk }
-    return [...spreadLines(summary, place), count]
+    const layout = { columns: columns - 1, rows: bars, paint: print.paintTalk }
+    return [...spreadLines(summary, layout), count]
   }
 }
 

@@ -144,8 +144,8 @@ function printSim(told: Told, print: Printer, columns: number): void {
   print.prose(`${conditionsOf(plan)}; ${runsText(runs, asked.seed)}`)
   print.line()
   if (print.isWatched) {
-    const place = { columns, rows: ROWS_MAX, paint: print.paint }
-    for (const line of spreadLines(summary, place)) print.line(line)
+    const layout = { columns, rows: ROWS_MAX, paint: print.paint }
+    for (const line of spreadLines(summary, layout)) print.line(line)
   } else print.table(roundTable(summary))
   print.line()
   print.figures(figureTable(told))

@@ -15,9 +15,6 @@ import {
   thumbCurve,
   thumbFormula,
 } from '../../sim/index.ts'
-import { conditionsOf, counted, runsText, titleOf } from './scenario-text.ts'
-import type { Told } from './sim-answer.ts'
-import { roundsWithNews } from './spread-lines.ts'
 import {
   conditionsFor,
   crashes,
@@ -27,7 +24,10 @@ import {
   runsFor,
   shareRunsMin,
   usualLimit,
-} from './sweeps.ts'
+} from './grids.ts'
+import { conditionsOf, counted, runsText, titleOf } from './scenario-text.ts'
+import type { Told } from './sim-answer.ts'
+import { roundsWithNews } from './spread-lines.ts'
 
 /** The scenario of a chart. */
 export interface Subject {

@@ -1,11 +1,11 @@
 // Draws the charts of `hearsay sim` by name, and runs the simulations that each of them needs.
 
 import type { SpreadScenario, Summary } from '../../sim/index.ts'
+import { faultGrid, limitGrid, runGrid } from './grids.ts'
 import type { Picture } from './report-page.ts'
 import type { Stage } from './run-scenario.ts'
 import type { Told } from './sim-answer.ts'
 import { faultsPicture, limitsPicture, sendsPicture, spreadPicture } from './sim-charts.ts'
-import { faultGrid, limitGrid, sweep } from './sweeps.ts'
 
 /** Undefined if no simulation for the chart was completed. */
 type Draw = (stage: Stage, told: Told) => Promise<string | undefined>
@@ -19,7 +19,7 @@ const draw: Readonly<Record<string, Draw>> = {
     swept(stage, told, { what: 'limits', grid: limitGrid, picture: limitsPicture }),
 }
 
-interface Sweep {
+interface GridPicture {
   readonly what: string
   readonly grid: (scenario: SpreadScenario) => readonly SpreadScenario[]
   readonly picture: (asked: Told['asked'], grid: readonly Summary[]) => string
@@ -28,9 +28,9 @@ interface Sweep {
 async function swept(
   stage: Stage,
   { asked }: Told,
-  { what, grid, picture }: Sweep,
+  { what, grid, picture }: GridPicture,
 ): Promise<string | undefined> {
-  const summaries = await sweep(stage, what, grid(asked.scenario), asked)
+  const summaries = await runGrid(stage, what, grid(asked.scenario), asked)
   return summaries.length === 0 ? undefined : picture(asked, summaries)
 }
 

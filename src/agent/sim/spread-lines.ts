@@ -15,7 +15,7 @@ export const columnsMin = BESIDE_NARROW + BAR_MIN
 const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'] as const
 
 /** The space for the lines. */
-export interface LinesPlace {
+export interface LinesLayout {
   /** Width of the terminal, at least `columnsMin`; a narrow one shows no range. */
   readonly columns: number
   /** Largest number of bars, at least 2; the first and the last round are always shown. */
@@ -24,13 +24,13 @@ export interface LinesPlace {
 }
 
 /** A header, then bars up to the last round with news. */
-export function spreadLines(summary: Summary, place: LinesPlace): readonly string[] {
+export function spreadLines(summary: Summary, layout: LinesLayout): readonly string[] {
   const { plan } = summary
-  const { columns, paint } = place
+  const { columns, paint } = layout
   const isNarrow = columns < BESIDE + BAR_MIN
   const room = Math.max(BAR_MIN, Math.min(BAR_MAX, columns - (isNarrow ? BESIDE_NARROW : BESIDE)))
   const rounds = roundsWithNews(summary)
-  const bars = shownRounds(rounds.length, place.rows).flatMap((at) => {
+  const bars = shownRounds(rounds.length, layout.rows).flatMap((at) => {
     const row = rounds[at]
     if (row === undefined) return []
     const { mean, p5, p95 } = row.informed

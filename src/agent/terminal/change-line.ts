@@ -24,9 +24,9 @@ export function changeLine(item: StreamItem, paint: Paint): string {
 function subjectOf(item: StreamItem): string {
   if (item.kind === 'gap') return 'this reader has missed changes; read the keys again'
   const key = visible(String(item.key))
-  const place = item.node === undefined ? key : `${visible(String(item.node))}  ${key}`
-  if (!item.kind.endsWith('-set')) return place
+  const subject = item.node === undefined ? key : `${visible(String(item.node))}  ${key}`
+  if (!item.kind.endsWith('-set')) return subject
   const value =
     typeof item.text === 'string' ? visible(item.text) : sizeText(Number(item.sizeBytes))
-  return `${place} = ${value}`
+  return `${subject} = ${value}`
 }

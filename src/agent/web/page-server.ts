@@ -20,12 +20,15 @@ export interface PageServer {
 }
 
 /** Starts serving. Rejects with the system's error if no port is free. */
-export async function servePages({ pages, ...place }: PageServerOptions): Promise<PageServer> {
+export async function servePages({
+  pages,
+  ...listenOptions
+}: PageServerOptions): Promise<PageServer> {
   let hosts: HostNames = new Set()
   const server = createServer((request, response) => answerPage(request, response, hosts, pages))
-  const port = await listen(server, place)
+  const port = await listen(server, listenOptions)
   // A failed accept concerns one connection, so the server goes on.
   server.on('error', (error) => process.emitWarning(`hearsay: pages: ${error}`))
   hosts = allowedHosts(port, [])
-  return { url: `http://${place.host}:${port}/`, close: () => close(server) }
+  return { url: `http://${listenOptions.host}:${port}/`, close: () => close(server) }
 }

@@ -17,12 +17,12 @@ const LEAF_MARK = 'L'
 export const MARK = { publishes: 'P', subscribes: 'S', wantsLists: 'W' } as const
 const MARKS = Object.values(MARK)
 /** Random small letters behind the marks tell one run of a process from the next. */
-const STAMP = /[a-z]+/
+const RUN_ID = /[a-z]+/
 /** A longer meta may have had no room for its marks, so it counts as having them all. */
 const MARKED_BYTES_MAX = META_BYTES_MAX - MARKS.length
 /** Precedes the filter of a member's handlers, which ends the announcement. */
-const OFFERS_MARK = ':'
-/** A meta and its filter have at most this size together. The rest is for the mark, and a longer length. */
+const OFFERS_SEPARATOR = ':'
+/** A meta and its filter have at most this size together. The rest is for the separator, and a longer length. */
 const OFFERED_BYTES_MAX = MARKED_BYTES_MAX - 3
 
 /**
@@ -39,14 +39,15 @@ export function announcesHearsay(meta: Uint8Array): boolean {
 export function hearsayVersion(meta: Uint8Array): number {
   if (meta[0] !== 0xff) return 0
   if (meta !== last.meta) {
-    const [announced, offers = ''] = decodeTags(meta).get(HEARSAY_TAG)?.split(OFFERS_MARK) ?? []
+    const [announced, offers = ''] =
+      decodeTags(meta).get(HEARSAY_TAG)?.split(OFFERS_SEPARATOR) ?? []
     last.offers = offers
     // Any text counts as an announcement, because the first release checked no more.
     last.version = announced === undefined ? 0 : Math.max(1, Number.parseInt(announced, 10) || 1)
     last.isLeaf = announced?.includes(LEAF_MARK) === true
     const letters = announced?.match(/^\d+([A-Za-z]*)/)?.[1] ?? ''
     last.marks = MARKS.filter((mark) => letters.includes(mark)).join('')
-    last.marks += letters.match(STAMP)?.[0] ?? ''
+    last.marks += letters.match(RUN_ID)?.[0] ?? ''
     last.meta = meta
   }
   return last.version
@@ -61,7 +62,7 @@ export function announcesLeaf(meta: Uint8Array): boolean {
   return hearsayVersion(meta) > 0 && last.isLeaf
 }
 
-/** The letters of `MARK` that a meta announces, and its stamp. */
+/** The letters of `MARK` that a meta announces, and its run id. */
 export function marksOf(meta: Uint8Array): string {
   if (!announcedRelease(meta).announcesTopicRoles) return ''
   return meta.length > MARKED_BYTES_MAX ? MARKS.join('') : last.marks
@@ -77,11 +78,11 @@ export function offersOf(meta: Uint8Array): string | undefined {
 export function withOffers(meta: Uint8Array, offers = ''): Uint8Array {
   if (!announcesHearsay(meta) || offers === last.offers) return meta
   const tags = new Map(decodeTags(meta))
-  const [announced = ''] = tags.get(HEARSAY_TAG)?.split(OFFERS_MARK) ?? []
+  const [announced = ''] = tags.get(HEARSAY_TAG)?.split(OFFERS_SEPARATOR) ?? []
   const bare = encodeTags(tags.set(HEARSAY_TAG, announced)) ?? meta
   const fitting = offers.slice(0, Math.max(0, OFFERED_BYTES_MAX - bare.length))
   if (fitting === '') return bare
-  return encodeTags(tags.set(HEARSAY_TAG, announced + OFFERS_MARK + fitting)) ?? bare
+  return encodeTags(tags.set(HEARSAY_TAG, announced + OFFERS_SEPARATOR + fitting)) ?? bare
 }
 
 /** Whether two metas have the same tags, version and reach, so that applications see no difference. */
@@ -103,7 +104,7 @@ export function metaOfTags(
   const announced = versionFor(tags) + (isLeaf ? LEAF_MARK : '') + marks
   const meta = encodeTags(new Map([...tags, [HEARSAY_TAG, announced]]))
   const isTight = meta === undefined || meta.length > MARKED_BYTES_MAX
-  if (isTight && STAMP.test(marks)) return metaOfTags(tags, isLeaf, marks.replace(STAMP, ''))
+  if (isTight && RUN_ID.test(marks)) return metaOfTags(tags, isLeaf, marks.replace(RUN_ID, ''))
   if (meta === undefined && marks !== '') return metaOfTags(tags, isLeaf)
   return meta === undefined && isLeaf ? metaOfTags(tags) : meta
 }

@@ -13,7 +13,7 @@ import {
 } from '../contract/meta.ts'
 import { META_BYTES_MAX } from '../wire/limits.ts'
 import { encodeMessage } from '../wire/messages.ts'
-import { markRaw } from '../wire/raw-messages.ts'
+import { escapeRaw } from '../wire/raw-messages.ts'
 import { moveTo } from './members/address-change.ts'
 import { checkForCrash } from './members/crash-checks.ts'
 import { join, takeSeeds } from './members/joining.ts'
@@ -109,20 +109,20 @@ export const perform = {
     const areAllNew = [...parts.members.rows].every(
       (member) => member.isGone || member.release.unwrapsRawMessages,
     )
-    const marked = areAllNew ? markRaw(payload) : payload
-    const problem = rawProblem(parts, marked)
+    const escaped = areAllNew ? escapeRaw(payload) : payload
+    const problem = rawProblem(parts, escaped)
     if (problem !== undefined) return done(parts, id, problem)
-    done(parts, id, gossipRaw(parts, marked) ? DONE : FULL)
+    done(parts, id, gossipRaw(parts, escaped) ? DONE : FULL)
   },
 
   send(parts, { to, payload, reliable }, id) {
     const member = parts.members.find(to)
     if (member === undefined || member.isGone) return done(parts, id, { kind: 'unknown' })
     if (reliable) return openUser(parts, member.address, id, payload)
-    const marked = member.release.unwrapsRawMessages ? markRaw(payload) : payload
-    const problem = rawProblem(parts, marked)
+    const escaped = member.release.unwrapsRawMessages ? escapeRaw(payload) : payload
+    const problem = rawProblem(parts, escaped)
     if (problem !== undefined) return done(parts, id, problem)
-    parts.outbox.sendAlone(member, [encodeMessage({ kind: 'user', payload: marked })])
+    parts.outbox.sendAlone(member, [encodeMessage({ kind: 'user', payload: escaped })])
     done(parts, id, DONE)
   },
 

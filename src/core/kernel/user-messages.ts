@@ -6,7 +6,7 @@ import { isCaseMessage } from '../wire/case-messages.ts'
 import { crc32 } from '../wire/crc32.ts'
 import { isKeyMessage } from '../wire/key-messages.ts'
 import { OWN_TAG } from '../wire/own-messages.ts'
-import { markedRaw } from '../wire/raw-messages.ts'
+import { unescapeRaw } from '../wire/raw-messages.ts'
 import { isWitnessMessage } from '../wire/witness-messages.ts'
 import { receiveWitness } from './members/witnesses.ts'
 import { notify, type Parts } from './port/parts.ts'
@@ -26,7 +26,7 @@ export interface UserSource {
 export function receiveUser(parts: Parts, payload: Uint8Array, { from, member }: UserSource): void {
   // An empty message only named the author of its packet.
   if (payload.length === 0) return
-  const raw = markedRaw(payload)
+  const raw = unescapeRaw(payload)
   if (raw !== undefined) return takeRaw(parts, { message: payload, payload: raw }, { from, member })
   if (isWitnessMessage(payload)) return receiveWitness(parts, payload, member)
   if (isCaseMessage(payload)) return receiveCase(parts, payload, member)

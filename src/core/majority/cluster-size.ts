@@ -9,13 +9,13 @@ export interface Headcount {
 }
 
 /**
- * The number of places in a cluster: the most members that lived at the same moment, less those
+ * The size of a cluster: the most members that lived at the same moment, less those
  * that left. It follows changes one by one, since the moment of the most members may be over.
  *
  * @deprecated Read `clusterSize` of a `Core`.
  */
 export class ClusterSize {
-  #places = 0
+  #peak = 0
   #hasGrown = true
 
   joined(): void {
@@ -23,17 +23,17 @@ export class ClusterSize {
   }
 
   left(): void {
-    this.#places--
+    this.#peak--
   }
 
   /** Call this before a member counts as failed. The count is read only if members joined since the last one. */
   failing(count: () => Headcount): void {
     if (!this.#hasGrown) return
-    this.#places = this.of(count())
+    this.#peak = this.of(count())
     this.#hasGrown = false
   }
 
   of({ living, failed }: Headcount): number {
-    return Math.min(Math.max(this.#places, living), living + failed)
+    return Math.min(Math.max(this.#peak, living), living + failed)
   }
 }

@@ -82,7 +82,7 @@ export class CountedMembers {
     return this.#living.size >= this.#size
   }
 
-  /** Whether the empty places were added after `afterMs`, when each missing member had been alive for `ageMs`. */
+  /** Whether the growth behind the vacancies came after `afterMs`, when each missing member had been alive for `ageMs`. */
   hasGrownForMissing(afterMs: number, ageMs: number): boolean {
     const grownMs = this.#outgrownMs.get(this.#living.size) ?? afterMs
     return !this.isComplete && grownMs > afterMs && grownMs >= this.#newestMissingMs + ageMs

@@ -8,9 +8,9 @@
 
 import { drop, wallMs } from '../kernel/port/parts.ts'
 import { reachOf } from '../state/digest.ts'
+import { hashOfKey } from '../state/feed-hash.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
 import { DRIFT_MAX_MS } from '../state/lattices/clock.ts'
-import { placeOf } from '../state/place.ts'
 import type { RecentValues } from '../state/recent-values.ts'
 import type { Acknowledgement, Ahead, Reach } from '../wire/acknowledgement.ts'
 import { answersSinceMs, noteAhead } from './clock-ahead.ts'
@@ -24,7 +24,7 @@ type Uses = Exclude<Group, 'ring' | 'pull'>
 export function acknowledgementOf(parts: StateFacts<Uses>, name: string): Acknowledgement {
   const { store, shared, early, sharedEarly } = parts.state
   return {
-    to: placeOf(name).high,
+    to: hashOfKey(name).high,
     ...reachOf(store.find(name)),
     shared: reachOf(store.feedsOf(name).at(-1)),
     written: reachOf(shared?.feed),
@@ -36,7 +36,7 @@ export function acknowledgementOf(parts: StateFacts<Uses>, name: string): Acknow
 
 /** Whether an acknowledgement is for this node, and not for another one that had its address. */
 export function isForUs({ config }: StateFacts, { to }: Acknowledgement): boolean {
-  return to === placeOf(config.name).high
+  return to === hashOfKey(config.name).high
 }
 
 /** How far the refused stamps of a member are in the future, unless they were accepted since. */

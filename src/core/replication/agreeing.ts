@@ -10,9 +10,9 @@
 
 import type { AgreementView } from '../contract/io.ts'
 import { Agreement } from '../state/agreement.ts'
+import { isIn, sixteenthsOf } from '../state/feed-hash.ts'
 import { SHARED_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
-import { isIn, sixteenthsOf } from '../state/place.ts'
 import type { Reach } from '../wire/acknowledgement.ts'
 import type { SyncItem } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
@@ -58,11 +58,11 @@ export function noteRecords(
   const { agreement, store } = parts.state
   if (agreement === undefined) return
   // An unknown feed may have shared keys, unless this node has refused it as the own keys of a stranger.
-  const isUnknown = ({ place, isFull }: FeedRecord) =>
-    !isFull && !store.at(place) && !store.refusesOwnKeysAt(place)
+  const isUnknown = ({ hash, isDeclined }: FeedRecord) =>
+    !isDeclined && !store.at(hash) && !store.refusesOwnKeysAt(hash)
   for (const part of range.depth > 0 ? [range] : sixteenthsOf(range)) {
-    const shown = records.filter(({ place }) => isIn(place, part))
-    const recordByFeed = new Map(shown.map((record) => [store.at(record.place), record]))
+    const shown = records.filter(({ hash }) => isIn(hash, part))
+    const recordByFeed = new Map(shown.map((record) => [store.at(record.hash), record]))
     const isHeld = (feed: Feed) => holds(parts, feed, recordByFeed.get(feed))
     if (!shown.some(isUnknown) && store.feedsIn(part).every(isHeld)) agreement.confirm(name, part)
   }

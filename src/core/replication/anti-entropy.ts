@@ -11,9 +11,9 @@
 import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { fingerprintOf } from '../state/digest.ts'
+import { sixteenthBit, sixteenthsOf, WHOLE_SPACE } from '../state/feed-hash.ts'
 import type { Scope } from '../state/feed-index.ts'
 import { deltaOf } from '../state/own-feed.ts'
-import { sixteenthBit, sixteenthsOf, WHOLE_SPACE } from '../state/place.ts'
 import { CHUNK_ENTRIES_MAX } from '../wire/state-limits.ts'
 import {
   deltaItem,
@@ -27,7 +27,7 @@ import { acknowledgementOf, isForUs, noteAcknowledgement } from './acknowledgeme
 import { applyDelta } from './deltas.ts'
 import { Differences, digestOf } from './differences.ts'
 import { encodeDeltaFor } from './empty-feeds.ts'
-import { exchangeWhole } from './full-sync.ts'
+import { startFullSync } from './full-sync.ts'
 import { judgeAnswer } from './leases.ts'
 import { startPull } from './pulls.ts'
 import { reactToLeases } from './reactions.ts'
@@ -90,7 +90,7 @@ export function receiveSync(parts: PullParts<Uses>, sync: StateSync, member: Mem
   for (const item of sync.items) {
     if (item.kind === 'delta') hasNews = applyDelta(parts, item.delta) || hasNews
   }
-  if (parts.state.isBehind) exchangeWhole(parts, member)
+  if (parts.state.isBehind) startFullSync(parts, member)
   if (sync.items.length > 0 || pullMask !== 0) answer(parts, sync, member, hasNews)
   // An empty comparison asks for an acknowledgement alone.
   else if (hops === 0) send(parts, member, { hops: 1, salt, ...NO_MASKS }, [])
@@ -130,7 +130,7 @@ function pullDifference(parts: PullParts<Uses>, member: Member, mask: number): v
 /** Asks for missing feeds, over a TCP stream if there are many. */
 function addWants(parts: PullParts<Uses>, member: Member, { wants, items }: Differences): void {
   const fit = Math.floor((payloadRoom(parts) - SYNC_HEAD_BYTES - 4) / RECORD_BYTES)
-  const mask = wants.reduce((bits, { place }) => bits | sixteenthBit(place), 0)
+  const mask = wants.reduce((bits, { hash }) => bits | sixteenthBit(hash), 0)
   if (wants.length > fit) pullDifference(parts, member, mask)
   else if (wants.length > 0) items.push(encodeItem({ kind: 'want', records: wants }))
 }
@@ -153,7 +153,7 @@ function addDeltas(
     if (bytes !== undefined && bytes.length <= payloadRoom(parts) - SYNC_HEAD_BYTES) {
       left -= bytes.length
       items.push(bytes)
-    } else pullMask |= sixteenthBit(feed.place)
+    } else pullMask |= sixteenthBit(feed.hash)
   }
   return pullMask
 }

@@ -7,11 +7,11 @@
 
 import type { Command, CommandId } from '../contract/io.ts'
 import { done } from '../kernel/port/parts.ts'
-import { ALL_SIXTEENTHS } from '../state/place.ts'
+import { ALL_SIXTEENTHS } from '../state/feed-hash.ts'
 import { Asked } from '../state/waits.ts'
 import type { StateSync } from '../wire/state-messages.ts'
 import { compareWith } from './anti-entropy.ts'
-import { exchangeWhole } from './full-sync.ts'
+import { startFullSync } from './full-sync.ts'
 import { findPartner, reachablePartners } from './partners.ts'
 import { startPull } from './pulls.ts'
 import {
@@ -107,7 +107,7 @@ function ask(parts: PullParts<Uses>, name: string, asked: Asked): void {
   }
   const finished = () => {
     const { store, earlyFeeds, isBehind } = parts.state
-    if (isBehind) return exchangeWhole(parts, member, () => caughtUp(parts, asked, call))
+    if (isBehind) return startFullSync(parts, member, () => caughtUp(parts, asked, call))
     if (earlyFeeds.size === 0 && !store.isShort(parts.now)) return caughtUp(parts, asked, call)
     // Some of it may have been refused here, for lack of room or because of its stamps. So the next
     // comparison decides.

@@ -3,7 +3,7 @@
 // everything from each other where those differ.
 //
 // A difference counts only between equal causal contexts. Otherwise each write on its way would cause
-// a whole exchange. The same message asks for the time of a member (wall-clock.ts). Only an answer
+// a full sync. The same message asks for the time of a member (wall-clock.ts). Only an answer
 // with the salt of the last question counts, since the round trip bounds its error.
 
 import type { Millis } from '../contract/io.ts'
@@ -13,7 +13,7 @@ import { ANSWER_MS } from '../state/peer-clocks.ts'
 import type { StateContent } from '../wire/state-content.ts'
 import { encodeContent } from '../wire/state-messages.ts'
 import { rejectedBy } from './clock-ahead.ts'
-import { exchangeWhole } from './full-sync.ts'
+import { startFullSync } from './full-sync.ts'
 import { partnerTest } from './partners.ts'
 import type { Group } from './replication-state.ts'
 import { sendState } from './rumor-packets.ts'
@@ -112,7 +112,7 @@ export function receiveContent(
   const isSame = leases === undefined || ours === undefined || leases === ours
   if (values === state.slots.sum && isSame) return
   if (context !== contextSumOf(state.store, salt)) return
-  if (state.repairs.spend(now)) exchangeWhole(parts, member)
+  if (state.repairs.spend(now)) startFullSync(parts, member)
 }
 
 /** The answer was given between our question and now; one that took long says nothing. */

@@ -3,7 +3,7 @@
 // A delta is refused, taken, or taken without its range. The last happens if the sender has forgotten
 // versions of shared keys that this node never saw. One of them may have deleted a slot in another
 // feed, which is still here. With a higher base, this node would seem to have seen that deletion. So
-// the base stays, and a whole exchange follows (full-sync.ts).
+// the base stays, and a full sync follows (full-sync.ts).
 
 import { equalBytes } from '../base/bytes.ts'
 import { drop, log } from '../kernel/port/parts.ts'
@@ -99,7 +99,7 @@ function withDeletions({ state }: StateFacts<'held'>, delta: Delta): Delta {
 
 /**
  * Limits what a delta claims to be complete. If its sender has forgotten deletions that this node lacks,
- * only the entries count, and a whole exchange follows.
+ * only the entries count, and a full sync follows.
  */
 function withTrustedRange({ state }: StateFacts<'held' | 'pull'>, delta: Delta): Delta {
   if (delta.channel !== SHARED_CHANNEL || !delta.whole) return delta

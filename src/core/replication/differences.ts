@@ -7,12 +7,12 @@
 // rely on it.
 
 import * as digest from '../state/digest.ts'
+import { ALL_SIXTEENTHS, sixteenthBit, sixteenthsOf, WHOLE_SPACE } from '../state/feed-hash.ts'
 import { OWN_CHANNEL } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
-import { ALL_SIXTEENTHS, sixteenthBit, sixteenthsOf, WHOLE_SPACE } from '../state/place.ts'
 import {
   encodeItem,
-  type PlaceRange,
+  type HashRange,
   SYNC_HEAD_BYTES,
   type SyncItem,
 } from '../wire/state-messages.ts'
@@ -41,14 +41,14 @@ export function digestOf(parts: StateFacts<'held'>, compared: digest.Compared): 
     : recordsItem(parts, compared, WHOLE_SPACE)
 }
 
-function fingerprintsItem(compared: digest.Compared, range: PlaceRange): Uint8Array {
+function fingerprintsItem(compared: digest.Compared, range: HashRange): Uint8Array {
   return encodeItem({ kind: 'fingerprints', range, parts: digest.fingerprintsOf(compared, range) })
 }
 
 function recordsItem(
   parts: StateFacts<'held'>,
   { scope }: digest.Compared,
-  range: PlaceRange,
+  range: HashRange,
 ): Uint8Array {
   const records = digest.recordsIn(parts.state.store, range, parts.now, recordsMax(parts), scope)
   return encodeItem({ kind: 'records', range, records })
@@ -100,7 +100,7 @@ export class Differences {
     if (item.kind === 'records') this.#compareRecords(item)
     if (item.kind === 'ask') this.items.push(recordsItem(this.#parts, this.#compared, item.range))
     for (const record of item.kind === 'want' ? item.records : []) {
-      const feed = store.at(record.place)
+      const feed = store.at(record.hash)
       if (feed === undefined || record.generation > feed.generation) continue
       this.lacking.set(feed, digest.baseOf(feed, record))
     }
@@ -128,14 +128,14 @@ export class Differences {
   }
 
   /** Goes on with a range that differs, by the number of feeds that each side has there. */
-  #narrow(range: PlaceRange, ours = 0, theirs = 0): void {
+  #narrow(range: HashRange, ours = 0, theirs = 0): void {
     const most = recordsMax(this.#parts)
     if (ours <= most) this.items.push(recordsItem(this.#parts, this.#compared, range))
     else if (theirs <= most) this.items.push(encodeItem({ kind: 'ask', range }))
     else if (range.depth < 7) this.items.push(fingerprintsItem(this.#compared, range))
   }
 
-  #confirm(range: PlaceRange): void {
+  #confirm(range: HashRange): void {
     this.#parts.state.agreement?.confirm(this.#member, range)
   }
 
@@ -146,14 +146,14 @@ export class Differences {
     if (isLarge) this.pullMask |= range.depth === 0 ? ALL_SIXTEENTHS : 1 << (range.prefix >>> 28)
     const unlisted = new Set(isLarge ? store.openIn(range, scope) : store.feedsIn(range, scope))
     for (const record of item.records) {
-      const feed = store.at(record.place)
+      const feed = store.at(record.hash)
       if (feed !== undefined) {
         unlisted.delete(feed)
         this.#compareRecord(feed, record)
-      } else if (!record.isFull) this.#want(digest.noRecord(record.place, false))
+      } else if (!record.isDeclined) this.#want(digest.noRecord(record.hash, false))
     }
     for (const feed of unlisted) {
-      this.#differMask |= sixteenthBit(feed.place)
+      this.#differMask |= sixteenthBit(feed.hash)
       this.lacking.set(feed, 0)
     }
     this.#isWhole ||= range.depth === 0
@@ -162,12 +162,12 @@ export class Differences {
 
   #compareRecord(feed: Feed, record: FeedRecord): void {
     const { state, now } = this.#parts
-    const { generation, base, gcVersion, isFull } = record
+    const { generation, base, gcVersion, isDeclined } = record
     // A newcomer refuses the own keys of members that it never met. That must not stall its agreement.
-    const isRefused = isFull && generation === 0 && feed.channel === OWN_CHANNEL
+    const isRefused = isDeclined && generation === 0 && feed.channel === OWN_CHANNEL
     if (isRefused && this.#compared.scope === 'active') return
     const { weLack, theyLack } = digest.compare(feed, record)
-    if (weLack || theyLack) this.#differMask |= sixteenthBit(feed.place)
+    if (weLack || theyLack) this.#differMask |= sixteenthBit(feed.hash)
     if (weLack && feed === state.shared?.feed && generation === feed.generation) {
       // Others have forgotten writes that this node has replaced itself.
       state.store.update(feed, (replica) => replica.catchUp({ upTo: 0, gcVersion, aboveGaps: [] }))
@@ -176,12 +176,12 @@ export class Differences {
       return replaceFormerFeed(this.#parts, { channel: feed.channel, generation }, base)
     }
     if (weLack && feed.fullUntilMs <= now) this.#want(digest.recordOf(feed, now))
-    if (theyLack && !isFull) this.lacking.set(feed, digest.baseOf(feed, record))
+    if (theyLack && !isDeclined) this.lacking.set(feed, digest.baseOf(feed, record))
   }
 
   #want(record: FeedRecord): void {
     const { state, now } = this.#parts
-    this.#differMask |= sixteenthBit(record.place)
-    if (!state.store.isUnwanted(record.place, now)) this.wants.push(record)
+    this.#differMask |= sixteenthBit(record.hash)
+    if (!state.store.isUnwanted(record.hash, now)) this.wants.push(record)
   }
 }

@@ -1,16 +1,16 @@
-// A member that lacks writes whose tombstones others have forgotten gets everything from one of them.
-// First it takes all slots that it has not seen. Then it drops what the other has seen and no longer
-// holds, each key in one step. From then on it has seen what the other has seen.
+// The full sync: a member that lacks writes whose tombstones others have forgotten gets everything from
+// one of them. First it takes all slots that it has not seen. Then it drops those that the sender has
+// seen and no longer holds, each key in one step. From then on it has seen the same versions as the sender.
 //
-// Invariant: the exchange drops no slot and raises no base until all slots that the other member sent
-// are here. So an interrupted one only adds slots. A transfer is no snapshot: the sender may send a
-// value, and then forget it with its tombstone. So a tombstone that arrived during the exchange stays.
+// Invariant: a full sync drops no slot and raises no base until all slots that the other member sent
+// are here. So an interrupted one only adds slots. A transfer is not atomic: the sender may send a
+// value, and then forget it with its tombstone. So a tombstone that arrived meanwhile stays.
 
 import type { Millis } from '../contract/io.ts'
 import type { Member } from '../kernel/swim/member.ts'
+import { ALL_SIXTEENTHS } from '../state/feed-hash.ts'
 import type { Feed } from '../state/feed-index.ts'
-import { ALL_SIXTEENTHS } from '../state/place.ts'
-import { Staged, type StagedFeed } from '../state/staged.ts'
+import { type FeedInventory, Inventory } from '../state/inventory.ts'
 import { isExpiredFeed, noteEmptyDay } from './empty-feeds.ts'
 import { startPull } from './pulls.ts'
 import { reactToContext, reactToLoss } from './reactions.ts'
@@ -22,33 +22,33 @@ import { forgetSlots, hasEnded } from './tombstone-gc.ts'
 type Uses = Exclude<Group, 'ring'>
 
 /** Fetches everything from a member, unless enough is being fetched. */
-export function exchangeWhole(parts: PullParts<Uses>, member: Member, then?: () => void): void {
-  const [staged, sinceMs] = [new Staged(), parts.now]
+export function startFullSync(parts: PullParts<Uses>, member: Member, then?: () => void): void {
+  const [inventory, sinceMs] = [new Inventory(), parts.now]
   const finished = () => {
-    if (!merge(parts, staged, sinceMs)) return
-    parts.counters.add('state_whole_streams_taken_total', [...staged.feeds].length)
+    if (!merge(parts, inventory, sinceMs)) return
+    parts.counters.add('state_whole_streams_taken_total', inventory.feeds.length)
     parts.state.isBehind = false
     expectSync(parts)
-    // A feed that was not asked for again may have replaced a write that the caller must see.
-    if (then !== undefined && !staged.records.some(({ isFull }) => isFull)) then()
+    // A declined feed may have replaced a write that the caller must see.
+    if (then !== undefined && !inventory.hasDeclinedFeed) then()
   }
-  // Any member can end `isBehind`; checksums that still differ then start another exchange. Only a
+  // Any member can end `isBehind`; checksums that still differ then start another full sync. Only a
   // caller needs this member.
   const isOptional = parts.state.isBehind && then === undefined
-  startPull(parts, member, { mask: ALL_SIXTEENTHS, staged, finished, isOptional })
+  startPull(parts, member, { mask: ALL_SIXTEENTHS, inventory, finished, isOptional })
 }
 
 /** False, and nothing done, if something could not be taken: it may replace what would be dropped. */
-function merge(parts: LocalParts<Uses>, staged: Staged, sinceMs: Millis): boolean {
+function merge(parts: LocalParts<Uses>, inventory: Inventory, sinceMs: Millis): boolean {
   const { store, slots, shared, leases } = parts.state
-  const feeds = [...staged.feeds].filter((feed) => !isExpiredFeed(parts, feed))
-  if (!feeds.every((feed) => isHere(store.find(feed.key), feed))) return false
+  const feeds = inventory.feeds.filter((feed) => !isExpiredFeed(parts, feed))
+  if (!feeds.every((feed) => isHere(store.find(feed.feedKey), feed))) return false
   // The other member may have forgotten such a tombstone after it had sent the deleted value.
   const isNewTombstone = (key: string) =>
     (slots.unsettled.get(key) ?? -1) >= sinceMs && hasEnded(parts, slots.find(key))
   const needless = new Map<string, Feed[]>()
   for (const feed of feeds) {
-    const held = store.find(feed.key) ?? store.open(feed, parts.now)
+    const held = store.find(feed.feedKey) ?? store.open(feed, parts.now)
     if (held !== shared?.feed) store.update(held, (replica) => replica.catchUp(feed))
     for (const { key, version } of held.replica.entries) {
       if (version > feed.upTo || feed.versionByKey.has(key) || isNewTombstone(key)) continue
@@ -66,7 +66,7 @@ function merge(parts: LocalParts<Uses>, staged: Staged, sinceMs: Millis): boolea
   return true
 }
 
-function isHere(held: Feed | undefined, { versionByKey }: StagedFeed): boolean {
+function isHere(held: Feed | undefined, { versionByKey }: FeedInventory): boolean {
   if (held === undefined) return versionByKey.size === 0
   for (const [key, version] of versionByKey) {
     const isSeen = version <= held.replica.base || (held.replica.find(key)?.version ?? 0) >= version

@@ -7,7 +7,7 @@
 // the feed as this node, since the run may have written after the sender lost contact.
 //
 // A report also tells a living member how many of its leases the sender holds. If some were freed
-// during a partition, it makes a whole exchange, which ends them there too and emits `resync`.
+// during a partition, it makes a full sync, which ends them there too and emits `resync`.
 
 import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
@@ -17,7 +17,7 @@ import { register } from '../state/lattices/register.ts'
 import type { LeaseRun } from '../state/leases.ts'
 import { type AbsentRun, encodeLeases, type StateLeases } from '../wire/state-leases.ts'
 import { askForAcknowledgement, compareWith } from './anti-entropy.ts'
-import { exchangeWhole } from './full-sync.ts'
+import { startFullSync } from './full-sync.ts'
 import { backdate } from './lease-ages.ts'
 import { isAbsent, isOver } from './leases.ts'
 import { findPartner, isSharing, neighbours } from './partners.ts'
@@ -76,7 +76,7 @@ function reportsOf(
 }
 
 function reportOf(parts: StateFacts<'held' | 'gc'>, feed: Feed): AbsentRun {
-  return { place: feed.place, base: feed.replica.base, absentMs: absentMsOf(parts, feed) }
+  return { hash: feed.hash, base: feed.replica.base, absentMs: absentMsOf(parts, feed) }
 }
 
 function absentMsOf(parts: StateFacts<'held' | 'gc'>, feed: Feed): number {
@@ -126,13 +126,13 @@ export function receiveLeases(
   const own = state.shared?.feed
   if (own?.generation !== held.generation) return
   const areSomeLost = held.count < leasesUpTo(parts, own, held.gcVersion)
-  if (areSomeLost && state.repairs.spend(now)) exchangeWhole(parts, from)
+  if (areSomeLost && state.repairs.spend(now)) startFullSync(parts, from)
 }
 
 /** Returns our report if it has the greater age. A report counts only with all writes that its receiver has. */
 function compareAges(parts: LocalParts<Uses>, theirs: AbsentRun): AbsentRun | undefined {
   const { store, leases, goneMs } = parts.state
-  const feed = store.at(theirs.place)
+  const feed = store.at(theirs.hash)
   if (feed === undefined) return undefined
   const ours = reportOf(parts, feed)
   if (ours.absentMs > theirs.absentMs + SAME_AGE_MS) return ours

@@ -10,9 +10,9 @@ import { utf8Length } from '../base/text.ts'
 import type { Refusal } from '../contract/counter-names.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { baseOf, compare } from '../state/digest.ts'
+import { sixteenthsOf, WHOLE_SPACE } from '../state/feed-hash.ts'
 import type { Feed } from '../state/feed-index.ts'
 import { deltaOf } from '../state/own-feed.ts'
-import { sixteenthsOf, WHOLE_SPACE } from '../state/place.ts'
 import { type DeltaBody, sizeOf } from '../state/replica.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { CHUNK_BYTES_MAX, CHUNK_ENTRIES_MAX } from '../wire/state-limits.ts'
@@ -21,7 +21,7 @@ import {
   DELTA_OVERHEAD_BYTES,
   type Delta,
   ENTRY_OVERHEAD_BYTES,
-  type Place,
+  type FeedHash,
 } from '../wire/state-parts.ts'
 import { acknowledgementOf } from './acknowledgements.ts'
 import { encodeDeltaFor } from './empty-feeds.ts'
@@ -71,7 +71,7 @@ export function chunkFor(parts: Source, pull: StatePull) {
   for (const { feed: summary, base } of lackingOf(parts, pull)) {
     // Only the last delta may be cut: the receiver takes all others as complete.
     if (chunk.isCut || misses >= MISSES_MAX) break
-    const feed = parts.state.store.at(summary.place)
+    const feed = parts.state.store.at(summary.hash)
     if (feed === undefined || feed === resumed || chunk.addAbove(feed, base)) continue
     misses++
     const above = base >= feed.replica.gcVersion ? base : 0
@@ -87,7 +87,7 @@ export function chunkFor(parts: Source, pull: StatePull) {
  * from its first version can: it claims no later writes than its first chunk, and rumors bring those.
  */
 function resumable({ state, now }: Source, { resume }: StatePull): Feed | undefined {
-  const feed = resume && state.store.at(resume.place)
+  const feed = resume && state.store.at(resume.hash)
   if (feed === undefined || feed.generation !== resume?.generation) return undefined
   const isRunning = resume.above === 0 && state.answeredPulls.isTransferring(now)
   return isRunning || feed.replica.gcVersion === resume.gcVersion ? feed : undefined
@@ -95,15 +95,15 @@ function resumable({ state, now }: Source, { resume }: StatePull): Feed | undefi
 
 /** Feeds of which the other member lacks something, the smallest first. */
 function lackingOf({ state: { store } }: Source, { mask, records }: StatePull) {
-  const textOf = ({ high, low }: Place) => `${high} ${low}`
+  const textOf = ({ high, low }: FeedHash) => `${high} ${low}`
   // Of two records of one feed, the first counts.
-  const recordByPlace = new Map(records.toReversed().map((one) => [textOf(one.place), one]))
+  const recordByHash = new Map(records.toReversed().map((one) => [textOf(one.hash), one]))
   const ranges = sixteenthsOf(WHOLE_SPACE).filter((_, at) => (mask & (1 << at)) !== 0)
   const feeds = ranges.flatMap((range) => store.summariesIn(range))
   const lacking = feeds.flatMap((feed) => {
-    const record = recordByPlace.get(textOf(feed.place))
+    const record = recordByHash.get(textOf(feed.hash))
     if (record === undefined) return [{ feed, base: 0 }]
-    const isLacking = !record.isFull && compare(feed, record).theyLack
+    const isLacking = !record.isDeclined && compare(feed, record).theyLack
     return isLacking ? [{ feed, base: baseOf(feed, record) }] : []
   })
   return lacking.sort((one, other) => one.feed.replica.bytes - other.feed.replica.bytes)

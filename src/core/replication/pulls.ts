@@ -11,8 +11,8 @@ import { isBy } from '../kernel/port/message-sender.ts'
 import { drop } from '../kernel/port/parts.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { noRecord, recordOf, recordsIn } from '../state/digest.ts'
+import { hashOfKey, sixteenthBit, WHOLE_SPACE } from '../state/feed-hash.ts'
 import { feedKeyOf, OWN_CHANNEL } from '../state/feed-id.ts'
-import { placeOf, sixteenthBit, WHOLE_SPACE } from '../state/place.ts'
 import { CHUNKS_MAX, type Pull } from '../state/pulls.ts'
 import { withoutAuthor } from '../wire/authors.ts'
 import { encodeMessage, type StreamMessage } from '../wire/messages.ts'
@@ -59,8 +59,9 @@ function askForChunk(parts: PullParts<Uses>, name: string): void {
   // A duplicate only pauses, so that it takes over if the other pull stalls.
   const mustWait = overload.delaysPulls(parts.now) || pulls.isDuplicate(pull, parts.now)
   if (mustWait) return interruptPull(parts, name)
-  const { staged, refused = [] } = pull
-  const held = staged === undefined ? heldIn(parts, pull) : [...ownKeys(parts), ...staged.records]
+  const { inventory, refused = [] } = pull
+  const held =
+    inventory === undefined ? heldIn(parts, pull) : [...ownKeys(parts), ...inventory.records]
   // Of two records of one feed, the first counts.
   const records = [...refused, ...held].slice(0, FEEDS_HELD_MAX)
   const resume = pulls.resume(name, parts.now)
@@ -77,16 +78,16 @@ function askForChunk(parts: PullParts<Uses>, name: string): void {
   dial(parts, member.address, { kind: 'request', request, withinMs, ended }, withinMs)
 }
 
-/** A pull from a lost host blocks one of two places. So it ends soon, unless recent ones were slow too. */
+/** A pull from a lost host is one of only two that may run. So it ends soon, unless recent ones were slow too. */
 function patienceMs({ config, state, now }: StateFacts<'pull'>): number {
   const usualMs = Math.max(config.probeTimeoutMs, state.pulls.slowestMs.at(now))
   return Math.min(config.tcpTimeoutMs, PATIENCE * usualMs)
 }
 
-/** Whether a whole exchange is going to fetch the rest anyway, or another one has finished first. */
+/** Whether a full sync is going to fetch the rest anyway, or another one has finished first. */
 function isNeedless({ state }: StateFacts<'pull'>, pull: Pull): boolean {
   if (state.isBehind) return pull.finished === undefined && pull.chunkMs !== undefined
-  return pull.isOptional === true && pull.staged !== undefined
+  return pull.isOptional === true && pull.inventory !== undefined
 }
 
 function heldIn(
@@ -95,10 +96,10 @@ function heldIn(
 ): readonly FeedRecord[] {
   const refusedMax = unknownOwners === true ? 0 : FEEDS_HELD_MAX
   const records = recordsIn(state.store, WHOLE_SPACE, now, refusedMax)
-  return records.filter(({ place }) => (mask & sixteenthBit(place)) !== 0)
+  return records.filter(({ hash }) => (mask & sixteenthBit(hash)) !== 0)
 }
 
-/** A whole exchange asks for all shared keys, but only for the own keys that are missing. */
+/** A full sync asks for all shared keys, but only for the own keys that are missing. */
 function ownKeys({ state, now }: StateFacts<'held'>): readonly FeedRecord[] {
   const feeds = state.store.feeds.filter(({ channel }) => channel === OWN_CHANNEL)
   return feeds.map((feed) => recordOf(feed, now))
@@ -120,12 +121,12 @@ function receiveChunk(parts: PullParts<Uses>, name: string, message: StreamMessa
   const pull = pulls.of(name)
   const complete = pulls.assemble(name, chunk, parts.now)
   if (pull === undefined || complete === undefined) return interruptPull(parts, name)
-  const { staged, spreads = false, unknownOwners = false } = pull
-  const isStaged = ({ channel }: Delta) => staged !== undefined && channel !== OWN_CHANNEL
-  for (const delta of complete) if (isStaged(delta)) staged?.note(delta)
-  const others = complete.filter((delta) => !isStaged(delta))
-  const deltas = complete.map((delta) => (isStaged(delta) ? { ...delta, ...NO_RANGE } : delta))
-  const roomFor = staged === undefined ? 'delta' : 'exchange'
+  const { inventory, spreads = false, unknownOwners = false } = pull
+  const isListed = ({ channel }: Delta) => inventory !== undefined && channel !== OWN_CHANNEL
+  for (const delta of complete) if (isListed(delta)) inventory?.add(delta)
+  const others = complete.filter((delta) => !isListed(delta))
+  const deltas = complete.map((delta) => (isListed(delta) ? { ...delta, ...NO_RANGE } : delta))
+  const roomFor = inventory === undefined ? 'delta' : 'fullSync'
   const finished = () => goOn(parts, name, chunk, others)
   applyChunk(parts, { deltas, spreads, unknownOwners, roomFor }, finished)
 }
@@ -157,6 +158,6 @@ function refusedIn({ state }: StateFacts<'held'>, deltas: readonly Delta[]): rea
     const key = feedKeyOf(delta)
     const feed = state.store.find(key)
     const isHeld = feed?.generation === delta.generation && feed.replica.base >= delta.upTo
-    return isHeld ? [] : [noRecord(placeOf(key), true)]
+    return isHeld ? [] : [noRecord(hashOfKey(key), true)]
   })
 }

@@ -4,7 +4,7 @@
 //
 // A wait ends once: with enough members, or at its time limit with the number so far. After half a
 // second, the newer half counts as a majority. Invariant: only members that are living now count. A
-// failed member and its replacement would otherwise count twice for one place.
+// failed member and its replacement would otherwise both count.
 
 import type { CommandId, Millis, Outcome, Quorum } from '../contract/io.ts'
 import { done, log } from '../kernel/port/parts.ts'
@@ -166,7 +166,7 @@ export function endDueWaits(parts: LocalParts<'held' | 'count'>, waits: Waits): 
 
 /**
  * The version that each member has reached, this node included, the highest first. Only living members count:
- * another one may have taken the place of a failed one, and two majorities that both counted that place
+ * another one may have replaced a failed one, and two majorities that each counted one of these
  * need not have a member in common.
  */
 function heldVersions(parts: StateFacts, progress: Progress): readonly number[] {

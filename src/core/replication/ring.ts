@@ -116,10 +116,10 @@ export function receiveReceipts(
 ): void {
   const { state, now } = parts
   const asked: string[] = []
-  for (const [at, { place, generation, base }] of haves.entries()) {
+  for (const [at, { hash, generation, base }] of haves.entries()) {
     const theirs = { generation, base, ranges: ranges?.[at] ?? [] }
-    noteVersions(parts, place, theirs, from.name)
-    const feed = state.store.at(place)
+    noteVersions(parts, hash, theirs, from.name)
+    const feed = state.store.at(hash)
     if (feed === undefined) continue
     if (state.rumors.confirm(feed.key, theirs, from.name)) state.confirmedMs.set(from, now)
     if (asks) asked.push(feed.key)

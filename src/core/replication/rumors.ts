@@ -7,8 +7,8 @@
 
 import type { Member } from '../kernel/swim/member.ts'
 import { compare, recordOf } from '../state/digest.ts'
+import { sixteenthBit } from '../state/feed-hash.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
-import { sixteenthBit } from '../state/place.ts'
 import type { StateRumorItem } from '../state/rumor-pool.ts'
 import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
 import type { Delta } from '../wire/state-parts.ts'
@@ -95,9 +95,9 @@ export function receiveRumor(parts: PullParts<Uses>, rumor: StateRumor, member: 
     return runIfDue(parts, 'want')
   }
   for (const have of rumor.haves) {
-    const held = parts.state.store.at(have.place)
+    const held = parts.state.store.at(have.hash)
     const weLack = held === undefined || compare(held, have).weLack
-    if (weLack) startPull(parts, member, { mask: sixteenthBit(have.place), spreads: true })
+    if (weLack) startPull(parts, member, { mask: sixteenthBit(have.hash), spreads: true })
   }
 }
 

@@ -227,8 +227,8 @@ function forgetCompacted(parts: LocalParts<Uses>, compacted: Feed): void {
   for (const { key, value } of [...compacted.replica.entries]) {
     const row = slots.find(key)
     if (row?.lattice === 'custom') {
-      const isMarked = (feed: Feed) => compacted.replica.find(markerOf(feed, key))
-      forgetCovered(parts, key, store.findAll(row.bytesByFeed.keys()).filter(isMarked))
+      const hasMarker = (feed: Feed) => compacted.replica.find(markerOf(feed, key))
+      forgetCovered(parts, key, store.findAll(row.bytesByFeed.keys()).filter(hasMarker))
       feedsToClean.add(compacted.key)
       slots.unsettle(key, parts.now)
     } else if (row !== undefined && isCompactable(row.lattice)) {

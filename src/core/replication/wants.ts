@@ -10,7 +10,7 @@ import type { Feed } from '../state/feed-index.ts'
 import type { Want } from '../state/missing-writes.ts'
 import { type Held, holds, type StateRumorItem } from '../state/rumor-pool.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
-import type { Delta, Place } from '../wire/state-parts.ts'
+import type { Delta, FeedHash } from '../wire/state-parts.ts'
 import { findPartner, isSharing, ringNeighbours, usualRttMs } from './partners.ts'
 import { sendCopies, sendRecords } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
@@ -25,8 +25,8 @@ function heldOf({ generation, replica }: Feed): Held {
 }
 
 /** What this node holds of one generation of a feed. It needs nothing of a generation that has ended. */
-function heldAt({ state }: StateFacts<'held'>, place: Place, generation: number): Held {
-  const feed = state.store.at(place)
+function heldAt({ state }: StateFacts<'held'>, hash: FeedHash, generation: number): Held {
+  const feed = state.store.at(hash)
   if (feed?.generation === generation) return heldOf(feed)
   return { generation, base: (feed?.generation ?? 0) > generation ? EVERYTHING : 0, ranges: [] }
 }
@@ -38,11 +38,11 @@ export function isHeld({ state }: StateFacts<'held'>, delta: Delta): boolean {
 }
 
 /** Notes that a feed has these versions, in case this node lacks some. `name` is a member that holds them. */
-export function noteVersions(parts: LocalParts<Uses>, place: Place, theirs: Held, name?: string) {
+export function noteVersions(parts: LocalParts<Uses>, hash: FeedHash, theirs: Held, name?: string) {
   const { state, now } = parts
-  const ours = heldAt(parts, place, theirs.generation)
+  const ours = heldAt(parts, hash, theirs.generation)
   if ((theirs.ranges.at(-1)?.upTo ?? theirs.base) <= ours.base) return
-  state.missing.note(place, ours, theirs, now, name)
+  state.missing.note(hash, ours, theirs, now, name)
   expectTask(parts, 'want', now + state.missing.patienceMs(now))
 }
 
@@ -57,10 +57,10 @@ export function noteDelta(
   if (feed === undefined) return []
   const { generation, above } = delta
   if (above > feed.replica.base)
-    noteVersions(parts, feed.place, { generation, base: above, ranges: [] })
+    noteVersions(parts, feed.hash, { generation, base: above, ranges: [] })
   if (missing.isEmpty) return []
-  missing.noteArrival(feed.place, delta, isFromTree, parts.now)
-  return missing.holdersOf(feed.place, delta)
+  missing.noteArrival(feed.hash, delta, isFromTree, parts.now)
+  return missing.holdersOf(feed.hash, delta)
 }
 
 /** Asks for the writes that are overdue. */
@@ -72,17 +72,17 @@ export function askForMissing(parts: PacketParts<Uses | 'sync'>): void {
     for (const one of members) wantsByMember.set(one, [...(wantsByMember.get(one) ?? []), want])
     return Math.max(0, ...members.map(({ rttMs }) => rttMs ?? usualRttMs(parts)))
   }
-  const held = (place: Place, generation: number) => heldAt(parts, place, generation)
+  const held = (hash: FeedHash, generation: number) => heldAt(parts, hash, generation)
   expectTask(parts, 'want', state.missing.askForDue(now, held, ask, state.overload.backlogMs(now)))
   for (const [member, wants] of wantsByMember) {
-    const listed = wants.map(({ place, generation, ranges }) => {
-      return { record: { ...noRecord(place, false), generation }, ranges }
+    const listed = wants.map(({ hash, generation, ranges }) => {
+      return { record: { ...noRecord(hash, false), generation }, ranges }
     })
     sendRecords(parts, member, listed, { wants: true })
   }
 }
 
-/** The known holders and the neighbours take turns, two at a time while writes get lost. */
+/** Asks the known holders and the neighbours round-robin, two at a time while writes get lost. */
 function membersToAsk(
   parts: StateFacts<'ring'>,
   holders: readonly string[],
@@ -93,8 +93,8 @@ function membersToAsk(
   const members = [...new Set([...known, ...ringNeighbours(parts)])].filter(
     ({ release }) => release.asksForWrites,
   )
-  const turned = [...members.slice(tries % members.length), ...members]
-  return turned.slice(0, Math.min(members.length, parts.state.missing.isLossy(parts.now) ? 2 : 1))
+  const rotated = [...members.slice(tries % members.length), ...members]
+  return rotated.slice(0, Math.min(members.length, parts.state.missing.isLossy(parts.now) ? 2 : 1))
 }
 
 /** Sends the kept deltas that a member asks for. */
@@ -105,8 +105,8 @@ export function answerWants(
 ): void {
   const { store, rumors, askedBytes } = parts.state
   const items = new Set<StateRumorItem>()
-  for (const [at, { place, generation }] of haves.entries()) {
-    const key = store.at(place)?.key ?? ''
+  for (const [at, { hash, generation }] of haves.entries()) {
+    const key = store.at(hash)?.key ?? ''
     for (const item of rumors.overlapping(key, generation, ranges?.[at] ?? [])) items.add(item)
   }
   sendCopies(parts, member, [...items], askedBytes, false)

@@ -2,8 +2,8 @@
 // far that member had written afterwards. replication/agreeing.ts has the protocol.
 
 import type { Reach } from '../wire/acknowledgement.ts'
-import type { PlaceRange } from '../wire/state-messages.ts'
-import { ALL_SIXTEENTHS } from './place.ts'
+import type { HashRange } from '../wire/state-messages.ts'
+import { ALL_SIXTEENTHS } from './feed-hash.ts'
 
 interface Progress {
   /** The confirmed 256ths of the space: for each sixteenth a mask of its sixteenths. */
@@ -40,7 +40,7 @@ export class Agreement {
    * Records that a member holds a range at least as far as this node did at `atMs`. Ranges smaller than a
    * 256th are ignored: members confirm larger ones, too.
    */
-  confirm(name: string, { depth, prefix }: PlaceRange): void {
+  confirm(name: string, { depth, prefix }: HashRange): void {
     const confirmed = this.#progressByName.get(name)?.confirmed
     if (confirmed === undefined) return
     const [first, second] = [prefix >>> 28, (prefix >>> 24) & 15]

@@ -6,7 +6,7 @@ export const ANSWERED_PULLS_MAX = 4
 
 /** A transfer runs while its chunks follow within this time. */
 const CHUNK_GAP_MS = 1000
-/** Transfers count for 15 s in a row, twice the time for a full store. Then forgetting gets a turn. */
+/** Transfers count for 15 s in a row, twice the time for a full store. Then forgetting may go on. */
 const TRANSFERS_MS = 15_000
 const PAUSE_MS = 6000
 

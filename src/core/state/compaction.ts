@@ -93,8 +93,8 @@ const CUSTOM_BYTES_MAX = 524_288
 type Slots<K> = readonly (readonly [feed: K, slot: Uint8Array])[]
 
 /** The key of the marker for a feed's present slot. A later write has another version, and stays. */
-export function markerOf({ place, replica }: Feed, key: string): string {
-  const name = `${place.high}.${place.low}.${replica.find(key)?.version}`
+export function markerOf({ hash, replica }: Feed, key: string): string {
+  const name = `${hash.high}.${hash.low}.${replica.find(key)?.version}`
   return slotKey({ lattice: 'custom', map: 'hearsay:merged', key: name })
 }
 

@@ -1,15 +1,15 @@
 // The digests that members compare for anti-entropy. A record says how far a feed is held. A
-// fingerprint is a salted sum over all records in a range of places, so that equal ranges cost
+// fingerprint is a salted sum over all records in a range of hashes, so that equal ranges cost
 // seven bytes, however many feeds lie in them (range-based set reconciliation, Meyer 2022).
 
 import { mix } from '../base/hash.ts'
 import type { Reach } from '../wire/acknowledgement.ts'
-import type { Fingerprint, PlaceRange } from '../wire/state-messages.ts'
-import type { FeedRecord, Place } from '../wire/state-parts.ts'
+import type { Fingerprint, HashRange } from '../wire/state-messages.ts'
+import type { FeedHash, FeedRecord } from '../wire/state-parts.ts'
+import { isIn, sixteenthsOf, WHOLE_SPACE } from './feed-hash.ts'
 import { SHARED_CHANNEL } from './feed-id.ts'
 import type { Feed, FeedIndex, Scope } from './feed-index.ts'
 import type { FeedSummary } from './packed-feeds.ts'
-import { isIn, sixteenthsOf, WHOLE_SPACE } from './place.ts'
 import type { Store } from './store.ts'
 
 const TWO_32 = 4_294_967_296
@@ -23,9 +23,9 @@ export interface Compared {
 
 /** Says to other members how far this node holds a feed. */
 export function recordOf(feed: FeedSummary, nowMs: number): FeedRecord {
-  const { place, generation, replica, fullUntilMs } = feed
+  const { hash, generation, replica, fullUntilMs } = feed
   const { base, gcVersion, gapChecksum } = replica
-  return { place, generation, base, gcVersion, gapChecksum, isFull: fullUntilMs > nowMs }
+  return { hash, generation, base, gcVersion, gapChecksum, isDeclined: fullUntilMs > nowMs }
 }
 
 /** The generation and base of a feed; zeros if there is none. */
@@ -33,15 +33,15 @@ export function reachOf(feed: Feed | undefined): Reach {
   return { generation: feed?.generation ?? 0, base: feed?.replica.base ?? 0 }
 }
 
-/** Says that this node holds nothing of the feed at a place. */
-export function noRecord(place: Place, isFull: boolean): FeedRecord {
-  return { place, generation: 0, base: 0, gcVersion: 0, gapChecksum: 0, isFull }
+/** Says that this node holds nothing of the feed with this hash. */
+export function noRecord(hash: FeedHash, isDeclined: boolean): FeedRecord {
+  return { hash, generation: 0, base: 0, gcVersion: 0, gapChecksum: 0, isDeclined }
 }
 
 /** The records of all feeds in a range; then of refused ones, up to `countMax` in all. */
 export function recordsIn(
   store: Store,
-  range: PlaceRange,
+  range: HashRange,
   nowMs: number,
   countMax: number,
   scope: Scope = 'all',
@@ -49,47 +49,47 @@ export function recordsIn(
   const held = store.summariesIn(range, scope).map((feed) => recordOf(feed, nowMs))
   const refused = store
     .unwanted(nowMs)
-    .filter((place) => isIn(place, range) && store.at(place) === undefined)
+    .filter((hash) => isIn(hash, range) && store.at(hash) === undefined)
     .slice(0, Math.max(0, countMax - held.length))
-  return [...held, ...refused.map((place) => noRecord(place, true))]
+  return [...held, ...refused.map((hash) => noRecord(hash, true))]
 }
 
 /** Fingerprints of the sixteen parts of a range; undefined for a part without feeds. */
-export function fingerprintsOf(compared: Compared, range: PlaceRange) {
+export function fingerprintsOf(compared: Compared, range: HashRange) {
   const fingerprints = sixteenthsOf(range).map((part) => fingerprintOf(compared, part))
   return fingerprints.map((one) => (one.count === 0 ? undefined : one))
 }
 
 /** One fingerprint of all feeds in a range. */
-export function fingerprintOf({ store, scope, salt }: Compared, range: PlaceRange): Fingerprint {
+export function fingerprintOf({ store, scope, salt }: Compared, range: HashRange): Fingerprint {
   const feeds = store.summariesIn(range, scope)
   let high = 0
   let low = 0
   for (const feed of feeds) {
-    const hash = hashOf(feed, salt)
-    high = (high + hash) | 0
-    low = (low + mix(hash ^ salt)) & 0xffff
+    const mixed = saltedHashOf(feed, salt)
+    high = (high + mixed) | 0
+    low = (low + mix(mixed ^ salt)) & 0xffff
   }
   return { count: feeds.length, high: high >>> 0, low }
 }
 
-function hashOf({ place, generation, replica }: FeedSummary, salt: number): number {
-  const hash = withNumber(mix(mix(place.high ^ salt) + place.low), generation)
-  return mix(mix(withNumber(hash, replica.base) + replica.gcVersion) + replica.gapChecksum)
+function saltedHashOf({ hash, generation, replica }: FeedSummary, salt: number): number {
+  const mixed = withNumber(mix(mix(hash.high ^ salt) + hash.low), generation)
+  return mix(mix(withNumber(mixed, replica.base) + replica.gcVersion) + replica.gapChecksum)
 }
 
 /** Adds a number of up to 53 bits to a hash. */
-function withNumber(hash: number, number: number): number {
-  return mix(hash + number + Math.floor(number / TWO_32) * 31)
+function withNumber(mixed: number, number: number): number {
+  return mix(mixed + number + Math.floor(number / TWO_32) * 31)
 }
 
 /** A checksum of the causal context: how far this node has seen each feed of shared keys. */
 export function contextSumOf(store: FeedIndex, salt: number): number {
   let sum = 0
-  for (const { channel, place, generation, replica } of store.summariesIn(WHOLE_SPACE)) {
+  for (const { channel, hash, generation, replica } of store.summariesIn(WHOLE_SPACE)) {
     if (channel !== SHARED_CHANNEL || replica.base === 0) continue
-    const hash = mix(mix(place.high ^ salt) + place.low + (generation % TWO_32))
-    sum = (sum + mix(withNumber(hash, replica.base) + replica.gapChecksum)) >>> 0
+    const mixed = mix(mix(hash.high ^ salt) + hash.low + (generation % TWO_32))
+    sum = (sum + mix(withNumber(mixed, replica.base) + replica.gapChecksum)) >>> 0
   }
   return sum
 }

@@ -1,12 +1,12 @@
-// Finds the feeds of a node: by key, by writer, by place, and by range of places. Empty feeds may be
-// packed (packed-feeds.ts). A lookup by key or place opens them again; summaries and counts do not.
+// Finds the feeds of a node: by key, by writer, by hash, and by range of hashes. Empty feeds may be
+// packed (packed-feeds.ts). A lookup by key or hash opens them again; summaries and counts do not.
 
 import { firstNotBefore } from '../base/search.ts'
-import type { PlaceRange } from '../wire/state-messages.ts'
-import type { Place } from '../wire/state-parts.ts'
+import type { HashRange } from '../wire/state-messages.ts'
+import type { FeedHash } from '../wire/state-parts.ts'
+import { compareHashes, endOf, hashOfKey, rangeAround } from './feed-hash.ts'
 import { type FeedId, feedKeyOf, SHARED_CHANNEL } from './feed-id.ts'
 import { type FeedSummary, PackedFeeds } from './packed-feeds.ts'
-import { comparePlaces, endOf, placeOf, rangeAround } from './place.ts'
 import { Replica } from './replica.ts'
 
 const NO_FEEDS: readonly Feed[] = []
@@ -30,10 +30,10 @@ export class FeedIndex {
   readonly #feedByKey = new Map<string, Feed>()
   /** Feeds of shared keys by member, ascending by generation. */
   readonly #sharedFeedsByName = new Map<string, Feed[]>()
-  #byPlace: Feed[] = []
+  #byHash: Feed[] = []
   readonly #packed = new PackedFeeds()
   #dormant: ReadonlySet<Feed> = new Set()
-  /** The other feeds by place; undefined after a change. */
+  /** The other feeds by hash; undefined after a change. */
   #active: readonly Feed[] | undefined
 
   /** The number of all feeds. */
@@ -41,9 +41,9 @@ export class FeedIndex {
     return this.#feedByKey.size + this.#packed.size
   }
 
-  /** The feeds that are not packed, in the order of their places. */
+  /** The feeds that are not packed, in the order of their hashes. */
   get feeds(): readonly Feed[] {
-    return this.#byPlace
+    return this.#byHash
   }
 
   get packed(): Pick<PackedFeeds, 'size' | 'oldestDay' | 'countIn'> {
@@ -52,7 +52,7 @@ export class FeedIndex {
 
   /** Finds a feed by its `feedKeyOf`; for a member's own keys that is its name. */
   find(key: string): Feed | undefined {
-    if (this.#packed.size > 0 && !this.#feedByKey.has(key)) this.#unpackAt(placeOf(key))
+    if (this.#packed.size > 0 && !this.#feedByKey.has(key)) this.#unpackAt(hashOfKey(key))
     return this.#feedByKey.get(key)
   }
 
@@ -66,10 +66,10 @@ export class FeedIndex {
     return this.find(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))?.replica.base ?? 0
   }
 
-  at(place: Place): Feed | undefined {
-    if (this.#packed.size > 0) this.#unpackAt(place)
-    const feed = this.#byPlace[this.#indexOf(place)]
-    return feed !== undefined && comparePlaces(feed.place, place) === 0 ? feed : undefined
+  at(hash: FeedHash): Feed | undefined {
+    if (this.#packed.size > 0) this.#unpackAt(hash)
+    const feed = this.#byHash[this.#indexOf(hash)]
+    return feed !== undefined && compareHashes(feed.hash, hash) === 0 ? feed : undefined
   }
 
   /** The open feeds of shared keys that a member wrote, ascending by generation. */
@@ -77,27 +77,27 @@ export class FeedIndex {
     return this.#sharedFeedsByName.get(name) ?? NO_FEEDS
   }
 
-  /** The feeds of a range, in the order of their places. */
-  feedsIn(range: PlaceRange, scope: Scope = 'all'): readonly Feed[] {
+  /** The feeds of a range, in the order of their hashes. */
+  feedsIn(range: HashRange, scope: Scope = 'all'): readonly Feed[] {
     this.unpack(range)
     return this.openIn(range, scope)
   }
 
   /** The feeds of a range that are not packed. */
-  openIn(range: PlaceRange, scope: Scope): readonly Feed[] {
-    const feeds = scope === 'all' || this.#dormant.size === 0 ? this.#byPlace : this.#activeFeeds()
+  openIn(range: HashRange, scope: Scope): readonly Feed[] {
+    const feeds = scope === 'all' || this.#dormant.size === 0 ? this.#byHash : this.#activeFeeds()
     if (range.depth === 0) return feeds
-    const firstAt = (high: number) => firstNotBefore(feeds, ({ place }) => place.high < high)
+    const firstAt = (high: number) => firstNotBefore(feeds, ({ hash }) => hash.high < high)
     return feeds.slice(firstAt(range.prefix), firstAt(endOf(range)))
   }
 
   /** All feeds of a range in no order, without opening any. */
-  summariesIn(range: PlaceRange, scope: Scope = 'all'): readonly FeedSummary[] {
+  summariesIn(range: HashRange, scope: Scope = 'all'): readonly FeedSummary[] {
     const open = this.openIn(range, scope)
     return this.#packed.size === 0 ? open : this.#packed.summariesIn(range).concat(open)
   }
 
-  countIn(range: PlaceRange, scope: Scope = 'all'): number {
+  countIn(range: HashRange, scope: Scope = 'all'): number {
     return this.openIn(range, scope).length + this.#packed.countIn(range)
   }
 
@@ -107,11 +107,11 @@ export class FeedIndex {
     for (const feed of feeds) this.remove(feed)
     this.#packed.add(feeds)
     // An array keeps the memory of removed items; its copy does not.
-    this.#byPlace = this.#byPlace.slice()
+    this.#byHash = this.#byHash.slice()
   }
 
   /** Opens the packed feeds of a range. */
-  unpack(range: PlaceRange): void {
+  unpack(range: HashRange): void {
     for (const packed of this.#packed.take(range)) {
       const { base, gcVersion } = packed.replica
       const feed = this.add(packed, Number.NEGATIVE_INFINITY)
@@ -123,7 +123,7 @@ export class FeedIndex {
   /** Opens the newest packed feed of a member, so that `feedsOf` has it. A name may have thousands. */
   unpackNewestOf(name: string): void {
     const newest = this.#packed.newestOf(name)
-    if (newest !== undefined) this.#unpackAt(newest.place)
+    if (newest !== undefined) this.#unpackAt(newest.hash)
   }
 
   /** Names the feeds that routine comparisons leave out. */
@@ -140,14 +140,14 @@ export class FeedIndex {
       generation,
       channel,
       key,
-      place: placeOf(key),
+      hash: hashOfKey(key),
       replica: new Replica(),
       changedMs,
       fullUntilMs: Number.NEGATIVE_INFINITY,
       emptyDay: undefined,
     }
     this.#feedByKey.set(key, feed)
-    this.#byPlace.splice(this.#indexOf(feed.place), 0, feed)
+    this.#byHash.splice(this.#indexOf(feed.hash), 0, feed)
     this.#active = undefined
     if (channel === SHARED_CHANNEL) this.#spliceByName(feed, 0, feed)
     return feed
@@ -155,7 +155,7 @@ export class FeedIndex {
 
   protected remove(feed: Feed): void {
     this.#feedByKey.delete(feed.key)
-    this.#byPlace.splice(this.#indexOf(feed.place), 1)
+    this.#byHash.splice(this.#indexOf(feed.hash), 1)
     this.#active = undefined
     if (feed.channel === SHARED_CHANNEL) this.#spliceByName(feed, 1)
   }
@@ -169,17 +169,17 @@ export class FeedIndex {
     else this.#sharedFeedsByName.set(name, feeds)
   }
 
-  /** Opens the feed at a place with its neighbours: one by one, many lookups would be slow. */
-  #unpackAt(place: Place): void {
-    if (this.#packed.countIn(rangeAround(place, 8)) > 0) this.unpack(rangeAround(place, 2))
+  /** Opens the feed with this hash, and its neighbours: one by one, many lookups would be slow. */
+  #unpackAt(hash: FeedHash): void {
+    if (this.#packed.countIn(rangeAround(hash, 8)) > 0) this.unpack(rangeAround(hash, 2))
   }
 
   #activeFeeds(): readonly Feed[] {
-    this.#active ??= this.#byPlace.filter((feed) => !this.#dormant.has(feed))
+    this.#active ??= this.#byHash.filter((feed) => !this.#dormant.has(feed))
     return this.#active
   }
 
-  #indexOf(place: Place): number {
-    return firstNotBefore(this.#byPlace, (feed) => comparePlaces(feed.place, place) < 0)
+  #indexOf(hash: FeedHash): number {
+    return firstNotBefore(this.#byHash, (feed) => compareHashes(feed.hash, hash) < 0)
   }
 }

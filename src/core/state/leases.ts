@@ -3,8 +3,8 @@
 // records which leases there are, and why some are hidden.
 
 import { Timers } from '../base/timers.ts'
+import { hashOfKey } from './feed-hash.ts'
 import type { Actor } from './lattices/index.ts'
-import { placeOf } from './place.ts'
 
 /**
  * Why the leases of a run are hidden: its member failed, left or is unknown; it has returned, and
@@ -89,7 +89,7 @@ export class Leases {
     if (writer === undefined) return undefined
     const run = after ?? this.#add(writer, nowMs)
     run.slotKeys.add(slotKey)
-    run.sum = (run.sum + placeOf(slotKey).low) >>> 0
+    run.sum = (run.sum + hashOfKey(slotKey).low) >>> 0
     this.#runBySlot.set(slotKey, run)
     return after === undefined ? run : undefined
   }
@@ -103,7 +103,7 @@ export class Leases {
   #unbind(slotKey: string, run: LeaseRun): void {
     this.#runBySlot.delete(slotKey)
     run.slotKeys.delete(slotKey)
-    run.sum = (run.sum - placeOf(slotKey).low) >>> 0
+    run.sum = (run.sum - hashOfKey(slotKey).low) >>> 0
     if (run.slotKeys.size > 0) return
     const others = this.runsOf(run.name).filter((other) => other !== run)
     if (others.length > 0) this.#runsByName.set(run.name, others)

@@ -2,11 +2,11 @@
 // the feed of another member. Feeds and files may still contain them, but nothing depends on them.
 
 import { readVarint } from '../base/varint.ts'
+import { hashOfKey } from './feed-hash.ts'
 import { feedKeyOf, SHARED_CHANNEL } from './feed-id.ts'
 import { readActor } from './lattices/actors.ts'
 import { readWhole } from './lattices/form.ts'
 import type { Actor } from './lattices/index.ts'
-import { placeOf } from './place.ts'
 
 /** A feed that an earlier release took over. */
 export interface LedgerEntry extends Actor {
@@ -23,7 +23,7 @@ export function isLedgerKey(key: string): boolean {
 }
 
 function ledgerKeyOf({ name, generation }: LedgerEntry): string {
-  const { high, low } = placeOf(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))
+  const { high, low } = hashOfKey(feedKeyOf({ name, generation, channel: SHARED_CHANNEL }))
   return LETTER + [high, low].map((bits) => bits.toString(16).padStart(8, '0')).join('')
 }
 

@@ -5,8 +5,8 @@
 // A write counts as lost only if a copy has filled its hole, and the write itself never came. So busy members
 // do not take each other for a bad network.
 
-import type { Delta, Place, VersionRange } from '../wire/state-parts.ts'
-import { comparePlaces } from './place.ts'
+import type { Delta, FeedHash, VersionRange } from '../wire/state-parts.ts'
+import { compareHashes } from './feed-hash.ts'
 import { type Held, holds } from './rumor-pool.ts'
 
 /** The shortest wait for a late write, and the longest lateness that counts. */
@@ -34,7 +34,7 @@ interface Hole extends VersionRange {
 }
 
 interface Lack {
-  readonly place: Place
+  readonly hash: FeedHash
   readonly generation: number
   /** The highest version that is known to exist. */
   upTo: number
@@ -45,7 +45,7 @@ interface Lack {
 
 /** Missing versions of a feed. */
 export interface Want {
-  readonly place: Place
+  readonly hash: FeedHash
   readonly generation: number
   readonly ranges: readonly VersionRange[]
 }
@@ -54,14 +54,14 @@ export interface Want {
 type Ask = (want: Want, holders: readonly string[], tries: number) => number
 
 export class MissingWrites {
-  readonly #lackByPlace = new Map<number, Lack>()
+  readonly #lackByHash = new Map<number, Lack>()
   #late = { ms: 0, atMs: 0 }
   #lossyUntilMs = Number.NEGATIVE_INFINITY
   /** A burst cannot wait for that proof, so a requested copy counts until the tree follows one. */
   #suspectedUntilMs = Number.NEGATIVE_INFINITY
 
   get isEmpty(): boolean {
-    return this.#lackByPlace.size === 0
+    return this.#lackByHash.size === 0
   }
 
   isLossy(nowMs: number): boolean {
@@ -74,10 +74,10 @@ export class MissingWrites {
   }
 
   /** Records that a feed has the versions of `theirs`. `name` is the member that holds them, if known. */
-  note(place: Place, ours: Held, theirs: Held, nowMs: number, name?: string): void {
+  note(hash: FeedHash, ours: Held, theirs: Held, nowMs: number, name?: string): void {
     const { generation } = theirs
     const upTo = theirs.ranges.at(-1)?.upTo ?? theirs.base
-    const lack = this.#find(place, generation) ?? this.#begin(place, generation)
+    const lack = this.#find(hash, generation) ?? this.#begin(hash, generation)
     if (lack === undefined) return
     if (name !== undefined) lack.heldByName.set(name, theirs)
     for (const range of lackingIn(ours, { above: lack.upTo, upTo })) {
@@ -95,13 +95,18 @@ export class MissingWrites {
   }
 
   /** The members whose receipts came before this delta. */
-  holdersOf(place: Place, delta: Delta): readonly string[] {
-    return holdersIn(this.#find(place, delta.generation), delta)
+  holdersOf(hash: FeedHash, delta: Delta): readonly string[] {
+    return holdersIn(this.#find(hash, delta.generation), delta)
   }
 
   /** Learns how late the tree is, also from a delta that a copy has overtaken. */
-  noteArrival(place: Place, { generation, upTo }: Delta, isFromTree: boolean, nowMs: number): void {
-    const holes = this.#find(place, generation)?.holes
+  noteArrival(
+    hash: FeedHash,
+    { generation, upTo }: Delta,
+    isFromTree: boolean,
+    nowMs: number,
+  ): void {
+    const holes = this.#find(hash, generation)?.holes
     const hole = holes?.find((one) => one.above < upTo && upTo <= one.upTo)
     if (hole === undefined) return
     if (!isFromTree) {
@@ -122,14 +127,14 @@ export class MissingWrites {
   /** Asks for the holes that are due. Returns when the next one is. `backlogMs` prolongs each wait. */
   askForDue(
     nowMs: number,
-    heldAt: (place: Place, generation: number) => Held,
+    heldAt: (hash: FeedHash, generation: number) => Held,
     ask: Ask,
     backlogMs = 0,
   ): number {
     const patienceMs = this.patienceMs(nowMs)
     let nextMs = Number.POSITIVE_INFINITY
-    for (const [key, lack] of this.#lackByPlace) {
-      const ours = heldAt(lack.place, lack.generation)
+    for (const [key, lack] of this.#lackByHash) {
+      const ours = heldAt(lack.hash, lack.generation)
       lack.holes = lack.holes.filter((hole) => {
         const ranges = lackingIn(ours, hole)
         const isOpen = ranges.length > 0 && hole.tries < TRIES_MAX
@@ -139,7 +144,7 @@ export class MissingWrites {
         if (untilMs > nowMs) nextMs = Math.min(nextMs, untilMs)
         return untilMs > nowMs
       })
-      if (lack.holes.length === 0) this.#lackByPlace.delete(key)
+      if (lack.holes.length === 0) this.#lackByHash.delete(key)
     }
     return nextMs
   }
@@ -155,27 +160,27 @@ export class MissingWrites {
     return this.#late.ms * 2 ** ((this.#late.atMs - nowMs) / LATE_HALF_LIFE_MS)
   }
 
-  #find(place: Place, generation: number): Lack | undefined {
-    const lack = this.#lackByPlace.get(place.high)
-    const isSame = lack?.generation === generation && comparePlaces(lack.place, place) === 0
+  #find(hash: FeedHash, generation: number): Lack | undefined {
+    const lack = this.#lackByHash.get(hash.high)
+    const isSame = lack?.generation === generation && compareHashes(lack.hash, hash) === 0
     return isSame ? lack : undefined
   }
 
-  #begin(place: Place, generation: number): Lack | undefined {
-    if (this.#lackByPlace.size >= FEEDS_MAX) return undefined
-    const lack = { place, generation, upTo: 0, holes: [], heldByName: new Map() }
-    this.#lackByPlace.set(place.high, lack)
+  #begin(hash: FeedHash, generation: number): Lack | undefined {
+    if (this.#lackByHash.size >= FEEDS_MAX) return undefined
+    const lack = { hash, generation, upTo: 0, holes: [], heldByName: new Map() }
+    this.#lackByHash.set(hash.high, lack)
     return lack
   }
 }
 
 function askFor(lack: Lack, hole: Hole, ranges: readonly VersionRange[], ask: Ask, nowMs: number) {
-  const { place, generation } = lack
+  const { hash, generation } = lack
   const lacking = ranges.reduce((sum, { above, upTo }) => sum + upTo - above, 0)
   if (lacking < hole.lacking) hole.tries = 0
   hole.lacking = lacking
   const holders = holdersIn(lack, { above: hole.upTo - 1, upTo: hole.upTo })
-  const rttMs = ask({ place, generation, ranges }, holders, hole.tries)
+  const rttMs = ask({ hash, generation, ranges }, holders, hole.tries)
   hole.dueMs = nowMs + 1.5 * rttMs + PATIENCE_MIN_MS * 2 ** hole.tries++
 }
 

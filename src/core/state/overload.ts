@@ -13,8 +13,8 @@ const BURST_PAUSE_MS = 250
 const BURST_PULL_EVERY_MS = 5000
 /** An idle loop is up to this late, since alarms ring together. */
 const IDLE_LAG_MS = 25
-/** A busy loop reads 32 packets a turn, so it takes this many turns for the windows of two writers. */
-const BACKLOG_TURNS = 6
+/** A busy loop reads 32 packets in an iteration, so it takes this many for the windows of two writers. */
+const BACKLOG_ITERATIONS = 6
 
 export class Overload {
   /** When the overload ends, if no more ticks come late. */
@@ -22,8 +22,8 @@ export class Overload {
   #sinceMs = 0
   #burstUntilMs = Number.NEGATIVE_INFINITY
   #burstPullMs = 0
-  /** About the duration of a turn of the event loop, by the latest ticks; 0 while it is idle. */
-  #turnMs = 0
+  /** About the duration of an event loop iteration, by the latest ticks; 0 while it is idle. */
+  #iterationMs = 0
 
   isOn(nowMs: number): boolean {
     return nowMs < this.untilMs
@@ -40,12 +40,12 @@ export class Overload {
   /** Records that packets carry writes in bulk. */
   noteBurst(nowMs: number): void {
     if (!this.isInBurst(nowMs)) this.#burstPullMs = nowMs + BURST_PULL_EVERY_MS
-    this.#burstUntilMs = nowMs + BURST_PAUSE_MS + 2 * this.#turnMs
+    this.#burstUntilMs = nowMs + BURST_PAUSE_MS + 2 * this.#iterationMs
   }
 
   /** How long a packet may wait unread in the socket. */
   backlogMs(nowMs: number): number {
-    return this.isInBurst(nowMs) ? BACKLOG_TURNS * this.#turnMs : 0
+    return this.isInBurst(nowMs) ? BACKLOG_ITERATIONS * this.#iterationMs : 0
   }
 
   /** Whether a difference in a comparison may start a pull now. If so, that pull counts. */
@@ -57,11 +57,11 @@ export class Overload {
 
   /** Records how late a tick came. Returns whether an overload begins. */
   note(lagMs: number, nowMs: number): boolean {
-    const turnMs = Math.max(lagMs, 0.75 * this.#turnMs)
-    this.#turnMs = turnMs > IDLE_LAG_MS ? Math.min(turnMs, RELIEF_MS) : 0
+    const iterationMs = Math.max(lagMs, 0.75 * this.#iterationMs)
+    this.#iterationMs = iterationMs > IDLE_LAG_MS ? Math.min(iterationMs, RELIEF_MS) : 0
     if (lagMs <= LATE_MS) return false
     const begins = !this.isOn(nowMs)
-    // A turn can be longer than the relief. Only time on schedule ends a busy period.
+    // An iteration can be longer than the relief. Only time on schedule ends a busy period.
     if (!this.isOn(nowMs - lagMs)) this.#sinceMs = nowMs
     this.untilMs = nowMs + RELIEF_MS
     return begins

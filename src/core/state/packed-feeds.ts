@@ -2,15 +2,15 @@
 // They only say which writes are deleted, and a cluster with many short-lived members has thousands.
 
 import { firstIndexNotBefore } from '../base/search.ts'
-import type { PlaceRange } from '../wire/state-messages.ts'
-import type { Place } from '../wire/state-parts.ts'
+import type { HashRange } from '../wire/state-messages.ts'
+import type { FeedHash } from '../wire/state-parts.ts'
+import { compareHashes, endOf, sixteenthsOf, WHOLE_SPACE } from './feed-hash.ts'
 import { SHARED_CHANNEL } from './feed-id.ts'
-import { comparePlaces, endOf, sixteenthsOf, WHOLE_SPACE } from './place.ts'
 import type { Replica } from './replica.ts'
 
 /** What anti-entropy needs to know of a feed, open or packed. */
 export interface FeedSummary {
-  readonly place: Place
+  readonly hash: FeedHash
   readonly channel: number
   readonly generation: number
   readonly replica: Pick<Replica, 'base' | 'gcVersion' | 'gapChecksum' | 'bytes'>
@@ -20,9 +20,9 @@ export interface FeedSummary {
 
 type Named = FeedSummary & { readonly name: string }
 
-/** The feeds of one sixteenth of the space, sorted by place. */
+/** The feeds of one sixteenth of the space, sorted by hash. */
 interface Bucket {
-  readonly range: PlaceRange
+  readonly range: HashRange
   /** `WORDS` numbers for each feed, as in `wordsOf`. */
   words: Uint32Array
   /** Each name, and a zero character behind it. */
@@ -61,32 +61,32 @@ export class PackedFeeds {
   }
 
   add(feeds: readonly Named[]): void {
-    const empty = (range: PlaceRange): Bucket => ({ range, words: NO_WORDS, names: '' })
+    const empty = (range: HashRange): Bucket => ({ range, words: NO_WORDS, names: '' })
     if (this.#size === 0) this.#buckets = sixteenthsOf(WHOLE_SPACE).map(empty)
     this.#size += feeds.length
     for (const [index, bucket] of this.#buckets.entries()) {
-      const added = feeds.filter(({ place }) => place.high >>> 28 === index)
+      const added = feeds.filter(({ hash }) => hash.high >>> 28 === index)
       if (added.length === 0) continue
       const all = [...takeFrom(bucket, bucket.range), ...added]
-      all.sort((one, other) => comparePlaces(one.place, other.place))
+      all.sort((one, other) => compareHashes(one.hash, other.hash))
       bucket.words = Uint32Array.from(all.flatMap(wordsOf))
       bucket.names = [...all.map(({ name }) => name), ''].join('\0')
     }
   }
 
   /** Removes and returns the feeds of a range. */
-  take(range: PlaceRange): readonly Named[] {
+  take(range: HashRange): readonly Named[] {
     const taken = this.#bucketsOf(range).flatMap((bucket) => takeFrom(bucket, range))
     this.#size -= taken.length
     return taken
   }
 
-  summariesIn(range: PlaceRange): readonly FeedSummary[] {
+  summariesIn(range: HashRange): readonly FeedSummary[] {
     const lists = this.#bucketsOf(range).map(({ words }) => read(words, boundsOf(words, range)))
     return NONE.concat(...lists)
   }
 
-  countIn(range: PlaceRange): number {
+  countIn(range: HashRange): number {
     const bounds = this.#bucketsOf(range).map(({ words }) => boundsOf(words, range))
     return bounds.reduce((sum, [from, to]) => sum + to - from, 0)
   }
@@ -100,14 +100,14 @@ export class PackedFeeds {
       .sort((one, other) => other.generation - one.generation)[0]
   }
 
-  #bucketsOf({ depth, prefix }: PlaceRange): readonly Bucket[] {
+  #bucketsOf({ depth, prefix }: HashRange): readonly Bucket[] {
     return depth === 0 ? this.#buckets : this.#buckets.slice(prefix >>> 28, (prefix >>> 28) + 1)
   }
 }
 
-function wordsOf({ place, generation, replica, emptyDay = 0 }: FeedSummary): readonly number[] {
+function wordsOf({ hash, generation, replica, emptyDay = 0 }: FeedSummary): readonly number[] {
   const [upper, lower] = [Math.floor(generation / TWO_32), generation % TWO_32]
-  return [place.high, place.low, upper, lower, replica.base, replica.gcVersion, emptyDay]
+  return [hash.high, hash.low, upper, lower, replica.base, replica.gcVersion, emptyDay]
 }
 
 /** Reads the feeds between two indexes. Without `names`, theirs are empty. */
@@ -116,7 +116,7 @@ function read(words: Uint32Array, [from, to]: Bounds, names: readonly string[] =
   for (let at = from * WORDS; at < to * WORDS; at += WORDS) {
     feeds.push({
       name: names[feeds.length] ?? '',
-      place: { high: words[at] ?? 0, low: words[at + 1] ?? 0 },
+      hash: { high: words[at] ?? 0, low: words[at + 1] ?? 0 },
       channel: SHARED_CHANNEL,
       generation: (words[at + 2] ?? 0) * TWO_32 + (words[at + 3] ?? 0),
       replica: {
@@ -132,13 +132,13 @@ function read(words: Uint32Array, [from, to]: Bounds, names: readonly string[] =
   return feeds
 }
 
-function boundsOf(words: Uint32Array, range: PlaceRange): Bounds {
+function boundsOf(words: Uint32Array, range: HashRange): Bounds {
   const firstAt = (high: number) =>
     firstIndexNotBefore(words.length / WORDS, (at) => (words[at * WORDS] ?? 0) < high)
   return [firstAt(range.prefix), firstAt(endOf(range))]
 }
 
-function takeFrom(bucket: Bucket, range: PlaceRange): readonly Named[] {
+function takeFrom(bucket: Bucket, range: HashRange): readonly Named[] {
   const { words } = bucket
   const [from, to] = boundsOf(words, range)
   if (from === to) return []

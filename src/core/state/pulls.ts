@@ -3,10 +3,10 @@
 
 import type { Resume, StateChunk } from '../wire/state-messages.ts'
 import type { Delta, FeedRecord, StateEntry } from '../wire/state-parts.ts'
+import { hashOfKey } from './feed-hash.ts'
 import { feedKeyOf } from './feed-id.ts'
-import { placeOf } from './place.ts'
+import type { Inventory } from './inventory.ts'
 import { RecentMaximum } from './recent-maximum.ts'
-import type { Staged } from './staged.ts'
 
 export interface Pull {
   /** Feeds of earlier chunks that this node does not want. */
@@ -25,8 +25,8 @@ export interface Pull {
   readonly chunkMs?: number
   /** Accept own keys of unknown members, too: a read waits for everything that there is. */
   readonly unknownOwners?: boolean
-  /** What has arrived of a whole exchange; undefined for other pulls. */
-  readonly staged?: Staged | undefined
+  /** The keys that the sender holds, if this pull is a full sync. */
+  readonly inventory?: Inventory | undefined
 }
 
 /** More than the chunks of the largest store: no member can keep this node asking for ever. */
@@ -70,8 +70,8 @@ export class Pulls {
   begin(name: string, pull: Pull): boolean {
     if (this.#pullByName.has(name) || this.#pullByName.size >= PULLS_MAX) return false
     this.#pullByName.set(name, pull)
-    // A whole exchange takes missing keys as deleted, so it needs each feed from its beginning.
-    if (pull.staged !== undefined && pull.chunkMs === undefined) this.discard(name)
+    // A full sync takes missing keys as deleted, so it needs each feed from its beginning.
+    if (pull.inventory !== undefined && pull.chunkMs === undefined) this.discard(name)
     return true
   }
 
@@ -119,8 +119,8 @@ export class Pulls {
       return undefined
     }
     const { generation, gcVersion, above } = incomplete.head
-    const place = placeOf(feedKeyOf(incomplete.head))
-    return { place, generation, gcVersion, above, after: incomplete.after }
+    const hash = hashOfKey(feedKeyOf(incomplete.head))
+    return { hash, generation, gcVersion, above, after: incomplete.after }
   }
 
   /**
@@ -183,7 +183,7 @@ export class Pulls {
 /** Whether an optional pull asks for no more than another one, and has had chunks, but no more than that one. */
 function follows(pull: Pull, other: Pull): boolean {
   if (pull.isOptional !== true || pull.chunkMs === undefined) return false
-  if (pull.staged !== undefined && other.staged === undefined) return false
+  if (pull.inventory !== undefined && other.inventory === undefined) return false
   return (pull.mask & ~other.mask) === 0 && pull.chunksLeft >= other.chunksLeft
 }
 

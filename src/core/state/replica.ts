@@ -133,7 +133,7 @@ export class Replica {
     return { isNews: this.#raiseGcVersion(delta.gcVersion) || hasGrown || isNews, changes }
   }
 
-  /** Drops the keys that a whole delta lacks: they are deleted, and their tombstones forgotten. */
+  /** Drops the keys that a snapshot lacks: they are deleted, and their tombstones forgotten. */
   #dropMissing({ entries, upTo }: DeltaBody, changes: KeyChange[]): void {
     const named = new Set(entries.map(({ key }) => key))
     for (const entry of [...this.entries]) {
@@ -258,7 +258,7 @@ export class Replica {
 
   /**
    * Forgets a slot that no member needs any more. This raises the GC version: members that hold
-   * less of the feed then need a whole exchange. Does nothing if there is no such key, or if
+   * less of the feed then need a full sync. Does nothing if there is no such key, or if
    * it is above a gap.
    */
   forget(key: string): readonly KeyChange[] {
@@ -269,7 +269,7 @@ export class Replica {
     return [{ kind: 'expire', key, version: entry.version, value: EMPTY }]
   }
 
-  /** Records, after a whole exchange, that this node has seen everything the other member has. */
+  /** Records, after a full sync, that this node has seen everything the other member has. */
   catchUp({ upTo, gcVersion, aboveGaps }: Pick<Delta, 'upTo' | 'gcVersion' | 'aboveGaps'>): void {
     this.#cover([{ above: 0, upTo }, ...aboveGaps])
     this.#raiseGcVersion(gcVersion)

@@ -30,8 +30,8 @@ const FACTORS = {
   // Members of earlier releases may refuse a feed above its limits.
   mixedDeletion: { feed: 1, total: Number.POSITIVE_INFINITY },
   delta: { feed: 2, total: 2 },
-  // A whole exchange must be possible after deltas have taken all their room.
-  exchange: { feed: 3, total: 3 },
+  // A full sync must be possible after deltas have taken all their room.
+  fullSync: { feed: 3, total: 3 },
   // These writes are confirmed already. A file of format 1 also has recently forgotten keys.
   restoring: { feed: Number.POSITIVE_INFINITY, total: Number.POSITIVE_INFINITY },
 }

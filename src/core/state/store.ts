@@ -5,12 +5,12 @@
 import { assert } from '../base/assert.ts'
 import { EMPTY } from '../base/bytes.ts'
 import { Timers } from '../base/timers.ts'
-import type { Delta, Place } from '../wire/state-parts.ts'
+import type { Delta, FeedHash } from '../wire/state-parts.ts'
 import { isCompacted } from './compaction.ts'
 import type { KeyChange } from './entry.ts'
+import { compareHashes, hashOfKey } from './feed-hash.ts'
 import { channelOf, type FeedId, feedKeyOf, OWN_CHANNEL } from './feed-id.ts'
 import { type Feed, FeedIndex } from './feed-index.ts'
-import { comparePlaces, placeOf } from './place.ts'
 import { Replica } from './replica.ts'
 import {
   type Amount,
@@ -52,7 +52,7 @@ export class Store extends FeedIndex {
   /** Until then, this node may lack a delta that had no room. */
   #shortUntilMs = Number.NEGATIVE_INFINITY
   /** Feeds that this node does not hold, and does not want to receive for a while. */
-  readonly #unwanted = new Map<string, { readonly place: Place; readonly untilMs: number }>()
+  readonly #unwanted = new Map<string, { readonly hash: FeedHash; readonly untilMs: number }>()
   #keys = 0
   #bytes = 0
   #gaps = 0
@@ -149,7 +149,7 @@ export class Store extends FeedIndex {
     const held = this.find(key)
     if (held === undefined && this.#unwanted.size >= UNWANTED_MAX) this.#unwanted.clear()
     if (held !== undefined) held.fullUntilMs = nowMs + forMs
-    else this.#unwanted.set(key, { place: placeOf(key), untilMs: nowMs + forMs })
+    else this.#unwanted.set(key, { hash: hashOfKey(key), untilMs: nowMs + forMs })
   }
 
   /** Ends `refuse` early. */
@@ -159,24 +159,24 @@ export class Store extends FeedIndex {
     if (held !== undefined) held.fullUntilMs = Number.NEGATIVE_INFINITY
   }
 
-  /** Whether the feed at this place is refused now. */
-  isUnwanted(place: Place, nowMs: number): boolean {
-    return this.unwanted(nowMs).some((one) => comparePlaces(one, place) === 0)
+  /** Whether the feed with this hash is refused now. */
+  isUnwanted(hash: FeedHash, nowMs: number): boolean {
+    return this.unwanted(nowMs).some((one) => compareHashes(one, hash) === 0)
   }
 
   /** Whether a feed that was refused, and is not in this store, has own keys. */
-  refusesOwnKeysAt(place: Place): boolean {
+  refusesOwnKeysAt(hash: FeedHash): boolean {
     return [...this.#unwanted].some(
-      ([key, one]) => comparePlaces(one.place, place) === 0 && channelOf(key) === OWN_CHANNEL,
+      ([key, one]) => compareHashes(one.hash, hash) === 0 && channelOf(key) === OWN_CHANNEL,
     )
   }
 
-  /** The places of refused feeds that were not in this store. */
-  unwanted(nowMs: number): readonly Place[] {
+  /** The hashes of refused feeds that were not in this store. */
+  unwanted(nowMs: number): readonly FeedHash[] {
     for (const [key, { untilMs }] of this.#unwanted) {
       if (untilMs <= nowMs) this.#unwanted.delete(key)
     }
-    return [...this.#unwanted.values()].map(({ place }) => place)
+    return [...this.#unwanted.values()].map(({ hash }) => hash)
   }
 
   /** Removes a feed. Returns its keys as deleted. */

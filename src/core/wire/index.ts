@@ -99,10 +99,10 @@ export {
   encodeMissingQuestion,
   encodeSync,
   type Fingerprint,
+  type HashRange as PlaceRange,
   isStateMessage,
-  type PlaceRange,
 } from './state-messages.ts'
-export type { EntryKind, Place, StateEntry, VersionRange } from './state-parts.ts'
+export type { EntryKind, FeedHash as Place, StateEntry, VersionRange } from './state-parts.ts'
 export * from './state-public.ts'
 export {
   /** @deprecated The name of `Delta` in earlier releases. */

@@ -9,7 +9,7 @@ export const DROP_REASONS = [
   'crc', // the checksum does not match, or is cut short
   'compress', // not a valid LZW stream, or another algorithm
   'bomb', // decompresses to more than allowed
-  'nesting', // a wrapper inside a wrapper that may only hold leaves
+  'nesting', // a wrapper inside a wrapper that may only hold plain messages
   'compound_truncated', // the list of parts, or its last parts, are cut short
   'extra_ping', // more than one ping or indirect ping in a datagram
   'type', // a message type unknown or not allowed here

@@ -1,10 +1,10 @@
 // The frames of a link: a length of four bytes, then the content, encrypted if this node encrypts.
 // The highest bit of the length says whether it is. Encryption binds each frame to its stream, its
-// direction and its place, so recorded frames cannot be repeated, moved or left out.
+// direction and its position, so recorded frames cannot be repeated, moved or left out.
 //
 // A shared frame is encrypted once for several streams. It has the next bit of the length too, and lists
-// its places, which encryption authenticates. A place is the reader's nonce, combined with the number of
-// the frame. No two readers choose the same nonce, so a place names stream, direction and position as well.
+// its id in each, which encryption authenticates. A frame id is the reader's nonce, combined with the number of
+// the frame. No two readers choose the same nonce, so an id names stream, direction and position as well.
 
 import { assert } from '../base/assert.ts'
 import { concat, copyBytes, EMPTY } from '../base/bytes.ts'
@@ -114,11 +114,11 @@ export class LinkFrames {
   /** The same as the next frame of all these streams, which must be encrypted ones of one node. */
   static packShared(all: readonly LinkFrames[], frame: Uint8Array): readonly Uint8Array[] {
     const head = new Uint8Array(LINK_LENGTH_BYTES + 1 + all.length * NONCE_BYTES)
-    const places = head.subarray(LINK_LENGTH_BYTES)
-    places[0] = all.length
+    const frameIds = head.subarray(LINK_LENGTH_BYTES)
+    frameIds[0] = all.length
     for (const [at, one] of all.entries())
-      places.set(one.#written.nextPlace(), 1 + at * NONCE_BYTES)
-    const how = all[0] && sealOf(all[0].#settings, places)
+      frameIds.set(one.#written.nextFrameId(), 1 + at * NONCE_BYTES)
+    const how = all[0] && sealOf(all[0].#settings, frameIds)
     assert(how !== undefined, 'only encrypted streams share frames')
     return sealFrame(frame, how, head, SHARED_BITS)
   }
@@ -208,7 +208,7 @@ export class LinkFrames {
   #open(sealed: Uint8Array): LinkPiece | DropReason {
     const from = this.#isShared ? 1 + (sealed[0] ?? 0) * NONCE_BYTES : 0
     const aad = this.#isShared ? sealed.subarray(0, from) : this.#read.next()
-    if (this.#isShared && !hasPlace(aad, this.#read.nextPlace())) return 'crypto'
+    if (this.#isShared && !hasFrameId(aad, this.#read.nextFrameId())) return 'crypto'
     const keys = openingOf(this.#settings)
     const bytes = keys && open(sealed.subarray(from), { aad, ...keys })
     return bytes === undefined ? 'crypto' : { bytes, isFirst: true, isOwned: true }
@@ -220,7 +220,7 @@ class Binding {
   readonly #aad: Uint8Array
   /** Where the nonce of the reader stands in it. */
   readonly #nonceAt: number
-  readonly #place = new Uint8Array(NONCE_BYTES)
+  readonly #frameId = new Uint8Array(NONCE_BYTES)
   #number = 0
 
   constructor(bound: Uint8Array, direction: 1 | 2) {
@@ -229,13 +229,13 @@ class Binding {
   }
 
   /** Counts a shared frame. Returns the reader's nonce XOR its number, valid until the next call. */
-  nextPlace(): Uint8Array {
+  nextFrameId(): Uint8Array {
     const aad = this.next()
     for (let i = 0; i < NONCE_BYTES; i++) {
       const digit = i < FRAME_NUMBER_BYTES ? aad[aad.length - 1 - i] : 0
-      this.#place[i] = (aad[this.#nonceAt + i] ?? 0) ^ (digit ?? 0)
+      this.#frameId[i] = (aad[this.#nonceAt + i] ?? 0) ^ (digit ?? 0)
     }
-    return this.#place
+    return this.#frameId
   }
 
   next(): Uint8Array {
@@ -249,10 +249,10 @@ class Binding {
   }
 }
 
-function hasPlace(places: Uint8Array, place: Uint8Array): boolean {
-  for (let at = 1; at < places.length; at += NONCE_BYTES) {
+function hasFrameId(frameIds: Uint8Array, frameId: Uint8Array): boolean {
+  for (let at = 1; at < frameIds.length; at += NONCE_BYTES) {
     let equal = 0
-    while (equal < NONCE_BYTES && places[at + equal] === place[equal]) equal++
+    while (equal < NONCE_BYTES && frameIds[at + equal] === frameId[equal]) equal++
     if (equal === NONCE_BYTES) return true
   }
   return false

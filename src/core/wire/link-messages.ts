@@ -15,8 +15,8 @@ const TYPE = { hello: 12, welcome: 13 } as const
 
 /** The most refusals that a greeting repeats. */
 export const REFUSALS_MAX = 256
-/** Added to the stamp for `readsMarks`. Release 0.4 refuses a longer greeting, but computes stamps modulo this. */
-const READS_MARKS = 2 ** 32
+/** Added to the send time for `readsFlags`. Release 0.4 refuses a longer greeting, but computes send times modulo this. */
+const READS_FLAGS = 2 ** 32
 
 /** The first message of each side of a link: a stream that stays open for messages of applications. */
 export interface Greeting {
@@ -41,8 +41,8 @@ export interface Greeting {
   readonly refused: readonly number[]
   /** The sender's monotonic clock in milliseconds, modulo 2³². Only for members of version 9. */
   readonly stamp?: number | undefined
-  /** The sender reads the marks of release 0.5, for unawaited and for shared frames. It travels only with a stamp. */
-  readonly readsMarks?: boolean | undefined
+  /** The sender reads the flags of release 0.5, for unawaited and for shared frames. It travels only with a send time. */
+  readonly readsFlags?: boolean | undefined
 }
 
 /** One greeting, E7 first. */
@@ -59,7 +59,7 @@ export function encodeGreeting(greeting: Greeting): Uint8Array {
   writeVarint(writer, refused.length)
   for (const number of refused) writeVarint(writer, number)
   if (greeting.stamp !== undefined)
-    writeVarint(writer, greeting.stamp + (greeting.readsMarks ? READS_MARKS : 0))
+    writeVarint(writer, greeting.stamp + (greeting.readsFlags ? READS_FLAGS : 0))
   return endFrame(writer)
 }
 
@@ -89,15 +89,15 @@ function readGreeting(reader: ByteReader, kind: Greeting['kind']): Greeting {
     of: readVarint(reader),
     taken: readVarint(reader),
     refused: readNumbers(reader),
-    ...(reader.left > 0 && readStamp(reader)),
+    ...(reader.left > 0 && readSendTime(reader)),
   }
 }
 
 /** Higher bits are left to later releases. */
-function readStamp(reader: ByteReader): Pick<Greeting, 'stamp' | 'readsMarks'> {
+function readSendTime(reader: ByteReader): Pick<Greeting, 'stamp' | 'readsFlags'> {
   const value = readVarint(reader)
-  const stamp = value % READS_MARKS
-  return Math.floor(value / READS_MARKS) % 2 === 1 ? { stamp, readsMarks: true } : { stamp }
+  const stamp = value % READS_FLAGS
+  return Math.floor(value / READS_FLAGS) % 2 === 1 ? { stamp, readsFlags: true } : { stamp }
 }
 
 function writeName(writer: ByteWriter, name: string): void {

@@ -165,7 +165,7 @@ export type StreamMessage = Ping | Ack | PushPull | UserStream | StreamError
 // ---- decoding -----------------------------------------------------------------------
 
 /**
- * Reads one leaf message of a packet from bytes `from` … `to`−1, its type byte first. Bytes
+ * Reads one plain message of a packet from bytes `from` … `to`−1, its type byte first. Bytes
  * behind the message are ignored. Nothing in the result refers to `packet`.
  */
 export function decodeMessage(

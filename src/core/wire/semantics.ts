@@ -114,8 +114,8 @@ function isUnusualName(name: string): boolean {
     const isControl = unit < 0x20 || (unit >= 0x7f && unit <= 0x9f)
     // Line and paragraph separator, then the marks that embed, override or isolate direction.
     const isSeparator = unit === 0x2028 || unit === 0x2029
-    const turnsText = (unit >= 0x202a && unit <= 0x202e) || (unit >= 0x2066 && unit <= 0x2069)
-    if (isControl || isSeparator || turnsText) return false
+    const setsDirection = (unit >= 0x202a && unit <= 0x202e) || (unit >= 0x2066 && unit <= 0x2069)
+    if (isControl || isSeparator || setsDirection) return false
   }
   return utf8Length(name) <= NAME_BYTES_MAX
 }

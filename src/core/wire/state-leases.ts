@@ -5,12 +5,12 @@ import type { ByteReader } from '../base/bytes.ts'
 import { readToEnd } from '../base/sized.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import { beginFrame, endFrame, FRAME_CRC_BYTES } from './own-frame.ts'
-import type { Place } from './state-parts.ts'
-import { readPlace, TYPE, writePlace } from './state-parts.ts'
+import type { FeedHash } from './state-parts.ts'
+import { readFeedHash, TYPE, writeFeedHash } from './state-parts.ts'
 /** A process run whose leases the sender hides, or an unknown member whose own keys it holds. */
 export interface AbsentRun {
-  /** The place of its feed. */
-  readonly place: Place
+  /** The hash of its feed. */
+  readonly hash: FeedHash
   /** How far the sender holds that feed. */
   readonly base: number
   /** Infinity if the run has ended, or was given up. */
@@ -26,7 +26,7 @@ export interface StateLeases {
   readonly absent: readonly AbsentRun[]
 }
 
-/** A place and two numbers. */
+/** A hash and two numbers. */
 const RUN_BYTES = 24
 
 /** Encodes the message with as many runs, from the first, as `bytesMax` allows. */
@@ -37,9 +37,9 @@ export function encodeLeases(
   const writer = beginFrame(TYPE.leases)
   writer.u8(Number(asks))
   for (const number of [held.generation, held.gcVersion, held.count]) writeVarint(writer, number)
-  for (const { place, base, absentMs } of absent) {
+  for (const { hash, base, absentMs } of absent) {
     if (writer.length + RUN_BYTES + FRAME_CRC_BYTES > bytesMax) break
-    writePlace(writer, place)
+    writeFeedHash(writer, hash)
     writeVarint(writer, base)
     writeVarint(
       writer,
@@ -58,7 +58,7 @@ export function readLeases(reader: ByteReader): StateLeases {
     count: readVarint(reader),
   }
   const absent = readToEnd(reader, () => ({
-    place: readPlace(reader),
+    hash: readFeedHash(reader),
     base: readVarint(reader),
     absentMs: readVarint(reader) || Number.POSITIVE_INFINITY,
   }))

@@ -1,6 +1,5 @@
 // The parts of messages of replicated state. A delta is a complete range of versions of one feed. A
-// record says how far a member holds a feed. A place is the position of a feed in the space that
-// anti-entropy divides into ranges.
+// record says how far a member holds a feed, which it identifies by a hash.
 
 import {
   type ByteReader,
@@ -37,7 +36,7 @@ export const TYPE = {
 // ---- types ------------------------------------------------------------------------------
 
 /** A 64-bit hash of the feed's identity. */
-export interface Place {
+export interface FeedHash {
   readonly high: number
   readonly low: number
 }
@@ -73,7 +72,7 @@ export interface Delta extends VersionRange {
   readonly channel: number
   /** The GC version: tombstones up to this version are forgotten. */
   readonly gcVersion: number
-  /** Contains everything that the feed has up to `upTo`: missing keys are deleted. `above` is 0. */
+  /** A snapshot: it has everything of the feed up to `upTo`, so missing keys are deleted. `above` is 0. */
   readonly whole: boolean
   /** Complete ranges above `upTo`, each after a gap. */
   readonly aboveGaps: readonly VersionRange[]
@@ -85,15 +84,15 @@ export interface Delta extends VersionRange {
 
 /** How far a member holds a feed. */
 export interface FeedRecord {
-  readonly place: Place
+  readonly hash: FeedHash
   readonly generation: number
   /** Everything up to this version is held. */
   readonly base: number
   readonly gcVersion: number
   /** A checksum of the versions held above `base`; 0 if there are none. */
   readonly gapChecksum: number
-  /** The holder has no room for more of it at present. */
-  readonly isFull: boolean
+  /** The holder wants no more of it at present, usually because it has no room. */
+  readonly isDeclined: boolean
 }
 
 // ---- deltas ---------------------------------------------------------------------------
@@ -200,16 +199,20 @@ export function readEntry(reader: ByteReader, lastVersion: number, channel: numb
 // ---- records ----------------------------------------------------------------------------
 
 const HAS_GAP_CHECKSUM = 1
-const IS_FULL = 2
+const IS_DECLINED = 2
 
 /** Writes records, their number first. */
 export function writeRecords(writer: ByteWriter, records: readonly FeedRecord[]): void {
-  writeList(writer, records, (_, { place, generation, base, gcVersion, gapChecksum, isFull }) => {
-    writePlace(writer, place)
-    writeVarints(writer, generation, base, base - gcVersion)
-    writer.u8((gapChecksum === 0 ? 0 : HAS_GAP_CHECKSUM) + (isFull ? IS_FULL : 0))
-    if (gapChecksum !== 0) writer.u32(gapChecksum)
-  })
+  writeList(
+    writer,
+    records,
+    (_, { hash, generation, base, gcVersion, gapChecksum, isDeclined }) => {
+      writeFeedHash(writer, hash)
+      writeVarints(writer, generation, base, base - gcVersion)
+      writer.u8((gapChecksum === 0 ? 0 : HAS_GAP_CHECKSUM) + (isDeclined ? IS_DECLINED : 0))
+      if (gapChecksum !== 0) writer.u32(gapChecksum)
+    },
+  )
 }
 
 /** About the most bytes one record takes. */
@@ -218,25 +221,32 @@ export const RECORD_BYTES = 28
 /** Reads what `writeRecords` wrote. */
 export function readRecords(reader: ByteReader): readonly FeedRecord[] {
   return readList(reader, FEEDS_HELD_MAX, () => {
-    const place = readPlace(reader)
+    const hash = readFeedHash(reader)
     const generation = readVarint(reader)
     const base = readVarint(reader)
     const gcVersion = base - readVarint(reader)
     const flags = reader.u8()
     const gapChecksum = (flags & HAS_GAP_CHECKSUM) === 0 ? 0 : reader.u32()
     if (gcVersion < 0 || flags > 3) reader.fail('form')
-    return { place, generation, base, gcVersion, gapChecksum, isFull: (flags & IS_FULL) !== 0 }
+    return {
+      hash,
+      generation,
+      base,
+      gcVersion,
+      gapChecksum,
+      isDeclined: (flags & IS_DECLINED) !== 0,
+    }
   })
 }
 
-// ---- places and names --------------------------------------------------------------------
+// ---- hashes and names --------------------------------------------------------------------
 
-export function writePlace(writer: ByteWriter, { high, low }: Place): void {
+export function writeFeedHash(writer: ByteWriter, { high, low }: FeedHash): void {
   writer.u32(high)
   writer.u32(low)
 }
 
-export function readPlace(reader: ByteReader): Place {
+export function readFeedHash(reader: ByteReader): FeedHash {
   return { high: reader.u32(), low: reader.u32() }
 }
 

@@ -10,6 +10,8 @@ const NAMES = {
   gcVersion: 'gcFloor',
   aboveGaps: 'islands',
   gapChecksum: 'fringe',
+  hash: 'place',
+  isDeclined: 'isFull',
   deltas: 'segments',
   delta: 'segment',
 } as const
@@ -60,7 +62,13 @@ function renamed(value: unknown): unknown {
 }
 
 function forCore(records: readonly FeedRecord[]): readonly parts.FeedRecord[] {
-  return records.map((one) => ({ ...one, gcVersion: one.gcFloor, gapChecksum: one.fringe }))
+  return records.map((one) => ({
+    ...one,
+    hash: one.place,
+    gcVersion: one.gcFloor,
+    gapChecksum: one.fringe,
+    isDeclined: one.isFull,
+  }))
 }
 
 /**
@@ -83,7 +91,11 @@ export function encodeItem(item: Exclude<SyncItem, { kind: 'segment' }>): Uint8A
 
 /** Encodes a request for everything beyond `records`. */
 export function encodePull(pull: Omit<StatePull, 'kind'>): Uint8Array {
-  const resume = pull.resume && { ...pull.resume, gcVersion: pull.resume.gcFloor }
+  const resume = pull.resume && {
+    ...pull.resume,
+    hash: pull.resume.place,
+    gcVersion: pull.resume.gcFloor,
+  }
   return messages.encodePull({ ...pull, records: forCore(pull.records), resume })
 }
 

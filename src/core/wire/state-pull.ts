@@ -10,22 +10,22 @@ import {
 import { beginFrame, endFrame } from './own-frame.ts'
 import {
   type Delta,
+  type FeedHash,
   type FeedRecord,
-  type Place,
   readDeltas,
+  readFeedHash,
   readName,
-  readPlace,
   readRecords,
   TYPE,
   writeDeltas,
+  writeFeedHash,
   writeName,
-  writePlace,
   writeRecords,
 } from './state-parts.ts'
 
 /** Where a large delta continues that needs several answers. */
 export interface Resume {
-  readonly place: Place
+  readonly hash: FeedHash
   readonly generation: number
   readonly gcVersion: number
   readonly above: number
@@ -64,7 +64,7 @@ export function encodePull(pull: Omit<StatePull, 'kind'>): Uint8Array {
   writeRecords(writer, records)
   writer.u8(resume === undefined ? 0 : 1)
   if (resume === undefined) return endFrame(writer)
-  writePlace(writer, resume.place)
+  writeFeedHash(writer, resume.hash)
   writeVarints(writer, resume.generation, resume.gcVersion, resume.above, resume.after)
   return endFrame(writer)
 }
@@ -92,7 +92,7 @@ export function readPull(reader: ByteReader): StatePull {
 
 function readResume(reader: ByteReader): Resume {
   return {
-    place: readPlace(reader),
+    hash: readFeedHash(reader),
     generation: readVarint(reader),
     gcVersion: readVarint(reader),
     above: readVarint(reader),

@@ -1,5 +1,5 @@
 // A comparison of anti-entropy. Two members exchange digests of the feeds that they hold, in ranges
-// of places that get smaller where they differ, and then the deltas that one of them lacks.
+// of hashes that get smaller where they differ, and then the deltas that one of them lacks.
 
 import { type ByteReader, type ByteWriter, borrowWriter, concat } from '../base/bytes.ts'
 import { readToEnd } from '../base/sized.ts'
@@ -20,8 +20,8 @@ import {
   writeRecords,
 } from './state-parts.ts'
 
-/** A part of the space of places: all that begin with these `depth` hexadecimal digits. */
-export interface PlaceRange {
+/** A part of the space of hashes: all that begin with these `depth` hexadecimal digits. */
+export interface HashRange {
   readonly depth: number
   /** The digits at the top of 32 bits, zeros below. */
   readonly prefix: number
@@ -42,17 +42,17 @@ export type SyncItem =
   /** The sixteen parts of a range, salted with the message's salt; undefined for an empty part. */
   | {
       readonly kind: 'fingerprints'
-      readonly range: PlaceRange
+      readonly range: HashRange
       readonly parts: readonly (Fingerprint | undefined)[]
     }
   /** All feeds that the sender holds in a range. */
   | {
       readonly kind: 'records'
-      readonly range: PlaceRange
+      readonly range: HashRange
       readonly records: readonly FeedRecord[]
     }
   /** Asks for the records of this range. */
-  | { readonly kind: 'ask'; readonly range: PlaceRange }
+  | { readonly kind: 'ask'; readonly range: HashRange }
   /** Asks for everything beyond these records. */
   | { readonly kind: 'want'; readonly records: readonly FeedRecord[] }
   | { readonly kind: 'delta'; readonly delta: Delta }
@@ -109,7 +109,7 @@ export function deltaItem(delta: Uint8Array): Uint8Array {
   return concat(Uint8Array.of(ITEM.delta), delta)
 }
 
-function writeRange(writer: ByteWriter, { depth, prefix }: PlaceRange): void {
+function writeRange(writer: ByteWriter, { depth, prefix }: HashRange): void {
   writer.u8(depth)
   if (depth > 0) writer.u32(prefix)
 }
@@ -161,7 +161,7 @@ function readItem(reader: ByteReader): SyncItem {
 /** A range has fewer than eight digits. */
 const DEPTH_MAX = 7
 
-function readRange(reader: ByteReader): PlaceRange {
+function readRange(reader: ByteReader): HashRange {
   const depth = reader.u8()
   if (depth > DEPTH_MAX) reader.fail('form')
   const prefix = depth > 0 ? reader.u32() : 0

@@ -97,9 +97,9 @@ export class Struct<T extends object> implements Kind<T> {
     reader.at += length
     const rows = this.#sorted
     for (let tried = 0; tried < rows.length; tried++) {
-      const place = (expected + tried) % rows.length
-      const header = rows[place]?.header
-      if (header !== undefined && isKey(header, reader, { from, length })) return place
+      const index = (expected + tried) % rows.length
+      const header = rows[index]?.header
+      if (header !== undefined && isKey(header, reader, { from, length })) return index
     }
     return -1
   }

@@ -81,7 +81,7 @@ export class PayloadFetcher implements Part {
     parts.requests.onFetch(FETCH, ({ from, text }) => this.#exchange.copyFor(from, text))
   }
 
-  /** Asks these members in turn; resolves with whether the payload has come by then. */
+  /** Asks these members one by one; resolves with whether the payload has come by then. */
   async fetch(
     id: string,
     from: readonly string[],

@@ -5,8 +5,8 @@
 // that are taken, and none behind a refusal that is still unsent. Otherwise the sender would count a
 // waiting or refused message as delivered.
 //
-// A frame has a mark if its sender awaits none of its open receipts. So the latest frame alone says whether
-// a receipt may be late, and an empty one without the mark asks for it.
+// A frame has a flag if its sender awaits none of its open receipts. So the latest frame alone says whether
+// a receipt may be late, and an empty one without the flag asks for it.
 
 import type { Millis, StreamId } from '../../core/index.ts'
 import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, LinkFrames } from '../../core/wire/index.ts'
@@ -29,7 +29,7 @@ const NUMBER_BYTES = 6
 /** Messages taken, bytes received, and the number of refusals. */
 const HEAD_BYTES = 2 * NUMBER_BYTES + 1
 const REFUSALS_PER_FRAME = 255
-/** The mark, which is added to the received bytes. */
+/** The flag, which is added to the received bytes. */
 const UNAWAITED = 2 ** 47
 /** The first piece of a longer frame has at least this much. */
 const LARGE_FRAME_BYTES = 2048
@@ -40,7 +40,7 @@ export interface ConnectionParts {
   /** Messages of the other side that were taken before this stream began. */
   readonly taken: number
   /** Whether the other side has announced that in its greeting. */
-  readonly readsMarks: boolean
+  readonly readsFlags: boolean
   readonly nowMs: Millis
 }
 
@@ -65,7 +65,7 @@ export class Connection {
   /** Messages of the other side that were taken before this stream began. */
   readonly takenBefore: number
   readonly #frames: LinkFrames
-  readonly #readsMarks: boolean
+  readonly #readsFlags: boolean
   /** The next piece to read. */
   #piece: ReturnType<LinkFrames['next']>
   readonly #incoming = new Incoming()
@@ -89,11 +89,11 @@ export class Connection {
   /** Whether the other side may be waiting for a receipt. */
   isAwaited = true
 
-  constructor({ stream, frames, taken, readsMarks, nowMs }: ConnectionParts) {
+  constructor({ stream, frames, taken, readsFlags, nowMs }: ConnectionParts) {
     this.stream = stream
     this.takenBefore = taken
     this.#frames = frames
-    this.#readsMarks = readsMarks
+    this.#readsFlags = readsFlags
     this.#number = taken
     this.#toldNumber = taken
     this.toldMs = nowMs
@@ -133,7 +133,7 @@ export class Connection {
 
   /** Whether the next frames may be shared ones. A receipt that is due needs a frame of this stream alone. */
   get mayShare(): boolean {
-    if (!this.#readsMarks || !this.#frames.isSealing || this.#roomBytes < WRITE_BYTES) return false
+    if (!this.#readsFlags || !this.#frames.isSealing || this.#roomBytes < WRITE_BYTES) return false
     return !(this.owesReceipt && (this.isAwaited || this.owesMuch))
   }
 
@@ -141,13 +141,13 @@ export class Connection {
   static writeShared(all: readonly Sharer[], queue: Outgoing, nowMs: Millis): Uint8Array[] {
     const frames = all.map(({ connection }) => connection.#frames)
     const most = Math.min(...frames.map(({ bytesMax }) => bytesMax)) - HEAD_BYTES
-    const mark = all.some((one) => one.queue.isAwaited) ? 0 : UNAWAITED
+    const flag = all.some((one) => one.queue.isAwaited) ? 0 : UNAWAITED
     const from = LINK_LENGTH_BYTES + HEAD_BYTES
     const parts: Uint8Array[] = []
     let dataBytes = 0
     while (queue.isUnwritten && dataBytes + most <= WRITE_BYTES) {
       const frame = borrowBytes(from + queue.unwrittenBytes(most, true)).fill(0, 0, from)
-      writeNumber(frame, LINK_LENGTH_BYTES + NUMBER_BYTES, mark)
+      writeNumber(frame, LINK_LENGTH_BYTES + NUMBER_BYTES, flag)
       queue.fill(frame, from, nowMs)
       dataBytes += frame.length - from
       parts.push(...LinkFrames.packShared(frames, frame))
@@ -199,8 +199,8 @@ export class Connection {
     // Messages behind the last refusal that fits are confirmed by the next frame.
     const confirmed = refused.length > 0 ? refusedNumber(told.at(-1) ?? taken) : taken
     let at = writeNumber(frame, LINK_LENGTH_BYTES, confirmed)
-    const mark = this.#readsMarks && !queue.isAwaited ? UNAWAITED : 0
-    at = writeNumber(frame, at, this.#receivedBytes + mark)
+    const flag = this.#readsFlags && !queue.isAwaited ? UNAWAITED : 0
+    at = writeNumber(frame, at, this.#receivedBytes + flag)
     frame[at++] = told.length
     for (const number of told) at = writeNumber(frame, at, number)
     queue.fill(frame, at, nowMs)
@@ -245,9 +245,9 @@ export class Connection {
       queue.refuse(readNumber(content, HEAD_BYTES + i * NUMBER_BYTES))
     }
     queue.confirm(readNumber(content, 0))
-    const marked = readNumber(content, NUMBER_BYTES)
-    this.isAwaited = marked < UNAWAITED
-    const receivedBytes = Math.min(marked % UNAWAITED, this.#writtenBytes)
+    const flagged = readNumber(content, NUMBER_BYTES)
+    this.isAwaited = flagged < UNAWAITED
+    const receivedBytes = Math.min(flagged % UNAWAITED, this.#writtenBytes)
     // The member has all bytes of a message and still waits for its end, so its length was damaged.
     if (receivedBytes >= queue.oldestEndBytes && refusals < REFUSALS_PER_FRAME) return undefined
     // A shared frame has zeros in place of a receipt.

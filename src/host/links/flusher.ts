@@ -34,7 +34,7 @@ export class Flusher {
    * answers, or a little later.
    */
   planReceipt(connection: Connection): void {
-    // One turn of the event loop may read megabytes, and the sender would stand still meanwhile.
+    // One event loop iteration may read megabytes, and the sender would stand still meanwhile.
     if (connection.owesMuch) return this.plan()
     const nowMs = connection.heardMs
     const delayMs = connection.isAwaited ? this.#pace.arrived(nowMs) : UNAWAITED_MS

@@ -21,7 +21,7 @@ import {
 import type { Clock } from '../base/clock.ts'
 import type { Dialler } from '../base/transport.ts'
 import { Connection } from './connection.ts'
-import { stampOf } from './peer-clock.ts'
+import { sendTimeOf } from './peer-clock.ts'
 import type { Session } from './session.ts'
 
 export interface HandshakeParts {
@@ -196,11 +196,11 @@ export class Handshake {
     const taken = session().isContinuedBy(greeting) ? session().taken : 0
     const { readsLongFrames } = releaseOf(name)
     const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: readsLongFrames })
-    const readsMarks = greeting.readsMarks === true
-    return new Connection({ stream, frames, taken, readsMarks, nowMs: clock.now() })
+    const readsFlags = greeting.readsFlags === true
+    return new Connection({ stream, frames, taken, readsFlags, nowMs: clock.now() })
   }
 
-  #greeting(kind: Greeting['kind'], nonce: Uint8Array, isStamped: boolean): Greeting {
+  #greeting(kind: Greeting['kind'], nonce: Uint8Array, hasSendTime: boolean): Greeting {
     const { clock, name, remembersMs, selfName, session } = this.#parts
     const { ourId, theirId, taken, refused } = session()
     const progress = {
@@ -208,8 +208,8 @@ export class Handshake {
       of: theirId,
       taken: theirId === 0 ? remembersMs() : taken,
       refused,
-      stamp: isStamped ? stampOf(clock.now()) : undefined,
-      readsMarks: true,
+      stamp: hasSendTime ? sendTimeOf(clock.now()) : undefined,
+      readsFlags: true,
     }
     return { kind, from: selfName, to: name, nonce, answers: new Uint8Array(0), ...progress }
   }

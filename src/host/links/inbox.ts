@@ -1,5 +1,5 @@
 // Delivers the messages that arrive on a link: the first of each read at once, the rest of a burst over
-// several turns of the event loop. A message gets its receipt only when it is delivered, so a slow
+// several event loop iterations. A message gets its receipt only when it is delivered, so a slow
 // listener slows its sender down, and the sender's limits bound this queue.
 
 import { BATCH_CALLS, PacedQueue } from '../async/paced-queue.ts'
@@ -13,8 +13,8 @@ export interface InboxParts {
   readonly clock: Clock
   readonly deliver: (message: Uint8Array) => Verdict
   readonly onRefusal: (refusal: number) => void
-  /** Called after each turn that has delivered waiting messages. */
-  readonly onTurnEnd: () => void
+  /** Called after each iteration that has delivered waiting messages. */
+  readonly onIterationEnd: () => void
 }
 
 /** For how long one read may deliver at once. */
@@ -30,7 +30,7 @@ export class Inbox {
 
   constructor(parts: InboxParts) {
     this.#parts = parts
-    this.#waiting = new PacedQueue(parts.clock, parts.onTurnEnd)
+    this.#waiting = new PacedQueue(parts.clock, parts.onIterationEnd)
   }
 
   get isEmpty(): boolean {

@@ -81,7 +81,7 @@ export class Link {
       clock,
       deliver: (message) => parts.deliver(message, name),
       onRefusal: (refusal) => void this.#refusalsToTell.push(refusal),
-      onTurnEnd: () => this.#confirmDelivered(),
+      onIterationEnd: () => this.#confirmDelivered(),
     })
     this.#handshake = new Handshake({
       ...parts,

@@ -91,7 +91,7 @@ export class Outgoing {
     return this.#items[this.#head]?.writtenMs
   }
 
-  /** The place in the present stream at which the oldest of them ends. */
+  /** The offset in the present stream at which the oldest of them ends. */
   get oldestEndBytes(): number {
     const oldest = this.#items[this.#head]
     if (oldest === undefined) return Number.POSITIVE_INFINITY

@@ -118,7 +118,7 @@ export class Paths {
     })
   }
 
-  /** Calls `listener` in a later turn when a path has broken, and when that has ended. */
+  /** Calls `listener` in a later event loop iteration when a path has broken, and when that has ended. */
   onChange(listener: (name: string) => void): void {
     this.#listeners.push(listener)
   }

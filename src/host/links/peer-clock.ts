@@ -7,24 +7,24 @@ import type { Millis } from '../../core/index.ts'
 const DRIFT = 1e-4
 
 /** The form in which a time travels. It wraps after 49 days. */
-export const stampOf = (nowMs: Millis): number => nowMs >>> 0
+export const sendTimeOf = (nowMs: Millis): number => nowMs >>> 0
 
 export class PeerClock {
-  /** The stamp of the fastest message, and our time of its arrival. */
-  #stamp: number | undefined
+  /** The send time of the fastest message, and our time of its arrival. */
+  #sendTime: number | undefined
   #arrivedMs: Millis = 0
 
-  /** Notes the stamp of a message that arrives now. Returns for how long it was under way at least. */
-  note(stamp: number, nowMs: Millis): Millis {
+  /** Notes the send time of a message that arrives now. Returns for how long it was under way at least. */
+  note(sendTime: number, nowMs: Millis): Millis {
     const passedMs = Math.floor((nowMs - this.#arrivedMs) * (1 - DRIFT))
-    const lateMs = this.#stamp === undefined ? 0 : (this.#stamp + passedMs - stamp) | 0
-    if (lateMs < 0 || this.#stamp === undefined) this.reset(stamp, nowMs)
+    const lateMs = this.#sendTime === undefined ? 0 : (this.#sendTime + passedMs - sendTime) | 0
+    if (lateMs < 0 || this.#sendTime === undefined) this.reset(sendTime, nowMs)
     return Math.max(0, lateMs)
   }
 
-  /** Forgets earlier stamps. The member's clock may have stood still, as in a suspended machine. */
-  reset(stamp: number, nowMs: Millis): void {
-    this.#stamp = stamp
+  /** Forgets earlier send times. The member's clock may have stood still, as in a suspended machine. */
+  reset(sendTime: number, nowMs: Millis): void {
+    this.#sendTime = sendTime
     this.#arrivedMs = nowMs
   }
 }

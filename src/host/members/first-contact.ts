@@ -22,8 +22,8 @@ interface FirstContactParts {
 /** The first ping gets this share of the probe timeout, and each further one twice as much, up to all of it. */
 const FIRST_SHARE = 0.1
 const WAIT_MS_MIN = 10
-/** After so many pings without an answer, UDP is in doubt, and later there is a warning. */
-const DOUBT_PINGS = 3
+/** After so many pings without an answer, UDP may be blocked, and later there is a warning. */
+const UNREPORTED_PINGS = 3
 const WARNING_PINGS = 10
 
 export class FirstContact implements Part {
@@ -83,11 +83,11 @@ export class FirstContact implements Part {
     if (this.#pings === WARNING_PINGS) logger.warn({}, `not ready: ${this.problem}`)
     this.#tryLater()
     if (member === undefined) return
-    if (this.#pings > DOUBT_PINGS) onPingMissed(member.name)
+    if (this.#pings > UNREPORTED_PINGS) onPingMissed(member.name)
     this.#ping(member)
   }
 
-  /** Takes the living members in turn. */
+  /** Takes the living members round-robin. */
   #pickMember(): MemberView | undefined {
     for (const name of this.#names) {
       this.#names.delete(name)

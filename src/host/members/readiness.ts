@@ -58,7 +58,7 @@ export class Readiness implements Part {
     const waiter: Waiter = { atLeast, settle }
     this.#waiters.add(waiter)
     if (this.#closed !== undefined) settle.reject(this.#closed)
-    // A node that is alone needs no turn, which a virtual clock would not give by itself.
+    // A node that is alone needs no event loop iteration, which a virtual clock would not give by itself.
     else if (this.#settled && this.#parts.living() === 1) this.#settle()
     else this.memberChanged()
     return () => this.#waiters.delete(waiter)
@@ -93,7 +93,7 @@ export class Readiness implements Part {
     return `the node at ${obstacle.holder} has the same name ${name}; give one of them another name`
   }
 
-  /** Checked once a turn, because a push/pull may bring thousands of changes. */
+  /** Checked once in an event loop iteration, because a push/pull may bring thousands of changes. */
   memberChanged(): void {
     if (this.isJoining) this.#hasMetOthers = this.#parts.alive() > 1
     this.#noteJoin()

@@ -14,7 +14,7 @@ import { reasonOf } from '../links/errors.ts'
 import { MESSAGE_LIMITS, tableBudget, whyFull } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
 import { NO_BYTES } from '../links/parcel.ts'
-import { stampOf } from '../links/peer-clock.ts'
+import { sendTimeOf } from '../links/peer-clock.ts'
 import { isInternal, OWN_PREFIX } from './checks.ts'
 import { type Envelope, encodeEnvelope, KIND, MOVABLE } from './envelope.ts'
 import { remoteError } from './failure.ts'
@@ -162,7 +162,7 @@ export class Asker implements RequestEvents {
     const envelope = encodeEnvelope({
       kind: attempt.isTimed ? KIND.timedRequest : KIND.request,
       number: attempt.number,
-      stamp: stampOf(nowMs),
+      stamp: sendTimeOf(nowMs),
       timeoutMs: Math.max(0, Math.ceil(request.deadlineMs - nowMs)),
       name,
       payload,
@@ -221,7 +221,7 @@ export class Asker implements RequestEvents {
   #repeatIfEarly({ request, to }: Attempt): void {
     const nowMs = this.#parts.clock.now()
     if (request.deadlineMs - nowMs <= MARGIN_MS + 1) return
-    this.#tell(to, KIND.clock, stampOf(nowMs))
+    this.#tell(to, KIND.clock, sendTimeOf(nowMs))
     this.#send(request, to)
   }
 

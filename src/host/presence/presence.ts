@@ -3,7 +3,8 @@
 //
 // A list must not contain a user whose join is still to come. So a change of another member reaches the
 // roster together with the listeners. A change of this node shows at once, or a listener that untracks
-// until a count fits would never end. The listeners receive it in the next turn, or before the next read.
+// until a count fits would never end. The listeners receive it in the next event loop iteration, or before
+// the next read.
 
 import type { Logger } from '../api/node-api.ts'
 import type {

@@ -20,7 +20,7 @@ import type { Alarm, Clock } from '../base/clock.ts'
 import { messageOf } from '../base/thrown.ts'
 import type { OpenedDisk } from './disk.ts'
 
-export interface Keeper {
+export interface Persistence {
   /** Gives the core the state of its earlier runs. Called before its start. */
   begin(): void
   /** Takes records of the core, in order. */
@@ -35,21 +35,23 @@ export interface Keeper {
   counters(): Readonly<Record<string, number>>
 }
 
-interface KeeperParts {
+interface PersistenceParts {
   readonly clock: Clock
   readonly logger: Logger
   /** Gives the core a command without waiting for the outcome. */
   readonly tell: (command: Command) => void
 }
 
-/** The keeper of a disk; without a disk, one that does nothing. */
-export function keeperOf(parts: KeeperParts & { readonly opened: OpenedDisk | undefined }): Keeper {
+/** Without a disk, the result does nothing. */
+export function persistenceOf(
+  parts: PersistenceParts & { readonly opened: OpenedDisk | undefined },
+): Persistence {
   const { opened } = parts
-  return opened === undefined ? NO_KEEPER : new StateKeeper({ ...parts, opened })
+  return opened === undefined ? NO_PERSISTENCE : new DiskPersistence({ ...parts, opened })
 }
 
 const SETTLED = Promise.resolve()
-const NO_KEEPER: Keeper = {
+const NO_PERSISTENCE: Persistence = {
   begin: () => {},
   keep: () => {},
   settled: () => SETTLED,
@@ -66,8 +68,8 @@ interface Waiter {
   readonly reject: (error: HearsayError) => void
 }
 
-class StateKeeper implements Keeper {
-  readonly #parts: KeeperParts & { readonly opened: OpenedDisk }
+class DiskPersistence implements Persistence {
+  readonly #parts: PersistenceParts & { readonly opened: OpenedDisk }
   readonly #queue: WriteQueue
   readonly #alarm: Alarm
   readonly #hangingAlarm: Alarm
@@ -79,7 +81,7 @@ class StateKeeper implements Keeper {
   #isClosed = false
   readonly #counts = { jobs: 0, replaced: 0, bytes: 0, failures: 0 }
 
-  constructor(parts: KeeperParts & { readonly opened: OpenedDisk }) {
+  constructor(parts: PersistenceParts & { readonly opened: OpenedDisk }) {
     this.#parts = parts
     this.#queue = new WriteQueue(parts.opened)
     this.#alarm = parts.clock.alarm(() => {

@@ -5,7 +5,7 @@
 // change no route, since a busy member misses them too. TCP may become the blocked protocol later. So
 // UDP gets a copy of each packet while its tunnel is unusable or silent, unless an option forbids UDP.
 //
-// A node with long turns may read fewer datagrams than arrive (backlog.ts), while one read of a tunnel takes
+// A node with a busy event loop may read fewer datagrams than arrive (backlog.ts), while one read of a tunnel takes
 // hundreds of packets. It sends a packet through a tunnel to a sender, who then uses that tunnel until it ends.
 
 import { releaseOf } from '../../core/base/releases.ts'
@@ -107,7 +107,7 @@ export class PacketRouter {
     this.#routes.datagramArrived()
     this.#parts.backlog.datagramArrived()
     if (this.#parts.backlog.isLasting) this.#seekRelief(from)
-    // No check can take place while TCP is blocked.
+    // No check is possible while TCP is blocked.
     const state = this.#parts.pool.find(from)?.state
     if (state === 'connecting' || state === 'closed') this.#routes.useUdp(from)
     return this.#checks.take(bytes)
@@ -189,7 +189,7 @@ export class PacketRouter {
     for (const { to, bytes } of recent) if (to.equals(address)) this.send(to, bytes)
   }
 
-  /** UDP gets a copy while the tunnel is in doubt, because TCP may be the blocked protocol by now. */
+  /** UDP gets a copy while the tunnel is unconfirmed, because TCP may be the blocked protocol by now. */
   #needsCopy(tunnel: Tunnel | undefined): boolean {
     const { clock, config } = this.#parts
     if (config.tcpOnly || config.outboundOnly) return false

@@ -10,7 +10,10 @@ import type { TunnelMessage } from './tunnel-messages.ts'
 
 export class TunnelledStreams {
   readonly #report: TransportListener
-  readonly #places = new Map<StreamId, { readonly tunnel: Tunnel; readonly number: number }>()
+  readonly #carrierByStream = new Map<
+    StreamId,
+    { readonly tunnel: Tunnel; readonly number: number }
+  >()
   readonly #byTunnel = new Map<Tunnel, Map<number, StreamId>>()
   #lastNumber = 0
   readonly #nextAccepted = streamIds('acceptedInTunnel')
@@ -27,19 +30,19 @@ export class TunnelledStreams {
 
   /** False if the stream is not in a tunnel. */
   write(stream: StreamId, bytes: Uint8Array): boolean {
-    const place = this.#places.get(stream)
-    place?.tunnel.send('stream-data', bytes, place.number)
-    return place !== undefined
+    const carrier = this.#carrierByStream.get(stream)
+    carrier?.tunnel.send('stream-data', bytes, carrier.number)
+    return carrier !== undefined
   }
 
   has(stream: StreamId): boolean {
-    return this.#places.has(stream)
+    return this.#carrierByStream.has(stream)
   }
 
   /** False if the stream is not in a tunnel. */
   close(stream: StreamId): boolean {
-    const place = this.#places.get(stream)
-    place?.tunnel.send('stream-close', NO_BYTES, place.number)
+    const carrier = this.#carrierByStream.get(stream)
+    carrier?.tunnel.send('stream-close', NO_BYTES, carrier.number)
     return this.#remove(stream)
   }
 
@@ -66,7 +69,7 @@ export class TunnelledStreams {
   #add(stream: StreamId, tunnel: Tunnel, number: number): void {
     const streams = this.#byTunnel.get(tunnel) ?? new Map<number, StreamId>()
     this.#byTunnel.set(tunnel, streams.set(number, stream))
-    this.#places.set(stream, { tunnel, number })
+    this.#carrierByStream.set(stream, { tunnel, number })
     tunnel.send('stream-open', NO_BYTES, number)
   }
 
@@ -76,8 +79,8 @@ export class TunnelledStreams {
   }
 
   #remove(stream: StreamId): boolean {
-    const place = this.#places.get(stream)
-    if (place !== undefined) this.#byTunnel.get(place.tunnel)?.delete(place.number)
-    return this.#places.delete(stream)
+    const carrier = this.#carrierByStream.get(stream)
+    if (carrier !== undefined) this.#byTunnel.get(carrier.tunnel)?.delete(carrier.number)
+    return this.#carrierByStream.delete(stream)
   }
 }

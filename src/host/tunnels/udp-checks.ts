@@ -35,8 +35,8 @@ interface Check {
   losses: number
 }
 
-/** A datagram is this mark and the nonce of its tunnel. No packet of memberlist begins so. */
-const MARK = Uint8Array.of(0xe7, 0x29)
+/** A datagram is this prefix and the nonce of its tunnel. No packet of memberlist begins so. */
+const PREFIX = Uint8Array.of(0xe7, 0x29)
 const DATAGRAMS = 4
 const INTERVAL_MS = 5000
 /** After so long, datagrams behind a backlog are as good as lost. */
@@ -73,8 +73,8 @@ export class UdpChecks {
 
   /** Handles a datagram if it belongs to a check; false if it does not. */
   take(bytes: Uint8Array): boolean {
-    if (bytes[0] !== MARK[0] || bytes[1] !== MARK[1]) return false
-    const nonce = bytes.subarray(MARK.length)
+    if (bytes[0] !== PREFIX[0] || bytes[1] !== PREFIX[1]) return false
+    const nonce = bytes.subarray(PREFIX.length)
     const tunnel = this.#parts.tunnels().find((one) => equalBytes(one.nonce, nonce))
     if (tunnel === undefined) return true
     const check = this.#checks.get(tunnel)
@@ -126,6 +126,6 @@ export class UdpChecks {
   }
 
   #sendDatagram({ address, nonce }: Tunnel): void {
-    this.#parts.transport.send(address, concat(MARK, nonce))
+    this.#parts.transport.send(address, concat(PREFIX, nonce))
   }
 }

@@ -84,9 +84,9 @@ export class CountsAddUp implements Checker {
     observer: string,
     { slot, by }: { readonly slot: string; readonly by: number },
   ): void {
-    const place = `${writerOf({ name, generation: generationBySlot.get(slot) ?? 0 })} ${slot}`
-    const log = this.#sumLogs.get(place) ?? { observer, slot, sums: [] }
-    this.#sumLogs.set(place, log)
+    const entryId = `${writerOf({ name, generation: generationBySlot.get(slot) ?? 0 })} ${slot}`
+    const log = this.#sumLogs.get(entryId) ?? { observer, slot, sums: [] }
+    this.#sumLogs.set(entryId, log)
     const { up, down } = log.sums.at(-1) ?? NONE
     log.sums.push({ up: up + Math.max(0, by), down: down + Math.max(0, -by) })
   }
@@ -95,17 +95,17 @@ export class CountsAddUp implements Checker {
     const rows = new Map<string, Sums>()
     for (const [slot, joined] of joinedBySlot) {
       for (const row of tableOf(joined)) {
-        const place = `${writerOf(row)} ${slot}`
-        rows.set(place, row)
-        const sums = this.#sumLogs.get(place)?.sums ?? []
+        const entryId = `${writerOf(row)} ${slot}`
+        rows.set(entryId, row)
+        const sums = this.#sumLogs.get(entryId)?.sums ?? []
         if (sums.some((one) => isSame(one, row))) continue
         const what = `${name} reads +${row.up} −${row.down} from ${writerOf(row)} in ${textOf(slot)}`
         return `${what}, but the writer never had these sums`
       }
     }
-    for (const [place, { observer, slot, sums }] of this.#sumLogs) {
+    for (const [entryId, { observer, slot, sums }] of this.#sumLogs) {
       const last = sums.at(-1) ?? NONE
-      if (!this.#running.has(observer) || isSame(rows.get(place) ?? NONE, last)) continue
+      if (!this.#running.has(observer) || isSame(rows.get(entryId) ?? NONE, last)) continue
       const what = `${observer} added +${last.up} −${last.down} to ${textOf(slot)}`
       return `${what}, but ${name} does not read these sums`
     }

@@ -5,7 +5,7 @@
 import { type CommandId, equalBytes, type KeyChange, slotKey } from '../../core/index.ts'
 import type { Observation } from '../observation.ts'
 import type { Checker } from './checker.ts'
-import { type Held, type Holding, Holdings, isAtLeast, placeOf } from './held-versions.ts'
+import { feedKeyOf, type Held, type Holding, Holdings, isAtLeast } from './held-versions.ts'
 import { PerObserver } from './per-observer.ts'
 
 /** A write to an own key; without a value it is a deletion. */
@@ -21,7 +21,7 @@ interface Write {
 interface DiskLog {
   readonly writesByKey: Map<string, Write[]>
   /** Shared feeds: the highest version reported as on disk. */
-  readonly sharedByPlace: Map<string, Held>
+  readonly sharedByFeed: Map<string, Held>
 }
 
 interface Notes {
@@ -62,10 +62,10 @@ export class DiskSurvivesRestart implements Checker {
     return missingKey(notes) ?? this.#missingFeed(notes, holding)
   }
 
-  #missingFeed({ name, log }: Notes, { byPlace }: Holding): string | undefined {
-    for (const [place, wanted] of log.sharedByPlace) {
-      if (isAtLeast(byPlace.get(place), wanted)) continue
-      return `${name} lacks version ${wanted.base} of ${place}, which was on its disk`
+  #missingFeed({ name, log }: Notes, { byFeed }: Holding): string | undefined {
+    for (const [feedKey, wanted] of log.sharedByFeed) {
+      if (isAtLeast(byFeed.get(feedKey), wanted)) continue
+      return `${name} lacks version ${wanted.base} of ${feedKey}, which was on its disk`
     }
     return undefined
   }
@@ -80,7 +80,7 @@ export class DiskSurvivesRestart implements Checker {
 }
 
 function emptyLog(): DiskLog {
-  return { writesByKey: new Map(), sharedByPlace: new Map() }
+  return { writesByKey: new Map(), sharedByFeed: new Map() }
 }
 
 function noteCommand({ writeById, slotById }: Notes, { id, command }: Command): void {
@@ -136,8 +136,8 @@ function settle({ log, writeById, slotById }: Notes, id: CommandId): void {
   writeById.delete(id)
   slotById.delete(id)
   if (held === undefined) return
-  const before = log.sharedByPlace.get(placeOf(held))
-  if (!isAtLeast(before, held)) log.sharedByPlace.set(placeOf(held), held)
+  const before = log.sharedByFeed.get(feedKeyOf(held))
+  if (!isAtLeast(before, held)) log.sharedByFeed.set(feedKeyOf(held), held)
 }
 
 function missingKey({ name, log, shownByKey }: Notes): string | undefined {

@@ -15,7 +15,7 @@ export type Held = Pick<
 export interface Holding {
   name: string
   /** By feed: own keys have one entry for a member, shared slots one for each of its runs. */
-  readonly byPlace: Map<string, Held>
+  readonly byFeed: Map<string, Held>
   /** Members that it has forgotten with all their data, because an operator removed them. */
   readonly forgotten: Set<string>
 }
@@ -23,7 +23,7 @@ export interface Holding {
 export class Holdings {
   readonly #notes = new PerObserver<Holding>(() => ({
     name: '',
-    byPlace: new Map(),
+    byFeed: new Map(),
     forgotten: new Set(),
   }))
 
@@ -36,21 +36,21 @@ export class Holdings {
   }
 }
 
-function follow({ byPlace, forgotten }: Holding, notice: Notice): void {
-  if (notice.kind === 'replica') byPlace.set(placeOf(notice), notice)
+function follow({ byFeed, forgotten }: Holding, notice: Notice): void {
+  if (notice.kind === 'replica') byFeed.set(feedKeyOf(notice), notice)
   if (notice.kind === 'member' && notice.change === 'forget') {
-    byPlace.delete(notice.member.name)
+    byFeed.delete(notice.member.name)
     forgotten.add(notice.member.name)
   }
   // Version 0 means that the whole feed is dropped, not that a key was written. If a newer
   // generation has replaced it, a `replica` notice follows.
   const isDrop = notice.kind === 'state' && notice.changes.some(({ version }) => version === 0)
-  if (isDrop) byPlace.delete(notice.node)
-  if (notice.kind === 'dropped') byPlace.delete(placeOf({ ...notice, channel: 1 }))
+  if (isDrop) byFeed.delete(notice.node)
+  if (notice.kind === 'dropped') byFeed.delete(feedKeyOf({ ...notice, channel: 1 }))
 }
 
 /** The map key of a feed: the owner for own keys, the owner and generation for shared slots. */
-export function placeOf(feed: Pick<Held, 'node' | 'generation' | 'channel'>): string {
+export function feedKeyOf(feed: Pick<Held, 'node' | 'generation' | 'channel'>): string {
   const { node, generation, channel } = feed
   return channel === 0 ? node : `${node} ${generation}`
 }

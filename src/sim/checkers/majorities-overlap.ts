@@ -15,7 +15,7 @@ import {
 } from '../../core/index.ts'
 import type { Observation } from '../observation.ts'
 import type { Checker } from './checker.ts'
-import { type Held, type Holding, Holdings, isAtLeast, placeOf } from './held-versions.ts'
+import { feedKeyOf, type Held, type Holding, Holdings, isAtLeast } from './held-versions.ts'
 import { PerObserver } from './per-observer.ts'
 
 /** The core waits half a second, by a clock that may run fast. */
@@ -167,18 +167,18 @@ export class MajoritiesOverlap implements Checker {
   /** The first write that was acknowledged before this command and is missing here. */
   #missed(
     { acknowledgedBefore }: Waiting,
-    { name, byPlace }: Holding,
+    { name, byFeed }: Holding,
     count: number,
     isMajority: boolean,
   ) {
-    const isHere = (held: Held): boolean => isAtLeast(byPlace.get(placeOf(held)), held)
+    const isHere = (held: Held): boolean => isAtLeast(byFeed.get(feedKeyOf(held)), held)
     for (const { anyOf, acked, isMajorityOfAll } of this.#acknowledged.slice(
       0,
       acknowledgedBefore,
     )) {
       const mustOverlap = acked + count > this.#names.size || (isMajority && isMajorityOfAll)
       if (!mustOverlap || anyOf.some(isHere)) continue
-      const what = anyOf.map((held) => `version ${held.base} of ${placeOf(held)}`).join(' or ')
+      const what = anyOf.map((held) => `version ${held.base} of ${feedKeyOf(held)}`).join(' or ')
       const text = `${what} was acknowledged by ${acked} of ${this.#names.size} members`
       return `${text}; ${name} has caught up with ${count}, itself included, but lacks it`
     }
@@ -192,8 +192,8 @@ export class MajoritiesOverlap implements Checker {
 }
 
 /** Whether a member holds a feed of another one that began before the present feeds of its own. */
-function knowsOlderWriter({ name, byPlace }: Holding): boolean {
-  const feeds = [...byPlace.values()]
+function knowsOlderWriter({ name, byFeed }: Holding): boolean {
+  const feeds = [...byFeed.values()]
   const newestOn = (channel: number) =>
     feeds
       .filter((feed) => feed.node === name && feed.channel === channel)
@@ -259,7 +259,7 @@ function followSlots(
     const saying = sayingBySlot.get(key) ?? new Map<string, Held>()
     sayingBySlot.set(key, saying)
     const held = { node, generation, channel: 1, base: version }
-    if (kind === 'set') saying.set(placeOf(held), held)
-    else saying.delete(placeOf(held))
+    if (kind === 'set') saying.set(feedKeyOf(held), held)
+    else saying.delete(feedKeyOf(held))
   }
 }

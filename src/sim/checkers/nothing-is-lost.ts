@@ -3,7 +3,7 @@
 // shared values as the merge of all that survivors held, or as a later write.
 
 import type { Observation } from '../observation.ts'
-import { isLease, isSlot, joinOf, NOTHING, placeOf, readOf, textOf } from '../slot-text.ts'
+import { isLease, isSlot, joinOf, NOTHING, parseSlot, readOf, textOf } from '../slot-text.ts'
 import type { Checker } from './checker.ts'
 import { type Held, type Holding, Holdings, isAtLeast } from './held-versions.ts'
 import { SlotMemory, type SlotNotes } from './slot-memory.ts'
@@ -30,7 +30,7 @@ export class NothingIsLost implements Checker {
     this.#memory.observe(observation)
     if (kind === 'stopped') this.#survivors.delete(observer)
     if (kind === 'calm') {
-      this.#survivors.set(observer, { holding, notes, atCalm: new Map(holding.byPlace) })
+      this.#survivors.set(observer, { holding, notes, atCalm: new Map(holding.byFeed) })
     }
     return kind === 'agreed'
       ? (this.#missing(holding, observer) ?? this.#misread(notes))
@@ -38,14 +38,14 @@ export class NothingIsLost implements Checker {
   }
 
   /** The first feed of own keys that this member holds less of than a survivor did. */
-  #missing({ name, byPlace }: Holding, observer: string): string | undefined {
-    for (const [place, wanted] of this.#furthest(0)) {
-      const held = byPlace.get(place)
+  #missing({ name, byFeed }: Holding, observer: string): string | undefined {
+    for (const [feedKey, wanted] of this.#furthest(0)) {
+      const held = byFeed.get(feedKey)
       // A member may have forgotten one that does not run any more, or never have known it.
-      const mayLack = !this.#isHere(place) && !this.#survivors.get(observer)?.atCalm.has(place)
+      const mayLack = !this.#isHere(feedKey) && !this.#survivors.get(observer)?.atCalm.has(feedKey)
       if (isAtLeast(held, wanted) || (held === undefined && mayLack)) continue
-      if (this.#isForgotten(place)) continue
-      return `${name} holds ${textOfHeld(held)} of ${place}, but a survivor held ${textOfHeld(wanted)}`
+      if (this.#isForgotten(feedKey)) continue
+      return `${name} holds ${textOfHeld(held)} of ${feedKey}, but a survivor held ${textOfHeld(wanted)}`
     }
     return undefined
   }
@@ -70,9 +70,9 @@ export class NothingIsLost implements Checker {
   #furthest(channel: number): ReadonlyMap<string, Held> {
     const furthest = new Map<string, Held>()
     for (const { atCalm } of this.#survivors.values()) {
-      for (const [place, held] of atCalm) {
-        if (held.channel === channel && !isAtLeast(furthest.get(place), held)) {
-          furthest.set(place, held)
+      for (const [feedKey, held] of atCalm) {
+        if (held.channel === channel && !isAtLeast(furthest.get(feedKey), held)) {
+          furthest.set(feedKey, held)
         }
       }
     }
@@ -87,7 +87,7 @@ export class NothingIsLost implements Checker {
         if (!isSlot(slot)) continue
         const last = said.findLast(({ version }) => version <= base)
         // A member whose clock was ahead stamps its writes anew, with an earlier time.
-        if (placeOf(slot).lattice === 'register' && last !== said.at(-1)) continue
+        if (parseSlot(slot).lattice === 'register' && last !== said.at(-1)) continue
         if (this.#memory.isForgotten(node, generation, { slot, version: last?.version ?? 0 }))
           continue
         const joined = joinOf(slot, [kept.get(slot), last?.value])

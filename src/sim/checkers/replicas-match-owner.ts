@@ -66,8 +66,8 @@ export class ReplicasMatchOwner implements Checker {
         this.#received.add(`${runOf(notice)}/${change.key} ${change.version}`)
       }
       if (notice.kind === 'slots' && change.kind === 'expire') {
-        const place = `${runOf(notice)}/${change.key}`
-        this.#forgotten.set(place, Math.max(change.version, this.#forgotten.get(place) ?? 0))
+        const entryId = `${runOf(notice)}/${change.key}`
+        this.#forgotten.set(entryId, Math.max(change.version, this.#forgotten.get(entryId) ?? 0))
       }
       if (notice.node === notes.name && change.kind !== 'expire') this.#write(notice, change)
     }

@@ -61,10 +61,10 @@ function judge(member: Member, entry: Entry): string | undefined {
   if (generation <= member.formerMax) {
     return `generation ${generation} is not above ${member.formerMax}, used before the restart`
   }
-  const place = `${channel} ${generation} ${version}`
+  const entryId = `${channel} ${generation} ${version}`
   const meaning = `${key} ${kind} ${value.join()}`
-  const before = member.meaningByVersion.get(place)
-  member.meaningByVersion.set(place, meaning)
+  const before = member.meaningByVersion.get(entryId)
+  member.meaningByVersion.set(entryId, meaning)
   if (before === undefined || before === meaning) return undefined
   return `version ${version} of generation ${generation} was written twice`
 }

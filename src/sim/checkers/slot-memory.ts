@@ -92,11 +92,11 @@ export class SlotMemory {
     heldByFeed.set(feed, held)
     for (const { kind, key, version, value } of notice.changes) {
       if (!isSlot(key)) continue
-      const place = `${feed}/${key}`
+      const entryId = `${feed}/${key}`
       if (kind !== 'set') {
         held.delete(key)
-        notes.forgotten.set(place, version)
-        this.#forgotten.set(place, Math.max(version, this.#forgotten.get(place) ?? 0))
+        notes.forgotten.set(entryId, version)
+        this.#forgotten.set(entryId, Math.max(version, this.#forgotten.get(entryId) ?? 0))
         const left = joinOf(
           key,
           [...heldByFeed.values()].map((slots) => slots.get(key)),
@@ -106,7 +106,7 @@ export class SlotMemory {
         continue
       }
       if (notice.node === name) this.#log(notice, key, { version, value })
-      if ((notes.forgotten.get(place) ?? 0) >= version) notes.returned = textOf(key)
+      if ((notes.forgotten.get(entryId) ?? 0) >= version) notes.returned = textOf(key)
       const before = held.get(key)
       held.set(key, value)
       // A member whose clock was far ahead stamps its writes anew, deletions as well.

@@ -27,8 +27,8 @@ export class Recording {
       this.#kept.push(packet)
       return
     }
-    const place = this.#random.below(this.#seen)
-    if (place < KEPT_MAX) this.#kept[place] = packet
+    const index = this.#random.below(this.#seen)
+    if (index < KEPT_MAX) this.#kept[index] = packet
   }
 
   /** A random recorded datagram; undefined if there is none. */

@@ -4,7 +4,7 @@
 // operations. Once a member rewrites the operations of others, the model no longer covers that key.
 
 import { type Input, type Notice, type SlotOp, slotKey } from '../../core/index.ts'
-import { joinOf, NOTHING, placeOf, readOf, stampOf, textOf } from '../slot-text.ts'
+import { joinOf, NOTHING, parseSlot, readOf, stampOf, textOf } from '../slot-text.ts'
 import { FlawFound } from './flaw.ts'
 import type { Member } from './member.ts'
 import type { SharedLog } from './shared-log.ts'
@@ -112,7 +112,7 @@ export class Operations {
    * counts has seen is new to all of them when it arrives.
    */
   forgot(slot: string, hasAnySeen: Sight): void {
-    if (placeOf(slot).lattice !== 'register') return
+    if (parseSlot(slot).lattice !== 'register') return
     for (const one of this.#operationsBySlot.get(slot) ?? []) {
       if (!hasAnySeen(one.feed, slot, one.version)) this.#late.add(one)
     }
@@ -131,7 +131,7 @@ export class Operations {
 
   #judgeStamp(write: OwnWrite): void {
     const { writer, slot } = write
-    if (placeOf(slot).lattice !== 'register') return
+    if (parseSlot(slot).lattice !== 'register') return
     this.#stampedByName.set(writer, write)
     const safe = this.#safeByName.get(writer)
     if (safe === undefined || compareStamps(write, safe) > 0) return
@@ -186,7 +186,7 @@ export class Operations {
     )
     const latest = readingOfAll(slot, left)
     // A write that a deletion had not seen counts as new once the deletion is forgotten.
-    const isDeleted = latest === NOTHING && placeOf(slot).lattice === 'register'
+    const isDeleted = latest === NOTHING && parseSlot(slot).lattice === 'register'
     const late = known.filter((one) => this.#late.has(one))
     const anew = isDeleted ? [...left, ...late].map((one) => readingOf(slot, [one])) : []
     // A deletion is lost if its writer forgot it and then lost its state, before another member had it.
@@ -273,7 +273,7 @@ function readingOfAll(slot: string, operations: readonly Operation[]): string {
 }
 
 function readingOf(slot: string, operations: readonly Operation[]): string {
-  const { lattice } = placeOf(slot)
+  const { lattice } = parseSlot(slot)
   switch (lattice) {
     case 'flag':
       return lattice

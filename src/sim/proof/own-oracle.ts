@@ -100,7 +100,8 @@ export class OwnOracle {
   #forget(member: Member, owner: string): void {
     this.#replicasByMember.get(member)?.delete(owner)
     const seen = this.#seenByMember.get(member)
-    for (const place of seen?.keys() ?? []) if (place.startsWith(`${owner}/`)) seen?.delete(place)
+    for (const entryId of seen?.keys() ?? [])
+      if (entryId.startsWith(`${owner}/`)) seen?.delete(entryId)
   }
 
   #judge(member: Member, owner: string): void {
@@ -121,21 +122,21 @@ export class OwnOracle {
   /** Checks that a reader sees versions of a key only rise. */
   #remember(
     member: Member,
-    place: string,
+    entryId: string,
     { replica, item, what }: { replica: Replica; item: StateItem | undefined; what: string },
   ): void {
     const seen = this.#seenByMember.get(member)
-    const before = seen?.get(place)
+    const before = seen?.get(entryId)
     const { generation, base } = replica
     const last = before?.generation === generation ? before : undefined
     if (item === undefined) {
       // A missing key means that all its versions up to `base` are gone.
       const version = Math.max(last?.version ?? 0, base)
-      seen?.set(place, { generation, version, isShown: false })
+      seen?.set(entryId, { generation, version, isShown: false })
       return
     }
     const { version } = item
-    seen?.set(place, { generation, version, isShown: true })
+    seen?.set(entryId, { generation, version, isShown: true })
     if (last?.isShown === true && version < last.version) {
       throw new FlawFound('regression', `${what}: ${last.version} was read, then ${version}`)
     }

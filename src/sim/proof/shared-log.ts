@@ -27,8 +27,8 @@ export class SharedLog {
   }
 
   forget(feed: string, slot: string, version: number): void {
-    const place = `${feed}/${slot}`
-    this.#forgotten.set(place, Math.max(version, this.#forgotten.get(place) ?? 0))
+    const entryId = `${feed}/${slot}`
+    this.#forgotten.set(entryId, Math.max(version, this.#forgotten.get(entryId) ?? 0))
   }
 
   /** Whether a member has forgotten this version of a slot, or a later one. */

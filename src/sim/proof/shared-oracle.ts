@@ -5,7 +5,7 @@
 // seen (I3 to I7).
 
 import { type Input, type Notice, slotKey } from '../../core/index.ts'
-import { placeOf, readOf, textOf } from '../slot-text.ts'
+import { parseSlot, readOf, textOf } from '../slot-text.ts'
 import { FlawFound } from './flaw.ts'
 import type { Member } from './member.ts'
 import { Operations, type Sight } from './operations.ts'
@@ -35,7 +35,7 @@ export class SharedOracle {
       this.viewOf(member).drop(feed)
       this.#touchedFeeds.delete(feed)
     } else if (notice.kind === 'shared') {
-      for (const place of notice.changes) this.#touchedSlots.add(slotKey(place))
+      for (const change of notice.changes) this.#touchedSlots.add(slotKey(change))
     } else if (notice.kind === 'done') this.#operations.notified(notice)
   }
 
@@ -161,6 +161,6 @@ export class SharedOracle {
 
 /** A slot as a member reads it, as text. */
 function readsOf({ core }: Member, slot: string): string {
-  const { lattice, map, key } = placeOf(slot)
+  const { lattice, map, key } = parseSlot(slot)
   return readOf(slot, core.state.slot(lattice, map, key)?.joined)
 }

@@ -9,7 +9,7 @@ export class SharedView {
   readonly #writesByFeed = new Map<string, Map<string, Write>>()
   readonly #baseByFeed = new Map<string, number>()
   /** By feed and slot: all versions ever held, in rising order. */
-  readonly #everByPlace = new Map<string, number[]>()
+  readonly #everByEntry = new Map<string, number[]>()
   /** By feed and slot, for what has changed in this step: the version held before. */
   readonly #before = new Map<string, number>()
   /** The feeds that this process run has written. */
@@ -33,8 +33,8 @@ export class SharedView {
     this.#change(feed, slot)
     const writes = this.#writesByFeed.get(feed) ?? new Map<string, Write>()
     this.#writesByFeed.set(feed, writes.set(slot, write))
-    const place = `${feed}/${slot}`
-    this.#everByPlace.set(place, [...(this.#everByPlace.get(place) ?? []), write.version])
+    const entryId = `${feed}/${slot}`
+    this.#everByEntry.set(entryId, [...(this.#everByEntry.get(entryId) ?? []), write.version])
   }
 
   forget(feed: string, slot: string): void {
@@ -43,8 +43,8 @@ export class SharedView {
   }
 
   #change(feed: string, slot: string): void {
-    const place = `${feed}/${slot}`
-    if (!this.#before.has(place)) this.#before.set(place, this.#versionOf(feed, slot))
+    const entryId = `${feed}/${slot}`
+    if (!this.#before.has(entryId)) this.#before.set(entryId, this.#versionOf(feed, slot))
   }
 
   #versionOf(feed: string, slot: string): number {
@@ -72,7 +72,7 @@ export class SharedView {
 
   /** Whether a version of a slot was ever held, or a later one. */
   readonly everHeld: Sight = (feed, slot, version) =>
-    (this.#everByPlace.get(`${feed}/${slot}`)?.at(-1) ?? 0) >= version
+    (this.#everByEntry.get(`${feed}/${slot}`)?.at(-1) ?? 0) >= version
 
   /**
    * Whether the effects of a version of a slot are known. A later version need not contain them: its
@@ -80,7 +80,7 @@ export class SharedView {
    */
   readonly hasSeen: Sight = (feed, slot, version) =>
     this.base(feed) >= version ||
-    this.#everByPlace.get(`${feed}/${slot}`)?.includes(version) === true
+    this.#everByEntry.get(`${feed}/${slot}`)?.includes(version) === true
 
   /** The merge of all held values of a slot. */
   heldAt(slot: string): Uint8Array | undefined {

@@ -100,14 +100,14 @@ function isAlone({ cluster }: Storm, id: string): boolean {
  */
 function knownGroups(storm: Storm): string[][] {
   const members = livingMembers(storm)
-  const idByPlace = new Map(
+  const idByAddressAndName = new Map(
     members.map(({ id, config }) => [`${config.advertise.key} ${config.name}`, id]),
   )
   const groupOf = new Map(members.map(({ id }) => [id, new Set([id])]))
   for (const { id, process } of members) {
     for (const { name, address, status } of process.machine.memberViews()) {
       const one = groupOf.get(id)
-      const other = groupOf.get(idByPlace.get(`${address.key} ${name}`) ?? id)
+      const other = groupOf.get(idByAddressAndName.get(`${address.key} ${name}`) ?? id)
       if (status === 'left' || one === undefined || other === undefined || one === other) continue
       for (const member of other) {
         one.add(member)

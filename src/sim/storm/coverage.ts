@@ -1,4 +1,4 @@
-// The list of everything that a long sweep must contain: every fault, network event, status
+// The list of everything that a long series of storms must contain: every fault, network event, status
 // transition and member event, under the names that `event-counts.ts` counts.
 
 import { faultNames, stateFaultNames } from './faults.ts'
@@ -64,7 +64,7 @@ const TURNS = [
 
 const TOLD = ['join', 'rejoin', 'update', 'suspect', 'failed', 'leave', 'conflict'] as const
 
-/** Counters and notices that show which parts of replicated state a sweep has used. */
+/** Counters and notices that show which parts of replicated state a series of storms has used. */
 const STATE = [
   'told set',
   'told delete',
@@ -82,7 +82,7 @@ const STATE = [
 ] as const
 
 /**
- * Names that a sweep must count at least once: `faults` and `turns` in a few hundred storms,
+ * Names that a series of storms must count at least once: `faults` and `turns` in a few hundred storms,
  * `state` in a few dozen storms with replicated state.
  */
 export const mustOccur: Readonly<Record<'faults' | 'turns' | 'state', readonly string[]>> = {

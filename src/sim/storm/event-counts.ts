@@ -1,4 +1,4 @@
-// Counts what happened in a storm: faults, network events, status transitions and notices. A sweep
+// Counts what happened in a storm: faults, network events, status transitions and notices. A series of storms
 // that lacks one of them has not tested it.
 
 import type { AddressKey } from '../../core/index.ts'

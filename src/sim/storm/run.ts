@@ -52,7 +52,7 @@ export interface StormFailure {
 export interface StormOutcome {
   readonly plan: StormPlan
   readonly failure: StormFailure | undefined
-  /** Number of faults and transitions by name; `mustOccur` lists what a sweep needs. */
+  /** Number of faults and transitions by name; `mustOccur` lists what a series of storms needs. */
   readonly counts: Counts
   /** All measured times with their bounds. */
   readonly measured: readonly Measured[]

@@ -16,8 +16,8 @@ const STALLED_MS = 60_000
 const DRIFT_MS = 60_000
 const LEASES_CALM_MS = 60_000
 /** Time between two collections of tombstones in shared maps, and after a member has joined. */
-const SWEEP_REST_MS = 20_000
-const SWEEP_QUIET_MS = 60_000
+const AGREEMENT_REST_MS = 20_000
+const AGREEMENT_QUIET_MS = 60_000
 const IDLE_MS = 20_000
 const IDLE_TRIES_MAX = 15
 const IDLE_BYTES_PER_SECOND = 400
@@ -49,8 +49,8 @@ export function settleState(storm: Storm): readonly Measured[] {
   // A member compares with each other member once in a round of partners. A collection in shared
   // maps takes over two rounds, and an owner may drop its own tombstones after two.
   const roundMs = sharers.length * stateSyncIntervalMs
-  const stableMs = SWEEP_REST_MS + 4 * roundMs + COLLECT_EVERY_MS
-  const forgetMs: Millis = SWEEP_QUIET_MS + 3 * stableMs + boundMs
+  const stableMs = AGREEMENT_REST_MS + 4 * roundMs + COLLECT_EVERY_MS
+  const forgetMs: Millis = AGREEMENT_QUIET_MS + 3 * stableMs + boundMs
   const forgotten = within(storm, { id: 'I9', boundMs: forgetMs }, () => tombstones(sharers))
   return [...agreed, forgotten, idle(storm, sharers), addToCounters(storm, boundMs)]
 }

@@ -86,9 +86,9 @@ export const stateFaults = {
       const acks = { needed, timeoutMs: WAIT_MS }
       const operation = acknowledgedOperation(fill)
       const op = operation === undefined ? setOf(value) : opOf(operation)
-      const place = { map: SHARED_MAP, key: operation?.key ?? key }
+      const target = { map: SHARED_MAP, key: operation?.key ?? key }
       const command = isShared
-        ? ({ kind: 'state-put', ...place, op, acks } as const)
+        ? ({ kind: 'state-put', ...target, op, acks } as const)
         : ({ kind: 'state-set', key, value, acks } as const)
       return ifUp(storm, who, () => storm.cluster.command(who, command))
     },

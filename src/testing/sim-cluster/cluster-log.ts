@@ -42,7 +42,7 @@ export class ClusterLog {
   /** Adds a line with the time; the log keeps the latest 500 to 1000 lines. */
   note(line: string): void {
     if (this.#lines.length >= KEPT_MAX) this.#lines.splice(0, KEPT_MAX / 2)
-    this.#lines.push(`${stamp(this.#agenda.nowMs)}  ${line}`)
+    this.#lines.push(`${timeText(this.#agenda.nowMs)}  ${line}`)
   }
 
   /** The seed, the state of each node, differences between member tables, and the last lines. */
@@ -52,7 +52,7 @@ export class ClusterLog {
       .filter(({ fate }) => fate !== 'runs')
       .map(({ name, fate }) => `${name} ${fate}`)
     return [
-      `seed ${seed}, ${stamp(this.#agenda.nowMs)} of virtual time, ${running.length} of ${nodes.length} nodes run`,
+      `seed ${seed}, ${timeText(this.#agenda.nowMs)} of virtual time, ${running.length} of ${nodes.length} nodes run`,
       ...(fates.length === 0 ? [] : [fates.join(', ')]),
       ...views(running),
       'latest events:',
@@ -90,6 +90,6 @@ function some(names: readonly string[]): string {
   return more > 0 ? `${shown} and ${more} more` : shown
 }
 
-function stamp(ms: number): string {
+function timeText(ms: number): string {
   return `${(ms / 1000).toFixed(3)} s`
 }

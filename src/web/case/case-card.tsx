@@ -17,7 +17,7 @@ export function CaseCard({ summary, status, heading: Heading = 'h1', children }:
   return (
     <>
       <Heading>
-        <span class={SIGN[status].mark}>{SIGN[status].sign}</span> {summary.headline}
+        <span class={SIGN[status].tone}>{SIGN[status].sign}</span> {summary.headline}
       </Heading>
       <NextStep text={summary.next} />
       {children}
@@ -38,24 +38,24 @@ export function NextStep({ text }: { readonly text: string }) {
 }
 
 const SIGN = {
-  alive: { sign: '✓', mark: 'good' },
-  suspect: { sign: '?', mark: 'open' },
-  failed: { sign: '✕', mark: 'bad' },
-  left: { sign: '–', mark: 'faint' },
+  alive: { sign: '✓', tone: 'good' },
+  suspect: { sign: '?', tone: 'open' },
+  failed: { sign: '✕', tone: 'bad' },
+  left: { sign: '–', tone: 'faint' },
 } as const
 
 /** Finds commands in a sentence: `hearsay remove web-1`. */
 const COMMAND = /(hearsay [a-z]+ [^ .]+)/
 
-const MARKS = { good: '✓', bad: '✕', open: '…' } as const
+const SIGN_BY_TONE = { good: '✓', bad: '✕', open: '…' } as const
 
 function Answers({ answers }: { readonly answers: readonly Answer[] }) {
   return (
     <dl class="answers">
-      {answers.map(({ question, answer, mark }) => (
+      {answers.map(({ question, answer, tone }) => (
         <div key={question}>
           <dt>
-            <span class={`sign ${mark}`}>{MARKS[mark]}</span> {question}
+            <span class={`sign ${tone}`}>{SIGN_BY_TONE[tone]}</span> {question}
           </dt>
           <dd>{answer}</dd>
         </div>

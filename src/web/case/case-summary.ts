@@ -11,12 +11,12 @@ import {
 } from './evidence.ts'
 import { type Lane, lanesOf } from './lanes.ts'
 
-export type Mark = 'good' | 'bad' | 'open'
+export type Tone = 'good' | 'bad' | 'open'
 
 export interface Answer {
   readonly question: string
   readonly answer: string
-  readonly mark: Mark
+  readonly tone: Tone
 }
 
 export interface CaseSummary {
@@ -109,7 +109,7 @@ function pinged(evidence: readonly Evidence[]): Answer | undefined {
   const probe = evidence.find(({ kind }) => kind === 'no-ack')
   if (probe === undefined) return undefined
   const answer = `No. ${probe.by} waited ${spanText(Number(probe.timeoutMs))}.`
-  return { question: 'Did it answer a ping?', answer, mark: 'bad' }
+  return { question: 'Did it answer a ping?', answer, tone: 'bad' }
 }
 
 function relayed(evidence: readonly Evidence[]): Answer | undefined {
@@ -120,11 +120,11 @@ function relayed(evidence: readonly Evidence[]): Answer | undefined {
   return {
     question: 'Could others reach it?',
     answer: isReached ? `Yes, ${names} tried.` : `No. ${names} tried: no answer.`,
-    mark: isReached ? 'good' : 'bad',
+    tone: isReached ? 'good' : 'bad',
   }
 }
 
-const TCP: Readonly<Record<string, readonly [string, Mark]>> = {
+const TCP: Readonly<Record<string, readonly [string, Tone]>> = {
   refused: ['No. The host refuses the connection: the process is gone.', 'bad'],
   timeout: ['No answer at all: the host is down, or a firewall blocks it.', 'bad'],
   silent: ['No. The host accepts the connection, but the process hangs.', 'bad'],
@@ -137,7 +137,7 @@ const TCP: Readonly<Record<string, readonly [string, Mark]>> = {
 function streamed(evidence: readonly Evidence[]): Answer | undefined {
   const found = TCP[String(evidence.findLast(({ kind }) => kind === 'stream')?.outcome)]
   if (found === undefined) return undefined
-  return { question: 'Did it answer by TCP?', answer: found[0], mark: found[1] }
+  return { question: 'Did it answer by TCP?', answer: found[0], tone: found[1] }
 }
 
 const ACCUSER = 'Was the accuser healthy?'
@@ -153,13 +153,13 @@ function accuserWell(accuser: Accuser | undefined): Answer | undefined {
     ? {
         question: ACCUSER,
         answer: `No: ${lag}${accusation.health === 0 ? '' : ', and others did not answer it either'}.`,
-        mark: 'bad',
+        tone: 'bad',
       }
-    : { question: ACCUSER, answer: `Yes: ${lag}.`, mark: 'good' }
+    : { question: ACCUSER, answer: `Yes: ${lag}.`, tone: 'good' }
 }
 
-function isAboutSick({ question, mark }: Answer): boolean {
-  return question === ACCUSER && mark === 'bad'
+function isAboutSick({ question, tone }: Answer): boolean {
+  return question === ACCUSER && tone === 'bad'
 }
 
 function objected(
@@ -169,7 +169,7 @@ function objected(
 ): Answer | undefined {
   const question = 'Did it say that it is alive?'
   if (evidence.some(({ kind }) => kind === 'refuted')) {
-    return { question, answer: `Yes: this was ${refutedText(evidence)}.`, mark: 'good' }
+    return { question, answer: `Yes: this was ${refutedText(evidence)}.`, tone: 'good' }
   }
   const confirming = [
     ...new Set(evidence.flatMap(({ kind, by }) => (kind === 'confirm' ? [by] : []))),
@@ -178,15 +178,15 @@ function objected(
   const others = looked.length === 0 ? '' : ` ${listText(looked)} looked, too, and found the same.`
   if (member.suspicion !== null) {
     const left = spanText(member.suspicion.remainingMs)
-    return { question, answer: `Not yet: at most ${left} left.${others}`, mark: 'open' }
+    return { question, answer: `Not yet: at most ${left} left.${others}`, tone: 'open' }
   }
   const verdict = evidence.findLast(isVerdict)
   if (verdict === undefined) return undefined
   if (verdict.heldMs === 0) {
-    return { question, answer: 'No. Its port is closed, so nobody waited longer.', mark: 'bad' }
+    return { question, answer: 'No. Its port is closed, so nobody waited longer.', tone: 'bad' }
   }
   const until = verdict.kind === 'dead' ? `in ${spanText(Number(verdict.heldMs))}` : 'in time'
-  return { question, answer: `No, not ${until}.${others}`, mark: 'bad' }
+  return { question, answer: `No, not ${until}.${others}`, tone: 'bad' }
 }
 
 // ---- words ------------------------------------------------------------------------------

@@ -73,7 +73,7 @@ export function TimeLine({ summary }: { readonly summary: CaseSummary }) {
   )
 }
 
-interface Place {
+interface RowFrame {
   readonly y: number
   readonly x: Scale
   readonly layout: Layout
@@ -81,21 +81,21 @@ interface Place {
   readonly endX: number
 }
 
-function Row({ lane, ...place }: { readonly lane: Lane } & Place) {
+function Row({ lane, ...frame }: { readonly lane: Lane } & RowFrame) {
   const { name, role, isSick, spans } = lane
-  const caption = captionOf(spans, place)
+  const caption = captionOf(spans, frame)
   return (
     <g class={isSick ? 'sick' : ''}>
-      <text x={0} y={place.y + place.layout.nameAt}>
+      <text x={0} y={frame.y + frame.layout.nameAt}>
         {name.length > 9 ? `${name.slice(0, 8)}…` : name}
         {role === 'witness' ? '' : `, ${role}`}
         <title>{name}</title>
       </text>
       {spans.map((span, at) => (
-        <Bar key={at} span={span} {...place} />
+        <Bar key={at} span={span} {...frame} />
       ))}
       {caption !== undefined && (
-        <text x={caption.x} y={place.y + 13}>
+        <text x={caption.x} y={frame.y + 13}>
           {caption.text}
         </text>
       )}
@@ -106,7 +106,7 @@ function Row({ lane, ...place }: { readonly lane: Lane } & Place) {
 /** Puts one text behind a probe of a lane: the long one if it fits anywhere, else a short one. */
 function captionOf(
   spans: readonly Span[],
-  { x, endX }: Place,
+  { x, endX }: RowFrame,
 ): { readonly x: number; readonly text: string } | undefined {
   const probes = spans.filter(({ kind }) => kind === 'probe')
   const rooms = probes.map(({ toMs }, at) => {
@@ -127,7 +127,7 @@ function Bar({
   y,
   x,
   layout,
-}: { readonly span: Span } & Place) {
+}: { readonly span: Span } & RowFrame) {
   const left = x(fromMs)
   const width = Math.max(3, x(toMs) - left)
   // A short probe is only its sign.

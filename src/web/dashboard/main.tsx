@@ -24,15 +24,15 @@ const KEYS = {
 }
 
 function Dashboard() {
-  const place = useSignal(location.hash)
+  const route = useSignal(location.hash)
   useEffect(() => {
     const move = (): void => {
-      place.value = location.hash
+      route.value = location.hash
     }
     addEventListener('hashchange', move)
     return () => removeEventListener('hashchange', move)
-  }, [place])
-  const [page = 'now', ...rest] = place.value.replace(/^#/, '').split('/')
+  }, [route])
+  const [page = 'now', ...rest] = route.value.replace(/^#/, '').split('/')
   const name = decoded(rest.join('/'))
   return (
     <div class={line.value === 'lost' ? 'stale' : ''}>

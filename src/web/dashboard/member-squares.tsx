@@ -3,8 +3,8 @@
 
 import { useSignal } from '@preact/signals'
 import { useEffect, useMemo, useRef } from 'preact/hooks'
+import { type Layout, rowLayout } from '../picture/layout.ts'
 import { Picker } from '../picture/picker.tsx'
-import { type Places, rowPlaces } from '../picture/places.ts'
 import {
   coloursOf,
   drawCrossed,
@@ -32,8 +32,8 @@ export function MemberSquares({ members }: { readonly members: readonly MemberJs
   const width = useSignal(0)
   const schemes = useSignal(0)
   const { length } = members
-  const places = useMemo(
-    () => rowPlaces(length, { width: width.value, pitch: PITCH }),
+  const layout = useMemo(
+    () => rowLayout(length, { width: width.value, pitch: PITCH }),
     [length, width.value],
   )
   useEffect(() => {
@@ -50,12 +50,12 @@ export function MemberSquares({ members }: { readonly members: readonly MemberJs
   useEffect(() => {
     const element = canvas.current
     if (element === null) return
-    resize(element, places)
+    resize(element, layout)
     painter.current = { canvas: new SquareCanvas(element), colour: coloursOf(element) }
-  }, [places, schemes.value])
+  }, [layout, schemes.value])
   useEffect(() => {
-    if (painter.current !== undefined) draw(painter.current, places, members)
-  }, [members, places, schemes.value])
+    if (painter.current !== undefined) draw(painter.current, layout, members)
+  }, [members, layout, schemes.value])
   const alive = members.filter(({ status }) => status === 'alive').length
   return (
     <div class="picture squares" ref={root}>
@@ -63,11 +63,11 @@ export function MemberSquares({ members }: { readonly members: readonly MemberJs
         ref={canvas}
         role="img"
         aria-label={`${alive} of ${length} members are alive`}
-        style={{ width: `${places.width}px`, height: `${places.height}px` }}
+        style={{ width: `${layout.width}px`, height: `${layout.height}px` }}
       />
       {width.value > 0 && (
         <Picker
-          places={places}
+          layout={layout}
           nameOf={(at) => `${members[at]?.name}: ${members[at]?.status}`}
           onSelect={(at) => {
             const member = at === undefined ? undefined : members[at]
@@ -81,7 +81,7 @@ export function MemberSquares({ members }: { readonly members: readonly MemberJs
 
 function draw(
   { canvas, colour }: Painter,
-  { xy, side }: Places,
+  { xy, side }: Layout,
   members: readonly MemberJson[],
 ): void {
   const squares: Squares = {
@@ -102,7 +102,7 @@ function paint(
 ): void {
   if (status === 'failed') return drawCrossed(context, square, colour('bad'))
   const [x, y, side] = square
-  context.fillStyle = colour({ alive: 'knows', suspect: 'doubt', left: 'uninformed' }[status])
+  context.fillStyle = colour({ alive: 'knows', suspect: 'suspect', left: 'uninformed' }[status])
   context.fillRect(x, y, side, side)
   if (status === 'suspect') context.clearRect(x + side / 3, y + side / 3, side / 3, side / 3)
 }

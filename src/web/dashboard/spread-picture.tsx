@@ -81,12 +81,12 @@ function SpreadPicture({ report: { heard } }: { readonly report: Coverage }) {
   }
   const step = WIDTH / Math.max(2, columns.length)
   const startMs = Math.min(...heard.map(({ atMs }) => atMs))
-  const placeByName = new Map<string, Place>()
+  const boxByName = new Map<string, NameBox>()
   columns.forEach((column, hop) => {
     column.slice(0, NAMED_MAX).forEach(({ name, atMs }, row) => {
       const letters = shortened(name).length + (hop === 0 ? 0 : 1 + spanText(atMs - startMs).length)
       const left = hop * step
-      placeByName.set(name, { left, right: left + 28 + letters * LETTER, y: TOP + row * ROW })
+      boxByName.set(name, { left, right: left + 28 + letters * LETTER, y: TOP + row * ROW })
     })
   })
   const rows = Math.min(NAMED_MAX + 1, Math.max(...columns.map((column) => column.length)))
@@ -98,7 +98,7 @@ function SpreadPicture({ report: { heard } }: { readonly report: Coverage }) {
       aria-label="Who told whom, hop by hop"
     >
       {heard.map(({ name, from }) => (
-        <Told key={name} from={placeByName.get(from)} to={placeByName.get(name)} />
+        <Told key={name} from={boxByName.get(from)} to={boxByName.get(name)} />
       ))}
       {columns.map((column, hop) => (
         <g key={hop}>
@@ -133,7 +133,7 @@ function SpreadPicture({ report: { heard } }: { readonly report: Coverage }) {
 }
 
 /** Where a member stands: the edges of its square and text, and the top of its row. */
-interface Place {
+interface NameBox {
   readonly left: number
   readonly right: number
   readonly y: number
@@ -141,7 +141,13 @@ interface Place {
 
 const shortened = (name: string): string => (name.length > 12 ? `${name.slice(0, 11)}…` : name)
 
-function Told({ from, to }: { readonly from: Place | undefined; readonly to: Place | undefined }) {
+function Told({
+  from,
+  to,
+}: {
+  readonly from: NameBox | undefined
+  readonly to: NameBox | undefined
+}) {
   if (from === undefined || to === undefined) return null
   return <line class="told" x1={from.right} y1={from.y + 7} x2={to.left - 4} y2={to.y + 7} />
 }

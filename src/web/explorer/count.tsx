@@ -3,7 +3,7 @@
 import { useComputed, useSignal } from '@preact/signals'
 import { useCallback, useMemo, useRef } from 'preact/hooks'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
-import { type Box, columnPlaces, type Places } from '../picture/places.ts'
+import { type Box, columnLayout, type Layout } from '../picture/layout.ts'
 import { Player, wantsStillness } from '../picture/player.ts'
 import { RunView } from '../picture/run-view.tsx'
 import { Choice } from './choice.tsx'
@@ -53,7 +53,7 @@ export function Count() {
           player={player}
           label={`Nodes by the round in which they heard: ${heardByRound(run.value, run.value.steps).join(', ')}`}
           shape={0.34}
-          places={isCounted.value ? inColumns : undefined}
+          layout={isCounted.value ? inColumns : undefined}
           style={isCounted.value ? growing : undefined}
         />
         <Rounds run={run.value} steps={player.steps.value} />
@@ -67,9 +67,9 @@ export function Count() {
 
 const growing = (): { readonly isGrowing: boolean } => ({ isGrowing: true })
 
-function inColumns(run: TracedRun, box: Box): Places {
+function inColumns(run: TracedRun, box: Box): Layout {
   const rounds = Array.from({ length: run.nodes }, (_, node) => run.heardInRound(node) ?? -1)
-  return columnPlaces(rounds, run.rounds + 1, box)
+  return columnLayout(rounds, run.rounds + 1, box)
 }
 
 function heardByRound(run: TracedRun, steps: number): readonly number[] {

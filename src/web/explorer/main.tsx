@@ -14,10 +14,10 @@ import { playRace } from './runs.ts'
 function* putUp(root: Element): Generator<void> {
   yield* playRace()
   for (const Scene of [Race, Count, Break, DeadOrSlow, Bill]) {
-    const place = document.createElement('div')
-    render(<Scene />, place)
-    if (Scene === Race) root.replaceChildren(place)
-    else root.append(place)
+    const container = document.createElement('div')
+    render(<Scene />, container)
+    if (Scene === Race) root.replaceChildren(container)
+    else root.append(container)
     yield
   }
   addKeys(RUN_KEYS)

@@ -2,7 +2,7 @@
 // and it is all that a browser without scripts shows.
 
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
-import { gridPlaces } from '../picture/places.ts'
+import { gridLayout } from '../picture/layout.ts'
 import { directRun, gossipRun, RACE_FANOUT, RACE_SEED, raceResult } from './runs.ts'
 
 const BOX = { width: 560, height: 322 }
@@ -32,7 +32,7 @@ ${picture(run, steps)}
 
 /** Draws one path for each colour, so that a thousand squares take only a few kilobytes. */
 function picture(run: TracedRun, steps: number): string {
-  const { xy, side: length, pitch, width, height } = gridPlaces(run.nodes, BOX)
+  const { xy, side: length, pitch, width, height } = gridLayout(run.nodes, BOX)
   const paths = { uninformed: '', knows: '' }
   const round = (value: number): number => Math.round(value * 10) / 10
   const square = (x: number, y: number, by: number): string =>

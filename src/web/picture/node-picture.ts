@@ -2,7 +2,7 @@
 // above it. Nothing is painted while out of view.
 
 import { FATE, type TracedRun } from '../../sim/lab/traced/traced-run.ts'
-import type { Places } from './places.ts'
+import type { Layout } from './layout.ts'
 import { coloursOf, drawCrossed, resize, type Square, SquareCanvas } from './square-canvas.ts'
 
 /** A moment of a run: `steps` are over, and `part` (0 … 1) of the next one. */
@@ -39,7 +39,7 @@ export class NodePicture {
   readonly #messages: HTMLCanvasElement
   readonly #root: HTMLElement
   readonly #squares: SquareCanvas
-  #places: Places | undefined
+  #layout: Layout | undefined
   #colours: Colours
   #style: PictureStyle = { isGrowing: false }
   #hasMessages = false
@@ -63,16 +63,16 @@ export class NodePicture {
   }
 
   /** Moves the nodes; the next `draw` paints the whole picture again. */
-  place(places: Places): void {
-    const { width, height } = places
-    if (this.#places?.width !== width || this.#places.height !== height) {
+  place(layout: Layout): void {
+    const { width, height } = layout
+    if (this.#layout?.width !== width || this.#layout.height !== height) {
       this.#isSized = false
       for (const { style } of [this.#nodes, this.#messages]) {
         style.width = `${width}px`
         style.height = `${height}px`
       }
     }
-    this.#places = places
+    this.#layout = layout
     this.#squares.forget()
   }
 
@@ -84,9 +84,9 @@ export class NodePicture {
 
   /** Draws a moment of a run; returns how many messages each drawn one stands for. */
   draw(run: TracedRun, moment: Moment, style: PictureStyle): number {
-    if (this.#places === undefined || !this.#isInView) return 1
+    if (this.#layout === undefined || !this.#isInView) return 1
     if (!this.#isSized) {
-      for (const canvas of [this.#nodes, this.#messages]) resize(canvas, this.#places)
+      for (const canvas of [this.#nodes, this.#messages]) resize(canvas, this.#layout)
       this.#isSized = true
     }
     if (style.isGrowing !== this.#style.isGrowing) this.#squares.forget()
@@ -96,12 +96,12 @@ export class NodePicture {
   }
 
   #drawNodes(run: TracedRun, steps: number): void {
-    const places = this.#places
-    if (places === undefined) return
+    const layout = this.#layout
+    if (layout === undefined) return
     this.#squares.draw({
       count: run.nodes,
       stateOf: (node) => stateOf(run, node, steps),
-      squareOf: (node) => this.#squareOf(places, node),
+      squareOf: (node) => this.#squareOf(layout, node),
       paint: (context, square, state) => this.#drawNode(context, square, state),
     })
   }
@@ -118,7 +118,7 @@ export class NodePicture {
   }
 
   /** The source is as large as nine other nodes, where there is room for it. */
-  #squareOf({ xy, pitch, side, isWide }: Places, node: number): Square {
+  #squareOf({ xy, pitch, side, isWide }: Layout, node: number): Square {
     const x = xy[2 * node] ?? 0
     const y = xy[2 * node + 1] ?? 0
     if (node !== 0 || !isWide) return [x, y, side]
@@ -126,30 +126,30 @@ export class NodePicture {
   }
 
   #drawMessages(run: TracedRun, { steps, part }: Moment): number {
-    const places = this.#places
+    const layout = this.#layout
     const context = this.#messages.getContext('2d')
-    if (places === undefined || context === null) return 1
-    if (this.#hasMessages) context.clearRect(0, 0, places.width, places.height)
+    if (layout === undefined || context === null) return 1
+    if (this.#hasMessages) context.clearRect(0, 0, layout.width, layout.height)
     this.#hasMessages = part > 0
     const [from, to] = part > 0 ? run.messagesOf(steps + 1) : [0, 0]
     const each = Math.max(1, Math.ceil((to - from) / MESSAGES_SHOWN_MAX))
-    const size = Math.max(3, places.side * 0.7)
+    const size = Math.max(3, layout.side * 0.7)
     for (let index = from; index < to; index += each) {
-      this.#drawMessage(context, places, run, { index, part, size })
+      this.#drawMessage(context, layout, run, { index, part, size })
     }
     return each
   }
 
   #drawMessage(
     context: CanvasRenderingContext2D,
-    places: Places,
+    layout: Layout,
     run: TracedRun,
     { index, part, size }: { readonly index: number; readonly part: number; readonly size: number },
   ): void {
     const { from, to, fate } = run.message(index)
     const way = ease(part)
-    const [x1, y1, side1] = this.#squareOf(places, from)
-    const [x2, y2, side2] = this.#squareOf(places, to)
+    const [x1, y1, side1] = this.#squareOf(layout, from)
+    const [x2, y2, side2] = this.#squareOf(layout, to)
     const isLost = fate === FATE.lost
     // A lost message stops before it reaches its receiver.
     const reach = isLost ? Math.min(way, LOST_AT) : way

@@ -3,10 +3,10 @@
 // selects the nearest square.
 
 import { useSignal } from '@preact/signals'
-import type { Places } from './places.ts'
+import type { Layout } from './layout.ts'
 
 export interface PickerProps {
-  readonly places: Places
+  readonly layout: Layout
   readonly selected?: number | undefined
   readonly nameOf: (node: number) => string
   readonly onSelect: (node: number | undefined) => void
@@ -19,28 +19,28 @@ const STEPS = {
   ArrowDown: [0, 1],
 } as const
 
-export function Picker({ places, selected, nameOf, onSelect }: PickerProps) {
+export function Picker({ layout, selected, nameOf, onSelect }: PickerProps) {
   const at = useSignal(0)
   const isPointed = useSignal(false)
-  const marked = selected ?? Math.min(at.value, places.xy.length / 2 - 1)
+  const marked = selected ?? Math.min(at.value, layout.xy.length / 2 - 1)
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.key === 'Escape' && selected !== undefined) return onSelect(undefined)
     if (event.key === 'Escape') return (event.currentTarget as HTMLElement).blur()
     const step = Object.entries(STEPS).find(([key]) => key === event.key)?.[1]
     if (step === undefined) return
     event.preventDefault()
-    const [x, y] = middleOf(places, marked)
-    at.value = nearest(places, x + step[0] * places.pitch, y + step[1] * places.pitch)
+    const [x, y] = middleOf(layout, marked)
+    at.value = nearest(layout, x + step[0] * layout.pitch, y + step[1] * layout.pitch)
     if (selected !== undefined) onSelect(at.value)
   }
   const onPointerMove = ({ offsetX, offsetY }: PointerEvent): void => {
-    at.value = nearest(places, offsetX, offsetY)
+    at.value = nearest(layout, offsetX, offsetY)
     isPointed.value = true
   }
   const onClick = (event: MouseEvent): void => {
     // A click without a position comes from Enter or Space, on the square that the arrows marked.
     if (event.detail === 0) return onSelect(marked)
-    at.value = nearest(places, event.offsetX, event.offsetY)
+    at.value = nearest(layout, event.offsetX, event.offsetY)
     onSelect(at.value)
   }
   const state = selected !== undefined ? 'chosen' : isPointed.value ? 'pointed' : ''
@@ -57,23 +57,23 @@ export function Picker({ places, selected, nameOf, onSelect }: PickerProps) {
           isPointed.value = false
         }}
       />
-      <Mark places={places} node={marked} state={state} name={nameOf(marked)} />
+      <Mark layout={layout} node={marked} state={state} name={nameOf(marked)} />
     </>
   )
 }
 
 interface MarkProps {
-  readonly places: Places
+  readonly layout: Layout
   readonly node: number
   readonly state: string
   readonly name: string
 }
 
 /** A frame around one square, with its name on the side that has more room. */
-function Mark({ places, node, state, name }: MarkProps) {
-  const [x, y] = middleOf(places, node)
-  const size = Math.max(12, places.pitch + 6)
-  const side = x > places.width / 2 ? 'to-left' : 'to-right'
+function Mark({ layout, node, state, name }: MarkProps) {
+  const [x, y] = middleOf(layout, node)
+  const size = Math.max(12, layout.pitch + 6)
+  const side = x > layout.width / 2 ? 'to-left' : 'to-right'
   return (
     <span
       class={`mark ${state}`}
@@ -91,16 +91,16 @@ function Mark({ places, node, state, name }: MarkProps) {
   )
 }
 
-function middleOf({ xy, pitch, isWide }: Places, node: number): readonly [number, number] {
+function middleOf({ xy, pitch, isWide }: Layout, node: number): readonly [number, number] {
   const half = node === 0 && isWide ? 1.5 * pitch : pitch / 2
   return [(xy[2 * node] ?? 0) + half, (xy[2 * node + 1] ?? 0) + half]
 }
 
-function nearest(places: Places, x: number, y: number): number {
+function nearest(layout: Layout, x: number, y: number): number {
   let best = 0
   let least = Number.POSITIVE_INFINITY
-  for (let node = 0; node < places.xy.length / 2; node++) {
-    const [nodeX, nodeY] = middleOf(places, node)
+  for (let node = 0; node < layout.xy.length / 2; node++) {
+    const [nodeX, nodeY] = middleOf(layout, node)
     const distance = (nodeX - x) ** 2 + (nodeY - y) ** 2
     if (distance < least) {
       least = distance

@@ -4,9 +4,9 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import type { TracedRun } from '../../sim/lab/traced/traced-run.ts'
+import { type Box, gridLayout, type Layout, layoutBetween } from './layout.ts'
 import { type Moment, NodePicture, type PictureStyle } from './node-picture.ts'
 import { Picker } from './picker.tsx'
-import { type Box, gridPlaces, type Places, placesBetween } from './places.ts'
 import { type Player, wantsStillness } from './player.ts'
 import { onSchemeChange } from './square-canvas.ts'
 
@@ -18,7 +18,7 @@ export interface RunViewProps {
   /** Height over width. */
   readonly shape?: number
   /** Returns the positions of the nodes; a grid by default. */
-  readonly places?: ((run: TracedRun, box: Box) => Places) | undefined
+  readonly layout?: ((run: TracedRun, box: Box) => Layout) | undefined
   readonly style?: ((run: TracedRun, steps: number) => Partial<PictureStyle>) | undefined
 }
 
@@ -38,10 +38,10 @@ export function RunView(props: RunViewProps & SelectionProps) {
   const picture = useRef<NodePicture>(undefined)
   const latest = useRef(props)
   latest.current = props
-  const shown = useRef<{ places: Places; by: unknown }>(undefined)
+  const shown = useRef<{ layout: Layout; by: unknown }>(undefined)
   const each = useSignal(1)
-  const placed = useSignal<Places | undefined>(undefined)
-  const { run, player, shape = SHAPE, places = inGrid, selected, onSelect } = props
+  const placed = useSignal<Layout | undefined>(undefined)
+  const { run, player, shape = SHAPE, layout = inGrid, selected, onSelect } = props
 
   useEffect(() => {
     if (root.current === null) return
@@ -59,8 +59,8 @@ export function RunView(props: RunViewProps & SelectionProps) {
     if (element === null) return
     let stopTravel = (): void => {}
     let widthBefore = 0
-    const show = (next: Places): void => {
-      shown.current = { places: next, by: places }
+    const show = (next: Layout): void => {
+      shown.current = { layout: next, by: layout }
       placed.value = next
       picture.current?.place(next)
       player.refresh()
@@ -70,11 +70,11 @@ export function RunView(props: RunViewProps & SelectionProps) {
       if (width === widthBefore) return
       widthBefore = width
       stopTravel()
-      const next = places(run, { width, height: Math.round(width * shape) })
+      const next = layout(run, { width, height: Math.round(width * shape) })
       const before = shown.current
-      const isMove = before !== undefined && before.by !== places && !wantsStillness()
-      if (isMove && before.places.xy.length === next.xy.length) {
-        stopTravel = travel((part) => show(placesBetween(before.places, next, part)))
+      const isMove = before !== undefined && before.by !== layout && !wantsStillness()
+      if (isMove && before.layout.xy.length === next.xy.length) {
+        stopTravel = travel((part) => show(layoutBetween(before.layout, next, part)))
       } else show(next)
     }
     // The observer also calls `place` at once.
@@ -84,7 +84,7 @@ export function RunView(props: RunViewProps & SelectionProps) {
       stopTravel()
       observer.disconnect()
     }
-  }, [run, shape, places, player, placed])
+  }, [run, shape, layout, player, placed])
 
   return (
     <div class="picture" ref={root}>
@@ -92,7 +92,7 @@ export function RunView(props: RunViewProps & SelectionProps) {
       <canvas class="messages" />
       {onSelect !== undefined && placed.value !== undefined && (
         <Picker
-          places={placed.value}
+          layout={placed.value}
           selected={selected}
           nameOf={(node) => (node === 0 ? 'the source' : `node ${node}`)}
           onSelect={onSelect}
@@ -130,7 +130,7 @@ function keepDrawn(
   }
 }
 
-const inGrid = (run: TracedRun, box: Box): Places => gridPlaces(run.nodes, box)
+const inGrid = (run: TracedRun, box: Box): Layout => gridLayout(run.nodes, box)
 
 /** Calls `show` once a frame with the finished part of the way; the returned function stops it. */
 function travel(show: (part: number) => void): () => void {

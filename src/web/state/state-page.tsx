@@ -9,7 +9,7 @@ import { Overview } from './overview.tsx'
 export function State({ path }: { readonly path: readonly string[] }) {
   const [type = '', name = '', key] = path
   if (type === '') return <Overview />
-  const place = path.join('/')
+  const route = path.join('/')
   const isList = type === 'own' || LISTED.includes(type)
   return (
     <section>
@@ -23,9 +23,9 @@ export function State({ path }: { readonly path: readonly string[] }) {
         )}
       </p>
       {isList && key === undefined ? (
-        <Keys key={place} type={type} name={name} />
+        <Keys key={route} type={type} name={name} />
       ) : (
-        <OneKey key={place} type={type} name={name} item={key ?? ''} />
+        <OneKey key={route} type={type} name={name} item={key ?? ''} />
       )}
     </section>
   )

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { Agreement } from '../../../src/core/state/agreement.ts'
-import { sixteenthsOf, WHOLE_SPACE } from '../../../src/core/state/place.ts'
+import { sixteenthsOf, WHOLE_SPACE } from '../../../src/core/state/feed-hash.ts'
 
 const REACH = { generation: 1, base: 5 }
 const make = () => new Agreement(100, new Map(), ['b', 'c'])

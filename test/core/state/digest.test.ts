@@ -7,7 +7,7 @@ import {
   recordOf,
   sameFingerprint,
 } from '../../../src/core/state/digest.ts'
-import { sixteenthsOf, WHOLE_SPACE } from '../../../src/core/state/place.ts'
+import { sixteenthsOf, WHOLE_SPACE } from '../../../src/core/state/feed-hash.ts'
 import type { Store } from '../../../src/core/state/store.ts'
 import { delta, storeOf } from './feeds.ts'
 
@@ -24,8 +24,8 @@ describe('digests', () => {
     }
     expect(differing(7)).toEqual([])
     const { feed } = changed(other, 'member-42')
-    expect(differing(7)).toEqual([feed.place.high >>> 28])
-    expect(differing(8)).toEqual([feed.place.high >>> 28])
+    expect(differing(7)).toEqual([feed.hash.high >>> 28])
+    expect(differing(8)).toEqual([feed.hash.high >>> 28])
   })
 
   function changed(store: Store, name: string) {

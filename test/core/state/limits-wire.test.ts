@@ -97,10 +97,10 @@ describe.each(CAPS)('%s', (_what, of, max, far) => {
 
 describe('records', () => {
   const pull = (count: number) => {
-    const record = { generation: 0, base: 0, gcVersion: 0, gapChecksum: 0, isFull: false }
+    const record = { generation: 0, base: 0, gcVersion: 0, gapChecksum: 0, isDeclined: false }
     const records = Array.from({ length: count }, (_, at) => ({
       ...record,
-      place: { high: at, low: at },
+      hash: { high: at, low: at },
     }))
     const read = decodeStateMessage(encodePull({ name: 'b', mask: 1, records, resume: undefined }))
     return typeof read === 'string' ? read : read.kind

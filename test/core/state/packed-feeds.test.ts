@@ -3,9 +3,14 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { contextSumOf, fingerprintOf, recordOf, recordsIn } from '../../../src/core/state/digest.ts'
+import {
+  compareHashes,
+  hashOfKey,
+  rangeAround,
+  WHOLE_SPACE,
+} from '../../../src/core/state/feed-hash.ts'
 import { feedKeyOf } from '../../../src/core/state/feed-id.ts'
 import { PackedFeeds } from '../../../src/core/state/packed-feeds.ts'
-import { comparePlaces, placeOf, rangeAround, WHOLE_SPACE } from '../../../src/core/state/place.ts'
 import type { Store } from '../../../src/core/state/store.ts'
 import { delta, storeOf } from './feeds.ts'
 
@@ -27,14 +32,14 @@ const pack = (store: Store) => store.pack(store.feeds.filter(PackedFeeds.fits))
 /** Reads a store in one of several ways, most of which open some packed feeds. */
 function read(store: Store, way: number, at: number, depth: number): unknown {
   const key = feedKeyOf(idOf(at))
-  const range = rangeAround(placeOf(key), depth)
+  const range = rangeAround(hashOfKey(key), depth)
   if (way === 0) return store.find(key)?.emptyDay
-  if (way === 1) return store.at(placeOf(key))?.name
+  if (way === 1) return store.at(hashOfKey(key))?.name
   if (way === 2) return store.feedsIn(range).map((feed) => [feed.key, recordOf(feed, 0)])
   if (way === 3) return [store.countIn(range), store.size, contextSumOf(store, at)]
   if (way === 4) return fingerprintOf({ store, scope: 'all', salt: at }, range)
   if (way === 5) {
-    return recordsIn(store, range, 0, 0).toSorted((one, two) => comparePlaces(one.place, two.place))
+    return recordsIn(store, range, 0, 0).toSorted((one, two) => compareHashes(one.hash, two.hash))
   }
   store.unpackNewestOf(idOf(at).name)
   return store.feedsOf(idOf(at).name).at(-1)?.generation

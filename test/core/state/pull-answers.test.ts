@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { chunkFor } from '../../../src/core/replication/pull-answers.ts'
 import { makeReplicationState } from '../../../src/core/replication/replication-state.ts'
-import { placeOf } from '../../../src/core/state/place.ts'
+import { hashOfKey } from '../../../src/core/state/feed-hash.ts'
 import { CHUNK_BYTES_MAX } from '../../../src/core/wire/state-limits.ts'
 import { type Delta, encodeDelta } from '../../../src/core/wire/state-parts.ts'
 
@@ -29,7 +29,7 @@ function holding(feeds: readonly Delta[]) {
 test('no delta follows one that is cut', () => {
   const node = holding([feedOf('large', 12), feedOf('small', 0)])
   const namesAfter = (after: number) => {
-    const resume = { place: placeOf('large'), generation: 1, gcVersion: 0, above: 0, after }
+    const resume = { hash: hashOfKey('large'), generation: 1, gcVersion: 0, above: 0, after }
     const { deltas, isCut } = chunkFor(node, { ...PULL, resume })
     return { names: deltas.map(({ name }) => name), isCut }
   }
@@ -48,7 +48,7 @@ test('the empty feeds of 15 000 former members take several parts', () => {
 test('after forgetting, a feed continues only in a running transfer from its first version', () => {
   const node = holding([{ ...feedOf('large', 12), gcVersion: 6 }])
   const goesOn = (above: number) => {
-    const resume = { place: placeOf('large'), generation: 1, gcVersion: 2, above, after: 4 }
+    const resume = { hash: hashOfKey('large'), generation: 1, gcVersion: 2, above, after: 4 }
     return chunkFor(node, { ...PULL, resume }).goesOn
   }
   expect(goesOn(0)).toBe(false)

@@ -1,8 +1,8 @@
 // Tests the pulls of this node: how many run at a time, and how an incomplete delta continues.
 
 import { describe, expect, test } from 'vitest'
+import { Inventory } from '../../../src/core/state/inventory.ts'
 import { type Pull, Pulls } from '../../../src/core/state/pulls.ts'
-import { Staged } from '../../../src/core/state/staged.ts'
 import type { Delta, StateEntry } from '../../../src/core/wire/state-parts.ts'
 
 const pull = { mask: 1, spreads: false, chunksLeft: 9 }
@@ -88,7 +88,7 @@ describe('two pulls of the same sixteenths', () => {
   test.each([
     ['asks for a further sixteenth', { mask: 0b101 }],
     ['has a caller that waits for it', { isOptional: false }],
-    ['is the only whole exchange', { staged: new Staged() }],
+    ['is the only full sync', { inventory: new Inventory() }],
   ])('both run if the second %s', (_, changes) => {
     expect(givingWay({ ...behind, ...changes })).toEqual([false, false])
   })
@@ -146,10 +146,10 @@ describe('a delta in parts', () => {
     expect(pulls.resume('b', 0)).toBeUndefined()
   })
 
-  test('of an earlier pull is not continued by a whole exchange', () => {
+  test('of an earlier pull is not continued by a full sync', () => {
     const pulls = new Pulls()
     begin(pulls, 'b', part([entry('x', 5)], { above: 4, whole: false }))
-    pulls.begin('b', { ...pull, staged: new Staged() })
+    pulls.begin('b', { ...pull, inventory: new Inventory() })
     expect(pulls.resume('b', 0)).toBeUndefined()
   })
 
@@ -159,13 +159,13 @@ describe('a delta in parts', () => {
     const large = Array.from({ length: 400 }, (_, i) =>
       entry(String.fromCharCode(200 + i), i + 1, 65_535),
     )
-    const staged = (entries: readonly StateEntry[]) => {
+    const isKept = (entries: readonly StateEntry[]) => {
       begin(pulls, 'b', part(entries))
       return pulls.resume('b', 0) !== undefined
     }
-    expect(staged(large)).toBe(true)
-    expect(staged([...large, entry('x', 900, 0)])).toBe(false)
-    expect(staged([...large, ...large.map((one, i) => ({ ...one, key: `f${i}` }))])).toBe(false)
+    expect(isKept(large)).toBe(true)
+    expect(isKept([...large, entry('x', 900, 0)])).toBe(false)
+    expect(isKept([...large, ...large.map((one, i) => ({ ...one, key: `f${i}` }))])).toBe(false)
     for (const name of ['c', 'd', 'e']) {
       begin(pulls, name, part([entry('x', 1)]))
     }

@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from 'vitest'
 import { compactedName } from '../../../src/core/state/compaction.ts'
+import { hashOfKey } from '../../../src/core/state/feed-hash.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../../../src/core/state/feed-id.ts'
-import { placeOf } from '../../../src/core/state/place.ts'
 import type { StoreLimits } from '../../../src/core/state/room.ts'
 import { Store } from '../../../src/core/state/store.ts'
 import type { Delta, StateEntry } from '../../../src/core/wire/state-parts.ts'
@@ -51,7 +51,7 @@ test('a store tells refused own keys from refused shared keys', () => {
   const store = new Store(LIMITS)
   const [own, shared] = ['a', feedKeyOf({ name: 'a', generation: 1, channel: SHARED_CHANNEL })]
   for (const key of [own, shared]) store.refuse(key, 0)
-  const answers = [own, shared, 'b'].map((key) => store.refusesOwnKeysAt(placeOf(key)))
+  const answers = [own, shared, 'b'].map((key) => store.refusesOwnKeysAt(hashOfKey(key)))
   expect(answers).toEqual([true, false, false])
 })
 
@@ -129,10 +129,10 @@ describe('room', () => {
   test('that is missing makes a feed unwanted for a minute, or until it is welcome', () => {
     const store = new Store(LIMITS)
     store.admit(deltaOf('a', keys(5)), 0)
-    expect(store.isUnwanted(placeOf('a'), 59_999)).toBe(true)
-    expect(store.isUnwanted(placeOf('b'), 0)).toBe(false)
-    expect(store.unwanted(59_999)).toEqual([placeOf('a')])
-    expect(store.isUnwanted(placeOf('a'), 60_000)).toBe(false)
+    expect(store.isUnwanted(hashOfKey('a'), 59_999)).toBe(true)
+    expect(store.isUnwanted(hashOfKey('b'), 0)).toBe(false)
+    expect(store.unwanted(59_999)).toEqual([hashOfKey('a')])
+    expect(store.isUnwanted(hashOfKey('a'), 60_000)).toBe(false)
     expect(store.unwanted(60_000)).toEqual([])
     store.refuse('b', 0)
     store.welcome('b')

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { FORGET_EVERY_MS } from '../../../src/core/replication/tasks.ts'
 import { AnsweredPulls } from '../../../src/core/state/answered-pulls.ts'
-import { Staged } from '../../../src/core/state/staged.ts'
+import { Inventory } from '../../../src/core/state/inventory.ts'
 import type { Delta } from '../../../src/core/wire/state-parts.ts'
 
 test('a transfer ends a second after its last chunk', () => {
@@ -29,21 +29,21 @@ function deltaOf(key: string, range: Pick<Delta, 'above' | 'upTo' | 'whole'>): D
   return { name: 'a', generation: 1, channel: 1, gcVersion: 0, aboveGaps: [], ...range, entries }
 }
 
-test('a whole exchange declines a feed that has arrived whole three times', () => {
-  const staged = new Staged()
+test('a full sync declines a feed after its third snapshot', () => {
+  const inventory = new Inventory()
   const isDeclinedAfter = (whole: boolean) => {
-    staged.note(deltaOf('x', { above: 0, upTo: 1, whole }))
-    return staged.records[0]?.isFull
+    inventory.add(deltaOf('x', { above: 0, upTo: 1, whole }))
+    return inventory.records[0]?.isDeclined
   }
   expect([true, false, true, true].map(isDeclinedAfter)).toEqual([false, false, false, true])
 })
 
-test('a whole exchange adds later deltas of a feed, but a whole one replaces the earlier ones', () => {
-  const staged = new Staged()
-  const keys = () => [...staged.feeds].flatMap(({ versionByKey }) => [...versionByKey.keys()])
-  staged.note(deltaOf('x', { above: 0, upTo: 1, whole: true }))
-  staged.note(deltaOf('y', { above: 1, upTo: 2, whole: false }))
+test('a full sync adds later deltas of a feed, but a snapshot replaces the earlier ones', () => {
+  const inventory = new Inventory()
+  const keys = () => inventory.feeds.flatMap(({ versionByKey }) => [...versionByKey.keys()])
+  inventory.add(deltaOf('x', { above: 0, upTo: 1, whole: true }))
+  inventory.add(deltaOf('y', { above: 1, upTo: 2, whole: false }))
   expect(keys()).toEqual(['x', 'y'])
-  staged.note(deltaOf('z', { above: 0, upTo: 5, whole: true }))
+  inventory.add(deltaOf('z', { above: 0, upTo: 5, whole: true }))
   expect(keys()).toEqual(['z'])
 })

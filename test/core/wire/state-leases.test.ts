@@ -7,17 +7,17 @@ import { encodeLeases } from '../../../src/core/wire/state-leases.ts'
 import { decodeStateMessage, encodeRumor } from '../../../src/core/wire/state-messages.ts'
 import { TYPE } from '../../../src/core/wire/state-parts.ts'
 
-const place = { high: 1, low: 2 }
+const hash = { high: 1, low: 2 }
 
 test('a report of leases keeps its ages, and is cut to its room', () => {
-  const absent = [5000, Number.POSITIVE_INFINITY].map((absentMs) => ({ place, base: 3, absentMs }))
+  const absent = [5000, Number.POSITIVE_INFINITY].map((absentMs) => ({ hash, base: 3, absentMs }))
   const report = { asks: true, held: { generation: 7, gcVersion: 4, count: 1 }, absent }
   expect(decodeStateMessage(encodeLeases(report, 100))).toEqual({ kind: 'leases', ...report })
   expect(decodeStateMessage(encodeLeases(report, 40))).toMatchObject({ absent: [absent[0]] })
 })
 
 test('a rumor keeps its level, its question and its ranges', () => {
-  const have = { place, generation: 7, base: 3, gcVersion: 0, gapChecksum: 9, isFull: false }
+  const have = { hash, generation: 7, base: 3, gcVersion: 0, gapChecksum: 9, isDeclined: false }
   const extras = { level: 0, asks: true, ranges: [[{ above: 4, upTo: 6 }]] }
   expect(decodeStateMessage(encodeRumor([], [have], true, extras))).toMatchObject(extras)
 })

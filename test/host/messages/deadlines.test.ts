@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { PeerClock, stampOf } from '../../../src/host/links/peer-clock.ts'
+import { PeerClock, sendTimeOf } from '../../../src/host/links/peer-clock.ts'
 import { decodeEnvelope, KIND } from '../../../src/host/messages/envelope.ts'
 import type { Waiting } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
@@ -94,8 +94,8 @@ test('a request that is wrongly taken for late still runs', async () => {
 
 test('a delay is measured across the wrap of the stamps', () => {
   const clock = new PeerClock()
-  clock.note(stampOf(2 ** 32 - 100), 0)
-  expect(clock.note(stampOf(2 ** 32 + 100), 500.5)).toBe(300)
+  clock.note(sendTimeOf(2 ** 32 - 100), 0)
+  expect(clock.note(sendTimeOf(2 ** 32 + 100), 500.5)).toBe(300)
 })
 
 test('any bytes can be read as a request with a deadline', () => {

@@ -10,7 +10,7 @@ import {
   HearsayError,
   type KeptRecord,
 } from '../../../src/core/index.ts'
-import { keeperOf } from '../../../src/host/state/persistence.ts'
+import { persistenceOf } from '../../../src/host/state/persistence.ts'
 import { ManualClock } from '../../../src/testing/manual-clock.ts'
 import { bufferBytes } from '../../v8.ts'
 import { loggerInto } from '../fake-node.ts'
@@ -58,7 +58,7 @@ function setUp(durability: Durability) {
   const kept = { generation: 1, ceilingMs: 0, company: 0, streams: [] }
   const opened = { disk, path: '/data/state', durability, kept, book, fileBytes: 10 }
   const tell = (command: Command) => void told.push(command)
-  const keeper = keeperOf({ opened, clock, logger: loggerInto(lines), tell })
+  const persistence = persistenceOf({ opened, clock, logger: loggerInto(lines), tell })
   /** `waiting`, `kept` or the code of the error. */
   const standing = async (settled: Promise<void>) => {
     let text = 'waiting'
@@ -73,17 +73,17 @@ function setUp(durability: Durability) {
     await turns()
     return () => text
   }
-  return { clock, disk, lines, told, keeper, standing }
+  return { clock, disk, lines, told, persistence, standing }
 }
 
 describe('with fsync', () => {
   test('a write has succeeded once its group is on the disk', async () => {
-    const { clock, disk, keeper, standing } = setUp('fsync')
-    keeper.keep([write(1)])
-    const first = await standing(keeper.settled())
+    const { clock, disk, persistence, standing } = setUp('fsync')
+    persistence.keep([write(1)])
+    const first = await standing(persistence.settled())
     clock.run(10)
-    keeper.keep([write(2)])
-    const second = await standing(keeper.settled())
+    persistence.keep([write(2)])
+    const second = await standing(persistence.settled())
     expect([first(), second(), disk.jobs.length]).toEqual(['waiting', 'waiting', 1])
     await disk.end()
     expect([first(), second()]).toEqual(['kept', 'waiting'])
@@ -93,75 +93,75 @@ describe('with fsync', () => {
   })
 
   test('a disk that fails costs a write its promise, and the node goes on and says so', async () => {
-    const { clock, disk, keeper, lines, standing } = setUp('fsync')
-    keeper.keep([write(1)])
-    const first = await standing(keeper.settled())
+    const { clock, disk, persistence, lines, standing } = setUp('fsync')
+    persistence.keep([write(1)])
+    const first = await standing(persistence.settled())
     clock.run(10)
     await disk.end(new Error('ENOSPC: no space left on device, write'))
     expect(first()).toBe('HEARSAY_DISK_FAILED')
     expect(lines).toEqual([expect.stringMatching(/^error .*no space left.*tries again/)])
-    keeper.keep([write(2)])
-    expect((await standing(keeper.settled()))()).toBe('HEARSAY_DISK_FAILED')
-    expect(keeper.counters()).toMatchObject({ disk_failing: 1, disk_failures_total: 1 })
+    persistence.keep([write(2)])
+    expect((await standing(persistence.settled()))()).toBe('HEARSAY_DISK_FAILED')
+    expect(persistence.counters()).toMatchObject({ disk_failing: 1, disk_failures_total: 1 })
   })
 
   test('a disk that works again gets everything, and writes succeed again', async () => {
-    const { clock, disk, keeper, lines, standing } = setUp('fsync')
-    keeper.keep([write(1)])
-    keeper.settled().catch(() => {})
+    const { clock, disk, persistence, lines, standing } = setUp('fsync')
+    persistence.keep([write(1)])
+    persistence.settled().catch(() => {})
     clock.run(10)
     await disk.end(new Error('EIO'))
     clock.run(1000)
     expect(disk.jobs.at(-1)?.kind).toBe('replace')
     await disk.end()
     expect(lines.at(-1)).toBe('info our state is kept on disk again')
-    keeper.keep([write(2)])
-    const second = await standing(keeper.settled())
+    persistence.keep([write(2)])
+    const second = await standing(persistence.settled())
     clock.run(10)
     await disk.end()
-    expect([second(), keeper.counters().disk_failing]).toEqual(['kept', 0])
+    expect([second(), persistence.counters().disk_failing]).toEqual(['kept', 0])
   })
 })
 
 describe('without fsync', () => {
   test('nobody waits, and a disk that fails is only told of', async () => {
-    const { clock, disk, keeper, lines, standing } = setUp('async')
-    keeper.keep([write(1)])
-    expect((await standing(keeper.settled()))()).toBe('kept')
+    const { clock, disk, persistence, lines, standing } = setUp('async')
+    persistence.keep([write(1)])
+    expect((await standing(persistence.settled()))()).toBe('kept')
     clock.run(10)
     await disk.end(new Error('EIO'))
-    keeper.keep([write(2)])
-    expect((await standing(keeper.settled()))()).toBe('kept')
+    persistence.keep([write(2)])
+    expect((await standing(persistence.settled()))()).toBe('kept')
     expect(lines).toHaveLength(1)
   })
 })
 
 describe('a disk that does not answer', () => {
   test('rejects writes after 30 seconds, is reported, and works again once it answers', async () => {
-    const { clock, disk, keeper, lines, standing } = setUp('fsync')
-    keeper.keep([write(1)])
-    const first = await standing(keeper.settled())
+    const { clock, disk, persistence, lines, standing } = setUp('fsync')
+    persistence.keep([write(1)])
+    const first = await standing(persistence.settled())
     clock.run(30_010)
-    keeper.keep([write(2)])
-    const second = await standing(keeper.settled())
+    persistence.keep([write(2)])
+    const second = await standing(persistence.settled())
     expect([first(), second()]).toEqual(['HEARSAY_DISK_FAILED', 'HEARSAY_DISK_FAILED'])
     expect(lines).toEqual([expect.stringMatching(/^error .*not answered for 30 s/)])
-    expect(keeper.counters().disk_failing).toBe(1)
+    expect(persistence.counters().disk_failing).toBe(1)
     await disk.end()
-    const third = await standing(keeper.settled())
+    const third = await standing(persistence.settled())
     clock.run(10)
     await disk.end()
     clock.run(60_000)
-    expect([third(), keeper.counters().disk_failing]).toEqual(['kept', 0])
+    expect([third(), persistence.counters().disk_failing]).toEqual(['kept', 0])
   })
 
   test('does not make the writes of a key pile up in memory', async () => {
-    const { clock, disk, keeper } = setUp('async')
-    keeper.keep([write(1)])
+    const { clock, disk, persistence } = setUp('async')
+    persistence.keep([write(1)])
     clock.run(10)
     const before = await bufferBytes()
     const value = new Uint8Array(50_000)
-    for (let version = 2; version < 600; version++) keeper.keep([write(version, value)])
+    for (let version = 2; version < 600; version++) persistence.keep([write(version, value)])
     expect((await bufferBytes()) - before).toBeLessThan(10_000_000)
     await disk.end()
     clock.run(10)
@@ -172,8 +172,8 @@ describe('a disk that does not answer', () => {
 describe('a new life', () => {
   test('is told to the core once it is on the disk, whatever the durability', async () => {
     for (const durability of ['none', 'async', 'fsync'] as const) {
-      const { clock, disk, keeper, told } = setUp(durability)
-      keeper.keep([{ record: 'life', generation: 9 }])
+      const { clock, disk, persistence, told } = setUp(durability)
+      persistence.keep([{ record: 'life', generation: 9 }])
       clock.run(1)
       expect([disk.jobs.length, told]).toEqual([1, []])
       await disk.end()
@@ -182,11 +182,11 @@ describe('a new life', () => {
   })
 
   test('waits for a disk that fails, or the next life could be the same', async () => {
-    const { clock, disk, keeper, told } = setUp('fsync')
-    keeper.keep([{ record: 'life', generation: 9 }])
+    const { clock, disk, persistence, told } = setUp('fsync')
+    persistence.keep([{ record: 'life', generation: 9 }])
     clock.run(1)
     await disk.end(new Error('EIO'))
-    keeper.keep([{ record: 'life', generation: 10 }])
+    persistence.keep([{ record: 'life', generation: 10 }])
     expect(told).toEqual([])
     clock.run(1000)
     await disk.end()
@@ -194,8 +194,8 @@ describe('a new life', () => {
   })
 
   test('begins with what the lives before have left', () => {
-    const { keeper, told } = setUp('none')
-    keeper.begin()
+    const { persistence, told } = setUp('none')
+    persistence.begin()
     expect(told).toEqual([
       { kind: 'restore', kept: { generation: 1, ceilingMs: 0, company: 0, streams: [] } },
     ])
@@ -204,10 +204,10 @@ describe('a new life', () => {
 
 describe('the end', () => {
   test('writes what waits, however fresh, and lets go of the folder', async () => {
-    const { disk, keeper, standing } = setUp('fsync')
-    keeper.keep([write(1)])
-    const last = await standing(keeper.settled())
-    const closing = keeper.close()
+    const { disk, persistence, standing } = setUp('fsync')
+    persistence.keep([write(1)])
+    const last = await standing(persistence.settled())
+    const closing = persistence.close()
     await turns()
     await disk.end()
     await closing
@@ -215,12 +215,12 @@ describe('the end', () => {
   })
 
   test('waits for the job at work, then writes what came meanwhile', async () => {
-    const { clock, disk, keeper, standing } = setUp('fsync')
-    keeper.keep([write(1)])
+    const { clock, disk, persistence, standing } = setUp('fsync')
+    persistence.keep([write(1)])
     clock.run(10)
-    keeper.keep([write(2)])
-    const last = await standing(keeper.settled())
-    const closing = keeper.close()
+    persistence.keep([write(2)])
+    const last = await standing(persistence.settled())
+    const closing = persistence.close()
     await disk.end()
     await disk.end()
     await closing

@@ -27,7 +27,7 @@ test('a newcomer fetches more than a member sends in a second, after deletions',
 const MEMBERS = ['a', 'b', 'c']
 const HELD_BYTES = 2 * 60 * 64_000
 
-/** A forgotten deletion makes the newcomer begin a whole exchange. */
+/** A forgotten deletion makes the newcomer begin a full sync. */
 const STORES = [1, 2].flatMap((seed) => [{ seed }, { seed, deletedBy: 'c' }])
 
 interface LargeStore {
@@ -83,7 +83,7 @@ test.each(STORES)('a newcomer uses another member when its source crashes, %j', 
 test.each([1, 2])(
   'a forgotten deletion makes a newcomer fetch only that large feed twice, seed %i',
   (seed) => {
-    // The smaller feed comes first, and shows that a whole exchange is needed.
+    // The smaller feed comes first, and shows that a full sync is needed.
     const cluster = joinLargeStore({ seed, deletedBy: 'a', writtenByA: 30 })
     const before = bytesSent(cluster)
     cluster.run(seconds(6))

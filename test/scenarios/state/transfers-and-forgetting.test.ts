@@ -23,7 +23,7 @@ function serveFrom(cluster: Cluster, sender: string): void {
   cluster.block('tcp', others)
 }
 
-/** Lets a member forget a tombstone, so that newcomers need a whole exchange. */
+/** Lets a member forget a tombstone, so that newcomers need a full sync. */
 function forgetOne(cluster: Cluster, id = 'a'): void {
   write(cluster, id, 'gone', 1)
   cluster.unshare(id, 'kv', 'gone')
@@ -109,7 +109,7 @@ test('a member forgets no tombstones for the writes of others while a newcomer f
 })
 
 test('a newcomer with a full feed keeps new tombstones between two chunks', () => {
-  // The feed of `a` arrives first and complete. The next one starts the whole exchange.
+  // The feed of `a` arrives first and complete. The next one starts the full sync.
   const cluster = deleteInLargerFeed(0, 'missing')
   fetchValues(cluster)
   // Each deletion takes the feed of `a` further over its limit. The values are still on their way.
@@ -159,13 +159,13 @@ function replaceInTwoFullFeeds(step?: (cluster: Cluster, at: number) => void): C
 
 const wholeFeeds = (cluster: Cluster) => cluster.counter('new', 'state_whole_streams_taken_total')
 
-test('a whole exchange ends although each of two full feeds forgets while the other arrives', () => {
+test('a full sync ends although each of two full feeds forgets while the other arrives', () => {
   const cluster = replaceInTwoFullFeeds()
   expect(wholeFeeds(cluster)).toBeGreaterThan(0)
   expect(read(cluster, 'new')).toEqual(read(cluster, 'a'))
 })
 
-test('sync goes on after a whole exchange that has stopped asking for a feed', () => {
+test('sync goes on after a full sync that has stopped asking for a feed', () => {
   let call: Pending | undefined
   const outcomeByFeeds = new Map<number, string>()
   const cluster = replaceInTwoFullFeeds((cluster, at) => {

@@ -1,7 +1,7 @@
 // The nodes of one worker process, each with its own sockets. The parent calls the methods of
 // `NodeGroup` by messages.
 
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as nextIteration } from 'node:timers/promises'
 import type { Receipt } from '../../../core/index.ts'
 import type { Node, NodeOptions } from '../../../host/api/node-api.ts'
 import { realClock } from '../../../host/base/clock.ts'
@@ -14,7 +14,7 @@ export type EventName = (typeof EVENTS)[number]
 const topicOf = (node: Node) => node.topic('news', { receipts: false })
 
 /** A seed accepts only 32 connections from one address, so the nodes must get to use theirs. */
-const STARTS_A_TURN = 4
+const STARTS_PER_ITERATION = 4
 
 /** A call of a method of `NodeGroup`. */
 export interface Call {
@@ -79,7 +79,7 @@ export class NodeGroup {
       })
       // The wait fails only when the node has ended, and the parent reports an incomplete count.
       this.#countJoin(node, size).catch(() => undefined)
-      if (this.#nodeByName.size % STARTS_A_TURN === 0) await nextTurn()
+      if (this.#nodeByName.size % STARTS_PER_ITERATION === 0) await nextIteration()
     }
   }
 
@@ -108,7 +108,8 @@ export class NodeGroup {
     const before = copiesSent(node.metrics())
     await node.broadcast(event, `from ${source}`)
     if (!ends) return
-    for (let turn = 0; turn < 100 && copiesSent(node.metrics()) === before; turn++) await nextTurn()
+    for (let tries = 0; tries < 100 && copiesSent(node.metrics()) === before; tries++)
+      await nextIteration()
     await this.end([source])
   }
 
@@ -117,7 +118,7 @@ export class NodeGroup {
     const note = () => this.#heardMs.push(clock.now())
     for (const node of this.#nodeByName.values()) {
       await topicOf(node).subscribe(note)
-      await nextTurn()
+      await nextIteration()
     }
   }
 

@@ -91,7 +91,7 @@ export function outlookOf(parts: OutlookParts): Outlook {
   const idleBytes = idleOf(parts, members)
   const rumorsBytes = rumorsOf(parts)
   const detection = detectionOf(parts, members)
-  const doubts = doubtsOf(parts)
+  const alarms = alarmsOf(parts)
   const rounds = roundsFormula(parts)
   const roundMs = config.strict ? config.gossipIntervalMs : spread.plan.latencyMs
   return {
@@ -105,7 +105,7 @@ export function outlookOf(parts: OutlookParts): Outlook {
     bytes: { measured: sum(idleBytes.measured, rumorsBytes.measured) },
     packets: { measured: mean(trials.map((trial) => trial.idlePackets)) },
     ...detection,
-    ...doubts,
+    ...alarms,
     members,
     isScaled: members < nodes,
     pushPullMs: pushPullIntervalMs(config.pushPullIntervalMs, nodes),
@@ -159,7 +159,7 @@ function detectionOf(
   return { firstMs: { ...timesOf('firstMs'), formula }, allMs: timesOf('allMs'), killedMs }
 }
 
-function doubtsOf({ nodes, loss, config, trials, spread }: OutlookParts) {
+function alarmsOf({ nodes, loss, config, trials, spread }: OutlookParts) {
   const memberSeconds = trials.reduce((total, trial) => total + trial.memberSeconds, 0)
   const perDay = (times: number) => (times / memberSeconds) * DAY_S * nodes
   const seen = (key: 'wrongSuspicions' | 'falseAlarms') => {

@@ -57,8 +57,8 @@ const LOOK_MS = 50
 
 /** Runs a trial; equal options give equal results. */
 export function planTrial(options: PlanTrialOptions): PlanTrial {
-  const doubts = new Doubts()
-  const cluster = formed(options, doubts)
+  const accusations = new Accusations()
+  const cluster = formed(options, accusations)
   const { tally } = cluster.network
   const startMs = cluster.nowMs
   const atRest = { ...tally }
@@ -69,8 +69,10 @@ export function planTrial(options: PlanTrialOptions): PlanTrial {
   const idleStreamBytes = (idle.streamBytes - atRest.streamBytes) * perMember
   const rumorsBytes = spendOnRumors(cluster, options, idleDatagramBytes + idleStreamBytes)
   const wellMs = cluster.nowMs - startMs
-  const found = detect(cluster, doubts, options.members - 1, (id) => cluster.crash(id, 'silent'))
-  const { suspicions: wrongSuspicions, alarms: falseAlarms } = doubts
+  const found = detect(cluster, accusations, options.members - 1, (id) =>
+    cluster.crash(id, 'silent'),
+  )
+  const { suspicions: wrongSuspicions, alarms: falseAlarms } = accusations
   return {
     members: options.members,
     memberSeconds: (options.members * wellMs) / 1000,
@@ -79,28 +81,28 @@ export function planTrial(options: PlanTrialOptions): PlanTrial {
     idlePackets: (idle.sent - atRest.sent) * perMember,
     rumorsBytes,
     ...found,
-    killedMs: killOne(cluster, doubts, options.members - 2),
+    killedMs: killOne(cluster, accusations, options.members - 2),
     wrongSuspicions,
     falseAlarms,
   }
 }
 
 /** Members that have joined and are idle, on a network with loss. */
-function formed(options: PlanTrialOptions, doubts: Doubts): Cluster {
+function formed(options: PlanTrialOptions, accusations: Accusations): Cluster {
   const { members, seed, loss, latencyMs, tagBytes } = options
   const cluster = new Cluster({
     seed,
     make: (config, random) => new Core(config, { random }),
     options: options.options,
     toldMax: 1,
-    onObservation: (observation) => doubts.hear(observation),
+    onObservation: (observation) => accusations.hear(observation),
   })
   cluster.form(namesOf(members))
   if (tagBytes > 0) for (const id of namesOf(members)) cluster.setTags(id, tagsOf(tagBytes))
   cluster.settle(FORM_MS)
   cluster.disturb({ loss, streamLoss: loss, delayMinMs: latencyMs, delayMeanMs: latencyMs / 4 })
   cluster.run(REST_MS)
-  doubts.start()
+  accusations.start()
   return cluster
 }
 
@@ -129,21 +131,30 @@ function spendOnRumors(cluster: Cluster, options: PlanTrialOptions, idleBytes: n
   return (Math.max(0, cost) * rumorsPerSecond) / members
 }
 
-function killOne(cluster: Cluster, doubts: Doubts, survivors: number): Millis | undefined {
+function killOne(
+  cluster: Cluster,
+  accusations: Accusations,
+  survivors: number,
+): Millis | undefined {
   const { config } = cluster.population.member('m0')
   if (survivors < 1 || crashCheckMs(config) === undefined) return undefined
-  return detect(cluster, doubts, survivors, (id) => kill(cluster, id)).allMs
+  return detect(cluster, accusations, survivors, (id) => kill(cluster, id)).allMs
 }
 
 /** Ends the last running member, and measures when the survivors detect that. */
-function detect(cluster: Cluster, doubts: Doubts, survivors: number, end: (id: string) => void) {
+function detect(
+  cluster: Cluster,
+  accusations: Accusations,
+  survivors: number,
+  end: (id: string) => void,
+) {
   const victim = `m${survivors}`
-  doubts.expect(victim)
+  accusations.expect(victim)
   const crashMs = cluster.nowMs
   end(victim)
   const until = crashMs + DETECT_MS
-  while (doubts.holders.size < survivors && cluster.nowMs < until) cluster.run(LOOK_MS)
-  const times = [...doubts.holders.values()].map((atMs) => atMs - crashMs)
+  while (accusations.holders.size < survivors && cluster.nowMs < until) cluster.run(LOOK_MS)
+  const times = [...accusations.holders.values()].map((atMs) => atMs - crashMs)
   return {
     firstMs: times.length === 0 ? undefined : Math.min(...times),
     allMs: times.length === survivors ? Math.max(...times) : undefined,
@@ -155,7 +166,7 @@ function namesOf(members: number): readonly string[] {
 }
 
 /** Collects the member events of all members. */
-class Doubts {
+class Accusations {
   /** By observer: when it declared the crashed member failed. */
   readonly holders = new Map<string, Millis>()
   #isOn = false
@@ -193,8 +204,8 @@ class Doubts {
     }
     if (isDown) return
     // All members report the same suspicion; its incarnation distinguishes it from the next one.
-    const doubt = `${member.name} ${member.incarnation}`
-    if (change === 'suspect') this.#suspected.add(doubt)
-    if (change === 'failed') this.#failed.add(doubt)
+    const accused = `${member.name} ${member.incarnation}`
+    if (change === 'suspect') this.#suspected.add(accused)
+    if (change === 'failed') this.#failed.add(accused)
   }
 }

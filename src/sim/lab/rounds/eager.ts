@@ -4,7 +4,7 @@
 // send at once, and a tick of 200 ms afterwards. Hops are much shorter than ticks, so the model
 // treats the ticks of all nodes as simultaneous.
 
-import { dealPlaces } from './planned.ts'
+import { dealPositions } from './planned.ts'
 import type { Protocol } from './protocol.ts'
 import type { Plan } from './scenario.ts'
 import { Targets } from './targets.ts'
@@ -23,7 +23,7 @@ export class Eager implements Protocol {
   readonly #limit: number
   /** The ring: node by position and position by node. */
   readonly #nodeAt: Int32Array
-  readonly #placeOf: Int32Array
+  readonly #positionOf: Int32Array
   /** By node: copies sent, and copies received after the first. */
   readonly #sent: Int32Array
   readonly #echoes: Int32Array
@@ -43,7 +43,7 @@ export class Eager implements Protocol {
     const fanout = Math.max(plan.fanout, this.#atOnce + NEIGHBOURS)
     this.#targets = new Targets({ ...plan, fanout }, world.draws)
     this.#nodeAt = new Int32Array(nodes)
-    this.#placeOf = new Int32Array(nodes)
+    this.#positionOf = new Int32Array(nodes)
     this.#sent = new Int32Array(alive)
     this.#echoes = new Int32Array(alive)
     this.#waiting = new Int32Array(alive)
@@ -51,7 +51,7 @@ export class Eager implements Protocol {
 
   restart(): void {
     this.#targets.restart()
-    dealPlaces(this.#world, this.#nodeAt, this.#placeOf)
+    dealPositions(this.#world, this.#nodeAt, this.#positionOf)
     this.#sent.fill(0)
     this.#echoes.fill(0)
     this.#size = 0
@@ -82,9 +82,9 @@ export class Eager implements Protocol {
   /** A node that has just heard sends to its neighbours, then to others while copies are left. */
   #tellAtOnce(node: number): void {
     const { nodes } = this.#world.plan
-    const place = this.#placeOf[node] as number
-    const next = this.#nodeAt[(place + 1) % nodes] as number
-    const before = this.#nodeAt[(place + nodes - 1) % nodes] as number
+    const position = this.#positionOf[node] as number
+    const next = this.#nodeAt[(position + 1) % nodes] as number
+    const before = this.#nodeAt[(position + nodes - 1) % nodes] as number
     this.#send(node, next)
     let left = this.#atOnce - 1
     if (before !== next) {

@@ -39,26 +39,26 @@ export class Tree implements Protocol {
   readonly #world: World
   /** Node by position and position by node; position p has the children k·p + 1 to k·p + k. */
   readonly #nodeAt: Int32Array
-  readonly #placeOf: Int32Array
+  readonly #positionOf: Int32Array
   /** Number of nodes in `world.heard` that have sent to their children. */
   #done = 0
 
   constructor(world: World) {
     this.#world = world
     this.#nodeAt = new Int32Array(world.plan.nodes)
-    this.#placeOf = new Int32Array(world.plan.nodes)
+    this.#positionOf = new Int32Array(world.plan.nodes)
   }
 
   restart(): void {
     this.#done = 0
-    dealPlaces(this.#world, this.#nodeAt, this.#placeOf)
+    dealPositions(this.#world, this.#nodeAt, this.#positionOf)
   }
 
   isBusy(): boolean {
     const { heard, count, plan } = this.#world
     for (let i = this.#done; i < count; i++) {
-      const place = this.#placeOf[heard[i] as number] as number
-      if (place * plan.fanout + 1 < plan.nodes) return true
+      const position = this.#positionOf[heard[i] as number] as number
+      if (position * plan.fanout + 1 < plan.nodes) return true
     }
     return false
   }
@@ -78,7 +78,7 @@ export class Tree implements Protocol {
   #tellChildren(node: number): void {
     const world = this.#world
     const { fanout, nodes } = world.plan
-    const first = (this.#placeOf[node] as number) * fanout + 1
+    const first = (this.#positionOf[node] as number) * fanout + 1
     const children = Math.max(0, Math.min(fanout, nodes - first))
     for (let i = 0; i < children; i++) world.tell(this.#nodeAt[first + i] as number)
     world.burden(node, children)
@@ -88,18 +88,19 @@ export class Tree implements Protocol {
 }
 
 /** Puts each node at a random position, and the source at position 0. */
-export function dealPlaces(
+export function dealPositions(
   world: Pick<World, 'draws' | 'plan'>,
   nodeAt: Int32Array,
-  placeOf: Int32Array,
+  positionOf: Int32Array,
 ): void {
   const { draws, plan } = world
   for (let node = 0; node < plan.nodes; node++) nodeAt[node] = node
-  for (let place = plan.nodes - 1; place > 1; place--) {
-    const other = 1 + draws.below(place)
+  for (let position = plan.nodes - 1; position > 1; position--) {
+    const other = 1 + draws.below(position)
     const node = nodeAt[other] as number
-    nodeAt[other] = nodeAt[place] as number
-    nodeAt[place] = node
+    nodeAt[other] = nodeAt[position] as number
+    nodeAt[position] = node
   }
-  for (let place = 0; place < plan.nodes; place++) placeOf[nodeAt[place] as number] = place
+  for (let position = 0; position < plan.nodes; position++)
+    positionOf[nodeAt[position] as number] = position
 }

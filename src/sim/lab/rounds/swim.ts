@@ -94,8 +94,8 @@ export function drawFirstDetection(scenario: DetectionScenario, draws: Draws): n
 /** Draws how many probes one member needs to reach a given entry, from a random place. */
 export function drawRoundRobin(others: number, draws: Draws): number {
   const done = draws.below(others)
-  const place = draws.below(others)
-  return place >= done ? place - done + 1 : others - done + draws.below(others) + 1
+  const position = draws.below(others)
+  return position >= done ? position - done + 1 : others - done + draws.below(others) + 1
 }
 
 /**

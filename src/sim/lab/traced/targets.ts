@@ -5,7 +5,7 @@
 
 import type { Draws } from '../rounds/draws.ts'
 import { copiesAtOnce } from '../rounds/eager.ts'
-import { dealPlaces } from '../rounds/planned.ts'
+import { dealPositions } from '../rounds/planned.ts'
 import type { Plan, ProtocolName } from '../rounds/scenario.ts'
 import { targetsOf } from '../rounds/targets.ts'
 import { Chances } from './hashed-random.ts'
@@ -57,13 +57,13 @@ function direct({ nodes }: Plan, draws: Draws): Habit {
 function tree(plan: Plan, draws: Draws): Habit {
   const { nodes, fanout } = plan
   const nodeAt = new Int32Array(nodes)
-  const placeOf = new Int32Array(nodes)
-  dealPlaces({ plan, draws }, nodeAt, placeOf)
+  const positionOf = new Int32Array(nodes)
+  dealPositions({ plan, draws }, nodeAt, positionOf)
   const done = new Uint8Array(nodes)
   const tells = (node: number): readonly number[] => {
     if (done[node] === 1) return NOBODY
     done[node] = 1
-    const first = (placeOf[node] as number) * fanout + 1
+    const first = (positionOf[node] as number) * fanout + 1
     return [...nodeAt.subarray(Math.min(first, nodes), Math.min(first + fanout, nodes))]
   }
   return { tells, echo: ignore, isEndless: false }
@@ -107,8 +107,8 @@ function picker(
   const chances = new Chances(draws.bits())
   return (node, before, count) => {
     const targets: number[] = []
-    for (let turn = 0; targets.length < count; turn++) {
-      const target = chances.below(nodes, node, before, turn)
+    for (let draw = 0; targets.length < count; draw++) {
+      const target = chances.below(nodes, node, before, draw)
       const isTaken = target === node || targets.includes(target)
       if (selection === 'self' || !isTaken) targets.push(target)
     }
@@ -126,7 +126,7 @@ class Eager implements Habit {
   readonly #atOnce: number
   readonly #pick: PickTargets
   readonly #nodeAt: Int32Array
-  readonly #placeOf: Int32Array
+  readonly #positionOf: Int32Array
   readonly #sent: Int32Array
   readonly #echoes: Int32Array
 
@@ -136,8 +136,8 @@ class Eager implements Habit {
     this.#atOnce = copiesAtOnce(plan)
     this.#pick = picker({ nodes, selection: 'wor' }, draws)
     this.#nodeAt = new Int32Array(nodes)
-    this.#placeOf = new Int32Array(nodes)
-    dealPlaces({ plan, draws }, this.#nodeAt, this.#placeOf)
+    this.#positionOf = new Int32Array(nodes)
+    dealPositions({ plan, draws }, this.#nodeAt, this.#positionOf)
     this.#sent = new Int32Array(nodes)
     this.#echoes = new Int32Array(nodes)
   }
@@ -155,9 +155,9 @@ class Eager implements Habit {
 
   #first(node: number): readonly number[] {
     const { nodes } = this.#plan
-    const place = this.#placeOf[node] ?? 0
-    const next = this.#nodeAt[(place + 1) % nodes] ?? 0
-    const before = this.#nodeAt[(place + nodes - 1) % nodes] ?? 0
+    const position = this.#positionOf[node] ?? 0
+    const next = this.#nodeAt[(position + 1) % nodes] ?? 0
+    const before = this.#nodeAt[(position + nodes - 1) % nodes] ?? 0
     const neighbours = next === before ? [next] : [next, before]
     const others = this.#pick(node, 0, Math.min(this.#atOnce, nodes - 1)).filter(
       (one) => !neighbours.includes(one),

@@ -147,10 +147,10 @@ class Trace {
       if (lists.length % NODES_AT_ONCE === 0) yield
     }
     const before = this.#steps
-    for (let turn = 0; !this.#isFull; turn++) {
+    for (let copy = 0; !this.#isFull; copy++) {
       const sent = this.#sent
       senders.forEach((node, at) => {
-        const target = lists[at]?.[turn]
+        const target = lists[at]?.[copy]
         if (target !== undefined && !this.#hasCrashed(node)) this.#send(node, target)
       })
       if (this.#sent === sent) break

@@ -45,7 +45,7 @@ export function exactReach(scenario: SpreadScenario): ExactReach {
     )
   }
   const batches = batchesOf(plan)
-  const chances = takeInTurn(plan, batches)
+  const chances = takeInOrder(plan, batches)
   const mean = chances.reduce((sum, chance, reached) => sum + chance * reached, 0)
   return {
     plan,
@@ -70,7 +70,7 @@ function batchesOf(plan: Plan): readonly number[] {
   return limit % size === 0 ? whole : [...whole, limit % size]
 }
 
-function takeInTurn(plan: Plan, batches: readonly number[]): Float64Array {
+function takeInOrder(plan: Plan, batches: readonly number[]): Float64Array {
   const { alive } = plan
   const tables = new Map<number, Table>()
   for (const size of batches) {

@@ -1,6 +1,6 @@
-// Limits how many jobs run at a time; the others wait for their turn.
+// Limits how many jobs run at a time; the others wait in order.
 
-export class Places {
+export class Semaphore {
   #free: number
   readonly #waiting: (() => void)[] = []
 

@@ -14,7 +14,7 @@ const RUNS_MIN = 4
 export const shareRunsMin = 20
 
 /** Returns summaries of scenarios, in their order; after an interruption the last are missing. */
-export async function sweep(
+export async function runGrid(
   stage: Stage,
   what: string,
   scenarios: readonly SpreadScenario[],

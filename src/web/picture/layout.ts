@@ -3,7 +3,7 @@
 
 import { Draws } from '../../sim/lab/rounds/draws.ts'
 
-export interface Places {
+export interface Layout {
   /** x and y of each node in turn, in CSS pixels. */
   readonly xy: Float32Array
   /** Side of a square, and the distance between the corners of two neighbours. */
@@ -32,7 +32,7 @@ const SOURCE_EXTRA = SOURCE_SIDE * SOURCE_SIDE - 1
 const SOURCE_WIDE_FROM = 100
 
 /** Returns a grid that fills the box as well as possible, with the source in the middle. */
-export function gridPlaces(nodes: number, box: Box): Places {
+export function gridLayout(nodes: number, box: Box): Layout {
   const isWide = nodes >= SOURCE_WIDE_FROM
   const { columns, rows } = gridOf(nodes + (isWide ? SOURCE_EXTRA : 0), box)
   const pitch = Math.min(box.width / columns, box.height / rows)
@@ -61,7 +61,7 @@ export function gridPlaces(nodes: number, box: Box): Places {
 }
 
 /** Returns rows of squares of a fixed size, in the order of their numbers. */
-export function rowPlaces(count: number, { width, pitch }: RowOptions): Places {
+export function rowLayout(count: number, { width, pitch }: RowOptions): Layout {
   const columns = Math.max(1, Math.floor(width / pitch))
   const xy = new Float32Array(2 * count)
   for (let at = 0; at < count; at++) {
@@ -78,7 +78,7 @@ export function rowPlaces(count: number, { width, pitch }: RowOptions): Places {
 }
 
 /** Returns columns by round, filled from the bottom in the order of `rounds`; −1 hides a node. */
-export function columnPlaces(rounds: readonly number[], columns: number, box: Box): Places {
+export function columnLayout(rounds: readonly number[], columns: number, box: Box): Layout {
   const countByRound = new Array<number>(columns).fill(0)
   for (const round of rounds) if (round >= 0) countByRound[round] = (countByRound[round] ?? 0) + 1
   const most = Math.max(1, ...countByRound)
@@ -100,7 +100,7 @@ export function columnPlaces(rounds: readonly number[], columns: number, box: Bo
 }
 
 /** Returns positions between two arrangements of the same nodes in the same box. */
-export function placesBetween(from: Places, to: Places, part: number): Places {
+export function layoutBetween(from: Layout, to: Layout, part: number): Layout {
   const mix = (a: number, b: number): number => a + (b - a) * part
   return {
     ...to,
