@@ -11,6 +11,7 @@ import { ViewChecksum } from '../../src/core/kernel/port/views.ts'
 import { Member } from '../../src/core/kernel/swim/member.ts'
 import { Members } from '../../src/core/kernel/swim/members.ts'
 import { Membership } from '../../src/core/kernel/swim/membership.ts'
+import { rulesOf } from '../../src/core/kernel/swim/rules.ts'
 import { crc32 } from '../../src/core/wire/crc32.ts'
 
 const names = fc.constantFrom('self', 'a', 'b', 'c')
@@ -61,8 +62,7 @@ test('the order in which members were learned makes no difference', () => {
 function table(strict: boolean): { members: Members; membership: Membership } {
   const self = new Member('self', new Address(Uint8Array.of(10, 0, 0, 1), 7946), 0)
   const members = new Members(self, new Random(1))
-  const membership = new Membership(members, {
-    strict,
+  const membership = new Membership(members, rulesOf({ strict }), {
     suspicionMult: 4,
     suspicionMaxTimeoutMult: 6,
     probeIntervalMs: 1000,

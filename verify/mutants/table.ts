@@ -14,8 +14,8 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: 'if (!moves && update.incarnation <= known.incarnation) {',
-        replace: 'if (!moves && update.incarnation < 0) {',
+        find: "wins('alive', update.incarnation, known)",
+        replace: 'update.incarnation >= 0',
       },
     ],
     seed: 1,
@@ -27,8 +27,8 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: 'if (!moves && update.incarnation <= known.incarnation) {',
-        replace: 'if (!moves && update.incarnation < known.incarnation) {',
+        find: "wins('alive', update.incarnation, known)",
+        replace: 'update.incarnation >= known.incarnation',
       },
     ],
     seed: 1,
@@ -40,7 +40,7 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: 'return this.#rules.remembersGone(update.node, address, update.incarnation)',
+        find: 'return this.#settings.remembersGone(update.node, address, update.incarnation)',
         replace: 'return false',
       },
     ],
@@ -53,8 +53,8 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: ': holderSilent === true || isLongDead',
-        replace: ': true',
+        find: 'holderSilent === true || isLongDead',
+        replace: 'update.incarnation >= 0',
       },
     ],
     seed: 6,
@@ -66,8 +66,8 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: ': holderSilent === true || isLongDead',
-        replace: ": holderSilent === true || isLongDead || member.status === 'left'",
+        find: 'holderSilent === true || isLongDead',
+        replace: "holderSilent === true || isLongDead || member.status === 'left'",
       },
     ],
     seed: 105,
@@ -136,8 +136,9 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: 'if (member.isGone) {\n      const echo',
-        replace: 'if (member.isGone && member !== this.#members.self) {\n      const echo',
+        find: "!wins('dead', accusation.incarnation, member)",
+        replace:
+          'accusation.incarnation < member.incarnation || (member.isGone && member !== this.#members.self)',
       },
       {
         file: MEMBERSHIP,
@@ -207,7 +208,7 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: 'if (!this.#rules.strict && !this.#mayConfirm(accusation.from, member)) return IGNORED',
+        find: 'if (this.#rules.checksAccusers && !this.#mayConfirm(accusation.from, member)) return IGNORED',
         replace: '',
       },
       {

@@ -22,6 +22,7 @@ import { Member } from './swim/member.ts'
 import { Members } from './swim/members.ts'
 import { Membership } from './swim/membership.ts'
 import { PendingPings } from './swim/pending-pings.ts'
+import { rulesOf } from './swim/rules.ts'
 import { Departed } from './tables/departed.ts'
 import { EvidenceLog } from './tables/evidence-log.ts'
 import { JoinFlood } from './tables/join-flood.ts'
@@ -46,6 +47,7 @@ export function assemble(
 ): Parts {
   const canSeal = cipher !== undefined && nonce !== undefined
   assert(config.keyring.length === 0 || canSeal, 'a node with keys is given a cipher and nonces')
+  const rules = rulesOf(config)
   const counters = new Counters()
   const wire = wireSettings(config, cipher, nonce)
   const codec = new PacketCodec(wire)
@@ -56,6 +58,7 @@ export function assemble(
   return {
     services,
     config,
+    rules,
     random,
     counters,
     timers: new Timers(),
@@ -63,17 +66,17 @@ export function assemble(
     wire,
     check: checkContext(config, networksTest(config.allow)),
     members,
-    membership: new Membership(members, {
+    membership: new Membership(members, rules, {
       ...config,
       announcedRelease,
       announcesLeaf,
       remembersGone: (name, address, incarnation) => departed.remembers(name, address, incarnation),
     }),
     departed,
-    pendingPings: new PendingPings(config.strict ? undefined : random.fork()),
+    pendingPings: new PendingPings(rules.checksAcks ? random.fork() : undefined),
     awareness: new Awareness(config.awarenessMaxMultiplier),
     evidenceLog: new EvidenceLog(),
-    outbox: new Outbox(members, codec, config, counters),
+    outbox: new Outbox({ members, codec, config, rules, counters }),
     viewChecksum: new ViewChecksum(members),
     exchanges: new Exchanges(),
     seeds: new Seeds(firstTurn(config.advertise)),

@@ -185,7 +185,7 @@ function start(parts: Parts): void {
   if (parts.started) return
   parts.started = true
   tellServices(parts, { kind: 'starting' })
-  const { config, timers, random, now } = parts
+  const { config, rules, timers, random, now } = parts
   applyVerdict(parts, parts.membership.announce(now, ourMeta(parts)), config.name, { how: 'own' })
   parts.gossipPhase = now + random.fraction() * config.gossipIntervalMs
   if (config.probeIntervalMs > 0) {
@@ -196,7 +196,7 @@ function start(parts: Parts): void {
     const wait = (1 + random.fraction()) * config.pushPullIntervalMs
     timers.set('push-pull', now + wait, { kind: 'push-pull' })
   }
-  if (!config.strict && config.healIntervalMs > 0) {
+  if (rules.heals && config.healIntervalMs > 0) {
     // A random time in the interval: members that start together must not all search at once.
     timers.set('heal', now + config.healIntervalMs * random.fraction(), { kind: 'heal' })
   }
@@ -206,8 +206,8 @@ function start(parts: Parts): void {
  * Nodes on one host start their probes at the same moment of an interval, so that the processor
  * wakes up less often. Other hosts have other moments.
  */
-function onGrid({ config }: Parts, at: Millis): Millis {
-  if (config.strict) return at
+function onGrid({ config, rules }: Parts, at: Millis): Millis {
+  if (!rules.alignsProbes) return at
   const { probeIntervalMs, advertise } = config
   // The multiplication spreads neighbouring addresses over the interval.
   const host = advertise.ip.reduce((sum, byte) => ((sum + byte) * 40_503) % 65_536, 0)

@@ -133,10 +133,10 @@ function sendFailed(
  * Handles a late wake-up. Answers may have been missed, which is not the fault of other members.
  */
 function noteLateness(parts: Parts): void {
-  const { timers, config, now } = parts
+  const { timers, config, rules, now } = parts
   parts.lagMs = Math.max(0, now - timers.next)
   tellServices(parts, { kind: 'tick', lagMs: parts.lagMs })
-  if (config.strict || !parts.started || config.probeIntervalMs === 0) return
+  if (!rules.allowsForPauses || !parts.started || config.probeIntervalMs === 0) return
   handleLateTick(parts, parts.lagMs)
 }
 

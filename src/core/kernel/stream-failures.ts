@@ -60,7 +60,8 @@ export function streamPinged(
   if (round === undefined) return parts.pendingPings.noteStream(seqNo, outcome)
   round.stream = outcome
   round.streamMs = parts.now
-  if (outcome === 'refused' && round === parts.probe && !parts.config.strict) endSoon(parts, round)
+  if (outcome === 'refused' && round === parts.probe && parts.rules.checksCrashes)
+    endSoon(parts, round)
 }
 
 /** The share of the probe timeout that relays still get once the process is known to be gone. */

@@ -319,7 +319,7 @@ function takeTable(parts: Parts, purpose: PushPullPurpose, message: PushPull): v
       // that do not announce hearsay: they rely on new members to pass it on.
       quiet:
         isFirst &&
-        !parts.config.strict &&
+        parts.rules.skipsKnownRumors &&
         message.nodes.every(({ meta }) => announcesHearsay(meta)),
       finished: (merge) => {
         const foreign = merge.others > 0 && merge.versionSkips === merge.others

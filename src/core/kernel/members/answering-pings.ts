@@ -24,20 +24,21 @@ const NACK_SHARE = 0.8
 
 /** Answers a ping with an ack. */
 export function receivePing(parts: Parts, ping: Ping, { from, sizeBytes }: PingSource): void {
+  const { rules } = parts
   const { self } = parts.members
   if (ping.node !== '' && ping.node !== self.name) return drop(parts, 'other_name')
   // Other members have forgotten by now that this node left. An ack would confirm outdated alive
   // messages about it.
   const silentFromMs = self.sinceMs + parts.config.gossipToTheDeadMs
   const isOver = self.status === 'left' && parts.now > silentFromMs
-  if (isOver && !parts.config.strict) return drop(parts, 'left')
+  if (isOver && rules.checksNewcomers) return drop(parts, 'left')
   const to = replyAddress(parts, ping, from)
   const ack = encodeMessage({ kind: 'ack', seqNo: ping.seqNo, payload: EMPTY })
-  if (!parts.config.strict) {
-    if (isAmplifying(parts, { to, sizeBytes, ackBytes: ack.length })) {
-      return drop(parts, 'amplification')
-    }
-    if (answerOwnNameConflict(parts, ping, to)) return
+  if (rules.limitsAnswers && isAmplifying(parts, { to, sizeBytes, ackBytes: ack.length })) {
+    return drop(parts, 'amplification')
+  }
+  if (answerOwnNameConflict(parts, ping, to)) return
+  if (rules.tellsAccused) {
     answerAccused(parts, ping, { from: to, sizeBytes })
     const news = parts.members.findByAddress(to.key) && newsForSender(parts)
     if (news !== undefined) parts.outbox.send(to, encodeMessage(news))
@@ -109,17 +110,17 @@ function answerOtherAddress(
 function replyAddress(parts: Parts, ask: Ping | IndirectPing, from: Address): Address {
   if (ask.sourceAddr.length === 0 || ask.sourcePort === 0) return from
   const named = new Address(ask.sourceAddr, ask.sourcePort)
-  if (parts.config.strict || named.equals(from)) return named
+  if (!parts.rules.limitsAnswers || named.equals(from)) return named
   const member = parts.members.findByAddress(named.key)
   return member !== undefined && !member.isGone ? member.address : from
 }
 
 /** Pings a member on behalf of another. */
 export function receiveIndirectPing(parts: Parts, ask: IndirectPing, from: Address): void {
-  const { members, config } = parts
+  const { members, config, rules } = parts
   const asker = replyAddress(parts, ask, from)
   const target = new Address(ask.target, ask.port || members.self.address.port)
-  if (!config.strict && !mayRelay(parts, ask, target)) {
+  if (rules.limitsAnswers && !mayRelay(parts, ask, target)) {
     drop(parts, 'relay')
     const isMember = members.findByAddress(asker.key) !== undefined
     if (ask.nack && isMember) sendNack(parts, asker, ask.seqNo)
@@ -138,7 +139,7 @@ export function receiveIndirectPing(parts: Parts, ask: IndirectPing, from: Addre
   parts.counters.add('relays_total')
   parts.outbox.send(target, encodeMessage(pingMessage(members.self, ask.node, seqNo)))
   parts.timers.set(`ack:${seqNo}`, parts.now + config.probeTimeoutMs, { kind: 'ack', seqNo })
-  if (!nack || config.strict) return
+  if (!nack || !rules.nacksEarly) return
   const nackAt = parts.now + config.probeTimeoutMs * NACK_SHARE
   parts.timers.set(`nack:${seqNo}`, nackAt, { kind: 'nack', seqNo })
 }

@@ -10,8 +10,9 @@
 import { type Dead, encodeMessage } from '../../wire/messages.ts'
 import { openPing } from '../port/dialling.ts'
 import type { Parts } from '../port/parts.ts'
-import { CrashCheck, detectsCrashes, mayCrash } from '../swim/crash-check.ts'
+import { CrashCheck, mayCrash } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
+import { detectsCrashes } from '../swim/rules.ts'
 import { limitSuspicion } from './accusing.ts'
 import { awaitRestart } from './healing.ts'
 import { askRelays } from './indirect-pings.ts'
@@ -76,8 +77,8 @@ function begin(
   member: Member,
   refused: readonly string[] = [],
 ): CrashCheck | undefined {
-  const { config, members, pendingPings } = parts
-  if (config.strict || config.probeIntervalMs === 0) return undefined
+  const { config, rules, members, pendingPings } = parts
+  if (!rules.checksCrashes || config.probeIntervalMs === 0) return undefined
   if (member.isGone || member === members.self) return undefined
   if (!members.canReach(member)) return undefined
   const running = pendingPings.crashCheckOf(member)

@@ -78,12 +78,13 @@ export function askRelays(
  * answered us last: if this node is partly cut off, random relays may not receive its request.
  */
 function pickRelays(
-  { members, config }: Parts,
+  { members, config, rules }: Parts,
   { name }: Member,
   isRelay: (row: Member) => boolean,
 ): readonly Member[] {
-  const { indirectChecks, strict } = config
-  if (strict || indirectChecks === 0) return members.pick(indirectChecks, isRelay)
+  const { indirectChecks } = config
+  if (!rules.prefersRecentContacts || indirectChecks === 0)
+    return members.pick(indirectChecks, isRelay)
   const known = members.detours.relayTo(name)
   const near = members.detours.lastReached ?? members.heardLast(isRelay)
   const first = new Set([known, near].filter((row) => row && isRelay(row)))

@@ -53,20 +53,20 @@ export function joinTick(parts: Parts): void {
 }
 
 function dialNext(parts: Parts): void {
-  const { seeds, timers, config, now } = parts
+  const { seeds, timers, rules, now } = parts
   const { joins } = seeds
   for (let dial = joins.next(); dial !== undefined; dial = joins.next()) {
     seeds.seek()
     dialTarget(parts, dial)
   }
-  // memberlist waits for the full timeout of each address, and so does strict mode.
-  if (config.strict || !joins.isUnderWay || timers.has('join')) return
+  // memberlist waits for the full timeout of each address.
+  if (!rules.joinsQuickly || !joins.isUnderWay || timers.has('join')) return
   timers.set('join', now + MOVE_ON_MS, { kind: 'join' })
 }
 
 function dialTarget(parts: Parts, dial: Dial): void {
   const ended = (outcome: PushPullOutcome) => dialEnded(parts, dial, outcome)
-  const isHurried = parts.seeds.joins.isCrowded && !parts.config.strict
+  const isHurried = parts.seeds.joins.isCrowded && parts.rules.joinsQuickly
   const purpose = { kind: 'push-pull', join: true, target: dial.target, ended } as const
   openPushPull(parts, purpose, dial.connectMs ?? (isHurried ? CROWDED_MS : undefined))
 }
@@ -74,12 +74,12 @@ function dialTarget(parts: Parts, dial: Dial): void {
 function dialEnded(parts: Parts, dial: Dial, outcome: PushPullOutcome): void {
   const isReached = 'nodes' in outcome
   if (isReached) parts.seeds.succeeded()
-  else if (!parts.config.strict) noteBusySeed(parts, outcome)
+  else if (parts.rules.joinsQuickly) noteBusySeed(parts, outcome)
   parts.counters.add(isReached ? 'joins_reached_total' : 'joins_failed_total')
   settle(parts, dial, outcome)
   // The table of the first seed has most of the others. To exchange tables with each of them, too,
   // would cost the square of their number.
-  if (isReached && !parts.config.strict) {
+  if (isReached && parts.rules.joinsQuickly) {
     const isMember = (address: Address) =>
       parts.members.findByAddress(address.key)?.status === 'alive'
     for (const known of parts.seeds.joins.takeMembers(isMember)) settle(parts, known, outcome)

@@ -39,7 +39,7 @@ export function sendLeave(parts: Parts): void {
     how: 'own',
     finished,
   })
-  if (!parts.config.strict) sendEagerly(parts, 'urgent')
+  if (parts.rules.leavesQuickly) sendEagerly(parts, 'urgent')
   else if (!counted) leaveEnded(parts, DONE)
 }
 
@@ -49,8 +49,8 @@ export function sendLeave(parts: Parts): void {
  * otherwise wait for each other, as in memberlist.
  */
 export function endLeaveIfSent(parts: Parts): void {
-  const { config, members, outbox } = parts
-  if (parts.leaveId === undefined || config.strict || !parts.membership.leaving) return
+  const { config, rules, members, outbox } = parts
+  if (parts.leaveId === undefined || !rules.leavesQuickly || !parts.membership.leaving) return
   const told = outbox.membership.find(config.name)?.transmissions ?? 0
   const isTold = told >= transmitLimit(config.retransmitMult, members.livingCount + 1)
   if (isTold || !members.hasPeers) leaveEnded(parts, DONE)

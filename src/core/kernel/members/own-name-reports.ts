@@ -47,7 +47,7 @@ function isSettled(
 
 /** Records that a member has our name at our own address. */
 export function noteNameIsOurs(parts: Parts, from: string | undefined): void {
-  if (parts.config.strict) removeObstacle(parts, 'name-taken')
+  if (!parts.rules.checksNames) removeObstacle(parts, 'name-taken')
   if (from === undefined || from === '' || from === parts.members.self.name) return
   parts.ownNameConflict?.takeReport(from, true)
 }

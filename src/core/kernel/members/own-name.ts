@@ -127,8 +127,8 @@ function askMember(parts: Parts, conflict: OwnNameConflict): void {
 
 /** Answers a ping of another node that has our name; false if the sender has another name. */
 export function answerOwnNameConflict(parts: Parts, ping: Ping, to: Address): boolean {
-  const { ownNameConflict, pendingPings, members, outbox, config } = parts
-  if (config.strict || ping.sourceNode !== members.self.name) return false
+  const { ownNameConflict, pendingPings, members, outbox, rules } = parts
+  if (!rules.checksNames || ping.sourceNode !== members.self.name) return false
   const { seqNo } = ping
   const news = members.self.status === 'left' ? newsForSender(parts) : undefined
   if (news !== undefined) outbox.send(to, encodeMessage(news))

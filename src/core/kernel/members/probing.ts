@@ -13,9 +13,9 @@ import { log, notify, type Parts, tellServices } from '../port/parts.ts'
 import { announceForgotten, recordDeparted } from '../port/removing.ts'
 import { gossipToLastContacts } from '../port/rumors.ts'
 import { pingMessage } from '../port/views.ts'
-import { detectsCrashes } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
 import { ProbeRound } from '../swim/probe.ts'
+import { detectsCrashes } from '../swim/rules.ts'
 import { accuse } from './accusing.ts'
 import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
 import { endSweep, startSweep } from './sweeps.ts'
@@ -81,7 +81,7 @@ export function probeIndirectly(parts: Parts): void {
   const { member, seqNo } = probe
   // After a late tick the round would end at once, before a relay or the stream could answer.
   const lateMs = parts.now - probe.startMs - parts.config.probeTimeoutMs
-  if (!parts.config.strict && lateMs > parts.config.probeTimeoutMs * LATE_SHARE) {
+  if (parts.rules.allowsForPauses && lateMs > parts.config.probeTimeoutMs * LATE_SHARE) {
     parts.timers.set('probe-end', probe.endMs + lateMs, { kind: 'probe-end', seqNo })
   }
   notify(parts, { kind: 'ping-missed', name: member.name })
@@ -118,7 +118,7 @@ export function endRound(parts: Parts): void {
 
 /** The ack may only be late. Where it can, the host checks UDP itself, and warns with evidence. */
 function warnOfMissingUdp(parts: Parts, { name, release }: Member): void {
-  if (release.acceptsTunnels && !parts.config.strict) return
+  if (release.acceptsTunnels && parts.rules.usesTunnels) return
   const text =
     'a member answers by TCP but not by UDP: check its load, its UDP port and the firewall'
   log(parts, 'warn', `udp:${name}`, release.acceptsTunnels ? text : `${text}; ${NEEDS_UDP}`, {

@@ -62,8 +62,8 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
  * Whether the member at this address sends from the host of `from`: its own host, or the one that
  * its earlier answers came from.
  */
-function isFrom({ members, config }: Parts, { host, key }: Address, from: Address): boolean {
-  if (config.strict || host === from.host) return true
+function isFrom({ members, rules }: Parts, { host, key }: Address, from: Address): boolean {
+  if (!rules.checksAcks || host === from.host) return true
   return members.findByAddress(key)?.answersFrom === from.host
 }
 

@@ -16,7 +16,7 @@ import { scheduleComparison } from './table-comparison.ts'
 /** Refutes an accusation of this node with a higher incarnation, at most ten times a second. */
 export function refute(parts: Parts, incarnation: number, by: string): void {
   const accused = Math.max(parts.unanswered?.incarnation ?? 0, incarnation)
-  if (!parts.config.strict && !parts.budgets.refutations.spend(parts.now)) {
+  if (parts.rules.limitsAnswers && !parts.budgets.refutations.spend(parts.now)) {
     parts.unanswered = { incarnation: accused, by }
     parts.timers.set('refute', parts.budgets.refutations.nextAt(parts.now), { kind: 'refute' })
     return
@@ -76,8 +76,8 @@ export function notifyAccused(
   member: Member,
   { isTold }: { readonly isTold: boolean },
 ): void {
-  const { config, now, budgets } = parts
-  if (config.strict) return
+  const { config, rules, now, budgets } = parts
+  if (!rules.tellsAccused) return
   const heardMs = member.seenMs ?? Number.NEGATIVE_INFINITY
   const isHeard = now - heardMs <= HEARD_INTERVALS * config.probeIntervalMs
   if (isHeard || (!isTold && budgets.answers.spend(now)))

@@ -9,9 +9,9 @@ import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
 
 /** Pings many members after the round `failed`. `health` is our score before that round ended. */
 export function startSweep(parts: Parts, failed: ProbeRound, health: number): void {
-  const { config, members, now, random } = parts
+  const { config, rules, members, now, random } = parts
   const { livingCount } = members
-  if (config.strict || parts.sweep !== undefined || livingCount > SWEEP_MEMBERS_MAX) return
+  if (!rules.sweeps || parts.sweep !== undefined || livingCount > SWEEP_MEMBERS_MAX) return
   const sweep = new Sweep(failed, { nowMs: now, health, livingCount }, config)
   const others = [...members.fromSelf()].filter((row) => !row.isGone)
   random.shuffle(others)

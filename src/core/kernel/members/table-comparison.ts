@@ -22,9 +22,9 @@ const EXCHANGE_SPREAD_MS = 2000
  * starts later if the neighbour cannot compare by packet, because it then costs a stream.
  */
 export function scheduleComparison(parts: Parts): void {
-  const { config, timers, members, now } = parts
+  const { config, rules, timers, members, now } = parts
   parts.changedMs = now
-  if (config.strict || config.pushPullIntervalMs === 0 || parts.membership.leaving) return
+  if (!rules.comparesTables || config.pushPullIntervalMs === 0 || parts.membership.leaving) return
   if (timers.has('early-push-pull')) return
   parts.changesSinceMs = now
   const [successor] = members.neighbours((row) => row.status === 'alive')

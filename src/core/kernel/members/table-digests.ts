@@ -23,8 +23,10 @@ import type { PushPullOutcome, PushPullPurpose } from '../tables/open-streams.ts
 const WHOLE_ROWS_MAX = 32
 
 /** Whether this node may use digests and referrals. Serf needs the user state for itself. */
-export function usesTableMessages({ config, members }: Parts): boolean {
-  return !config.strict && config.application !== 'serf' && members.self.release.readsTableDigests
+export function usesTableMessages({ config, rules, members }: Parts): boolean {
+  return (
+    rules.comparesTables && config.application !== 'serf' && members.self.release.readsTableDigests
+  )
 }
 
 /** Exchanges tables with a member: by digest, if the table is large and the member can read one. */

@@ -33,7 +33,7 @@ export interface MergeOptions {
 /** Queues a received table, and continues to merge the oldest one in the queue. */
 export function enqueueMerge(parts: Parts, table: PushPull, options: MergeOptions): void {
   const { nodes, userState, join } = table
-  if (parts.config.strict && !versionsAgree(parts, nodes)) {
+  if (!parts.rules.skipsIncompatibleRows && !versionsAgree(parts, nodes)) {
     drop(parts, 'vsn')
     log(
       parts,
@@ -108,7 +108,7 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
     return applyVerdict(parts, verdict, node, via === merge.via ? origin : { ...origin, via })
   }
   // Another address may hold our own name, even if the table lists that node as failed.
-  if (!aboutOther && !parts.config.strict) {
+  if (!aboutOther && parts.rules.checksNames) {
     const verdict = membership.alive(update, now)
     if (verdict.kind === 'own-name-conflict') {
       takeOwnNameReport(parts, { address: verdict.address, incarnation }, merge.via)
@@ -116,7 +116,8 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
   }
   // The table repeats reports of other members. Only a member that probed the suspect itself may
   // confirm a suspicion.
-  if (state !== 'left' && !parts.config.strict && isSuspectedAlready(parts, entry)) return
+  if (state !== 'left' && parts.rules.discountsTableSuspicions && isSuspectedAlready(parts, entry))
+    return
   const from = state === 'left' ? node : members.self.name
   const accusation = { incarnation, node, from }
   const verdict =
@@ -125,10 +126,11 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
 }
 
 function checkDeadRow(parts: Parts, { name, incarnation }: NodeState): void {
-  const { config, members, membership, now } = parts
+  const { rules, members, membership, now } = parts
   const member = members.find(name)
   if (member?.status !== 'suspect' || member.incarnation !== incarnation) return
-  if (config.strict || members.canReach(member)) return void checkReported(parts, member)
+  if (!rules.checksCrashes) return
+  if (members.canReach(member)) return void checkReported(parts, member)
   // A leaf cannot check another leaf, and no confirmation follows a failure that it has missed.
   const accusation = { node: name, incarnation, from: members.self.name }
   applyVerdict(parts, membership.silent(member, accusation, now), name, { how: 'push-pull' })

@@ -164,7 +164,10 @@ function applySuspicion(parts: Parts, verdict: Suspected, origin: Origin): void 
   if (suspicion === undefined) return
   // A suspicion from a push/pull is not passed on: sent under our name, it would reach its author
   // as a confirmation.
-  if (origin.isSpread !== true && (origin.how !== 'push-pull' || parts.config.strict)) {
+  if (
+    origin.isSpread !== true &&
+    (origin.how !== 'push-pull' || !parts.rules.discountsTableSuspicions)
+  ) {
     const message = encodeMessage({ kind: 'suspect', incarnation, node: member.name, from: by })
     queueRumor(parts, member.name, message)
   }
@@ -213,9 +216,9 @@ function setSuspicionTimer(parts: Parts, { name, suspicion }: Member): void {
 const CONFIRMERS = 5
 
 /** Makes some members probe a new suspect next, so that several members judge it themselves. */
-function probeSuspectNext({ config, members, random }: Parts, member: Member): void {
+function probeSuspectNext({ rules, members, random }: Parts, member: Member): void {
   const judges = member.isLeaf ? members.innerCount : members.size
-  if (!config.strict && random.chance(CONFIRMERS / judges)) members.probeNext(member)
+  if (rules.probesSuspects && random.chance(CONFIRMERS / judges)) members.probeNext(member)
 }
 
 function applyConfirmation(parts: Parts, { member, by }: Confirmed): void {
@@ -260,7 +263,7 @@ const CONFLICT_EVERY_MS = 60_000
 
 function logConflict(parts: Parts, member: Member, other: Member['address']): void {
   parts.counters.add('name_conflicts_total')
-  if (parts.config.strict && member === parts.members.self) {
+  if (!parts.rules.checksNames && member === parts.members.self) {
     addObstacle(parts, { kind: 'name-taken', holder: other })
   }
   const held = parts.logGate.open(`conflict:${member.name}`, parts.now, CONFLICT_EVERY_MS)
@@ -362,8 +365,8 @@ const HEARD_INTERVALS = 5
  * Gossips to the members that sent something last, if our probes fail. When hosts are lost in numbers,
  * many still count as alive, and random receivers could use up all copies.
  */
-function gossipToSurvivors({ awareness, config, members, now, outbox }: Parts): void {
-  if (config.strict || awareness.score === 0) return
+function gossipToSurvivors({ awareness, config, rules, members, now, outbox }: Parts): void {
+  if (!rules.prefersRecentContacts || awareness.score === 0) return
   const latest = [...members.fromSelf()]
     .filter((row) => row.status === 'alive' && !row.isUnseen)
     .sort((one, other) => (other.seenMs ?? 0) - (one.seenMs ?? 0))

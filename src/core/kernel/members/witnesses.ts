@@ -16,8 +16,9 @@ import { openPing } from '../port/dialling.ts'
 import { drop, type Parts } from '../port/parts.ts'
 import { sendBytes } from '../port/questions.ts'
 import { pingMessage } from '../port/views.ts'
-import { type CrashCheck, detectsCrashes, mayCrash } from '../swim/crash-check.ts'
+import { type CrashCheck, mayCrash } from '../swim/crash-check.ts'
 import type { Member } from '../swim/member.ts'
+import { detectsCrashes } from '../swim/rules.ts'
 
 /** Witnesses in the first round. They may have crashed too, so each further round doubles the number. */
 const WITNESSES_MIN = 2

@@ -51,11 +51,10 @@ function prefixOf(ip: Uint8Array, bits: number): string {
 }
 
 /**
- * Whether a packet or stream comes from outside the allowed networks; if so, counts and logs it. A
- * strict member, like memberlist, checks only the addresses inside messages.
+ * Whether a packet or stream comes from outside the allowed networks; if so, counts and logs it.
  */
 export function isOutside(parts: Port, from: Address): boolean {
-  if (parts.config.strict || parts.check.ipAllowed?.(from.ip) !== false) return false
+  if (!parts.rules.checksSources || parts.check.ipAllowed?.(from.ip) !== false) return false
   drop(parts, 'addr')
   log(parts, 'warn', 'outside', OUTSIDE, { from: String(from) })
   return true

@@ -9,6 +9,7 @@ import type { Effect } from '../../contract/io.ts'
 import { areSame, type PacketCodec } from '../../wire/packet.ts'
 import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
+import type { Rules } from '../swim/rules.ts'
 import { Backlog } from '../tables/backlog.ts'
 import {
   type Rumor,
@@ -19,12 +20,12 @@ import {
 import type { Counters } from './counters.ts'
 import { authorMessage } from './message-sender.ts'
 
-/** The part of the configuration that the outbox needs. */
-export interface OutboxRules {
-  readonly strict: boolean
-  readonly retransmitMult: number
-  readonly gossipToTheDeadMs: number
-  readonly packetBytesMax: number
+interface OutboxParts {
+  readonly members: Members
+  readonly codec: PacketCodec
+  readonly config: { readonly retransmitMult: number; readonly packetBytesMax: number }
+  readonly rules: Rules
+  readonly counters: Counters
 }
 
 interface Draft {
@@ -74,7 +75,8 @@ export class Outbox {
   reach = { revision: -1, release: OTHER_PROGRAM }
   readonly #members: Members
   readonly #codec: PacketCodec
-  readonly #rules: OutboxRules
+  readonly #rules: Rules
+  readonly #retransmitMult: number
   readonly #counters: Counters
   /** Bytes of a packet that only a single large message may use. */
   readonly #spareBytes: number
@@ -86,13 +88,14 @@ export class Outbox {
   #rider: { readonly message: Uint8Array; readonly copies: number } = { message: EMPTY, copies: 0 }
   #name: { readonly address: Address; readonly bytes: Uint8Array } | undefined
 
-  constructor(members: Members, codec: PacketCodec, rules: OutboxRules, counters: Counters) {
+  constructor({ members, codec, config, rules, counters }: OutboxParts) {
     this.#members = members
     this.#codec = codec
     this.#rules = rules
+    this.#retransmitMult = config.retransmitMult
     this.#counters = counters
-    const isCautious = !rules.strict && rules.packetBytesMax <= USUAL_PACKET_BYTES
-    this.#spareBytes = isCautious ? Math.max(0, rules.packetBytesMax - SAFE_PACKET_BYTES) : 0
+    const isCautious = rules.fitsSmallMtu && config.packetBytesMax <= USUAL_PACKET_BYTES
+    this.#spareBytes = isCautious ? Math.max(0, config.packetBytesMax - SAFE_PACKET_BYTES) : 0
   }
 
   get isEmpty(): boolean {
@@ -106,7 +109,7 @@ export class Outbox {
 
   /** How many times each member sends a rumor, at the present size of the cluster. */
   get limit(): number {
-    return transmitLimit(this.#rules.retransmitMult, this.#members.size)
+    return transmitLimit(this.#retransmitMult, this.#members.size)
   }
 
   /** The size up to which a sender fills a message, so that it fits a packet with its checksum. */
@@ -295,7 +298,9 @@ export class Outbox {
    */
   #membershipTest(receiver: Member | undefined): ((rumor: Rumor) => boolean) | undefined {
     const isDoubtful = receiver?.status === 'suspect' && receiver.isUnseen
-    return isDoubtful && !this.#rules.strict ? ({ name }) => name !== receiver.name : undefined
+    return isDoubtful && this.#rules.favoursLivingReceivers
+      ? ({ name }) => name !== receiver.name
+      : undefined
   }
 
   /**
@@ -328,7 +333,7 @@ export class Outbox {
    */
   #userTest(receiver: Member | undefined): ((rumor: Rumor) => boolean) | undefined {
     const isLawful = this.user.exclusive === 0 || receiver?.hearsay === true
-    const isReserved = !this.#rules.strict && receiver?.status === 'dead'
+    const isReserved = this.#rules.favoursLivingReceivers && receiver?.status === 'dead'
     if (isLawful && !isReserved) return undefined
     const reserved = isReserved ? this.limit * LIVING_SHARE : 0
     return ({ exclusive, transmissions }) => {
@@ -340,7 +345,8 @@ export class Outbox {
    * Bytes of a packet reserved for user rumors, so that membership rumors cannot fill every packet.
    */
   #userRoom(room: number): number {
-    if (this.#rules.strict || this.user.size === 0 || this.membership.size === 0) return 0
+    if (!this.#rules.reservesUserRoom || this.user.size === 0 || this.membership.size === 0)
+      return 0
     const wanted = this.user.bytes + this.user.size * PART_OVERHEAD_BYTES
     return Math.min(wanted, Math.floor(room * USER_SHARE))
   }

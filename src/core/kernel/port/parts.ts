@@ -29,6 +29,7 @@ import type { Membership } from '../swim/membership.ts'
 import type { OwnNameConflict } from '../swim/own-name-conflict.ts'
 import type { PendingPings } from '../swim/pending-pings.ts'
 import type { ProbeRound, Sweep } from '../swim/probe.ts'
+import type { Rules } from '../swim/rules.ts'
 import type { Departed } from '../tables/departed.ts'
 import type { EvidenceLog } from '../tables/evidence-log.ts'
 import type { JoinFlood } from '../tables/join-flood.ts'
@@ -82,6 +83,7 @@ export interface Port {
   /** In the order in which they get news and messages. */
   readonly services: readonly Service[]
   readonly config: Config
+  readonly rules: Rules
   readonly random: Random
   readonly counters: Counters
   readonly timers: Timers<Timer>

@@ -35,11 +35,11 @@ const EAGER_KEY = { urgent: 'eager:urgent', calm: 'eager:calm' } as const
 /** Schedules the sending of a new rumor, now or as soon as the budget allows. */
 export function scheduleEager(parts: Port, urgency: Urgency): void {
   if (!parts.started) return
-  const { timers, budgets, config, now } = parts
+  const { timers, budgets, rules, now } = parts
   const key = EAGER_KEY[urgency]
   // A leaving member keeps the rest of its copies for the ticks, when it knows which others have
   // left.
-  const isEager = !config.strict && !parts.membership.leaving
+  const isEager = rules.gossipsEagerly && !parts.membership.leaving
   if (isEager && !timers.has(key)) {
     timers.set(key, budgets[urgency].nextAt(now), { kind: 'eager', urgency })
   }
@@ -96,8 +96,8 @@ function isAlive({ status }: Member): boolean {
  * reach. Its accusations could then not be refuted, and its own refutations would not arrive.
  */
 export function gossipToLastContacts(parts: Port): void {
-  const { config, members, outbox } = parts
-  if (config.strict) return
+  const { rules, members, outbox } = parts
+  if (!rules.prefersRecentContacts) return
   const qualifies = receiverTest(parts)
   const { lastReached } = members.detours
   const receivers = new Set([members.heardLast(qualifies), lastReached])
@@ -106,25 +106,25 @@ export function gossipToLastContacts(parts: Port): void {
 
 /** Runs a gossip round, and schedules the next one while rumors are left. */
 export function gossipRound(parts: Port): void {
-  const { outbox, members, config } = parts
-  if (!config.strict) dropWellKnown(parts)
+  const { outbox, members, config, rules } = parts
+  if (rules.skipsKnownRumors) dropWellKnown(parts)
   refill(parts)
   const qualifies = receiverTest(parts)
   const receivers = outbox.isEmpty ? [] : members.pick(config.gossipNodes, qualifies)
-  for (const member of receivers) if (!outbox.gossip(member) && config.strict) break
+  for (const member of receivers) if (!outbox.gossip(member) && !rules.favoursLivingReceivers) break
   // Without possible receivers no tick is needed, since a new member causes one. If nearly all
   // members are dead, a random pick may miss the living one, so all rows are checked.
   const hasReceivers = receivers.length > 0 || [...members.rows].some(qualifies)
-  if (hasReceivers || config.strict) scheduleTick(parts)
+  if (hasReceivers || !rules.ticksOnDemand) scheduleTick(parts)
 }
 
 /**
  * Schedules the next tick. Each member keeps its own phase, so that they do not all send at once.
  */
 function scheduleTick(parts: Port): void {
-  const { timers, config, outbox, now } = parts
+  const { timers, config, rules, outbox, now } = parts
   const every = config.gossipIntervalMs
-  if (every === 0 || timers.has('gossip') || (outbox.isEmpty && !config.strict)) return
+  if (every === 0 || timers.has('gossip') || (outbox.isEmpty && rules.ticksOnDemand)) return
   const phase = parts.gossipPhase
   const next = (Math.floor((now - phase) / every) + 1) * every + phase
   timers.set('gossip', next > now ? next : now + every, { kind: 'gossip' })
@@ -135,15 +135,16 @@ function scheduleTick(parts: Port): void {
  * a while.
  */
 function receiverTest(parts: Port): (member: Member) => boolean {
-  const { members, config, now } = parts
+  const { members, config, rules, now } = parts
   const exclusive = parts.outbox.isExclusive
   // A leaving member sends its last rumors to living members only.
-  const deadForMs = parts.membership.leaving && !config.strict ? -1 : config.gossipToTheDeadMs
+  const deadForMs =
+    parts.membership.leaving && rules.favoursLivingReceivers ? -1 : config.gossipToTheDeadMs
   return (member) => {
     if (member === members.self || member.status === 'left') return false
     if (exclusive && !member.hearsay) return false
     if (member.status !== 'dead') return true
-    return now - member.sinceMs <= deadForMs && (config.strict || !member.isUnseen)
+    return now - member.sinceMs <= deadForMs && (!rules.favoursLivingReceivers || !member.isUnseen)
   }
 }
 

@@ -9,6 +9,7 @@
 import type { Member } from './member.ts'
 import type { Members } from './members.ts'
 import type { StreamOutcome } from './probe.ts'
+import { type CrashSettings, detectsCrashes } from './rules.ts'
 import type { CrashReport } from './statements.ts'
 
 /** The length of a quick round of pings, as a share of the probe interval. */
@@ -23,29 +24,10 @@ const ASKS_ALONE = 6
 /** Windows reports a refusal after 2 s. Witnesses are asked this often meanwhile, so that the waits overlap. */
 const ASKS_UNREFUSED = 2
 
-/** The part of the configuration that crash checks depend on. */
-interface CrashRules {
-  readonly fastCrashDetection: boolean
-  readonly probeIntervalMs: number
-  readonly strict: boolean
-  /** Without UDP, no ping could tell a restarting proxy from a crash. */
-  readonly tcpOnly: boolean
-}
-
-/** Whether a node with these options takes refused connections as evidence of a crash. */
-export function detectsCrashes({
-  fastCrashDetection,
-  probeIntervalMs,
-  strict,
-  tcpOnly,
-}: CrashRules): boolean {
-  return fastCrashDetection && !strict && !tcpOnly && probeIntervalMs > 0
-}
-
 /** The shortest time in which a killed process is declared failed, in ms; undefined if only probes detect it. */
-export function crashCheckMs(rules: CrashRules): number | undefined {
-  if (!detectsCrashes(rules)) return undefined
-  return ROUNDS_MIN * rules.probeIntervalMs * ROUND_SHARE
+export function crashCheckMs(settings: CrashSettings): number | undefined {
+  if (!detectsCrashes(settings)) return undefined
+  return ROUNDS_MIN * settings.probeIntervalMs * ROUND_SHARE
 }
 
 /** Whether a refusal by this member's port can mean a crash. Only such members are witnesses. */
@@ -53,7 +35,7 @@ export function mayCrash({ release, isLeaf }: Member): boolean {
   return release.witnessesCrashes && !isLeaf
 }
 
-interface CheckRules extends CrashRules {
+interface CheckSettings extends CrashSettings {
   readonly suspicionMult: number
   readonly tcpPings: boolean
 }
@@ -84,18 +66,18 @@ export class CrashCheck {
   report: CrashReport | undefined
   /** The report is on its way to the other members. */
   isSpread = false
-  readonly #rules: CheckRules
+  readonly #settings: CheckSettings
   /** The first member that was refused, and a second one: of another host, if there is one. */
   #refused: Member[] = []
   /** Counted in quick rounds and not by the clock, so that a pause of this process adds nothing. */
   #age = 0
 
-  constructor(member: Member, startMs: number, rules: CheckRules) {
+  constructor(member: Member, startMs: number, settings: CheckSettings) {
     this.member = member
     this.incarnation = member.incarnation
     this.startMs = startMs
-    this.takesRefusals = detectsCrashes(rules) && mayCrash(member)
-    this.#rules = rules
+    this.takesRefusals = detectsCrashes(settings) && mayCrash(member)
+    this.#settings = settings
   }
 
   get isOutdated(): boolean {
@@ -118,7 +100,7 @@ export class CrashCheck {
   }
 
   get roundMs(): number {
-    return this.#roundLength * ROUND_SHARE * this.#rules.probeIntervalMs
+    return this.#roundLength * ROUND_SHARE * this.#settings.probeIntervalMs
   }
 
   get #roundLength(): number {
@@ -164,7 +146,7 @@ export class CrashCheck {
     if (this.isAnswered) return 'wait'
     if (this.report !== undefined) return 'crashed'
     if (this.isRefused && this.prove(members)) return 'report'
-    if (this.#age * ROUND_SHARE >= this.#rules.suspicionMult) {
+    if (this.#age * ROUND_SHARE >= this.#settings.suspicionMult) {
       return this.isReported || this.isRefused ? 'silent' : 'end'
     }
     if (this.#needsDial) return 'dial'
@@ -172,7 +154,7 @@ export class CrashCheck {
   }
 
   get #needsDial(): boolean {
-    if (this.stream === undefined) return this.takesRefusals || this.#rules.tcpPings
+    if (this.stream === undefined) return this.takesRefusals || this.#settings.tcpPings
     // A process that is ending may still accept a connection, and then reset it.
     return this.stream === 'reset' && this.takesRefusals && this.isQuick
   }

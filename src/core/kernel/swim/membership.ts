@@ -2,22 +2,26 @@
 // memberlist `state.go`). Returns a verdict; the caller sends rumors, sets timers and emits events.
 // Statements arrive decoded and range-checked.
 //
-// A member is alive, suspect, dead or left. At one address, an accusation needs the member's present
-// incarnation or a higher one, and an alive message needs a higher one. So a late alive message cannot
-// undo a failure, and a late accusation cannot undo a refutation. One exception: the same incarnation
-// ends the suspicion that a leaf raised against another leaf while it was cut off.
+// precedence.ts has the matrix of statements. These cases go beyond it:
+//   - This node refutes a winning statement about itself, unless it is leaving.
+//   - An unknown name has no row to compare with: `#judgeNewcomer`.
+//   - An alive message from another address is a claim to the name: `#judgeMove`.
+//   - A winning dead message first gives the accused time to refute: `#judgeReport`.
+//   - A leaf may end its suspicion of another leaf without a refutation: `#endsUnfoundedSuspicion`.
 
 import { Address, addressKey } from '../../base/address.ts'
 import { equalBytes } from '../../base/bytes.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import { Member, type MemberStatus } from './member.ts'
 import type { Members } from './members.ts'
+import { wins } from './precedence.ts'
+import type { Rules } from './rules.ts'
 import type {
   Accusation,
   AliveOptions,
   AliveUpdate,
   CrashReport,
-  MembershipRules,
+  MembershipSettings,
   Verdict,
 } from './statements.ts'
 import { Suspicion, shortenedSuspicion, suspicionAmong } from './suspicion.ts'
@@ -37,7 +41,8 @@ const ADMISSIONS_PER_SECOND = 200
 
 export class Membership {
   readonly #members: Members
-  readonly #rules: MembershipRules
+  readonly #rules: Rules
+  readonly #settings: MembershipSettings
   readonly #reportedIncarnations = new WeakMap<Member, number>()
   /** Set by `leave`: from then on this node refutes no accusations. */
   #leaving = false
@@ -45,9 +50,10 @@ export class Membership {
   #lastVsn: Uint8Array = new Uint8Array(0)
   #lastMeta: Uint8Array = new Uint8Array(0)
 
-  constructor(members: Members, rules: MembershipRules) {
+  constructor(members: Members, rules: Rules, settings: MembershipSettings) {
     this.#members = members
     this.#rules = rules
+    this.#settings = settings
   }
 
   get leaving(): boolean {
@@ -62,8 +68,8 @@ export class Membership {
     const changed = !equalBytes(metaBefore, meta)
     self.incarnation = Math.min(self.incarnation + 1, INCARNATION_CEILING)
     self.meta = meta
-    self.release = this.#rules.announcedRelease(meta)
-    self.isLeaf = this.#rules.announcesLeaf(meta)
+    self.release = this.#settings.announcedRelease(meta)
+    self.isLeaf = this.#settings.announcesLeaf(meta)
     const { known: returned, sinceMs: beforeMs } = self
     this.#enter(self, 'alive', nowMs)
     return {
@@ -85,12 +91,7 @@ export class Membership {
     const known = this.#members.find(update.node)
     if (known !== undefined && !aboutUs && this.#isEcho(known, update)) return ECHO
     const address = new Address(update.addr, update.port || this.#members.self.address.port)
-    if (known === undefined) {
-      if (this.#mustIntroduceItself(options)) return IGNORED
-      return this.#isDoubtful(update, address, options)
-        ? { kind: 'check-claim', address, update }
-        : this.#admit(update, address, nowMs, options)
-    }
+    if (known === undefined) return this.#judgeNewcomer(update, address, nowMs, options)
     const moves = !this.#sameAddress(known.address, address)
     if (moves) {
       const problem = this.#judgeMove(known, update, address, nowMs, options)
@@ -98,44 +99,44 @@ export class Membership {
     }
     if (aboutUs) return this.#judgeOurselves(known, update)
     if (this.#isForgedCeiling(known, update)) return { kind: 'refused', reason: 'incarnation' }
-    // A leaf cannot send its own suspicion to another leaf, so no refutation would come.
-    const isUnfounded = known.suspicion?.beganCutOff === true && !this.#members.canReach(known)
-    if (isUnfounded && update.incarnation === known.incarnation)
+    const isNewer = wins('alive', update.incarnation, known)
+    if (isNewer || moves || this.#endsUnfoundedSuspicion(known, update)) {
       return this.#accept(known, update, address, nowMs, moves)
-    if (!moves && update.incarnation <= known.incarnation) {
-      return update.incarnation === known.incarnation && known.status === 'alive' ? ECHO : IGNORED
     }
-    return this.#accept(known, update, address, nowMs, moves)
+    return update.incarnation === known.incarnation && known.status === 'alive' ? ECHO : IGNORED
+  }
+
+  /** A leaf that was cut off cannot send its suspicion to another leaf, so no refutation would come. */
+  #endsUnfoundedSuspicion(known: Member, { incarnation }: AliveUpdate): boolean {
+    if (known.suspicion?.beganCutOff !== true || this.#members.canReach(known)) return false
+    return incarnation === known.incarnation
   }
 
   /** Judges a suspicion of this node or of another member. */
   suspect(accusation: Accusation, nowMs: number): Verdict {
     const member = this.#members.find(accusation.node)
-    if (member === undefined || accusation.incarnation < member.incarnation) return IGNORED
-    if (member.suspicion !== undefined) return this.#confirm(member, member.suspicion, accusation)
-    if (member.status !== 'alive') {
+    if (member === undefined) return IGNORED
+    if (!wins('suspect', accusation.incarnation, member)) {
       this.#raise(member, accusation.incarnation)
       return IGNORED
     }
+    if (member.suspicion !== undefined) return this.#confirm(member, member.suspicion, accusation)
     if (member === this.#members.self) {
       return { kind: 'refute', accused: accusation.incarnation, by: accusation.from }
     }
     // Only the members that can reach a leaf will confirm its suspicion.
     const innerCount = member.isLeaf ? this.#members.innerCount : 0
     const among = innerCount > 0 ? innerCount + 1 : this.#members.size
-    member.suspicion = suspicionAmong(among, this.#rules, accusation.from, nowMs)
+    member.suspicion = suspicionAmong(among, this.#settings, accusation.from, nowMs)
     member.suspicion.beganCutOff = member.isLeaf && innerCount === 0
-    return this.#doubt(member, accusation, nowMs)
+    return this.#makeSuspect(member, accusation, nowMs)
   }
 
   /** Judges a dead message, or our own verdict. If the accuser is the accused, the member has left. */
   dead(accusation: Accusation, nowMs: number, { isOwn = false } = {}): Verdict {
     const member = this.#members.find(accusation.node)
-    if (member === undefined || accusation.incarnation < member.incarnation) return IGNORED
-    const heard = isOwn ? undefined : this.#judgeReport(member, accusation, nowMs)
-    if (heard !== undefined) return heard
-    member.suspicion = undefined
-    if (member.isGone) {
+    if (member === undefined) return IGNORED
+    if (!wins('dead', accusation.incarnation, member)) {
       const echo = accusation.incarnation === member.incarnation
       this.#raise(member, accusation.incarnation)
       return echo ? ECHO : IGNORED
@@ -143,7 +144,10 @@ export class Membership {
     if (member === this.#members.self && !this.#leaving) {
       return { kind: 'refute', accused: accusation.incarnation, by: accusation.from }
     }
+    const delayed = isOwn ? undefined : this.#judgeReport(member, accusation, nowMs)
+    if (delayed !== undefined) return delayed
     const before = member.status
+    member.suspicion = undefined
     member.incarnation = accusation.incarnation
     this.#enter(member, accusation.from === accusation.node ? 'left' : 'dead', nowMs)
     return { kind: 'gone', member, before, by: accusation.from }
@@ -153,18 +157,17 @@ export class Membership {
   #judgeReport(member: Member, accusation: Accusation, nowMs: number): Verdict | undefined {
     // A message under our own name is a report too: an earlier process may have sent it.
     const isLeave = accusation.from === member.name
-    const isOpen = !isLeave && member !== this.#members.self && !member.isGone
-    if (this.#rules.strict || !isOpen) return undefined
-    const shortened = shortenedSuspicion(member, accusation.from, nowMs, this.#rules)
+    if (!this.#rules.delaysDeadReports || isLeave || member === this.#members.self) return undefined
+    const shortened = shortenedSuspicion(member, accusation.from, nowMs, this.#settings)
     if (shortened === undefined) return undefined
     if (shortened === member.suspicion && accusation.incarnation === member.incarnation) return ECHO
     member.suspicion = shortened
-    if (member.status === 'alive') return this.#doubt(member, accusation, nowMs)
+    if (member.status === 'alive') return this.#makeSuspect(member, accusation, nowMs)
     this.#raise(member, accusation.incarnation)
     return { kind: 'reported-dead', member, by: accusation.from }
   }
 
-  #doubt(member: Member, accusation: Accusation, nowMs: number): Verdict {
+  #makeSuspect(member: Member, accusation: Accusation, nowMs: number): Verdict {
     member.incarnation = accusation.incarnation
     this.#enter(member, 'suspect', nowMs)
     return { kind: 'suspect', member, by: accusation.from }
@@ -180,7 +183,7 @@ export class Membership {
   /** Limits the suspicion of a member that was pinged in vain. No rumor needs time to reach it. */
   silent(member: Member, accusation: Accusation, nowMs: number): Verdict {
     const verdict = member.status === 'alive' ? this.suspect(accusation, nowMs) : undefined
-    member.suspicion?.limit(this.#rules.suspicionMult * this.#rules.probeIntervalMs)
+    member.suspicion?.limit(this.#settings.suspicionMult * this.#settings.probeIntervalMs)
     return verdict ?? { kind: 'shortened', member }
   }
 
@@ -189,7 +192,7 @@ export class Membership {
     if (member.status !== 'alive') return IGNORED
     const { from } = report
     member.suspicion = new Suspicion({ from, startMs: nowMs, needed: 0, minMs: 0, maxMs: 0 })
-    return this.#doubt(member, report, nowMs)
+    return this.#makeSuspect(member, report, nowMs)
   }
 
   /** Declares a crashed suspect dead. */
@@ -215,7 +218,7 @@ export class Membership {
     const self = this.#members.self
     this.#members.touch(self)
     const answer = Math.max(self.incarnation, accused) + 1
-    if (this.#rules.strict) {
+    if (!this.#rules.guardsIncarnations) {
       self.incarnation = answer >>> 0
       return true
     }
@@ -229,42 +232,51 @@ export class Membership {
    * only when it refutes, which keeps both. A forged value could never be corrected there.
    */
   #isForgedCeiling(known: Member, update: AliveUpdate): boolean {
-    if (this.#rules.strict || update.incarnation < INCARNATION_CEILING) return false
+    if (!this.#rules.guardsIncarnations || update.incarnation < INCARNATION_CEILING) return false
     return !equalBytes(known.meta, update.meta) || !equalBytes(known.vsn, update.vsn)
   }
 
   /** Whether the table has the same already, as for most messages in a flood of joins. */
   #isEcho(known: Member, update: AliveUpdate): boolean {
     if (known.status !== 'alive' || known.incarnation !== update.incarnation) return false
-    return !this.#rules.strict && known.address.key === addressKey(update.addr, update.port)
+    return (
+      this.#rules.unifiesAddresses && known.address.key === addressKey(update.addr, update.port)
+    )
   }
 
-  /**
-   * Whether to ignore an unknown name because a stranger sent it. A member or a push/pull will
-   * bring the name again. A node that is alone has no other source, so it accepts the name.
-   */
-  #mustIntroduceItself({ verified, isFromStranger }: AliveOptions): boolean {
-    if (this.#rules.strict || verified === true || !this.#members.hasPeers) return false
-    return isFromStranger?.() === true
+  #judgeNewcomer(
+    update: AliveUpdate,
+    address: Address,
+    nowMs: number,
+    options: AliveOptions,
+  ): Verdict {
+    if (this.#rules.checksNewcomers && options.verified !== true) {
+      // A member or a push/pull will bring the name again. A node that is alone has no other source.
+      if (this.#members.hasPeers && options.isFromStranger?.() === true) return IGNORED
+      if (this.#needsPing(update, address, options)) return { kind: 'check-claim', address, update }
+    }
+    return this.#admit(update, address, nowMs, options)
   }
 
   /** Whether an unknown name becomes a member only after an answer from its address. */
-  #isDoubtful(update: AliveUpdate, address: Address, options: AliveOptions): boolean {
-    if (this.#rules.strict || options.verified === true) return false
+  #needsPing(update: AliveUpdate, address: Address, options: AliveOptions): boolean {
     // A leaf cannot ping another leaf, so it believes the members that can.
-    const areLeaves = this.#members.self.isLeaf && this.#rules.announcesLeaf(update.meta)
+    const areLeaves = this.#members.self.isLeaf && this.#settings.announcesLeaf(update.meta)
     if (areLeaves && options.isFromStranger?.() !== true) return false
-    return this.#rules.remembersGone(update.node, address, update.incarnation)
+    return this.#settings.remembersGone(update.node, address, update.incarnation)
   }
 
   #admit(update: AliveUpdate, address: Address, nowMs: number, options: AliveOptions): Verdict {
-    const { strict, membersMax } = this.#rules
-    if (!strict && update.incarnation === 0) return { kind: 'refused', reason: 'incarnation' }
-    if (!strict && options.invited !== true && !this.#spendAdmission(nowMs)) {
+    const { guardsIncarnations, limitsAdmissions } = this.#rules
+    const { membersMax } = this.#settings
+    if (guardsIncarnations && update.incarnation === 0)
+      return { kind: 'refused', reason: 'incarnation' }
+    if (limitsAdmissions && options.invited !== true && !this.#spendAdmission(nowMs)) {
       return { kind: 'refused', reason: 'table_full' }
     }
     // Former members are forgotten after a round of probes, which takes hours in a large table.
-    const needsRow = !strict && this.#members.size >= Math.max(membersMax, LARGE_TABLE_ROWS)
+    const needsRow =
+      limitsAdmissions && this.#members.size >= Math.max(membersMax, LARGE_TABLE_ROWS)
     const displaced = needsRow ? this.#members.removeLongestGone() : undefined
     if (this.#members.size >= membersMax) return { kind: 'refused', reason: 'table_full' }
     const member = new Member(update.node, address, nowMs)
@@ -288,19 +300,19 @@ export class Membership {
     nowMs: number,
     { holderSilent }: AliveOptions,
   ): Verdict | undefined {
-    const { strict, deadReclaimMs, probeIntervalMs } = this.#rules
+    const { deadReclaimMs, probeIntervalMs } = this.#settings
     const isReclaimable = deadReclaimMs > 0 && nowMs - member.sinceMs > deadReclaimMs
     const isLongDead = member.status === 'dead' && isReclaimable
-    if (!strict && member === this.#members.self)
-      return { kind: 'own-name-conflict', address, update }
-    if (strict ? member.status === 'left' || isLongDead : holderSilent === true || isLongDead) {
-      const isNewer = strict || update.incarnation > member.incarnation
+    const conflict = { kind: 'conflict', member, other: address } as const
+    const hasLeft = member.status === 'left'
+    if (!this.#rules.checksNames) return hasLeft || isLongDead ? undefined : conflict
+    if (member === this.#members.self) return { kind: 'own-name-conflict', address, update }
+    if (holderSilent === true || isLongDead) {
+      const isNewer = wins('alive', update.incarnation, member)
       return isNewer ? undefined : { kind: 'outdated', member, address }
     }
-    const mayMove = member.status === 'left' || (deadReclaimMs > 0 && probeIntervalMs > 0)
-    return mayMove && !strict
-      ? { kind: 'check-holder', member, address, update }
-      : { kind: 'conflict', member, other: address }
+    const mayMove = hasLeft || (deadReclaimMs > 0 && probeIntervalMs > 0)
+    return mayMove ? { kind: 'check-holder', member, address, update } : conflict
   }
 
   #judgeOurselves(self: Member, update: AliveUpdate): Verdict {
@@ -322,8 +334,8 @@ export class Membership {
     const changed = !equalBytes(member.meta, update.meta)
     member.incarnation = update.incarnation
     if (changed) member.meta = this.#sharedMeta(update.meta)
-    member.release = this.#rules.announcedRelease(member.meta)
-    member.isLeaf = this.#rules.announcesLeaf(member.meta)
+    member.release = this.#settings.announcedRelease(member.meta)
+    member.isLeaf = this.#settings.announcesLeaf(member.meta)
     this.#takeVersions(member, update.vsn)
     const movedFrom = reclaimed ? member.address : undefined
     if (movedFrom !== undefined) {
@@ -341,7 +353,7 @@ export class Membership {
 
   #confirm(member: Member, suspicion: Suspicion, accusation: Accusation): Verdict {
     this.#raise(member, accusation.incarnation)
-    if (!this.#rules.strict && !this.#mayConfirm(accusation.from, member)) return IGNORED
+    if (this.#rules.checksAccusers && !this.#mayConfirm(accusation.from, member)) return IGNORED
     if (!suspicion.confirm(accusation.from)) return ECHO
     return { kind: 'confirm', member, by: accusation.from }
   }
@@ -355,9 +367,9 @@ export class Membership {
     return confirmer !== undefined && confirmer !== accused && confirmer.status === 'alive'
   }
 
-  /** Raises the incarnation to that of an accepted statement, so that a late alive message cannot undo it. */
+  /** Raises the incarnation to that of an accusation, so that a late alive message cannot undo it. */
   #raise(member: Member, incarnation: number): void {
-    if (this.#rules.strict || member === this.#members.self) return
+    if (!this.#rules.guardsIncarnations || member === this.#members.self) return
     if (incarnation <= member.incarnation) return
     member.incarnation = incarnation
     this.#members.touch(member)
@@ -391,7 +403,7 @@ export class Membership {
   }
 
   #sameAddress(one: Address, other: Address): boolean {
-    return (!this.#rules.strict || one.isIpv4 === other.isIpv4) && one.equals(other)
+    return (this.#rules.unifiesAddresses || one.isIpv4 === other.isIpv4) && one.equals(other)
   }
 
   #spendAdmission(nowMs: number): boolean {

@@ -1,5 +1,5 @@
 // The pings that wait for an ack, by sequence number. Numbers are random, so that only a node that
-// received the ping can answer it. Strict members count from 1, as memberlist does.
+// received the ping can answer it. Without the rule `checksAcks`, they count from 1.
 
 import type { Address } from '../../base/address.ts'
 import type { Random } from '../../base/random.ts'

@@ -1,4 +1,4 @@
-// The statements that members make about each other, the rules by which membership.ts judges them, and
+// The statements that members make about each other, the settings by which membership.ts judges them, and
 // its verdicts.
 
 import type { Address } from '../../base/address.ts'
@@ -90,8 +90,7 @@ export type Verdict =
     }
 
 /** The part of the configuration that the judgement depends on. */
-export interface MembershipRules extends SuspicionRules {
-  readonly strict: boolean
+export interface MembershipSettings extends SuspicionRules {
   readonly deadReclaimMs: number
   readonly membersMax: number
   readonly announcedRelease: (meta: Uint8Array) => Release
