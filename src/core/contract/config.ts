@@ -18,6 +18,12 @@ export type Profile = 'lan' | 'wan' | 'local'
 /** The Go program whose protocol a node follows. */
 export type Application = 'memberlist' | 'serf'
 
+/** The versions of the protocol on top of memberlist (its "delegate"), by the option `application`. */
+export const DELEGATE_VERSIONS = {
+  memberlist: { min: 0, max: 0 },
+  serf: { min: 2, max: 5 },
+} as const
+
 interface NumberRow {
   readonly kind: 'number'
   readonly lan: number

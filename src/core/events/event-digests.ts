@@ -16,7 +16,6 @@ import { MARK, marksOf } from '../contract/meta.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { log, notify, setTimer } from '../kernel/port/parts.ts'
 import { sendBytes } from '../kernel/port/questions.ts'
-import { doDigestsSuffice, releaseOfReceivers } from '../kernel/port/rumors.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import {
@@ -33,6 +32,7 @@ import { encodeMessage } from '../wire/messages.ts'
 import type { EventParts } from './event-parts.ts'
 import type { EventFeed } from './log/event-feed.ts'
 import { differingItems, summarize } from './log/feed-summary.ts'
+import { doDigestsSuffice, releaseOfReceivers } from './receivers.ts'
 import { releaseInOrder, reportLoss } from './topic-events.ts'
 
 /** A digest follows after this many gossip intervals. */
@@ -119,7 +119,11 @@ function sendDigest(parts: EventParts, feeds: readonly EventFeed[]): void {
   const digest = digestOf(parts, feeds)
   if (digest === undefined) return
   const payload = signedFor(members.self, digest, members.self)
-  const left = outbox.piggyback(encodeMessage({ kind: 'user', payload }), COPIES)
+  const left = outbox.piggyback({
+    message: encodeMessage({ kind: 'user', payload }),
+    copies: COPIES,
+    isReader: ({ release }) => release.repairsEvents,
+  })
   // Sent in packets of its own in a burst, and if no packet went out that could carry the last one.
   const count = events.isCrowded ? COPIES : left === COPIES ? 1 : 0
   for (const member of members.pick(count, (one) => canRepair(parts, one))) {

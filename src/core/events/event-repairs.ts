@@ -9,7 +9,6 @@ import { openUser } from '../kernel/port/dialling.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { drop, log } from '../kernel/port/parts.ts'
 import { sendBytes } from '../kernel/port/questions.ts'
-import { releaseOfReceivers } from '../kernel/port/rumors.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import { AUTHOR_BYTES } from '../wire/authors.ts'
 import {
@@ -36,6 +35,7 @@ import {
 } from './event-digests.ts'
 import type { EventParts } from './event-parts.ts'
 import { sendToSubtree } from './event-tree.ts'
+import { releaseOfReceivers } from './receivers.ts'
 import { takeEvent } from './user-events.ts'
 
 /** The most packets for one request, and the most events that are looked up for it. */

@@ -8,7 +8,6 @@
 
 import { signedFor } from '../kernel/port/message-sender.ts'
 import { drop, log, setTimer } from '../kernel/port/parts.ts'
-import { releaseOfReceivers } from '../kernel/port/rumors.ts'
 import type { Member } from '../kernel/swim/member.ts'
 import type { Members } from '../kernel/swim/members.ts'
 import { OWN_WAITING_MAX } from '../kernel/tables/backlog.ts'
@@ -18,6 +17,7 @@ import { eventRoom, scheduleDigest } from './event-digests.ts'
 import type { EventParts } from './event-parts.ts'
 import { type EncodedEvent, LENGTH_BYTES } from './log/event-batcher.ts'
 import { TOPIC_EVENT } from './log/events.ts'
+import { releaseOfReceivers } from './receivers.ts'
 
 /** The most copies that a member sends. Up to 11 members need one hop, and 1,111 need three. */
 const FANOUT = 10

@@ -14,6 +14,7 @@ import { noteReunion, scheduleDigest } from './event-digests.ts'
 import type { EventParts } from './event-parts.ts'
 import { answerReceipt, askEvent, takeReceipt } from './event-receipts.ts'
 import { receiveEvents } from './event-repairs.ts'
+import { backlogLimits } from './receivers.ts'
 import { sendOwnEvent, takeEvent } from './user-events.ts'
 export const eventService = {
   commands: {
@@ -24,7 +25,7 @@ export const eventService = {
       askEvent(parts, id, event, timeoutMs)
     },
   },
-  facts: { lamportTime: ({ events }) => events.clock.time },
+  facts: { backlogLimits, lamportTime: ({ events }) => events.clock.time },
 
   observe(parts, news) {
     if (news.kind === 'member-met') memberJoined(parts, news)

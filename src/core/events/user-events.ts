@@ -7,8 +7,8 @@
 import { utf8Length } from '../base/text.ts'
 import type { Outcome } from '../contract/io.ts'
 import { drop, notify, wallMs } from '../kernel/port/parts.ts'
-import { doDigestsSuffice, queueUserRumor } from '../kernel/port/rumors.ts'
-import { CROWD, OWN_WAITING_MAX } from '../kernel/tables/backlog.ts'
+import { queueUserRumor } from '../kernel/port/rumors.ts'
+import { OWN_WAITING_MAX } from '../kernel/tables/backlog.ts'
 import { crc32 } from '../wire/crc32.ts'
 import { encodeSerfMessage, type SerfEvent } from '../wire/serf-messages.ts'
 import { scheduleDigest } from './event-digests.ts'
@@ -16,6 +16,7 @@ import type { EventParts } from './event-parts.ts'
 import { eventBytesMax, queueForTree, takesTree } from './event-tree.ts'
 import type { HeldEvent } from './log/event-feed.ts'
 import { TOPIC_EVENT } from './log/events.ts'
+import { doDigestsSuffice, LIMITS_WITH_DIGESTS } from './receivers.ts'
 import { releaseInOrder } from './topic-events.ts'
 
 /** Name and payload of an event together, as Serf's user event limit. */
@@ -105,16 +106,20 @@ function passOn(
   const exclusive = parts.config.application === 'memberlist'
   // In a burst, gossip sends many copies of each event, digests hardly more than one.
   const isCrowded =
-    origin !== undefined && parts.outbox.user.size >= CROWD && doDigestsSuffice(parts)
+    origin !== undefined &&
+    parts.outbox.user.size >= LIMITS_WITH_DIGESTS.queuedMax &&
+    doDigestsSuffice(parts)
   scheduleDigest(parts, { isCrowded })
   if (isCrowded && !own) return true
   // Too large for our packets: members with larger ones bring it to those that lack it.
   if (bytes.length > parts.outbox.payloadBytesMax) return false
+  // A leaf passes no event on that digests announce.
+  if (parts.members.self.isLeaf && origin !== undefined && !own) return true
   return queueUserRumor(parts, bytes, {
     name: rumorName(event),
     exclusive,
     own,
-    inDigests: origin !== undefined,
+    hasOtherRoute: origin !== undefined,
     begun: () => parts.events.noteSent(event),
   })
 }

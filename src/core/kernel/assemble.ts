@@ -7,7 +7,7 @@ import { LogGate } from '../base/log-gate.ts'
 import type { Random } from '../base/random.ts'
 import { Timers } from '../base/timers.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
-import type { Config } from '../contract/config.ts'
+import { type Config, DELEGATE_VERSIONS } from '../contract/config.ts'
 import { announcedRelease, announcesLeaf } from '../contract/meta.ts'
 import { PacketCodec } from '../wire/packet.ts'
 import { type Cipher, Keyring } from '../wire/sealing.ts'
@@ -146,8 +146,8 @@ export function wireSettings(
   }
 }
 
-/** memberlist protocols 1 … 5; Serf protocols 2 … 5 if we speak to Serf. */
+/** The lowest, highest and current version: of memberlist, and of the protocol on top of it. */
 function ourVersions({ protocolVersion, application }: Config): Uint8Array {
-  const delegate = application === 'serf' ? [2, 5, 5] : [0, 0, 0]
-  return Uint8Array.of(1, 5, protocolVersion, ...delegate)
+  const { min, max } = DELEGATE_VERSIONS[application]
+  return Uint8Array.of(1, 5, protocolVersion, min, max, max)
 }

@@ -66,7 +66,7 @@ function releaseFailed(parts: SerfParts, name: string): void {
   // memberlist may have reported already that it left.
   if (before?.status !== 'dead') return
   const view = { ...before, tags: before.tags, status: 'left' } as const
-  if (row !== undefined) row.hasLeftSerf = true
+  if (row !== undefined) row.countsAsLeft = true
   if (remembered !== undefined) departed.add(view)
   evidenceLog.add(name, { kind: 'told-left', atMs: now, by: name, incarnation: view.incarnation })
   notify(parts, { kind: 'member', change: 'leave', member: view, rejoin: false, evidence: [] })

@@ -47,11 +47,11 @@ function followChange(
   { change, member }: MemberChange,
 ): void {
   if (change === 'join') {
-    member.hasLeftSerf = false
+    member.countsAsLeft = false
     members.arrived(member.name, now)
   } else if (change === 'failed' || change === 'leave') {
     members.departed(member.name)
-    member.hasLeftSerf = members.statusOf(member.name) === 'left'
+    member.countsAsLeft = members.statusOf(member.name) === 'left'
   }
 }
 

@@ -4,6 +4,7 @@
 
 import { equalBytes } from '../../base/bytes.ts'
 import type { Random } from '../../base/random.ts'
+import { OTHER_PROGRAM } from '../../base/releases.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import type { EventOrigin } from '../../wire/event-origin.ts'
 import { EventBatcher } from './event-batcher.ts'
@@ -53,6 +54,8 @@ export class EventLog {
   readonly clock = new LamportClock()
   readonly feeds = new EventFeeds()
   readonly batcher = new EventBatcher()
+  /** Caches `releaseOfReceivers` for one revision of the member table. */
+  receivers = { revision: -1, release: OTHER_PROGRAM }
   /** When we first met another member. */
   memberSinceMs: number | undefined
   /** Whether events were not gossiped since the last digest, so that members depend on the next. */

@@ -31,7 +31,7 @@ export function chooseLost(parts: Parts): readonly LostPing[] {
   const { members, departed, config, random, now } = parts
   const { lost } = departed
   for (const row of members.rows) {
-    if (row.hasLeftSerf) lost.remove(row.name)
+    if (row.countsAsLeft) lost.remove(row.name)
     else if (row.status === 'dead' && row.known) lost.add(row)
   }
   // The smaller side of a partition keeps all: one side that pings is enough to reconnect.
@@ -62,7 +62,7 @@ function placesOf({ members, departed }: Parts, { name, address }: Failed): read
 
 /** Whether the member is still lost, and no living member has the address. */
 function isMissing({ members, departed }: Parts, { name, to }: LostPing): boolean {
-  if (!departed.lost.has(name) || members.find(name)?.hasLeftSerf === true) return false
+  if (!departed.lost.has(name) || members.find(name)?.countsAsLeft === true) return false
   return members.findByAddress(to.key)?.isGone !== false
 }
 
@@ -83,7 +83,7 @@ export function awaitRestart(parts: Parts, name: string, tries = 0): void {
   const { config, departed, members, membership, now, timers } = parts
   const member = members.find(name)
   const isOver = tries === RESTART_TRIES || membership.leaving || config.healIntervalMs === 0
-  if (isOver || member?.hasCrashed !== true || member.hasLeftSerf) return
+  if (isOver || member?.hasCrashed !== true || member.countsAsLeft) return
   departed.lost.add(member)
   departed.lost.budget.joins ||= 1
   send(parts, { kind: 'lost', name, to: member.address, by: 'packet' })

@@ -74,7 +74,7 @@ function gossipHeld(parts: Parts): void {
   const { joinFlood, outbox } = parts
   for (const member of joinFlood.held.splice(0)) {
     if (member.status !== 'alive') continue
-    outbox.queueMembership(encodeMessage(aliveMessage(member)), {
+    outbox.membership.add(encodeMessage(aliveMessage(member)), {
       name: member.name,
       repaired: true,
     })

@@ -82,7 +82,7 @@ function yieldName(parts: Parts, conflict: OwnNameConflict): void {
   const { name } = parts.members.self
   parts.outbox.membership.removeWhere((rumor) => rumor.name === name)
   const alive = aliveOf(conflict)
-  if (alive !== undefined) parts.outbox.queueMembership(encodeMessage(alive), { name })
+  if (alive !== undefined) parts.outbox.membership.add(encodeMessage(alive), { name })
 }
 
 function aliveOf({ alive }: OwnNameConflict): Message | undefined {

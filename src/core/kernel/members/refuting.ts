@@ -102,6 +102,6 @@ export function queueRumor(
   // A leaf knows of other leaves only through the members that it would send this to.
   const { self } = parts.members
   if (self.isLeaf && name !== self.name && parts.members.find(name)?.isLeaf === true) return
-  parts.outbox.queueMembership(message, { name, finished, repaired: urgency === 'calm' })
+  parts.outbox.membership.add(message, { name, finished, repaired: urgency === 'calm' })
   scheduleEager(parts, urgency)
 }

@@ -22,11 +22,10 @@ import type { PushPullOutcome, PushPullPurpose } from '../tables/open-streams.ts
 /** Up to this size a whole table costs less than a second stream. */
 const WHOLE_ROWS_MAX = 32
 
-/** Whether this node may use digests and referrals. Serf needs the user state for itself. */
-export function usesTableMessages({ config, rules, members }: Parts): boolean {
-  return (
-    rules.comparesTables && config.application !== 'serf' && members.self.release.readsTableDigests
-  )
+/** Whether this node may use digests and referrals. They travel as user state, so no service may need that. */
+export function usesTableMessages({ members, rules, services }: Parts): boolean {
+  if (!rules.comparesTables || !members.self.release.readsTableDigests) return false
+  return services.every(({ facts }) => facts?.userState === undefined)
 }
 
 /** Exchanges tables with a member: by digest, if the table is large and the member can read one. */

@@ -164,10 +164,8 @@ function applySuspicion(parts: Parts, verdict: Suspected, origin: Origin): void 
   if (suspicion === undefined) return
   // A suspicion from a push/pull is not passed on: sent under our name, it would reach its author
   // as a confirmation.
-  if (
-    origin.isSpread !== true &&
-    (origin.how !== 'push-pull' || !parts.rules.discountsTableSuspicions)
-  ) {
+  const isDiscounted = origin.how === 'push-pull' && parts.rules.discountsTableSuspicions
+  if (origin.isSpread !== true && !isDiscounted) {
     const message = encodeMessage({ kind: 'suspect', incarnation, node: member.name, from: by })
     queueRumor(parts, member.name, message)
   }
@@ -326,7 +324,7 @@ export function judgeAgain(
 function emitChange(parts: Parts, news: MemberChange, rejoin = false): void {
   const { change, member } = news
   tellServices(parts, { kind: 'member-changing', ...news })
-  const shown = change === 'failed' && member.hasLeftSerf ? 'leave' : change
+  const shown = change === 'failed' && member.countsAsLeft ? 'leave' : change
   const known = parts.evidenceLog.about(member.name)
   const last = known.at(-1)
   const isAnswer = shown === 'update' && last?.kind === 'refuted' && last.atMs === parts.now

@@ -2,7 +2,7 @@
 // mapped into IPv6 counts as the IPv4 address.
 
 import { type Address, isMappedIpv4 } from '../../base/address.ts'
-import type { Config, Network } from '../../contract/config.ts'
+import { type Config, DELEGATE_VERSIONS, type Network } from '../../contract/config.ts'
 import type { CheckContext } from '../../wire/semantics.ts'
 import { drop, log, type Port } from './parts.ts'
 
@@ -70,7 +70,7 @@ export function checkContext(config: Config, allows: (ip: Uint8Array) => boolean
   return {
     loopbackAllowed: isLoopback,
     strict: config.strict,
-    dRange: config.application === 'serf' ? { min: 2, max: 5 } : { min: 0, max: 0 },
+    dRange: { ...DELEGATE_VERSIONS[config.application] },
     ipAllowed: allows,
   }
 }

@@ -3,6 +3,7 @@
 import type { CommandId, Millis } from '../../contract/io.ts'
 import type { Change } from '../../contract/member-view.ts'
 import type { Member } from '../swim/member.ts'
+import type { BacklogLimits } from '../tables/backlog.ts'
 import type { Merge } from '../tables/open-streams.ts'
 /** What the kernel tells every service. */
 export type News =
@@ -40,6 +41,8 @@ export interface Facts {
   readonly userState: Uint8Array
   /** The Lamport time that our view replies carry. */
   readonly lamportTime: bigint
+  /** How fast our own user messages enter gossip. */
+  readonly backlogLimits: BacklogLimits
   /** Whether most members are on our side of a partition. */
   readonly isMajority: boolean
 }

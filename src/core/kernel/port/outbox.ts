@@ -4,7 +4,6 @@
 
 import type { Address, AddressKey } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'
-import { OTHER_PROGRAM } from '../../base/releases.ts'
 import type { Effect } from '../../contract/io.ts'
 import { areSame, type PacketCodec } from '../../wire/packet.ts'
 import type { Member } from '../swim/member.ts'
@@ -39,6 +38,13 @@ interface Draft {
   isRaw: boolean
 }
 
+/** A message of a service that travels in packets that are sent anyway. */
+interface Rider {
+  readonly message: Uint8Array
+  readonly isReader: (member: Member) => boolean
+  copies: number
+}
+
 interface SendOptions {
   /** Keeps rumors out of the packet. */
   readonly bare?: boolean
@@ -71,8 +77,6 @@ export class Outbox {
   readonly user = new TransmitQueue(QUEUE_MAX, ({ message }) => this.#news.push(message))
   /** Our own user messages that wait for room in the user queue. */
   readonly backlog = new Backlog(this.user)
-  /** Caches `releaseOfReceivers` for one revision of the member table. */
-  reach = { revision: -1, release: OTHER_PROGRAM }
   readonly #members: Members
   readonly #codec: PacketCodec
   readonly #rules: Rules
@@ -81,11 +85,11 @@ export class Outbox {
   /** Bytes of a packet that only a single large message may use. */
   readonly #spareBytes: number
   #drafts: Draft[] = []
-  /** The rumors and digests that this step has begun to send. */
+  /** The rumors and riders that this step has begun to send. */
   readonly #news: Uint8Array[] = []
   /** Those that take further messages, by address: one step may write to thousands of members. */
   readonly #openByAddress = new Map<AddressKey, Draft[]>()
-  #rider: { readonly message: Uint8Array; readonly copies: number } = { message: EMPTY, copies: 0 }
+  #rider: Rider = { message: EMPTY, copies: 0, isReader: () => false }
   #name: { readonly address: Address; readonly bytes: Uint8Array } | undefined
 
   constructor({ members, codec, config, rules, counters }: OutboxParts) {
@@ -149,24 +153,19 @@ export class Outbox {
     })
   }
 
-  /** Queues a rumor about a member, in place of the queued one about the same member. */
-  queueMembership(message: Uint8Array, options: RumorOptions): Rumor {
-    return this.membership.add(message, options)
-  }
-
   /** Queues a user rumor (a whole message, type byte included); undefined if the queue is full. */
   queueUserRumor(message: Uint8Array, options: RumorOptions = {}): Rumor | undefined {
     return this.user.size >= QUEUE_MAX ? undefined : this.user.add(message, options)
   }
 
   /**
-   * Adds a message to the next `copies` packets to members that compare events. Only leaves get
+   * Adds a message to the next `copies` packets to its readers. Only leaves get
    * it in a packet of its own. Returns the unsent copies of the previous message.
    */
-  piggyback(message: Uint8Array, copies: number): number {
+  piggyback(rider: Rider): number {
     const left = this.#rider.copies
-    this.#news.push(message)
-    this.#rider = { message, copies }
+    this.#news.push(rider.message)
+    this.#rider = rider
     return left
   }
 
@@ -248,11 +247,11 @@ export class Outbox {
   }
 
   #takeRider({ parts, member }: Draft): void {
-    const { message, copies } = this.#rider
-    const isReader = member?.isGone === false && member.release.repairsEvents
-    if (!isReader || this.#room(sizeOf(parts)) < message.length + PART_OVERHEAD_BYTES) return
+    const { message, isReader } = this.#rider
+    if (member === undefined || member.isGone || !isReader(member)) return
+    if (this.#room(sizeOf(parts)) < message.length + PART_OVERHEAD_BYTES) return
     parts.push(message)
-    this.#rider = { message, copies: copies - 1 }
+    this.#rider.copies--
   }
 
   #draftFor(to: Address, sizeBytes: number): Draft {

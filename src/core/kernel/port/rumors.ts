@@ -8,13 +8,12 @@
 // unless ticks are turned off, one is scheduled while a rumor waits and a member could receive it. A
 // short loss could take all eager copies at once, so the rest follows a whole interval later.
 
-import { earlierOf, OTHER_PROGRAM, type Release } from '../../base/releases.ts'
 import { encodeMessage } from '../../wire/messages.ts'
 import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
 import type { OwnOptions } from '../tables/backlog.ts'
 import type { Rumor } from '../tables/transmit-queue.ts'
-import { drop, type Port } from './parts.ts'
+import { drop, factOf, type Port } from './parts.ts'
 
 /** The share of a rumor's copies that is sent at once. The rest covers losses at the ticks. */
 const EAGER_SHARE = 0.7
@@ -148,29 +147,10 @@ function receiverTest(parts: Port): (member: Member) => boolean {
   }
 }
 
-/** Moves our own waiting messages to the places that have become free in the queue. */
-export function refill(parts: Port): void {
-  const { outbox, now } = parts
-  if (outbox.backlog.size > 0)
-    outbox.backlog.refill(now, { digestsSuffice: doDigestsSuffice(parts) })
-}
-
-/** Whether every member that may receive our events understands digests of them. */
-export function doDigestsSuffice(parts: Port): boolean {
-  return releaseOfReceivers(parts).repairsEvents
-}
-
-/** The capabilities that all receivers of events have; none beside Serf. */
-export function releaseOfReceivers({ outbox, members, config }: Port): Release {
-  const { revision } = members
-  if (outbox.reach.revision === revision) return outbox.reach.release
-  let release = config.strict ? OTHER_PROGRAM : members.self.release
-  for (const row of members.rows) {
-    const hearsEvents = row.hearsay || config.application === 'serf'
-    if (hearsEvents && !row.isGone) release = earlierOf(release, row.release)
-  }
-  outbox.reach = { revision, release }
-  return release
+/** Moves our own waiting messages to the transmit queue, as far as it has room. */
+function refill(parts: Port): void {
+  const { backlog } = parts.outbox
+  if (backlog.size > 0) backlog.refill(parts.now, factOf(parts, 'backlogLimits'))
 }
 
 function eagerCopies(parts: Port): number {
@@ -195,10 +175,9 @@ function isWellKnown({ transmissions, echoes, repaired }: Rumor, limit: number):
   return repaired || transmissions + echoes >= limit + ECHOES_SPARE
 }
 
-/** Sends all members `payload`; false if too many messages wait already. A leaf passes no event on. */
+/** Sends all members `payload`; false if too many messages wait already. */
 export function queueUserRumor(parts: Port, payload: Uint8Array, options: OwnOptions): boolean {
   const { outbox, members, now } = parts
-  if (members.self.isLeaf && options.inDigests === true && options.own !== true) return true
   const message = encodeMessage({ kind: 'user', payload })
   if (!members.hasPeers) outbox.backlog.makeRoom()
   const isQueued =

@@ -42,7 +42,7 @@ class View implements MemberView {
   constructor(member: Member) {
     this.name = member.name
     this.address = member.address
-    this.status = member.status === 'dead' && member.hasLeftSerf ? 'left' : member.status
+    this.status = member.status === 'dead' && member.countsAsLeft ? 'left' : member.status
     this.incarnation = member.incarnation
     this.meta = member.meta
     this.versions = member.vsn

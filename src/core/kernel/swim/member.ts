@@ -28,8 +28,8 @@ export class Member {
   isLeaf = false
   /** Another node last sent from its address, such as a neighbour behind the same gateway. */
   lendsAddress = false
-  /** Dead for memberlist, but gone after a leave intent of Serf: shown as left. */
-  hasLeftSerf = false
+  /** Set by a service that knows that a dead member meant to leave. It is shown as left, and not searched for. */
+  countsAsLeft = false
   /** Dead because its port refused connections, not because of silence alone. */
   hasCrashed = false
   /** True once it was alive in this table: a later join is a return. */

@@ -1,19 +1,26 @@
 // Our own messages to all members, in the order of writing, before they enter the transmit queue.
-// They enter it a few at a time, because Serf agents and earlier releases drop events that lie 512
-// behind the latest.
+// They enter it a few at a time, so that they arrive roughly in order. A service may set the limits.
 
 import type { RumorOptions, TransmitQueue } from './transmit-queue.ts'
 
 /** The most own messages that may wait, including those in the transmit queue. */
 export const OWN_WAITING_MAX = 4096
-/** Our messages wait here while the transmit queue has this many rumors. */
-const QUEUED_MAX = 256
-/** The latest of our messages in the queue is at most this many after the oldest one there. */
-const SPREAD_MAX = 256
-/** The limit of the queue if digests bring events to every member, which costs less than gossip. */
-export const CROWD = 64
-/** After this time, an event has been in several digests. */
-const DIGESTED_AFTER_MS = 1000
+
+export interface BacklogLimits {
+  /** Our messages wait here while the transmit queue has this many rumors. */
+  readonly queuedMax: number
+  /** The latest of our messages in the queue is at most this many after the oldest one there. */
+  readonly spreadMax: number
+  /** A message with `hasOtherRoute` is not gossiped after a longer wait than this. */
+  readonly skipAfterMs: number
+}
+
+/** Receivers that depend on gossip alone may drop a message that lies 512 behind the latest. */
+export const GOSSIP_LIMITS: BacklogLimits = {
+  queuedMax: 256,
+  spreadMax: 256,
+  skipAfterMs: Number.POSITIVE_INFINITY,
+}
 
 interface Waiting {
   readonly message: Uint8Array
@@ -24,8 +31,8 @@ interface Waiting {
 export interface OwnOptions extends RumorOptions {
   /** Written by this node, not passed on. */
   readonly own?: boolean
-  /** Digests announce it too, to members that understand them. */
-  readonly inDigests?: boolean
+  /** Its service can also deliver it without gossip. */
+  readonly hasOtherRoute?: boolean
   /** Called when the message leaves the backlog. */
   readonly begun?: (() => void) | undefined
 }
@@ -66,19 +73,12 @@ export class Backlog {
     while (this.#isFull && this.#queue.size > 0) this.#queue.prune(this.#queue.size - 1)
   }
 
-  /**
-   * Moves messages to the queue while there is room. If all members understand digests, messages
-   * that digests have already announced are not gossiped.
-   */
-  refill(nowMs: number, { digestsSuffice = false } = {}): void {
-    const queuedMax = digestsSuffice ? CROWD : QUEUED_MAX
-    while (this.size > 0 && this.#queue.size < queuedMax) {
-      if (!digestsSuffice && this.#isSpread) return
+  /** Moves messages to the queue while the limits allow it. */
+  refill(nowMs: number, { queuedMax, spreadMax, skipAfterMs } = GOSSIP_LIMITS): void {
+    while (this.size > 0 && this.#queue.size < queuedMax && !this.#isSpread(spreadMax)) {
       const { message, options, sinceMs } = this.#take()
       options.begun?.()
-      const isDigested =
-        digestsSuffice && options.inDigests === true && nowMs - sinceMs > DIGESTED_AFTER_MS
-      if (isDigested) options.finished?.()
+      if (options.hasOtherRoute === true && nowMs - sinceMs > skipAfterMs) options.finished?.()
       else this.#enqueue(message, options)
     }
   }
@@ -93,9 +93,10 @@ export class Backlog {
     this.#queue.add(message, { ...options, finished })
   }
 
-  get #isSpread(): boolean {
+  #isSpread(spreadMax: number): boolean {
+    if (spreadMax === Number.POSITIVE_INFINITY) return false
     const [oldest] = this.#underway
-    return oldest !== undefined && this.#last - oldest >= SPREAD_MAX
+    return oldest !== undefined && this.#last - oldest >= spreadMax
   }
 
   get #isFull(): boolean {
