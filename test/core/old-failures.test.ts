@@ -9,7 +9,7 @@ test('the majority pings two old failures a round, and each of them in turn', ()
   const lost = new LostMembers()
   for (let at = 0; at < 40; at++)
     lost.add({ name: `m${at}`, address: ipv4(10, 0, 0, at, 7946), aliveSinceMs: 0, sinceMs: at })
-  const choice = { random: new Random(1), share: 1, isWanted: () => true, isMajority: true }
+  const choice = { random: new Random(1), share: 1, hasAddress: () => true, isMajority: true }
   const rounds = Array.from({ length: 40 }, (_, round) =>
     lost.choose(1e8 + round * 1000, 1000, choice),
   )

@@ -90,6 +90,7 @@ export function assemble(
     lagMs: 0,
     probe: undefined,
     sweep: undefined,
+    healBudget: { joins: 0, streams: 0 },
     keyEdition: undefined,
     ownNameConflict: undefined,
     started: false,

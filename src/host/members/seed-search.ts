@@ -7,6 +7,10 @@
 //
 // A seed can restart before any probe fails, and the new process answers pings like the old one. So
 // its ring neighbours also search when its connection closes, until they have joined it or it is gone.
+//
+// The kernel's search (healing.ts) cannot do this. It pings a failed member by name at its old address,
+// which a stranger may have by now. A seed may return with another name or address, or without having
+// failed. So this search resolves the configured seeds again, and joins any node that answers there.
 
 import {
   type AddressKey,

@@ -18,7 +18,7 @@ function failed(name: string, { livedMs = HOUR, sinceMs = START } = {}): Failed 
 function chooser(lost: LostMembers, seed = 1): (now: number) => readonly string[] {
   const random = new Random(seed)
   return (now) =>
-    lost.choose(now, ROUND, { random, share: 1, isWanted: () => true }).map(({ name }) => name)
+    lost.choose(now, ROUND, { random, share: 1, hasAddress: () => true }).map(({ name }) => name)
 }
 
 function many(count: number, given?: Parameters<typeof failed>[1]): LostMembers {
@@ -78,7 +78,7 @@ test('a large cluster shares the work', () => {
   const random = new Random(3)
   let count = 0
   for (let round = 1; round <= 100; round++) {
-    const choice = { random, share: 8 / 1000, isWanted: () => true }
+    const choice = { random, share: 8 / 1000, hasAddress: () => true }
     count += lost.choose(START + round * ROUND, ROUND, choice).length
   }
   expect(count).toBeGreaterThan(40)

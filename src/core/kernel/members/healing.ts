@@ -5,6 +5,9 @@
 // A lost member is pinged by packet, then perhaps by stream, and joined after an ack. A round has a
 // budget of three exchanges; only the wait for a crashed member adds to it. When a partition ends, all
 // lost members answer at once, and the first table already brings them back.
+//
+// This is the only search for a failed member. The healer's rounds start it, and `awaitRestart` does so
+// just after a crash. host/members/seed-search.ts has another rule: it joins any node at a seed's address.
 
 import type { Address } from '../../base/address.ts'
 import { encodeMessage, type NodeState } from '../../wire/messages.ts'
@@ -41,10 +44,10 @@ export function chooseLost(parts: Parts): readonly LostPing[] {
     random,
     isMajority,
     share: ASKERS / members.livingCount,
-    isWanted: (failed) => placesOf(parts, failed).length > 0,
+    hasAddress: (failed) => addressesOf(parts, failed).length > 0,
   })
   return chosen.flatMap((failed) =>
-    placesOf(parts, failed).map(
+    addressesOf(parts, failed).map(
       (to) => ({ kind: 'lost', name: failed.name, to, by: 'packet' }) as const,
     ),
   )
@@ -54,7 +57,7 @@ export function chooseLost(parts: Parts): readonly LostPing[] {
  * Returns the last address of a failed member and the earlier addresses of its name, because the
  * last holder may have been an impostor. Leaves out addresses that living members have now.
  */
-function placesOf({ members, departed }: Parts, { name, address }: Failed): readonly Address[] {
+function addressesOf({ members, departed }: Parts, { name, address }: Failed): readonly Address[] {
   return [address, ...departed.formerly(name)].filter(
     ({ key }) => members.findByAddress(key)?.isGone !== false,
   )
@@ -68,7 +71,7 @@ function isMissing({ members, departed }: Parts, { name, to }: LostPing): boolea
 
 /** Starts a round: pings the chosen members. */
 export function pingLost(parts: Parts, pings: readonly LostPing[]): void {
-  parts.departed.lost.budget = { ...BUDGET }
+  parts.healBudget = { ...BUDGET }
   for (const ping of pings) send(parts, ping)
 }
 
@@ -85,7 +88,7 @@ export function awaitRestart(parts: Parts, name: string, tries = 0): void {
   const isOver = tries === RESTART_TRIES || membership.leaving || config.healIntervalMs === 0
   if (isOver || member?.hasCrashed !== true || member.countsAsLeft) return
   departed.lost.add(member)
-  departed.lost.budget.joins ||= 1
+  parts.healBudget.joins ||= 1
   send(parts, { kind: 'lost', name, to: member.address, by: 'packet' })
   const timer = { kind: 'restart', name, tries: tries + 1 } as const
   timers.set(`restart:${name}`, now + config.probeIntervalMs, timer)
@@ -107,7 +110,7 @@ function send(parts: Parts, ping: LostPing): void {
  * packets, so it sends the ping over a stream.
  */
 export function lostTimedOut(parts: Parts, ping: LostPing): void {
-  const { budget } = parts.departed.lost
+  const budget = parts.healBudget
   const hasJoined = budget.joins < BUDGET.joins
   if (ping.by === 'stream' || hasJoined || budget.streams === 0) return
   if (parts.membership.leaving || !parts.config.tcpPings || !isMissing(parts, ping)) return
@@ -119,7 +122,7 @@ export function lostTimedOut(parts: Parts, ping: LostPing): void {
  * Joins a failed member that answered, unless it is back already or the round's limit is reached.
  */
 export function lostAnswered(parts: Parts, ping: LostPing): void {
-  const { budget } = parts.departed.lost
+  const budget = parts.healBudget
   if (parts.membership.leaving || budget.joins === 0 || !isMissing(parts, ping)) return
   budget.joins--
   const { name, to: address } = ping

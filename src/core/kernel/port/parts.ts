@@ -124,6 +124,8 @@ export interface Parts extends Port {
   lagMs: Millis
   probe: ProbeRound | undefined
   sweep: Sweep | undefined
+  /** Table exchanges and streams that the present round of the healer may still start. */
+  healBudget: { joins: number; streams: number }
   /** Changes with our keyring; undefined until it is first needed. */
   keyEdition: number | undefined
   /** Another address at which members hold our own name. */

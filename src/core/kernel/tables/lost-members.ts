@@ -1,5 +1,9 @@
-// Keeps the members that failed and may still run behind a partition, and chooses which of them the
-// healer pings next. Entries last up to 30 days, longer than in the member table.
+// Remembers failed members for up to 30 days, and chooses those that the healer pings in each round.
+// A failed member may still run behind a partition, and one answer is enough to join both sides again.
+//
+// Most failed members are gone for good, so the pings must stay few. Two kinds are the most likely to
+// answer: after a short partition the latest failures, and after days the members that lived longest.
+// These come first, both for a ping and for room in the table. All others are pinged in rotation.
 
 import type { Address } from '../../base/address.ts'
 import type { Random } from '../../base/random.ts'
@@ -16,60 +20,39 @@ export interface Failed {
   readonly isUnseen?: boolean
 }
 
-interface Lost extends Failed {
-  /** When it was pinged last. */
-  askedMs: Millis
-  triesLeft: number
+interface LostMember extends Failed {
+  pingedMs: Millis
+  /** Unlimited, unless the member is unseen. */
+  pingsLeft: number
 }
 
-export interface Choice {
+interface HealRound {
   readonly random: Random
-  /** The chance that a member is pinged in a round, so that a large cluster shares the work. */
+  /** The chance that this node pings a member that is due, so that a large cluster shares the work. */
   readonly share: number
-  readonly isWanted: (failed: Failed) => boolean
-  /** This node is with most members. The other side of a partition then pings as well. */
+  /** False if living members have taken all of its addresses. */
+  readonly hasAddress: (failed: Failed) => boolean
+  /** This node is with most members. It may then ping less, since the smaller side pings too. */
   readonly isMajority?: boolean
 }
 
-/**
- * Rounds in which a member that never sent us anything is pinged. Its address may belong to a host
- * outside this cluster.
- */
-const UNSEEN_TRIES = 2
-/**
- * If several members that we have seen were lost at about the same time, a partition may hide them all.
- * The tries are then saved, or they would be used up before it heals. One is not enough: it may have
- * invented the other.
- */
-const SAME_TIME_MS = 60_000
-const TRIES_SAVED_MS = 3_600_000
-const DAY_MS = 24 * 3_600_000
+const HOUR_MS = 3_600_000
+const DAY_MS = 24 * HOUR_MS
 const KEPT_MS = 30 * DAY_MS
-/** A member that lived for less than this is short-lived. */
-const SHORT_LIFE_MS = 3_600_000
-const LOST_MAX = 1000
-/**
- * The latest failures are always kept, up to this number. The others are kept by how long they
- * lived.
- */
-const NEWEST_KEPT = 200
-/** The list may exceed its limit by this number before it is cut back. */
-const SLACK = 250
-
-/**
- * Members pinged in one round: the latest failures, the longest-lived members, and others in turn.
- */
-const NEWEST_ASKED = 4
-const LASTING_ASKED = 4
-const IN_TURN_ASKED = 16
-/** With each hour since its failure a member is pinged less often, down to every fourth round. */
-const SLOWER_EVERY_MS = 3_600_000
-const ROUNDS_MAX = 4
+/** Above this size, the table shrinks to `KEPT`. The difference saves a sort for each failure. */
+const ENTRIES_MAX = 1250
+const KEPT = { latest: 200, longestLived: 800 }
+/** The most members that one round pings. */
+const PINGED = { latest: 4, longestLived: 4, inRotation: 16 }
+/** With each hour since its failure, the pings of a member are one more round apart, up to this number. */
+const ROUNDS_APART_MAX = 4
+/** A forged packet may have invented an unseen member, with the address of a host outside this cluster. */
+const UNSEEN_PINGS = 2
+/** Members that fail within this time of each other may be behind the same partition. */
+const TOGETHER_MS = 60_000
 
 export class LostMembers {
-  /** Table exchanges and streams that the present round may still start. */
-  budget = { joins: 0, streams: 0 }
-  readonly #lostByName = new Map<string, Lost>()
+  readonly #lostByName = new Map<string, LostMember>()
 
   get size(): number {
     return this.#lostByName.size
@@ -83,14 +66,17 @@ export class LostMembers {
     return this.#lostByName.get(name)
   }
 
-  /** Remembers a member that has failed. */
-  add({ name, address, aliveSinceMs, sinceMs, isUnseen }: Failed): void {
+  /** Remembers a failure, unless it is known already. */
+  add({ name, address, aliveSinceMs, sinceMs, isUnseen = false }: Failed): void {
     if (this.#lostByName.get(name)?.sinceMs === sinceMs) return
-    // `askedMs` starts in the far past, so that new entries come first.
-    const triesLeft = isUnseen === true ? UNSEEN_TRIES : Number.POSITIVE_INFINITY
-    const lost = { name, address, aliveSinceMs, sinceMs, askedMs: -KEPT_MS, triesLeft }
+    // A time in the far past puts a new entry first in the rotation.
+    const pingedMs = -KEPT_MS
+    const pingsLeft = isUnseen ? UNSEEN_PINGS : Number.POSITIVE_INFINITY
+    const lost = { name, address, aliveSinceMs, sinceMs, isUnseen, pingedMs, pingsLeft }
     this.#lostByName.set(name, lost)
-    if (this.#lostByName.size > LOST_MAX + SLACK) this.#cutBack()
+    if (this.size <= ENTRIES_MAX) return
+    const earlier = this.#all().sort(latestFirst).slice(KEPT.latest)
+    this.#removeAll(exceptLongestLived(earlier, KEPT.longestLived))
   }
 
   remove(name: string): void {
@@ -98,97 +84,83 @@ export class LostMembers {
   }
 
   expire(now: Millis): void {
-    for (const { name, sinceMs } of this.#lostByName.values()) {
-      if (now - sinceMs > KEPT_MS) this.#lostByName.delete(name)
-    }
+    this.#removeAll(this.#all().filter(({ sinceMs }) => now - sinceMs > KEPT_MS))
   }
 
-  /** Forgets short-lived members a day after their failure, except the few that lived longest. */
+  /** Forgets members that lived less than an hour a day after their failure, except the few that lived longest. */
   expireShortLived(now: Millis): void {
-    const old = [...this.#lostByName.values()].filter(
-      (lost) => now - lost.sinceMs > DAY_MS && livedMs(lost) < SHORT_LIFE_MS,
-    )
-    for (const { name } of old.sort(lastingFirst).slice(LASTING_ASKED)) this.remove(name)
+    const shortLived = this.#all().filter((lost) => isDayOld(lost, now) && livedMs(lost) < HOUR_MS)
+    this.#removeAll(exceptLongestLived(shortLived, PINGED.longestLived))
   }
 
-  /**
-   * Chooses the members to ping now; a round comes every `everyMs`. After a short partition, the
-   * latest failures are probably alive. After days, the members that lived longest are. All others
-   * are pinged in turn.
-   */
-  choose(now: Millis, everyMs: Millis, choice: Choice): readonly Failed[] {
-    const { random, share, isWanted, isMajority } = choice
-    const resting = new Set(isMajority ? this.#resting(now, isWanted) : [])
-    const due = [...this.#lostByName.values()].filter(
-      (lost) =>
-        !resting.has(lost) && isDue(lost, now, everyMs) && random.chance(share) && isWanted(lost),
-    )
-    // Members with the same list must ping in different orders.
+  /** Chooses the members to ping now, and records their pings. A round comes every `everyMs`. */
+  choose(now: Millis, everyMs: Millis, round: HealRound): readonly Failed[] {
+    const { random, share, hasAddress, isMajority } = round
+    const pingable = this.#all().filter(({ pingsLeft }) => pingsLeft > 0)
+    const skipped = new Set(isMajority ? skippedByMajority(pingable, now, round) : [])
+    const due = pingable
+      .filter((lost) => !skipped.has(lost) && isDue(lost, now, everyMs))
+      .filter((lost) => random.chance(share) && hasAddress(lost))
+    // Members with the same table must break ties in different ways.
     random.shuffle(due)
-    const likely = new Set([
-      ...due.toSorted(newestFirst).slice(0, NEWEST_ASKED),
-      ...due.toSorted(lastingFirst).slice(0, LASTING_ASKED),
-    ])
-    const inTurn = due
-      .filter((lost) => !likely.has(lost))
-      .sort((one, other) => one.askedMs - other.askedMs)
-      .slice(0, IN_TURN_ASKED)
-    const chosen = [...likely, ...inTurn]
+    const chosen = limitToRound(due)
     for (const lost of chosen) {
-      lost.askedMs = now
-      if (hasFewTries(lost) && !this.#mayBePartitioned(lost, now)) lost.triesLeft--
+      lost.pingedMs = now
+      if (lost.isUnseen && !this.#mayBePartitioned(lost, now)) lost.pingsLeft--
     }
     return chosen
   }
 
   /**
-   * Failures of earlier days, except the longest-lived members and the next one in turn. Otherwise each deployment
-   * would add pings for a month.
+   * Whether an unseen member failed within the last hour, together with at least two members that this
+   * node has seen. Its few pings then do not count, or they would run out before the partition ends.
+   * It takes two, because a forger counts as seen, and fails together with the member that it invented.
    */
-  #resting(now: Millis, isWanted: Choice['isWanted']): readonly Lost[] {
-    const isOld = (lost: Lost) =>
-      now - lost.sinceMs > DAY_MS && lost.triesLeft > 0 && isWanted(lost)
-    const others = [...this.#lostByName.values()]
-      .filter(isOld)
-      .sort(lastingFirst)
-      .slice(LASTING_ASKED)
-    return others.sort((one, other) => one.askedMs - other.askedMs).slice(1)
+  #mayBePartitioned({ sinceMs }: LostMember, now: Millis): boolean {
+    if (now - sinceMs > HOUR_MS) return false
+    const seen = this.#all().filter(({ isUnseen }) => !isUnseen)
+    return seen.filter((other) => Math.abs(other.sinceMs - sinceMs) <= TOGETHER_MS).length >= 2
   }
 
-  #mayBePartitioned({ sinceMs }: Lost, now: Millis): boolean {
-    if (now - sinceMs > TRIES_SAVED_MS) return false
-    const together = [...this.#lostByName.values()].filter(
-      (other) => !hasFewTries(other) && Math.abs(other.sinceMs - sinceMs) <= SAME_TIME_MS,
-    )
-    return together.length > 1
+  #all(): LostMember[] {
+    return [...this.#lostByName.values()]
   }
 
-  #cutBack(): void {
-    const older = [...this.#lostByName.values()].sort(newestFirst).slice(NEWEST_KEPT)
-    const dropped = older.sort(lastingFirst).slice(LOST_MAX - NEWEST_KEPT)
-    for (const { name } of dropped) this.#lostByName.delete(name)
+  #removeAll(members: readonly LostMember[]): void {
+    for (const { name } of members) this.remove(name)
   }
 }
 
-function hasFewTries({ triesLeft }: Lost): boolean {
-  return triesLeft <= UNSEEN_TRIES
+/**
+ * Of the failures of earlier days, a majority pings only the longest-lived members, and one more in
+ * rotation. Otherwise each deployment would add pings for a month. Returns the rest.
+ */
+function skippedByMajority(members: readonly LostMember[], now: Millis, { hasAddress }: HealRound) {
+  const old = members.filter((lost) => isDayOld(lost, now) && hasAddress(lost))
+  return exceptLongestLived(old, PINGED.longestLived).sort(longestUnpingedFirst).slice(1)
 }
 
-function isDue({ askedMs, sinceMs, triesLeft }: Lost, now: Millis, everyMs: Millis): boolean {
-  if (triesLeft <= 0) return false
-  const rounds = Math.min(ROUNDS_MAX, 1 + Math.floor((now - sinceMs) / SLOWER_EVERY_MS))
+function isDue({ pingedMs, sinceMs }: LostMember, now: Millis, everyMs: Millis): boolean {
+  const roundsApart = Math.min(ROUNDS_APART_MAX, 1 + Math.floor((now - sinceMs) / HOUR_MS))
   // The time between rounds varies by a tenth. Half a round of tolerance keeps the count right.
-  return now - askedMs >= (rounds - 0.5) * everyMs
+  return now - pingedMs >= (roundsApart - 0.5) * everyMs
 }
 
-function newestFirst(one: Failed, other: Failed): number {
-  return other.sinceMs - one.sinceMs
+function limitToRound(due: readonly LostMember[]): readonly LostMember[] {
+  const likely = new Set([
+    ...due.toSorted(latestFirst).slice(0, PINGED.latest),
+    ...due.toSorted(longestLivedFirst).slice(0, PINGED.longestLived),
+  ])
+  const others = due.filter((lost) => !likely.has(lost)).sort(longestUnpingedFirst)
+  return [...likely, ...others.slice(0, PINGED.inRotation)]
 }
 
-function lastingFirst(one: Failed, other: Failed): number {
-  return livedMs(other) - livedMs(one)
+function exceptLongestLived(members: readonly LostMember[], count: number): LostMember[] {
+  return members.toSorted(longestLivedFirst).slice(count)
 }
 
-function livedMs({ aliveSinceMs, sinceMs }: Failed): Millis {
-  return sinceMs - aliveSinceMs
-}
+const livedMs = ({ aliveSinceMs, sinceMs }: Failed) => sinceMs - aliveSinceMs
+const isDayOld = ({ sinceMs }: Failed, now: Millis) => now - sinceMs > DAY_MS
+const latestFirst = (one: Failed, other: Failed) => other.sinceMs - one.sinceMs
+const longestLivedFirst = (one: Failed, other: Failed) => livedMs(other) - livedMs(one)
+const longestUnpingedFirst = (one: LostMember, other: LostMember) => one.pingedMs - other.pingedMs
