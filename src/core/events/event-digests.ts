@@ -220,7 +220,7 @@ export function takeDigest(parts: EventParts, { items }: EventDigest, member: Me
 
 // ---- asking -----------------------------------------------------------------------------
 
-/** Asks for events that have been missing for a while: by turns their author and another member. */
+/** Asks for events that have been missing for a while: alternately their author and another member. */
 function askForMissing(parts: EventParts, feeds: readonly EventFeed[]): void {
   const { members, now } = parts
   const feedsByMember = new Map<Member, EventFeed[]>()

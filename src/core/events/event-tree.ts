@@ -24,8 +24,8 @@ const FANOUT = 10
 /** Behind so many events, messages of topics wait in the host, which then packs them more densely. */
 const TOPICS_BEHIND_MAX = 64
 const WHOLE_RING = 2 ** 32 - 1
-/** Events that follow a batch sooner wait for the next tick, so that those of one turn share packets. */
-const SAME_TURN_MS = 1
+/** Events that follow a batch sooner wait for the next tick, so that those of one burst share packets. */
+const SAME_BURST_MS = 1
 
 /** Whether our next event takes the tree. Single events are gossiped, which loses fewer of them. */
 export function takesTree(parts: EventParts, { event, bytes }: EncodedEvent): boolean {
@@ -55,7 +55,7 @@ export function queueForTree(parts: EventParts, event: EncodedEvent): boolean {
     return false
   }
   batcher.add(event)
-  if (now - batcher.sentMs >= SAME_TURN_MS) sendBatches(parts)
+  if (now - batcher.sentMs >= SAME_BURST_MS) sendBatches(parts)
   else if (!timers.has('batches')) setTimer(parts, 'batches', now, () => sendBatches(parts))
   return true
 }
@@ -80,7 +80,7 @@ export function sendToSubtree(parts: EventParts, { span, events }: Omit<EventBat
   scheduleDigest(parts, { isCrowded: true })
   let last: { readonly span: number; readonly message: Uint8Array } | undefined
   for (const child of childrenOf(members, span)) {
-    // Leaves get the same object, so that it is compressed once.
+    // Children without a subtree get the same object, so that it is compressed once.
     if (last?.span !== child.span) {
       const payload = signedFor(child.member, encodeBatch(child.span, events), members.self)
       // The author may allow larger packets than this node. Digests then bring the events.
@@ -128,7 +128,7 @@ function headsOf(served: readonly Member[]): readonly Member[] {
 }
 
 function distance(from: Member, to: Member): number {
-  return (to.place - from.place) >>> 0
+  return (to.ringPosition - from.ringPosition) >>> 0
 }
 
 function batchRoom(parts: EventParts): number {

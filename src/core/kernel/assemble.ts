@@ -79,7 +79,7 @@ export function assemble(
     outbox: new Outbox({ members, codec, config, rules, counters }),
     viewChecksum: new ViewChecksum(members),
     exchanges: new Exchanges(),
-    seeds: new Seeds(firstTurn(config.advertise)),
+    seeds: new Seeds(firstSeedIndex(config.advertise)),
     joinFlood: new JoinFlood(),
     questions: new Questions(),
     obstacles: new Map(),
@@ -104,7 +104,7 @@ export function assemble(
 }
 
 /** Members with neighbouring addresses start with different seeds. */
-function firstTurn({ ip, port }: Address): number {
+function firstSeedIndex({ ip, port }: Address): number {
   return (ip.at(-1) ?? 0) + port
 }
 

@@ -106,10 +106,10 @@ export const perform = {
   },
 
   gossip(parts, { payload }, id) {
-    const areAllNew = [...parts.members.rows].every(
+    const doAllUnwrap = [...parts.members.rows].every(
       (member) => member.isGone || member.release.unwrapsRawMessages,
     )
-    const escaped = areAllNew ? escapeRaw(payload) : payload
+    const escaped = doAllUnwrap ? escapeRaw(payload) : payload
     const problem = rawProblem(parts, escaped)
     if (problem !== undefined) return done(parts, id, problem)
     done(parts, id, gossipRaw(parts, escaped) ? DONE : FULL)

@@ -98,7 +98,7 @@ export function received(parts: Parts, stream: StreamId, bytes: Uint8Array): voi
   const accepted = exchange.purpose.kind === 'accepted'
   if (accepted && refuseBeyondMemory(parts, stream)) return
   limitSilence(parts, stream, accepted ? PROGRESS_MS : parts.config.tcpTimeoutMs)
-  // A stream that waits to be read further keeps its place in the queue.
+  // A stream that waits to be read further keeps its position in the queue.
   if (!parts.exchanges.busy.has(stream)) read(parts, exchange)
 }
 

@@ -129,9 +129,9 @@ function rootBranches(parts: StateFacts): readonly Branch[] {
 /** In ring order from this node on, so that each sender chooses other relays. */
 function subtree(parts: StateFacts, level: number): readonly Member[] {
   const [isPartner, modulus] = [partnerTest(parts), FANOUT ** level]
-  const ending = parts.members.self.place % modulus
+  const ending = parts.members.self.ringPosition % modulus
   return [...parts.members.fromSelf()].filter(
-    (one) => one.place % modulus === ending && isPartner(one),
+    (one) => one.ringPosition % modulus === ending && isPartner(one),
   )
 }
 
@@ -141,9 +141,11 @@ function byNextDigit(served: readonly Member[], level: number): readonly Branch[
     served
       .filter(isRelay)
       .reverse()
-      .map((one) => [one.place % modulus, one]),
+      .map((one) => [one.ringPosition % modulus, one]),
   )
-  const withoutRelay = served.filter(({ place }) => !relayByEnding.has(place % modulus))
+  const withoutRelay = served.filter(
+    ({ ringPosition }) => !relayByEnding.has(ringPosition % modulus),
+  )
   return [
     [[...relayByEnding.values()], level + 1],
     [withoutRelay, LAST_LEVEL],

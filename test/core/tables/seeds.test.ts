@@ -3,22 +3,22 @@
 import { expect, test } from 'vitest'
 import { ipv4 } from '../../../src/core/base/address.ts'
 import type { Command } from '../../../src/core/contract/io.ts'
-import { Seeds, Turns } from '../../../src/core/kernel/tables/seeds.ts'
+import { Seeds } from '../../../src/core/kernel/tables/seeds.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
 test('members with different offsets start with different seeds', () => {
-  const starts = [7946, 7947, 7948].map((turn) => new Turns(turn).take(['a', 'b', 'c']))
+  const starts = [7946, 7947, 7948].map((index) => new Seeds(index).nextOf(['a', 'b', 'c']))
   expect(new Set(starts).size).toBe(3)
 })
 
 test('every seed is tried once per round', () => {
-  const turns = new Turns(5)
-  const taken = [1, 2, 3, 4].map(() => turns.take(['a', 'b', 'c', 'd']))
+  const seeds = new Seeds(5)
+  const taken = [1, 2, 3, 4].map(() => seeds.nextOf(['a', 'b', 'c', 'd']))
   expect(taken.toSorted()).toEqual(['a', 'b', 'c', 'd'])
 })
 
 test('there is nothing to try without seeds', () => {
-  expect(new Turns(3).take([])).toBeUndefined()
+  expect(new Seeds(3).nextOf([])).toBeUndefined()
 })
 
 test('new addresses replace those of the same seed, also if there are none', () => {

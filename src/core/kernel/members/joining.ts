@@ -137,7 +137,7 @@ export function takeSeeds(
     scheduleSeedRetry(parts)
     return dialSeeds(parts, unreached(parts, targets), id)
   }
-  const next = more ? undefined : seeds.dials.take(unreachedSeeds(parts))
+  const next = more ? undefined : seeds.nextOf(unreachedSeeds(parts))
   return dialSeeds(parts, next === undefined ? [] : [next], id)
 }
 

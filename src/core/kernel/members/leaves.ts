@@ -5,7 +5,7 @@ import type { Parts } from '../port/parts.ts'
 import { syncSoon } from './table-comparison.ts'
 import { addEvidence, applyVerdict } from './verdicts.ts'
 
-/** Suspects a leaf without a probe. A few members would need long to probe many leaves in turn. */
+/** Suspects a leaf without a probe. A few members would need long to probe many leaves one by one. */
 export function tunnelLost(
   parts: Parts,
   { name, address, silentMs }: Extract<Command, { kind: 'tunnel-lost' }>,

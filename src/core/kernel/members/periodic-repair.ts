@@ -87,7 +87,7 @@ function partnerTest(parts: Parts): (member: Member) => boolean {
 
 // ---- healing ---------------------------------------------------------------------------
 
-/** Pings lost members, and has one unreached seed dialled, in turn. Runs every `healIntervalMs`. */
+/** Pings lost members, and has the next unreached seed dialled. Runs every `healIntervalMs`. */
 export function healTick(parts: Parts): void {
   const { config, timers } = parts
   const jitter = 0.9 + 0.2 * parts.random.fraction()

@@ -60,7 +60,7 @@ type Claimed = Extract<Verdict, { kind: 'check-holder' }>
 export function applyVerdict(parts: Parts, verdict: Verdict, about: string, origin: Origin): void {
   if ('holdsUs' in verdict) noteNameIsOurs(parts, origin.via)
   applyByKind(parts, verdict, about, origin)
-  if (origin.how === 'packet' && origin.via === about) takeRelease(parts, about)
+  if (origin.how === 'packet' && origin.via === about) endCheckIfLeft(parts, about)
 }
 
 function applyByKind(parts: Parts, verdict: Verdict, about: string, origin: Origin): void {
@@ -296,7 +296,7 @@ function isDirect({ address }: { readonly address: Address }, { from }: Origin):
 /**
  * Ends the check of a name whose holder has left, so that the claimant need not wait longer.
  */
-function takeRelease(parts: Parts, name: string): void {
+function endCheckIfLeft(parts: Parts, name: string): void {
   const check = parts.pendingPings.checkOf(name)
   if (check?.result !== 'pending' || parts.members.find(name)?.status !== 'left') return
   vacate(parts, check, 'free')

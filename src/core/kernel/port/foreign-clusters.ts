@@ -48,7 +48,7 @@ export function answerText(keyTrouble: KeyTrouble): string {
 
 const OTHER_LABEL = 'another cluster: its label differs from that of this node'
 
-/** A datagram has no mark that distinguishes an encrypted one from junk. */
+/** A datagram has no header that distinguishes an encrypted one from junk. */
 const MAYBE_SEALED = 'it is invalid; it may be encrypted, and this node has no key'
 
 const KEY_TEXT: Readonly<Record<KeyTrouble, string>> = {

@@ -16,8 +16,8 @@ import type { Members } from '../swim/members.ts'
  * The form in which messages name a member. It includes the address, since another node may have
  * the same name.
  */
-export function authorOf({ name, place, address }: Member): Author {
-  return { name: place, home: crc32(encodeUtf8(`${name}\t${address}`)) }
+export function authorOf({ name, ringPosition, address }: Member): Author {
+  return { name: ringPosition, home: crc32(encodeUtf8(`${name}\t${address}`)) }
 }
 
 /** The member that a message names as its author. */

@@ -296,8 +296,8 @@ export class Outbox {
    * invented it, with the address of a stranger; if it exists, our pings tell it.
    */
   #membershipTest(receiver: Member | undefined): ((rumor: Rumor) => boolean) | undefined {
-    const isDoubtful = receiver?.status === 'suspect' && receiver.isUnseen
-    return isDoubtful && this.#rules.favoursLivingReceivers
+    const mayBeInvented = receiver?.status === 'suspect' && receiver.isUnseen
+    return mayBeInvented && this.#rules.favoursLivingReceivers
       ? ({ name }) => name !== receiver.name
       : undefined
   }
@@ -331,12 +331,12 @@ export class Outbox {
    * living members, but not lost user rumors.
    */
   #userTest(receiver: Member | undefined): ((rumor: Rumor) => boolean) | undefined {
-    const isLawful = this.user.exclusive === 0 || receiver?.hearsay === true
+    const readsAll = this.user.exclusive === 0 || receiver?.hearsay === true
     const isReserved = this.#rules.favoursLivingReceivers && receiver?.status === 'dead'
-    if (isLawful && !isReserved) return undefined
+    if (readsAll && !isReserved) return undefined
     const reserved = isReserved ? this.limit * LIVING_SHARE : 0
     return ({ exclusive, transmissions }) => {
-      return (isLawful || !exclusive) && transmissions >= reserved
+      return (readsAll || !exclusive) && transmissions >= reserved
     }
   }
 

@@ -7,7 +7,7 @@ interface Detour {
   /** The relay that reached it last. */
   relay: Member | undefined
   /** How often it has refuted a suspicion since a ping from us or a relay last reached it. */
-  doubts: number
+  refutations: number
 }
 
 /** The most members remembered. If more are out of reach, the cluster is partitioned. */
@@ -32,15 +32,20 @@ export class Detours {
    * suspicion.
    */
   widthTo(name: string, usual: number): number {
-    const { relay, doubts } = this.#detourByName.get(name) ?? { relay: undefined, doubts: 0 }
-    return relay === undefined ? Math.max(usual, Math.min(usual * 2 ** doubts, RELAYS_MAX)) : usual
+    const { relay, refutations } = this.#detourByName.get(name) ?? {
+      relay: undefined,
+      refutations: 0,
+    }
+    return relay === undefined
+      ? Math.max(usual, Math.min(usual * 2 ** refutations, RELAYS_MAX))
+      : usual
   }
 
   /** Records that a ping reached the member, directly or through `relay`. */
   reached(member: Member, relay: Member | undefined): void {
     this.lastReached = relay ?? member
     if (relay === undefined) this.#detourByName.delete(member.name)
-    else this.#note(member.name, { relay, doubts: 0 })
+    else this.#note(member.name, { relay, refutations: 0 })
   }
 
   /** Records that neither we nor the relays reached a member. */
@@ -52,8 +57,11 @@ export class Detours {
 
   /** Records that a member refuted a suspicion: some other member can reach it. */
   answered(name: string): void {
-    const { relay, doubts } = this.#detourByName.get(name) ?? { relay: undefined, doubts: 0 }
-    this.#note(name, { relay, doubts: doubts + 1 })
+    const { relay, refutations } = this.#detourByName.get(name) ?? {
+      relay: undefined,
+      refutations: 0,
+    }
+    this.#note(name, { relay, refutations: refutations + 1 })
   }
 
   #note(name: string, detour: Detour): void {

@@ -44,8 +44,8 @@ export class Member {
   phi: number | undefined = undefined
   /** Checksum of its view; undefined from a change until it is needed. */
   checksum: number | undefined = undefined
-  /** Place in the order that gives every member two fixed neighbours. */
-  readonly place: number
+  /** The hash of its name. Its order on the ring gives every member two fixed neighbours. */
+  readonly ringPosition: number
 
   constructor(name: string, address: Address, nowMs: number) {
     this.name = name
@@ -57,7 +57,7 @@ export class Member {
     this.metMs = nowMs
     this.sinceMs = nowMs
     this.aliveSinceMs = nowMs
-    this.place = placeOf(name)
+    this.ringPosition = ringPositionOf(name)
   }
 
   /** Dead or left: no longer a member, but still remembered. */
@@ -84,6 +84,6 @@ export class Member {
 const NO_BYTES = new Uint8Array(0)
 
 /** FNV-1a with a final mix: spreads similar names evenly over 0 … 2³²−1. */
-function placeOf(name: string): number {
+function ringPositionOf(name: string): number {
   return mix(fnv(name)) >>> 0
 }

@@ -28,7 +28,7 @@ export class Members {
   readonly #hasFixedPartners: boolean
   #probeOrder: Member[] = []
   #probeIndex = 0
-  /** Sorted by `place`. Dead and left members stay in it until they are forgotten. */
+  /** Sorted by `ringPosition`. Dead and left members stay in it until they are forgotten. */
   #ring: Member[] = []
   #revision = 0
   /** Alive and suspect rows at that revision. */
@@ -124,7 +124,7 @@ export class Members {
     return this.#rowByAddress.get(key)
   }
 
-  /** Inserts at a random place of the probe order. */
+  /** Inserts at a random index of the probe order. */
   add(member: Member): void {
     this.touch(member)
     this.#rowByName.set(member.name, member)
@@ -215,10 +215,10 @@ export class Members {
   }
 
   /** Fixed partners form a random graph. Both sides compute the same pairs, and share a connection. */
-  #tierOf({ isLeaf, place }: Member): 0 | 1 | 2 {
+  #tierOf({ isLeaf, ringPosition }: Member): 0 | 1 | 2 {
     if (isLeaf) return 2
     if (!this.#hasFixedPartners) return 0
-    const share = (Math.imul(place | 1, this.self.place | 1) >>> 0) / 2 ** 32
+    const share = (Math.imul(ringPosition | 1, this.self.ringPosition | 1) >>> 0) / 2 ** 32
     return share * this.innerCount < PARTNERS ? 0 : 1
   }
 
@@ -273,17 +273,17 @@ export class Members {
     }
   }
 
-  /** The members at a place: almost always at most one. */
-  *at(place: number): IterableIterator<Member> {
-    for (let index = this.#ringIndex({ place, name: '' }); ; index++) {
+  /** The members at a position on the ring: almost always at most one. */
+  *at(ringPosition: number): IterableIterator<Member> {
+    for (let index = this.#ringIndex({ ringPosition, name: '' }); ; index++) {
       const row = this.#ring[index]
-      if (row?.place !== place) return
+      if (row?.ringPosition !== ringPosition) return
       yield row
     }
   }
 
   /** Index of `member` on the ring, or where it belongs. */
-  #ringIndex(member: Placed): number {
+  #ringIndex(member: RingKey): number {
     let low = 0
     let high = this.#ring.length
     while (low < high) {
@@ -316,8 +316,11 @@ export class Members {
   }
 }
 
-type Placed = Pick<Member, 'place' | 'name'>
+type RingKey = Pick<Member, 'ringPosition' | 'name'>
 
-function isBefore(one: Placed, other: Placed): boolean {
-  return one.place < other.place || (one.place === other.place && one.name < other.name)
+function isBefore(one: RingKey, other: RingKey): boolean {
+  return (
+    one.ringPosition < other.ringPosition ||
+    (one.ringPosition === other.ringPosition && one.name < other.name)
+  )
 }

@@ -14,7 +14,7 @@ export interface JoinTask {
   /** When the last of them answered. */
   reachedMs: Millis
   /**
-   * Whether a target need not be dialled if it is a member by its turn: for configured seeds, but
+   * Whether a target need not be dialled if it is a member by then: for configured seeds, but
    * not for addresses that the user asks us to reach.
    */
   readonly skipsMembers: boolean

@@ -8,20 +8,6 @@ import { Joins } from './join-queue.ts'
 /** A seed that closes more connections than this is not busy, but has another key or label. */
 const BUSY_TRIES_MAX = 16
 
-/** Round robin over a list that may change between two calls. */
-export class Turns {
-  #turn: number
-
-  constructor(firstTurn: number) {
-    this.#turn = firstTurn
-  }
-
-  /** The next of `choices`; undefined if there is none. */
-  take<T>(choices: readonly T[]): T | undefined {
-    return choices[this.#turn++ % Math.max(1, choices.length)]
-  }
-}
-
 export class Seeds {
   /** Joins under way, of seeds and of other addresses. */
   readonly joins = new Joins()
@@ -30,12 +16,16 @@ export class Seeds {
   #wasTurnedAway = false
   #areConfigured = false
   #wereSought = false
-  /** Chooses the seed to dial next. */
-  readonly dials: Turns
+  #nextIndex: number
 
-  /** `firstTurn` differs between members, so that they do not all start with the same seed. */
-  constructor(firstTurn: number) {
-    this.dials = new Turns(firstTurn)
+  /** `firstIndex` differs between members, so that they do not all start with the same seed. */
+  constructor(firstIndex: number) {
+    this.#nextIndex = firstIndex
+  }
+
+  /** Chooses the seed to dial next, by round robin. The list may change between two calls. */
+  nextOf<T>(choices: readonly T[]): T | undefined {
+    return choices[this.#nextIndex++ % Math.max(1, choices.length)]
   }
 
   get targets(): readonly JoinTarget[] {

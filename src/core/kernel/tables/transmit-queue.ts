@@ -180,7 +180,7 @@ export class TransmitQueue {
   #insert(rumor: Rumor): void {
     while (this.#tiers.length <= rumor.transmissions) this.#tiers.push([])
     const tier = this.#tiers[rumor.transmissions] as Rumor[]
-    tier.splice(placeOf(tier, rumor), 0, rumor)
+    tier.splice(indexFor(tier, rumor), 0, rumor)
     this.#size++
     this.#bytes += rumor.message.length
     if (rumor.exclusive) this.#exclusive++
@@ -194,7 +194,7 @@ export class TransmitQueue {
 
   #detach(rumor: Rumor): void {
     const tier = this.#tiers[rumor.transmissions] ?? []
-    const at = placeOf(tier, rumor)
+    const at = indexFor(tier, rumor)
     assert(tier[at] === rumor, 'a waiting rumor is in its tier')
     tier.splice(at, 1)
     this.#discount(rumor)
@@ -215,7 +215,7 @@ function comesBefore(one: Rumor, other: Rumor): boolean {
 }
 
 /** Index of a rumor in its tier, or where it belongs. */
-function placeOf(tier: readonly Rumor[], rumor: Rumor): number {
+function indexFor(tier: readonly Rumor[], rumor: Rumor): number {
   let low = 0
   let high = tier.length
   while (low < high) {
