@@ -6,6 +6,7 @@
 // Invariant: a check fails a member only after this node's own ping had no answer. The process may
 // have restarted since the report, or a firewall may refuse only some hosts. A crashed member becomes
 // suspect and failed in one step, because the check gave it time to answer.
+// docs/internals/crash-checks.md follows one check from start to end.
 
 import { type Dead, encodeMessage } from '../../wire/messages.ts'
 import { openPing } from '../port/dialling.ts'
