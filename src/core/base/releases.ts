@@ -11,8 +11,8 @@ const SINCE = {
 
   /** Reads the name of the sender in front of a message. */
   readsAuthors: '0.2',
-  /** Unwraps a raw message that would otherwise look like one of hearsay's own. */
-  unwrapsRawMessages: '0.2',
+  /** Reads an escaped raw message, which would otherwise look like one of hearsay's own. */
+  readsRawEscapes: '0.2',
   /** Answers questions about its evidence and its encryption keys. */
   answersQueries: '0.2',
   /** Compares digests of events, and sends the missing ones. */

@@ -106,10 +106,10 @@ export const perform = {
   },
 
   gossip(parts, { payload }, id) {
-    const doAllUnwrap = [...parts.members.rows].every(
-      (member) => member.isGone || member.release.unwrapsRawMessages,
+    const allReadEscapes = [...parts.members.rows].every(
+      (member) => member.isGone || member.release.readsRawEscapes,
     )
-    const escaped = doAllUnwrap ? escapeRaw(payload) : payload
+    const escaped = allReadEscapes ? escapeRaw(payload) : payload
     const problem = rawProblem(parts, escaped)
     if (problem !== undefined) return done(parts, id, problem)
     done(parts, id, gossipRaw(parts, escaped) ? DONE : FULL)
@@ -119,7 +119,7 @@ export const perform = {
     const member = parts.members.find(to)
     if (member === undefined || member.isGone) return done(parts, id, { kind: 'unknown' })
     if (reliable) return openUser(parts, member.address, id, payload)
-    const escaped = member.release.unwrapsRawMessages ? escapeRaw(payload) : payload
+    const escaped = member.release.readsRawEscapes ? escapeRaw(payload) : payload
     const problem = rawProblem(parts, escaped)
     if (problem !== undefined) return done(parts, id, problem)
     parts.outbox.sendAlone(member, [encodeMessage({ kind: 'user', payload: escaped })])

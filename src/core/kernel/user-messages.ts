@@ -39,7 +39,7 @@ export function receiveUser(parts: Parts, payload: Uint8Array, { from, member }:
 // ---- raw messages -----------------------------------------------------------------------
 
 interface Raw {
-  /** As it was received, with its wrapper. */
+  /** As it was received, still escaped. */
   readonly message: Uint8Array
   readonly payload: Uint8Array
 }
