@@ -14,7 +14,7 @@ import { decodeEnvelope } from '../../src/host/messages/envelope.ts'
 import { decodeHeaders } from '../../src/host/messages/headers.ts'
 import { decodeLine } from '../../src/host/presence/line.ts'
 import { decodeBatch } from '../../src/host/topics/batch.ts'
-import { decodeStamp } from '../../src/host/topics/stamp.ts'
+import { decodeSequence } from '../../src/host/topics/sequence.ts'
 import { decodeUpdate } from '../../src/host/topics/update.ts'
 import { decodeTunnelMessage } from '../../src/host/tunnels/tunnel-messages.ts'
 import type { Samples } from './cluster.ts'
@@ -45,7 +45,7 @@ const DECODERS: Readonly<Record<string, readonly [kinds: string, decode: Decode]
   decodeEnvelope: ['link', decodeEnvelope],
   decodeUpdate: ['link 6', (bytes) => decodeUpdate(bytes.subarray(1))],
   decodeHeaders: ['link 8', decodeHeaders],
-  decodeStamp: ['link 10', decodeStamp],
+  decodeSequence: ['link 10', decodeSequence],
   decodeBatch: ['event hearsay:topics', decodeBatch],
   decodeLine: ['value hearsay.presence', (bytes) => decodeLine(payloadText(bytes))],
   decodeIds: ['referral', (bytes) => decodeIds(payloadText(bytes))],

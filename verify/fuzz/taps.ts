@@ -14,7 +14,7 @@ import {
 import { Connection } from '../../src/host/links/connection.ts'
 import { Incoming } from '../../src/host/links/incoming.ts'
 import { decodeEnvelope, KIND } from '../../src/host/messages/envelope.ts'
-import { decodeStamp, STAMP_BYTES } from '../../src/host/topics/stamp.ts'
+import { decodeSequence, SEQUENCE_BYTES } from '../../src/host/topics/sequence.ts'
 import { damage, damageOwn } from './damage.ts'
 
 /** Returns the bytes that the node gets in place of the message. */
@@ -27,7 +27,8 @@ export function damageAs(kind: string, bytes: Uint8Array, random: Random): Uint8
   const [layer] = kind.split(' ')
   if (layer === 'own' || layer === 'user') return damageOwn(bytes, random)
   if (layer === 'tunnel') return damage(bytes, random, TUNNEL_HEAD_BYTES)
-  const envelope = decodeStamp(bytes) && random.chance(0.7) ? bytes.subarray(STAMP_BYTES) : bytes
+  const envelope =
+    decodeSequence(bytes) && random.chance(0.7) ? bytes.subarray(SEQUENCE_BYTES) : bytes
   const payload = layer === 'link' ? decodeEnvelope(envelope)?.payload : undefined
   return damage(bytes, random, payload?.length ? bytes.length - payload.length : 0)
 }
@@ -89,8 +90,8 @@ function tapConnections(tap: Tap) {
 
 /** An answer does not name its request, so the first key of its JSON stands for its kind. */
 function kindOfLinkMessage(message: Uint8Array): string {
-  if (decodeStamp(message) !== undefined)
-    return `link ${message[0]} ${decodeEnvelope(message.subarray(STAMP_BYTES))?.name}`
+  if (decodeSequence(message) !== undefined)
+    return `link ${message[0]} ${decodeEnvelope(message.subarray(SEQUENCE_BYTES))?.name}`
   const { kind, name = '', payload = message } = decodeEnvelope(message) ?? {}
   const start = Buffer.from(payload.subarray(0, 20)).toString()
   const detail = kind === KIND.answer ? (/^\[?\{"(\w+)"/.exec(start)?.[1] ?? '') : name

@@ -1,6 +1,6 @@
 // Sends requests, and matches their answers.
 //
-// A request is unplaced while no member is known to have its handler. Otherwise it has one attempt,
+// A request is unrouted while no member is known to have its handler. Otherwise it has one attempt,
 // which is sent, then taken, then over. Invariant: another attempt begins only if the last one
 // provably ran no handler, because it was refused or never written. So a member that crashes between
 // running the handler and sending its receipt causes an error, and no second run.
@@ -24,12 +24,12 @@ import type { ReceivedMessage } from './message.ts'
 import { Attempt, type Content, OpenRequest, type RequestEvents } from './open-request.ts'
 import type { Providers } from './providers.ts'
 import type { Sender } from './sender.ts'
-import { Unplaced, type UnplacedParts } from './unplaced.ts'
+import { UnroutedRequests, type UnroutedRequestsParts } from './unrouted-requests.ts'
 import type { MessageWarnings } from './warnings.ts'
 
 export const ANSWER_WITHIN_MS = 10_000
 
-export interface AskerParts extends UnplacedParts {
+export interface AskerParts extends UnroutedRequestsParts {
   readonly sender: Sender
   readonly links: Links
   readonly warnings: MessageWarnings
@@ -42,7 +42,7 @@ interface Attempts {
 }
 
 export class Asker implements RequestEvents {
-  readonly unplaced: Unplaced
+  readonly unrouted: UnroutedRequests
   readonly #parts: AskerParts
   readonly #providers: Providers
   readonly #attemptsByMember = new Map<string, Attempts>()
@@ -54,7 +54,7 @@ export class Asker implements RequestEvents {
     this.#parts = parts
     this.#providers = providers
     this.#lastNumber = parts.clock.seed() % MOVABLE
-    this.unplaced = new Unplaced(parts, (request) => this.#place(request))
+    this.unrouted = new UnroutedRequests(parts, (request) => this.#route(request))
   }
 
   ask(to: string | RequestTarget, content: Content, waiting: Waiting): Promise<ReceivedMessage> {
@@ -63,7 +63,7 @@ export class Asker implements RequestEvents {
     return new Promise((resolve, reject) => {
       const request = new OpenRequest(this, to, content, { resolve, reject })
       request.limit(clock, { signal, timeoutMs })
-      if (!request.hasEnded) this.#place(request)
+      if (!request.hasEnded) this.#route(request)
     })
   }
 
@@ -84,7 +84,7 @@ export class Asker implements RequestEvents {
   get open(): number {
     return [...this.#attemptsByMember.values()].reduce(
       (sum, { byNumber }) => sum + byNumber.size,
-      this.unplaced.size,
+      this.unrouted.size,
     )
   }
 
@@ -99,7 +99,7 @@ export class Asker implements RequestEvents {
 
   close(error: Error): void {
     this.#closed = error
-    this.unplaced.close(error)
+    this.unrouted.close(error)
   }
 
   taken(attempt: Attempt): void {
@@ -125,27 +125,27 @@ export class Asker implements RequestEvents {
     this.#forgetAttempt(request)
     if (attempt.state !== 'recalled') request.tried = (request.tried ?? new Set()).add(to)
     if (reason !== 'no-listener') request.lastError = error
-    this.#place(request)
+    this.#route(request)
   }
 
   ended(request: OpenRequest): void {
     const { attempt } = request
-    if (attempt === undefined) return this.unplaced.delete(request)
+    if (attempt === undefined) return this.unrouted.delete(request)
     this.#forgetAttempt(request)
     if (attempt.state === 'taken') this.#cancel(attempt)
   }
 
-  #place(request: OpenRequest): void {
+  #route(request: OpenRequest): void {
     const { lastError, name, target, tried } = request
     if (typeof target === 'string') return this.#send(request, target)
     if (this.#closed !== undefined) return request.reject(this.#closed)
     const choice = this.#providers.choose(name, target, tried)
     if (choice !== undefined) {
-      this.unplaced.delete(request)
+      this.unrouted.delete(request)
       request.hasNext = choice.hasNext
       this.#send(request, choice.member)
     } else if (reasonOf(lastError) === 'HEARSAY_QUEUE_FULL') request.reject(lastError)
-    else this.unplaced.add(request)
+    else this.unrouted.add(request)
   }
 
   #send(request: OpenRequest, to: string): void {
@@ -162,7 +162,7 @@ export class Asker implements RequestEvents {
     const envelope = encodeEnvelope({
       kind: attempt.isTimed ? KIND.timedRequest : KIND.request,
       number: attempt.number,
-      stamp: sendTimeOf(nowMs),
+      sendTime: sendTimeOf(nowMs),
       timeoutMs: Math.max(0, Math.ceil(request.deadlineMs - nowMs)),
       name,
       payload,

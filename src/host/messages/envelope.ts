@@ -5,7 +5,7 @@ import { payloadText } from '../base/payload.ts'
 import { LARGE_BYTES, NO_BYTES, type Parcel } from '../links/parcel.ts'
 import { cutBytes } from '../links/slab.ts'
 
-/** The first byte. Only append: members of other releases read it. 10 begins the stamp of a published message. */
+/** The first byte. Only append: members of other releases read it. */
 export const KIND = {
   raw: 0,
   channel: 1,
@@ -23,6 +23,8 @@ export const KIND = {
 type Kind = (typeof KIND)[keyof typeof KIND]
 /** The first byte of the headers that may stand before an envelope. */
 export const HEADERS_KIND = 8
+/** The first byte of the sequence header, which stands before all else in a published message. */
+export const SEQUENCE_KIND = 10
 /** Added to the number of a request whose caller can ask another member instead. */
 export const MOVABLE = 2 ** 30
 /** The number of a request that wants no answer. Earlier releases send one, which matches no open request. */
@@ -36,7 +38,7 @@ export interface Envelope {
   readonly kind: Kind
   readonly number?: number
   /** Only in a timed request: the sender's clock, and how long it waits from then on. */
-  readonly stamp?: number
+  readonly sendTime?: number
   readonly timeoutMs?: number
   readonly name?: string
   readonly payload: Uint8Array
@@ -60,7 +62,7 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
 
 /** A small payload is copied, a large one is sent from where it is. `roomBytes` stay free in front. */
 export function encodeEnvelope(envelope: Envelope, roomBytes = 0): Parcel {
-  const { kind, number = 0, stamp = 0, timeoutMs = 0, name = '', payload } = envelope
+  const { kind, number = 0, sendTime = 0, timeoutMs = 0, name = '', payload } = envelope
   const isTimed = kind === KIND.timedRequest
   const { numbered, named } = FORM[kind]
   const nameBytes = named ? bytesOf(name) : undefined
@@ -71,7 +73,7 @@ export function encodeEnvelope(envelope: Envelope, roomBytes = 0): Parcel {
   bytes[roomBytes] = kind
   let at = roomBytes + 1
   if (numbered) at = writeNumber(bytes, at, number)
-  if (isTimed) at = writeNumber(bytes, writeNumber(bytes, at, stamp), timeoutMs)
+  if (isTimed) at = writeNumber(bytes, writeNumber(bytes, at, sendTime), timeoutMs)
   if (nameBytes !== undefined) {
     bytes[at] = nameBytes.length
     for (let i = 0; i < nameBytes.length; i++) bytes[at + 1 + i] = nameBytes[i] ?? 0
@@ -88,7 +90,7 @@ export function decodeEnvelope(bytes: Uint8Array, from = 0): Required<Envelope> 
   if (form === undefined) return undefined
   const isTimed = kind === KIND.timedRequest
   const number = form.numbered ? numberAt(bytes, from + 1) : 0
-  const stamp = isTimed ? numberAt(bytes, from + 1 + NUMBER_BYTES) : 0
+  const sendTime = isTimed ? numberAt(bytes, from + 1 + NUMBER_BYTES) : 0
   const timeoutMs = isTimed ? numberAt(bytes, from + 1 + 2 * NUMBER_BYTES) : 0
   let at = from + 1 + (isTimed ? 3 : Number(form.numbered)) * NUMBER_BYTES
   let name = ''
@@ -99,7 +101,7 @@ export function decodeEnvelope(bytes: Uint8Array, from = 0): Required<Envelope> 
   }
   return at > bytes.length
     ? undefined
-    : { kind, number, stamp, timeoutMs, name, payload: bytes.subarray(at) }
+    : { kind, number, sendTime, timeoutMs, name, payload: bytes.subarray(at) }
 }
 
 function writeNumber(bytes: Uint8Array, at: number, number: number): number {

@@ -61,7 +61,7 @@ export class Handlers {
   readonly #serveByName = new Map<string, (request: Asked) => void>()
   /** The asynchronous runs of each session, by the numbers of their requests. */
   readonly #runsByMember = new Map<string, Map<number, RunSignal>>()
-  /** Counts the handlers at work that began since the last `mark`. */
+  /** Counts the handlers at work that began since the last `countPresent`. */
   #group = { working: 0 }
 
   constructor(parts: HandlersParts, onChange: (name: string) => void) {
@@ -91,7 +91,7 @@ export class Handlers {
   }
 
   serve(
-    { kind, name, number, stamp, timeoutMs }: Required<Envelope>,
+    { kind, name, number, sendTime, timeoutMs }: Required<Envelope>,
     message: ReceivedMessage,
   ): Verdict {
     const serve = this.#serveByName.get(name)
@@ -101,7 +101,7 @@ export class Handlers {
     const nowMs = clock.now()
     const isTimed = kind === KIND.timedRequest
     if (isTimed && from !== sender.selfName) {
-      const lateMs = links.sessionWith(from).clock.note(stamp, nowMs)
+      const lateMs = links.sessionWith(from).clock.note(sendTime, nowMs)
       if (lateMs > timeoutMs - Math.min(MARGIN_MS, timeoutMs / 10)) return 'expired'
     }
     // The delay is an estimate, so it does not shorten the run. The caller cancels on time.
@@ -123,7 +123,7 @@ export class Handlers {
   }
 
   /** Returns a count of the handlers that are at work now, which falls as they end. */
-  mark(): { readonly working: number } {
+  countPresent(): { readonly working: number } {
     const group = this.#group
     this.#group = { working: 0 }
     return group

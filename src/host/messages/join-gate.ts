@@ -1,8 +1,8 @@
 // Holds the calls that an application makes while its node joins, since they would find no other
 // member. They go on in their order when the node is ready, or after a few seconds without a join.
 //
-// The gate is closed, and then open for good. Invariant: it releases all held calls in the turn in
-// which it opens, so a call of a later turn cannot overtake them.
+// The gate is closed, and then open for good. Invariant: it releases all held calls synchronously
+// when it opens, so a later call cannot overtake them.
 
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'

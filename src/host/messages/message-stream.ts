@@ -66,7 +66,7 @@ export class MessageStream implements AsyncIterableIterator<TypedMessage<unknown
   constructor(options: SubscribeOptions, parts: MessageStreamParts) {
     checkNames('subscribe', options)
     checkWaiting(options)
-    // One read from a socket can bring thousands of messages before even a fast loop gets its turn.
+    // One read from a socket can bring thousands of messages before even a fast loop can run.
     const { signal, bufferSize = parts.limits.waitingMessages } = options
     checkNumber('bufferSize', bufferSize, {
       fits: (size) => Number.isInteger(size) && size >= 1,

@@ -18,7 +18,7 @@ export function filterOf(names: readonly string[]): string {
   const exponent = Math.min(EXPONENT_MAX, Math.ceil(Math.log2(names.length * CHARACTERS_PER_NAME)))
   const cells = new Uint8Array(2 ** exponent)
   for (const name of names) {
-    for (const [at, bit] of placesOf(name, exponent)) cells[at] = (cells[at] ?? 0) | bit
+    for (const [at, bit] of bitsOf(name, exponent)) cells[at] = (cells[at] ?? 0) | bit
   }
   return exponent + String.fromCharCode(...cells.map((cell) => ZERO + cell))
 }
@@ -26,16 +26,16 @@ export function filterOf(names: readonly string[]): string {
 /** False only if the name is certainly not in the filter. */
 export function mayContain(filter: string, name: string): boolean {
   if (filter === '') return false
-  return placesOf(name, Number(filter[0])).every(([at, bit]) => {
+  return bitsOf(name, Number(filter[0])).every(([at, bit]) => {
     const code = filter[1 + at]?.charCodeAt(0)
     return code === undefined || ((code - ZERO) & bit) !== 0
   })
 }
 
-function placesOf(name: string, exponent: number): readonly (readonly [at: number, bit: number])[] {
+function bitsOf(name: string, exponent: number): readonly (readonly [at: number, bit: number])[] {
   const { low, high } = hashOf(name)
   return Array.from({ length: BITS_PER_NAME }, (_, i) => {
-    const place = (mix(low + Math.imul(i, high | 1)) >>> 0) % (BITS_PER_CHARACTER * 2 ** exponent)
-    return [Math.floor(place / BITS_PER_CHARACTER), 1 << (place % BITS_PER_CHARACTER)]
+    const index = (mix(low + Math.imul(i, high | 1)) >>> 0) % (BITS_PER_CHARACTER * 2 ** exponent)
+    return [Math.floor(index / BITS_PER_CHARACTER), 1 << (index % BITS_PER_CHARACTER)]
   })
 }

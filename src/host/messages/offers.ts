@@ -33,7 +33,7 @@ export class Offers {
     return this.#state === 'ended'
   }
 
-  /** The changes of one turn share an announcement. */
+  /** The changes of one event loop iteration share an announcement. */
   namesChanged(): void {
     if (this.#state !== 'idle') return
     this.#state = 'planned'

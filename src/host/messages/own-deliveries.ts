@@ -4,7 +4,7 @@
 import type { Listeners } from '../async/listeners.ts'
 
 /** A listener that sends to itself for ever lets the event loop run after so many rounds. */
-const ROUNDS_PER_TURN = 2000
+const ROUNDS_PER_ITERATION = 2000
 
 export class OwnDeliveries {
   readonly #listeners: Listeners
@@ -17,11 +17,11 @@ export class OwnDeliveries {
 
   add(call: () => void): void {
     if (this.#calls.push(call) > 1) return
-    if (this.#rounds === 0) this.#listeners.later(() => this.#beginTurn())
-    if (++this.#rounds <= ROUNDS_PER_TURN) void Promise.resolve().then(() => this.#run())
+    if (this.#rounds === 0) this.#listeners.later(() => this.#beginIteration())
+    if (++this.#rounds <= ROUNDS_PER_ITERATION) void Promise.resolve().then(() => this.#run())
   }
 
-  #beginTurn(): void {
+  #beginIteration(): void {
     this.#rounds = 0
     this.#run()
   }

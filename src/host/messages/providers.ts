@@ -21,7 +21,7 @@ export interface ProvidersParts {
   /** The members to which no connection works. They are asked only if no other is left. */
   readonly avoided: (hasKey: boolean) => readonly string[]
   /** Callers begin their rounds at different members. */
-  readonly firstTurn: number
+  readonly firstCursor: number
 }
 
 export interface Choice {
@@ -36,7 +36,8 @@ interface Group {
   readonly views: readonly MemberView[]
   /** The names of the views, except other workers on a worker, since they cannot reach each other. */
   readonly reachable: ReadonlySet<string>
-  turn: number
+  /** Where the round robin over `views` continues. */
+  cursor: number
 }
 
 export class Providers {
@@ -93,13 +94,13 @@ export class Providers {
     const group = this.#gather(
       name,
       tags,
-      known?.turn ?? this.#parts.firstTurn + this.#groupsMade++,
+      known?.cursor ?? this.#parts.firstCursor + this.#groupsMade++,
     )
     this.#groupByKey.set(key, group)
     return group
   }
 
-  #gather(name: string, tags: RequestTarget['tags'] = {}, turn: number): Group {
+  #gather(name: string, tags: RequestTarget['tags'] = {}, cursor: number): Group {
     const { hasHandler, isOffering, members, selfName } = this.#parts
     const all = members()
     const mayOffer = testFor(name)
@@ -112,7 +113,7 @@ export class Providers {
     const isLeaf = all.some((view) => view.name === selfName && view.isLeaf)
     const reachable = views.filter((view) => !isLeaf || !view.isLeaf || view.name === selfName)
     return {
-      ...{ views, turn, revision: this.#revision },
+      ...{ views, cursor, revision: this.#revision },
       rendezvous: new Rendezvous(views.map((view) => view.name)),
       reachable: new Set(reachable.map((view) => view.name)),
     }
@@ -140,18 +141,18 @@ function chooseIn(
   const isOpen = (member: string) => reachable.has(member) && !closed.has(member)
   const member =
     key === undefined
-      ? (nextInTurn(group, 'alive', isOpen) ?? nextInTurn(group, 'suspect', isOpen))
+      ? (nextRoundRobin(group, 'alive', isOpen) ?? nextRoundRobin(group, 'suspect', isOpen))
       : rendezvous.nearest(key, 1 + views.length - openCount).find(isOpen)
   return member === undefined ? undefined : { member, hasNext: openCount > 1 }
 }
 
-function nextInTurn(
+function nextRoundRobin(
   group: Group,
   status: MemberView['status'],
   isOpen: (member: string) => boolean,
 ): string | undefined {
   for (let left = group.views.length; left > 0; left--) {
-    const view = group.views[group.turn++ % group.views.length]
+    const view = group.views[group.cursor++ % group.views.length]
     if (view?.status === status && isOpen(view.name)) return view.name
   }
   return undefined

@@ -76,7 +76,7 @@ export class Requests {
       hasHandler: (name) => this.#handlers.has(name),
       isOffering: () => !this.#offers.hasEnded,
       avoided: (hasKey) => parts.links.avoided(hasKey),
-      firstTurn: parts.clock.seed() % 2 ** 20,
+      firstCursor: parts.clock.seed() % 2 ** 20,
     })
     this.#asker = new Asker(parts, this.providers)
   }
@@ -146,7 +146,7 @@ export class Requests {
     return this.#asker.ask(to, { name, payload, isControl: options.isControl }, options)
   }
 
-  /** Sends a request of the library that wants no answer. It keeps its place among the others. */
+  /** Sends a request of the library that wants no answer. It stays in order with the others. */
   readonly tell = (to: string, name: string, text: string): void => {
     const { gate, sender } = this.#parts
     const payload = cutText(text)
@@ -244,7 +244,7 @@ export class Requests {
     this.#parts.links.hurry()
     this.#offers.leave()
     this.#providerChanged(this.#parts.sender.selfName)
-    return this.#handlers.mark()
+    return this.#handlers.countPresent()
   }
 
   close(error: Error): void {
@@ -255,7 +255,7 @@ export class Requests {
 
   #providerChanged(name: string): void {
     this.providers.changed(name)
-    this.#asker.unplaced.memberChanged(name)
+    this.#asker.unrouted.memberChanged(name)
   }
 }
 

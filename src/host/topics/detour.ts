@@ -2,7 +2,7 @@
 // path, and other workers. While there is one, all messages without receipts take the tree.
 //
 // A path is judged broken some seconds after the cut. So direct messages without receipts are kept until
-// every subscriber has confirmed them, and the verdict sends them again along the tree. Their stamps let
+// every subscriber has confirmed them, and the verdict sends them again along the tree. Their sequence headers let
 // subscribers restore the order and drop the copies. Messages with receipts wait for the link until it
 // gives up, and later ones fail at once. Updates in the tree then bring that member its gap.
 //
@@ -22,7 +22,7 @@ import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { PublishLog } from './publish-log.ts'
 import type { Roles } from './roles.ts'
-import { asSwitch } from './stamp.ts'
+import { asSwitch } from './sequence.ts'
 import type { TreeSender } from './tree-sender.ts'
 import { encodeUpdate, type Position } from './update.ts'
 

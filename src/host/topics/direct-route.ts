@@ -2,7 +2,7 @@
 // is held. Its caller then waits only if that member is likely to subscribe.
 //
 // A member whose meta names the topic is awaited. One that joins after this node began to want lists sends
-// its own before its `subscribe` resolves, so it costs nothing else. The meta of an earlier member may still
+// its own before its `subscribe` resolves, so it costs nothing else. The meta of an older member may still
 // be on its way, although `subscribe` has resolved. So these get a few round trips to answer, and then their
 // witnesses decide. Otherwise a script that publishes and exits would lose its message, without a gap.
 
@@ -17,12 +17,12 @@ import type { Outbound } from '../messages/backlogs.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import type { Detour } from './detour.ts'
-import { Grace } from './grace.ts'
 import type { Publication } from './held-messages.ts'
+import { ListWait } from './list-wait.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Roles } from './roles.ts'
-import { withoutStamp } from './stamp.ts'
+import { withoutSequence } from './sequence.ts'
 import { filterOfTopics, hintsAt } from './topic-hints.ts'
 import type { Witnesses } from './witnesses.ts'
 
@@ -44,14 +44,15 @@ export interface DirectRouteParts {
 
 export class DirectRoute {
   readonly #parts: DirectRouteParts
-  readonly #grace: Grace
-  readonly #graced = new WeakSet<Peer>()
+  readonly #listWait: ListWait
+  /** Each member starts `#listWait` at most once. */
+  readonly #awaited = new WeakSet<Peer>()
   #isReviewPlanned = false
 
   constructor(parts: DirectRouteParts) {
     this.#parts = parts
     const { clock, memberView, peers } = parts
-    this.#grace = new Grace({
+    this.#listWait = new ListWait({
       clock,
       roundTripsMs: () => peers.all.flatMap(({ name }) => memberView(name)?.rttMs ?? []),
       onEnd: () => this.#releaseCallers(),
@@ -67,7 +68,7 @@ export class DirectRoute {
 
   /** Sends a message if the member subscribes to its topic; otherwise settles with false. */
   send(peer: Peer, publication: Publication, settle: Settle<boolean>): void {
-    if (!peer.isKnown) return this.#hold(peer, publication, settle)
+    if (!peer.isListKnown) return this.#hold(peer, publication, settle)
     if (!peer.maySubscribe(publication.topic)) return settle.resolve(false)
     const message = peer.run === undefined ? this.#plain(publication) : publication.message
     if (message.shorten !== undefined) peer.announce(publication.topic)
@@ -88,18 +89,18 @@ export class DirectRoute {
     if (settle === IGNORED) this.#parts.warnings.warn('behind', { member: peer.name, topic })
   }
 
-  /** Judges the silent members again, once for all the news of a turn. */
+  /** Judges the silent members again, at most once in an event loop iteration. */
   review(): void {
-    if (this.#isReviewPlanned || this.#grace.isRunning) return
+    if (this.#isReviewPlanned || this.#listWait.isRunning) return
     this.#isReviewPlanned = true
     this.#parts.clock.soon(() => {
       this.#isReviewPlanned = false
-      if (!this.#grace.isRunning) this.#releaseCallers()
+      if (!this.#listWait.isRunning) this.#releaseCallers()
     })
   }
 
   listArrived(peer: Peer): void {
-    if (this.#isEarly(peer)) this.#grace.extend()
+    if (this.#isEarly(peer)) this.#listWait.extend()
     this.#release(peer)
     // The member may be a witness of one that is still silent.
     if (this.#isEarly(peer)) this.review()
@@ -125,7 +126,7 @@ export class DirectRoute {
     const filter = filterOfTopics(memberView(name))
     if (peer === undefined || peer.filter === filter) return
     peer.filter = filter
-    if (peers.wantsLists && peer.isKnown && filter !== '') void detour.check(peer)
+    if (peers.wantsLists && peer.isListKnown && filter !== '') void detour.check(peer)
   }
 
   /** Whether a member without a list counts as a subscriber by its meta. */
@@ -139,13 +140,14 @@ export class DirectRoute {
   }
 
   close(): void {
-    this.#grace.close()
+    this.#listWait.close()
   }
 
   #hold(peer: Peer, publication: Publication, settle: Settle<boolean>): void {
     publication.copy?.retain()
     const isAwaited =
-      settle !== IGNORED && (this.#grantGrace(peer) || this.#isLikely(peer, publication.topic))
+      settle !== IGNORED &&
+      (this.#waitsForList(peer) || this.#isLikelySubscriber(peer, publication.topic))
     const held = isAwaited ? settle : IGNORED
     if (held !== settle) settle.resolve(false)
     const refusal = peer.held.add(publication, held)
@@ -172,30 +174,31 @@ export class DirectRoute {
   /** Lets callers go on without the silent members that do not subscribe. */
   #releaseCallers(): void {
     for (const peer of this.#parts.peers.all)
-      peer.held.releaseCallers((topic) => !this.#isLikely(peer, topic))
+      peer.held.releaseCallers((topic) => !this.#isLikelySubscriber(peer, topic))
   }
 
-  #isLikely(peer: Peer, topic: string): boolean {
+  #isLikelySubscriber(peer: Peer, topic: string): boolean {
     if (this.isHinted(peer.name, topic)) return true
     return this.#isEarly(peer) && this.#parts.witnesses.maySubscribe(peer, topic)
   }
 
+  /** Whether the member may have subscribed before it could know that this node wants lists. */
   #isEarly({ sinceMs }: Peer): boolean {
     return sinceMs < this.#parts.peers.wantedMs + SPREAD_MS
   }
 
-  /** Starts the grace of a member that was just asked. False once it is over. */
-  #grantGrace(peer: Peer): boolean {
+  /** Starts the wait for the list of a member that was just asked. False once that wait is over. */
+  #waitsForList(peer: Peer): boolean {
     const { clock, peers } = this.#parts
     if (!this.#isEarly(peer)) return false
-    if (!this.#graced.has(peer) && clock.now() < peers.wantedMs + SPREAD_MS) this.#grace.start()
-    this.#graced.add(peer)
-    return this.#grace.isRunning
+    if (!this.#awaited.has(peer) && clock.now() < peers.wantedMs + SPREAD_MS) this.#listWait.start()
+    this.#awaited.add(peer)
+    return this.#listWait.isRunning
   }
 
   #plain(publication: Publication): Outbound {
     const { topic, message } = publication
-    publication.plain ??= this.spread(topic, withoutStamp(message))
+    publication.plain ??= this.spread(topic, withoutSequence(message))
     return publication.plain
   }
 }

@@ -16,7 +16,7 @@ export interface GapsParts {
   readonly onGap: (topics: readonly string[]) => void
 }
 
-interface Promised {
+interface PromisedTopic {
   readonly given: string
   readonly sinceMs: Millis
 }
@@ -30,7 +30,7 @@ interface Episode {
 export class Gaps {
   readonly #parts: GapsParts
   /** The topics whose `subscribe` has resolved. Only these were promised any messages. */
-  readonly #promised = new Map<string, Promised>()
+  readonly #promised = new Map<string, PromisedTopic>()
   readonly #episodes = new Map<string, Episode>()
   readonly #due = new Set<string>()
   readonly #deadline: Deadline
@@ -96,7 +96,7 @@ export class Gaps {
     if (this.#episodes.size > 0) this.#deadline.by(nowMs + LOOK_MS)
   }
 
-  /** The gaps of one turn become one event. */
+  /** The gaps of one event loop iteration become one event. */
   #emit(topic: string): void {
     if (this.#due.add(topic).size > 1) return
     this.#parts.clock.soon(() => {

@@ -14,7 +14,7 @@ export interface Publication extends Logged, Linked<Publication> {
   readonly message: Outbound
   /** The memory of its body, if that can be used again. */
   readonly copy: BodyCopy | undefined
-  /** The message without its stamp, once an earlier release has needed that. */
+  /** The message without its sequence header, once an earlier release has needed that. */
   plain: Outbound | undefined
   /** Counts the members that may still need it from the detour. */
   holders: number

@@ -12,7 +12,7 @@ import type { Verdict } from '../links/verdict.ts'
 import type { Channels } from '../messages/channels.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
 import type { Gaps } from './gaps.ts'
-import type { Stamp } from './stamp.ts'
+import type { Sequence } from './sequence.ts'
 import type { Position } from './update.ts'
 
 /** The repair of events gives up after the same time. */
@@ -21,7 +21,7 @@ export const MISSING_MS = 30_000
 export interface Arrival {
   readonly topic: string
   readonly message: ReceivedMessage
-  readonly stamp: Stamp
+  readonly sequence: Sequence
   readonly byTree: boolean
 }
 
@@ -36,12 +36,15 @@ export interface InboxParts {
   readonly deadline: Deadline
 }
 
+/** How far this node has come in one topic. */
 interface Cursor {
+  /** Messages up to this serial are dropped, since they are copies or would break the order. */
   delivered: number
+  /** No message up to this serial is awaited any more. */
   settled: number
 }
 
-interface Waiting {
+interface EarlyArrivals {
   /** Sorted by serial. */
   readonly arrivals: Arrival[]
   untilMs: Millis
@@ -50,7 +53,7 @@ interface Waiting {
 export class Inbox {
   readonly #parts: InboxParts
   readonly #cursors = new Map<string, Cursor>()
-  readonly #waiting = new Map<string, Waiting>()
+  readonly #waiting = new Map<string, EarlyArrivals>()
 
   constructor(parts: InboxParts) {
     this.#parts = parts
@@ -63,10 +66,10 @@ export class Inbox {
 
   /** A valid message that must wait counts as taken. */
   receive(arrival: Arrival): Verdict {
-    const { topic, message, stamp } = arrival
+    const { topic, message, sequence } = arrival
     const cursor = this.#cursorOf(topic)
     const first = this.#waiting.get(topic)?.arrivals[0]
-    if (isReady(stamp, cursor) && stamp.serial < (first?.stamp.serial ?? NEVER)) {
+    if (isReady(sequence, cursor) && sequence.serial < (first?.sequence.serial ?? NEVER)) {
       const verdict = this.#deliver(arrival, cursor)
       if (first !== undefined) this.#release(topic)
       return verdict
@@ -75,7 +78,7 @@ export class Inbox {
       this.#hold(arrival)
       return arrival.byTree || this.#parts.channels.fits(topic, message) || 'invalid'
     }
-    this.#release(topic, stamp.serial)
+    this.#release(topic, sequence.serial)
     return this.#deliver(arrival, cursor)
   }
 
@@ -83,7 +86,7 @@ export class Inbox {
   compare([topic, serial, ageMs, byTree]: Position): void {
     const { clock, gaps } = this.#parts
     const cursor = this.#cursorOf(topic)
-    const isHere = ({ stamp }: Arrival) => stamp.serial === serial
+    const isHere = ({ sequence }: Arrival) => sequence.serial === serial
     if (serial <= cursor.settled || this.#waiting.get(topic)?.arrivals.some(isHere)) return
     const atMs = clock.now() - ageMs
     // The tree may still bring it, and reports its own losses.
@@ -128,9 +131,9 @@ export class Inbox {
 
   #hold(arrival: Arrival): void {
     const { clock, deadline } = this.#parts
-    const { topic, stamp } = arrival
+    const { topic, sequence } = arrival
     const waiting = this.#waiting.get(topic) ?? { arrivals: [], untilMs: clock.now() + MISSING_MS }
-    const after = waiting.arrivals.findLastIndex((other) => other.stamp.serial < stamp.serial)
+    const after = waiting.arrivals.findLastIndex((other) => other.sequence.serial < sequence.serial)
     waiting.arrivals.splice(after + 1, 0, arrival)
     this.#waiting.set(topic, waiting)
     deadline.by(waiting.untilMs)
@@ -146,8 +149,8 @@ export class Inbox {
     const cursor = this.#cursorOf(topic)
     let count = 0
     for (const arrival of waiting.arrivals) {
-      const isForced = arrival.stamp.serial < forcedBelow || !this.#cursors.has(topic)
-      if (!isForced && !isReady(arrival.stamp, cursor)) break
+      const isForced = arrival.sequence.serial < forcedBelow || !this.#cursors.has(topic)
+      if (!isForced && !isReady(arrival.sequence, cursor)) break
       count++
       waitingSize.remove(arrival.message.payload.buffer.byteLength)
       this.#deliver(arrival, cursor)
@@ -157,19 +160,19 @@ export class Inbox {
     if (waiting.arrivals.length > 0) this.#waiting.set(topic, waiting)
   }
 
-  #deliver({ topic, message, stamp, byTree }: Arrival, cursor: Cursor): Verdict {
+  #deliver({ topic, message, sequence, byTree }: Arrival, cursor: Cursor): Verdict {
     const { deliver, gaps } = this.#parts
-    const isOvertaken = stamp.serial <= cursor.delivered
+    const isOvertaken = sequence.serial <= cursor.delivered
     // Within the tree, an unknown predecessor is older than the subscription, or reported already.
-    const isBehindHole = stamp.previous > cursor.settled && (stamp.isSwitch || !byTree)
+    const isBehindHole = sequence.previous > cursor.settled && (sequence.isSwitch || !byTree)
     if (isBehindHole) gaps.report([topic])
     if (isOvertaken) return false
-    cursor.delivered = stamp.serial
-    cursor.settled = Math.max(cursor.settled, stamp.serial)
+    cursor.delivered = sequence.serial
+    cursor.settled = Math.max(cursor.settled, sequence.serial)
     return deliver(topic, message)
   }
 }
 
-function isReady({ isSwitch, previous }: Stamp, { settled }: Cursor): boolean {
+function isReady({ isSwitch, previous }: Sequence, { settled }: Cursor): boolean {
   return !isSwitch || previous <= settled
 }

@@ -33,9 +33,9 @@ export interface PeerParts {
   /** Sends one change to a member of release 0.2, which takes no updates. */
   readonly tell: (topic: string) => Promise<unknown>
   /** Called once, when messages no longer need to wait for the member's list. */
-  readonly onKnown: () => void
+  readonly onListKnown: () => void
   /** Called once, when the member has our whole list. */
-  readonly onListed: () => void
+  readonly onOurListConfirmed: () => void
   /** Called when the member has confirmed topics that were not in our first list. */
   readonly onAdded: (topics: readonly string[]) => void
 }
@@ -46,9 +46,9 @@ export class Peer {
   topics: Set<string> | undefined = new Set()
   /** The run of the member. Undefined before its first update, and for earlier releases. */
   run: number | undefined
-  isKnown = false
+  isListKnown = false
   /** The member gets our list. */
-  isListening = false
+  getsOurList = false
   takesUpdates = true
   hasSubscribed = false
   /** The member leaves, and all that it has published has arrived. */
@@ -56,13 +56,13 @@ export class Peer {
   /** The filter in the member's meta when its path was last checked. */
   filter: string | undefined
   /** When messages of the member were last noticed. */
-  newsMs = Number.NEGATIVE_INFINITY
+  lastMessageMs = Number.NEGATIVE_INFINITY
   readonly held: HeldMessages
   readonly sinceMs: Millis
   readonly #parts: PeerParts
   /** Counts `topics`. */
   readonly #budget: Budget
-  readonly #known = deferred()
+  readonly #listKnown = deferred()
   /** Resolves with the first update of the member, which shows its release. */
   readonly #greeted = deferred()
   /** The topics that have changed here, and whether the updates so far have listed them. */
@@ -89,8 +89,8 @@ export class Peer {
   }
 
   /** Resolves when the member's list is complete, or the session has ended. */
-  get known(): Promise<void> {
-    return this.#known.promise
+  get listKnown(): Promise<void> {
+    return this.#listKnown.promise
   }
 
   /** Resolves when the member has all changes so far, or the session has ended. */
@@ -105,33 +105,33 @@ export class Peer {
 
   /** False if the member is known not to subscribe to a topic. */
   maySubscribe(topic: string): boolean {
-    return !this.isKnown || this.topics?.has(topic) !== false
+    return !this.isListKnown || this.topics?.has(topic) !== false
   }
 
   receive({ add, remove, more, last, run, wants, answers }: Update): void {
     this.run = run
     this.hasFinished ||= last
     this.#greeted.resolve()
-    if (wants || run === undefined) this.listen()
+    if (wants || run === undefined) this.sendOurList()
     if (answers) return this.#answered.resolve()
     for (const topic of remove) if (this.topics?.delete(topic)) this.#budget.remove(costOf(topic))
     for (const topic of add) this.#addTopic(topic)
     this.hasSubscribed ||= add.length > 0
     if (add.length > 0 && run !== undefined) this.#answer(add)
-    if (!more) this.#noteKnown()
+    if (!more) this.#noteListKnown()
   }
 
   /** Sends our list, and from now on its changes. */
-  listen(): void {
-    if (this.isListening) return
-    this.isListening = true
+  sendOurList(): void {
+    if (this.getsOurList) return
+    this.getsOurList = true
     for (const topic of this.#parts.channels.names()) this.#changed.set(topic, false)
     this.planUpdate()
   }
 
   /** This node has subscribed to a topic, or has ended its subscription. */
   toggle(topic: string, isOn: boolean): void {
-    if (!this.isListening) return
+    if (!this.getsOurList) return
     const isListed = this.#changed.get(topic) ?? !isOn
     // A subscription that ends and begins again is sent again, since it needs new positions.
     if (isListed || isOn) this.#changed.set(topic, isListed)
@@ -142,7 +142,7 @@ export class Peer {
   /** Reports a message that found no room. Before the member's list, the answer to it does that. */
   lose(topic: string, serial: number): void {
     this.#flags.missed = true
-    if (this.isKnown && this.run !== undefined) this.#lost.set(topic, serial)
+    if (this.isListKnown && this.run !== undefined) this.#lost.set(topic, serial)
     this.planUpdate()
   }
 
@@ -168,7 +168,7 @@ export class Peer {
 
   /** Ends all waits. */
   end(): void {
-    const waits = [this.#known, this.#greeted, this.#answered, this.#sending, this.#next]
+    const waits = [this.#listKnown, this.#greeted, this.#answered, this.#sending, this.#next]
     for (const one of waits) one?.resolve()
     this.#budget.close()
   }
@@ -197,15 +197,15 @@ export class Peer {
     session.send(encodeUpdate(answer), IGNORED, 'control')
   }
 
-  #noteKnown(): void {
-    if (this.isKnown) return
-    this.isKnown = true
-    this.#known.resolve()
-    this.#parts.onKnown()
+  #noteListKnown(): void {
+    if (this.isListKnown) return
+    this.isListKnown = true
+    this.#listKnown.resolve()
+    this.#parts.onListKnown()
   }
 
   async #sendUpdates(): Promise<void> {
-    const { clock, onAdded, onListed, session } = this.#parts
+    const { clock, onAdded, onOurListConfirmed, session } = this.#parts
     while (this.#next !== undefined) {
       const update = this.#takeUpdate()
       const isPartial = this.#changed.size + this.#lost.size > 0
@@ -215,7 +215,7 @@ export class Peer {
       await this.#send(update)
       if (session.end !== undefined) return
       if (this.#hasOurList) onAdded(update.add)
-      else if (!update.more) onListed()
+      else if (!update.more) onOurListConfirmed()
       this.#hasOurList ||= !update.more
       this.#sending.resolve()
     }
@@ -229,7 +229,7 @@ export class Peer {
       add: changed.filter((topic) => channels.hasListener(topic)),
       remove: changed.filter((topic) => !channels.hasListener(topic)),
       positions: takeSome(this.#lost).map(([topic, serial]): Position => [topic, serial, 0, false]),
-      more: this.#changed.size > 0 || !this.isListening,
+      more: this.#changed.size > 0 || !this.getsOurList,
       missed: this.#flags.missed,
       last: this.#flags.last && this.#lost.size === 0,
       ...{ run: log.run, wants: wantsLists(), answers: false },
@@ -256,7 +256,7 @@ export class Peer {
     }
     if (session.end !== undefined) return
     this.#dropList()
-    this.#noteKnown()
+    this.#noteListKnown()
     await Promise.allSettled([...update.add, ...update.remove].map(tell))
   }
 }

@@ -33,7 +33,7 @@ export interface PeersParts extends Pick<PeerParts, 'clock' | 'limits' | 'channe
   readonly memberView: (name: string) => MemberView | undefined
   /** Sends one change to a member of release 0.2. */
   readonly tell: (member: string, topic: string) => Promise<unknown>
-  readonly onKnown: (peer: Peer) => void
+  readonly onListKnown: (peer: Peer) => void
 }
 
 export class Peers {
@@ -54,7 +54,7 @@ export class Peers {
     this.#parts = parts
     this.#deadline = new Deadline(parts.clock, () => {
       if (this.wantsLists) this.living()
-      if (parts.channels.size > 0) this.listening()
+      if (parts.channels.size > 0) this.listReceivers()
     })
   }
 
@@ -86,11 +86,11 @@ export class Peers {
   }
 
   /** The peers that get our list. */
-  listening(): readonly Peer[] {
+  listReceivers(): readonly Peer[] {
     if (this.#isClosed) return []
     const { links, roles } = this.#parts
-    for (const name of roles.wantingLists) if (links.canReach(name)) this.of(name).listen()
-    return this.all.filter(({ isListening }) => isListening)
+    for (const name of roles.wantingLists) if (links.canReach(name)) this.of(name).sendOurList()
+    return this.all.filter(({ getsOurList }) => getsOurList)
   }
 
   find(name: string): Peer | undefined {
@@ -122,10 +122,10 @@ export class Peers {
     const { channels, clock, links, sources } = this.#parts
     const peer = this.#peerByName.get(name)
     if (peer === undefined) return NEVER
-    if (peer.updated !== undefined || (this.wantsLists && !peer.isKnown)) return PING_AWAITED_MS
+    if (peer.updated !== undefined || (this.wantsLists && !peer.isListKnown)) return PING_AWAITED_MS
     if (sources.hasNews(name))
-      peer.newsMs = clock.now() - Math.min(links.silentMs(name), PING_SUBSCRIBED_MS)
-    const isActive = peer.run === undefined || clock.now() < peer.newsMs + ACTIVE_MS
+      peer.lastMessageMs = clock.now() - Math.min(links.silentMs(name), PING_SUBSCRIBED_MS)
+    const isActive = peer.run === undefined || clock.now() < peer.lastMessageMs + ACTIVE_MS
     return isActive && channels.size > 0 ? PING_SUBSCRIBED_MS : NEVER
   }
 
@@ -152,7 +152,7 @@ export class Peers {
     this.#parts.sources.sessionEnded(end)
     if (this.#isEarlier(peer)) this.#earlierEnded(end, peer)
     // The greeting of the next session shows whether the publisher is still the same run.
-    if (reason === 'restarted' && peer.isListening && !this.#isClosed) this.of(name)
+    if (reason === 'restarted' && peer.getsOurList && !this.#isClosed) this.of(name)
     this.#connectAfter(reason === 'restarted' ? 0 : RECONNECT_MS)
     return peer
   }
@@ -185,39 +185,41 @@ export class Peers {
 
   #begin(name: string): Peer {
     const { channels, clock, gaps, limits, links, log, memberView } = this.#parts
-    const { onKnown, roles, sources, tell } = this.#parts
+    const { onListKnown, roles, sources, tell } = this.#parts
     const peer: Peer = new Peer({
       ...{ name, channels, clock, limits, log, session: links.sessionWith(name) },
       waiting: links.waitingFor(name),
       wantsLists: () => this.wantsLists,
       tell: (topic) => tell(name, topic),
-      onKnown: () => {
+      onListKnown: () => {
         this.lapsed.delete(name)
-        onKnown(peer)
+        onListKnown(peer)
       },
       onAdded: (topics) => peer.run === undefined && gaps.report(topics),
-      onListed: () => {
+      onOurListConfirmed: () => {
         if (this.#interrupted.delete(name)) gaps.reportAll()
         if (peer.run !== undefined) sources.listed(name, peer.run, peer.hasFinished)
       },
     })
     peer.filter = filterOfTopics(memberView(name))
-    if (roles.wantingLists.has(name)) peer.listen()
+    if (roles.wantingLists.has(name)) peer.sendOurList()
     if (this.#isClosed) peer.finish()
     this.#peerByName.set(name, peer)
     this.#living = undefined
     return peer
   }
 
-  #isEarlier({ name, run, isKnown }: Peer): boolean {
-    return run === undefined && (isKnown || !this.#parts.links.releaseOf(name).announcesTopicRoles)
+  #isEarlier({ name, run, isListKnown }: Peer): boolean {
+    return (
+      run === undefined && (isListKnown || !this.#parts.links.releaseOf(name).announcesTopicRoles)
+    )
   }
 
   /** An earlier release states no positions, so any broken session is a gap in all topics. */
   #earlierEnded({ name, reason }: SessionEnd, peer: Peer): void {
     // A short script may leave before the lists are exchanged. It waits for them if it has published.
     const isOrderly =
-      peer.hasFinished || (reason === 'left' && !(peer.isKnown && peer.takesUpdates))
+      peer.hasFinished || (reason === 'left' && !(peer.isListKnown && peer.takesUpdates))
     if (isOrderly || reason === 'closed' || this.#interrupted.has(name)) return
     this.#interrupted.add(name)
     this.#parts.gaps.reportAll()

@@ -3,7 +3,7 @@
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { MISSING_MS } from './inbox.ts'
-import type { Stamp } from './stamp.ts'
+import type { Sequence } from './sequence.ts'
 import type { Position } from './update.ts'
 
 /** The last message of a topic on each route. Serial 0 stands for none. */
@@ -14,7 +14,7 @@ export interface Progress {
   readonly treeMs: Millis
 }
 
-/** The place of a direct message in the log. */
+/** A direct message as the log has recorded it. */
 export interface Logged {
   readonly topic: string
   readonly serial: number
@@ -54,7 +54,7 @@ export class PublishLog {
     return this.#find(topic) ?? this.#forgottenBound
   }
 
-  add(topic: string, byTree: boolean): Stamp {
+  add(topic: string, byTree: boolean): Sequence {
     const { direct, directMs, tree, treeMs } = this.#find(topic) ?? NOTHING
     const serial = ++this.#serial
     const nowMs = this.#clock.now()

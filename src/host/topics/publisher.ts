@@ -4,7 +4,7 @@
 //
 // A message is checked, numbered, and then sent on one route. Invariant: a message that is refused for
 // all members gets no number, or subscribers would report a gap. The route may change between two
-// messages, and one route can overtake the other. The stamp lets inbox.ts restore their order.
+// messages, and one route can overtake the other. The sequence header lets inbox.ts restore their order.
 
 import { HearsayError } from '../../core/index.ts'
 import type { Activity } from '../activity/activity.ts'
@@ -28,7 +28,7 @@ import type { Publication } from './held-messages.ts'
 import type { Peers } from './peers.ts'
 import type { PublishLog } from './publish-log.ts'
 import type { Roles } from './roles.ts'
-import { STAMP_BYTES, withoutStamp, writeStamp } from './stamp.ts'
+import { SEQUENCE_BYTES, withoutSequence, writeSequence } from './sequence.ts'
 import type { TreeSender } from './tree-sender.ts'
 
 /** Up to so many times `payloadCopies` other members, a publisher asks them all for their lists. */
@@ -37,8 +37,8 @@ const SMALL_FACTOR = 3
 const SAMPLE_MEMBERS = 8
 const SAMPLE_MESSAGES = 256
 const SAMPLE_MS = 10_000
-/** After so much, a call resolves in the next turn of the event loop. A loop of calls would block the sockets. */
-const TURN_BYTES = 1_048_576
+/** After so much, a call resolves in the next event loop iteration. A loop of calls would block the sockets. */
+const BURST_BYTES = 1_048_576
 const MESSAGE_COST_BYTES = 1024
 /** A batch must fit one payload. A larger message goes directly, and its receivers relay it. */
 const TREE_BYTES_MAX = PAYLOAD_BYTES_MAX - 1024
@@ -67,8 +67,8 @@ export class Publisher {
   /** Why this node publishes no more. */
   closed: Error | undefined
   readonly #parts: PublisherParts
-  #turnBytes = 0
-  #nextTurn: Promise<void> | undefined
+  #burstBytes = 0
+  #nextIteration: Promise<void> | undefined
   #unsampled = 0
   #sampledMs = Number.NEGATIVE_INFINITY
 
@@ -84,7 +84,7 @@ export class Publisher {
   async withReceipts(opened: Opened, value: unknown, options: MessageOptions): Promise<Delivery> {
     const { activity, channels, gate } = this.#parts
     checkWaiting(options)
-    const message = channels.encode(opened, value, options, STAMP_BYTES)
+    const message = channels.encode(opened, value, options, SEQUENCE_BYTES)
     // A call that waits would keep the value on the heap, beside its bytes (see `Channels`).
     value = undefined
     const counts = activity.topics.of(opened.name)
@@ -105,7 +105,7 @@ export class Publisher {
     const { activity, channels, gate } = this.#parts
     checkWaiting(options)
     options.signal?.throwIfAborted()
-    const encoded = channels.encode(opened, value, options, STAMP_BYTES)
+    const encoded = channels.encode(opened, value, options, SEQUENCE_BYTES)
     const isOurs = encoded.body.length === 0 || typeof value === 'string'
     const copy = isOurs ? undefined : new BodyCopy(encoded.body)
     const message = copy === undefined ? encoded : { head: encoded.head, body: copy.bytes }
@@ -119,19 +119,19 @@ export class Publisher {
       counts.errors++
       throw error
     }
-    this.#turnBytes += MESSAGE_COST_BYTES + sizeOf(message)
-    if (this.#turnBytes >= TURN_BYTES) await this.#yield()
+    this.#burstBytes += MESSAGE_COST_BYTES + sizeOf(message)
+    if (this.#burstBytes >= BURST_BYTES) await this.#yield()
   }
 
   #yield(): Promise<void> {
-    this.#nextTurn ??= new Promise((resolve) =>
+    this.#nextIteration ??= new Promise((resolve) =>
       this.#parts.clock.soon(() => {
-        this.#turnBytes = 0
-        this.#nextTurn = undefined
+        this.#burstBytes = 0
+        this.#nextIteration = undefined
         resolve()
       }),
     )
-    return this.#nextTurn
+    return this.#nextIteration
   }
 
   #deliver(topic: string, message: Parcel, waiting: Waiting): Promise<Delivery> {
@@ -150,7 +150,7 @@ export class Publisher {
     if (unreachable.length > 0) detour.noteLosses(publication.atMs)
     const isLimited = waiting.signal !== undefined || waiting.timeoutMs !== undefined
     return deliver(names, call, (to: string, settle: Ended) => {
-      if (to === selfName) return sender.begin(to, withoutStamp(message), settle, waiting)
+      if (to === selfName) return sender.begin(to, withoutSequence(message), settle, waiting)
       if (unreachable.includes(to)) return settle.reject(detour.errorFor(to))
       if (!isLimited) return direct.send(peers.of(to), publication, settle)
       const begin = (ended: Settle<boolean>) => direct.send(peers.of(to), publication, ended)
@@ -172,7 +172,7 @@ export class Publisher {
       for (const peer of living) direct.send(peer, publication, IGNORED)
       detour.release(publication)
     }
-    if (channels.hasListener(topic)) sender.pass(selfName, withoutStamp(message), IGNORED)
+    if (channels.hasListener(topic)) sender.pass(selfName, withoutSequence(message), IGNORED)
     publication?.copy?.release()
   }
 
@@ -180,7 +180,7 @@ export class Publisher {
     const { direct, log, roles } = this.#parts
     roles.take('publishes')
     const before = log.progressOf(topic)
-    writeStamp(log.add(topic, false), whole.head)
+    writeSequence(log.add(topic, false), whole.head)
     const message = direct.spread(topic, whole)
     const copy = message.shorten === undefined ? bodyCopy : undefined
     const { direct: serial, directMs: atMs } = log.progressOf(topic)
@@ -223,9 +223,9 @@ export class Publisher {
     const refusal = tree.waiting.add(sizeOf(message))
     if (refusal !== undefined) throw refusal
     roles.take('publishes')
-    const stamp = log.add(topic, true)
-    if (stamp.isSwitch) detour.beforeSwitch(topic)
-    writeStamp(stamp, message.head)
+    const sequence = log.add(topic, true)
+    if (sequence.isSwitch) detour.beforeSwitch(topic)
+    writeSequence(sequence, message.head)
     tree.send(message)
     if (!peers.wantsLists && ++this.#unsampled >= SAMPLE_MESSAGES) void this.#sample(topic)
   }

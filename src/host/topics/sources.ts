@@ -73,13 +73,13 @@ export class Sources {
 
   receive(arrival: Arrival): Verdict {
     if (!this.#parts.channels.hasListener(arrival.topic)) return false
-    const source = this.#sourceOf(arrival.message.from, arrival.stamp.run)
+    const source = this.#sourceOf(arrival.message.from, arrival.sequence.run)
     source.hasPublished = true
     if (!arrival.byTree && source.news++ === 0) source.open.add('direct')
-    const { topic, stamp, message } = arrival
+    const { topic, sequence, message } = arrival
     // Between two workers, the direct predecessor will never come. Release 0.4 sends no update about it.
-    if (stamp.isSwitch && arrival.byTree && !this.#parts.links.canReach(message.from))
-      source.inbox.compare([topic, stamp.previous, 0, false])
+    if (sequence.isSwitch && arrival.byTree && !this.#parts.links.canReach(message.from))
+      source.inbox.compare([topic, sequence.previous, 0, false])
     return source.inbox.receive(arrival)
   }
 

@@ -129,9 +129,9 @@ export class Subscriptions {
     if (!gate.isOpen) await gate.opened
     // A hint costs every member a rumor, and matters mainly for receipts.
     const hinted = hasReceipts || isClusterSmall() ? hints.add(name) : undefined
-    const listening = peers.listening()
-    const prompt = listening.filter(({ silentMs }) => silentMs < SUBSCRIBE_MS)
-    if (prompt.length < listening.length) this.#deadline.by(clock.now())
+    const receivers = peers.listReceivers()
+    const prompt = receivers.filter(({ silentMs }) => silentMs < SUBSCRIBE_MS)
+    if (prompt.length < receivers.length) this.#deadline.by(clock.now())
     else if (prompt.length > 0) this.#deadline.by(clock.now() + NUDGE_AFTER_MS)
     if (prompt.length === 0) return void (await hinted)
     const confirmed = Promise.all([hinted, ...prompt.map(({ updated }) => updated)])
@@ -143,8 +143,8 @@ export class Subscriptions {
     const { clock, hints, peers } = this.#parts
     const nowMs = clock.now()
     let dueMs = NEVER
-    for (const { isListening, updated, silentMs } of peers.all)
-      if (isListening && updated) dueMs = Math.min(dueMs, nowMs - silentMs + NUDGE_AFTER_MS)
+    for (const { getsOurList, updated, silentMs } of peers.all)
+      if (getsOurList && updated) dueMs = Math.min(dueMs, nowMs - silentMs + NUDGE_AFTER_MS)
     dueMs = Math.max(dueMs, this.#nudgedMs + NUDGE_EVERY_MS)
     if (dueMs >= nowMs + 1) return this.#deadline.by(dueMs)
     this.#nudgedMs = nowMs

@@ -24,8 +24,8 @@ import { Peers } from './peers.ts'
 import { PublishLog } from './publish-log.ts'
 import { Publisher, type PublisherParts } from './publisher.ts'
 import { Roles } from './roles.ts'
+import { decodeSequence, SEQUENCE_BYTES } from './sequence.ts'
 import { Sources } from './sources.ts'
-import { decodeStamp, STAMP_BYTES } from './stamp.ts'
 import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
 import { TopicHints } from './topic-hints.ts'
 import { TreeReceiver } from './tree-receiver.ts'
@@ -72,7 +72,7 @@ export class Topics {
     this.peers = new Peers({
       ...base,
       sources: this.#sources,
-      onKnown: (peer) => this.#direct.listArrived(peer),
+      onListKnown: (peer) => this.#direct.listArrived(peer),
       tell: (member, topic) =>
         requests.ask(member, TELL, payloadBytes({ topic, isOn: channels.hasListener(topic) }), {}),
     })
@@ -141,15 +141,15 @@ export class Topics {
     return verdict
   }
 
-  /** Handles a message with a stamp. Undefined if it has none. */
-  receive(stamped: Uint8Array, from: string, byTree = false): Verdict | undefined {
-    const stamp = decodeStamp(stamped)
-    if (stamp === undefined) return undefined
-    const headers = decodeHeaders(stamped, STAMP_BYTES)
-    const envelope = decodeEnvelope(stamped, endOfHeaders(stamped, STAMP_BYTES))
+  /** Handles a message with a sequence header. Undefined if it has none. */
+  receive(bytes: Uint8Array, from: string, byTree = false): Verdict | undefined {
+    const sequence = decodeSequence(bytes)
+    if (sequence === undefined) return undefined
+    const headers = decodeHeaders(bytes, SEQUENCE_BYTES)
+    const envelope = decodeEnvelope(bytes, endOfHeaders(bytes, SEQUENCE_BYTES))
     if (headers === undefined || envelope?.kind !== KIND.topic) return false
     const message = new ReceivedMessage(from, envelope.payload, headers)
-    return this.#sources.receive({ topic: envelope.name, message, stamp, byTree })
+    return this.#sources.receive({ topic: envelope.name, message, sequence, byTree })
   }
 
   hear(notice: Extract<Notice, { kind: 'topic-event' | 'topic-events-missed' }>): void {
@@ -228,11 +228,11 @@ export class Topics {
 
   async #subscribes(peer: Peer, topic: string, rest: () => Waiting): Promise<boolean | undefined> {
     const { clock } = this.#parts
-    if (!peer.isKnown) {
+    if (!peer.isListKnown) {
       // A member that has been silent for so long is not waited for again.
       const { signal, timeoutMs = 0 } = rest()
       const leftMs = timeoutMs - (clock.now() - Math.max(peer.sinceMs, this.peers.wantedMs))
-      if (leftMs > 0) await waitAtMost(clock, { signal, timeoutMs: leftMs }, peer.known)
+      if (leftMs > 0) await waitAtMost(clock, { signal, timeoutMs: leftMs }, peer.listKnown)
     }
     return peer.topics?.has(topic) ?? (await this.#ask(peer.name, topic, rest()))
   }

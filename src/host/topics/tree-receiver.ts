@@ -22,7 +22,7 @@ export interface TreeReceiverParts {
   readonly onMessage: (bytes: Uint8Array, from: string, sentMs: Millis) => void
 }
 
-interface Entry {
+interface PendingBatch {
   readonly sinceMs: Millis
   readonly sentMs: Millis
   batch: Uint8Array | undefined
@@ -31,7 +31,7 @@ interface Entry {
 
 export class TreeReceiver {
   readonly #parts: TreeReceiverParts
-  readonly #entriesByAuthor = new Map<string, Set<Entry>>()
+  readonly #entriesByAuthor = new Map<string, Set<PendingBatch>>()
   readonly #deadline: Deadline
   #count = 0
   #bytes = 0
@@ -45,7 +45,12 @@ export class TreeReceiver {
 
   receive({ author, from, payload, sentMs }: Extract<Notice, { kind: 'topic-event' }>): void {
     const { clock, largeEvents } = this.#parts
-    const entry: Entry = { sinceMs: clock.now(), sentMs, batch: undefined, stopWaiting: undefined }
+    const entry: PendingBatch = {
+      sinceMs: clock.now(),
+      sentMs,
+      batch: undefined,
+      stopWaiting: undefined,
+    }
     this.#entriesByAuthor.set(author, (this.#entriesByAuthor.get(author) ?? new Set()).add(entry))
     this.#count++
     const found = (batch: Uint8Array) => {
@@ -79,7 +84,7 @@ export class TreeReceiver {
     this.#entriesByAuthor.delete(author)
   }
 
-  #unpack(author: string, entry: Entry): void {
+  #unpack(author: string, entry: PendingBatch): void {
     const { gaps, onMessage, sources, warnings } = this.#parts
     const batch = entry.batch && decodeBatch(entry.batch)
     if (batch === undefined) {

@@ -1,9 +1,9 @@
 // Sends published messages as events, which follow the tree and are repaired by digests. The messages of
-// one turn share an event. If they fit no packet, members relay them as the payload of a large event.
+// one event loop iteration share an event. If they fit no packet, members relay them as a large payload.
 //
 // A message is queued, joins a batch, and is sent with it. Invariant: one batch is under way at a
 // time. A large batch may wait for room in the store, and a later small one would otherwise overtake
-// it. After `finish`, the last batch carries a mark, so that subscribers can tell the end from a loss.
+// it. After `finish`, the last batch carries a flag, so that subscribers can tell the end from a loss.
 
 import { concat, TOPIC_EVENT } from '../../core/index.ts'
 import { type Commands, errorFor } from '../async/commands.ts'

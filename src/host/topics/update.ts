@@ -7,7 +7,10 @@ import type { Parcel } from '../links/parcel.ts'
 import { NAME_BYTES_MAX } from '../messages/checks.ts'
 import { encodeEnvelope, KIND } from '../messages/envelope.ts'
 
-/** The last message of a topic on one route that this session does not carry. */
+/**
+ * How far a publisher has come in a topic on one route: the last message that this session does not carry.
+ * Its age tells the subscriber whether it precedes the subscription, without comparing two clocks.
+ */
 export type Position = readonly [topic: string, serial: number, ageMs: number, byTree: boolean]
 
 export interface Update {

@@ -94,7 +94,7 @@ export class Witnesses {
 
   #ask(witness: string, { name }: Peer, inquiry: Inquiry): void {
     const { onAnswered, peers, requests } = this.#parts
-    if (peers.find(witness)?.isKnown !== true) return
+    if (peers.find(witness)?.isListKnown !== true) return
     inquiry.unasked.delete(witness)
     inquiry.openRequests++
     void requests

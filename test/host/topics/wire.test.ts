@@ -1,4 +1,4 @@
-// The bytes of stamps, batches and updates, and the bound of the log behind them.
+// The bytes of sequence headers, batches and updates, and the bound of the log behind them.
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -6,23 +6,23 @@ import { payloadBytes } from '../../../src/host/base/payload.ts'
 import { NO_BYTES } from '../../../src/host/links/parcel.ts'
 import { decodeBatch, encodeBatch } from '../../../src/host/topics/batch.ts'
 import { PublishLog } from '../../../src/host/topics/publish-log.ts'
-import { decodeStamp, STAMP_BYTES, writeStamp } from '../../../src/host/topics/stamp.ts'
+import { decodeSequence, SEQUENCE_BYTES, writeSequence } from '../../../src/host/topics/sequence.ts'
 import { decodeUpdate } from '../../../src/host/topics/update.ts'
 import { ManualClock } from '../../../src/testing/manual-clock.ts'
 
-test('a stamp is read as it was written', () => {
+test('a sequence header is read as it was written', () => {
   const number = fc.integer({ min: 0, max: 2 ** 48 - 1 })
-  const stamps = fc.record({
+  const sequences = fc.record({
     run: number,
     serial: number,
     previous: number,
     isSwitch: fc.boolean(),
   })
   fc.assert(
-    fc.property(stamps, (stamp) => {
-      const bytes = new Uint8Array(STAMP_BYTES)
-      writeStamp(stamp, bytes)
-      expect(decodeStamp(bytes)).toEqual(stamp)
+    fc.property(sequences, (sequence) => {
+      const bytes = new Uint8Array(SEQUENCE_BYTES)
+      writeSequence(sequence, bytes)
+      expect(decodeSequence(bytes)).toEqual(sequence)
     }),
   )
 })

@@ -1,5 +1,5 @@
 // The time that healthy members need to send their lists. It passes in steps of one round trip, and each
-// step takes a turn of the event loop. So a slow network or a busy publisher does not cut it short.
+// step takes an event loop iteration. So a slow network or a busy publisher does not cut it short.
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
@@ -10,21 +10,21 @@ const STEPS = 8
 const STEP_MS_MIN = 5
 const STEP_MS_MAX = 50
 
-export interface GraceParts {
+export interface ListWaitParts {
   readonly clock: Clock
   /** The measured round trips to other members. */
   readonly roundTripsMs: () => readonly Millis[]
   readonly onEnd: () => void
 }
 
-export class Grace {
-  readonly #parts: GraceParts
+export class ListWait {
+  readonly #parts: ListWaitParts
   readonly #deadline: Deadline
   #stepsLeft = 0
   #startMs: Millis = 0
   #roundTripMs: Millis | undefined
 
-  constructor(parts: GraceParts) {
+  constructor(parts: ListWaitParts) {
     this.#parts = parts
     this.#deadline = new Deadline(parts.clock, () => {
       if (--this.#stepsLeft > 0) this.#planStep()

@@ -1,5 +1,5 @@
 // Holds the requests for which no member is known to have a handler. The news of one may be on its way,
-// so they wait for a moment, and are placed again when a member changes.
+// so they wait for a moment, and are routed again when a member changes.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import { COST_BYTES } from '../base/budget.ts'
@@ -10,23 +10,23 @@ import { bytesOf, type OpenRequest } from './open-request.ts'
 
 const WAIT_MS = 2 * ANNOUNCE_EVERY_MS
 
-export interface UnplacedParts {
+export interface UnroutedRequestsParts {
   readonly clock: Clock
   readonly limits: MessageLimits
 }
 
-export class Unplaced {
+export class UnroutedRequests {
   readonly #clock: Clock
-  readonly #place: (request: OpenRequest) => void
+  readonly #route: (request: OpenRequest) => void
   readonly #alarm: Alarm
   readonly #waiting: QueueSize
   /** In the order of time. */
   readonly #untilMsByRequest = new Map<OpenRequest, Millis>()
   readonly #changed = new Set<string>()
 
-  constructor({ clock, limits }: UnplacedParts, place: (request: OpenRequest) => void) {
+  constructor({ clock, limits }: UnroutedRequestsParts, route: (request: OpenRequest) => void) {
     this.#clock = clock
-    this.#place = place
+    this.#route = route
     this.#alarm = clock.alarm(() => clock.soon(() => this.#expire()))
     this.#waiting = new QueueSize(limits, 'a member with their handler', COST_BYTES.call)
   }
@@ -52,7 +52,7 @@ export class Unplaced {
 
   memberChanged(name: string): void {
     if (this.size === 0) return
-    if (this.#changed.size === 0) this.#clock.soon(() => this.#placeAll())
+    if (this.#changed.size === 0) this.#clock.soon(() => this.#routeAll())
     this.#changed.add(name)
   }
 
@@ -61,18 +61,18 @@ export class Unplaced {
   }
 
   /** A member that has changed gets another try. */
-  #placeAll(): void {
+  #routeAll(): void {
     const changed = [...this.#changed]
     this.#changed.clear()
     for (const request of [...this.#untilMsByRequest.keys()]) {
       for (const name of request.tried ? changed : []) request.tried?.delete(name)
-      if (!request.hasEnded) this.#place(request)
+      if (!request.hasEnded) this.#route(request)
     }
   }
 
   #expire(): void {
-    // After a pause of this process, the news has arrived in the same turn.
-    if (this.#changed.size > 0) this.#placeAll()
+    // After a pause of this process, the news has arrived in the same event loop iteration.
+    if (this.#changed.size > 0) this.#routeAll()
     for (const [request, untilMs] of this.#untilMsByRequest) {
       if (untilMs > this.#clock.now()) return this.#alarm.set(untilMs)
       request.reject(noHandler(request))

@@ -1,9 +1,10 @@
-// The stamp in front of a published message. It links the message to the previous one of its topic,
+// The sequence header in front of a published message. It links the message to the previous one of its topic,
 // so that a subscriber can keep the order across both routes, and can tell what it has missed.
 
 import type { Parcel } from '../links/parcel.ts'
+import { SEQUENCE_KIND } from '../messages/envelope.ts'
 
-export interface Stamp {
+export interface Sequence {
   /** Distinguishes the process runs of the publisher. */
   readonly run: number
   /** Counts the messages of that run from 1, over all topics. */
@@ -14,19 +15,17 @@ export interface Stamp {
   readonly isSwitch: boolean
 }
 
-/** The first byte, in the place of the kind of an envelope. */
-const STAMP_KIND = 10
 const NUMBER_BYTES = 6
 const AT = { isSwitch: 1, run: 2, serial: 8, previous: 14 } as const
-export const STAMP_BYTES = 20
+export const SEQUENCE_BYTES = 20
 
 /** Fills the room that was left in front of a message. */
-export function writeStamp(stamp: Stamp, bytes: Uint8Array): void {
-  bytes[0] = STAMP_KIND
-  bytes[AT.isSwitch] = stamp.isSwitch ? 1 : 0
-  writeNumber(bytes, AT.run, stamp.run)
-  writeNumber(bytes, AT.serial, stamp.serial)
-  writeNumber(bytes, AT.previous, stamp.previous)
+export function writeSequence(sequence: Sequence, bytes: Uint8Array): void {
+  bytes[0] = SEQUENCE_KIND
+  bytes[AT.isSwitch] = sequence.isSwitch ? 1 : 0
+  writeNumber(bytes, AT.run, sequence.run)
+  writeNumber(bytes, AT.serial, sequence.serial)
+  writeNumber(bytes, AT.previous, sequence.previous)
 }
 
 /** A copy for the tree. Its predecessor may have taken only the direct route. */
@@ -36,13 +35,13 @@ export function asSwitch({ head, body }: Parcel): Parcel {
   return { head: copy, body }
 }
 
-export function withoutStamp({ head, body }: Parcel): Parcel {
-  return { head: head.subarray(STAMP_BYTES), body }
+export function withoutSequence({ head, body }: Parcel): Parcel {
+  return { head: head.subarray(SEQUENCE_BYTES), body }
 }
 
-/** Undefined if the message has no stamp. */
-export function decodeStamp(bytes: Uint8Array): Stamp | undefined {
-  if (bytes[0] !== STAMP_KIND || bytes.length < STAMP_BYTES) return undefined
+/** Undefined if the message has no sequence header. */
+export function decodeSequence(bytes: Uint8Array): Sequence | undefined {
+  if (bytes[0] !== SEQUENCE_KIND || bytes.length < SEQUENCE_BYTES) return undefined
   return {
     run: readNumber(bytes, AT.run),
     serial: readNumber(bytes, AT.serial),
