@@ -48,8 +48,7 @@ export class Rows<Row extends object> {
     this.#retired = create('')
   }
 
-  of(name: string): Row {
-    const nowMs = this.#clock.now()
+  of(name: string, nowMs: Millis = this.#clock.now()): Row {
     const entry = this.#entryByName.get(name) ?? this.#entryFor(name, nowMs)
     entry.lastMs = nowMs
     return entry.row

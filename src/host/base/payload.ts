@@ -23,9 +23,10 @@ export function payloadBytes(payload: Payload): Uint8Array {
   return payload === undefined ? new Uint8Array(0) : valueBytes('payload', payload)
 }
 
-/** The same without a copy, for callers that copy the bytes at once. */
-export function payloadView(payload: Payload): Uint8Array {
-  return payload instanceof Uint8Array ? payload : payloadBytes(payload)
+/** The same without a copy, and with text not yet encoded, for callers that copy it at once. */
+export function payloadView(payload: Payload = ''): Uint8Array | string {
+  const isRaw = payload instanceof Uint8Array || typeof payload === 'string'
+  return isRaw ? payload : exactJson('payload', payload)
 }
 
 /** The bytes of a shared value. `what` names it in the error if it is refused: `HEARSAY_CONFIG`. */

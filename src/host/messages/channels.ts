@@ -17,7 +17,7 @@ import type { Verdict } from '../links/verdict.ts'
 import type { Outbound } from './backlogs.ts'
 import { wireName } from './checks.ts'
 import { deliver } from './delivery.ts'
-import { encodeEnvelope, KIND } from './envelope.ts'
+import { borrowText, encodeEnvelope, KIND } from './envelope.ts'
 import { checkType, type Format, formatOf } from './format.ts'
 import { encodeHeaders } from './headers.ts'
 import type { JoinGate } from './join-gate.ts'
@@ -154,8 +154,9 @@ export class Channels {
   ): Parcel {
     this.#warnings.unknownOptions('send or publish', options)
     const way = this.#kind === KIND.topic ? 'encodeReadable' : 'encode'
-    const payload = format?.encode(message, way) ?? payloadView(message as Payload)
+    const content = format?.encode(message, way) ?? payloadView(message as Payload)
     const headers = encodeHeaders(options.headers)
+    const payload = typeof content === 'string' ? borrowText(content) : content
     const parcel = encodeEnvelope(
       { kind: this.#kind, name, payload },
       roomBytes + (headers?.length ?? 0),

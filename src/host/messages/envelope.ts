@@ -3,7 +3,7 @@
 
 import { payloadText } from '../base/payload.ts'
 import { LARGE_BYTES, NO_BYTES, type Parcel } from '../links/parcel.ts'
-import { cutBytes } from '../links/slab.ts'
+import { borrowBytes, cutBytes } from '../links/slab.ts'
 
 /** The first byte. Only append: members of other releases read it. */
 export const KIND = {
@@ -102,6 +102,14 @@ export function decodeEnvelope(bytes: Uint8Array, from = 0): Required<Envelope> 
   return at > bytes.length
     ? undefined
     : { kind, number, sendTime, timeoutMs, name, payload: bytes.subarray(at) }
+}
+
+/** UTF-8 for an immediate call of `encodeEnvelope`. A text that it will copy needs no memory of its own. */
+export function borrowText(text: string): Uint8Array {
+  const bytesMax = 3 * text.length
+  if (bytesMax >= LARGE_BYTES) return encoder.encode(text)
+  const bytes = borrowBytes(bytesMax)
+  return bytes.subarray(0, encoder.encodeInto(text, bytes).written)
 }
 
 function writeNumber(bytes: Uint8Array, at: number, number: number): number {

@@ -50,21 +50,18 @@ export class PublishLog {
     return this.#serial > 0
   }
 
-  progressOf(topic: string): Progress {
-    return this.#find(topic) ?? this.#forgottenBound
-  }
-
-  add(topic: string, byTree: boolean): Sequence {
-    const { direct, directMs, tree, treeMs } = this.#find(topic) ?? NOTHING
+  add(topic: string, byTree: boolean, nowMs: Millis): Sequence & Pick<Logged, 'before'> {
+    const known = this.#find(topic)
+    const before = known ?? this.#forgottenBound
+    const { direct, directMs, tree, treeMs } = known ?? NOTHING
     const serial = ++this.#serial
-    const nowMs = this.#clock.now()
     const progress = byTree
       ? { direct, directMs, tree: serial, treeMs: nowMs }
       : { direct: serial, directMs: nowMs, tree, treeMs }
     if (this.#newer.set(topic, progress).size === TOPICS_MAX) this.#rotate(nowMs)
     // Subscribers have given up an older message of the tree, and must not wait for it again.
     const isSwitch = byTree ? direct > tree : tree > direct && nowMs - treeMs < MISSING_MS
-    return { run: this.run, serial, previous: Math.max(direct, tree), isSwitch }
+    return { run: this.run, serial, previous: Math.max(direct, tree), isSwitch, before }
   }
 
   /** A direct message was sent again along the tree. Call this for the newest one first. */
@@ -77,7 +74,7 @@ export class PublishLog {
   }
 
   directPosition(topic: string): Position {
-    const { direct, directMs } = this.progressOf(topic)
+    const { direct, directMs } = this.#progressOf(topic)
     return [topic, direct, Math.floor(this.#clock.now() - directMs), false]
   }
 
@@ -91,13 +88,17 @@ export class PublishLog {
 
   /** `before` replaces the progress while messages of the topic are held. The result then names the topic in any case. */
   positions(topic: string, before: Progress | undefined): readonly Position[] {
-    const progress = before ?? this.progressOf(topic)
+    const progress = before ?? this.#progressOf(topic)
     const nowMs = this.#clock.now()
     const both: Position[] = [
       [topic, progress.direct, Math.floor(nowMs - progress.directMs), false],
       [topic, progress.tree, Math.floor(nowMs - progress.treeMs), true],
     ]
     return both.filter(([, serial]) => serial > 0 || before !== undefined)
+  }
+
+  #progressOf(topic: string): Progress {
+    return this.#find(topic) ?? this.#forgottenBound
   }
 
   #find(topic: string): Progress | undefined {

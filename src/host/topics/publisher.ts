@@ -6,7 +6,7 @@
 // all members gets no number, or subscribers would report a gap. The route may change between two
 // messages, and one route can overtake the other. The sequence header lets inbox.ts restore their order.
 
-import { HearsayError } from '../../core/index.ts'
+import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Activity } from '../activity/activity.ts'
 import type { Delivery, MessageOptions } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
@@ -63,6 +63,8 @@ export interface PublisherParts {
   readonly ask: (member: string, topic: string) => Promise<boolean | undefined>
 }
 
+type TopicCounts = ReturnType<Activity['topics']['of']>
+
 export class Publisher {
   /** Why this node publishes no more. */
   closed: Error | undefined
@@ -101,26 +103,44 @@ export class Publisher {
     }
   }
 
-  async withoutReceipts(opened: Opened, value: unknown, options: MessageOptions): Promise<void> {
-    const { activity, channels, gate } = this.#parts
-    checkWaiting(options)
-    options.signal?.throwIfAborted()
-    const encoded = channels.encode(opened, value, options, SEQUENCE_BYTES)
-    const isOurs = encoded.body.length === 0 || typeof value === 'string'
-    const copy = isOurs ? undefined : new BodyCopy(encoded.body)
-    const message = copy === undefined ? encoded : { head: encoded.head, body: copy.bytes }
-    value = undefined
-    const counts = activity.topics.of(opened.name)
-    counts.published++
+  /** Not `async`: most calls wait for nothing, and would still allocate the state of such a function. */
+  withoutReceipts(opened: Opened, value: unknown, options: MessageOptions): Promise<void> {
+    const { activity, channels, clock, gate } = this.#parts
+    let counts: TopicCounts | undefined
     try {
-      if (gate.isOpen) this.#send(opened.name, message, copy)
-      else await gate.pass(sizeOf(message), options, async () => this.#send(opened.name, message))
+      checkWaiting(options)
+      options.signal?.throwIfAborted()
+      const encoded = channels.encode(opened, value, options, SEQUENCE_BYTES)
+      const isOurs = encoded.body.length === 0 || typeof value === 'string'
+      const copy = isOurs ? undefined : new BodyCopy(encoded.body)
+      const message = copy === undefined ? encoded : { head: encoded.head, body: copy.bytes }
+      const nowMs = clock.now()
+      counts = activity.topics.of(opened.name, nowMs)
+      counts.published++
+      if (!gate.isOpen) return this.#sendAfterJoin(opened.name, message, options, counts)
+      this.#send(opened.name, message, nowMs, copy)
+      return this.#endsBurst(message) ? this.#yield().then() : Promise.resolve()
+    } catch (error) {
+      if (counts !== undefined) counts.errors++
+      return Promise.reject(error)
+    }
+  }
+
+  async #sendAfterJoin(topic: string, message: Parcel, waiting: Waiting, counts: TopicCounts) {
+    const { clock, gate } = this.#parts
+    try {
+      await gate.pass(sizeOf(message), waiting, async () => this.#send(topic, message, clock.now()))
     } catch (error) {
       counts.errors++
       throw error
     }
+    if (this.#endsBurst(message)) await this.#yield()
+  }
+
+  /** Counts a message, and returns whether its caller must let the event loop run. */
+  #endsBurst(message: Parcel): boolean {
     this.#burstBytes += MESSAGE_COST_BYTES + sizeOf(message)
-    if (this.#burstBytes >= BURST_BYTES) await this.#yield()
+    return this.#burstBytes >= BURST_BYTES
   }
 
   #yield(): Promise<void> {
@@ -146,7 +166,7 @@ export class Publisher {
     const refusal = waiting.signal?.aborted ? waiting.signal.reason : tooLarge('publish', message)
     const call = { calls: sender.calls, waiting }
     if (refusal !== undefined) return deliver(names, call, (_, settle) => settle.reject(refusal))
-    const publication = this.#publication(topic, message)
+    const publication = this.#publication(topic, message, clock.now())
     if (unreachable.length > 0) detour.noteLosses(publication.atMs)
     const isLimited = waiting.signal !== undefined || waiting.timeoutMs !== undefined
     return deliver(names, call, (to: string, settle: Ended) => {
@@ -158,16 +178,16 @@ export class Publisher {
     })
   }
 
-  #send(topic: string, message: Parcel, copy?: BodyCopy): void {
+  #send(topic: string, message: Parcel, nowMs: Millis, copy?: BodyCopy): void {
     const { channels, detour, direct, peers, sender, selfName } = this.#parts
     const refusal = this.closed ?? tooLarge('publish', message)
     if (refusal !== undefined) throw refusal
     const fitsTree = sizeOf(message) <= TREE_BYTES_MAX
     let publication: Publication | undefined
-    if (fitsTree && this.#takesTree(topic)) this.#sendByTree(topic, message)
+    if (fitsTree && this.#takesTree(topic)) this.#sendByTree(topic, message, nowMs)
     else {
       const living = peers.living()
-      publication = this.#publication(topic, message, copy)
+      publication = this.#publication(topic, message, nowMs, copy)
       if (fitsTree) detour.keep(publication)
       for (const peer of living) direct.send(peer, publication, IGNORED)
       detour.release(publication)
@@ -176,14 +196,14 @@ export class Publisher {
     publication?.copy?.release()
   }
 
-  #publication(topic: string, whole: Parcel, bodyCopy?: BodyCopy): Publication {
+  #publication(topic: string, whole: Parcel, atMs: Millis, bodyCopy?: BodyCopy): Publication {
     const { direct, log, roles } = this.#parts
     roles.take('publishes')
-    const before = log.progressOf(topic)
-    writeSequence(log.add(topic, false), whole.head)
+    const sequence = log.add(topic, false, atMs)
+    writeSequence(sequence, whole.head)
     const message = direct.spread(topic, whole)
     const copy = message.shorten === undefined ? bodyCopy : undefined
-    const { direct: serial, directMs: atMs } = log.progressOf(topic)
+    const { serial, before } = sequence
     return {
       topic,
       serial,
@@ -214,16 +234,18 @@ export class Publisher {
     if (sender.others().length <= limits.payloadCopies) return false
     if (!peers.wantsLists && !this.isClusterSmall) return true
     let count = 0
-    return peers.living().some((peer) => peer.maySubscribe(topic) && ++count > limits.payloadCopies)
+    for (const peer of peers.living())
+      if (peer.maySubscribe(topic) && ++count > limits.payloadCopies) return true
+    return false
   }
 
-  #sendByTree(topic: string, message: Parcel): void {
+  #sendByTree(topic: string, message: Parcel, nowMs: Millis): void {
     const { detour, log, peers, roles, tree } = this.#parts
     if (tree.isFinished) throw new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
     const refusal = tree.waiting.add(sizeOf(message))
     if (refusal !== undefined) throw refusal
     roles.take('publishes')
-    const sequence = log.add(topic, true)
+    const sequence = log.add(topic, true, nowMs)
     if (sequence.isSwitch) detour.beforeSwitch(topic)
     writeSequence(sequence, message.head)
     tree.send(message)

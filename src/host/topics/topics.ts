@@ -36,6 +36,7 @@ import { Witnesses } from './witnesses.ts'
 /** Release 0.2 exchanges no lists. It asks about each topic, and expects to receive its changes. */
 const ASK = 'hearsay:subscribes'
 const TELL = 'hearsay:subscribed'
+const NO_OPTIONS = {}
 
 /** What topics need from outside the messenger. */
 export interface TopicsHost extends Pick<TreeSenderParts, 'commands' | 'hasTree' | 'largeEvents'> {
@@ -125,8 +126,9 @@ export class Topics {
     return {
       name,
       publish: opened.hasReceipts
-        ? (message, options = {}) => this.#publisher.withReceipts(opened, message, options)
-        : (message, options = {}) => this.#publisher.withoutReceipts(opened, message, options),
+        ? (message, options = NO_OPTIONS) => this.#publisher.withReceipts(opened, message, options)
+        : (message, options = NO_OPTIONS) =>
+            this.#publisher.withoutReceipts(opened, message, options),
       subscribe: subscribe as Topic<unknown>['subscribe'],
       subscribers: (options) => this.#subscribers(opened.name, options),
     }

@@ -54,7 +54,8 @@ test('an update with a field of any other type is refused', () => {
 })
 
 test('a topic that the log has forgotten counts as published', () => {
-  const log = new PublishLog(new ManualClock())
-  for (let i = 0; i < 50_000; i++) log.add(`t${i}`, false)
+  const clock = new ManualClock()
+  const log = new PublishLog(clock)
+  for (let i = 0; i < 50_000; i++) log.add(`t${i}`, false, clock.now())
   expect(log.positions('t0', undefined)).toEqual([['t0', 25_000, 0, false]])
 })
