@@ -21,7 +21,7 @@ import type { Publication } from './held-messages.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { PublishLog } from './publish-log.ts'
-import type { Roles } from './roles.ts'
+import type { MemberRoles } from './roles.ts'
 import { asSwitch } from './sequence.ts'
 import type { TreeSender } from './tree-sender.ts'
 import { encodeUpdate, type Position } from './update.ts'
@@ -43,7 +43,7 @@ export interface DetourParts {
   readonly links: Links
   readonly log: PublishLog
   readonly peers: Peers
-  readonly roles: Roles
+  readonly roles: MemberRoles
   readonly tree: TreeSender
 }
 

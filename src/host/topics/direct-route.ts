@@ -21,7 +21,7 @@ import type { Publication } from './held-messages.ts'
 import { ListWait } from './list-wait.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
-import type { Roles } from './roles.ts'
+import type { MemberRoles } from './roles.ts'
 import { withoutSequence } from './sequence.ts'
 import { filterOfTopics, hintsAt } from './topic-hints.ts'
 import type { Witnesses } from './witnesses.ts'
@@ -36,7 +36,7 @@ export interface DirectRouteParts {
   readonly large: LargeMessages
   readonly memberView: (name: string) => MemberView | undefined
   readonly peers: Peers
-  readonly roles: Roles
+  readonly roles: MemberRoles
   readonly sender: Sender
   readonly warnings: MessageWarnings
   readonly witnesses: Witnesses
@@ -133,7 +133,8 @@ export class DirectRoute {
   isHinted(name: string, topic: string): boolean {
     const { isClusterSmall, memberView, peers, roles } = this.#parts
     // In a large cluster, a subscription without receipts has no hint.
-    if (roles.earlier.has(name) || (peers.lapsed.has(name) && !isClusterSmall())) return true
+    if (roles.onEarlierRelease.has(name) || (peers.lapsed.has(name) && !isClusterSmall()))
+      return true
     // Without a filter, the tags of the member leave no room for one.
     const filter = filterOfTopics(memberView(name))
     return filter === undefined || hintsAt(filter, topic)

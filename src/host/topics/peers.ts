@@ -13,8 +13,8 @@ import { PING_AWAITED_MS } from '../messages/requests.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { Gaps } from './gaps.ts'
 import { Peer, type PeerParts } from './peer.ts'
-import type { Roles } from './roles.ts'
-import type { Sources } from './sources.ts'
+import type { RemotePublishers } from './remote-publishers.ts'
+import type { MemberRoles } from './roles.ts'
 import { filterOfTopics } from './topic-hints.ts'
 import { decodeUpdate } from './update.ts'
 
@@ -28,8 +28,8 @@ export interface PeersParts extends Pick<PeerParts, 'clock' | 'limits' | 'channe
   readonly links: Links
   readonly sender: Sender
   readonly gaps: Gaps
-  readonly roles: Roles
-  readonly sources: Sources
+  readonly roles: MemberRoles
+  readonly publishers: RemotePublishers
   readonly memberView: (name: string) => MemberView | undefined
   /** Sends one change to a member of release 0.2. */
   readonly tell: (member: string, topic: string) => Promise<unknown>
@@ -74,7 +74,7 @@ export class Peers {
     if (this.#isClosed) return []
     if (!this.wantsLists) {
       this.wantedMs = clock.now()
-      roles.take('wantsLists')
+      roles.announce('wantsLists')
       for (const peer of this.all) peer.planUpdate()
     }
     // A member may have connected before the table lists it as alive.
@@ -109,33 +109,36 @@ export class Peers {
 
   /** Handles an update of a member; false if it is invalid. */
   receive(payload: Uint8Array, from: string): boolean {
-    const { gaps, sources } = this.#parts
+    const { gaps, publishers } = this.#parts
     const update = decodeUpdate(payload)
     if (update === undefined) return false
     if (update.missed && update.run === undefined) gaps.reportAll()
-    sources.takeUpdate(from, update)
+    publishers.receiveUpdate(from, update)
     this.of(from).receive(update)
     return true
   }
 
   pingAfterMs(name: string): Millis {
-    const { channels, clock, links, sources } = this.#parts
+    const { channels, clock, links, publishers } = this.#parts
     const peer = this.#peerByName.get(name)
     if (peer === undefined) return NEVER
     if (peer.updated !== undefined || (this.wantsLists && !peer.isListKnown)) return PING_AWAITED_MS
-    if (sources.hasNews(name))
+    if (publishers.takeActivity(name))
       peer.lastMessageMs = clock.now() - Math.min(links.silentMs(name), PING_SUBSCRIBED_MS)
     const isActive = peer.run === undefined || clock.now() < peer.lastMessageMs + ACTIVE_MS
     return isActive && channels.size > 0 ? PING_SUBSCRIBED_MS : NEVER
   }
 
   memberChanged(name: string, change: Change, view: MemberView | undefined): void {
-    const { roles, sources } = this.#parts
-    if (roles.follow(name, view)) {
-      sources.restarted(name)
+    const { roles, publishers } = this.#parts
+    const hasRestarted = roles.showsRestart(name, view)
+    roles.memberChanged(name, view)
+    if (hasRestarted) {
+      publishers.marksShowRestart(name)
+      // An idle session has no connection that could break. An update finds out whether it still exists.
       this.#peerByName.get(name)?.planUpdate()
     }
-    sources.memberChanged(name, change, view)
+    publishers.memberChanged(name, change, view)
     if (change === 'forget') this.#interrupted.delete(name)
     if (change === 'failed' || change === 'leave' || change === 'forget') this.lapsed.delete(name)
     this.#connectAfter(0)
@@ -149,7 +152,7 @@ export class Peers {
     this.#peerByName.delete(name)
     peer.end()
     if (this.wantsLists && this.#parts.links.reaches(name)) this.lapsed.add(name)
-    this.#parts.sources.sessionEnded(end)
+    this.#parts.publishers.sessionEnded(end)
     if (this.#isEarlier(peer)) this.#earlierEnded(end, peer)
     // The greeting of the next session shows whether the publisher is still the same run.
     if (reason === 'restarted' && peer.getsOurList && !this.#isClosed) this.of(name)
@@ -185,7 +188,7 @@ export class Peers {
 
   #begin(name: string): Peer {
     const { channels, clock, gaps, limits, links, log, memberView } = this.#parts
-    const { onListKnown, roles, sources, tell } = this.#parts
+    const { onListKnown, roles, publishers, tell } = this.#parts
     const peer: Peer = new Peer({
       ...{ name, channels, clock, limits, log, session: links.sessionWith(name) },
       waiting: links.waitingFor(name),
@@ -198,7 +201,8 @@ export class Peers {
       onAdded: (topics) => peer.run === undefined && gaps.report(topics),
       onOurListConfirmed: () => {
         if (this.#interrupted.delete(name)) gaps.reportAll()
-        if (peer.run !== undefined) sources.listed(name, peer.run, peer.hasFinished)
+        if (peer.run !== undefined)
+          publishers.runOf(name, peer.run).positionsStated(peer.hasFinished)
       },
     })
     peer.filter = filterOfTopics(memberView(name))

@@ -27,7 +27,7 @@ import type { DirectRoute } from './direct-route.ts'
 import type { Publication } from './held-messages.ts'
 import type { Peers } from './peers.ts'
 import type { PublishLog } from './publish-log.ts'
-import type { Roles } from './roles.ts'
+import type { MemberRoles } from './roles.ts'
 import { SEQUENCE_BYTES, withoutSequence, writeSequence } from './sequence.ts'
 import type { TreeSender } from './tree-sender.ts'
 
@@ -55,7 +55,7 @@ export interface PublisherParts {
   readonly limits: MessageLimits
   readonly log: PublishLog
   readonly peers: Peers
-  readonly roles: Roles
+  readonly roles: MemberRoles
   readonly sender: Sender
   readonly tree: TreeSender
   readonly warnings: MessageWarnings
@@ -198,7 +198,7 @@ export class Publisher {
 
   #publication(topic: string, whole: Parcel, atMs: Millis, bodyCopy?: BodyCopy): Publication {
     const { direct, log, roles } = this.#parts
-    roles.take('publishes')
+    roles.announce('publishes')
     const sequence = log.add(topic, false, atMs)
     writeSequence(sequence, whole.head)
     const message = direct.spread(topic, whole)
@@ -223,7 +223,7 @@ export class Publisher {
     if (!hasTree) return false
     const mustGoDirectly = tree.isFinished && peers.wantsLists
     if (!detour.isNeeded && (mustGoDirectly || !this.#mayBeWide(topic))) return false
-    const [member] = roles.earlier
+    const [member] = roles.onEarlierRelease
     if (member !== undefined) warnings.warn('tree', { member })
     return member === undefined
   }
@@ -244,7 +244,7 @@ export class Publisher {
     if (tree.isFinished) throw new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
     const refusal = tree.waiting.add(sizeOf(message))
     if (refusal !== undefined) throw refusal
-    roles.take('publishes')
+    roles.announce('publishes')
     const sequence = log.add(topic, true, nowMs)
     if (sequence.isSwitch) detour.beforeSwitch(topic)
     writeSequence(sequence, message.head)

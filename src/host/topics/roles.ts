@@ -1,5 +1,9 @@
-// The part that each member has in topics. Members announce it by marks in the member table, so a
-// newcomer knows the publishers from its join on, without a connection to any other member.
+// Which members publish, subscribe, or want subscription lists. A process announces each of these roles
+// by a mark: one letter in its meta, which gossip spreads. So a newcomer knows the publishers from its
+// join on, without a connection to any of them.
+//
+// Invariant: a run of a process only adds marks. So a member that has lost one has restarted, even if
+// it was back too quickly to count as failed. See docs/internals/topics.md.
 
 import { releaseOf } from '../../core/base/releases.ts'
 import { MARK, type MemberView } from '../../core/index.ts'
@@ -7,50 +11,62 @@ import type { Commands } from '../async/commands.ts'
 
 type Role = keyof typeof MARK
 
-export interface RolesParts {
-  readonly commands: Commands
-}
-
-export class Roles {
-  /** The living members that must know our subscriptions. Earlier releases announce nothing, so they count. */
+export class MemberRoles {
+  /** The living members that publish on the direct route, and so need our subscription list. */
   readonly wantingLists = new Set<string>()
-  /** The living members that run a release before 0.4. */
-  readonly earlier = new Set<string>()
-  /** The living members that only dial out. */
+  /** The living members that run a release before 0.4, which has neither marks nor the tree route. */
+  readonly onEarlierRelease = new Set<string>()
+  /** The living members that accept no connections. Two of them have no direct route. */
   readonly leaves = new Set<string>()
   readonly #commands: Commands
   readonly #marksByName = new Map<string, string>()
   readonly #own = new Set<Role>()
 
-  constructor({ commands }: RolesParts) {
+  constructor(commands: Commands) {
     this.#commands = commands
   }
 
+  /** Whether another member has announced a role. That stays known after it has failed or left. */
   has(name: string, role: Role): boolean {
     return this.#marksByName.get(name)?.includes(MARK[role]) === true
   }
 
   /** Announces a role of this node, for the rest of its run. */
-  take(role: Role): void {
+  announce(role: Role): void {
     if (this.#own.has(role)) return
     this.#own.add(role)
     this.#commands.tell({ kind: 'add-marks', marks: MARK[role] })
   }
 
-  /** Follows the row of another member. True if it has lost a mark, which proves a restart. */
-  follow(name: string, view: MemberView | undefined): boolean {
+  /**
+   * Whether a new row lacks a mark of the last one. Call this before `memberChanged`. The random letters
+   * by which jobs notice a restart count too, but do not suffice: a mere publisher has none.
+   */
+  showsRestart(name: string, view: MemberView | undefined): boolean {
     const before = this.#marksByName.get(name) ?? ''
     const marks = view?.marks ?? ''
-    if (marks === '') this.#marksByName.delete(name)
-    else this.#marksByName.set(name, marks)
-    const isLiving = view?.status === 'alive' || view?.status === 'suspect'
-    const isEarlier = isLiving && view.hearsay && !releaseOf(view).announcesTopicRoles
-    const wantsLists = isEarlier ? view.linkable === true : marks.includes(MARK.wantsLists)
-    include(this.leaves, name, isLiving && view.isLeaf === true)
-    include(this.earlier, name, isEarlier)
-    include(this.wantingLists, name, isLiving && wantsLists)
     return before !== marks && [...before].some((mark) => !marks.includes(mark))
   }
+
+  /** `view` is undefined once the table has forgotten the member. */
+  memberChanged(name: string, view: MemberView | undefined): void {
+    if (view?.marks) this.#marksByName.set(name, view.marks)
+    else this.#marksByName.delete(name)
+    const isLiving = view?.status === 'alive' || view?.status === 'suspect'
+    include(this.leaves, name, isLiving && view.isLeaf === true)
+    include(this.onEarlierRelease, name, isLiving && isEarlierRelease(view))
+    include(this.wantingLists, name, isLiving && wantsLists(view))
+  }
+}
+
+function isEarlierRelease(view: MemberView): boolean {
+  return view.hearsay && !releaseOf(view).announcesTopicRoles
+}
+
+/** An earlier release has no marks, so it may publish at any time if it has links. */
+function wantsLists(view: MemberView): boolean {
+  if (isEarlierRelease(view)) return view.linkable === true
+  return view.marks?.includes(MARK.wantsLists) === true
 }
 
 function include(names: Set<string>, name: string, isIncluded: boolean): void {

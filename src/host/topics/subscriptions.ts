@@ -15,7 +15,7 @@ import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import type { Gaps } from './gaps.ts'
 import type { Peers } from './peers.ts'
-import type { Sources } from './sources.ts'
+import type { RemotePublishers } from './remote-publishers.ts'
 import type { TopicHints } from './topic-hints.ts'
 
 /** How long `subscribe` waits for a publisher. Messages that it misses afterwards cause a `gap` event. */
@@ -38,7 +38,7 @@ export interface SubscriptionsParts {
   readonly limits: MessageLimits
   readonly peers: Peers
   readonly sender: Sender
-  readonly sources: Sources
+  readonly publishers: RemotePublishers
   readonly warnings: MessageWarnings
   readonly isClusterSmall: () => boolean
 }
@@ -86,7 +86,7 @@ export class Subscriptions {
   async listen(opened: OpenedTopic, listener: Hear, moreBytes = 0): Promise<() => void> {
     if (this.#closed !== undefined) throw this.#closed
     const topic = opened.name
-    const { channels, gaps, hints, limits, peers, sender, sources } = this.#parts
+    const { channels, gaps, hints, limits, peers, sender, publishers } = this.#parts
     const isFirst = !channels.hasListener(topic)
     const isAtLimit = isFirst && channels.size >= limits.topics
     if (isAtLimit || this.#budget.isFull) {
@@ -112,7 +112,7 @@ export class Subscriptions {
       if (channels.hasListener(topic) || !gaps.withdraw(topic)) return
       peers.toggle(topic, false)
       hints.remove(topic)
-      sources.drop(topic)
+      publishers.drop(topic)
     }
   }
 

@@ -6,7 +6,7 @@
 
 import { MARK, type MemberView } from '../../core/index.ts'
 import { mayContain } from '../messages/name-filter.ts'
-import type { Roles } from './roles.ts'
+import type { MemberRoles } from './roles.ts'
 
 /** No handler of an application begins like this. Without a name behind it, it stands for all topics. */
 const PREFIX = 'hearsay:topic:'
@@ -14,7 +14,7 @@ const NUDGE_PREFIX = 'hearsay:nudge:'
 const SUBSCRIPTIONS_MAX = 32
 
 export interface TopicHintsParts {
-  readonly roles: Roles
+  readonly roles: MemberRoles
   /** Changes the names in the filter, which is announced soon. */
   readonly offer: (names: readonly string[]) => void
   /** Announces the filter at once. Resolves when that no longer needs the event loop. */
@@ -58,7 +58,7 @@ export class TopicHints {
   }
 
   #changed(): Promise<unknown> | undefined {
-    this.#parts.roles.take('subscribes')
+    this.#parts.roles.announce('subscribes')
     this.#parts.offer([...this.#names])
     if (!this.#isPlanned) this.#announced = this.#announce()
     return this.#announced

@@ -1,5 +1,6 @@
 // Publish and subscribe, as applications call them. Connects the parts of this folder with each other,
 // and passes them the messages, sessions and members of the node.
+// docs/internals/topics.md follows one message through them.
 
 import type { Change, MemberView, Millis, Notice } from '../../core/index.ts'
 import type { SubscribeOptions, Topic, TopicOptions } from '../api/messages-api.ts'
@@ -23,9 +24,9 @@ import type { Peer } from './peer.ts'
 import { Peers } from './peers.ts'
 import { PublishLog } from './publish-log.ts'
 import { Publisher, type PublisherParts } from './publisher.ts'
-import { Roles } from './roles.ts'
+import { RemotePublishers } from './remote-publishers.ts'
+import { MemberRoles } from './roles.ts'
 import { decodeSequence, SEQUENCE_BYTES } from './sequence.ts'
-import { Sources } from './sources.ts'
 import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
 import { TopicHints } from './topic-hints.ts'
 import { TreeReceiver } from './tree-receiver.ts'
@@ -56,7 +57,7 @@ export class Topics {
   readonly peers: Peers
   readonly #parts: TopicsParts
   readonly #gaps: Gaps
-  readonly #sources: Sources
+  readonly #remotePublishers: RemotePublishers
   readonly #detour: Detour
   readonly #direct: DirectRoute
   readonly #treeSender: TreeSender
@@ -68,11 +69,16 @@ export class Topics {
     const { channels, clock, requests } = given
     this.#parts = given
     this.#gaps = new Gaps(given)
-    const base = { ...given, gaps: this.#gaps, roles: new Roles(given), log: new PublishLog(clock) }
-    this.#sources = new Sources({ ...base, deliver: this.deliver })
+    const base = {
+      ...given,
+      gaps: this.#gaps,
+      roles: new MemberRoles(given.commands),
+      log: new PublishLog(clock),
+    }
+    this.#remotePublishers = new RemotePublishers({ ...base, deliver: this.deliver })
     this.peers = new Peers({
       ...base,
-      sources: this.#sources,
+      publishers: this.#remotePublishers,
       onListKnown: (peer) => this.#direct.listArrived(peer),
       tell: (member, topic) =>
         requests.ask(member, TELL, payloadBytes({ topic, isOn: channels.hasListener(topic) }), {}),
@@ -84,7 +90,7 @@ export class Topics {
       ...base,
       isClusterSmall,
       detour: this.#detour,
-      sources: this.#sources,
+      publishers: this.#remotePublishers,
       peers: this.peers,
     }
     const witnesses = new Witnesses({ ...parts, onAnswered: () => this.#direct.review() })
@@ -92,7 +98,7 @@ export class Topics {
     this.#treeReceiver = new TreeReceiver({
       ...parts,
       onMessage: (bytes, from, sentMs) =>
-        this.receive(bytes, from, true) ?? this.#takeDetour(bytes, from, sentMs),
+        this.receive(bytes, from, true) ?? this.#receiveTreeUpdate(bytes, from, sentMs),
     })
     this.#publisher = new Publisher({
       ...{ ...parts, direct: this.#direct, tree: this.#treeSender },
@@ -150,8 +156,10 @@ export class Topics {
     const headers = decodeHeaders(bytes, SEQUENCE_BYTES)
     const envelope = decodeEnvelope(bytes, endOfHeaders(bytes, SEQUENCE_BYTES))
     if (headers === undefined || envelope?.kind !== KIND.topic) return false
+    if (!this.#parts.channels.hasListener(envelope.name)) return false
     const message = new ReceivedMessage(from, envelope.payload, headers)
-    return this.#sources.receive({ topic: envelope.name, message, sequence, byTree })
+    const run = this.#remotePublishers.runOf(from, sequence.run)
+    return run.receive({ topic: envelope.name, message, sequence, byTree })
   }
 
   hear(notice: Extract<Notice, { kind: 'topic-event' | 'topic-events-missed' }>): void {
@@ -199,13 +207,15 @@ export class Topics {
     this.#publisher.closed = error
     this.#subscriptions.close(error)
     const routes = [this.#direct, this.#detour, this.#treeSender, this.#treeReceiver]
-    for (const part of [this.peers, this.#sources, this.#gaps, ...routes]) part.close()
+    for (const part of [this.peers, this.#remotePublishers, this.#gaps, ...routes]) part.close()
   }
 
-  #takeDetour(bytes: Uint8Array, from: string, sentMs: Millis): void {
+  #receiveTreeUpdate(bytes: Uint8Array, from: string, sentMs: Millis): void {
     const envelope = decodeEnvelope(bytes)
     const update = envelope?.kind === KIND.subscriptions && decodeUpdate(envelope.payload)
-    if (update) this.#sources.takeDetour(from, update, this.#parts.clock.now() - sentMs)
+    if (!update || update.run === undefined) return
+    const ageMs = this.#parts.clock.now() - sentMs
+    this.#remotePublishers.runOf(from, update.run).receiveTreeUpdate(update, ageMs)
   }
 
   #open(name: string, options: TopicOptions<unknown> | undefined): OpenedTopic {

@@ -10,13 +10,13 @@ import type { MessageWarnings } from '../messages/warnings.ts'
 import { decodeBatch, FORM } from './batch.ts'
 import type { Gaps } from './gaps.ts'
 import { MISSING_MS } from './inbox.ts'
-import type { Sources } from './sources.ts'
+import type { RemotePublishers } from './remote-publishers.ts'
 
 export interface TreeReceiverParts {
   readonly clock: Clock
   readonly gaps: Gaps
   readonly limits: MessageLimits
-  readonly sources: Sources
+  readonly publishers: RemotePublishers
   readonly warnings: MessageWarnings
   readonly largeEvents: () => LargeEvents
   readonly onMessage: (bytes: Uint8Array, from: string, sentMs: Millis) => void
@@ -85,13 +85,13 @@ export class TreeReceiver {
   }
 
   #unpack(author: string, entry: PendingBatch): void {
-    const { gaps, onMessage, sources, warnings } = this.#parts
+    const { gaps, onMessage, publishers, warnings } = this.#parts
     const batch = entry.batch && decodeBatch(entry.batch)
     if (batch === undefined) {
       warnings.warn('unfetched', { member: author })
       return gaps.reportAll(entry.sinceMs)
     }
-    sources.takeBatch(author, batch)
+    publishers.runOf(author, batch.run).batchArrived(batch.isLast)
     for (const message of batch.messages) onMessage(message, author, entry.sentMs)
   }
 }

@@ -20,7 +20,7 @@ import { failureText } from '../messages/failure.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import { countWithin, encodeBatch, FORM } from './batch.ts'
 import type { PublishLog } from './publish-log.ts'
-import type { Roles } from './roles.ts'
+import type { MemberRoles } from './roles.ts'
 
 /** A batch takes further messages up to this size. */
 const BATCH_BYTES = 1_048_576
@@ -41,7 +41,7 @@ export interface TreeSenderParts {
   readonly limits: MessageLimits
   readonly links: Links
   readonly log: PublishLog
-  readonly roles: Roles
+  readonly roles: MemberRoles
   readonly warnings: MessageWarnings
   readonly largeEvents: () => LargeEvents
 }
@@ -63,7 +63,7 @@ export class TreeSender {
 
   /** Releases before 0.4 take no messages from the tree. */
   get reachesAll(): boolean {
-    return this.#parts.hasTree && this.#parts.roles.earlier.size === 0
+    return this.#parts.hasTree && this.#parts.roles.onEarlierRelease.size === 0
   }
 
   get isOpen(): boolean {

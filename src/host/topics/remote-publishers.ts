@@ -1,0 +1,125 @@
+// The members that publish to this node, each with its last few process runs (publisher-run.ts).
+//
+// Each message and update names its run, so an unknown run shows a restart, and ends the earlier runs.
+// A new process that does not publish may send nothing. Then only its marks show the restart (roles.ts).
+
+import type { Change, MemberView } from '../../core/index.ts'
+import { Deadline, NEVER } from '../base/deadline.ts'
+import { type MessageLimits, QueueSize } from '../links/limits.ts'
+import type { PathFault } from '../links/paths.ts'
+import type { SessionEnd } from '../links/session.ts'
+import { PublisherRun, type PublisherRunParts } from './publisher-run.ts'
+import type { MemberRoles } from './roles.ts'
+import type { Update } from './update.ts'
+
+/** A publisher behind a broken path has sent an update along the tree by then, if it can. */
+const DETOUR_MS = 20_000
+/** Repairs can still bring events of earlier runs of a member. */
+const RUNS_MAX = 3
+/** Repairs can also bring events of members that the table has never had, and so never forgets. */
+const MEMBERS_MAX = 16_384
+
+export interface RemotePublishersParts extends Omit<PublisherRunParts, 'deadline' | 'waitingSize'> {
+  readonly limits: MessageLimits
+  readonly roles: MemberRoles
+}
+
+export class RemotePublishers {
+  readonly #parts: RemotePublishersParts & PublisherRunParts
+  /** The run that appeared last comes first. */
+  readonly #runsByName = new Map<string, PublisherRun[]>()
+  readonly #reportedFaults = new WeakSet<PathFault>()
+
+  constructor(parts: RemotePublishersParts) {
+    const deadline = new Deadline(parts.clock, () => {
+      const nowMs = parts.clock.now()
+      for (const runs of this.#runsByName.values()) for (const run of runs) run.expire(nowMs)
+    })
+    const waitingSize = new QueueSize(parts.limits, 'earlier messages')
+    this.#parts = { deadline, waitingSize, ...parts }
+  }
+
+  /** Finds the run that a message names. An unknown one replaces the earlier runs of its member. */
+  runOf(name: string, id: number): PublisherRun {
+    for (const run of this.#runsOf(name)) if (run.id === id) return run
+    return this.#addRun(name, id)
+  }
+
+  /** Mere subscribers send updates too, and need no entry here. */
+  receiveUpdate(name: string, update: Update): void {
+    const mayPublish = update.wants || this.#runsByName.has(name)
+    if (update.run !== undefined && mayPublish) this.runOf(name, update.run).receiveUpdate(update)
+  }
+
+  /** Whether a member has sent direct messages since the last call. */
+  takeActivity(name: string): boolean {
+    const [run] = this.#runsOf(name)
+    if (!run?.isActive) return false
+    run.isActive = false
+    return true
+  }
+
+  sessionEnded({ name, reason }: SessionEnd): void {
+    for (const run of this.#runsOf(name)) run.sessionEnded(reason)
+    this.#reportBrokenPath(name)
+  }
+
+  memberChanged(name: string, change: Change, view: MemberView | undefined): void {
+    if (change === 'forget') return this.#forget(name)
+    for (const run of this.#runsOf(name)) {
+      run.hasPublished ||= this.#parts.roles.has(name, 'publishes')
+      run.memberChanged(change, view?.hasCrashed === true)
+    }
+  }
+
+  /** Marks name no run, and may arrive after messages of the new one, which must stay open. */
+  marksShowRestart(name: string): void {
+    // A new run that publishes, or an intact session, shows by itself which run is the present one.
+    if (this.#parts.roles.has(name, 'publishes')) return
+    for (const run of this.#runsOf(name)) if (!run.hasIntactSession) run.end()
+  }
+
+  /** The subscription has ended. */
+  drop(topic: string): void {
+    for (const runs of this.#runsByName.values()) for (const { inbox } of runs) inbox.drop(topic)
+  }
+
+  close(): void {
+    this.#parts.deadline.stop()
+  }
+
+  #runsOf(name: string): PublisherRun[] {
+    return this.#runsByName.get(name) ?? []
+  }
+
+  #addRun(name: string, id: number): PublisherRun {
+    const runs = this.#runsOf(name)
+    for (const earlier of runs) earlier.end()
+    const run = new PublisherRun(this.#parts, name, id)
+    // After a restart, the mark may still be that of the earlier run.
+    run.hasPublished = runs.length === 0 && this.#parts.roles.has(name, 'publishes')
+    if (runs.unshift(run) > RUNS_MAX) runs.pop()?.inbox.expire(NEVER)
+    const [oldest = name] = this.#runsByName.set(name, runs).keys()
+    if (this.#runsByName.size > MEMBERS_MAX) this.#forget(oldest)
+    return run
+  }
+
+  #forget(name: string): void {
+    for (const run of this.#runsOf(name)) {
+      run.end()
+      run.inbox.expire(NEVER)
+    }
+    this.#runsByName.delete(name)
+  }
+
+  /** Release 0.4 takes no detour, and may never have reached this node. So a lasting fault is a gap in all topics. */
+  #reportBrokenPath(name: string): void {
+    const { clock, gaps, links, roles } = this.#parts
+    const fault = links.paths.faultOf(name)
+    if (fault === undefined || clock.now() < fault.sinceMs + DETOUR_MS) return
+    const sendsDirectly = roles.has(name, 'publishes') && roles.wantingLists.has(name)
+    if (!sendsDirectly || this.#runsOf(name)[0]?.takesDetour) return
+    if (!this.#reportedFaults.has(fault)) gaps.reportAll()
+    this.#reportedFaults.add(fault)
+  }
+}
