@@ -1,14 +1,14 @@
 // Keeps the messages to a member in order while it fetches the payload of one of them. They wait
-// here, not in the link, which must carry the fetch. They count against the limits of the link.
+// here, not in the link, which must carry the fetch.
 //
 // A held message is ready once its fetch has ended, or at once if it needs none. Invariant: only the
 // first one is released, so a small message never overtakes a large one.
 
 import type { Settle } from '../async/waiting.ts'
-import type { QueueSize } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
-import { type Parcel, sizeOf } from '../links/parcel.ts'
+import type { Parcel } from '../links/parcel.ts'
 import type { SessionEnd } from '../links/session.ts'
+import { HeldMessages } from './held-messages.ts'
 
 export interface Outbound extends Parcel {
   /**
@@ -18,21 +18,16 @@ export interface Outbound extends Parcel {
   readonly shorten?: (to: string) => Promise<Parcel | undefined> | undefined
 }
 
-interface Held {
+interface HeldForFetch {
   readonly message: Outbound
   readonly settle: Settle<void>
   isReady: boolean
   short: Parcel | undefined
 }
 
-interface Backlog {
-  readonly held: Set<Held>
-  readonly waiting: QueueSize
-}
-
 export class Backlogs {
   readonly #links: Links
-  readonly #backlogByName = new Map<string, Backlog>()
+  readonly #backlogByName = new Map<string, HeldMessages<HeldForFetch>>()
 
   constructor(links: Links) {
     this.#links = links
@@ -46,9 +41,8 @@ export class Backlogs {
   send(to: string, message: Outbound, settle: Settle<void>): void {
     const mustWait = message.shorten !== undefined || this.has(to)
     if (!mustWait) return this.#links.send(to, message, settle)
-    const refusal = this.#links.refusalFor(to) ?? this.#links.waitingFor(to).add(sizeOf(message))
-    if (refusal === undefined) this.#hold(to, message, settle)
-    else settle.reject(refusal)
+    const refusal = this.#links.refusalFor(to) ?? this.#hold(to, message, settle)
+    if (refusal !== undefined) settle.reject(refusal)
   }
 
   /** No process has received the held messages, so a new one may get them. */
@@ -56,21 +50,22 @@ export class Backlogs {
     const backlog = this.#backlogByName.get(name)
     if (backlog === undefined) return
     this.#backlogByName.delete(name)
-    for (const { message, settle } of backlog.held) {
-      backlog.waiting.remove(sizeOf(message))
-      if (reason === 'restarted') this.send(name, message, settle)
-      else settle.reject(error)
+    for (const held of backlog.all) {
+      backlog.remove(held)
+      if (reason === 'restarted') this.send(name, held.message, held.settle)
+      else held.settle.reject(error)
     }
   }
 
-  #hold(to: string, message: Outbound, settle: Settle<void>): void {
-    const backlog = this.#backlogByName.get(to) ?? {
-      held: new Set(),
-      waiting: this.#links.waitingFor(to),
-    }
+  /** Returns the error that refuses the message, if there is no room. */
+  #hold(to: string, message: Outbound, settle: Settle<void>): Error | undefined {
+    const backlog =
+      this.#backlogByName.get(to) ?? new HeldMessages<HeldForFetch>(this.#links.waitingFor(to))
+    const held: HeldForFetch = { message, settle, isReady: false, short: undefined }
+    const refusal = backlog.add(held)
+    if (refusal !== undefined) return refusal
     const shortening = message.shorten?.(to)
-    const held: Held = { message, settle, isReady: shortening === undefined, short: undefined }
-    backlog.held.add(held)
+    held.isReady = shortening === undefined
     this.#backlogByName.set(to, backlog)
     this.#release(to)
     void shortening?.then((short) => {
@@ -78,16 +73,16 @@ export class Backlogs {
       held.short = short
       this.#release(to)
     })
+    return undefined
   }
 
   #release(to: string): void {
     const backlog = this.#backlogByName.get(to)
     if (backlog === undefined) return
-    for (const held of backlog.held) {
+    for (const held of backlog.all) {
       const { isReady, message, settle, short } = held
       if (!isReady) return
-      backlog.held.delete(held)
-      backlog.waiting.remove(sizeOf(message))
+      backlog.remove(held)
       this.#links.send(to, short ?? message, settle, short === undefined ? 'member' : 'session')
     }
     this.#backlogByName.delete(to)

@@ -17,10 +17,10 @@ import type { Outbound } from '../messages/backlogs.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import type { Detour } from './detour.ts'
-import type { Publication } from './held-messages.ts'
 import { ListWait } from './list-wait.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
+import type { Publication } from './publish-log.ts'
 import type { MemberRoles } from './roles.ts'
 import { withoutSequence } from './sequence.ts'
 import { filterOfTopics, hintsAt } from './topic-hints.ts'
@@ -151,7 +151,7 @@ export class DirectRoute {
       (this.#waitsForList(peer) || this.#isLikelySubscriber(peer, publication.topic))
     const held = isAwaited ? settle : IGNORED
     if (held !== settle) settle.resolve(false)
-    const refusal = peer.held.add(publication, held)
+    const refusal = peer.held.addPublished(publication, held)
     if (refusal === undefined) {
       publication.holders++
       return void this.#parts.sender.holds.set(peer.name, peer.held.addOther)
@@ -166,9 +166,9 @@ export class DirectRoute {
     sender.holds.delete(name)
     for (const one of held.takeAll()) {
       if (error !== undefined) one.settle.reject(error)
-      else if ('other' in one) sender.pass(name, one.other, one.settle)
+      else if (one.publication === undefined) sender.pass(name, one.message, one.settle)
       else this.send(peers.of(name), one.publication, one.settle)
-      if ('publication' in one) detour.release(one.publication)
+      if (one.publication !== undefined) detour.release(one.publication)
     }
   }
 

@@ -14,7 +14,7 @@ import { reasonOf } from '../links/errors.ts'
 import { type MessageLimits, type QueueSize, tableBudget } from '../links/limits.ts'
 import type { Session } from '../links/session.ts'
 import type { Channels } from '../messages/channels.ts'
-import { HeldMessages } from './held-messages.ts'
+import { MessagesAwaitingList } from './awaiting-list.ts'
 import type { PublishLog } from './publish-log.ts'
 import { encodeUpdate, type Position, type Update } from './update.ts'
 
@@ -57,7 +57,7 @@ export class Peer {
   filter: string | undefined
   /** When messages of the member were last noticed. */
   lastMessageMs = Number.NEGATIVE_INFINITY
-  readonly held: HeldMessages
+  readonly held: MessagesAwaitingList
   readonly sinceMs: Millis
   readonly #parts: PeerParts
   /** Counts `topics`. */
@@ -81,7 +81,7 @@ export class Peer {
     this.#parts = parts
     this.#budget = tableBudget(parts.limits)
     this.name = parts.name
-    this.held = new HeldMessages(parts.waiting)
+    this.held = new MessagesAwaitingList(parts.waiting)
     this.sinceMs = parts.clock.now()
     this.#sentMs = this.sinceMs
     this.#flags.missed = parts.log.hasPublished

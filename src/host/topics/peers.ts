@@ -175,7 +175,7 @@ export class Peers {
   finish(): Promise<unknown> {
     const { backlogs } = this.#parts.sender
     this.close()
-    const peers = this.all.filter(({ held, name }) => held.count === 0 && !backlogs.has(name))
+    const peers = this.all.filter(({ held, name }) => held.all.size === 0 && !backlogs.has(name))
     for (const peer of peers) peer.finish()
     return Promise.all(peers.map((peer) => (peer.hasSubscribed ? peer.updated : undefined)))
   }

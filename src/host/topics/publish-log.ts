@@ -2,6 +2,9 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
+import type { Outbound } from '../messages/backlogs.ts'
+import type { BodyCopy } from './body-copy.ts'
+import type { Linked } from './chain.ts'
 import { MISSING_MS } from './inbox.ts'
 import type { Sequence } from './sequence.ts'
 import type { Position } from './update.ts'
@@ -14,13 +17,20 @@ export interface Progress {
   readonly treeMs: Millis
 }
 
-/** A direct message as the log has recorded it. */
-export interface Logged {
+/** A message on the direct route. All its receivers share this object. */
+export interface Publication extends Linked<Publication> {
   readonly topic: string
   readonly serial: number
   readonly atMs: Millis
   /** The progress of its topic without it. */
   readonly before: Progress
+  readonly message: Outbound
+  /** The memory of its body, if that can be used again. */
+  readonly copy: BodyCopy | undefined
+  /** The message without its sequence header, once an earlier release has needed that. */
+  plain: Outbound | undefined
+  /** Counts the members that may still need it from the detour. */
+  holders: number
 }
 
 const NOTHING: Progress = { direct: 0, directMs: 0, tree: 0, treeMs: 0 }
@@ -50,7 +60,7 @@ export class PublishLog {
     return this.#serial > 0
   }
 
-  add(topic: string, byTree: boolean, nowMs: Millis): Sequence & Pick<Logged, 'before'> {
+  add(topic: string, byTree: boolean, nowMs: Millis): Sequence & Pick<Publication, 'before'> {
     const known = this.#find(topic)
     const before = known ?? this.#forgottenBound
     const { direct, directMs, tree, treeMs } = known ?? NOTHING
@@ -65,7 +75,7 @@ export class PublishLog {
   }
 
   /** A direct message was sent again along the tree. Call this for the newest one first. */
-  moveToTree({ topic, serial, atMs, before }: Logged): void {
+  moveToTree({ topic, serial, atMs, before }: Publication): void {
     const progress = this.#find(topic)
     if (progress?.direct !== serial) return
     const { tree, treeMs } = progress.tree > serial ? progress : { tree: serial, treeMs: atMs }
