@@ -48,7 +48,11 @@ export interface DetourParts {
 
 export class Detour {
   readonly #parts: DetourParts
-  readonly #broken = new Set<string>()
+  /**
+   * The members whose broken path `pathChanged` has handled. `Paths.broken()` has them one event loop
+   * iteration earlier. A message in between would take the tree, and name losses, ahead of the kept ones.
+   */
+  readonly #cutOff = new Set<string>()
   /** In the order of their serials. */
   readonly #kept = new Chain<Publication>()
   readonly #keptSize: QueueSize
@@ -67,16 +71,16 @@ export class Detour {
 
   /** Whether only the tree reaches some member. */
   get isNeeded(): boolean {
-    return this.#broken.size > 0 || this.#hasOtherWorkers
+    return this.#cutOff.size > 0 || this.#hasOtherWorkers
   }
 
   /** The members for which messages with receipts do not wait. */
   unreachable(): readonly string[] {
     const { links, peers, roles, tree } = this.#parts
     const workers = this.#hasOtherWorkers ? [...roles.leaves] : []
-    if (this.#broken.size === 0 || !tree.reachesAll) return workers
+    if (this.#cutOff.size === 0 || !tree.reachesAll) return workers
     const isGivenUp = (name: string) => peers.lapsed.has(name) && !links.canConnect(name)
-    return [...new Set([...workers, ...[...this.#broken].filter(isGivenUp)])]
+    return [...new Set([...workers, ...[...this.#cutOff].filter(isGivenUp)])]
   }
 
   errorFor(name: string): Error {
@@ -152,8 +156,8 @@ export class Detour {
 
   pathChanged(name: string): void {
     const { links, peers } = this.#parts
-    if (links.paths.faultOf(name) === undefined) return void this.#broken.delete(name)
-    this.#broken.add(name)
+    if (links.paths.faultOf(name) === undefined) return void this.#cutOff.delete(name)
+    this.#cutOff.add(name)
     this.resend()
     this.#tell([])
     if (peers.lapsed.has(name)) this.noteLosses(this.#cutMs(name))
@@ -162,14 +166,14 @@ export class Detour {
   /** A link has given up. A firewall that rejects connections does that before any verdict. */
   gaveUp({ name, sinceMs }: Peer): void {
     this.resend()
-    if (this.#broken.has(name)) this.noteLosses(Math.max(sinceMs, this.#cutMs(name)))
+    if (this.#cutOff.has(name)) this.noteLosses(Math.max(sinceMs, this.#cutMs(name)))
   }
 
   /** The tree is about to close, so all that it can still bring or report must go now. */
   prepareLeave(): void {
     const oldest = this.#kept.first
     if (oldest !== undefined && this.#parts.clock.now() >= oldest.atMs + OVERDUE_MS) this.resend()
-    const waiting = [...this.#broken].filter((name) => !this.#parts.peers.lapsed.has(name))
+    const waiting = [...this.#cutOff].filter((name) => !this.#parts.peers.lapsed.has(name))
     for (const name of waiting) this.noteLosses(this.#cutMs(name))
     this.#reportLosses(waiting)
   }
@@ -201,7 +205,7 @@ export class Detour {
     const { links, log, tree } = this.#parts
     if (!log.hasPublished || !tree.isOpen) return false
     const names = {
-      cutOff: [...this.#broken],
+      cutOff: [...this.#cutOff],
       lacking: lacking.filter((name) => links.canReach(name)),
     }
     for (let at = 0; at === 0 || at < positions.length; at += POSITIONS_MAX) {
