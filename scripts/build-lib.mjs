@@ -20,8 +20,10 @@ const installed = { ...manifest.dependencies, ...manifest.peerDependencies }
 const programs = ['agent/main', 'agent/demo/large/worker', 'agent/sim/worker']
 /** What `import 'hearsay'`, adapters and the command line load without the core. */
 const isBase = below(
+  'src/core/base/limits.ts',
   'src/core/base/log-gate.ts',
   'src/core/contract/errors.ts',
+  'src/core/wire/state-limits.ts',
   'src/host/base/clock.ts',
   'src/host/base/thrown.ts',
   'src/host/base/visible.ts',

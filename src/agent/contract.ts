@@ -24,6 +24,9 @@ export type Exit = (typeof exits)[keyof typeof exits]
 
 /** Longest wait for other members that the HTTP API accepts. */
 export const WAIT_MS_MAX = 60_000
+/** Default timeout of a published message or a request. */
+export const SEND_MS = 10_000
+export const DEFAULT_HTTP_PORT = 7980
 
 /** An error that prints as one line with a next step, and that sets the exit code. */
 export class CommandError extends Error {

@@ -2,7 +2,7 @@
 // agent in this user's state folder, else the next one there that listens. The token comes from
 // the environment or from that folder.
 
-import { CommandError, type Environment, exits } from './contract.ts'
+import { CommandError, DEFAULT_HTTP_PORT, type Environment, exits } from './contract.ts'
 import { readSecretFile } from './settings/secret-file.ts'
 import { type AgentEntry, readToken, runningAgents, stateFolder } from './settings/state-folder.ts'
 import { listed, visible } from './terminal/text.ts'
@@ -49,7 +49,7 @@ export function urlOf(addr: string): string {
   try {
     const url = new URL(text)
     if (url.protocol === 'http:' && url.hostname !== '') {
-      if (url.port === '' && !/:80\/?$/.test(text)) url.port = '7980'
+      if (url.port === '' && !/:80\/?$/.test(text)) url.port = String(DEFAULT_HTTP_PORT)
       return url.origin
     }
   } catch {

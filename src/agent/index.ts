@@ -8,6 +8,7 @@ import { HearsayError } from '../core/index.ts'
 import type { Node } from '../host/api/node-api.ts'
 import { realClock } from '../host/base/clock.ts'
 import { visible } from '../host/base/visible.ts'
+import { DEFAULT_HTTP_PORT } from './contract.ts'
 import { EMBEDDED_PAGES } from './http/embedded-pages.ts'
 import { mount } from './http/mount.ts'
 import { NodeSide } from './http/node-side.ts'
@@ -40,7 +41,6 @@ export interface Served {
   readonly close: () => Promise<void>
 }
 
-const PORT = 7980
 const PATH = '/hearsay/'
 const TOKEN = /^[A-Za-z0-9_-]{16,256}$/
 
@@ -69,7 +69,7 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
     signal: ending.signal,
   })
   const shared = { agent, token, pages, pagesMayWrite: write, tokenForReads, onError }
-  const own = { host: '127.0.0.1', port: PORT, fallForward: true, hostNames: [] }
+  const own = { host: '127.0.0.1', port: DEFAULT_HTTP_PORT, fallForward: true, hostNames: [] }
   const running = await startServer({ ...shared, ...own }).catch((error: unknown) => {
     ending.abort()
     agent.close()

@@ -22,6 +22,8 @@ import type { Coordination } from './coordination.ts'
 import type { Broadcasting } from './events/broadcasting.ts'
 import type { Messenger } from './messenger.ts'
 
+/** Default of `leaveTimeoutMs`. */
+export const LEAVE_TIMEOUT_MS = 5_000
 /** Work is counted at this interval, which costs calls nothing while the node is not leaving. */
 const POLL_MS = 5
 /** The least time that is kept for the last two states, unless it is more than half of the limit. */

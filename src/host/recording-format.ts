@@ -3,6 +3,7 @@
 // options and seed, the inputs must cause the same changes again. Keys are left out, because a
 // recording may be given to others; a replay needs them separately.
 
+import { DATE_MS_MAX } from '../core/base/limits.ts'
 import {
   Address,
   type Config,
@@ -44,8 +45,6 @@ export interface RecordingParts {
 }
 
 const FORMAT = 'hearsay recording 1'
-/** The greatest time of a Date. Beyond it, adding a millisecond may change nothing. */
-const TIME_MAX_MS = 8.64e15
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -145,7 +144,7 @@ function stepOf(line: string, number: number): RecordedStep {
 }
 
 function stepProblem({ now, input, turn }: Fields): string | undefined {
-  if (typeof now !== 'number' || Math.abs(now) > TIME_MAX_MS) return 'has an invalid time'
+  if (typeof now !== 'number' || Math.abs(now) > DATE_MS_MAX) return 'has an invalid time'
   if (input !== undefined) return isInput(input) ? undefined : 'has an invalid input'
   if (turn === undefined) return 'is neither an input nor a status change'
   return isTurn(turn) ? undefined : 'has an invalid status change'

@@ -1,6 +1,7 @@
 // Parses addresses as people write them: `10.0.0.1`, `db-1:7946`, `[2001:db8::1]:7946`,
 // `10.0.0.0/8`. `Address.toString` writes them.
 
+import { PORT_MAX } from '../core/base/limits.ts'
 import { Address, isMappedIpv4 } from '../core/index.ts'
 import { parseIp } from '../host/base/ip-text.ts'
 
@@ -42,7 +43,7 @@ function endpointOf(
   if (!isRight(host)) return undefined
   if (port === undefined) return { host, port: undefined }
   const number = /^\d{1,5}$/.test(port) ? Number(port) : Number.NaN
-  return number <= 65_535 ? { host, port: number } : undefined
+  return number <= PORT_MAX ? { host, port: number } : undefined
 }
 
 const isIpv6 = (text: string) => hasColons(text) && parseIp(text)?.length === 16

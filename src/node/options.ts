@@ -2,6 +2,7 @@
 // and none silently falls back to its default. The core checks the protocol's options by its own
 // table (`core/config.ts`); this file checks those of the host.
 
+import { PORT_MAX } from '../core/base/limits.ts'
 import {
   type CoreOptions,
   type Durability,
@@ -12,7 +13,7 @@ import {
   type Network,
   optionTable,
 } from '../core/index.ts'
-import { KEYS_MAX, Keyring } from '../core/wire/index.ts'
+import { KEYS_MAX, Keyring, LABEL_BYTES_MAX } from '../core/wire/index.ts'
 import {
   type FindSeeds,
   isObject,
@@ -23,15 +24,13 @@ import {
   tagProblem,
   unknownOption,
 } from '../host/index.ts'
+import { LEAVE_TIMEOUT_MS } from '../host/leaving.ts'
 import { type Endpoint, parseEndpoint, parseNetwork } from './address-text.ts'
 import { type KeyReading, readKeyText, withoutKeys } from './key-text.ts'
 import { seedProblem } from './resolve.ts'
 import { FUNCTION_SEED } from './seed-function.ts'
 
-/** Default of `leaveTimeoutMs`. */
-export const LEAVE_TIMEOUT_MS = 5_000
 const WAIT_MS_MAX = 600_000
-const LABEL_BYTES_MAX = 255
 
 /** The checked options; addresses are not resolved yet. */
 export interface Plan {
@@ -173,7 +172,7 @@ const hostOf = (host: unknown): Endpoint | undefined =>
 
 function isPort(port: unknown): port is number | undefined {
   if (port === undefined) return true
-  return typeof port === 'number' && Number.isInteger(port) && port >= 0 && port <= 65_535
+  return typeof port === 'number' && Number.isInteger(port) && port >= 0 && port <= PORT_MAX
 }
 
 function seedsOf(value: unknown, report: Report): readonly string[] {

@@ -4,6 +4,7 @@
 
 import { AsyncResource } from 'node:async_hooks'
 import type net from 'node:net'
+import { ACCEPTED_PER_HOST_MAX, ACCEPTED_STREAMS_MAX } from '../core/base/limits.ts'
 import { streamIds } from '../core/base/stream-ids.ts'
 import { Address, type CloseReason, isMappedIpv4, type StreamId } from '../core/index.ts'
 import type { TransportListener } from '../host/index.ts'
@@ -12,9 +13,6 @@ import { nodeNet } from './builtins.ts'
 import type { FileWatch } from './files.ts'
 import { dial, readAccepted } from './socket-reading.ts'
 
-/** Inbound streams at a time, in all and from one address; the newest is refused. */
-const ACCEPTED_MAX = 128
-const ACCEPTED_PER_IP_MAX = 32
 /** Bytes that may wait to be written: more than the largest message that a peer accepts. */
 const WRITE_BYTES_MAX = 32 * 1024 * 1024
 /** How long a closed stream may take until it is flushed and the peer has ended it. */
@@ -192,8 +190,8 @@ export class Tcp {
   }
 
   #hasRoom(ip: string): boolean {
-    if (this.#closing !== undefined || this.#accepted >= ACCEPTED_MAX) return false
-    return (this.#acceptedByIp.get(ip) ?? 0) < ACCEPTED_PER_IP_MAX
+    if (this.#closing !== undefined || this.#accepted >= ACCEPTED_STREAMS_MAX) return false
+    return (this.#acceptedByIp.get(ip) ?? 0) < ACCEPTED_PER_HOST_MAX
   }
 
   #count(ip: string, change: 1 | -1): void {

@@ -16,7 +16,7 @@ const CORE_ENTRIES = ['src/core/index.ts', 'src/core/wire/index.ts']
 /** The small helpers are imported by their paths, since all that the entries export is public. */
 const CORE_WITH_BASE = [...CORE_ENTRIES, 'src/core/base']
 const PART = {
-  may: ['src/core/base'],
+  may: ['src/core/base', 'src/core/wire/limits.ts', 'src/core/wire/state-limits.ts'],
   mayTypes: ['src/core/wire', 'src/core/contract/io.ts', 'src/core/contract/config.ts'],
   npm: [],
   node: false,
@@ -90,9 +90,10 @@ export const layers: readonly Layer[] = [
     folder: 'src/agent',
     may: [
       ...CORE_WITH_BASE,
-      // The tables of options and of statistics, which the command line reads without the core.
+      // The tables of options, statistics and limits, which the command line reads without the core.
       'src/core/contract/config.ts',
       'src/core/contract/state-figures.ts',
+      'src/core/wire/state-limits.ts',
       'src/host',
       'src/node',
       'src/index.ts',

@@ -5,7 +5,6 @@ import { CommandError, exits } from '../contract.ts'
 import { noteEncoding } from '../terminal/encoding-note.ts'
 import { visible } from '../terminal/text.ts'
 
-export const SEND_MS = 10_000
 /** In Base64, this leaves room for names and headers in a body of 64 KiB. */
 const PAYLOAD_BYTES_MAX = 45_000
 

@@ -1,5 +1,6 @@
 // `hearsay explore`: serves the explorer to browsers of this machine until it is stopped.
 
+import { PORT_MAX } from '../../core/base/limits.ts'
 import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import { readPages } from '../http/pages.ts'
@@ -41,8 +42,8 @@ async function start({ parts, flags }: CommandContext): Promise<PageServer> {
 
 function portOf(text: string): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN
-  if (port <= 65_535) return port
-  const message = `--port: a number from 0 to 65535 expected, got ${visible(text)}`
+  if (port <= PORT_MAX) return port
+  const message = `--port: a number from 0 to ${PORT_MAX} expected, got ${visible(text)}`
   throw new CommandError(exits.usage, message, 'for example: hearsay explore --port 8080')
 }
 

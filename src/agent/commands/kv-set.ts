@@ -2,9 +2,10 @@
 // input, up to the size limit. kv/readable.ts refuses those that an application could not read.
 
 import { isUtf8 } from 'node:buffer'
+import { KEY_TTL_MS_MAX } from '../../core/base/limits.ts'
+import { VALUE_BYTES_MAX } from '../../core/wire/state-limits.ts'
 import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits } from '../contract.ts'
-import { TTL_MS_MAX, VALUE_BYTES_MAX } from '../http/state-shapes.ts'
 import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
 import { type KeyScope, writtenScopeOf } from '../kv/key-scope.ts'
 import { judgeValue } from '../kv/readable.ts'
@@ -79,7 +80,7 @@ function ttlOf({ flags }: CommandContext): number | undefined {
   const text = textFlag(flags, 'ttl')
   if (text === undefined) return undefined
   const ttlMs = durationMs(text)
-  if (ttlMs !== undefined && ttlMs > 0 && ttlMs <= TTL_MS_MAX) return ttlMs
+  if (ttlMs !== undefined && ttlMs > 0 && ttlMs <= KEY_TTL_MS_MAX) return ttlMs
   const message = `--ttl: a duration such as 30s or 2h, up to a year, expected, got ${visible(text)}`
   throw new CommandError(exits.usage, message)
 }

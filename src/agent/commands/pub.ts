@@ -1,8 +1,8 @@
 // `hearsay pub TOPIC [PAYLOAD or -]`: publishes a message, and names the members that took it.
 
-import { messageOf, SEND_MS } from '../activity/message.ts'
+import { messageOf } from '../activity/message.ts'
 import type { RunCommand } from '../command.ts'
-import { exits } from '../contract.ts'
+import { exits, SEND_MS } from '../contract.ts'
 import { memberWait } from '../member-wait.ts'
 import { listed, visible } from '../terminal/text.ts'
 

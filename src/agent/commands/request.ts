@@ -1,9 +1,9 @@
 // `hearsay request MEMBER NAME [PAYLOAD or -]`: prints the answer of a member, escaped on a terminal
 // and byte for byte in a pipe.
 
-import { messageOf, payloadLine, SEND_MS } from '../activity/message.ts'
+import { messageOf, payloadLine } from '../activity/message.ts'
 import type { RunCommand } from '../command.ts'
-import { exits } from '../contract.ts'
+import { exits, SEND_MS } from '../contract.ts'
 import { memberWait } from '../member-wait.ts'
 
 export const request: RunCommand = async (context) => {

@@ -2,6 +2,7 @@
 // with the same options and seed, and compares the members' state changes with the recorded ones.
 
 import { type Config, Core, Random } from '../../core/index.ts'
+import { NONCE_BYTES } from '../../core/wire/index.ts'
 import { configOf, parseRecording, type Recording } from '../../host/index.ts'
 import { NodeCipher } from '../../node/index.ts'
 import { type Replay, replay } from '../../sim/index.ts'
@@ -11,8 +12,6 @@ import { readKeys } from '../settings/keys.ts'
 import { readRecording } from '../sim/recording-text.ts'
 import { visible } from '../terminal/text.ts'
 import { durationText } from '../terminal/time.ts'
-
-const NONCE_BYTES = 12
 
 /** Exit 0 if the replay matches the recording, 1 if it differs, 2 if there is nothing to replay. */
 export const simReplay: RunCommand = async (context) => {

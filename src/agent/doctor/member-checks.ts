@@ -4,6 +4,7 @@
 import { isLoopbackHost } from '../../core/base/address.ts'
 import { releaseAt } from '../../core/base/releases.ts'
 import { hearsayVersion, withOffers } from '../../core/index.ts'
+import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
@@ -33,7 +34,6 @@ export interface AgentFacts {
 
 type Check = (facts: AgentFacts) => readonly Finding[]
 
-const META_BYTES_MAX = 512
 const LAG_MS_WORRYING = 100
 
 /** The findings of every check. */

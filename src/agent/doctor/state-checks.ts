@@ -1,5 +1,6 @@
 // Doctor's checks of replicated state: the disk, clocks and size limits.
 
+import { STATE_BYTES_HELD_MAX, STATE_KEYS_HELD_MAX } from '../../core/wire/state-limits.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
@@ -17,9 +18,6 @@ export interface StateFacts {
 
 /** If shared writes are this far ahead of the local clock, some clock is wrong. */
 const AHEAD_MS_WORRYING = 5000
-/** Limits of all state together, and the share of them from which doctor adds a note. */
-const BYTES_MAX = 64 * 1_048_576
-const KEYS_MAX = 100_000
 const FULL = 0.8
 
 /** Returns nothing if there is no fault, since most clusters hold no state. */
@@ -71,8 +69,8 @@ function room(metrics: StateFacts['metrics']): readonly Finding[] {
     const message = `state of other members was rejected ${plural(refused, 'time')} because this agent holds too much`
     return [warning('room', message, fix)]
   }
-  const bytes = metricOf(metrics, 'state_bytes') / BYTES_MAX
-  const keys = metricOf(metrics, 'state_keys') / KEYS_MAX
+  const bytes = metricOf(metrics, 'state_bytes') / STATE_BYTES_HELD_MAX
+  const keys = metricOf(metrics, 'state_keys') / STATE_KEYS_HELD_MAX
   const part = Math.max(bytes, keys)
   if (part < FULL) return []
   const what = bytes > keys ? 'bytes' : 'keys'

@@ -2,11 +2,10 @@
 
 import { HearsayError } from '../../core/index.ts'
 import { surveyOf } from '../activity/survey.ts'
-import { apiVersion } from '../contract.ts'
+import { apiVersion, SEND_MS } from '../contract.ts'
 import type { Handlers } from './call.ts'
 import { JSON_PAYLOAD_BYTES_MAX, payloadJson, payloadOf, tagsOf } from './fields.ts'
 
-const SEND_MS = 10_000
 const SURVEY_MS = 1500
 
 export const activityHandlers: Handlers<'publish' | 'request' | 'activity' | 'owner'> = {

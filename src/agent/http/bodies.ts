@@ -4,9 +4,9 @@
 
 import { isUtf8 } from 'node:buffer'
 import * as v from 'valibot'
+import { VALUE_BYTES_MAX } from '../../core/wire/state-limits.ts'
 import { type Refusal, refuse } from './guard.ts'
 import type { Route } from './route.ts'
-import { VALUE_BYTES_MAX } from './state-shapes.ts'
 
 const BODY_BYTES_MAX = 65_536
 /** More than a value may have, so that a slightly larger one gets an error that names its size. */

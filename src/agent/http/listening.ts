@@ -1,6 +1,7 @@
 // Opens the port of an HTTP server, or the next free one if that is allowed, and closes it.
 
 import type { Server } from 'node:http'
+import { PORT_MAX } from '../../core/base/limits.ts'
 
 const PORTS_TO_TRY = 100
 
@@ -13,7 +14,7 @@ export interface ListenOptions {
 
 /** Listens, and returns the port; rejects with the system's error if no port is free. */
 export async function listen(server: Server, options: ListenOptions): Promise<number> {
-  const last = options.fallForward ? Math.min(65_535, options.port + PORTS_TO_TRY) : options.port
+  const last = options.fallForward ? Math.min(PORT_MAX, options.port + PORTS_TO_TRY) : options.port
   for (let port = options.port; ; port++) {
     const error = await tryListen(server, options.host, port)
     if (error === undefined) break

@@ -2,6 +2,7 @@
 // text if they are UTF-8.
 
 import * as v from 'valibot'
+import { KEY_TTL_MS_MAX } from '../../core/base/limits.ts'
 import {
   type FigureName,
   figureRows,
@@ -15,10 +16,6 @@ const count = v.pipe(v.number(), v.integer())
 export const timeText = v.pipe(v.string(), v.description('time'))
 const version = v.literal(apiVersion)
 
-/** Largest size of a value. The core has the same limit, and a test compares the two. */
-export const VALUE_BYTES_MAX = 65_536
-/** Longest time to live of a key: a year. */
-export const TTL_MS_MAX = 31_536_000_000
 /** Largest number of keys in one answer. */
 export const LIST_MAX = 100_000
 /** Default number of keys in one answer. */
@@ -208,7 +205,9 @@ const acks = {
 export const acksQuery = v.object(acks)
 
 const life = {
-  ttlMs: v.optional(digits(TTL_MS_MAX, 'expires after this number of milliseconds, up to a year')),
+  ttlMs: v.optional(
+    digits(KEY_TTL_MS_MAX, 'expires after this number of milliseconds, up to a year'),
+  ),
 }
 
 export const writeQuery = v.object({ ...life, ...acks })

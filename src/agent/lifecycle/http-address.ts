@@ -4,8 +4,9 @@
 import { randomBytes } from 'node:crypto'
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { PORT_MAX } from '../../core/base/limits.ts'
 import { looksSecret } from '../../node/key-text.ts'
-import { CommandError, exits, reasonOf } from '../contract.ts'
+import { CommandError, DEFAULT_HTTP_PORT, exits, reasonOf } from '../contract.ts'
 import { isLoopback } from '../http/loopback.ts'
 import { readSecretFile, writeSecretFile } from '../settings/secret-file.ts'
 import { isOn, listOf, type Settings, textOf } from '../settings/settings.ts'
@@ -19,8 +20,6 @@ export interface HttpAddress {
   /** Reads from this machine need the token, too. */
   readonly tokenForReads: boolean
 }
-
-const PORT = 7980
 
 /** Tells whether the options ask for pages. */
 export function hasPages({ byKey }: Settings): boolean {
@@ -47,7 +46,7 @@ export function httpAddressOf(settings: Settings): HttpAddress | undefined {
   return {
     // Use the literal address, since a hosts file may give `localhost` another one.
     host: host === 'localhost' ? '127.0.0.1' : host,
-    port: port ?? PORT,
+    port: port ?? DEFAULT_HTTP_PORT,
     fallForward: port === undefined,
     hostNames: listOf(byKey, 'httpNames') ?? [],
     tokenForReads: isOn(byKey, 'httpTokenForReads'),
@@ -62,7 +61,7 @@ function parseHttp(text: string | undefined): { host: string; port: number | und
   )
   const match = bracketed ?? plain
   const port = match?.[2] === undefined ? undefined : Number(match[2])
-  if (match === null || (port !== undefined && port > 65_535)) {
+  if (match === null || (port !== undefined && port > PORT_MAX)) {
     throw new CommandError(exits.usage, `--http: address:port expected, got ${text}`)
   }
   return { host: match[1] === '' || match[1] === undefined ? '127.0.0.1' : match[1], port }

@@ -5,6 +5,7 @@
 import { HearsayError } from '../../core/index.ts'
 import type { NodeEvent } from '../../host/api/event-api.ts'
 import type { Logger, Node } from '../../host/api/node-api.ts'
+import { LEAVE_TIMEOUT_MS } from '../../host/leaving.ts'
 import { eventKinds } from '../choices.ts'
 import type { CommandContext } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits, reasonOf } from '../contract.ts'
@@ -22,7 +23,6 @@ import { hasPages, httpAddressOf, httpHint, httpTokenOf } from './http-address.t
 import { KeyFile } from './key-file.ts'
 import { startErrorOf } from './start-checks.ts'
 
-const LEAVE_MS = 5000
 const HOUR_MS = 3_600_000
 
 export interface LifeOptions {
@@ -133,7 +133,7 @@ export class AgentLife {
     const closed = this.node.closed.then((error) => error ?? ('close' as const))
     const how = await Promise.race([this.#ending, closed])
     if (how === 'leave') {
-      const timeoutMs = numberOf(settings.byKey, 'leaveTimeout') ?? LEAVE_MS
+      const timeoutMs = numberOf(settings.byKey, 'leaveTimeout') ?? LEAVE_TIMEOUT_MS
       const left = this.node.leave({ timeoutMs }).catch((error: unknown) => {
         log.warn({ error: String(error) }, 'left, but no other member confirmed it')
       })

@@ -1,6 +1,8 @@
 // Durations and times for people: the forms taken on the command line and in configuration
 // files (`500ms`, `5s`, `2m`), and the short forms shown in tables.
 
+import { DATE_MS_MAX } from '../../core/base/limits.ts'
+
 const UNITS = new Map<string, number>([
   ['ms', 1],
   ['s', 1000],
@@ -59,8 +61,6 @@ export function measuredText(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)}ms`
   return `${(ms / 1000).toFixed(2)}s`
 }
-
-const DATE_MS_MAX = 8.64e15
 
 /** RFC 3339 in UTC with milliseconds. */
 export function timestamp(unixMs: number): string {

@@ -4,8 +4,9 @@
 // otherwise.
 
 import { Address } from '../base/address.ts'
+import { PORT_MAX } from '../base/limits.ts'
 import { utf8Length } from '../base/text.ts'
-import { LABEL_BYTES_MAX, META_BYTES_MAX } from '../wire/limits.ts'
+import { DATAGRAM_BYTES_MAX, LABEL_BYTES_MAX, META_BYTES_MAX } from '../wire/limits.ts'
 import { Keyring } from '../wire/sealing.ts'
 import { HearsayError } from './errors.ts'
 import { metaOfTags, sizeOfTags } from './meta.ts'
@@ -204,7 +205,7 @@ export const optionTable = {
   packetBytesMax: number(
     'bytes',
     [1400, 1400, 1400],
-    [512, 65_507],
+    [512, DATAGRAM_BYTES_MAX],
     'Largest UDP packet that a node sends, with label and encryption.',
     'Above the MTU of the path packets are fragmented, and one lost fragment loses the whole packet.',
   ),
@@ -385,8 +386,10 @@ function checkOptions(options: CoreOptions): readonly string[] {
 
 function checkIdentity({ advertise, label, keyring }: CoreOptions): readonly string[] {
   const problems: string[] = []
-  if (!(advertise instanceof Address) || advertise.port < 1 || advertise.port > 65_535) {
-    problems.push(`advertise: an address with a port from 1 to 65535 expected, got ${advertise}`)
+  if (!(advertise instanceof Address) || advertise.port < 1 || advertise.port > PORT_MAX) {
+    problems.push(
+      `advertise: an address with a port from 1 to ${PORT_MAX} expected, got ${advertise}`,
+    )
   }
   if (label !== undefined && utf8Length(label) > LABEL_BYTES_MAX) {
     problems.push(`label: at most ${LABEL_BYTES_MAX} bytes expected, got ${utf8Length(label)}`)

@@ -1,12 +1,12 @@
 // Writes entries into the two feeds of this node: own keys, and shared keys. Each entry gets the next
 // version, and goes to other members in a packet if it fits; state/write-pace.ts decides when.
 
+import { ENTRY_OVERHEAD_BYTES } from '../base/limits.ts'
 import { utf8Length } from '../base/text.ts'
 import { log } from '../kernel/port/parts.ts'
 import type { OwnFeed, Write } from '../state/own-feed.ts'
 import type { RoomFor, Shortage } from '../state/room.ts'
 import { OWN_BYTES_WARNED, PACKET_VALUE_BYTES_MAX } from '../wire/state-limits.ts'
-import { ENTRY_OVERHEAD_BYTES } from '../wire/state-parts.ts'
 import { writeBefore } from './disk-records.ts'
 import { reactToWrite } from './reactions.ts'
 import { deltaRoom, queueUnsent } from './rumor-packets.ts'

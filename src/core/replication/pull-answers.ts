@@ -6,6 +6,7 @@
 // running transfer from the first version continues, and delays the forgetting instead
 // (state/answered-pulls.ts).
 
+import { ENTRY_OVERHEAD_BYTES } from '../base/limits.ts'
 import { utf8Length } from '../base/text.ts'
 import type { Refusal } from '../contract/counter-names.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
@@ -17,12 +18,7 @@ import { type DeltaBody, sizeOf } from '../state/replica.ts'
 import { encodeMessage } from '../wire/messages.ts'
 import { CHUNK_BYTES_MAX, CHUNK_ENTRIES_MAX } from '../wire/state-limits.ts'
 import { decodeStateMessage, encodeChunk, type StatePull } from '../wire/state-messages.ts'
-import {
-  DELTA_OVERHEAD_BYTES,
-  type Delta,
-  ENTRY_OVERHEAD_BYTES,
-  type FeedHash,
-} from '../wire/state-parts.ts'
+import { DELTA_OVERHEAD_BYTES, type Delta, type FeedHash } from '../wire/state-parts.ts'
 import { acknowledgementOf } from './acknowledgements.ts'
 import { encodeDeltaFor } from './empty-feeds.ts'
 import { findPartner, isSharing } from './partners.ts'

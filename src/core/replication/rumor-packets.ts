@@ -2,6 +2,7 @@
 // than a packet it sends only the version, and the receiver fetches the rest. rumors.ts chooses the
 // receivers.
 
+import { ENTRY_OVERHEAD_BYTES } from '../base/limits.ts'
 import type { TokenBucket } from '../base/token-bucket.ts'
 import type { Millis } from '../contract/io.ts'
 import { signedFor } from '../kernel/port/message-sender.ts'
@@ -17,7 +18,6 @@ import { encodeRumor, type RumorExtras } from '../wire/state-messages.ts'
 import {
   DELTA_OVERHEAD_BYTES,
   type Delta,
-  ENTRY_OVERHEAD_BYTES,
   encodeDelta,
   type FeedRecord,
   RECORD_BYTES,

@@ -2,12 +2,13 @@
 // into one delta. It records how far each member has acknowledged it.
 
 import { EMPTY, equalBytes } from '../base/bytes.ts'
+import { ENTRY_OVERHEAD_BYTES } from '../base/limits.ts'
 import type { Reach } from '../wire/acknowledgement.ts'
 import type { Delta, StateEntry } from '../wire/state-parts.ts'
 import { type Entry, type KeyChange, wireEntry } from './entry.ts'
 import type { Feed } from './feed-index.ts'
 import { RecentValues } from './recent-values.ts'
-import { type DeltaBody, ENTRY_OVERHEAD_BYTES, sizeOf } from './replica.ts'
+import { type DeltaBody, sizeOf } from './replica.ts'
 import { WritePace } from './write-pace.ts'
 
 export interface Write {

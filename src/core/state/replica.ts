@@ -8,7 +8,9 @@
 
 import { EMPTY } from '../base/bytes.ts'
 import { fnv } from '../base/hash.ts'
+import { ENTRY_OVERHEAD_BYTES } from '../base/limits.ts'
 import { utf8Length } from '../base/text.ts'
+import { GAPS_MAX } from '../wire/state-limits.ts'
 import type { Delta, StateEntry, VersionRange } from '../wire/state-parts.ts'
 import type { Resume } from '../wire/state-pull.ts'
 import { type Entry, type KeyChange, type ReceivedEntry, wireEntry } from './entry.ts'
@@ -17,7 +19,6 @@ import { NO_RANGES, withRange } from './ranges-above-gaps.ts'
 import { type Amount, isPage, minus, NO_AMOUNT, plus } from './room.ts'
 import { VersionOrder } from './version-order.ts'
 
-const GAPS_MAX = 64
 /** Replicas without entries share these two, which always stay empty. */
 const NO_ENTRIES = new Map<string, Entry>()
 const NO_ORDER = new VersionOrder()
@@ -335,9 +336,6 @@ export class Replica {
 function isPageEntry({ key, expiresMs }: Entry): boolean {
   return isPage(key) && expiresMs === Number.POSITIVE_INFINITY
 }
-
-/** About the most bytes of an entry in a message besides its key and value. */
-export const ENTRY_OVERHEAD_BYTES = 20
 
 /** The bytes of a key and its value. */
 export function sizeOf({ key, value }: Pick<StateEntry, 'key' | 'value'>): number {

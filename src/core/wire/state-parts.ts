@@ -119,8 +119,6 @@ export function encodeDelta(delta: Delta): Uint8Array {
   return writer.take()
 }
 
-/** About the most bytes of an entry besides its key and value. */
-export const ENTRY_OVERHEAD_BYTES = 20
 /** About the most bytes of a delta besides its name, ranges above gaps and entries. */
 export const DELTA_OVERHEAD_BYTES = 40
 

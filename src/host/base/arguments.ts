@@ -1,6 +1,7 @@
 // Checks the arguments of applications before they reach the core, where a wrong type would be an
 // internal error. The errors name the argument and its value.
 
+import { KEY_TTL_MS_MAX } from '../../core/base/limits.ts'
 import { HEARSAY_TAG } from '../../core/index.ts'
 import type { MemberStatus, NodeEventKind } from '../api/event-api.ts'
 import { checkText, checkUnicode, configError, isObject, show } from './texts.ts'
@@ -12,8 +13,6 @@ const WAIT_MS_MAX = 86_400_000
 const NAME_LENGTH_MAX = 255
 const MAP_NAME_BYTES_MAX = 128
 const encoder = new TextEncoder()
-/** The longest time to live of a key: a year. */
-const TTL_MS_MAX = 31_536_000_000
 
 /** Records instead of lists, so that the compiler reports a missing kind or status. */
 const KINDS: Readonly<Record<NodeEventKind, true>> = {
@@ -155,9 +154,9 @@ export function checkWatchOptions(options: unknown): void {
 export function checkStateOptions(options: unknown): { readonly ttlMs: number | undefined } {
   const { ttlMs } = partsOf('options', options)
   if (ttlMs === undefined) return { ttlMs: undefined }
-  if (typeof ttlMs === 'number' && ttlMs > 0 && ttlMs <= TTL_MS_MAX) return { ttlMs }
+  if (typeof ttlMs === 'number' && ttlMs > 0 && ttlMs <= KEY_TTL_MS_MAX) return { ttlMs }
   throw configError(
-    `ttlMs: more than 0, up to ${TTL_MS_MAX} ms (a year) expected, got ${show(ttlMs)}; leave it out to keep the key`,
+    `ttlMs: more than 0, up to ${KEY_TTL_MS_MAX} ms (a year) expected, got ${show(ttlMs)}; leave it out to keep the key`,
   )
 }
 

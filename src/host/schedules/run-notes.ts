@@ -2,6 +2,7 @@
 //
 // A note is open, then over. Invariant: "over" wins a merge, so a late copy does not open a run again.
 
+import { DATE_MS_MAX } from '../../core/base/limits.ts'
 import type { Millis } from '../../core/index.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../hand-over/fields.ts'
@@ -35,7 +36,6 @@ export const JOBS_MAX = 10_000
 const OPEN_MAX = 100
 const OVER_MAX = 8
 const NOTES_MAX = 10_000
-const DATE_MS_MAX = 8.64e15
 
 export class RunNotes {
   readonly rows = new ExpiringRows<JobRow>(JOBS_MAX)

@@ -17,6 +17,7 @@ import {
   type ResolveSeeds,
   startNode,
 } from '../../host/index.ts'
+import { LEAVE_TIMEOUT_MS } from '../../host/leaving.ts'
 import { type Network, toyCipher } from '../../sim/network/index.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { Machines } from './machines.ts'
@@ -45,7 +46,6 @@ export interface VirtualNodesParts {
   readonly clusterLog: ClusterLog
 }
 
-const LEAVE_TIMEOUT_MS = 5000
 const SEEDS = 3 // other nodes that each node joins
 
 export class VirtualNodes {

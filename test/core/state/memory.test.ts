@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest'
 import { keptCopy } from '../../../src/core/base/bytes.ts'
+import { ENTRY_OVERHEAD_BYTES } from '../../../src/core/base/limits.ts'
 import { OwnFeed } from '../../../src/core/state/own-feed.ts'
-import { ENTRY_OVERHEAD_BYTES } from '../../../src/core/wire/state-parts.ts'
 import { isFreed } from '../../v8.ts'
 import { storeOf } from './feeds.ts'
 

@@ -4,7 +4,8 @@
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts'
 import { readText, writeText } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
-import { ACTOR_NAME_BYTES_MAX, type Actor } from './lattice.ts'
+import { NAME_BYTES_MAX } from '../../wire/limits.ts'
+import type { Actor } from './lattice.ts'
 
 /** Orders writers by name (UTF-16 units), then by generation. */
 export function compareActors(one: Actor, other: Actor): number {
@@ -23,7 +24,7 @@ export function writeActor(writer: ByteWriter, { name, generation }: Actor): voi
 }
 
 export function readActor(reader: ByteReader): Actor {
-  return { name: readText(reader, ACTOR_NAME_BYTES_MAX), generation: readVarint(reader) }
+  return { name: readText(reader, NAME_BYTES_MAX), generation: readVarint(reader) }
 }
 
 /** Merges two lists; `pick` joins two rows of the same writer. */

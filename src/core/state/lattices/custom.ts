@@ -4,8 +4,9 @@
 
 import { type ByteReader, copyBytes, equalBytes } from '../../base/bytes.ts'
 import { readBytes, writeBytes } from '../../base/sized.ts'
+import { SLOT_BYTES_MAX } from '../../wire/state-limits.ts'
 import { compareBytes, decodeList, distinct, encodeList, isList, mergeBytes } from './form.ts'
-import { type Lattice, PERMANENT, SLOT_BYTES_MAX } from './lattice.ts'
+import { type Lattice, PERMANENT } from './lattice.ts'
 
 /** Most values in one slot. */
 export const CUSTOM_PARTS_MAX = 16

@@ -3,7 +3,7 @@
 
 import { ByteReader, type ByteWriter, borrowWriter, EMPTY, equalBytes } from '../../base/bytes.ts'
 import { readList, writeList } from '../../base/sized.ts'
-import { SLOT_BYTES_MAX } from './lattice.ts'
+import { SLOT_BYTES_MAX } from '../../wire/state-limits.ts'
 
 /** The functions of one kind of state; `decode` returns undefined for invalid bytes. */
 export interface Form<T> {

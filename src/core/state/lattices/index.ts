@@ -1,20 +1,13 @@
 // The table of all kinds of shared values, and how an operation changes a slot.
 
 import { equalBytes } from '../../base/bytes.ts'
+import { SLOT_BYTES_MAX, VALUE_BYTES_MAX } from '../../wire/state-limits.ts'
 import { applyToCounter, counter } from './counter.ts'
 import { type CustomRules, custom, encodeCustom } from './custom.ts'
 import { applyToElement, cancelledIn, element } from './element.ts'
 import { encodeNumber, max, min } from './extremes.ts'
 import { flag, RAISED } from './flag.ts'
-import {
-  type Applied,
-  type Lattice,
-  type LatticeKind,
-  SLOT_BYTES_MAX,
-  type SlotContext,
-  type SlotOp,
-  VALUE_BYTES_MAX,
-} from './lattice.ts'
+import type { Applied, Lattice, LatticeKind, SlotContext, SlotOp } from './lattice.ts'
 import { applyToMulti, multi, overwrittenIn, stateOf } from './multi.ts'
 import { applyToRegister, register } from './register.ts'
 import { tableOf } from './tables.ts'

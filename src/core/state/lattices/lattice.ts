@@ -4,13 +4,8 @@
 
 import type { Stamp } from './clock.ts'
 
-/** Largest value of a key, shared or own. */
-export const VALUE_BYTES_MAX = 65_536
-/** Largest slot: the largest value, with a stamp, an expiry time, and the names of some writers. */
-export const SLOT_BYTES_MAX = VALUE_BYTES_MAX + 512
 /** Most writers that one slot may name. A restarted member is a new writer. */
 export const ACTORS_MAX = 4096
-export const ACTOR_NAME_BYTES_MAX = 255
 
 /** Each kind of shared value, and the letter with which its keys begin in a feed. */
 export const LETTER_BY_KIND = {

@@ -5,6 +5,7 @@
 import { type ByteReader, equalBytes } from '../../base/bytes.ts'
 import { readBytes, writeBytes } from '../../base/sized.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
+import { SLOT_BYTES_MAX } from '../../wire/state-limits.ts'
 import { byGeneration, compareActors, mergeRows, readActor, writeActor } from './actors.ts'
 import {
   compareBytes,
@@ -19,7 +20,6 @@ import {
   ACTORS_MAX,
   type Actor,
   type Lattice,
-  SLOT_BYTES_MAX,
   type SlotContext,
   type SlotOp,
   TIMELESS,

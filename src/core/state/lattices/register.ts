@@ -8,17 +8,12 @@
 import { ByteReader, borrowWriter, copyBytes, EMPTY, equalBytes } from '../../base/bytes.ts'
 import { isUtf8 } from '../../base/text.ts'
 import { readVarint, writeVarint } from '../../base/varint.ts'
+import { NAME_BYTES_MAX } from '../../wire/limits.ts'
+import { SLOT_BYTES_MAX } from '../../wire/state-limits.ts'
 import { compareActors, readActor, writeActor } from './actors.ts'
 import { compareStamps, DRIFT_MAX_MS, STAMP_MS_MAX, type Stamp } from './clock.ts'
 import { compareBytes } from './form.ts'
-import {
-  ACTOR_NAME_BYTES_MAX,
-  type Actor,
-  type Lattice,
-  SLOT_BYTES_MAX,
-  type SlotContext,
-  type SlotOp,
-} from './lattice.ts'
+import type { Actor, Lattice, SlotContext, SlotOp } from './lattice.ts'
 
 interface Register {
   readonly kind: 'set' | 'deleted'
@@ -72,7 +67,7 @@ function headOf(bytes: Uint8Array): Head | undefined {
 /** Checks what `readActor` would read, without making a string of the name. */
 function skipWriter(reader: ByteReader): void {
   const length = readCanonicalVarint(reader)
-  if (length === 0 || length > ACTOR_NAME_BYTES_MAX) reader.fail('form')
+  if (length === 0 || length > NAME_BYTES_MAX) reader.fail('form')
   if (reader.has(length) && !isUtf8(reader.bytes, reader.at, reader.at + length))
     reader.fail('text')
   reader.skip(length)

@@ -5,17 +5,9 @@ import { ByteWriter } from '../../../../src/core/base/bytes.ts'
 import { writeText } from '../../../../src/core/base/sized.ts'
 import { writeVarint } from '../../../../src/core/base/varint.ts'
 import { STAMP_MS_MAX } from '../../../../src/core/state/lattices/clock.ts'
-import {
-  ACTOR_NAME_BYTES_MAX,
-  ACTORS_MAX,
-  applyOp,
-  SLOT_BYTES_MAX,
-  VALUE_BYTES_MAX,
-} from '../../../../src/core/state/lattices/index.ts'
-import {
-  SLOT_BYTES_MAX as WIRE_SLOT_BYTES_MAX,
-  VALUE_BYTES_MAX as WIRE_VALUE_BYTES_MAX,
-} from '../../../../src/core/wire/state-limits.ts'
+import { ACTORS_MAX, applyOp } from '../../../../src/core/state/lattices/index.ts'
+import { NAME_BYTES_MAX } from '../../../../src/core/wire/limits.ts'
+import { SLOT_BYTES_MAX, VALUE_BYTES_MAX } from '../../../../src/core/wire/state-limits.ts'
 import { latticeOf } from './world.ts'
 
 /** Encodes a list with `count` writers; `end` writes the rest of each row. */
@@ -83,8 +75,7 @@ describe('a slot', () => {
     ])
   })
 
-  test('has at most 512 bytes more than the largest value, as in messages', () => {
-    expect([SLOT_BYTES_MAX, VALUE_BYTES_MAX]).toEqual([WIRE_SLOT_BYTES_MAX, WIRE_VALUE_BYTES_MAX])
+  test('has at most 512 bytes more than the largest value', () => {
     expect(SLOT_BYTES_MAX).toBe(66_048)
     const { isSlot } = latticeOf('register')
     const head = registerOf({ valueBytes: 0 }).length
@@ -97,11 +88,7 @@ describe('a slot', () => {
   test('has a writer with a valid name', () => {
     const { isSlot } = latticeOf('register')
     const named = (length: number) => isSlot(registerOf({ name: 'n'.repeat(length) }))
-    expect([1, ACTOR_NAME_BYTES_MAX, ACTOR_NAME_BYTES_MAX + 1].map(named)).toEqual([
-      true,
-      true,
-      false,
-    ])
+    expect([1, NAME_BYTES_MAX, NAME_BYTES_MAX + 1].map(named)).toEqual([true, true, false])
     expect(named(0)).toBe(false)
   })
 
@@ -156,7 +143,7 @@ describe('a write', () => {
     'of 64 KiB fits, even with the longest name, and one byte more does not: %s',
     (kind) => {
       const generation = Number.MAX_SAFE_INTEGER
-      const actor = { name: 'n'.repeat(ACTOR_NAME_BYTES_MAX), generation }
+      const actor = { name: 'n'.repeat(NAME_BYTES_MAX), generation }
       const stamp = { ms: STAMP_MS_MAX, counter: 65_535 }
       const end = kind === 'register' ? { endsMs: generation } : {}
       const applied = (size: number) => {
