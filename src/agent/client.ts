@@ -5,6 +5,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http'
 import * as v from 'valibot'
 import { nodeHttp } from '../node/builtins.ts'
+import { boundedBytes } from './bounded-read.ts'
 import { refusal, strangeAnswer, TimeoutError, unreachable } from './client-errors.ts'
 import { CommandError, codeOf, exits } from './contract.ts'
 import type { FoundAgent } from './find-agent.ts'
@@ -249,16 +250,10 @@ function pathPart(text: string): string {
 }
 
 async function bodyText(response: IncomingMessage): Promise<string> {
-  const parts: Uint8Array[] = []
-  let sizeBytes = 0
-  for await (const part of response) {
-    if (!(part instanceof Uint8Array)) continue
-    sizeBytes += part.length
-    if (sizeBytes > ANSWER_BYTES_MAX)
-      throw new CommandError(exits.failed, 'the answer is larger than this command accepts')
-    parts.push(part)
-  }
-  return Buffer.concat(parts).toString('utf8')
+  const bytes = await boundedBytes(response, ANSWER_BYTES_MAX)
+  if (bytes === undefined)
+    throw new CommandError(exits.failed, 'the answer is larger than this command accepts')
+  return bytes.toString('utf8')
 }
 
 function parseJson(text: string): unknown {

@@ -1,12 +1,11 @@
 // The members of `hearsay up`, each a process of its own. Finds free ports for them, starts, kills
 // and restarts them under the same name and address, and ends them with their parent.
 
-import { createSocket } from 'node:dgram'
-import { createServer } from 'node:net'
 import { clientOf } from '../chosen-agent.ts'
 import type { AgentClient } from '../client.ts'
 import type { CommandContext, MemberProcess, ReadyMessage, WorkerProcess } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
+import { tcpBindError, udpBindError } from '../port-check.ts'
 import { runningAgents, stateFolder } from '../settings/state-folder.ts'
 import { visible } from '../terminal/text.ts'
 
@@ -230,25 +229,5 @@ function noPorts(count: number, from: number): CommandError {
 }
 
 async function isFree(port: number): Promise<boolean> {
-  return (await isFreeTcp(port)) && (await isFreeUdp(port))
-}
-
-async function isFreeTcp(port: number): Promise<boolean> {
-  const server = createServer()
-  return await new Promise((resolve) => {
-    server.once('error', () => resolve(false))
-    server.listen({ port, host: '127.0.0.1', exclusive: true }, () =>
-      server.close(() => resolve(true)),
-    )
-  })
-}
-
-async function isFreeUdp(port: number): Promise<boolean> {
-  const socket = createSocket('udp4')
-  return await new Promise((resolve) => {
-    socket.once('error', () => socket.close(() => resolve(false)))
-    socket.bind({ port, address: '127.0.0.1', exclusive: true }, () =>
-      socket.close(() => resolve(true)),
-    )
-  })
+  return !(await tcpBindError('127.0.0.1', port)) && !(await udpBindError('127.0.0.1', port))
 }

@@ -104,11 +104,10 @@ export async function detectionFor(actor: Actor): Promise<DetectionTimes> {
   return detection
 }
 
-/** The first and the last reports of a failure. */
+/** The first reports of a failure. */
 export interface Noticing {
   readonly firstSuspect: Sighting | undefined
   readonly firstFailed: Sighting | undefined
-  readonly lastFailed: Sighting | undefined
 }
 
 /** Scene 3: kills a member before it can leave, and waits until all others report its failure. */
@@ -137,7 +136,6 @@ export async function oneDies(
   const noticing: Noticing = {
     firstSuspect: observer.sightings('member-suspect', victim.name, killedMs)[0],
     firstFailed: sightings[0],
-    lastFailed,
   }
   return { ...judged('failure', measuredMs, times.worstMs), killedMs, noticing }
 }

@@ -1,14 +1,13 @@
 // Checks of this machine that need no agent: runtime, interfaces, receive buffers, the
 // default port, the state folder.
 
-import { createSocket } from 'node:dgram'
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { INNER_PENALTY, penaltyOf, rankAddresses } from '../../node/choose-address.ts'
 import { nearestFolder } from '../../node/folders.ts'
 import { type MachineAddress, machineAddresses } from '../../node/interfaces.ts'
 import { codeOf, reasonOf } from '../contract.ts'
 import type { Finding } from '../http/shapes.ts'
+import { tcpBindError, udpBindError } from '../port-check.ts'
 import { listed } from '../terminal/text.ts'
 import { broken, good, note, warning } from './findings.ts'
 
@@ -114,28 +113,10 @@ function writeProblem(folder: string): string | undefined {
 }
 
 async function defaultPort(): Promise<Finding> {
-  const [udp, tcp] = await Promise.all([udpProblem(), tcpProblem()])
+  const errors = await Promise.all([udpBindError('0.0.0.0', PORT), tcpBindError('0.0.0.0', PORT)])
+  const [udp, tcp] = errors.map((error) => (error ? codeOf(error) || error.message : ''))
   if (udp === '' && tcp === '') return good('port', `${PORT} is free for UDP and TCP`)
   const busy = [udp === '' ? '' : `UDP (${udp})`, tcp === '' ? '' : `TCP (${tcp})`]
   const message = `port ${PORT} is not available for ${busy.filter((one) => one !== '').join(' and ')}`
   return note('port', message, 'an agent uses the next free port; --bind chooses one')
-}
-
-async function udpProblem(): Promise<string> {
-  const socket = createSocket('udp4')
-  return await new Promise((resolve) => {
-    const done = (problem: string) => socket.close(() => resolve(problem))
-    socket.once('error', (error) => done(codeOf(error) || error.message))
-    socket.bind({ port: PORT, exclusive: true }, () => done(''))
-  })
-}
-
-async function tcpProblem(): Promise<string> {
-  const server = createServer()
-  return await new Promise((resolve) => {
-    server.once('error', (error) => resolve(codeOf(error) || error.message))
-    server.listen({ port: PORT, host: '0.0.0.0', exclusive: true }, () => {
-      server.close(() => resolve(''))
-    })
-  })
 }

@@ -5,6 +5,7 @@
 import { isUtf8 } from 'node:buffer'
 import * as v from 'valibot'
 import { VALUE_BYTES_MAX } from '../../core/wire/state-limits.ts'
+import { boundedBytes } from '../bounded-read.ts'
 import { type Refusal, refuse } from './guard.ts'
 import type { Route } from './route.ts'
 
@@ -114,21 +115,6 @@ function textOfIssue({ kind, message, expected, received }: v.BaseIssue<unknown>
   }
   if (expected === 'Object') return OBJECT_EXPECTED
   return `a ${expected ?? 'value'} expected, got ${received}`
-}
-
-async function boundedBytes(
-  body: ReadableStream<Uint8Array> | null,
-  bytesMax: number,
-): Promise<Buffer | undefined> {
-  if (body === null) return Buffer.alloc(0)
-  const parts: Uint8Array[] = []
-  let sizeBytes = 0
-  for await (const part of body) {
-    sizeBytes += part.length
-    if (sizeBytes > bytesMax) return undefined
-    parts.push(part)
-  }
-  return Buffer.concat(parts)
 }
 
 /** The deepest nesting of brackets outside strings. */

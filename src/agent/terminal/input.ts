@@ -1,6 +1,7 @@
 // Reads standard input as bytes, with limits: it may be endless, or stay silent for ever.
 
 import { addAbortSignal, type Readable } from 'node:stream'
+import { boundedBytes } from '../bounded-read.ts'
 
 export interface InputLimits {
   readonly bytesMax: number
@@ -13,14 +14,5 @@ export async function readAtMost(
   stream: Readable,
   { bytesMax, signal }: InputLimits,
 ): Promise<Uint8Array | undefined> {
-  const parts: Uint8Array[] = []
-  let sizeBytes = 0
-  for await (const part of addAbortSignal(signal, stream)) {
-    if (!(part instanceof Uint8Array)) continue
-    sizeBytes += part.length
-    // Leaving the loop closes the stream.
-    if (sizeBytes > bytesMax) return undefined
-    parts.push(part)
-  }
-  return Buffer.concat(parts)
+  return await boundedBytes(addAbortSignal(signal, stream), bytesMax)
 }

@@ -3,8 +3,9 @@
 // encryption protect them like everything else, and only to members that announce version 7 or
 // later in the tag `hs`.
 
-import type { ByteReader, ByteWriter } from '../base/bytes.ts'
-import { decodeUtf8, encodeUtf8 } from '../base/text.ts'
+import type { ByteReader } from '../base/bytes.ts'
+import { writeText } from '../base/sized.ts'
+import { decodeUtf8 } from '../base/text.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'
 import type { DropReason } from './limits.ts'
 import { beginFrame, decodeFrame, endFrame, type FrameReaders } from './own-frame.ts'
@@ -48,8 +49,8 @@ export interface Greeting {
 /** One greeting, E7 first. */
 export function encodeGreeting(greeting: Greeting): Uint8Array {
   const writer = beginFrame(TYPE[greeting.kind])
-  writeName(writer, greeting.from)
-  writeName(writer, greeting.to)
+  writeText(writer, greeting.from)
+  writeText(writer, greeting.to)
   writer.raw(greeting.nonce)
   if (greeting.kind === 'welcome') writer.raw(greeting.answers)
   writeVarint(writer, greeting.session)
@@ -98,12 +99,6 @@ function readSendTime(reader: ByteReader): Pick<Greeting, 'stamp' | 'readsFlags'
   const value = readVarint(reader)
   const stamp = value % READS_FLAGS
   return Math.floor(value / READS_FLAGS) % 2 === 1 ? { stamp, readsFlags: true } : { stamp }
-}
-
-function writeName(writer: ByteWriter, name: string): void {
-  const bytes = encodeUtf8(name)
-  writeVarint(writer, bytes.length)
-  writer.raw(bytes)
 }
 
 function readName(reader: ByteReader): string {

@@ -15,6 +15,11 @@ const ECHOES_ENOUGH = 3
 const ECHOES_SPARE = 4
 const NEIGHBOURS = 2
 
+/** Whether so many copies came back that a node sends no more of its `limit`. */
+export function hasEnoughEchoes(echoes: number, sent: number, limit: number): boolean {
+  return echoes >= ECHOES_ENOUGH && sent + echoes >= limit + ECHOES_SPARE
+}
+
 export class Eager implements Protocol {
   readonly #world: World
   readonly #targets: Targets
@@ -132,7 +137,7 @@ export class Eager implements Protocol {
       const node = this.#waiting[i] as number
       const sent = this.#sent[node] as number
       const echoes = this.#echoes[node] as number
-      const isKnown = echoes >= ECHOES_ENOUGH && sent + echoes >= this.#limit + ECHOES_SPARE
+      const isKnown = hasEnoughEchoes(echoes, sent, this.#limit)
       if (sent < this.#limit && !isKnown) this.#waiting[kept++] = node
     }
     this.#size = kept

@@ -4,7 +4,7 @@
 // messages that the faults prevent.
 
 import type { Draws } from '../rounds/draws.ts'
-import { copiesAtOnce } from '../rounds/eager.ts'
+import { copiesAtOnce, hasEnoughEchoes } from '../rounds/eager.ts'
 import { dealPositions } from '../rounds/planned.ts'
 import type { Plan, ProtocolName } from '../rounds/scenario.ts'
 import { targetsOf } from '../rounds/targets.ts'
@@ -116,9 +116,6 @@ function picker(
   }
 }
 
-const ECHOES_ENOUGH = 3
-const ECHOES_SPARE = 4
-
 /** hearsay's rule: most copies at once, ring neighbours first, the rest unless enough come back. */
 class Eager implements Habit {
   readonly isEndless = false
@@ -168,7 +165,7 @@ class Eager implements Habit {
   #later(node: number, sent: number): readonly number[] {
     const { limit, fanout, nodes } = this.#plan
     const echoes = this.#echoes[node] ?? 0
-    const isKnown = echoes >= ECHOES_ENOUGH && sent + echoes >= limit + ECHOES_SPARE
+    const isKnown = hasEnoughEchoes(echoes, sent, limit)
     const count = isKnown ? 0 : Math.min(fanout, limit - sent, nodes - 1)
     return count <= 0 ? NOBODY : this.#pick(node, sent, count)
   }
