@@ -32,7 +32,7 @@ export interface MemberView {
   readonly offers?: string | undefined
   /**
    * Its part in topics: `P` has published, `S` has subscribed, `W` wants lists of subscriptions. Small letters
-   * are the run id of a process that takes part in jobs.
+   * are the boot id of a process that takes part in jobs.
    */
   readonly marks?: string
   /** Dead because its port refused connections, not because of silence alone. */

@@ -17,7 +17,7 @@ const LEAF_MARK = 'L'
 export const MARK = { publishes: 'P', subscribes: 'S', wantsLists: 'W' } as const
 const MARKS = Object.values(MARK)
 /** Random small letters behind the marks tell one run of a process from the next. */
-const RUN_ID = /[a-z]+/
+const BOOT_ID = /[a-z]+/
 /** A longer meta may have had no room for its marks, so it counts as having them all. */
 const MARKED_BYTES_MAX = META_BYTES_MAX - MARKS.length
 /** Precedes the filter of a member's handlers, which ends the announcement. */
@@ -47,7 +47,7 @@ export function hearsayVersion(meta: Uint8Array): number {
     last.isLeaf = announced?.includes(LEAF_MARK) === true
     const letters = announced?.match(/^\d+([A-Za-z]*)/)?.[1] ?? ''
     last.marks = MARKS.filter((mark) => letters.includes(mark)).join('')
-    last.marks += letters.match(RUN_ID)?.[0] ?? ''
+    last.marks += letters.match(BOOT_ID)?.[0] ?? ''
     last.meta = meta
   }
   return last.version
@@ -62,7 +62,7 @@ export function announcesLeaf(meta: Uint8Array): boolean {
   return hearsayVersion(meta) > 0 && last.isLeaf
 }
 
-/** The letters of `MARK` that a meta announces, and its run id. */
+/** The letters of `MARK` that a meta announces, and its boot id. */
 export function marksOf(meta: Uint8Array): string {
   if (!announcedRelease(meta).announcesTopicRoles) return ''
   return meta.length > MARKED_BYTES_MAX ? MARKS.join('') : last.marks
@@ -104,7 +104,7 @@ export function metaOfTags(
   const announced = versionFor(tags) + (isLeaf ? LEAF_MARK : '') + marks
   const meta = encodeTags(new Map([...tags, [HEARSAY_TAG, announced]]))
   const isTight = meta === undefined || meta.length > MARKED_BYTES_MAX
-  if (isTight && RUN_ID.test(marks)) return metaOfTags(tags, isLeaf, marks.replace(RUN_ID, ''))
+  if (isTight && BOOT_ID.test(marks)) return metaOfTags(tags, isLeaf, marks.replace(BOOT_ID, ''))
   if (meta === undefined && marks !== '') return metaOfTags(tags, isLeaf)
   return meta === undefined && isLeaf ? metaOfTags(tags) : meta
 }
