@@ -16,7 +16,7 @@ const TYPE = { hello: 12, welcome: 13 } as const
 
 /** The most refusals that a greeting repeats. */
 export const REFUSALS_MAX = 256
-/** Added to the send time for `readsFlags`. Release 0.4 refuses a longer greeting, but computes send times modulo this. */
+/** Added to the send time for `readsMarks`. Release 0.4 refuses a longer greeting, but computes send times modulo this. */
 const READS_FLAGS = 2 ** 32
 
 /** The first message of each side of a link: a stream that stays open for messages of applications. */
@@ -43,7 +43,7 @@ export interface Greeting {
   /** The sender's monotonic clock in milliseconds, modulo 2³². Only for members of version 9. */
   readonly stamp?: number | undefined
   /** The sender reads the flags of release 0.5, for unawaited and for shared frames. It travels only with a send time. */
-  readonly readsFlags?: boolean | undefined
+  readonly readsMarks?: boolean | undefined
 }
 
 /** One greeting, E7 first. */
@@ -60,7 +60,7 @@ export function encodeGreeting(greeting: Greeting): Uint8Array {
   writeVarint(writer, refused.length)
   for (const number of refused) writeVarint(writer, number)
   if (greeting.stamp !== undefined)
-    writeVarint(writer, greeting.stamp + (greeting.readsFlags ? READS_FLAGS : 0))
+    writeVarint(writer, greeting.stamp + (greeting.readsMarks ? READS_FLAGS : 0))
   return endFrame(writer)
 }
 
@@ -95,10 +95,10 @@ function readGreeting(reader: ByteReader, kind: Greeting['kind']): Greeting {
 }
 
 /** Higher bits are left to later releases. */
-function readSendTime(reader: ByteReader): Pick<Greeting, 'stamp' | 'readsFlags'> {
+function readSendTime(reader: ByteReader): Pick<Greeting, 'stamp' | 'readsMarks'> {
   const value = readVarint(reader)
   const stamp = value % READS_FLAGS
-  return Math.floor(value / READS_FLAGS) % 2 === 1 ? { stamp, readsFlags: true } : { stamp }
+  return Math.floor(value / READS_FLAGS) % 2 === 1 ? { stamp, readsMarks: true } : { stamp }
 }
 
 function readName(reader: ByteReader): string {

@@ -196,7 +196,7 @@ export class Handshake {
     const taken = session().isContinuedBy(greeting) ? session().taken : 0
     const { readsLongFrames } = releaseOf(name)
     const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: readsLongFrames })
-    const readsFlags = greeting.readsFlags === true
+    const readsFlags = greeting.readsMarks === true
     return new Connection({ stream, frames, taken, readsFlags, nowMs: clock.now() })
   }
 
@@ -209,7 +209,7 @@ export class Handshake {
       taken: theirId === 0 ? remembersMs() : taken,
       refused,
       stamp: hasSendTime ? sendTimeOf(clock.now()) : undefined,
-      readsFlags: true,
+      readsMarks: true,
     }
     return { kind, from: selfName, to: name, nonce, answers: new Uint8Array(0), ...progress }
   }

@@ -103,6 +103,6 @@ test('a greeting says whether its sender reads marks, and keeps its stamp', () =
     ...({ kind: 'hello', from: 'a', to: 'b', nonce: new Uint8Array(12) } as const),
     ...{ answers: new Uint8Array(0), session: 1, of: 0, taken: 0, refused: [], stamp: 2 ** 32 - 1 },
   }
-  for (const greeting of [hello, { readsFlags: true, ...hello }])
+  for (const greeting of [hello, { readsMarks: true, ...hello }])
     expect(decodeGreeting(encodeGreeting(greeting))).toEqual(greeting)
 })
