@@ -19,8 +19,7 @@ export interface Limits extends Waiting {
 
 export abstract class LimitedWait<T> implements Settle<T> {
   deadlineMs: Millis = Number.POSITIVE_INFINITY
-  place = 0
-  order = 0
+  heapIndex = 0
   #settle: Settle<T> | undefined
   #deadlines: Deadlines | undefined
   #timeoutMs: Millis = 0
@@ -64,7 +63,7 @@ export abstract class LimitedWait<T> implements Settle<T> {
   expire(): void {
     if (this.hasEnded) return
     const [what, late] = this.describe()
-    const text = `${what}: not within ${Math.round(this.#timeoutMs ?? 0)} ms${late === undefined ? '' : `: ${late}`}`
+    const text = `${what}: not within ${Math.round(this.#timeoutMs)} ms${late === undefined ? '' : `: ${late}`}`
     this.reject(new HearsayError('HEARSAY_TIMEOUT', text))
   }
 

@@ -1,6 +1,7 @@
 // The event queue of virtual time: a binary heap ordered by time, then by the order of
 // scheduling, so that a run depends on its seed alone. Entries are never cancelled: an owner
-// ignores a call that it no longer needs.
+// ignores a call that it no longer needs. So it does not use `TimerHeap`, which tracks the index
+// of each entry for its removal, and would take about half as long again here.
 
 import { assert, type Millis } from '../../core/index.ts'
 

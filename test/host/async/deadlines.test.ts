@@ -12,7 +12,7 @@ test('entries expire on time and in order, unless they were removed', () => {
       const expired: number[][] = []
       const entries = rows.map(([ms, stays], id) => {
         const expire = () => void expired.push([id, clock.now()])
-        return { id, stays, expire, deadlineMs: clock.now() + ms, place: 0, order: 0 }
+        return { id, stays, expire, deadlineMs: clock.now() + ms, heapIndex: 0 }
       })
       for (const entry of entries) Deadlines.of(clock).add(entry)
       for (const entry of entries) if (!entry.stays) Deadlines.of(clock).remove(entry)
