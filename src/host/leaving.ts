@@ -16,7 +16,7 @@ import type { Config, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './async/commands.ts'
-import { pause, waitAtMost } from './async/waiting.ts'
+import { nextIteration, pause, waitAtMost } from './async/waiting.ts'
 import type { Clock } from './base/clock.ts'
 import type { Coordination } from './coordination.ts'
 import type { Broadcasting } from './events/broadcasting.ts'
@@ -34,8 +34,8 @@ const HAND_OVER_EVERY_MS = 100
 const FINISH_MS = 200
 /** How long the last packets may wait for their TCP connections. */
 const TUNNELS_MS = 500
-/** An event reaches its listeners after so many turns. */
-const EVENT_TURNS = 3
+/** An event reaches its listeners after so many iterations of the event loop. */
+const EVENT_ITERATIONS = 3
 
 export interface LeavingParts {
   readonly clock: Clock
@@ -167,8 +167,7 @@ async function finishJoin(leaving: Leaving): Promise<void> {
 
 /** Lets the application pass on the data of the keys that this node owned. */
 async function listenersCalled(clock: Clock): Promise<void> {
-  for (let turn = 0; turn < EVENT_TURNS; turn++)
-    await new Promise<void>((resolve) => clock.soon(resolve))
+  for (let i = 0; i < EVENT_ITERATIONS; i++) await nextIteration(clock)
 }
 
 function poll(leaving: Leaving, untilMs: Millis, isDone: () => boolean): Promise<void> | undefined {

@@ -1,6 +1,7 @@
 // `hearsay event NAME [PAYLOAD or -]`: sends an event to every member. `--wait` shows which
 // members received it, from whom, when and over how many hops, until all have or time is up.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { payloadOf } from '../activity/message.ts'
 import type { AgentClient } from '../client.ts'
 import type { CommandContext, RunCommand } from '../command.ts'
@@ -51,7 +52,7 @@ export async function waitForAll(
     const all = report.heard.length + report.missing.length + report.silent.length
     const elapsed = measuredText(io.nowMs() - startMs)
     print.progress(`received by ${report.heard.length} of ${all} after ${elapsed}`)
-    await pause(context.signal)
+    await pause(POLL_MS, undefined, { signal: context.signal })
     report = await client.ask('coverage', askFor(id))
   }
   print.endProgress()
@@ -83,9 +84,4 @@ function judge(report: CoverageJson): Exit {
     throw new CommandError(exits.timedOut, `not received yet by ${who}`, hint)
   }
   return report.silent.length + report.cannotSay.length > 0 ? exits.partly : exits.done
-}
-
-async function pause(signal: AbortSignal): Promise<void> {
-  const { setTimeout: wait } = await import('node:timers/promises')
-  await wait(POLL_MS, undefined, { signal })
 }

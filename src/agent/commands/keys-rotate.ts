@@ -1,6 +1,7 @@
 // `hearsay keys rotate`: replaces all encryption keys with a new one. Each step starts only after
 // every living member has completed the one before, so the command can be interrupted and repeated.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import type { KeyChangedJson } from '../http/key-routes.ts'
@@ -46,7 +47,6 @@ async function until(
   step: () => Promise<KeyChangedJson>,
 ): Promise<KeyChangedJson> {
   const { print, io, signal } = context
-  const { setTimeout: pause } = await import('node:timers/promises')
   for (;;) {
     const result = await step().catch(asRefusal)
     const isOver = io.nowMs() + PAUSE_MS >= endMs

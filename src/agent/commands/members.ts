@@ -1,6 +1,7 @@
 // `hearsay members`: prints the member table, filtered: once, at every change, or when the
 // expected number of members is reached.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { statuses } from '../choices.ts'
 import type { AgentClient } from '../client.ts'
 import { type CommandContext, listFlag, type RunCommand, textFlag } from '../command.ts'
@@ -139,7 +140,7 @@ async function waitFor(
       throw new CommandError(exits.timedOut, `${message}${cause}`, next)
     }
     print.progress(`${found} of ${expected} members`)
-    await pause(POLL_MS, signal)
+    await pause(POLL_MS, undefined, { signal })
   }
 }
 
@@ -172,7 +173,7 @@ async function watch(wanted: Wanted, client: AgentClient, context: CommandContex
     await show(wanted, client, context)
     // On a terminal, refresh every second, since the ages change without events.
     const tick = isScreen
-      ? pause(1000, signal).catch(() => undefined)
+      ? pause(1000, undefined, { signal }).catch(() => undefined)
       : new Promise(() => undefined)
     const came: unknown = await Promise.race([next.then((one) => one.done === true), tick])
     signal.throwIfAborted()
@@ -190,9 +191,4 @@ async function show(wanted: Wanted, client: AgentClient, context: CommandContext
     if (print.isWatched) io.out.write('\u001b[H\u001b[2J')
     printList(list, undefined, wanted, context)
   }
-}
-
-async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  const { setTimeout: wait } = await import('node:timers/promises')
-  await wait(ms, undefined, { signal })
 }

@@ -96,6 +96,11 @@ export function pause(clock: Clock, timeoutMs: number, signal?: AbortSignal): Pr
   return waitAtMost(clock, { timeoutMs, signal }, new Promise(() => {}))
 }
 
+/** Resolves in the next iteration of the event loop, after packets have been read and written. */
+export function nextIteration(clock: Clock): Promise<void> {
+  return new Promise((resolve) => clock.soon(resolve))
+}
+
 /** Returns a function that gives the same limits, less the time that has passed since now. */
 export function remaining(clock: Clock, limits: Limits): () => Limits {
   const { signal, timeoutMs, wholeMs = timeoutMs } = limits

@@ -7,11 +7,12 @@
 // change while it is under way. `changed` then takes it out of `#sent`, so that the confirmation of
 // the old value neither places nor drops the new one.
 
+import { nextIteration } from '../async/waiting.ts'
 import { type Keepers, ownersIn, type Placement } from './keepers.ts'
 import { FEW } from './roster.ts'
 import type { Placed, Table, TableHost } from './table.ts'
 
-/** The most rows that are looked at in one turn, and travel in one message. */
+/** The most rows that are looked at in one iteration of the event loop, and travel in one message. */
 export const BATCH_ROWS = 2000
 
 export interface MoverParts<Row extends Placed> extends Pick<TableHost, 'clock' | 'selfName'> {
@@ -79,8 +80,7 @@ export class Mover<Row extends Placed> {
     const { clock, onProgress, table } = this.#parts
     if (this.#isBusy) return
     this.#isBusy = true
-    const nextTurn = () => new Promise<void>((resolve) => clock.soon(resolve))
-    await nextTurn()
+    await nextIteration(clock)
     while (this.#needsScan || this.#changed.size > 0) {
       const keys = this.#needsScan ? table.keys() : [...this.#changed]
       this.#isInScan = this.#needsScan || this.#continuesScan
@@ -90,7 +90,7 @@ export class Mover<Row extends Placed> {
       for (let at = 0; at < keys.length && !this.#isClosed; at += BATCH_ROWS) {
         await this.#move(keys.slice(at, at + BATCH_ROWS))
         onProgress()
-        await nextTurn()
+        await nextIteration(clock)
       }
     }
     this.#isInScan = false

@@ -4,6 +4,7 @@
 import type { Millis } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
+import { pause } from '../async/waiting.ts'
 import { checkName, checkWaiting } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
 import { parseEventId } from '../base/payload.ts'
@@ -82,10 +83,4 @@ export function questionsOf(parts: QuestionParts): Questions {
       }
     },
   }
-}
-
-function pause(clock: Clock, ms: Millis): Promise<void> {
-  return new Promise((resolve) => {
-    clock.alarm(resolve).set(clock.now() + ms)
-  })
 }

@@ -8,7 +8,7 @@
 
 import { HearsayError, type Millis, Random } from '../../core/index.ts'
 import type { Limits } from '../async/limited-wait.ts'
-import { remaining } from '../async/waiting.ts'
+import { nextIteration, remaining } from '../async/waiting.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
@@ -106,7 +106,8 @@ export class Leases implements AttemptParts {
     if (outcome.kind === 'lost') return false
     if (outcome.kind !== 'won') throw errorOf(call, outcome)
     void attempt.finish(outcome.claim.untilMs - clock.now())
-    await this.#sent()
+    // The report must leave the process before the caller can block it.
+    await nextIteration(clock)
     // If this process was paused in between, another node may have the key now.
     if (clock.now() < outcome.claim.untilMs) return true
     const text = `${call.name}: its ttlMs of ${ttlMs} was over before the members had answered; use a longer one`
@@ -259,17 +260,13 @@ export class Leases implements AttemptParts {
       // No call gives up because of a lock, so its voters need not know that it begins.
       if (call.kind === 'lock') return lease
       void lease.renew()
-      await this.#sent()
+      // The report must leave the process before the job can block it.
+      await nextIteration(this.host.clock)
       if (mayBegin()) return lease
     }
     lease.release()
     pauses.throwIfEnded()
     return { kind: 'undecided' }
-  }
-
-  /** Lets messages leave the process, which the job may block. */
-  #sent(): Promise<void> {
-    return new Promise((resolve) => this.host.clock.soon(resolve))
   }
 
   #hold({ kind, leaseMs = LEASE_MS }: Call, attempt: Attempt, claim: Claim): Lease {

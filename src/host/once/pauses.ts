@@ -23,6 +23,7 @@ export class Pauses {
     if (this.#ended !== undefined) throw this.#ended
   }
 
+  /** Rejects when the signal aborts or the node ends, so that the call asks no further. The general `pause` resolves. */
   pause(ms: Millis, { signal }: Pick<Waiting, 'signal'>): Promise<void> {
     const begin = (settle: Settle<void>) => {
       const alarm = this.#clock.alarm(() => settle.resolve())
