@@ -39,7 +39,7 @@ const rows: readonly Mutant[] = [
     defect: 'takes half of the members for a majority',
     aim: 'partition',
     patches: [
-      { file: 'host/once/attempt.ts', find: 'majorityOf(count)', replace: 'Math.ceil(count / 2)' },
+      { file: 'host/once/run.ts', find: 'majorityOf(count)', replace: 'Math.ceil(count / 2)' },
     ],
   },
   {
@@ -78,7 +78,13 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['jobs'], faults: [['partition', 5000, 20_000]] },
     defect: 'gives up for a run that has only votes',
     aim: 'delivery',
-    patches: [{ file: 'host/once/attempt.ts', find: 'waits || hasBegun(claim)', replace: 'true' }],
+    patches: [
+      {
+        file: 'host/once/attempt.ts',
+        find: 'hasBegun(rival) && !mayBeVote',
+        replace: '!mayBeVote',
+      },
+    ],
   },
   {
     name: 'error-counts-as-success',
@@ -102,8 +108,8 @@ const rows: readonly Mutant[] = [
     patches: [
       {
         file: 'host/once/attempt.ts',
-        find: "return { kind: 'lost', claim: rival }",
-        replace: 'return this.#won(claim)',
+        find: "return { kind: 'lost', claim: answer }",
+        replace: 'return won(round.claim)',
       },
     ],
   },

@@ -1,371 +1,267 @@
-// One attempt to take a key, and all that it asks of the voters. The run collects votes (`asked`), has
-// the result confirmed (tentative), reports that it begins, and then renews, finishes or releases the key.
+// Decides whether a run gets its key. docs/internals/locks.md shows the messages. There are two paths:
 //
-// Invariant: a run begins only after its voters have confirmed it, and a voter confirms one run at a time.
-// Votes and tentative claims may still be withdrawn. If a run gave up because of those, two runs could
-// each leave the job to the other.
+//   fast path   a lock without a quorum                  confirm
+//   vote        all other calls, and a lock whose        vote, then confirm; both again after a pause
+//               fast path has decided nothing            until the outcome is clear
 //
-// A run does not wait for a voter to which no connection opens, but counts it as silent. That changes no
-// overlap: fewer members are silent than agree, so all winners have three of the five nearest. A run that
-// fails this test asks again, and then waits for each member.
+// Invariant: a run wins only after its voters have confirmed it, and a voter confirms one run at a time.
+// A rival that has not begun may still withdraw. So a job that waits in no line loses only to a rival that has
+// begun. Otherwise two runs could each leave the job to the other.
 
 import { backOffMs } from '../../core/base/back-off.ts'
-import { HearsayError, type Millis, majorityOf, type Random } from '../../core/index.ts'
-import type { ClaimOptions } from '../api/once-api.ts'
-import { FEW } from '../hand-over/roster.ts'
+import type { Millis, Random } from '../../core/index.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import { type BallotParts, confirm, NEAREST, type Shortfall, type Verdict, vote } from './ballot.ts'
-import { type Claim, endsWithSuccessor, hasBegun, isLater, type Stage } from './claims.ts'
+import {
+  confirm,
+  type LostVote,
+  NEAREST,
+  type Round,
+  type Verdict,
+  vote,
+  type WonVote,
+} from './ballot.ts'
+import type { Call } from './call.ts'
+import { type Claim, hasBegun, isLater, NO_HOLDER, type Stage } from './claims.ts'
+import { type Miss, noRoom } from './misses.ts'
 import type { Pauses } from './pauses.ts'
-import type { OwnRun } from './runs.ts'
+import type { Run } from './run.ts'
 import type { Settling } from './settling.ts'
-import { ASK_MS, type Asking, copiesOf, type Voter } from './voter.ts'
+import { ASK_MS, type AskOptions } from './voter.ts'
 
 /** How long a vote lasts that is neither confirmed nor withdrawn. */
 const VOTE_MS = 30_000
-/**
- * If too many members are silent, a run without a quorum asks again until they have answered or failed,
- * and starts after this time unless it is cut off from most living members.
- */
+/** For this time, a run without a quorum waits for silent members to answer or fail. */
 export const UNSURE_MS = 15_000
-/** The time for an answer doubles up to this after each round with too few, since members may only be busy. */
+/** The time for an answer doubles up to this after each vote with too few, since members may only be busy. */
 const ASK_MS_MAX = 4 * ASK_MS
-/** The pause between two rounds doubles between these times. */
+/** The pause between two votes doubles between these times. */
 const PAUSE_MS_MIN = 4
 const PAUSE_MS_MAX = 1000
-/** On its turn, a lock asks so often. The release may not have reached all voters yet. */
-const TURN_TRIES = 4
+/** On its turn, a lock asks this often. The release may not have reached all voters yet. */
+const ROUNDS_ON_TURN = 4
+/** A try repeats its vote this often while its rival may withdraw. */
+const RETRIES_OF_TRY = 4
 
 export interface AttemptParts {
   readonly host: TableHost
-  readonly voter: Voter
   readonly settling: Pick<Settling, 'widthFor'>
-  /** Up to `count` members, the nearest to the key first. Leaves out those that have just joined. */
-  readonly owners: (key: string, count: number) => readonly string[]
   readonly random: Pick<Random, 'below'>
   pausesOf(call: Call): Pauses
 }
 
-/** A call of the application. */
-export interface Call extends Omit<ClaimOptions, 'ttlMs'> {
-  readonly kind: 'once' | 'claim' | 'singleton' | 'lock'
-  /** The key as the application knows it. */
-  readonly name: string
-  readonly key: string
-  readonly leaseMs?: Millis | undefined
-  /** A lock that gives up if another run has the key. */
-  readonly isTry?: boolean
-}
-
-export interface Terms {
+export interface AttemptOptions {
+  /** The claim to win: its stage, and how long it lasts. */
   readonly stage: Stage
-  /** For how long the key is taken. */
-  readonly ms: Millis
-  /** No further round begins after this time. */
+  readonly claimMs: Millis
+  /** The attempt ends undecided after about this time. */
   readonly withinMs: Millis
-  /** Given if the call waits in a line when another run is ahead. */
-  readonly line?: 'arriving' | 'turn' | undefined
+  /** `none`: the call uses no line. `arriving`: it has not waited yet. `turn`: it has got its turn. */
+  readonly line: 'none' | 'arriving' | 'turn'
 }
 
-export type Outcome =
-  /** The voters keep the key at least until the time of `claim`. */
-  | { readonly kind: 'won'; readonly claim: Claim }
-  /** The run of `claim` has begun, unless the call waits in a line. */
-  | { readonly kind: 'lost'; readonly claim: Claim }
-  | ({ readonly kind: 'alone' } & Shortfall)
-  | { readonly kind: 'undecided' }
+/** After `won`, the voters keep the key at least until the time of `claim`. */
+export type Outcome = { readonly kind: 'won'; readonly claim: Claim } | Miss
 
-const WON: Asking = { hasWon: true }
-const FINISHED: Asking = { hasWon: true, isHasty: true }
+/** The state of an attempt after one of its votes. */
+interface Progress {
+  /** The number of votes before this one. */
+  readonly retries: number
+  /** The time from the start until the end of this vote, and of the first. */
+  readonly tookMs: Millis
+  readonly firstTookMs: Millis
+  /** The members had the longest time to answer. */
+  readonly wasPatient: boolean
+}
 
 export class Attempt {
   readonly #parts: AttemptParts
-  readonly #call: Call
-  readonly #run: OwnRun
-  readonly #address: string
-  readonly #sinceMs: Millis
+  readonly #run: Run
+  readonly #options: AttemptOptions
+  /**
+   * At first, a member to which no connection opens counts as silent without a wait. That is safe while fewer members
+   * are silent than agree: all winners then have three of the five nearest. Otherwise later votes wait for each member.
+   */
+  #skipsDoubted = true
 
-  constructor(parts: AttemptParts, call: Call) {
-    const { clock, roster, selfName } = parts.host
+  constructor(parts: AttemptParts, run: Run, options: AttemptOptions) {
     this.#parts = parts
-    this.#call = call
-    this.#run = parts.voter.runs.begin()
-    this.#address = String(roster.view(selfName)?.address)
-    this.#sinceMs = Math.round(clock.now() + clock.wallOffset())
+    this.#run = run
+    this.#options = options
   }
 
-  /** Asks until the answer is clear, or the time of the terms is over. */
-  async acquire(terms: Terms): Promise<Outcome> {
-    const { kind, quorum } = this.#call
+  /** Asks until the outcome is clear, or the time is over. Ends the run unless it has won. */
+  async decide(): Promise<Outcome> {
+    const { kind, quorum } = this.#run.call
     let outcome: Outcome | undefined
     try {
-      if (kind === 'lock' && quorum === undefined) outcome = await this.#seize(terms)
-      outcome ??= await this.#decide(terms)
+      if (kind === 'lock' && quorum === undefined) outcome = await this.#takeFastPath()
+      outcome ??= await this.#voteAndConfirm()
       return outcome
     } finally {
-      if (outcome?.kind !== 'won') {
-        this.#withdraw()
-        this.#parts.voter.runs.end(this.#run)
-      }
+      if (outcome?.kind !== 'won') this.#run.giveUp()
     }
   }
 
-  /** Resolves with whether enough members have confirmed. The first renewal also reports that the run begins. */
-  renew(leaseMs: Millis, onRival: (rival: Claim) => void): Promise<boolean> {
-    const { host } = this.#parts
-    const { keepers } = this.#run
-    const claim = this.#claim('running', leaseMs)
-    for (const member of keepers) if (host.roster.view(member) === undefined) keepers.delete(member)
-    this.#run.claim = claim
-    const round = this.#round(claim, this.#members(copiesOf(claim)), WON)
-    // A lock expires also without a quorum, and one silent voter must not cause that.
-    const needsOne = this.#call.kind === 'lock' && !claim.hasQuorum
-    return confirm(needsOne ? { ...round, needed: () => 1 } : round, onRival)
-  }
+  // ---- the fast path ----------------------------------------------------------------------
 
-  /** Notes that the job has ended: its key stays taken for this time. */
-  async finish(ttlMs: Millis, hasFailed = false): Promise<void> {
-    const { host, voter } = this.#parts
-    const claim = { ...this.#claim('done', ttlMs), hasFailed: hasFailed || undefined }
-    const members = this.#members(copiesOf(claim))
-    voter.runs.end(this.#run, claim)
-    const confirming = confirm(this.#round(claim, members, FINISHED))
-    for (const member of this.#audience()) {
-      if (!members.includes(member)) voter.ask(member, claim, WON).catch(() => {})
-      // Release 0.3 keeps the lease if this time is over on arrival.
-      if (ttlMs < PAUSE_MS_MAX && isRelease03(host, member)) voter.free(member, claim, true)
+  /** Asks all voters at once. Runs that meet may all lose, and the line then orders them. Undefined if a vote must decide. */
+  async #takeFastPath(): Promise<Outcome | undefined> {
+    const run = this.#run
+    const { paths } = this.#parts.host
+    for (let rounds = 1; ; rounds++) {
+      const round = this.#fastRound()
+      // Only a vote can pass over a voter.
+      if (round.members.some((member) => paths.isDoubted(member))) return undefined
+      const answer = await this.#confirmOrFindRival(round)
+      if (answer === 'confirmed') return run.areVotersReplaced() ? undefined : won(round.claim)
+      if (answer === 'unclear' || run.isLeftOver(answer)) return undefined
+      if (run.call.isTry && this.#precedes(answer)) return undefined
+      const asksAgain = this.#options.line === 'turn' && rounds < ROUNDS_ON_TURN
+      if (!asksAgain) return { kind: 'lost', claim: answer }
+      const pauseMs = rounds
+      await this.#parts.pausesOf(run.call).pause(pauseMs, run.call)
     }
-    if (!(await confirming) || claim.hasQuorum) voter.spread(claim)
   }
 
-  /** Frees the key. */
-  release(): void {
-    this.#parts.voter.runs.end(this.#run)
-    this.#release(this.#run.id)
+  #fastRound(): Round {
+    const run = this.#run
+    const claim = this.#tentativeClaim()
+    const nearest = run.candidates(NEAREST)
+    const width = this.#parts.settling.widthFor(nearest)
+    const members = width > NEAREST ? run.candidates(width) : nearest
+    return run.round(claim, members, { hasWon: false, yields: this.#yields, skipsDoubted: true })
   }
-
-  // ---- deciding ---------------------------------------------------------------------------
 
   /**
-   * Asks for the confirmation without a vote, in one round trip. Runs that meet may all fail, and the
-   * line then orders them. A try waits in no line, so it gives up only if the nearest voter refuses it.
-   * Undefined if a vote must decide.
+   * No line orders tries that meet, so only a refusal of the first voter counts for them, and one of them goes on.
+   * A refused try ends at once, because that one waits for its withdrawal.
    */
-  async #seize({ ms, line }: Terms): Promise<Outcome | undefined> {
-    for (let tries = 1; ; tries++) {
-      const claim = this.#claim('running', ms, true)
-      const asking = { hasWon: false, yields: line === 'arriving', isHasty: true }
-      const nearest = this.#members(NEAREST)
-      const width = this.#parts.settling.widthFor(nearest)
-      const members = width > NEAREST ? this.#members(width) : nearest
-      if (members.some((member) => this.#parts.host.paths.isDoubted(member))) return undefined
-      const rival = await this.#confirmOrMeet(this.#round(claim, members, asking))
-      if (rival === 'confirmed') return this.#isCurrent() ? this.#won(claim) : undefined
-      if (rival === undefined || this.#isOfPredecessor(rival)) return undefined
-      if (this.#call.isTry && this.#precedes(rival)) return undefined
-      if (line !== 'turn' || tries === TURN_TRIES) return { kind: 'lost', claim: rival }
-      await this.#parts.pausesOf(this.#call).pause(tries, this.#call)
-    }
-  }
-
-  /** Resolves with the run that is in the way, if one is known. A try ends early, since the winner waits for that. */
-  #confirmOrMeet(round: BallotParts): Promise<'confirmed' | Claim | undefined> {
+  #confirmOrFindRival(round: Round): Promise<'confirmed' | 'unclear' | Claim> {
     return new Promise((resolve) => {
       let first: Claim | undefined
       const onRival = (rival: Claim, member: string) => {
-        if (!this.#call.isTry) first ??= rival
+        if (!this.#run.call.isTry) first ??= rival
         else if (member === round.members[0]) resolve(rival)
       }
-      void confirm(round, onRival).then((isWon) => resolve(isWon ? 'confirmed' : first))
+      void confirm(round, onRival).then((isWon) =>
+        resolve(isWon ? 'confirmed' : (first ?? 'unclear')),
+      )
     })
   }
 
-  async #decide({ stage, ms, withinMs, line }: Terms): Promise<Outcome> {
-    const { host, random } = this.#parts
-    const pauses = this.#parts.pausesOf(this.#call)
-    const startMs = host.clock.now()
-    const yields = line === 'arriving' && this.#call.kind === 'lock'
-    let shortfalls = 0
-    let isHasty = true
-    let firstMs: Millis | undefined
+  // ---- the vote ---------------------------------------------------------------------------
+
+  async #voteAndConfirm(): Promise<Outcome> {
+    const run = this.#run
+    const { clock } = this.#parts.host
+    const pauses = this.#parts.pausesOf(run.call)
+    const startMs = clock.now()
+    let timeoutMs = ASK_MS
+    let firstTookMs: Millis | undefined
     for (let retries = 0; ; retries++) {
-      const timeoutMs = backOffMs(shortfalls, ASK_MS, ASK_MS_MAX)
-      const verdict = await this.#vote({ hasWon: false, yields, timeoutMs, isHasty })
-      const tookMs = host.clock.now() - startMs
-      firstMs ??= tookMs
-      const isPatient = timeoutMs === ASK_MS_MAX
-      const isLast = tookMs >= withinMs && (isPatient || verdict.kind !== 'won')
+      const options = { hasWon: false, timeoutMs, skipsDoubted: this.#skipsDoubted }
+      const verdict = await this.#vote(options)
+      const tookMs = clock.now() - startMs
+      firstTookMs ??= tookMs
+      const progress = { retries, tookMs, firstTookMs, wasPatient: timeoutMs === ASK_MS_MAX }
       pauses.throwIfEnded()
-      if (verdict.kind === 'won') {
-        const claim = this.#claim(stage, ms, true)
-        const members = claim.hasQuorum ? this.#members() : verdict.voters
-        const mayStartAnyway = isPatient && tookMs >= UNSURE_MS && !this.#isCutOff(verdict.voters)
-        const isSure = verdict.isSure || claim.hasQuorum || mayStartAnyway
-        const round = this.#round(claim, members, { hasWon: false, timeoutMs, isHasty })
-        isHasty &&= isSure
-        if (isSure && (await confirm(round)) && this.#isCurrent()) return this.#won(claim)
-      } else {
-        this.#withdraw()
-        isHasty &&= verdict.kind !== 'alone'
-        const outcome = this.#judge(verdict, line !== undefined, isLast)
-        const isDoubtful = this.#mayRivalWithdraw(verdict, line, { retries, tookMs, firstMs })
-        if (outcome !== undefined && !isDoubtful) return outcome
-      }
-      if (isLast) return { kind: 'undecided' }
-      if (verdict.kind !== 'lost') shortfalls++
-      const pauseMs = backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX)
-      await pauses.pause(pauseMs / 2 + random.below(pauseMs / 2), this.#call)
+
+      if (verdict.kind !== 'won') {
+        run.withdraw()
+        const miss = this.#afterFailedVote(verdict, progress)
+        if (miss !== undefined) return miss
+      } else if (this.#mayConfirm(verdict, progress)) {
+        const claim = this.#tentativeClaim()
+        const round = run.round(claim, claim.hasQuorum ? run.candidates() : verdict.voters, options)
+        if ((await confirm(round)) && !run.areVotersReplaced()) return won(claim)
+      } else this.#skipsDoubted = false
+
+      if (this.#isTimeOver(verdict, progress)) return { kind: 'undecided' }
+      if (verdict.kind !== 'lost') timeoutMs = Math.min(2 * timeoutMs, ASK_MS_MAX)
+      await pauses.pause(this.#randomPauseMs(retries), run.call)
     }
   }
 
-  /** Whether most members answer pings, but not over TCP. They will not fail, and decide without this node. */
-  #isCutOff(voters: readonly string[]): boolean {
-    const { paths } = this.#parts.host
-    return (
-      this.#members().filter((name) => paths.faultOf(name)?.answersPings).length > voters.length
-    )
-  }
-
-  /** Whether a call that waits in no line should ask again, since the other run may still withdraw. */
-  #mayRivalWithdraw(
-    verdict: Verdict,
-    line: Terms['line'],
-    { retries, tookMs, firstMs }: { retries: number; tookMs: Millis; firstMs: Millis },
-  ): boolean {
-    if (verdict.kind !== 'lost') return false
-    if (!this.#call.isTry) return line === undefined && mayBeVote(verdict.to) && tookMs < ASK_MS
-    if (hasBegun(verdict.to)) return false
-    // After a join, a try that was ahead may meet a handed-over copy of one that has given up.
-    // Rounds take seconds among busy members, and no time if this node's own voter refuses. So the try
-    // gets some rounds, and at least the time that they would take at the speed of the first.
-    return retries < TURN_TRIES || tookMs < TURN_TRIES * firstMs
-      ? verdict.wasAhead || retries > 0 || this.#precedes(verdict.to)
-      : verdict.wasAhead && tookMs < ASK_MS
-  }
-
-  /** While members come or go, two tries can have different nearest voters. The earlier one then goes on. */
-  #precedes(rival: Claim): boolean {
-    return rival.holder !== '' && !hasBegun(rival) && isLater(rival, this.#claim('asked', 0))
-  }
-
-  /** The outcome of a vote that was not won; undefined if another round may change it. */
-  #judge(
-    verdict: Exclude<Verdict, { kind: 'won' }>,
-    waits: boolean,
-    isLast: boolean,
-  ): Outcome | undefined {
-    if (verdict.kind === 'full') {
-      const text = `${this.#call.name}: the members remember too many keys; use a shorter ttlMs`
-      throw new HearsayError('HEARSAY_NO_ROOM', text)
-    }
-    if (verdict.kind === 'alone')
-      return isLast || this.#parts.host.roster.names.size < verdict.needed ? verdict : undefined
-    const claim = verdict.to
-    if (this.#isOfPredecessor(claim)) return void this.#release(claim.run, this.#members())
-    return waits || hasBegun(claim) ? { kind: 'lost', claim } : undefined
-  }
-
-  #vote(asking: Asking): Promise<Verdict> {
-    const members = this.#members()
+  #vote(options: AskOptions): Promise<Verdict> {
+    const run = this.#run
+    const members = run.candidates()
     const width = this.#parts.settling.widthFor(members.slice(0, NEAREST))
-    return vote({ width, ...this.#round(this.#claim('asked', VOTE_MS), members, asking) })
+    const claim = run.claim('asked', VOTE_MS)
+    return vote(run.round(claim, members, { yields: this.#yields, ...options }), width)
   }
 
-  /** Joins may replace all voters during a slow round. Another run could then win among the new ones. */
-  #isCurrent(): boolean {
-    if (this.#call.quorum !== undefined) return true
-    return this.#members(NEAREST).some((member) => this.#run.keepers.has(member))
+  /** Without a quorum, a rival may have won among the silent members. The run takes that risk only after a long wait. */
+  #mayConfirm({ isSure, voters }: WonVote, { tookMs, wasPatient }: Progress): boolean {
+    if (isSure || this.#run.call.quorum !== undefined) return true
+    if (!wasPatient || tookMs < UNSURE_MS) return false
+    // Members that answer pings, but not over TCP, will not fail. If they are more, they decide without this node.
+    const { paths } = this.#parts.host
+    const cutOff = this.#run.candidates().filter((name) => paths.faultOf(name)?.answersPings)
+    return cutOff.length <= voters.length
   }
 
-  #won(claim: Claim): Outcome {
-    return { kind: 'won', claim: { ...claim, isTentative: undefined } }
-  }
-
-  #isOfPredecessor(claim: Claim): boolean {
-    const { host, voter } = this.#parts
-    if (claim.holder !== host.selfName || voter.runs.isOwn(claim.run)) return false
-    return endsWithSuccessor(claim, this.#address)
-  }
-
-  // ---- asking members ---------------------------------------------------------------------
-
-  #withdraw(members: Iterable<string> = this.#run.keepers): void {
-    const { id: run, keepers } = this.#run
-    for (const member of members) {
-      keepers.delete(member)
-      this.#parts.voter.free(member, { key: this.#call.key, run })
+  /** Returns the outcome, or prepares another vote. */
+  #afterFailedVote(verdict: Exclude<Verdict, WonVote>, progress: Progress): Miss | undefined {
+    if (verdict.kind === 'full') throw noRoom(this.#run.call)
+    if (verdict.kind === 'too-few') {
+      this.#skipsDoubted = false
+      const lacksMembers = this.#parts.host.roster.names.size < verdict.needed
+      return lacksMembers || this.#isTimeOver(verdict, progress) ? verdict : undefined
     }
+    if (this.#run.isLeftOver(verdict.to)) this.#run.releaseLeftOver(verdict.to)
+    else if (this.#isLossFinal(verdict, progress)) return { kind: 'lost', claim: verdict.to }
+    return undefined
   }
 
-  #release(run: string, members: Iterable<string> = this.#audience()): void {
-    for (const member of members) this.#parts.voter.free(member, { key: this.#call.key, run }, true)
+  #isLossFinal(verdict: LostVote, progress: Progress): boolean {
+    const rival = verdict.to
+    if (this.#run.call.isTry) return hasBegun(rival) || !this.#mayTryStillWin(verdict, progress)
+    // If the rival withdraws, the line gives the next turn.
+    if (this.#options.line !== 'none') return true
+    // Release 0.2 sends votes like leases, both without an address. Only a vote is withdrawn soon.
+    const mayBeVote = rival.stage === 'running' && rival.address === '' && progress.tookMs < ASK_MS
+    return hasBegun(rival) && !mayBeVote
   }
 
-  /** The members that must learn of the end of the run. */
-  #audience(): ReadonlySet<string> {
-    const { keepers } = this.#run
-    for (const member of this.#parts.host.roster.nearest(this.#call.key, NEAREST))
-      keepers.add(member)
-    return keepers
+  /**
+   * One of several tries at a free lock must win. So a try asks again if a nearer voter chose it, or if it is the
+   * earlier one. It then gets several votes: after a join, it may meet a handed-over copy of a try that has given up.
+   */
+  #mayTryStillWin({ to, wasAhead }: LostVote, { retries, tookMs, firstTookMs }: Progress): boolean {
+    if (retries === 0) return wasAhead || this.#precedes(to)
+    // A vote takes seconds among busy members, and no time if this node's own voter refuses. So both count.
+    if (retries < RETRIES_OF_TRY || tookMs < RETRIES_OF_TRY * firstTookMs) return true
+    return wasAhead && tookMs < ASK_MS
   }
 
-  #round(claim: Claim, members: readonly string[], asking: Asking): BallotParts {
-    const { host, voter } = this.#parts
-    const { quorum } = this.#call
-    return {
-      claim,
-      members,
-      size: host.roster.size,
-      ask: (member) => {
-        this.#run.keepers.add(member)
-        return voter.ask(member, claim, asking)
-      },
-      withdraw: (member) => this.#withdraw([member]),
-      needed: (count) => (quorum === 'majority' ? majorityOf(count) : quorum),
-    }
+  /** A run that wins its votes goes on until silent members have had the longest time to answer. */
+  #isTimeOver({ kind }: Verdict, { tookMs, wasPatient }: Progress): boolean {
+    return tookMs >= this.#options.withinMs && (kind !== 'won' || wasPatient)
   }
 
-  #claim(stage: Stage, ms: Millis, isTentative?: true): Claim {
-    const { clock, selfName } = this.#parts.host
-    const { key, kind, leaseMs, quorum } = this.#call
-    return {
-      key,
-      run: this.#run.id,
-      holder: selfName,
-      address: this.#address,
-      stage,
-      hasQuorum: quorum !== undefined,
-      isFirm: leaseMs !== undefined || kind === 'lock' || undefined,
-      isTentative,
-      hasFailed: undefined,
-      sinceMs: this.#sinceMs,
-      untilMs: clock.now() + ms,
-      placed: undefined,
-    }
+  /** With equal pauses, two runs would meet again. */
+  #randomPauseMs(retries: number): Millis {
+    const halfMs = backOffMs(retries, PAUSE_MS_MIN, PAUSE_MS_MAX) / 2
+    return halfMs + this.#parts.random.below(halfMs)
   }
 
-  /** Up to `count` voters, the nearest to the key first. Members that have just joined come last. */
-  #members(
-    count = this.#call.quorum === undefined ? FEW : Number.MAX_SAFE_INTEGER,
-  ): readonly string[] {
-    const { host, owners } = this.#parts
-    const { leaves, names, isSelfLeaf } = host.roster
-    const nearest = owners(this.#call.key, Math.min(count + leaves.size, Number.MAX_SAFE_INTEGER))
-    const voters = nearest.filter((name) => !leaves.has(name))
-    if (voters.length >= count) return voters.slice(0, count)
-    return [...new Set([...voters, ...names, ...(isSelfLeaf ? [] : [host.selfName])])].slice(
-      0,
-      count,
-    )
+  // ---- for both paths ---------------------------------------------------------------------
+
+  #tentativeClaim(): Claim {
+    return this.#run.claim(this.#options.stage, this.#options.claimMs, true)
+  }
+
+  /** A lock that arrives lets waiting calls go first. Otherwise a process in a loop would keep the key. */
+  get #yields(): boolean {
+    return this.#options.line === 'arriving' && this.#run.call.kind === 'lock'
+  }
+
+  /** While members come or go, two tries can have different first voters. The earlier one then goes on. */
+  #precedes(rival: Claim): boolean {
+    return rival.holder !== NO_HOLDER && !hasBegun(rival) && isLater(rival, this.#tentativeClaim())
   }
 }
 
-/** Release 0.2 sends votes like leases, both without an address. Only a vote is withdrawn soon. */
-function mayBeVote({ stage, address }: Claim): boolean {
-  return stage === 'running' && address === ''
-}
-
-function isRelease03({ roster }: TableHost, member: string): boolean {
-  const { handsOverTables, acceptsExpiredEnds } = roster.releaseOf(member)
-  return handsOverTables && !acceptsExpiredEnds
+function won(claim: Claim): Outcome {
+  return { kind: 'won', claim: { ...claim, isTentative: undefined } }
 }

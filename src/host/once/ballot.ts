@@ -1,7 +1,7 @@
 // The two rounds in which a run asks members for a key: `vote` collects their votes, the nearest to
 // the key first, and `confirm` asks them all at once whether the run has the key.
 //
-// A ballot ends as won, lost, alone or full. Invariant: unless it is won, each vote is withdrawn, also
+// A ballot ends as won, lost, too few or full. Invariant: unless it is won, each vote is withdrawn, also
 // at silent members, which may have received the question. All runs ask the first three members one
 // after the other. If they asked at once, three runs could get one vote each, and none would win.
 
@@ -17,7 +17,8 @@ export interface Vote {
   readonly isNew?: boolean | undefined
 }
 
-export interface BallotParts {
+/** One claim, and the members that are asked to accept it. */
+export interface Round {
   readonly claim: Claim
   /** All members that may be asked, the nearest to the key first. */
   readonly members: readonly string[]
@@ -28,8 +29,6 @@ export interface BallotParts {
   readonly needed: (size: number) => number | undefined
   /** The size of the cluster, as this node counts. */
   readonly size: number
-  /** How many members are asked without a quorum. Default `NEAREST`. */
-  readonly width?: number
 }
 
 export interface Shortfall {
@@ -37,22 +36,36 @@ export interface Shortfall {
   readonly needed: number
 }
 
+export interface WonVote {
+  readonly kind: 'won'
+  readonly voters: readonly string[]
+  /** False if as many members were silent as agreed: another run may have won among them. */
+  readonly isSure: boolean
+}
+
+export interface LostVote {
+  readonly kind: 'lost'
+  /** The rival, which has the key or a vote for it. */
+  readonly to: Claim
+  /** A nearer member has voted for this run. */
+  readonly wasAhead: boolean
+}
+
 export type Verdict =
-  /** `isSure` is false if as many members were silent as agreed: another run may have won among them. */
-  | { readonly kind: 'won'; readonly isSure: boolean; readonly voters: readonly string[] }
-  /** Another run has the key, or a vote for it. With `wasAhead`, a nearer member has voted for this run. */
-  | { readonly kind: 'lost'; readonly to: Claim; readonly wasAhead: boolean }
+  | WonVote
+  | LostVote
   /** Too few members could be reached. */
-  | ({ readonly kind: 'alone' } & Shortfall)
+  | ({ readonly kind: 'too-few' } & Shortfall)
   /** The members that were reached have no room for another key. */
   | { readonly kind: 'full' }
 
 /** How many members remember a key that needs no quorum. */
 export const NEAREST = 3
 
-export async function vote(parts: BallotParts): Promise<Verdict> {
-  const { members } = parts
-  const ballot = new Ballot(parts)
+/** `width` is the number of votes to collect without a quorum. */
+export async function vote(round: Round, width = NEAREST): Promise<Verdict> {
+  const { members } = round
+  const ballot = new Ballot(round, width)
   let next = 0
   while (ballot.missing > 0 && next < members.length && ballot.lostTo === undefined) {
     // A later run asks only the nearest members, so votes of others would not exclude it.
@@ -68,8 +81,8 @@ export async function vote(parts: BallotParts): Promise<Verdict> {
   if (ballot.lostTo !== undefined)
     return ballot.giveUp({ kind: 'lost', to: ballot.lostTo, wasAhead: reached > 0 })
   if (reached < needed)
-    return ballot.giveUp(ballot.isFull ? { kind: 'full' } : { kind: 'alone', reached, needed })
-  for (const member of ballot.voters.splice(reached)) parts.withdraw(member)
+    return ballot.giveUp(ballot.isFull ? { kind: 'full' } : { kind: 'too-few', reached, needed })
+  for (const member of ballot.voters.splice(reached)) round.withdraw(member)
   return { kind: 'won', isSure, voters: ballot.voters }
 }
 
@@ -78,23 +91,25 @@ class Ballot {
   lostTo: Claim | undefined
   isFull = false
   areAllNew = true
-  readonly #parts: BallotParts
+  readonly #round: Round
+  readonly #width: number
   /** Members that did not answer; the question may have reached them. */
   readonly #silent: string[] = []
   #size: number
 
-  constructor(parts: BallotParts) {
-    this.#parts = parts
-    this.#size = parts.size
+  constructor(round: Round, width: number) {
+    this.#width = width
+    this.#round = round
+    this.#size = round.size
   }
 
   /** How many more members should be asked. */
   get missing(): number {
-    return (this.#parts.needed(this.#size) ?? this.#parts.width ?? NEAREST) - this.voters.length
+    return (this.#round.needed(this.#size) ?? this.#width) - this.voters.length
   }
 
   get needed(): number {
-    return this.#parts.needed(this.#size) ?? 1
+    return this.#round.needed(this.#size) ?? 1
   }
 
   get isSure(): boolean {
@@ -104,7 +119,7 @@ class Ballot {
   async ask(members: readonly string[]): Promise<void> {
     await Promise.all(
       members.map(async (member) => {
-        const answer = await this.#parts.ask(member).catch(() => undefined)
+        const answer = await this.#round.ask(member).catch(() => undefined)
         if (answer === undefined) this.#silent.push(member)
         else this.#count(member, answer)
       }),
@@ -115,12 +130,12 @@ class Ballot {
     this.areAllNew &&= isNew === true
     this.#size = Math.max(this.#size, size)
     if (claim === null) this.isFull = true
-    else if (claim.run === this.#parts.claim.run) this.voters.push(member)
+    else if (claim.run === this.#round.claim.run) this.voters.push(member)
     else if (this.lostTo === undefined || hasBegun(claim)) this.lostTo = claim
   }
 
   giveUp(verdict: Verdict): Verdict {
-    for (const member of [...this.voters, ...this.#silent]) this.#parts.withdraw(member)
+    for (const member of [...this.voters, ...this.#silent]) this.#round.withdraw(member)
     return verdict
   }
 }
@@ -130,11 +145,11 @@ class Ballot {
  * each other run that a member has for the key, also after that.
  */
 export function confirm(
-  parts: Omit<BallotParts, 'withdraw'>,
+  round: Round,
   onRival?: (rival: Claim, member: string) => void,
 ): Promise<boolean> {
-  const { ask, members, needed, claim } = parts
-  let { size } = parts
+  const { ask, members, needed, claim } = round
+  let { size } = round
   let confirmed = 0
   return new Promise((resolve) => {
     const asked = members.map(async (member) => {

@@ -6,9 +6,11 @@ import type { Millis } from '../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../hand-over/fields.ts'
 import type { Claim } from './claims.ts'
 
+export type KeyOfRun = Pick<Claim, 'key' | 'run'>
+
 /** Takes keys or extends their time, after freeing one. */
 export interface ClaimRequest {
-  readonly free?: { readonly key: string; readonly run: string } | undefined
+  readonly free?: KeyOfRun | undefined
   readonly put: readonly Claim[]
   /** The run has won its key before: it renews, finishes or releases it. */
   readonly hasWon: boolean

@@ -16,7 +16,7 @@ export type Stage = 'asked' | 'running' | 'done'
 /** A key that is taken. */
 export interface Claim extends Placed {
   readonly key: string
-  /** Identifies the attempt that took it. Begins with the id of its process. */
+  /** Identifies the run that took it. Begins with the id of its process. */
   readonly run: string
   /** The member that made the call, and its address. */
   readonly holder: string
@@ -44,6 +44,8 @@ export interface ClaimsParts {
 
 /** Stands in place of the address when a run has outlasted `leave()`. News of its holder's name concerns a successor then. */
 export const DEPARTED = 'departed'
+/** The holder in the claim with which a voter refuses a free key, because other calls wait for it. */
+export const NO_HOLDER = ''
 /** The most keys that a member remembers. */
 export const CLAIMS_MAX = 100_000
 /**

@@ -7,9 +7,9 @@
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
-import type { Attempt } from './attempt.ts'
 import { type Claim, mustYield } from './claims.ts'
 import type { Lifeline } from './lifeline.ts'
+import type { Run } from './run.ts'
 
 /** Shares of the lease time: between two renewals, and until a failed one is repeated. */
 const RENEW_SHARE = 1 / 3
@@ -19,7 +19,7 @@ const MARGIN_SHARE = 0.1
 
 export interface LeaseParts {
   readonly clock: Clock
-  readonly attempt: Attempt
+  readonly run: Run
   /** What the voters have confirmed. */
   readonly claim: Claim
   readonly leaseMs: Millis
@@ -89,7 +89,7 @@ export class Lease {
   async finish(ttlMs: Millis, hasFailed: boolean): Promise<void> {
     this.#stop('ended')
     this.#reportEnd(ttlMs, { stage: 'done', hasFailed: hasFailed || undefined })
-    await this.#parts.attempt.finish(ttlMs, hasFailed)
+    await this.#parts.run.finish(ttlMs, hasFailed)
     this.#parts.onEnd()
   }
 
@@ -98,7 +98,7 @@ export class Lease {
     if (this.#state === 'ended') return
     this.#stop('ended')
     this.#reportEnd(this.#parts.leaseMs)
-    this.#parts.attempt.release()
+    this.#parts.run.release()
     this.#parts.onEnd()
   }
 
@@ -122,11 +122,11 @@ export class Lease {
   }
 
   async renew(): Promise<void> {
-    const { attempt, clock, leaseMs } = this.#parts
+    const { run, clock, leaseMs } = this.#parts
     if (!this.#checkTime()) return
     const [startMs, wallOffsetMs] = [clock.now(), clock.wallOffset()]
     this.#renewal.set(startMs + leaseMs * RENEW_SHARE)
-    const isEnough = await attempt.renew(leaseMs, (rival) => this.#meet(rival))
+    const isEnough = await run.renew(leaseMs, (rival) => this.#meet(rival))
     if (!this.#checkTime()) return
     if (isEnough) this.#extend(startMs, wallOffsetMs)
     else this.#renewal.set(clock.now() + leaseMs * RETRY_SHARE)

@@ -13,7 +13,8 @@ import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../links/limits.ts'
-import { Attempt, type AttemptParts, type Call, type Terms, UNSURE_MS } from './attempt.ts'
+import { Attempt, type AttemptOptions, type AttemptParts, UNSURE_MS } from './attempt.ts'
+import type { Call } from './call.ts'
 import { type Claim, isFinished } from './claims.ts'
 import { HeldLeases } from './held-leases.ts'
 import { Lease } from './lease.ts'
@@ -29,6 +30,7 @@ import {
   withReason,
 } from './misses.ts'
 import { Pauses } from './pauses.ts'
+import { Run, type RunParts } from './run.ts'
 import { Settling } from './settling.ts'
 import { Stalls } from './stalls.ts'
 import { Voter } from './voter.ts'
@@ -44,13 +46,13 @@ const WAITING_CALLS_MAX = 100_000
 
 type OnDelay = (delay: Delay | undefined) => void
 
-interface LeaseParts {
+interface LeasesParts {
   readonly limits: NodeLimits
   /** Whether a running cluster may be searching for this node. */
   readonly mayBeSought: () => boolean
 }
 
-export class Leases implements AttemptParts {
+export class Leases implements AttemptParts, RunParts {
   /** Counts the calls of this node, until they give up or release their key. */
   readonly budget: Budget
   /** The waits of jobs. Those of locks end later, since work that has begun may need a lock. */
@@ -59,7 +61,7 @@ export class Leases implements AttemptParts {
   readonly stalls: Stalls
   readonly voter: Voter
   readonly host: TableHost
-  readonly owners: AttemptParts['owners']
+  readonly owners: RunParts['owners']
   readonly random: Random
   readonly #lockPauses: Pauses
   readonly #held: HeldLeases
@@ -67,7 +69,7 @@ export class Leases implements AttemptParts {
   #readyUntilMs = 0
   #isReleaseReported = false
 
-  constructor(tables: Tables, owners: AttemptParts['owners'], { limits, mayBeSought }: LeaseParts) {
+  constructor(tables: Tables, owners: RunParts['owners'], { limits, mayBeSought }: LeasesParts) {
     const { host } = tables
     this.host = host
     this.owners = owners
@@ -96,16 +98,14 @@ export class Leases implements AttemptParts {
   async #claim(call: Call, ttlMs: Millis): Promise<boolean> {
     const { clock } = this.host
     await this.joined(call)
-    const attempt = new Attempt(this, call)
-    const outcome = await attempt.acquire({
-      stage: 'done',
-      ms: ttlMs,
-      withinMs: decideMs(call, ttlMs),
-    })
+    const run = new Run(this, call)
+    const withinMs = decideMs(call, ttlMs)
+    const options = { stage: 'done', claimMs: ttlMs, withinMs, line: 'none' } as const
+    const outcome = await new Attempt(this, run, options).decide()
     this.stalls.note(call, outcome)
     if (outcome.kind === 'lost') return false
     if (outcome.kind !== 'won') throw errorOf(call, outcome)
-    void attempt.finish(outcome.claim.untilMs - clock.now())
+    void run.finish(outcome.claim.untilMs - clock.now())
     // The report must leave the process before the caller can block it.
     await nextIteration(clock)
     // If this process was paused in between, another node may have the key now.
@@ -122,7 +122,7 @@ export class Leases implements AttemptParts {
 
   async #acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
     await this.joined(call)
-    const taken = await this.#try(call, { withinMs: decideMs(call, ttlMs) })
+    const taken = await this.#attempt(call, 'none', decideMs(call, ttlMs))
     if (taken instanceof Lease) return taken
     if (taken.kind === 'lost') return taken.claim
     throw errorOf(call, taken)
@@ -162,17 +162,16 @@ export class Leases implements AttemptParts {
 
   async #waitInLine(call: Call, onDelay?: OnDelay): Promise<Lease | Claim> {
     const waiting = await this.joined(call)
-    let delay = this.#entersFirst(call) ? AWAITED : undefined
+    let delay = this.#waitsBeforeAsking(call) ? AWAITED : undefined
     for (;;) {
       if (delay !== undefined) {
         // A try takes no place, which would keep the next try from a free lock.
         if (call.isTry) throw timedOut(call, delay)
         onDelay?.(delay)
-        await this.#turn(call, waiting(), delay)
+        await this.#awaitTurn(call, waiting(), delay)
       }
       onDelay?.(undefined)
-      const line = delay ? 'turn' : 'arriving'
-      const taken = await this.#try(call, { withinMs: UNSURE_MS, line })
+      const taken = await this.#attempt(call, delay ? 'turn' : 'arriving', UNSURE_MS)
       if (taken instanceof Lease) return taken
       if (taken.kind === 'lost' && isFinished(taken.claim)) return taken.claim
       delay = delayOf(taken)
@@ -188,12 +187,12 @@ export class Leases implements AttemptParts {
   }
 
   /** All members of a large cluster may offer a singleton. They must not all connect to its first voter. */
-  #entersFirst({ isTry, key, kind }: Call): boolean {
+  #waitsBeforeAsking({ isTry, key, kind }: Call): boolean {
     if (kind === 'singleton') return !this.host.roster.isFew
     return kind === 'lock' && !isTry && this.voter.lines.isAwaited(key)
   }
 
-  async #turn(call: Call, waiting: Limits, delay: Delay): Promise<void> {
+  async #awaitTurn(call: Call, waiting: Limits, delay: Delay): Promise<void> {
     try {
       await this.pausesOf(call).until({
         waiting,
@@ -247,14 +246,19 @@ export class Leases implements AttemptParts {
     )
   }
 
-  async #try(call: Call, { withinMs, line }: Omit<Terms, 'stage' | 'ms'>): Promise<Lease | Miss> {
+  async #attempt(
+    call: Call,
+    line: AttemptOptions['line'],
+    withinMs: Millis,
+  ): Promise<Lease | Miss> {
     const { leaseMs = LEASE_MS } = call
     const pauses = this.pausesOf(call)
-    const attempt = new Attempt(this, call)
-    const outcome = await attempt.acquire({ stage: 'running', ms: leaseMs, withinMs, line })
+    const run = new Run(this, call)
+    const options = { stage: 'running', claimMs: leaseMs, withinMs, line } as const
+    const outcome = await new Attempt(this, run, options).decide()
     this.stalls.note(call, outcome)
     if (outcome.kind !== 'won') return outcome
-    const lease = this.#hold(call, attempt, outcome.claim)
+    const lease = this.#hold(call, run, outcome.claim)
     const mayBegin = () => lease.loss === undefined && this.host.clock.now() < outcome.claim.untilMs
     if (mayBegin() && pauses.ended === undefined) {
       // No call gives up because of a lock, so its voters need not know that it begins.
@@ -269,10 +273,10 @@ export class Leases implements AttemptParts {
     return { kind: 'undecided' }
   }
 
-  #hold({ kind, leaseMs = LEASE_MS }: Call, attempt: Attempt, claim: Claim): Lease {
+  #hold({ kind, leaseMs = LEASE_MS }: Call, run: Run, claim: Claim): Lease {
     const { clock, logger, roster } = this.host
     const lease: Lease = new Lease({
-      attempt,
+      run,
       clock,
       leaseMs,
       claim,

@@ -3,10 +3,16 @@
 
 import { HearsayError } from '../../core/index.ts'
 import { isTimeout } from '../async/waiting.ts'
-import type { Call, Outcome } from './attempt.ts'
-import { noQuorumText } from './stalls.ts'
+import type { Shortfall } from './ballot.ts'
+import type { Call } from './call.ts'
+import type { Claim } from './claims.ts'
 
-export type Miss = Exclude<Outcome, { kind: 'won' }>
+/** The outcome of an attempt that has not won. */
+export type Miss =
+  /** `claim` is that of the rival. For a job that uses no line, the rival has begun. */
+  | { readonly kind: 'lost'; readonly claim: Claim }
+  | ({ readonly kind: 'too-few' } & Shortfall)
+  | { readonly kind: 'undecided' }
 
 /** Why a call still waits. */
 export interface Delay {
@@ -29,15 +35,24 @@ export function heldBy(holder: string): Delay {
   return { reason: 'busy', text: `${holder || 'another member'} had the key`, holder }
 }
 
+export function noQuorumText({ reached, needed }: Shortfall): string {
+  return `too few members answered (${reached} of ${needed}); start members that accept connections, or remove failed ones with \`hearsay remove\``
+}
+
 export function delayOf(miss: Miss): Delay {
-  if (miss.kind === 'alone') return { reason: 'silent', text: noQuorumText(miss) }
+  if (miss.kind === 'too-few') return { reason: 'silent', text: noQuorumText(miss) }
   return miss.kind === 'lost' ? heldBy(miss.claim.holder) : UNDECIDED
 }
 
 export function errorOf({ name }: Call, miss: Miss): HearsayError {
-  const code = miss.kind === 'alone' ? 'HEARSAY_NO_QUORUM' : 'HEARSAY_TIMEOUT'
+  const code = miss.kind === 'too-few' ? 'HEARSAY_NO_QUORUM' : 'HEARSAY_TIMEOUT'
   const { reason, text } = delayOf(miss)
   return new HearsayError(code, `${name}: ${text}`, { reason })
+}
+
+export function noRoom({ name }: Call): HearsayError {
+  const text = `${name}: the members remember too many keys; use a shorter ttlMs`
+  return new HearsayError('HEARSAY_NO_ROOM', text)
 }
 
 /** The error of a try. */

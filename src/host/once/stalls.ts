@@ -5,8 +5,10 @@ import { jobNameOf, type Stall } from '../activity/jobs.ts'
 import { NAMES_MAX } from '../activity/rows.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import type { Call, Outcome } from './attempt.ts'
+import type { Outcome } from './attempt.ts'
 import type { Shortfall } from './ballot.ts'
+import type { Call } from './call.ts'
+import { noQuorumText } from './misses.ts'
 
 const WARN_EVERY_MS = 60_000
 /** A nightly job is still reported on the next day, unless the members have changed. */
@@ -31,7 +33,7 @@ export class Stalls {
   }
 
   note(call: Call, outcome: Outcome): void {
-    if (outcome.kind === 'alone') this.#add(jobNameOf(call.kind, call.name), outcome)
+    if (outcome.kind === 'too-few') this.#add(jobNameOf(call.kind, call.name), outcome)
     else if (outcome.kind === 'won' && this.#rows.size > 0)
       this.#rows.delete(jobNameOf(call.kind, call.name))
   }
@@ -62,8 +64,4 @@ export class Stalls {
     const untilMs = nowMs + (living < needed ? KEPT_MS : WARN_EVERY_MS)
     this.#rows.setEvicting(name, { stall, warnedMs, untilMs, living, size: roster.size }, nowMs)
   }
-}
-
-export function noQuorumText({ reached, needed }: Shortfall): string {
-  return `too few members answered (${reached} of ${needed}); start members that accept connections, or remove failed ones with \`hearsay remove\``
 }

@@ -11,7 +11,7 @@ import type { Alarm } from '../base/clock.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { CLAIMS_MAX, type Claim } from './claims.ts'
-import { AROUND } from './runs.ts'
+import { AROUND } from './run-news.ts'
 import { CANDIDATES_MAX, readReport, TRUSTEE_REQUEST, writeAnswer } from './trustee-messages.ts'
 import type { Voter } from './voter.ts'
 
@@ -75,7 +75,7 @@ export class Trustee {
 
   #free(claim: Claim): void {
     this.#runs.delete(claim.run)
-    for (const member of this.#votersOf(claim)) this.#parts.voter.free(member, claim, true)
+    for (const member of this.#votersOf(claim)) this.#parts.voter.release(member, claim)
   }
 
   #judge(process: string): void {

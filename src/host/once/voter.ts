@@ -18,28 +18,28 @@ import {
   BATCH_MAX,
   type ClaimReply,
   type ClaimRequest,
+  type KeyOfRun,
   readClaim,
   writeClaim,
 } from './claim-messages.ts'
-import { CLAIMS_MAX, type Claim, Claims, type Fate, isFinished } from './claims.ts'
+import { CLAIMS_MAX, type Claim, Claims, type Fate, isFinished, NO_HOLDER } from './claims.ts'
 import { Lines } from './lines.ts'
-import { Runs } from './runs.ts'
+import { RunNews } from './run-news.ts'
 
 /** A member that does not answer in this time is passed over. */
 export const ASK_MS = 2000
 /** A member gives no vote while taken keys are on their way to it, for this time at most. */
 const FILL_MS = 10_000
 
-/** How a run asks. */
-export interface Asking extends Pick<ClaimRequest, 'hasWon' | 'yields'> {
+export interface AskOptions extends Pick<ClaimRequest, 'hasWon' | 'yields'> {
   readonly timeoutMs?: Millis
-  /** A member counts as silent as soon as the path to it is doubted. */
-  readonly isHasty?: boolean
+  /** A member counts as silent as soon as the path to it is doubted (links/paths.ts). */
+  readonly skipsDoubted?: boolean
 }
 
 export class Voter {
   readonly lines: Lines
-  readonly runs: Runs
+  readonly runs: RunNews
   readonly #host: TableHost
   readonly #batches: ClaimBatches
   readonly #blocking: BlockingRuns
@@ -54,7 +54,7 @@ export class Voter {
     const claimOf = (key: string) => this.#claims.get(key, clock.now())
     this.#blocking = new BlockingRuns({ clock, claimOf, verify: (claim) => this.#verify(claim) })
     this.lines = new Lines(tables.host, claimOf, (claim) => this.#blocking.add(claim))
-    this.runs = new Runs(tables.host, (run) => this.#claims.isReleased(run, clock.now()))
+    this.runs = new RunNews(tables.host, (run) => this.#claims.isReleased(run, clock.now()))
     this.#onFull = tables.overflow(
       `this node remembers ${CLAIMS_MAX} keys of jobs, or as many as its heap allows, and refuses further ones; use a shorter ttlMs`,
     )
@@ -73,21 +73,29 @@ export class Voter {
   }
 
   /** Asks a member, or this node itself, to note that a key is taken. */
-  async ask(member: string, claim: Claim, asking: Asking): Promise<Vote> {
+  async ask(member: string, claim: Claim, asking: AskOptions): Promise<Vote> {
     const { paths } = this.#host
-    const { hasWon, yields, timeoutMs, isHasty } = asking
+    const { hasWon, yields, timeoutMs, skipsDoubted } = asking
     // A vote that came late would only keep other runs from the key.
-    if (isHasty && !hasWon && paths.isDoubted(member)) throw new Error(`${member} is not asked`)
+    if (skipsDoubted && !hasWon && paths.isDoubted(member))
+      throw new Error(`${member} is not asked`)
     const sending = this.#send(member, { put: [claim], hasWon, yields }, timeoutMs)
-    const { size, isNew, claims } = await (isHasty ? paths.unlessDoubted(member, sending) : sending)
+    const { size, isNew, claims } = await (skipsDoubted
+      ? paths.unlessDoubted(member, sending)
+      : sending)
     const [held] = claims
     if (held === undefined) throw new Error(`${member} did not answer for the key`)
     return { size, isNew, claim: held }
   }
 
-  /** Frees a key at a member. If that fails, the member asks about the run later (blocking-runs.ts). */
-  free(member: string, { key, run }: Pick<Claim, 'key' | 'run'>, hasWon = false): void {
-    this.#send(member, { free: { key, run }, put: [], hasWon }).catch(() => {})
+  /** Frees a key at a member, for a run that has not won. */
+  withdraw(member: string, { key, run }: KeyOfRun): void {
+    this.#send(member, { free: { key, run }, put: [], hasWon: false }).catch(() => {})
+  }
+
+  /** The same for a run that has won. If either fails, the member asks about the run later (blocking-runs.ts). */
+  release(member: string, { key, run }: KeyOfRun): void {
+    this.#send(member, { free: { key, run }, put: [], hasWon: true }).catch(() => {})
   }
 
   /** Keeps a claim here, and sends it to its owners when they can be reached. */
@@ -146,7 +154,7 @@ export class Voter {
     return { size: roster.size, isNew: isNew || undefined, claims }
   }
 
-  #free({ key, run }: Pick<Claim, 'key' | 'run'>, hasWon: boolean): void {
+  #free({ key, run }: KeyOfRun, hasWon: boolean): void {
     const nowMs = this.#host.clock.now()
     const wasHeld = this.#claims.get(key, nowMs)?.run === run
     this.#claims[hasWon ? 'release' : 'withdraw'](key, run, nowMs)
@@ -154,19 +162,19 @@ export class Voter {
   }
 
   /** A member that stood in for a voter has handed the key over to it. The holder may not reach that voter. */
-  #passRelease({ key, run }: Pick<Claim, 'key' | 'run'>): void {
+  #passRelease({ key, run }: KeyOfRun): void {
     const { clock, roster, selfName } = this.#host
     const held = this.#claims.get(key, clock.now())
     if (held?.run !== run || held.hasQuorum || held.holder === selfName) return
     const voters = roster.nearest(key, NEAREST)
-    if (!voters.includes(selfName)) for (const voter of voters) this.free(voter, held, true)
+    if (!voters.includes(selfName)) for (const voter of voters) this.release(voter, held)
   }
 
   #put(claim: Claim, { hasWon, yields }: ClaimRequest): Claim | null {
     const { key, run } = claim
     const nowMs = this.#host.clock.now()
     if (yields && this.lines.isAwaited(key) && this.#claims.get(key, nowMs) === undefined)
-      return { ...claim, run: 'waiting', holder: '', stage: 'asked' }
+      return { ...claim, run: 'waiting', holder: NO_HOLDER, stage: 'asked' }
     const held = this.#claims[hasWon ? 'merge' : 'acquire'](claim, nowMs)
     if (held === undefined) this.#onFull(1)
     else if (held.run === run) {

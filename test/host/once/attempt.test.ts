@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import { Attempt, type AttemptParts } from '../../../src/host/once/attempt.ts'
 import type { Claim } from '../../../src/host/once/claims.ts'
+import { Run, type RunParts } from '../../../src/host/once/run.ts'
 
 test.each(['claim', 'lock'] as const)('a %s loses to a run at the new voters', async (kind) => {
   let voters = ['a', 'b', 'c']
@@ -12,17 +13,18 @@ test.each(['claim', 'lock'] as const)('a %s loses to a run at the new voters', a
     return { size: 6, claim: 'abc'.includes(member) ? claim : rival }
   }
   const roster = { view: () => undefined, leaves: new Set(), names: new Set(), size: 6 }
-  const runs = { begin: () => ({ id: 'own', keepers: new Set() }), end() {} }
+  const runs = { begin: () => ({ id: 'own', recipients: new Set() }), end() {} }
   const paths = { isDoubted: () => false }
   const parts = {
     host: { clock: { now: () => 0, wallOffset: () => 0 }, paths, roster, selfName: 'a' },
-    voter: { ask, free() {}, runs },
+    voter: { ask, withdraw() {}, runs },
     pausesOf: () => ({ async pause() {}, throwIfEnded() {} }),
     settling: { widthFor: () => 3 },
     owners: () => voters,
     random: { below: () => 0 },
-  }
-  const attempt = new Attempt(parts as unknown as AttemptParts, { kind, name: 'k', key: 'k' })
-  const outcome = await attempt.acquire({ stage: 'running', ms: 30_000, withinMs: 15_000 })
+  } as unknown as AttemptParts & RunParts
+  const run = new Run(parts, { kind, name: 'k', key: 'k' })
+  const options = { stage: 'running', claimMs: 30_000, withinMs: 15_000, line: 'none' } as const
+  const outcome = await new Attempt(parts, run, options).decide()
   expect(outcome).toMatchObject({ kind: 'lost', claim: { holder: 'x' } })
 })

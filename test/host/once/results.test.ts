@@ -7,7 +7,7 @@ import { checkJobs } from '../../../src/agent/doctor/job-check.ts'
 import { Random } from '../../../src/core/index.ts'
 import { activityOf } from '../../../src/host/activity/activity.ts'
 import { tablesOf } from '../../../src/host/hand-over/tables.ts'
-import { Runs } from '../../../src/host/once/runs.ts'
+import { RunNews } from '../../../src/host/once/run-news.ts'
 import { loggerTo, OnceRig, type Run, recordedJob, settled } from './rig.ts'
 
 const fail = () => Promise.reject(new Error('no database'))
@@ -33,7 +33,7 @@ test.each(['isAsked', 'isTentative'])(
   async (flag) => {
     await using cluster = await settled({ nodes: 2 })
     const { once } = cluster.node('n1')
-    const isOpen = vi.spyOn(Runs.prototype, 'ask').mockResolvedValue('open')
+    const isOpen = vi.spyOn(RunNews.prototype, 'ask').mockResolvedValue('open')
     onTestFinished(() => isOpen.mockRestore())
     const put = [5000, 500_000].map((ttlMs) => ({
       key: `k${ttlMs}`,

@@ -18,21 +18,21 @@ const AROUND_MS = 1000
 const ENDED_MS = 600_000
 const ENDED_MAX = 10_000
 
-/** A run of this process. */
-export interface OwnRun {
+/** A run of this process that has not ended. */
+export interface OpenRun {
   readonly id: string
-  /** The members that may have its key. */
-  readonly keepers: Set<string>
+  /** The members that may have a claim of it. */
+  readonly recipients: Set<string>
   /** Its last lease, once it has begun. */
   claim: Claim | undefined
 }
 
 type News = Claim | 'over' | 'open'
 
-export class Runs {
+export class RunNews {
   readonly #host: TableHost
   readonly #isReleased: (run: string) => boolean
-  readonly #openById = new Map<string, OwnRun>()
+  readonly #openById = new Map<string, OpenRun>()
   readonly #ended = new ExpiringRows<{ untilMs: Millis; claim: Claim | undefined }>(ENDED_MAX)
   readonly #asked = new Set<string>()
   #count = 0
@@ -49,15 +49,15 @@ export class Runs {
     })
   }
 
-  begin(): OwnRun {
+  begin(): OpenRun {
     const id = `${this.#host.processId}-${++this.#count}`
-    const run = { id, keepers: new Set<string>(), claim: undefined }
+    const run = { id, recipients: new Set<string>(), claim: undefined }
     this.#openById.set(id, run)
     return run
   }
 
   /** `claim` is given if the key stays taken. */
-  end({ id }: OwnRun, claim?: Claim): void {
+  end({ id }: OpenRun, claim?: Claim): void {
     const nowMs = this.#host.clock.now()
     this.#openById.delete(id)
     this.#ended.setEvicting(id, { untilMs: nowMs + ENDED_MS, claim }, nowMs)
@@ -125,7 +125,7 @@ export class Runs {
     if (!this.isOwn(id))
       return { successor: String(roster.view(selfName)?.address), isOver: this.#isReleased(id) }
     const [open, ended] = [this.#openById.get(id), this.#ended.get(id, clock.now())]
-    open?.keepers.add(from)
+    open?.recipients.add(from)
     const claim = (open ?? ended)?.claim
     return claim ? { claim: writeClaim(claim, clock.now()) } : { isOver: ended !== undefined }
   }
