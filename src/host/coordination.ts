@@ -118,13 +118,13 @@ export class Coordination implements Part {
   }
 
   /** Begins no further job, and begins to hand the rows of this node over. */
-  leave(timeoutMs: Millis): void {
-    this.leases.stopJobs(timeoutMs)
+  enterFinishing(timeoutMs: Millis): void {
+    this.leases.enterFinishing(timeoutMs)
     this.tables.leave()
   }
 
   /** Lets other members keep the keys of the runs that have not ended. */
-  depart(): void {
+  enterAnnouncing(): void {
     const { links, remains } = this.#parts
     const { host } = this.tables
     if (remains === undefined || this.leases.size === 0) return
@@ -133,7 +133,7 @@ export class Coordination implements Part {
     if (members.size === 0) return
     const { processId } = host
     this.#lifeline = new Lifeline({ ...remains(), members, processId, wire: links.wire })
-    this.leases.depart(this.#lifeline)
+    this.leases.enterAnnouncing(this.#lifeline)
   }
 
   get isIdle(): boolean {

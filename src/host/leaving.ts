@@ -104,24 +104,24 @@ function* finishing(leaving: Leaving): Waits {
   if (leaving.needsJoin()) yield finishJoin(leaving)
   leaving.joining.stop()
   if (coordination.ownership.leave()) yield listenersCalled(clock)
-  coordination.leave(leaving.timeoutMs)
+  coordination.enterFinishing(leaving.timeoutMs)
   yield poll(leaving, leaving.workEndMs, () => earlier.working === 0)
 }
 
 function* stopping({ coordination, workEndMs }: Leaving): Waits {
-  yield coordination.leases.stopSections(workEndMs)
+  yield coordination.leases.enterStopping(workEndMs)
 }
 
 function* draining(leaving: Leaving): Waits {
   const { clock, coordination, workEndMs } = leaving
-  yield coordination.leases.refuseLocks(workEndMs)
+  yield coordination.leases.enterDraining(workEndMs)
   const untilMs = Math.max(leaving.queuesEndMs, (clock.now() + workEndMs) / 2)
   yield poll(leaving, untilMs, () => isIdle(leaving, { handlers: 0 }))
 }
 
 function* announcing(leaving: Leaving): Waits {
   const { clock, commands, coordination, leftMs, messenger, signal } = leaving
-  coordination.depart()
+  coordination.enterAnnouncing()
   const prepared = messenger.topics.prepareLeave()
   if (prepared.length > 0)
     yield waitAtMost(clock, { timeoutMs: leftMs() / 4, signal }, Promise.all(prepared))

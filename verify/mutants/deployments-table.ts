@@ -40,8 +40,8 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/once/leases.ts',
-        find: 'stopJobs(briefMs: Millis): void {',
-        replace: 'stopJobs(briefMs: Millis): void { this.#lockPauses.end(leaving())',
+        find: 'enterFinishing(briefMs: Millis): void {',
+        replace: 'enterFinishing(briefMs: Millis): void { this.#lockPauses.end(leaving())',
       },
     ],
   },

@@ -8,7 +8,7 @@ import type { Lease } from './lease.ts'
 
 export class HeldLeases {
   readonly #leases = new Set<Lease>()
-  /** The leases whose end `stop` awaits. */
+  /** The leases whose end `abortAll` awaits. */
   #awaited = new Set<Lease>()
   readonly #budget: Budget
   readonly #ended: Condition
@@ -38,7 +38,7 @@ export class HeldLeases {
   }
 
   /** Aborts the signals of the present leases. Resolves when these have ended, or at this time. */
-  stop(error: Error, untilMs: Millis): Promise<void> | undefined {
+  abortAll(error: Error, untilMs: Millis): Promise<void> | undefined {
     for (const lease of this.#leases) lease.abort(error)
     this.#awaited = new Set(this.#leases)
     return this.#ended.until(untilMs)

@@ -103,7 +103,7 @@ export class Lease {
   }
 
   /** Stops renewing. The lifeline keeps the key from here on. */
-  depart(lifeline: Lifeline): void {
+  passTo(lifeline: Lifeline): void {
     if (!this.#checkTime()) return
     this.#stop('departed')
     this.#lifeline = lifeline

@@ -313,33 +313,33 @@ export class Leases implements AttemptParts, RunParts {
   // ---- the states of leave(), in their order (leaving.ts) -----------------------------------
 
   /**
-   * Finishing: ends all calls but those of locks, and aborts the signals of running jobs. A section that is
+   * 1. Ends all calls but those of locks, and aborts the signals of running jobs. A section that is
    * younger than `briefMs` goes on, since a handler may be waiting for it.
    */
-  stopJobs(briefMs: Millis): void {
+  enterFinishing(briefMs: Millis): void {
     const error = leaving()
     this.pauses.end(error)
     for (const lease of this.#held)
       if (!lease.isSection || lease.ageMs > briefMs) lease.abort(error)
   }
 
-  /** Stopping: aborts the signals of sections too. Resolves when they and the jobs have ended, or at this time. */
-  stopSections(untilMs: Millis): Promise<void> | undefined {
-    return this.#held.stop(leaving(), untilMs)
+  /** 2. Aborts the signals of sections too. Resolves when they and the jobs have ended, or at this time. */
+  enterStopping(untilMs: Millis): Promise<void> | undefined {
+    return this.#held.abortAll(leaving(), untilMs)
   }
 
-  /** Draining: ends the calls of locks. Resolves when the last sections have ended, or at this time. */
-  refuseLocks(untilMs: Millis): Promise<void> | undefined {
+  /** 3. Ends the calls of locks. Resolves when the last sections have ended, or at this time. */
+  enterDraining(untilMs: Millis): Promise<void> | undefined {
     this.#lockPauses.end(leaving())
-    return this.stopSections(untilMs)
+    return this.#held.abortAll(leaving(), untilMs)
   }
 
-  /** Announcing: passes the leases of runs that go on to the lifeline. */
-  depart(lifeline: Lifeline): void {
-    for (const lease of this.#held) lease.depart(lifeline)
+  /** 4. Passes the leases of runs that go on to the lifeline. */
+  enterAnnouncing(lifeline: Lifeline): void {
+    for (const lease of this.#held) lease.passTo(lifeline)
   }
 
-  /** Stops all timers. Jobs may go on, so the voters keep their keys. */
+  /** 5. Stops all timers, also without `leave()`. Jobs may go on, so the voters keep their keys. */
   close(error: Error): void {
     this.pauses.end(error)
     this.#lockPauses.end(error)
