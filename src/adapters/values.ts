@@ -1,4 +1,4 @@
-// Packs a value into the payload of a message: JSON with null in the place of bytes, then those
+// Packs a value into the payload of a message: JSON with null instead of bytes, then those
 // bytes, then a list of the types that JSON has lost. Members of earlier releases ignore that list.
 
 import { types } from 'node:util'
@@ -7,7 +7,7 @@ import { type TypeName, VALUE_TYPES } from './value-types.ts'
 type Path = readonly (string | number)[]
 
 /** The path of some bytes in the value, and how many they are. */
-interface Place {
+interface ChunkPath {
   readonly path: Path
   readonly size: number
 }
@@ -19,7 +19,7 @@ interface Walk {
   readonly kept: readonly TypeName[]
   readonly path: (string | number)[]
   readonly chunks: Uint8Array[]
-  readonly places: Place[]
+  readonly chunkPaths: ChunkPath[]
   readonly typed: Typed[]
 }
 
@@ -27,8 +27,8 @@ const LENGTH_BYTES = 4
 
 /** Like JSON, it leaves out functions, calls `toJSON`, and throws for cycles and `bigint`s. */
 export function packValue(value: unknown, kept: readonly TypeName[] = []): Uint8Array {
-  const walk: Walk = { kept, path: [], chunks: [], places: [], typed: [] }
-  const head = Buffer.from(JSON.stringify([plainOf(value, walk) ?? null, ...walk.places]))
+  const walk: Walk = { kept, path: [], chunks: [], chunkPaths: [], typed: [] }
+  const head = Buffer.from(JSON.stringify([plainOf(value, walk) ?? null, ...walk.chunkPaths]))
   const length = Buffer.alloc(LENGTH_BYTES)
   length.writeUInt32BE(head.length)
   if (walk.typed.length > 0) walk.chunks.push(Buffer.from(JSON.stringify(walk.typed)))
@@ -39,10 +39,10 @@ export function packValue(value: unknown, kept: readonly TypeName[] = []): Uint8
 export function unpackValue(message: Uint8Array): unknown {
   const bytes = Buffer.from(message.buffer, message.byteOffset, message.length)
   const headEnd = LENGTH_BYTES + bytes.readUInt32BE(0)
-  const [value, ...places] = JSON.parse(bytes.toString('utf8', LENGTH_BYTES, headEnd))
+  const [value, ...chunkPaths] = JSON.parse(bytes.toString('utf8', LENGTH_BYTES, headEnd))
   const root = { value }
   let at = headEnd
-  for (const { path, size } of places as Place[]) {
+  for (const { path, size } of chunkPaths as ChunkPath[]) {
     const end = at + size
     if (!(end >= at && end <= bytes.length)) throw new Error('the message ends too early')
     replace(root, path, (plain) => {
@@ -68,7 +68,7 @@ function plainOf(original: unknown, walk: Walk): unknown {
   const bytes = bytesOf(value)
   if (bytes !== undefined) {
     walk.chunks.push(bytes)
-    walk.places.push({ path: [...walk.path], size: bytes.length })
+    walk.chunkPaths.push({ path: [...walk.path], size: bytes.length })
     return null
   }
   const copy = Array.isArray(value) ? [] : Object.create(null)

@@ -34,8 +34,8 @@ export function checkVersion(name: Name): void {
  */
 export function checkAppVersion(name: Name): void {
   if (accepted.has(name)) return
-  const places = [import.meta.url, process.argv[1], `${process.cwd()}/`]
-  const versions = places.flatMap((from) => installedVersion(name, from) ?? [])
+  const origins = [import.meta.url, process.argv[1], `${process.cwd()}/`]
+  const versions = origins.flatMap((from) => installedVersion(name, from) ?? [])
   refuseOld(name, versions.sort((a, b) => rank(b) - rank(a))[0])
   accepted.add(name)
 }

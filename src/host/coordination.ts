@@ -106,7 +106,7 @@ export class Coordination implements Part {
     if (this.tables.host.roster.memberChanged(member, 'update')) this.#follow(member, true)
   }
 
-  /** A parent in a line may have restarted. Among few members, its stamp shows that. */
+  /** A parent in a line may have restarted. Among few members, its boot id shows that. */
   connectionLost(name: string): void {
     this.#trustee.connectionLost(name)
     if (!this.tables.host.roster.isFew) this.leases.memberChanged(name, false)

@@ -88,8 +88,8 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/once/lock.ts',
-        find: 'if (firstOf(queue) === waiter) waiter.onFirst()',
-        replace: 'waiter.onFirst()',
+        find: 'if (firstOf(queue) === queued) queued.onFirst()',
+        replace: 'queued.onFirst()',
       },
     ],
   },

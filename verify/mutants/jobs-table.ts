@@ -29,7 +29,7 @@ const rows: readonly Mutant[] = [
     defect: 'frees a lease with a quorum when its holder counts as failed',
     aim: 'duplicates',
     patches: [
-      { file: 'host/once/claims.ts', find: "'done' || isSafeLease(claim)", replace: "'done'" },
+      { file: 'host/once/claims.ts', find: "'done' || isQuorumLease(claim)", replace: "'done'" },
       { file: 'host/once/claims.ts', find: ' && !claim.isFirm', replace: '' },
     ],
   },

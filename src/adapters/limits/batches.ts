@@ -1,4 +1,4 @@
-// Collects the changes of one turn of the event loop, so that each owner receives them in one request.
+// Collects the changes of one iteration of the event loop, so that each owner receives them in one request.
 
 import type { Clock } from '../../host/base/clock.ts'
 import type { Change, Count } from './count-table.ts'

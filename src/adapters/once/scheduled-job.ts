@@ -82,7 +82,7 @@ function loggerOf(node: Node): Logger {
 export type Start = (run: ScheduledRun) => unknown
 
 /** What this member does about one planned time. */
-interface Turn extends PlannedRun {
+interface DueRun extends PlannedRun {
   readonly start: Start
   /** What the job has thrown here. */
   readonly errors: unknown[]
@@ -120,13 +120,13 @@ export class ScheduledJob {
     this.#warnOfExtraRuns(schedule, nowMs)
     const { noOverlap = schedule.noOverlap === true, takeOver } = this.#options
     const atMs = this.#timeOf(schedule, nowMs)
-    const turn: Turn = { job: this.#name, plannedMs: atMs, noOverlap, start, errors: [] }
+    const due: DueRun = { job: this.#name, plannedMs: atMs, noOverlap, start, errors: [] }
     // A clock that is behind starts a run that this member has found already.
     this.#abortByPlannedMs.get(atMs)?.abort()
     this.#abortByPlannedMs.set(atMs, undefined)
-    const attending = this.#try(turn, schedule)
+    const attending = this.#try(due, schedule)
     const watching = attending
-      .then((isOver) => (isOver ? undefined : this.#watch(turn, 'waits')), ignore)
+      .then((isOver) => (isOver ? undefined : this.#watch(due, 'waits')), ignore)
       .finally(() => this.#abortByPlannedMs.delete(atMs))
     try {
       if (!takeOver) watching.catch(warnOfUnwatched)
@@ -136,20 +136,20 @@ export class ScheduledJob {
       if (!(error instanceof HearsayError)) throw error
       this.#skip(error)
     }
-    if (turn.errors.length > 0) throw turn.errors[0]
+    if (due.errors.length > 0) throw due.errors[0]
   }
 
   /** No scheduler waits for this run, so its error goes to the log. */
   async #adopt({ job, plannedMs, noOverlap }: PlannedRun, start: Start): Promise<void> {
     const abort = new AbortController()
     const { signal } = abort
-    const turn: Turn = { job, plannedMs, noOverlap, start, errors: [], signal }
+    const due: DueRun = { job, plannedMs, noOverlap, start, errors: [], signal }
     this.#abortByPlannedMs.set(plannedMs, abort)
-    await this.#watch(turn, 'found').catch(warnOfUnwatched)
+    await this.#watch(due, 'found').catch(warnOfUnwatched)
     if (!signal.aborted) this.#abortByPlannedMs.delete(plannedMs)
-    for (const err of turn.errors)
+    for (const err of due.errors)
       loggerOf(this.#node).error(
-        { ...fieldsOf(turn), err },
+        { ...fieldsOf(due), err },
         'the repeat of a scheduled job has thrown',
       )
   }
@@ -184,13 +184,13 @@ export class ScheduledJob {
   }
 
   /** Asks once for the key. Resolves with whether the run has come to its end here. */
-  async #try(turn: Turn, schedule: Schedule): Promise<boolean> {
+  async #try(due: DueRun, schedule: Schedule): Promise<boolean> {
     let isOver = false
-    await this.#once(timeOf(turn), async (lease) => {
-      const hold = openRunsOf(this.#node)?.hold(turn, 'runs')
+    await this.#once(timeOf(due), async (lease) => {
+      const hold = openRunsOf(this.#node)?.hold(due, 'runs')
       let isCutOff = false
       try {
-        isCutOff = (await this.#applyRules(turn, schedule, lease)) === 'interrupted'
+        isCutOff = (await this.#applyRules(due, schedule, lease)) === 'interrupted'
       } finally {
         isOver = !isCutOff
         hold?.end(isOver)
@@ -200,11 +200,11 @@ export class ScheduledJob {
   }
 
   /** Undefined if the run is left out. */
-  async #applyRules(turn: Turn, schedule: Schedule, lease: OnceRun): Promise<Result | undefined> {
+  async #applyRules(due: DueRun, schedule: Schedule, lease: OnceRun): Promise<Result | undefined> {
     const { quorum } = this.#options
     const ttlMs = (schedule.intervalMs ?? 0) - INTERVAL_SLACK_MS
     if (ttlMs > 0 && !(await this.#node.claim(`${this.#name} interval`, { quorum, ttlMs }))) return
-    const result = await this.#startAlone(turn, lease, false)
+    const result = await this.#startAlone(due, lease, false)
     if (result === undefined) await schedule.onOverlap?.()
     return result
   }
@@ -213,21 +213,21 @@ export class ScheduledJob {
    * Undefined if another run is in the way. Resolves as soon as the job ends: an abort during the release of
    * the second key would count a finished run as cut off.
    */
-  #startAlone(turn: Turn, lease: OnceRun, wait: boolean): Promise<Result | undefined> {
-    if (!turn.noOverlap) return this.#start(turn, lease)
+  #startAlone(due: DueRun, lease: OnceRun, wait: boolean): Promise<Result | undefined> {
+    if (!due.noOverlap) return this.#start(due, lease)
     return new Promise((resolve, reject) => {
-      const job = () => this.#start(turn, lease).then(resolve)
+      const job = () => this.#start(due, lease).then(resolve)
       this.#once('running', job, { ttlMs: 1, wait }).then(() => resolve(undefined), reject)
     })
   }
 
-  async #start(turn: Turn, lease: OnceRun): Promise<Result> {
-    const end = activityOf(this.#node)?.jobs.beginRun('once', `${this.#name} ${timeOf(turn)}`)
+  async #start(due: DueRun, lease: OnceRun): Promise<Result> {
+    const end = activityOf(this.#node)?.jobs.beginRun('once', `${this.#name} ${timeOf(due)}`)
     const errors: unknown[] = []
     let taken: AbortSignal | undefined
     try {
-      await turn.start({
-        date: new Date(turn.plannedMs),
+      await due.start({
+        date: new Date(due.plannedMs),
         get signal() {
           taken = lease.signal
           return taken
@@ -238,29 +238,29 @@ export class ScheduledJob {
     }
     // Most jobs stop by throwing the reason of their signal, which would end a process without a handler.
     const result = taken?.aborted ? 'interrupted' : errors.length > 0 ? 'failed' : 'succeeded'
-    if (result === 'failed') turn.errors.push(...errors)
+    if (result === 'failed') due.errors.push(...errors)
     end?.(result)
     return result
   }
 
   /** Waits for the run of another member. If that never ends, one of the waiting members reacts. */
-  async #watch(turn: Turn, role: 'waits' | 'found'): Promise<void> {
-    const hold = openRunsOf(this.#node)?.hold(turn, role)
+  async #watch(due: DueRun, role: 'waits' | 'found'): Promise<void> {
+    const hold = openRunsOf(this.#node)?.hold(due, role)
     let hasReacted = false
     let isOver = true
     const react = async (lease: OnceRun) => {
       // The key may be free only because it has expired. The error passes it on to other members.
       if (hold?.isCurrent() === false) throw OUTDATED
       hasReacted = true
-      if (this.#options.takeOver) await this.#repeat(turn, lease)
-      else this.#reportLoss(turn)
+      if (this.#options.takeOver) await this.#repeat(due, lease)
+      else this.#reportLoss(due)
     }
     try {
-      await this.#once(timeOf(turn), react, { wait: true, signal: turn.signal })
+      await this.#once(timeOf(due), react, { wait: true, signal: due.signal })
     } catch (error) {
       const hasFailedElsewhere = codeOf(error) === 'HEARSAY_JOB_FAILED'
       const hasStopped =
-        error === OUTDATED || turn.signal?.aborted || STOP_CODES.includes(codeOf(error))
+        error === OUTDATED || due.signal?.aborted || STOP_CODES.includes(codeOf(error))
       // After three aborted repeats this member gives up, and must not find the run again.
       isOver = hasFailedElsewhere || (hasReacted && !hasStopped)
       if (!hasFailedElsewhere && !hasStopped) throw error
@@ -269,23 +269,23 @@ export class ScheduledJob {
     }
   }
 
-  async #repeat(turn: Turn, lease: OnceRun): Promise<void> {
-    this.#log(turn, 'a scheduled job was cut off on another member, and runs again here')
+  async #repeat(due: DueRun, lease: OnceRun): Promise<void> {
+    this.#log(due, 'a scheduled job was cut off on another member, and runs again here')
     // The wait for the second key also ends when the run in the way has just finished.
-    while ((await this.#startAlone(turn, lease, true)) === undefined);
+    while ((await this.#startAlone(due, lease, true)) === undefined);
   }
 
-  #reportLoss(turn: Turn): void {
+  #reportLoss(due: DueRun): void {
     const activity = activityOf(this.#node)
     if (activity !== undefined) activity.jobs.lostCount++
     this.#log(
-      turn,
+      due,
       'a scheduled job was cut off on another member; run it by hand, or set takeOver to have it repeated',
     )
   }
 
-  #log(turn: Turn, text: string): void {
-    loggerOf(this.#node).warn(fieldsOf(turn), text)
+  #log(due: DueRun, text: string): void {
+    loggerOf(this.#node).warn(fieldsOf(due), text)
   }
 
   async #once(what: string, job: (lease: OnceRun) => unknown, terms: OnceOptions = {}) {

@@ -1,4 +1,4 @@
-// A map that drops its oldest entry when it grows beyond a size. As in any map, a key keeps its place
+// A map that drops its oldest entry when it grows beyond a size. As in any map, a key keeps its position
 // when its value is replaced.
 
 export class BoundedMap<K, V> extends Map<K, V> {

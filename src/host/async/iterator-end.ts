@@ -20,7 +20,7 @@ export class Reading<T> {
   readonly #options: ReadingOptions
   readonly #readers: ((result: IteratorResult<T, undefined>) => void)[] = []
   #ended = false
-  /** When the first stored value of this turn of the event loop was read. */
+  /** When the first stored value of this iteration of the event loop was read. */
   #turnStartMs: number | undefined
   #ignoreSignal = () => {}
 

@@ -1,4 +1,4 @@
-// Calls the listeners of the application, a turn after the packet that caused the call and in the
+// Calls the listeners of the application, one event loop iteration after the packet that caused the call and in the
 // order of events. If a listener throws or returns a rejected promise, the error is reported, and
 // the others are still called.
 
@@ -15,7 +15,7 @@ export interface ListenersParts {
 
 export type BindContext = <T>(listener: (value: T) => void) => (value: T) => void
 
-/** A queue of calls for the next turn. */
+/** A queue of calls for the next iteration. */
 export class Listeners {
   readonly #parts: ListenersParts
   readonly #calls: PacedQueue
@@ -42,7 +42,7 @@ export class Listeners {
     return bindContext?.(hearsayCallsListener) ?? hearsayCallsListener
   }
 
-  /** Makes a call in the next turn, or later in a long burst. */
+  /** Makes a call in the next iteration, or later in a long burst. */
   later(call: () => void): void {
     this.#calls.add(call)
   }

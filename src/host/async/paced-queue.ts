@@ -6,7 +6,7 @@
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 
-/** For how long the queues of a node together may run in one turn of the event loop. */
+/** For how long the queues of a node together may run in one iteration of the event loop. */
 export const SLICE_MS = 50
 export const BATCH_CALLS = 64
 const BATCHES_MAX = 256
@@ -32,7 +32,7 @@ export class PacedQueue {
     return this.#due.length + this.#added.length
   }
 
-  /** Makes the call in the next turn, or in a later one if earlier calls take long. */
+  /** Makes the call in the next iteration, or in a later one if earlier calls take long. */
   add(call: () => void): void {
     this.#added.push(call)
     if (this.#batchesLeft === 0) this.#countBusy(1)

@@ -8,7 +8,7 @@
 
 /** The heap that one entry takes besides its name or key. `test/host/budget-costs.test.ts` checks those of messages. */
 export const COST_BYTES = {
-  /** A message in the queue of one member, or one that waits for its turn at a subscriber. */
+  /** A message in the queue of one member, or one that waits for earlier ones at a subscriber. */
   message: 320,
   /** A call that waits, and the time limit or signal that it has for each member. */
   call: 1280,

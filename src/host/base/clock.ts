@@ -91,7 +91,7 @@ class RealAlarm implements Alarm {
 
   #fired(): void {
     this.#timer = undefined
-    // Timers count from a cached time of the event loop, so they may ring up to a turn early.
+    // Timers count from a cached time of the event loop, so they may ring up to an iteration early.
     if (this.#now() < this.#atMs) this.set(this.#atMs)
     else this.#ring()
   }

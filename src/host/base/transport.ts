@@ -28,7 +28,7 @@ export interface Transport {
   listen(listener: TransportListener): void
   /** Sends one datagram. A failure known here is reported as `sendFailed`; loss is silent. */
   send(to: Address, bytes: Uint8Array): void
-  /** Whether packets have arrived that it will report only in a later turn of the event loop. */
+  /** Whether packets have arrived that it will report only in a later iteration of the event loop. */
   holdsPackets?(): boolean
   /** Dials; `opened` or `closed` follows. */
   open(stream: StreamId, to: Address): void

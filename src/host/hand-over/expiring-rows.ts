@@ -5,18 +5,18 @@ import type { Millis } from '../../core/index.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
 
 /** A table is searched for expired rows when it has doubled to at least this size, or after this time. */
-const SWEEP_SIZE_MIN = 1024
-const SWEEP_AFTER_MS = 600_000
+const PURGE_SIZE_MIN = 1024
+const PURGE_AFTER_MS = 600_000
 /** A full table is searched for expired rows at most this often. */
-const SWEEP_EVERY_MS = 1000
+const PURGE_EVERY_MS = 1000
 const EVICTED_SHARE = 0.01
 
 export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
   readonly #rowsMax: number
   readonly #budget: Budget | undefined
   readonly #rowByKey = new Map<string, Row>()
-  #sweepSize = SWEEP_SIZE_MIN
-  #sweptMs = Number.NEGATIVE_INFINITY
+  #purgeSize = PURGE_SIZE_MIN
+  #purgedMs = Number.NEGATIVE_INFINITY
 
   /** Each row counts in `budget` as a taken key. */
   constructor(rowsMax: number, budget?: Budget) {
@@ -30,7 +30,7 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
   }
 
   keys(now: Millis): readonly string[] {
-    this.#sweep(now)
+    this.#purge(now)
     return [...this.#rowByKey.keys()]
   }
 
@@ -42,8 +42,8 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
   /** Stores a row as the newest one. Returns false if the key is new and the table is full. */
   set(key: string, row: Row, now: Millis): boolean {
     this.delete(key)
-    const pauseMs = this.size >= this.#rowsMax ? SWEEP_EVERY_MS : SWEEP_AFTER_MS
-    if (now >= this.#sweptMs + pauseMs || this.size >= this.#sweepSize) this.#sweep(now)
+    const pauseMs = this.size >= this.#rowsMax ? PURGE_EVERY_MS : PURGE_AFTER_MS
+    if (now >= this.#purgedMs + pauseMs || this.size >= this.#purgeSize) this.#purge(now)
     if (this.size >= this.#rowsMax) return false
     this.#add(key, row)
     return true
@@ -51,11 +51,11 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
 
   /** Whether the budget has no room for another row, even without the expired ones. */
   lacksHeap(now: Millis): boolean {
-    if (this.#budget?.isFull && now >= this.#sweptMs + SWEEP_EVERY_MS) this.#sweep(now)
+    if (this.#budget?.isFull && now >= this.#purgedMs + PURGE_EVERY_MS) this.#purge(now)
     return this.#budget?.isFull === true
   }
 
-  /** Stores a row, if necessary in place of the oldest ones. Returns how many of those had not expired. */
+  /** Stores a row, if necessary instead of the oldest ones. Returns how many of those had not expired. */
   setEvicting(key: string, row: Row, now: Millis): number {
     if (this.set(key, row, now)) return 0
     let lost = 0
@@ -77,12 +77,12 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
     this.#budget?.add(costOf(key))
   }
 
-  #sweep(now: Millis): void {
+  #purge(now: Millis): void {
     for (const [key, { untilMs }] of this.#rowByKey) {
       if (untilMs <= now) this.delete(key)
     }
-    this.#sweptMs = now
-    this.#sweepSize = Math.max(SWEEP_SIZE_MIN, 2 * this.size)
+    this.#purgedMs = now
+    this.#purgeSize = Math.max(PURGE_SIZE_MIN, 2 * this.size)
   }
 }
 

@@ -26,7 +26,7 @@ import type { Placed, Table, TableHost } from './table.ts'
 /** A member that does not answer in this time owns no keys until it answers again. */
 const STATUS_MS = 1000
 const TRANSFER_MS = 2000
-/** How often silent members are asked again, and one without a stamp for a restart. */
+/** How often silent members are asked again, and one without a boot id for a restart. */
 const POLL_EVERY_MS = 1000
 /** How often a member is asked whether it has sent all rows. */
 const PROGRESS_EVERY_MS = 20
@@ -44,7 +44,7 @@ export class HandOver<Row extends Placed> {
   readonly #announced: Alarm
   /** The members that found no table here, and so may keep rows of this node. */
   readonly #askers: string[]
-  readonly #unstamped = new Set<string>()
+  readonly #withoutBootId = new Set<string>()
   readonly #confirmingByName = new Map<string, Promise<unknown>>()
   /** The members that are being asked for their status. */
   readonly #asked = new Set<string>()
@@ -170,9 +170,9 @@ export class HandOver<Row extends Placed> {
   meet(name: string, hasRestarted = false): void {
     const { roster, selfName } = this.#host
     if (!this.#isOpen || name === selfName) return
-    if (roster.canStamp(name)) this.#unstamped.delete(name)
-    else this.#unstamped.add(name)
-    if (roster.isFew || this.#unstamped.has(name)) this.#ask(name)
+    if (roster.showsRestarts(name)) this.#withoutBootId.delete(name)
+    else this.#withoutBootId.add(name)
+    if (roster.isFew || this.#withoutBootId.has(name)) this.#ask(name)
     else if (hasRestarted || this.#keepers.get(name) === undefined)
       this.#keepers.set(name, { state: 'keeps', isPresumed: true })
     else if (this.isLegacy(name)) this.#ask(name)
@@ -188,7 +188,7 @@ export class HandOver<Row extends Placed> {
   }
 
   memberGone(name: string): void {
-    this.#unstamped.delete(name)
+    this.#withoutBootId.delete(name)
     this.#keepers.set(name, undefined)
     this.#check()
   }
@@ -277,10 +277,10 @@ export class HandOver<Row extends Placed> {
 
   #pollMembers(): void {
     this.#isPollPlanned = false
-    if (this.#unstamped.size + this.#keepers.silent().length > 0) this.#planPoll()
+    if (this.#withoutBootId.size + this.#keepers.silent().length > 0) this.#planPoll()
     for (const name of this.#keepers.silent()) void this.#follow(name)
     if (this.#isLeaving || this.#table.isPolling?.() !== true) return
-    const names = [...this.#unstamped]
+    const names = [...this.#withoutBootId]
     const next = names[this.#polls++ % names.length]
     if (next !== undefined) void this.#follow(next)
   }
@@ -307,7 +307,7 @@ export class HandOver<Row extends Placed> {
 
   #note(name: string, keeper: Keeper | undefined): void {
     if (this.#host.roster.leaves.has(name)) return this.memberGone(name)
-    if (keeper?.state === 'silent' || this.#unstamped.has(name)) this.#planPoll()
+    if (keeper?.state === 'silent' || this.#withoutBootId.has(name)) this.#planPoll()
     if (!this.#keepers.set(name, keeper) || keeper === undefined) return
     if (keeper.state === 'leaving' && !this.#isLeaving) this.#expectRows(name)
     if (keeper.processId !== undefined) this.#ask(name)

@@ -2,7 +2,7 @@
 // table, and so needs no connection to any of them.
 //
 // A process that restarts quickly looks unchanged in that table, although it has lost its rows. So
-// a process adds a random stamp to its entry once others depend on its memory. Its successor lacks that stamp.
+// a process adds a random boot id to its entry once others depend on its memory. Its successor lacks that boot id.
 
 import { releaseOf, type ViewedRelease } from '../../core/base/releases.ts'
 import { type Change, type MemberView, type Millis, Random, type Reads } from '../../core/index.ts'
@@ -11,9 +11,9 @@ import { Rendezvous } from '../base/rendezvous.ts'
 
 /** Up to so many members may all connect to each other. */
 export const FEW = 16
-const STAMP_LENGTH = 6
-/** A longer meta may have no room for a stamp. */
-const STAMPED_BYTES_MAX = 500
+const BOOT_ID_LENGTH = 6
+/** A longer meta may have no room for a boot id. */
+const META_WITH_ROOM_BYTES_MAX = 500
 
 export interface RosterParts {
   readonly clock: Clock
@@ -28,17 +28,17 @@ export class Roster {
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
   readonly #earlierReleases = new Set<string>()
-  /** The members whose meta has no room for a stamp. */
+  /** The members whose meta has no room for a boot id. */
   readonly #lackingRoom = new Set<string>()
   readonly #joinedMsByName = new Map<string, Millis>()
-  readonly #stampByName = new Map<string, string>()
+  readonly #bootIdByName = new Map<string, string>()
   /** Made on first use, so that a node without jobs and counts has no cost. */
   #names: Set<string> | undefined
   #rendezvous: Rendezvous | undefined
   /** Voters that have failed, and that no new one has replaced. */
   #failedCount = 0
   #hasMetLeaves = false
-  #isStamped = false
+  #hasBootId = false
 
   constructor(parts: RosterParts) {
     this.#parts = parts
@@ -104,23 +104,25 @@ export class Roster {
   }
 
   /** Makes a restart of this process visible to all members. */
-  stamp(): void {
-    if (this.#isStamped) return
-    this.#isStamped = true
+  announceBootId(): void {
+    if (this.#hasBootId) return
+    this.#hasBootId = true
     const random = new Random(this.#parts.clock.seed())
-    const letters = Array.from({ length: STAMP_LENGTH }, () => (10 + random.below(26)).toString(36))
+    const letters = Array.from({ length: BOOT_ID_LENGTH }, () =>
+      (10 + random.below(26)).toString(36),
+    )
     this.#parts.announce(letters.join(''))
   }
 
   /** If not, only a request shows that the member has restarted. */
-  canStamp(name: string): boolean {
+  showsRestarts(name: string): boolean {
     return this.names.has(name) && !this.#earlierReleases.has(name) && !this.#lackingRoom.has(name)
   }
 
-  /** Returns whether a new process has replaced a stamped one. */
+  /** Returns whether a new process has replaced one with a boot id. */
   memberChanged(member: MemberView, change: Change): boolean {
     const { name } = member
-    const stamp = member.marks?.match(/[a-z]+/)?.[0]
+    const bootId = member.marks?.match(/[a-z]+/)?.[0]
     const { clock, selfName } = this.#parts
     if (name !== selfName && !Number.isFinite(this.metMs)) this.metMs = clock.now()
     if (change === 'join' && name !== selfName) this.#joinedMsByName.set(name, clock.now())
@@ -129,12 +131,16 @@ export class Roster {
     this.#hasMetLeaves ||= member.isLeaf === true
     include(this.#leaves, name, member.isLeaf === true && !isGone(member))
     include(this.#earlierReleases, name, !releaseOf(member).batchesClaims && mayKeep(member))
-    include(this.#lackingRoom, name, member.meta.length > STAMPED_BYTES_MAX && mayKeep(member))
+    include(
+      this.#lackingRoom,
+      name,
+      member.meta.length > META_WITH_ROOM_BYTES_MAX && mayKeep(member),
+    )
     if (this.#names && include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
-    const before = this.#stampByName.get(name)
-    if (stamp === undefined || change === 'forget') this.#stampByName.delete(name)
-    else this.#stampByName.set(name, stamp)
-    return before !== undefined && before !== stamp
+    const before = this.#bootIdByName.get(name)
+    if (bootId === undefined || change === 'forget') this.#bootIdByName.delete(name)
+    else this.#bootIdByName.set(name, bootId)
+    return before !== undefined && before !== bootId
   }
 
   #countFailures({ isLeaf, linkable }: MemberView, change: Change): void {

@@ -28,7 +28,7 @@ export interface Table<Row extends Placed> {
   readonly merge: (written: unknown) => string | undefined
   /** Removes a row that its owners have confirmed. Without it, rows stay until they expire. */
   readonly drop?: (key: string) => void
-  /** Whether to look for restarts of earlier releases, which have no stamp. Not needed if each process opens the table by itself. */
+  /** Whether to look for restarts of earlier releases, which have no boot id. Not needed if each process opens the table by itself. */
   readonly isPolling?: () => boolean
   /** Sends rows to a member of release 0.2. Also without keys, it rejects if the member has no such table. */
   readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>

@@ -70,7 +70,7 @@ export class Tables {
     const askers = this.#askersByTable.get(table) ?? new Set()
     askers.add(asker)
     if (this.#askersByTable.size < AWAITED_TABLES_MAX) this.#askersByTable.set(table, askers)
-    this.host.roster.stamp()
+    this.host.roster.announceBootId()
     return false
   }
 

@@ -35,14 +35,14 @@ export interface Claim extends Placed {
 }
 
 /** `ended`: the runs of the member are over. After `left` and `silent` they may go on. */
-export type Fate = 'alive' | 'silent' | 'left' | 'ended'
+export type HolderFate = 'alive' | 'silent' | 'left' | 'ended'
 
 export interface ClaimsParts {
   readonly budget?: Budget
-  readonly fateOf: (member: string) => Fate
+  readonly fateOf: (member: string) => HolderFate
 }
 
-/** Stands in place of the address when a run has outlasted `leave()`. News of its holder's name concerns a successor then. */
+/** Replaces the address when a run has outlasted `leave()`. News of its holder's name concerns a successor then. */
 export const DEPARTED = 'departed'
 /** The holder in the claim with which a voter refuses a free key, because other calls wait for it. */
 export const NO_HOLDER = ''
@@ -62,7 +62,7 @@ export class Claims {
   readonly #claims: ExpiringRows<Claim>
   /**
    * Leases with a quorum that arrived while another one had their key. That one may be an outdated
-   * copy, so they take its place when it ends.
+   * copy, so they replace it when it ends.
    */
   readonly #rivals = new ExpiringRows<{ untilMs: Millis; claims: readonly Claim[] }>(CLAIMS_MAX)
   readonly #released = new ExpiringRows(RELEASED_MAX)
@@ -102,12 +102,12 @@ export class Claims {
     if (claim.stage === 'done' && hasBegun(claim) && claim.untilMs < now + RELEASED_MS)
       this.release(claim.key, claim.run, now)
     const held = this.get(claim.key, now)
-    if (held?.run !== claim.run && held?.stage === 'running' && isSafeLease(claim))
+    if (held?.run !== claim.run && held?.stage === 'running' && isQuorumLease(claim))
       this.#noteRival(claim, now)
     if (claim.stage === 'done') this.#dropRival(claim.key, claim.run, now)
     if (held !== undefined && (this.#hasEnded(claim, now) || !replaces(claim, held))) return held
     const untilMs =
-      held !== undefined && held.run !== claim.run && isSafeLease(held) ? held.untilMs : 0
+      held !== undefined && held.run !== claim.run && isQuorumLease(held) ? held.untilMs : 0
     const next = { ...claim, untilMs: Math.max(claim.untilMs, untilMs) }
     if (!this.#claims.set(claim.key, next, now)) return undefined
     this.lastUntilMs = Math.max(this.lastUntilMs, next.untilMs)
@@ -153,7 +153,7 @@ export class Claims {
     if (claim.untilMs <= now) return true
     if (isFinished(claim)) return false
     if (this.isReleased(claim.run, now)) return true
-    if (claim.stage === 'done' || isSafeLease(claim) || claim.address === DEPARTED) return false
+    if (claim.stage === 'done' || isQuorumLease(claim) || claim.address === DEPARTED) return false
     const fate = this.#parts.fateOf(claim.holder)
     if (claim.stage === 'asked') return fate !== 'alive'
     return fate === 'ended' || (fate === 'silent' && !claim.isFirm)
@@ -179,16 +179,16 @@ export function endsWithSuccessor(claim: Claim, address: string): boolean {
 }
 
 /** Such a lease lasts although its holder counts as failed, since the holder may only be slow. */
-function isSafeLease({ hasQuorum, stage }: Claim): boolean {
+function isQuorumLease({ hasQuorum, stage }: Claim): boolean {
   return hasQuorum && stage === 'running'
 }
 
-/** Whether a claim takes the place of another at a voter. */
+/** Whether a claim replaces another at a voter. */
 function replaces(claim: Claim, held: Claim): boolean {
   if (claim.isTentative && held.stage !== 'asked')
     return claim.run === held.run && held.isTentative === true && claim.untilMs > held.untilMs
   if (claim.stage !== held.stage) return RANK[claim.stage] > RANK[held.stage]
-  if (held.isTentative && (claim.run === held.run || !isSafeLease(held))) return true
+  if (held.isTentative && (claim.run === held.run || !isQuorumLease(held))) return true
   if (claim.stage === 'done') return false
   if (claim.run === held.run) return claim.untilMs > held.untilMs
   if (claim.stage === 'asked' || held.hasQuorum) return false
@@ -198,7 +198,7 @@ function replaces(claim: Claim, held: Claim): boolean {
 /** Whether a running job must abort because a voter has another run. Voters keep each of two leases with a quorum. */
 export function mustYield(own: Claim, rival: Claim): boolean {
   if (!hasBegun(rival)) return false
-  return own.hasQuorum ? isSafeLease(rival) && isLater(rival, own) : replaces(rival, own)
+  return own.hasQuorum ? isQuorumLease(rival) && isLater(rival, own) : replaces(rival, own)
 }
 
 /** The later of two runs wins, since the earlier one may be left over from a process that has ended. */

@@ -21,7 +21,7 @@ import { Lease } from './lease.ts'
 import type { Lifeline } from './lifeline.ts'
 import {
   AWAITED,
-  type Delay,
+  type DelayCause,
   delayOf,
   errorOf,
   type Miss,
@@ -38,13 +38,13 @@ import { Voter } from './voter.ts'
 const LEASE_MS = 30_000
 /** How long `once` and `claim` wait by default until this node has joined. */
 const JOIN_MS = 10_000
-/** Locks rely on a check of the join for this time, since it costs a turn of the event loop. */
+/** Locks rely on a check of the join for this time, since it costs an iteration of the event loop. */
 const READY_MS = 100
 /** How long a vote may stay undecided by default. */
 const DECIDE_MS = 60_000
 const WAITING_CALLS_MAX = 100_000
 
-type OnDelay = (delay: Delay | undefined) => void
+type OnDelay = (delay: DelayCause | undefined) => void
 
 interface LeasesParts {
   readonly limits: NodeLimits
@@ -114,7 +114,7 @@ export class Leases implements AttemptParts, RunParts {
     throw new HearsayError('HEARSAY_TIMEOUT', text)
   }
 
-  /** Resolves with the lease, or with the run that has begun in its place. */
+  /** Resolves with the lease, or with the run that has begun instead. */
   async acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
     this.#checkBudget(call)
     return await this.#counted(this.#acquire(call, ttlMs))
@@ -192,7 +192,7 @@ export class Leases implements AttemptParts, RunParts {
     return kind === 'lock' && !isTry && this.voter.lines.isAwaited(key)
   }
 
-  async #awaitTurn(call: Call, waiting: Limits, delay: Delay): Promise<void> {
+  async #awaitTurn(call: Call, waiting: Limits, delay: DelayCause): Promise<void> {
     try {
       await this.pausesOf(call).until({
         waiting,
@@ -287,7 +287,7 @@ export class Leases implements AttemptParts, RunParts {
       onEnd: () => this.#held.delete(lease),
     })
     this.#held.add(lease)
-    roster.stamp()
+    roster.announceBootId()
     return lease
   }
 

@@ -54,7 +54,7 @@ export class Lines {
   readonly #claimOf: (key: string) => Claim | undefined
   readonly #onBlocked: (claim: Claim) => void
   readonly #lineByKey = new Map<string, Line>()
-  /** The members that have changed in this turn of the event loop. */
+  /** The members that have changed in this iteration of the event loop. */
   readonly #changed = new Set<string>()
   #isClosed = false
 
@@ -112,9 +112,9 @@ export class Lines {
   /** Returns false without room. The member then waits elsewhere. */
   #admit(key: string, member: string): boolean {
     if (this.#lineByKey.size >= CLAIMS_MAX && !this.#lineByKey.has(key)) return false
-    // A stamp is a rumor to all members. Waiters notice the end of a lower parent by its connection.
+    // A boot id is a rumor to all members. Waiters notice the end of a lower parent by its connection.
     const { roster, selfName } = this.#host
-    if (roster.nearest(key, NEAREST).includes(selfName)) roster.stamp()
+    if (roster.nearest(key, NEAREST).includes(selfName)) roster.announceBootId()
     this.#add(key, member, this.#host.clock.now() + PLACE_MS)
     return true
   }

@@ -15,7 +15,7 @@ import type { Call } from './call.ts'
 import { checkLock } from './checks.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
-import { AWAITED, type Delay, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
+import { AWAITED, type DelayCause, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
 
 /** Longer than the default lease, so that a call outlasts a silent holder. */
 const WAIT_MS = 60_000
@@ -24,7 +24,7 @@ const SILENT_MS = 500
 /** Reports name a lock for this time after a call has timed out on it. */
 const TIMED_OUT_MS = 60_000
 
-interface Waiter {
+interface QueuedCall {
   readonly sinceMs: Millis
   /** Set while the call waits only for the earlier ones. */
   onFirst: (() => void) | undefined
@@ -32,9 +32,9 @@ interface Waiter {
 
 interface Queue {
   /** In the order of the calls. */
-  readonly waiters: Set<Waiter>
+  readonly calls: Set<QueuedCall>
   /** The last reason why these calls did not get the lock. */
-  delay: Delay
+  delay: DelayCause
   /** Since when the members have been asked without a result. */
   askedMs?: Millis | undefined
 }
@@ -83,7 +83,7 @@ export class Locks implements LockReads {
     return [...new Set(names.flatMap((some) => [...some]))].flatMap((name) => {
       const [hold, queue] = [this.#holdByName.get(name), this.#queueByName.get(name)]
       const heldMs = hold && hold.lease.loss === undefined ? nowMs - hold.sinceMs : undefined
-      const waiting = queue?.waiters.size ?? 0
+      const waiting = queue?.calls.size ?? 0
       const waitMs = nowMs - ((queue && firstOf(queue))?.sinceMs ?? nowMs)
       const timedOut = this.#timedOut.get(name, nowMs)?.count ?? 0
       const isIdle = heldMs === undefined && waiting + timedOut === 0
@@ -94,14 +94,14 @@ export class Locks implements LockReads {
   async #acquire(call: Call): Promise<Lease> {
     const leases = this.#leases
     leases.checkRoom(call, this.#queuedCalls)
-    const queue = this.#queueByName.get(call.name) ?? { waiters: new Set(), delay: UNANSWERED }
-    const waiter: Waiter = { sinceMs: leases.host.clock.now(), onFirst: undefined }
+    const queue = this.#queueByName.get(call.name) ?? { calls: new Set(), delay: UNANSWERED }
+    const queued: QueuedCall = { sinceMs: leases.host.clock.now(), onFirst: undefined }
     this.#queueByName.set(call.name, queue)
-    queue.waiters.add(waiter)
+    queue.calls.add(queued)
     const dequeue = this.#countQueued(queue)
     try {
       const rest = await leases.joined(call)
-      if (call.isTry && firstOf(queue) !== waiter) throw timedOut(call, BEHIND)
+      if (call.isTry && firstOf(queue) !== queued) throw timedOut(call, BEHIND)
       return await wait<Lease>({
         clock: leases.host.clock,
         // The limits of the call end its wait also during a vote. A try ends with its one attempt.
@@ -110,15 +110,15 @@ export class Locks implements LockReads {
         late: () => this.#delayOf(queue).text,
         begin: (settle) => {
           let isOver = false
-          waiter.onFirst = () => {
-            waiter.onFirst = undefined
+          queued.onFirst = () => {
+            queued.onFirst = undefined
             dequeue()
             this.#ask({ ...call, ...rest() }, queue, settle, () => isOver)
           }
-          if (firstOf(queue) === waiter) waiter.onFirst()
+          if (firstOf(queue) === queued) queued.onFirst()
           return () => {
             isOver = true
-            waiter.onFirst = undefined
+            queued.onFirst = undefined
           }
         },
       })
@@ -128,16 +128,16 @@ export class Locks implements LockReads {
       throw withReason(error, call, delay)
     } finally {
       dequeue()
-      queue.waiters.delete(waiter)
-      if (queue.waiters.size === 0) this.#queueByName.delete(call.name)
+      queue.calls.delete(queued)
+      if (queue.calls.size === 0) this.#queueByName.delete(call.name)
       else firstOf(queue)?.onFirst?.()
     }
   }
 
   /** Returns the function that ends the count. The first of a queue is about to ask, so it costs as much. */
-  #countQueued({ waiters }: Queue): () => void {
+  #countQueued({ calls }: Queue): () => void {
     const { budget } = this.#leases
-    const costBytes = waiters.size === 1 ? COST_BYTES.keyCall : COST_BYTES.queuedLock
+    const costBytes = calls.size === 1 ? COST_BYTES.keyCall : COST_BYTES.queuedLock
     let isQueued = true
     this.#queuedCalls++
     budget.add(costBytes)
@@ -151,8 +151,8 @@ export class Locks implements LockReads {
 
   /** A lease that comes after the end of the call is released. */
   #ask(call: Call, queue: Queue, settle: Settle<Lease>, isOver: () => boolean): void {
-    const onDelay = (delay?: Delay) => {
-      if (!this.#isEcho(call, queue, delay)) this.#note(queue, delay)
+    const onDelay = (delay?: DelayCause) => {
+      if (!this.#isDelayedByOwnVote(call, queue, delay)) this.#note(queue, delay)
     }
     this.#leases.awaitLease(call, onDelay).then((lease) => {
       this.#note(queue, heldBy(this.#leases.host.selfName))
@@ -162,13 +162,13 @@ export class Locks implements LockReads {
   }
 
   /** While members are silent, the vote of an earlier call goes on, and delays later ones. That is no busy lock. */
-  #isEcho({ name }: Call, queue: Queue, delay: Delay | undefined): boolean {
+  #isDelayedByOwnVote({ name }: Call, queue: Queue, delay: DelayCause | undefined): boolean {
     if (delay === AWAITED) return queue.delay !== UNANSWERED || queue.askedMs !== undefined
     const isOurs = delay?.holder === this.#leases.host.selfName && !this.#holdByName.has(name)
     return isOurs && this.#leases.host.clock.now() >= (queue.askedMs ?? Infinity) + SILENT_MS
   }
 
-  #countTimeout({ name }: Call, { reason }: Delay): void {
+  #countTimeout({ name }: Call, { reason }: DelayCause): void {
     this.timeouts++
     if (reason !== 'busy') return
     const nowMs = this.#leases.host.clock.now()
@@ -176,19 +176,22 @@ export class Locks implements LockReads {
     this.#timedOut.setEvicting(name, { count, untilMs: nowMs + TIMED_OUT_MS }, nowMs)
   }
 
-  #note(queue: Queue, delay: Delay | undefined): void {
+  #note(queue: Queue, delay: DelayCause | undefined): void {
     queue.delay = delay ?? queue.delay
     queue.askedMs = delay ? undefined : (queue.askedMs ?? this.#leases.host.clock.now())
   }
 
-  #delayOf({ askedMs = Number.POSITIVE_INFINITY, delay }: Queue): Delay {
+  #delayOf({ askedMs = Number.POSITIVE_INFINITY, delay }: Queue): DelayCause {
     const isSilent = this.#leases.host.clock.now() >= askedMs + SILENT_MS
     return isSilent && delay.reason === 'busy' ? UNANSWERED : delay
   }
 }
 
-const BEHIND: Delay = { reason: 'busy', text: 'an earlier call of this process asks for the key' }
+const BEHIND: DelayCause = {
+  reason: 'busy',
+  text: 'an earlier call of this process asks for the key',
+}
 
-function firstOf({ waiters }: Queue): Waiter | undefined {
-  return waiters.values().next().value
+function firstOf({ calls }: Queue): QueuedCall | undefined {
+  return calls.values().next().value
 }

@@ -15,23 +15,23 @@ export type Miss =
   | { readonly kind: 'undecided' }
 
 /** Why a call still waits. */
-export interface Delay {
+export interface DelayCause {
   readonly reason: 'busy' | 'silent'
   readonly text: string
   readonly holder?: string
 }
 
-export const AWAITED: Delay = { reason: 'busy', text: 'other calls wait for the key' }
-export const UNANSWERED: Delay = {
+export const AWAITED: DelayCause = { reason: 'busy', text: 'other calls wait for the key' }
+export const UNANSWERED: DelayCause = {
   reason: 'silent',
   text: 'the members have not answered; check them with `hearsay doctor`',
 }
-const UNDECIDED: Delay = {
+const UNDECIDED: DelayCause = {
   reason: 'silent',
   text: 'the members did not decide in time who runs it; try again, and check their load with `hearsay doctor`',
 }
 
-export function heldBy(holder: string): Delay {
+export function heldBy(holder: string): DelayCause {
   return { reason: 'busy', text: `${holder || 'another member'} had the key`, holder }
 }
 
@@ -39,7 +39,7 @@ export function noQuorumText({ reached, needed }: Shortfall): string {
   return `too few members answered (${reached} of ${needed}); start members that accept connections, or remove failed ones with \`hearsay remove\``
 }
 
-export function delayOf(miss: Miss): Delay {
+export function delayOf(miss: Miss): DelayCause {
   if (miss.kind === 'too-few') return { reason: 'silent', text: noQuorumText(miss) }
   return miss.kind === 'lost' ? heldBy(miss.claim.holder) : UNDECIDED
 }
@@ -56,14 +56,14 @@ export function noRoom({ name }: Call): HearsayError {
 }
 
 /** The error of a try. */
-export function timedOut({ kind, name }: Call, { reason, text }: Delay): HearsayError {
+export function timedOut({ kind, name }: Call, { reason, text }: DelayCause): HearsayError {
   return new HearsayError('HEARSAY_TIMEOUT', `${kind} ${name}: not within 0 ms: ${text}`, {
     reason,
   })
 }
 
 /** Adds the reason to the error of a time limit. The reason of the caller's signal stays as it is. */
-export function withReason(error: unknown, { signal }: Call, { reason }: Delay): unknown {
+export function withReason(error: unknown, { signal }: Call, { reason }: DelayCause): unknown {
   const lacksReason = error instanceof HearsayError && error.reason === undefined
   if (!lacksReason || !isTimeout(error) || error === signal?.reason) return error
   return new HearsayError(error.code, error.message, { reason })

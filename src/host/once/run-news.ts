@@ -1,7 +1,7 @@
 // Lets a voter ask a holder about its run. A run reports its end only to the members that it knows to
 // have its key. A member that got the key by a hand-over would otherwise keep it until the lease ends.
 // A holder that has left takes no questions, so the voter asks the other members near the key. Without
-// a connection to a living holder, it lets these members ask in its place.
+// a connection to a living holder, it lets these members ask for it.
 
 import type { Millis } from '../../core/index.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'

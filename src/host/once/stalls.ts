@@ -14,7 +14,7 @@ const WARN_EVERY_MS = 60_000
 /** A nightly job is still reported on the next day, unless the members have changed. */
 const KEPT_MS = 86_400_000
 
-interface Row {
+interface StallRow {
   readonly stall: Stall
   readonly warnedMs: Millis
   readonly untilMs: Millis
@@ -25,7 +25,7 @@ interface Row {
 
 export class Stalls {
   readonly #host: TableHost
-  readonly #rows = new ExpiringRows<Row>(NAMES_MAX)
+  readonly #rows = new ExpiringRows<StallRow>(NAMES_MAX)
   #quietUntilMs = 0
 
   constructor(host: TableHost) {
@@ -41,7 +41,7 @@ export class Stalls {
   list(): readonly Stall[] {
     const { clock, roster } = this.#host
     const nowMs = clock.now()
-    const lasts = ({ living, size, stall }: Row) =>
+    const lasts = ({ living, size, stall }: StallRow) =>
       roster.size >= size && (roster.names.size <= living || roster.names.size < stall.needed)
     const rows = this.#rows.keys(nowMs).flatMap((name) => this.#rows.get(name, nowMs) ?? [])
     return rows.filter(lasts).map(({ stall }) => stall)

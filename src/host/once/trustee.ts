@@ -16,7 +16,7 @@ import { CANDIDATES_MAX, readReport, TRUSTEE_REQUEST, writeAnswer } from './trus
 import type { Voter } from './voter.ts'
 
 /** The time to connect again, in probe timeouts. */
-const GRACE = { exit: 0.2, silence: 8 }
+const RECONNECT_TIMEOUTS = { exit: 0.2, silence: 8 }
 
 export interface TrusteeParts {
   readonly host: TableHost
@@ -29,7 +29,7 @@ export interface TrusteeParts {
 export class Trustee {
   readonly #parts: TrusteeParts
   readonly #runs = new ExpiringRows<Claim & { readonly process: string }>(CLAIMS_MAX)
-  readonly #graceByProcess = new Map<string, Alarm>()
+  readonly #alarmByProcess = new Map<string, Alarm>()
 
   constructor(parts: TrusteeParts) {
     this.#parts = parts
@@ -38,20 +38,20 @@ export class Trustee {
 
   /** Whether no exit waits for its verdict. */
   get isIdle(): boolean {
-    return this.#graceByProcess.size === 0 || !meansExit(this.#parts.config)
+    return this.#alarmByProcess.size === 0 || !meansExit(this.#parts.config)
   }
 
   connectionLost(process: string): void {
     if (!isDepartedName(process)) return
     const { clock } = this.#parts.host
-    const alarm = this.#graceByProcess.get(process) ?? clock.alarm(() => this.#judge(process))
-    this.#graceByProcess.set(process, alarm)
-    alarm.set(clock.now() + graceMs(this.#parts.config))
+    const alarm = this.#alarmByProcess.get(process) ?? clock.alarm(() => this.#judge(process))
+    this.#alarmByProcess.set(process, alarm)
+    alarm.set(clock.now() + reconnectMs(this.#parts.config))
   }
 
   close(): void {
-    for (const alarm of this.#graceByProcess.values()) alarm.clear()
-    this.#graceByProcess.clear()
+    for (const alarm of this.#alarmByProcess.values()) alarm.clear()
+    this.#alarmByProcess.clear()
   }
 
   #answer(process: string, text: string): string {
@@ -81,7 +81,7 @@ export class Trustee {
   #judge(process: string): void {
     const { config, host, isConnected } = this.#parts
     const nowMs = host.clock.now()
-    this.#graceByProcess.delete(process)
+    this.#alarmByProcess.delete(process)
     if (isConnected(process)) return
     for (const run of this.#runs.keys(nowMs)) {
       const claim = this.#runs.get(run, nowMs)
@@ -107,6 +107,6 @@ function meansExit({ fastCrashDetection, tcpOnly }: Config): boolean {
   return fastCrashDetection && !tcpOnly
 }
 
-function graceMs(config: Config): Millis {
-  return config.probeTimeoutMs * GRACE[meansExit(config) ? 'exit' : 'silence']
+function reconnectMs(config: Config): Millis {
+  return config.probeTimeoutMs * RECONNECT_TIMEOUTS[meansExit(config) ? 'exit' : 'silence']
 }

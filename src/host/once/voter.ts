@@ -22,7 +22,7 @@ import {
   readClaim,
   writeClaim,
 } from './claim-messages.ts'
-import { CLAIMS_MAX, type Claim, Claims, type Fate, isFinished, NO_HOLDER } from './claims.ts'
+import { CLAIMS_MAX, type Claim, Claims, type HolderFate, isFinished, NO_HOLDER } from './claims.ts'
 import { Lines } from './lines.ts'
 import { RunNews } from './run-news.ts'
 
@@ -119,7 +119,7 @@ export class Voter {
     this.#blocking.close()
   }
 
-  #fateOf(member: string): Fate {
+  #fateOf(member: string): HolderFate {
     const view = this.#host.roster.view(member)
     if (view?.status === 'left') return 'left'
     if (view?.status !== 'dead') return 'alive'
@@ -187,7 +187,7 @@ export class Voter {
 
   #noteKept(claim: Claim): void {
     if (claim.stage === 'asked') return
-    this.#host.roster.stamp()
+    this.#host.roster.announceBootId()
     this.lines.keyChanged(claim.key, isFinished(claim) ? 'ended' : 'taken')
   }
 

@@ -139,7 +139,7 @@ export class OpenRuns implements Part {
     const { clock, roster } = this.#host
     const { isNews, evicted } = this.#notes.merge(note, clock.now())
     if (evicted > 0) this.#onEvicted(evicted)
-    roster.stamp()
+    roster.announceBootId()
     return isNews
   }
 
