@@ -13,6 +13,7 @@ import { warnOfNames } from '../../host/base/option-names.ts'
 import { codeOf } from '../../host/base/thrown.ts'
 import { visible } from '../../host/base/visible.ts'
 import { TABLES, tablesOf } from '../../host/hand-over/tables.ts'
+import { KEY_LENGTH_MAX } from '../../host/once/claim-messages.ts'
 import { openRunsOf } from '../../host/schedules/open-runs.ts'
 import type { PlannedRun } from '../../host/schedules/run-notes.ts'
 import { shortName } from '../short-name.ts'
@@ -64,7 +65,7 @@ const REMEMBERED_MS = 300_000
 /** The key of an interval ends this much earlier, so that it is free for the next run. */
 const INTERVAL_SLACK_MS = 500
 /** Leaves room for the time in a key. */
-const NAME_LENGTH_MAX = 999
+const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 /** A wait ends with these if this node stops. */
 const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const OUTDATED = new Error('this process was paused while it waited for a run')

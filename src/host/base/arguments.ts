@@ -39,11 +39,11 @@ const STATUSES: Readonly<Record<MemberStatus, true>> = {
 }
 const FILTERS: readonly string[] = ['status', 'tags', 'name']
 
-/** Checks for a string of 1 to 255 characters. */
-export function checkName(what: string, value: unknown): void {
-  if (typeof value === 'string' && value !== '' && value.length <= NAME_LENGTH_MAX) return
+/** Checks for a string of 1 to `lengthMax` characters. */
+export function checkName(what: string, value: unknown, lengthMax = NAME_LENGTH_MAX): void {
+  if (typeof value === 'string' && value !== '' && value.length <= lengthMax) return
   throw configError(
-    `${what}: a string of 1 to ${NAME_LENGTH_MAX} characters expected, got ${show(value)}`,
+    `${what}: a string of 1 to ${lengthMax} characters expected, got ${show(value)}`,
   )
 }
 

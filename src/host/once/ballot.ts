@@ -61,6 +61,8 @@ export type Verdict =
 
 /** How many members remember a key that needs no quorum. */
 export const NEAREST = 3
+/** The same with a quorum. */
+export const ALL = Number.MAX_SAFE_INTEGER
 
 /** `width` is the number of votes to collect without a quorum. */
 export async function vote(round: Round, width = NEAREST): Promise<Verdict> {

@@ -11,29 +11,27 @@ import {
   checkCount,
   checkFilter,
   checkFunction,
+  checkName,
   checkNumber,
   checkWaiting,
-  configError,
   readFlag,
-  show,
 } from '../base/arguments.ts'
 import { checkNames } from '../base/option-names.ts'
-import { KEY_LENGTH_MAX, TTL_MS_MAX } from './claim-messages.ts'
+import { CLAIM_MS_MAX, KEY_LENGTH_MAX } from './claim-messages.ts'
 
-const NAME_LENGTH_MAX = 255
 /** Leaves room for the prefix that keeps locks apart from jobs. */
 const LOCK_LENGTH_MAX = 1000
 const LEASE_MS_MIN = 1000
 const LEASE_MS_MAX = 86_400_000
 
 export function checkClaim(key: unknown, options: ClaimOptions): void {
-  checkLength('key', key, KEY_LENGTH_MAX)
+  checkName('key', key, KEY_LENGTH_MAX)
   checkWaiting(options)
   const { quorum, ttlMs } = options
   checkCount('quorum', quorum)
   if (ttlMs === undefined) return
-  const fits = (ms: number) => ms > 0 && ms <= TTL_MS_MAX
-  checkNumber('ttlMs', ttlMs, { fits, expected: `more than 0, up to ${TTL_MS_MAX} ms (31 days)` })
+  const fits = (ms: number) => ms > 0 && ms <= CLAIM_MS_MAX
+  checkNumber('ttlMs', ttlMs, { fits, expected: `more than 0, up to ${CLAIM_MS_MAX} ms (31 days)` })
 }
 
 export function checkOnce(key: unknown, job: unknown, options: OnceOptions): void {
@@ -44,7 +42,7 @@ export function checkOnce(key: unknown, job: unknown, options: OnceOptions): voi
 }
 
 export function checkLock(key: unknown, section: unknown, options: LockOptions): void {
-  checkLength('key', key, LOCK_LENGTH_MAX)
+  checkName('key', key, LOCK_LENGTH_MAX)
   checkFunction('section', section)
   checkWaiting(options)
   checkNames('lock', options)
@@ -53,7 +51,7 @@ export function checkLock(key: unknown, section: unknown, options: LockOptions):
 }
 
 export function checkSingleton(name: unknown, run: unknown, options: SingletonOptions): void {
-  checkLength('name', name, NAME_LENGTH_MAX)
+  checkName('name', name)
   checkFunction('run', run)
   checkWaiting(options)
   checkNames('singleton', options)
@@ -70,11 +68,4 @@ function checkLease({ leaseMs }: LeaseOptions): void {
     fits,
     expected: `${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms (a day)`,
   })
-}
-
-function checkLength(what: string, value: unknown, lengthMax: number): void {
-  if (typeof value === 'string' && value !== '' && value.length <= lengthMax) return
-  throw configError(
-    `${what}: a string of 1 to ${lengthMax} characters expected, got ${show(value)}`,
-  )
 }

@@ -1,5 +1,8 @@
 // Carries requests about keys to other members, in order. Those of one moment share a message.
 // A message that only frees keys gets no answer, since no caller reads one.
+//
+// A batch leaves in a microtask, so that a release is written before its caller can block the process. Rate
+// limits (adapters/limits/batches.ts) wait for the end of the event loop iteration, and need no order.
 
 import type { Millis } from '../../core/index.ts'
 import type { Settle } from '../async/waiting.ts'

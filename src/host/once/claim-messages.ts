@@ -28,9 +28,9 @@ export interface ClaimReply {
 }
 
 /** The most keys in one request. */
-export const BATCH_MAX = 500
+export const REQUEST_CLAIMS_MAX = 500
 export const KEY_LENGTH_MAX = 1024
-export const TTL_MS_MAX = 31 * 24 * 3_600_000
+export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
 export const SIZE_MAX = 1_000_000
 
 export function writeRequest({ free, put, hasWon, yields }: ClaimRequest, now: Millis): object {
@@ -52,7 +52,7 @@ export function writeReply(
 export function writeClaim(claim: Claim, now: Millis): object {
   const { key, run, holder, address, stage, hasQuorum, sinceMs, isFirm, isTentative, hasFailed } =
     claim
-  const ttlMs = Math.min(Math.max(0, Math.ceil(claim.untilMs - now)), TTL_MS_MAX)
+  const ttlMs = Math.min(Math.max(0, Math.ceil(claim.untilMs - now)), CLAIM_MS_MAX)
   if (stage === 'done')
     return { key, run, holder, hasQuorum, ttlMs, isTentative, hasFailed, isDone: true }
   const isAsked = flagOf(stage === 'asked')
@@ -62,7 +62,7 @@ export function writeClaim(claim: Claim, now: Millis): object {
 /** Throws if the value is not a request. */
 export function readRequest(value: unknown, now: Millis): ClaimRequest {
   const { free, put, hasWon, yields } = fieldsOf(value)
-  const claims = listOf(put, BATCH_MAX).map((claim) => readClaim(claim, now))
+  const claims = listOf(put, REQUEST_CLAIMS_MAX).map((claim) => readClaim(claim, now))
   return { free: readFree(free), put: claims, hasWon: hasWon === true, yields: flagOf(yields) }
 }
 
@@ -78,7 +78,7 @@ export function readReply(value: unknown, now: Millis, request?: ClaimRequest): 
   return {
     size: numberOf(size, 0, SIZE_MAX),
     isNew: flagOf(isNew),
-    claims: listOf(slots, BATCH_MAX).map((slot, at) => {
+    claims: listOf(slots, REQUEST_CLAIMS_MAX).map((slot, at) => {
       const own = slot === true ? request?.put[at] : undefined
       return slot === null ? null : (own ?? readClaim(slot, now))
     }),
@@ -100,7 +100,7 @@ export function readClaim(value: unknown, now: Millis): Claim {
     isTentative: flagOf(isTentative),
     hasFailed: flagOf(hasFailed),
     sinceMs: numberOf(sinceMs ?? 0),
-    untilMs: now + numberOf(ttlMs, 0, TTL_MS_MAX),
+    untilMs: now + numberOf(ttlMs, 0, CLAIM_MS_MAX),
     placed: undefined,
   }
 }

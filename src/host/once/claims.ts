@@ -46,6 +46,8 @@ export interface ClaimsParts {
 export const DEPARTED = 'departed'
 /** The holder in the claim with which a voter refuses a free key, because other calls wait for it. */
 export const NO_HOLDER = ''
+/** A run renews its claim after this share of the lease time. */
+export const RENEW_SHARE = 1 / 3
 /** The most keys that a member remembers. */
 export const CLAIMS_MAX = 100_000
 /**

@@ -7,12 +7,11 @@
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
-import { type Claim, mustYield } from './claims.ts'
+import { type Claim, mustYield, RENEW_SHARE } from './claims.ts'
 import type { Lifeline } from './lifeline.ts'
 import type { Run } from './run.ts'
 
-/** Shares of the lease time: between two renewals, and until a failed one is repeated. */
-const RENEW_SHARE = 1 / 3
+/** A failed renewal is repeated after this share of the lease time. */
 const RETRY_SHARE = 1 / 30
 /** The signal aborts this share before the lease ends: time to stop, and room for clocks of different speed. */
 const MARGIN_SHARE = 0.1

@@ -13,7 +13,7 @@ import type { WireSettings } from '../../core/wire/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { Dialler } from '../base/transport.ts'
 import { DepartedLink } from '../links/departed-link.ts'
-import { type Claim, DEPARTED } from './claims.ts'
+import { type Claim, DEPARTED, RENEW_SHARE } from './claims.ts'
 import { CANDIDATES_MAX, readAnswer, writeReport } from './trustee-messages.ts'
 
 /** One trustee may end together with this process. */
@@ -72,7 +72,7 @@ export class Lifeline {
 
   add(claim: Claim, leaseMs: Millis): void {
     this.#runningByRun.set(claim.run, { claim: { ...claim, address: DEPARTED }, leaseMs })
-    this.#renewEveryMs = Math.min(this.#renewEveryMs, leaseMs / 3)
+    this.#renewEveryMs = Math.min(this.#renewEveryMs, leaseMs * RENEW_SHARE)
   }
 
   /** Reports the end of a run at once, since the process may exit next. */

@@ -7,7 +7,7 @@
 import { type Millis, majorityOf } from '../../core/index.ts'
 import { FEW } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import { confirm, NEAREST, type Round } from './ballot.ts'
+import { ALL, confirm, NEAREST, type Round } from './ballot.ts'
 import type { Call } from './call.ts'
 import { type Claim, endsWithSuccessor, type Stage } from './claims.ts'
 import type { OpenRun } from './run-news.ts'
@@ -15,7 +15,6 @@ import { type AskOptions, copiesOf, type Voter } from './voter.ts'
 
 /** A shorter time may be over when a claim arrives. */
 const SHORT_TTL_MS = 1000
-const ALL = Number.MAX_SAFE_INTEGER
 const WON: AskOptions = { hasWon: true }
 const FINISHED: AskOptions = { hasWon: true, skipsDoubted: true }
 

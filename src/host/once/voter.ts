@@ -11,14 +11,14 @@ import type { Budget } from '../base/budget.ts'
 import { ANNOUNCE_MS, type HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
-import { NEAREST, type Vote } from './ballot.ts'
+import { ALL, NEAREST, type Vote } from './ballot.ts'
 import { BlockingRuns } from './blocking-runs.ts'
 import { ClaimBatches } from './claim-batches.ts'
 import {
-  BATCH_MAX,
   type ClaimReply,
   type ClaimRequest,
   type KeyOfRun,
+  REQUEST_CLAIMS_MAX,
   readClaim,
   writeClaim,
 } from './claim-messages.ts'
@@ -221,7 +221,12 @@ export class Voter {
 
   async #sendLegacy(to: string, keys: readonly string[], waiting: Waiting): Promise<void> {
     const claims = keys.flatMap((key) => this.#won(key) ?? [])
-    do await this.#send(to, { put: claims.splice(0, BATCH_MAX), hasWon: true }, waiting.timeoutMs)
+    do
+      await this.#send(
+        to,
+        { put: claims.splice(0, REQUEST_CLAIMS_MAX), hasWon: true },
+        waiting.timeoutMs,
+      )
     while (claims.length > 0)
   }
 }
@@ -232,5 +237,5 @@ function isSameStep({ run, stage, isTentative }: Claim, other: Claim | undefined
 
 /** All members keep a key with a quorum, so that any later quorum finds it. */
 export function copiesOf({ hasQuorum }: Claim): number {
-  return hasQuorum ? Number.MAX_SAFE_INTEGER : NEAREST
+  return hasQuorum ? ALL : NEAREST
 }

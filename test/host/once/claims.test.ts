@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import {
-  BATCH_MAX,
+  REQUEST_CLAIMS_MAX,
   readReply,
   readRequest,
   writeReply,
@@ -120,7 +120,7 @@ describe('messages about keys', () => {
     '{"put":[{"key":"k","run":"r","holder":"h","ttlMs":-1}]}',
     '{"put":[{"key":"k","run":"r","holder":"h","ttlMs":1e99}]}',
     JSON.stringify({ put: [{ key: 'k'.repeat(1025), run: 'r', holder: 'h', ttlMs: 1 }] }),
-    JSON.stringify({ put: Array(BATCH_MAX + 1).fill({}) }),
+    JSON.stringify({ put: Array(REQUEST_CLAIMS_MAX + 1).fill({}) }),
     '{"put":[],"free":{"key":"k"}}',
   ])('%.60s is refused', (text) => {
     expect(() => readRequest(JSON.parse(text), 0)).toThrow()
