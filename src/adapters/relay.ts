@@ -1,12 +1,12 @@
 // A subscription to what other members publish, for adapters that deliver their own messages locally.
 
+import { MESSAGE_NAME_BYTES_MAX } from '../core/base/limits.ts'
 import type { Node } from '../host/api/node-api.ts'
 import { type AdapterTopic, NO_RECEIPTS } from './publish.ts'
 import { shortName } from './short-name.ts'
 import { unpackValue } from './values.ts'
 import { warn } from './warn.ts'
 
-const NAME_BYTES_MAX = 255
 const namesByNode = new WeakMap<Node, Set<string>>()
 
 export class Relay {
@@ -17,7 +17,7 @@ export class Relay {
   #isOpen = true
 
   constructor(node: Node, name: string, receive: (value: unknown, from: string) => void) {
-    this.topic = node.topic(shortName(name, NAME_BYTES_MAX), NO_RECEIPTS)
+    this.topic = node.topic(shortName(name, MESSAGE_NAME_BYTES_MAX), NO_RECEIPTS)
     this.#names = namesByNode.get(node) ?? new Set()
     if (this.#names.has(this.topic.name)) {
       const advice = 'give each its own node, or its own `key` or `name`'

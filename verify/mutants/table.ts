@@ -118,7 +118,7 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: 'if (self.incarnation === INCARNATION_CEILING) return false\n    self.incarnation = Math.min(answer, INCARNATION_CEILING)',
+        find: 'if (self.incarnation === INCARNATION_MAX) return false\n    self.incarnation = Math.min(answer, INCARNATION_MAX)',
         replace: 'self.incarnation = answer >>> 0',
       },
       {
@@ -226,7 +226,7 @@ const safetyMutants: readonly Mutant[] = [
     patches: [
       {
         file: MEMBERSHIP,
-        find: 'self.incarnation = Math.min(self.incarnation + 1, INCARNATION_CEILING)',
+        find: 'self.incarnation = Math.min(self.incarnation + 1, INCARNATION_MAX)',
         replace: 'self.incarnation = Math.max(self.incarnation, 1)',
       },
     ],

@@ -8,6 +8,7 @@
 
 import type { Address } from '../base/address.ts'
 import { isDepartedName } from '../base/departed-name.ts'
+import { ACCEPTED_PER_HOST_MAX, ACCEPTED_STREAMS_MAX } from '../base/limits.ts'
 import { isDialled } from '../base/stream-ids.ts'
 import type { CloseReason, StreamId } from '../contract/io.ts'
 import { announcesHearsay } from '../contract/meta.ts'
@@ -41,8 +42,6 @@ import { failed, joinFailed, streamPinged } from './stream-failures.ts'
 import type { Exchange, Purpose, PushPullPurpose } from './tables/open-streams.ts'
 import { receiveUser } from './user-messages.ts'
 
-const ACCEPTED_MAX = 128
-const ACCEPTED_PER_HOST_MAX = 32
 const FIRST_BYTE_MS = 2000
 const PROGRESS_MS = 10_000
 /** Accepted streams are refused or closed while all streams together hold more bytes than this. */
@@ -59,7 +58,7 @@ export function opened(parts: Parts, stream: StreamId, peer: Address): void {
   if (dialled !== undefined) return sendRequest(parts, dialled)
   if (isDialled(stream) || isOutside(parts, peer)) return hangUp(parts, stream)
   const crowded =
-    parts.exchanges.accepted >= ACCEPTED_MAX ||
+    parts.exchanges.accepted >= ACCEPTED_STREAMS_MAX ||
     parts.exchanges.acceptedFrom(peer) >= ACCEPTED_PER_HOST_MAX ||
     parts.exchanges.heldBytes > HELD_BYTES_MAX
   if (crowded) {

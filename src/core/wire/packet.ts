@@ -19,7 +19,8 @@ import { decodeMessage, type Message, TAG } from './messages.ts'
 import { looksSealed, open, seal, sealOverheadBytes } from './sealing.ts'
 import { isSealing, openingOf, sealOf, type WireSettings } from './settings.ts'
 
-const CRC_BYTES = 5
+/** Bytes that a checksum adds to a packet. */
+export const CRC_BYTES = 5
 
 /** One for all codecs: each packet is unpacked completely before any other code runs. */
 const inflater = new PacketInflater()

@@ -6,7 +6,7 @@
 import { HearsayError } from '../../core/index.ts'
 import { isError } from './thrown.ts'
 
-const PROBLEM_LENGTH_MAX = 200
+export const PROBLEM_LENGTH_MAX = 200
 
 /** A value as JSON. Throws `HEARSAY_CONFIG` if it would be read as something else. */
 export function exactJson(what: string, value: unknown): string {

@@ -1,5 +1,6 @@
 // Checks the names of channels, topics and requests, and gives them a form that fits the wire.
 
+import { MESSAGE_NAME_BYTES_MAX } from '../../core/base/limits.ts'
 import type { RequestTarget } from '../api/messages-api.ts'
 import {
   checkFilter,
@@ -13,7 +14,6 @@ import { sha256 } from './sha256.ts'
 
 /** The library's own requests never wait for a relay: fetches would block each other, and leases could expire. */
 export const OWN_PREFIX = 'hearsay:'
-export const NAME_BYTES_MAX = 255
 /** So much of a hashed name stays readable in metrics and logs. */
 const READABLE_LENGTH = 40
 const encoder = new TextEncoder()
@@ -30,7 +30,9 @@ function checkMessageName(what: string, name: unknown): void {
  */
 export function wireName(name: string): string {
   checkMessageName('name', name)
-  const fits = name.length * 3 <= NAME_BYTES_MAX || encoder.encode(name).length <= NAME_BYTES_MAX
+  const fits =
+    name.length * 3 <= MESSAGE_NAME_BYTES_MAX ||
+    encoder.encode(name).length <= MESSAGE_NAME_BYTES_MAX
   if (fits && !/\p{Cs}/u.test(name)) return name
   const start = name.slice(0, READABLE_LENGTH).replace(/\p{Cs}/gu, '')
   // JSON keeps halves of surrogate pairs apart, which UTF-8 alone would not.

@@ -4,11 +4,11 @@ import type { Codec } from '../api/shared-api.ts'
 import type { SchemaIssue, SchemaResult, StandardSchema } from '../api/standard-schema.ts'
 import { isThenable } from '../async/listeners.ts'
 import { checkedCodec, codecOf, codecs } from '../base/codecs.ts'
+import { PROBLEM_LENGTH_MAX } from '../base/json.ts'
 import { configError, isObject, show } from '../base/texts.ts'
 import { stripped } from './stripping.ts'
 
 const PROBLEMS_MAX = 10
-const PROBLEM_LENGTH_MAX = 200
 const ASYNC_SCHEMA =
   'the schema returned a promise; move checks that are async or that throw into the listener'
 const AFTER_JSON =

@@ -2,9 +2,9 @@
 // A publisher answers with one, which says how far it has come in those topics. It also sends
 // positions along the tree, for the members to which it cannot connect (detour.ts).
 
+import { MESSAGE_NAME_BYTES_MAX } from '../../core/base/limits.ts'
 import { payloadBytes, payloadText } from '../base/payload.ts'
 import type { Parcel } from '../links/parcel.ts'
-import { NAME_BYTES_MAX } from '../messages/checks.ts'
 import { encodeEnvelope, KIND } from '../messages/envelope.ts'
 
 /**
@@ -58,7 +58,7 @@ export function decodeUpdate(payload: Uint8Array): Update | undefined {
   }
 }
 
-const isName = (name: unknown) => typeof name === 'string' && name.length <= NAME_BYTES_MAX
+const isName = (name: unknown) => typeof name === 'string' && name.length <= MESSAGE_NAME_BYTES_MAX
 const isCount = (count: unknown) => Number.isSafeInteger(count) && (count as number) >= 0
 const isPosition = ([topic, serial, ageMs, byTree]: readonly unknown[]) =>
   isName(topic) && isCount(serial) && isCount(ageMs) && typeof byTree === 'boolean'

@@ -45,7 +45,7 @@ const CLOSED_TICKS = 3
 const SILENT_TICKS = 7
 /** The share of the probe timeout in which a leaf must answer to keep its name. */
 export const CONTEST_SHARE = 0.3
-export const NAME_BYTES_MAX = 1024
+export const NAME_READ_BYTES_MAX = 1024
 const SHARED =
   'two workers advertise the same address, so members reach only one; give each its own advertise, such as another port'
 const MOVED = 'two workers advertise the same address, so the later one takes another port'
@@ -69,7 +69,7 @@ export class LeafTunnels {
 
   onMessage(tunnel: Tunnel, { kind, body, number }: TunnelMessage): void {
     const { config, ownAddress } = this.#parts
-    const name = () => payloadText(body.subarray(0, NAME_BYTES_MAX))
+    const name = () => payloadText(body.subarray(0, NAME_READ_BYTES_MAX))
     if (kind === 'outbound-only')
       this.#add(tunnel, { name: name(), processId: number, closedTicks: 0 })
     else if (kind === 'pong') this.#checkAddress(tunnel)

@@ -10,7 +10,7 @@ import type { Logger } from '../api/node-api.ts'
 import { show } from '../base/arguments.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import { payloadText } from '../base/payload.ts'
-import { CONTEST_SHARE, NAME_BYTES_MAX } from './leaf-tunnels.ts'
+import { CONTEST_SHARE, NAME_READ_BYTES_MAX } from './leaf-tunnels.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
 
@@ -57,7 +57,8 @@ export class SharedAddress {
     // After a move, the tunnels from the former address are ending.
     if (!tunnel.isPinned || !tunnel.isDialled || tunnel.isEnding) return
     if (kind === 'address-contested') this.#wait(this.#parts.config.probeTimeoutMs * CONTEST_SHARE)
-    else if (kind === 'address-taken') this.#move(payloadText(body.subarray(0, NAME_BYTES_MAX)))
+    else if (kind === 'address-taken')
+      this.#move(payloadText(body.subarray(0, NAME_READ_BYTES_MAX)))
   }
 
   stop(): void {

@@ -5,7 +5,8 @@
 import type { Address, AddressKey } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'
 import type { Effect } from '../../contract/io.ts'
-import { areSame, type PacketCodec } from '../../wire/packet.ts'
+import { COMPOUND_PART_OVERHEAD_BYTES } from '../../wire/compound.ts'
+import { areSame, CRC_BYTES, type PacketCodec } from '../../wire/packet.ts'
 import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
 import type { Rules } from '../swim/rules.ts'
@@ -52,8 +53,6 @@ interface SendOptions {
   readonly isRaw?: boolean
 }
 
-/** Bytes that a part of a compound packet needs for its length. */
-const PART_OVERHEAD_BYTES = 2
 /** The type byte in front of each message. */
 const TYPE_BYTES = 1
 const QUEUE_MAX = 4096
@@ -65,8 +64,6 @@ const USER_SHARE = 0.3
 const LIVING_SHARE = 0.75
 /** The first memberlist protocol version that understands checksums. */
 const CRC_PROTOCOL = 5
-/** Bytes that a checksum adds to a packet. */
-const CRC_BYTES = 5
 /** The UDP payload that fits an MTU of 1,280 bytes: the smallest of IPv6, and that of many VPNs. */
 const SAFE_PACKET_BYTES = 1232
 /** memberlist's packet size. A larger `packetBytesMax` states that the network carries more. */
@@ -123,7 +120,7 @@ export class Outbox {
 
   /** The same for the payload of a user message. */
   get payloadRoom(): number {
-    return this.messageBytesMax - TYPE_BYTES - PART_OVERHEAD_BYTES
+    return this.messageBytesMax - TYPE_BYTES - COMPOUND_PART_OVERHEAD_BYTES
   }
 
   /** The longest payload of a user message that cannot be cut. */
@@ -135,7 +132,7 @@ export class Outbox {
   send(to: Address, message: Uint8Array, options: SendOptions = {}): void {
     const draft = this.#draftFor(to, message.length)
     draft.parts.push(message)
-    draft.sizeBytes += message.length + PART_OVERHEAD_BYTES
+    draft.sizeBytes += message.length + COMPOUND_PART_OVERHEAD_BYTES
     if (options.bare === true || draft.member === undefined) draft.takesRumors = false
     draft.isRaw = options.isRaw === true
   }
@@ -189,7 +186,7 @@ export class Outbox {
     const parts: Uint8Array[] = []
     const checksumBytes = understandsCrc(member) ? CRC_BYTES : 0
     const room = this.#room(0) - checksumBytes
-    const needsSpare = this.user.longestBytes + PART_OVERHEAD_BYTES > room
+    const needsSpare = this.user.longestBytes + COMPOUND_PART_OVERHEAD_BYTES > room
     this.#fill(parts, needsSpare ? room + this.#spareBytes : room, member)
     if (parts.length === 0) return false
     this.sendAlone(member, parts)
@@ -249,7 +246,7 @@ export class Outbox {
   #takeRider({ parts, member }: Draft): void {
     const { message, isReader } = this.#rider
     if (member === undefined || member.isGone || !isReader(member)) return
-    if (this.#room(sizeOf(parts)) < message.length + PART_OVERHEAD_BYTES) return
+    if (this.#room(sizeOf(parts)) < message.length + COMPOUND_PART_OVERHEAD_BYTES) return
     parts.push(message)
     this.#rider.copies--
   }
@@ -257,7 +254,7 @@ export class Outbox {
   #draftFor(to: Address, sizeBytes: number): Draft {
     const open = this.#openByAddress.get(to.key) ?? []
     for (const draft of open) {
-      const fits = this.#room(draft.sizeBytes) >= sizeBytes + PART_OVERHEAD_BYTES
+      const fits = this.#room(draft.sizeBytes) >= sizeBytes + COMPOUND_PART_OVERHEAD_BYTES
       if (draft.takesRumors && fits) return draft
     }
     const member = this.#members.findByAddress(to.key)
@@ -280,12 +277,12 @@ export class Outbox {
     const limit = this.limit
     const userRoom = this.#userRoom(room)
     const test = this.#membershipTest(receiver)
-    const system = this.membership.fetch(PART_OVERHEAD_BYTES, room - userRoom, limit, test)
+    const system = this.membership.fetch(COMPOUND_PART_OVERHEAD_BYTES, room - userRoom, limit, test)
     parts.push(...system)
     const left = room - sizeOf(system)
     const name = this.#nameFor(receiver, left)
     const userTest = this.#userTest(receiver)
-    const own = this.user.fetch(PART_OVERHEAD_BYTES, left - sizeOf(name), limit, userTest)
+    const own = this.user.fetch(COMPOUND_PART_OVERHEAD_BYTES, left - sizeOf(name), limit, userTest)
     if (own.length > 0) parts.push(...name, ...own)
     if (own.length > 0) this.#counters.add('user_copies_sent_total', own.length)
     if (system.length > 0) this.#counters.add('membership_copies_sent_total', system.length)
@@ -310,7 +307,7 @@ export class Outbox {
   #nameFor(receiver: Member | undefined, room: number): readonly Uint8Array[] {
     if (this.user.size === 0 || receiver?.release.readsAuthors !== true) return []
     const name = [this.#ourName()]
-    const free = room - PART_OVERHEAD_BYTES - this.user.longestBytes
+    const free = room - COMPOUND_PART_OVERHEAD_BYTES - this.user.longestBytes
     return free >= 0 && free < sizeOf(name) ? [] : name
   }
 
@@ -346,7 +343,7 @@ export class Outbox {
   #userRoom(room: number): number {
     if (!this.#rules.reservesUserRoom || this.user.size === 0 || this.membership.size === 0)
       return 0
-    const wanted = this.user.bytes + this.user.size * PART_OVERHEAD_BYTES
+    const wanted = this.user.bytes + this.user.size * COMPOUND_PART_OVERHEAD_BYTES
     return Math.min(wanted, Math.floor(room * USER_SHARE))
   }
 }
@@ -357,6 +354,6 @@ function understandsCrc(member: Member | undefined): boolean {
 
 function sizeOf(parts: readonly Uint8Array[]): number {
   let total = 0
-  for (const part of parts) total += part.length + PART_OVERHEAD_BYTES
+  for (const part of parts) total += part.length + COMPOUND_PART_OVERHEAD_BYTES
   return total
 }

@@ -12,6 +12,7 @@
 import { Address, addressKey } from '../../base/address.ts'
 import { equalBytes } from '../../base/bytes.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
+import { INCARNATION_MAX } from '../../wire/limits.ts'
 import { Member, type MemberStatus } from './member.ts'
 import type { Members } from './members.ts'
 import { wins } from './precedence.ts'
@@ -25,9 +26,6 @@ import type {
   Verdict,
 } from './statements.ts'
 import { Suspicion, shortenedSuspicion, suspicionAmong } from './suspicion.ts'
-
-/** 2³²−2: the highest incarnation that a member may take, so that every accusation can be refuted. */
-export const INCARNATION_CEILING = 4_294_967_294
 
 const IGNORED = { kind: 'ignored', echo: false } as const
 const ECHO = { kind: 'ignored', echo: true } as const
@@ -66,7 +64,7 @@ export class Membership {
     const before = self.status
     const metaBefore = self.meta
     const changed = !equalBytes(metaBefore, meta)
-    self.incarnation = Math.min(self.incarnation + 1, INCARNATION_CEILING)
+    self.incarnation = Math.min(self.incarnation + 1, INCARNATION_MAX)
     self.meta = meta
     self.release = this.#settings.announcedRelease(meta)
     self.isLeaf = this.#settings.announcesLeaf(meta)
@@ -222,8 +220,8 @@ export class Membership {
       self.incarnation = answer >>> 0
       return true
     }
-    if (self.incarnation === INCARNATION_CEILING) return false
-    self.incarnation = Math.min(answer, INCARNATION_CEILING)
+    if (self.incarnation === INCARNATION_MAX) return false
+    self.incarnation = Math.min(answer, INCARNATION_MAX)
     return true
   }
 
@@ -232,7 +230,7 @@ export class Membership {
    * only when it refutes, which keeps both. A forged value could never be corrected there.
    */
   #isForgedCeiling(known: Member, update: AliveUpdate): boolean {
-    if (!this.#rules.guardsIncarnations || update.incarnation < INCARNATION_CEILING) return false
+    if (!this.#rules.guardsIncarnations || update.incarnation < INCARNATION_MAX) return false
     return !equalBytes(known.meta, update.meta) || !equalBytes(known.vsn, update.vsn)
   }
 
