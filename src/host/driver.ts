@@ -26,11 +26,11 @@ export interface DriverParts {
   readonly record?: ((now: Millis, input: Input) => void) | undefined
 }
 
-/** After a longer delay, more packets may wait than one turn of the event loop reads. */
+/** After a longer delay, more packets may wait than one event loop iteration reads. */
 const LATE_MS = 20
-/** The most turns that a late tick waits while packets keep arriving. */
-const LATE_TURNS_MAX = 32
-/** The longest such wait. In a busy process every tick is late, and every turn brings packets. */
+/** The most iterations that a late tick waits while packets keep arriving. */
+const LATE_ITERATIONS_MAX = 32
+/** The longest such wait. In a busy process every tick is late, and every iteration brings packets. */
 const LATE_WAIT_MS = 100
 const WALL_CHECK_MS = 60_000
 const WALL_STEP_MS = 10
@@ -39,17 +39,17 @@ const TICK: Input = { kind: 'tick' }
 export class Driver implements Part {
   readonly #parts: DriverParts
   readonly #alarm: Alarm
-  readonly #onTurn: () => void
+  readonly #onIteration: () => void
   #waiting: Input[] = []
   #busy = false
   #stopped = false
   /** When the alarm rings; Infinity while it is not set. */
   #alarmAtMs = Number.POSITIVE_INFINITY
-  /** A turn that will tick is scheduled. */
-  #turnPending = false
-  #lateTurnsLeft = 0
+  /** An iteration that will tick is scheduled. */
+  #isTickPending = false
+  #lateIterationsLeft = 0
   #lateUntilMs = 0
-  #fedSinceTurn = 0
+  #fedInIteration = 0
   #wallOffsetMs = 0
   #wallCheckAtMs = Number.NEGATIVE_INFINITY
   #lateMs = 0
@@ -59,7 +59,7 @@ export class Driver implements Part {
   constructor(parts: DriverParts) {
     this.#parts = parts
     this.#alarm = parts.clock.alarm(() => this.#rung())
-    this.#onTurn = () => this.#turn()
+    this.#onIteration = () => this.#tickOrWait()
   }
 
   /**
@@ -91,7 +91,7 @@ export class Driver implements Part {
   /** Applies one input, or queues it while another is being applied. */
   feed(input: Input): void {
     if (this.#stopped) return
-    if (input.kind !== 'command') this.#fedSinceTurn++
+    if (input.kind !== 'command') this.#fedInIteration++
     if (this.#busy) {
       this.#waiting.push(input)
       return
@@ -166,11 +166,11 @@ export class Driver implements Part {
 
   /** Sets the alarm if the deadline has moved to another step of the grid. */
   #rearm(): void {
-    if (this.#stopped || this.#turnPending) return
+    if (this.#stopped || this.#isTickPending) return
     const { deadline } = this.#parts.machine
     const lateMs = this.#parts.clock.now() - deadline
     const atMs = Math.ceil(deadline / this.#parts.gridMs) * this.#parts.gridMs
-    if (lateMs >= 0) this.#tickNextTurn(lateMs)
+    if (lateMs >= 0) this.#tickSoon(lateMs)
     else if (atMs !== this.#alarmAtMs) this.#setAlarm(atMs)
   }
 
@@ -182,39 +182,39 @@ export class Driver implements Part {
   #rung(): void {
     const lateMs = this.#parts.clock.now() - this.#alarmAtMs
     this.#alarmAtMs = Number.POSITIVE_INFINITY
-    if (!this.#stopped && !this.#turnPending) this.#tickNextTurn(lateMs)
+    if (!this.#stopped && !this.#isTickPending) this.#tickSoon(lateMs)
   }
 
-  /** Ticks in the next turn of the event loop, after its sockets have been read. */
-  #tickNextTurn(lateMs: Millis): void {
+  /** Ticks in the next event loop iteration, after its sockets have been read. */
+  #tickSoon(lateMs: Millis): void {
     this.#lateMs = lateMs
     this.#lateMsMax = Math.max(this.#lateMsMax, lateMs)
     if (lateMs > LATE_MS) {
-      this.#lateTurnsLeft = LATE_TURNS_MAX
+      this.#lateIterationsLeft = LATE_ITERATIONS_MAX
       this.#lateUntilMs = this.#parts.clock.now() + LATE_WAIT_MS
     }
-    this.#awaitTurn()
+    this.#awaitIteration()
   }
 
-  #awaitTurn(): void {
-    this.#turnPending = true
-    this.#fedSinceTurn = 0
-    this.#parts.clock.soon(this.#onTurn)
+  #awaitIteration(): void {
+    this.#isTickPending = true
+    this.#fedInIteration = 0
+    this.#parts.clock.soon(this.#onIteration)
   }
 
   /**
    * Ticks, because the sockets have been read. After a delay, waits as long as more packets arrive.
    */
-  #turn(): void {
-    this.#turnPending = false
+  #tickOrWait(): void {
+    this.#isTickPending = false
     if (this.#stopped) return
     const now = this.#parts.clock.now()
-    if (this.#lateTurnsLeft > 0 && this.#fedSinceTurn > 0 && now < this.#lateUntilMs) {
-      this.#lateTurnsLeft--
-      this.#awaitTurn()
+    if (this.#lateIterationsLeft > 0 && this.#fedInIteration > 0 && now < this.#lateUntilMs) {
+      this.#lateIterationsLeft--
+      this.#awaitIteration()
       return
     }
-    this.#lateTurnsLeft = 0
+    this.#lateIterationsLeft = 0
     this.#ticks++
     this.#checkWall(now)
     this.feed(TICK)

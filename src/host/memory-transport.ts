@@ -1,5 +1,5 @@
 // A network inside one process, for tests and examples without sockets. Everything is delivered in
-// the order in which it was sent, a turn later, never from inside a method, so the same calls give
+// the order in which it was sent, but later, never from inside a method, so the same calls give
 // the same deliveries. Links can be cut; only the simulator has latency and random loss.
 
 import { streamIds } from '../core/base/stream-ids.ts'
@@ -8,7 +8,7 @@ import { realClock } from './base/clock.ts'
 import type { Transport, TransportInput, TransportListener } from './base/transport.ts'
 
 export interface MemoryNetworkOptions {
-  /** Runs a round of deliveries later; by default in the next turn of the event loop. */
+  /** Runs a round of deliveries later; by default in the next event loop iteration. */
   readonly later?: ((run: () => void) => void) | undefined
 }
 

@@ -21,7 +21,7 @@ export interface RecorderOptions {
 export class Recorder {
   readonly #inputsMax: number
   readonly #bytesMax: number
-  /** The places before `#from` are empty. */
+  /** The entries before `#from` are empty. */
   #kept: (Recorded | undefined)[] = []
   #from = 0
   #bytes = 0

@@ -105,7 +105,7 @@ export class Broadcasting implements Part {
     })
   }
 
-  /** Reports the missed events of one turn together. */
+  /** Reports the missed events of one event loop iteration together. */
   #noteMissed(count: number): void {
     const { clock, hub, logger, reader } = this.#parts
     this.#missed += count

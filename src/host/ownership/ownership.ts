@@ -109,7 +109,7 @@ export class Ownership implements NodeOwnership {
     return rendezvous
   }
 
-  /** Reports once a turn, since a join can bring thousands of members. */
+  /** Reports once in an event loop iteration, since a join can bring thousands of members. */
   #noteChange(name: string): void {
     const { clock, onChange } = this.#parts
     this.#rendezvousByFilter.clear()
