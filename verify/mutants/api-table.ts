@@ -36,8 +36,8 @@ const rows: readonly Row[] = [
     defect: 'sends all requests to one member',
     aim: 'delivery',
     file: 'host/messages/providers.ts',
-    find: 'group.turn++',
-    replace: 'group.turn',
+    find: 'group.cursor++',
+    replace: 'group.cursor',
   },
   {
     name: 'first-seed-is-enough',
