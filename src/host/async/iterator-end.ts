@@ -21,7 +21,7 @@ export class Reading<T> {
   readonly #readers: ((result: IteratorResult<T, undefined>) => void)[] = []
   #ended = false
   /** When the first stored value of this iteration of the event loop was read. */
-  #turnStartMs: number | undefined
+  #iterationStartMs: number | undefined
   #ignoreSignal = () => {}
 
   constructor(options: ReadingOptions) {
@@ -49,18 +49,18 @@ export class Reading<T> {
     return new Promise((resolve) => this.#readers.push(resolve))
   }
 
-  readonly #endTurn = () => {
-    this.#turnStartMs = undefined
+  readonly #endIteration = () => {
+    this.#iterationStartMs = undefined
   }
 
   #pace<R>(result: R): Promise<R> {
     const { clock } = this.#options
     if (clock === undefined || this.#ended) return Promise.resolve(result)
-    if (this.#turnStartMs === undefined) {
-      this.#turnStartMs = clock.now()
-      clock.soon(this.#endTurn)
+    if (this.#iterationStartMs === undefined) {
+      this.#iterationStartMs = clock.now()
+      clock.soon(this.#endIteration)
     }
-    if (clock.now() - this.#turnStartMs < SLICE_MS) return Promise.resolve(result)
+    if (clock.now() - this.#iterationStartMs < SLICE_MS) return Promise.resolve(result)
     return new Promise((resolve) => clock.soon(() => resolve(result)))
   }
 

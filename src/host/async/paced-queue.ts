@@ -16,16 +16,16 @@ const busyByClock = new WeakMap<Clock, number>()
 
 export class PacedQueue {
   readonly #clock: Clock
-  readonly #onTurnEnd: (() => void) | undefined
+  readonly #onIterationEnd: (() => void) | undefined
   #added: (() => void)[] = []
   /** Older calls, the next one last. */
   #due: (() => void)[] = []
   #batchesLeft = 0
   #untilMs: Millis | undefined
 
-  constructor(clock: Clock, onTurnEnd?: () => void) {
+  constructor(clock: Clock, onIterationEnd?: () => void) {
     this.#clock = clock
-    this.#onTurnEnd = onTurnEnd
+    this.#onIterationEnd = onIterationEnd
   }
 
   get size(): number {
@@ -59,7 +59,7 @@ export class PacedQueue {
     this.#untilMs = undefined
     if (this.size === 0) this.#countBusy(-1)
     this.#plan()
-    this.#onTurnEnd?.()
+    this.#onIterationEnd?.()
   }
 
   #countBusy(change: number): number {
