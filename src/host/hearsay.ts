@@ -196,7 +196,7 @@ class Hearsay implements Node {
     const bytes = copyBytes('payload', payload)
     const { commands, gate, links, messenger } = this.#runtime
     await gate.pass<unknown>(bytes.length, {}, () => {
-      if (reliable && links.reaches(name)) return messenger.sendRaw(name, bytes)
+      if (reliable && links.isLivingPeer(name)) return messenger.sendRaw(name, bytes)
       return commands.ask({ kind: 'send', to: name, payload: bytes, reliable }, 'ok')
     })
   }

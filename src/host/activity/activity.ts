@@ -46,7 +46,7 @@ export class Activity {
   sessionEnded({ name, reason }: SessionEnd): void {
     if (reason !== 'unreachable') return
     this.#linkFailures++
-    if (this.#links.reaches(name)) this.#failedMsByMember.set(name, this.#clock.now())
+    if (this.#links.isLivingPeer(name)) this.#failedMsByMember.set(name, this.#clock.now())
   }
 
   memberChanged(name: string, change: Change): void {

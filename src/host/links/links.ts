@@ -69,7 +69,9 @@ export class Links {
     this.paths = new Paths({
       ...{ clock, transport, ping: parts.ping, nextStream: this.#nextStream },
       addressOf: (name) =>
-        this.reaches(name) && this.canReach(name) ? machine.memberView(name)?.address : undefined,
+        this.isLivingPeer(name) && this.canReach(name)
+          ? machine.memberView(name)?.address
+          : undefined,
       connect: (name) => this.#connect(name, TRIAL_ATTEMPT),
       onDoubt: (name, error) => this.#linkByName.get(name)?.recall(error),
     })
@@ -111,8 +113,8 @@ export class Links {
     return this.#linkParts.wire
   }
 
-  /** Whether messages to this member travel over a link. */
-  reaches(name: string): boolean {
+  /** Whether a member lives, and takes messages over a link. */
+  isLivingPeer(name: string): boolean {
     const member = this.#parts.machine.memberView(name)
     return member?.linkable === true && !isGone(member)
   }

@@ -78,8 +78,9 @@ export class Attempt {
   readonly #run: Run
   readonly #options: AttemptOptions
   /**
-   * At first, a member to which no connection opens counts as silent without a wait. That is safe while fewer members
-   * are silent than agree: all winners then have three of the five nearest. Otherwise later votes wait for each member.
+   * At first, a doubted member counts as silent without a wait. That is safe while more members agree than are silent:
+   * a winner then has three of the five nearest, so two winners would share a voter. If too few agree, later votes
+   * wait for doubted members too.
    */
   #skipsDoubted = true
 
@@ -127,14 +128,15 @@ export class Attempt {
     const run = this.#run
     const claim = this.#tentativeClaim()
     const nearest = run.candidates(NEAREST)
+    // Just after a start or joins, members may disagree on the nearest three, so the run asks more.
     const width = this.#parts.settling.widthFor(nearest)
     const members = width > NEAREST ? run.candidates(width) : nearest
     return run.round(claim, members, { hasWon: false, yields: this.#yields, skipsDoubted: true })
   }
 
   /**
-   * No line orders tries that meet, so only a refusal of the first voter counts for them, and one of them goes on.
-   * A refused try ends at once, because that one waits for its withdrawal.
+   * Tries wait in no line, so the first voter chooses among them: only its refusal counts. A try that it refuses
+   * does not await the other voters, because the chosen try waits for its withdrawal.
    */
   #confirmOrFindRival(round: Round): Promise<'confirmed' | 'unclear' | Claim> {
     return new Promise((resolve) => {
@@ -229,7 +231,8 @@ export class Attempt {
    */
   #mayTryStillWin({ to, wasAhead }: LostVote, { retries, tookMs, firstTookMs }: Progress): boolean {
     if (retries === 0) return wasAhead || this.#precedes(to)
-    // A vote takes seconds among busy members, and no time if this node's own voter refuses. So both count.
+    // The rival needs time to withdraw, but a vote that this node's own voter refuses takes none.
+    // So the try also goes on for a multiple of the duration of its first vote.
     if (retries < RETRIES_OF_TRY || tookMs < RETRIES_OF_TRY * firstTookMs) return true
     return wasAhead && tookMs < ASK_MS
   }

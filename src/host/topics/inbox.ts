@@ -82,8 +82,8 @@ export class Inbox {
     return this.#deliver(arrival, cursor)
   }
 
-  /** Compares a position of the publisher with what has arrived. */
-  compare([topic, serial, ageMs, byTree]: Position): void {
+  /** Reports a gap if the message at this position has not arrived, and can no longer come. */
+  reportIfMissing([topic, serial, ageMs, byTree]: Position): void {
     const { clock, gaps } = this.#parts
     const cursor = this.#cursorOf(topic)
     const isHere = ({ sequence }: Arrival) => sequence.serial === serial
@@ -97,7 +97,7 @@ export class Inbox {
   }
 
   /** Prepares for a message that may still come, by skipping it if it is older than the subscription. */
-  expect([topic, serial, ageMs, byTree]: Position): void {
+  skipIfBeforeSubscription([topic, serial, ageMs, byTree]: Position): void {
     const { clock, gaps } = this.#parts
     const cursor = this.#cursorOf(topic)
     if (serial > cursor.settled && gaps.covers(topic, clock.now() - ageMs)) return
@@ -113,6 +113,10 @@ export class Inbox {
       if (untilMs <= nowMs) this.#release(topic, NEVER)
       else this.#parts.deadline.by(untilMs)
     }
+  }
+
+  deliverAllWaiting(): void {
+    this.expire(NEVER)
   }
 
   /** The subscription has ended. */

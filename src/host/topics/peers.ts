@@ -134,7 +134,7 @@ export class Peers {
     const hasRestarted = roles.showsRestart(name, view)
     roles.memberChanged(name, view)
     if (hasRestarted) {
-      publishers.marksShowRestart(name)
+      publishers.endRunsAfterLostMark(name)
       // An idle session has no connection that could break. An update finds out whether it still exists.
       this.#peerByName.get(name)?.planUpdate()
     }
@@ -151,7 +151,7 @@ export class Peers {
     if (peer === undefined) return undefined
     this.#peerByName.delete(name)
     peer.end()
-    if (this.wantsLists && this.#parts.links.reaches(name)) this.lapsed.add(name)
+    if (this.wantsLists && this.#parts.links.isLivingPeer(name)) this.lapsed.add(name)
     this.#parts.publishers.sessionEnded(end)
     if (this.#isEarlier(peer)) this.#earlierEnded(end, peer)
     // The greeting of the next session shows whether the publisher is still the same run.

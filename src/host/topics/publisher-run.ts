@@ -27,7 +27,7 @@ export interface PublisherRunParts extends InboxParts {
 interface Interruption {
   /** When the run counts as ended. */
   readonly untilMs: Millis
-  /** The latest time at which it may have published. A later subscription has missed nothing. */
+  /** When it stopped publishing at the latest, or `NEVER` if it may go on. A later subscription has missed nothing. */
   publishedUntilMs: Millis
   /** The topics that have had their gap. */
   readonly reported: Set<string>
@@ -40,7 +40,7 @@ export class PublisherRun {
   hasPublished = false
   /** Direct messages have arrived since this was last cleared. */
   isActive = false
-  /** The run cannot connect to this node, and names our losses along the tree (detour.ts). */
+  /** The run cannot connect to this node, so it reports along the tree which messages this node has missed (detour.ts). */
   takesDetour = false
   readonly #parts: PublisherRunParts
   readonly #member: string
@@ -69,9 +69,9 @@ export class PublisherRun {
       this.isActive = true
       this.#openRoutes.add('direct')
     }
-    // Between two workers, the direct predecessor will never come. Release 0.4 sends no update about it.
+    // Two leaves cannot connect, so the direct predecessor will never come. Release 0.4 does not report that loss.
     if (sequence.isSwitch && byTree && !this.#parts.links.canReach(this.#member))
-      this.inbox.compare([topic, sequence.previous, 0, false])
+      this.inbox.reportIfMissing([topic, sequence.previous, 0, false])
     return this.inbox.receive(arrival)
   }
 
@@ -85,27 +85,29 @@ export class PublisherRun {
 
   /** Handles an update that came in a session. */
   receiveUpdate({ wants, answers, positions, last }: Update): void {
+    // It wants lists and has received ours, so it may send direct messages from now on.
     if (answers && wants) this.#openRoutes.add('direct')
     // `last` says nothing about the messages of an earlier session.
     if (last && !this.#owesPositions) this.#openRoutes.delete('direct')
     for (const position of positions) {
       this.hasPublished = true
-      if (this.#parts.channels.hasListener(position[0])) this.inbox.compare(position)
+      if (this.#parts.channels.hasListener(position[0])) this.inbox.reportIfMissing(position)
     }
   }
 
   /** Handles an update that the detour sent along the tree, `ageMs` ago. */
   receiveTreeUpdate({ positions, cutOff, lacking }: Update, ageMs: Millis): void {
     const { channels, links, selfName } = this.#parts
-    // A repair can bring the update after the path has healed. Bytes have arrived since it was sent then.
+    // A repair can bring the update after the path has healed. So the link must have been silent since it was sent.
     if (cutOff?.includes(selfName) && this.#isMemberLiving && links.silentMs(this.#member) > ageMs)
       this.#beginDetour()
+    // Direct messages are lost if the update says so, or between two leaves. Otherwise they may still come.
     const lacksDirectMessages = lacking?.includes(selfName) || !links.canReach(this.#member)
     for (const [topic, serial, sentAgeMs, byTree] of positions) {
       if (!channels.hasListener(topic)) continue
       const position = [topic, serial, sentAgeMs + ageMs, byTree] as const
-      if (lacksDirectMessages && !byTree) this.inbox.compare(position)
-      else this.inbox.expect(position)
+      if (lacksDirectMessages && !byTree) this.inbox.reportIfMissing(position)
+      else this.inbox.skipIfBeforeSubscription(position)
     }
   }
 
@@ -162,7 +164,7 @@ export class PublisherRun {
   }
 
   get #isMemberLiving(): boolean {
-    return this.#parts.links.reaches(this.#member)
+    return this.#parts.links.isLivingPeer(this.#member)
   }
 
   /** The direct route closes without a gap, since the run names each loss from now on. */

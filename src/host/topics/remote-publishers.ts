@@ -4,7 +4,7 @@
 // A new process that does not publish may send nothing. Then only its marks show the restart (roles.ts).
 
 import type { Change, MemberView } from '../../core/index.ts'
-import { Deadline, NEVER } from '../base/deadline.ts'
+import { Deadline } from '../base/deadline.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import type { PathFault } from '../links/paths.ts'
 import type { SessionEnd } from '../links/session.ts'
@@ -12,11 +12,11 @@ import { PublisherRun, type PublisherRunParts } from './publisher-run.ts'
 import type { MemberRoles } from './roles.ts'
 import type { Update } from './update.ts'
 
-/** A publisher behind a broken path has sent an update along the tree by then, if it can. */
+/** Within this time after a path breaks, a publisher that takes the detour has said so along the tree. */
 const DETOUR_MS = 20_000
 /** Repairs can still bring events of earlier runs of a member. */
 const RUNS_MAX = 3
-/** Repairs can also bring events of members that the table has never had, and so never forgets. */
+/** Repairs can bring events of members that were never in the table. Only this limit removes their entries. */
 const MEMBERS_MAX = 16_384
 
 export interface RemotePublishersParts extends Omit<PublisherRunParts, 'deadline' | 'waitingSize'> {
@@ -72,8 +72,8 @@ export class RemotePublishers {
     }
   }
 
-  /** Marks name no run, and may arrive after messages of the new one, which must stay open. */
-  marksShowRestart(name: string): void {
+  /** A lost mark proves a restart, but names no run. The new run may have sent messages already, and must stay open. */
+  endRunsAfterLostMark(name: string): void {
     // A new run that publishes, or an intact session, shows by itself which run is the present one.
     if (this.#parts.roles.has(name, 'publishes')) return
     for (const run of this.#runsOf(name)) if (!run.hasIntactSession) run.end()
@@ -98,7 +98,7 @@ export class RemotePublishers {
     const run = new PublisherRun(this.#parts, name, id)
     // After a restart, the mark may still be that of the earlier run.
     run.hasPublished = runs.length === 0 && this.#parts.roles.has(name, 'publishes')
-    if (runs.unshift(run) > RUNS_MAX) runs.pop()?.inbox.expire(NEVER)
+    if (runs.unshift(run) > RUNS_MAX) runs.pop()?.inbox.deliverAllWaiting()
     const [oldest = name] = this.#runsByName.set(name, runs).keys()
     if (this.#runsByName.size > MEMBERS_MAX) this.#forget(oldest)
     return run
@@ -107,7 +107,7 @@ export class RemotePublishers {
   #forget(name: string): void {
     for (const run of this.#runsOf(name)) {
       run.end()
-      run.inbox.expire(NEVER)
+      run.inbox.deliverAllWaiting()
     }
     this.#runsByName.delete(name)
   }

@@ -39,8 +39,8 @@ export class MemberRoles {
   }
 
   /**
-   * Whether a new row lacks a mark of the last one. Call this before `memberChanged`. The random letters
-   * by which jobs notice a restart count too, but do not suffice: a mere publisher has none.
+   * Whether a new row lacks a mark of the last one. Call this before `memberChanged`. The letters of
+   * a boot id count as marks here. Comparing only boot ids would not do: a mere publisher has none.
    */
   showsRestart(name: string, view: MemberView | undefined): boolean {
     const before = this.#marksByName.get(name) ?? ''

@@ -87,7 +87,7 @@ export class LostMembers {
     this.#removeAll(this.#all().filter(({ sinceMs }) => now - sinceMs > KEPT_MS))
   }
 
-  /** Forgets members that lived less than an hour a day after their failure, except the few that lived longest. */
+  /** A day after their failure, forgets members that had lived less than an hour, except the few that lived longest. */
   expireShortLived(now: Millis): void {
     const shortLived = this.#all().filter((lost) => isDayOld(lost, now) && livedMs(lost) < HOUR_MS)
     this.#removeAll(exceptLongestLived(shortLived, PINGED.longestLived))
