@@ -31,19 +31,26 @@ const ISOLATED = [
 ]
 /** The tests of adapters whose result depends on the versions of the packages. */
 const BY_VERSION = '{limits,next-servers,originals,planned-time,schedulers,warnings}'
+const BUILDS = 'test/interop/support/builds.ts'
 const SLOW_PROCESSES = { fileParallelism: false, testTimeout: 180_000, hookTimeout: 600_000 }
 
 /** These projects start programs that use the built package. */
 const onPackage: Record<string, ProjectConfig> = {
   adapters: {
     include: [`test/adapters/${IS_OLDEST ? BY_VERSION : '*'}.test.ts`],
-    globalSetup: 'test/adapters/support/install.ts',
+    globalSetup: [BUILDS, 'test/adapters/support/install.ts'],
     fileParallelism: false,
   },
   deploy: SLOW_PROCESSES,
   examples: SLOW_PROCESSES,
   // These tests mostly wait, so more of them run at once than there are processors.
-  interop: { maxWorkers: 5, sequence: { groupOrder: 1 }, testTimeout: 60_000, hookTimeout: 60_000 },
+  interop: {
+    globalSetup: BUILDS,
+    maxWorkers: 5,
+    sequence: { groupOrder: 1 },
+    testTimeout: 60_000,
+    hookTimeout: 60_000,
+  },
   web: { fileParallelism: false, testTimeout: 60_000, hookTimeout: 60_000 },
 }
 

@@ -2,10 +2,10 @@
 // This finds changes of behaviour and of types, which a comparison of names misses.
 
 import { readFlags } from '../bench/support/flags.ts'
+import { RELEASES, VERSIONS } from './releases/list.ts'
 import { checkPlants } from './releases/planted.ts'
 import { checkPrograms } from './releases/programs.ts'
 import { checkTests } from './releases/tests.ts'
-import { RELEASES } from './releases/unpack.ts'
 import { isAtLeast } from './releases/verdict.ts'
 
 /** The tests are taken from this release on. */
@@ -19,17 +19,17 @@ const flags = readFlags(
   --offline  leaves out the examples and the tests of adapters, which need a registry`,
 )
 
-const version = flags.choice(
-  'release',
-  RELEASES.map(({ version }) => version),
-)
+const version = flags.choice('release', VERSIONS)
 const only =
   flags.choice('only', ['programs', 'tests', 'planted']) ??
   (flags.has('files') ? 'tests' : undefined)
 const words = flags.text('files', '').split(',')
 const workers = flags.integer('workers', 2)
 const hasRegistry = !flags.has('offline')
-const releases = RELEASES.filter((release) => version === undefined || release.version === version)
+const newestFirst = RELEASES.toReversed()
+const releases = newestFirst.filter(
+  (release) => version === undefined || release.version === version,
+)
 const withTests = releases.filter((release) => isAtLeast(release.version, TESTS_FROM))
 const isWanted = (path: string) =>
   words.some((word) => path.includes(word)) && (hasRegistry || !path.startsWith('test/adapters/'))

@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { buildRelease, RELEASES } from '../interop/support/earlier-release.ts'
+import { distOf } from '../interop/support/builds.ts'
 import { IS_OLDEST, PROJECT } from './support/project.ts'
 
 function expectToPass(name: string, ...words: readonly string[]): void {
@@ -28,14 +28,14 @@ test.skipIf(IS_OLDEST).each(['1', '3'])("MQEmitter's own tests pass over %s node
 })
 
 // Those releases need newer packages.
-test.skipIf(IS_OLDEST).each([RELEASES[1], RELEASES[3]])(
+test.skipIf(IS_OLDEST).each(['0.2.0', '0.4.0'] as const)(
   'the adapters exchange messages with those of release %s',
-  async (release) => {
-    const dist = await buildRelease(release)
+  (release) => {
+    const dist = distOf(release)
     rmSync(`${PROJECT}/node_modules/released`, { recursive: true, force: true })
     for (const name of ['package.json', 'dist']) {
       cpSync(`${dist}/../${name}`, `${PROJECT}/node_modules/released/${name}`, { recursive: true })
     }
-    expectToPass('upgrade', release === RELEASES[1] ? 'dates-as-text' : 'dates')
+    expectToPass('upgrade', release === '0.2.0' ? 'dates-as-text' : 'dates')
   },
 )

@@ -1,17 +1,18 @@
 // Tests a rolling update: members of the first release and of this version, as processes with real
 // sockets and state on disk.
 
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { afterAll, describe, expect, test } from 'vitest'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
 import { until } from './support/waiting.ts'
 
-const [RELEASED] = RELEASES
+const RELEASED = '0.1.0'
 const FAMILY = 77
 
 const members: ReleaseMember[] = []
-const dists = { earlier: '', today: '' }
+const dists = { earlier: distOf(RELEASED), today: TODAY }
 
 function start(release: keyof typeof dists, name: string, host: number, more = {}): ReleaseMember {
   const bind = `${loopback(FAMILY, host)}:7946`
@@ -31,10 +32,6 @@ async function eachSees(seeing: readonly ReleaseMember[], names: readonly string
 }
 
 describe(`members of release ${RELEASED} and of this version`, () => {
-  beforeAll(async () => {
-    dists.earlier = await buildRelease(RELEASED)
-    dists.today = await buildToday()
-  }, 120_000)
   afterAll(async () => {
     await Promise.all(members.map((member) => member.kill()))
   })

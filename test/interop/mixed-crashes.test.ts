@@ -2,17 +2,19 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { versionsFrom } from '../../verify/releases/list.ts'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
 const FAMILY = 121
 
-test.each(RELEASES.slice(2))(
+test.each(versionsFrom('0.3.0'))(
   'a kill beside release %s is known before any suspicion could end',
   { timeout: 180_000 },
   async (release) => {
-    const [earlier, today] = [await buildRelease(release), await buildToday()]
+    const [earlier, today] = [distOf(release), TODAY]
     const addressOf = (at: number) => `${loopback(FAMILY, at + 1)}:7946`
     const members = [earlier, today, earlier, today].map(
       (dist, at) =>

@@ -1,19 +1,16 @@
 // A lock whose section outlasts `leave()`, beside release 0.4.0, as real processes.
 
-import { afterEach, beforeAll, expect, test } from 'vitest'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { afterEach, expect, test } from 'vitest'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
 const FAMILY = 163
 const LEASE_MS = 4000
-const dists = { old: '', new: '' }
+const dists = { old: distOf('0.4.0'), new: TODAY }
 const members: ReleaseMember[] = []
 
-beforeAll(async () => {
-  dists.old = await buildRelease(RELEASES[3])
-  dists.new = await buildToday()
-}, 240_000)
 afterEach(() => Promise.all(members.splice(0).map((member) => member.kill())))
 
 /** Starts a member at the host of this number, and waits until the first member counts as many. */

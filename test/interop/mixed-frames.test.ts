@@ -3,22 +3,25 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LinkFrames } from '../../src/core/wire/index.ts'
 import { createNode } from '../../src/index.ts'
-import { buildRelease, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { VERSIONS, versionsFrom } from '../../verify/releases/list.ts'
+import { distOf } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
 const TEXTS = ['one', 'x'.repeat(100_000), 'three']
 
-test.each([1, 2, 3] as const)(
-  'beside release number %i, only the other members share frames, and released locks are free',
+test.each(versionsFrom('0.2.0'))(
+  'beside release %s, only the other members share frames, and released locks are free',
   async (release) => {
+    const family = 200 + VERSIONS.indexOf(release)
     const place = (name: string, at: number) => ({
       name,
-      bind: `${loopback(200 + release, at)}:7946`,
-      join: `${loopback(200 + release, 1)}:7946`,
+      bind: `${loopback(family, at)}:7946`,
+      join: `${loopback(family, 1)}:7946`,
       keyring: [Buffer.alloc(16, 1).toString('base64')],
     })
-    const dist = await buildRelease(RELEASES[release])
+    const dist = distOf(release)
     await using a = await createNode({ ...place('a', 1), logger: false })
     await using b = await createNode({ ...place('b', 2), logger: false })
     await using c = await createNode({ ...place('c', 3), logger: false })

@@ -1,7 +1,9 @@
 // Jobs, locks and counts of rate limits during a rolling update from each release since 0.2, as real processes.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { versionsFrom } from '../../verify/releases/list.ts'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
@@ -11,7 +13,7 @@ const QUORUMS = [{}, { quorum: 'majority' }]
 
 const members = new Map<string, ReleaseMember>()
 const started: ReleaseMember[] = []
-const dists = { old: '', new: '' }
+const dists = { old: '', new: TODAY }
 const addresses: string[] = []
 let hits = 0
 let rounds = 0
@@ -36,7 +38,7 @@ async function start(release: keyof typeof dists): Promise<void> {
 
 async function leave(name: string): Promise<void> {
   // Release 0.2 still begins jobs after it has left, and then cannot report their end.
-  if (name.startsWith('old') && dists.old.includes(RELEASES[1]))
+  if (name.startsWith('old') && dists.old === distOf('0.2.0'))
     await members.get(name)?.ask('unschedule')
   await members.get(name)?.ask('leave')
   members.delete(name)
@@ -68,11 +70,10 @@ async function checkRound(): Promise<void> {
 const told = (kind: string) =>
   started.flatMap((member) => member.events(kind)).map(({ name }) => name)
 
-describe.each(RELEASES.slice(1))('beside release %s', (release) => {
-  beforeAll(async () => {
-    dists.old = await buildRelease(release)
-    dists.new ||= await buildToday()
-  }, 240_000)
+describe.each(versionsFrom('0.2.0'))('beside release %s', (release) => {
+  beforeAll(() => {
+    dists.old = distOf(release)
+  })
   afterAll(async () => {
     await Promise.all([...members.values()].map((member) => member.kill()))
     members.clear()

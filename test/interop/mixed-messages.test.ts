@@ -2,11 +2,13 @@
 // with real sockets: every kind of message, in both directions, before and after restarts.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import type { Version } from '../../verify/releases/list.ts'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
-const [, FIRST_WITH_LINKS, , LAST] = RELEASES
+const FIRST_WITH_LINKS = '0.2.0'
 const SIDES = ['old', 'new'] as const
 type Side = (typeof SIDES)[number]
 
@@ -14,8 +16,8 @@ const KEY = Buffer.alloc(32, 7).toString('base64')
 const CLUSTERS = [
   { release: FIRST_WITH_LINKS, title: 'without a key', family: 100, options: {} },
   { release: FIRST_WITH_LINKS, title: 'with a key', family: 101, options: { keyring: [KEY] } },
-  { release: LAST, title: 'with a key', family: 102, options: { keyring: [KEY] } },
-]
+  { release: '0.4.0', title: 'with a key', family: 102, options: { keyring: [KEY] } },
+] as const
 
 /** A killed member returns before the other one detects its failure. `first` sends first, so it dials. */
 const STAGES = [
@@ -36,14 +38,13 @@ const lastingTopic = (side: Side) => `for ${side}`
 const otherThan = (side: Side): Side => (side === 'old' ? 'new' : 'old')
 /** Keeps the output of a failure readable. */
 const shorten = (text: string) => text.replace(LARGE, '(large)')
-let today = ''
 
 /** One member of each side. */
 class Pair {
   readonly #members = new Map<Side, ReleaseMember>()
   readonly #family: number
   readonly #options: object
-  readonly #release: string
+  readonly #release: Version
 
   constructor({ release, family, options }: (typeof CLUSTERS)[number]) {
     this.#release = release
@@ -55,7 +56,7 @@ class Pair {
     const place = (one: Side) => `${loopback(this.#family, SIDES.indexOf(one) + 1)}:7946`
     const join = [...this.#members.keys()].map(place)
     const options = { name: side, bind: place(side), join, ...this.#options }
-    const dist = side === 'old' ? await buildRelease(this.#release) : today
+    const dist = side === 'old' ? distOf(this.#release) : TODAY
     this.#members.set(side, new ReleaseMember(dist, options))
     for (const member of this.#members.values()) {
       const seesAll = async () => ((await member.ask('alive')) as string[]).length > join.length
@@ -221,11 +222,6 @@ function testTypes(pair: Pair): void {
     expect(await pair.ask('new', 'metric', 'invalid_messages_total')).toBe(3)
   })
 }
-
-beforeAll(async () => {
-  for (const { release } of CLUSTERS) await buildRelease(release)
-  today = await buildToday()
-}, 300_000)
 
 describe.concurrent.each(CLUSTERS)('$release (old) and this version (new), $title', (cluster) => {
   const pair = new Pair(cluster)

@@ -1,16 +1,18 @@
 // Tests requests that find their handler beside members of earlier releases. Those of 0.3.0 announce none.
 
 import { expect, onTestFinished, test } from 'vitest'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { versionsFrom } from '../../verify/releases/list.ts'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
 const place = (at: number) => `${loopback(140, at + 1)}:7946`
 
-test.each(RELEASES.slice(2))(
+test.each(versionsFrom('0.3.0'))(
   'members of %s get their share if they have the handler, and are passed over if not',
   async (release) => {
-    const [earlier, today] = [await buildRelease(release), await buildToday()]
+    const [earlier, today] = [distOf(release), TODAY]
     const start = (name: string, dist: string, at: number) => {
       const member = new ReleaseMember(dist, { name, bind: place(at), join: [place(0)] })
       onTestFinished(() => member.kill())
@@ -38,7 +40,7 @@ test.each(RELEASES.slice(2))(
       )
     }
     const hasWarned = caller.complaints().join().includes('requests without their deadline')
-    expect(hasWarned).toBe(release === RELEASES[2])
+    expect(hasWarned).toBe(release === '0.3.0')
   },
   180_000,
 )

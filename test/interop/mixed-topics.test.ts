@@ -2,19 +2,22 @@
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createNode } from '../../src/index.ts'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { VERSIONS, versionsFrom } from '../../verify/releases/list.ts'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
 const TEXTS = ['one', 'x'.repeat(100_000), 'three']
 
-test.each([1, 2, 3] as const)(
-  'topics work in both directions beside release number %i, also after restarts',
+test.each(versionsFrom('0.2.0'))(
+  'topics work in both directions beside release %s, also after restarts',
   async (release) => {
-    const dists = { old: await buildRelease(RELEASES[release]), new: await buildToday() }
+    const family = 150 + VERSIONS.indexOf(release)
+    const dists = { old: distOf(release), new: TODAY }
     const places = {
-      old: `${loopback(150 + release, 1)}:7946`,
-      new: `${loopback(150 + release, 2)}:7946`,
+      old: `${loopback(family, 1)}:7946`,
+      new: `${loopback(family, 2)}:7946`,
     }
     const start = (name: 'old' | 'new') => {
       const member = new ReleaseMember(dists[name], {
@@ -62,7 +65,7 @@ test.each([1, 2, 3] as const)(
 )
 
 test('a wide topic leaves the tree while a member of an earlier release is there, in order and without a gap', async () => {
-  const dist = await buildRelease(RELEASES[2])
+  const dist = distOf('0.3.0')
   const place = (at: number) => ({
     bind: `${loopback(150, at)}:7946`,
     join: `${loopback(150, 1)}:7946`,

@@ -1,12 +1,14 @@
 // Tests workers that only dial out beside each release since 0.3.0, as processes with real sockets. Each worker
 // advertises an address at which nothing listens.
 
-import { afterEach, beforeAll, expect, test } from 'vitest'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { afterEach, expect, test } from 'vitest'
+import { versionsFrom } from '../../verify/releases/list.ts'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
-const dists = { old: '', new: '' }
+const dists = { old: '', new: TODAY }
 const members: ReleaseMember[] = []
 const place = (host: number) => `${loopback(117, host)}:7946`
 
@@ -26,17 +28,12 @@ async function untilAll(
 
 const logOf = (member: ReleaseMember) => member.complaints().join('\n')
 
-beforeAll(async () => {
-  for (const release of RELEASES.slice(2)) await buildRelease(release)
-  dists.new = await buildToday()
-}, 300_000)
-
 afterEach(() => Promise.all(members.splice(0).map((member) => member.kill())))
 
-test.each(RELEASES.slice(2))(
+test.each(versionsFrom('0.3.0'))(
   'servers and workers of %s and of this version exchange requests, events and values',
   async (release) => {
-    dists.old = await buildRelease(release)
+    dists.old = distOf(release)
     const servers = [start('old', 'old-server'), start('new', 'new-server')] as const
     await servers[0].ask('alive')
     const workers = [
@@ -60,7 +57,7 @@ test.each(RELEASES.slice(2))(
     await untilAll('has all events', (member) => member.events('user').length === 10)
     await untilAll('has all values', async (member) => (await member.ask('count')) === 5)
     expect(members.flatMap((member) => member.events('member-failed'))).toEqual([])
-    const lacksWorkers = release === RELEASES[2]
+    const lacksWorkers = release === '0.3.0'
     expect(logOf(servers[1]).includes('this worker runs an earlier release')).toBe(lacksWorkers)
     expect(logOf(workers[1]).includes('this member runs an earlier release')).toBe(lacksWorkers)
   },

@@ -1,8 +1,10 @@
 // Tests a rolling upgrade of a cluster with shared values: process by process, with state on disk, while
 // members set and delete keys. Nothing may be lost, and no deleted key may return.
 
-import { beforeAll, describe, test } from 'vitest'
-import { buildRelease, buildToday, RELEASES, ReleaseMember } from './support/earlier-release.ts'
+import { describe, test } from 'vitest'
+import { VERSIONS } from '../../verify/releases/list.ts'
+import { distOf, TODAY } from './support/builds.ts'
+import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
 import { sleep, until } from './support/waiting.ts'
@@ -64,21 +66,15 @@ class Upgrade {
 }
 
 describe('an upgrade, one process after the other', () => {
-  let today = ''
-  beforeAll(async () => {
-    today = await buildToday()
-    for (const release of RELEASES) await buildRelease(release)
-  }, 300_000)
-
   // Each upgrade has addresses of its own, and mostly waits.
-  test.concurrent.each(RELEASES)(
+  test.concurrent.each(VERSIONS)(
     'from %s loses no write and brings back no deleted key',
     {
       timeout: 120_000,
     },
     async (release) => {
-      const earlier = await buildRelease(release)
-      await using upgrade = new Upgrade(78 + RELEASES.indexOf(release))
+      const earlier = distOf(release)
+      await using upgrade = new Upgrade(78 + VERSIONS.indexOf(release))
       for (const name of NAMES) upgrade.start(earlier, name)
       for (const name of NAMES) {
         for (let at = 0; at < 20; at++) await upgrade.set(name, `${name}-${at}`, `by ${name}`)
@@ -93,7 +89,7 @@ describe('an upgrade, one process after the other', () => {
         await upgrade.delete(other, `${name}-1`)
         await upgrade.set(other, `${name}-2`, `by ${other}`)
         await upgrade.set(other, `new-${at}`, `by ${other}`)
-        upgrade.start(today, name)
+        upgrade.start(TODAY, name)
         await upgrade.agree()
         await upgrade.delete(name, `${other}-3`)
         await upgrade.set(name, `${other}-4`, `by ${name}`)
@@ -103,7 +99,7 @@ describe('an upgrade, one process after the other', () => {
       await sleep(5000)
       await upgrade.agree()
       for (const name of NAMES) await upgrade.end(name, 'kill')
-      for (const name of NAMES) upgrade.start(today, name)
+      for (const name of NAMES) upgrade.start(TODAY, name)
       await upgrade.agree()
     },
   )

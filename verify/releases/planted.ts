@@ -4,8 +4,9 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { linkTests } from './entry-points.ts'
+import type { Release } from './list.ts'
 import { tryTests } from './tests.ts'
-import { type Release, unpack } from './unpack.ts'
+import { unpack } from './unpack.ts'
 
 interface Plant {
   readonly change: string

@@ -4,7 +4,8 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Release, unpack, VITEST } from './unpack.ts'
+import type { Release } from './list.ts'
+import { unpack, VITEST } from './unpack.ts'
 
 /** Tests of programs in the manual. Each release has some of them. */
 const MANUAL = [
@@ -13,7 +14,7 @@ const MANUAL = [
 ]
 const EXAMPLES = 'test/examples/*.test.ts'
 /** In 0.2.0, this example compares values while its own write is on the way, so either result is right. */
-const RACE = { commit: '2948638', others: '^(?!.*node.state.compare)' }
+const RACE = { version: '0.2.0', others: '^(?!.*node.state.compare)' }
 
 /** Whether all programs work. The examples need a registry. */
 export function checkPrograms(release: Release, hasRegistry: boolean): boolean {
@@ -22,7 +23,7 @@ export function checkPrograms(release: Release, hasRegistry: boolean): boolean {
   lockVersion(join(cwd, 'examples'), JSON.parse(readFileSync('package.json', 'utf8')).version)
   const test = {
     include: hasRegistry ? [...MANUAL, EXAMPLES] : MANUAL,
-    ...(release.commit === RACE.commit && { testNamePattern: RACE.others }),
+    ...(release.version === RACE.version && { testNamePattern: RACE.others }),
     ...{ fileParallelism: false, testTimeout: 120_000, hookTimeout: 600_000 },
   }
   writeFileSync(join(cwd, 'vitest.config.ts'), `export default ${JSON.stringify({ test })}`)

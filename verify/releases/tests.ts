@@ -2,8 +2,9 @@
 
 import { linkTests } from './entry-points.ts'
 import { EXCUSES } from './excuses.ts'
+import type { Release } from './list.ts'
 import { checkTypes, runTests } from './run-tests.ts'
-import { type Release, unpack } from './unpack.ts'
+import { unpack } from './unpack.ts'
 import { judge, type Verdict } from './verdict.ts'
 
 export interface TestOptions {

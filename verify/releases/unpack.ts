@@ -3,21 +3,9 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-
-export interface Release {
-  readonly version: string
-  readonly commit: string
-}
+import type { Release } from './list.ts'
 
 export const VITEST = resolve('node_modules/vitest/vitest.mjs')
-
-/** The newest first. */
-export const RELEASES: readonly Release[] = [
-  { version: '0.4.0', commit: '2717ceb' },
-  { version: '0.3.0', commit: '2e9a36f' },
-  { version: '0.2.0', commit: '2948638' },
-  { version: '0.1.0', commit: '32a68c5' },
-]
 
 /** Returns a new folder below `parent` with the files of the release but its source, and with today's `dist`. */
 export function unpack({ commit }: Release, parent: string): string {

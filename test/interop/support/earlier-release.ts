@@ -1,47 +1,10 @@
-// Builds an earlier release of hearsay from the history of this repository, and runs members of any
-// release as processes.
+// Runs members of any release as processes.
 
-import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Program, run } from './program.ts'
+import { Program } from './program.ts'
 import { until } from './waiting.ts'
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
-const TSC = join(ROOT, 'node_modules', '.bin', 'tsc')
 const MEMBER = fileURLToPath(new URL('./member.mjs', import.meta.url))
-
-/** The commits that were released, oldest first. */
-export const RELEASES = ['32a68c5', '2948638', '2e9a36f', '2717ceb'] as const
-
-/** The built package of today. */
-export const TODAY = join(ROOT, 'dist')
-
-/** Builds the release of a commit, once, and returns the folder of its built package. */
-export async function buildRelease(commit: string): Promise<string> {
-  const folder = join(ROOT, 'build', 'releases', commit)
-  if (existsSync(folder)) return join(folder, 'dist')
-  const draft = `${folder}.${process.pid}`
-  rmSync(draft, { recursive: true, force: true })
-  mkdirSync(draft, { recursive: true })
-  await run('sh', ['-c', `git archive ${commit} | tar -x -C '${draft}'`], { cwd: ROOT })
-  symlinkSync(join(ROOT, 'node_modules'), join(draft, 'node_modules'))
-  // Its types were checked when it landed. Without the check, the same files take half the time.
-  await run(TSC, ['-b', 'src', '--noCheck'], { cwd: draft })
-  // Members need no web pages. The first release has no bundler.
-  const bundler = join(draft, 'scripts', 'build-lib.mjs')
-  if (existsSync(bundler)) await run(process.execPath, [bundler], { cwd: draft })
-  // Another test may have built it meanwhile.
-  if (existsSync(folder)) rmSync(draft, { recursive: true, force: true })
-  else renameSync(draft, folder)
-  return join(folder, 'dist')
-}
-
-/** Builds the files in the work tree. */
-export async function buildToday(): Promise<string> {
-  await run('npm', ['run', '--silent', 'build:lib'], { cwd: ROOT })
-  return TODAY
-}
 
 export interface HeardEvent {
   readonly kind: string
