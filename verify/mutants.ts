@@ -16,7 +16,7 @@ import { availableParallelism } from 'node:os'
 import { readFlags } from '../bench/support/flags.ts'
 import { progress } from '../bench/support/lines.ts'
 import { apiMutants } from './mutants/api-table.ts'
-import { buildMutants, bundleApiMutants, SOUND } from './mutants/build.ts'
+import { bundleMutants, SOUND } from './mutants/build.ts'
 import { runTests } from './mutants/by-tests.ts'
 import { deploymentMutants } from './mutants/deployments-table.ts'
 import { type Caught, hunt } from './mutants/hunt.ts'
@@ -53,8 +53,7 @@ if (unknown !== undefined) {
 
 const startMs = performance.now()
 progress(`compiling ${wanted.length} mutants …`)
-if (isApi) await bundleApiMutants([SOUND, ...wanted])
-else buildMutants([SOUND, ...wanted.filter(({ by }) => by !== 'tests')])
+await bundleMutants([SOUND, ...wanted.filter(({ by }) => by !== 'tests')], isApi ? 'api' : 'core')
 const hunts = await inTurns(wanted, huntOne)
 const sound: Caught[] = []
 for (const by of new Set(wanted.map(huntersOf))) {

@@ -1,8 +1,6 @@
-// Builds a copy of core and simulator for each defect, with its patches applied. One compiler run
-// without type checks compiles all of them into `build/mutants`, which is deleted first.
+// Bundles a copy of the code for each defect, with its patches applied, into `build/mutants`.
 
-import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, type Plugin } from 'rolldown'
@@ -20,25 +18,24 @@ export const SOUND: Mutant = {
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const place = join(root, 'build', 'mutants')
 
-/** Compiles `wanted`; throws if a patch does not apply or the compiler fails. */
-export function buildMutants(wanted: readonly Mutant[]): void {
-  rmSync(place, { recursive: true, force: true })
-  for (const mutant of wanted) writeSources(mutant)
-  const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc')
-  const projects = wanted.map(({ name }) => join(place, name, 'src', 'sim'))
-  const words = ['-b', '--noCheck', '--emitDeclarationOnly', 'false', ...projects]
-  const compiled = spawnSync(process.execPath, [tsc, ...words])
-  if (compiled.status !== 0) throw new Error(`mutants do not compile:\n${compiled.stdout}`)
-}
+/** The code that plays the storms, and the folder to which the paths of patches are relative. */
+const TARGETS = {
+  core: { input: 'src/sim/index.ts', folder: 'src/core' },
+  api: { input: 'verify/api-storm/run.ts', folder: 'src' },
+} as const
 
-/** Bundles the storms of the API with the whole library, once for each defect. */
-export async function bundleApiMutants(wanted: readonly Mutant[]): Promise<void> {
+/** Replaces all earlier bundles with those of `wanted`; throws if a patch does not apply. */
+export async function bundleMutants(
+  wanted: readonly Mutant[],
+  target: keyof typeof TARGETS,
+): Promise<void> {
+  const { input, folder } = TARGETS[target]
   rmSync(place, { recursive: true, force: true })
   for (const mutant of wanted) {
     await build({
-      input: join(root, 'verify/api-storm/run.ts'),
+      input: join(root, input),
       platform: 'node',
-      plugins: [withDefect(mutant, 'src')],
+      plugins: [withDefect(mutant, folder)],
       output: { file: moduleOf(mutant), codeSplitting: false },
     })
   }
@@ -76,19 +73,7 @@ function sourceOf(specifier: string): string | undefined {
 
 /** The module that exports `runStorm` or `runPlan` for a defect. */
 export function moduleOf({ name }: Mutant): string {
-  return join(place, name, 'build', 'types', 'sim', 'index.js')
-}
-
-function writeSources(mutant: Mutant): void {
-  const home = join(place, mutant.name)
-  mkdirSync(home, { recursive: true })
-  for (const path of ['tsconfig.base.json', 'package.json', 'src/core', 'src/sim']) {
-    cpSync(join(root, path), join(home, path), { recursive: true })
-  }
-  for (const patch of mutant.patches) {
-    const path = join(home, 'src', 'core', patch.file)
-    writeFileSync(path, patched(readFileSync(path, 'utf8'), patch, mutant.name))
-  }
+  return join(place, name, 'storms.js')
 }
 
 /** Applies a patch of the mutant `name`; throws unless its text occurs exactly once. */
