@@ -32,7 +32,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (!isLast && base < 0) return undefined',
       },
     ],
-    seed: 5,
+    seed: 2,
   },
   {
     name: 'whole-by-halves',
@@ -240,7 +240,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'return tableOf(bytes).every(isAdd) && totalsOf(bytes).adds > 0',
       },
     ],
-    seed: 6,
+    seed: 13,
   },
   {
     name: 'leases-outlast',
@@ -281,7 +281,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'isPressed ? state.agreedMs : now - 1',
       },
     ],
-    seed: 229,
+    seed: 3017,
   },
   {
     name: 'behind-unnoticed',

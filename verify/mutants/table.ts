@@ -44,7 +44,7 @@ const safetyMutants: readonly Mutant[] = [
         replace: 'return false',
       },
     ],
-    seed: 44,
+    seed: 16,
   },
   {
     name: 'living-name-moves',
