@@ -1,7 +1,8 @@
 // Checks the package as its users get it: packs it, lints the tarball, and installs it in each way
 // that people use into an empty folder, where it must do its main job. The installed tarball is
 // looked at more closely: contents, entry points, commands, threads, speed, types, toolchains.
-//   npm run check:package [-- --quick]     quick: only the tarball, without toolchains
+//   npm run check:package [-- --quick]
+// With --quick: only the tarball, without speed and toolchains, and with one old compiler.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,7 +13,7 @@ import { install, MAIN_JOB, pack, peersOf, repository } from './package/installs
 import { checkSpeed } from './package/speed.mjs'
 import { finish, root, run, runModule, step } from './package/steps.mjs'
 import { checkBundle, checkToolchains } from './package/toolchains.mjs'
-import { checkTypes } from './package/types.mjs'
+import { checkTypes, OLD_COMPILERS } from './package/types.mjs'
 
 const bin = join(root, 'node_modules', '.bin')
 const work = mkdtempSync(join(tmpdir(), 'hearsay-package-'))
@@ -78,8 +79,8 @@ function checkInstalled(consumer) {
   step('stack traces by source map', () => checkStack(consumer))
   step('a bundle in one file', () => checkBundle(work, consumer))
   checkCommands(consumer)
-  step('processor time', () => checkSpeed(consumer, join(installed, manifest.bin.hearsay)))
-  checkTypes(consumer)
+  if (!isQuick) step('processor time', () => checkSpeed(consumer, join(installed, manifest.bin.hearsay)))
+  checkTypes(consumer, isQuick ? OLD_COMPILERS.slice(0, 1) : OLD_COMPILERS)
 }
 
 function checkCommands(consumer) {

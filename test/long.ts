@@ -1,5 +1,5 @@
 // The test files that take the most processor time. `npm test` leaves them out, `npm run test:long`
-// and `.ci/run full` run them. `.ci/run` names a share of them.
+// and `.ci/run full` run them. `.ci/run` names those of majorities, leases and partitions.
 
 import { existsSync } from 'node:fs'
 

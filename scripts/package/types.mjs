@@ -62,12 +62,12 @@ const PROJECTS = {
   'require, node16': ['commonjs', { module: 'node16', moduleResolution: 'node16' }, true],
   'require, node10': ['commonjs', { module: 'commonjs', moduleResolution: 'node10' }, false],
 }
-const COMPILERS = ['5.2.2', '5.9.3']
+export const OLD_COMPILERS = ['5.2.2', '5.9.3']
 
 /** Checks each project with each compiler; old ones come from the package registry. */
-export function checkTypes(consumer) {
+export function checkTypes(consumer, oldVersions) {
   const folder = join(consumer, 'types')
-  const names = COMPILERS.map((version) => `typescript-${version}@npm:typescript@${version}`)
+  const names = oldVersions.map((version) => `typescript-${version}@npm:typescript@${version}`)
   const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   // npm removes what is not listed, so the optional peers are listed again.
   const wanted = [
@@ -78,7 +78,7 @@ export function checkTypes(consumer) {
   const words = ['install', '--no-save', '--no-audit', '--no-fund', '--prefer-offline', ...wanted]
   if (step('install old compilers', () => void run('npm', words, consumer)) === undefined) return
   const compilers = [
-    ...COMPILERS.map((version) => join(consumer, 'node_modules', `typescript-${version}`)),
+    ...oldVersions.map((version) => join(consumer, 'node_modules', `typescript-${version}`)),
     join(root, 'node_modules', 'typescript'),
   ]
   for (const [name, [type, options, isKept]] of Object.entries(PROJECTS)) {
