@@ -79,7 +79,8 @@ function checkInstalled(consumer) {
   step('stack traces by source map', () => checkStack(consumer))
   step('a bundle in one file', () => checkBundle(work, consumer))
   checkCommands(consumer)
-  if (!isQuick) step('processor time', () => checkSpeed(consumer, join(installed, manifest.bin.hearsay)))
+  if (!isQuick)
+    step('processor time', () => checkSpeed(consumer, join(installed, manifest.bin.hearsay)))
   checkTypes(consumer, isQuick ? OLD_COMPILERS.slice(0, 1) : OLD_COMPILERS)
 }
 

@@ -5,7 +5,9 @@ import { areaOf, areas } from '../scripts/areas.mjs'
 import { files } from './docs/pages.ts'
 
 const WITH_OWN_SCRIPT = /^test\/(?:adapters|deploy|examples|interop|web)\//
-const paths = files('test').filter((path) => path.endsWith('.test.ts') && !WITH_OWN_SCRIPT.test(path))
+const paths = files('test').filter(
+  (path) => path.endsWith('.test.ts') && !WITH_OWN_SCRIPT.test(path),
+)
 const prefixes = Object.values(areas).flat()
 
 test('every test file has an area in scripts/areas.mjs', () => {
