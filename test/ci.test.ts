@@ -23,8 +23,6 @@ test.each([
 
 test('the test files of the short list exist, since vitest ignores an unknown one', () => {
   const patterns = readFileSync('.ci/run', 'utf8').match(/\btest\/\S+\.test\.ts/g) ?? []
-  const paths = execFileSync('bash', ['-O', 'extglob', '-c', `echo -n ${patterns.join(' ')}`], {
-    encoding: 'utf8',
-  })
+  const paths = execFileSync('bash', ['-c', `echo -n ${patterns.join(' ')}`], { encoding: 'utf8' })
   expect(paths.split(' ').filter((path) => !existsSync(path))).toEqual([])
 })
