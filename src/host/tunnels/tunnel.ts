@@ -6,6 +6,7 @@
 // lose a packet that the other side has just sent. So this side sends `end`, and reads until the other
 // closes.
 
+import { concatAll } from '../../core/base/bytes.ts'
 import {
   type Address,
   concat,
@@ -51,6 +52,8 @@ const IDLE_TICKS = 30
 const PROGRESS_MS = 100
 /** TCP cuts a large message into pieces of at least this size. */
 const SEGMENT_BYTES_MIN = 536
+/** Full packets come in bursts, so they share frames and system calls. */
+const FULL_BYTES = 900
 
 export class Tunnel {
   readonly stream: StreamId
@@ -76,6 +79,8 @@ export class Tunnel {
   readonly #parts: TunnelParts
   readonly #incoming = new Incoming()
   readonly #waiting: Uint8Array[] = []
+  /** Full packets that leave with the next other message, or when the present code has ended. */
+  readonly #gathered: Uint8Array[] = []
   #frames: LinkFrames | undefined
   /** The start of the answer to our hello. */
   #answer = NO_BYTES
@@ -115,7 +120,9 @@ export class Tunnel {
   send(kind: TunnelMessageKind, body?: Uint8Array, number?: number): boolean {
     if (this.state === 'closed' || this.isEnding) return false
     const message = encodeTunnelMessage(kind, body, number)
-    if (this.state === 'open') this.#write(message)
+    if (this.state === 'open' && kind === 'packet' && message.length >= FULL_BYTES)
+      this.#gather(message)
+    else if (this.state === 'open') this.#write(message)
     else if (this.#waiting.length < WAITING_MAX || kind === 'end') this.#waiting.push(message)
     else return false
     return true
@@ -164,6 +171,7 @@ export class Tunnel {
 
   close(): void {
     if (this.state === 'closed') return
+    this.#flush()
     this.state = 'closed'
     this.#parts.transport.close(this.stream)
     this.#parts.onClose(this)
@@ -212,10 +220,20 @@ export class Tunnel {
     this.#parts.onMessage(this, message)
   }
 
+  #gather(message: Uint8Array): void {
+    if (this.#gathered.push(message) === 1) void Promise.resolve().then(() => this.#flush())
+  }
+
   #write(message: Uint8Array): void {
-    if (this.#frames === undefined) return
+    this.#gathered.push(message)
+    this.#flush()
+  }
+
+  #flush(): void {
+    const bytes = concatAll(this.#gathered.splice(0))
+    if (this.#frames === undefined || bytes.length === 0) return
     this.#wroteMs = this.#parts.clock.now()
-    for (const frame of framesOf(message, this.#frames))
+    for (const frame of framesOf(bytes, this.#frames))
       this.#parts.transport.write(this.stream, frame)
   }
 }

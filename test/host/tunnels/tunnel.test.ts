@@ -46,3 +46,22 @@ test.each([0, 11, 13, 40])('a hello with a nonce of %i bytes is dropped', (lengt
   const hello = encodeTunnelHello({ from, nonce: new Uint8Array(length).fill(1) })
   expect(decodeTunnelHello(hello)).toBe('msgpack')
 })
+
+test.each([
+  ['the present code has ended', () => Promise.resolve()],
+  ['another message follows', (tunnel: Tunnel) => tunnel.ping()],
+  ['the tunnel closes', (tunnel: Tunnel) => tunnel.close()],
+])('full packets leave in order, in one frame, when %s', async (_, act) => {
+  const dialler = side()
+  const other = side(dialler.tunnel.nonce)
+  dialler.tunnel.received(Uint8Array.from(other.written))
+  other.tunnel.received(Uint8Array.from(dialler.written.splice(0)))
+  const packets = Array.from({ length: 10 }, (_, at) => new Uint8Array(1000).fill(at))
+  for (const packet of packets) dialler.tunnel.sendPacket(packet)
+  const acting = act(dialler.tunnel)
+  if (acting !== undefined) await acting
+  other.tunnel.received(Uint8Array.from(dialler.written))
+  expect(other.packets).toEqual(packets)
+  // Each packet has a head of 9 bytes, and each encrypted frame takes over 30 more.
+  expect(dialler.written.length).toBeLessThan(10 * 1009 + 60)
+})
