@@ -11,6 +11,8 @@ const PULLS_WAIT_MS = 1000
 /** A burst ends after such a pause. During a long one, a comparison may still start a pull this often. */
 const BURST_PAUSE_MS = 250
 const BURST_PULL_EVERY_MS = 5000
+/** A busy loop needs two iterations for a window, so it gets this many more to read a full queue of the writer. */
+const BURST_ITERATIONS = 24
 /** An idle loop is up to this late, since alarms ring together. */
 const IDLE_LAG_MS = 25
 /** A busy loop reads 32 packets in an iteration, so it takes this many for the windows of two writers. */
@@ -50,7 +52,8 @@ export class Overload {
 
   /** Whether a difference in a comparison may start a pull now. If so, that pull counts. */
   admitsRepair(nowMs: number): boolean {
-    if (this.isInBurst(nowMs) && nowMs < this.#burstPullMs) return false
+    const dueMs = this.#burstPullMs + BURST_ITERATIONS * this.#iterationMs
+    if (this.isInBurst(nowMs) && nowMs < dueMs) return false
     this.#burstPullMs = nowMs + BURST_PULL_EVERY_MS
     return true
   }

@@ -37,6 +37,13 @@ test.each([30, 150])('members with turns of %i ms are sent a burst once', async 
   expect(sentBytes(cluster) / (2 * 2 * 600 * VALUE.length)).toBeLessThan(1.35)
 })
 
+test('a very busy member does not fetch a long burst that is on its way', async () => {
+  await using cluster = await simCluster({ nodes: 3, options })
+  for (const name of cluster.names) cluster.busy(name, 400)
+  await burst(cluster, ['n1'], 1800)
+  expect(sentBytes(cluster) / (2 * 1800 * VALUE.length)).toBeLessThan(1.2)
+})
+
 test.each([0, 30])(
   'rare writes arrive once among 16 members with turns of %i ms',
   async (turnMs) => {
