@@ -27,6 +27,7 @@ import { Slots } from '../state/slots.ts'
 import { Stability } from '../state/stability.ts'
 import { Store } from '../state/store.ts'
 import { CatchUps, Waits } from '../state/waits.ts'
+import type { WriteWindow } from '../state/write-window.ts'
 import * as limits from '../wire/state-limits.ts'
 import type { DiskProgress } from './disk-progress.ts'
 
@@ -178,8 +179,8 @@ class Push {
   readonly rumors = new RumorPool()
   /** When the last rumors were sent. */
   spreadMs = NEVER
-  /** When a neighbour last confirmed a delta. */
-  readonly confirmedMs = new WeakMap<Member, Millis>()
+  /** By neighbour, from its first receipt on. */
+  readonly windows = new WeakMap<Member, WriteWindow>()
   /** Bytes a second of all packets but those of the tree and the ring. */
   readonly egress = new TokenBucket(PACKET_BYTES_PER_SECOND, PACKET_BYTES_PER_SECOND)
 }

@@ -12,7 +12,7 @@ import type { Member } from '../kernel/swim/member.ts'
 import { recordOf } from '../state/digest.ts'
 import { feedKeyOf } from '../state/feed-id.ts'
 import type { Feed } from '../state/feed-index.ts'
-import type { StateRumorItem } from '../state/rumor-pool.ts'
+import { bytesOf, type StateRumorItem } from '../state/rumor-pool.ts'
 import type { StateRumor } from '../wire/state-messages.ts'
 import type { FeedRecord } from '../wire/state-parts.ts'
 import { findPartner, isSharing, partnerTest, ringNeighbours, usualRttMs } from './partners.ts'
@@ -20,6 +20,7 @@ import { reportOverload, sendCopies, sendRecords } from './rumor-packets.ts'
 import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 import { expectTask } from './tasks.ts'
 import { noteVersions } from './wants.ts'
+import { noteConfirmed } from './write-tree.ts'
 
 type Uses = 'held' | 'push' | 'ring' | 'sync'
 
@@ -114,14 +115,14 @@ export function receiveReceipts(
   { haves, ranges, asks }: StateRumor,
   from: Member,
 ): void {
-  const { state, now } = parts
+  const { state } = parts
   const asked: string[] = []
   for (const [at, { hash, generation, base }] of haves.entries()) {
     const theirs = { generation, base, ranges: ranges?.[at] ?? [] }
     noteVersions(parts, hash, theirs, from.name)
     const feed = state.store.at(hash)
     if (feed === undefined) continue
-    if (state.rumors.confirm(feed.key, theirs, from.name)) state.confirmedMs.set(from, now)
+    noteConfirmed(parts, from, state.rumors.confirm(feed.key, theirs, from.name))
     if (asks) asked.push(feed.key)
   }
   oweReceipts(parts, [from], asked)
@@ -219,8 +220,7 @@ export function offer(
 ): void {
   if (items.length === 0) return
   const { receipts, copyBytes, lossyBytes, missing } = parts.state
-  const sizeBytes = items.reduce((sum, item) => sum + item.sizeBytes, 0)
-  const isEager = missing.isLossy(parts.now) && lossyBytes.spend(parts.now, sizeBytes)
+  const isEager = missing.isLossy(parts.now) && lossyBytes.spend(parts.now, bytesOf(items))
   if (isEager || !to.release.asksForWrites)
     return sendCopies(parts, to, items, copyBytes, needsReceipt)
   const feeds = new Set(receipts.get(to.name))

@@ -9,7 +9,7 @@ import type { Member } from '../kernel/swim/member.ts'
 import { compare, recordOf } from '../state/digest.ts'
 import { sixteenthBit } from '../state/feed-hash.ts'
 import { feedKeyOf, SHARED_CHANNEL } from '../state/feed-id.ts'
-import type { StateRumorItem } from '../state/rumor-pool.ts'
+import { bytesOf, type StateRumorItem } from '../state/rumor-pool.ts'
 import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
 import type { Delta } from '../wire/state-parts.ts'
 import { acknowledge } from './anti-entropy.ts'
@@ -106,8 +106,7 @@ function receiveDeltas(parts: PacketParts<Uses>, rumor: StateRumor, member: Memb
   const news = rumor.deltas.flatMap((delta) => take(parts, delta, member, isFromTree) ?? [])
   const near = ringNeighbours(parts)
   const owed = news.length > 0 ? near : near.filter((one) => one === member)
-  const newBytes = news.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-  oweReceipts(parts, owed, rumor.deltas.map(feedKeyOf), newBytes)
+  oweReceipts(parts, owed, rumor.deltas.map(feedKeyOf), bytesOf(news))
   if (!parts.members.self.isLeaf) {
     keepForNeighbours(parts, news)
     const isFromWriter = rumor.toAll && news.every(({ delta }) => delta.name === member.name)

@@ -7,11 +7,12 @@
 // and their neighbours repair them all at once (ring.ts).
 
 import type { Member } from '../kernel/swim/member.ts'
-import type { StateRumorItem } from '../state/rumor-pool.ts'
+import { bytesOf, type StateRumorItem } from '../state/rumor-pool.ts'
+import { SOCKET_BYTES, WriteWindow } from '../state/write-window.ts'
 import { encodeRumor, LAST_LEVEL, type StateRumor } from '../wire/state-messages.ts'
 import { partnerTest } from './partners.ts'
 import { deltasFor, rumorRoom, sendToEach, takePacket } from './rumor-packets.ts'
-import type { PacketParts, StateFacts } from './state-parts.ts'
+import type { LocalParts, PacketParts, StateFacts } from './state-parts.ts'
 
 type Uses = 'waits' | 'push' | 'count' | 'sync'
 
@@ -23,11 +24,6 @@ const COPIES_PER_EVENT_COPY = 1.5
 const COPIES_MIN = 6
 /** A relay at this level serves the members after it on the ring, up to the writer. */
 const REST_LEVEL = 13
-/**
- * A writer pauses while a neighbour has not confirmed so many bytes. Otherwise a burst would fill the sockets of
- * busy members, where pings would wait behind it.
- */
-const WINDOW_BYTES = 98_304
 /** A neighbour is stalled if it confirms nothing for this time beyond the expected delays, or refuses a write for long. */
 const SILENT_MS = 500
 const REFUSED_MS = 3000
@@ -45,7 +41,7 @@ export function sendUnsent(
   const { unsent } = parts.state.rumors
   if (unsent.length === 0) return []
   if (unsent.length >= BURST_PACKETS) parts.state.overload.noteBurst(parts.now)
-  let room = WINDOW_BYTES - unconfirmedBytes(parts, near)
+  let room = roomBytes(parts, near)
   const branches = room > 0 ? rootBranches(parts) : []
   const asks = asksAll(parts)
   const sent: StateRumorItem[] = []
@@ -54,7 +50,7 @@ export function sendUnsent(
     // Packets may have become smaller since the write. Anti-entropy sends it then.
     if (items.length === 0) unsent.shift()
     else send(parts, branches, items, asks && unsent.length === 0)
-    for (const { sizeBytes } of items) room -= sizeBytes
+    room -= bytesOf(items)
     sent.push(...items)
   }
   return sent
@@ -65,24 +61,45 @@ export function asksAll({ state }: StateFacts<'waits' | 'count'>): boolean {
   return [...state.waits.groups].some(({ needed }) => 2 * needed > state.counted.living.size)
 }
 
-/** The most that a neighbour has yet to confirm. A stalled one counts only if all are. */
-function unconfirmedBytes(
+/** Opens the window of a neighbour that has confirmed these deltas of one feed. */
+export function noteConfirmed(
+  { state, config, now }: LocalParts<'push'>,
+  member: Member,
+  items: readonly StateRumorItem[],
+): void {
+  const newest = items.at(-1)
+  if (newest === undefined) return
+  const window = state.windows.get(member) ?? new WriteWindow()
+  state.windows.set(member, window)
+  window.confirmedMs = now
+  if (newest.delta.name === config.name)
+    window.confirm(bytesOf(items), newest.keptMs, now, member.rttMs)
+}
+
+/** The room in the fullest window. A stalled neighbour counts only if all are. */
+function roomBytes(
   { state, config, now }: StateFacts<'push' | 'sync'>,
   near: readonly Member[],
 ): number {
   const own = state.rumors.items.filter(({ delta }) => delta.name === config.name)
   const backlogs = near.map((member) => {
     const open = own.filter(({ reached }) => !reached.isConfirmed(member.name))
-    const confirmedMs = state.confirmedMs.get(member) ?? 0
+    const window = state.windows.get(member) ?? new WriteWindow()
     const silentMs = SILENT_MS + 2 * (member.rttMs ?? 0) + state.overload.backlogMs(now)
     const awaited = open.filter(
-      ({ keptMs }) => now < Math.max(keptMs, confirmedMs) + silentMs && now < keptMs + REFUSED_MS,
+      ({ keptMs }) =>
+        now < Math.max(keptMs, window.confirmedMs) + silentMs && now < keptMs + REFUSED_MS,
     )
-    const bytes = awaited.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-    return { bytes, isStalled: awaited.length < open.length }
+    const bytes = bytesOf(awaited)
+    // Beyond its fixed part, a window must not crowd out the deltas that repair losses.
+    const grownRoom = Math.min(window.sizeBytes(now) - bytes, state.rumors.spareBytes)
+    return {
+      room: Math.max(SOCKET_BYTES - bytes, grownRoom),
+      isStalled: awaited.length < open.length,
+    }
   })
   const moving = backlogs.filter(({ isStalled }) => !isStalled)
-  return Math.max(0, ...(moving.length > 0 ? moving : backlogs).map(({ bytes }) => bytes))
+  return Math.min(SOCKET_BYTES, ...(moving.length > 0 ? moving : backlogs).map(({ room }) => room))
 }
 
 /** Passes the news of one packet on to the subtree of this node. */

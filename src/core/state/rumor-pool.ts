@@ -52,6 +52,10 @@ export function rumorItem(delta: Delta, { sizeBytes, atMs, source }: Origin): St
   }
 }
 
+export function bytesOf(items: readonly StateRumorItem[]): number {
+  return items.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+}
+
 export const ITEMS_MAX = 1024
 const BYTES_MAX = 1_048_576
 /** An older delta only waits for a stalled neighbour, so dropping it shows no overload. */
@@ -72,7 +76,12 @@ export class RumorPool {
   }
 
   get bytes(): number {
-    return this.unsent.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.#bytes)
+    return this.#bytes + bytesOf(this.unsent)
+  }
+
+  /** The bytes that a writer may add and still leave half of the pool to the deltas of others. */
+  get spareBytes(): number {
+    return Math.max(0, BYTES_MAX / 2 - this.#bytes)
   }
 
   /** The age of the oldest delta; 0 if there is none. */
@@ -124,16 +133,17 @@ export class RumorPool {
     }
   }
 
-  /** Records the receipt of a member. Returns whether it confirms a further delta. */
-  confirm(key: string, held: Held, name: string): boolean {
-    let isProgress = false
-    for (const { delta, reached } of this.#itemsByFeed.get(key) ?? []) {
+  /** Records the receipt of a member. Returns the deltas that it has not confirmed before. */
+  confirm(key: string, held: Held, name: string): readonly StateRumorItem[] {
+    const confirmed: StateRumorItem[] = []
+    for (const item of this.#itemsByFeed.get(key) ?? []) {
+      const { delta, reached } = item
       const isNew = delta.generation === held.generation && !reached.isConfirmed(name)
       if (!isNew || !holds(held, delta)) continue
       reached.confirm(name)
-      isProgress = true
+      confirmed.push(item)
     }
-    return isProgress
+    return confirmed
   }
 
   /** The last version in the newest kept delta of a feed. */
