@@ -1,9 +1,9 @@
 // Sends writes along a tree, so that each member receives one copy, and the writer sends about as many as for an
-// event. The subtree of a member at level n has all members whose places end in the same n decimal digits. It
+// event. The subtree of a member at level n has all members whose ring positions end in the same n decimal digits. It
 // serves one relay for each next digit.
 //
 // Members need not agree on their tables, and the level rises with each hop, so no write circles. The last
-// digits of a place say nothing about the order of the ring. So the members behind a lost packet are scattered,
+// digits of a position say nothing about the order of the ring. So the members behind a lost packet are scattered,
 // and their neighbours repair them all at once (ring.ts).
 
 import type { Member } from '../kernel/swim/member.ts'
