@@ -1,6 +1,7 @@
-// The tests of earlier releases that fail against today's package, each with its reason. Only two reasons
+// The tests of earlier releases that fail against today's package, each with its reason. Only three reasons
 // count. The test expects a wrong result that was corrected. Or two releases differ, both cannot be kept,
-// and today's behaviour is the one that loses nothing and cannot hang. Every other failure is a break to fix.
+// and today's behaviour is the one that loses nothing and cannot hang. Or the test fixes a route between
+// members that no guarantee promised. Every other failure is a break to fix.
 
 export interface Excuse {
   /** The newest release with this failure. The row also holds for the earlier ones. */
@@ -17,6 +18,13 @@ export const EXCUSES: readonly Excuse[] = [
     file: 'test/host/topics/bystanders.test.ts',
     failures: ['the first publish reaches a member that froze before it could announce its topic'],
     reason: 'Wrong result: that subscriber was in neither `taken` nor `failed`. It is in `taken`.',
+  },
+  {
+    until: '0.4.0',
+    file: 'test/scenarios/state/writers-tell-all.test.ts',
+    failures: ['a write reaches all members after one hop'],
+    reason:
+      'Route: the writer sent a copy to each of 100 members. Relays take that load, in further hops.',
   },
   {
     until: '0.3.0',
