@@ -230,8 +230,9 @@ export class Tunnel {
   }
 
   #flush(): void {
-    const bytes = concatAll(this.#gathered.splice(0))
-    if (this.#frames === undefined || bytes.length === 0) return
+    const messages = this.#gathered.splice(0)
+    const bytes = messages.length > 1 ? concatAll(messages) : messages[0]
+    if (this.#frames === undefined || bytes === undefined) return
     this.#wroteMs = this.#parts.clock.now()
     for (const frame of framesOf(bytes, this.#frames))
       this.#parts.transport.write(this.stream, frame)
