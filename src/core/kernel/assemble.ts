@@ -96,6 +96,7 @@ export function assemble(
     started: false,
     leaveId: undefined,
     unanswered: undefined,
+    refutedMs: Number.NEGATIVE_INFINITY,
     changedMs: 0,
     changesSinceMs: 0,
     gossipPhase: 0,

@@ -15,7 +15,7 @@ import { ownNameConflictDue } from './members/own-name.ts'
 import { earlyPushPull, healTick, pushPullTick } from './members/periodic-repair.ts'
 import { endRound, probeIndirectly, probeTick } from './members/probing.ts'
 import { ackTimedOut, receiveAck, receiveNack, relayNackDue } from './members/receiving-acks.ts'
-import { refute } from './members/refuting.ts'
+import { refute, repeatRefutation } from './members/refuting.ts'
 import { continueSweep } from './members/sweeps.ts'
 import { compareTimedOut } from './members/table-comparison.ts'
 import { continueMerging } from './members/table-merge.ts'
@@ -54,6 +54,7 @@ export const receive: Receive = {
     applyVerdict(parts, verdict, alive.node, originOf(source))
   },
   suspect: (parts, suspect, source) => {
+    repeatRefutation(parts, suspect, source.member)
     applyVerdict(
       parts,
       parts.membership.suspect(suspect, parts.now),

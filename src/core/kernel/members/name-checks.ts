@@ -28,6 +28,8 @@ const STREAM_AFTER = 3
  * The last ping, the relays and the stream may be answered within this share of a probe timeout.
  */
 const LAST_WAIT = 0.5
+/** The most pings in one check of a forgotten member. */
+const CLAIMANT_PINGS = 4
 
 /**
  * Starts a check of whether the holder of a name answers, unless one is running or has just ended.
@@ -90,10 +92,22 @@ export function checkOf(
 
 /** Pings a forgotten member. Only its own answer confirms an alive message that may be outdated. */
 export function askClaimant(parts: Parts, update: AliveUpdate, to: Address): void {
-  const seqNo = parts.pendingPings.expectClaim({ kind: 'claim', update, to }, parts.now)
+  const seqNo = parts.pendingPings.expectClaim({ kind: 'claim', update, to, pings: 1 }, parts.now)
   if (seqNo === undefined) return
   ping(parts, to, update.node, seqNo)
   wait(parts, seqNo, parts.config.probeTimeoutMs)
+}
+
+/**
+ * Repeats that ping after an alive message from the member itself. The first may be lost, or have left
+ * before the member's tunnel was open. The rumor would end before the check, and nothing would start another.
+ */
+export function askClaimantAgain(parts: Parts, update: AliveUpdate): void {
+  const pending = parts.pendingPings.returnCheckOf(update.node)
+  if (pending === undefined) return
+  const { check, seqNo } = pending
+  if (update.incarnation > check.update.incarnation) check.update = update
+  if (check.pings++ < CLAIMANT_PINGS) ping(parts, check.to, update.node, seqNo)
 }
 
 /** For this long, a free name goes to any newer claim without another check. */

@@ -12,7 +12,9 @@ import { trace } from '../port/removing.ts'
 import { gossipToLastContacts, scheduleEager, type Urgency } from '../port/rumors.ts'
 import { aliveMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
+import type { Accusation } from '../swim/statements.ts'
 import { scheduleComparison } from './table-comparison.ts'
+
 /** Refutes an accusation of this node with a higher incarnation, at most ten times a second. */
 export function refute(parts: Parts, incarnation: number, by: string): void {
   const accused = Math.max(parts.unanswered?.incarnation ?? 0, incarnation)
@@ -22,6 +24,7 @@ export function refute(parts: Parts, incarnation: number, by: string): void {
     return
   }
   parts.unanswered = undefined
+  parts.refutedMs = parts.now
   const { self } = parts.members
   parts.awareness.add(1)
   parts.counters.add('refutations_total')
@@ -41,6 +44,24 @@ export function refute(parts: Parts, incarnation: number, by: string): void {
   gossipToLastContacts(parts)
   scheduleComparison(parts)
   trace(parts, self, 'alive', `refute ${accused}`)
+}
+
+/**
+ * Answers a member that still accuses an earlier incarnation of this node when the refutation has had
+ * time to spread. Only a push/pull would correct it otherwise, and that needs TCP.
+ */
+export function repeatRefutation(
+  parts: Parts,
+  accusation: Accusation,
+  sender: Member | undefined,
+): void {
+  const { budgets, config, members, membership, now, outbox, rules } = parts
+  const { self } = members
+  const isRefuted = accusation.node === self.name && accusation.incarnation < self.incarnation
+  if (!isRefuted || !rules.tellsAccused || sender?.name !== accusation.from) return
+  if (membership.leaving || parts.ownNameConflict !== undefined) return
+  if (now >= parts.refutedMs + config.probeIntervalMs && budgets.answers.spend(now))
+    outbox.sendAlone(sender, [encodeMessage(aliveMessage(self))])
 }
 
 /** Just after the join, an accusation is about the previous process of this name. */

@@ -134,6 +134,8 @@ export interface Parts extends Port {
   leaveId: CommandId | undefined
   /** The highest accusation that we have not refuted yet, because refutations are limited. */
   unanswered: { readonly incarnation: number; readonly by: string } | undefined
+  /** When this node last refuted an accusation. */
+  refutedMs: Millis
   /** When the member table last changed. */
   changedMs: Millis
   /** When the changes began after which member tables are compared. */

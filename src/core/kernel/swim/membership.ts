@@ -124,10 +124,25 @@ export class Membership {
     }
     // Only the members that can reach a leaf will confirm its suspicion.
     const innerCount = member.isLeaf ? this.#members.innerCount : 0
-    const among = innerCount > 0 ? innerCount + 1 : this.#members.size
+    const n = innerCount > 0 ? innerCount + 1 : this.#members.size
+    const among = { n, notLeft: this.#countNotLeft() }
     member.suspicion = suspicionAmong(among, this.#settings, accusation.from, nowMs)
     member.suspicion.beganCutOff = member.isLeaf && innerCount === 0
     return this.#makeSuspect(member, accusation, nowMs)
+  }
+
+  /**
+   * Members that have left stay in the table for a while. After a deployment, a small cluster would
+   * wait for their confirmations. Failed members still count, since this node may be the one that is cut off.
+   */
+  #countNotLeft(): number {
+    const { rows, size } = this.#members
+    if (!this.#rules.checksAccusers) return size
+    let count = 0
+    // Beyond `suspicionMult` members, their number changes nothing.
+    for (const { status } of rows)
+      if (status !== 'left' && ++count >= this.#settings.suspicionMult) break
+    return count
   }
 
   /** Judges a dead message, or our own verdict. If the accuser is the accused, the member has left. */

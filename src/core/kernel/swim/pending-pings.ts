@@ -39,9 +39,15 @@ export type Waiting =
 /** A ping whose answer decides about a claim to a name. */
 export type Claim =
   /** To the address that has the name. */
-  | NameCheck
-  /** To a forgotten member, after an alive message that may be outdated. */
-  | { readonly kind: 'claim'; readonly update: AliveUpdate; readonly to: Address }
+  NameCheck | ReturnCheck
+
+/** The pings to a forgotten member, after an alive message that may be outdated. */
+interface ReturnCheck {
+  readonly kind: 'claim'
+  readonly to: Address
+  update: AliveUpdate
+  pings: number
+}
 
 /** The most pings that may wait at a time, besides those for proven crash reports. */
 const WAITING_MAX = 1024
@@ -160,6 +166,14 @@ export class PendingPings {
     const seqNo = this.#seqNoByClaim.get(claimKey('holder', name))
     const check = seqNo === undefined ? undefined : this.find(seqNo)
     return check?.kind === 'holder' ? check : undefined
+  }
+
+  /** The present check of a forgotten member with its sequence number, if there is one. */
+  returnCheckOf(name: string): { readonly seqNo: number; readonly check: ReturnCheck } | undefined {
+    const seqNo = this.#seqNoByClaim.get(claimKey('claim', name))
+    if (seqNo === undefined) return undefined
+    const check = this.find(seqNo)
+    return check?.kind === 'claim' ? { seqNo, check } : undefined
   }
 
   /** Replaces the record of a waiting ping. */

@@ -6,7 +6,7 @@ const HEARSAY = {
   // ---- judging statements ----
   /** A dead message first starts a short suspicion. memberlist fails the member at once. */
   delaysDeadReports: true,
-  /** Only other alive members confirm a suspicion. memberlist counts any name. */
+  /** Only other alive members confirm a suspicion, and those that left are not awaited. memberlist counts any name. */
   checksAccusers: true,
   /** A suspicion from a push/pull is not passed on, and confirms no other. */
   discountsTableSuspicions: true,
@@ -32,7 +32,7 @@ const HEARSAY = {
   nacksEarly: true,
   /** Indirect pings and urgent rumors go first to members that were reached recently. */
   prefersRecentContacts: true,
-  /** An accused member receives the accusation directly. */
+  /** An accused member receives the accusation directly, and an accuser the refutation that it has missed. */
   tellsAccused: true,
   /** Some members probe a new suspect next. */
   probesSuspects: true,

@@ -89,16 +89,16 @@ export interface SuspicionRules {
   readonly probeIntervalMs: number
 }
 
-/** A suspicion among `n` members. */
+/** A suspicion among `n` members. Without enough of them that have not left, it awaits no confirmation. */
 export function suspicionAmong(
-  n: number,
+  { n, notLeft }: { readonly n: number; readonly notLeft: number },
   rules: SuspicionRules,
   from: string,
   startMs: number,
 ): Suspicion {
   const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = rules
   const minMs = suspicionMinMs(suspicionMult, n, probeIntervalMs)
-  const needed = confirmationsNeeded(suspicionMult, n)
+  const needed = confirmationsNeeded(suspicionMult, Math.min(n, notLeft))
   return new Suspicion({ from, startMs, needed, minMs, maxMs: suspicionMaxTimeoutMult * minMs })
 }
 
