@@ -67,7 +67,7 @@ export function firstGrantMs({ plan, slackMs }: World): number {
 
 /** Whether a key that was taken at `fromMs` must still exclude other runs at `toMs`. */
 export function mustExclude(world: World, quorum: Quorum, fromMs: number, toMs: number): boolean {
-  if (mayForget(world, quorum, fromMs, toMs)) return false
+  if (mayForget(world, quorum, fromMs, toMs) || wasEmpty(world, fromMs, toMs)) return false
   if (isConnected(world, fromMs, toMs)) return true
   const [outage] = world.outagesIn(fromMs, toMs)
   if (outage && !world.plan.hasTinyLimits && hasDetour(world, outage, toMs)) return true
@@ -78,6 +78,14 @@ export function mustExclude(world: World, quorum: Quorum, fromMs: number, toMs: 
   return counted.every(
     ({ startMs, stopMs, isKilled }) => startMs < sinceMs && (isKilled || stopMs > toMs),
   )
+}
+
+/** Whether the last voter ended in this period, so that no process could remember a key. */
+function wasEmpty(world: World, fromMs: number, toMs: number): boolean {
+  const voters = world.runs.filter(votes)
+  const hasVoterAt = (atMs: number) =>
+    voters.some(({ startMs, endMs }) => startMs <= atMs && endMs > atMs)
+  return voters.some(({ endMs }) => endMs >= fromMs && endMs <= toMs && !hasVoterAt(endMs))
 }
 
 /** Whether all copies of a key may have been killed before they were replaced. With a quorum, every voter has one. */
