@@ -23,6 +23,8 @@ export interface Arrival {
   readonly message: ReceivedMessage
   readonly sequence: Sequence
   readonly byTree: boolean
+  /** When the tree brought it. It may have waited for its predecessor there already. */
+  readonly sinceMs: Millis | undefined
 }
 
 export interface InboxParts {
@@ -135,8 +137,8 @@ export class Inbox {
 
   #hold(arrival: Arrival): void {
     const { clock, deadline } = this.#parts
-    const { topic, sequence } = arrival
-    const waiting = this.#waiting.get(topic) ?? { arrivals: [], untilMs: clock.now() + MISSING_MS }
+    const { topic, sequence, sinceMs = clock.now() } = arrival
+    const waiting = this.#waiting.get(topic) ?? { arrivals: [], untilMs: sinceMs + MISSING_MS }
     const after = waiting.arrivals.findLastIndex((other) => other.sequence.serial < sequence.serial)
     waiting.arrivals.splice(after + 1, 0, arrival)
     this.#waiting.set(topic, waiting)

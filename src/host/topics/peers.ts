@@ -134,7 +134,7 @@ export class Peers {
     const hasRestarted = roles.showsRestart(name, view)
     roles.memberChanged(name, view)
     if (hasRestarted) {
-      publishers.endRunsAfterLostMark(name)
+      publishers.markLost(name)
       // An idle session has no connection that could break. An update finds out whether it still exists.
       this.#peerByName.get(name)?.planUpdate()
     }

@@ -3,8 +3,8 @@
 // Each message and update names its run, so an unknown run shows a restart, and ends the earlier runs.
 // A new process that does not publish may send nothing. Then only its marks show the restart (roles.ts).
 
-import type { Change, MemberView } from '../../core/index.ts'
-import { Deadline } from '../base/deadline.ts'
+import type { Change, MemberView, Millis } from '../../core/index.ts'
+import { Deadline, NEVER } from '../base/deadline.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import type { PathFault } from '../links/paths.ts'
 import type { SessionEnd } from '../links/session.ts'
@@ -28,6 +28,7 @@ export class RemotePublishers {
   readonly #parts: RemotePublishersParts & PublisherRunParts
   /** The run that appeared last comes first. */
   readonly #runsByName = new Map<string, PublisherRun[]>()
+  readonly #lostMarkMsByName = new Map<string, Millis>()
   readonly #reportedFaults = new WeakSet<PathFault>()
 
   constructor(parts: RemotePublishersParts) {
@@ -72,8 +73,19 @@ export class RemotePublishers {
     }
   }
 
+  markLost(name: string): void {
+    this.#lostMarkMsByName.set(name, this.#parts.clock.now())
+    this.#endRunsAfterLostMark(name)
+  }
+
+  /** Batches that have waited for a payload since before a restart open the earlier run again, and nothing else would end it. */
+  batchesUnpacked(name: string, lastArrivedMs: Millis): void {
+    if (lastArrivedMs < (this.#lostMarkMsByName.get(name) ?? -NEVER))
+      this.#endRunsAfterLostMark(name)
+  }
+
   /** A lost mark proves a restart, but names no run. The new run may have sent messages already, and must stay open. */
-  endRunsAfterLostMark(name: string): void {
+  #endRunsAfterLostMark(name: string): void {
     // A new run that publishes, or an intact session, shows by itself which run is the present one.
     if (this.#parts.roles.has(name, 'publishes')) return
     for (const run of this.#runsOf(name)) if (!run.hasIntactSession) run.end()
@@ -110,6 +122,7 @@ export class RemotePublishers {
       run.inbox.deliverAllWaiting()
     }
     this.#runsByName.delete(name)
+    this.#lostMarkMsByName.delete(name)
   }
 
   /** Release 0.4 takes no detour, and may never have reached this node. So a lasting fault is a gap in all topics. */

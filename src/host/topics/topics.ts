@@ -97,8 +97,8 @@ export class Topics {
     this.#direct = new DirectRoute({ ...parts, witnesses })
     this.#treeReceiver = new TreeReceiver({
       ...parts,
-      onMessage: (bytes, from, sentMs) =>
-        this.receive(bytes, from, true) ?? this.#receiveTreeUpdate(bytes, from, sentMs),
+      onMessage: (bytes, from, { sentMs, sinceMs }) =>
+        this.receive(bytes, from, sinceMs) ?? this.#receiveTreeUpdate(bytes, from, sentMs),
     })
     this.#publisher = new Publisher({
       ...{ ...parts, direct: this.#direct, tree: this.#treeSender },
@@ -149,8 +149,8 @@ export class Topics {
     return verdict
   }
 
-  /** Handles a message with a sequence header. Undefined if it has none. */
-  receive(bytes: Uint8Array, from: string, byTree = false): Verdict | undefined {
+  /** Handles a message with a sequence header. Undefined if it has none. Only the tree passes `sinceMs`. */
+  receive(bytes: Uint8Array, from: string, sinceMs?: Millis): Verdict | undefined {
     const sequence = decodeSequence(bytes)
     if (sequence === undefined) return undefined
     const headers = decodeHeaders(bytes, SEQUENCE_BYTES)
@@ -159,7 +159,13 @@ export class Topics {
     if (!this.#parts.channels.hasListener(envelope.name)) return false
     const message = new ReceivedMessage(from, envelope.payload, headers)
     const run = this.#remotePublishers.runOf(from, sequence.run)
-    return run.receive({ topic: envelope.name, message, sequence, byTree })
+    return run.receive({
+      topic: envelope.name,
+      message,
+      sequence,
+      byTree: sinceMs !== undefined,
+      sinceMs,
+    })
   }
 
   hear(notice: Extract<Notice, { kind: 'topic-event' | 'topic-events-missed' }>): void {

@@ -6,25 +6,35 @@ import type { Clock } from '../base/clock.ts'
 import { Deadline, NEVER } from '../base/deadline.ts'
 import type { LargeEvents } from '../large-events/large-events.ts'
 import type { MessageLimits } from '../links/limits.ts'
+import type { Links } from '../links/links.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import { decodeBatch, FORM } from './batch.ts'
 import type { Gaps } from './gaps.ts'
 import { MISSING_MS } from './inbox.ts'
 import type { RemotePublishers } from './remote-publishers.ts'
 
+/** By this time, the attempt to fetch a payload has shown whether the path to its author is broken. */
+const STALLED_MS = 15_000
+
 export interface TreeReceiverParts {
   readonly clock: Clock
   readonly gaps: Gaps
   readonly limits: MessageLimits
+  readonly links: Links
   readonly publishers: RemotePublishers
   readonly warnings: MessageWarnings
   readonly largeEvents: () => LargeEvents
-  readonly onMessage: (bytes: Uint8Array, from: string, sentMs: Millis) => void
+  readonly onMessage: (bytes: Uint8Array, from: string, times: BatchTimes) => void
 }
 
-interface PendingBatch {
+interface BatchTimes {
+  /** When its event arrived. */
   readonly sinceMs: Millis
   readonly sentMs: Millis
+}
+
+interface PendingBatch extends BatchTimes {
+  isStalled: boolean
   batch: Uint8Array | undefined
   stopWaiting: (() => void) | undefined
 }
@@ -48,6 +58,7 @@ export class TreeReceiver {
     const entry: PendingBatch = {
       sinceMs: clock.now(),
       sentMs,
+      isStalled: false,
       batch: undefined,
       stopWaiting: undefined,
     }
@@ -69,19 +80,33 @@ export class TreeReceiver {
   }
 
   #release(author: string): void {
-    const { clock, limits } = this.#parts
+    const { clock, limits, publishers } = this.#parts
     const entries = this.#entriesByAuthor.get(author) ?? new Set()
     for (const entry of entries) {
       const isFull = this.#count > limits.missingPayloads || this.#bytes > limits.waitingBytes
       const untilMs = entry.batch === undefined && !isFull ? entry.sinceMs + MISSING_MS : -NEVER
-      if (clock.now() < untilMs) return this.#deadline.by(untilMs)
+      if (clock.now() < untilMs) {
+        this.#reportIfStalled(author, entry)
+        return this.#deadline.by(untilMs)
+      }
       entries.delete(entry)
       entry.stopWaiting?.()
       this.#count--
       this.#bytes -= entry.batch?.length ?? 0
       this.#unpack(author, entry)
+      if (entries.size === 0) publishers.batchesUnpacked(author, entry.sinceMs)
     }
     this.#entriesByAuthor.delete(author)
+  }
+
+  /** Across a broken path, the author's reports of lost messages wait behind this batch. The gap must not wait with them. */
+  #reportIfStalled(author: string, entry: PendingBatch): void {
+    const { clock, gaps, links } = this.#parts
+    if (entry.isStalled) return
+    const stalledMs = entry.sinceMs + STALLED_MS
+    if (clock.now() < stalledMs) return this.#deadline.by(stalledMs)
+    entry.isStalled = true
+    if (links.paths.faultOf(author) !== undefined) gaps.reportAll()
   }
 
   #unpack(author: string, entry: PendingBatch): void {
@@ -92,6 +117,6 @@ export class TreeReceiver {
       return gaps.reportAll(entry.sinceMs)
     }
     publishers.runOf(author, batch.run).batchArrived(batch.isLast)
-    for (const message of batch.messages) onMessage(message, author, entry.sentMs)
+    for (const message of batch.messages) onMessage(message, author, entry)
   }
 }

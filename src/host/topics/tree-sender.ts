@@ -55,6 +55,8 @@ export class TreeSender {
   readonly #closed = new AbortController()
   #sending: Promise<void> | undefined
   #owesLast = false
+  /** The queue has messages of the detour. A rejecting firewall causes those before any path counts as broken. */
+  #hasDetour = false
 
   constructor(parts: TreeSenderParts) {
     this.#parts = parts
@@ -70,11 +72,12 @@ export class TreeSender {
     return this.reachesAll && !this.isFinished
   }
 
-  /** Counts a message and sends it; false if there is no room. */
+  /** Counts a message of the detour and sends it; false if there is no room. */
   offer(message: Parcel): boolean {
-    const hasRoom = this.waiting.add(sizeOf(message)) === undefined
-    if (hasRoom) this.send(message)
-    return hasRoom
+    if (this.waiting.add(sizeOf(message)) !== undefined) return false
+    this.#hasDetour = true
+    this.send(message)
+    return true
   }
 
   send(message: Parcel): void {
@@ -110,15 +113,19 @@ export class TreeSender {
       for (const message of messages) this.waiting.remove(sizeOf(message))
     }
     this.#sending = undefined
+    this.#hasDetour = false
   }
 
   #takeBatch(): readonly Parcel[] {
     const { limits, links } = this.#parts
-    const prefersPackets =
-      this.waiting.bytes <= IN_PACKETS_BYTES_MAX && links.paths.broken().length > 0
-    const inPacket = prefersPackets ? countWithin(this.#queue, PACKET_BYTES) : 0
-    const bytesMax = Math.min(BATCH_BYTES, limits.payloadBytes / 4)
-    return this.#queue.splice(0, inPacket || countWithin(this.#queue, bytesMax) || 1)
+    const mayLackTcp = this.#hasDetour || links.paths.broken().length > 0
+    const prefersPackets = mayLackTcp && this.waiting.bytes <= IN_PACKETS_BYTES_MAX
+    const count = countWithin(this.#queue, Math.min(BATCH_BYTES, limits.payloadBytes / 4)) || 1
+    if (!prefersPackets) return this.#queue.splice(0, count)
+    // A small message must not share the fate of large ones before it.
+    const small = this.#queue.findIndex((message) => countWithin([message], PACKET_BYTES) > 0)
+    if (small === 0) return this.#queue.splice(0, countWithin(this.#queue, PACKET_BYTES))
+    return this.#queue.splice(0, small < 0 ? count : Math.min(small, count))
   }
 
   async #sendBatch(batch: Uint8Array): Promise<void> {

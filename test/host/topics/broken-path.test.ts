@@ -92,6 +92,40 @@ describe('messages without receipts', () => {
     expect(heard).toEqual(numbers(205))
   })
 
+  test('that are under way when a firewall begins to reject all TCP arrive if they are small', async () => {
+    await using cluster = await four()
+    const heard = await cluster.listen('n2', 'a')
+    await cluster.stream(numbers(5))
+    const topic = cluster.node('n1').topic('a', NO_RECEIPTS)
+    for (const text of numbers(50, 5)) void topic.publish(text.padEnd(100))
+    cluster.disconnect('n1', 'refused')
+    await cluster.run(5000)
+    expect(heard.filter((text) => text !== 'gap in a')).toEqual(numbers(55))
+  })
+
+  test('reach a member without TCP if they are small, also behind a large one', async () => {
+    await using cluster = await four()
+    const heard = await cluster.listen('n2', 'a')
+    await cluster.stream(numbers(1))
+    cluster.block('tcp', ['n1'])
+    await cluster.stream(['large'], { bytes: 5000 })
+    await cluster.stream(numbers(4, 1))
+    await cluster.run(40_000)
+    expect(heard.filter((text) => text !== 'gap in a')).toEqual(numbers(5))
+  })
+
+  test('that cannot pass without TCP do not hold back the gap of another topic for 30 s', async () => {
+    await using cluster = await four()
+    const heard = await cluster.listen('n2', 'a', 'b')
+    await cluster.stream(numbers(1))
+    cluster.block('tcp', ['n1'])
+    void cluster.node('n1').topic('b').publish('lost')
+    await cluster.run(8000)
+    await cluster.stream(['large'], { bytes: 5000 })
+    await cluster.run(16_000)
+    expect(heard).toEqual(['0', 'gap in a,b'])
+  })
+
   test.each(['n2', 'n3'])(
     'that are sent again do not reach a later subscription of %s',
     async (name) => {

@@ -114,6 +114,23 @@ describe('along the tree', () => {
     expect(cluster.heard[0]).toContain('next')
   })
 
+  test('messages that wait for a payload during a restart cause no gap when the new process publishes', async () => {
+    await using cluster = await subscribed({ nodes: 8, options })
+    cluster.block('tcp', ['n1'])
+    for (const text of ['lost'.padEnd(5000), 'old']) {
+      void cluster.publish(text)
+      await cluster.run(200)
+    }
+    cluster.crash('n1')
+    cluster.heal()
+    const restarted = cluster.start('n1', options)
+    await cluster.run(90_000)
+    for (const heard of cluster.heard) expect(heard.splice(0)).toContain('old')
+    void restarted.topic('a', NO_RECEIPTS).publish('new')
+    await cluster.run(3000)
+    expect(cluster.sequences()).toEqual(['new'])
+  })
+
   test('a newcomer begins within a stream, without a gap', async () => {
     await using cluster = await subscribed({ nodes: 8, options })
     await cluster.publish('old')
