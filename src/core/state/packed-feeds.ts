@@ -93,6 +93,7 @@ export class PackedFeeds {
 
   /** The feed of a member with the highest generation. */
   newestOf(name: string): FeedSummary | undefined {
+    if (this.#size === 0) return undefined
     return this.#buckets
       .filter(({ names }) => `\0${names}`.includes(`\0${name}\0`))
       .flatMap(({ words, names }) => read(words, [0, words.length / WORDS], names.split('\0')))

@@ -324,8 +324,8 @@ export function judgeAgain(
 // ---- events and evidence ------------------------------------------------------------
 
 function emitChange(parts: Parts, news: MemberChange, rejoin = false): void {
-  const { change, member } = news
-  tellServices(parts, { kind: 'member-changing', ...news })
+  const { change, member, goneSinceMs, isFromTable } = news
+  tellServices(parts, { kind: 'member-changing', change, member, goneSinceMs, isFromTable })
   const shown = change === 'failed' && member.countsAsLeft ? 'leave' : change
   const known = parts.evidenceLog.about(member.name)
   const last = known.at(-1)
@@ -333,7 +333,7 @@ function emitChange(parts: Parts, news: MemberChange, rejoin = false): void {
   const isCase = shown === 'suspect' || shown === 'failed' || isAnswer
   const evidence = isCase ? [...known] : []
   notify(parts, { kind: 'member', change: shown, member: viewOf(member), rejoin, evidence })
-  tellServices(parts, { kind: 'member-changed', ...news })
+  tellServices(parts, { kind: 'member-changed', change, member, goneSinceMs, isFromTable })
 }
 
 /** Evidence without its time and author. */

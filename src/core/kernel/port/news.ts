@@ -32,7 +32,7 @@ export interface MemberChange {
   /** For a member that returns: since when it was dead or had left. */
   readonly goneSinceMs?: Millis | undefined
   /** The join is one row of a push/pull. */
-  readonly isFromTable?: boolean
+  readonly isFromTable?: boolean | undefined
 }
 
 /** What the kernel asks its services. It also works without the answers. */

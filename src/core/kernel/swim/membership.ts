@@ -361,7 +361,18 @@ export class Membership {
     member.suspicion = undefined
     const { known: returned, sinceMs: beforeMs } = member
     this.#enter(member, 'alive', nowMs)
-    return { kind: 'alive', member, before, beforeMs, changed, metaBefore, movedFrom, returned }
+    // `#admit` copies this verdict. A copy that adds a field gets a new hidden class each time, which slows joins.
+    return {
+      kind: 'alive',
+      member,
+      before,
+      beforeMs,
+      changed,
+      metaBefore,
+      movedFrom,
+      returned,
+      displaced: undefined,
+    }
   }
 
   #confirm(member: Member, suspicion: Suspicion, accusation: Accusation): Verdict {
