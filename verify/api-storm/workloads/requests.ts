@@ -20,6 +20,8 @@ const WORK_MS: Readonly<Record<string, number>> = { quick: 0, short: 300, long: 
 const TIMEOUT_MS = 30_000
 /** An open request fails this long after the next run of its member has joined, at the latest. */
 const NOTICED_MS = 6000
+/** `leaveTimeoutMs`. A handler that starts late in a leave may not end before it. */
+const LEAVE_MS = 5000
 
 interface Asked {
   readonly call: Call<QueryResult>
@@ -108,7 +110,9 @@ function checkSilence(world: World, arrivals: Arrivals, { call, name, to }: Aske
   if (!hasBegun || hasCallerStopped || !world.isHealthy(call.atMs, call.settledMs, call.run, run))
     return
   const hasLeft = run.stopMs < NEVER && !run.isKilled
-  if (hasLeft && name !== 'long' && !world.plan.hasTinyLimits) {
+  const doneMs = arrivals.timeOf(call, run) + (WORK_MS[name] ?? 0)
+  const endsInTime = name !== 'long' && doneMs < run.stopMs + LEAVE_MS
+  if (hasLeft && endsInTime && !world.plan.hasTinyLimits) {
     world.report('leave', call, `had begun at ${run.id}, which left without an answer`)
   }
   const next = world.runs.find((other) => other.name === to && other.startMs >= run.stopMs)
