@@ -29,29 +29,25 @@ test('an ack of another member with the same number does not restore it', () => 
   expect(statusAfterAck(TELLER)).toBe('dead')
 })
 
-/** A rig whose first ping to a deleted member got no answer yet. `pingsAfter` passes it another alive message. */
+/** A rig whose first ping to a deleted member got no answer yet. */
 function checking() {
   const rig = new Rig()
   rig.packet(TELLER, aliveOf('gone', GONE, { incarnation: 9 }))
-  rig.packet(TELLER, { kind: 'dead', incarnation: 9, node: 'gone', from: 'teller' })
+  rig.packet(TELLER, { kind: 'dead', incarnation: 9, node: 'gone', from: 'gone' })
   rig.run(60_000)
-  const pingsAfter = (from: Address, incarnation: number) =>
-    rig
-      .sent(rig.packet(from, aliveOf('gone', GONE, { incarnation })))
-      .flatMap(({ message }) => (message.kind === 'ping' ? [message.seqNo] : []))
-  pingsAfter(TELLER, 1)
-  return { rig, pingsAfter }
+  for (const incarnation of [1, 3, 2]) rig.packet(TELLER, aliveOf('gone', GONE, { incarnation }))
+  const pingsWithin = (ms: number) =>
+    rig.sent(rig.run(ms)).flatMap(({ message }) => (message.kind === 'ping' ? [message.seqNo] : []))
+  return { rig, pingsWithin }
 }
 
 test('a deleted member that has missed the ping gets another, and returns with its latest incarnation', () => {
-  const { rig, pingsAfter } = checking()
-  const [seqNo = 0] = pingsAfter(GONE, 3)
+  const { rig, pingsWithin } = checking()
+  const [seqNo = 0] = pingsWithin(150)
   rig.packet(GONE, { kind: 'ack', seqNo, payload: new Uint8Array() })
   expect(rig.core.memberView('gone')).toMatchObject({ status: 'alive', incarnation: 3 })
 })
 
-test('only its own messages cause further pings, and three at most', () => {
-  const { pingsAfter } = checking()
-  expect(pingsAfter(TELLER, 2)).toEqual([])
-  expect([2, 3, 4, 5, 6].flatMap((incarnation) => pingsAfter(GONE, incarnation))).toHaveLength(3)
+test('a deleted member that stays silent gets only two further pings', () => {
+  expect(checking().pingsWithin(5000)).toHaveLength(2)
 })

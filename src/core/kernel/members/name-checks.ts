@@ -12,6 +12,7 @@ import type { Parts } from '../port/parts.ts'
 import { pingMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import { NameCheck, type NameClaim } from '../swim/name-check.ts'
+import type { ReturnCheck } from '../swim/pending-pings.ts'
 import type { AliveUpdate } from '../swim/statements.ts'
 import { askRelays, pingByStream } from './indirect-pings.ts'
 
@@ -28,8 +29,8 @@ const STREAM_AFTER = 3
  * The last ping, the relays and the stream may be answered within this share of a probe timeout.
  */
 const LAST_WAIT = 0.5
-/** The most pings in one check of a forgotten member. */
-const CLAIMANT_PINGS = 4
+/** The wait after each ping to a forgotten member, in probe timeouts. */
+const CLAIMANT_WAITS = [0.2, 0.8, 1]
 
 /**
  * Starts a check of whether the holder of a name answers, unless one is running or has just ended.
@@ -92,22 +93,23 @@ export function checkOf(
 
 /** Pings a forgotten member. Only its own answer confirms an alive message that may be outdated. */
 export function askClaimant(parts: Parts, update: AliveUpdate, to: Address): void {
-  const seqNo = parts.pendingPings.expectClaim({ kind: 'claim', update, to, pings: 1 }, parts.now)
-  if (seqNo === undefined) return
-  ping(parts, to, update.node, seqNo)
-  wait(parts, seqNo, parts.config.probeTimeoutMs)
+  const present = parts.pendingPings.returnCheckOf(update.node)
+  if (present !== undefined && update.incarnation > present.update.incarnation)
+    present.update = update
+  const check: ReturnCheck = { kind: 'claim', update, to, pings: 0 }
+  const seqNo = parts.pendingPings.expectClaim(check, parts.now)
+  if (seqNo !== undefined) pingClaimant(parts, seqNo, check)
 }
 
 /**
- * Repeats that ping after an alive message from the member itself. The first may be lost, or have left
- * before the member's tunnel was open. The rumor would end before the check, and nothing would start another.
+ * Sends the next ping to a forgotten member, or gives up. The first ping may be lost, or leave before
+ * the member's tunnel is open. The rumor of its return ends meanwhile, so nothing would start another check.
  */
-export function askClaimantAgain(parts: Parts, update: AliveUpdate): void {
-  const pending = parts.pendingPings.returnCheckOf(update.node)
-  if (pending === undefined) return
-  const { check, seqNo } = pending
-  if (update.incarnation > check.update.incarnation) check.update = update
-  if (check.pings++ < CLAIMANT_PINGS) ping(parts, check.to, update.node, seqNo)
+export function pingClaimant(parts: Parts, seqNo: number, check: ReturnCheck): void {
+  const share = CLAIMANT_WAITS[check.pings++]
+  if (share === undefined) return forgetCheck(parts, seqNo)
+  ping(parts, check.to, check.update.node, seqNo)
+  wait(parts, seqNo, parts.config.probeTimeoutMs * share)
 }
 
 /** For this long, a free name goes to any newer claim without another check. */

@@ -13,6 +13,7 @@ import {
   askHolder,
   extendWait,
   forgetCheck,
+  pingClaimant,
   pingHolderAgain,
   vacate,
   wait,
@@ -29,7 +30,7 @@ const ANSWER_KEPT_MS = 1000
  * check.
  */
 export function claimDue(parts: Parts, seqNo: number, claim: Claim): void {
-  if (claim.kind !== 'holder') return forgetCheck(parts, seqNo)
+  if (claim.kind !== 'holder') return pingClaimant(parts, seqNo, claim)
   if (claim.result !== 'pending') return endCheck(parts, claim)
   if (claim.stream === 'answered') return holderAnswered(parts, claim)
   if (parts.lagMs > parts.config.probeTimeoutMs) claim.beginAnew()

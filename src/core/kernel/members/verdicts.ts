@@ -22,7 +22,6 @@ import { holdJoin, isBatched } from './join-batches.ts'
 import {
   addressOf,
   askClaimant,
-  askClaimantAgain,
   askHolder,
   checkOf,
   forgetCheck,
@@ -82,7 +81,6 @@ function applyByKind(parts: Parts, verdict: Verdict, about: string, origin: Orig
       if (isDirect(verdict, origin)) sendIncarnation(parts, verdict.member, verdict.address)
       return
     case 'check-claim':
-      if (isDirect(verdict, origin)) askClaimantAgain(parts, verdict.update)
       return askClaimant(parts, verdict.update, verdict.address)
     case 'own-name-conflict': {
       const { address, update: alive } = verdict

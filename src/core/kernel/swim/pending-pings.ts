@@ -42,7 +42,7 @@ export type Claim =
   NameCheck | ReturnCheck
 
 /** The pings to a forgotten member, after an alive message that may be outdated. */
-interface ReturnCheck {
+export interface ReturnCheck {
   readonly kind: 'claim'
   readonly to: Address
   update: AliveUpdate
@@ -168,12 +168,11 @@ export class PendingPings {
     return check?.kind === 'holder' ? check : undefined
   }
 
-  /** The present check of a forgotten member with its sequence number, if there is one. */
-  returnCheckOf(name: string): { readonly seqNo: number; readonly check: ReturnCheck } | undefined {
+  /** The present check of a forgotten member, if there is one. */
+  returnCheckOf(name: string): ReturnCheck | undefined {
     const seqNo = this.#seqNoByClaim.get(claimKey('claim', name))
-    if (seqNo === undefined) return undefined
-    const check = this.find(seqNo)
-    return check?.kind === 'claim' ? { seqNo, check } : undefined
+    const check = seqNo === undefined ? undefined : this.find(seqNo)
+    return check?.kind === 'claim' ? check : undefined
   }
 
   /** Replaces the record of a waiting ping. */
