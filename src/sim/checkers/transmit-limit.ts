@@ -21,6 +21,8 @@ interface Notes {
   rowsMost: number
   /** The address and time of the last received packet. */
   heard: { readonly from: Address; readonly atMs: Millis } | undefined
+  /** The receivers of replies that a stall holds back, once for each packet. */
+  readonly heldReplies: AddressKey[]
   readonly addressByName: Map<string, AddressKey>
   readonly nameByAddress: Map<AddressKey, string>
   /** Copies of each message about a member since its row last changed. */
@@ -39,6 +41,7 @@ export class TransmitLimit implements Checker {
     rows: 1,
     rowsMost: 1,
     heard: undefined,
+    heldReplies: [],
     addressByName: new Map(),
     nameByAddress: new Map(),
     copiesBySubject: new Map(),
@@ -51,15 +54,17 @@ export class TransmitLimit implements Checker {
     if (observation.kind === 'started') open(notes, observation.config)
     if (observation.kind === 'transition') note(notes, observation)
     if (observation.kind === 'heard') notes.heard = observation
+    if (observation.kind === 'held back' && isReply(notes, observation))
+      notes.heldReplies.push(observation.to.key)
     if (observation.kind === 'command' && observation.command.kind === 'gossip') {
       count(notes.wantedByPayload, text(observation.command.payload))
     }
     if (observation.kind !== 'sent' || notes.codec === undefined) return undefined
     const { messages } = notes.codec.unpack(observation.bytes)
-    // The answer to a node whose name is held at another address may be a packet of its own.
-    const isReply =
-      notes.heard?.atMs === observation.atMs && notes.heard.from.key === observation.to.key
-    if (isReply && messages.length === 1 && messages[0]?.kind === 'alive') return undefined
+    // The answer to an accuser, or to a node whose name is held at another address, may be a packet of its own.
+    const isLoneAlive = messages.length === 1 && messages[0]?.kind === 'alive'
+    if (isLoneAlive && (isReply(notes, observation) || takeHeldReply(notes, observation.to)))
+      return undefined
     // Messages before an ack were added as an answer to the ping.
     const answered = messages.findLastIndex(({ kind }) => kind === 'ack')
     for (const message of messages.slice(answered + 1)) {
@@ -68,6 +73,16 @@ export class TransmitLimit implements Checker {
     }
     return undefined
   }
+}
+
+function isReply({ heard }: Notes, sent: { readonly to: Address; readonly atMs: Millis }): boolean {
+  return heard?.atMs === sent.atMs && heard.from.key === sent.to.key
+}
+
+function takeHeldReply({ heldReplies }: Notes, { key }: Address): boolean {
+  const at = heldReplies.indexOf(key)
+  if (at >= 0) heldReplies.splice(at, 1)
+  return at >= 0
 }
 
 function open(notes: Notes, config: Config): void {
