@@ -6,7 +6,7 @@ import { runCoordinator, runCronJobsOnce, runOnce } from '../../src/adapters/onc
 import { warn } from '../../src/adapters/warn.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
-import { load } from './support/project.ts'
+import { IS_OLDEST, load } from './support/project.ts'
 
 vi.mock('../../src/adapters/warn.ts')
 
@@ -218,7 +218,8 @@ test('with withSignal, a method of Nest receives its signal and its planned time
   expect(job.mock.calls).toEqual([[{ date: DATE, signal: expect.any(AbortSignal) }]])
 })
 
-test.each([
+// The oldest `cron` has no `waitForCompletion`, without which the adapter warns and sees no run end.
+test.skipIf(IS_OLDEST).each([
   [true, 2],
   [false, 1],
 ])(
