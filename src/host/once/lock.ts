@@ -21,6 +21,9 @@ import { AWAITED, type DelayCause, heldBy, timedOut, UNANSWERED, withReason } fr
 const WAIT_MS = 60_000
 /** A lock that was busy counts as unanswered once the members have been asked for this time. */
 const SILENT_MS = 500
+/** It also takes this share of the call's wait, up to a limit. Among busy members, the last vote of a long wait may just be slow. */
+const SILENT_SHARE = 0.2
+const SILENT_MS_MAX = 3000
 /** Reports name a lock for this time after a call has timed out on it. */
 const TIMED_OUT_MS = 60_000
 
@@ -107,7 +110,7 @@ export class Locks implements LockReads {
         // The limits of the call end its wait also during a vote. A try ends with its one attempt.
         waiting: call.isTry ? { signal: call.signal } : rest(),
         what: `lock ${call.name}`,
-        late: () => this.#delayOf(queue).text,
+        late: () => this.#delayOf(queue, queued).text,
         begin: (settle) => {
           let isOver = false
           queued.onFirst = () => {
@@ -123,7 +126,7 @@ export class Locks implements LockReads {
         },
       })
     } catch (error) {
-      const delay = this.#delayOf(queue)
+      const delay = this.#delayOf(queue, queued)
       if (!call.isTry && isTimeout(error) && !call.signal?.aborted) this.#countTimeout(call, delay)
       throw withReason(error, call, delay)
     } finally {
@@ -181,8 +184,13 @@ export class Locks implements LockReads {
     queue.askedMs = delay ? undefined : (queue.askedMs ?? this.#leases.host.clock.now())
   }
 
-  #delayOf({ askedMs = Number.POSITIVE_INFINITY, delay }: Queue): DelayCause {
-    const isSilent = this.#leases.host.clock.now() >= askedMs + SILENT_MS
+  #delayOf(
+    { askedMs = Number.POSITIVE_INFINITY, delay }: Queue,
+    { sinceMs }: QueuedCall,
+  ): DelayCause {
+    const nowMs = this.#leases.host.clock.now()
+    const shareMs = Math.min(SILENT_MS_MAX, SILENT_SHARE * (nowMs - sinceMs))
+    const isSilent = nowMs >= askedMs + Math.max(SILENT_MS, shareMs)
     return isSilent && delay.reason === 'busy' ? UNANSWERED : delay
   }
 }

@@ -73,6 +73,23 @@ test('a section that has lost its lock rejects as lost', async () => {
   expect(await cluster.complete(outcomeOf(call))).toBe('HEARSAY_TIMEOUT lost')
 })
 
+test.each([
+  [1000, 'busy'],
+  [3500, 'silent'],
+])(
+  'a call that has waited 15 s, the last %i ms for a vote, rejects as %s',
+  async (voteMs, reason) => {
+    await using cluster = await settled({ nodes: 3, options: { logger: false } })
+    const { lock } = cluster.node('n1')
+    void lock('k', async () => {
+      await sleep(cluster, 15_000 - voteMs)
+      for (const name of ['n2', 'n3']) cluster.freeze(name, 4000)
+    })
+    const outcome = await cluster.complete(outcomeOf(lock('k', () => {}, { timeoutMs: 15_000 })))
+    expect(outcome).toBe(`HEARSAY_TIMEOUT ${reason}`)
+  },
+)
+
 test('calls reject as silent if the members do not answer, also after the lock was busy', async () => {
   await using cluster = await settled({ nodes: 3, options: { logger: false } })
   const { lock } = cluster.node('n1')
