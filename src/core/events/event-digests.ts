@@ -74,8 +74,6 @@ export function scheduleDigest(parts: EventParts, { isCrowded = false } = {}): v
 function compareEvents(parts: EventParts): void {
   if (parts.membership.leaving) return
   const { events, now } = parts
-  // Serf's push/pull repeats events of any age, and without their origin.
-  if (parts.config.application !== 'serf') events.expire(now)
   const feeds = activeFeeds(parts)
   if (feeds.length === 0 && !events.wantsSummary) return
   for (const feed of feeds) giveUpLost(parts, feed)

@@ -28,6 +28,8 @@ export const eventService = {
   facts: { backlogLimits, lamportTime: ({ events }) => events.clock.time },
 
   observe(parts, news) {
+    // Serf's push/pull repeats events of any age, and without their origin.
+    if (news.kind === 'tick' && parts.config.application !== 'serf') parts.events.expire(parts.now)
     if (news.kind === 'member-met') memberJoined(parts, news)
     if (news.kind !== 'packets-lost') return
     // Events travel by UDP, so digests must name them until that member receives packets again.

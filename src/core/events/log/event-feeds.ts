@@ -2,6 +2,7 @@
 // one number stays: its author may be behind a partition, and then continues where it was.
 
 import { BoundedMap } from '../../base/bounded-map.ts'
+import { fnv, mix } from '../../base/hash.ts'
 import type { FeedName } from '../../wire/event-messages.ts'
 import { EventFeed } from './event-feed.ts'
 
@@ -16,7 +17,7 @@ const PACKED_MAX = 1024
 export class EventFeeds {
   /** Feeds that were found too recent to drop are moved to the end. */
   readonly #feeds = new Map<string, EventFeed>()
-  readonly #packedByKey = new BoundedMap<string, number>(PACKED_MAX)
+  readonly #packedByKey = new BoundedMap<number, number>(PACKED_MAX)
 
   find(name: FeedName): EventFeed | undefined {
     return this.#feeds.get(keyOf(name))
@@ -29,8 +30,8 @@ export class EventFeeds {
     if (present !== undefined) return present
     if (this.#feeds.size >= FEEDS_MAX) this.#makeRoom(nowMs)
     const feed = new EventFeed(name.author, name.generation, nowMs)
-    feed.unpack(this.#packedByKey.get(key) ?? 0)
-    this.#packedByKey.delete(key)
+    feed.unpack(this.#packedByKey.get(packedKeyOf(name)) ?? 0)
+    this.#packedByKey.delete(packedKeyOf(name))
     this.#feeds.set(key, feed)
     return feed
   }
@@ -40,7 +41,7 @@ export class EventFeeds {
       const isSilent = nowMs - Math.max(feed.sinceMs, feed.movedMs) > PACKED_AFTER_MS
       if (!isSilent || feed.isIncomplete || !mayPack(feed)) continue
       this.#feeds.delete(key)
-      if (feed.packed !== 0) this.#packedByKey.set(key, feed.packed)
+      if (feed.packed !== 0) this.#packedByKey.set(packedKeyOf(feed), feed.packed)
     }
   }
 
@@ -58,6 +59,11 @@ export class EventFeeds {
       this.#feeds.set(key, feed)
     }
   }
+}
+
+/** Smaller than the text. With 32 random bits and 21 of the name, a new feed matches a packed one once in 10¹³ times. */
+function packedKeyOf({ author, generation }: FeedName): number {
+  return generation * 2 ** 21 + (mix(fnv(author)) >>> 11)
 }
 
 function keyOf({ author, generation }: FeedName): string {
