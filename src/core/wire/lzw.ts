@@ -30,8 +30,9 @@ const KEPT_OUTPUT_BYTES = 16_384
 class Deflater {
   readonly #keys = new Int32Array(SLOTS)
   readonly #codes = new Uint16Array(SLOTS)
+  readonly #keptOutput = new Uint8Array(KEPT_OUTPUT_BYTES)
   #generation = 0
-  #output: Uint8Array = EMPTY
+  #output = this.#keptOutput
   #length = 0
   #lengthMax = 0
   #bits = 0
@@ -52,7 +53,7 @@ class Deflater {
     this.#emit(END)
     if (this.#bitCount > 0) this.#output[this.#length++] = this.#bits
     const stream = this.#length > lengthMax ? undefined : this.#output.slice(0, this.#length)
-    if (this.#output.length > KEPT_OUTPUT_BYTES) this.#output = EMPTY
+    this.#output = this.#keptOutput
     return stream
   }
 
