@@ -24,7 +24,8 @@ interface Snapshot {
 const FORMER_BYTES = 160
 /** Hash tables double, and up to 16 feeds wait for a compaction. */
 const SLACK_BYTES = 50_000
-const OUTSIDE = /^(Virtual|SimCluster$|Network$|Agenda$|ClusterLog$|global|system \/ NativeContext)/
+const OUTSIDE =
+  /^(Virtual|SimCluster$|Network$|Agenda$|ClusterLog$|WaitingCalls$|global|system \/ NativeContext)/
 const ENGINE = ['code', 'object shape', 'hidden', 'synthetic']
 const CONTAINER = /^(Object|Array|Map|WeakMap|Set|Promise|\w+Array|ArrayBuffer|system.*)$/
 
