@@ -87,7 +87,7 @@ function withLimit(tap: Tap): Tap {
 function optionsOf(name: string, report: (problem: unknown) => void): SimNodeOptions {
   // Handlers, adapters and merge functions refuse a message by throwing; the node logs that and continues.
   const error = (fields: object, text: string) =>
-    'listener' in fields || 'map' in fields || report([text, fields])
+    'listener' in fields || 'map' in fields || isRefusedSingleton(fields) || report([text, fields])
   return {
     logger: { debug() {}, info() {}, warn() {}, error },
     keyring: [new Uint8Array(16).fill(1)],
@@ -95,6 +95,11 @@ function optionsOf(name: string, report: (problem: unknown) => void): SimNodeOpt
     outboundOnly: name === 'worker',
     stateBeat: true,
   }
+}
+
+/** A damaged vote can say that its voter has no room. A singleton has no caller for that error, so it logs it and asks again. */
+function isRefusedSingleton(fields: { readonly err?: { readonly code?: string } }): boolean {
+  return 'singleton' in fields && fields.err?.code === 'HEARSAY_NO_ROOM'
 }
 
 async function playRounds(cluster: SimCluster, report: (problem: unknown) => void): Promise<void> {
