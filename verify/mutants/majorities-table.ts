@@ -4,6 +4,14 @@ import type { TestedRow } from './mutant.ts'
 
 export const majorityRows: readonly TestedRow[] = [
   {
+    name: 'waiting-overlooked',
+    defect: 'says it has caught up with what has to wait here',
+    aim: 'scenarios/state/skew',
+    file: 'replication/catching-up.ts',
+    find: 'if (earlyFeeds.size === 0 && !store.isShort(parts.now)) return',
+    replace: 'if (earlyFeeds.size >= 0 || store.isShort(parts.now)) return',
+  },
+  {
     name: 'tie-never-won',
     defect: 'gives no half a majority',
     aim: 'scenarios/state/equal-halves',

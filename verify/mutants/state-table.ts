@@ -19,7 +19,7 @@ export const stateMutants: readonly Mutant[] = [
           'for (const entry of this.#order.above(after)) {\n      if (least === 0 && entry.version > this.#base) break',
       },
     ],
-    seed: 17,
+    seed: 24,
   },
   {
     name: 'delta-cut-short',
@@ -45,7 +45,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (version > 0 || named.has(key)) continue',
       },
     ],
-    seed: 103,
+    seed: 63,
   },
   {
     name: 'old-copies-taken',
@@ -58,7 +58,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (entry.version > 0) isNews',
       },
     ],
-    seed: 134,
+    seed: 107,
   },
   {
     name: 'delta-from-nothing',
@@ -150,20 +150,6 @@ export const stateMutants: readonly Mutant[] = [
     seed: 8,
   },
   {
-    name: 'waiting-overlooked',
-    defect: 'says it has caught up with what has to wait here',
-    aim: 'I11',
-    by: 'storms of state',
-    patches: [
-      {
-        file: 'replication/catching-up.ts',
-        find: 'if (earlyFeeds.size === 0 && !store.isShort(parts.now)) return',
-        replace: 'if (earlyFeeds.size >= 0 || store.isShort(parts.now)) return',
-      },
-    ],
-    seed: 22,
-  },
-  {
     name: 'tombstones-for-ever',
     defect: 'never forgets what is deleted',
     aim: 'I9',
@@ -214,7 +200,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (stamp.ms < 0) this.last = stamp',
       },
     ],
-    seed: 7,
+    seed: 23,
   },
   {
     name: 'least-is-greatest',
@@ -308,7 +294,7 @@ export const stateMutants: readonly Mutant[] = [
           'for (const [key, held] of needless) if (held.length === 0) forgetSlots(parts, key, held)',
       },
     ],
-    seed: 70,
+    seed: 183,
   },
   {
     name: 'exchange-by-half',
@@ -334,7 +320,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (state.repairs.spend(now)) return',
       },
     ],
-    seed: 85,
+    seed: 183,
   },
   {
     name: 'each-drops-another',
@@ -347,21 +333,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: '(other > key || rules.covers(theirs, bytes))',
       },
     ],
-    seed: 11,
-  },
-  {
-    name: 'named-but-unseen',
-    defect: 'forgets a deletion before the writes that it names have arrived',
-    aim: 'resurrection',
-    patches: [
-      {
-        file: 'replication/tombstone-gc.ts',
-        find: 'seen < version',
-        replace: 'seen < -version',
-      },
-    ],
-    seed: 76225,
-    isRare: true,
+    seed: 5,
   },
   {
     name: 'values-kept-with-deletions',
@@ -374,7 +346,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'const deletions = deletionsIn(row.lattice, older.value) ?? older.value',
       },
     ],
-    seed: 78,
+    seed: 1911,
   },
   {
     name: 'minority-forgets',

@@ -5,6 +5,14 @@ import type { TestedRow } from './mutant.ts'
 
 export const forgettingRows: readonly TestedRow[] = [
   {
+    name: 'named-but-unseen',
+    defect: 'forgets a deletion before the writes that it names have arrived',
+    aim: 'core/state/forgotten-deletions',
+    file: 'replication/tombstone-gc.ts',
+    find: 'seen < version',
+    replace: 'seen < -version',
+  },
+  {
     name: 'busy-keys-kept',
     defect: 'keeps the slots of ended runs in a key that changes all the time',
     aim: 'scenarios/state/busy-keys',

@@ -87,6 +87,21 @@ describe.each([
     }
   })
 
+  test('lacks its first value if that arrives long after the deletion', () => {
+    const rig = new Rig({ probeIntervalMs: 0 })
+    const deltas = [deltaOf('writer', 0, 1, deletion), deltaOf('early', 0, 1, first)]
+    for (const [at, delta] of deltas.entries()) {
+      const [node, address] = [`peer${at}`, peerAddress(2 + at)]
+      rig.packet(address, aliveOf(node, address, { meta: hearsayMeta() }))
+      rig.packet(address, { kind: 'user', payload: encodeRumor([encodeDelta(delta)], []) })
+      // A member that is alone needs nobody's agreement to forget.
+      rig.packet(address, { kind: 'dead', incarnation: 1, node, from: node })
+      rig.run(3_600_000)
+    }
+    const joined = rig.core.state.slot(lattice, 'm', 'k')?.joined
+    expect(joined && rules.read(joined, 0)).toBeUndefined()
+  })
+
   test('lacks its first value if another member sends the new write with the deletion in it', () => {
     for (const order of ordersOf([
       ...others,
