@@ -61,7 +61,7 @@ export class EventFeeds {
   }
 }
 
-/** Smaller than the text. With 32 random bits and 21 of the name, a new feed matches a packed one once in 10¹³ times. */
+/** Smaller than the text. With 32 random bits and 21 of the name, feeds of two authors match once in 2⁵³ times. */
 function packedKeyOf({ author, generation }: FeedName): number {
   return generation * 2 ** 21 + (mix(fnv(author)) >>> 11)
 }

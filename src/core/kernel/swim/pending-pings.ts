@@ -37,9 +37,7 @@ export type Waiting =
   | Claim
 
 /** A ping whose answer decides about a claim to a name. */
-export type Claim =
-  /** To the address that has the name. */
-  NameCheck | ReturnCheck
+export type Claim = NameCheck | ReturnCheck
 
 /** The pings to a forgotten member, after an alive message that may be outdated. */
 export interface ReturnCheck {
