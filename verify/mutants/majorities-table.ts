@@ -1,4 +1,4 @@
-// Defects in how members count a majority after many of them have failed. Scenarios find them.
+// Defects in how members catch up with a majority, and count one after many have failed. Scenarios find them.
 
 import type { TestedRow } from './mutant.ts'
 
