@@ -2,6 +2,8 @@
 // of that command, and the name by default. `node` holds options for Node.js.
 
 const GC = ['--expose-gc']
+/** Simulations make many short-lived objects. A larger young generation collects them less often. */
+const SIMULATION = ['--max-semi-space-size=64']
 
 export const programs = {
   bench: {
@@ -17,7 +19,7 @@ export const programs = {
     rounds: { does: 'the rounds engine, from a thousand to ten million nodes', node: GC },
     scale: {
       does: 'a thousand members in virtual time: join, a quiet minute, a crash',
-      node: [...GC, '--max-semi-space-size=64'],
+      node: [...GC, ...SIMULATION],
     },
     spread: {
       does: 'bytes, connections and latency of each call at 10, 100 and 1000 members',
@@ -29,7 +31,10 @@ export const programs = {
     web: { does: 'the pages in a browser; needs Chromium', file: 'web.mjs', needsPages: true },
   },
   verify: {
-    'api-storm': { does: 'whole nodes under random faults, checked against docs/guarantees.md' },
+    'api-storm': {
+      does: 'whole nodes under random faults, checked against docs/guarantees.md',
+      node: SIMULATION,
+    },
     crash: { does: 'real agents with state on disk, killed during writes', file: 'faults/crash' },
     effects: { does: 'a hash of all effects for each seed, to compare around a refactoring' },
     faults: { does: 'real agents under faults in namespaces; needs root', file: 'faults/main' },
@@ -41,14 +46,20 @@ export const programs = {
       does: 'weeks of deployments; no table, heap, file or traffic may grow',
       file: 'long-life/main',
     },
-    mutants: { does: 'adds one defect at a time, and expects the other checks to find it' },
+    mutants: {
+      does: 'adds one defect at a time, and expects the other checks to find it',
+      node: SIMULATION,
+    },
     oracles: { does: 'the rounds engine against independently computed values' },
     platforms: { does: 'the networks of docs/platforms.md, in namespaces; needs root' },
-    prove: { does: 'replicated state in random message orders, against a simple model' },
+    prove: {
+      does: 'replicated state in random message orders, against a simple model',
+      node: SIMULATION,
+    },
     releases: {
       does: 'the programs and tests of earlier releases against this one',
       needsPages: true,
     },
-    storm: { does: 'the core under random faults, with every invariant checked' },
+    storm: { does: 'the core under random faults, with every invariant checked', node: SIMULATION },
   },
 }
