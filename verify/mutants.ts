@@ -54,7 +54,11 @@ if (unknown !== undefined) {
 const startMs = performance.now()
 progress(`compiling ${wanted.length} mutants …`)
 await bundleMutants([SOUND, ...wanted.filter(({ by }) => by !== 'tests')], isApi ? 'api' : 'core')
-const hunts = await inTurns(wanted, huntOne)
+const hunts = await inTurns(wanted, async (mutant) => {
+  const result = await huntOne(mutant)
+  if (result.first === undefined) progress(`${mutant.name} survives`)
+  return result
+})
 const sound: Caught[] = []
 for (const by of new Set(wanted.map(huntersOf))) {
   sound.push(await checkSound(by))
