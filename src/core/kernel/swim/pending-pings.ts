@@ -161,16 +161,19 @@ export class PendingPings {
 
   /** The present check of the holder of a name, if there is one. */
   checkOf(name: string): NameCheck | undefined {
-    const seqNo = this.#seqNoByClaim.get(claimKey('holder', name))
-    const check = seqNo === undefined ? undefined : this.find(seqNo)
+    const check = this.#findByName('holder', name)
     return check?.kind === 'holder' ? check : undefined
   }
 
   /** The present check of a forgotten member, if there is one. */
   returnCheckOf(name: string): ReturnCheck | undefined {
-    const seqNo = this.#seqNoByClaim.get(claimKey('claim', name))
-    const check = seqNo === undefined ? undefined : this.find(seqNo)
+    const check = this.#findByName('claim', name)
     return check?.kind === 'claim' ? check : undefined
+  }
+
+  #findByName(kind: Claim['kind'], name: string): Waiting | undefined {
+    const seqNo = this.#seqNoByClaim.get(claimKey(kind, name))
+    return seqNo === undefined ? undefined : this.find(seqNo)
   }
 
   /** Replaces the record of a waiting ping. */
