@@ -204,10 +204,12 @@ for (const [side, winners] of [
 scenario(
   'a side that is half only until the last failure is found counts all others',
   ({ start }) => {
-    // The order in which failures are found depends on the seed.
     for (const seed of [586, 587, 588, 589]) {
       const cluster = age(start({ members: BLUE, seed }))
       add(cluster, GREEN)
+      // Members that fall silent together fail together. So green3 is cut off later, but before any verdict.
+      cluster.partition(GREEN)
+      cluster.run(seconds(4))
       cluster.partition(['green1', 'green2'], ['green3'])
       cluster.run(minutes(1))
       for (const id of GREEN) expect(cluster.stats(id).gone).toBe(id === 'green3' ? 5 : 4)
