@@ -320,8 +320,8 @@ export const majorityRows: readonly TestedRow[] = [
     defect: 'lets a newcomer that took an empty place replace a second member',
     aim: 'scenarios/state/deployments-in-part',
     file: 'majority/counted-members.ts',
-    find: 'if (this.isComplete) this.#outgrownMs.set(this.#size, nowMs)',
-    replace: 'this.#outgrownMs.set(this.#living.size, nowMs)',
+    find: 'if (this.isComplete) this.#outgrownMs[this.#size] = nowMs',
+    replace: 'this.#outgrownMs[this.#living.size] = nowMs',
   },
   {
     name: 'replacement-of-unknown',

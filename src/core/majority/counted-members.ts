@@ -33,7 +33,7 @@ export class CountedMembers {
   /** Since when fewer members than `size` are alive. */
   #fewerMs = Number.POSITIVE_INFINITY
   /** For each size: when a newcomer last made the cluster grow beyond it. */
-  readonly #outgrownMs = new Map<number, number>()
+  readonly #outgrownMs: number[] = []
   /** Since when the newest missing member had been alive; Infinity if that is unknown. */
   #newestMissingMs = Number.NEGATIVE_INFINITY
 
@@ -84,7 +84,7 @@ export class CountedMembers {
 
   /** Whether the growth behind the vacancies came after `afterMs`, when each missing member had been alive for `ageMs`. */
   hasGrownForMissing(afterMs: number, ageMs: number): boolean {
-    const grownMs = this.#outgrownMs.get(this.#living.size) ?? afterMs
+    const grownMs = this.#outgrownMs[this.#living.size] ?? afterMs
     return !this.isComplete && grownMs > afterMs && grownMs >= this.#newestMissingMs + ageMs
   }
 
@@ -92,7 +92,7 @@ export class CountedMembers {
   join(name: string, nowMs: number, shortLivedUntilMs?: number): void {
     if (this.#living.has(name)) return
     if (shortLivedUntilMs !== undefined) this.#shortLivedUntilMs.set(name, shortLivedUntilMs)
-    if (this.isComplete) this.#outgrownMs.set(this.#size, nowMs)
+    if (this.isComplete) this.#outgrownMs[this.#size] = nowMs
     this.#living.add(name)
     this.#size = Math.max(this.#size, this.#living.size)
     if (this.isComplete) this.#fewerMs = Number.POSITIVE_INFINITY

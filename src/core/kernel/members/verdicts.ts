@@ -130,14 +130,9 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
       const address = String(member.address)
       addEvidence(parts, member, { kind: 'joined', incarnation, address }, { by: member.name })
     }
-    const join = {
-      change: 'join',
-      member,
-      goneSinceMs,
-      isFromTable: origin.how === 'push-pull',
-    } as const
-    emitChange(parts, join, rejoin)
-    tellServices(parts, { kind: 'member-met', ...join })
+    const isFromTable = origin.how === 'push-pull'
+    emitChange(parts, { change: 'join', member, goneSinceMs, isFromTable }, rejoin)
+    tellServices(parts, { kind: 'member-met', change: 'join', member, goneSinceMs, isFromTable })
   } else if (before === 'suspect' || verdict.movedFrom !== undefined) {
     emitChange(parts, { change: 'update', member })
   } else if (verdict.changed) {
