@@ -40,12 +40,6 @@ export const EXCUSES: readonly Excuse[] = [
   },
   {
     until: '0.3.0',
-    file: 'test/host/state/state-compare.test.ts',
-    failures: ['a member that reads a key whose tombstone the others have forgotten is behind'],
-    reason: 'Wrong result: a returned member still read a deleted key. It catches up first.',
-  },
-  {
-    until: '0.3.0',
     file: 'test/host/ownership/ownership.test.ts',
     failures: ['wrong arguments are refused with their name'],
     reason: 'Releases differ: the same error names the filter `handler` too, which 0.4.0 accepts.',
