@@ -23,6 +23,19 @@ const onHosts = (names: string): SimClusterOptions => ({
 })
 
 test.each([
+  { kind: 'busy', turnMs: 200, delayMs: 1 },
+  { kind: 'distant', turnMs: 0, delayMs: 100 },
+])('nine $kind members find seven lost hosts within 11 s', async ({ turnMs, delayMs }) => {
+  await using cluster = await reporting({ nodes: 16, delayMs })
+  for (const { name } of cluster.nodes) cluster.busy(name, turnMs)
+  const lost = cluster.nodes.slice(9).map(({ name }) => name)
+  for (const name of lost) cluster.crash(name)
+  await cluster.run(11_000)
+  expect(cluster.failures).toHaveLength(9 * 7)
+  expect(new Set(cluster.failures.map(({ of }) => of))).toEqual(new Set(lost))
+})
+
+test.each([
   [100, 10_000],
   [400, 20_000],
   [2500, 60_000],

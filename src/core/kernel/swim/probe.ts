@@ -101,7 +101,7 @@ export class Sweep {
   readonly #silentMin: number
   readonly #objectionMs: number
   #accuseAtMs: number
-  #state: 'pinging' | 'asking' | 'accusing' = 'pinging'
+  #state: 'pinging' | 'asking' | 'overdue' | 'accusing' = 'pinging'
 
   constructor(
     failed: ProbeRound,
@@ -133,7 +133,7 @@ export class Sweep {
   /** While this node is alone, the waits double until it accuses. Then a suspect gets every chance. */
   waitMs(nowMs: number): number {
     const { probeIntervalMs, probeTimeoutMs } = this.#rules
-    if (this.#state === 'accusing') return probeTimeoutMs
+    if (this.#state === 'accusing' || this.#state === 'overdue') return probeTimeoutMs
     if (this.#state === 'asking') {
       return Math.max(probeTimeoutMs, (this.health + 1) * probeIntervalMs - probeTimeoutMs)
     }
@@ -144,8 +144,7 @@ export class Sweep {
   /** Ends a wait for answers. */
   next(nowMs: number, hasWitness: boolean): SweepStep {
     if (this.rounds.size === 0) return 'end'
-    if (this.#state === 'asking')
-      return this.rounds.size < this.#silentMin ? 'end' : 'accuse-nacked'
+    if (this.#state === 'asking' || this.#state === 'overdue') return this.#judgeNacks()
     if (hasWitness) {
       this.#state = 'asking'
       return 'ask'
@@ -158,5 +157,15 @@ export class Sweep {
     this.#state = 'accusing'
     this.#accuseAtMs = nowMs
     return 'accuse-all'
+  }
+
+  /** The first wait leaves a nack only a fifth of the probe timeout to travel. Busy or distant witnesses get another wait. */
+  #judgeNacks(): SweepStep {
+    if (this.rounds.size < this.#silentMin) return 'end'
+    const asked = [...this.rounds.values()].filter(({ relays }) => relays.length > 0)
+    const areAllLate = asked.length > 0 && asked.every(({ nacks }) => nacks === 0)
+    if (this.#state === 'overdue' || !areAllLate) return 'accuse-nacked'
+    this.#state = 'overdue'
+    return 'ping'
   }
 }
