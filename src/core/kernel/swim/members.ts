@@ -16,8 +16,6 @@ export interface ProbeChoice {
 
 /** The mean number of partners of a node that needs a connection for each. */
 const PARTNERS = 24
-/** Above this number of new members, one sort of the ring costs less than inserting each. */
-const INSERTS_MAX = 32
 
 export class Members {
   readonly self: Member
@@ -30,9 +28,8 @@ export class Members {
   readonly #hasFixedPartners: boolean
   #probeOrder: Member[] = []
   #probeIndex = 0
-  /** The ring, and the members that were added since it was last read. */
-  #sorted: Member[] = []
-  readonly #unsorted: Member[] = []
+  /** Sorted by `ringPosition`. Dead and left members stay in it until they are forgotten. */
+  #ring: Member[] = []
   #revision = 0
   /** Alive and suspect rows at that revision. */
   #living = { revision: -1, count: 0 }
@@ -137,7 +134,7 @@ export class Members {
     const last = this.#probeOrder.length - 1
     this.#probeOrder[last] = this.#probeOrder[at] as Member
     this.#probeOrder[at] = member
-    this.#unsorted.push(member)
+    this.#ring.splice(this.#ringIndex(member), 0, member)
   }
 
   remove(member: Member): void {
@@ -269,7 +266,7 @@ export class Members {
   /** All other members in ring order, starting after us, or before us with `step` −1. */
   *fromSelf(step: 1 | -1 = 1): IterableIterator<Member> {
     const length = this.#ring.length
-    const start = ringIndex(this.#ring, this.self)
+    const start = this.#ringIndex(this.self)
     for (let distance = 1; distance < length; distance++) {
       const row = this.#ring[(start + step * distance + length * distance) % length]
       if (row !== undefined && row !== this.self && this.canReach(row)) yield row
@@ -278,22 +275,23 @@ export class Members {
 
   /** The members at a position on the ring: almost always at most one. */
   *at(ringPosition: number): IterableIterator<Member> {
-    for (let index = ringIndex(this.#ring, { ringPosition, name: '' }); ; index++) {
+    for (let index = this.#ringIndex({ ringPosition, name: '' }); ; index++) {
       const row = this.#ring[index]
       if (row?.ringPosition !== ringPosition) return
       yield row
     }
   }
 
-  /** Sorted by `ringPosition`. Dead and left members stay in it until they are forgotten. */
-  get #ring(): Member[] {
-    const ring = this.#sorted
-    if (this.#unsorted.length === 0) return ring
-    const added = this.#unsorted.splice(0)
-    if (added.length > INSERTS_MAX)
-      this.#sorted = ring.concat(added).sort((one, other) => (isBefore(one, other) ? -1 : 1))
-    else for (const member of added) ring.splice(ringIndex(ring, member), 0, member)
-    return this.#sorted
+  /** Index of `member` on the ring, or where it belongs. */
+  #ringIndex(member: RingKey): number {
+    let low = 0
+    let high = this.#ring.length
+    while (low < high) {
+      const middle = (low + high) >> 1
+      if (isBefore(this.#ring[middle] as Member, member)) low = middle + 1
+      else high = middle
+    }
+    return low
   }
 
   /** Removes all rows that are due at once: one by one, each would search the whole table. */
@@ -303,7 +301,7 @@ export class Members {
     if (forgotten.length === 0) return forgotten
     for (const row of forgotten) this.#unlist(row)
     this.#probeOrder = this.#probeOrder.filter((row) => !isOver(row))
-    this.#sorted = this.#ring.filter((row) => !isOver(row))
+    this.#ring = this.#ring.filter((row) => !isOver(row))
     return forgotten
   }
 
@@ -319,18 +317,6 @@ export class Members {
 }
 
 type RingKey = Pick<Member, 'ringPosition' | 'name'>
-
-/** Index of `member` on the ring, or where it belongs. */
-function ringIndex(ring: readonly Member[], member: RingKey): number {
-  let low = 0
-  let high = ring.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if (isBefore(ring[middle] as Member, member)) low = middle + 1
-    else high = middle
-  }
-  return low
-}
 
 function isBefore(one: RingKey, other: RingKey): boolean {
   return (
