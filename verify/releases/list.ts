@@ -11,6 +11,7 @@ export const RELEASES = [
   { version: '0.2.0', commit: '2948638' },
   { version: '0.3.0', commit: '2e9a36f' },
   { version: '0.4.0', commit: '2717ceb' },
+  { version: '0.5.0', commit: 'eeda07c' },
 ] as const satisfies readonly Release[]
 
 export type Version = (typeof RELEASES)[number]['version']
