@@ -42,7 +42,10 @@ export interface Table<Row extends Placed> {
 export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
   readonly logger: Logger
-  readonly paths: Pick<Paths, 'faultOf' | 'isDoubted' | 'unlessDoubted'>
+  readonly paths: Pick<
+    Paths,
+    'faultOf' | 'isDoubted' | 'unlessDoubted' | 'isLate' | 'lateAfterMs' | 'whenLate'
+  >
   readonly selfName: string
   /** Identifies this run of the process. */
   readonly processId: string

@@ -202,7 +202,7 @@ export class Link {
   }
 
   opened(stream: StreamId): void {
-    this.#parts.paths.endDial(stream)
+    this.#parts.paths.endDial(stream, true)
     this.#handshake.opened(stream)
   }
 

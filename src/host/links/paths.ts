@@ -4,12 +4,14 @@
 // `BROKEN_AFTER_MS`. This file repeats the dial until one works, so no caller waits for a trial.
 // Invariant: only dials count, never a late answer. The system of a busy or paused member still accepts
 // connections at once. A member that restarts refuses them, which delays nobody and so raises no doubt.
+// Such a member is merely late, which `lateness.ts` judges.
 
 import type { Address, Millis, StreamId } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { Dialler, StreamInput } from '../base/transport.ts'
 import { notTaken, REASON_TEXT } from './errors.ts'
+import { Lateness } from './lateness.ts'
 
 export interface PathsParts {
   readonly clock: Clock
@@ -68,16 +70,19 @@ const PING_EVERY_MS = 2000
 const ANSWER_KEPT_MS = 15_000
 
 export class Paths {
+  readonly lateness: Lateness
   readonly #parts: PathsParts
   readonly #alarm: Deadline
   readonly #rowByName = new Map<string, Row>()
   readonly #dialByStream = new Map<StreamId, Dial>()
   readonly #waiters = new Set<Waiter>()
   readonly #listeners: ((name: string) => void)[] = []
+  readonly #lateListenersByName = new Map<string, Set<() => void>>()
   #isStopped = false
 
   constructor(parts: PathsParts) {
     this.#parts = parts
+    this.lateness = new Lateness(parts.clock, (name) => this.#announceLate(name))
     // After a pause of this process, the answers to its dials are read first.
     this.#alarm = new Deadline(parts.clock, () => this.#soon(() => this.#look()))
   }
@@ -98,6 +103,28 @@ export class Paths {
   /** Whether a call that has a choice should avoid the member. That includes broken paths. */
   isDoubted(name: string): boolean {
     return (this.#rowByName.get(name)?.state ?? 'refused') !== 'refused'
+  }
+
+  /** How long the member's answer to a request of hearsay's own may take. */
+  lateAfterMs(name: string): Millis {
+    return this.lateness.afterMs(name)
+  }
+
+  /** Whether the member has left such a request unread for longer, or its path is doubted. */
+  isLate(name: string): boolean {
+    return this.lateness.has(name) || this.isDoubted(name)
+  }
+
+  /** Calls `listener` once when the member is late, but never at once. Returns a function that cancels this. */
+  whenLate(name: string, listener: () => void): () => void {
+    const byName = this.#lateListenersByName
+    const listeners = byName.get(name) ?? new Set()
+    byName.set(name, listeners.add(listener))
+    if (this.isLate(name)) this.#soon(() => this.isLate(name) && this.#announceLate(name))
+    return () => {
+      listeners.delete(listener)
+      if (listeners.size === 0 && byName.get(name) === listeners) byName.delete(name)
+    }
   }
 
   /** The members that have been doubted for this time or longer. */
@@ -142,17 +169,19 @@ export class Paths {
 
   /** Handles an input of the transport that belongs to no link; false unless it belongs to a check. */
   take(input: StreamInput): boolean {
-    const name = this.endDial(input.stream)?.name
+    const name = this.endDial(input.stream, input.kind === 'opened')?.name
     if (name === undefined) return false
     if (input.kind === 'closed') this.failed(name, REASON_TEXT[input.reason])
     else this.clear(name)
     return true
   }
 
-  /** Stops waiting for a dial. */
-  endDial(stream: StreamId): Dial | undefined {
+  /** Stops waiting for a dial. The member's system answers it, so its time is a round trip without blocks. */
+  endDial(stream: StreamId, hasOpened = false): Dial | undefined {
     const dial = this.#dialByStream.get(stream)
     this.#dialByStream.delete(stream)
+    const nowMs = this.#parts.clock.now()
+    if (dial && hasOpened) this.lateness.roundTrips.note(dial.name, nowMs - dial.sinceMs, nowMs)
     if (dial?.isCheck) this.#parts.transport.close(stream)
     return dial
   }
@@ -181,6 +210,7 @@ export class Paths {
 
   /** Failures at one address say nothing about another. */
   memberChanged(name: string): void {
+    if (this.#parts.addressOf(name) === undefined) this.lateness.roundTrips.forget(name)
     const address = this.#rowByName.get(name)?.address
     if (address && this.#parts.addressOf(name)?.equals(address) !== true) this.clear(name)
   }
@@ -216,12 +246,19 @@ export class Paths {
     for (const listener of this.#listeners) this.#soon(() => listener(name))
   }
 
+  #announceLate(name: string): void {
+    const listeners = this.#lateListenersByName.get(name)
+    this.#lateListenersByName.delete(name)
+    for (const listener of listeners ?? []) listener()
+  }
+
   #endWaits(name: string): void {
     if (!this.isDoubted(name)) return
     const error = this.#errorFor(name)
     for (const waiter of this.#waiters)
       if (waiter.name === name && this.#waiters.delete(waiter)) waiter.reject(error)
     this.#parts.onDoubt(name, error)
+    this.#announceLate(name)
   }
 
   #errorFor(name: string): Error {

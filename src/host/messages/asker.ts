@@ -103,6 +103,7 @@ export class Asker implements RequestEvents {
   }
 
   taken(attempt: Attempt): void {
+    this.#parts.links.paths.lateness.settled(attempt.to, attempt, true)
     if (attempt.state !== 'sent') return
     attempt.state = 'taken'
     const { request, isTimed, to } = attempt
@@ -114,6 +115,7 @@ export class Asker implements RequestEvents {
 
   refused(attempt: Attempt, error: unknown): void {
     const { request, to } = attempt
+    this.#parts.links.paths.lateness.settled(to, attempt, false)
     if (request.hasEnded) return
     const reason = reasonOf(error)
     if (attempt.state === 'uncertain') return request.reject(error)
@@ -168,6 +170,7 @@ export class Asker implements RequestEvents {
       payload,
     })
     const message = withHeaders(encodedHeaders, envelope)
+    if (isOwn && to !== sender.selfName) this.#parts.links.paths.lateness.asked(to, attempt)
     if (isOwn) sender.passAhead(to, message, attempt, isControl ? 'control' : 'member')
     else sender.pass(to, message, attempt)
   }
