@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { System } from './messages/clients.ts'
-import { Group } from './messages/processes.ts'
+import { Group } from './messages/group.ts'
 import { type Figures, TASKS, type Task } from './messages/tasks.ts'
 import { readFlags } from './support/flags.ts'
 import { median, progress } from './support/lines.ts'

@@ -21,6 +21,7 @@ export const programs = {
       does: 'a thousand members in virtual time: join, a quiet minute, a crash',
       node: [...GC, ...SIMULATION],
     },
+    service: { does: 'a web service at 200 requests a second beside Redis; needs its server' },
     spread: {
       does: 'bytes, connections and latency of each call at 10, 100 and 1000 members',
       node: ['--max-old-space-size=8192'],

@@ -3,8 +3,8 @@
 import { createRequire } from 'node:module'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { RateLimiterAbstract } from 'rate-limiter-flexible'
+import type { Broker } from '../support/processes.ts'
 
-export type Broker = 'redis' | 'nats'
 export type System = Broker | 'hearsay'
 
 export interface Start {
@@ -17,10 +17,21 @@ export interface Start {
   readonly usesEvents?: boolean | undefined
 }
 
+/** A message of about 100 bytes as JSON. */
+export interface Order {
+  readonly number: number
+  readonly isLast: boolean
+  readonly customer: string
+  readonly items: readonly number[]
+  readonly total: number
+}
+
 export interface Client {
   readonly address?: string
   publish(topic: string, messages: readonly Buffer[]): void
   subscribe(topic: string, hear: (message: Uint8Array) => void): Promise<unknown>
+  publishValues(topic: string, values: readonly Order[]): void
+  subscribeValues(topic: string, hear: (value: Order) => void): Promise<unknown>
   request?(payload: Buffer): Promise<unknown>
   write?(keys: readonly string[], value: string): Promise<unknown>
   /** Left out where every process can read a confirmed write. */
@@ -67,6 +78,11 @@ async function hearsay({ index, address, members, usesEvents }: Start): Promise<
       if (usesEvents) node.on('user', (event) => event.name === name && hear(event.payload))
       else await node.topic(name).subscribe(({ payload }) => hear(payload))
     },
+    publishValues(name, values) {
+      const topic = node.topic<Order>(name, { receipts: false })
+      for (const one of values) void topic.publish(one)
+    },
+    subscribeValues: (name, hear) => node.topic<Order>(name).subscribe(({ value }) => hear(value)),
     request: (payload) => node.request('p1', 'echo', payload),
     async write(keys, value) {
       await Promise.all(keys.map((key) => map.set(key, value)))
@@ -95,6 +111,14 @@ async function redis({ address }: Start): Promise<Client> {
         .duplicate()
         .on('messageBuffer', (_: Buffer, message: Buffer) => hear(message))
         .subscribe(topic),
+    publishValues(topic, values) {
+      void client.pipeline(values.map((one) => ['publish', topic, JSON.stringify(one)])).exec()
+    },
+    subscribeValues: (topic, hear) =>
+      client
+        .duplicate()
+        .on('message', (_: string, text: string) => hear(JSON.parse(text)))
+        .subscribe(topic),
     write: (keys, value) =>
       client.pipeline(keys.map((key) => ['hset', 'bench', key, value])).exec(),
     async limiter() {
@@ -107,6 +131,7 @@ async function redis({ address }: Start): Promise<Client> {
 
 interface NatsMessage {
   readonly data: Uint8Array
+  string(): string
   respond(data: Uint8Array): void
 }
 
@@ -123,6 +148,10 @@ async function nats({ index, address }: Start): Promise<Client> {
       for (const one of messages) client.publish(topic, one)
     },
     subscribe: (topic, hear) => listen(topic, ({ data }) => hear(data)),
+    publishValues(topic, values) {
+      for (const one of values) client.publish(topic, JSON.stringify(one))
+    },
+    subscribeValues: (topic, hear) => listen(topic, (one) => hear(JSON.parse(one.string()))),
     request: (payload) => client.request('echo', payload, { timeout: 10_000 }),
   }
 }

@@ -1,8 +1,9 @@
 // The rows of the comparison: what each measures, beside which brokers, and the bars for its ratios.
 
 import { randomBytes, randomUUID } from 'node:crypto'
-import type { Broker, Start } from './clients.ts'
-import type { Group } from './processes.ts'
+import type { Broker } from '../support/processes.ts'
+import type { Start } from './clients.ts'
+import type { Group } from './group.ts'
 
 export type Figures = Readonly<Record<string, number>>
 
@@ -40,6 +41,8 @@ export const TASKS: Readonly<Record<string, Task>> = {
   'broadcast-to-9': { ...latency(9, 100), usesEvents: true, brokers: ['redis'] },
   'publish-100B-to-1': { ...flood(1, 100, 256), bar: rateOver('nats', 1.2) },
   'publish-100B-to-4': { ...flood(4, 100, 256), bar: rateOver('nats', 1) },
+  'publish-JSON-to-1': floodValues(1),
+  'publish-JSON-to-4': floodValues(4),
   'publish-64KiB-to-1': { ...flood(1, 65_536, 16), bar: rateOver('nats', 1.5) },
   'publish-64KiB-to-4': { ...flood(4, 65_536, 16), bar: rateOver('nats', 1.3) },
   'publish-1MiB-to-1': flood(1, 1_048_576, 2),
@@ -102,8 +105,19 @@ function latency(receivers: number, perSecond: number): Task {
 }
 
 function flood(receivers: number, sizeBytes: number, batchLength: number): Task {
+  return deliveries(receivers, ({ sender }, ms) => sender.ask('flood', sizeBytes, batchLength, ms))
+}
+
+function floodValues(receivers: number): Task {
+  return {
+    ...deliveries(receivers, ({ sender }, ms) => sender.ask('floodValues', 256, ms)),
+    prepare: (group) => Promise.all(group.receivers.map((one) => one.ask('subscribeValues'))),
+  }
+}
+
+function deliveries(receivers: number, send: Work): Task {
   const measure = rate(async (group, ms) => {
-    const count = await group.sender.ask('flood', sizeBytes, batchLength, ms)
+    const count = await send(group, ms)
     await received(group, count)
     return count * receivers
   })

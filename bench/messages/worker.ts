@@ -4,7 +4,8 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { holdApplicationHeap } from '../support/application-heap.ts'
-import { type Client, CONNECT, type Start, type System } from './clients.ts'
+import { answerCommands } from '../support/commands.ts'
+import { type Client, CONNECT, type Order, type Start, type System } from './clients.ts'
 
 /** A message begins with its number, its purpose and the time at which it was sent. */
 const [PURPOSE_AT, TIME_AT] = [4, 8]
@@ -26,11 +27,19 @@ let unconfirmed: (() => void)[][] = []
 const times = <T>(length: number, make: (at: number) => T) =>
   Array.from({ length }, (_, at) => make(at))
 
+function countMessage({ number, isLast }: Pick<Order, 'number' | 'isLast'>): void {
+  if (number !== heard.count++) heard.isOrdered = false
+  if (isLast) client.publish('confirm', [Buffer.of(self.index)])
+}
+
+function confirmations(): Promise<unknown> {
+  return Promise.all(unconfirmed.map((open) => new Promise<void>((done) => open.push(done))))
+}
+
 function hear(message: Uint8Array): void {
   let number = 0
   for (let at = 0; at < PURPOSE_AT; at++) number = number * 256 + (message[at] ?? 0)
-  if (number !== heard.count++) heard.isOrdered = false
-  if (message[PURPOSE_AT] === PURPOSE.confirmed) client.publish('confirm', [Buffer.of(self.index)])
+  countMessage({ number, isLast: message[PURPOSE_AT] === PURPOSE.confirmed })
   if (message[PURPOSE_AT] !== PURPOSE.timed) return
   const sentNs = new DataView(message.buffer, message.byteOffset).getBigUint64(TIME_AT)
   heard.delaysUs.push(Number(process.hrtime.bigint() - sentNs) / 1000)
@@ -82,7 +91,28 @@ const commands = {
       const batch = batches[at] ?? []
       for (const bytes of batch) bytes.writeUInt32BE(sent++)
       client.publish('bench', batch)
-      return Promise.all(unconfirmed.map((open) => new Promise<void>((done) => open.push(done))))
+      return confirmations()
+    })
+    return sent
+  },
+
+  async subscribeValues() {
+    await client.subscribeValues('orders', countMessage)
+  },
+
+  /** Like `flood`, with objects that travel as JSON. */
+  async floodValues(batchLength: number, ms: number) {
+    let sent = 0
+    const order = (at: number): Order => ({
+      number: sent++,
+      isLast: at === batchLength - 1,
+      customer: 'customer@example.com',
+      items: [17, 4, 230],
+      total: 59.9,
+    })
+    await loop(OPEN_BATCHES, ms, () => {
+      client.publishValues('orders', times(batchLength, order))
+      return confirmations()
     })
     return sent
   },
@@ -173,7 +203,4 @@ const commands = {
 
 export type Commands = typeof commands
 
-process.on('disconnect', () => process.exit())
-process.on('message', async ([name, ...values]: [keyof Commands, ...unknown[]]) => {
-  process.send?.({ result: await Reflect.apply(commands[name], undefined, values) })
-})
+answerCommands(commands)

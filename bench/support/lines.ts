@@ -34,10 +34,11 @@ export function cpuMs(): number {
 /**
  * Resident memory in KiB, from `/proc` if it exists, because other programs are measured that way.
  */
-export function rssKib(): number {
+export function rssKib(pid = process.pid): number {
   try {
-    return Number(readFileSync('/proc/self/statm', 'utf8').split(' ')[1]) * 4
-  } catch {
+    return Number(readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ')[1]) * 4
+  } catch (error) {
+    if (pid !== process.pid) throw error
     return Math.round(process.memoryUsage.rss() / 1024)
   }
 }
