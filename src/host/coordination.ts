@@ -1,7 +1,8 @@
 // Connects the parts that divide work among the members: owners of keys, the tables that live at those
 // owners, and jobs that run on one member.
 
-import type { Config, MemberView, Millis, Reads } from '../core/index.ts'
+import { departedName } from '../core/base/departed-name.ts'
+import type { Config, MemberView, Notice, Reads } from '../core/index.ts'
 import type { NodeOnce } from './api/once-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './async/commands.ts'
@@ -14,10 +15,12 @@ import type { NodeLimits } from './links/limits.ts'
 import type { Links } from './links/links.ts'
 import type { Reader } from './members/member-reads.ts'
 import type { Messenger } from './messenger.ts'
+import type { LeaveLimits } from './once/held-leases.ts'
 import { Leases } from './once/leases.ts'
 import { Lifeline, type Remains } from './once/lifeline.ts'
 import { Locks } from './once/lock.ts'
 import { Once } from './once/once.ts'
+import { announceReleased, readReleased } from './once/released-runs.ts'
 import { Singletons } from './once/singleton.ts'
 import { candidatesOf, Trustee } from './once/trustee.ts'
 import { Ownership } from './ownership/ownership.ts'
@@ -112,23 +115,30 @@ export class Coordination implements Part {
     if (!this.tables.host.roster.isFew) this.leases.memberChanged(name, false)
   }
 
+  hear({ event, payload }: Extract<Notice, { kind: 'event' }>): void {
+    const runs = readReleased(event.name, payload)
+    if (runs !== undefined) this.#parts.clock.soon(() => this.leases.voter.freeRuns(runs))
+  }
+
   #follow(member: MemberView, hasRestarted: boolean): void {
     this.tables.memberChanged(member, hasRestarted)
     this.leases.memberChanged(member.name, hasRestarted)
   }
 
   /** Begins no further job, and begins to hand the rows of this node over. */
-  enterFinishing(timeoutMs: Millis): void {
-    this.leases.enterFinishing(timeoutMs)
+  enterFinishing(limits: LeaveLimits): void {
+    this.leases.enterFinishing(limits)
     this.tables.leave()
   }
 
-  /** Lets other members keep the keys of the runs that have not ended. */
+  /** Lets other members free the keys of the runs that have ended, and keep those of the others. */
   enterAnnouncing(): void {
-    const { links, remains } = this.#parts
+    const { commands, links, messenger, remains } = this.#parts
     const { host } = this.tables
+    if (messenger.drain().messages > 0 || links.paths.doubted().length > 0)
+      announceReleased(commands, this.leases.held.released)
     if (remains === undefined || this.leases.size === 0) return
-    const members = candidatesOf(host, host.processId)
+    const members = candidatesOf(host, departedName(host.processId))
     members.delete(host.selfName)
     if (members.size === 0) return
     const { processId } = host

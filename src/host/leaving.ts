@@ -3,14 +3,15 @@
 //
 //   state       no longer admits                 waits for
 //   finishing   jobs, requests for any member    handlers
-//   stopping    (asks lock sections to stop)     jobs and sections
+//   stopping    (aborts all sections' signals)   jobs and sections
 //   draining    locks                            the last sections, and queued messages
 //   announcing  writes, events, relayed topics   the members to hold these, and to learn of the leave
 //   flushing    `publish`                        answers and receipts
 //
 // Invariant: the first three states end before the time limit, so work that never ends cannot prevent
 // the announcement. Members send requests by name until they receive it, so a busy node never becomes
-// idle before that. Each wait for work therefore covers only what had begun when the wait began.
+// idle before that. Each wait for work therefore covers only what had begun when the wait began. And the
+// wait for jobs and sections ends early enough for the last of these requests to get its answer.
 
 import type { Config, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
@@ -21,6 +22,7 @@ import type { Clock } from './base/clock.ts'
 import type { Coordination } from './coordination.ts'
 import type { Broadcasting } from './events/broadcasting.ts'
 import type { Messenger } from './messenger.ts'
+import type { LeaveLimits } from './once/held-leases.ts'
 
 /** Default of `leaveTimeoutMs`. */
 export const LEAVE_TIMEOUT_MS = 5_000
@@ -28,7 +30,7 @@ export const LEAVE_TIMEOUT_MS = 5_000
 const POLL_MS = 5
 /** The least time that is kept for the last two states, unless it is more than half of the limit. */
 const ANNOUNCE_MS = 500
-/** While work goes on, its writes are handed over at this interval. */
+/** While work goes on, its writes are handed over and its time limit is read at this interval. */
 const HAND_OVER_EVERY_MS = 100
 /** How long subscribers get to confirm that this node has stopped publishing. */
 const FINISH_MS = 200
@@ -57,8 +59,7 @@ export interface LeavingParts {
   readonly endTunnels: () => () => boolean
 }
 
-interface Leaving extends LeavingParts {
-  readonly timeoutMs: Millis
+interface Leaving extends LeavingParts, LeaveLimits {
   /** Work that has begun can go on until this time. */
   readonly workEndMs: Millis
   /** Queues that do not move delay the announcement until this time. */
@@ -76,10 +77,12 @@ export async function leaveCluster(
 ): Promise<Unfinished | undefined> {
   const { clock, config, signal } = parts
   const endMs = clock.now() + timeoutMs
+  const workEndMs = endMs - Math.min(timeoutMs / 2, Math.max(ANNOUNCE_MS, config.probeTimeoutMs))
+  const queuesEndMs = endMs - timeoutMs / 2
+  const lateHandlers = parts.messenger.activity.handlers.timeNext()
   const leaving: Leaving = {
-    timeoutMs,
-    workEndMs: endMs - Math.min(timeoutMs / 2, Math.max(ANNOUNCE_MS, config.probeTimeoutMs)),
-    queuesEndMs: endMs - timeoutMs / 2,
+    ...{ timeoutMs, workEndMs, queuesEndMs },
+    runsEndMs: () => Math.max(queuesEndMs, workEndMs - lateHandlers.longestMs),
     leftMs: () => Math.max(0, Math.floor(endMs - clock.now())),
     ...parts,
   }
@@ -104,18 +107,23 @@ function* finishing(leaving: Leaving): Waits {
   if (leaving.needsJoin()) yield finishJoin(leaving)
   leaving.joining.stop()
   if (coordination.ownership.leave()) yield listenersCalled(clock)
-  coordination.enterFinishing(leaving.timeoutMs)
+  coordination.enterFinishing(leaving)
   yield poll(leaving, leaving.workEndMs, () => earlier.working === 0)
 }
 
-function* stopping({ coordination, workEndMs }: Leaving): Waits {
-  yield coordination.leases.enterStopping(workEndMs)
+/** Continues at once after the last run, before a loop can begin its next section. */
+function* stopping({ clock, coordination, runsEndMs }: Leaving): Waits {
+  const { held } = coordination.leases
+  const next = () => held.ended.until(Math.min(runsEndMs(), clock.now() + HAND_OVER_EVERY_MS))
+  held.abortAll()
+  for (let wait = next(); wait !== undefined; wait = next()) yield wait
 }
 
 function* draining(leaving: Leaving): Waits {
-  const { clock, coordination, workEndMs } = leaving
-  yield coordination.leases.enterDraining(workEndMs)
-  const untilMs = Math.max(leaving.queuesEndMs, (clock.now() + workEndMs) / 2)
+  const { clock, coordination, runsEndMs } = leaving
+  coordination.leases.enterDraining()
+  yield* stopping(leaving)
+  const untilMs = Math.max(leaving.queuesEndMs, (clock.now() + runsEndMs()) / 2)
   yield poll(leaving, untilMs, () => isIdle(leaving, { handlers: 0 }))
 }
 

@@ -48,6 +48,7 @@ export function passNotice(to: Receivers, notice: Notice): void {
     case 'obstacle':
       return to.readiness.obstacleChanged(notice.obstacle)
     case 'event':
+      to.coordination.hear(notice)
       return to.broadcasting.hear(notice)
     case 'topic-event':
     case 'topic-events-missed':

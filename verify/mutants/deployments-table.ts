@@ -40,8 +40,8 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/once/leases.ts',
-        find: 'enterFinishing(briefMs: Millis): void {',
-        replace: 'enterFinishing(briefMs: Millis): void { this.#lockPauses.end(leaving())',
+        find: 'enterFinishing(limits: LeaveLimits): void {',
+        replace: 'enterFinishing(limits: LeaveLimits): void { this.#lockPauses.end(leaving())',
       },
     ],
   },

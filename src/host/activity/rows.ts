@@ -125,6 +125,7 @@ export type EndCall = (hasFailed: boolean) => void
 /** The number, errors and duration of calls. */
 export class Calls extends Rows<CallRow> {
   readonly #clock: Clock
+  #timed = { longestMs: 0 }
 
   constructor(clock: Clock) {
     super(clock, (name) => ({
@@ -137,7 +138,14 @@ export class Calls extends Rows<CallRow> {
     this.#clock = clock
   }
 
+  /** Follows the longest duration of the calls that begin from now on. */
+  timeNext(): { readonly longestMs: Millis } {
+    this.#timed = { longestMs: 0 }
+    return this.#timed
+  }
+
   begin(name: string): EndCall {
+    const timed = this.#timed
     this.of(name)
     const startMs = this.#clock.now()
     return (hasFailed) => {
@@ -149,6 +157,7 @@ export class Calls extends Rows<CallRow> {
       if (hasFailed) row.errors++
       row.count++
       row.totalMs += ms
+      timed.longestMs = Math.max(timed.longestMs, ms)
     }
   }
 }

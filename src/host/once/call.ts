@@ -12,4 +12,6 @@ export interface Call extends Omit<ClaimOptions, 'ttlMs'> {
   readonly leaseMs?: Millis | undefined
   /** A try is a lock with `timeoutMs: 0`. It gives up if another run has the key. */
   readonly isTry?: boolean
+  /** Locks whose `work` is the same as text are likely to be held for equally long. */
+  readonly work?: unknown
 }

@@ -22,12 +22,10 @@ export interface LeaseParts {
   /** What the voters have confirmed. */
   readonly claim: Claim
   readonly leaseMs: Millis
-  /** It belongs to a lock. */
-  readonly isSection: boolean
   /** Whether the key counts as lost when no renewal is confirmed in time. */
   readonly expires: boolean
   readonly onLost: (reason: Error) => void
-  readonly onEnd: () => void
+  readonly onEnd: (releasedRun?: string) => void
 }
 
 export class Lease {
@@ -49,10 +47,6 @@ export class Lease {
     this.#renewal = clock.alarm(() => void this.renew())
     this.#expiry = clock.alarm(() => this.#expire())
     this.#extend(claim.untilMs - leaseMs, clock.wallOffset())
-  }
-
-  get isSection(): boolean {
-    return this.#parts.isSection
   }
 
   get ageMs(): Millis {
@@ -98,7 +92,7 @@ export class Lease {
     this.#stop('ended')
     this.#reportEnd(this.#parts.leaseMs)
     this.#parts.run.release()
-    this.#parts.onEnd()
+    this.#parts.onEnd(this.#parts.claim.run)
   }
 
   /** Stops renewing. The lifeline keeps the key from here on. */

@@ -16,7 +16,7 @@ import { type NodeLimits, tableBudget, whyFull } from '../links/limits.ts'
 import { Attempt, type AttemptOptions, type AttemptParts, UNSURE_MS } from './attempt.ts'
 import type { Call } from './call.ts'
 import { type Claim, isFinished } from './claims.ts'
-import { HeldLeases } from './held-leases.ts'
+import { HeldLeases, type LeaveLimits, leaving } from './held-leases.ts'
 import { Lease } from './lease.ts'
 import type { Lifeline } from './lifeline.ts'
 import {
@@ -64,7 +64,7 @@ export class Leases implements AttemptParts, RunParts {
   readonly owners: RunParts['owners']
   readonly random: Random
   readonly #lockPauses: Pauses
-  readonly #held: HeldLeases
+  readonly held: HeldLeases
   #waitingCalls = 0
   #readyUntilMs = 0
   #isReleaseReported = false
@@ -80,7 +80,7 @@ export class Leases implements AttemptParts, RunParts {
     this.settling = new Settling({ host, mayBeSought })
     this.stalls = new Stalls(host)
     this.#lockPauses = new Pauses(host.clock)
-    this.#held = new HeldLeases(host.clock, this.budget)
+    this.held = new HeldLeases(host.clock, this.budget)
   }
 
   pausesOf({ kind }: Call): Pauses {
@@ -273,20 +273,20 @@ export class Leases implements AttemptParts, RunParts {
     return { kind: 'undecided' }
   }
 
-  #hold({ kind, leaseMs = LEASE_MS }: Call, run: Run, claim: Claim): Lease {
+  #hold(call: Call, run: Run, claim: Claim): Lease {
+    const { kind, leaseMs = LEASE_MS } = call
     const { clock, logger, roster } = this.host
     const lease: Lease = new Lease({
       run,
       clock,
       leaseMs,
       claim,
-      isSection: kind === 'lock',
       expires: claim.hasQuorum || kind === 'lock',
       onLost: ({ message }) =>
         logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts'),
-      onEnd: () => this.#held.delete(lease),
+      onEnd: (releasedRun) => this.held.delete(lease, releasedRun),
     })
-    this.#held.add(lease)
+    this.held.add(lease, call)
     roster.announceBootId()
     return lease
   }
@@ -302,54 +302,41 @@ export class Leases implements AttemptParts, RunParts {
 
   /** Renews all leases at their new voters, which may know of a second run. */
   ownersChanged(): void {
-    for (const lease of this.#held) void lease.renew()
+    for (const lease of this.held) void lease.renew()
   }
 
   /** The number of jobs that have not ended. */
   get size(): number {
-    return this.#held.size
+    return this.held.size
   }
 
   // ---- the states of leave(), in their order (leaving.ts) -----------------------------------
 
-  /**
-   * 1. Ends all calls but those of locks, and aborts the signals of running jobs. A section that is
-   * younger than `briefMs` goes on, since a handler may be waiting for it.
-   */
-  enterFinishing(briefMs: Millis): void {
-    const error = leaving()
-    this.pauses.end(error)
-    for (const lease of this.#held)
-      if (!lease.isSection || lease.ageMs > briefMs) lease.abort(error)
+  /** 1. Ends all calls but those of locks, and asks running jobs to stop. */
+  enterFinishing(limits: LeaveLimits): void {
+    this.pauses.end(leaving())
+    this.held.leave(limits)
   }
 
-  /** 2. Aborts the signals of sections too. Resolves when they and the jobs have ended, or at this time. */
-  enterStopping(untilMs: Millis): Promise<void> | undefined {
-    return this.#held.abortAll(leaving(), untilMs)
-  }
-
-  /** 3. Ends the calls of locks. Resolves when the last sections have ended, or at this time. */
-  enterDraining(untilMs: Millis): Promise<void> | undefined {
+  /** 2. Ends the calls of locks. */
+  enterDraining(): void {
     this.#lockPauses.end(leaving())
-    return this.#held.abortAll(leaving(), untilMs)
   }
 
-  /** 4. Passes the leases of runs that go on to the lifeline. */
+  /** 3. Passes the leases of runs that go on to the lifeline. */
   enterAnnouncing(lifeline: Lifeline): void {
-    for (const lease of this.#held) lease.passTo(lifeline)
+    for (const lease of this.held) lease.passTo(lifeline)
   }
 
-  /** 5. Stops all timers, also without `leave()`. Jobs may go on, so the voters keep their keys. */
+  /** 4. Stops all timers, also without `leave()`. Jobs may go on, so the voters keep their keys. */
   close(error: Error): void {
     this.pauses.end(error)
     this.#lockPauses.end(error)
-    for (const lease of this.#held) lease.abort(error)
+    for (const lease of this.held) lease.abort(error)
     this.voter.close()
-    for (const lease of this.#held) lease.abandon()
+    for (const lease of this.held) lease.abandon()
   }
 }
-
-const leaving = () => new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
 
 function tooMany({ kind, name }: Call, calls: string, isAtLimit: boolean): HearsayError {
   const text = `${kind} ${name}: ${calls}, ${whyFull(isAtLimit)}; await earlier ones before you call again`

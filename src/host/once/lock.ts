@@ -13,6 +13,7 @@ import { COST_BYTES } from '../base/budget.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { Call } from './call.ts'
 import { checkLock } from './checks.ts'
+import { leaving } from './held-leases.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
 import { AWAITED, type DelayCause, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
@@ -61,7 +62,7 @@ export class Locks implements LockReads {
     const key = `hearsay:lock ${name}`
     const isTry = timeoutMs === 0
     const call = { kind: 'lock', name, key, quorum, leaseMs, signal, timeoutMs, isTry } as const
-    const lease = await this.#acquire(call)
+    const lease = await this.#acquire({ work: section, ...call })
     this.#holdByName.set(name, { lease, sinceMs: this.#leases.host.clock.now() })
     try {
       const value = await section({
@@ -159,8 +160,9 @@ export class Locks implements LockReads {
     }
     this.#leases.awaitLease(call, onDelay).then((lease) => {
       this.#note(queue, heldBy(this.#leases.host.selfName))
-      if (isOver()) lease.release()
-      else settle.resolve(lease)
+      if (!isOver() && !this.#leases.held.isTooLate(call)) return settle.resolve(lease)
+      lease.release()
+      if (!isOver()) settle.reject(leaving())
     }, settle.reject)
   }
 

@@ -2,7 +2,8 @@
 // renewals and ends on to the present voters, and frees their keys when they exit.
 //
 // Invariant: an exit frees the same keys as a crash does, and no others. The evidence is a connection that
-// the other side has closed, and has not opened again. A firewall can cause that, so a key with a quorum
+// the other side has closed, and has not opened again to any member. A reset alone proves nothing: the process
+// may be blocked, or reach only its other trustee. A firewall can cause all of that, so a key with a quorum
 // still waits for its lease.
 
 import { isDepartedName } from '../../core/base/departed-name.ts'
@@ -15,8 +16,11 @@ import { AROUND } from './run-news.ts'
 import { CANDIDATES_MAX, readReport, TRUSTEE_REQUEST, writeAnswer } from './trustee-messages.ts'
 import type { Voter } from './voter.ts'
 
-/** The time to connect again, in probe timeouts. */
-const RECONNECT_TIMEOUTS = { exit: 0.2, silence: 8 }
+const CONNECTED_REQUEST = 'hearsay:once-connected'
+/** The time to connect again. It covers a short block and a lost SYN. */
+const RECONNECT_MS = 1900
+/** The same in probe timeouts, where a closed connection counts only as silence. */
+const SILENCE_TIMEOUTS = 8
 
 export interface TrusteeParts {
   readonly host: TableHost
@@ -34,6 +38,7 @@ export class Trustee {
   constructor(parts: TrusteeParts) {
     this.#parts = parts
     parts.host.onRequest(TRUSTEE_REQUEST, ({ from, text }) => this.#answer(from, text))
+    parts.host.onRequest(CONNECTED_REQUEST, ({ text }) => `${parts.isConnected(text)}`)
   }
 
   /** Whether no exit waits for its verdict. */
@@ -42,9 +47,10 @@ export class Trustee {
   }
 
   connectionLost(process: string): void {
-    if (!isDepartedName(process)) return
+    if (!isDepartedName(process) || this.#freedByExit(process).length === 0) return
     const { clock } = this.#parts.host
-    const alarm = this.#alarmByProcess.get(process) ?? clock.alarm(() => this.#judge(process))
+    const alarm: Alarm = clock.alarm(() => void this.#judge(process, alarm))
+    this.#alarmByProcess.get(process)?.clear()
     this.#alarmByProcess.set(process, alarm)
     alarm.set(clock.now() + reconnectMs(this.#parts.config))
   }
@@ -78,16 +84,35 @@ export class Trustee {
     for (const member of this.#votersOf(claim)) this.#parts.voter.release(member, claim)
   }
 
-  #judge(process: string): void {
-    const { config, host, isConnected } = this.#parts
-    const nowMs = host.clock.now()
+  async #judge(process: string, alarm: Alarm): Promise<void> {
+    const { isConnected } = this.#parts
+    const isAlive = isConnected(process) || (await this.#isConnectedElsewhere(process))
+    if (this.#alarmByProcess.get(process) !== alarm) return
     this.#alarmByProcess.delete(process)
     if (isConnected(process)) return
-    for (const run of this.#runs.keys(nowMs)) {
+    if (isAlive) this.connectionLost(process)
+    else for (const claim of this.#freedByExit(process)) this.#free(claim)
+  }
+
+  async #isConnectedElsewhere(process: string): Promise<boolean> {
+    const { config, host } = this.#parts
+    const waiting = { timeoutMs: config.probeTimeoutMs }
+    const answers = await Promise.allSettled(
+      [...candidatesOf(host, process).keys()].map((member) =>
+        host.request(member, CONNECTED_REQUEST, process, waiting),
+      ),
+    )
+    return answers.some((one) => one.status === 'fulfilled' && one.value.text === 'true')
+  }
+
+  #freedByExit(process: string): readonly Claim[] {
+    const { config, host } = this.#parts
+    const nowMs = host.clock.now()
+    return this.#runs.keys(nowMs).flatMap((run) => {
       const claim = this.#runs.get(run, nowMs)
-      if (claim?.process !== process || claim.hasQuorum) continue
-      if (meansExit(config) || !claim.isFirm) this.#free(claim)
-    }
+      if (claim?.process !== process || claim.hasQuorum) return []
+      return meansExit(config) || !claim.isFirm ? claim : []
+    })
   }
 
   #votersOf({ hasQuorum, key }: Claim): Iterable<string> {
@@ -108,5 +133,5 @@ function meansExit({ fastCrashDetection, tcpOnly }: Config): boolean {
 }
 
 function reconnectMs(config: Config): Millis {
-  return config.probeTimeoutMs * RECONNECT_TIMEOUTS[meansExit(config) ? 'exit' : 'silence']
+  return Math.max(RECONNECT_MS, meansExit(config) ? 0 : config.probeTimeoutMs * SILENCE_TIMEOUTS)
 }

@@ -114,6 +114,19 @@ export class Voter {
     }
   }
 
+  /** The run that has a key, as far as this member knows. */
+  claimOf(key: string): Claim | undefined {
+    return this.#claims.get(key, this.#host.clock.now())
+  }
+
+  /** Frees the keys of runs that their holder has released. */
+  freeRuns(runs: ReadonlySet<string>): void {
+    for (const key of this.#claims.keys(this.#host.clock.now())) {
+      const claim = this.claimOf(key)
+      if (claim !== undefined && runs.has(claim.run)) this.#free(claim, true)
+    }
+  }
+
   close(): void {
     this.lines.close()
     this.#blocking.close()

@@ -46,6 +46,11 @@ export interface SimNodeOptions
   readonly allow?: readonly string[] | undefined
   /** The name of its machine. Nodes on one machine share an IP address, and `crash` ends them together. Default: a machine of its own. */
   readonly host?: string | undefined
+  /**
+   * True: the process runs on after `leave()` until you `kill` it, so a job or lock keeps its key for as long as it runs.
+   * Default false: the key is free when its lease ends.
+   */
+  readonly livesOn?: boolean | undefined
   /** Smaller tables and queues for messages, to test overload with little data. Default: those of production. */
   readonly limits?: Partial<MessageLimits> | undefined
 }
@@ -160,12 +165,15 @@ function namesOf(nodes: SimClusterOptions['nodes']): readonly string[] {
 
 /** The configuration of one node's core. Throws `HEARSAY_CONFIG` with all problems. */
 export function configOf(name: string, advertise: Address, options: SimNodeOptions) {
-  const { logger, leaveTimeoutMs, aloneAfterMs, signal, host, limits, ...others } = options
+  const { logger, leaveTimeoutMs, aloneAfterMs, signal, host, limits, livesOn, ...others } = options
   const { tags, keyring, allow, ...core } = others
   const wrongTags = Object.entries(tags ?? {}).flatMap(([key, text]) => tagProblem(key, text) ?? [])
   const problems = [...wrongTags, ...limitProblems(limits), ...[loggerProblem(logger) ?? []].flat()]
   if (host !== undefined && typeof host !== 'string') {
     problems.push(`host: a string expected, got ${show(host)}`)
+  }
+  if (livesOn !== undefined && typeof livesOn !== 'boolean') {
+    problems.push(`livesOn: true or false expected, got ${show(livesOn)}`)
   }
   if (aloneAfterMs !== undefined && !(aloneAfterMs >= 0)) {
     problems.push(`aloneAfterMs: a number from 0 expected, got ${show(aloneAfterMs)}`)

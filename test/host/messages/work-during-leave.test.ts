@@ -144,3 +144,58 @@ test('a long section is asked to stop at once, also beside a handler that never 
   void server.leave()
   await cluster.complete(stopped, { withinMs: 10 })
 })
+
+test.for([0, 2000])(
+  'a section that a handler begins after %i ms gets its abort in time to save its position',
+  async (afterMs) => {
+    await using cluster = await settled()
+    const [caller, server] = [cluster.node('n1'), cluster.node('n2')]
+    server.onRequest('import', async () => {
+      await sleep(cluster, afterMs)
+      await server.lock('import', async ({ signal }) => {
+        while (!signal.aborted) await sleep(cluster, 700)
+        await server.state.map('imports').set('position', 7)
+      })
+    })
+    const result = outcome(caller.request('n2', 'import'))
+    await cluster.run(50)
+    await cluster.complete(server.leave(), { withinMs: afterMs + 2000 })
+    expect([await result, caller.state.map('imports').get('position')]).toEqual(['ok', 7])
+  },
+)
+
+test.for(['handler', 'section', 'job'] as const)(
+  'a loop begins no section that the exit would cut off, while a %s still gets its lock',
+  async (kind) => {
+    await using cluster = await settled()
+    const server = cluster.node('n2')
+    const loop = async () => {
+      for (let i = 0; ; i++) await server.lock(`item ${i}`, () => sleep(cluster, 1900))
+    }
+    const work = () => sleep(cluster, 4200).then(() => server.lock('item last', () => {}))
+    const results = Promise.all(
+      [loop(), BEGIN[kind](server, cluster.node('n1'), work)].map(outcome),
+    )
+    await cluster.run(50)
+    await cluster.complete(server.leave({ onUnfinished: () => expect.unreachable() }))
+    expect(await results).toEqual(['HEARSAY_LEFT', 'ok'])
+  },
+)
+
+test.for([800, 2000])(
+  'beside an endless job, members learn of the leave in time for requests of %i ms',
+  async (workMs) => {
+    await using cluster = await settled()
+    const [caller, server] = [cluster.node('n1'), cluster.node('n2')]
+    server.onRequest('render', () => sleep(cluster, workMs))
+    void server.once('report', () => new Promise(() => {}))
+    await cluster.run(100)
+    void server.leave()
+    const results: Promise<string>[] = []
+    while (caller.members({ status: 'alive' }).length === 3) {
+      results.push(outcome(caller.request('n2', 'render')))
+      await cluster.run(100)
+    }
+    expect(new Set(await cluster.complete(Promise.all(results)))).toEqual(new Set(['ok']))
+  },
+)

@@ -2,7 +2,6 @@
 
 import { expect, test, vi } from 'vitest'
 import type { SimCluster, SimNodeOptions } from '../../../src/testing/index.ts'
-import { LIVES_ON } from '../../../src/testing/sim-cluster/virtual-process.ts'
 import { settled } from './rig.ts'
 
 const sleep = (cluster: SimCluster, ms: number) =>
@@ -10,7 +9,7 @@ const sleep = (cluster: SimCluster, ms: number) =>
 const forEver = () => new Promise<void>(() => {})
 
 function livingOn(more: SimNodeOptions = {}, nodes = 3): Promise<SimCluster> {
-  const options = { logger: false, [LIVES_ON]: true, ...more } as const
+  const options = { logger: false, livesOn: true, ...more } as const
   return settled({ nodes, options })
 }
 
@@ -40,7 +39,7 @@ async function replaceAll(cluster: SimCluster): Promise<void> {
 }
 
 test.for([{}, { keyring: [new Uint8Array(16).fill(7)], label: 'shop' }])(
-  'a lock stays taken beyond its lease, and is free just after the exit',
+  'a lock stays taken beyond its lease, and is free two seconds after the exit',
   async (options) => {
     await using cluster = await livingOn(options)
     await leaveInSection(cluster)
@@ -48,7 +47,7 @@ test.for([{}, { keyring: [new Uint8Array(16).fill(7)], label: 'shop' }])(
     await cluster.run(90_000)
     expect(next.atMs).toBeUndefined()
     cluster.kill('n1')
-    await cluster.until(() => next.atMs !== undefined, { withinMs: 200 })
+    await cluster.until(() => next.atMs !== undefined, { withinMs: 2000 })
   },
 )
 
@@ -142,3 +141,46 @@ test('a voter that has missed a release learns of it from the others when the ho
     { withinMs: 500 },
   )
 })
+
+test('a reset while the process is blocked does not count as its exit', async () => {
+  await using cluster = await livingOn()
+  await leaveInSection(cluster)
+  const next = nextHolder(cluster, 'n2')
+  cluster.freeze('n1', 1500)
+  for (const name of ['n2', 'n3']) cluster.disconnect(name)
+  await cluster.run(40_000)
+  expect(next.atMs).toBeUndefined()
+})
+
+test('a trustee that the process cannot reach again learns from the other one that it lives', async () => {
+  await using cluster = await livingOn()
+  await leaveInSection(cluster)
+  const next = nextHolder(cluster, 'n3')
+  cluster.disconnect('n2')
+  await cluster.run(0)
+  cluster.cut('n1', 'n2')
+  await cluster.run(40_000)
+  expect(next.atMs).toBeUndefined()
+})
+
+test.for(['refused', 'dropped'] as const)(
+  'when connections are %s, a leave frees the keys of ended runs, and no others',
+  async (fault) => {
+    await using cluster = await livingOn({}, 5)
+    const [leaver, other] = [cluster.node('n1'), cluster.node('n2')]
+    const keys = Array.from({ length: 40 }, (_, i) => `item ${i}`)
+    const heard = vi.fn()
+    other.on('user', heard)
+    void leaver.lock('k', forEver)
+    for (const [i, key] of keys.entries()) void leaver.lock(key, () => sleep(cluster, 500 + 50 * i))
+    await cluster.run(100)
+    cluster.disconnect('n1', fault)
+    await cluster.run(1000)
+    await cluster.complete(leaver.leave())
+    const next = nextHolder(cluster, 'n2')
+    const calls = keys.map((key) => other.lock(key, () => {}))
+    await cluster.complete(Promise.all(calls), { withinMs: 1000 })
+    await cluster.run(5000)
+    expect([next.atMs, heard.mock.calls]).toEqual([undefined, []])
+  },
+)
