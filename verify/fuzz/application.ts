@@ -30,6 +30,7 @@ const RARE_REQUESTS = {
   'hearsay:once-run': 'run',
   'hearsay:once-run-relay': RUN,
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
+  'hearsay:once-connected': 'hearsay:departed run',
   'hearsay:remove': 'gone',
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': '',
