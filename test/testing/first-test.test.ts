@@ -102,6 +102,26 @@ describe('a call that waits for virtual time', () => {
     await cluster.complete(waiting)
   })
 
+  test('stays an unhandled rejection if the test ignores its failure', async () => {
+    await using cluster = await simCluster({ nodes: 2 })
+    const listeners = process.listeners('unhandledRejection')
+    const unhandled = vi.fn()
+    process.removeAllListeners('unhandledRejection').on('unhandledRejection', unhandled)
+    try {
+      void cluster.node('n1').request('n2', 'ignored')
+      cluster
+        .node('n1')
+        .request('n2', 'caught')
+        .catch(() => {})
+      await realTurns()
+      await cluster.run(1000)
+    } finally {
+      process.off('unhandledRejection', unhandled)
+      for (const listener of listeners) process.on('unhandledRejection', listener)
+    }
+    expect(unhandled).toHaveBeenCalledOnce()
+  })
+
   test('gives none if it is completed, or needs no time', async () => {
     const hints = watchHints()
     await using cluster = await simCluster({ nodes: 3 })

@@ -3,8 +3,8 @@
 // call it prints one hint.
 //
 // Invariant: a test that calls `run`, `until` or `complete` in the same turn as its call sees no
-// difference. The promise of a call is handed on unchanged, and gets a handler only after one real
-// turn without such a run. An earlier handler would hide unhandled rejections.
+// difference. The test gets a copy of the call's promise. Only the original gets a handler here, so a
+// rejection that the test ignores stays unhandled.
 
 import type { Millis } from '../../core/index.ts'
 import { isObject, loggerOf, type Node, realClock } from '../../host/index.ts'
@@ -35,6 +35,8 @@ export class WaitingCalls {
   readonly #clock = realClock()
   readonly #hintAlarm = this.#clock.alarm(() => this.#hint())
   readonly #watched = new WeakSet<object>()
+  /** A method that returns one promise twice also returns one copy. */
+  readonly #copyByPromise = new WeakMap<object, Promise<unknown>>()
   #fresh: Call[] = []
   readonly #waiting = new Set<Call>()
   #isLooking = false
@@ -85,11 +87,13 @@ export class WaitingCalls {
     return function (...given) {
       const result = method.apply(this, given)
       if (opens && isObject(result)) return calls.#wrap(result, `${name}(…)`)
-      if (result instanceof Promise && !calls.#time.isRunning) {
+      if (!(result instanceof Promise)) return result
+      if (!calls.#time.isRunning) {
         const drivesUntilMs = calls.#time.nowMs + (mayDrive?.(given) ? READY_MS : -1)
         calls.#note({ name, promise: result, drivesUntilMs })
+        if (!calls.#copyByPromise.has(result)) calls.#copyByPromise.set(result, result.then())
       }
-      return result
+      return calls.#copyByPromise.get(result) ?? result
     }
   }
 
