@@ -21,6 +21,7 @@ export class Batches {
   readonly #clock: Pick<Clock, 'soon'>
   readonly #send: Send
   readonly #batchByOwner = new Map<string, Batch>()
+  readonly #unsent = new Set<Batch>()
 
   /** `send` must not reject. */
   constructor(clock: Pick<Clock, 'soon'>, send: Send) {
@@ -34,10 +35,18 @@ export class Batches {
     return new Promise((resolve) => batch.resolves.push(resolve))
   }
 
+  /** Ends the batches that have not left. The process may exit before its next iteration. */
+  close(): void {
+    for (const { resolves } of this.#unsent) for (const resolve of resolves) resolve(undefined)
+    this.#unsent.clear()
+  }
+
   #begin(owner: string): Batch {
     const batch: Batch = { changes: [], resolves: [] }
     this.#batchByOwner.set(owner, batch)
+    this.#unsent.add(batch)
     this.#clock.soon(async () => {
+      if (!this.#unsent.delete(batch)) return
       this.#batchByOwner.delete(owner)
       const outcomes = await this.#send(owner, batch.changes)
       for (const [i, resolve] of batch.resolves.entries()) resolve(outcomes?.[i])

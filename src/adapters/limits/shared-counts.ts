@@ -95,6 +95,7 @@ export class SharedCounts {
     this.#handOver.open()
     void node.closed.then(() => {
       this.#warnOfStop = tables.overflow(STOPPED)
+      this.#batches.close()
     })
   }
 
@@ -132,7 +133,7 @@ export class SharedCounts {
     let silent: string | undefined
     for (let tries = 0; tries < TRIES; tries++) {
       const owner = await this.#ownerOf(change.key)
-      if (owner === this.#node.name) break
+      if (owner === this.#node.name || this.#warnOfStop !== undefined) break
       const isBatched = tries === 0 && !this.#handOver.isLegacy(owner)
       let count = isBatched ? await this.#batches.add(owner, change) : null
       if (count === null) {
@@ -143,6 +144,7 @@ export class SharedCounts {
       if (count) return count
       silent = count === undefined ? owner : undefined
     }
+    this.#warnOfStop?.(1)
     return this.#applyHere(change)
   }
 
