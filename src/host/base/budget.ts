@@ -58,7 +58,12 @@ export class Budget {
 
   /** Whether this table must refuse further entries. */
   get isFull(): boolean {
-    return this.entries >= SHORT_ENTRIES && this.bytes >= FREE_FACTOR * this.#process.#freeBytes()
+    return this.exceeds(FREE_FACTOR)
+  }
+
+  /** Whether this table is long, and takes this multiple of what is still free. */
+  exceeds(freeFactor: number): boolean {
+    return this.entries >= SHORT_ENTRIES && this.bytes >= freeFactor * this.#process.#freeBytes()
   }
 
   /** Counts an entry, also beyond the budget. */

@@ -33,6 +33,7 @@ import { Pauses } from './pauses.ts'
 import { Run, type RunParts } from './run.ts'
 import { Settling } from './settling.ts'
 import { Stalls } from './stalls.ts'
+import { VoteQueue } from './vote-queue.ts'
 import { Voter } from './voter.ts'
 
 const LEASE_MS = 30_000
@@ -67,6 +68,7 @@ export class Leases implements AttemptParts, RunParts {
   readonly held: HeldLeases
   #waitingCalls = 0
   #readyUntilMs = 0
+  readonly #votes: VoteQueue
   #isReleaseReported = false
 
   constructor(tables: Tables, owners: RunParts['owners'], { limits, mayBeSought }: LeasesParts) {
@@ -76,6 +78,7 @@ export class Leases implements AttemptParts, RunParts {
     this.random = new Random(host.clock.seed())
     this.budget = tableBudget(limits)
     this.pauses = new Pauses(host.clock)
+    this.#votes = new VoteQueue(this.budget, this.pauses)
     this.voter = new Voter(tables, tableBudget(limits))
     this.settling = new Settling({ host, mayBeSought })
     this.stalls = new Stalls(host)
@@ -92,7 +95,7 @@ export class Leases implements AttemptParts, RunParts {
   /** Takes a key for a fixed time. False if another run has it. */
   async claim(call: Call, ttlMs: Millis): Promise<boolean> {
     this.#checkBudget(call)
-    return await this.#counted(this.#claim(call, ttlMs))
+    return await this.#votes.run(call, decideMs(call, ttlMs), () => this.#claim(call, ttlMs))
   }
 
   async #claim(call: Call, ttlMs: Millis): Promise<boolean> {
@@ -117,7 +120,7 @@ export class Leases implements AttemptParts, RunParts {
   /** Resolves with the lease, or with the run that has begun instead. */
   async acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
     this.#checkBudget(call)
-    return await this.#counted(this.#acquire(call, ttlMs))
+    return await this.#votes.run(call, decideMs(call, ttlMs), () => this.#acquire(call, ttlMs))
   }
 
   async #acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {

@@ -49,3 +49,12 @@ test('taken keys are refused within the budget, stay taken, and make room when t
   await cluster.run(61_000)
   expect(await claim('new')).toBe(true)
 })
+
+test('a batch of claims whose votes together exceed the budget succeeds in portions', async () => {
+  const budget = useBudget(8 * MIB)
+  await using cluster = await settled({ nodes: 1 })
+  const claims = Array.from({ length: 1500 }, (_, at) => cluster.node('n1').claim(`mail ${at}`))
+  expect(budget.bytes).toBeLessThan(8 * MIB)
+  expect(new Set(await cluster.complete(Promise.all(claims)))).toEqual(new Set([true]))
+  expect(budget.bytes).toBeLessThan(MIB)
+})
