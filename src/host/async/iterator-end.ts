@@ -2,7 +2,7 @@
 
 import type { Clock } from '../base/clock.ts'
 import { onAbort } from './on-abort.ts'
-import { SLICE_MS } from './paced-queue.ts'
+import { SLICE_MS, Slice } from './slice.ts'
 
 /** The result of reading a stream that has ended. */
 export const DONE = { done: true, value: undefined } as const
@@ -20,8 +20,9 @@ export class Reading<T> {
   readonly #options: ReadingOptions
   readonly #readers: ((result: IteratorResult<T, undefined>) => void)[] = []
   #ended = false
-  /** When the first stored value of this iteration of the event loop was read. */
-  #iterationStartMs: number | undefined
+  readonly #slice = new Slice()
+  /** Until when stored values may be read in this iteration of the event loop. */
+  #untilMs: number | undefined
   #ignoreSignal = () => {}
 
   constructor(options: ReadingOptions) {
@@ -50,18 +51,29 @@ export class Reading<T> {
   }
 
   readonly #endIteration = () => {
-    this.#iterationStartMs = undefined
+    this.#untilMs = undefined
   }
 
   #pace<R>(result: R): Promise<R> {
     const { clock } = this.#options
     if (clock === undefined || this.#ended) return Promise.resolve(result)
-    if (this.#iterationStartMs === undefined) {
-      this.#iterationStartMs = clock.now()
-      clock.soon(this.#endIteration)
-    }
-    if (clock.now() - this.#iterationStartMs < SLICE_MS) return Promise.resolve(result)
-    return new Promise((resolve) => clock.soon(() => resolve(result)))
+    if (clock.now() < this.#sliceEnd(clock)) return Promise.resolve(result)
+    this.#slice.end(clock.now(), true)
+    return new Promise((resolve) =>
+      clock.soon(() => {
+        this.#sliceEnd(clock)
+        resolve(result)
+      }),
+    )
+  }
+
+  /** Begins a slice unless one runs. Streams are not counted, so each gets only the extra time that is left. */
+  #sliceEnd(clock: Clock): number {
+    if (this.#untilMs !== undefined) return this.#untilMs
+    const nowMs = clock.now()
+    this.#untilMs = nowMs + Math.max(SLICE_MS, this.#slice.begin(nowMs, Number.POSITIVE_INFINITY))
+    clock.soon(this.#endIteration)
+    return this.#untilMs
   }
 
   /** Ends the stream, also for readers that wait. */

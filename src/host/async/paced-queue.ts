@@ -5,9 +5,8 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
+import { Slice } from './slice.ts'
 
-/** For how long the queues of a node together may run in one iteration of the event loop. */
-export const SLICE_MS = 50
 export const BATCH_CALLS = 64
 const BATCHES_MAX = 256
 
@@ -17,6 +16,7 @@ const busyByClock = new WeakMap<Clock, number>()
 export class PacedQueue {
   readonly #clock: Clock
   readonly #onIterationEnd: (() => void) | undefined
+  readonly #slice = new Slice()
   #added: (() => void)[] = []
   /** Older calls, the next one last. */
   #due: (() => void)[] = []
@@ -49,7 +49,8 @@ export class PacedQueue {
     if (this.#untilMs === undefined) {
       this.#due = this.#added.reverse().concat(this.#due)
       this.#added = []
-      this.#untilMs = clock.now() + SLICE_MS / this.#countBusy(0)
+      const nowMs = clock.now()
+      this.#untilMs = nowMs + this.#slice.begin(nowMs, this.#countBusy(0))
     }
     for (let left = Math.min(this.#due.length, BATCH_CALLS); left > 0; left--) {
       if (clock.now() > this.#untilMs) break
@@ -57,6 +58,7 @@ export class PacedQueue {
     }
     if (--this.#batchesLeft > 0) return
     this.#untilMs = undefined
+    this.#slice.end(clock.now(), this.#due.length > 0)
     if (this.size === 0) this.#countBusy(-1)
     this.#plan()
     this.#onIterationEnd?.()

@@ -64,3 +64,56 @@ test.each(['stays', 'is reset'])(
     expect(times.size).toBeGreaterThan(1)
   },
 )
+
+test.each([
+  [20, 0.75],
+  [200, 0.4],
+  [200, 0.65],
+])('beside turns of %i ms, a queue keeps up with %d of the time', (turnMs, share) => {
+  const clock = new ManualClock(0)
+  const [queue, light] = [new PacedQueue(clock), new PacedQueue(clock)]
+  let [dueMs, lateMs] = [0, 0]
+  while (clock.now() < 60_000) {
+    clock.jump(turnMs)
+    for (; dueMs < clock.now(); dueMs += 2 / share) {
+      const sentMs = dueMs
+      queue.add(() => {
+        lateMs = Math.max(lateMs, clock.now() - sentMs)
+        clock.jump(2)
+      })
+    }
+    light.add(() => {})
+    clock.turn()
+  }
+  // A message waits for at most two iterations.
+  expect(lateMs).toBeLessThan((2 * turnMs) / (1 - share))
+})
+
+test.each([
+  [0, 50],
+  [1000, 500],
+])('beside turns of %i ms, two long queues together take %i ms', (turnMs, sliceMs) => {
+  const clock = new ManualClock(0)
+  for (const queue of [new PacedQueue(clock), new PacedQueue(clock)])
+    for (const _ of numbers(5000)) queue.add(() => clock.jump(1))
+  const times = numbers(8).map(() => {
+    clock.jump(turnMs)
+    const startMs = clock.now()
+    clock.turn()
+    return clock.now() - startMs
+  })
+  expect(times.at(-1)).toBeCloseTo(sliceMs, -1)
+})
+
+test('a loop over stored values that has fallen behind gets more time beside long turns', async () => {
+  const clock = new ManualClock()
+  const reading = new Reading<number>({ clock, onEnd() {} })
+  await reading.next(1)
+  clock.jump(60)
+  void reading.next(2)
+  clock.jump(200)
+  clock.turn()
+  await reading.next(3)
+  clock.jump(400)
+  expect(await Promise.race([reading.next(4), 'waits'])).toEqual({ done: false, value: 4 })
+})
