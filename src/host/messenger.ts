@@ -97,6 +97,10 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     return verdict === 'invalid' && this.#parts.links.isEarlierRelease(from) ? false : verdict
   }
 
+  isUrgent(bytes: Uint8Array, from: string): boolean {
+    return this.requests.isUrgent(bytes, from)
+  }
+
   #route(bytes: Uint8Array, from: string): Verdict {
     const published = this.topics.receive(bytes, from)
     if (published !== undefined) return published

@@ -15,6 +15,8 @@ import { dial, readAccepted } from './socket-reading.ts'
 
 /** Bytes that may wait to be written: more than the largest message that a peer accepts. */
 const WRITE_BYTES_MAX = 32 * 1024 * 1024
+/** A link, which lends its buffers, limits its bytes itself. It writes more to get an urgent message out. */
+const LINK_WRITE_BYTES_MAX = 64 * 1024 * 1024
 /** How long a closed stream may take until it is flushed and the peer has ended it. */
 const LINGER_MS = 5_000
 
@@ -112,7 +114,8 @@ export class Tcp {
     const link = this.#linkByStream.get(stream)
     if (link === undefined) return
     link.socket.write(bytes)
-    if (link.socket.writableLength > WRITE_BYTES_MAX) setImmediate(() => this.#end(link, 'limit'))
+    const bytesMax = link.isLending ? LINK_WRITE_BYTES_MAX : WRITE_BYTES_MAX
+    if (link.socket.writableLength > bytesMax) setImmediate(() => this.#end(link, 'limit'))
   }
 
   writeAll(stream: StreamId, parts: readonly Uint8Array[]): void {

@@ -18,6 +18,7 @@ const TYPE = { hello: 12, welcome: 13 } as const
 export const REFUSALS_MAX = 256
 /** Added to the send time for `readsMarks`. Release 0.4 refuses a longer greeting, but computes send times modulo this. */
 const READS_FLAGS = 2 ** 32
+const READS_EARLY_RECEIPTS = 2 ** 33
 
 /** The first message of each side of a link: a stream that stays open for messages of applications. */
 export interface Greeting {
@@ -44,6 +45,8 @@ export interface Greeting {
   readonly stamp?: number | undefined
   /** The sender reads the flags of release 0.5, for unawaited and for shared frames. It travels only with a send time. */
   readonly readsMarks?: boolean | undefined
+  /** The sender reads receipts for messages that have overtaken others, as from release 0.6. It travels only with a send time. */
+  readonly readsEarlyReceipts?: boolean | undefined
 }
 
 /** One greeting, E7 first. */
@@ -59,8 +62,10 @@ export function encodeGreeting(greeting: Greeting): Uint8Array {
   const refused = greeting.refused.slice(-REFUSALS_MAX)
   writeVarint(writer, refused.length)
   for (const number of refused) writeVarint(writer, number)
-  if (greeting.stamp !== undefined)
-    writeVarint(writer, greeting.stamp + (greeting.readsMarks ? READS_FLAGS : 0))
+  const flags =
+    (greeting.readsMarks ? READS_FLAGS : 0) +
+    (greeting.readsEarlyReceipts ? READS_EARLY_RECEIPTS : 0)
+  if (greeting.stamp !== undefined) writeVarint(writer, greeting.stamp + flags)
   return endFrame(writer)
 }
 
@@ -95,10 +100,14 @@ function readGreeting(reader: ByteReader, kind: Greeting['kind']): Greeting {
 }
 
 /** Higher bits are left to later releases. */
-function readSendTime(reader: ByteReader): Pick<Greeting, 'stamp' | 'readsMarks'> {
+function readSendTime(reader: ByteReader): Partial<Greeting> {
   const value = readVarint(reader)
-  const stamp = value % READS_FLAGS
-  return Math.floor(value / READS_FLAGS) % 2 === 1 ? { stamp, readsMarks: true } : { stamp }
+  const has = (flag: number) => Math.floor(value / flag) % 2 === 1
+  return {
+    stamp: value % READS_FLAGS,
+    ...(has(READS_FLAGS) && { readsMarks: true }),
+    ...(has(READS_EARLY_RECEIPTS) && { readsEarlyReceipts: true }),
+  }
 }
 
 function readName(reader: ByteReader): string {

@@ -9,14 +9,21 @@
 // a receipt may be late, and an empty one without the flag asks for it.
 
 import type { Millis, StreamId } from '../../core/index.ts'
-import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, LinkFrames } from '../../core/wire/index.ts'
+import {
+  type Greeting,
+  LINK_LENGTH_BYTES,
+  LINK_PLAIN_BYTES_MAX,
+  LinkFrames,
+} from '../../core/wire/index.ts'
 import { Incoming } from './incoming.ts'
 import { MESSAGE_LENGTH_BYTES, type Outgoing } from './outgoing.ts'
 import { borrowBytes, cutBytes } from './slab.ts'
-import { refusedNumber } from './verdict.ts'
+import { earlyReceiptOf, refusedNumber, type Verdict } from './verdict.ts'
 
 /** The most bytes that are written but not received yet. They may fill the buffers of a slow peer. */
 const UNDER_WAY_BYTES_MAX = 16 * 1_048_576
+/** Urgent messages may go beyond that, behind the rest of the largest message that may have begun. */
+const URGENT_UNDER_WAY_BYTES_MAX = 56 * 1_048_576
 /** Parts of a message are confirmed after this many bytes, or this time, and the rest with its end. */
 const RECEIPT_BYTES = 4 * 1_048_576
 const RECEIPT_MS = 500
@@ -39,8 +46,8 @@ export interface ConnectionParts {
   readonly frames: LinkFrames
   /** Messages of the other side that were taken before this stream began. */
   readonly taken: number
-  /** Whether the other side has announced that in its greeting. */
-  readonly readsFlags: boolean
+  /** That of the other side. */
+  readonly greeting: Greeting
   readonly nowMs: Millis
 }
 
@@ -66,6 +73,8 @@ export class Connection {
   readonly takenBefore: number
   readonly #frames: LinkFrames
   readonly #readsFlags: boolean
+  /** Those that are still unsent. Undefined if the other side reads none. */
+  readonly #earlyReceipts: number[] | undefined
   /** The next piece to read. */
   #piece: ReturnType<LinkFrames['next']>
   readonly #incoming = new Incoming()
@@ -89,11 +98,12 @@ export class Connection {
   /** Whether the other side may be waiting for a receipt. */
   isAwaited = true
 
-  constructor({ stream, frames, taken, readsFlags, nowMs }: ConnectionParts) {
+  constructor({ stream, frames, taken, greeting, nowMs }: ConnectionParts) {
     this.stream = stream
     this.takenBefore = taken
     this.#frames = frames
-    this.#readsFlags = readsFlags
+    this.#readsFlags = greeting.readsMarks === true
+    this.#earlyReceipts = greeting.readsEarlyReceipts ? [] : undefined
     this.#number = taken
     this.#toldNumber = taken
     this.toldMs = nowMs
@@ -105,6 +115,16 @@ export class Connection {
     return this.#untaken > 0 ? Math.max(this.#takenBytes, this.#toldBytes) : this.#readBytes
   }
 
+  /** The number of the last message of `read`. */
+  get lastNumber(): number {
+    return this.#number + this.#untaken
+  }
+
+  /** Confirms or refuses that message ahead of those that wait. */
+  noteTakenEarly(verdict: Verdict): void {
+    this.#earlyReceipts?.push(earlyReceiptOf(this.lastNumber, verdict))
+  }
+
   /** Counts the oldest message of `read` as taken, and returns its number. */
   noteTaken(message: Uint8Array): number {
     this.#untaken--
@@ -114,6 +134,7 @@ export class Connection {
 
   /** Whether a confirmation is due: whole messages have arrived, or much of one. */
   get owesReceipt(): boolean {
+    if (this.#earlyReceipts?.length) return true
     const untoldBytes = this.#receivedBytes - this.#toldBytes
     if (this.#number > this.#toldNumber || untoldBytes >= RECEIPT_BYTES) return true
     return untoldBytes > 0 && this.heardMs - this.toldMs >= RECEIPT_MS
@@ -129,6 +150,13 @@ export class Connection {
 
   get #roomBytes(): number {
     return UNDER_WAY_BYTES_MAX - (this.#writtenBytes - this.#confirmedBytes)
+  }
+
+  #roomBytesFor(queue: Outgoing): number {
+    const room = this.#roomBytes
+    if (room >= WRITE_BYTES) return room
+    const urgentRoom = room + URGENT_UNDER_WAY_BYTES_MAX - UNDER_WAY_BYTES_MAX
+    return Math.max(room, queue.urgentBytes(Math.min(urgentRoom, WRITE_BYTES)))
   }
 
   /** Whether the next frames may be shared ones. A receipt that is due needs a frame of this stream alone. */
@@ -182,8 +210,10 @@ export class Connection {
    */
   write(queue: Outgoing, head: FrameHead): readonly Uint8Array[] | undefined {
     const { taken, refused, nowMs, always } = head
-    const room = this.#roomBytes
-    const headBytes = HEAD_BYTES + NUMBER_BYTES * Math.min(refused.length, REFUSALS_PER_FRAME)
+    const room = this.#roomBytesFor(queue)
+    const early = this.#earlyReceipts
+    const listed = Math.min(refused.length + (early?.length ?? 0), REFUSALS_PER_FRAME)
+    const headBytes = HEAD_BYTES + NUMBER_BYTES * listed
     const most = Math.min(room, this.#frames.bytesMax - headBytes)
     // Much of one message is written without a copy, unless it is encrypted.
     const { isSealing } = this.#frames
@@ -194,6 +224,7 @@ export class Connection {
     const isNews = this.owesReceipt || refused.length > 0 || always
     if (copiedBytes === 0 && !isLarge && !isNews) return undefined
     const told = refused.splice(0, REFUSALS_PER_FRAME)
+    if (early?.length) told.push(...early.splice(0, listed - told.length))
     const allocate = isSealing ? borrowBytes : cutBytes
     const frame = allocate(LINK_LENGTH_BYTES + headBytes + copiedBytes)
     // Messages behind the last refusal that fits are confirmed by the next frame.

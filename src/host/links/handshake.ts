@@ -196,8 +196,7 @@ export class Handshake {
     const taken = session().isContinuedBy(greeting) ? session().taken : 0
     const { readsLongFrames } = releaseOf(name)
     const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: readsLongFrames })
-    const readsFlags = greeting.readsMarks === true
-    return new Connection({ stream, frames, taken, readsFlags, nowMs: clock.now() })
+    return new Connection({ stream, frames, taken, greeting, nowMs: clock.now() })
   }
 
   #greeting(kind: Greeting['kind'], nonce: Uint8Array, hasSendTime: boolean): Greeting {
@@ -210,6 +209,7 @@ export class Handshake {
       refused,
       stamp: hasSendTime ? sendTimeOf(clock.now()) : undefined,
       readsMarks: true,
+      readsEarlyReceipts: true,
     }
     return { kind, from: selfName, to: name, nonce, answers: new Uint8Array(0), ...progress }
   }

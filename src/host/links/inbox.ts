@@ -1,6 +1,9 @@
 // Delivers the messages that arrive on a link: the first of each read at once, the rest of a burst over
 // several event loop iterations. A message gets its receipt only when it is delivered, so a slow
 // listener slows its sender down, and the sender's limits bound this queue.
+//
+// An urgent message is always delivered at once. It keeps its number and its place in the queue, and the
+// session keeps its verdict until then, so a new stream does not deliver it again.
 
 import { BATCH_CALLS, PacedQueue } from '../async/paced-queue.ts'
 import type { Clock } from '../base/clock.ts'
@@ -12,6 +15,7 @@ import { refusalOf, type Verdict } from './verdict.ts'
 export interface InboxParts {
   readonly clock: Clock
   readonly deliver: (message: Uint8Array) => Verdict
+  readonly isUrgent: (message: Uint8Array) => boolean
   readonly onRefusal: (refusal: number) => void
   /** Called after each iteration that has delivered waiting messages. */
   readonly onIterationEnd: () => void
@@ -45,6 +49,7 @@ export class Inbox {
     return connection.read(queue, (message) => {
       const isDirect = this.isEmpty && (++count === 1 || (count <= BATCH_CALLS && hasTime()))
       if (isDirect) return this.#take(message, connection, session)
+      if (this.#parts.isUrgent(message)) this.#takeEarly(message, connection, session)
       this.#waitingBytes += message.length
       this.#waiting.add(() => {
         this.#waitingBytes -= message.length
@@ -53,13 +58,23 @@ export class Inbox {
     })
   }
 
+  #takeEarly(message: Uint8Array, connection: Connection, session: Session): void {
+    const number = connection.lastNumber
+    if (number <= session.taken || session.end !== undefined) return
+    const verdict = session.takenEarly.get(number) ?? this.#parts.deliver(message)
+    session.takenEarly.set(number, verdict)
+    connection.noteTakenEarly(verdict)
+  }
+
   #take(message: Uint8Array, connection: Connection, session: Session): void {
     const number = connection.noteTaken(message)
     // A message from before the stream was lost may come again.
     if (number <= session.taken || session.end !== undefined) return
     session.taken = number
     const isPing = message.length === 0
-    const verdict = isPing || this.#parts.deliver(message)
+    const early = session.takenEarly.size > 0 ? session.takenEarly.get(number) : undefined
+    if (early !== undefined) session.takenEarly.delete(number)
+    const verdict = early ?? (isPing || this.#parts.deliver(message))
     if (verdict === true) return
     const refusal = refusalOf(number, verdict)
     session.noteRefused(refusal)

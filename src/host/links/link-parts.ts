@@ -16,6 +16,8 @@ import type { Watch } from './watch.ts'
 export interface LinkUser {
   /** Passes a message to its listeners. */
   deliver(message: Uint8Array, from: string): Verdict
+  /** Whether a received message overtakes those that wait for their listeners. */
+  isUrgent(message: Uint8Array, from: string): boolean
   sessionEnded(end: SessionEnd): void
   /** `Links.canConnect` has another answer for this member. */
   pathChanged(name: string): void

@@ -2,8 +2,8 @@
 // and continues behind the last message that arrived. A link that gives up ends for good; the next
 // message creates another one.
 //
-// A link is without a stream, in a handshake, connected or ended. Invariant: messages are delivered in
-// order, and each at most once. A member may take a message and restart before its receipt is sent. So
+// A link is without a stream, in a handshake, connected or ended. Invariant: each message is delivered at
+// most once, and only urgent ones overtake. A member may take one and restart before its receipt is sent. So
 // a new session gets only those messages that provably reached no process; the others fail.
 
 import type { Address, CloseReason, Millis, StreamId } from '../../core/index.ts'
@@ -16,7 +16,6 @@ import { notTaken, REASON_TEXT, UNEXPECTED_TEXT } from './errors.ts'
 import { Flusher } from './flusher.ts'
 import { type Agreed, Handshake } from './handshake.ts'
 import { Inbox } from './inbox.ts'
-import type { QueueSize } from './limits.ts'
 import type { LinkParts } from './link-parts.ts'
 import { Outgoing, type Scope } from './outgoing.ts'
 import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
@@ -80,6 +79,7 @@ export class Link {
     this.#inbox = new Inbox({
       clock,
       deliver: (message) => parts.deliver(message, name),
+      isUrgent: (message) => parts.isUrgent(message, name),
       onRefusal: (refusal) => void this.#refusalsToTell.push(refusal),
       onIterationEnd: () => this.#confirmDelivered(),
     })
@@ -91,9 +91,9 @@ export class Link {
     })
   }
 
-  /** Messages of the application that the member has not confirmed. */
-  get waiting(): QueueSize {
-    return this.#queue.waiting
+  /** Counts the messages that the member has not confirmed. */
+  get sizes(): Pick<Outgoing, 'waiting' | 'urgent'> {
+    return this.#queue
   }
 
   /** For how long the oldest message has waited for its receipt, or for a connection. */

@@ -92,6 +92,7 @@ export class Links {
       takeSessionId: () => ++this.#lastSession,
       remembersMs: () => Math.floor(clock.now() - this.#forgotMs),
       remove: (name) => void this.#linkByName.delete(name),
+      isUrgent: (message, from) => user().isUrgent(message, from),
       pingAfterMs: (name) => user().pingAfterMs(name),
       sessionEnded: (end) => {
         this.#forgotMs = clock.now()
@@ -138,7 +139,7 @@ export class Links {
 
   /** Counts the messages that wait for a living member. */
   waitingFor(name: string): QueueSize {
-    return this.#linkTo(name).waiting
+    return this.#linkTo(name).sizes.waiting
   }
 
   /**
@@ -240,16 +241,16 @@ export class Links {
 
   /** The number of messages that wait for their receipts. */
   get waiting(): number {
-    return [...this.#linkByName.values()].reduce((sum, { waiting }) => sum + waiting.messages, 0)
+    return this.queues().reduce((sum, { messages }) => sum + messages, 0)
   }
 
   /** The links on which something waits. */
   queues() {
     return [...this.#linkByName.values()]
-      .map(({ name, waiting: { messages, bytes }, waitMs }) => ({
+      .map(({ name, sizes: { waiting, urgent }, waitMs }) => ({
         to: name,
-        messages,
-        bytes,
+        messages: waiting.messages + urgent.messages,
+        bytes: waiting.bytes + urgent.bytes,
         waitMs,
       }))
       .filter(({ messages, waitMs }) => messages > 0 || waitMs > 0)
@@ -269,7 +270,7 @@ export class Links {
       link_messages_sent_total: this.#sent,
       link_messages_received_total: this.#received,
       link_messages_waiting: this.waiting,
-      link_bytes_waiting: links.reduce((sum, { waiting }) => sum + waiting.bytes, 0),
+      link_bytes_waiting: this.queues().reduce((sum, { bytes }) => sum + bytes, 0),
     }
   }
 

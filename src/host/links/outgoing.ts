@@ -5,7 +5,7 @@
 // A message is unwritten, written, and then confirmed or rejected. Invariant: it is settled once, and
 // keeps its number within a session. A receipt can arrive while its message is being written again.
 // The message then stays until its last byte is out, because the receiver finds the next one by its
-// length.
+// length. A message has its number only once it is written, so an urgent one can overtake unwritten ones.
 
 import type { Millis } from '../../core/index.ts'
 import { type Greeting, REFUSALS_MAX } from '../../core/wire/index.ts'
@@ -19,6 +19,8 @@ import { refusedNumber, refusedReason } from './verdict.ts'
 export const MESSAGE_LENGTH_BYTES = 4
 /** Smaller messages share encrypted frames, since each frame needs a new cipher. */
 const OWN_SEALED_FRAME_BYTES = 49_152
+/** A shorter queue is written at once, so its order stays. */
+const OVERTAKEN_BYTES_MIN = 1_048_576
 
 /**
  * `member`: any run of the member may receive the message. `session`: only the present session carries it.
@@ -30,6 +32,8 @@ export type Scope = 'member' | 'session' | 'control'
 export interface Receipt extends Settle<void> {
   /** Nothing waits for `resolve`, so the member may send its receipt late. */
   readonly isUnawaited?: boolean
+  /** It overtakes all but urgent messages, and has room of its own. */
+  readonly isUrgent?: boolean
   /** The sender has given the message up, so it is not queued, and a new stream does not carry it. */
   readonly isWithdrawn?: boolean
   /** Called before `reject` if the message may have arrived all the same. */
@@ -40,6 +44,7 @@ export interface Receipt extends Settle<void> {
 
 /** For a message whose outcome does not matter to its sender. */
 export const UNAWAITED: Receipt = { isUnawaited: true, ...IGNORED }
+export const UNAWAITED_URGENT: Receipt = { isUrgent: true, ...UNAWAITED }
 
 interface Item {
   /** Both are replaced once the message is confirmed, so that the list does not keep their memory. */
@@ -47,6 +52,7 @@ interface Item {
   settle: Receipt
   readonly scope: Scope
   readonly isAwaited: boolean
+  readonly isUrgent: boolean
   /** When its first byte was written in this session. */
   writtenMs: Millis | undefined
   refused: NotTakenReason | undefined
@@ -55,6 +61,7 @@ interface Item {
 export class Outgoing {
   /** The messages that count against the limits. */
   readonly waiting: QueueSize
+  readonly urgent: QueueSize
   /** All receipts are awaited, since this node is leaving. */
   isHurried = false
   readonly #to: string
@@ -70,10 +77,15 @@ export class Outgoing {
   #confirmedBytes = 0
   /** The number of unconfirmed messages whose receipt is awaited. */
   #awaited = 0
+  /** The index behind the last urgent item. */
+  #urgentEnd = 0
+  /** The size of all unconfirmed messages. */
+  #bytes = 0
 
   constructor(to: string, limits: MessageLimits) {
     this.#to = to
     this.waiting = new QueueSize(limits, to)
+    this.urgent = new QueueSize(limits, to)
   }
 
   /** Messages that are not confirmed. */
@@ -83,7 +95,7 @@ export class Outgoing {
 
   /** Whether this node waits for the receipt of one of them, or for their room. */
   get isAwaited(): boolean {
-    return this.#awaited > 0 || this.isHurried || this.waiting.isFilling
+    return this.#awaited > 0 || this.isHurried || this.waiting.isFilling || this.urgent.isFilling
   }
 
   /** When the oldest of them was first written. */
@@ -110,7 +122,7 @@ export class Outgoing {
     const refusal =
       scope === 'control'
         ? undefined
-        : (tooLarge('send', parcel) ?? this.waiting.add(sizeOf(parcel)))
+        : (tooLarge('send', parcel) ?? this.#sizeFor(settle).add(sizeOf(parcel)))
     if (refusal === undefined) this.#push(parcel, settle, scope)
     else settle.reject(refusal)
     return refusal === undefined
@@ -118,8 +130,40 @@ export class Outgoing {
 
   #push(parcel: Parcel, settle: Receipt, scope: Scope): void {
     const isAwaited = settle.isUnawaited !== true
-    this.#items.push({ parcel, settle, scope, isAwaited, writtenMs: undefined, refused: undefined })
+    const isUrgent = settle.isUrgent === true
+    const item = {
+      parcel,
+      settle,
+      scope,
+      isAwaited,
+      isUrgent,
+      writtenMs: undefined,
+      refused: undefined,
+    }
+    if (isUrgent) this.#insertUrgent(item)
+    else this.#items.push(item)
     if (isAwaited) this.#awaited++
+    this.#bytes += sizeOf(parcel)
+  }
+
+  #insertUrgent(item: Item): void {
+    const isShort = this.#bytes < OVERTAKEN_BYTES_MIN
+    let at = isShort ? this.#items.length : Math.max(this.#next, this.#urgentEnd)
+    while (this.#items[at]?.writtenMs !== undefined) at++
+    this.#items.splice(at, 0, item)
+    this.#urgentEnd = at + 1
+  }
+
+  #sizeFor({ isUrgent }: Pick<Receipt, 'isUrgent'>): QueueSize {
+    return isUrgent ? this.urgent : this.waiting
+  }
+
+  /** The bytes to write until all urgent messages are out, up to `atMost`. */
+  urgentBytes(atMost: number): number {
+    let bytes = -this.#offset
+    for (let i = this.#next; i < this.#urgentEnd && bytes < atMost; i++)
+      bytes += MESSAGE_LENGTH_BYTES + sizeOf(this.#items[i]?.parcel ?? EMPTY_PARCEL)
+    return Math.min(bytes, atMost)
   }
 
   /** The message that is written next. */
@@ -223,12 +267,14 @@ export class Outgoing {
     return at + count
   }
 
-  /** The member has received this message, but has not taken it. */
+  /** Notes a refusal, or an early receipt. The sender of an urgent message does not wait for earlier ones. */
   refuse(refusal: number): void {
     const number = refusedNumber(refusal)
     if (number < this.#headNumber) return
     const item = this.#items[this.#head + number - this.#headNumber]
-    if (item !== undefined) item.refused = refusedReason(refusal)
+    if (item === undefined) return
+    item.refused = refusedReason(refusal)
+    if (item.isUrgent) this.#report(item, item.refused && notTaken(item.refused, this.#to))
   }
 
   /** The member has received all messages up to this number. */
@@ -285,7 +331,8 @@ export class Outgoing {
   }
 
   #makePing(item: Item): void {
-    if (item.scope !== 'control') this.waiting.bytes -= sizeOf(item.parcel)
+    if (item.scope !== 'control') this.#sizeFor(item).bytes -= sizeOf(item.parcel)
+    this.#bytes -= sizeOf(item.parcel)
     item.parcel = EMPTY_PARCEL
   }
 
@@ -298,6 +345,7 @@ export class Outgoing {
     const items = this.#items.slice(this.#head)
     const rejected = items.filter((item) => !isKept(item))
     this.#items = items.filter(isKept)
+    this.#urgentEnd = this.#items.findLastIndex((item) => item.isUrgent) + 1
     for (const item of this.#items) item.writtenMs = undefined
     this.#head = 0
     this.#headNumber = 1
@@ -318,10 +366,16 @@ export class Outgoing {
   }
 
   #settle(item: Item, error: Error | undefined): void {
-    const { parcel, scope, settle } = item
-    if (scope !== 'control') this.waiting.remove(sizeOf(parcel))
+    const { parcel, scope } = item
+    if (scope !== 'control') this.#sizeFor(item).remove(sizeOf(parcel))
+    this.#bytes -= sizeOf(parcel)
     if (item.isAwaited) this.#awaited--
     item.parcel = EMPTY_PARCEL
+    this.#report(item, error)
+  }
+
+  #report(item: Item, error: Error | undefined): void {
+    const { settle } = item
     item.settle = IGNORED
     if (error === undefined) return settle.resolve()
     if (item.writtenMs !== undefined && item.refused === undefined) settle.noteUncertain?.()
@@ -333,6 +387,7 @@ export class Outgoing {
     if (this.#head < 64 || this.#head * 2 < this.#items.length) return
     this.#items = this.#items.slice(this.#head)
     this.#next -= this.#head
+    this.#urgentEnd = Math.max(0, this.#urgentEnd - this.#head)
     this.#head = 0
   }
 }

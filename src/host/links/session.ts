@@ -6,6 +6,7 @@ import { type Greeting, REFUSALS_MAX } from '../../core/wire/index.ts'
 import type { Receipt, Scope } from './outgoing.ts'
 import type { Parcel } from './parcel.ts'
 import { PeerClock } from './peer-clock.ts'
+import type { Verdict } from './verdict.ts'
 
 /** Why a session has ended. `gone`: the member has failed or was removed. */
 export type EndReason = 'restarted' | 'unreachable' | 'left' | 'gone' | 'closed'
@@ -27,6 +28,8 @@ export class Session {
   taken = 0
   /** The last refusals, in the form of `verdict.ts`. */
   readonly refused: number[] = []
+  /** The verdicts on urgent messages beyond `taken`, by their numbers. */
+  readonly takenEarly = new Map<number, Verdict>()
   readonly clock = new PeerClock()
   end: SessionEnd | undefined
   readonly #send: Send

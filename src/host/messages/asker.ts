@@ -76,6 +76,10 @@ export class Asker implements RequestEvents {
     else attempt.request.reject(remoteError(envelope, message.from))
   }
 
+  awaitsUrgent(member: string, number: number): boolean {
+    return this.#attemptsByMember.get(member)?.byNumber.get(number)?.isUrgent === true
+  }
+
   awaits(member: string): boolean {
     return this.#attemptsByMember.has(member)
   }
@@ -170,8 +174,10 @@ export class Asker implements RequestEvents {
       payload,
     })
     const message = withHeaders(encodedHeaders, envelope)
-    if (isOwn && to !== sender.selfName) this.#parts.links.paths.lateness.asked(to, attempt)
-    if (isOwn) sender.passAhead(to, message, attempt, isControl ? 'control' : 'member')
+    if (attempt.isUrgent && to !== sender.selfName)
+      this.#parts.links.paths.lateness.asked(to, attempt)
+    if (isOwn || attempt.isUrgent)
+      sender.passAhead(to, message, attempt, isControl ? 'control' : 'member')
     else sender.pass(to, message, attempt)
   }
 

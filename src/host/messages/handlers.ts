@@ -10,7 +10,7 @@ import type { Clock } from '../base/clock.ts'
 import { payloadBytes } from '../base/payload.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { Links } from '../links/links.ts'
-import { UNAWAITED } from '../links/outgoing.ts'
+import { UNAWAITED, UNAWAITED_URGENT } from '../links/outgoing.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { OWN_PREFIX } from './checks.ts'
 import { type Envelope, encodeEnvelope, KIND, NO_ANSWER } from './envelope.ts'
@@ -19,6 +19,7 @@ import type { Format } from './format.ts'
 import type { ReceivedMessage } from './message.ts'
 import { RunSignal } from './run-signal.ts'
 import type { ReturnPath, Sender } from './sender.ts'
+import { isUrgent } from './urgent.ts'
 import type { MessageWarnings } from './warnings.ts'
 
 /** A handler does not start this shortly before the deadline: the way there and back takes time too. */
@@ -161,7 +162,7 @@ export class Handlers {
       const reject = (error: unknown) => isUnsendable(error) && fail(error)
       back.send(
         encodeEnvelope({ kind: KIND.answer, number, payload }),
-        { isUnawaited: true, resolve: UNAWAITED.resolve, reject },
+        { isUnawaited: true, isUrgent: isUrgent(name), resolve: UNAWAITED.resolve, reject },
         isControl ? 'control' : 'session',
       )
     } catch (error) {
@@ -175,12 +176,12 @@ export class Handlers {
   }
 
   /** A member whose release is not known yet gets both forms. It takes the first one that it can read. */
-  #fail({ number, message: { from }, back }: Asked, failure: Failure): void {
+  #fail({ name, number, message: { from }, back }: Asked, failure: Failure): void {
     const { links, warnings } = this.#parts
     const send = (kind: Envelope['kind'], content: Payload) =>
       back.send(
         encodeEnvelope({ kind, number, payload: payloadBytes(content) }),
-        UNAWAITED,
+        isUrgent(name) ? UNAWAITED_URGENT : UNAWAITED,
         'control',
       )
     if (failure.code === undefined && !failure.invalid) return send(KIND.failure, failure.message)

@@ -6,6 +6,7 @@ import { COST_BYTES } from '../base/budget.ts'
 import type { Receipt } from '../links/outgoing.ts'
 import { isInternal } from './checks.ts'
 import type { ReceivedMessage } from './message.ts'
+import { isUrgent } from './urgent.ts'
 
 /** A request that is checked and encoded. */
 export interface Content {
@@ -71,6 +72,7 @@ export class Attempt implements Receipt {
   readonly request: OpenRequest
   readonly to: string
   readonly number: number
+  readonly isUrgent: boolean
   /** It carries its deadline, and can be cancelled. */
   isTimed = false
   /** `recalled`: it was never written. `over`: it was answered, or its session has ended. */
@@ -80,6 +82,7 @@ export class Attempt implements Receipt {
     this.request = request
     this.to = to
     this.number = number
+    this.isUrgent = isUrgent(request.name)
   }
 
   get isWithdrawn(): boolean {

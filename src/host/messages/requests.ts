@@ -13,14 +13,21 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { checkFunction, checkWaiting } from '../base/arguments.ts'
 import { exactJson } from '../base/json.ts'
 import { notTaken, reasonOf } from '../links/errors.ts'
-import { UNAWAITED } from '../links/outgoing.ts'
+import { UNAWAITED_URGENT } from '../links/outgoing.ts'
 import { NO_BYTES } from '../links/parcel.ts'
 import type { SessionEnd } from '../links/session.ts'
 import { cutCopy, cutText } from '../links/slab.ts'
 import type { Verdict } from '../links/verdict.ts'
 import { Asker, type AskerParts } from './asker.ts'
 import { isInternal, OWN_PREFIX, readTarget, wireName } from './checks.ts'
-import { type Envelope, encodeEnvelope, KIND, MOVABLE, NO_ANSWER } from './envelope.ts'
+import {
+  decodeEnvelope,
+  type Envelope,
+  encodeEnvelope,
+  KIND,
+  MOVABLE,
+  NO_ANSWER,
+} from './envelope.ts'
 import { checkType, type Format, formatOf } from './format.ts'
 import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
 import { encodeHeaders } from './headers.ts'
@@ -29,6 +36,7 @@ import type { ReceivedMessage } from './message.ts'
 import { Offers, type OffersParts } from './offers.ts'
 import { bytesOf, type Content } from './open-request.ts'
 import { Providers } from './providers.ts'
+import { isUrgent } from './urgent.ts'
 
 export { ANSWER_WITHIN_MS } from './asker.ts'
 /** While a member owes an answer, a ping checks its session after this much silence. */
@@ -151,7 +159,7 @@ export class Requests {
     const { gate, sender } = this.#parts
     const payload = cutText(text)
     const message = encodeEnvelope({ kind: KIND.request, number: NO_ANSWER, name, payload })
-    const send = async () => sender.passAhead(to, message, UNAWAITED, 'member')
+    const send = async () => sender.passAhead(to, message, UNAWAITED_URGENT, 'member')
     gate.pass(payload.length, {}, send).catch(() => {})
   }
 
@@ -216,6 +224,13 @@ export class Requests {
     else if (kind === KIND.clock) links.sessionWith(message.from).clock.reset(number, clock.now())
     else this.#asker.answered(envelope, message)
     return true
+  }
+
+  isUrgent(message: Uint8Array, from: string): boolean {
+    const kind = message[0]
+    if (kind === KIND.request) return isUrgent(decodeEnvelope(message)?.name ?? '')
+    if (kind !== KIND.answer && kind !== KIND.failure && kind !== KIND.error) return false
+    return this.#asker.awaitsUrgent(from, decodeEnvelope(message)?.number ?? NO_ANSWER)
   }
 
   /** Announces these names in the filter of handlers too. */
