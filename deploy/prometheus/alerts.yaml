@@ -39,6 +39,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A job has thrown an error: the metrics by name say which."
+      - alert: HearsayLeaseLost
+        expr: >
+          increase(hearsay_leases_lost_total[10m]) > 0
+          or (hearsay_leases_lost_total > 0 unless last_over_time(hearsay_leases_lost_total[1h] offset 10m))
+        labels: { severity: warning }
+        annotations:
+          summary: "A job or lock has lost its key while it ran, so it may have run twice: the log names it."
       - alert: HearsayNoQuorum
         expr: hearsay_jobs_without_quorum > 0
         for: 5m

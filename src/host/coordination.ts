@@ -3,7 +3,6 @@
 
 import { departedName } from '../core/base/departed-name.ts'
 import type { Config, MemberView, Notice, Reads } from '../core/index.ts'
-import type { NodeOnce } from './api/once-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
 import type { Commands } from './async/commands.ts'
 import type { MemberChange, Part } from './base/part.ts'
@@ -16,6 +15,7 @@ import type { Links } from './links/links.ts'
 import type { Reader } from './members/member-reads.ts'
 import type { Messenger } from './messenger.ts'
 import type { LeaveLimits } from './once/held-leases.ts'
+import { Holders } from './once/holder.ts'
 import { Leases } from './once/leases.ts'
 import { Lifeline, type Remains } from './once/lifeline.ts'
 import { Locks } from './once/lock.ts'
@@ -42,7 +42,8 @@ export class Coordination implements Part {
   readonly ownership: Ownership
   readonly tables: Tables
   readonly once: Once
-  readonly lock: NodeOnce['lock']
+  readonly locks: Locks
+  readonly holders: Holders
   readonly singletons: Singletons
   readonly leases: Leases
   readonly #parts: CoordinationParts
@@ -76,7 +77,8 @@ export class Coordination implements Part {
     activity.jobs.stalls = () => leases.stalls.list()
     const locks = new Locks(leases)
     activity.locks = locks
-    this.lock = locks.lock
+    this.locks = locks
+    this.holders = new Holders(leases, (name) => locks.holds(name) || this.singletons.runs(name))
     this.leases = leases
     this.#parts = parts
     this.#trustee = new Trustee({

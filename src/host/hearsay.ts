@@ -60,6 +60,8 @@ class Hearsay implements Node {
   readonly claim: Node['claim']
   readonly singleton: Node['singleton']
   readonly lock: Node['lock']
+  readonly acquire: Node['acquire']
+  readonly holder: Node['holder']
   readonly presence: Node['presence']
   readonly [TABLES]: Tables
   readonly [OPEN_RUNS]: OpenRuns
@@ -109,14 +111,16 @@ class Hearsay implements Node {
     this.ping = ping
     this.views = views
     this.coverage = coverage
-    const { ownership, lock, once, singletons, tables } = runtime.coordination
+    const { holders, ownership, locks, once, singletons, tables } = runtime.coordination
     this.owner = ownership.owner
     this.owners = ownership.owners
     this.onOwner = ownership.onOwner
     this.once = once.once
     this.claim = once.claim
     this.singleton = singletons.singleton
-    this.lock = lock
+    this.lock = locks.lock
+    this.acquire = locks.acquire
+    this.holder = holders.holder
     this[TABLES] = tables
     this[OPEN_RUNS] = runtime.openRuns
     this[ACTIVITY] = messenger.activity

@@ -15,7 +15,7 @@ function expectToPass(name: string, ...words: readonly string[]): void {
   expect(stdout).toMatch(/^# pass [1-9]/m)
 }
 
-test.each(['socketio', 'graphql', 'mqemitter', 'limits'])(
+test.each(['socketio', 'graphql', 'mqemitter', 'limits', 'redlock'])(
   '%s behaves as it does with Redis',
   (name) => {
     expectToPass(`compare/${name}`)
@@ -25,6 +25,10 @@ test.each(['socketio', 'graphql', 'mqemitter', 'limits'])(
 // The suite of the oldest version needs another test runner.
 test.skipIf(IS_OLDEST).each(['1', '3'])("MQEmitter's own tests pass over %s nodes", (count) => {
   expectToPass('mqemitter', count)
+})
+
+test("Verrou's tests of stores pass on a driver with acquire and holder", () => {
+  expectToPass('verrou')
 })
 
 // Those releases need newer packages.

@@ -80,6 +80,14 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     ends: true,
     once: (cluster) => void cluster.start('n4').once('migration', fail).catch(ignore),
   },
+  'a holder that blocks for longer than its lease': {
+    fires: ['LeaseLost'],
+    ends: true,
+    once(cluster) {
+      void cluster.node('n2').acquire('import', { leaseMs: 1000 })
+      cluster.after(100, () => cluster.freeze('n2', 1000))
+    },
+  },
   'a process without the key': {
     fires: ['Exposed', 'Split', 'WrongLabelOrKey'],
     once: (cluster) => cluster.start('stranger', { keyring: [] }),

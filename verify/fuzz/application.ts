@@ -31,6 +31,7 @@ const RARE_REQUESTS = {
   'hearsay:once-run-relay': RUN,
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
   'hearsay:once-connected': 'hearsay:departed run',
+  'hearsay:once-holder': 'lock',
   'hearsay:remove': 'gone',
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': '',

@@ -52,14 +52,16 @@ export function locksOf({ members }: Survey) {
     waiting: 0,
     waitMs: 0,
     timedOut: 0,
+    refused: undefined as number | undefined,
   }))
   for (const { member, locks = [] } of members) {
-    for (const { name, heldMs, waiting, waitMs, timedOut } of locks) {
+    for (const { name, heldMs, waiting, waitMs, timedOut, refused } of locks) {
       const row = rowOf(name)
       if (heldMs !== undefined) row.holders.push({ member, forMs: heldMs })
       row.waiting += waiting
       row.waitMs = Math.max(row.waitMs, waitMs)
       row.timedOut += timedOut
+      if (refused) row.refused = (row.refused ?? 0) + refused
     }
   }
   return sorted()

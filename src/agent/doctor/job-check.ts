@@ -11,7 +11,7 @@ import { broken, warning } from './findings.ts'
 
 const FIX = 'start members that accept connections, or remove failed ones with `hearsay remove`'
 const LOCK_FIX =
-  'find out what the section on the holder waits for; if it hangs, restart that process to free the lock'
+  'find out what the section on the holder waits for; if it hangs, restart that process to free the lock, and give the lock a ttlMs'
 /** Half of the time after which a call gives up by default. */
 const LONG_MS = 30_000
 
@@ -25,9 +25,10 @@ function checkLocks(survey: Survey): readonly Finding[] {
   return [warning('locks', `long waits for locks: ${listed(texts, 5)}`, LOCK_FIX)]
 }
 
-/** Calls with a short time limit never wait for long, but time out one after the other. */
-function isBlocking({ holders, timedOut, waitMs }: LockRow): boolean {
-  return waitMs >= LONG_MS || (timedOut > 0 && holders.some(({ forMs }) => forMs >= LONG_MS))
+/** Tries and calls with a short time limit never wait for long, but fail one after the other. */
+function isBlocking({ holders, refused = 0, timedOut, waitMs }: LockRow): boolean {
+  const isWanted = timedOut > 0 || refused > 1
+  return waitMs >= LONG_MS || (isWanted && holders.some(({ forMs }) => forMs >= LONG_MS))
 }
 
 function lockText(lock: LockRow): string {

@@ -12,6 +12,7 @@ const lock = v.object({
   waiting: number,
   waitMs: number,
   timedOut: number,
+  refused: v.optional(number),
 })
 
 export const report = v.object({

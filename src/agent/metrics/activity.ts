@@ -23,10 +23,13 @@ export const activityGroups: readonly MetricGroup[] = [
       jobs_without_quorum: 'Jobs, singletons and locks for which this member gets too few votes.',
       locks_held: 'Locks that this member holds now.',
       lock_held_seconds: 'For how long it has held the oldest of them.',
-      lock_calls_waiting: 'Calls of `lock` that wait on this member now.',
+      lock_calls_waiting: 'Calls of `lock` and `acquire` that wait on this member now.',
       lock_wait_seconds: 'For how long the oldest of them has waited.',
       lock_timeouts_total:
         'Calls that did not get their lock in time, except those with `timeoutMs: 0`.',
+      locks_expired_total: 'Locks whose `ttlMs` was over before their release.',
+      leases_lost_total:
+        'Jobs, singletons and locks that lost their key while they ran on this member.',
     },
   },
   {

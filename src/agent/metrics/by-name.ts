@@ -3,11 +3,12 @@
 
 import type { Activity } from '../../host/activity/activity.ts'
 import { byAge, type LockState, totalsOf } from '../../host/activity/locks.ts'
-import { BUCKETS_MS, type CallRow, NAMES_MAX, patternOf } from '../../host/activity/rows.ts'
+import { BUCKETS_MS, type CallRow, NAMES_MAX } from '../../host/activity/rows.ts'
 import { visible } from '../terminal/text.ts'
 import { metricWords } from './table.ts'
 
-export function textByName({ requests, handlers, jobs, locks, topics }: Activity): string {
+export function textByName(activity: Activity): string {
+  const { requests, handlers, jobs, topics } = activity
   const calls = Object.entries({ request: requests, handler: handlers, job: jobs })
   const successes = jobs
     .list()
@@ -20,7 +21,7 @@ export function textByName({ requests, handlers, jobs, locks, topics }: Activity
       counter(subject, 'errors', rows.list()),
     ]),
     family('job_last_success_timestamp_seconds', 'gauge', successes),
-    lockFamilies(locks.states()),
+    lockFamilies(activity),
     ...(['published', 'errors', 'received'] as const).map((field) =>
       counter('topic', field, topics.list()),
     ),
@@ -28,10 +29,11 @@ export function textByName({ requests, handlers, jobs, locks, topics }: Activity
 }
 
 /** Locks whose names differ only in ids share their series. The oldest ones get a series first. */
-function lockFamilies(states: readonly LockState[]): string {
+function lockFamilies({ locks, seriesOfLock }: Activity): string {
+  const states = locks.states().filter(({ heldMs, waiting }) => heldMs !== undefined || waiting > 0)
   const statesByName = new Map<string, LockState[]>()
-  for (const state of [...states].sort(byAge)) {
-    const name = patternOf(state.name)
+  for (const state of states.sort(byAge)) {
+    const name = seriesOfLock(state.name)
     if (!statesByName.has(name) && statesByName.size < NAMES_MAX) statesByName.set(name, [])
     statesByName.get(name)?.push(state)
   }

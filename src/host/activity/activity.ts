@@ -7,7 +7,7 @@ import type { Links } from '../links/links.ts'
 import { protocolsOf } from '../links/path-log.ts'
 import type { SessionEnd } from '../links/session.ts'
 import { Jobs } from './jobs.ts'
-import { byAge, type LockReads, totalsOf } from './locks.ts'
+import { byAge, type LockReads, seriesNames, totalsOf } from './locks.ts'
 import { Calls, NAMES_MAX, Rows } from './rows.ts'
 
 /** The property of a node that holds its activity. All copies of the package share the symbol. */
@@ -24,7 +24,8 @@ export class Activity {
   readonly jobs: Jobs
   readonly topics: Rows<{ name: string; published: number; received: number; errors: number }>
   /** The node sets this when it has its locks. */
-  locks: LockReads = { timeouts: 0, states: () => [] }
+  locks: LockReads = { timeouts: 0, expired: 0, lostLeases: 0, states: () => [] }
+  readonly seriesOfLock: (name: string) => string
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: Links
@@ -40,6 +41,7 @@ export class Activity {
     this.requests = new Calls(clock)
     this.handlers = new Calls(clock)
     this.topics = new Rows(clock, (name) => ({ name, published: 0, received: 0, errors: 0 }))
+    this.seriesOfLock = seriesNames(clock)
     this.jobs = new Jobs(clock)
   }
 
@@ -75,6 +77,8 @@ export class Activity {
       lock_calls_waiting: locks.waiting,
       lock_wait_seconds: locks.waitMs / 1000,
       lock_timeouts_total: this.locks.timeouts,
+      locks_expired_total: this.locks.expired,
+      leases_lost_total: this.locks.lostLeases,
       link_failures_total: this.#linkFailures,
       link_wait_seconds: Math.max(0, ...this.#links.queues().map(({ waitMs }) => waitMs)) / 1000,
     }

@@ -1,6 +1,11 @@
 // The state of this process's locks, as metrics and reports show it.
 
 import type { Millis } from '../../core/index.ts'
+import type { Clock } from '../base/clock.ts'
+import { patternOf, Rows } from './rows.ts'
+
+/** E-mail addresses, and the random part of ids such as `cus_9s6XKzkNRiz8i3`. */
+const CUSTOMERS = /(?<![^\s:/])[^\s:/@]+@[^\s:/@.]+\.[^\s:/]+|(?<=_)(?=[a-z]*\d)[a-z\d]{14,}/gi
 
 export interface LockState {
   readonly name: string
@@ -11,11 +16,17 @@ export interface LockState {
   readonly waitMs: Millis
   /** Its calls that have lately reached their time limit while the lock was busy. Tries do not count. */
   readonly timedOut: number
+  /** Its tries that the lock has lately refused, if any. */
+  readonly refused?: number
 }
 
 export interface LockReads {
   /** All calls that have reached their time limit, without tries. */
   readonly timeouts: number
+  /** Locks whose `ttlMs` was over before their release. */
+  readonly expired: number
+  /** Includes those of jobs and singletons. */
+  readonly lostLeases: number
   readonly states: () => readonly LockState[]
 }
 
@@ -34,4 +45,11 @@ export function totalsOf(states: readonly LockState[]) {
 export function byAge(one: LockState, other: LockState): number {
   const ageMs = ({ heldMs = 0, waitMs }: LockState) => Math.max(heldMs, waitMs)
   return ageMs(other) - ageMs(one)
+}
+
+/** Returns a function that gives a lock the name of its series. Among many names, only the first word of a new one counts. */
+export function seriesNames(clock: Clock): (lock: string) => string {
+  const shorten = (name: string) => name.replace(/(?<=.[\s:/_.-]).+/s, '*')
+  const rows = new Rows(clock, (name) => ({ name }), shorten)
+  return (lock) => rows.of(patternOf(lock.replace(CUSTOMERS, '*'))).name
 }

@@ -35,6 +35,7 @@ interface Entry<Row> {
 export class Rows<Row extends object> {
   readonly #clock: Clock
   readonly #create: (name: string) => Row
+  readonly #shorten: typeof patternOf
   readonly #entryByName = new Map<string, Entry<Row>>()
   /** When names first found no row. */
   readonly #waitingMsByName = new Map<string, Millis>()
@@ -42,7 +43,8 @@ export class Rows<Row extends object> {
   readonly #retired: Row
   #searchAtMs = 0
 
-  constructor(clock: Clock, create: (name: string) => Row) {
+  constructor(clock: Clock, create: (name: string) => Row, shorten = patternOf) {
+    this.#shorten = shorten
     this.#clock = clock
     this.#create = create
     this.#retired = create('')
@@ -68,9 +70,9 @@ export class Rows<Row extends object> {
 
   #entryFor(given: string, nowMs: Millis): Entry<Row> {
     const entries = this.#entryByName
-    const pattern = patternOf(given)
+    const pattern = this.#shorten(given)
     const wanted = entries.size < NAMES_MAX / 2 ? given : pattern
-    const isFormer = (name: string) => patternOf(name) === pattern && !this.isRunning(name)
+    const isFormer = (name: string) => this.#shorten(name) === pattern && !this.isRunning(name)
     if (wanted !== pattern) while (this.#retireOne(nowMs - DAY_MS, isFormer));
     const fits = entries.has(wanted) || entries.size < NAMES_MAX || this.#makeRoom(wanted, nowMs)
     const name = fits ? wanted : OTHER

@@ -32,12 +32,38 @@ export interface SingletonOptions extends LeaseOptions {
   readonly tags?: Readonly<Record<string, string>> | undefined
 }
 
-/** Options of `lock`. */
+/** Options of `lock` and `acquire`. */
 export interface LockOptions extends LeaseOptions {
   /** Ends the wait for the lock. A section that has begun goes on. */
   readonly signal?: AbortSignal | undefined
   /** How long to wait for the lock. With 0, the call only tries: of several tries at a free lock, one wins. Default 60 seconds. */
   readonly timeoutMs?: number | undefined
+  /**
+   * The lock ends this long after it was granted, even if its holder goes on. Up to 31 days. It changes the default of
+   * `leaseMs` to twice this time, within 5 to 30 seconds. Default: no expiry.
+   */
+  readonly ttlMs?: number | undefined
+}
+
+/** A lock that `acquire` has taken. With `await using`, the end of the block releases it. */
+export interface LockHandle extends AsyncDisposable {
+  /** Aborts when the lock expires or is lost, and when this node leaves or closes. */
+  readonly signal: AbortSignal
+  /**
+   * Frees the lock. Does nothing if it has ended already.
+   * @example
+   * const lock = await node.acquire('import')
+   * await lock.release()
+   */
+  readonly release: () => Promise<void>
+  /**
+   * Lets the lock end `ms` from now. Rejects with `HEARSAY_TIMEOUT` and the `reason` `lost` if it has ended already.
+   * @example
+   * const lock = await node.acquire('export', { ttlMs: 5000 })
+   * await lock.extend(10_000)
+   * await lock.release()
+   */
+  readonly extend: (ms: number) => Promise<void>
 }
 
 /** Options of `once`. */
@@ -115,7 +141,7 @@ export interface NodeOnce {
   /**
    * Waits until no other section with this key runs in the cluster, runs this one, and resolves with its result.
    * The calls of one process run in their order. Rejects with `HEARSAY_TIMEOUT`: its `reason` is `busy` or `silent` if
-   * the section did not run, and `lost` if the lock was lost during the section. It is not reentrant. A key has up to
+   * the section did not run, and `lost` if the lock was lost or expired during the section. It is not reentrant. A key has up to
    * 1000 characters. **In a partition each side has its own lock**, unless it has a
    * [quorum](guarantees.md#locks).
    * @example
@@ -127,4 +153,20 @@ export interface NodeOnce {
     section: (run: OnceRun) => T | Promise<T>,
     options?: LockOptions,
   ) => Promise<T>
+  /**
+   * Takes the same lock as `lock`, for code that releases it in another place. It waits and rejects as `lock` does. The lock
+   * ends at its release, after `ttlMs`, or with this process.
+   * @example
+   * const lock = await node.acquire('page 7', { ttlMs: 5000 })
+   * console.log('saving the page')
+   * await lock.release()
+   */
+  readonly acquire: (key: string, options?: LockOptions) => Promise<LockHandle>
+  /**
+   * Names the member that holds this lock or runs this singleton; undefined if none does. It takes nothing, so the answer
+   * may be outdated at once. Rejects with `HEARSAY_TIMEOUT` if too few members answer within `timeoutMs` (10 seconds).
+   * @example
+   * console.log((await node.holder('poller')) ?? 'nobody')
+   */
+  readonly holder: (key: string, options?: Waiting) => Promise<string | undefined>
 }

@@ -35,7 +35,8 @@ const NAMES = {
   claim: CLAIM,
   once: ['wait', 'leaseMs', ...CLAIM],
   singleton: ['quorum', 'leaseMs', 'tags'],
-  lock: ['quorum', 'leaseMs', 'timeoutMs', 'signal'],
+  lock: ['quorum', 'leaseMs', 'timeoutMs', 'signal', 'ttlMs'],
+  holder: ['timeoutMs', 'signal'],
   runOnce: ['quorum', 'noOverlap', 'takeOver', 'leaseMs', 'onSkip', 'withSignal'],
 } as const satisfies Readonly<Record<string, readonly string[]>>
 

@@ -15,3 +15,5 @@ export interface Call extends Omit<ClaimOptions, 'ttlMs'> {
   /** Locks whose `work` is the same as text are likely to be held for equally long. */
   readonly work?: unknown
 }
+
+export const keyOf = (kind: 'lock' | 'singleton', name: string) => `hearsay:${kind} ${name}`

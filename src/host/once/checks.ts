@@ -1,4 +1,4 @@
-// Checks the arguments of `once`, `claim`, `lock` and `singleton`.
+// Checks the arguments of `once`, `claim`, `lock`, `acquire`, `holder` and `singleton`.
 
 import type {
   ClaimOptions,
@@ -7,6 +7,7 @@ import type {
   OnceOptions,
   SingletonOptions,
 } from '../api/once-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
 import {
   checkCount,
   checkFilter,
@@ -29,9 +30,12 @@ export function checkClaim(key: unknown, options: ClaimOptions): void {
   checkWaiting(options)
   const { quorum, ttlMs } = options
   checkCount('quorum', quorum)
-  if (ttlMs === undefined) return
+  if (ttlMs !== undefined) checkTtl('ttlMs', ttlMs)
+}
+
+export function checkTtl(name: string, ttlMs: number): void {
   const fits = (ms: number) => ms > 0 && ms <= CLAIM_MS_MAX
-  checkNumber('ttlMs', ttlMs, { fits, expected: `more than 0, up to ${CLAIM_MS_MAX} ms (31 days)` })
+  checkNumber(name, ttlMs, { fits, expected: `more than 0, up to ${CLAIM_MS_MAX} ms (31 days)` })
 }
 
 export function checkOnce(key: unknown, job: unknown, options: OnceOptions): void {
@@ -41,13 +45,19 @@ export function checkOnce(key: unknown, job: unknown, options: OnceOptions): voi
   readFlag('wait', options)
 }
 
-export function checkLock(key: unknown, section: unknown, options: LockOptions): void {
+export function checkLock(key: unknown, options: LockOptions): void {
   checkName('key', key, LOCK_LENGTH_MAX)
-  checkFunction('section', section)
   checkWaiting(options)
   checkNames('lock', options)
   checkCount('quorum', options.quorum)
   checkLease(options)
+  if (options.ttlMs !== undefined) checkTtl('ttlMs', options.ttlMs)
+}
+
+export function checkHolder(key: unknown, options: Waiting): void {
+  checkName('key', key, LOCK_LENGTH_MAX)
+  checkWaiting(options)
+  checkNames('holder', options)
 }
 
 export function checkSingleton(name: unknown, run: unknown, options: SingletonOptions): void {

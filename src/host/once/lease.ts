@@ -40,6 +40,7 @@ export class Lease {
   #isAborted = false
   #loss: Error | undefined
   #signal: AbortSignal | undefined
+  #ttl: { readonly endMs: Millis; readonly onOver: () => Error; readonly alarm: Alarm } | undefined
 
   constructor(parts: LeaseParts) {
     const { clock, leaseMs, claim } = parts
@@ -78,6 +79,31 @@ export class Lease {
     this.#abort.abort(reason)
   }
 
+  /** Aborts with the error of `onOver` at this time, and frees the key. False if the key is not held any more. */
+  endAt(endMs: Millis, onOver: () => Error): boolean {
+    const isHeld = this.#checkTime() || this.#state === 'departed'
+    if (!isHeld) return false
+    const { clock } = this.#lifeline ?? this.#parts
+    this.#ttl?.alarm.clear()
+    this.#ttl = { endMs, onOver, alarm: clock.alarm(() => this.#endTtl()) }
+    this.#ttl.alarm.set(endMs)
+    return true
+  }
+
+  #endTtl(): void {
+    const reason = this.#ttl?.onOver()
+    this.#clearTtl()
+    this.#loss ??= reason
+    this.#stop('lost')
+    this.abort(reason)
+    this.release()
+  }
+
+  #clearTtl(): void {
+    this.#ttl?.alarm.clear()
+    this.#ttl = undefined
+  }
+
   /** Notes that the job has finished: its key stays taken for this time. */
   async finish(ttlMs: Millis, hasFailed: boolean): Promise<void> {
     this.#stop('ended')
@@ -101,6 +127,7 @@ export class Lease {
     this.#stop('departed')
     this.#lifeline = lifeline
     lifeline.add(this.#parts.claim, this.#parts.leaseMs)
+    if (this.#ttl) this.endAt(this.#ttl.endMs, this.#ttl.onOver)
   }
 
   /** Stops renewing, and leaves the key to expire unless the lifeline has it. */
@@ -146,6 +173,7 @@ export class Lease {
   /** Aborts the signal if the time is over. Returns whether the key is still held. */
   #checkTime(): boolean {
     const { clock, expires } = this.#parts
+    if (this.#ttl && clock.now() >= this.#ttl.endMs) this.#endTtl()
     // The monotonic clock may stop while a machine is suspended; the wall clock shows that time.
     const suspendedMs = Math.max(0, clock.wallOffset() - this.#wallOffsetMs)
     if (expires && clock.now() + suspendedMs >= this.#safeUntilMs) this.#expire()
@@ -172,6 +200,7 @@ export class Lease {
     this.#state = state
     this.#renewal.clear()
     this.#expiry.clear()
+    if (state === 'ended') this.#clearTtl()
   }
 }
 

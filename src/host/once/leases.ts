@@ -36,9 +36,9 @@ import { Stalls } from './stalls.ts'
 import { VoteQueue } from './vote-queue.ts'
 import { Voter } from './voter.ts'
 
-const LEASE_MS = 30_000
+export const LEASE_MS = 30_000
 /** How long `once` and `claim` wait by default until this node has joined. */
-const JOIN_MS = 10_000
+export const JOIN_MS = 10_000
 /** Locks rely on a check of the join for this time, since it costs an iteration of the event loop. */
 const READY_MS = 100
 /** How long a vote may stay undecided by default. */
@@ -66,6 +66,7 @@ export class Leases implements AttemptParts, RunParts {
   readonly random: Random
   readonly #lockPauses: Pauses
   readonly held: HeldLeases
+  lostCount = 0
   #waitingCalls = 0
   #readyUntilMs = 0
   readonly #votes: VoteQueue
@@ -285,8 +286,10 @@ export class Leases implements AttemptParts, RunParts {
       leaseMs,
       claim,
       expires: claim.hasQuorum || kind === 'lock',
-      onLost: ({ message }) =>
-        logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts'),
+      onLost: ({ message }) => {
+        this.lostCount++
+        logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts')
+      },
       onEnd: (releasedRun) => this.held.delete(lease, releasedRun),
     })
     this.held.add(lease, call)

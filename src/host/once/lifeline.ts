@@ -70,6 +70,10 @@ export class Lifeline {
     })
   }
 
+  get clock(): Clock {
+    return this.#parts.clock
+  }
+
   add(claim: Claim, leaseMs: Millis): void {
     this.#runningByRun.set(claim.run, { claim: { ...claim, address: DEPARTED }, leaseMs })
     this.#renewEveryMs = Math.min(this.#renewEveryMs, leaseMs * RENEW_SHARE)

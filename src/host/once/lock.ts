@@ -1,21 +1,23 @@
-// `lock`: runs the sections of one key one after the other, on whichever members ask.
+// `lock` and `acquire`: give a key to one holder after the other, on whichever members ask.
 //
 // The calls of this process for one key form a queue. Invariant: only the first asks the members, and
 // the next one begins to ask when the first has the lock or has given up. Calls that asked side by side
 // would overtake each other whenever one of them had to ask again.
 
-import type { Millis } from '../../core/index.ts'
+import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
+import { HearsayError, type Millis } from '../../core/index.ts'
 import type { LockReads, LockState } from '../activity/locks.ts'
 import { NAMES_MAX } from '../activity/rows.ts'
-import type { NodeOnce } from '../api/once-api.ts'
+import type { LockOptions, NodeOnce } from '../api/once-api.ts'
 import { isTimeout, type Settle, wait } from '../async/waiting.ts'
+import { checkFunction } from '../base/arguments.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
-import type { Call } from './call.ts'
-import { checkLock } from './checks.ts'
+import { type Call, keyOf } from './call.ts'
+import { checkLock, checkTtl } from './checks.ts'
 import { leaving } from './held-leases.ts'
 import type { Lease } from './lease.ts'
-import type { Leases } from './leases.ts'
+import { LEASE_MS, type Leases } from './leases.ts'
 import { AWAITED, type DelayCause, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
 
 /** Longer than the default lease, so that a call outlasts a silent holder. */
@@ -25,7 +27,7 @@ const SILENT_MS = 500
 /** It also takes this share of the call's wait, up to a limit. Among busy members, the last vote of a long wait may just be slow. */
 const SILENT_SHARE = 0.2
 const SILENT_MS_MAX = 3000
-/** Reports name a lock for this time after a call has timed out on it. */
+/** Reports name a lock for this time after it has refused a try, or a call has timed out on it. */
 const TIMED_OUT_MS = 60_000
 
 interface QueuedCall {
@@ -45,10 +47,14 @@ interface Queue {
 
 export class Locks implements LockReads {
   timeouts = 0
+  expired = 0
+  readonly #logGate = new LogGate()
   readonly #leases: Leases
   readonly #queueByName = new Map<string, Queue>()
   readonly #holdByName = new Map<string, { readonly lease: Lease; readonly sinceMs: Millis }>()
-  readonly #timedOut = new ExpiringRows<{ count: number; untilMs: Millis }>(NAMES_MAX)
+  readonly #missed = new ExpiringRows<{ timedOut: number; refused: number; untilMs: Millis }>(
+    NAMES_MAX,
+  )
   /** The calls that have not begun to ask the members. */
   #queuedCalls = 0
 
@@ -57,13 +63,10 @@ export class Locks implements LockReads {
   }
 
   readonly lock: NodeOnce['lock'] = async (name, section, options = {}) => {
-    checkLock(name, section, options)
-    const { quorum, leaseMs, signal, timeoutMs = WAIT_MS } = options
-    const key = `hearsay:lock ${name}`
-    const isTry = timeoutMs === 0
-    const call = { kind: 'lock', name, key, quorum, leaseMs, signal, timeoutMs, isTry } as const
-    const lease = await this.#acquire({ work: section, ...call })
-    this.#holdByName.set(name, { lease, sinceMs: this.#leases.host.clock.now() })
+    checkLock(name, options)
+    checkFunction('section', section)
+    const lease = await this.#acquire(callOf(name, options, section))
+    this.#hold(name, lease, options)
     try {
       const value = await section({
         get signal() {
@@ -73,25 +76,78 @@ export class Locks implements LockReads {
       if (lease.loss !== undefined) throw lease.loss
       return value
     } finally {
-      // After a lost lease, the next section of this process may have begun.
-      if (this.#holdByName.get(name)?.lease === lease) this.#holdByName.delete(name)
-      lease.release()
-      // The release is written before the caller continues, which may block or exit.
-      await undefined
+      await this.#release(name, lease)
     }
+  }
+
+  readonly acquire: NodeOnce['acquire'] = async (name, options = {}) => {
+    checkLock(name, options)
+    const lease = await this.#acquire(callOf(name, options, options.ttlMs))
+    this.#hold(name, lease, options)
+    const release = () => this.#release(name, lease)
+    return {
+      get signal() {
+        return lease.signal
+      },
+      extend: async (ms) => {
+        checkTtl('ms', ms)
+        if (this.#endAfter(name, lease, ms)) return
+        throw lease.loss ?? lease.signal.reason ?? lost(name, 'it was released; acquire it again')
+      },
+      release,
+      [Symbol.asyncDispose]: release,
+    }
+  }
+
+  get lostLeases(): number {
+    return this.#leases.lostCount
+  }
+
+  holds(name: string): boolean {
+    const hold = this.#holdByName.get(name)
+    return hold !== undefined && hold.lease.loss === undefined
+  }
+
+  #hold(name: string, lease: Lease, { ttlMs }: LockOptions): void {
+    this.#holdByName.set(name, { lease, sinceMs: this.#leases.host.clock.now() })
+    if (ttlMs !== undefined) this.#endAfter(name, lease, ttlMs)
+  }
+
+  #endAfter(name: string, lease: Lease, ttlMs: Millis): boolean {
+    const { clock, logger } = this.#leases.host
+    return lease.endAt(clock.now() + ttlMs, () => {
+      const advice = 'release it earlier, extend it, or raise ttlMs'
+      this.expired++
+      this.#forget(name, lease)
+      if (this.#logGate.open('expired', clock.now(), MINUTE_MS) !== undefined)
+        logger.warn({ lock: name, ttlMs }, `a lock has expired before its release; ${advice}`)
+      return lost(name, `it has expired after ${ttlMs} ms; ${advice}`)
+    })
+  }
+
+  /** The release is written in a microtask: before an awaiting caller continues, which may block or exit. */
+  #release(name: string, lease: Lease): Promise<void> {
+    this.#forget(name, lease)
+    lease.release()
+    return Promise.resolve()
+  }
+
+  /** After a lost lease, the next section of this process may have begun. */
+  #forget(name: string, lease: Lease): void {
+    if (this.#holdByName.get(name)?.lease === lease) this.#holdByName.delete(name)
   }
 
   states(): readonly LockState[] {
     const nowMs = this.#leases.host.clock.now()
-    const names = [this.#holdByName.keys(), this.#queueByName.keys(), this.#timedOut.keys(nowMs)]
+    const names = [this.#holdByName.keys(), this.#queueByName.keys(), this.#missed.keys(nowMs)]
     return [...new Set(names.flatMap((some) => [...some]))].flatMap((name) => {
       const [hold, queue] = [this.#holdByName.get(name), this.#queueByName.get(name)]
       const heldMs = hold && hold.lease.loss === undefined ? nowMs - hold.sinceMs : undefined
       const waiting = queue?.calls.size ?? 0
       const waitMs = nowMs - ((queue && firstOf(queue))?.sinceMs ?? nowMs)
-      const timedOut = this.#timedOut.get(name, nowMs)?.count ?? 0
-      const isIdle = heldMs === undefined && waiting + timedOut === 0
-      return isIdle ? [] : { name, heldMs, waiting, waitMs, timedOut }
+      const { timedOut = 0, refused } = this.#missed.get(name, nowMs) ?? {}
+      const isIdle = heldMs === undefined && waiting + timedOut === 0 && !refused
+      return isIdle ? [] : { name, heldMs, waiting, waitMs, timedOut, ...(refused && { refused }) }
     })
   }
 
@@ -127,9 +183,9 @@ export class Locks implements LockReads {
         },
       })
     } catch (error) {
-      const delay = this.#delayOf(queue, queued)
-      if (!call.isTry && isTimeout(error) && !call.signal?.aborted) this.#countTimeout(call, delay)
-      throw withReason(error, call, delay)
+      const named = withReason(error, call, this.#delayOf(queue, queued))
+      if (isTimeout(named) && !call.signal?.aborted) this.#countMiss(call, named)
+      throw named
     } finally {
       dequeue()
       queue.calls.delete(queued)
@@ -173,12 +229,13 @@ export class Locks implements LockReads {
     return isOurs && this.#leases.host.clock.now() >= (queue.askedMs ?? Infinity) + SILENT_MS
   }
 
-  #countTimeout({ name }: Call, { reason }: DelayCause): void {
-    this.timeouts++
-    if (reason !== 'busy') return
+  #countMiss({ isTry, name }: Call, error: unknown): void {
+    if (!isTry) this.timeouts++
+    if ((error as HearsayError).reason !== 'busy') return
     const nowMs = this.#leases.host.clock.now()
-    const count = (this.#timedOut.get(name, nowMs)?.count ?? 0) + 1
-    this.#timedOut.setEvicting(name, { count, untilMs: nowMs + TIMED_OUT_MS }, nowMs)
+    const row = { timedOut: 0, refused: 0, ...this.#missed.get(name, nowMs) }
+    row[isTry ? 'refused' : 'timedOut']++
+    this.#missed.setEvicting(name, { ...row, untilMs: nowMs + TIMED_OUT_MS }, nowMs)
   }
 
   #note(queue: Queue, delay: DelayCause | undefined): void {
@@ -195,6 +252,21 @@ export class Locks implements LockReads {
     const isSilent = nowMs >= askedMs + Math.max(SILENT_MS, shareMs)
     return isSilent && delay.reason === 'busy' ? UNANSWERED : delay
   }
+}
+
+function callOf(name: string, options: LockOptions, work: unknown): Call {
+  const { quorum, ttlMs, leaseMs = ttlMs && leaseFor(ttlMs), signal, timeoutMs = WAIT_MS } = options
+  const [key, isTry] = [keyOf('lock', name), timeoutMs === 0]
+  return { kind: 'lock', name, key, quorum, leaseMs, signal, timeoutMs, isTry, work }
+}
+
+/** Only the holder counts `ttlMs`. This lease frees the key of a silent one soon, and outlasts a block of `ttlMs`. */
+function leaseFor(ttlMs: Millis): Millis {
+  return Math.min(LEASE_MS, Math.max(LEASE_MS / 6, 2 * ttlMs))
+}
+
+function lost(name: string, why: string): HearsayError {
+  return new HearsayError('HEARSAY_TIMEOUT', `lock ${name}: ${why}`, { reason: 'lost' })
 }
 
 const BEHIND: DelayCause = {

@@ -5,6 +5,7 @@ import { BACK_OFF_MS_MAX, backOffMs } from '../../core/base/back-off.ts'
 import type { Activity } from '../activity/activity.ts'
 import type { NodeOnce, OnceRun, SingletonOptions } from '../api/once-api.ts'
 import { onAbort } from '../async/on-abort.ts'
+import { keyOf } from './call.ts'
 import { checkSingleton } from './checks.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
@@ -52,6 +53,10 @@ export class Singletons {
     }
   }
 
+  runs(name: string): boolean {
+    return [...this.#leaseByTask].some(([task, lease]) => task.name === name && !lease.loss)
+  }
+
   /** Stops the tasks whose tags this node no longer has. */
   tagsChanged(): void {
     for (const [task, lease] of this.#leaseByTask) {
@@ -68,7 +73,7 @@ export class Singletons {
   async #keepRunning(task: Task): Promise<void> {
     const { leases } = this.#parts
     const { name, options, stopped: signal } = task
-    const key = `hearsay:singleton ${name}`
+    const key = keyOf('singleton', name)
     const isOver = () => signal.aborted || leases.pauses.ended !== undefined
     while (!isOver()) {
       try {

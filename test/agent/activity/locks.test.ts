@@ -40,7 +40,7 @@ test('metrics and doctor show a lock that calls have long waited for, until it i
   expect(await metricsText(holder)).not.toContain('order')
 })
 
-test('doctor names a long-held lock on which calls time out, but not one that they only try', async () => {
+test('doctor names a long-held lock on which calls time out, but not one that has refused one try', async () => {
   await using cluster = await holding('k', 40_000)
   const { lock, metrics } = cluster.node('n2')
   await cluster.run(30_000)
@@ -61,4 +61,35 @@ test('of many locks, a report names the oldest hundred', async () => {
   const [own] = (await cluster.complete(surveyOf(node, '', {}))).members
   expect([own?.locks?.length, own?.locks?.[0]?.name, own?.moreLocks]).toEqual([100, 'oldest', true])
   expect((await metricsText(node)).match(/^hearsay_lock_held_by_name/gm)).toHaveLength(100)
+})
+
+test('doctor names a forgotten handle that keeps refusing tries', async () => {
+  await using cluster = await settled({ nodes: 2 })
+  await cluster.complete(cluster.node('n1').acquire('k'))
+  for (const name of ['n1', 'n2', 'n2']) {
+    expect(await findingsOf(cluster)).toEqual([])
+    await cluster.complete(cluster.node(name).acquire('k', { timeoutMs: 0 }).catch(String))
+    await cluster.run(11_000)
+  }
+  expect(await findingsOf(cluster)).toEqual([
+    'long waits for locks: k (held by n1 for 33s, 3 tries refused)',
+  ])
+})
+
+test.for([
+  ['sign-up ann.xID@example.com', 1],
+  ['invoice cus_s6XKzkNRiz8i3ID', 1],
+  ['profile:annID', 51],
+  ['annID', 101],
+] as const)('locks named like "%s" make %i series', async ([name, count]) => {
+  await using cluster = await settled({ nodes: 1 })
+  const node = cluster.node('n1')
+  const series = new Set<string>()
+  for (let id = 0; id < 200; ) {
+    const calls = Array.from({ length: 20 }, () => node.acquire(name.replace('ID', `${id++}`)))
+    const locks = await cluster.complete(Promise.all(calls))
+    for (const [one] of (await metricsText(node)).matchAll(/^hearsay_lock.*\}/gm)) series.add(one)
+    for (const lock of locks) await lock.release()
+  }
+  expect(series.size).toBe(count)
 })

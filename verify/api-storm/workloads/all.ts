@@ -16,6 +16,7 @@ import { contention } from './contention.ts'
 import { copies } from './copies.ts'
 import { events } from './events.ts'
 import { handlers } from './handlers.ts'
+import { handles } from './handles.ts'
 import { jobs } from './jobs.ts'
 import { limits } from './limits.ts'
 import { locks } from './locks.ts'
@@ -59,9 +60,10 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   paths,
   relays,
   warnings,
+  handles,
 }
 
-const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums']
+const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
 const USUAL = Object.keys(WORKLOADS).filter((name) => !OF_DEPLOYMENTS.includes(name))
 

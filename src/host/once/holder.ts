@@ -1,0 +1,147 @@
+// `holder`: names the member that has a lock or runs a singleton. It only reads.
+//
+// The voters of the key name a member, and that member has the last word: a voter may still have a claim
+// that was released, or that never won. One voter may lack the claim, so a key counts as free only when
+// all voters but one have answered, and two at least. So no single late member delays the call.
+
+import { HearsayError, type Millis } from '../../core/index.ts'
+import type { NodeOnce } from '../api/once-api.ts'
+import { type Settle, wait } from '../async/waiting.ts'
+import { fieldsOf, listOf } from '../hand-over/fields.ts'
+import { FEW } from '../hand-over/roster.ts'
+import { reasonOf } from '../links/errors.ts'
+import { NEAREST } from './ballot.ts'
+import { type Call, keyOf } from './call.ts'
+import { checkHolder } from './checks.ts'
+import { readClaim, readReply, writeClaim } from './claim-messages.ts'
+import { type Claim, DEPARTED } from './claims.ts'
+import { JOIN_MS, type Leases } from './leases.ts'
+import { UNANSWERED, withReason } from './misses.ts'
+
+const REQUEST = 'hearsay:once-holder'
+/** The word of the voters counts if the named member takes longer to answer. */
+const CONFIRM_MS = 50
+
+interface Answer {
+  /** Whether the member holds the key itself. Earlier releases do not say. */
+  readonly isHolder?: boolean
+  readonly claims: readonly (Claim | null)[]
+}
+
+export class Holders {
+  readonly #leases: Leases
+  readonly #holds: (name: string) => boolean
+
+  constructor(leases: Leases, holds: (name: string) => boolean) {
+    const { host, voter } = leases
+    this.#leases = leases
+    this.#holds = holds
+    host.onRequest(REQUEST, ({ text: name }) => {
+      const claims = keysOf(name).flatMap((key) => voter.claimOf(key) ?? [])
+      const nowMs = host.clock.now()
+      return { isHolder: holds(name), claims: claims.map((one) => writeClaim(one, nowMs)) }
+    })
+  }
+
+  readonly holder: NodeOnce['holder'] = async (name, options = {}) => {
+    checkHolder(name, options)
+    const { clock, selfName } = this.#leases.host
+    const { signal, timeoutMs = JOIN_MS } = options
+    const call: Call = { kind: 'lock', name, key: keyOf('lock', name), signal, timeoutMs }
+    const rest = await this.#leases.joined(call)
+    if (this.#holds(name)) return selfName
+    return await wait<string | undefined>({
+      ...{ clock, waiting: rest(), what: `holder ${name}`, late: () => UNANSWERED.text },
+      begin: (settle) => this.#find(call, settle),
+    }).catch((error) => Promise.reject(withReason(error, call, UNANSWERED)))
+  }
+
+  #find(call: Call, settle: Settle<string | undefined>): () => void {
+    const { clock } = this.#leases.host
+    const groups = keysOf(call.name).map((key) => this.#votersOf(key))
+    const [asked, answers] = [new Set<string>(), new Map<string, Answer>()]
+    let [open, dueMs, isOver] = [0, Number.POSITIVE_INFINITY, false]
+    const isHeard = (voters: readonly string[]) =>
+      voters.filter((one) => answers.has(one)).length >= neededOf(voters.length)
+    const judge = (isDue = clock.now() >= dueMs) => {
+      const named = namedBy(answers)
+      if (named !== undefined) {
+        ask(named)
+        dueMs = Math.min(dueMs, clock.now() + CONFIRM_MS)
+        if (answers.get(named)?.isHolder || isDue || open === 0) settle.resolve(named)
+        else alarm.set(dueMs)
+      } else if (groups.every(isHeard)) settle.resolve(undefined)
+      else if (open === 0) settle.reject(this.#leases.pausesOf(call).ended ?? unanswered(call))
+    }
+    const alarm = clock.alarm(() => judge(true))
+    const ask = (member: string): void => {
+      if (asked.has(member)) return
+      asked.add(member)
+      open++
+      const note = (answer?: Answer) => {
+        open--
+        if (answer !== undefined) answers.set(member, answer)
+        if (!isOver) judge()
+      }
+      this.#ask(member, call).then(note, () => note())
+    }
+    for (const member of groups.flat()) ask(member)
+    if (open === 0) judge()
+    return () => {
+      isOver = true
+      alarm.clear()
+    }
+  }
+
+  /** A member that has just joined may not have the key yet, so those that it replaces are asked too. */
+  #votersOf(key: string): readonly string[] {
+    const { roster, selfName } = this.#leases.host
+    const nearest = roster.nearest(key, FEW)
+    if (nearest.length === 0 && !roster.isSelfLeaf) return [selfName]
+    const last = nearest.filter((name) => !roster.hasJoinedWithin(name, JOIN_MS))[NEAREST - 1]
+    return last === undefined ? nearest : nearest.slice(0, nearest.indexOf(last) + 1)
+  }
+
+  async #ask(member: string, { name, timeoutMs }: Call): Promise<Answer> {
+    const { clock, request } = this.#leases.host
+    try {
+      const { text } = await request(member, REQUEST, name, { timeoutMs })
+      const { isHolder, claims } = fieldsOf(JSON.parse(text))
+      const read = listOf(claims, 2).map((one) => readClaim(one, clock.now()))
+      return { isHolder: isHolder === true, claims: read }
+    } catch (error) {
+      if (reasonOf(error) !== 'no-listener') throw error
+      return await this.#askEarlierRelease(member, name, timeoutMs)
+    }
+  }
+
+  /** It answers a vote with the run that has the key. A vote that has expired on arrival takes nothing. */
+  async #askEarlierRelease(member: string, name: string, timeoutMs?: Millis): Promise<Answer> {
+    const { clock, request, selfName } = this.#leases.host
+    const vote = { run: REQUEST, holder: selfName, isAsked: true, ttlMs: 0 }
+    const put = keysOf(name).map((key) => ({ key, ...vote }))
+    const { text } = await request(member, 'hearsay:once', { put }, { timeoutMs })
+    const { claims } = readReply(JSON.parse(text), clock.now())
+    return { claims: claims.filter((claim) => claim?.run !== REQUEST) }
+  }
+}
+
+const keysOf = (name: string) => [keyOf('lock', name), keyOf('singleton', name)]
+const unanswered = ({ name }: Call) =>
+  new HearsayError('HEARSAY_TIMEOUT', `holder ${name}: ${UNANSWERED.text}`)
+const neededOf = (voters: number) => (voters > 2 ? voters - 1 : Math.max(1, voters))
+
+/** The member that says so itself, or else the one that most voters name and that has not denied it. */
+function namedBy(answers: ReadonlyMap<string, Answer>): string | undefined {
+  const votesByName = new Map<string, number>()
+  for (const [member, { claims, isHolder }] of answers) {
+    if (isHolder) return member
+    for (const claim of claims) {
+      if (claim?.stage !== 'running') continue
+      // A successor may answer under the name of a departed process.
+      const isDenied = answers.get(claim.holder)?.isHolder === false && claim.address !== DEPARTED
+      if (!isDenied) votesByName.set(claim.holder, (votesByName.get(claim.holder) ?? 0) + 1)
+    }
+  }
+  return [...votesByName].sort(([, one], [, other]) => other - one)[0]?.[0]
+}
