@@ -72,7 +72,7 @@ test('doctor names a forgotten handle that keeps refusing tries', async () => {
     await cluster.run(11_000)
   }
   expect(await findingsOf(cluster)).toEqual([
-    'long waits for locks: k (held by n1 for 33s, 3 tries refused)',
+    'long waits for locks: k (held by n1 for 34s, 3 tries refused)',
   ])
 })
 

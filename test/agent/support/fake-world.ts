@@ -205,6 +205,8 @@ function tellings(world: FakeWorld, name: string) {
     claim: async () => true,
     singleton: notUsed,
     lock: notUsed,
+    acquire: notUsed,
+    holder: notUsed,
     presence: notUsed,
     once: async () => ({ ran: false as const, by: undefined }),
     onRequest: () => () => undefined,

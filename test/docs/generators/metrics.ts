@@ -22,6 +22,7 @@ of counters end in \`_total\`. No label contains a name or a tag of a member. Me
 The [metrics by name](#requests-topics-and-jobs-by-name) have the label \`name\`, and are not part of \`node.metrics()\`. Each has up to
 100 names, and \`(other)\` for the rest. In the key of a job, numbers, times and UUIDs become \`*\`, so \`report 2026-03-01\` counts as
 \`report *\`. The same applies to all names beyond the first 50. In a full table, names that are no longer used give way.
+In the name of a lock, e-mail addresses and long random ids become \`*\` too. Beyond the first 50 names, only its first word stays.
 
 Start with the [shipped alerts](../deploy/README.md#prometheus). Set your own on the totals, which exist before the first error. Two gauges mislead:
 

@@ -34,8 +34,9 @@ test.for(['n1', 'n2'])('a forgotten lock goes to %s after its extended time', as
   first.signal.addEventListener('abort', () => {
     isAborted = true
   })
-  await acquire(cluster, name)
-  expect([isAborted, Math.floor((cluster.nowMs - endMs) / 20)]).toEqual([true, 0])
+  const next = cluster.node(name).acquire('k')
+  const begin = await cluster.complete(next.then(() => ({ isAborted, atMs: cluster.nowMs })))
+  expect(begin).toEqual({ isAborted: true, atMs: expect.closeTo(endMs + 5, -1) })
   await expect(first.extend(1000)).rejects.toMatchObject(LOST)
   await first.release()
   expect(await holderAt(cluster, 'n3')).toBe(name)
@@ -64,7 +65,7 @@ test('a section that outlasts its ttlMs loses the lock, and its call rejects', a
 })
 
 test.for([
-  ['leaves', 8100, (cluster: SimCluster) => void cluster.node('n1').leave()],
+  ['leaves', 8100, (cluster: SimCluster): void => void cluster.node('n1').leave()],
   ['is killed', 1000, (cluster: SimCluster) => cluster.kill('n1')],
   ['is paused', 17_000, (cluster: SimCluster) => cluster.freeze('n1', 60_000)],
 ] as const)('if its process %s, a lock of 8 s is free within %i ms', async ([, withinMs, end]) => {
