@@ -52,6 +52,10 @@ export const programs = {
       node: SIMULATION,
     },
     oracles: { does: 'the rounds engine against independently computed values' },
+    pairs: {
+      does: 'each fault during each join, leave and restart: one holder for a key, and progress',
+      node: SIMULATION,
+    },
     platforms: { does: 'the networks of docs/platforms.md, in namespaces; needs root' },
     prove: {
       does: 'replicated state in random message orders, against a simple model',

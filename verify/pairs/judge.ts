@@ -1,0 +1,200 @@
+// Judges the calls of a cell: one run for each key, and progress wherever that is safe.
+//
+// Two runs need a split that the members have shown, a holder that blocked for over half of its lease, or a crash
+// that took the run or every copy. The kind of the fault excuses no second run; it only decides what progress is due.
+
+import { BLOCK_SHARE } from '../support/splits.ts'
+import type { Fault, Strike } from './faults.ts'
+import { type Fleet, NEVER, type Process, timeOf } from './fleet.ts'
+import type { Call, Key } from './keys.ts'
+
+export const RULES = {
+  overlap: 'two runs of a key at one time',
+  repeat: 'a finished job ran again',
+  lost: 'a holder lost a key that it could have kept',
+  late: 'a free key came late to a member that could go on',
+  tie: 'neither side of a tie went on',
+  stuck: 'a call failed or never ended, or no member ran its job',
+} as const
+
+export type Rule = keyof typeof RULES
+
+export interface Finding {
+  readonly rule: Rule
+  readonly key: string
+  readonly what: string
+}
+
+export interface Scene {
+  readonly fleet: Fleet
+  readonly strike: Strike
+  readonly harm: Fault['harm']
+  readonly leaseMs: number
+}
+
+/** Leaves room for a newcomer that settles, and for a voter that has just fallen silent. */
+const GRANT_MS = 5000
+const TIE_MS = 20_000
+/** The end of a job reaches the other members within this time. */
+const RECORD_MS = 1000
+/** After a fault, TCP sends again and new connections open within this time. */
+const RETRY_MS = 11_500
+/** Members know of a lost host within this time, if it leaves them in a tie. */
+const VERDICT_MS = 15_000
+
+export class Judge {
+  readonly findings: Finding[] = []
+  /** The cases that each rule has judged, and the second runs by their excuse. */
+  readonly counts: Record<string, number> = {}
+  readonly #scene: Scene
+
+  constructor(scene: Scene) {
+    this.#scene = scene
+  }
+
+  check(key: Key): void {
+    const runs = key.calls.filter(({ beganMs }) => beganMs < NEVER)
+    runs.sort((one, other) => one.beganMs - other.beganMs)
+    for (const [at, run] of runs.entries()) {
+      const rivals = key.calls.filter((call) => !runs.slice(0, at + 1).includes(call))
+      for (const rival of rivals) this.#checkExcluded(key, run, rival)
+      this.#checkKept(key, run)
+    }
+    for (const call of key.calls) this.#checkSettled(key, call)
+    this.#checkGrant(key)
+    this.#checkTie(key)
+  }
+
+  // ---- one holder -----------------------------------------------------------------------
+
+  #checkExcluded(key: Key, run: Call, rival: Call): void {
+    const endMs = Math.min(run.endedMs, run.by.exitMs)
+    const isFinished = key.kind === 'job' && run.abortedMs === NEVER && run.endedMs <= endMs
+    const overlaps = rival.beganMs < endMs
+    const rule = overlaps || !isFinished || rival.settledMs < endMs ? 'overlap' : 'repeat'
+    if (rule === 'overlap' && rival.atMs >= endMs) return
+    const isSecond = overlaps || (isFinished && rival.beganMs < NEVER)
+    const excuse = this.#excuseOf(run, rival, rule)
+    if (excuse !== undefined) return isSecond ? this.#count(`excused: ${excuse}`) : undefined
+    const what = `${run.by.id} runs from ${timeOf(run.beganMs)} to ${timeOf(endMs)}, and ${rival.by.id} begins at ${timeOf(rival.beganMs)}`
+    this.#expect(rule, key, !isSecond, what)
+  }
+
+  #excuseOf({ by, atMs, beganMs, endedMs }: Call, rival: Call, rule: Rule): string | undefined {
+    const { fleet, leaseMs, strike } = this.#scene
+    const toMs = Math.min(rival.beganMs, rival.settledMs)
+    const split = fleet.splits.within(Math.min(atMs, rival.atMs), toMs)
+    if (split !== undefined) return split.cause
+    const blockMs = by.blockedUntilMs - by.blockedForMs
+    const wasHolding = blockMs >= beganMs && blockMs <= endedMs + RECORD_MS
+    if (wasHolding && Math.min(by.blockedForMs, toMs - blockMs) > leaseMs * BLOCK_SHARE)
+      return 'a long block of the holder'
+    if (rule === 'overlap') return undefined
+    const mayBeUnsent =
+      endedMs + RECORD_MS > Math.min(by.exitMs, this.#isStruck(by) ? strike.fromMs : NEVER)
+    if (by.hasCrashed && by.exitMs <= toMs && mayBeUnsent) return 'a crash of the holder'
+    return fleet.isWipedOut && by.stopMs <= toMs ? 'a crash of every copy' : undefined
+  }
+
+  // ---- progress -------------------------------------------------------------------------
+
+  #checkKept(key: Key, { by, atMs, beganMs, abortedMs, endedMs }: Call): void {
+    const { fleet, harm } = this.#scene
+    if (endedMs >= by.stopMs || fleet.splits.within(atMs, endedMs) !== undefined) return
+    if (harm !== 'paused' && !this.#canGoOn(by, beganMs, endedMs)) return
+    this.#expect('lost', key, abortedMs === NEVER, `${by.id} loses it at ${timeOf(abortedMs)}`)
+  }
+
+  #checkGrant(key: Key): void {
+    const [call] = key.calls
+    if (key.use !== 'free' || call === undefined) return
+    const { by, atMs, beganMs } = call
+    const fromMs = Math.max(atMs, by.readyMs)
+    const canGoOn = this.#canGoOn(by, atMs, fromMs + GRANT_MS)
+    if (!canGoOn && call.error !== undefined) return
+    const dueMs = (canGoOn ? fromMs : Math.max(fromMs, this.#overMs)) + GRANT_MS
+    if (by.stopMs <= dueMs) return
+    const what = `${by.id} asks at ${timeOf(atMs)}, and ${outcomeOf(call)}; it was due at ${timeOf(dueMs)}`
+    this.#expect('late', key, beganMs <= dueMs, what)
+  }
+
+  /** When the only two members cannot talk and both ask for a key, one of them gets it. */
+  #checkTie(key: Key): void {
+    const { fleet, harm, strike } = this.#scene
+    const calls = key.calls.slice(0, 2)
+    const fromMs = Math.max(...calls.flatMap(({ atMs, by }) => [atMs, by.readyMs]))
+    const isCut = harm === 'cut off' || harm === 'detour'
+    const areBoth =
+      fleet.running.length === 2 && fleet.running.every((one) => calls.some(({ by }) => by === one))
+    const isDuring = fromMs >= strike.fromMs && fromMs + TIE_MS <= strike.fromMs + strike.forMs
+    if (key.use !== 'contended' || !isCut || !areBoth || !isDuring) return
+    const holds = calls.some(({ beganMs }) => beganMs <= fromMs + TIE_MS)
+    const outcomes = calls.map((call) => `${call.by.id} ${outcomeOf(call)}`).join(', and ')
+    this.#expect('tie', key, holds, `both ask by ${timeOf(fromMs)}; ${outcomes}`)
+  }
+
+  #checkSettled(key: Key, call: Call): void {
+    const { by, atMs, abortedMs, settledMs, error } = call
+    const hasNoSeeds = by.readyMs === NEVER && this.#scene.fleet.isWipedOut
+    if (by.stopMs < NEVER || abortedMs < NEVER || hasNoSeeds) return
+    // A lock keeps waiting where a job rejects.
+    const mayReject = key.kind === 'job' && !this.#canGoOn(by, atMs, settledMs)
+    // A process may stop between its win and the first step of its job.
+    const hasRun = key.calls.some((one) => one.beganMs < NEVER || one.by.hasCrashed)
+    const holds = settledMs < NEVER && (error === undefined ? hasRun : mayReject)
+    this.#expect('stuck', key, holds, `${by.id} asks at ${timeOf(atMs)}, and ${outcomeOf(call)}`)
+  }
+
+  /** Whether the process reached most members throughout this period, before and after the change. */
+  #canGoOn(process: Process, fromMs: number, toMs: number): boolean {
+    const { fleet, harm, strike } = this.#scene
+    const crashes = fleet.all.filter(
+      ({ hasCrashed, exitMs }) => hasCrashed && exitMs <= toMs && exitMs + VERDICT_MS > fromMs,
+    )
+    const isMet = harm !== 'slow' && toMs >= strike.fromMs && fromMs < this.#overMs
+    const isVictim = process.node.name === strike.name
+    if (isMet && isVictim && harm !== 'detour') return false
+    const silent = new Set(crashes.map(({ node }) => node.name))
+    if (isMet)
+      for (const { node } of isVictim ? strike.peers : [strike.victim]) silent.add(node.name)
+    const before = fleet.all.filter(({ isNew }) => !isNew)
+    const staying = fleet.all.filter(({ stopMs, hasCrashed }) => stopMs === NEVER || hasCrashed)
+    return [before, staying].every((members) => {
+      const names = [...new Set(members.map(({ node }) => node.name))]
+      return 2 * names.filter((name) => silent.has(name)).length < names.length
+    })
+  }
+
+  /** When the effects of the fault must have ended. */
+  get #overMs(): number {
+    const { fleet, strike } = this.#scene
+    const crashesMs = fleet.all.flatMap(({ hasCrashed, exitMs }) =>
+      hasCrashed ? exitMs + VERDICT_MS : [],
+    )
+    return Math.max(strike.fromMs + strike.forMs + Math.min(strike.forMs, RETRY_MS), ...crashesMs)
+  }
+
+  #isStruck(process: Process): boolean {
+    const { victim, peers } = this.#scene.strike
+    return process === victim || peers.includes(process)
+  }
+
+  #expect(rule: Rule, { name }: Key, holds: boolean, what: string): void {
+    this.#count(rule)
+    if (!holds) this.findings.push({ rule, key: name, what })
+  }
+
+  #count(name: string): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1
+  }
+}
+
+export function outcomeOf({ beganMs, abortedMs, endedMs, settledMs, error }: Call): string {
+  const end = `${abortedMs < NEVER ? 'its signal at ' : ''}${timeOf(endedMs)}`
+  const steps = [
+    ...(beganMs < NEVER ? [`runs from ${timeOf(beganMs)} to ${end}`] : []),
+    ...(error === undefined ? [] : [`fails at ${timeOf(settledMs)} (${error.message})`]),
+    ...(settledMs === NEVER ? ['waits for ever'] : []),
+  ]
+  return steps.join(' and ') || `gives way at ${timeOf(settledMs)}`
+}

@@ -1,0 +1,149 @@
+// The application of a cell: asks for keys, and records each call and its run. Every run stops at its signal.
+
+import type { Random } from 'hearsay/core'
+import { pick } from '../api-storm/plan.ts'
+import { type Fleet, NEVER, type Process } from './fleet.ts'
+
+export interface Key {
+  readonly name: string
+  readonly kind: 'lock' | 'job'
+  /** Held and finished keys date from before the change. Rivals meet at a contended key; a free one has one caller. */
+  readonly use: 'held' | 'finished' | 'contended' | 'free'
+  readonly calls: Call[]
+}
+
+export interface Call {
+  readonly by: Process
+  readonly atMs: number
+  beganMs: number
+  abortedMs: number
+  endedMs: number
+  settledMs: number
+  error?: Error
+}
+
+export const DEFAULT_LEASE_MS = 30_000
+const WAVES = 6
+/** The share of all keys. Each wave has its own contended and free ones. */
+const SHARES = { held: 0.12, finished: 0.22, contended: 0.08, free: 0.03 }
+/** Long enough to meet a rival that asks late. */
+const SECTION_MS = 1500
+const TIMEOUT_MS = 300_000
+const TTL_MS = 3_600_000
+
+type Work = (by: Process) => Promise<void>
+
+export class Keys {
+  readonly all: Key[] = []
+  readonly #fleet: Fleet
+  readonly #random: Random
+  readonly #leaseMs: number | undefined
+  readonly #count: number
+  #waves = 0
+
+  constructor(fleet: Fleet, random: Random, leaseMs: number, count: number) {
+    this.#count = count
+    this.#fleet = fleet
+    this.#random = random
+    // A job with an explicit lease follows other rules than one without.
+    this.#leaseMs = leaseMs === DEFAULT_LEASE_MS ? undefined : leaseMs
+  }
+
+  get areSettled(): boolean {
+    return this.all.every(({ calls }) =>
+      calls.every(({ by, settledMs }) => settledMs < NEVER || by.stopMs < NEVER),
+    )
+  }
+
+  /** Finishes jobs, and begins runs that last until `end`. These begin within `spreadMs`, so they renew at different moments. */
+  takeFirst(favoured: readonly Process[], end: Promise<void>, spreadMs: number): void {
+    const fleet = this.#fleet
+    for (const key of this.#make('finished')) void this.#ask(key, this.#choose(favoured))
+    for (const key of this.#make('held')) {
+      const holder = this.#choose(favoured)
+      const ask = () => this.#ask(key, holder, (by) => end.then(() => fleet.sleep(by, 0)))
+      fleet.cluster.after((this.#random.below(4) * spreadMs) / 4, ask)
+    }
+  }
+
+  /** Asks for new keys, and for a share of the first ones. The processes that the fault has struck ask most. */
+  wave(struck: readonly Process[]): void {
+    const fleet = this.#fleet
+    const favoured = [...struck, ...fleet.running.filter(({ isNew }) => isNew).slice(-1)]
+    const wave = this.#waves++
+    const work: Work = (by) => fleet.sleep(by, SECTION_MS)
+    for (const key of this.all.filter((key, at) => waveOf(key, at) === wave))
+      void this.#ask(key, this.#choose(favoured, key.calls[0]?.by))
+    for (const key of this.#make('free')) void this.#ask(key, this.#choose([]))
+    for (const key of this.#make('contended')) {
+      const one = this.#choose(struck.slice(0, 1))
+      for (const by of [one, this.#choose(favoured, one)]) void this.#ask(key, by, work)
+    }
+  }
+
+  /** Asks again for the jobs that run from before the change. */
+  askForHeldJobs(struck: readonly Process[]): void {
+    for (const key of this.all.filter(({ kind, use }) => kind === 'job' && use === 'held'))
+      void this.#ask(key, this.#choose(struck, key.calls[0]?.by))
+  }
+
+  /** Asks again for the jobs that had only one call. */
+  repeatJobs(): void {
+    for (const key of this.all.filter(({ kind, calls }) => kind === 'job' && calls.length === 1))
+      void this.#ask(key, this.#choose([]))
+  }
+
+  #make(use: Key['use']): readonly Key[] {
+    const length = Math.round(SHARES[use] * this.#count)
+    const keys = Array.from({ length }, (_, at): Key => {
+      const kind = use === 'finished' || (at + this.#waves) % 2 === 0 ? 'job' : 'lock'
+      return { name: `${use}-${kind}-${this.all.length + at}`, kind, use, calls: [] }
+    })
+    this.all.push(...keys)
+    return keys
+  }
+
+  #choose(favoured: readonly Process[], except?: Process): Process | undefined {
+    const all = this.#fleet.running.filter((one) => one !== except)
+    const some = all.filter((one) => favoured.includes(one))
+    if (all.length === 0) return undefined
+    return pick(this.#random, some.length > 0 && this.#random.chance(0.6) ? some : all)
+  }
+
+  async #ask({ name, kind, calls }: Key, by: Process | undefined, work?: Work): Promise<void> {
+    const fleet = this.#fleet
+    if (by !== undefined && fleet.isBlocked(by)) await fleet.sleep(by, 0)
+    if (by === undefined || by.stopMs < NEVER) return
+    const times = { beganMs: NEVER, abortedMs: NEVER, endedMs: NEVER, settledMs: NEVER }
+    const call: Call = { by, atMs: fleet.nowMs, ...times }
+    calls.push(call)
+    const run = ({ signal }: { readonly signal: AbortSignal }) => this.#run(call, signal, work)
+    const options = { leaseMs: this.#leaseMs, timeoutMs: TIMEOUT_MS }
+    try {
+      if (kind === 'lock') await by.node.lock(name, run, options)
+      else await by.node.once(name, run, { ttlMs: TTL_MS, ...options })
+    } catch (error) {
+      call.error = error as Error
+    }
+    call.settledMs = fleet.nowMs
+  }
+
+  async #run(call: Call, signal: AbortSignal, work?: Work): Promise<void> {
+    const fleet = this.#fleet
+    call.beganMs = fleet.nowMs
+    if (work !== undefined && !signal.aborted) {
+      await new Promise((resolve) => {
+        signal.addEventListener('abort', resolve)
+        void work(call.by).then(resolve)
+      })
+    }
+    if (signal.aborted) call.abortedMs = fleet.nowMs
+    call.endedMs = fleet.nowMs
+  }
+}
+
+/** The wave in which a rival asks for one of the first keys. A third of the finished jobs wait until all is over. */
+function waveOf({ use }: Key, at: number): number | undefined {
+  if (use === 'held') return Math.floor(at / 2) % (WAVES - 1)
+  return use === 'finished' && at % 3 > 0 ? Math.floor(at / 1.5) % WAVES : undefined
+}
