@@ -72,7 +72,7 @@ export class Coordination implements Part {
       processId: clock.seed().toString(36),
       roster: new Roster({ clock, machine, selfName, announce }),
     })
-    const leases = new Leases(this.tables, this.ownership.owners, parts)
+    const leases = new Leases(this.tables, { followOwners: () => this.ownership.begin(), ...parts })
     paths.onChange((name) => leases.memberChanged(name, false))
     activity.jobs.stalls = () => leases.stalls.list()
     const locks = new Locks(leases)

@@ -27,6 +27,7 @@ const RARE_REQUESTS = {
   'hearsay:once-wait': { key: 'hearsay:lock lock' },
   'hearsay:once-turn': { key: 'hearsay:lock lock', isForAll: true },
   'hearsay:once-voters': '',
+  'hearsay:once-progress': '',
   'hearsay:once-run': 'run',
   'hearsay:once-run-relay': RUN,
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },

@@ -39,7 +39,11 @@ const rows: readonly Mutant[] = [
     defect: 'takes half of the members for a majority',
     aim: 'partition',
     patches: [
-      { file: 'host/once/run.ts', find: 'majorityOf(count)', replace: 'Math.ceil(count / 2)' },
+      {
+        file: 'host/once/ballot.ts',
+        find: 'majorityOf(this.#size)',
+        replace: 'Math.ceil(this.#size / 2)',
+      },
     ],
   },
   {
@@ -108,8 +112,8 @@ const rows: readonly Mutant[] = [
     patches: [
       {
         file: 'host/once/attempt.ts',
-        find: "return { kind: 'lost', claim: answer }",
-        replace: 'return won(round.claim)',
+        find: "if (!asksAgain) return { kind: 'lost', claim: verdict.to }",
+        replace: 'if (!asksAgain) return won(claim)',
       },
     ],
   },

@@ -93,7 +93,8 @@ export type OnceResult<T> =
   | { readonly ran: false; readonly by: string | undefined }
 
 /**
- * Runs a job on one member, although all of them ask to run it. **In a partition each side runs it once**, since neither can
+ * Runs a job on one member, although all of them ask to run it. Two runs need [one of three causes](guarantees.md#jobs): a running
+ * member that counts as failed or is not known yet, a holder that blocks or ignores its `signal`, or a crash. **In a partition each side runs it once**, since neither can
  * ask the other. A fixed [quorum](guarantees.md#what-a-quorum-promises) prevents that.
  *
  * The key names the job and the time it is for, such as `report 2026-12-22`. Three members remember who took it, or all

@@ -22,18 +22,12 @@ import { type Keeper, Keepers, ownersIn } from './keepers.ts'
 import { BATCH_ROWS, Mover } from './mover.ts'
 import { FEW } from './roster.ts'
 import type { Placed, Table, TableHost } from './table.ts'
+import { ASK_MS, GOSSIP_MS, PAUSE_MS_MAX, PROGRESS_MS, SETTLE_MS } from './times.ts'
 
 /** A member that does not answer in this time owns no keys until it answers again. */
 const STATUS_MS = 1000
-const TRANSFER_MS = 2000
-/** How often silent members are asked again, and one without a boot id for a restart. */
-const POLL_EVERY_MS = 1000
-/** How often a member is asked whether it has sent all rows. */
-const PROGRESS_EVERY_MS = 20
-/** For this time after its start, a table expects rows from each member that it learns of. */
-const NEW_MS = 1000
-/** Among many members, the time in which they learn of a newcomer and begin to send its rows. */
-export const ANNOUNCE_MS = 2000
+/** With more silent members, a row may lie outside the panel of its key. */
+const SILENT_MAX = 2
 
 export class HandOver<Row extends Placed> {
   readonly #host: TableHost
@@ -58,6 +52,7 @@ export class HandOver<Row extends Placed> {
   #isLeaf = false
   #isAnnouncing = false
   #fillingSinceMs: Millis = 0
+  /** Until then, the table expects rows from each member that it learns of. */
   #newUntilMs = Number.POSITIVE_INFINITY
   #polls = 0
   #isPollPlanned = false
@@ -87,10 +82,14 @@ export class HandOver<Row extends Placed> {
   /** Begins to collect the rows of this node. Until then the table sends nothing and has no timer. */
   open(): void {
     if (this.#phase !== 'unused') return
-    const { clock, ready } = this.#host
+    const { clock, ready, roster, selfName } = this.#host
     this.#phase = 'joining'
     this.#fillingSinceMs = clock.now()
     this.selfChanged()
+    // All members have such a table. Its first rows would otherwise go to each owner again once that has answered.
+    for (const name of this.#table.sharers ? roster.names : [])
+      if (name !== selfName && roster.showsRestarts(name))
+        this.#keepers.set(name, { state: 'keeps', isPresumed: true })
     const begin = () => this.#begin(this.#host.roster.metMs)
     ready({}).then(begin, begin)
   }
@@ -139,6 +138,30 @@ export class HandOver<Row extends Placed> {
         ? this.owner(key) === selfName
         : ownersIn(this.#keepers.placement, key, copies).includes(selfName)
     this.#mover.changed(key, isOwner)
+  }
+
+  /** Notes a change that its writer takes to enough members of the roster. It moves on if this node knows others. */
+  shared(key: string): void {
+    const { roster } = this.#host
+    const owners = ownersIn(this.#keepers.placement, key, this.#table.sharers ?? 1)
+    this.#mover.changed(key, !this.#isLeaving && owners.every((name) => roster.names.has(name)))
+  }
+
+  keeperOf(name: string): Keeper | undefined {
+    return this.#keepers.get(name)
+  }
+
+  /** Whether the rows have followed each change of the roster, and no member is leaving. */
+  get isAtRest(): boolean {
+    if (
+      this.#phase !== 'open' ||
+      this.#mover.isScanning ||
+      this.#keepers.silent().length > SILENT_MAX
+    )
+      return false
+    return [...this.#host.roster.names].every(
+      (name) => (this.keeperOf(name)?.state ?? 'leaving') !== 'leaving',
+    )
   }
 
   /** Sends a row to all its owners. */
@@ -190,6 +213,9 @@ export class HandOver<Row extends Placed> {
   memberGone(name: string): void {
     this.#withoutBootId.delete(name)
     this.#keepers.set(name, undefined)
+    if (this.#isOpen && this.#host.roster.isFew)
+      for (const other of this.#host.roster.names)
+        if (this.keeperOf(other)?.isPresumed) this.#ask(other)
     this.#check()
   }
 
@@ -246,9 +272,9 @@ export class HandOver<Row extends Placed> {
     const { clock, roster } = this.#host
     if (!this.#isOpen) return
     this.#phase = 'open'
-    this.#isAnnouncing = !roster.isFew && clock.now() < joinedMs + ANNOUNCE_MS
-    if (this.#isAnnouncing) this.#announced.set(joinedMs + ANNOUNCE_MS)
-    this.#newUntilMs = clock.now() + NEW_MS
+    this.#isAnnouncing = !roster.isFew && clock.now() < joinedMs + SETTLE_MS
+    if (this.#isAnnouncing) this.#announced.set(joinedMs + SETTLE_MS)
+    this.#newUntilMs = clock.now() + GOSSIP_MS
     for (const name of roster.names) this.meet(name)
     for (const name of this.#askers.splice(0)) this.#ask(name)
     this.#check()
@@ -272,7 +298,7 @@ export class HandOver<Row extends Placed> {
   #planPoll(): void {
     if (this.#isPollPlanned || !this.#isOpen) return
     this.#isPollPlanned = true
-    this.#poll.set(this.#host.clock.now() + POLL_EVERY_MS)
+    this.#poll.set(this.#host.clock.now() + PAUSE_MS_MAX)
   }
 
   #pollMembers(): void {
@@ -298,7 +324,7 @@ export class HandOver<Row extends Placed> {
       this.#note(name, status?.keeper)
       if (!this.#isSourceByName.has(name) || !(status?.isSending || status?.isReceiving)) break
       this.#isSourceByName.set(name, status.isSending === true)
-      await pause(this.#host.clock, PROGRESS_EVERY_MS, this.#closed.signal)
+      await pause(this.#host.clock, PROGRESS_MS, this.#closed.signal)
     }
     this.#asked.delete(name)
     this.#isSourceByName.delete(name)
@@ -310,12 +336,14 @@ export class HandOver<Row extends Placed> {
     if (keeper?.state === 'silent' || this.#withoutBootId.has(name)) this.#planPoll()
     if (!this.#keepers.set(name, keeper) || keeper === undefined) return
     if (keeper.state === 'leaving' && !this.#isLeaving) this.#expectRows(name)
-    if (keeper.processId !== undefined) this.#ask(name)
+    if (keeper.processId === undefined) return
+    this.#table.onProcess?.(name, keeper.processId)
+    this.#ask(name)
   }
 
   // ---- messages ---------------------------------------------------------------------------
 
-  async #send(to: string, keys: readonly string[], timeoutMs = TRANSFER_MS): Promise<boolean> {
+  async #send(to: string, keys: readonly string[], timeoutMs = ASK_MS): Promise<boolean> {
     const hasNews = this.#keepers.watch(to)
     const transfer = { to, keys, timeoutMs, ownStatus: this.#status(), isLegacy: this.isLegacy(to) }
     const status = await exchange(this.#host, this.#table, transfer)
@@ -349,7 +377,7 @@ export class HandOver<Row extends Placed> {
     return {
       processId: this.#isLeaf ? `${this.#host.processId} leaf` : this.#host.processId,
       isLeaving: this.#isLeaving || this.#isLeaf,
-      isSending: this.#table.awaitsPlacement ? this.#mover.isScanning : this.#mover.isBusy,
+      isSending: this.#table.sharers ? this.#mover.isScanning : this.#mover.isBusy,
       isReceiving: [...this.#isSourceByName.values()].includes(true),
     }
   }

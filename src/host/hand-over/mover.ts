@@ -29,6 +29,8 @@ export class Mover<Row extends Placed> {
   readonly #changed = new Set<string>()
   /** The rows of the present batch that have not changed since they were sent. */
   readonly #sent = new Map<string, Row>()
+  /** The rows that this node has sent to all their owners. */
+  readonly #sentToAll = new WeakSet<Row>()
   #needsScan = false
   /** Some of `#changed` came from the scan of another member. */
   #continuesScan = false
@@ -104,13 +106,17 @@ export class Mover<Row extends Placed> {
     if (placement.keeperByName.size === 0) return
     const keysByOwner = new Map<string, string[]>()
     const foreign = new Set<string>()
+    const completed = new Set<string>()
     for (const key of keys) {
       const row = table.get(key)
       if (row === undefined || row.placed === placement) continue
-      const owners = ownersIn(placement, key, table.copies(row))
+      const owners = this.#ownersOf(key, row, placement)
       if (!owners.includes(selfName)) foreign.add(key)
       this.#sent.set(key, row)
-      for (const owner of this.#lacking(key, row, owners, placement)) {
+      const others = owners.filter((owner) => owner !== selfName)
+      const lacking = this.#lacking(key, row, others, placement)
+      if (lacking === others && table.sharers !== undefined) completed.add(key)
+      for (const owner of lacking) {
         if (!keysByOwner.has(owner)) keysByOwner.set(owner, [])
         keysByOwner.get(owner)?.push(key)
       }
@@ -121,26 +127,36 @@ export class Mover<Row extends Placed> {
     await Promise.all(sending)
     // Rows that have changed or were refused during the wait are no longer in `#sent`.
     for (const [key, row] of this.#sent) {
+      if (completed.has(key)) this.#sentToAll.add(row)
       row.placed = placement
       if (foreign.has(key)) table.drop?.(key)
     }
     this.#sent.clear()
   }
 
+  #ownersOf(key: string, row: Row, placement: Placement): readonly string[] {
+    const { copies, spares } = this.#parts.table
+    const owners = ownersIn(placement, key, copies(row))
+    return spares ? [...owners, ...spares(row, placement.rendezvous)] : owners
+  }
+
   /** The owners that may not have a row. A node that leaves has no second chance, and sends it to all. */
-  #lacking(key: string, row: Row, owners: readonly string[], now: Placement): readonly string[] {
+  #lacking(key: string, row: Row, others: readonly string[], now: Placement): readonly string[] {
     const { selfName, table } = this.#parts
     const { placed } = row
-    const others = owners.filter((owner) => owner !== selfName)
     if (placed === undefined) return others
     // If many members have the row, only the nearest ones pass it on.
     const isCommon = Math.min(table.copies(row), placed.keeperByName.size) > FEW
     if (isCommon && !ownersIn(placed, key, FEW).includes(selfName)) return []
     if (!isCommon && placed.keeperByName.has(selfName) && !now.keeperByName.has(selfName))
       return others
-    const before = new Set(ownersIn(placed, key, table.copies(row)))
+    const before = new Set(this.#ownersOf(key, row, placed))
     // A member that has restarted has another keeper object, and none of its rows.
     const isSame = (name: string) => placed.keeperByName.get(name) === now.keeperByName.get(name)
+    // The writer may have missed an owner, which matters as soon as other members can form a majority.
+    const { sharers } = table
+    if (sharers !== undefined && !isCommon && !this.#sentToAll.has(row))
+      if (![placed, now].every((one) => ownersIn(one, key, sharers).every(isSame))) return others
     return others.filter((owner) => !before.has(owner) || !isSame(owner))
   }
 }

@@ -25,6 +25,9 @@ export interface RosterParts {
 export class Roster {
   /** When this node met its first other member. */
   metMs: Millis = Number.NEGATIVE_INFINITY
+  /** Since when a member may keep rows, as far as the member table shows. */
+  usedMs: Millis = Number.POSITIVE_INFINITY
+  onChange: ((name: string, change: 'added' | 'removed' | 'restarted') => void) | undefined
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
   readonly #earlierReleases = new Set<string>()
@@ -32,8 +35,7 @@ export class Roster {
   readonly #lackingRoom = new Set<string>()
   readonly #joinedMsByName = new Map<string, Millis>()
   readonly #bootIdByName = new Map<string, string>()
-  /** Made on first use, so that a node without jobs and counts has no cost. */
-  #names: Set<string> | undefined
+  readonly #names: Set<string>
   #rendezvous: Rendezvous | undefined
   /** Voters that have failed, and that no new one has replaced. */
   #failedCount = 0
@@ -42,15 +44,15 @@ export class Roster {
 
   constructor(parts: RosterParts) {
     this.#parts = parts
-  }
-
-  get names(): ReadonlySet<string> {
-    this.#names ??= new Set(
-      this.#parts.machine
+    this.#names = new Set(
+      parts.machine
         .memberViews()
         .filter(mayKeep)
         .map(({ name }) => name),
     )
+  }
+
+  get names(): ReadonlySet<string> {
     return this.#names
   }
 
@@ -84,6 +86,13 @@ export class Roster {
     return this.#rendezvous.nearest(key, count)
   }
 
+  /** The same, but a node without any such member votes by itself. */
+  voters(key: string, count: number): readonly string[] {
+    return this.#names.size > 0 || this.isSelfLeaf
+      ? this.nearest(key, count)
+      : [this.#parts.selfName]
+  }
+
   /** Whether this node has known a member for less than this time. */
   hasJoinedWithin(name: string, ms: Millis): boolean {
     const joinedMs = this.#joinedMsByName.get(name)
@@ -107,6 +116,7 @@ export class Roster {
   announceBootId(): void {
     if (this.#hasBootId) return
     this.#hasBootId = true
+    this.usedMs = Math.min(this.usedMs, this.#parts.clock.now())
     const random = new Random(this.#parts.clock.seed())
     const letters = Array.from({ length: BOOT_ID_LENGTH }, () =>
       (10 + random.below(26)).toString(36),
@@ -136,11 +146,17 @@ export class Roster {
       name,
       member.meta.length > META_WITH_ROOM_BYTES_MAX && mayKeep(member),
     )
-    if (this.#names && include(this.#names, name, mayKeep(member))) this.#rendezvous = undefined
+    const hasChanged = include(this.#names, name, mayKeep(member))
+    if (hasChanged) this.#rendezvous = undefined
+    if (bootId !== undefined || (mayKeep(member) && !this.showsRestarts(name)))
+      this.usedMs = Math.min(this.usedMs, clock.now())
     const before = this.#bootIdByName.get(name)
     if (bootId === undefined || change === 'forget') this.#bootIdByName.delete(name)
     else this.#bootIdByName.set(name, bootId)
-    return before !== undefined && before !== bootId
+    const hasRestarted = before !== undefined && before !== bootId
+    if (hasChanged) this.onChange?.(name, mayKeep(member) ? 'added' : 'removed')
+    else if (hasRestarted && mayKeep(member)) this.onChange?.(name, 'restarted')
+    return hasRestarted
   }
 
   #countFailures({ isLeaf, linkable }: MemberView, change: Change): void {

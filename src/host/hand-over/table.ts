@@ -33,10 +33,14 @@ export interface Table<Row extends Placed> {
   /** Sends rows to a member of release 0.2. Also without keys, it rejects if the member has no such table. */
   readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>
   /**
-   * Each change reaches an owner by itself, and a leaving node confirms one only after `placed`. So members
-   * wait only for rows that move with the placement: under load, some changed row is always under way.
+   * Given if the writer of a row sends it to most of so many nearest members itself. Members then wait only for
+   * rows that move with the placement: under load, some changed row is always under way.
    */
-  readonly awaitsPlacement?: boolean
+  readonly sharers?: number
+  /** Further members that keep this row. */
+  readonly spares?: (row: Row, ranking: Placement['rendezvous']) => readonly string[]
+  /** Receives the id of each process that has the table. */
+  readonly onProcess?: (name: string, id: string) => void
 }
 
 export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {

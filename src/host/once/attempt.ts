@@ -11,32 +11,16 @@
 import { backOffMs } from '../../core/base/back-off.ts'
 import type { Millis, Random } from '../../core/index.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import {
-  confirm,
-  type LostVote,
-  NEAREST,
-  type Round,
-  type Verdict,
-  vote,
-  type WonVote,
-} from './ballot.ts'
+import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../hand-over/times.ts'
+import type { LostVote, Verdict } from './ballot.ts'
 import type { Call } from './call.ts'
-import { type Claim, hasBegun, isLater, NO_HOLDER, type Stage } from './claims.ts'
+import { type Claim, hasBegun, isLater, LEASE_MS, NO_HOLDER, type Stage } from './claims.ts'
 import { type Miss, noRoom } from './misses.ts'
 import type { Pauses } from './pauses.ts'
 import type { Run } from './run.ts'
-import type { Settling } from './settling.ts'
-import { ASK_MS, type AskOptions } from './voter.ts'
 
-/** How long a vote lasts that is neither confirmed nor withdrawn. */
-const VOTE_MS = 30_000
-/** For this time, a run without a quorum waits for silent members to answer or fail. */
-export const UNSURE_MS = 15_000
-/** The time for an answer doubles up to this after each vote with too few, since members may only be busy. */
-const ASK_MS_MAX = 4 * ASK_MS
-/** The pause between two votes doubles between these times. */
-const PAUSE_MS_MIN = 4
-const PAUSE_MS_MAX = 1000
+/** The time for an answer doubles so often after undecided votes, since members may only be busy. */
+const DOUBLINGS_MAX = 2
 /** On its turn, a lock asks this often. The release may not have reached all voters yet. */
 const ROUNDS_ON_TURN = 4
 /** A try repeats its vote this often while its rival may withdraw. */
@@ -44,7 +28,6 @@ const RETRIES_OF_TRY = 4
 
 export interface AttemptParts {
   readonly host: TableHost
-  readonly settling: Pick<Settling, 'widthFor'>
   readonly random: Pick<Random, 'below'>
   pausesOf(call: Call): Pauses
 }
@@ -69,20 +52,12 @@ interface Progress {
   /** The time from the start until the end of this vote, and of the first. */
   readonly tookMs: Millis
   readonly firstTookMs: Millis
-  /** The members had the longest time to answer. */
-  readonly wasPatient: boolean
 }
 
 export class Attempt {
   readonly #parts: AttemptParts
   readonly #run: Run
   readonly #options: AttemptOptions
-  /**
-   * At first, a doubted member counts as silent without a wait. That is safe while more members agree than are silent:
-   * a winner then has three of the five nearest, so two winners would share a voter. If too few agree, later votes
-   * wait for doubted members too.
-   */
-  #skipsDoubted = true
 
   constructor(parts: AttemptParts, run: Run, options: AttemptOptions) {
     this.#parts = parts
@@ -105,50 +80,22 @@ export class Attempt {
 
   // ---- the fast path ----------------------------------------------------------------------
 
-  /** Asks all voters at once. Runs that meet may all lose, and the line then orders them. Undefined if a vote must decide. */
+  /** Runs that meet may all lose, and the line then orders them. Undefined if a vote must decide. */
   async #takeFastPath(): Promise<Outcome | undefined> {
     const run = this.#run
-    const { paths } = this.#parts.host
+    const { isTry = false } = run.call
     for (let rounds = 1; ; rounds++) {
-      const round = this.#fastRound()
-      // Only a vote can pass over a voter.
-      if (round.members.some((member) => paths.isDoubted(member))) return undefined
-      const answer = await this.#confirmOrFindRival(round)
-      if (answer === 'confirmed') return run.areVotersReplaced() ? undefined : won(round.claim)
-      if (answer === 'unclear' || run.isLeftOver(answer)) return undefined
-      if (run.call.isTry && this.#precedes(answer)) return undefined
+      const claim = this.#tentativeClaim()
+      // Tries wait in no line, so the first voter chooses among them.
+      const verdict = await run.ask(claim, { isOrdered: isTry, yields: this.#yields })
+      if (verdict.kind === 'won') return won(claim)
+      if (verdict.kind !== 'lost' || run.isLeftOver(verdict.to)) return undefined
+      if (isTry && (verdict.wasAhead || this.#precedes(verdict.to))) return undefined
       const asksAgain = this.#options.line === 'turn' && rounds < ROUNDS_ON_TURN
-      if (!asksAgain) return { kind: 'lost', claim: answer }
+      if (!asksAgain) return { kind: 'lost', claim: verdict.to }
       const pauseMs = rounds
       await this.#parts.pausesOf(run.call).pause(pauseMs, run.call)
     }
-  }
-
-  #fastRound(): Round {
-    const run = this.#run
-    const claim = this.#tentativeClaim()
-    const nearest = run.candidates(NEAREST)
-    // Just after a start or joins, members may disagree on the nearest three, so the run asks more.
-    const width = this.#parts.settling.widthFor(nearest)
-    const members = width > NEAREST ? run.candidates(width) : nearest
-    return run.round(claim, members, { hasWon: false, yields: this.#yields, skipsDoubted: true })
-  }
-
-  /**
-   * Tries wait in no line, so the first voter chooses among them: only its refusal counts. A try that it refuses
-   * does not await the other voters, because the chosen try waits for its withdrawal.
-   */
-  #confirmOrFindRival(round: Round): Promise<'confirmed' | 'unclear' | Claim> {
-    return new Promise((resolve) => {
-      let first: Claim | undefined
-      const onRival = (rival: Claim, member: string) => {
-        if (!this.#run.call.isTry) first ??= rival
-        else if (member === round.members[0]) resolve(rival)
-      }
-      void confirm(round, onRival).then((isWon) =>
-        resolve(isWon ? 'confirmed' : (first ?? 'unclear')),
-      )
-    })
   }
 
   // ---- the vote ---------------------------------------------------------------------------
@@ -158,58 +105,39 @@ export class Attempt {
     const { clock } = this.#parts.host
     const pauses = this.#parts.pausesOf(run.call)
     const startMs = clock.now()
-    let timeoutMs = ASK_MS
+    let doublings = 0
     let firstTookMs: Millis | undefined
     for (let retries = 0; ; retries++) {
-      const options = { hasWon: false, timeoutMs, skipsDoubted: this.#skipsDoubted }
-      const verdict = await this.#vote(options)
+      const timeoutMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX)
+      let verdict = await run.ask(run.claim('asked', LEASE_MS), {
+        timeoutMs,
+        isOrdered: true,
+        yields: this.#yields,
+      })
+      pauses.throwIfEnded()
+      if (verdict.kind === 'won') {
+        const claim = this.#tentativeClaim()
+        verdict = await run.ask(claim, { timeoutMs })
+        if (verdict.kind === 'won') return won(claim)
+      }
+      run.withdraw()
       const tookMs = clock.now() - startMs
       firstTookMs ??= tookMs
-      const progress = { retries, tookMs, firstTookMs, wasPatient: timeoutMs === ASK_MS_MAX }
-      pauses.throwIfEnded()
-
-      if (verdict.kind !== 'won') {
-        run.withdraw()
-        const miss = this.#afterFailedVote(verdict, progress)
-        if (miss !== undefined) return miss
-      } else if (this.#mayConfirm(verdict, progress)) {
-        const claim = this.#tentativeClaim()
-        const round = run.round(claim, claim.hasQuorum ? run.candidates() : verdict.voters, options)
-        if ((await confirm(round)) && !run.areVotersReplaced()) return won(claim)
-      } else this.#skipsDoubted = false
-
-      if (this.#isTimeOver(verdict, progress)) return { kind: 'undecided' }
-      if (verdict.kind !== 'lost') timeoutMs = Math.min(2 * timeoutMs, ASK_MS_MAX)
+      const miss = this.#afterFailedVote(verdict, { retries, tookMs, firstTookMs })
+      if (miss !== undefined) return miss
+      if (tookMs >= this.#options.withinMs)
+        return verdict.kind === 'too-few' ? verdict : { kind: 'undecided' }
+      if (verdict.kind !== 'lost') doublings++
       await pauses.pause(this.#randomPauseMs(retries), run.call)
     }
   }
 
-  #vote(options: AskOptions): Promise<Verdict> {
-    const run = this.#run
-    const members = run.candidates()
-    const width = this.#parts.settling.widthFor(members.slice(0, NEAREST))
-    const claim = run.claim('asked', VOTE_MS)
-    return vote(run.round(claim, members, { yields: this.#yields, ...options }), width)
-  }
-
-  /** Without a quorum, a rival may have won among the silent members. The run takes that risk only after a long wait. */
-  #mayConfirm({ isSure, voters }: WonVote, { tookMs, wasPatient }: Progress): boolean {
-    if (isSure || this.#run.call.quorum !== undefined) return true
-    if (!wasPatient || tookMs < UNSURE_MS) return false
-    // Members that answer pings, but not over TCP, will not fail. If they are more, they decide without this node.
-    const { paths } = this.#parts.host
-    const cutOff = this.#run.candidates().filter((name) => paths.faultOf(name)?.answersPings)
-    return cutOff.length <= voters.length
-  }
-
   /** Returns the outcome, or prepares another vote. */
-  #afterFailedVote(verdict: Exclude<Verdict, WonVote>, progress: Progress): Miss | undefined {
+  #afterFailedVote(verdict: Verdict, progress: Progress): Miss | undefined {
     if (verdict.kind === 'full') throw noRoom(this.#run.call)
-    if (verdict.kind === 'too-few') {
-      this.#skipsDoubted = false
-      const lacksMembers = this.#parts.host.roster.names.size < verdict.needed
-      return lacksMembers || this.#isTimeOver(verdict, progress) ? verdict : undefined
-    }
+    if (verdict.kind === 'too-few' && this.#parts.host.roster.names.size < verdict.needed)
+      return verdict
+    if (verdict.kind !== 'lost') return undefined
     if (this.#run.isLeftOver(verdict.to)) this.#run.releaseLeftOver(verdict.to)
     else if (this.#isLossFinal(verdict, progress)) return { kind: 'lost', claim: verdict.to }
     return undefined
@@ -235,11 +163,6 @@ export class Attempt {
     // So the try also goes on for a multiple of the duration of its first vote.
     if (retries < RETRIES_OF_TRY || tookMs < RETRIES_OF_TRY * firstTookMs) return true
     return wasAhead && tookMs < ASK_MS
-  }
-
-  /** A run that wins its votes goes on until silent members have had the longest time to answer. */
-  #isTimeOver({ kind }: Verdict, { tookMs, wasPatient }: Progress): boolean {
-    return tookMs >= this.#options.withinMs && (kind !== 'won' || wasPatient)
   }
 
   /** With equal pauses, two runs would meet again. */

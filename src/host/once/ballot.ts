@@ -1,34 +1,35 @@
-// The two rounds in which a run asks members for a key: `vote` collects their votes, the nearest to
-// the key first, and `confirm` asks them all at once whether the run has the key.
+// One round in which a run asks members to accept a claim. Votes, confirmations, renewals and ends all use it.
 //
-// A ballot ends as won, lost, too few or full. Invariant: unless it is won, each vote is withdrawn, also
-// at silent members, which may have received the question. All runs ask the first three members one
-// after the other. If they asked at once, three runs could get one vote each, and none would win.
+// The round asks the nearest three, and then the members that rule.ts or the quorum still needs. Invariant: lateness
+// only decides whom to ask and how long to wait, never what wins. A late member still receives the claim.
 
+import { majorityOf } from '../../core/index.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import type { Call } from './call.ts'
 import { type Claim, hasBegun } from './claims.ts'
+import { ALL, isReached, nextVoters, renews, type Tally, takes, type View } from './rule.ts'
 
 /** The answer of one member. */
-export interface Vote {
+export interface Vote extends View {
   /** The run that has the key there; null if the member has no room. */
   readonly claim: Claim | null
   /** The number of members in the cluster, as it counts. */
   readonly size: number
-  /** Taken keys may still be on their way to it. */
-  readonly isNew?: boolean | undefined
 }
 
-/** One claim, and the members that are asked to accept it. */
-export interface Round {
+export interface Round extends Pick<Tally, 'horizon' | 'isCutOff' | 'isInContact'> {
+  readonly host: Pick<TableHost, 'paths' | 'roster' | 'selfName'>
   readonly claim: Claim
-  /** All members that may be asked, the nearest to the key first. */
+  readonly quorum: Call['quorum']
+  /** The members that are asked in any case, the nearest to the key first. */
   readonly members: readonly string[]
-  /** Rejects if the member cannot be reached. */
-  readonly ask: (member: string) => Promise<Vote>
-  readonly withdraw: (member: string) => void
-  /** How many members must agree in a cluster of this size; undefined if those that can be reached are enough. */
-  readonly needed: (size: number) => number | undefined
-  /** The size of the cluster, as this node counts. */
-  readonly size: number
+  /** The nearest member that answers decides first. Runs that asked all at once could get one vote each. */
+  readonly isOrdered: boolean
+  /** Resolves with undefined if the member gives no vote. */
+  readonly ask: (member: string) => Promise<Vote | undefined>
+  readonly ownView: () => View
+  /** Given once the run has won. A rival then ends no round, and is reported also after its end. */
+  readonly onRival: ((rival: Claim) => void) | undefined
 }
 
 export interface Shortfall {
@@ -36,131 +37,157 @@ export interface Shortfall {
   readonly needed: number
 }
 
-export interface WonVote {
-  readonly kind: 'won'
-  readonly voters: readonly string[]
-  /** False if as many members were silent as agreed: another run may have won among them. */
-  readonly isSure: boolean
-}
-
 export interface LostVote {
   readonly kind: 'lost'
   /** The rival, which has the key or a vote for it. */
   readonly to: Claim
-  /** A nearer member has voted for this run. */
+  /** Another member has voted for this run. */
   readonly wasAhead: boolean
 }
 
 export type Verdict =
-  | WonVote
+  | { readonly kind: 'won' }
   | LostVote
-  /** Too few members could be reached. */
+  /** The quorum is missing, or no member could be reached. */
   | ({ readonly kind: 'too-few' } & Shortfall)
-  /** The members that were reached have no room for another key. */
+  /** A rival may have won among the silent members. */
+  | { readonly kind: 'undecided' }
+  /** Too many members have no room for another key. */
   | { readonly kind: 'full' }
 
-/** How many members remember a key that needs no quorum. */
-export const NEAREST = 3
-/** The same with a quorum. */
-export const ALL = Number.MAX_SAFE_INTEGER
-
-/** `width` is the number of votes to collect without a quorum. */
-export async function vote(round: Round, width = NEAREST): Promise<Verdict> {
-  const { members } = round
-  const ballot = new Ballot(round, width)
-  let next = 0
-  while (ballot.missing > 0 && next < members.length && ballot.lostTo === undefined) {
-    // A later run asks only the nearest members, so votes of others would not exclude it.
-    if (next === NEAREST && ballot.isFull && ballot.voters.length === 0) break
-    const count = next < NEAREST ? 1 : ballot.missing
-    await ballot.ask(members.slice(next, next + count))
-    next += count
-  }
-  const { isSure, needed } = ballot
-  const reached = ballot.voters.length
-  // The nearest member that is not new knows whether the key was taken before the new ones came.
-  if (ballot.areAllNew && ballot.lostTo === undefined) await ballot.ask(members.slice(next))
-  if (ballot.lostTo !== undefined)
-    return ballot.giveUp({ kind: 'lost', to: ballot.lostTo, wasAhead: reached > 0 })
-  if (reached < needed)
-    return ballot.giveUp(ballot.isFull ? { kind: 'full' } : { kind: 'too-few', reached, needed })
-  for (const member of ballot.voters.splice(reached)) round.withdraw(member)
-  return { kind: 'won', isSure, voters: ballot.voters }
+export function holdRound(round: Round): Promise<Verdict> {
+  return new Promise((resolve) => new Ballot(round, resolve).advance())
 }
 
 class Ballot {
-  readonly voters: string[] = []
-  lostTo: Claim | undefined
-  isFull = false
-  areAllNew = true
   readonly #round: Round
-  readonly #width: number
-  /** Members that did not answer; the question may have reached them. */
-  readonly #silent: string[] = []
+  readonly #asked = new Set<string>()
+  readonly #pending = new Set<string>()
+  readonly #late = new Set<string>()
+  readonly #agreed = new Set<string>()
+  readonly #silent = new Set<string>()
+  readonly #viewByName = new Map<string, View>()
+  #resolve: ((verdict: Verdict) => void) | undefined
+  #rival: Claim | undefined
+  #isFull = false
   #size: number
 
-  constructor(round: Round, width: number) {
-    this.#width = width
+  constructor(round: Round, resolve: (verdict: Verdict) => void) {
     this.#round = round
-    this.#size = round.size
+    this.#resolve = resolve
+    this.#size = round.host.roster.size
   }
 
-  /** How many more members should be asked. */
-  get missing(): number {
-    return (this.#round.needed(this.#size) ?? this.#width) - this.voters.length
+  /** Asks further members, waits, or ends the round. */
+  advance(): void {
+    if (this.#resolve === undefined) return
+    const { isOrdered, members, onRival, quorum } = this.#round
+    const isWaiting = this.#pending.size > this.#passed.size
+    if (this.#asked.size > 0 && onRival !== undefined && this.#isWon())
+      return this.#end({ kind: 'won' })
+    if (isWaiting && (onRival === undefined || quorum !== undefined)) return
+    if (this.#rival !== undefined)
+      return this.#end({ kind: 'lost', to: this.#rival, wasAhead: this.#agreed.size > 0 })
+    const unasked = members.filter((name) => !this.#asked.has(name))
+    if (unasked.length > 0)
+      return this.#ask(isOrdered && this.#agreed.size === 0 ? unasked.slice(0, 1) : unasked)
+    if (this.#isWon()) return this.#end({ kind: 'won' })
+    const further = this.#further(this.#passed) ?? this.#further(new Set())
+    if (further !== undefined && further.length > 0) this.#ask(further)
+    else if (this.#pending.size === 0) this.#end(this.#failure())
   }
 
-  get needed(): number {
-    return this.#round.needed(this.#size) ?? 1
+  /**
+   * The late members that the round does not wait for. If several are late, load is the likely cause, and more
+   * requests would add to it. Runs of earlier releases count on a rival to wait for a late voter.
+   */
+  get #passed(): ReadonlySet<string> {
+    const { onRival, quorum } = this.#round
+    if (this.#late.size === 0 || onRival !== undefined || quorum !== undefined) return this.#late
+    const isMixed = [...this.#viewByName.values()].some(({ panels }) => panels === undefined)
+    return this.#late.size > 1 || isMixed ? new Set() : this.#late
   }
 
-  get isSure(): boolean {
-    return this.voters.length > this.#silent.length
+  get #needed(): number | undefined {
+    const { quorum } = this.#round
+    return quorum === 'majority' ? majorityOf(this.#size) : quorum
   }
 
-  async ask(members: readonly string[]): Promise<void> {
-    await Promise.all(
-      members.map(async (member) => {
-        const answer = await this.#round.ask(member).catch(() => undefined)
-        if (answer === undefined) this.#silent.push(member)
-        else this.#count(member, answer)
-      }),
-    )
+  /** Among many, a quorum of newcomers may still lack the key. The round then asks all members. */
+  get #lacksOldVoter(): boolean {
+    if (this.#asked.size >= this.#round.host.roster.names.size) return false
+    return this.#agreed.size > 0 && [...this.#viewByName.values()].every(({ isNew }) => isNew)
   }
 
-  #count(member: string, { claim, size, isNew }: Vote): void {
-    this.areAllNew &&= isNew === true
-    this.#size = Math.max(this.#size, size)
-    if (claim === null) this.isFull = true
-    else if (claim.run === this.#round.claim.run) this.voters.push(member)
-    else if (this.lostTo === undefined || hasBegun(claim)) this.lostTo = claim
+  #isWon(): boolean {
+    const needed = this.#needed
+    if (needed !== undefined) return this.#agreed.size >= needed && !this.#lacksOldVoter
+    return isReached(this.#round.onRival ? renews : takes, this.#tally(this.#agreed))
   }
 
-  giveUp(verdict: Verdict): Verdict {
-    for (const member of [...this.voters, ...this.#silent]) this.#round.withdraw(member)
-    return verdict
+  #further(passed: ReadonlySet<string>): readonly string[] | undefined {
+    const { claim, host, onRival } = this.#round
+    const needed = this.#needed
+    const hoped = new Set([...this.#agreed, ...this.#pending].filter((name) => !passed.has(name)))
+    const wasAsked = (name: string) => this.#asked.has(name)
+    if (needed === undefined)
+      return nextVoters(onRival ? renews : takes, this.#tally(hoped), wasAsked)
+    const missing = this.#agreed.size >= needed ? ALL : Math.max(0, needed - hoped.size)
+    return host.roster
+      .voters(claim.key, ALL)
+      .filter((name) => !wasAsked(name))
+      .slice(0, missing)
   }
-}
 
-/**
- * Resolves with true as soon as the quorum has confirmed, or without one all members. `onRival` receives
- * each other run that a member has for the key, also after that.
- */
-export function confirm(
-  round: Round,
-  onRival?: (rival: Claim, member: string) => void,
-): Promise<boolean> {
-  const { ask, members, needed, claim } = round
-  let { size } = round
-  let confirmed = 0
-  return new Promise((resolve) => {
-    const asked = members.map(async (member) => {
-      const vote = await ask(member)
-      size = Math.max(size, vote.size)
-      if (vote.claim?.run === claim.run) confirmed++
-      else if (vote.claim !== null) onRival?.(vote.claim, member)
-      if (confirmed >= (needed(size) ?? members.length)) resolve(true)
-    })
-    void Promise.allSettled(asked).then(() => resolve(false))
-  })
+  /** Reads the own view anew, since members may change during a round. */
+  #tally(agreed: ReadonlySet<string>): Tally {
+    const { horizon, host, isCutOff, isInContact, ownView } = this.#round
+    const viewByName = this.#viewByName.set(host.selfName, ownView())
+    const isGone = (name: string) => !host.roster.names.has(name) && host.roster.isGone(name)
+    return { agreed, horizon, isCutOff, isGone, isInContact, silent: this.#silent, viewByName }
+  }
+
+  #failure(): Verdict {
+    const [reached, needed = 1] = [this.#agreed.size, this.#needed]
+    if (this.#isFull) return { kind: 'full' }
+    const lacksVoters =
+      this.#needed !== undefined || (reached === 0 && this.#round.host.roster.isSelfLeaf)
+    return lacksVoters ? { kind: 'too-few', reached, needed } : { kind: 'undecided' }
+  }
+
+  #ask(members: readonly string[]): void {
+    const { ask, host } = this.#round
+    for (const member of members) {
+      this.#asked.add(member)
+      this.#pending.add(member)
+      const asking = ask(member)
+      const cancel = host.paths.whenLate(member, () => {
+        if (this.#pending.has(member)) this.#late.add(member)
+        this.advance()
+      })
+      void asking.then((vote) => {
+        cancel()
+        this.#count(member, vote)
+        this.advance()
+      })
+    }
+  }
+
+  #count(member: string, vote: Vote | undefined): void {
+    const { claim, onRival } = this.#round
+    this.#pending.delete(member)
+    this.#late.delete(member)
+    if (vote === undefined) return void this.#silent.add(member)
+    this.#viewByName.set(member, vote)
+    this.#size = Math.max(this.#size, vote.size)
+    if (vote.claim === null) this.#isFull = true
+    else if (vote.claim.run === claim.run) this.#agreed.add(member)
+    else if (onRival !== undefined) onRival(vote.claim)
+    else if (this.#rival === undefined || hasBegun(vote.claim)) this.#rival = vote.claim
+  }
+
+  #end(verdict: Verdict): void {
+    this.#resolve?.(verdict)
+    this.#resolve = undefined
+  }
 }

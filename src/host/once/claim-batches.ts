@@ -1,5 +1,5 @@
 // Carries requests about keys to other members, in order. Those of one moment share a message.
-// A message that only frees keys gets no answer, since no caller reads one.
+// A message that takes no key gets no answer, since no caller reads one.
 //
 // A batch leaves in a microtask, so that a release is written before its caller can block the process. Rate
 // limits (adapters/limits/batches.ts) wait for the end of the event loop iteration, and need no order.
@@ -24,8 +24,8 @@ const NO_REPLY: ClaimReply = { size: 0, claims: [] }
 
 interface Batch {
   readonly timeoutMs: Millis
-  /** A new voter delays its votes. Renewals must not wait for those. */
-  readonly isRenewal: boolean
+  /** A new voter delays votes with a quorum, and all votes before release 0.6. Other requests must not wait for those. */
+  readonly kind: 'renewal' | 'quorum' | 'other'
   readonly entries: (Settle<ClaimReply> & { readonly request: ClaimRequest })[]
 }
 
@@ -33,15 +33,18 @@ export class ClaimBatches {
   readonly #host: TableHost
   readonly #batchByMember = new Map<string, Batch>()
 
-  constructor(host: TableHost, answer: (request: ClaimRequest) => Promise<ClaimReply>) {
+  constructor(
+    host: TableHost,
+    answer: (request: ClaimRequest, from: string) => Promise<ClaimReply>,
+  ) {
     const { clock, onRequest } = host
     this.#host = host
-    onRequest(REQUEST, async ({ text }) => {
+    onRequest(REQUEST, async ({ from, text }) => {
       const value: unknown = JSON.parse(text)
       const list = Array.isArray(value) ? listOf(value, REQUESTS_MAX) : undefined
       const readMs = clock.now()
       const requests = (list ?? [value]).map((one) => readRequest(one, readMs))
-      const replies = await Promise.all(requests.map(answer))
+      const replies = await Promise.all(requests.map((request) => answer(request, from)))
       const nowMs = clock.now()
       const written = replies.map((reply, at) => writeReply(reply, nowMs, list && requests[at]))
       return JSON.stringify(list ? written : written[0])
@@ -49,13 +52,14 @@ export class ClaimBatches {
   }
 
   send(member: string, request: ClaimRequest, timeoutMs: Millis): Promise<ClaimReply> {
-    const isRenewal = request.hasWon && request.put.length > 0
+    const [claim] = request.put
+    const kind = claim && request.hasWon ? 'renewal' : claim?.hasQuorum ? 'quorum' : 'other'
     let batch = this.#batchByMember.get(member)
-    const fits = batch?.timeoutMs === timeoutMs && batch.isRenewal === isRenewal
+    const fits = batch?.timeoutMs === timeoutMs && batch.kind === kind
     if (batch === undefined || !fits || batch.entries.length === REQUESTS_MAX) {
       if (batch !== undefined) this.#flush(member, batch)
       if (this.#batchByMember.size === 0) void Promise.resolve().then(() => this.#flushAll())
-      batch = { timeoutMs, isRenewal, entries: [] }
+      batch = { timeoutMs, kind, entries: [] }
       this.#batchByMember.set(member, batch)
     }
     const { entries } = batch
@@ -79,7 +83,9 @@ export class ClaimBatches {
     const sentMs = clock.now()
     const written = entries.map(({ request }) => writeRequest(request, sentMs))
     const payload = JSON.stringify(isList ? written : written[0])
-    if (entries.every(({ request }) => request.free !== undefined && request.put.length === 0)) {
+    if (
+      entries.every(({ request }) => (request.free ?? request.awaits) && request.put.length === 0)
+    ) {
       this.#host.tell(member, REQUEST, payload)
       for (const { resolve } of entries) resolve(NO_REPLY)
       return

@@ -4,7 +4,8 @@
 
 import type { Millis } from '../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../hand-over/fields.ts'
-import type { Claim } from './claims.ts'
+import { type Claim, LEASE_MS } from './claims.ts'
+import { PANEL_SIZE, type Panel } from './rule.ts'
 
 export type KeyOfRun = Pick<Claim, 'key' | 'run'>
 
@@ -16,6 +17,10 @@ export interface ClaimRequest {
   readonly hasWon: boolean
   /** The run gets no vote while others wait for the key. */
   readonly yields?: boolean | undefined
+  /** The hash of the caller's panel. Runs with a quorum, and releases before 0.6, send none. */
+  readonly view?: number | undefined
+  /** The sender waits for this key, and wants a turn if it stays free for this time (deputy.ts). */
+  readonly awaits?: { readonly key: string; readonly patienceMs: Millis } | undefined
 }
 
 /** For each key the run that has it now; null where there was no room. */
@@ -25,6 +30,9 @@ export interface ClaimReply {
   /** Taken keys may still be on their way to the member. */
   readonly isNew?: boolean | undefined
   readonly claims: readonly (Claim | null)[]
+  /** The member's panels; none if it has only that of the caller. */
+  readonly panels?: readonly Panel[] | undefined
+  readonly processes?: readonly string[] | undefined
 }
 
 /** The most keys in one request. */
@@ -33,20 +41,23 @@ export const KEY_LENGTH_MAX = 1024
 export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
 export const SIZE_MAX = 1_000_000
 
-export function writeRequest({ free, put, hasWon, yields }: ClaimRequest, now: Millis): object {
-  return { hasWon, yields, free, put: put.map((claim) => writeClaim(claim, now)) }
+export function writeRequest(
+  { free, put, hasWon, yields, view, awaits }: ClaimRequest,
+  now: Millis,
+): object {
+  return { hasWon, yields, free, view, awaits, put: put.map((claim) => writeClaim(claim, now)) }
 }
 
 /** On the wire, the claims are called `slots`. With `request`, true stands for the run that has asked. */
 export function writeReply(
-  { size, isNew, claims }: ClaimReply,
+  { size, isNew, claims, panels, processes }: ClaimReply,
   now: Millis,
   request?: ClaimRequest,
 ): object {
   const slots = claims.map(
     (claim, at) => claim && (claim.run === request?.put[at]?.run || writeClaim(claim, now)),
   )
-  return { size, isNew, slots }
+  return { size, isNew, slots, panels, processes }
 }
 
 export function writeClaim(claim: Claim, now: Millis): object {
@@ -61,9 +72,26 @@ export function writeClaim(claim: Claim, now: Millis): object {
 
 /** Throws if the value is not a request. */
 export function readRequest(value: unknown, now: Millis): ClaimRequest {
-  const { free, put, hasWon, yields } = fieldsOf(value)
+  const { free, put, hasWon, yields, view, awaits } = fieldsOf(value)
   const claims = listOf(put, REQUEST_CLAIMS_MAX).map((claim) => readClaim(claim, now))
-  return { free: readFree(free), put: claims, hasWon: hasWon === true, yields: flagOf(yields) }
+  return {
+    free: readFree(free),
+    put: claims,
+    hasWon: hasWon === true,
+    yields: flagOf(yields),
+    view: view === undefined ? undefined : numberOf(view),
+    awaits: readAwaits(awaits),
+  }
+}
+
+function readAwaits(value: unknown): ClaimRequest['awaits'] {
+  if (value === undefined) return undefined
+  const { key, patienceMs } = fieldsOf(value)
+  return { key: textOf(key, KEY_LENGTH_MAX), patienceMs: numberOf(patienceMs, 0, LEASE_MS) }
+}
+
+function readPanel(value: unknown): Panel {
+  return listOf(value, PANEL_SIZE).map((name) => textOf(name))
 }
 
 function readFree(value: unknown): ClaimRequest['free'] {
@@ -74,10 +102,12 @@ function readFree(value: unknown): ClaimRequest['free'] {
 
 /** Throws if the value is not a reply. */
 export function readReply(value: unknown, now: Millis, request?: ClaimRequest): ClaimReply {
-  const { size, isNew, slots } = fieldsOf(value)
+  const { size, isNew, slots, panels, processes } = fieldsOf(value)
   return {
     size: numberOf(size, 0, SIZE_MAX),
     isNew: flagOf(isNew),
+    processes: processes === undefined ? undefined : readPanel(processes),
+    panels: panels === undefined ? undefined : listOf(panels, SIZE_MAX).map(readPanel),
     claims: listOf(slots, REQUEST_CLAIMS_MAX).map((slot, at) => {
       const own = slot === true ? request?.put[at] : undefined
       return slot === null ? null : (own ?? readClaim(slot, now))

@@ -46,6 +46,8 @@ export interface ClaimsParts {
 export const DEPARTED = 'departed'
 /** The holder in the claim with which a voter refuses a free key, because other calls wait for it. */
 export const NO_HOLDER = ''
+/** The default lease. A vote that is neither confirmed nor withdrawn lasts as long. */
+export const LEASE_MS = 30_000
 /** A run renews its claim after this share of the lease time. */
 export const RENEW_SHARE = 1 / 3
 /** The most keys that a member remembers. */
@@ -63,8 +65,8 @@ export class Claims {
   readonly #parts: ClaimsParts
   readonly #claims: ExpiringRows<Claim>
   /**
-   * Leases with a quorum that arrived while another one had their key. That one may be an outdated
-   * copy, so they replace it when it ends.
+   * Tentative claims, and leases with a quorum, that arrived while another run had their key. That one may be
+   * outdated or about to withdraw, so they replace it when it ends.
    */
   readonly #rivals = new ExpiringRows<{ untilMs: Millis; claims: readonly Claim[] }>(CLAIMS_MAX)
   readonly #released = new ExpiringRows(RELEASED_MAX)
@@ -104,9 +106,9 @@ export class Claims {
     if (claim.stage === 'done' && hasBegun(claim) && claim.untilMs < now + RELEASED_MS)
       this.release(claim.key, claim.run, now)
     const held = this.get(claim.key, now)
-    if (held?.run !== claim.run && held?.stage === 'running' && isQuorumLease(claim))
-      this.#noteRival(claim, now)
-    if (claim.stage === 'done') this.#dropRival(claim.key, claim.run, now)
+    const mayOutlast = held?.stage === 'running' && (claim.isTentative || isQuorumLease(claim))
+    if (mayOutlast && held.run !== claim.run) this.#noteRival(claim, now)
+    if (isFinished(claim)) this.#dropRival(claim.key, claim.run, now)
     if (held !== undefined && (this.#hasEnded(claim, now) || !replaces(claim, held))) return held
     const untilMs =
       held !== undefined && held.run !== claim.run && isQuorumLease(held) ? held.untilMs : 0
@@ -114,6 +116,11 @@ export class Claims {
     if (!this.#claims.set(claim.key, next, now)) return undefined
     this.lastUntilMs = Math.max(this.lastUntilMs, next.untilMs)
     return next
+  }
+
+  /** Whether further keys would leave enough room for the votes of this member. */
+  hasSpareRoom(now: Millis): boolean {
+    return 2 * this.#claims.size < CLAIMS_MAX && !this.#claims.lacksHeap(now)
   }
 
   /** Withdraws the vote for a run that has not won. */
@@ -187,12 +194,15 @@ function isQuorumLease({ hasQuorum, stage }: Claim): boolean {
 
 /** Whether a claim replaces another at a voter. */
 function replaces(claim: Claim, held: Claim): boolean {
+  // A run that may still withdraw only extends its own claim.
   if (claim.isTentative && held.stage !== 'asked')
     return claim.run === held.run && held.isTentative === true && claim.untilMs > held.untilMs
   if (claim.stage !== held.stage) return RANK[claim.stage] > RANK[held.stage]
+  // A run that has begun goes before one that may not have.
   if (held.isTentative && (claim.run === held.run || !isQuorumLease(held))) return true
   if (claim.stage === 'done') return false
   if (claim.run === held.run) return claim.untilMs > held.untilMs
+  // The first vote stays. Of two runs that have begun, all voters must keep the same one.
   if (claim.stage === 'asked' || held.hasQuorum) return false
   return claim.hasQuorum || isLater(claim, held)
 }

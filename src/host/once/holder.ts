@@ -1,22 +1,22 @@
 // `holder`: names the member that has a lock or runs a singleton. It only reads.
 //
 // The voters of the key name a member, and that member has the last word: a voter may still have a claim
-// that was released, or that never won. One voter may lack the claim, so a key counts as free only when
-// all voters but one have answered, and two at least. So no single late member delays the call.
+// that was released, or that never won. Some voters lack the claim, so a key counts as free only when
+// most members of each panel (rule.ts) have answered. So no single late member delays the call.
 
-import { HearsayError, type Millis } from '../../core/index.ts'
+import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
 import type { NodeOnce } from '../api/once-api.ts'
 import { type Settle, wait } from '../async/waiting.ts'
 import { fieldsOf, listOf } from '../hand-over/fields.ts'
 import { FEW } from '../hand-over/roster.ts'
 import { reasonOf } from '../links/errors.ts'
-import { NEAREST } from './ballot.ts'
 import { type Call, keyOf } from './call.ts'
 import { checkHolder } from './checks.ts'
 import { readClaim, readReply, writeClaim } from './claim-messages.ts'
 import { type Claim, DEPARTED } from './claims.ts'
 import { JOIN_MS, type Leases } from './leases.ts'
 import { UNANSWERED, withReason } from './misses.ts'
+import { GONE, PANEL_SIZE, type Panel } from './rule.ts'
 
 const REQUEST = 'hearsay:once-holder'
 /** The word of the voters counts if the named member takes longer to answer. */
@@ -58,7 +58,7 @@ export class Holders {
 
   #find(call: Call, settle: Settle<string | undefined>): () => void {
     const { clock } = this.#leases.host
-    const groups = keysOf(call.name).map((key) => this.#votersOf(key))
+    const groups = keysOf(call.name).flatMap((key) => this.#panelsOf(key))
     const [asked, answers] = [new Set<string>(), new Map<string, Answer>()]
     let [open, dueMs, isOver] = [0, Number.POSITIVE_INFINITY, false]
     const isHeard = (voters: readonly string[]) =>
@@ -93,13 +93,12 @@ export class Holders {
     }
   }
 
-  /** A member that has just joined may not have the key yet, so those that it replaces are asked too. */
-  #votersOf(key: string): readonly string[] {
-    const { roster, selfName } = this.#leases.host
-    const nearest = roster.nearest(key, FEW)
-    if (nearest.length === 0 && !roster.isSelfLeaf) return [selfName]
-    const last = nearest.filter((name) => !roster.hasJoinedWithin(name, JOIN_MS))[NEAREST - 1]
-    return last === undefined ? nearest : nearest.slice(0, nearest.indexOf(last) + 1)
+  /** A newcomer lacks the earlier panels, and asks more members instead. */
+  #panelsOf(key: string): readonly Panel[] {
+    const { host, voter } = this.#leases
+    const { isNew, panels } = voter.panels.viewOf(key)
+    const remaining = panels.map((panel) => panel.filter((name) => name !== GONE))
+    return isNew ? [host.roster.voters(key, FEW)] : remaining.filter(({ length }) => length > 0)
   }
 
   async #ask(member: string, { name, timeoutMs }: Call): Promise<Answer> {
@@ -129,7 +128,7 @@ export class Holders {
 const keysOf = (name: string) => [keyOf('lock', name), keyOf('singleton', name)]
 const unanswered = ({ name }: Call) =>
   new HearsayError('HEARSAY_TIMEOUT', `holder ${name}: ${UNANSWERED.text}`)
-const neededOf = (voters: number) => (voters > 2 ? voters - 1 : Math.max(1, voters))
+const neededOf = (voters: number) => (voters > PANEL_SIZE ? voters - 2 : majorityOf(voters))
 
 /** The member that says so itself, or else the one that most voters name and that has not denied it. */
 function namedBy(answers: ReadonlyMap<string, Answer>): string | undefined {

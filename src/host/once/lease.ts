@@ -1,4 +1,4 @@
-// Renews the key of a running job, and aborts the job's signal when the key is lost. With a quorum, that
+// Renews the key of a running job, and aborts the job's signal when the key is lost. That
 // is before the voters let the key expire. Where two runs have begun, one aborts when a voter reports the other.
 //
 // A lease is held, then perhaps lost or passed to the lifeline, then ended; it is never held again. Invariant: it counts
@@ -22,8 +22,8 @@ export interface LeaseParts {
   /** What the voters have confirmed. */
   readonly claim: Claim
   readonly leaseMs: Millis
-  /** Whether the key counts as lost when no renewal is confirmed in time. */
-  readonly expires: boolean
+  /** If not, a block of the process alone does not end the lease: the job goes on if its next renewal succeeds. */
+  readonly endsInBlock: boolean
   readonly onLost: (reason: Error) => void
   readonly onEnd: (releasedRun?: string) => void
 }
@@ -38,6 +38,8 @@ export class Lease {
   #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
   #lifeline: Lifeline | undefined
   #isAborted = false
+  /** The renewals that have fallen due since the last confirmed one. */
+  #dueRenewals = 0
   #loss: Error | undefined
   #signal: AbortSignal | undefined
   #ttl: { readonly endMs: Millis; readonly onOver: () => Error; readonly alarm: Alarm } | undefined
@@ -45,8 +47,11 @@ export class Lease {
   constructor(parts: LeaseParts) {
     const { clock, leaseMs, claim } = parts
     this.#parts = parts
-    this.#renewal = clock.alarm(() => void this.renew())
-    this.#expiry = clock.alarm(() => this.#expire())
+    this.#renewal = clock.alarm(() => this.#renewWhenDue())
+    // After a block, the answers to the last renewal are read first.
+    this.#expiry = clock.alarm(
+      () => this.#checkTime() && clock.soon(() => this.#dueRenewals > 0 && this.#expire()),
+    )
     this.#extend(claim.untilMs - leaseMs, clock.wallOffset())
   }
 
@@ -145,11 +150,19 @@ export class Lease {
     const { run, clock, leaseMs } = this.#parts
     if (!this.#checkTime()) return
     const [startMs, wallOffsetMs] = [clock.now(), clock.wallOffset()]
-    this.#renewal.set(startMs + leaseMs * RENEW_SHARE)
     const isEnough = await run.renew(leaseMs, (rival) => this.#meet(rival))
     if (!this.#checkTime()) return
     if (isEnough) this.#extend(startMs, wallOffsetMs)
     else this.#renewal.set(clock.now() + leaseMs * RETRY_SHARE)
+  }
+
+  #renewWhenDue(): void {
+    const { clock, leaseMs } = this.#parts
+    this.#renewal.set(clock.now() + leaseMs * RENEW_SHARE)
+    void this.renew()
+    if (this.#dueRenewals++ > 0 || this.#state !== 'held') return
+    if (clock.now() >= this.#safeUntilMs) this.#safeUntilMs = clock.now() + leaseMs * RENEW_SHARE
+    this.#expiry.set(this.#safeUntilMs)
   }
 
   #meet(rival: Claim): void {
@@ -161,19 +174,21 @@ export class Lease {
 
   /** Counts from the time of the request, since each voter counts from a later moment. */
   #extend(askedMs: Millis, wallOffsetMs: Millis): void {
-    const { leaseMs, expires } = this.#parts
+    const { leaseMs } = this.#parts
     const safeUntilMs = askedMs + leaseMs * (1 - MARGIN_SHARE)
     if (safeUntilMs <= this.#safeUntilMs) return
     this.#safeUntilMs = safeUntilMs
     this.#wallOffsetMs = wallOffsetMs
     this.#renewal.set(askedMs + leaseMs * RENEW_SHARE)
-    if (expires) this.#expiry.set(safeUntilMs)
+    this.#dueRenewals = 0
+    this.#expiry.clear()
   }
 
   /** Aborts the signal if the time is over. Returns whether the key is still held. */
   #checkTime(): boolean {
-    const { clock, expires } = this.#parts
+    const { clock, endsInBlock } = this.#parts
     if (this.#ttl && clock.now() >= this.#ttl.endMs) this.#endTtl()
+    const expires = endsInBlock || this.#dueRenewals > 1
     // The monotonic clock may stop while a machine is suspended; the wall clock shows that time.
     const suspendedMs = Math.max(0, clock.wallOffset() - this.#wallOffsetMs)
     if (expires && clock.now() + suspendedMs >= this.#safeUntilMs) this.#expire()

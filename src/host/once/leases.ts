@@ -13,9 +13,9 @@ import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../links/limits.ts'
-import { Attempt, type AttemptOptions, type AttemptParts, UNSURE_MS } from './attempt.ts'
+import { Attempt, type AttemptOptions, type AttemptParts } from './attempt.ts'
 import type { Call } from './call.ts'
-import { type Claim, isFinished } from './claims.ts'
+import { type Claim, isFinished, LEASE_MS } from './claims.ts'
 import { HeldLeases, type LeaveLimits, leaving } from './held-leases.ts'
 import { Lease } from './lease.ts'
 import type { Lifeline } from './lifeline.ts'
@@ -36,13 +36,14 @@ import { Stalls } from './stalls.ts'
 import { VoteQueue } from './vote-queue.ts'
 import { Voter } from './voter.ts'
 
-export const LEASE_MS = 30_000
 /** How long `once` and `claim` wait by default until this node has joined. */
 export const JOIN_MS = 10_000
 /** Locks rely on a check of the join for this time, since it costs an iteration of the event loop. */
 const READY_MS = 100
 /** How long a vote may stay undecided by default. */
 const DECIDE_MS = 60_000
+/** A vote gets at least this time, in which silent members usually answer or fail. */
+const DECIDE_MS_MIN = 15_000
 const WAITING_CALLS_MAX = 100_000
 
 type OnDelay = (delay: DelayCause | undefined) => void
@@ -51,6 +52,8 @@ interface LeasesParts {
   readonly limits: NodeLimits
   /** Whether a running cluster may be searching for this node. */
   readonly mayBeSought: () => boolean
+  /** Starts the calls of `ownersChanged`. */
+  readonly followOwners: () => void
 }
 
 export class Leases implements AttemptParts, RunParts {
@@ -62,26 +65,26 @@ export class Leases implements AttemptParts, RunParts {
   readonly stalls: Stalls
   readonly voter: Voter
   readonly host: TableHost
-  readonly owners: RunParts['owners']
   readonly random: Random
   readonly #lockPauses: Pauses
   readonly held: HeldLeases
   lostCount = 0
+  readonly #followOwners: () => void
   #waitingCalls = 0
   #readyUntilMs = 0
   readonly #votes: VoteQueue
   #isReleaseReported = false
 
-  constructor(tables: Tables, owners: RunParts['owners'], { limits, mayBeSought }: LeasesParts) {
+  constructor(tables: Tables, { followOwners, limits, mayBeSought }: LeasesParts) {
     const { host } = tables
     this.host = host
-    this.owners = owners
+    this.#followOwners = followOwners
     this.random = new Random(host.clock.seed())
     this.budget = tableBudget(limits)
     this.pauses = new Pauses(host.clock)
     this.#votes = new VoteQueue(this.budget, this.pauses)
-    this.voter = new Voter(tables, tableBudget(limits))
     this.settling = new Settling({ host, mayBeSought })
+    this.voter = new Voter(tables, tableBudget(limits), this.settling)
     this.stalls = new Stalls(host)
     this.#lockPauses = new Pauses(host.clock)
     this.held = new HeldLeases(host.clock, this.budget)
@@ -167,15 +170,17 @@ export class Leases implements AttemptParts, RunParts {
   async #waitInLine(call: Call, onDelay?: OnDelay): Promise<Lease | Claim> {
     const waiting = await this.joined(call)
     let delay = this.#waitsBeforeAsking(call) ? AWAITED : undefined
-    for (;;) {
+    for (let turns = 0; ; ) {
       if (delay !== undefined) {
         // A try takes no place, which would keep the next try from a free lock.
         if (call.isTry) throw timedOut(call, delay)
         onDelay?.(delay)
+        if (delay.reason === 'busy' && !this.#isCrowded(call))
+          this.voter.awaitKey(call.key, turns++)
         await this.#awaitTurn(call, waiting(), delay)
       }
       onDelay?.(undefined)
-      const taken = await this.#attempt(call, delay ? 'turn' : 'arriving', UNSURE_MS)
+      const taken = await this.#attempt(call, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
       if (taken instanceof Lease) return taken
       if (taken.kind === 'lost' && isFinished(taken.claim)) return taken.claim
       delay = delayOf(taken)
@@ -191,9 +196,13 @@ export class Leases implements AttemptParts, RunParts {
   }
 
   /** All members of a large cluster may offer a singleton. They must not all connect to its first voter. */
-  #waitsBeforeAsking({ isTry, key, kind }: Call): boolean {
-    if (kind === 'singleton') return !this.host.roster.isFew
-    return kind === 'lock' && !isTry && this.voter.lines.isAwaited(key)
+  #isCrowded({ kind }: Call): boolean {
+    return kind === 'singleton' && !this.host.roster.isFew
+  }
+
+  #waitsBeforeAsking(call: Call): boolean {
+    if (call.kind !== 'lock') return this.#isCrowded(call)
+    return !call.isTry && this.voter.lines.isAwaited(call.key)
   }
 
   async #awaitTurn(call: Call, waiting: Limits, delay: DelayCause): Promise<void> {
@@ -285,15 +294,16 @@ export class Leases implements AttemptParts, RunParts {
       clock,
       leaseMs,
       claim,
-      expires: claim.hasQuorum || kind === 'lock',
       onLost: ({ message }) => {
         this.lostCount++
         logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts')
       },
+      endsInBlock: claim.hasQuorum || kind === 'lock',
       onEnd: (releasedRun) => this.held.delete(lease, releasedRun),
     })
     this.held.add(lease, call)
     roster.announceBootId()
+    this.#followOwners()
     return lease
   }
 
@@ -302,6 +312,7 @@ export class Leases implements AttemptParts, RunParts {
   memberChanged(name: string, hasRestarted: boolean): void {
     const { voter } = this
     voter.lines.memberChanged(name)
+    if (this.host.roster.isGone(name)) voter.deputy.memberGone(name)
     const hasLeft = name !== this.host.selfName && this.host.roster.view(name)?.status === 'left'
     if (hasRestarted || hasLeft) voter.checkRunsOf(name)
   }
@@ -351,5 +362,5 @@ function tooMany({ kind, name }: Call, calls: string, isAtLimit: boolean): Hears
 
 /** A vote that outlasts `ttlMs` could win a key whose job has run meanwhile. */
 function decideMs({ timeoutMs = DECIDE_MS }: Call, ttlMs: Millis): Millis {
-  return Math.max(UNSURE_MS, Math.min(timeoutMs, ttlMs / 2))
+  return Math.max(DECIDE_MS_MIN, Math.min(timeoutMs, ttlMs / 2))
 }

@@ -12,24 +12,20 @@ import type { Millis } from '../../core/index.ts'
 import type { Alarm } from '../base/clock.ts'
 import { fieldsOf, textOf } from '../hand-over/fields.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import { NEAREST } from './ballot.ts'
+import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../hand-over/times.ts'
 import { KEY_LENGTH_MAX } from './claim-messages.ts'
-import { CLAIMS_MAX, type Claim, isFinished } from './claims.ts'
+import { CLAIMS_MAX, type Claim, isFinished, RENEW_SHARE } from './claims.ts'
 import { parentsOf } from './line-tree.ts'
+import { NEAREST } from './rule.ts'
 
 const ENTER_REQUEST = 'hearsay:once-wait'
 const TURN_REQUEST = 'hearsay:once-turn'
-/** A parent that does not answer in this time is passed over. */
-const ENTER_MS = 3000
 /** The time for an unsuspected parent among many members. Under load they would all move up to the voters. */
 const ENTER_AMONG_MANY_MS = 15_000
 /** The time in which a call should use its turn. */
 const TURN_MS = 1000
-/** After a turn that won nothing, the pause doubles from this time to `TURN_MS`. */
-const RETRY_MS_MIN = 2
-/** A place ends unless it is renewed, because a call that stops waiting sends nothing. */
-const RENEW_MS = 30_000
-const PLACE_MS = 3 * RENEW_MS
+/** A place is renewed like a lease, because a call that stops waiting sends nothing. */
+const PLACE_MS = 90_000
 
 /** A member, or the function that wakes a call. */
 type Waiter = string | (() => void)
@@ -75,6 +71,12 @@ export class Lines {
   enter(key: string, wake: () => void): () => void {
     const line = this.#add(key, wake, Number.POSITIVE_INFINITY)
     return () => void line.untilMsByWaiter.delete(wake)
+  }
+
+  /** Gives a turn outside the line. */
+  readonly giveTurn = (member: string, key: string, isForAll: boolean): void => {
+    if (member === this.#host.selfName) void this.#takeTurn({ key, isForAll })
+    else this.#host.tell(member, TURN_REQUEST, JSON.stringify({ key, isForAll }))
   }
 
   /** Whether a call waits for this key, or has its turn. */
@@ -170,7 +172,7 @@ export class Lines {
     // An empty line stays for a moment, so that a call that returns finds the same pause.
     if (this.#first(line) === undefined) return line.alarm.set(nowMs + TURN_MS)
     if (nowMs >= line.renewMs) {
-      line.renewMs = nowMs + RENEW_MS
+      line.renewMs = nowMs + PLACE_MS * RENEW_SHARE
       line.silent.clear()
       line.parent = undefined
     }
@@ -192,7 +194,7 @@ export class Lines {
     if (parent === undefined) return
     line.parent = parent
     const isTrusted = !roster.isFew && roster.view(parent)?.status === 'alive'
-    const timeoutMs = isTrusted ? ENTER_AMONG_MANY_MS : ENTER_MS
+    const timeoutMs = isTrusted ? ENTER_AMONG_MANY_MS : ASK_MS
     const asking = request(parent, ENTER_REQUEST, { key }, { timeoutMs })
     const answer = await paths.unlessDoubted(parent, asking).catch(() => undefined)
     if (answer?.text === 'true' || line.parent !== parent) return
@@ -224,7 +226,8 @@ export class Lines {
   }
 
   #backOff(line: Line): void {
-    line.nextTurnMs = this.#host.clock.now() + backOffMs(line.retries++, RETRY_MS_MIN, TURN_MS)
+    line.nextTurnMs =
+      this.#host.clock.now() + backOffMs(line.retries++, PAUSE_MS_MIN / 2, PAUSE_MS_MAX)
   }
 
   /** A turn uses up the place. Further waiters get a new one, behind those of other members. */
@@ -244,30 +247,45 @@ export class Lines {
 
   /** Resolves with false if no call waits any more. */
   async #passTurn(line: Line): Promise<boolean> {
-    for (let waiter = this.#first(line); waiter !== undefined; waiter = this.#first(line))
-      if (await this.#wake(line, waiter, false)) return true
+    let passesLate = true
+    for (let waiter = this.#first(line); waiter !== undefined; waiter = this.#first(line)) {
+      const result = await this.#wake(line, waiter, { passesLate })
+      if (result === 'woken') return true
+      if (result === 'late') passesLate = false
+    }
     return false
   }
 
   #wakeAll(line: Line): void {
-    for (const waiter of [...line.untilMsByWaiter.keys()]) void this.#wake(line, waiter, true)
+    for (const waiter of [...line.untilMsByWaiter.keys()])
+      void this.#wake(line, waiter, { isForAll: true })
   }
 
-  /** Resolves with whether a call may have woken. */
-  async #wake({ key, untilMsByWaiter }: Line, waiter: Waiter, isForAll: boolean): Promise<boolean> {
+  /** A member that does not answer still counts on its place, and its call may have woken. */
+  async #wake(
+    { key, untilMsByWaiter }: Line,
+    waiter: Waiter,
+    { isForAll = false, passesLate = false },
+  ): Promise<'woken' | 'empty' | 'late'> {
     const untilMs = untilMsByWaiter.get(waiter) ?? 0
     untilMsByWaiter.delete(waiter)
     if (typeof waiter !== 'string') {
       waiter()
-      return true
+      return 'woken'
     }
-    try {
-      return (await this.#host.request(waiter, TURN_REQUEST, { key, isForAll })).text === 'true'
-    } catch {
-      // The member still counts on its place.
-      if (this.#host.clock.now() < untilMs) this.#add(key, waiter, untilMs)
-      return true
-    }
+    const { clock, paths, request } = this.#host
+    return await new Promise((resolve) => {
+      const asking = request(waiter, TURN_REQUEST, { key, isForAll })
+      // A late member uses its turn later. If the next one is late too, load is the likely cause.
+      const cancel = paths.whenLate(waiter, () => passesLate && resolve('late'))
+      const keepPlace = () => {
+        if (clock.now() < untilMs) this.#add(key, waiter, untilMs)
+        resolve('woken')
+      }
+      void asking
+        .then(({ text }) => resolve(text === 'true' ? 'woken' : 'empty'), keepPlace)
+        .then(cancel)
+    })
   }
 }
 

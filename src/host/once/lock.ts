@@ -15,9 +15,10 @@ import { COST_BYTES } from '../base/budget.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import { type Call, keyOf } from './call.ts'
 import { checkLock, checkTtl } from './checks.ts'
+import { LEASE_MS } from './claims.ts'
 import { leaving } from './held-leases.ts'
 import type { Lease } from './lease.ts'
-import { LEASE_MS, type Leases } from './leases.ts'
+import type { Leases } from './leases.ts'
 import { AWAITED, type DelayCause, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
 
 /** Longer than the default lease, so that a call outlasts a silent holder. */

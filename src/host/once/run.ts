@@ -4,26 +4,26 @@
 // Invariant: each member that has received a claim of the run also receives its end. That includes silent
 // members, since the claim may have arrived, and members that are no voters any more.
 
-import { type Millis, majorityOf } from '../../core/index.ts'
+import type { Millis } from '../../core/index.ts'
 import { FEW } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import { ALL, confirm, NEAREST, type Round } from './ballot.ts'
+import { ASK_MS, TIE_MS } from '../hand-over/times.ts'
+import { holdRound, type Round, type Verdict } from './ballot.ts'
 import type { Call } from './call.ts'
-import { type Claim, endsWithSuccessor, type Stage } from './claims.ts'
+import { type Claim, endsWithSuccessor, hasBegun, isFinished, type Stage } from './claims.ts'
+import { ALL, HORIZON, NEAREST, PANEL_SIZE } from './rule.ts'
 import type { OpenRun } from './run-news.ts'
-import { type AskOptions, copiesOf, type Voter } from './voter.ts'
+import type { AskOptions, Voter } from './voter.ts'
 
-/** A shorter time may be over when a claim arrives. */
-const SHORT_TTL_MS = 1000
-const WON: AskOptions = { hasWon: true }
-const FINISHED: AskOptions = { hasWon: true, skipsDoubted: true }
+const ignore = () => {}
 
 export interface RunParts {
   readonly host: TableHost
   readonly voter: Voter
-  /** Up to `count` members, the nearest to the key first. Leaves out those that have just joined. */
-  readonly owners: (key: string, count: number) => readonly string[]
 }
+
+type RoundOptions = Pick<AskOptions, 'timeoutMs' | 'yields'> &
+  Partial<Pick<Round, 'isOrdered' | 'onRival'>>
 
 export class Run {
   readonly call: Call
@@ -31,6 +31,8 @@ export class Run {
   readonly #open: OpenRun
   readonly #address: string
   readonly #sinceMs: Millis
+  /** The last other member that has answered, and when it was asked. Only a pair of members needs that. */
+  #contact = { member: '', askedMs: 0 }
 
   constructor(parts: RunParts, call: Call) {
     const { clock, roster, selfName } = parts.host
@@ -61,41 +63,55 @@ export class Run {
     }
   }
 
-  /** Up to `count` members that may vote, the nearest to the key first. Those that have just joined come last. */
-  candidates(count = this.call.quorum === undefined ? FEW : ALL): readonly string[] {
-    const { host, owners } = this.#parts
-    const { leaves, names, isSelfLeaf } = host.roster
-    const nearest = owners(this.call.key, Math.min(count + leaves.size, ALL))
-    const voters = nearest.filter((name) => !leaves.has(name))
-    if (voters.length >= count) return voters.slice(0, count)
-    const self = isSelfLeaf ? [] : [host.selfName]
-    return [...new Set([...voters, ...names, ...self])].slice(0, count)
+  /** Asks the voters to accept a claim. */
+  ask(
+    claim: Claim,
+    { isOrdered = false, onRival, timeoutMs, yields }: RoundOptions,
+  ): Promise<Verdict> {
+    const { host, voter } = this.#parts
+    const { clock, paths, roster } = host
+    const { key, quorum } = this.call
+    const hasWon = hasBegun(claim)
+    const known = hasWon ? undefined : voter.claimOf(key)
+    if (known && isFinished(known))
+      return Promise.resolve({ kind: 'lost', to: known, wasAhead: false })
+    const panel = roster.voters(key, PANEL_SIZE)
+    const options = { hasWon, timeoutMs, yields, panel: claim.hasQuorum ? undefined : panel }
+    // All members keep a key with a quorum. An outdated rival at one of them must not stop it.
+    const goesToAll = claim.hasQuorum && claim.stage !== 'asked'
+    return holdRound({
+      host,
+      claim,
+      quorum,
+      isOrdered,
+      members: goesToAll ? roster.voters(key, ALL) : panel.slice(0, NEAREST),
+      onRival: onRival ?? (goesToAll ? ignore : undefined),
+      ask: (member) => this.#askMember(member, claim, options),
+      ownView: () => voter.panels.viewOf(key),
+      horizon: () => roster.voters(key, HORIZON),
+      isCutOff: (name) => clock.now() >= (paths.faultOf(name)?.sinceMs ?? Infinity) + TIE_MS,
+      isInContact: (name) =>
+        name === this.#contact.member && claim.untilMs <= this.#contact.askedMs + TIE_MS,
+    })
   }
 
-  /** Prepares a round for `vote` or `confirm`. */
-  round(claim: Claim, members: readonly string[], options: AskOptions): Round {
+  async #askMember(member: string, claim: Claim, options: AskOptions) {
     const { host, voter } = this.#parts
-    const { quorum } = this.call
-    return {
-      claim,
-      members,
-      size: host.roster.size,
-      ask: (member) => {
-        this.#open.recipients.add(member)
-        return voter.ask(member, claim, options)
-      },
-      withdraw: (member) => this.withdraw([member]),
-      needed: (count) => (quorum === 'majority' ? majorityOf(count) : quorum),
+    const askedMs = host.clock.now()
+    // A vote that came late would only keep other runs from the key.
+    if (!options.hasWon && host.paths.isDoubted(member)) return undefined
+    this.#open.recipients.add(member)
+    try {
+      const vote = await host.paths.unlessDoubted(member, voter.ask(member, claim, options))
+      if (member !== host.selfName) this.#contact = { member, askedMs }
+      return vote
+    } catch {
+      if (isFinished(claim)) voter.spread(claim)
+      return undefined
     }
   }
 
   // ---- before it has won ------------------------------------------------------------------
-
-  /** Joins may replace all voters during a slow round. Another run could then win among the new ones. */
-  areVotersReplaced(): boolean {
-    if (this.call.quorum !== undefined) return false
-    return !this.candidates(NEAREST).some((member) => this.#open.recipients.has(member))
-  }
 
   /** Whether a claim is left over from an earlier process with the name of this node. */
   isLeftOver(claim: Claim): boolean {
@@ -105,16 +121,17 @@ export class Run {
   }
 
   releaseLeftOver({ run }: Claim): void {
-    this.#release(run, this.candidates())
+    const { key, quorum } = this.call
+    this.#release(run, this.#parts.host.roster.voters(key, quorum === undefined ? FEW : ALL))
   }
 
   /** Withdraws votes and tentative claims. Unlike after a release, the run may ask again. */
-  withdraw(members: Iterable<string> = this.#open.recipients): void {
+  withdraw(): void {
     const { id: run, recipients } = this.#open
-    for (const member of members) {
-      recipients.delete(member)
-      this.#parts.voter.withdraw(member, { key: this.call.key, run })
-    }
+    const { key, quorum } = this.call
+    for (const member of recipients)
+      this.#parts.voter.withdraw(member, { key, run }, quorum !== undefined)
+    recipients.clear()
   }
 
   giveUp(): void {
@@ -125,31 +142,29 @@ export class Run {
   // ---- after it has won -------------------------------------------------------------------
 
   /** Resolves with whether enough members have confirmed. The first renewal also reports that the run has begun. */
-  renew(leaseMs: Millis, onRival: (rival: Claim) => void): Promise<boolean> {
+  async renew(leaseMs: Millis, onRival: (rival: Claim) => void): Promise<boolean> {
     const { roster } = this.#parts.host
     const { recipients } = this.#open
     const claim = this.claim('running', leaseMs)
     for (const member of recipients)
       if (roster.view(member) === undefined) recipients.delete(member)
     this.#open.claim = claim
-    const round = this.round(claim, this.candidates(copiesOf(claim)), WON)
-    // A lock expires also without a quorum, and one silent voter must not cause that.
-    const needsOne = this.call.kind === 'lock' && !claim.hasQuorum
-    return confirm(needsOne ? { ...round, needed: () => 1 } : round, onRival)
+    return (await this.ask(claim, { onRival })).kind === 'won'
   }
 
   /** Reports that the job has ended: its key stays taken for this time. */
   async finish(ttlMs: Millis, hasFailed = false): Promise<void> {
     const { host, voter } = this.#parts
     const claim = { ...this.claim('done', ttlMs), hasFailed: hasFailed || undefined }
-    const members = this.candidates(copiesOf(claim))
+    const asked = new Set(host.roster.voters(claim.key, claim.hasQuorum ? ALL : NEAREST))
     voter.runs.end(this.#open, claim)
-    const confirming = confirm(this.round(claim, members, FINISHED))
-    for (const member of this.#recipientsOfEnd()) {
-      if (!members.includes(member)) voter.ask(member, claim, WON).catch(() => {})
-      if (ttlMs < SHORT_TTL_MS && ignoresExpiredEnds(host, member)) voter.release(member, claim)
+    voter.keepOwn(claim)
+    const confirming = this.ask(claim, { onRival: ignore })
+    for (const member of new Set([...this.#recipientsOfEnd(), ...voter.onOtherHost(claim)])) {
+      if (!asked.has(member)) void this.#askMember(member, claim, { hasWon: true, panel: [] })
+      if (ttlMs < ASK_MS && ignoresExpiredEnds(host, member)) voter.release(member, claim)
     }
-    if (!(await confirming) || claim.hasQuorum) voter.spread(claim)
+    if ((await confirming).kind !== 'won' || claim.hasQuorum) voter.spread(claim)
   }
 
   /** Frees the key. */

@@ -1,13 +1,9 @@
-// Decides when a node that has just started may ask for keys, and how many members it must ask.
+// Decides when a node that has just started may ask for keys.
 //
 // Members that start together know different parts of the cluster, and a restarted seed may not have
 // been found yet. Two runs could then win among different voters. A node is settled once that time has
 // passed. It need not wait if it has run alone, or if such a member or a settled one vouches for it
 // by naming its voters.
-//
-// Invariant: until it is settled, a node votes only if it knows all of these voters. Among
-// few members it then asks all of them, so it meets the voters of every other run. Among many it asks
-// the nearest, and new members pass such questions on to the earlier voters (voter.ts).
 
 import { backOffMs } from '../../core/base/back-off.ts'
 import type { Millis } from '../../core/index.ts'
@@ -17,18 +13,13 @@ import type { Alarm } from '../base/clock.ts'
 import { listOf, textOf } from '../hand-over/fields.ts'
 import { FEW } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
+import { PROGRESS_MS, SETTLE_MS } from '../hand-over/times.ts'
 import { HOLD_MS } from '../ownership/ownership.ts'
-import { NEAREST } from './ballot.ts'
 import { SIZE_MAX } from './claim-messages.ts'
 import type { Pauses } from './pauses.ts'
+import { NEAREST } from './rule.ts'
 
 const REQUEST = 'hearsay:once-voters'
-/** Members that start together know each other this long after they have met the first one. */
-const SETTLE_MS = 2000
-/** How often a waiting node looks at its members and seeds. */
-const CHECK_MS = 50
-/** The pause between two questions to the members doubles from this time. */
-const ASK_EVERY_MS_MIN = 100
 
 export interface SettlingParts {
   readonly host: TableHost
@@ -64,17 +55,6 @@ export class Settling {
     ready({}).then(note, () => {})
   }
 
-  /**
-   * How many members must agree to a run without a quorum. If its nearest voters have all just joined,
-   * other members may still ask the earlier ones.
-   */
-  widthFor(nearest: readonly string[]): number {
-    const { roster } = this.#parts.host
-    if (this.isNew) return (this.#size ?? 0) > FEW ? NEAREST : FEW
-    const haveJoined = nearest.every((name) => roster.hasJoinedWithin(name, SETTLE_MS))
-    return haveJoined && roster.isFew ? FEW : NEAREST
-  }
-
   /** Resolves when this node may ask for keys; undefined if it may already. Call it once the node is ready. */
   wait({ signal }: Waiting, pauses: Pauses): Promise<void> | undefined {
     if (this.#admit()) return undefined
@@ -94,7 +74,7 @@ export class Settling {
     return mayBeSought() || host.clock.now() < host.roster.metMs + SETTLE_MS
   }
 
-  get #hasRunAlone(): boolean {
+  get hasRunAlone(): boolean {
     const { host, mayBeSought } = this.#parts
     const { metMs } = host.roster
     const aloneUntilMs = Number.isFinite(metMs) ? metMs : host.clock.now()
@@ -103,7 +83,7 @@ export class Settling {
 
   /** The number of voters before the present joins; undefined if it is unknown. */
   get #size(): number | undefined {
-    return this.#vouchedSize ?? (this.#hasRunAlone ? 1 : undefined)
+    return this.#vouchedSize ?? (this.hasRunAlone ? 1 : undefined)
   }
 
   /** Returns whether this node may ask for keys now. */
@@ -117,7 +97,7 @@ export class Settling {
       this.#vouchedSize = this.#named.length
       this.#named = undefined
     }
-    // While few members become many, newcomers disagree on whether to ask all.
+    // While few members become many, the earlier voters may lie beyond the horizon of a vote.
     return this.#size !== undefined && (roster.isFew || this.#size > FEW)
   }
 
@@ -126,7 +106,7 @@ export class Settling {
     if (this.#admit()) {
       for (const waiter of this.#waiters) waiter.resolve()
     } else if (this.#waiters.size > 0) {
-      this.#alarm.set(clock.now() + CHECK_MS)
+      this.#alarm.set(clock.now() + PROGRESS_MS)
       if (clock.now() >= this.#nextQuestionMs) this.#askMembers(clock.now())
     }
   }
@@ -136,7 +116,7 @@ export class Settling {
     const members = roster.nearest(selfName, roster.isFew ? FEW : NEAREST + 1)
     const others = members.filter((name) => name !== selfName && roster.releaseOf(name).namesVoters)
     if (others.length === 0) return
-    this.#nextQuestionMs = nowMs + backOffMs(this.#questions++, ASK_EVERY_MS_MIN, SETTLE_MS)
+    this.#nextQuestionMs = nowMs + backOffMs(this.#questions++, 5 * PROGRESS_MS, SETTLE_MS)
     // A member that is not settled names no voters, and earlier releases refuse the question.
     for (const member of others) this.#ask(member).catch(() => {})
   }
@@ -153,7 +133,7 @@ export class Settling {
   #answer(): readonly string[] {
     const { roster } = this.#parts.host
     const isSettled = Number.isFinite(roster.metMs) && !this.isNew
-    if (!isSettled && !this.#hasRunAlone) return []
+    if (!isSettled && !this.hasRunAlone) return []
     return [...roster.names].filter((name) => !roster.hasJoinedWithin(name, HOLD_MS))
   }
 }

@@ -1,17 +1,20 @@
 // Remembers for other members which keys are taken, and asks other voters for the runs of this node.
 //
 // claims.ts has the states of a key. Invariant: only claims that have won are handed over, never
-// votes. A new voter may lack a taken key that is still on its way, and would vote for a second run.
-// So it waits for the hand-over before it votes, for `FILL_MS` at most. Among many members that takes
-// seconds, so it first abstains: the run then asks the next member, which was a voter before the join.
+// votes. A new voter may lack a taken key that is still on its way. It says so with its vote, and the
+// caller asks the earlier voters too (rule.ts). Runs with a quorum, and those of earlier releases, do not
+// follow that rule. For them a new voter waits for the hand-over, and among many members it first abstains.
 
+import { backOffMs } from '../../core/base/back-off.ts'
 import type { Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Budget } from '../base/budget.ts'
-import { ANNOUNCE_MS, type HandOver } from '../hand-over/hand-over.ts'
+import { hashOf, type Rendezvous } from '../base/rendezvous.ts'
+import type { HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
-import { ALL, NEAREST, type Vote } from './ballot.ts'
+import { ASK_MS, SETTLE_MS } from '../hand-over/times.ts'
+import type { Vote } from './ballot.ts'
 import { BlockingRuns } from './blocking-runs.ts'
 import { ClaimBatches } from './claim-batches.ts'
 import {
@@ -22,23 +25,35 @@ import {
   readClaim,
   writeClaim,
 } from './claim-messages.ts'
-import { CLAIMS_MAX, type Claim, Claims, type HolderFate, isFinished, NO_HOLDER } from './claims.ts'
+import {
+  CLAIMS_MAX,
+  type Claim,
+  Claims,
+  type HolderFate,
+  isFinished,
+  LEASE_MS,
+  NO_HOLDER,
+} from './claims.ts'
+import { Deputy } from './deputy.ts'
 import { Lines } from './lines.ts'
+import { Panels } from './panels.ts'
+import { ALL, HORIZON, NEAREST, PANEL_SIZE, type Panel } from './rule.ts'
 import { RunNews } from './run-news.ts'
+import type { Settling } from './settling.ts'
 
-/** A member that does not answer in this time is passed over. */
-export const ASK_MS = 2000
 /** A member gives no vote while taken keys are on their way to it, for this time at most. */
 const FILL_MS = 10_000
 
 export interface AskOptions extends Pick<ClaimRequest, 'hasWon' | 'yields'> {
-  readonly timeoutMs?: Millis
-  /** A member counts as silent as soon as the path to it is doubted (links/paths.ts). */
-  readonly skipsDoubted?: boolean
+  readonly timeoutMs?: Millis | undefined
+  /** The caller's panel, which the voter compares with its own. */
+  readonly panel?: Panel | undefined
 }
 
 export class Voter {
   readonly lines: Lines
+  readonly panels: Panels
+  readonly deputy: Deputy
   readonly runs: RunNews
   readonly #host: TableHost
   readonly #batches: ClaimBatches
@@ -47,13 +62,14 @@ export class Voter {
   readonly #handOver: HandOver<Claim>
   readonly #onFull: (rows: number) => void
 
-  constructor(tables: Tables, budget: Budget) {
+  constructor(tables: Tables, budget: Budget, settling: Settling) {
     const { clock } = tables.host
     this.#host = tables.host
     this.#claims = new Claims({ budget, fateOf: (member) => this.#fateOf(member) })
     const claimOf = (key: string) => this.#claims.get(key, clock.now())
     this.#blocking = new BlockingRuns({ clock, claimOf, verify: (claim) => this.#verify(claim) })
     this.lines = new Lines(tables.host, claimOf, (claim) => this.#blocking.add(claim))
+    this.deputy = new Deputy({ clock, claimOf, giveTurn: this.lines.giveTurn })
     this.runs = new RunNews(tables.host, (run) => this.#claims.isReleased(run, clock.now()))
     this.#onFull = tables.overflow(
       `this node remembers ${CLAIMS_MAX} keys of jobs, or as many as its heap allows, and refuses further ones; use a shorter ttlMs`,
@@ -63,34 +79,74 @@ export class Voter {
       keys: () => this.#claims.keys(clock.now()),
       get: (key) => this.#won(key),
       copies: copiesOf,
-      awaitsPlacement: true,
+      sharers: PANEL_SIZE,
+      spares: (claim, ranking) => this.onOtherHost(claim, ranking),
+      onProcess: (name, id) => this.panels.noteProcess(name, id),
       write: (_, claim) => writeClaim(claim, clock.now()),
       merge: (written) => this.#receive(readClaim(written, clock.now())),
       isPolling: () => this.#claims.lastUntilMs > clock.now(),
       sendLegacy: (to, keys, waiting) => this.#sendLegacy(to, keys, waiting),
     })
-    this.#batches = new ClaimBatches(tables.host, (request) => this.#answer(request))
+    this.#batches = new ClaimBatches(tables.host, (request, from) => this.#answer(request, from))
+    this.panels = new Panels(tables.host, this.#handOver, settling)
   }
 
   /** Asks a member, or this node itself, to note that a key is taken. */
   async ask(member: string, claim: Claim, asking: AskOptions): Promise<Vote> {
-    const { paths } = this.#host
-    const { hasWon, yields, timeoutMs, skipsDoubted } = asking
-    // A vote that came late would only keep other runs from the key.
-    if (skipsDoubted && !hasWon && paths.isDoubted(member))
-      throw new Error(`${member} is not asked`)
-    const sending = this.#send(member, { put: [claim], hasWon, yields }, timeoutMs)
-    const { size, isNew, claims } = await (skipsDoubted
-      ? paths.unlessDoubted(member, sending)
-      : sending)
+    const { hasWon, yields, timeoutMs, panel } = asking
+    const request = { put: [claim], hasWon, yields, view: panel && hashOfPanel(panel) }
+    const {
+      size,
+      isNew = false,
+      claims,
+      panels,
+      processes,
+    } = await this.#send(member, request, timeoutMs)
     const [held] = claims
     if (held === undefined) throw new Error(`${member} did not answer for the key`)
-    return { size, isNew, claim: held }
+    return {
+      size,
+      isNew,
+      claim: held,
+      panels: panel && panels?.length === 0 ? [panel] : panels,
+      processes,
+    }
   }
 
-  /** Frees a key at a member, for a run that has not won. */
-  withdraw(member: string, { key, run }: KeyOfRun): void {
-    this.#send(member, { free: { key, run }, put: [], hasWon: false }).catch(() => {})
+  /** Frees a key at a member, for a run that has not won. It waits there as the run's votes do, and so keeps their order. */
+  withdraw(member: string, { key, run }: KeyOfRun, hasQuorum: boolean): void {
+    const view = hasQuorum ? undefined : 0
+    this.#send(member, { free: { key, run }, put: [], hasWon: false, view }).catch(() => {})
+  }
+
+  /** Names this node to the deputy of a key. Each turn that won nothing doubles the patience. */
+  awaitKey(key: string, lostTurns: number): void {
+    const { paths, roster } = this.#host
+    const [root, deputy, third] = roster.nearest(key, NEAREST)
+    if (!root || !deputy || !third || paths.isDoubted(deputy)) return
+    const patienceMs = backOffMs(lostTurns, 2 * paths.lateAfterMs(root), LEASE_MS)
+    this.#send(deputy, { awaits: { key, patienceMs }, put: [], hasWon: true }).catch(() => {})
+  }
+
+  /** Keeps a finished key of this process, which so never repeats that job. */
+  keepOwn(claim: Claim): void {
+    if (this.#claims.hasSpareRoom(this.#host.clock.now()))
+      this.#put(claim, { put: [], hasWon: true, view: 0 })
+  }
+
+  /** One member of another host, if the nearest members of a finished key share theirs. */
+  onOtherHost(
+    claim: Claim,
+    ranking: Pick<Rendezvous, 'nearest'> = this.#host.roster,
+  ): readonly string[] {
+    if (!isFinished(claim) || claim.hasQuorum) return []
+    const { roster } = this.#host
+    const ranked = ranking.nearest(claim.key, HORIZON)
+    const first = roster.view(ranked[0] ?? '')?.address
+    const at = ranked.findIndex(
+      (name) => first && roster.view(name)?.address.hasHostOf(first) === false,
+    )
+    return at < NEAREST ? [] : ranked.slice(at, at + 1)
   }
 
   /** The same for a run that has won. If either fails, the member asks about the run later (blocking-runs.ts). */
@@ -129,6 +185,8 @@ export class Voter {
 
   close(): void {
     this.lines.close()
+    this.deputy.close()
+    this.panels.close()
     this.#blocking.close()
   }
 
@@ -140,29 +198,43 @@ export class Voter {
   }
 
   #send(member: string, request: ClaimRequest, timeoutMs = ASK_MS): Promise<ClaimReply> {
-    if (member === this.#host.selfName) return this.#answer(request)
+    if (member === this.#host.selfName) return this.#answer(request, member)
     return this.#batches.send(member, request, timeoutMs)
   }
 
-  async #answer(request: ClaimRequest): Promise<ClaimReply> {
-    const { free, put, hasWon } = request
+  async #answer(request: ClaimRequest, from: string): Promise<ClaimReply> {
+    const { awaits, free, put, hasWon, view } = request
     const { clock, roster } = this.#host
     const handOver = this.#handOver
+    const key = put[0]?.key
     // Earlier releases ask leaves too. They go on to the next member after an answer without a vote.
-    if (!hasWon && put.length > 0 && roster.isSelfLeaf) return { size: roster.size, claims: [] }
-    if (put.length > 0) handOver.open()
-    const abstains = !hasWon && !roster.isFew && clock.now() < roster.metMs + ANNOUNCE_MS
-    const filling = hasWon || abstains ? undefined : handOver.filled(FILL_MS)
+    if (!hasWon && key !== undefined && roster.isSelfLeaf) return { size: roster.size, claims: [] }
+    if (key !== undefined) this.panels.open()
+    const needsKeys = !hasWon && view === undefined
+    const abstains = needsKeys && !roster.isFew && clock.now() < roster.metMs + SETTLE_MS
+    const filling = needsKeys && !abstains ? handOver.filled(FILL_MS) : undefined
     if (filling !== undefined) await filling
-    if (free !== undefined && hasWon) this.#passRelease(free)
     if (free !== undefined) this.#free(free, hasWon)
+    if (awaits !== undefined) this.deputy.add(awaits.key, from, awaits.patienceMs)
     if (abstains) return { size: roster.size, claims: [] }
     const claims = put.map((claim) => this.#put(claim, request))
-    // The vote of a member that leaves must outlast it. Under load, some other row is always under way.
-    if (handOver.isLeaving) {
-      const keys = put.map(({ key }) => key)
-      await handOver.placed(clock.now() + ASK_MS / 2, keys)
+    if (view !== undefined && key !== undefined) {
+      const { isNew, panels, processes } = this.panels.viewOf(key)
+      const isSame = panels.every((panel) => hashOfPanel(panel) === view)
+      return {
+        size: roster.size,
+        isNew: isNew || undefined,
+        claims,
+        panels: isSame ? [] : panels,
+        processes,
+      }
     }
+    // The vote of a member that leaves must outlast it. Under load, some other row is always under way.
+    if (handOver.isLeaving)
+      await handOver.placed(
+        clock.now() + ASK_MS / 2,
+        put.map((claim) => claim.key),
+      )
     const isNew = !roster.isFew && clock.now() < roster.metMs + FILL_MS
     return { size: roster.size, isNew: isNew || undefined, claims }
   }
@@ -172,18 +244,10 @@ export class Voter {
     const wasHeld = this.#claims.get(key, nowMs)?.run === run
     this.#claims[hasWon ? 'release' : 'withdraw'](key, run, nowMs)
     if (wasHeld) this.lines.keyChanged(key, hasWon ? 'ended' : 'withdrawn')
+    this.deputy.keyChanged(key)
   }
 
-  /** A member that stood in for a voter has handed the key over to it. The holder may not reach that voter. */
-  #passRelease({ key, run }: KeyOfRun): void {
-    const { clock, roster, selfName } = this.#host
-    const held = this.#claims.get(key, clock.now())
-    if (held?.run !== run || held.hasQuorum || held.holder === selfName) return
-    const voters = roster.nearest(key, NEAREST)
-    if (!voters.includes(selfName)) for (const voter of voters) this.release(voter, held)
-  }
-
-  #put(claim: Claim, { hasWon, yields }: ClaimRequest): Claim | null {
+  #put(claim: Claim, { hasWon, yields, view }: ClaimRequest): Claim | null {
     const { key, run } = claim
     const nowMs = this.#host.clock.now()
     if (yields && this.lines.isAwaited(key) && this.#claims.get(key, nowMs) === undefined)
@@ -191,7 +255,8 @@ export class Voter {
     const held = this.#claims[hasWon ? 'merge' : 'acquire'](claim, nowMs)
     if (held === undefined) this.#onFull(1)
     else if (held.run === run) {
-      this.#handOver.changed(key, copiesOf(held))
+      if (view === undefined) this.#handOver.changed(key, copiesOf(held))
+      else this.#handOver.shared(key)
       this.#noteKept(held)
     } else if (held.stage === 'done') void this.#verify(held)
     else this.#blocking.add(held)
@@ -202,6 +267,7 @@ export class Voter {
     if (claim.stage === 'asked') return
     this.#host.roster.announceBootId()
     this.lines.keyChanged(claim.key, isFinished(claim) ? 'ended' : 'taken')
+    this.deputy.keyChanged(claim.key, claim.isTentative ? claim.holder : undefined)
   }
 
   /** Asks the holder about a run whose end this node may have missed, or would miss. False without an answer. */
@@ -226,6 +292,7 @@ export class Voter {
     const before = this.#won(claim.key)
     const held = this.#claims.merge(claim, this.#host.clock.now())
     if (held === undefined) this.#onFull(1)
+    else if (held.run !== claim.run && claim.isTentative) void this.#verify(claim)
     if (held === undefined || isSameStep(held, before)) return undefined
     this.#noteKept(held)
     void this.#verify(held)
@@ -244,11 +311,15 @@ export class Voter {
   }
 }
 
+function hashOfPanel(panel: Panel): number {
+  return hashOf(panel.join('\n')).high
+}
+
 function isSameStep({ run, stage, isTentative }: Claim, other: Claim | undefined): boolean {
   return run === other?.run && stage === other.stage && isTentative === other.isTentative
 }
 
 /** All members keep a key with a quorum, so that any later quorum finds it. */
-export function copiesOf({ hasQuorum }: Claim): number {
+function copiesOf({ hasQuorum }: Claim): number {
   return hasQuorum ? ALL : NEAREST
 }

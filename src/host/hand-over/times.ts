@@ -1,0 +1,17 @@
+// The durations that the vote and the hand-over share.
+
+/** A member that does not answer in this time counts as silent. */
+export const ASK_MS = 2000
+/** The time in which gossip usually reaches all members. */
+export const GOSSIP_MS = 1000
+/** Members that start together know each other this long after they have met the first one. */
+export const SETTLE_MS = 2000
+/** A hand-over that no member confirms counts as over after this time. It outlasts the default lease of a cut-off holder. */
+export const HAND_OVER_MS = 30_000
+/** A run breaks a tie once its paths to the other half have been broken for this time. */
+export const TIE_MS = 10_000
+/** The first pause between two questions about a member's progress. */
+export const PROGRESS_MS = 20
+/** The pause between two votes doubles between these times. No other question waits longer for its repeat. */
+export const PAUSE_MS_MIN = 4
+export const PAUSE_MS_MAX = 1000

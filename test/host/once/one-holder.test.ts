@@ -1,0 +1,165 @@
+// A key has one holder while members join, block or lose paths, and one late member delays no call.
+
+import { expect, test } from 'vitest'
+import type { SimCluster } from '../../../src/testing/index.ts'
+import { messagesOf, type Run, recordedJob, settled } from './rig.ts'
+
+const KEYS = Array.from({ length: 30 }, (_, at) => `key ${at}`)
+const options = { logger: false } as const
+const ignore = () => {}
+
+/** Asks for each key, and holds it until the signal aborts. */
+function holdAll(
+  cluster: SimCluster,
+  name: string,
+  kind: 'lock' | 'once' = 'lock',
+  leaseMs?: number,
+): Run[] {
+  const runs: Run[] = []
+  const { lock, once } = cluster.node(name)
+  const job = recordedJob(cluster, runs, name)
+  for (const key of KEYS)
+    (kind === 'lock' ? lock(key, job, { leaseMs }) : once(key, job, { leaseMs, wait: true })).catch(
+      ignore,
+    )
+  return runs
+}
+
+const running = (runs: readonly Run[]) => runs.filter(({ untilMs }) => untilMs === undefined).length
+
+test('a member that wakes after a scale-up gets no lock that a newcomer holds', async () => {
+  await using cluster = await settled({ nodes: 3, options })
+  await cluster.complete(cluster.node('n3').lock('first', ignore))
+  cluster.freeze('n3', 2500)
+  for (const name of 'abcdefg') cluster.start(name)
+  await cluster.run(2300)
+  const first = holdAll(cluster, 'a')
+  await cluster.run(210)
+  const second = holdAll(cluster, 'n3')
+  await cluster.run(2000)
+  expect([first.length, second.length]).toEqual([KEYS.length, 0])
+})
+
+test('newcomers do not outvote the only earlier member while it blocks', async () => {
+  await using cluster = await settled({ nodes: 1, options })
+  holdAll(cluster, 'n1')
+  await cluster.run(100)
+  await cluster.complete(Promise.all([...'abcd'].map((name) => cluster.start(name).ready())))
+  cluster.freeze('n1', 3000)
+  const second = holdAll(cluster, 'a')
+  await cluster.run(5000)
+  expect(second).toEqual([])
+})
+
+test.each([
+  [2, 'lock'],
+  [3, 'lock'],
+  [3, 'once'],
+] as const)(
+  'one of %i members that loses TCP aborts its %s before the other side begins',
+  async (nodes, kind) => {
+    await using cluster = await settled({ nodes, options })
+    const first = holdAll(cluster, 'n2', kind)
+    await cluster.run(1000)
+    cluster.block('tcp', ['n2'])
+    const second = holdAll(cluster, 'n1', kind)
+    await cluster.until(() => second.length > 0)
+    expect([first.length, running(first)]).toEqual([KEYS.length, 0])
+    await cluster.until(() => second.length === KEYS.length, { withinMs: 5000 })
+  },
+)
+
+test('a holder with two broken paths keeps its locks', async () => {
+  await using cluster = await settled({ nodes: 5, options })
+  const first = holdAll(cluster, 'n1', 'lock', 3000)
+  await cluster.run(500)
+  for (const other of ['n2', 'n3']) cluster.cut('n1', other)
+  const second = holdAll(cluster, 'n2')
+  await cluster.run(8000)
+  expect([running(first), second.length]).toEqual([KEYS.length, 0])
+})
+
+test.each([
+  ['n1', 'n2'],
+  ['n2', 'n1'],
+])('%s keeps a short lease while its only partner %s blocks', async (holder, partner) => {
+  await using cluster = await settled({ nodes: 2, options })
+  const runs = holdAll(cluster, holder, 'lock', 1000)
+  await cluster.run(500)
+  cluster.freeze(partner, 12_000)
+  await cluster.run(14_000)
+  expect(running(runs)).toBe(KEYS.length)
+})
+
+test('a job without a rival goes on after a block that outlasts its lease', async () => {
+  await using cluster = await settled({ nodes: 3, options })
+  const runs = holdAll(cluster, 'n1', 'once', 1000)
+  await cluster.run(500)
+  cluster.freeze('n1', 2500)
+  await cluster.run(5000)
+  expect([runs.length, running(runs)]).toEqual([KEYS.length, KEYS.length])
+})
+
+test('finished keys outlive the host of their runner and their voters', async () => {
+  const nodes = ['a1', 'b1', 'b2', 'b3', 'b4', 'b5', 'b6']
+  await using cluster = await settled({
+    nodes,
+    options: (name) => ({ ...options, host: name.slice(0, 1) }),
+  })
+  const claimAll = (name: string) =>
+    cluster.complete(
+      Promise.all(KEYS.map((key) => cluster.node(name).claim(key, { ttlMs: 600_000 }))),
+    )
+  await claimAll('b1')
+  await cluster.run(100)
+  cluster.crash('b1')
+  await cluster.run(30_000)
+  expect(await claimAll('a1')).not.toContain(true)
+})
+
+test('a process repeats no job of its own after all voters have crashed', async () => {
+  await using cluster = await settled({ nodes: 6, options })
+  const runAll = () =>
+    cluster.complete(Promise.all(KEYS.map((key) => cluster.node('n1').once(key, ignore))))
+  await runAll()
+  for (const name of cluster.names.slice(1)) cluster.kill(name)
+  await cluster.run(30_000)
+  expect((await runAll()).filter(({ ran }) => ran)).toEqual([])
+})
+
+test.each([3, 4, 6])('one blocked member of %i delays no free lock, try or job', async (nodes) => {
+  await using cluster = await settled({ nodes, options })
+  const { lock, once } = cluster.node('n1')
+  cluster.freeze('n2', 3000)
+  const calls = KEYS.flatMap((key) => [
+    lock(key, ignore),
+    lock(`try ${key}`, ignore, { timeoutMs: 0 }),
+    once(key, ignore),
+  ])
+  const startMs = cluster.nowMs
+  const endMs = await cluster.complete(Promise.all(calls).then(() => cluster.nowMs))
+  expect(endMs - startMs).toBeLessThan(60)
+})
+
+test('a lock passes on while the root of its line blocks', async () => {
+  await using cluster = await settled({ nodes: 5, options })
+  const [root = '', , , holder = '', waiter = ''] = cluster.node('n1').owners('hearsay:lock k', 5)
+  const held = cluster.node(holder).lock('k', recordedJob(cluster, [], holder, 500))
+  await cluster.run(100)
+  const next = cluster.node(waiter).lock('k', () => cluster.nowMs)
+  await cluster.run(100)
+  cluster.freeze(root, 3000)
+  const freeMs = await cluster.complete(held.then(() => cluster.nowMs))
+  expect((await cluster.complete(next)) - freeMs).toBeLessThan(60)
+})
+
+test('a free lock costs a question, an answer and a release for each of three voters', async () => {
+  await using cluster = await settled({ nodes: 6 })
+  const { lock } = cluster.node(cluster.node('n1').owners('hearsay:lock k', 6)[5] ?? '')
+  await cluster.complete(lock('k', ignore))
+  await cluster.run(3000)
+  const before = messagesOf(cluster)
+  await cluster.complete(lock('k', ignore))
+  await cluster.run(3000)
+  expect(messagesOf(cluster) - before).toBe(9)
+})
