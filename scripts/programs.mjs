@@ -66,5 +66,9 @@ export const programs = {
       needsPages: true,
     },
     storm: { does: 'the core under random faults, with every invariant checked', node: SIMULATION },
+    votes: {
+      does: 'the rule for locks and jobs, in all configurations of up to seven members',
+      node: SIMULATION,
+    },
   },
 }

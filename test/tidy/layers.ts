@@ -159,6 +159,7 @@ export const layers: readonly Layer[] = [
   },
   // Bundled with the sources, to reach the decoders that the package does not export.
   { folder: 'verify/fuzz', may: ['src', 'bench/support'], npm: ['hearsay'], node: true },
+  { folder: 'verify/votes', may: ['src', 'bench/support'], npm: [], node: true },
   // Drives built agents from outside, as their users do.
   { folder: 'verify/faults', may: [], npm: [], node: true },
   {
