@@ -10,10 +10,12 @@ import { unpackValue } from '../values.ts'
 import { warn } from '../warn.ts'
 import { type Data, packMessage, type ServerMessage, TYPE } from './messages.ts'
 import { type Outcome, Questions } from './questions.ts'
+import { Suspects } from './suspects.ts'
 
 /** A member that has not said in this time whether it runs this namespace is not asked. */
 const KNOWN_WITHIN_MS = 1000
-const GONE = ['member-suspect', 'member-failed', 'member-leave'] as const
+/** A server that is still blocked after this time is about to fail. A question goes on without it, as it would then. */
+const HUNG_MS = 5000
 
 export interface Settings {
   readonly node: Node
@@ -37,6 +39,7 @@ export class OtherServers {
   readonly #asking: Topic
   readonly #answers: Channel
   readonly #stops: readonly (() => void)[]
+  readonly #suspects: Suspects
   readonly #questions = new Questions<Data>()
   readonly #onClientAckById = new Map<string, Asking['onClientAck']>()
 
@@ -48,6 +51,7 @@ export class OtherServers {
     const { node, key } = settings
     this.#settings = settings
     this.#nsp = nsp
+    this.#suspects = Suspects.of(node)
     this.#relay = new Relay(node, `${key} ${nsp}`, (value, from) => {
       const message = value as ServerMessage
       const { requestId } = message.data
@@ -57,7 +61,10 @@ export class OtherServers {
     this.#answers = node.channel(this.#relay.topic.name)
     this.#stops = [
       this.#answers.on((message) => this.#takeAnswer(message)),
-      ...GONE.map((kind) => node.on(kind, ({ member }) => this.#questions.memberGone(member.name))),
+      this.#suspects.onGone((name, mayRun) => {
+        if (mayRun) warnOfOmission(name)
+        this.#questions.memberGone(name)
+      }),
     ]
   }
 
@@ -66,8 +73,7 @@ export class OtherServers {
     const { node } = this.#settings
     try {
       const names = await this.#relay.topic.subscribers({ timeoutMs: KNOWN_WITHIN_MS })
-      const alive = new Set(node.members({ status: 'alive' }).map(({ name }) => name))
-      return names.filter((name) => name !== node.name && alive.has(name))
+      return names.filter((name) => name !== node.name && this.#suspects.mayAnswer(name))
     } catch (error) {
       warn('Socket.IO cannot ask the other servers', error)
       return []
@@ -93,7 +99,16 @@ export class OtherServers {
       this.#onClientAckById.set(id, onClientAck)
       setTimeout(() => this.#onClientAckById.delete(id), timeoutMs).unref()
     }
-    return this.#questions.add({ id, to: this.names(), reached, timeoutMs }).then(withFailure)
+    const givesUp = timeoutMs >= HUNG_MS ? this.#givesUp : undefined
+    return this.#questions
+      .add({ id, to: this.names(), reached, timeoutMs, givesUp })
+      .then(withFailure)
+  }
+
+  readonly #givesUp = (name: string): boolean => {
+    const isBlocked = this.#suspects.isBlocked(name)
+    if (isBlocked) warnOfOmission(name)
+    return isBlocked
   }
 
   close(): void {
@@ -122,6 +137,11 @@ export class OtherServers {
     if (type === TYPE.clientAck) this.#onClientAckById.get(requestId)?.(packet, from)
     else this.#questions.answer(requestId, from, data)
   }
+}
+
+function warnOfOmission(name: string): void {
+  const detail = `${name} does not answer, so results lack its clients; run hearsay why ${name}`
+  warn('Socket.IO leaves out a member that may still run', detail)
 }
 
 function withFailure(outcome: Outcome<Data>): Outcome<Data> {

@@ -11,6 +11,8 @@ interface Question {
   /** The members that received the question. */
   readonly reached: Promise<readonly string[]>
   readonly timeoutMs: number
+  /** Whether a member that has not answered by then counts as gone. */
+  readonly givesUp?: ((name: string) => boolean) | undefined
 }
 
 export interface Outcome<T> {
@@ -40,9 +42,12 @@ export class Questions<T> {
   }
 
   /** Resolves once all members have answered or are gone, or when the time is over. */
-  add({ id, to, reached, timeoutMs }: Question): Promise<Outcome<T>> {
+  add({ id, to, reached, timeoutMs, givesUp }: Question): Promise<Outcome<T>> {
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.#end(id), timeoutMs)
+      const timer = setTimeout(() => {
+        for (const name of missingOf(open) ?? []) if (givesUp?.(name)) open.gone.add(name)
+        this.#end(id)
+      }, timeoutMs)
       const open: Open<T> = { answerByName: new Map(), gone: new Set(), timer, resolve }
       this.#openById.set(id, open)
       void to.then(async (names) => {
@@ -78,7 +83,7 @@ export class Questions<T> {
 
   #endIfComplete(id: string): void {
     const open = this.#openById.get(id)
-    if (open !== undefined && missingOf(open) === 0) this.#end(id)
+    if (open !== undefined && missingOf(open)?.length === 0) this.#end(id)
   }
 
   #end(id: string): void {
@@ -87,13 +92,13 @@ export class Questions<T> {
     const { answerByName, resolve, timer, to = [] } = open
     clearTimeout(timer)
     this.#openById.delete(id)
-    const missing = missingOf(open)
+    const missing = missingOf(open)?.length
     const all = missing === undefined ? 'an unknown number' : answerByName.size + missing
     const text = `timeout reached: only ${answerByName.size} responses received out of ${all}`
     resolve({ answerByName, asked: to.length, error: missing === 0 ? null : new Error(text) })
   }
 }
 
-function missingOf<T>({ answerByName, gone, to }: Open<T>): number | undefined {
-  return to?.filter((name) => !answerByName.has(name) && !gone.has(name)).length
+function missingOf<T>({ answerByName, gone, to }: Open<T>): readonly string[] | undefined {
+  return to?.filter((name) => !answerByName.has(name) && !gone.has(name))
 }

@@ -48,7 +48,7 @@ export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly logger: Logger
   readonly paths: Pick<
     Paths,
-    'faultOf' | 'isDoubted' | 'unlessDoubted' | 'isLate' | 'lateAfterMs' | 'whenLate'
+    'check' | 'faultOf' | 'isDoubted' | 'unlessDoubted' | 'isLate' | 'lateAfterMs' | 'whenLate'
   >
   readonly selfName: string
   /** Identifies this run of the process. */

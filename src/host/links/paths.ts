@@ -52,6 +52,7 @@ interface Dial {
   readonly lateMs: Millis
   /** It belongs to no link, and only tests the path. */
   readonly isCheck: boolean
+  readonly onEnd: ((hasOpened: boolean) => void) | undefined
 }
 
 interface Waiter {
@@ -158,12 +159,12 @@ export class Paths {
   }
 
   /** Opens a stream and closes it at once. Beside a silent connection, that tells a broken path from a busy member. */
-  check(name: string): void {
+  check(name: string, onEnd?: Dial['onEnd']): void {
     const { addressOf, nextStream, transport } = this.#parts
     const address = addressOf(name)
-    if (address === undefined) return
+    if (address === undefined) return onEnd?.(false)
     const stream = nextStream()
-    this.#follow(stream, name, this.#rowByName.has(name) ? 2 * LATE_MS : LATE_MS, true)
+    this.#follow(stream, name, this.#rowByName.has(name) ? 2 * LATE_MS : LATE_MS, true, onEnd)
     transport.open(stream, address)
   }
 
@@ -183,6 +184,7 @@ export class Paths {
     const nowMs = this.#parts.clock.now()
     if (dial && hasOpened) this.lateness.roundTrips.note(dial.name, nowMs - dial.sinceMs, nowMs)
     if (dial?.isCheck) this.#parts.transport.close(stream)
+    dial?.onEnd?.(hasOpened)
     return dial
   }
 
@@ -271,9 +273,15 @@ export class Paths {
     this.#parts.clock.soon(() => this.#isStopped || run())
   }
 
-  #follow(stream: StreamId, name: string, withinMs: Millis, isCheck: boolean): void {
+  #follow(
+    stream: StreamId,
+    name: string,
+    withinMs: Millis,
+    isCheck: boolean,
+    onEnd?: Dial['onEnd'],
+  ): void {
     const sinceMs = this.#parts.clock.now()
-    this.#dialByStream.set(stream, { name, sinceMs, lateMs: sinceMs + withinMs, isCheck })
+    this.#dialByStream.set(stream, { name, sinceMs, lateMs: sinceMs + withinMs, isCheck, onEnd })
     this.#alarm.by(sinceMs + withinMs)
   }
 
