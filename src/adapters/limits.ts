@@ -2,6 +2,7 @@
 // check them. The owner of a client's key counts; none of the packages is imported.
 
 import type { Node } from '../host/api/node-api.ts'
+import { type WhenLateOptions, wantsEstimates } from './limits/estimates.ts'
 import { type FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
 import { NestThrottlerStorage } from './limits/nest-storage.ts'
 import { SharedCounts } from './limits/shared-counts.ts'
@@ -9,6 +10,7 @@ import { WindowStore, type WindowStoreOptions } from './limits/window-store.ts'
 import { checkAppVersion } from './versions.ts'
 import { warn, warnOfUnused } from './warn.ts'
 
+export type { WhenLateOptions } from './limits/estimates.ts'
 export type { FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
 export type { NestThrottlerStorage, ThrottledHits } from './limits/nest-storage.ts'
 export type { WindowHits, WindowStore, WindowStoreOptions } from './limits/window-store.ts'
@@ -16,45 +18,46 @@ export type { WindowHits, WindowStore, WindowStoreOptions } from './limits/windo
 /**
  * Returns a store for `express-rate-limit`. Limits with the same name count together.
  * @example
- * app.use(rateLimit({ limit: 100, store: expressStore(node, 'api') }))
+ * app.use(rateLimit({ limit: 100, store: expressStore(node, 'api', { whenLate: 'estimate' }) }))
  */
 export function expressStore(node: Node, name: string, options?: WindowStoreOptions): WindowStore {
-  const { resetExpiryOnChange, ...unused } = options ?? {}
+  const { resetExpiryOnChange, whenLate, ...unused } = options ?? {}
   checkAppVersion('express-rate-limit')
   warnOfUnused('expressStore', unused)
-  return new WindowStore(node, name, { resetExpiryOnChange })
+  return new WindowStore(node, name, { resetExpiryOnChange, whenLate })
 }
 
 /**
  * Returns a store for `hono-rate-limiter`. Limits with the same name count together.
  * @example
- * app.use(rateLimiter({ limit: 100, keyGenerator, store: honoStore(node, 'api') }))
+ * app.use(rateLimiter({ limit: 100, keyGenerator, store: honoStore(node, 'api', { whenLate: 'estimate' }) }))
  */
 export function honoStore(node: Node, name: string, options?: WindowStoreOptions): WindowStore {
-  const { resetExpiryOnChange, ...unused } = options ?? {}
+  const { resetExpiryOnChange, whenLate, ...unused } = options ?? {}
   checkAppVersion('hono-rate-limiter')
   warnOfUnused('honoStore', unused)
-  return new WindowStore(node, name, { resetExpiryOnChange })
+  return new WindowStore(node, name, { resetExpiryOnChange, whenLate })
 }
 
 /**
  * Returns the store class for `@fastify/rate-limit`. The plugin does not pass its `nameSpace` to a store, so give it here.
  * @example
- * await app.register(rateLimit, { max: 100, store: fastifyStore(node) })
+ * await app.register(rateLimit, { max: 100, store: fastifyStore(node, { whenLate: 'estimate' }) })
  */
 export function fastifyStore(
   node: Node,
-  storeOptions: Pick<FastifyLimitOptions, 'nameSpace'> = {},
+  storeOptions: Pick<FastifyLimitOptions, 'nameSpace'> & WhenLateOptions = {},
 ): new (
   options: FastifyLimitOptions,
 ) => FastifyLimitStore {
-  const { nameSpace, ...unused } = storeOptions
+  const { nameSpace, whenLate, ...unused } = storeOptions
+  const mayEstimate = wantsEstimates(whenLate)
   checkAppVersion('@fastify/rate-limit')
   warnOfUnused('fastifyStore', unused)
   const counts = SharedCounts.of(node)
   return class extends FastifyLimitStore {
     constructor(options: FastifyLimitOptions) {
-      super(counts, options, nameSpace)
+      super(counts, options, nameSpace, mayEstimate)
       if ((nameSpace ?? options.nameSpace) === undefined) noteUnnamedStore(node)
     }
   }
@@ -73,10 +76,12 @@ function noteUnnamedStore(node: Node): void {
 }
 
 /**
- * Returns a storage for `@nestjs/throttler`.
+ * Returns a storage for `@nestjs/throttler`. It ignores a number as options, so `nodes.map(nestStorage)` works.
  * @example
- * ThrottlerModule.forRoot({ throttlers: [{ ttl: 60_000, limit: 100 }], storage: nestStorage(node) })
+ * ThrottlerModule.forRoot({ throttlers: [{ ttl: 60_000, limit: 100 }], storage: nestStorage(node, { whenLate: 'estimate' }) })
  */
-export function nestStorage(node: Node): NestThrottlerStorage {
-  return new NestThrottlerStorage(node)
+export function nestStorage(node: Node, options?: WhenLateOptions | number): NestThrottlerStorage {
+  const { whenLate, ...unused }: WhenLateOptions = Object(options)
+  warnOfUnused('nestStorage', unused)
+  return new NestThrottlerStorage(node, wantsEstimates(whenLate))
 }

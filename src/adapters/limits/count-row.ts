@@ -89,7 +89,7 @@ function takesWindow(row: CountRow, other: CountRow): boolean {
 }
 
 /** -1 for a window without an end. */
-export function leftMsOf({ untilMs }: CountRow, now: Millis): Millis {
+export function leftMsOf({ untilMs }: Pick<CountRow, 'untilMs'>, now: Millis): Millis {
   return untilMs === Number.POSITIVE_INFINITY ? -1 : Math.max(0, Math.ceil(untilMs - now))
 }
 

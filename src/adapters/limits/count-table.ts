@@ -34,7 +34,7 @@ export interface Count {
   readonly leftMs: Millis
 }
 
-const NONE: Count = { hits: 0, leftMs: 0 }
+export const NONE: Count = { hits: 0, leftMs: 0 }
 /** How long a deleted count is remembered at most, in case another member sends it again. */
 const TOMBSTONE_MS = 600_000
 

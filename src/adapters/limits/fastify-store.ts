@@ -2,6 +2,7 @@
 // with limits of its own.
 
 import type { OverLimit } from './count-table.ts'
+import { limitOf } from './estimates.ts'
 import type { SharedCounts } from './shared-counts.ts'
 
 /** The options of the limit that concern its store. */
@@ -26,13 +27,16 @@ export class FastifyLimitStore {
   readonly #counts: SharedCounts
   readonly #name: string
   readonly #options: FastifyLimitOptions
+  readonly #mayEstimate: boolean
   readonly #over: OverLimit['at'] | undefined
 
   constructor(
     counts: SharedCounts,
     options: FastifyLimitOptions,
     name = options.nameSpace ?? DEFAULT_NAME,
+    mayEstimate = false,
   ) {
+    this.#mayEstimate = mayEstimate
     this.#counts = counts
     this.#name = name
     this.#options = options
@@ -60,7 +64,12 @@ export class FastifyLimitStore {
   child(route: object): FastifyLimitStore {
     const options = route as FastifyRoute
     const { method = '', url = '' } = options.routeInfo ?? {}
-    return new FastifyLimitStore(this.#counts, options, `${this.#name}${method}${url}-`)
+    return new FastifyLimitStore(
+      this.#counts,
+      options,
+      `${this.#name}${method}${url}-`,
+      this.#mayEstimate,
+    )
   }
 
   #add(key: string, hits: number, windowMs: number, done: Done, limit?: number): void {
@@ -75,7 +84,7 @@ export class FastifyLimitStore {
       over,
     } as const
     this.#counts
-      .apply(change)
+      .apply(change, limitOf(hits < 0 ? this.#options.max : limit, this.#mayEstimate))
       .then((count) => done(null, { current: count.hits, ttl: count.leftMs }), done)
   }
 }

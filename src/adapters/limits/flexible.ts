@@ -9,6 +9,7 @@ import { configError, show } from '../../host/base/texts.ts'
 import { checkVersion } from '../versions.ts'
 import { warnOfUnused } from '../warn.ts'
 import type { Count } from './count-table.ts'
+import { limitOf, type WhenLateOptions, wantsEstimates } from './estimates.ts'
 import { SharedCounts } from './shared-counts.ts'
 
 const REDIS_OPTIONS = [
@@ -20,16 +21,17 @@ const REDIS_OPTIONS = [
   'useRedisPackage',
 ]
 
-/** The options of the limiters of `rate-limiter-flexible`, without `storeClient`. */
+/** The options of the limiters of `rate-limiter-flexible`, without `storeClient`, and with `whenLate`. */
 export type FlexibleLimiterOptions = Omit<
   ConstructorParameters<typeof RateLimiterStoreAbstract>[0],
   'storeClient'
->
+> &
+  WhenLateOptions
 
 /**
  * Returns a limiter of `rate-limiter-flexible`. Limits with the same `keyPrefix` count together.
  * @example
- * const limiter = flexibleLimiter(node, { points: 100, duration: 60 })
+ * const limiter = flexibleLimiter(node, { points: 100, duration: 60, whenLate: 'estimate' })
  */
 export function flexibleLimiter(
   node: Node,
@@ -43,9 +45,11 @@ export function flexibleLimiter(
 
 class HearsayLimiter extends Base<Count> {
   readonly #counts: SharedCounts
+  readonly #mayEstimate: boolean
 
   constructor(node: Node, options: FlexibleLimiterOptions) {
     super(options)
+    this.#mayEstimate = wantsEstimates(options.whenLate)
     this.#counts = SharedCounts.of(node)
   }
 
@@ -59,13 +63,8 @@ class HearsayLimiter extends Base<Count> {
     if (typeof points !== 'number' && !(Number(points) > 0))
       throw configError(`points: a number expected, got ${show(points)}`)
     const how = isNew ? 'set' : 'add'
-    return await this.#counts.apply({
-      key: `flexible:${key}`,
-      how,
-      hits: points,
-      windowMs,
-      isSigned: true,
-    })
+    const change = { key: `flexible:${key}`, how, hits: points, windowMs, isSigned: true } as const
+    return await this.#counts.apply(change, limitOf(this.points, this.#mayEstimate))
   }
 
   override async _get(key: string): Promise<Count | null> {
@@ -76,7 +75,7 @@ class HearsayLimiter extends Base<Count> {
 
   override async _delete(key: string): Promise<boolean> {
     const change = { key: `flexible:${key}`, how: 'delete', hits: 0, windowMs: 0 } as const
-    const { leftMs } = await this.#counts.apply(change)
+    const { leftMs } = await this.#counts.apply(change, limitOf(this.points, false))
     return leftMs !== 0
   }
 

@@ -5,6 +5,8 @@ import type { Node } from '../../host/api/node-api.ts'
 import type { Clock } from '../../host/base/clock.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
 import { checkAppVersion } from '../versions.ts'
+import { warn } from '../warn.ts'
+import { type Limit, limitOf } from './estimates.ts'
 import { SharedCounts } from './shared-counts.ts'
 
 /** What Nest's throttler learns of a client; times are in seconds. */
@@ -19,8 +21,10 @@ export interface ThrottledHits {
 export class NestThrottlerStorage {
   readonly #counts: SharedCounts
   readonly #clock: Clock
+  readonly #mayEstimate: boolean
 
-  constructor(node: Node) {
+  constructor(node: Node, mayEstimate = false) {
+    this.#mayEstimate = mayEstimate
     this.#counts = SharedCounts.of(node)
     this.#clock = tablesOf(node).host.clock
   }
@@ -35,16 +39,23 @@ export class NestThrottlerStorage {
   ): Promise<ThrottledHits> {
     // Earlier ones do the same, but mean seconds.
     if (limit === undefined) checkAppVersion('@nestjs/throttler')
-    const add = (kind: string, hits: number, windowMs: number) =>
-      this.#counts.apply({ key: `${kind}:${throttler}:${key}`, how: 'add', hits, windowMs })
+    if (limit === undefined && this.#mayEstimate)
+      warn(
+        'whenLate has no effect',
+        'this @nestjs/throttler passes no limit; update it to version 6',
+      )
+    const ofHits = limitOf(limit, this.#mayEstimate)
+    const ofBlock = ofHits && { ...ofHits, hitsMax: 1 }
+    const add = (kind: string, hits: number, windowMs: number, bound: Limit | undefined) =>
+      this.#counts.apply({ key: `${kind}:${throttler}:${key}`, how: 'add', hits, windowMs }, bound)
     const startMs = this.#clock.now()
     const [count, known] = await Promise.all([
       // A window of 0 ends at once for Nest, but never for the counts.
-      add('nest', 1, Math.max(ttlMs, 1)),
-      blockMs > 0 ? add('nest-block', 0, 0) : undefined,
+      add('nest', 1, Math.max(ttlMs, 1), ofHits),
+      blockMs > 0 ? add('nest-block', 0, 0, ofBlock) : undefined,
     ])
     const isOver = limit !== undefined && count.hits > limit
-    const block = isOver && known?.hits === 0 ? await add('nest-block', 1, blockMs) : known
+    const block = isOver && known?.hits === 0 ? await add('nest-block', 1, blockMs, ofBlock) : known
     // The two keys may have two owners. A block that began during this call comes from a later hit.
     const ageMs = blockMs - (block?.leftMs ?? 0)
     const isLater = !isOver && ageMs >= 0 && ageMs < this.#clock.now() - startMs

@@ -3,17 +3,22 @@
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import { ExpiringRows } from '../../host/hand-over/expiring-rows.ts'
-import { listOf } from '../../host/hand-over/fields.ts'
+import { fieldsOf, listOf, numberOf, textOf } from '../../host/hand-over/fields.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
+import type { TableHost } from '../../host/hand-over/table.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
 import { shortName } from '../short-name.ts'
 import { BATCH_CHANGES_MAX, Batches, type Outcome } from './batches.ts'
 import { type CountRow, readRow, writeRow } from './count-row.ts'
-import { type Change, type Count, CountTable } from './count-table.ts'
+import { type Change, type Count, CountTable, NONE } from './count-table.ts'
+import { Estimates, type Limit } from './estimates.ts'
+import { KnownCounts } from './known-counts.ts'
 import { legacySender, receiveLegacyCounts } from './legacy-counts.ts'
 
 const REQUEST = 'hearsay limits'
 const BATCH_REQUEST = 'hearsay:limit-changes'
+/** Tells the next owner that a count has reached its limit, or no longer has. Earlier releases ignore it. */
+const SPENT_REQUEST = 'hearsay:limit-spent'
 const ROWS_MAX = 100_000
 /** Each of these waits fits into the one before: for the owner, for a forwarded change, for a count that is moving. */
 const ANSWER_WITHIN_MS = 1000
@@ -48,6 +53,9 @@ export class SharedCounts {
   readonly #table: CountTable
   readonly #handOver: HandOver<CountRow>
   readonly #batches: Batches
+  readonly #known: KnownCounts
+  readonly #estimates: Estimates
+  readonly #tell: TableHost['tell']
   readonly #countById = new ExpiringRows<{ count: Count; untilMs: Millis }>(IDS_MAX)
   readonly #now: () => Millis
   readonly #newId: () => string
@@ -69,6 +77,9 @@ export class SharedCounts {
     this.#now = clock.now
     this.#warnOfNoKeeper = tables.overflow(NO_KEEPER)
     this.#table = table
+    this.#tell = tables.host.tell
+    this.#known = new KnownCounts(clock.now)
+    this.#estimates = new Estimates(tables.host, this.#known)
     this.#handOver = tables.add<CountRow>({
       name: 'hearsay:limit-rows',
       keys: () => table.keys(),
@@ -91,6 +102,12 @@ export class SharedCounts {
       return JSON.stringify(changes.map((change) => this.#applyAtOnce(change)))
     })
     node.onRequest(REQUEST, ({ text }) => this.#answer(JSON.parse(text)).then(JSON.stringify))
+    node.onRequest(SPENT_REQUEST, ({ text }) => {
+      const { key, owner, hits, leftMs } = fieldsOf(JSON.parse(text))
+      const count = { hits: numberOf(hits), leftMs: numberOf(leftMs) }
+      this.#known.set(shortName(textOf(key)), textOf(owner), count)
+      return ''
+    })
     receiveLegacyCounts(node, table, this.#handOver)
     this.#handOver.open()
     void node.closed.then(() => {
@@ -109,7 +126,7 @@ export class SharedCounts {
   }
 
   /** Changes a count at its owner. If no other member answers, this one counts by itself. */
-  async apply(change: Change): Promise<Count> {
+  async apply(change: Change, limit?: Limit): Promise<Count> {
     // Options often come from the environment, as text.
     const hits = Number(change.hits)
     const windowMs = Number(change.windowMs)
@@ -123,17 +140,25 @@ export class SharedCounts {
     // JSON has no Infinity.
     if (windowMs === Number.POSITIVE_INFINITY) checked.windowMs = 0
     if (change.over?.limit === Number.POSITIVE_INFINITY) checked.over = undefined
-    if (this.#warnOfStop === undefined) return await this.#applyAnywhere(checked)
+    if (this.#warnOfStop === undefined) return await this.#applyOrEstimate(checked, limit)
     this.#warnOfStop(1)
     return this.#table.apply(checked)
   }
 
-  async #applyAnywhere(first: Change): Promise<Count> {
+  #applyOrEstimate(change: Change, limit: Limit | undefined): Promise<Count> {
+    const exact = this.#applyAnywhere(change, limit)
+    if (!limit?.estimatesMax || change.how !== 'add' || change.hits < 0) return exact
+    const owner = this.#handOver.owner(change.key)
+    return owner === this.#node.name ? exact : this.#estimates.race(exact, owner, change, limit)
+  }
+
+  async #applyAnywhere(first: Change, limit?: Limit): Promise<Count> {
     let change: Routed = first
     let silent: string | undefined
     for (let tries = 0; tries < TRIES; tries++) {
       const owner = await this.#ownerOf(change.key)
       if (owner === this.#node.name || this.#warnOfStop !== undefined) break
+      const isStandIn = this.#lacksOwner(change.key)
       const isBatched = tries === 0 && !this.#handOver.isLegacy(owner)
       let count = isBatched ? await this.#batches.add(owner, change) : null
       if (count === null) {
@@ -141,11 +166,36 @@ export class SharedCounts {
         const routed = { hops: 1, silent, ...change }
         count = await this.#request<Outcome>(owner, REQUEST, routed, ANSWER_WITHIN_MS)
       }
-      if (count) return count
+      if (count && isStandIn) return this.#known.raise(change, count)
+      if (count) return this.#learn(owner, change, count, limit)
       silent = count === undefined ? owner : undefined
     }
     this.#warnOfStop?.(1)
-    return this.#applyHere(change)
+    const count = this.#applyHere(change)
+    return this.#lacksOwner(change.key) ? count : this.#learn(this.#node.name, change, count, limit)
+  }
+
+  /** Whether the member from which the count is known is silent now. */
+  #lacksOwner(key: string): boolean {
+    const owner = this.#known.get(key)?.owner
+    return owner !== undefined && this.#handOver.isPassedOver(owner)
+  }
+
+  /** Keeps an answer for the case that its owner stalls, and returns it. */
+  #learn(owner: string, { key, how, hits }: Change, answer: Count, limit?: Limit): Count {
+    const hitsMax = limit?.hitsMax ?? Number.POSITIVE_INFINITY
+    const count = how === 'delete' ? NONE : answer
+    const isSpent = count.hits >= hitsMax
+    // A flood of clients with one hit each must not displace the others.
+    if (owner !== this.#node.name && (isSpent || count.hits > 1)) this.#known.set(key, owner, count)
+    else this.#known.delete(key)
+    const wasSpent = answer.hits - hits >= hitsMax
+    const outlastsWait = answer.leftMs === -1 || answer.leftMs > ANSWER_WITHIN_MS
+    const isNews = how === 'set' || (isSpent !== wasSpent && outlastsWait)
+    const next = isNews ? this.#handOver.nextOwner(key) : undefined
+    if (next !== undefined && next !== this.#node.name)
+      this.#tell(next, SPENT_REQUEST, JSON.stringify({ key, owner, ...count }))
+    return answer
   }
 
   /** Answers null if a forwarded change got no count. Only its first member repeats it, so repeats do not multiply. */
@@ -185,7 +235,8 @@ export class SharedCounts {
     const earlier = id && this.#countById.get(id, this.#now())?.count
     if (earlier) return earlier
     if (this.#handOver.lacksKeepers) this.#warnOfNoKeeper(1)
-    const count = this.#table.apply(change)
+    const here = this.#table.apply(change)
+    const count = this.#lacksOwner(change.key) ? this.#known.raise(change, here) : here
     this.#handOver.changed(change.key, 1)
     if (id) this.#remember(id, count)
     return count

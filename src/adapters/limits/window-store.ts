@@ -2,7 +2,9 @@
 
 import type { Node } from '../../host/api/node-api.ts'
 import { realClock } from '../../host/base/clock.ts'
+import { warn } from '../warn.ts'
 import type { Change } from './count-table.ts'
+import { type Limit, limitOf, type WhenLateOptions, wantsEstimates } from './estimates.ts'
 import { SharedCounts } from './shared-counts.ts'
 
 /** How often a client has called, and when its window ends. */
@@ -11,8 +13,8 @@ export interface WindowHits {
   resetTime: Date
 }
 
-/** The options of the Redis stores that do not concern Redis. */
-export interface WindowStoreOptions {
+/** The options of the Redis stores that do not concern Redis, and `whenLate`. */
+export interface WindowStoreOptions extends WhenLateOptions {
   /** True: each hit begins the window again. Default false. */
   readonly resetExpiryOnChange?: boolean | undefined
 }
@@ -28,17 +30,34 @@ export class WindowStore {
   readonly prefix: string
   readonly #counts: SharedCounts
   readonly #isRenewed: boolean
+  readonly #mayEstimate: boolean
+  #limit: Limit | undefined
   #windowMs = DEFAULT_WINDOW_MS
 
-  constructor(node: Node, name: string, { resetExpiryOnChange = false }: WindowStoreOptions = {}) {
+  constructor(
+    node: Node,
+    name: string,
+    { resetExpiryOnChange = false, whenLate }: WindowStoreOptions = {},
+  ) {
     this.#isRenewed = resetExpiryOnChange
+    this.#mayEstimate = wantsEstimates(whenLate)
     this.prefix = `${name}:`
     this.#counts = SharedCounts.of(node)
   }
 
-  init(options: { readonly windowMs: number }): void {
+  init(options: {
+    readonly windowMs: number
+    readonly limit?: unknown
+    readonly max?: unknown
+  }): void {
     // A window of 0 ends at once in Redis, but never for the counts.
     this.#windowMs = Math.max(options.windowMs, 1)
+    this.#limit = limitOf(options.limit ?? options.max, this.#mayEstimate)
+    if (this.#mayEstimate && this.#limit === undefined)
+      warn(
+        'whenLate has no effect',
+        `the limit of ${this.prefix.slice(0, -1)} is no number; use one limiter for each limit`,
+      )
   }
 
   async get(key: string): Promise<WindowHits> {
@@ -62,7 +81,8 @@ export class WindowStore {
     const over =
       this.#isRenewed && hits > 0 ? ({ limit: 0, windowMs, at: 'every' } as const) : undefined
     const change = { key: this.prefix + key, how, hits, windowMs, over }
-    const { hits: totalHits, leftMs } = await this.#counts.apply(change)
+    const limit = how === 'add' && hits === 0 ? undefined : this.#limit
+    const { hits: totalHits, leftMs } = await this.#counts.apply(change, limit)
     return { totalHits, resetTime: new Date(clock.now() + clock.wallOffset() + leftMs) }
   }
 }

@@ -120,6 +120,15 @@ export class HandOver<Row extends Placed> {
     return confirming.then(() => this.confirmedOwner(key, untilMs ?? nowMs + STATUS_MS))
   }
 
+  /** The member that takes a key while its owner is passed over. */
+  nextOwner(key: string): string | undefined {
+    return this.#keepers.placement.rendezvous.nearest(key, 2)[1]
+  }
+
+  isPassedOver(name: string): boolean {
+    return this.#keepers.get(name)?.state === 'silent'
+  }
+
   /** Whether this node is a leaf, and no member keeps its rows. */
   get lacksKeepers(): boolean {
     return this.#isLeaf && !this.#isFilling && this.#keepers.placement.keeperByName.size === 0
