@@ -13,6 +13,8 @@ export const activityGroups: readonly MetricGroup[] = [
       request_seconds_total: 'The time that all these requests took.',
       handler_calls_total: 'Requests that this member has handled.',
       handler_errors_total: 'Of these, those that were invalid, or whose handler threw.',
+      handler_refusals_total:
+        'Requests whose handler did not run, because they could no longer end in time.',
       topic_published_total: 'Messages that this member has published.',
       topic_errors_total: 'Of these, those that failed for at least one member.',
       topic_received_total: 'Messages that arrived for subscribers on this member.',

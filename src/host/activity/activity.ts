@@ -26,6 +26,7 @@ export class Activity {
   /** The node sets this when it has its locks. */
   locks: LockReads = { timeouts: 0, expired: 0, lostLeases: 0, states: () => [] }
   readonly seriesOfLock: (name: string) => string
+  handlerRefusals = 0
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: Links
@@ -64,6 +65,7 @@ export class Activity {
       request_seconds_total: requests.sum((row) => row.totalMs) / 1000,
       handler_calls_total: handlers.sum((row) => row.count),
       handler_errors_total: handlers.sum((row) => row.errors),
+      handler_refusals_total: this.handlerRefusals,
       topic_published_total: topics.sum((row) => row.published),
       topic_received_total: topics.sum((row) => row.received),
       topic_errors_total: topics.sum((row) => row.errors),

@@ -13,10 +13,11 @@ export class PeerClock {
   /** The send time of the fastest message, and our time of its arrival. */
   #sendTime: number | undefined
   #arrivedMs: Millis = 0
+  #driftsSinceMs: Millis = 0
 
   /** Notes the send time of a message that arrives now. Returns for how long it was under way at least. */
   note(sendTime: number, nowMs: Millis): Millis {
-    const passedMs = Math.floor((nowMs - this.#arrivedMs) * (1 - DRIFT))
+    const passedMs = Math.floor(nowMs - this.#arrivedMs - (nowMs - this.#driftsSinceMs) * DRIFT)
     const lateMs = this.#sendTime === undefined ? 0 : (this.#sendTime + passedMs - sendTime) | 0
     if (lateMs < 0 || this.#sendTime === undefined) this.reset(sendTime, nowMs)
     return Math.max(0, lateMs)
@@ -26,5 +27,11 @@ export class PeerClock {
   reset(sendTime: number, nowMs: Millis): void {
     this.#sendTime = sendTime
     this.#arrivedMs = nowMs
+    this.#driftsSinceMs = nowMs
+  }
+
+  /** In a lasting overload all messages are late. More and more of their wait would pass for drift. */
+  denyDrift(nowMs: Millis): void {
+    this.#driftsSinceMs = nowMs
   }
 }

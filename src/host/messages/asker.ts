@@ -17,7 +17,7 @@ import { NO_BYTES } from '../links/parcel.ts'
 import { sendTimeOf } from '../links/peer-clock.ts'
 import { isInternal, OWN_PREFIX } from './checks.ts'
 import { type Envelope, encodeEnvelope, KIND, MOVABLE } from './envelope.ts'
-import { remoteError } from './failure.ts'
+import { readFailure, remoteError } from './failure.ts'
 import { MARGIN_MS } from './handlers.ts'
 import { withHeaders } from './headers.ts'
 import type { ReceivedMessage } from './message.ts'
@@ -72,8 +72,19 @@ export class Asker implements RequestEvents {
     const attempt = this.#attemptsByMember.get(message.from)?.byNumber.get(envelope.number)
     if (attempt === undefined) return
     attempt.state = 'over'
-    if (envelope.kind === KIND.answer) attempt.request.resolve(message)
-    else attempt.request.reject(remoteError(envelope, message.from))
+    const nowMs = this.#parts.clock.now()
+    if (envelope.kind === KIND.answer) {
+      attempt.tookMs = nowMs - attempt.sentMs
+      return attempt.request.resolve(message)
+    }
+    const failure = readFailure(envelope)
+    if (failure.refusedAfterMs !== undefined) {
+      attempt.tookMs = Number.POSITIVE_INFINITY
+      // The request cannot have waited for so long, so the member misjudges our clock.
+      if (failure.refusedAfterMs > 2 * (nowMs - attempt.sentMs) + MARGIN_MS)
+        this.#tell(attempt.to, KIND.clock, sendTimeOf(nowMs))
+    }
+    attempt.request.reject(remoteError(failure, message.from))
   }
 
   awaitsUrgent(member: string, number: number): boolean {
@@ -149,6 +160,7 @@ export class Asker implements RequestEvents {
     if (choice !== undefined) {
       this.unrouted.delete(request)
       request.hasNext = choice.hasNext
+      request.times = choice.times
       this.#send(request, choice.member)
     } else if (reasonOf(lastError) === 'HEARSAY_QUEUE_FULL') request.reject(lastError)
     else this.unrouted.add(request)
@@ -157,14 +169,14 @@ export class Asker implements RequestEvents {
   #send(request: OpenRequest, to: string): void {
     if (request.content === undefined) return
     const { name, payload, encodedHeaders, isControl } = request.content
-    const { clock, sender } = this.#parts
+    const { sender } = this.#parts
     this.#forgetAttempt(request)
     const isOwn = name.startsWith(OWN_PREFIX)
     const refusal = isOwn ? undefined : this.#refusalFor(to)
     const attempt = this.#beginAttempt(request, to)
     if (refusal !== undefined) return attempt.reject(refusal)
     attempt.isTimed = !isInternal(name) && this.#readsDeadlines(to)
-    const nowMs = clock.now()
+    const nowMs = attempt.sentMs
     const envelope = encodeEnvelope({
       kind: attempt.isTimed ? KIND.timedRequest : KIND.request,
       number: attempt.number,
@@ -210,7 +222,8 @@ export class Asker implements RequestEvents {
     const offset = request.hasNext && !isInternal(request.name) ? MOVABLE : 0
     do this.#lastNumber = (this.#lastNumber + 1) % MOVABLE
     while (byNumber.has(offset + this.#lastNumber))
-    request.attempt = new Attempt(request, to, offset + this.#lastNumber)
+    request.attempt = new Attempt(request, to, offset + this.#lastNumber, this.#parts.clock.now())
+    request.times?.asked(to, request.attempt.sentMs)
     byNumber.set(request.attempt.number, request.attempt)
     budget.add(request.costBytes)
     return request.attempt
@@ -218,7 +231,15 @@ export class Asker implements RequestEvents {
 
   #forgetAttempt(request: OpenRequest): void {
     if (request.attempt === undefined) return
-    const { to, number } = request.attempt
+    const { to, number, tookMs } = request.attempt
+    if (request.times !== undefined) {
+      const nowMs = this.#parts.clock.now()
+      request.times.ended(
+        to,
+        nowMs >= request.deadlineMs ? Number.POSITIVE_INFINITY : tookMs,
+        nowMs,
+      )
+    }
     const { byNumber, budget } = this.#attemptsAt(to)
     request.attempt = undefined
     byNumber.delete(number)

@@ -1,6 +1,6 @@
 // Carries the error of a request from the member that answers to the one that asked.
 
-import type { HearsayError } from '../../core/index.ts'
+import { HearsayError, type Millis } from '../../core/index.ts'
 import { payloadText } from '../base/payload.ts'
 import { messageOf } from '../base/thrown.ts'
 import { notTaken } from '../links/errors.ts'
@@ -14,6 +14,8 @@ export interface Failure {
   readonly code?: string | number | undefined
   /** The request did not fit its type, so the handler did not run. */
   readonly invalid?: boolean
+  /** The handler is overloaded, and did not run. The request had waited for this time. */
+  readonly refusedAfterMs?: Millis | undefined
 }
 
 export function failureOf(error: unknown): Failure {
@@ -34,18 +36,27 @@ function sendableCode(code: unknown): Failure['code'] {
 }
 
 /** The error for the caller. Its `cause` stands for the error that the handler threw. */
-export function remoteError({ kind, payload }: Envelope, from: string): HearsayError {
-  const text = payloadText(payload)
-  const { message, code, invalid }: Failure = kind === KIND.error ? parse(text) : { message: text }
+export function remoteError(failure: Failure, from: string): HearsayError {
+  const { message, code, invalid, refusedAfterMs } = failure
+  // It takes the place of a timeout, and callers handle it as one.
+  if (refusedAfterMs !== undefined)
+    return new HearsayError('HEARSAY_TIMEOUT', `${from}: ${message}`, { reason: 'overloaded' })
   if (invalid) return notTaken('invalid', from, message)
   const cause = Object.assign(new Error(message), code === undefined ? {} : { code })
   return notTaken('failed', from, message, cause)
 }
 
-function parse(text: string): Failure {
+export function readFailure({ kind, payload }: Envelope): Failure {
+  const text = payloadText(payload)
+  if (kind !== KIND.error) return { message: text }
   try {
-    const { message, code, invalid } = JSON.parse(text)
-    return { message: String(message), code: sendableCode(code), invalid: invalid === true }
+    const { message, code, invalid, refusedAfterMs } = JSON.parse(text)
+    return {
+      message: String(message),
+      code: sendableCode(code),
+      invalid: invalid === true,
+      refusedAfterMs: typeof refusedAfterMs === 'number' ? refusedAfterMs : undefined,
+    }
   } catch {
     return { message: text }
   }

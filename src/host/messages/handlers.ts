@@ -1,5 +1,6 @@
 // The handlers of a node, and their runs. An answer travels only in the session that brought its
 // request. A request that arrives after its deadline is refused, so its caller knows that it did not run.
+// Under overload, so is one that can no longer end in time (overload.ts).
 
 import { HearsayError } from '../../core/index.ts'
 import type { Activity } from '../activity/activity.ts'
@@ -17,6 +18,7 @@ import { type Envelope, encodeEnvelope, KIND, NO_ANSWER } from './envelope.ts'
 import { type Failure, failureOf } from './failure.ts'
 import type { Format } from './format.ts'
 import type { ReceivedMessage } from './message.ts'
+import { type Arrival, Overload } from './overload.ts'
 import { RunSignal } from './run-signal.ts'
 import type { ReturnPath, Sender } from './sender.ts'
 import { isUrgent } from './urgent.ts'
@@ -50,6 +52,14 @@ interface Asked {
   readonly message: ReceivedMessage
   readonly back: ReturnPath
   readonly run: RunSignal
+  /** Undefined without a deadline. */
+  readonly arrival: Arrival | undefined
+}
+
+interface Registered {
+  readonly serve: (request: Asked) => void
+  readonly overload: Overload
+  runs: number
 }
 
 const NOWHERE: ReturnPath = { send: () => {} }
@@ -59,7 +69,7 @@ export class Handlers {
   working = 0
   readonly #parts: HandlersParts
   readonly #onChange: (name: string) => void
-  readonly #serveByName = new Map<string, (request: Asked) => void>()
+  readonly #registeredByName = new Map<string, Registered>()
   /** The asynchronous runs of each session, by the numbers of their requests. */
   readonly #runsByMember = new Map<string, Map<number, RunSignal>>()
   /** Counts the handlers at work that began since the last `countPresent`. */
@@ -71,22 +81,23 @@ export class Handlers {
   }
 
   has(name: string): boolean {
-    return this.#serveByName.has(name)
+    return this.#registeredByName.has(name)
   }
 
   names(): readonly string[] {
-    return [...this.#serveByName.keys()]
+    return [...this.#registeredByName.keys()]
   }
 
   /** Returns a function that ends the handler. */
   register(name: string, handler: Handler): () => void {
-    const run = (request: Asked) => void this.#answer(handler, request)
+    const run = (request: Asked) => void this.#answer(handler, request, registered)
     const serve = this.#parts.bindContext?.(run) ?? run
-    this.#serveByName.set(name, serve)
+    const registered: Registered = { serve, overload: new Overload(), runs: 0 }
+    this.#registeredByName.set(name, registered)
     this.#onChange(name)
     return () => {
-      if (this.#serveByName.get(name) !== serve) return
-      this.#serveByName.delete(name)
+      if (this.#registeredByName.get(name) !== registered) return
+      this.#registeredByName.delete(name)
       this.#onChange(name)
     }
   }
@@ -95,21 +106,43 @@ export class Handlers {
     { kind, name, number, sendTime, timeoutMs }: Required<Envelope>,
     message: ReceivedMessage,
   ): Verdict {
-    const serve = this.#serveByName.get(name)
-    if (serve === undefined) return false
+    const registered = this.#registeredByName.get(name)
+    if (registered === undefined) return false
     const { clock, links, sender } = this.#parts
     const { from } = message
     const nowMs = clock.now()
     const isTimed = kind === KIND.timedRequest
-    if (isTimed && from !== sender.selfName) {
-      const lateMs = links.sessionWith(from).clock.note(sendTime, nowMs)
-      if (lateMs > timeoutMs - Math.min(MARGIN_MS, timeoutMs / 10)) return 'expired'
+    const isRemote = isTimed && from !== sender.selfName
+    const waitedMs = isRemote ? links.sessionWith(from).clock.note(sendTime, nowMs) : 0
+    if (waitedMs > timeoutMs - Math.min(MARGIN_MS, timeoutMs / 10)) {
+      this.#parts.activity.handlerRefusals++
+      return 'expired'
     }
+    const wayMs = isRemote ? links.paths.lateness.roundTrips.usualMs(from) : 0
+    const leftMs = timeoutMs - waitedMs - wayMs - MARGIN_MS
+    const runs = registered.runs + 1
+    const arrival = isTimed ? { atMs: nowMs, timeoutMs, leftMs, waitedMs, runs } : undefined
     // The delay is an estimate, so it does not shorten the run. The caller cancels on time.
     const run = new RunSignal(clock, isTimed ? nowMs + timeoutMs : undefined)
     const back = number === NO_ANSWER ? NOWHERE : sender.returnPath(from)
-    serve({ name, number, message, run, back })
+    const request = { name, number, message, run, back, arrival }
+    if (arrival && registered.overload.refuses(arrival)) this.#refuse(request, arrival)
+    else registered.serve(request)
     return true
+  }
+
+  #refuse({ name, number, message: { from }, back }: Asked, { atMs, waitedMs }: Arrival): void {
+    const { activity, clock, links, sender, warnings } = this.#parts
+    activity.handlerRefusals++
+    warnings.warn('overload', { handler: name })
+    const message = `the handler of ${name} is overloaded, and did not run, since it could not end in time; try again later`
+    const payload = payloadBytes({ message, refusedAfterMs: waitedMs } satisfies Failure)
+    const send = () =>
+      back.send(encodeEnvelope({ kind: KIND.error, number, payload }), UNAWAITED, 'control')
+    // A caller in this process that retries at once must not keep the event loop from the runs.
+    if (from === sender.selfName) return clock.soon(send)
+    links.sessionWith(from).clock.denyDrift(atMs)
+    send()
   }
 
   cancel(from: string, number: number): void {
@@ -136,7 +169,7 @@ export class Handlers {
     return runs
   }
 
-  async #answer(handler: Handler, request: Asked): Promise<void> {
+  async #answer(handler: Handler, request: Asked, registered: Registered): Promise<void> {
     const { answer, format, encode, isControl, onError } = handler
     const { name, number, back, run } = request
     const end = name.startsWith(OWN_PREFIX) ? undefined : this.#parts.activity.handlers.begin(name)
@@ -154,6 +187,7 @@ export class Handlers {
     const group = this.#group
     group.working++
     this.working++
+    registered.runs++
     let runs: Map<number, RunSignal> | undefined
     try {
       const result = answer(message.withSignalOf(run))
@@ -173,6 +207,8 @@ export class Handlers {
     end?.(hasFailed)
     group.working--
     this.working--
+    registered.runs--
+    if (request.arrival) registered.overload.ended(request.arrival, this.#parts.clock.now())
   }
 
   /** A member whose release is not known yet gets both forms. It takes the first one that it can read. */

@@ -1,9 +1,11 @@
 // The data of a request that waits for its answer, and of its attempt at one member. `asker.ts` acts on them.
 
+import type { Millis } from '../../core/index.ts'
 import type { RequestTarget } from '../api/messages-api.ts'
 import { LimitedWait, type Settle } from '../async/limited-wait.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import type { Receipt } from '../links/outgoing.ts'
+import type { AnswerTimes } from './answer-times.ts'
 import { isInternal } from './checks.ts'
 import type { ReceivedMessage } from './message.ts'
 import { isUrgent } from './urgent.ts'
@@ -40,6 +42,7 @@ export class OpenRequest extends LimitedWait<ReceivedMessage> {
   lastError: unknown
   /** Whether a further member is left to ask after the present one. */
   hasNext = false
+  times: AnswerTimes | undefined
 
   constructor(
     events: RequestEvents,
@@ -73,12 +76,16 @@ export class Attempt implements Receipt {
   readonly to: string
   readonly number: number
   readonly isUrgent: boolean
+  readonly sentMs: Millis
+  /** The time until its answer. Infinity if the member was overloaded. */
+  tookMs: Millis | undefined
   /** It carries its deadline, and can be cancelled. */
   isTimed = false
   /** `recalled`: it was never written. `over`: it was answered, or its session has ended. */
   state: 'sent' | 'recalled' | 'uncertain' | 'taken' | 'over' = 'sent'
 
-  constructor(request: OpenRequest, to: string, number: number) {
+  constructor(request: OpenRequest, to: string, number: number, sentMs: Millis) {
+    this.sentMs = sentMs
     this.request = request
     this.to = to
     this.number = number

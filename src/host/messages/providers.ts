@@ -1,11 +1,14 @@
-// Chooses among the members that have a handler. Reads only the member table, and sends nothing. The
-// table may name a member too many; that one refuses the request, which then asks here again.
+// Chooses among the members that have a handler. Prefers those that answer, and sends nothing. The
+// member table may name a member too many; that one refuses the request, which then asks here again.
 
 import { BoundedMap } from '../../core/base/bounded-map.ts'
 import type { MemberView } from '../../core/index.ts'
 import type { RequestTarget } from '../api/messages-api.ts'
+import type { Clock } from '../base/clock.ts'
 import { Rendezvous } from '../base/rendezvous.ts'
+import type { Paths } from '../links/paths.ts'
 import { passes } from '../members/snapshots.ts'
+import { AnswerTimes } from './answer-times.ts'
 import { isInternal } from './checks.ts'
 import { mayContain } from './name-filter.ts'
 
@@ -15,6 +18,8 @@ const NONE: ReadonlySet<string> = new Set()
 
 export interface ProvidersParts {
   readonly selfName: string
+  readonly clock: Clock
+  readonly paths: Pick<Paths, 'isLate' | 'lateAfterMs'>
   readonly members: () => readonly MemberView[]
   readonly hasHandler: (name: string) => boolean
   readonly isOffering: () => boolean
@@ -28,6 +33,8 @@ export interface Choice {
   readonly member: string
   /** Whether a further member is left to ask after this one. */
   readonly hasNext: boolean
+  /** Takes the time of the answer, if any member may give it. */
+  readonly times?: AnswerTimes | undefined
 }
 
 interface Group {
@@ -38,6 +45,7 @@ interface Group {
   readonly reachable: ReadonlySet<string>
   /** Where the round robin over `views` continues. */
   cursor: number
+  readonly times: AnswerTimes
 }
 
 export class Providers {
@@ -58,6 +66,11 @@ export class Providers {
     this.onChange?.(member)
   }
 
+  /** The answer times of a process say nothing about its successor. */
+  sessionEnded(member: string): void {
+    for (const { times } of this.#groupByKey.values()) times.forget(member)
+  }
+
   rendezvous(name: string, tags: RequestTarget['tags']): Rendezvous {
     return this.#groupOf(name, tags).rendezvous
   }
@@ -70,9 +83,14 @@ export class Providers {
   ): Choice | undefined {
     const group = this.#groupOf(name, tags)
     const avoided = this.#parts.avoided(key !== undefined)
-    const choice = chooseIn(group, key, avoided.length === 0 ? tried : [...tried, ...avoided])
+    const { clock, paths } = this.#parts
+    const isPrompt = (member: string) =>
+      !paths.isLate(member) && !group.times.isSlow(member, paths.lateAfterMs(member), clock.now())
+    const skipped = avoided.length === 0 ? tried : [...tried, ...avoided]
+    const choice = chooseIn(group, key, skipped, isPrompt)
     if (choice !== undefined) return choice
-    const member = this.#lastResort(name, tags, tried) ?? chooseIn(group, key, tried)?.member
+    const member =
+      this.#lastResort(name, tags, tried) ?? chooseIn(group, key, tried, isPrompt)?.member
     return member === undefined ? undefined : { member, hasNext: false }
   }
 
@@ -95,12 +113,18 @@ export class Providers {
       name,
       tags,
       known?.cursor ?? this.#parts.firstCursor + this.#groupsMade++,
+      known?.times ?? new AnswerTimes(),
     )
     this.#groupByKey.set(key, group)
     return group
   }
 
-  #gather(name: string, tags: RequestTarget['tags'] = {}, cursor: number): Group {
+  #gather(
+    name: string,
+    tags: RequestTarget['tags'] = {},
+    cursor: number,
+    times: AnswerTimes,
+  ): Group {
     const { hasHandler, isOffering, members, selfName } = this.#parts
     const all = members()
     const mayOffer = testFor(name)
@@ -113,7 +137,7 @@ export class Providers {
     const isLeaf = all.some((view) => view.name === selfName && view.isLeaf)
     const reachable = views.filter((view) => !isLeaf || !view.isLeaf || view.name === selfName)
     return {
-      ...{ views, cursor, revision: this.#revision },
+      ...{ views, cursor, times, revision: this.#revision },
       rendezvous: new Rendezvous(views.map((view) => view.name)),
       reachable: new Set(reachable.map((view) => view.name)),
     }
@@ -134,6 +158,7 @@ function chooseIn(
   group: Group,
   key: string | undefined,
   skipped: Iterable<string>,
+  isPrompt: (member: string) => boolean,
 ): Choice | undefined {
   const { reachable, rendezvous, views } = group
   const closed = skipped === NONE ? NONE : new Set([...skipped].filter((one) => reachable.has(one)))
@@ -141,9 +166,12 @@ function chooseIn(
   const isOpen = (member: string) => reachable.has(member) && !closed.has(member)
   const member =
     key === undefined
-      ? (nextRoundRobin(group, 'alive', isOpen) ?? nextRoundRobin(group, 'suspect', isOpen))
+      ? (nextRoundRobin(group, 'alive', (one) => isOpen(one) && isPrompt(one)) ??
+        nextRoundRobin(group, 'alive', isOpen) ??
+        nextRoundRobin(group, 'suspect', isOpen))
       : rendezvous.nearest(key, 1 + views.length - openCount).find(isOpen)
-  return member === undefined ? undefined : { member, hasNext: openCount > 1 }
+  const times = key === undefined ? group.times : undefined
+  return member === undefined ? undefined : { member, hasNext: openCount > 1, times }
 }
 
 function nextRoundRobin(

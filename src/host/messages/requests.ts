@@ -80,6 +80,8 @@ export class Requests {
     )
     this.providers = new Providers({
       selfName,
+      clock: parts.clock,
+      paths: parts.links.paths,
       members: parts.members,
       hasHandler: (name) => this.#handlers.has(name),
       isOffering: () => !this.#offers.hasEnded,
@@ -251,6 +253,7 @@ export class Requests {
 
   sessionEnded({ name, error }: Pick<SessionEnd, 'name' | 'error'>): void {
     this.#asker.sessionEnded(name, error)
+    this.providers.sessionEnded(name)
     this.#handlers.sessionEnded(name, error)
   }
 

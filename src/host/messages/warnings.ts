@@ -12,6 +12,8 @@ const TEXT = {
   code: 'this member runs an earlier release, so it gets errors without their code; update it',
   deadline:
     'this member runs an earlier release, so it gets requests without their deadline, and may run them late; update it',
+  overload:
+    'a handler is overloaded, and refuses the requests that can no longer end in time; add members, or send fewer requests',
   overflow: 'a subscription dropped unread messages; read faster, or raise its bufferSize',
   behind:
     'the queue for this member is full, so it misses published messages and gets a gap; publish more slowly, or with receipts',

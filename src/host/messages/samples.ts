@@ -1,0 +1,36 @@
+// The latest few values of a measurement.
+
+export class Samples {
+  readonly #sizeMax: number
+  readonly #values: number[] = []
+  #added = 0
+
+  constructor(sizeMax: number) {
+    this.#sizeMax = sizeMax
+  }
+
+  get isFull(): boolean {
+    return this.#added >= this.#sizeMax
+  }
+
+  countAbove(bound: number): number {
+    return this.#values.reduce(
+      (sum, value, at) => sum + Number(at < this.#added && value > bound),
+      0,
+    )
+  }
+
+  add(value: number): void {
+    this.#values[this.#added++ % this.#sizeMax] = value
+  }
+
+  clear(): void {
+    this.#added = 0
+  }
+
+  /** The value below which this share of them lies. Infinity if there is none. */
+  quantile(share: number): number {
+    const sorted = this.#values.slice(0, this.#added).sort((one, other) => one - other)
+    return sorted[Math.floor(share * sorted.length)] ?? Number.POSITIVE_INFINITY
+  }
+}
