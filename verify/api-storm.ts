@@ -76,6 +76,7 @@ function readPlans(): readonly Plan[] {
   const file = flags.text('plan', '')
   if (file !== '') return [readPlan(file)]
   const plansOf = (seed: number) => {
+    if (only === 'slow-member') return [planOf(seed, only)]
     if (only !== '') return [draw(seed, only.split(','))]
     if (isDeploy) return [planOf(seed, 'deployments')]
     return groupsOf(seed).map((group) => planOf(seed, group))

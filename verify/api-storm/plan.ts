@@ -194,7 +194,7 @@ export function isWide({ nodes }: Plan): boolean {
   return nodes >= 20
 }
 
-function calmPlan(seed: number, workloads: readonly string[]): Plan {
+export function calmPlan(seed: number, workloads: readonly string[]): Plan {
   return {
     seed,
     nodes: 4,

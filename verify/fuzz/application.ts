@@ -40,6 +40,7 @@ const RARE_REQUESTS = {
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
   'hearsay:topic-hints': 'gone',
+  'hearsay:limit-spent': { key: 'client', owner: 'gone', hits: 5, leftMs: 1000 },
   'hearsay limits': CHANGE,
   'hearsay limits moved': [CHANGE],
 }

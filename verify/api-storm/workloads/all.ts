@@ -31,6 +31,7 @@ import { requests } from './requests.ts'
 import { routes } from './routes.ts'
 import { schedules } from './schedules.ts'
 import { singletons } from './singletons.ts'
+import { drawSlowMember, slowMember } from './slow-member.ts'
 import { starts } from './starts.ts'
 import { topics } from './topics.ts'
 import { transport } from './transport.ts'
@@ -61,11 +62,14 @@ export const WORKLOADS: Readonly<Record<string, MakeWorkload>> = {
   relays,
   warnings,
   handles,
+  'slow-member': slowMember,
 }
 
 const OF_JOBS = ['jobs', 'singletons', 'locks', 'owners', 'limits', 'quorums', 'handles']
 const OF_DEPLOYMENTS = ['starts', 'handlers', 'long-runs', 'schedules', 'contention']
-const USUAL = Object.keys(WORKLOADS).filter((name) => !OF_DEPLOYMENTS.includes(name))
+const USUAL = Object.keys(WORKLOADS).filter(
+  (name) => ![...OF_DEPLOYMENTS, 'slow-member'].includes(name),
+)
 
 /** The smaller groups have storms of their own, because steady traffic hides faults of idle connections. */
 const GROUPS = {
@@ -76,6 +80,7 @@ const GROUPS = {
   wide: [drawWidePlan, USUAL],
   flood: [drawFlood, ['members', 'relays']],
   slow: [drawSlowPlan, ['warnings']],
+  'slow-member': [drawSlowMember, ['slow-member']],
   deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons']],
 } as const
 
@@ -89,7 +94,8 @@ export function groupsOf(seed: number): readonly Group[] {
   const first = IN_TURN[seed % IN_TURN.length] ?? 'all'
   const second = seed % 3 === 0 ? 'deployments' : seed % 13 === 0 ? 'wide' : 'large'
   const rare = seed % 40 === 20 ? 'flood' : seed % 10 === 5 ? 'slow' : undefined
-  return rare === undefined ? [first, second] : [first, second, rare]
+  const beside = seed % 8 === 1 ? 'slow-member' : undefined
+  return ([first, second, rare, beside] as const).filter((group) => group !== undefined)
 }
 
 export function planOf(seed: number, group: Group): Plan {
