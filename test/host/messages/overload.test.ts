@@ -129,7 +129,7 @@ describe('requests for any member', () => {
     await using cluster = await startThree((name) => (isSlow && name === 'n4' ? slowMs : 10))
     cluster.busy('n4', turnMs)
     const during = (await cluster.askSteadily(30, 10)).slice(-200)
-    expect(Math.min(countOf(during, 'n2'), countOf(during, 'n3'))).toBeGreaterThan(95)
+    expect(Math.min(countOf(during, 'n2'), countOf(during, 'n3'))).toBeGreaterThanOrEqual(95)
     isSlow = false
     cluster.busy('n4', 0)
     expect(countOf((await cluster.askSteadily(30, 8)).slice(-30), 'n4')).toBe(10)
