@@ -87,6 +87,7 @@ const CASES_MIN = {
   'relayed write arrives in time': 18,
   'message keeps its time beside a slow member': 900,
   'write keeps its time beside a slow member': 180,
+  'key keeps its time beside a slow member': 700,
   'hit keeps its time beside a slow member': 230,
   'spent limit holds beside a slow member': 230,
   'requests avoid a slow member': 2,

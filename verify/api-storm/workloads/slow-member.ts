@@ -97,7 +97,7 @@ class CallsBeside {
     const world = this.#world
     const { node } = run
     const time = (
-      kind: 'message' | 'write' | 'hit',
+      kind: 'message' | 'write' | 'hit' | 'key',
       what: string,
       make: (id: string) => Promise<unknown>,
     ) => {
@@ -114,6 +114,10 @@ class CallsBeside {
     time('hit', 'hit', async (id) => await this.#storesByRun.get(run)?.api.increment(id))
     if (world.plan.nodes > 2) {
       time('write', 'set', (id) => node.state.map('beside').set(id, 1, { acks: 'majority' }))
+      time('key', 'lock', (id) => node.lock(id, () => {}))
+      time('key', 'lock', () => node.lock('beside', () => {}))
+      time('key', 'once', (id) => node.once(id, () => {}))
+      time('key', 'claim', (id) => node.claim(id))
     }
     this.#logins.push(world.call(run, 'hit', () => this.#login(run, this.#logins.length)))
   }
