@@ -58,6 +58,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A receiver takes no messages: `hearsay doctor` names it."
+      - alert: HearsaySlowMember
+        expr: max by (job, name) (hearsay_slow_member_block_seconds) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.name }} blocks again and again for {{ $value | humanizeDuration }}, which delays its requests, messages, rate limits and locks."
       # An open HTTP API is a choice, which needs --insecure-http. Probes and Prometheus use it.
       - alert: HearsayExposed
         expr: hearsay_exposed{how!="api-exposed"} == 1

@@ -17,6 +17,7 @@ import type { LinkUser } from './links/link-parts.ts'
 import type { Links } from './links/links.ts'
 import type { SessionEnd } from './links/session.ts'
 import type { Verdict } from './links/verdict.ts'
+import { SlowMembers } from './members/slow-members.ts'
 import { Channels } from './messages/channels.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from './messages/envelope.ts'
 import { decodeHeaders, withoutHeaders } from './messages/headers.ts'
@@ -54,6 +55,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   readonly topic: NodeMessages['topic']
   readonly topics: Topics
   readonly activity: Activity
+  readonly slowMembers: SlowMembers
   readonly sender: Sender
   readonly requests: Requests
   readonly request: NodeMessages['request']
@@ -77,6 +79,8 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     const requests = new Requests({ ...parts, activity, sender, warnings })
     requests.onRequest(REPORT_REQUEST, ({ text }) => activity.report(text))
     this.requests = requests
+    this.slowMembers = new SlowMembers({ ...parts, requests })
+    activity.slowMembers = () => this.slowMembers.list()
     const large = new LargeMessages({ ...parts, requests, others: () => sender.others() })
     this.#large = large
     const shared = { ...parts, activity, large, listeners, requests, sender, warnings }
@@ -175,6 +179,10 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   pathChanged(name: string): void {
     this.requests.memberChanged(name)
     this.topics.pathChanged(name)
+  }
+
+  waitedFor(name: string): void {
+    this.slowMembers.waited(name)
   }
 
   pingAfterMs(name: string): Millis {

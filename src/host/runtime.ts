@@ -128,7 +128,13 @@ export class Runtime {
     this.links = new Links({ ...parts, limits, onLinkLost, ping, user: () => this.messenger })
     this.messenger = this.#makeMessenger(limits)
     const steady = { now: () => clock.now(), wallOffset: () => this.#driver.wallOffsetMs }
-    this.reader = new Reader(parts.machine, steady, config.name, this.links)
+    this.reader = new Reader(
+      parts.machine,
+      steady,
+      config.name,
+      this.links,
+      this.messenger.slowMembers,
+    )
     this.broadcasting = this.#makeBroadcasting(limits)
     this.state = this.#stateOf(steady.wallOffset)
     const { hub, reader, messenger } = this
@@ -167,6 +173,7 @@ export class Runtime {
       this.commands,
       this.broadcasting,
       this.messenger,
+      this.messenger.slowMembers,
       this.#contact,
       this.joining,
       this.#search,

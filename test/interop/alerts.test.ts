@@ -65,10 +65,14 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     once: (cluster) => cluster.block('tcp', ['n3']),
   },
   'a process that stalls again and again': {
-    fires: ['Overloaded'],
+    fires: ['Overloaded', 'SlowMember'],
     eachScrape(cluster) {
       for (let ms = 0; ms < 30_000; ms += 2500) cluster.after(ms, () => cluster.freeze('n3', 2400))
     },
+  },
+  'a process with long turns': {
+    fires: ['SlowMember'],
+    once: (cluster) => cluster.busy('n3', 150),
   },
   'a job that throws': {
     fires: ['JobFailed'],

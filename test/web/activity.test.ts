@@ -30,9 +30,15 @@ test('the page shows rates, the slowest receiver, running jobs and held locks, w
     onTestFinished(() => browser.close().then(served.close))
     const page = await (await browser.newContext()).newPage()
     let asked = 0
+    const slowMembers: object[] = []
     await page.route('**/v1/activity', (route) =>
       route.fulfill({
-        json: { members: [reportOf(300 * asked++)], silent: [], cannotSay: ['old'], notAsked: [] },
+        json: {
+          members: [{ slowMembers, ...reportOf(300 * asked++) }],
+          silent: [],
+          cannotSay: ['old'],
+          notAsked: [],
+        },
       }),
     )
     await page.goto(`${served.url}#activity`)
@@ -41,5 +47,8 @@ test('the page shows rates, the slowest receiver, running jobs and held locks, w
     await page.getByRole('row', { name: /^certificate ann for .* 41.* 3 2$/ }).waitFor()
     await page.getByText('old: cannot answer').waitFor()
     await page.locator('.requests dd', { hasText: /^250$/ }).waitFor()
+    slowMembers.push({ name: 'web-1', blockMs: 300 })
+    await page.getByRole('heading', { name: 'web-1 is slow' }).waitFor()
+    await page.getByText('web-1 (about 300 ms)').waitFor()
     expect(await violations(page)).toEqual([])
   }))

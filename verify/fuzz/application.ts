@@ -37,6 +37,7 @@ const RARE_REQUESTS = {
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': '',
   'hearsay:caught-up': '',
+  'hearsay:blocks': '',
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
   'hearsay:topic-hints': 'gone',

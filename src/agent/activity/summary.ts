@@ -89,3 +89,12 @@ function table<Row extends { name: string }>(create: (name: string) => Row) {
   }
   return { rowOf, sorted: () => [...rowByName.values()].sort(byName) }
 }
+
+/** The members that any report calls slow, the slowest first. */
+export function slowMembersOf({ members }: Survey) {
+  const all = members
+    .flatMap(({ slowMembers = [] }) => slowMembers)
+    .sort((a, b) => b.blockMs - a.blockMs)
+  const seen = new Set<string>()
+  return all.filter(({ name }) => !seen.has(name) && seen.add(name))
+}

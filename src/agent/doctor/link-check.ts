@@ -1,6 +1,8 @@
-// Finds broken paths and stuck links in the reports of the members. A link is stuck if a message waits
-// for seconds, or if it gave up.
+// Finds slow members, broken paths and stuck links in the reports of the members. A link is stuck if a
+// message waits for seconds, or if it gave up.
 
+import { SLOW_FIX, SLOWED_CALLS } from '../../host/base/slow-texts.ts'
+import { slowMembersOf } from '../activity/summary.ts'
 import type { Survey } from '../http/activity-shapes.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
@@ -12,7 +14,16 @@ const FIX =
   'check that the event loop of the receiver is not blocked, and that its gossip port is open for TCP'
 
 export function checkLinks(survey: Survey): readonly Finding[] {
-  return [...linkFindings(survey), ...pathFindings(survey)]
+  return [...linkFindings(survey), ...pathFindings(survey), ...slowFindings(survey)]
+}
+
+function slowFindings(survey: Survey): readonly Finding[] {
+  const slow = slowMembersOf(survey).map(
+    ({ name, blockMs }) => `${visible(name)} (about ${measuredText(blockMs)})`,
+  )
+  if (slow.length === 0) return []
+  const text = `the event loop blocks again and again on ${listed(slow, 5)}; a slow member delays ${SLOWED_CALLS}`
+  return [warning('slow', text, SLOW_FIX)]
 }
 
 function pathFindings({ members }: Survey): readonly Finding[] {

@@ -29,6 +29,7 @@ export const report = v.object({
   moreLocks: v.optional(v.boolean()),
   queues: v.array(v.object({ to: text, messages: number, bytes: number, waitMs: number })),
   unreachable: names,
+  slowMembers: v.optional(v.array(v.object({ name: text, blockMs: number }))),
   brokenPaths: v.optional(v.array(v.object({ to: text, protocol: text, reason: text }))),
 })
 

@@ -49,6 +49,8 @@ export const activityGroups: readonly MetricGroup[] = [
         'For how long this member has held the lock. Absent if it does not.',
       lock_calls_waiting_by_name:
         'Calls that wait for the lock on this member. Absent if none does.',
+      slow_member_block_seconds:
+        'The usual length of the blocks of a slow member. Absent for other members.',
       topic_published_by_name_total: 'Messages that this member has published.',
       topic_errors_by_name_total: 'Published messages that failed for at least one member.',
       topic_received_by_name_total: 'Messages that arrived for subscribers on this member.',

@@ -8,19 +8,21 @@ import { visible } from '../terminal/text.ts'
 import { metricWords } from './table.ts'
 
 export function textByName(activity: Activity): string {
-  const { requests, handlers, jobs, topics } = activity
+  const { requests, handlers, jobs, slowMembers, topics } = activity
   const calls = Object.entries({ request: requests, handler: handlers, job: jobs })
   const successes = jobs
     .list()
     .flatMap(({ name, lastSuccessMs: ms }) =>
       ms === undefined ? [] : `{${labelOf(name)}} ${ms / 1000}`,
     )
+  const blocks = slowMembers().map(({ name, blockMs }) => `{${labelOf(name)}} ${blockMs / 1000}`)
   return [
     ...calls.flatMap(([subject, rows]) => [
       family(`${subject}_duration_seconds`, 'histogram', rows.list().flatMap(histogram)),
       counter(subject, 'errors', rows.list()),
     ]),
     family('job_last_success_timestamp_seconds', 'gauge', successes),
+    family('slow_member_block_seconds', 'gauge', blocks),
     lockFamilies(activity),
     ...(['published', 'errors', 'received'] as const).map((field) =>
       counter('topic', field, topics.list()),

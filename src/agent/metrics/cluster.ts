@@ -70,6 +70,8 @@ export const clusterGroups: readonly MetricGroup[] = [
       link_bytes_waiting: 'Bytes that wait for a member.',
       link_wait_seconds:
         'The longest time that a message has now waited for its receipt, or for a connection.',
+      slow_members:
+        'Members that keep this one waiting, and whose event loop blocks again and again.',
       link_failures_total:
         'Times that a member could not be reached over TCP, and its waiting messages failed.',
     },

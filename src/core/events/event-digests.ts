@@ -59,6 +59,8 @@ const DIGEST_BYTES_MAX = 400
 const ANSWER_DIGESTS_MAX = 4
 /** Quick digests go on for this long after a member has found that it lacks an event. */
 const REPAIR_MS = 1000
+/** The most events that a member asks for before it knows of them. */
+const AHEAD_MAX = 256
 
 /** Schedules a digest after new events. It comes soon if gossip leaves events to digests. */
 export function scheduleDigest(parts: EventParts, { isCrowded = false } = {}): void {
@@ -78,6 +80,7 @@ function compareEvents(parts: EventParts): void {
   if (feeds.length === 0 && !events.wantsSummary) return
   for (const feed of feeds) giveUpLost(parts, feed)
   askForMissing(parts, feeds)
+  for (const feed of feeds) askAhead(parts, feed)
   sendDigest(parts, feeds)
   // A few quick digests follow the end of a stream, since no later event reveals a loss then.
   const isRepairing = (feed: EventFeed) => now - feed.movedMs < REPAIR_MS && feed.isIncomplete
@@ -232,6 +235,22 @@ function askForMissing(parts: EventParts, feeds: readonly EventFeed[]): void {
     }
   }
   for (const [member, lacking] of feedsByMember) ask(parts, member, lacking)
+}
+
+/**
+ * Asks for the next events of a stream for as long as repairs are quicker than the tree, as behind a slow relay.
+ * Digests come from random members, so waiting for one can take several rounds.
+ */
+function askAhead(parts: EventParts, feed: EventFeed): void {
+  const { author, generation, last, repairedBy } = feed
+  if (repairedBy === undefined) return
+  feed.repairedBy = undefined
+  const member = parts.members.find(repairedBy)
+  if (member === undefined || !canRepair(parts, member) || feed.isIncomplete) return
+  const missing = [{ from: last + 1, to: last + AHEAD_MAX }]
+  const item = { author, generation, withinMs: concernMs(parts, feed), missing }
+  const request = encodeRequest([item], eventRoom(parts), { byTcp: false })
+  if (request !== undefined) sendBytes(parts, member, request)
 }
 
 function canRepair({ members }: EventParts, member: Member): boolean {

@@ -150,7 +150,11 @@ function takeRepair(parts: EventParts, repair: EventRepair, member: Member): voi
     // Nearly all members have the events of a stream from the tree.
     const isStream = events.batcher.isStream(parts.now) && releaseOfReceivers(parts).relaysEvents
     if (isStream) scheduleDigest(parts, { isCrowded: true })
+    const feed = event.origin && events.feeds.find(event.origin)
+    const seq = event.origin?.seq ?? 0
+    const isNew = feed?.lacks(seq) === true
     takeEvent(parts, event, { bytes, from: member.name, ageMs, isPassedOn: !isStream })
+    if (isNew && isStream) feed.noteRepaired(seq, member.name, parts.now)
     last = event.origin ?? last
   }
   if (repair.more && last !== undefined) askForRest(parts, member, last)

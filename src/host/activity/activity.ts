@@ -6,6 +6,7 @@ import type { Clock } from '../base/clock.ts'
 import type { Links } from '../links/links.ts'
 import { protocolsOf } from '../links/path-log.ts'
 import type { SessionEnd } from '../links/session.ts'
+import type { SlowMember } from '../members/slow-members.ts'
 import { Jobs } from './jobs.ts'
 import { byAge, type LockReads, seriesNames, totalsOf } from './locks.ts'
 import { Calls, NAMES_MAX, Rows } from './rows.ts'
@@ -27,6 +28,7 @@ export class Activity {
   locks: LockReads = { timeouts: 0, expired: 0, lostLeases: 0, states: () => [] }
   readonly seriesOfLock: (name: string) => string
   handlerRefusals = 0
+  slowMembers: () => readonly SlowMember[] = () => []
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: Links
@@ -118,6 +120,7 @@ export class Activity {
         .filter(([name, ms]) => nowMs - ms < Math.min(FAILURE_KEPT_MS, this.#links.silentMs(name)))
         .map(([name]) => name)
         .slice(0, NAMES_MAX),
+      slowMembers: [...this.slowMembers()],
       brokenPaths: this.#brokenPaths().slice(0, NAMES_MAX),
     }
   }

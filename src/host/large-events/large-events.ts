@@ -16,13 +16,12 @@ import { PayloadFetcher, type PayloadFetcherParts } from './payload-fetcher.ts'
 import { handOver } from './payload-hand-over.ts'
 import { decodeIds, encodeIds, HOLDS, ID_LENGTH, idSource, KEEP } from './payload-requests.ts'
 import { PayloadStore } from './payload-store.ts'
+import { AWAITED_SILENT_MS } from './silence.ts'
 
 /** The name of the small event. Earlier releases pass it to applications as it is. */
 export const LARGE_EVENT = 'hearsay:large'
 /** A leaving node hands over the payloads that it got within this time. */
 const RECENT_MS = 60_000
-/** The later messages of a publisher wait behind an awaited payload, so a second copy costs less than a wait. */
-const AWAITED_SILENT_MS = 400
 
 export interface LargeEvent {
   readonly name: string

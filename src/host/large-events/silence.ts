@@ -10,6 +10,9 @@ import { EMPTY_PARCEL } from '../links/parcel.ts'
 /** The usual time after which a holder counts as silent. */
 export const SILENT_MS = 2000
 
+/** The later messages of a publisher wait behind an awaited payload, so a second copy costs less than a wait. */
+export const AWAITED_SILENT_MS = 400
+
 export interface SilenceParts {
   readonly clock: Clock
   readonly links: Links
@@ -23,7 +26,20 @@ export async function unlessSilent(
 ): Promise<'ended' | 'silent'> {
   const ended = work.then(() => true)
   const halfMs = silentMs / 2
-  let timeoutMs = halfMs
+  const startMs = clock.now()
+  const lateMs = 2 * links.paths.lateAfterMs(name)
+  // If several members are late, all may be overloaded, and further copies would make that worse.
+  if (
+    silentMs <= AWAITED_SILENT_MS &&
+    2 * lateMs < halfMs &&
+    Number.isFinite(links.silentMs(name))
+  ) {
+    if (await waitAtMost(clock, { timeoutMs: lateMs }, ended)) return 'ended'
+    if (!links.paths.isLate(name)) links.ping(name)
+    if (await waitAtMost(clock, { timeoutMs: lateMs }, ended)) return 'ended'
+    if (links.paths.lateness.hasOnly(name) && links.silentMs(name) >= lateMs) return 'silent'
+  }
+  let timeoutMs = Math.max(1, startMs + halfMs - clock.now())
   let isPinged = false
   while ((await waitAtMost(clock, { timeoutMs }, ended)) !== true) {
     const leftMs = Math.floor(halfMs - links.silentMs(name))

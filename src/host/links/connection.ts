@@ -93,6 +93,8 @@ export class Connection {
   heardMs: Millis
   /** Since when written bytes await their receipt without any progress. */
   awaitingSinceMs: Millis | undefined
+  /** When the first awaited message was written since a frame last arrived. */
+  #askedMs: Millis | undefined
   /** Whether this stream has made any progress. */
   hasProgressed = false
   /** Whether the other side may be waiting for a receipt. */
@@ -182,13 +184,14 @@ export class Connection {
     }
     for (const one of all) {
       one.queue.follow(queue, nowMs)
-      one.connection.#noteWritten(dataBytes, nowMs)
+      one.connection.#noteWritten(one.queue, dataBytes, nowMs)
     }
     return parts
   }
 
-  #noteWritten(dataBytes: number, nowMs: Millis): void {
+  #noteWritten(queue: Outgoing, dataBytes: number, nowMs: Millis): void {
     if (dataBytes > 0) this.awaitingSinceMs ??= nowMs
+    if (dataBytes > 0 && queue.isAwaited) this.#askedMs ??= nowMs
     this.#writtenBytes += dataBytes
   }
 
@@ -237,12 +240,20 @@ export class Connection {
     queue.fill(frame, at, nowMs)
     const largeMax = Math.min(room, LINK_PLAIN_BYTES_MAX) - headBytes - copiedBytes
     const large = isLarge ? queue.takeLarge(largeMax) : undefined
-    this.#noteWritten(copiedBytes + (large?.length ?? 0), nowMs)
+    this.#noteWritten(queue, copiedBytes + (large?.length ?? 0), nowMs)
     this.#toldBytes = this.#receivedBytes
     this.#toldNumber = this.#number
     this.toldMs = nowMs
     const packed = this.#frames.packInParts(frame, large?.length)
     return large === undefined ? packed : [...packed, large]
+  }
+
+  /** Notes that bytes arrive. Returns for how long this node has waited for any. */
+  noteHeard(nowMs: Millis): Millis {
+    const waitedMs = nowMs - (this.#askedMs ?? nowMs)
+    this.#askedMs = undefined
+    this.heardMs = nowMs
+    return waitedMs
   }
 
   /** Adds received bytes. True if a valid frame has arrived, false for an invalid one, else undefined. */

@@ -27,6 +27,8 @@ const DIRECT_MS = 5
 const WAITING_MAX = 250_000
 const WAITING_BYTES_MAX = 64 * 1_048_576
 
+const isPing = (message: Uint8Array) => message.length === 0
+
 export class Inbox {
   readonly #parts: InboxParts
   readonly #waiting: PacedQueue
@@ -49,7 +51,8 @@ export class Inbox {
     return connection.read(queue, (message) => {
       const isDirect = this.isEmpty && (++count === 1 || (count <= BATCH_CALLS && hasTime()))
       if (isDirect) return this.#take(message, connection, session)
-      if (this.#parts.isUrgent(message)) this.#takeEarly(message, connection, session)
+      if (isPing(message) || this.#parts.isUrgent(message))
+        this.#takeEarly(message, connection, session)
       this.#waitingBytes += message.length
       this.#waiting.add(() => {
         this.#waitingBytes -= message.length
@@ -58,10 +61,14 @@ export class Inbox {
     })
   }
 
+  #deliver(message: Uint8Array): Verdict {
+    return isPing(message) || this.#parts.deliver(message)
+  }
+
   #takeEarly(message: Uint8Array, connection: Connection, session: Session): void {
     const number = connection.lastNumber
     if (number <= session.taken || session.end !== undefined) return
-    const verdict = session.takenEarly.get(number) ?? this.#parts.deliver(message)
+    const verdict = session.takenEarly.get(number) ?? this.#deliver(message)
     session.takenEarly.set(number, verdict)
     connection.noteTakenEarly(verdict)
   }
@@ -71,10 +78,9 @@ export class Inbox {
     // A message from before the stream was lost may come again.
     if (number <= session.taken || session.end !== undefined) return
     session.taken = number
-    const isPing = message.length === 0
     const early = session.takenEarly.size > 0 ? session.takenEarly.get(number) : undefined
     if (early !== undefined) session.takenEarly.delete(number)
-    const verdict = early ?? (isPing || this.#parts.deliver(message))
+    const verdict = early ?? this.#deliver(message)
     if (verdict === true) return
     const refusal = refusalOf(number, verdict)
     session.noteRefused(refusal)

@@ -49,6 +49,13 @@ export class Lateness {
     return this.#debtByName.get(name)?.isLate === true
   }
 
+  /** Whether this member is late, and no other. */
+  hasOnly(name: string): boolean {
+    return (
+      this.has(name) && [...this.#debtByName.values()].filter(({ isLate }) => isLate).length === 1
+    )
+  }
+
   /** Notes a request. `settled` must follow. */
   asked(name: string, request: object): void {
     const nowMs = this.#clock.now()

@@ -21,12 +21,14 @@ export interface LinkUser {
   sessionEnded(end: SessionEnd): void
   /** `Links.canConnect` has another answer for this member. */
   pathChanged(name: string): void
+  /** The member has answered after a long silence. */
+  waitedFor(name: string): void
   /** After how much silence a ping must check the session. Infinity if nothing depends on it. */
   pingAfterMs(name: string): Millis
 }
 
 /** What the links of a node share. */
-export interface LinkParts extends Omit<LinkUser, 'pathChanged'> {
+export interface LinkParts extends Omit<LinkUser, 'pathChanged' | 'waitedFor'> {
   readonly selfName: string
   readonly clock: Clock
   readonly transport: Transport
@@ -41,6 +43,7 @@ export interface LinkParts extends Omit<LinkUser, 'pathChanged'> {
   readonly claim: (name: string) => StreamId
   readonly release: (stream: StreamId) => void
   readonly countSent: () => void
+  readonly noteWait: (name: string, waitedMs: Millis) => void
   readonly shared: SharedFrames
   readonly watch: Watch
   readonly paths: Paths

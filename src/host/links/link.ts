@@ -274,7 +274,7 @@ export class Link {
   }
 
   #read(connection: Connection): void {
-    connection.heardMs = this.#parts.clock.now()
+    this.#parts.noteWait(this.name, connection.noteHeard(this.#parts.clock.now()))
     const isGood = this.#inbox.read(connection, this.#queue, this.session)
     // A listener may have closed the node.
     if (this.#connection !== connection) return

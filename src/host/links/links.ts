@@ -23,8 +23,8 @@ import { notTaken } from './errors.ts'
 import type { MessageLimits, QueueSize } from './limits.ts'
 import { Link } from './link.ts'
 import type { LinkParts, LinkUser } from './link-parts.ts'
-import type { Scope } from './outgoing.ts'
-import type { Parcel } from './parcel.ts'
+import type { Receipt, Scope } from './outgoing.ts'
+import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
 import { Paths, type PathsParts } from './paths.ts'
 import type { Session } from './session.ts'
 import { SharedFrames } from './shared-frames.ts'
@@ -44,6 +44,9 @@ const DEPARTED_MAX = 1024
 
 /** A trial gets the time of a second dial, so that a distant member can pass it. */
 const TRIAL_ATTEMPT = 2
+
+/** A healthy member holds an awaited receipt back for less than this. */
+const LONG_WAIT_MS = 50
 
 export class Links {
   readonly paths: Paths
@@ -98,6 +101,11 @@ export class Links {
         this.#forgotMs = clock.now()
         user().sessionEnded(end)
       },
+      noteWait: (name, waitedMs) => {
+        const restMs = waitedMs - LONG_WAIT_MS
+        if (restMs > 0 && restMs > this.paths.lateness.roundTrips.usualMs(name))
+          user().waitedFor(name)
+      },
       countSent: () => void this.#sent++,
       release: (stream) => {
         this.#linkByStream.delete(stream)
@@ -128,6 +136,18 @@ export class Links {
     const refusal = this.refusalFor(to)
     if (refusal === undefined) this.#linkTo(to).send(message, settle, scope)
     else settle.reject(refusal)
+  }
+
+  /** Sends an empty message, to learn whether the member is late. */
+  ping(to: string): void {
+    const { lateness } = this.paths
+    const settle: Receipt = {
+      isUrgent: true,
+      resolve: () => lateness.settled(to, settle, true),
+      reject: () => lateness.settled(to, settle, false),
+    }
+    lateness.asked(to, settle)
+    this.send(to, EMPTY_PARCEL, settle, 'control')
   }
 
   /** The error for messages to this member, if it can take none. */

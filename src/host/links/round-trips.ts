@@ -43,6 +43,12 @@ export class RoundTrips {
     if (row.shortestMs !== beforeMs) this.#medianMs = undefined
   }
 
+  /** Keeps the round trip for a further window, because all samples of a slow member may come from blocks. */
+  keep(name: string): void {
+    const row = this.#rowByName.get(name)
+    if (row !== undefined) row.windowMs = row.shortestMs
+  }
+
   forget(name: string): void {
     if (this.#rowByName.delete(name)) this.#medianMs = undefined
   }

@@ -12,6 +12,7 @@ import type { Clock } from '../base/clock.ts'
 import type { Links } from '../links/links.ts'
 import { mergedEvidence } from './merged-evidence.ts'
 import type { OwnView } from './reports.ts'
+import type { SlowMembers } from './slow-members.ts'
 import { memberOf, passes } from './snapshots.ts'
 import { explain, type Path } from './why.ts'
 
@@ -20,13 +21,16 @@ export class Reader {
   readonly #clock: Pick<Clock, 'now' | 'wallOffset'>
   readonly #selfName: string
   readonly #links: Links
+  readonly #slow: SlowMembers
 
   constructor(
     reads: Reads,
     clock: Pick<Clock, 'now' | 'wallOffset'>,
     selfName: string,
     links: Links,
+    slow: SlowMembers,
   ) {
+    this.#slow = slow
     this.#links = links
     this.#reads = reads
     this.#clock = clock
@@ -72,7 +76,8 @@ export class Reader {
   #pathTo({ name, isLeaf }: MemberView): Path {
     const links = this.#links
     const lacksUdp = links.isTunnelled(name) && !isLeaf && links.expectsUdp
-    return { from: this.#selfName, fault: links.paths.faultOf(name), lacksUdp }
+    const blockMs = this.#slow.list().find((one) => one.name === name)?.blockMs
+    return { from: this.#selfName, blockMs, fault: links.paths.faultOf(name), lacksUdp }
   }
 
   /** Members alive now, including ourselves. */

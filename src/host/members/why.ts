@@ -4,6 +4,7 @@
 
 import type { Evidence, Millis } from '../../core/index.ts'
 import type { Member, Why } from '../api/event-api.ts'
+import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
 import { protocolsOf } from '../links/path-log.ts'
 import type { PathFault } from '../links/paths.ts'
 
@@ -13,6 +14,8 @@ export interface Path {
   readonly fault: PathFault | undefined
   /** Packets go by TCP, although this node would use UDP. */
   readonly lacksUdp: boolean
+  /** The usual length of its blocks, if it is slow. */
+  readonly blockMs?: Millis | undefined
 }
 
 /** Builds the explanation. `evidence` is in machine time. */
@@ -144,6 +147,8 @@ function pathAdvice(member: Member, path: Path, nowMs: Millis): string | undefin
     const detail = `${fault.reason}, for ${spanText(nowMs - fault.sinceMs)}`
     return `${from} cannot reach ${name} over ${protocols} (${detail}), so calls that name it fail. Next: allow ${protocols} between ${from} and ${address}, and check their routes and proxies.`
   }
+  if (path.blockMs !== undefined)
+    return `${name} is slow: its event loop blocks again and again for about ${spanText(path.blockMs)}. That delays ${SLOWED_CALLS}. Next: ${SLOW_FIX}.`
   if (!lacksUdp) return undefined
   return `Packets between ${from} and ${name} go by TCP. Next: unless ${name} has tcpOnly, allow UDP between ${from} and ${address}.`
 }

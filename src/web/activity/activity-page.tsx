@@ -1,7 +1,15 @@
 // The page Activity: rates over time, the slowest receiver, and the jobs, locks, requests and topics of all members.
 
-import { gapsOf, jobsOf, locksOf, requestsOf, topicsOf } from '../../agent/activity/summary.ts'
+import {
+  gapsOf,
+  jobsOf,
+  locksOf,
+  requestsOf,
+  slowMembersOf,
+  topicsOf,
+} from '../../agent/activity/summary.ts'
 import type { Survey } from '../../agent/http/activity-shapes.ts'
+import { SLOW_FIX, SLOWED_CALLS } from '../../host/base/slow-texts.ts'
 import { listText, spanText } from '../case/case-summary.ts'
 import { get } from '../dashboard/api.ts'
 import { nowMs } from '../dashboard/cluster.ts'
@@ -42,6 +50,7 @@ function Reports({ survey }: { readonly survey: Survey }) {
   return (
     <>
       <h1>{headlineOf(survey, queues[0])}</h1>
+      <SlowMembers survey={survey} />
       <p class="faint">
         Reports of {counted(survey.members.length, 'member')}. Counts begin at the start of each
         process.
@@ -96,6 +105,19 @@ function Reports({ survey }: { readonly survey: Survey }) {
   )
 }
 
+function SlowMembers({ survey }: { readonly survey: Survey }) {
+  const slow = slowMembersOf(survey).map(
+    ({ name, blockMs }) => `${name} (about ${spanText(blockMs)})`,
+  )
+  if (slow.length === 0) return null
+  return (
+    <p>
+      The event loop blocks again and again on {namesText(slow)}. A slow member delays{' '}
+      {SLOWED_CALLS}. Next: {SLOW_FIX}.
+    </p>
+  )
+}
+
 function Locks({ survey }: { readonly survey: Survey }) {
   return (
     <Table
@@ -118,13 +140,12 @@ function namesText(names: readonly string[]): string {
   return listText([...names.slice(0, NAMES_MAX), ...more]) || '–'
 }
 
-function headlineOf(
-  { members }: Survey,
-  slowest: { to: string; waitMs: number } | undefined,
-): string {
-  const failed = members.find(({ unreachable }) => unreachable.length > 0)
+function headlineOf(survey: Survey, slowest: { to: string; waitMs: number } | undefined): string {
+  const failed = survey.members.find(({ unreachable }) => unreachable.length > 0)
   if (failed !== undefined)
     return `${failed.member} could not reach ${namesText(failed.unreachable)} over TCP.`
+  const slow = slowMembersOf(survey).map(({ name }) => name)
+  if (slow.length > 0) return `${namesText(slow)} ${slow.length > 1 ? 'are' : 'is'} slow.`
   if (slowest === undefined || slowest.waitMs < SLOW_MS) return 'No receiver is behind.'
   return `${slowest.to} is the slowest receiver: a message has waited ${spanText(slowest.waitMs)}.`
 }

@@ -22,6 +22,7 @@ export interface HeldEvent {
 const RANGES_ASKED_MAX = 64
 /** How long a member has to answer a request. */
 const ASK_AGAIN_MS = 250
+const ASK_ANEW_MS = 25
 const STALLED_ASKS = 3
 
 /** The most numbers that are looked up for one request. */
@@ -38,6 +39,8 @@ export class EventFeed {
   blockedSinceMs: number | undefined
   /** The events that were skipped last are older than this. */
   skippedBeforeMs = 0
+  /** The member whose repair has brought the newest event since the last digest. */
+  repairedBy: string | undefined
   #released = 0
   /** Events up to this one count as received. */
   #packedLast = 0
@@ -151,6 +154,16 @@ export class EventFeed {
   /** Whether enough time has passed since the last request. */
   mayAsk(nowMs: number): boolean {
     return nowMs - this.#askedMs >= ASK_AGAIN_MS
+  }
+
+  /**
+   * Notes that a repair has brought a missing event. If it was the last one, no request is open, and the next
+   * may follow soon: behind a slow relay, each digest shows new events.
+   */
+  noteRepaired(seq: number, by: string, nowMs: number): void {
+    if (seq === this.#last) this.repairedBy = by
+    if (!this.isIncomplete)
+      this.#askedMs = Math.min(this.#askedMs, nowMs + ASK_ANEW_MS - ASK_AGAIN_MS)
   }
 
   noteAsked(nowMs: number): void {

@@ -1,0 +1,145 @@
+// Names the members whose event loop blocks again and again.
+//
+// A member is watched once it has kept this node waiting twice, and slow once its own meter confirms that.
+// Waits alone prove nothing: distance, lost packets and blocks of this process cause them too.
+
+import type { Millis } from '../../core/index.ts'
+import type { Logger } from '../api/node-api.ts'
+import type { Clock } from '../base/clock.ts'
+import { Deadline } from '../base/deadline.ts'
+import type { MemberChange, Part } from '../base/part.ts'
+import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
+import { reasonOf } from '../links/errors.ts'
+import type { Links } from '../links/links.ts'
+import { NO_BYTES } from '../links/parcel.ts'
+import type { Requests } from '../messages/requests.ts'
+import { BlockMeter } from './block-meter.ts'
+
+export interface SlowMembersParts {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly links: Links
+  readonly requests: Requests
+}
+
+export interface SlowMember {
+  readonly name: string
+  /** The usual length of its blocks. */
+  readonly blockMs: Millis
+}
+
+interface Row {
+  readonly firstWaitMs: Millis
+  lastWaitMs: Millis
+  /** `unable`: it runs an earlier release. */
+  state: 'idle' | 'asked' | 'unable'
+  blockMs: Millis
+}
+
+const REQUEST = 'hearsay:blocks'
+const ASK_EVERY_MS = 2000
+/** Waits that end closer together may have one cause. */
+const APART_MS = 1000
+/** A member that is not slow is forgotten after this time without a wait. */
+const KEPT_MS = 30_000
+/** If all members are overloaded, the questions must not add much to that. */
+const ROWS_MAX = 16
+
+export class SlowMembers implements Part {
+  readonly #parts: SlowMembersParts
+  readonly #meter: BlockMeter
+  readonly #alarm: Deadline
+  readonly #rowByName = new Map<string, Row>()
+
+  constructor(parts: SlowMembersParts) {
+    this.#parts = parts
+    this.#meter = new BlockMeter(parts.clock)
+    this.#alarm = new Deadline(parts.clock, () => this.#look())
+    parts.requests.onRequest(REQUEST, () => this.#meter.read())
+  }
+
+  list(): readonly SlowMember[] {
+    return [...this.#rowByName].flatMap(([name, { blockMs }]) =>
+      blockMs > 0 ? { name, blockMs } : [],
+    )
+  }
+
+  /** Notes that a member has answered after a long wait. */
+  waited(name: string): void {
+    const nowMs = this.#parts.clock.now()
+    const row = this.#rowByName.get(name)
+    if (row !== undefined) row.lastWaitMs = nowMs
+    else if (this.#parts.links.isLivingPeer(name) && this.#makeRoom())
+      this.#rowByName.set(name, {
+        firstWaitMs: nowMs,
+        lastWaitMs: nowMs,
+        state: 'idle',
+        blockMs: 0,
+      })
+    this.#alarm.by(nowMs + ASK_EVERY_MS)
+  }
+
+  memberChanged({ member: { name } }: MemberChange): void {
+    if (this.#rowByName.has(name) && !this.#parts.links.isLivingPeer(name))
+      this.#rowByName.delete(name)
+  }
+
+  counters(): Readonly<Record<string, number>> {
+    return { slow_members: this.list().length }
+  }
+
+  /** A leaving node waits for its open requests, so it asks no more. */
+  drain() {
+    this.#alarm.stop()
+    return {}
+  }
+
+  stop(): void {
+    this.#alarm.stop()
+    this.#meter.stop()
+  }
+
+  /** A member that has had enough time to prove slow gives way. */
+  #makeRoom(): boolean {
+    if (this.#rowByName.size < ROWS_MAX) return true
+    const beforeMs = this.#parts.clock.now() - KEPT_MS
+    for (const [name, { blockMs, firstWaitMs }] of this.#rowByName)
+      if (blockMs === 0 && firstWaitMs < beforeMs) return this.#rowByName.delete(name)
+    return false
+  }
+
+  #look(): void {
+    const { clock, links } = this.#parts
+    for (const [name, row] of this.#rowByName) {
+      const isDue = row.state === 'idle' && row.lastWaitMs - row.firstWaitMs >= APART_MS
+      if (row.blockMs === 0 && clock.now() - row.lastWaitMs >= KEPT_MS) this.#rowByName.delete(name)
+      else if (isDue && !links.paths.isDoubted(name)) void this.#ask(name, row)
+    }
+    if (this.#rowByName.size > 0) this.#alarm.by(clock.now() + ASK_EVERY_MS)
+  }
+
+  async #ask(name: string, row: Row): Promise<void> {
+    row.state = 'asked'
+    try {
+      const blockMs = Number((await this.#parts.requests.ask(name, REQUEST, NO_BYTES, {})).text)
+      row.state = 'idle'
+      if (Number.isSafeInteger(blockMs) && blockMs >= 0) this.#note(name, row, blockMs)
+    } catch (error) {
+      // Other parts report a member that does not answer at all.
+      row.state = reasonOf(error) === 'no-listener' ? 'unable' : 'idle'
+      if (row.state === 'unable') this.#note(name, row, 0)
+    }
+  }
+
+  #note(member: string, row: Row, blockMs: Millis): void {
+    const { links, logger } = this.#parts
+    if (blockMs > 0) links.paths.lateness.roundTrips.keep(member)
+    if (blockMs > 0 && row.blockMs === 0)
+      logger.warn(
+        { member, blockMs },
+        `the event loop of a member blocks again and again, which delays ${SLOWED_CALLS}; ${SLOW_FIX}`,
+      )
+    if (blockMs === 0 && row.blockMs > 0) logger.info({ member }, 'a member is no longer slow')
+    row.blockMs = blockMs
+  }
+}
