@@ -15,14 +15,14 @@ export function started(count: number, options: MemberOptions = {}) {
   const ids = idsOf(count)
   for (const id of ids) cluster.start(id)
   const machineOf = (id: string) => cluster.population.member(id).process.machine
-  const joiners = ids.slice(1)
+  const [seed = '', ...joiners] = ids
   return {
     cluster,
     joiners,
     machineOf,
     joinEvery: (gapMs: number, some = joiners) => {
       for (const [at, id] of some.entries()) {
-        cluster.agenda.at(cluster.nowMs + at * gapMs, () => cluster.seeds(id, 'm1'))
+        cluster.agenda.at(cluster.nowMs + at * gapMs, () => cluster.seeds(id, seed))
       }
     },
     formsWithin: (ms: number) =>

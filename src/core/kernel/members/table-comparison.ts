@@ -3,7 +3,8 @@
 // A comparison is scheduled, then waits for the partner's checksum, and opens a stream if that differs
 // or does not come. This repairs a lost rumor long before the periodic push/pull. Tables differ while
 // a rumor spreads, so the comparison waits up to three seconds for a quiet moment, and streams have a
-// budget.
+// budget. A busy member answers late, and further streams would make it busier. So a comparison also
+// waits for the end of a running exchange with its partner.
 
 import type { ViewReply } from '../../wire/own-messages.ts'
 import type { Parts } from '../port/parts.ts'
@@ -37,23 +38,38 @@ export function scheduleComparison(parts: Parts): void {
 
 /** Sends a member our view checksum. A stream is opened only if its own differs. */
 export function compareWith(parts: Parts, member: Member): void {
+  if (deferToExchange(parts, member)) return
   const checksum = parts.viewChecksum.value
   sendOwn(parts, member, { kind: 'viewRequest', id: COMPARING, checksum })
-  const at = parts.now + parts.config.probeTimeoutMs
+  // The partner of a busy node is probably busy too, so the question and the answer each wait.
+  const at = parts.now + parts.config.probeTimeoutMs + 2 * parts.awareness.recentLagMs(parts.now)
   parts.timers.set(`compare:${member.name}`, at, { kind: 'compare', name: member.name })
 }
 
 /** Compares over a stream, because packets to or from this member may be lost. */
 export function compareTimedOut(parts: Parts, name: string): void {
   const member = parts.members.find(name)
-  if (member?.status === 'alive' && !parts.membership.leaving) syncSoon(parts, member)
+  if (member?.status !== 'alive' || parts.membership.leaving) return
+  if (!deferToExchange(parts, member)) syncSoon(parts, member)
 }
 
 export function takeComparison(parts: Parts, { checksum }: ViewReply, member: Member): void {
   parts.timers.clear(`compare:${member.name}`)
   if (parts.membership.leaving || checksum === parts.viewChecksum.value) return
   if (member.isLeaf && hasJustLostNeighbour(parts)) reconcileWith(parts, member)
-  else syncSoon(parts, member)
+  else if (!deferToExchange(parts, member)) syncSoon(parts, member)
+}
+
+/**
+ * Returns true if an exchange with the member is under way, and compares again after it. A dial that has
+ * not connected may be lost on a path that works again, so only a busy node waits for one.
+ */
+function deferToExchange(parts: Parts, member: Member): boolean {
+  const exchange = parts.exchanges.findPushPull(member.address)
+  if (exchange === undefined) return false
+  if (!exchange.isOpen && parts.awareness.recentLagMs(parts.now) === 0) return false
+  exchange.deferred = () => scheduleComparison(parts)
+  return true
 }
 
 /** The leaves of a lost neighbour have missed its news all at once, so they must not wait for the budget. */

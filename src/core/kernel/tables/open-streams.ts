@@ -53,6 +53,8 @@ export interface Exchange {
   isOpen: boolean
   /** Set by a service that has answered, and waits until the asker ends the stream. */
   onEnd?: () => void
+  /** Work that waits for the end of this push/pull, whatever its outcome. */
+  deferred?: () => void
 }
 
 /** A received table that is not completely merged yet. */
@@ -111,6 +113,14 @@ export class Exchanges {
     return undefined
   }
 
+  /** A push/pull that we have dialled to this address. */
+  findPushPull(peer: Address): Exchange | undefined {
+    for (const exchange of this.#exchangeByStream.values()) {
+      if (exchange.purpose.kind === 'push-pull' && exchange.peer.equals(peer)) return exchange
+    }
+    return undefined
+  }
+
   /** Number of streams that were opened to us from one host. */
   acceptedFrom(peer: Address): number {
     let count = 0
@@ -131,6 +141,7 @@ export class Exchanges {
     this.#exchangeByStream.delete(stream)
     this.busy.delete(stream)
     exchange.onEnd?.()
+    exchange.deferred?.()
     if (exchange.purpose.kind === 'accepted') this.#accepted--
   }
 }
