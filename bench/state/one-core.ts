@@ -18,6 +18,8 @@ import { report } from './report.ts'
 const PEERS = 1000
 const SEGMENTS = 50_000
 const SEGMENTS_MIN = 50_000
+/** Unlike the rate, this count is the same on every machine. */
+const MESSAGES_MAX = SEGMENTS / 2
 const KEYS = 10_000
 /** Number of keys in one part of a transfer. */
 const PIECE = 1000
@@ -87,6 +89,7 @@ function writeOf(peer: number, version: number, keys = 20): Uint8Array {
 /** Packets with one delta each, from a thousand owners: decoded, applied and reported. */
 export function measureTaking(rounds: number): void {
   const rates: number[] = []
+  let messages = 0
   for (let at = 0; at < rounds; at += 1) {
     progress(`segments taken: round ${at + 1} of ${rounds}`)
     const { core, step } = startCore(PEERS)
@@ -97,11 +100,13 @@ export function measureTaking(rounds: number): void {
     for (const { peer, bytes } of packets) packet(step, peer, bytes)
     rates.push((SEGMENTS / (cpuMs() - cpu)) * 1000)
     const taken = core.counters().state_segments_taken_total
+    messages = core.counters().state_messages_sent_total ?? 0
     if (taken !== SEGMENTS) throw new Error(`${taken} of ${SEGMENTS} segments were taken`)
   }
   const per_cpu_second = Math.round(median(rates))
   const isHeld = per_cpu_second >= SEGMENTS_MIN
   report('segments_taken', { per_cpu_second, wanted_min: SEGMENTS_MIN }, isHeld)
+  report('segments_passed_on', { messages, wanted_max: MESSAGES_MAX }, messages <= MESSAGES_MAX)
 }
 
 /** The tick that starts a comparison of a thousand feeds: hashes over all of them. */

@@ -191,6 +191,8 @@ class Ring {
   /** Bytes a second of further copies of writes: for members that ask, and for earlier releases. */
   readonly askedBytes = new TokenBucket(2 * PACKET_BYTES_PER_SECOND, ASKED_BYTES_PER_SECOND)
   readonly copyBytes = new TokenBucket(PACKET_BYTES_PER_SECOND, 2 * PACKET_BYTES_PER_SECOND)
+  /** Packets from outside the tree whose news this node offers to others at once. */
+  readonly gossips = new TokenBucket(1000, 2000)
   /** Copies that members get unasked while writes get lost. */
   readonly lossyBytes = new TokenBucket(8192, 32_768)
   /** How often the neighbours may get receipts and offers. */

@@ -146,12 +146,17 @@ function take(
   return item
 }
 
-/** The tree has not brought this news, so other members may lack it as well. Earlier releases have no tree. */
+/**
+ * The tree has not brought this news, so other members may lack it as well. Earlier releases have no tree.
+ * Each packet causes four more, so beyond a budget the news waits for the ring, which offers many deltas at once.
+ */
 function gossip(
   parts: PacketParts<Uses>,
   news: readonly StateRumorItem[],
   near: readonly Member[],
 ): void {
+  if (!parts.state.gossips.spend(parts.now))
+    return parts.counters.add('state_rumors_rationed_total', news.length)
   for (const receiver of withRandomOnes(parts, near)) {
     const { name } = receiver
     const items = news.filter(({ reached, delta }) => !reached.has(name) && delta.name !== name)
