@@ -83,7 +83,9 @@ export class DemoOutput {
       return step
     }
     const sign = step.ok ? print.paint('green', '✓') : print.paint('red', '✗')
-    this.#line(`   ${sign} ${this.#verdict(step)} (limit ${measuredText(step.boundMs)})`)
+    const needsReason = step.boundsStall && (step.measuredMs ?? Infinity) > step.boundMs
+    const limit = `(limit ${measuredText(step.boundMs)}${needsReason ? ' without progress' : ''})`
+    this.#line(`   ${sign} ${this.#verdict(step)} ${limit}`)
     return step
   }
 

@@ -27,11 +27,13 @@ export interface Step {
   /** Undefined if it did not happen before the wait ended. */
   readonly measuredMs: number | undefined
   readonly boundMs: number
+  /** `boundMs` limits the time without progress, not the whole step. */
+  readonly boundsStall?: true
   /** Further measurements, for JSON. */
   readonly figures?: Readonly<Record<string, number>>
 }
 
-/** Ten seconds; above ten members one second each, since every process needs time to start. */
+/** The longest time without progress: ten seconds, and above ten members one second for each. */
 const joinBoundMs = (count: number) => Math.max(10, count) * 1000
 const RUMOR_MS = 1000
 /** Members connect to their ring neighbours a moment after the last join. */
@@ -53,20 +55,25 @@ export async function theyMeet(stage: Stage, count: number) {
   const boundMs = joinBoundMs(count)
   context.print.progress(`starting ${plural(count, 'member')}…`)
   await agents.open(count)
+  let rows = 0
   const wait: Wait = { text: 'waiting for the members to join', boundMs, context }
-  const isDone = await until(wait, () => allAlive(agents, count))
+  const isDone = await until({ ...wait, progress: () => rows }, async () => {
+    rows = await aliveRows(agents)
+    return rows === count ** 2
+  })
   const measuredMs = isDone ? context.io.nowMs() - startMs : undefined
   const [first] = agents.actors
   const list = await first?.client.ask('members')
-  return { ...judged('join', measuredMs, boundMs), members: list }
+  return { ...judgedByProgress('join', measuredMs, boundMs), members: list }
 }
 
-async function allAlive(agents: DemoMembers, count: number): Promise<boolean> {
-  const lists = await Promise.all(agents.actors.map((actor) => actor.client.ask('members')))
+/** The number of agents that each agent sees alive, added up. */
+async function aliveRows({ actors }: DemoMembers): Promise<number> {
+  const lists = await Promise.all(actors.map((actor) => actor.client.ask('members')))
   // There may be more members, such as an agent from another terminal.
-  const sees = (list: AnswerOf<'members'>) =>
-    agents.actors.every(({ name }) => list.members.some((one) => isAlive(one, name)))
-  return lists.length === count && lists.every(sees)
+  const seenIn = (list: AnswerOf<'members'>) =>
+    actors.filter(({ name }) => list.members.some((one) => isAlive(one, name)))
+  return lists.flatMap(seenIn).length
 }
 
 function isAlive(member: AnswerOf<'members'>['members'][number], name: string): boolean {
@@ -169,8 +176,20 @@ export async function oneReturns(stage: Stage, victim: Actor) {
   const startMs = context.io.nowMs()
   await agents.restart(victim)
   const wait: Wait = { text: `restarting ${victim.name}`, boundMs: RETURN_MS, context }
-  const isDone = await until(wait, () => allAlive(agents, agents.actors.length))
+  const isDone = await until(
+    wait,
+    async () => (await aliveRows(agents)) === agents.actors.length ** 2,
+  )
   return judged('return', isDone ? context.io.nowMs() - startMs : undefined, RETURN_MS)
+}
+
+/** A step whose wait ends only when progress stops. It may take any time. */
+export function judgedByProgress(
+  step: Step['step'],
+  measuredMs: number | undefined,
+  boundMs: number,
+): Step {
+  return { step, ok: measuredMs !== undefined, measuredMs, boundMs, boundsStall: true }
 }
 
 export function judged(step: Step['step'], measuredMs: number | undefined, boundMs: number): Step {

@@ -30,7 +30,8 @@ const HEAD = `# Command line
 
 With more than 25 members, as in \`hearsay up 1000\`, one agent serves the dashboard, and the others share a few worker
 processes. The command first checks memory and open files. It counts the hops and messages of an event, then ends a source
-and a tenth of the members, and shows that events still arrive.`
+and a tenth of the members, and shows that events still arrive. These steps, and the join at any size, fail only when they
+make no progress for the time of their limit. In JSON, such a step has the field \`boundsStall\`.`
 
 /** What people want to do, and the commands for it. The last row gets all others. */
 const TASKS: readonly (readonly [task: string, ...commands: string[]])[] = [

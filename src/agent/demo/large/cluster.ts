@@ -52,6 +52,7 @@ export class LargeCluster {
       started: sum('started') + 1,
       joined: sum('joined') + 1,
       complete: sum('complete') + Number(isAgentComplete),
+      rows: sum('rows'),
       processorMs: Math.round(sum('processorMs')),
       memoryBytes: sum('memoryBytes'),
     }

@@ -15,6 +15,7 @@ const topicOf = (node: Node) => node.topic('news', { receipts: false })
 
 /** A seed accepts only 32 connections from one address, so the nodes must get to use theirs. */
 const STARTS_PER_ITERATION = 4
+const RECOUNT_MS = 5000
 
 /** A call of a method of `NodeGroup`. */
 export interface Call {
@@ -62,6 +63,8 @@ export class NodeGroup {
   #unsure: Node[] = []
   #joined = 0
   #complete = 0
+  #rows = { count: 0, atMs: Number.NEGATIVE_INFINITY }
+  readonly #clock = realClock()
   /** When each subscriber received the message of the topic. */
   readonly #heardMs: number[] = []
 
@@ -97,8 +100,19 @@ export class NodeGroup {
       started: this.#nodeByName.size,
       joined: this.#joined,
       complete: this.#complete,
+      rows: this.#countRows(),
       ...usage,
     }
+  }
+
+  /** The living members in the tables of all nodes. Counting takes time, so a count is reused. */
+  #countRows(): number {
+    const atMs = this.#clock.now()
+    if (atMs - this.#rows.atMs < RECOUNT_MS) return this.#rows.count
+    let count = 0
+    for (const node of this.#nodeByName.values()) count += node.metrics().members_alive ?? 0
+    this.#rows = { count, atMs }
+    return count
   }
 
   /** Sends an event if this group has the source. With `ends`, it ends after its first packets. */
@@ -114,8 +128,7 @@ export class NodeGroup {
   }
 
   async subscribe(): Promise<void> {
-    const clock = realClock()
-    const note = () => this.#heardMs.push(clock.now())
+    const note = () => this.#heardMs.push(this.#clock.now())
     for (const node of this.#nodeByName.values()) {
       await topicOf(node).subscribe(note)
       await nextIteration()

@@ -5,13 +5,13 @@ import { hopCounter } from '../../../host/members/reports.ts'
 import type { CommandContext } from '../../command.ts'
 import { measuredText } from '../../terminal/time.ts'
 import type { DemoOutput } from '../output.ts'
-import { detectionFor, judged, type Stage, type Step } from '../scenes.ts'
+import { detectionFor, judgedByProgress, type Stage, type Step } from '../scenes.ts'
 import { until } from '../until.ts'
 import { checkCapacity, freeResources, gigabytes, needsOf, workersFor } from './capacity.ts'
 import { LargeCluster } from './cluster.ts'
 import type { EventName, Traffic } from './node-group.ts'
 
-/** All members share a few processors, so the limits grow with the rows of all tables. */
+/** Each limit is a time without progress. All members share a few processors, so it grows with the rows of all tables. */
 const workMs = (count: number) => Math.ceil(count ** 2 / 10_000) * 1000
 const joinBoundMs = (count: number) => 20_000 + workMs(count)
 const rumorBoundMs = (count: number) => Math.max(5, Math.ceil(count / 100)) * 1000
@@ -55,18 +55,20 @@ async function join({ context, output, cluster }: Scene, startMs: number): Promi
   let now = await cluster.progress()
   const text = () =>
     `${now.started} started, ${now.joined} joined, ${now.complete} see all ${count}`
-  const isDone = await until({ text, boundMs, context, pollMs: POLL_MS }, async () => {
+  const progress = () => now.rows
+  const isDone = await until({ text, boundMs, context, progress, pollMs: POLL_MS }, async () => {
     now = await cluster.progress()
     return now.complete === count
   })
-  const { processorMs, memoryBytes } = now
+  const { rows: _, ...figures } = now
+  const { processorMs, memoryBytes } = figures
   if (!isDone) output.note(`${text()}; the processors may be too busy, so try fewer members`)
   output.note(
     `the workers used ${measuredText(processorMs)} of processor time and ${gigabytes(memoryBytes)}`,
   )
   return {
-    ...judged('join', isDone ? context.io.nowMs() - startMs : undefined, boundMs),
-    figures: now,
+    ...judgedByProgress('join', isDone ? context.io.nowMs() - startMs : undefined, boundMs),
+    figures,
   }
 }
 
@@ -112,7 +114,8 @@ async function topic({ context, output, cluster }: Scene): Promise<Step> {
   const boundMs = rumorBoundMs(subscribers)
   let times: readonly number[] = []
   const text = () => `reached ${times.length} of ${subscribers} subscribers`
-  const isDone = await until({ text, boundMs, context, pollMs: POLL_MS }, async () => {
+  const progress = () => times.length
+  const isDone = await until({ text, boundMs, context, progress, pollMs: POLL_MS }, async () => {
     times = await cluster.heardMs()
     return times.length === subscribers
   })
@@ -120,7 +123,7 @@ async function topic({ context, output, cluster }: Scene): Promise<Step> {
   output.note(`${text()}; no member has more than ${linksMax} connections`)
   const measuredMs = isDone ? Math.max(...times) - Math.min(...times) : undefined
   return {
-    ...judged('topic', measuredMs, boundMs),
+    ...judgedByProgress('topic', measuredMs, boundMs),
     figures: { reached: times.length, subscribers, linksMax },
   }
 }
@@ -158,10 +161,13 @@ async function spread(
   let receipts = await cluster.receipts(event)
   const reached = () => receipts.filter(({ name }) => name !== source).length
   const text = () => `reached ${reached()} of ${others} living members`
-  const isDone = await until({ text, boundMs, context, pollMs: POLL_MS }, async () => {
-    receipts = await cluster.receipts(event)
-    return reached() === others
-  })
+  const isDone = await until(
+    { text, boundMs, context, progress: reached, pollMs: POLL_MS },
+    async () => {
+      receipts = await cluster.receipts(event)
+      return reached() === others
+    },
+  )
   const hopsOf = hopCounter(receipts)
   const hops = receipts.flatMap(({ name }) => hopsOf(name) ?? []).sort((a, b) => a - b)
   const [hopsMedian, hopsMax] = [hops[hops.length >> 1] ?? 0, hops.at(-1) ?? 0]
@@ -169,7 +175,7 @@ async function spread(
   const times = receipts.map(({ wallMs }) => wallMs)
   const measuredMs = isDone ? Math.max(...times) - Math.min(...times) : undefined
   return {
-    ...judged(step, measuredMs, boundMs),
+    ...judgedByProgress(step, measuredMs, boundMs),
     figures: { reached: reached(), others, hopsMedian, hopsMax },
   }
 }
@@ -181,12 +187,18 @@ async function detect({ context, output, cluster }: Scene, endedMs: number): Pro
   const boundMs =
     Math.round((3 * (await detectionFor(agent)).usualMs) / 1000) * 1000 + workMs(count)
   let size = count
+  let now = await cluster.progress()
+  const progress = () => -now.rows
   const text = () => `${agent.name} has detected ${count - size} of ${ended.length}`
-  const isDone = await until({ text, boundMs, context, pollMs: POLL_MS }, async () => {
+  const isDone = await until({ text, boundMs, context, progress, pollMs: POLL_MS }, async () => {
     size = await cluster.sizeAtAgent()
+    now = await cluster.progress()
     return await cluster.agrees()
   })
-  const { processorMs, memoryBytes } = await cluster.progress()
+  const { processorMs, memoryBytes } = now
   const measuredMs = isDone ? context.io.nowMs() - endedMs : undefined
-  return { ...judged('failure', measuredMs, boundMs), figures: { processorMs, memoryBytes } }
+  return {
+    ...judgedByProgress('failure', measuredMs, boundMs),
+    figures: { processorMs, memoryBytes },
+  }
 }
