@@ -1,5 +1,6 @@
 // A large cluster of real cores in virtual time: all join one member, agree, run idle for a minute,
-// and must detect a crash. Fails if they do not, or if it takes more time or memory than allowed.
+// and must detect a crash. Fails if they do not, or if it takes more work or memory than allowed.
+// Time depends on the machine, so it is only reported.
 //
 //   npm run bench scale -- [--members 1000] [--seconds 60] [--seed 1]
 
@@ -8,7 +9,8 @@ import { Cluster } from 'hearsay/sim'
 import { readFlags } from './support/flags.ts'
 import { collectGarbage, cpuMs, emit, progress, round, rssKib } from './support/lines.ts'
 
-const WALL_MS_MAX = 60_000
+/** About a fifth above the counts of the default run, which are the same on every machine. */
+const WORK_MAX = { steps: 510_000, packets: 270_000, exchanges: 18_500, bytes: 118_000_000 }
 const RSS_KIB_MAX = 1.5 * 1024 * 1024
 const DETECTED_MS_MAX = 120_000
 
@@ -69,6 +71,10 @@ function steps(): number {
   return cluster.population.members.reduce((sum, { process }) => sum + process.steps, 0)
 }
 
+function total(counter: string): number {
+  return ids.reduce((sum, id) => sum + cluster.counter(id, counter), 0)
+}
+
 /** A hash over the final tables of all members: the same for a seed on every machine. */
 function checksum(): string {
   let sum = 0
@@ -82,18 +88,25 @@ function report(): void {
   const wallMs = performance.now() - base.wallMs
   collectGarbage()
   const heldKib = rssKib() - base.rssKib
-  const held = failed !== undefined && wallMs <= WALL_MS_MAX && peakKib <= RSS_KIB_MAX
+  const work = {
+    steps: steps(),
+    packets: cluster.network.tally.sent,
+    exchanges: total('push_pulls_dialled_total'),
+    bytes: total('packet_bytes_sent_total') + total('stream_bytes_sent_total'),
+  }
+  const names = Object.keys(work) as (keyof typeof work)[]
+  const exceeded = names.filter((name) => work[name] > WORK_MAX[name])
+  for (const name of exceeded) progress(`${work[name]} ${name}; the limit is ${WORK_MAX[name]}`)
+  const held = failed !== undefined && exceeded.length === 0 && peakKib <= RSS_KIB_MAX
   emit({
     peer: 'hearsay',
     measure: 'scale',
     phase: 'all',
     n: members,
     wall_s: round(wallMs / 1000),
-    wall_s_max: WALL_MS_MAX / 1000,
     cpu_s: round((cpuMs() - base.cpuMs) / 1000),
-    steps: steps(),
+    ...work,
     steps_per_s: Math.round((steps() / wallMs) * 1000),
-    packets: cluster.network.tally.sent,
     rss_peak_kib: peakKib,
     rss_kib_max: RSS_KIB_MAX,
     bytes_per_member: Math.round((heldKib * 1024) / members),
