@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { HAS_UNIX_SHELL } from './systems.ts'
 
 test.each([
   { failures: 0, broken: [], failed: 0 },
@@ -21,8 +22,13 @@ test.each([
   expect([stdout, status]).toEqual([`5 passed, ${run.failed} failed\n`, Math.sign(run.failed)])
 })
 
-test('the test files of the short list exist, since vitest ignores an unknown one', () => {
-  const patterns = readFileSync('.ci/run', 'utf8').match(/\btest\/\S+\.test\.ts/g) ?? []
-  const paths = execFileSync('bash', ['-c', `echo -n ${patterns.join(' ')}`], { encoding: 'utf8' })
-  expect(paths.split(' ').filter((path) => !existsSync(path))).toEqual([])
-})
+test.runIf(HAS_UNIX_SHELL)(
+  'the test files of the short list exist, since vitest ignores an unknown one',
+  () => {
+    const patterns = readFileSync('.ci/run', 'utf8').match(/\btest\/\S+\.test\.ts/g) ?? []
+    const paths = execFileSync('bash', ['-c', `echo -n ${patterns.join(' ')}`], {
+      encoding: 'utf8',
+    })
+    expect(paths.split(' ').filter((path) => !existsSync(path))).toEqual([])
+  },
+)

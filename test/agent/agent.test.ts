@@ -8,6 +8,7 @@ import { createLog } from '../../src/agent/log.ts'
 import { run } from '../../src/agent/run.ts'
 import { enterAgent } from '../../src/agent/settings/state-folder.ts'
 import { HearsayError } from '../../src/index.ts'
+import { stateIn } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { startAgent } from './support/running-agent.ts'
 import { inFolder, partsOf, runWords, Terminal } from './support/terminal.ts'
@@ -29,7 +30,7 @@ test('a second signal exits without waiting for the leave to finish', async () =
     leave: () => new Promise(() => undefined),
   })
   await inFolder(async (folder) => {
-    const terminal = new Terminal(world, { env: { XDG_STATE_HOME: folder } })
+    const terminal = new Terminal(world, { env: stateIn(folder) })
     const parts = { ...partsOf(world), createNode: slow }
     const ended = run(['agent', '--name', 'ann', '--http', '127.0.0.1:0'], terminal.io, parts)
     await terminal.until(({ log }) => log.includes('"started"'))
@@ -59,7 +60,7 @@ test('SIGHUP reloads tags and log level; an invalid file changes nothing', async
 test('the SIGHUP of a closing terminal makes the agent leave and exit', async () => {
   const world = new FakeWorld()
   await inFolder(async (folder) => {
-    const terminal = new Terminal(world, { env: { XDG_STATE_HOME: folder }, isTerminal: true })
+    const terminal = new Terminal(world, { env: stateIn(folder), isTerminal: true })
     const argv = ['agent', '--dev', '--name', 'ann', '--http', '127.0.0.1:0']
     const ended = run(argv, terminal.io, partsOf(world))
     await terminal.until(({ err }) => err.includes('events:'))
@@ -78,7 +79,7 @@ test.each([
     throw new HearsayError('HEARSAY_BIND_FAILED', problem)
   }
   await inFolder(async (folder) => {
-    const env = { XDG_STATE_HOME: folder }
+    const env = stateIn(folder)
     const { exit, err } = await runWords('agent --bind 127.0.0.1:7000', world, { env })
     expect([exit, err]).toEqual([1, expect.stringContaining(hint)])
   })
@@ -91,7 +92,7 @@ test('a node that stops by itself makes the agent fail with the reason', async (
     closed: Promise.resolve(new Error('the socket broke')),
   })
   await inFolder(async (folder) => {
-    const terminal = new Terminal(world, { env: { XDG_STATE_HOME: folder } })
+    const terminal = new Terminal(world, { env: stateIn(folder) })
     const argv = ['agent', '--http', 'off']
     expect(await run(argv, terminal.io, { ...partsOf(world), createNode: broken })).toBe(1)
     expect(terminal.err).toContain('the socket broke')
@@ -129,7 +130,7 @@ test('the suggested command asks this agent, and is spelled like the command tha
 test('on a terminal the agent prints its address, the detection time of crashes and security notes', async () => {
   const world = new FakeWorld()
   await inFolder(async (folder) => {
-    const env = { XDG_STATE_HOME: folder, NO_COLOR: '1' }
+    const env = { ...stateIn(folder), NO_COLOR: '1' }
     const terminal = new Terminal(world, { env, isTerminal: true })
     const argv = ['agent', '--name', 'ann', '--bind', '0.0.0.0:7946', '--http', '127.0.0.1:0']
     const ended = run(argv, terminal.io, partsOf(world))
@@ -162,7 +163,7 @@ test('a child sends its address to its parent, and exits when the parent has end
   const sent: ReadyMessage[] = []
   let hangUp: () => void = () => undefined
   await inFolder(async (folder) => {
-    const terminal = new Terminal(world, { env: { XDG_STATE_HOME: folder } })
+    const terminal = new Terminal(world, { env: stateIn(folder) })
     let isSent: () => void = () => undefined
     const ready = new Promise<void>((resolve) => {
       isSent = resolve

@@ -7,13 +7,14 @@ import { expect, test } from 'vitest'
 import { run } from '../../src/agent/run.ts'
 import { createNode } from '../../src/index.ts'
 import { openDataFolder } from '../../src/node/data-folder.ts'
+import { stateIn } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { inFolder, partsOf, Terminal } from './support/terminal.ts'
 
 /** Runs an agent with a real node; all of these fail before it could start. */
 async function start(words: readonly string[], folder: string) {
   const world = new FakeWorld()
-  const terminal = new Terminal(world, { env: { XDG_STATE_HOME: folder } })
+  const terminal = new Terminal(world, { env: stateIn(folder) })
   const exit = await run(['agent', ...words], terminal.io, { ...partsOf(world), createNode })
   return { exit, err: terminal.err, out: terminal.out }
 }

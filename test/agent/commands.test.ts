@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { commandRows } from '../../src/agent/catalog.ts'
 import { run } from '../../src/agent/run.ts'
+import { stateIn } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { startAgent, startAmongOthers } from './support/running-agent.ts'
 import { inFolder, partsOf, runWords, Terminal } from './support/terminal.ts'
@@ -351,7 +352,7 @@ test('doctor prints the worst finding first, each with a fix, and exits with 1',
 
 test('doctor checks only the host if no agent runs', async () => {
   await inFolder(async (folder) => {
-    const env = { XDG_STATE_HOME: folder, LOCALAPPDATA: folder }
+    const env = stateIn(folder)
     const { exit, out } = await runWords('doctor --json', new FakeWorld(), { env })
     const { agent, findings } = JSON.parse(out)
     expect(agent).toBeNull()
@@ -374,7 +375,7 @@ describe('without an agent', () => {
     'monitor',
   ])('%s exits with 3 and suggests the next command', async (words) => {
     await inFolder(async (folder) => {
-      const env = { XDG_STATE_HOME: folder, LOCALAPPDATA: folder }
+      const env = stateIn(folder)
       const { exit, out, err } = await runWords(words, new FakeWorld(), { env })
       expect([exit, out]).toEqual([3, ''])
       expect(err).toContain('hearsay agent --dev')

@@ -8,6 +8,7 @@ import { expect, test } from 'vitest'
 import { commandRows } from '../../src/agent/catalog.ts'
 import type { CommandRow } from '../../src/agent/command.ts'
 import { completionScripts } from '../../src/agent/completion-scripts.ts'
+import { HAS_UNIX_SHELL } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { inFolder, runWords } from './support/terminal.ts'
 
@@ -19,49 +20,43 @@ test.each(['bash', 'zsh', 'fish', 'pwsh'])('%s completes every command', async (
   for (const word of words) expect(text).toContain(word)
 })
 
-test.skipIf(process.platform === 'win32')('bash can read its script', async () => {
+test.runIf(HAS_UNIX_SHELL)('bash can read its script', async () => {
   const text = await script('bash')
   expect(() => execFileSync('bash', ['-n'], { input: text })).not.toThrow()
 })
 
-test.skipIf(process.platform === 'win32')(
-  'bash completes commands, flags and plain names only',
-  async () => {
-    await inFolder(async (folder) => {
-      const fake = join(folder, 'hearsay')
-      writeFileSync(
-        fake,
-        `#!/bin/sh\nprintf '%s\\n' 'worker-1' '$(touch ${folder}/ran)' 'w\`id\`'\n`,
-      )
-      chmodSync(fake, 0o755)
-      const ask = (...words: readonly string[]) => {
-        const list = ['hearsay', ...words].map((word) => `'${word}'`).join(' ')
-        const program = `${text}\nCOMP_WORDS=(${list}); COMP_CWORD=${words.length}; _hearsay; echo "\${COMPREPLY[@]}"`
-        const PATH = `${folder}${delimiter}${process.env.PATH ?? ''}`
-        return execFileSync('bash', [], { input: program, env: { PATH } }).toString().trim()
-      }
-      const text = await script('bash')
-      expect(ask('mem')).toBe('members')
-      expect(ask('agent', '--probe-i')).toBe('--probe-interval')
-      expect(ask('members', '-o', '--output', 'nd')).toBe('ndjson')
-      expect(ask('members', '-o', 'nd')).toBe('ndjson')
-      expect(ask('members', '--status', '')).toBe('alive suspect failed left')
-      expect(ask('members', '--status', '=', 'fa')).toBe('failed')
-      expect(ask('monitor', '--types', 'member-s')).toBe('member-suspect')
-      expect(ask('agent', '--log-level', 'w')).toBe('warn')
-      expect(ask('agent', '--application', '')).toBe('memberlist serf')
-      expect(ask('up', '--profile', 'w')).toBe('wan')
-      expect(ask('agent', '--config', '')).toBe('')
-      expect(ask('agent', '--bind', '')).toBe('')
-      expect(ask('-')).toBe('--help --version')
-      expect(ask('help', 'wh')).toBe('why')
-      expect(ask('completion', 'f')).toBe('fish')
-      expect(ask('why', 'w')).toBe('worker-1')
-      expect(ask('why', '')).toBe('worker-1')
-      expect(() => execFileSync('test', ['-e', join(folder, 'ran')])).toThrow()
-    })
-  },
-)
+test.runIf(HAS_UNIX_SHELL)('bash completes commands, flags and plain names only', async () => {
+  await inFolder(async (folder) => {
+    const fake = join(folder, 'hearsay')
+    writeFileSync(fake, `#!/bin/sh\nprintf '%s\\n' 'worker-1' '$(touch ${folder}/ran)' 'w\`id\`'\n`)
+    chmodSync(fake, 0o755)
+    const ask = (...words: readonly string[]) => {
+      const list = ['hearsay', ...words].map((word) => `'${word}'`).join(' ')
+      const program = `${text}\nCOMP_WORDS=(${list}); COMP_CWORD=${words.length}; _hearsay; echo "\${COMPREPLY[@]}"`
+      const PATH = `${folder}${delimiter}${process.env.PATH ?? ''}`
+      return execFileSync('bash', [], { input: program, env: { PATH } }).toString().trim()
+    }
+    const text = await script('bash')
+    expect(ask('mem')).toBe('members')
+    expect(ask('agent', '--probe-i')).toBe('--probe-interval')
+    expect(ask('members', '-o', '--output', 'nd')).toBe('ndjson')
+    expect(ask('members', '-o', 'nd')).toBe('ndjson')
+    expect(ask('members', '--status', '')).toBe('alive suspect failed left')
+    expect(ask('members', '--status', '=', 'fa')).toBe('failed')
+    expect(ask('monitor', '--types', 'member-s')).toBe('member-suspect')
+    expect(ask('agent', '--log-level', 'w')).toBe('warn')
+    expect(ask('agent', '--application', '')).toBe('memberlist serf')
+    expect(ask('up', '--profile', 'w')).toBe('wan')
+    expect(ask('agent', '--config', '')).toBe('')
+    expect(ask('agent', '--bind', '')).toBe('')
+    expect(ask('-')).toBe('--help --version')
+    expect(ask('help', 'wh')).toBe('why')
+    expect(ask('completion', 'f')).toBe('fish')
+    expect(ask('why', 'w')).toBe('worker-1')
+    expect(ask('why', '')).toBe('worker-1')
+    expect(() => execFileSync('test', ['-e', join(folder, 'ran')])).toThrow()
+  })
+})
 
 const rowFor = (name: string, flag: string): CommandRow => ({
   name,
@@ -73,7 +68,7 @@ const rowFor = (name: string, flag: string): CommandRow => ({
 })
 const family = [rowFor('sim', '--nodes'), rowFor('sim compare', '--runs'), rowFor('up', '--once')]
 
-test.skipIf(process.platform === 'win32')('bash completes what stands under a command', () => {
+test.runIf(HAS_UNIX_SHELL)('bash completes what stands under a command', () => {
   const text = completionScripts.get('bash')?.(family) ?? ''
   const ask = (...words: readonly string[]) => {
     const list = ['hearsay', ...words].map((word) => `'${word}'`).join(' ')

@@ -10,6 +10,7 @@ import {
   isListed,
   openFolder,
 } from '../../src/agent/exposure.ts'
+import { HAS_FILE_MODES } from '../systems.ts'
 import { startAgent } from './support/running-agent.ts'
 import { inFolder } from './support/terminal.ts'
 
@@ -59,7 +60,7 @@ test('a key in the command line is found with and without base64 padding', () =>
   expect(isListed([], ['node', 'agent'])).toBe(false)
 })
 
-test.skipIf(process.platform === 'win32')('a folder that others can write is open', async () => {
+test.runIf(HAS_FILE_MODES)('a folder that others can write is open', async () => {
   await inFolder(async (root) => {
     const folder = join(root, 'data')
     mkdirSync(folder, { mode: 0o700 })

@@ -11,6 +11,7 @@ import {
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { storeKeys } from '../../src/agent/lifecycle/key-file.ts'
+import { HAS_FILE_MODES, HAS_SYMLINKS } from '../systems.ts'
 import { startAgent } from './support/running-agent.ts'
 import { inFolder } from './support/terminal.ts'
 
@@ -100,14 +101,14 @@ describe('the key file', () => {
     },
   )
 
-  test('takes no key from a file that other users can change', async () => {
+  test.runIf(HAS_FILE_MODES)('takes no key from a file that other users can change', async () => {
     await inFile(`${OLD}\n${OTHER}\n`, (file) => {
       chmodSync(file, 0o666)
       expect(storeKeys(file, [OLD], [NEW])).toContain('other users can change')
     })
   })
 
-  test('is written through a symbolic link', async () => {
+  test.runIf(HAS_SYMLINKS)('is written through a symbolic link', async () => {
     await inFile(`${OLD}\n`, (file) => {
       const link = `${file}-link`
       symlinkSync(file, link)

@@ -8,6 +8,7 @@ import { metricWords } from '../../src/agent/metrics/table.ts'
 import { run } from '../../src/agent/run.ts'
 import { realClock } from '../../src/host/base/clock.ts'
 import { createNode } from '../../src/index.ts'
+import { HAS_FILE_MODES, stateIn } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { inFolder, partsOf, runWords, Terminal } from './support/terminal.ts'
 
@@ -23,7 +24,7 @@ const APART = ['--label', 'real-test']
 const OWN_PORTS = 17_946
 
 async function start(name: string, bind: string, folder: string, words: readonly string[]) {
-  const env = { XDG_STATE_HOME: `${folder}/${name}`, LOCALAPPDATA: `${folder}/${name}` }
+  const env = stateIn(join(folder, name))
   const world = new RealTime()
   const terminal = new Terminal(world, { env })
   const argv = ['agent', '--dev', '--name', name, '--bind', bind, '--http', '127.0.0.1:0', ...words]
@@ -152,7 +153,7 @@ test('keys rotate replaces the key at all agents and in their key files', async 
     for (const name of ['ann', 'bob']) {
       const path = join(folder, `${name}.keys`)
       expect(readFileSync(path, 'utf8')).toBe(`# shop\n${fresh}\n`)
-      expect(statSync(path).mode & 0o777).toBe(0o640)
+      if (HAS_FILE_MODES) expect(statSync(path).mode & 0o777).toBe(0o640)
     }
     for (const one of [ann, bob]) expect(await one.stop()).toBe(0)
   })

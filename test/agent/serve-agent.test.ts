@@ -11,6 +11,7 @@ import { type Served, type ServeOptions, serveAgent } from '../../src/agent/inde
 import { runningAgents, stateFolder } from '../../src/agent/settings/state-folder.ts'
 import { createNode } from '../../src/index.ts'
 import { simCluster } from '../../src/testing/index.ts'
+import { HAS_FILE_MODES, stateIn } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { partsOf } from './support/terminal.ts'
 
@@ -19,7 +20,7 @@ const open: (() => unknown)[] = []
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'hearsay-serve-'))
-  vi.stubEnv('XDG_STATE_HOME', folder)
+  for (const [name, value] of Object.entries(stateIn(folder))) vi.stubEnv(name, value)
 })
 afterEach(async () => {
   for (const close of open.splice(0)) await close()
@@ -107,22 +108,19 @@ test('a start that cannot listen leaves no timer behind', async () => {
   expect(vi.getTimerCount()).toBe(0)
 })
 
-test.skipIf(process.platform === 'win32')(
-  'doctor names a data folder that all users can write',
-  async () => {
-    const dataDir = join(folder, 'data')
-    await using node = await createNode({ name: 'a', bind: '127.0.0.1:0', state: { dataDir } })
-    const { url, token, close } = await serveAgent(node)
-    open.push(close)
-    const findings = async () => {
-      const request = { headers: { Authorization: `Bearer ${token}` } }
-      return await (await fetch(`${url}v1/checks`, request)).text()
-    }
-    expect(await findings()).not.toContain('other users')
-    chmodSync(dataDir, 0o777)
-    expect(await findings()).toContain(`other users can change the state in ${dataDir}`)
-  },
-)
+test.runIf(HAS_FILE_MODES)('doctor names a data folder that all users can write', async () => {
+  const dataDir = join(folder, 'data')
+  await using node = await createNode({ name: 'a', bind: '127.0.0.1:0', state: { dataDir } })
+  const { url, token, close } = await serveAgent(node)
+  open.push(close)
+  const findings = async () => {
+    const request = { headers: { Authorization: `Bearer ${token}` } }
+    return await (await fetch(`${url}v1/checks`, request)).text()
+  }
+  expect(await findings()).not.toContain('other users')
+  chmodSync(dataDir, 0o777)
+  expect(await findings()).toContain(`other users can change the state in ${dataDir}`)
+})
 
 test('the API reports a leave that the application has begun', async () => {
   await using cluster = await simCluster({ nodes: 2 })

@@ -12,6 +12,7 @@ import {
 } from '../../src/agent/settings/settings.ts'
 import { nearest } from '../../src/agent/settings/suggest.ts'
 import { checkTunables, optionTable } from '../../src/core/index.ts'
+import { HAS_FILE_MODES } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { inFolder, runWords } from './support/terminal.ts'
 
@@ -156,7 +157,7 @@ describe('keys', () => {
     })
   })
 
-  describe.skipIf(process.platform === 'win32')('the mode of the file', () => {
+  describe.runIf(HAS_FILE_MODES)('the mode of the file', () => {
     const readWithMode = async (mode: number) =>
       await inFolder(async (folder) => {
         const file = join(folder, 'keys')

@@ -7,13 +7,14 @@ import { describe, expect, test } from 'vitest'
 import { run } from '../../src/agent/run.ts'
 import { readRecording } from '../../src/agent/sim/recording-text.ts'
 import { openRecordedNode } from '../../src/node/index.ts'
+import { HAS_DEV_ZERO, stateIn } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { inFolder, partsOf, runWords, Terminal } from './support/terminal.ts'
 
 /** Starts an agent, stops it, and returns the text of its recording. */
 async function recordAgent(path: string): Promise<string> {
   const world = new FakeWorld()
-  const terminal = new Terminal(world, { env: { XDG_STATE_HOME: dirname(path) } })
+  const terminal = new Terminal(world, { env: stateIn(dirname(path)) })
   const createNode: typeof world.createNode = (options, record = () => undefined) =>
     openRecordedNode(options, record)
   const words = ['agent', '--name', 'ann', '--bind', '127.0.0.1:0', '--http', 'off']
@@ -126,7 +127,7 @@ test('a recording that ends in the middle of an input is replayed up to there, w
 })
 
 describe('reading of an endless file', () => {
-  test('stops after 64 KiB if the first line is not a header', async () => {
+  test.runIf(HAS_DEV_ZERO)('stops after 64 KiB if the first line is not a header', async () => {
     const { exit, err } = await runWords(['sim', 'replay', '/dev/zero'], new FakeWorld())
     expect(exit).toBe(2)
     expect(err).toContain('not a recording')

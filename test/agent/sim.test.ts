@@ -9,6 +9,7 @@ import { flagByOption, protocolWords } from '../../src/agent/sim/flags.ts'
 import { paintedWidth } from '../../src/agent/terminal/fit.ts'
 import { protocols, spreadOptions } from '../../src/sim/index.ts'
 import { shapesOf } from '../sim/lab/charts/pictures.ts'
+import { HAS_DEV_ZERO, HAS_SYMLINKS } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { Screen } from './support/screen.ts'
 import { inFolder, runInterrupted, runWords } from './support/terminal.ts'
@@ -280,11 +281,16 @@ describe('invalid flags exit with 2 and a hint', () => {
     ['--fan-out 2', 'did you mean --fanout?'],
     ['-o wide', 'Allowed choices are json, ndjson, csv'],
     ['--scenario /no/such/file', 'ENOENT'],
-    ['--scenario /dev/zero', '/dev/zero: the file is larger than 1 MiB'],
   ])('%s', async (words, said) => {
     const { exit, out, err } = await ask(words)
     expect([exit, out]).toEqual([2, ''])
     expect(err).toContain(said)
+  })
+
+  test.runIf(HAS_DEV_ZERO)('--scenario /dev/zero', async () => {
+    const { exit, out, err } = await ask('--scenario /dev/zero')
+    expect([exit, out]).toEqual([2, ''])
+    expect(err).toContain('/dev/zero: the file is larger than 1 MiB')
   })
 
   test.each([
@@ -386,7 +392,7 @@ test('one node, one run and one message use the singular', async () => {
   })
 })
 
-test.each(['--svg', '--report'])(
+test.runIf(HAS_SYMLINKS).each(['--svg', '--report'])(
   '%s with a path that cannot be written is rejected before the runs',
   async (flag) => {
     await inFolder(async (folder) => {

@@ -21,6 +21,7 @@ import {
   runningAgents,
   stateFolder,
 } from '../../src/agent/settings/state-folder.ts'
+import { HAS_FILE_MODES, HAS_SPECIAL_FILES, stateIn } from '../systems.ts'
 import { inFolder } from './support/terminal.ts'
 
 const platform = process.platform
@@ -33,7 +34,7 @@ const entry = (name: string, pid: number, startedMs: number, port: number) => ({
 })
 const allRun = () => true
 
-test.skipIf(platform === 'win32')('entries and tokens are for their owner alone', async () => {
+test.runIf(HAS_FILE_MODES)('entries and tokens are for their owner alone', async () => {
   await inFolder(async (root) => {
     const folder = join(root, 'hearsay')
     enterAgent(folder, entry('ann', process.pid, 1, 7980))
@@ -45,7 +46,7 @@ test.skipIf(platform === 'win32')('entries and tokens are for their owner alone'
   })
 })
 
-test.skipIf(platform === 'win32')(
+test.runIf(HAS_FILE_MODES)(
   'a user without a home that can be written has a folder among the temporary files',
   async () => {
     await inFolder(async (root) => {
@@ -109,7 +110,7 @@ test('an entry that cannot be deleted is ignored', async () => {
   })
 })
 
-test.skipIf(platform === 'win32')(
+test.runIf(HAS_FILE_MODES)(
   'an entry that others could have written is none: it would be sent our token',
   async () => {
     await inFolder(async (folder) => {
@@ -130,7 +131,7 @@ test('an agent deletes its entry when it stops', async () => {
 
 test('a command chooses its agent by flag, variable or name, or takes the first-started one', async () => {
   await inFolder(async (root) => {
-    const env = { XDG_STATE_HOME: root, LOCALAPPDATA: root }
+    const env = stateIn(root)
     const folder = stateFolder(env, platform)
     // Two entries of processes that run: this one and its parent.
     enterAgent(folder, entry('ann', process.pid, 1000, 7980))
@@ -152,7 +153,7 @@ test('a command chooses its agent by flag, variable or name, or takes the first-
 
 test('without any agent a command exits with 3 and suggests how to start one', async () => {
   await inFolder(async (root) => {
-    const env = { XDG_STATE_HOME: root, LOCALAPPDATA: root }
+    const env = stateIn(root)
     expect(() => findAgent({ addr: undefined, env, platform })).toThrow(
       expect.objectContaining({ exit: 3, hint: expect.stringContaining('hearsay agent --dev') }),
     )
@@ -194,7 +195,7 @@ test('an agent does not overwrite the entry of an agent in another container wit
   })
 })
 
-test.skipIf(platform === 'win32')(
+test.runIf(HAS_SPECIAL_FILES)(
   'links and pipes among the entries are neither followed nor waited for',
   async () => {
     await inFolder(async (folder) => {

@@ -15,6 +15,7 @@ import { answer, type Call, NodeGroup } from '../../src/agent/demo/large/node-gr
 import { run } from '../../src/agent/run.ts'
 import { realClock } from '../../src/host/base/clock.ts'
 import { createNode, HearsayError, type NodeOptions } from '../../src/index.ts'
+import { stateIn } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { inFolder, partsOf, Terminal } from './support/terminal.ts'
 
@@ -31,7 +32,7 @@ class Troupe {
   /** Runs `hearsay agent …` in this process, as if it were one of its own. */
   readonly spawn: SpawnMember = (words) => {
     const name = words[words.indexOf('--name') + 1] ?? ''
-    const terminal = new Terminal(this.world, { env: { XDG_STATE_HOME: this.#folder } })
+    const terminal = new Terminal(this.world, { env: stateIn(this.#folder) })
     let tell: (message: ReadyMessage | undefined) => void = () => undefined
     const ready = new Promise<ReadyMessage | undefined>((resolve) => {
       tell = resolve
@@ -76,7 +77,7 @@ async function play(words: string, change: (troupe: Troupe) => void = () => unde
   return await inFolder(async (folder) => {
     const troupe = new Troupe(folder)
     change(troupe)
-    const terminal = new Terminal(troupe.world, { env: { XDG_STATE_HOME: folder } })
+    const terminal = new Terminal(troupe.world, { env: stateIn(folder) })
     const parts = { ...partsOf(troupe.world), spawnMember: troupe.spawn }
     const exit = await run(words.split(' '), terminal.io, parts)
     return { exit, out: terminal.out, err: terminal.err, left: [...troupe.running] }
@@ -212,7 +213,7 @@ test.each(['SIGINT', 'SIGTERM'] as const)(
   async (signal) => {
     await inFolder(async (folder) => {
       const troupe = new Troupe(folder)
-      const terminal = new Terminal(troupe.world, { env: { XDG_STATE_HOME: folder } })
+      const terminal = new Terminal(troupe.world, { env: stateIn(folder) })
       const parts = { ...partsOf(troupe.world), spawnMember: troupe.spawn }
       const ended = run(['up', '3', '--once'], terminal.io, parts)
       await terminal.until(({ out }) => out.includes('all members see each other'))
@@ -227,7 +228,7 @@ test.each(['SIGINT', 'SIGTERM'] as const)(
 test('Ctrl-C without --once stops all members and exits with 0', async () => {
   await inFolder(async (folder) => {
     const troupe = new Troupe(folder)
-    const terminal = new Terminal(troupe.world, { env: { XDG_STATE_HOME: folder } })
+    const terminal = new Terminal(troupe.world, { env: stateIn(folder) })
     const parts = { ...partsOf(troupe.world), spawnMember: troupe.spawn }
     const ended = run(['up', '2'], terminal.io, parts)
     await terminal.until(({ err }) => err.includes('Ctrl-C stops them all'))
@@ -272,7 +273,7 @@ async function playLarge(meanwhile?: (terminal: Terminal, workers: Set<WorkerPro
     const troupe = new Troupe(folder)
     Object.assign(troupe.world, { createNode: quickNode, clock: realClock().now })
     const workers = new Set<WorkerProcess>()
-    const terminal = new Terminal(troupe.world, { env: { XDG_STATE_HOME: folder } })
+    const terminal = new Terminal(troupe.world, { env: stateIn(folder) })
     const parts = {
       ...partsOf(troupe.world),
       spawnMember: troupe.spawn,

@@ -7,12 +7,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { startAgent } from '../agent/support/running-agent.ts'
+import { HAS_UNIX_SHELL } from '../systems.ts'
 import { page } from './pages.ts'
 
 const hasCurl = spawnSync('curl', ['--version']).status === 0
 const shell = page('docs/http-api.md').blocks.find(({ language }) => language === 'sh')?.code ?? ''
 
-test.skipIf(!hasCurl)('the examples of the HTTP API work', async () => {
+test.runIf(hasCurl && HAS_UNIX_SHELL)('the examples of the HTTP API work', async () => {
   await using agent = await startAgent()
   const home = mkdtempSync(join(tmpdir(), 'hearsay-test-'))
   mkdirSync(join(home, '.local'))

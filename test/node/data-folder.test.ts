@@ -4,6 +4,7 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import {
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -20,6 +21,7 @@ import { encodeRecord } from '../../src/core/disk/records.ts'
 import { HearsayError, type KeptRecord } from '../../src/core/index.ts'
 import type { OpenedDisk } from '../../src/host/index.ts'
 import { type DataFolderOptions, openDataFolder } from '../../src/node/data-folder.ts'
+import { HAS_FILE_MODES, HAS_SPECIAL_FILES } from '../systems.ts'
 
 const US = { label: 'shop', name: 'web-1' }
 const folders: string[] = []
@@ -153,12 +155,12 @@ describe('the node rejects', () => {
     const folder = newFolder()
     writeFileSync(join(folder, 'file'), '')
     expect(await refusal(join(folder, 'file'))).toMatchObject({ reason: 'unusable' })
-    execFileSync('mkdir', [join(folder, 'hearsay.state')])
+    mkdirSync(join(folder, 'hearsay.state'))
     expect(await refusal(folder)).toMatchObject({ reason: 'unusable' })
   })
 })
 
-test.skipIf(process.platform === 'win32')(
+test.runIf(HAS_SPECIAL_FILES)(
   'a pipe or a device in place of the file is rejected without reading it',
   async () => {
     const [piped, endless] = [newFolder(), newFolder()]
@@ -177,7 +179,7 @@ describe('a missing folder', () => {
     const folder = join(newFolder(), 'of', 'mine')
     await (await begin(folder)).disk.close()
     expect(readFileSync(join(folder, 'hearsay.state')).length).toBeGreaterThan(0)
-    if (process.platform !== 'win32') expect(statSync(folder).mode & 0o777).toBe(0o700)
+    if (HAS_FILE_MODES) expect(statSync(folder).mode & 0o777).toBe(0o700)
   })
 
   test.skipIf(process.platform !== 'linux')(
@@ -201,7 +203,7 @@ describe('a failing disk', () => {
     const { disk } = await begin(folder)
     rmSync(folder, { recursive: true })
     await expect(disk.run({ kind: 'replace', bytes: Uint8Array.of(1) })).rejects.toThrow('ENOENT')
-    execFileSync('mkdir', [folder])
+    mkdirSync(folder)
     await disk.run({ kind: 'replace', bytes: Uint8Array.of(1, 2) })
     await disk.run({ kind: 'append', bytes: Uint8Array.of(3), sync: true })
     expect([...readFileSync(join(folder, 'hearsay.state'))]).toEqual([1, 2, 3])
@@ -229,7 +231,7 @@ describe('the lock', () => {
   // The resources of a process that uses the folder.
   const code = `require('node:net').createServer().listen(process.argv[1], () => console.log('held'))`
 
-  test.skipIf(process.platform === 'win32')(
+  test.runIf(HAS_SPECIAL_FILES)(
     'goes with a process that is killed, and holds while it lives',
     async () => {
       const folder = newFolder()

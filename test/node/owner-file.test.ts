@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { DiskFile } from '../../src/node/disk-file.ts'
 import { lockFolder } from '../../src/node/folder-lock.ts'
 import { enterOwner, isOwnedElsewhere } from '../../src/node/owner-file.ts'
+import { HAS_SPECIAL_FILES } from '../systems.ts'
 
 let folder = ''
 const tmp = process.env.TMPDIR
@@ -44,7 +45,7 @@ test('an owner on another machine that stops its updates has ended; on this mach
   await withdraw()
 })
 
-test.skipIf(process.platform === 'win32').each([10, 200])(
+test.runIf(HAS_SPECIAL_FILES).each([10, 200])(
   'a folder with a path of over %d bytes is locked for one node, for any temporary folder',
   async (length) => {
     const long = join(folder, 'x'.repeat(length))
@@ -61,7 +62,7 @@ test.skipIf(process.platform === 'win32').each([10, 200])(
   },
 )
 
-test.skipIf(process.platform === 'win32')(
+test.runIf(HAS_SPECIAL_FILES)(
   'links and pipes that others put into the folder are neither followed nor waited for',
   async () => {
     const victim = join(folder, 'victim')

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import type { Exit } from '../../../src/agent/contract.ts'
 import { run } from '../../../src/agent/run.ts'
 import { runningAgents, stateFolder } from '../../../src/agent/settings/state-folder.ts'
+import { stateIn } from '../../systems.ts'
 import { FakeWorld } from './fake-world.ts'
 import { type Outcome, partsOf, runWords, Terminal, type TerminalOptions } from './terminal.ts'
 
@@ -29,7 +30,7 @@ export async function startAgent(
   variables: Readonly<Record<string, string>> = {},
 ): Promise<RunningAgent> {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'))
-  const env = { ...variables, XDG_STATE_HOME: folder }
+  const env = { ...variables, ...stateIn(folder) }
   const terminal = new Terminal(world, { env })
   const argv = ['agent', '--dev', '--name', 'ann', '--http', '127.0.0.1:0', ...words]
   const ended = run(argv, terminal.io, partsOf(world))

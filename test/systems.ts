@@ -1,0 +1,20 @@
+// The differences between operating systems that tests depend on. A test that needs one of these
+// features skips itself by the constant that names it.
+
+const IS_WINDOWS = process.platform === 'win32'
+
+/** Windows has access lists instead of permission bits. */
+export const HAS_FILE_MODES = !IS_WINDOWS
+/** Windows lets only administrators and its developer mode create symbolic links. */
+export const HAS_SYMLINKS = !IS_WINDOWS
+/** On Windows, pipes and local sockets are not files in a folder. */
+export const HAS_SPECIAL_FILES = !IS_WINDOWS
+/** Windows has no endless file like `/dev/zero`. */
+export const HAS_DEV_ZERO = !IS_WINDOWS
+/** Windows has neither `sh` nor `bash`. */
+export const HAS_UNIX_SHELL = !IS_WINDOWS
+
+/** The variables that put the state folder of agents into `folder`, on every system. */
+export function stateIn(folder: string) {
+  return { XDG_STATE_HOME: folder, LOCALAPPDATA: folder }
+}
