@@ -23,7 +23,7 @@ export async function bufferBytes(): Promise<number> {
   return process.memoryUsage().arrayBuffers
 }
 
-async function collectGarbage(): Promise<void> {
+export async function collectGarbage(): Promise<void> {
   // A WeakRef keeps its target until the end of the turn that used it.
   await new Promise(setImmediate)
   setFlagsFromString('--expose-gc')

@@ -46,6 +46,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A job or lock has lost its key while it ran, so it may have run twice: the log names it."
+      # A deployment may end the process that counts a loss before its next scrape. The gauge outlasts it.
+      - alert: HearsayJobLost
+        expr: >
+          max by (job) (max_over_time(hearsay_jobs_recently_lost[6m])) > 0
+          or max by (job) (increase(hearsay_jobs_lost_total[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A scheduled run was cut off and has not finished: the log names the job. Run it by hand, and consider `takeOver`."
       - alert: HearsayNoQuorum
         expr: hearsay_jobs_without_quorum > 0
         for: 5m

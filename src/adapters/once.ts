@@ -3,13 +3,15 @@
 
 import type { Node } from '../host/api/node-api.ts'
 import { checkTask } from './once/coordinated-tasks.ts'
+import { fireWatched, watchLogger } from './once/nest-errors.ts'
+import type { ScheduledRun, ScheduleOptions } from './once/options.ts'
 import { grantPermit, takePermit } from './once/permits.ts'
-import { ScheduledJob, type ScheduledRun, type ScheduleOptions } from './once/scheduled-job.ts'
+import { ScheduledJob, type Start } from './once/scheduled-job.ts'
 import { type CronJob, checkCronVersion } from './once/schedules.ts'
 import { checkAppVersion } from './versions.ts'
 import { warn, warnOfUnused } from './warn.ts'
 
-export type { ScheduledRun, ScheduleOptions } from './once/scheduled-job.ts'
+export type { ScheduledRun, ScheduleOptions } from './once/options.ts'
 
 /** What node-cron asks before each run of a task. */
 export interface RunCoordinator {
@@ -60,13 +62,14 @@ export function runCoordinator(
  * For croner, cron, node-cron and other schedulers: returns a function that runs the job on one member for each planned
  * time. All members need the same name for it. A scheduler whose plan is unknown, such as `setInterval`, must start it
  * within the same second on all members. From this call on, the process also repeats or reports runs that were cut off elsewhere.
+ * So call it only in processes where the job may run.
  * @example
  * import { Cron } from 'croner'
  * import { runOnce } from 'hearsay/once'
  *
  * new Cron('0 3 * * *', runOnce(node, 'report', makeReport))
  */
-export function runOnce<This, Args extends unknown[], WithSignal extends boolean = false>(
+export function runOnce<This, Args extends unknown[], WithSignal extends boolean = boolean>(
   node: Node,
   name: string,
   job: [WithSignal] extends [true]
@@ -76,11 +79,11 @@ export function runOnce<This, Args extends unknown[], WithSignal extends boolean
 ): [WithSignal] extends [true]
   ? (...fromScheduler: unknown[]) => Promise<void>
   : (this: This, ...args: Args) => Promise<void> {
-  const scheduled = new ScheduledJob(node, name, options)
   const call = (run: ScheduledRun, self: unknown, args: readonly unknown[]) =>
     Reflect.apply(job, self, options.withSignal ? [run] : args)
   // An argument would replace the default value of a parameter, and `length` does not count those.
-  scheduled.follow((run) => call(run, undefined, job.length > 0 ? [{ date: run.date }] : []))
+  const start: Start = (run) => call(run, undefined, job.length > 0 ? [{ date: run.date }] : [])
+  const scheduled = new ScheduledJob(node, name, options, { start })
   return async function (this: unknown, ...args: unknown[]) {
     const permitted = takePermit(node, name)
     if (permitted !== undefined) return void (await call(permitted, this, args))
@@ -112,6 +115,7 @@ export function runCronJobsOnce(
     const pattern = String(unnamed[1].cronTime.source)
     throw new TypeError(`@Cron('${pattern}') has no name: give it one, the same on all members`)
   }
+  watchLogger(registry)
   const wrap = (name: string, job: RegisteredJob) => {
     checkCronVersion(job)
     if (wrapped.has(job)) return
@@ -119,13 +123,19 @@ export function runCronJobsOnce(
     if ((options.takeOver || options.noOverlap) && !job.waitForCompletion) {
       warn('takeOver and noOverlap do not wait for an async job', `give ${name} waitForCompletion`)
     }
-    const [scheduled, fire] = [new ScheduledJob(node, name, options), job.fireOnTick.bind(job)]
-    const start = (run: ScheduledRun) => {
+    const fire = job.fireOnTick.bind(job)
+    const start: Start = (run, report) => {
       grantPermit(node, name, run)
-      return options.withSignal ? fireWith(run, job, fire) : fire()
+      const { fired, hasThrown } = fireWatched(
+        job,
+        options.withSignal ? () => fireWith(run, job, fire) : fire,
+      )
+      report(hasThrown)
+      return fired
     }
+    const isActive = () => job.isActive ?? job.running ?? true
+    const scheduled = new ScheduledJob(node, name, options, { start, isActive })
     job.fireOnTick = () => scheduled.run([job], start)
-    scheduled.follow(start, () => job.isActive ?? job.running ?? true)
   }
   for (const [name, job] of jobs) wrap(name, job)
   const add = registry.addCronJob?.bind(registry)

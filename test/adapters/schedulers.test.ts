@@ -4,6 +4,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { runCoordinator, runCronJobsOnce, runOnce } from '../../src/adapters/once.ts'
 import { warn } from '../../src/adapters/warn.ts'
+import { metricsText } from '../../src/agent/health.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 import { IS_OLDEST, load } from './support/project.ts'
@@ -11,7 +12,9 @@ import { IS_OLDEST, load } from './support/project.ts'
 vi.mock('../../src/adapters/warn.ts')
 
 load('reflect-metadata')
-const { SchedulerRegistry } = load('@nestjs/schedule')
+const { Module } = load('@nestjs/common')
+const { NestFactory } = load('@nestjs/core')
+const { Cron: CronMethod, ScheduleModule, SchedulerRegistry } = load('@nestjs/schedule')
 const { CronJob } = load('cron')
 const { Cron } = load('croner')
 const nodeCron = load('node-cron')
@@ -248,3 +251,42 @@ test('a version of cron that cannot compute planned times is refused by name', a
   registry.addCronJob('job', { cronTime: {}, fireOnTick() {} })
   expect(() => runCronJobsOnce(cluster.node('n1'), registry)).toThrow(/cron is too old/)
 })
+
+test.each([true, false])(
+  'Nest jobs that throw count as errors, beside one that succeeds (waitForCompletion: %s)',
+  async (waitForCompletion) => {
+    await using cluster = await settledCluster()
+    const fail = () => {
+      throw new Error('no such column')
+    }
+    class Jobs {
+      early() {
+        fail()
+      }
+      late() {
+        return pass(cluster, 500).then(fail)
+      }
+      good() {
+        return pass(cluster, 1000)
+      }
+    }
+    for (const name of ['early', 'late', 'good']) {
+      const method = Object.getOwnPropertyDescriptor(Jobs.prototype, name)
+      CronMethod(OFTEN, { name, waitForCompletion })(Jobs.prototype, name, method)
+    }
+    class App {}
+    Module({ imports: [ScheduleModule.forRoot()], providers: [Jobs] })(App)
+    const logger = { log() {}, warn() {}, error: vi.fn() }
+    const app = await NestFactory.createApplicationContext(App, { logger })
+    const [node, registry] = [cluster.node('n1'), app.get(SchedulerRegistry)]
+    runCronJobsOnce(node, registry)
+    registry.addCronJob('added', cronJob(OFTEN, fail, { errorHandler: logger.error }))
+    await advance(cluster, 10_000)
+    await app.close()
+    expect(node.metrics()).toMatchObject({ jobs_total: 8, job_errors_total: 6 })
+    expect(logger.error).toHaveBeenCalledTimes(6)
+    expect((await metricsText(node)).match(/^hearsay_job_last_success.*/gm)).toEqual([
+      expect.stringContaining('good'),
+    ])
+  },
+)

@@ -2,7 +2,7 @@
 // release, so it must go on compiling. `npm run types` checks this file; at run time it does nothing.
 
 import { expectTypeOf, test } from 'vitest'
-import { runOnce } from '../../src/adapters/once.ts'
+import { runOnce, type ScheduleOptions } from '../../src/adapters/once.ts'
 import type {
   Channel,
   Delivery,
@@ -99,4 +99,10 @@ test('a scheduled job gets the arguments of its scheduler, also with untyped opt
       [number]
     >()
   })
+})
+
+test('runOnce takes type arguments beside shared options', () => {
+  compiles(
+    () => (options: ScheduleOptions) => runOnce<void, [number]>(node, 'a', (id) => id, options)(1),
+  )
 })

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { runOnce } from '../../src/adapters/once.ts'
 import { metricsText } from '../../src/agent/health.ts'
 import { metricWords } from '../../src/agent/metrics/table.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
@@ -90,6 +91,25 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     once(cluster) {
       void cluster.node('n2').acquire('import', { leaseMs: 1000 })
       cluster.after(100, () => cluster.freeze('n2', 1000))
+    },
+  },
+  'a run that is lost in a deployment, which also ends the process that counts it': {
+    fires: ['JobLost'],
+    ends: true,
+    async eachScrape(cluster, scrape) {
+      if (scrape !== 2) return
+      const date = new Date('2200-01-01')
+      const job = (_: object) => new Promise(ignore)
+      for (const name of ['n2', 'n3']) {
+        void runOnce(cluster.node(name), 'report', job)({ date, triggeredAt: date })
+        await cluster.run(500)
+      }
+      for (const name of ['n2', 'n3']) {
+        serve(cluster.start(`new-${name}`))
+        await cluster.complete(cluster.node(name).leave())
+        cluster.kill(name)
+        await cluster.run(8000)
+      }
     },
   },
   'a process without the key': {

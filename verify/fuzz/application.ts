@@ -35,7 +35,9 @@ const RARE_REQUESTS = {
   'hearsay:once-holder': 'lock',
   'hearsay:remove': 'gone',
   'hearsay:readable': 'map\0{}',
-  'hearsay:schedule-runs': '',
+  'hearsay:schedule-runs': [
+    { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1 },
+  ],
   'hearsay:caught-up': '',
   'hearsay:blocks': '',
   'hearsay:subscribes': 'narrow',

@@ -2,7 +2,7 @@
 // never run, so the member that has taken the key permits one such call.
 
 import type { Node } from '../../host/api/node-api.ts'
-import type { ScheduledRun } from './scheduled-job.ts'
+import type { ScheduledRun } from './options.ts'
 
 interface Permit {
   readonly run: ScheduledRun

@@ -14,6 +14,12 @@ export function plannedMs(schedule: Schedule, nowMs: number): number {
   return Math.floor((find(schedule, nowMs) ?? nowMs + EARLY_MS) / SECOND_MS) * SECOND_MS
 }
 
+/** By how many whole seconds a scheduler is late, in milliseconds; 0 if the planned time is not a recent one. */
+export function delayMs(atMs: number, nowMs: number): number {
+  const ms = Math.floor((nowMs - atMs) / SECOND_MS) * SECOND_MS
+  return ms > 0 && ms <= LATE_MS_MAX ? ms : 0
+}
+
 /** Whether a run may be too late to find its planned time. It is not if none has passed since the previous run. */
 export function mayBeTooLate(schedule: Schedule, nowMs: number, previousMs?: number): boolean {
   const foundMs = find(schedule, nowMs)

@@ -5,58 +5,26 @@
 
 import { HearsayError } from '../../core/index.ts'
 import { activityOf } from '../../host/activity/activity.ts'
-import { type EndJob, UNCOUNTED } from '../../host/activity/jobs.ts'
+import { type EndJob, ON_LEASE, UNCOUNTED } from '../../host/activity/jobs.ts'
 import type { Logger, Node } from '../../host/api/node-api.ts'
-import type { ClaimOptions, OnceOptions, OnceRun } from '../../host/api/once-api.ts'
+import type { OnceOptions, OnceRun } from '../../host/api/once-api.ts'
 import { realClock } from '../../host/base/clock.ts'
 import { warnOfNames } from '../../host/base/option-names.ts'
 import { codeOf } from '../../host/base/thrown.ts'
 import { visible } from '../../host/base/visible.ts'
 import { TABLES, tablesOf } from '../../host/hand-over/tables.ts'
 import { KEY_LENGTH_MAX } from '../../host/once/claim-messages.ts'
-import { openRunsOf } from '../../host/schedules/open-runs.ts'
+import type { Lease } from '../../host/once/lease.ts'
+import type { Follower } from '../../host/schedules/followers.ts'
+import type { Hold } from '../../host/schedules/hold.ts'
+import { type OpenRuns, openRunsOf } from '../../host/schedules/open-runs.ts'
 import type { PlannedRun } from '../../host/schedules/run-notes.ts'
 import { shortName } from '../short-name.ts'
 import { warn } from '../warn.ts'
-import { mayBeTooLate, plannedMs } from './planned-time.ts'
+import type { ScheduledRun, ScheduleOptions } from './options.ts'
+import { delayMs, mayBeTooLate, plannedMs } from './planned-time.ts'
 import { type Schedule, scheduleOf } from './schedules.ts'
-
-/** The argument of a scheduled job with `withSignal`. */
-export interface ScheduledRun extends OnceRun {
-  /** The planned time. A repeat has that of the run that was cut off. */
-  readonly date: Date
-}
-
-/** How scheduled jobs run once. */
-export interface ScheduleOptions {
-  /**
-   * `majority`: the smaller side of a partition runs nothing. Default: in a partition each side runs the job once.
-   */
-  readonly quorum?: ClaimOptions['quorum']
-  /**
-   * True: a run is left out while the previous one is at work on any member. Default: the job's own option `protect`,
-   * `waitForCompletion` or `noOverlap`.
-   */
-  readonly noOverlap?: boolean | undefined
-  /**
-   * True: another member repeats a run that a crash or a deployment has cut off. A run that throws is not repeated.
-   * A member that started after the planned time has no arguments from its scheduler, and passes only `{ date }`.
-   * Default: another member logs the loss, and counts it in `jobs_lost_total`.
-   */
-  readonly takeOver?: boolean | undefined
-  /**
-   * True: the job receives `{ signal, date }` in place of the arguments of its scheduler. The signal aborts as for
-   * `node.once`. A job that takes it and ends after the abort counts as cut off, even if it throws. Default false.
-   */
-  readonly withSignal?: boolean | undefined
-  /** As for `node.once`: how long a blocked or silent process keeps its run. Default 30 seconds. */
-  readonly leaseMs?: number | undefined
-  /**
-   * Called when a run is left out because the members could not be asked: this node has not joined yet, for example.
-   * Default: a warning on the console.
-   */
-  readonly onSkip?: ((error: Error) => void) | undefined
-}
+import { type Standing, type Turn, Turns } from './turns.ts'
 
 type Result = Parameters<EndJob>[0]
 
@@ -69,6 +37,12 @@ const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 /** A wait ends with these if this node stops. */
 const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const OUTDATED = new Error('this process was paused while it waited for a run')
+const PASSED = new Error('this process leaves the run to another one')
+const NO_HISTORY = { starts: 0, leaves: 0 }
+const NOT_TAKEN_OVER: Turn = {
+  kind: 'lost',
+  why: 'a scheduled job was cut off on another member; run it by hand, or set takeOver to have it repeated',
+}
 
 const clock = realClock()
 
@@ -79,8 +53,14 @@ function loggerOf(node: Node): Logger {
   return { trace() {}, debug() {}, info() {}, warn: log, error: log }
 }
 
-/** Calls the job of the application. */
-export type Start = (run: ScheduledRun) => unknown
+/** Calls the job of the application. If its scheduler catches errors, `report` takes whether the job has thrown. */
+export type Start = (run: ScheduledRun, report: (hasThrown: Promise<boolean>) => void) => unknown
+
+/** How to start a run for which the scheduler of this process gave no tick. */
+interface WithoutTick {
+  readonly start: Start
+  readonly isActive?: () => boolean
+}
 
 /** What this member does about one planned time. */
 interface DueRun extends PlannedRun {
@@ -91,27 +71,36 @@ interface DueRun extends PlannedRun {
   readonly signal?: AbortSignal
 }
 
-export class ScheduledJob {
+export class ScheduledJob implements Follower {
   readonly #node: Node
   readonly #name: string
   readonly #options: ScheduleOptions
+  readonly #withoutTick: WithoutTick
+  readonly #openRuns: OpenRuns | undefined
+  /** When this process got the job, on the clock of the node. */
+  readonly #sinceMs: number
   /** The planned times that this member runs or waits for. It can abort the wait for a run that it only found. */
   readonly #abortByPlannedMs = new Map<number, AbortController | undefined>()
   #lastPlannedMs: number | undefined
+  #latestTickMs = Number.NEGATIVE_INFINITY
   #isHiddenReported = false
 
-  constructor(node: Node, name: string, options: ScheduleOptions) {
+  constructor(node: Node, name: string, options: ScheduleOptions, withoutTick: WithoutTick) {
     this.#node = node
     this.#name = name.length > NAME_LENGTH_MAX ? shortName(name) : name
     this.#options = options
+    this.#withoutTick = withoutTick
     warnOfNames('runOnce', options, loggerOf(node))
+    this.#openRuns = openRunsOf(node)
+    this.#sinceMs = this.#now()
+    this.#openRuns?.follow(this.#name, this)
   }
 
   /** Also waits for the runs that the scheduler of this process has not started, while the job is active. */
-  follow(start: Start, isActive = () => true): void {
-    openRunsOf(this.#node)?.follow(this.#name, (run) => {
-      if (!this.#abortByPlannedMs.has(run.plannedMs) && isActive()) void this.#adopt(run, start)
-    })
+  found(run: PlannedRun): void {
+    const { start, isActive } = this.#withoutTick
+    if (!this.#abortByPlannedMs.has(run.plannedMs) && isActive?.() !== false)
+      void this.#adopt(run, start)
   }
 
   /** Errors of the job reach the scheduler, and those of the cluster go to `onSkip`. */
@@ -121,7 +110,9 @@ export class ScheduledJob {
     this.#warnOfExtraRuns(schedule, nowMs)
     const { noOverlap = schedule.noOverlap === true, takeOver } = this.#options
     const atMs = this.#timeOf(schedule, nowMs)
-    const due: DueRun = { job: this.#name, plannedMs: atMs, noOverlap, start, errors: [] }
+    const dueMs = this.#now() - delayMs(atMs, nowMs)
+    const due: DueRun = { job: this.#name, plannedMs: atMs, dueMs, noOverlap, start, errors: [] }
+    this.#latestTickMs = Math.max(this.#latestTickMs, atMs)
     // A clock that is behind starts a run that this member has found already.
     this.#abortByPlannedMs.get(atMs)?.abort()
     this.#abortByPlannedMs.set(atMs, undefined)
@@ -141,10 +132,10 @@ export class ScheduledJob {
   }
 
   /** No scheduler waits for this run, so its error goes to the log. */
-  async #adopt({ job, plannedMs, noOverlap }: PlannedRun, start: Start): Promise<void> {
+  async #adopt({ job, plannedMs, dueMs, noOverlap }: PlannedRun, start: Start): Promise<void> {
     const abort = new AbortController()
     const { signal } = abort
-    const due: DueRun = { job, plannedMs, noOverlap, start, errors: [], signal }
+    const due: DueRun = { job, plannedMs, dueMs, noOverlap, start, errors: [], signal }
     this.#abortByPlannedMs.set(plannedMs, abort)
     await this.#watch(due, 'found').catch(warnOfUnwatched)
     if (!signal.aborted) this.#abortByPlannedMs.delete(plannedMs)
@@ -187,11 +178,16 @@ export class ScheduledJob {
   /** Asks once for the key. Resolves with whether the run has come to its end here. */
   async #try(due: DueRun, schedule: Schedule): Promise<boolean> {
     let isOver = false
-    await this.#once(timeOf(due), async (lease) => {
-      const hold = openRunsOf(this.#node)?.hold(due, 'runs')
+    await this.#once(timeOf(due), async (lease, held) => {
+      const hold = this.#openRuns?.hold(due, 'runs')
       let isCutOff = false
       try {
-        isCutOff = (await this.#applyRules(due, schedule, lease)) === 'interrupted'
+        // A late tick finds the key free if the run was cut off before, so this start counts too.
+        const turn = this.#options.takeOver ? await takeTurn(new Turns(), 'scheduler', hold) : undefined
+        if (turn?.kind === 'lost') return this.#reportLoss(due, turn.why, hold)
+        // Reading the signal makes `once` count the run as cut off.
+        isCutOff = held?.loss !== undefined && lease.signal.aborted
+        isCutOff ||= (await this.#applyRules(due, schedule, lease)) === 'interrupted'
       } finally {
         isOver = !isCutOff
         hold?.end(isOver)
@@ -226,13 +222,17 @@ export class ScheduledJob {
     const end = activityOf(this.#node)?.jobs.beginRun('once', `${this.#name} ${timeOf(due)}`)
     const errors: unknown[] = []
     let taken: AbortSignal | undefined
+    let reported: Promise<boolean> | undefined
+    const run = {
+      date: new Date(due.plannedMs),
+      get signal() {
+        taken = lease.signal
+        return taken
+      },
+    }
     try {
-      await due.start({
-        date: new Date(due.plannedMs),
-        get signal() {
-          taken = lease.signal
-          return taken
-        },
+      await due.start(run, (hasThrown) => {
+        reported = hasThrown
       })
     } catch (error) {
       errors.push(error)
@@ -240,24 +240,36 @@ export class ScheduledJob {
     // Most jobs stop by throwing the reason of their signal, which would end a process without a handler.
     const result = taken?.aborted ? 'interrupted' : errors.length > 0 ? 'failed' : 'succeeded'
     if (result === 'failed') due.errors.push(...errors)
-    end?.(result)
+    if (result !== 'succeeded' || reported === undefined) end?.(result)
+    else void reported.then((hasThrown) => end?.(hasThrown ? 'failed' : result))
     return result
   }
 
   /** Waits for the run of another member. If that never ends, one of the waiting members reacts. */
   async #watch(due: DueRun, role: 'waits' | 'found'): Promise<void> {
-    const hold = openRunsOf(this.#node)?.hold(due, role)
+    const hold = this.#openRuns?.hold(due, role)
+    const turns = new Turns()
     let hasReacted = false
     let isOver = true
-    const react = async (lease: OnceRun) => {
+    let pauseMs = 0
+    const react = async (lease: OnceRun, held?: Lease) => {
       // The key may be free only because it has expired. The error passes it on to other members.
       if (hold?.isCurrent() === false) throw OUTDATED
+      const turn = this.#options.takeOver ? await takeTurn(turns, this.#standing(due, role), hold) : NOT_TAKEN_OVER
+      if (turn.kind === 'pass') {
+        pauseMs = turn.pauseMs
+        throw PASSED
+      }
       hasReacted = true
-      if (this.#options.takeOver) await this.#repeat(due, lease)
-      else this.#reportLoss(due)
+      if (turn.kind === 'lost') return this.#reportLoss(due, turn.why, hold)
+      // The keepers may have taken long, and the job must not begin without its key.
+      if (held?.signal.aborted) throw PASSED
+      await this.#repeat(due, lease)
     }
     try {
-      await this.#once(timeOf(due), react, { wait: true, signal: due.signal })
+      const terms = { wait: true, signal: due.signal }
+      while (await hasPassed(this.#once(timeOf(due), react, terms)))
+        await this.#openRuns?.pause(pauseMs)
     } catch (error) {
       const hasFailedElsewhere = codeOf(error) === 'HEARSAY_JOB_FAILED'
       const hasStopped =
@@ -270,29 +282,39 @@ export class ScheduledJob {
     }
   }
 
+  #standing({ plannedMs, dueMs }: DueRun, role: 'waits' | 'found'): Standing {
+    if (role === 'waits') return 'scheduler'
+    const hadJob = this.#sinceMs <= (dueMs ?? plannedMs - clock.wallOffset())
+    return hadJob && this.#latestTickMs < plannedMs ? 'bystander' : 'newcomer'
+  }
+
   async #repeat(due: DueRun, lease: OnceRun): Promise<void> {
     this.#log(due, 'a scheduled job was cut off on another member, and runs again here')
     // The wait for the second key also ends when the run in the way has just finished.
     while ((await this.#startAlone(due, lease, true)) === undefined);
   }
 
-  #reportLoss(due: DueRun): void {
+  #reportLoss(due: DueRun, why: string, hold: Hold | undefined): void {
     const activity = activityOf(this.#node)
     if (activity !== undefined) activity.jobs.lostCount++
-    this.#log(
-      due,
-      'a scheduled job was cut off on another member; run it by hand, or set takeOver to have it repeated',
-    )
+    hold?.markLost()
+    this.#log(due, why)
+  }
+
+  #now(): number {
+    return (this.#openRuns ?? clock).now()
   }
 
   #log(due: DueRun, text: string): void {
     loggerOf(this.#node).warn(fieldsOf(due), text)
   }
 
-  async #once(what: string, job: (lease: OnceRun) => unknown, terms: OnceOptions = {}) {
+  async #once(what: string, job: (lease: OnceRun, held?: Lease) => unknown, terms: OnceOptions = {}) {
     const { quorum, leaseMs } = this.#options
-    const options = { quorum, leaseMs, ttlMs: REMEMBERED_MS, ...terms, [UNCOUNTED]: true }
-    await this.#node.once(`${this.#name} ${what}`, job, options)
+    let held: Lease | undefined
+    const keep = (lease: Lease) => { held = lease }
+    const options = { [ON_LEASE]: keep, quorum, leaseMs, ttlMs: REMEMBERED_MS, ...terms, [UNCOUNTED]: true }
+    await this.#node.once(`${this.#name} ${what}`, (lease) => job(lease, held), options)
   }
 
   #skip(error: Error): void {
@@ -302,6 +324,20 @@ export class ScheduledJob {
       console.warn(`hearsay: a scheduled job did not run here: ${why}`)
     }
   }
+}
+
+/** Decides with the history of the run, and has a start counted before it returns that. */
+async function takeTurn(turns: Turns, standing: Standing, hold: Hold | undefined): Promise<Turn> {
+  const turn = turns.next(standing, (await hold?.history()) ?? NO_HISTORY)
+  if (turn.kind === 'run') await hold?.countStart()
+  return turn
+}
+
+function hasPassed(turn: Promise<void>): Promise<boolean> {
+  return turn.then(
+    () => false,
+    (error) => error === PASSED || Promise.reject(error),
+  )
 }
 
 const timeOf = ({ plannedMs }: PlannedRun) => new Date(plannedMs).toISOString()

@@ -6,6 +6,8 @@ import { Calls, patternOf } from './rows.ts'
 
 /** An option of `once` for a caller that counts its runs itself. */
 export const UNCOUNTED: unique symbol = Symbol.for('hearsay.uncounted')
+/** An option of `once`: a function that receives the lease. Unlike a job that reads its signal, it changes no outcome. */
+export const ON_LEASE: unique symbol = Symbol.for('hearsay.on-lease')
 
 const KEY_LENGTH_MAX = 255
 

@@ -129,6 +129,11 @@ export class HandOver<Row extends Placed> {
     return this.#keepers.get(name)?.state === 'silent'
   }
 
+  /** All owners of a key, the first one first. */
+  owners(key: string, copies: number): readonly string[] {
+    return ownersIn(this.#keepers.placement, key, copies)
+  }
+
   /** Whether this node is a leaf, and no member keeps its rows. */
   get lacksKeepers(): boolean {
     return this.#isLeaf && !this.#isFilling && this.#keepers.placement.keeperByName.size === 0
@@ -143,9 +148,7 @@ export class HandOver<Row extends Placed> {
   changed(key: string, copies: number): void {
     const { selfName } = this.#host
     const isOwner =
-      copies === 1
-        ? this.owner(key) === selfName
-        : ownersIn(this.#keepers.placement, key, copies).includes(selfName)
+      copies === 1 ? this.owner(key) === selfName : this.owners(key, copies).includes(selfName)
     this.#mover.changed(key, isOwner)
   }
 
@@ -230,6 +233,7 @@ export class HandOver<Row extends Placed> {
 
   /** Begins to send all rows to members that stay. */
   leave(): void {
+    this.#table.onLeave?.()
     this.#isLeaving = true
     this.#keepers.set(this.#host.selfName, undefined)
     for (const [name, { isPresumed }] of this.#keepers.placement.keeperByName)

@@ -30,6 +30,8 @@ export interface Table<Row extends Placed> {
   readonly drop?: (key: string) => void
   /** Whether to look for restarts of earlier releases, which have no boot id. Not needed if each process opens the table by itself. */
   readonly isPolling?: () => boolean
+  /** Called when `leave()` begins. Rows that it writes are handed over too. */
+  readonly onLeave?: () => void
   /** Sends rows to a member of release 0.2. Also without keys, it rejects if the member has no such table. */
   readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>
   /**

@@ -2,7 +2,7 @@
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Activity } from '../activity/activity.ts'
-import { type EndJob, UNCOUNTED } from '../activity/jobs.ts'
+import { type EndJob, ON_LEASE, UNCOUNTED } from '../activity/jobs.ts'
 import type { NodeOnce, OnceOptions, OnceRun } from '../api/once-api.ts'
 import { remaining } from '../async/waiting.ts'
 import { isEventKind } from '../base/arguments.ts'
@@ -62,6 +62,7 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
         if (wait && taken.hasFailed) throw failedElsewhere(taken, host.clock.now())
         return { ran: false, by: taken.holder }
       }
+      Reflect.get(options, ON_LEASE)?.(taken)
       const end = UNCOUNTED in options ? () => {} : this.#activity.jobs.beginRun('once', key)
       const { value, isFinished } = await runJob(job, taken, { ttlMs, wait }, end)
       if (isFinished || !wait) return { ran: true, by: host.selfName, value }

@@ -9,16 +9,18 @@
 import { backOffMs } from '../../core/base/back-off.ts'
 import type { Millis } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
-import type { Alarm } from '../base/clock.ts'
+import { ENDED } from '../async/on-abort.ts'
+import { pause } from '../async/waiting.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { Part } from '../base/part.ts'
 import type { HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
+import { type Follower, Followers } from './followers.ts'
+import { Hold, type HoldParts, type Role } from './hold.ts'
 import {
   JOBS_MAX,
   type JobRow,
-  NOTE_MS,
   type Note,
   type PlannedRun,
   RunNotes,
@@ -32,7 +34,6 @@ export const OPEN_RUNS: unique symbol = Symbol.for('hearsay.open-runs')
 const TABLE = 'hearsay:schedule-rows'
 const REQUEST = 'hearsay:schedule-runs'
 const COPIES = 3
-const RENEW_MS = 60_000
 /** The pause between two questions doubles between these times. */
 const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 60_000
@@ -40,25 +41,17 @@ const ASK_MS = 2000
 /** How long a new keeper waits for its notes before it answers. */
 const FILL_MS = 1000
 
-/** Keeps the note of a run open, while this node runs it or waits for it. */
-export interface Hold {
-  /** False if this process was paused for so long that the members may have forgotten the end of the run. */
-  readonly isCurrent: () => boolean
-  /** Ends the hold. With `isOver`, the run needs no further attention from any member. */
-  readonly end: (isOver: boolean) => void
-}
-
 export class OpenRuns implements Part {
   readonly #host: TableHost
   readonly #notes = new RunNotes()
   readonly #handOver: HandOver<JobRow>
   readonly #onEvicted: (jobs: number) => void
-  readonly #listenerByJob = new Map<string, (run: PlannedRun) => void>()
-  readonly #renewals = new Set<Alarm>()
+  readonly #followers = new Followers()
+  readonly #holds = new Set<Hold>()
+  readonly #stopped = new AbortController()
   readonly #nextQuestion: Deadline
   #questions = 0
   #isAsking = false
-  #isStopped = false
 
   constructor(tables: Tables) {
     const { clock, onRequest, request } = tables.host
@@ -77,61 +70,86 @@ export class OpenRuns implements Part {
       merge: (written) =>
         readNotes(written, clock.now()).filter((note) => this.#keep(note))[0]?.job,
       drop: (job) => rows.delete(job),
+      onLeave: () => {
+        for (const hold of this.#holds) hold.leave()
+      },
       // No earlier release has this table, and its refusal says so.
       sendLegacy: (to, _, waiting) => request(to, TABLE, {}, waiting),
     })
-    onRequest(REQUEST, async () => writeNotes(await this.#openHere(), clock.now()))
+    onRequest(REQUEST, async ({ text }) => {
+      const [note] = text === '' ? [] : readNotes(JSON.parse(text), clock.now())
+      return writeNotes(await (note ? this.#mergeHere(note) : this.#openHere()), clock.now())
+    })
   }
 
-  /** Passes each open run of this job to the listener, again and again. It replaces an earlier listener. */
-  follow(job: string, listener: (run: PlannedRun) => void): void {
-    const listeners = this.#listenerByJob
-    const isNew = !listeners.delete(job)
-    listeners.set(job, listener)
-    const [oldest = job] = listeners.keys()
-    if (listeners.size > JOBS_MAX) listeners.delete(oldest)
-    if (!isNew) return
+  /** The time on the steady clock of this node. */
+  now(): Millis {
+    return this.#host.clock.now()
+  }
+
+  /** Resolves after this time, or when the node stops. */
+  pause(ms: Millis): Promise<unknown> {
+    return pause(this.#host.clock, ms, this.#stopped.signal)
+  }
+
+  /** Passes the open runs of this job to the follower, for as long as the application refers to that. */
+  follow(job: string, follower: Follower): void {
+    if (!this.#followers.add(job, follower, this.now())) return
     this.#questions = 0
     this.#planQuestion()
   }
 
-  /** `runs`: the run begins here. `waits`: this node saw it begin elsewhere. `found`: it has only the note. */
-  hold(run: PlannedRun, role: 'runs' | 'waits' | 'found'): Hold {
-    const { clock } = this.#host
-    let renewedMs = clock.now()
-    // Most runs end before the first renewal, and then only their runner writes.
-    let reportsEnd = role !== 'waits'
-    const isCurrent = () => clock.now() < renewedMs + NOTE_MS
-    const renew = () => {
-      if (!isCurrent()) return
-      renewedMs = clock.now()
-      reportsEnd = true
-      this.#write(run, false)
-      renewal.set(renewedMs + RENEW_MS)
+  /** Undefined after the node has stopped. */
+  hold(run: PlannedRun, role: Role): Hold | undefined {
+    const parts: HoldParts = {
+      clock: this.#host.clock,
+      holds: this.#holds,
+      isLeaving: () => this.#handOver.isLeaving,
+      write: (note) => this.#write(note),
+      exchange: (note) => this.#exchange(note),
     }
-    const renewal = clock.alarm(renew)
-    if (this.#isStopped) return { isCurrent, end: () => {} }
-    this.#renewals.add(renewal)
-    if (role === 'runs') renew()
-    else renewal.set(renewedMs + RENEW_MS)
-    const end = (isOver: boolean) => {
-      renewal.clear()
-      if (this.#renewals.delete(renewal) && isOver && reportsEnd) this.#write(run, true)
-    }
-    return { isCurrent, end }
+    return this.#stopped.signal.aborted ? undefined : new Hold(parts, run, role)
+  }
+
+  /** A deployment may end the process that counted a loss before the next scrape. The note outlasts it. */
+  counters(): Readonly<Record<string, number>> {
+    return { jobs_recently_lost: this.#notes.lostCount(this.now()) }
   }
 
   stop(): void {
-    this.#isStopped = true
+    this.#stopped.abort(ENDED)
     this.#nextQuestion.stop()
-    for (const renewal of this.#renewals) renewal.clear()
-    this.#renewals.clear()
+    for (const hold of this.#holds) hold.end(false)
   }
 
-  #write({ job, plannedMs, noOverlap }: PlannedRun, isOver: boolean): void {
+  #write(note: Note): void {
     this.#handOver.open()
-    this.#keep({ job, plannedMs, noOverlap, isOver, untilMs: this.#host.clock.now() + NOTE_MS })
-    this.#handOver.spread(job)
+    this.#keep(note)
+    this.#handOver.spread(note.job)
+  }
+
+  /** Waits for most keepers, so a slow one delays no repeat, and the next exchange meets one that has this note. */
+  async #exchange(note: Note): Promise<readonly Note[]> {
+    const notes = [...(await this.#mergeHere(note))]
+    const keepers = this.#handOver.owners(note.job, COPIES)
+    const text = JSON.stringify(writeNotes([note], this.now()))
+    let answers = 0
+    await new Promise((resolve) => {
+      const asking = keepers.map(async (keeper) => {
+        const answer = keeper === this.#host.selfName ? [] : await this.#ask(keeper, text)
+        notes.push(...(answer ?? []))
+        if (answer !== undefined && ++answers > keepers.length / 2) resolve(undefined)
+      })
+      void Promise.all(asking).then(resolve)
+    })
+    // Release 0.5.0 answers with all open notes.
+    return notes.filter(({ job, plannedMs }) => job === note.job && plannedMs === note.plannedMs)
+  }
+
+  async #mergeHere(note: Note): Promise<readonly Note[]> {
+    this.#write(note)
+    await this.#handOver.filled(FILL_MS)
+    return [this.#notes.find(note, this.now()) ?? note]
   }
 
   /** Returns whether the other keepers may lack this news. */
@@ -159,31 +177,34 @@ export class OpenRuns implements Part {
     // Only the end of the node rejects the wait.
     await this.#host.ready({}).catch(() => {})
     this.#questions++
+    const askedMs = this.now()
     const own = await this.#openHere()
-    const jobs = [...this.#listenerByJob.keys()]
+    const jobs = this.#followers.jobs()
     const keepers = new Set(
       await Promise.all(jobs.map((job) => this.#handOver.confirmedOwner(job))),
     )
     keepers.delete(this.#host.selfName)
     this.#pass(own)
     await Promise.all([...keepers].map(async (keeper) => this.#pass(await this.#ask(keeper))))
+    this.#followers.served(askedMs)
     this.#isAsking = false
     this.#planQuestion()
   }
 
-  async #ask(keeper: string): Promise<readonly Note[]> {
+  async #ask(keeper: string, question = ''): Promise<readonly Note[] | undefined> {
     const { clock, request } = this.#host
     try {
-      const { text } = await request(keeper, REQUEST, '', { timeoutMs: ASK_MS })
+      const { text } = await request(keeper, REQUEST, question, { timeoutMs: ASK_MS })
       return readNotes(JSON.parse(text), clock.now())
     } catch {
       this.#handOver.passOver(keeper)
-      return []
+      return undefined
     }
   }
 
-  #pass(notes: readonly Note[]): void {
-    if (!this.#isStopped) for (const note of notes) this.#listenerByJob.get(note.job)?.(note)
+  #pass(notes: readonly Note[] = []): void {
+    if (this.#stopped.signal.aborted) return
+    for (const note of notes) this.#followers.of(note.job)?.found(note)
   }
 }
 

@@ -1,6 +1,7 @@
 // The notes about the runs of scheduled jobs, as one member keeps and sends them. Time comes in as an argument.
 //
 // A note is open, then over. Invariant: "over" wins a merge, so a late copy does not open a run again.
+// Its counts only grow, since only the holder of the run's key raises them.
 
 import { DATE_MS_MAX } from '../../core/base/limits.ts'
 import type { Millis } from '../../core/index.ts'
@@ -16,10 +17,22 @@ export interface PlannedRun {
   readonly plannedMs: Millis
   /** A repeat must wait until no other run of the job is at work. */
   readonly noOverlap: boolean
+  /** The planned time on the steady clock of this node. Release 0.5.0 does not send it. */
+  readonly dueMs: Millis | undefined
 }
 
-export interface Note extends PlannedRun {
+/** What has happened to a run so far. */
+export interface History {
+  /** How often it has begun. Counted only with `takeOver`. */
+  readonly starts: number
+  /** How often its process called `leave()` while it was at work. */
+  readonly leaves: number
+}
+
+export interface Note extends PlannedRun, History {
   readonly isOver: boolean
+  /** It is over, and has never finished. */
+  readonly isLost: boolean
   readonly untilMs: Millis
 }
 
@@ -36,32 +49,62 @@ export const JOBS_MAX = 10_000
 const OPEN_MAX = 100
 const OVER_MAX = 8
 const NOTES_MAX = 10_000
+const NEWS = ['isOver', 'isLost', 'starts', 'leaves'] as const
 
 export class RunNotes {
   readonly rows = new ExpiringRows<JobRow>(JOBS_MAX)
 
-  /** Returns whether a run has opened or ended by that, and how many jobs had to make room. */
+  /** Returns whether a run has opened, changed or ended by that, and how many jobs had to make room. */
   merge(note: Note, nowMs: Millis): { readonly isNews: boolean; readonly evicted: number } {
     if (note.untilMs <= nowMs) return { isNews: false, evicted: 0 }
     const row = this.rows.get(note.job, nowMs)
     const before = row?.notes.filter(({ untilMs }) => untilMs > nowMs) ?? []
     const known = before.find(({ plannedMs }) => plannedMs === note.plannedMs)
-    const isOver = note.isOver || known?.isOver === true
-    const merged = { ...note, isOver, untilMs: Math.max(note.untilMs, known?.untilMs ?? 0) }
+    const merged = known === undefined ? note : joined(known, note)
     const notes = latestOf([merged, ...before.filter((one) => one !== known)])
     const untilMs = Math.max(merged.untilMs, row?.untilMs ?? 0)
-    const isNews = isOver ? known?.isOver === false : known === undefined && notes.includes(merged)
+    const isNews =
+      known === undefined
+        ? (!note.isOver || note.isLost) && notes.includes(merged)
+        : NEWS.some((field) => known[field] !== merged[field])
     // The hand-over marks the row that it has sent, so a renewal keeps the object.
     const next = Object.assign(row ?? { placed: undefined }, { notes, untilMs })
     return { isNews, evicted: this.rows.setEvicting(note.job, next, nowMs) }
   }
 
+  find({ job, plannedMs }: PlannedRun, nowMs: Millis): Note | undefined {
+    const notes = this.rows.get(job, nowMs)?.notes
+    return notes?.find((note) => note.plannedMs === plannedMs && note.untilMs > nowMs)
+  }
+
   open(nowMs: Millis): readonly Note[] {
+    return this.#all(nowMs)
+      .filter(({ isOver }) => !isOver)
+      .slice(-NOTES_MAX)
+  }
+
+  lostCount(nowMs: Millis): number {
+    return this.#all(nowMs).filter(({ isLost }) => isLost).length
+  }
+
+  #all(nowMs: Millis): readonly Note[] {
     return this.rows
       .keys(nowMs)
       .flatMap((job) => this.rows.get(job, nowMs)?.notes ?? [])
-      .filter(({ isOver, untilMs }) => !isOver && untilMs > nowMs)
-      .slice(-NOTES_MAX)
+      .filter(({ untilMs }) => untilMs > nowMs)
+  }
+}
+
+/** Merges two notes of one run. */
+export function joined(known: Note, note: Note): Note {
+  return {
+    ...note,
+    dueMs: known.dueMs ?? note.dueMs,
+    starts: Math.max(known.starts, note.starts),
+    leaves: Math.max(known.leaves, note.leaves),
+    isOver: known.isOver || note.isOver,
+    isLost: known.isLost || note.isLost,
+    untilMs: Math.max(known.untilMs, note.untilMs),
   }
 }
 
@@ -69,15 +112,17 @@ function latestOf(notes: readonly Note[]): readonly Note[] {
   const sorted = notes.toSorted((one, other) => other.untilMs - one.untilMs)
   return [
     ...sorted.filter(({ isOver }) => !isOver).slice(0, OPEN_MAX),
-    ...sorted.filter(({ isOver }) => isOver).slice(0, OVER_MAX),
+    ...sorted.filter(({ isOver, isLost }) => isOver && !isLost).slice(0, OVER_MAX),
+    ...sorted.filter(({ isLost }) => isLost).slice(0, OVER_MAX),
   ]
 }
 
-/** The notes as JSON, with the time that is left, because the clocks of members differ. */
+/** The notes as JSON, with durations in place of times, because the clocks of members differ. */
 export function writeNotes(notes: readonly Note[], nowMs: Millis): object[] {
-  return notes.map(({ job, plannedMs, noOverlap, isOver, untilMs }) => {
+  return notes.map(({ dueMs, untilMs, ...rest }) => {
     const ttlMs = Math.min(Math.max(0, Math.floor(untilMs - nowMs)), NOTE_MS)
-    return { job, plannedMs, noOverlap, isOver, ttlMs }
+    const ageMs = dueMs === undefined ? undefined : Math.max(0, Math.floor(nowMs - dueMs))
+    return { ttlMs, ageMs, ...rest }
   })
 }
 
@@ -85,11 +130,16 @@ export function writeNotes(notes: readonly Note[], nowMs: Millis): object[] {
 export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
   return listOf(value, NOTES_MAX).map((note) => {
     const { job, plannedMs, noOverlap, isOver, ttlMs } = fieldsOf(note)
+    const { ageMs, isLost, starts = 0, leaves = 0 } = fieldsOf(note)
     return {
       job: textOf(job, KEY_LENGTH_MAX),
       plannedMs: numberOf(plannedMs, -DATE_MS_MAX, DATE_MS_MAX),
       noOverlap: noOverlap === true,
+      dueMs: ageMs === undefined ? undefined : nowMs - numberOf(ageMs, 0, DATE_MS_MAX),
+      starts: numberOf(starts, 0, Number.MAX_SAFE_INTEGER),
+      leaves: numberOf(leaves, 0, Number.MAX_SAFE_INTEGER),
       isOver: isOver === true,
+      isLost: isOver === true && isLost === true,
       untilMs: nowMs + numberOf(ttlMs, 0, NOTE_MS),
     }
   })

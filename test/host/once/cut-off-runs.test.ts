@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { runOnce, type ScheduledRun, type ScheduleOptions } from '../../../src/adapters/once.ts'
 import type { Node } from '../../../src/host/api/node-api.ts'
 import { OpenRuns } from '../../../src/host/schedules/open-runs.ts'
+import { collectGarbage } from '../../v8.ts'
 import { loggerTo, settled } from './rig.ts'
 
 // The planned time is fixed, so each call would warn that it is late.
@@ -127,7 +128,7 @@ test.each([1, 3.9, 5.1])(
     const { hold } = OpenRuns.prototype
     vi.spyOn(OpenRuns.prototype, 'hold').mockImplementationOnce(function (this: OpenRuns, ...args) {
       const held = hold.apply(this, args)
-      return { ...held, end: () => held.end(false) }
+      return held && Object.assign(held, { end: held.end.bind(held, false) })
     })
     await rig.begin(['n1'])
     await rig.cluster.run(minutes * MINUTE_MS)
@@ -186,3 +187,90 @@ test.each([false, true])(
     expect(runs.map(({ date }) => date)).toEqual([DATE, DATE])
   },
 )
+
+test.each([
+  [4, 45_000],
+  [2, 45_000],
+  [20, 0],
+])(
+  'among %i members, a run that ends its process after %i ms is repeated three times',
+  async (nodes, afterMs) => {
+    await using rig = await rigWith(TAKE_OVER, 0, { nodes })
+    const { cluster } = rig
+    let crashes = 0
+    const crash = ({ name }: Node) => {
+      crashes++
+      cluster.kill(name)
+      cluster.after(5000, () => void schedule(cluster.start(name)))
+    }
+    const schedule = (node: Node) => {
+      const job = (_: object) =>
+        new Promise(() => (afterMs === 0 ? crash(node) : cluster.after(afterMs, () => crash(node))))
+      return runOnce(node, 'billing', job, TAKE_OVER)
+    }
+    for (const node of cluster.nodes) void schedule(node)(TICK)
+    await cluster.run(MINUTE_MS + 10 * afterMs)
+    expect(crashes).toBe(4)
+    expect(rig.lost()).toBe(1)
+    expect(rig.lines.filter((line) => line.includes('is given up'))).toHaveLength(1)
+  },
+)
+
+test('six clean ends of its process leave a run its three repeats after crashes', async () => {
+  await using rig = await rigWith(TAKE_OVER, MINUTE_MS)
+  await rig.begin()
+  for (let round = 0; round < 9; round++) {
+    const runner = rig.cluster.node(rig.begun[round] ?? '')
+    rig.schedule(rig.cluster.start(`new-${round}`))
+    if (round < 6) runner.leave().catch(() => {})
+    await rig.cluster.run(round % 2 === 0 ? 1000 : 6000)
+    rig.cluster.kill(runner.name)
+    await rig.cluster.run(35_000)
+  }
+  await rig.cluster.run(MINUTE_MS)
+  expect([rig.begun.length, rig.finished.length, rig.lost()]).toEqual([10, 1, 0])
+})
+
+test('each member that got the tick repeats a run before any newcomer', async () => {
+  await using rig = await rigWith(TAKE_OVER, MINUTE_MS)
+  await rig.begin()
+  for (let at = 0; at < 8; at++) rig.schedule(rig.cluster.start(`new-${at}`))
+  for (let round = 0; round < 3; round++) {
+    await rig.cluster.run(8000)
+    rig.cluster.kill(rig.begun[round] ?? '')
+  }
+  await rig.cluster.run(8000)
+  expect(rig.begun.map((name) => name.startsWith('new'))).toEqual([false, false, false, true])
+})
+
+test.each([
+  ['leaves the run to a successor', ['late'], 0],
+  ['reports the loss if no successor comes', [], 1],
+])('a process that had the job and got no tick %s', async (_, successors, lost) => {
+  await using rig = await rigWith(TAKE_OVER, 10_000)
+  for (const name of ['n2', 'n3']) rig.schedule(rig.cluster.node(name))
+  await rig.begin(['n1'])
+  rig.cluster.kill('n1')
+  await rig.cluster.run(2 * MINUTE_MS)
+  for (const name of successors) rig.schedule(rig.cluster.start(name))
+  await rig.cluster.run(2 * MINUTE_MS)
+  expect([rig.begun, rig.lost()]).toEqual([['n1', ...successors], lost])
+})
+
+test('jobs that the application has dropped are freed, and a kept one still reports losses', async () => {
+  await using rig = await rigWith({}, MINUTE_MS)
+  const node = rig.cluster.node('n2')
+  const kept = rig.schedule(node)
+  const jobs = Array.from({ length: 300 }, (_, at) => {
+    const job = () => at
+    runOnce(node, `remind ${at}`, job)
+    return new WeakRef(job)
+  })
+  await rig.cluster.run(20_000)
+  await collectGarbage()
+  expect(jobs.filter((job) => job.deref() !== undefined)).toEqual([])
+  await rig.begin(['n1'])
+  rig.cluster.kill('n1')
+  await rig.cluster.run(MINUTE_MS)
+  expect([rig.lost(), typeof kept]).toEqual([1, 'function'])
+})

@@ -69,22 +69,29 @@ export const schedules: MakeWorkload = (world, random) => {
     })
   }
 
+  function add(job: Job, run: Run): (context: object) => Promise<void> {
+    const tick = schedule(job, run)
+    job.ticks.set(run, tick)
+    return tick
+  }
+
   return {
     start(run) {
-      for (const job of all) job.ticks.set(run, schedule(job, run))
+      for (const job of all) if (!unplanned.includes(job)) add(job, run)
     },
     act() {},
     beforeLeave(leaving) {
       const job = unplanned.shift()
+      if (job === undefined) return
       // This is the argument of node-cron, which states the planned time.
       const date = new Date(EPOCH_MS + world.nowMs)
-      const tick = (run: Run) => job?.ticks.get(run)?.({ date, triggeredAt: date })
-      // The scheduler of a newer process may have started after the planned time.
+      // A newer process may get the job only after the planned time.
       const isMissed = random.chance(0.6)
-      for (const run of world.active.filter(
-        ({ startMs }) => !isMissed || startMs <= leaving.startMs,
-      ))
-        void world.sleep(run, run === leaving ? 0 : LATER_MS).then(() => tick(run))
+      for (const run of world.active)
+        void world.sleep(run, run === leaving ? 0 : LATER_MS).then(() => {
+          const tick = add(job, run)
+          if (!isMissed || run.startMs <= leaving.startMs) void tick({ date, triggeredAt: date })
+        })
     },
     check() {
       const begun = all.filter(({ runs }) => runs.length > 0)

@@ -1,0 +1,69 @@
+// Finds out whether a job in Nest's registry has thrown. `cron` catches the errors of its callbacks, so
+// this file wraps those. Nest catches the error of a method with `@Cron` even earlier, and only logs it.
+// So this file also watches Nest's logger, and the async context says which run an error belongs to.
+
+import { AsyncLocalStorage } from 'node:async_hooks'
+
+type Callback = (this: unknown, ...args: unknown[]) => unknown
+
+interface Run {
+  hasThrown: boolean
+  readonly callbacks: Promise<unknown>[]
+}
+
+/** The context of the logger in Nest's `ScheduleExplorer`. */
+const SCHEDULER = 'Scheduler'
+
+const current = new AsyncLocalStorage<Run>()
+const watched = new WeakSet<object>()
+let runningCount = 0
+
+/** The registry has a logger of the same class as the scheduler. Its lines stay as they are. */
+export function watchLogger(registry: object): void {
+  const shared = Object.getPrototypeOf(Reflect.get(registry, 'logger') ?? {})
+  const error: unknown = shared?.error
+  if (typeof error !== 'function' || watched.has(shared)) return
+  watched.add(shared)
+  shared.error = function (this: { readonly context?: string } | undefined, ...args: unknown[]) {
+    const run = current.getStore()
+    if (run !== undefined && this?.context === SCHEDULER) run.hasThrown = true
+    return Reflect.apply(error, this, args)
+  }
+}
+
+/** Fires a job. `hasThrown` resolves when its callbacks have ended, also without `waitForCompletion`. */
+export function fireWatched(job: object, fire: () => unknown) {
+  const run: Run = { hasThrown: false, callbacks: [] }
+  const callbacks: unknown = Reflect.get(job, '_callbacks')
+  if (Array.isArray(callbacks)) Reflect.set(job, '_callbacks', callbacks.map(watchCallback))
+  runningCount++
+  const fired = current.run(run, async () => fire())
+  return { fired, hasThrown: outcomeOf(run, fired) }
+}
+
+async function outcomeOf(run: Run, fired: Promise<unknown>): Promise<boolean> {
+  await Promise.allSettled([fired])
+  const results = await Promise.allSettled(run.callbacks)
+  // Before Node.js 24, an enabled storage slows each promise of the process.
+  if (--runningCount === 0) current.disable()
+  return run.hasThrown || results.some(({ status }) => status === 'rejected')
+}
+
+function watchCallback(callback: Callback): Callback {
+  if (watched.has(callback)) return callback
+  const watching: Callback = function (...args) {
+    const run = current.getStore()
+    try {
+      const result = Reflect.apply(callback, this, args)
+      if (!(result instanceof Promise)) return result
+      run?.callbacks.push(result)
+      // A rejection that `cron` does not handle must stay unhandled.
+      return result.then()
+    } catch (error) {
+      if (run !== undefined) run.hasThrown = true
+      throw error
+    }
+  }
+  watched.add(watching)
+  return watching
+}

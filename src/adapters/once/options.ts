@@ -1,0 +1,41 @@
+// The options of scheduled jobs, and the argument that a job can ask for.
+
+import type { ClaimOptions, OnceRun } from '../../host/api/once-api.ts'
+
+/** The argument of a scheduled job with `withSignal`. */
+export interface ScheduledRun extends OnceRun {
+  /** The planned time. A repeat has that of the run that was cut off. */
+  readonly date: Date
+}
+
+/** How scheduled jobs run once. */
+export interface ScheduleOptions {
+  /**
+   * `majority`: the smaller side of a partition runs nothing. Default: in a partition each side runs the job once.
+   */
+  readonly quorum?: ClaimOptions['quorum']
+  /**
+   * True: a run is left out while the previous one is at work on any member. Default: the job's own option `protect`,
+   * `waitForCompletion` or `noOverlap`.
+   */
+  readonly noOverlap?: boolean | undefined
+  /**
+   * True: another member repeats a run that a crash or a deployment has cut off. A run that throws is not repeated.
+   * After crashes it is repeated three times at most, and then counts as lost. Members that got the tick go first.
+   * A member that started after the planned time has no arguments from its scheduler, and passes only `{ date }`.
+   * Default: another member logs the loss, and counts it in `jobs_lost_total`.
+   */
+  readonly takeOver?: boolean | undefined
+  /**
+   * True: the job receives `{ signal, date }` in place of the arguments of its scheduler. The signal aborts as for
+   * `node.once`. A job that takes it and ends after the abort counts as cut off, even if it throws. Default false.
+   */
+  readonly withSignal?: boolean | undefined
+  /** As for `node.once`: how long a blocked or silent process keeps its run. Default 30 seconds. */
+  readonly leaseMs?: number | undefined
+  /**
+   * Called when a run is left out because the members could not be asked: this node has not joined yet, for example.
+   * Default: a warning on the console.
+   */
+  readonly onSkip?: ((error: Error) => void) | undefined
+}

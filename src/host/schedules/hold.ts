@@ -1,0 +1,97 @@
+// Keeps the note of one run open, while this node runs it or waits for it. The holder of the run's key
+// also counts starts and leaves in the note.
+
+import type { Millis } from '../../core/index.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import { type History, joined, NOTE_MS, type Note, type PlannedRun } from './run-notes.ts'
+
+/** `runs`: the run begins here. `waits`: this node saw it begin elsewhere. `found`: it has only the note. */
+export type Role = 'runs' | 'waits' | 'found'
+
+export interface HoldParts {
+  readonly clock: Clock
+  /** The holds that have not ended. */
+  readonly holds: Set<Hold>
+  readonly isLeaving: () => boolean
+  readonly write: (note: Note) => void
+  /** Resolves when the keepers have the note, with their notes of the same run. */
+  readonly exchange: (note: Note) => Promise<readonly Note[]>
+}
+
+const RENEW_MS = 60_000
+const OPEN = { starts: 0, leaves: 0, isOver: false, isLost: false, untilMs: 0 }
+
+export class Hold {
+  readonly #parts: HoldParts
+  readonly #renewal: Alarm
+  #note: Note
+  #renewedMs: Millis
+  #isRunning = false
+  /** Most runs end before the first renewal, and then only their runner writes. */
+  #reportsEnd: boolean
+
+  constructor(parts: HoldParts, { job, plannedMs, noOverlap, dueMs }: PlannedRun, role: Role) {
+    this.#parts = parts
+    this.#note = { job, plannedMs, noOverlap, dueMs, ...OPEN }
+    this.#reportsEnd = role !== 'waits'
+    this.#renewedMs = parts.clock.now()
+    this.#renewal = parts.clock.alarm(() => this.#renew())
+    this.#renewal.set(this.#renewedMs + RENEW_MS)
+    parts.holds.add(this)
+    if (role === 'runs') this.#write({})
+  }
+
+  /** False if this process was paused for so long that the members may have forgotten the end of the run. */
+  isCurrent(): boolean {
+    return this.#parts.clock.now() < this.#renewedMs + NOTE_MS
+  }
+
+  /** Asks the keepers what has happened to the run. */
+  async history(): Promise<History> {
+    const notes = await this.#parts.exchange(this.#renewed())
+    this.#note = notes.reduce(joined, this.#note)
+    return this.#note
+  }
+
+  /** Resolves when the keepers have counted a start here. The job may end this process with its first statement. */
+  async countStart(): Promise<void> {
+    this.#isRunning = true
+    this.#write({ starts: this.#note.starts + 1 })
+    if (this.#parts.isLeaving()) this.leave()
+    await this.history()
+  }
+
+  /** This node begins to leave, so the end of its process will be no crash. */
+  leave(): void {
+    if (this.#isRunning) this.#write({ leaves: this.#note.leaves + 1 })
+    this.#isRunning = false
+  }
+
+  markLost(): void {
+    this.#write({ isOver: true, isLost: true })
+  }
+
+  /** With `isOver`, the run needs no further attention from any member. */
+  end(isOver: boolean): void {
+    this.#renewal.clear()
+    if (isOver && this.#reportsEnd) this.#write({ isOver })
+    this.#parts.holds.delete(this)
+  }
+
+  #renew(): void {
+    if (!this.isCurrent()) return
+    this.#renewedMs = this.#parts.clock.now()
+    this.#write({})
+    this.#renewal.set(this.#renewedMs + RENEW_MS)
+  }
+
+  #write(change: Partial<Note>): void {
+    this.#note = { ...this.#note, ...change }
+    if (this.#parts.holds.has(this)) this.#parts.write(this.#renewed())
+  }
+
+  #renewed(): Note {
+    this.#reportsEnd = true
+    return { ...this.#note, untilMs: this.#parts.clock.now() + NOTE_MS }
+  }
+}
