@@ -1,13 +1,12 @@
 // Delivers events to the application: to callbacks, to async iterators, and to the log.
 
-import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import type { EventOfKind, NodeEvent, NodeEventKind } from '../api/event-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import { type BindContext, Listeners } from '../async/listeners.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Part } from '../base/part.ts'
+import { ErrorLog } from '../log/error-log.ts'
 import type { MemberLog } from '../log/member-log.ts'
-import { failureOf } from '../messages/failure.ts'
 import { EventStream, type EventStreamOptions } from './event-stream.ts'
 
 export interface HubParts {
@@ -28,7 +27,6 @@ interface Message {
 
 export class Hub implements Part {
   readonly #clock: Clock
-  readonly #logger: Logger
   readonly #memberLog: MemberLog
   readonly #isLogged: boolean
   readonly #listeners: Listeners
@@ -36,14 +34,14 @@ export class Hub implements Part {
   readonly #messageCalls = new Set<(message: Message) => void>()
   readonly #keyCalls = new Set<(keyring: readonly Uint8Array[]) => void>()
   readonly #streams = new Set<EventStream>()
-  readonly #errorGate = new LogGate()
+  readonly #errorLog: ErrorLog
   #closed = false
   #errors = 0
   #dropped = 0
 
   constructor({ clock, logger, memberLog, isLogged, bindContext }: HubParts) {
     this.#clock = clock
-    this.#logger = logger
+    this.#errorLog = new ErrorLog(clock, logger)
     this.#memberLog = memberLog
     this.#isLogged = isLogged
     const onError = (error: unknown, subject: string) => this.countError(error, subject)
@@ -120,6 +118,7 @@ export class Hub implements Part {
   /** Ends all iterators; callbacks already due are still made. */
   close(): void {
     this.#closed = true
+    this.#errorLog.close()
     for (const stream of this.#streams) stream.end()
   }
 
@@ -127,20 +126,11 @@ export class Hub implements Part {
     return { listener_errors_total: this.#errors, events_dropped_total: this.#dropped }
   }
 
-  /** Counts the error of a listener. The same error is logged once a minute, with the number of repeats. */
+  /** Counts and logs the error of a listener. */
   countError(err: unknown, listener: string): void {
     this.#errors++
-    const repeats = this.#errorGate.open(`${listener} ${kindOf(err)}`, this.#clock.now(), MINUTE_MS)
-    if (repeats === undefined) return
-    const fields = repeats === 0 ? { listener, err } : { listener, err, repeats }
-    this.#logger.error(fields, 'a listener threw an error; the node continues')
+    this.#errorLog.write(err, listener)
   }
-}
-
-/** Errors are the same if they have one code, or if their messages differ only in numbers. */
-function kindOf(error: unknown): string {
-  const { code, message } = failureOf(error)
-  return code === undefined ? message.replace(/\d+/g, '0') : String(code)
 }
 
 function isKind<K extends NodeEventKind>(event: NodeEvent, kind: K): event is EventOfKind<K> {

@@ -23,3 +23,23 @@ test('a repeated error is logged once and then counted, and another one is logge
   ])
   expect(node.metrics().listener_errors_total).toBe(22)
 })
+
+test.each(['the minute', 'the node'])(
+  'errors with one code get lines up to a limit, and the rest is counted when %s ends',
+  async (end) => {
+    const error = vi.fn()
+    const logger = { debug() {}, info() {}, warn() {}, error }
+    await using cluster = await simCluster({ nodes: 1, options: { logger } })
+    const node = cluster.node('n1')
+    node.onRequest('save', ({ text }) => {
+      throw Object.assign(new Error(`duplicate key in ${text}`), { code: '23505' })
+    })
+    for (const table of 'abcdefghijklmnopqrstuvwxyz')
+      await cluster.complete(node.request('n1', 'save', table).catch(() => {}))
+    expect(error).toHaveBeenCalledTimes(21)
+    await (end === 'the node' ? cluster.complete(node.leave()) : cluster.run(62_000))
+    expect(error.mock.calls.slice(21).map(([{ err, repeats }]) => [err.message, repeats])).toEqual([
+      ['duplicate key in z', 5],
+    ])
+  },
+)
