@@ -66,15 +66,17 @@ describe('an agent beside the application', () => {
     expect(await refusalOf('flags', 'text')).toBeUndefined()
   })
 
-  test.each(['on', true, { percent: 5 }])('refuses to replace %j by text', async (value) => {
-    await using agent = await startAgent()
-    const flags = agent.world.state.of('bob').map('flags')
-    await flags.set('sale', value)
-    const { exit, err } = await agent.ask('kv set sale off --map flags')
-    expect([exit, flags.get('sale')]).toEqual([2, value])
-    expect(err).toMatch(/bob wrote sale as JSON.*\n.*'"off"'.*--as text/)
-    expect((await agent.ask('kv set sale off --map flags --as text')).exit).toBe(0)
-  })
+  test.each(['[db]', 'false', '{"percent":5}'])(
+    'replaces %s by text with a note, if no reader refuses it',
+    async (value) => {
+      await using agent = await startAgent()
+      const flags = agent.world.state.of('bob').map('flags', { codec: codecs.text() })
+      await flags.set('sale', value)
+      const { exit, err } = await agent.ask('kv set sale off --map flags')
+      expect([exit, flags.get('sale')]).toEqual([0, 'off'])
+      expect(err).toMatch(/not JSON.*'"off"'.*--as text/)
+    },
+  )
 
   test('replaces text, a number and its own JSON by text, with a note unless it was text', async () => {
     await using agent = await startAgent()

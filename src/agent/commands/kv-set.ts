@@ -1,5 +1,5 @@
 // `hearsay kv set KEY VALUE`: stores the exact bytes from the command line, a file or standard
-// input, up to the size limit. kv/readable.ts refuses those that an application could not read.
+// input, up to the size limit. The agent refuses those that an application could not read (kv/readable.ts).
 
 import { isUtf8 } from 'node:buffer'
 import { KEY_TTL_MS_MAX } from '../../core/base/limits.ts'
