@@ -14,6 +14,13 @@ export interface Excuse {
 
 export const EXCUSES: readonly Excuse[] = [
   {
+    until: '0.5.0',
+    file: 'test/host/topics/schema-after-json.test.ts',
+    failures: ['that JSON changes'],
+    reason:
+      'Releases differ: 0.5.0 refuses the value, and 0.4.0 delivers it to subscribers with other schemas.',
+  },
+  {
     until: '0.4.0',
     file: 'test/host/topics/bystanders.test.ts',
     failures: ['the first publish reaches a member that froze before it could announce its topic'],

@@ -183,7 +183,9 @@ export class ScheduledJob implements Follower {
       let isCutOff = false
       try {
         // A late tick finds the key free if the run was cut off before, so this start counts too.
-        const turn = this.#options.takeOver ? await takeTurn(new Turns(), 'scheduler', hold) : undefined
+        const turn = this.#options.takeOver
+          ? await takeTurn(new Turns(), 'scheduler', hold)
+          : undefined
         if (turn?.kind === 'lost') return this.#reportLoss(due, turn.why, hold)
         // Reading the signal makes `once` count the run as cut off.
         isCutOff = held?.loss !== undefined && lease.signal.aborted
@@ -255,7 +257,9 @@ export class ScheduledJob implements Follower {
     const react = async (lease: OnceRun, held?: Lease) => {
       // The key may be free only because it has expired. The error passes it on to other members.
       if (hold?.isCurrent() === false) throw OUTDATED
-      const turn = this.#options.takeOver ? await takeTurn(turns, this.#standing(due, role), hold) : NOT_TAKEN_OVER
+      const turn = this.#options.takeOver
+        ? await takeTurn(turns, this.#standing(due, role), hold)
+        : NOT_TAKEN_OVER
       if (turn.kind === 'pass') {
         pauseMs = turn.pauseMs
         throw PASSED
@@ -309,11 +313,24 @@ export class ScheduledJob implements Follower {
     loggerOf(this.#node).warn(fieldsOf(due), text)
   }
 
-  async #once(what: string, job: (lease: OnceRun, held?: Lease) => unknown, terms: OnceOptions = {}) {
+  async #once(
+    what: string,
+    job: (lease: OnceRun, held?: Lease) => unknown,
+    terms: OnceOptions = {},
+  ) {
     const { quorum, leaseMs } = this.#options
     let held: Lease | undefined
-    const keep = (lease: Lease) => { held = lease }
-    const options = { [ON_LEASE]: keep, quorum, leaseMs, ttlMs: REMEMBERED_MS, ...terms, [UNCOUNTED]: true }
+    const keep = (lease: Lease) => {
+      held = lease
+    }
+    const options = {
+      [ON_LEASE]: keep,
+      quorum,
+      leaseMs,
+      ttlMs: REMEMBERED_MS,
+      ...terms,
+      [UNCOUNTED]: true,
+    }
     await this.#node.once(`${this.#name} ${what}`, (lease) => job(lease, held), options)
   }
 

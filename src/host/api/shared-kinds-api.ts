@@ -109,7 +109,7 @@ export interface SharedMap<In, T = In> {
   /**
    * Sets a key to the result of a function of its value; undefined writes nothing, and waits for no member. It is no
    * lock: another node may write at the same time. It does not keep the key's `ttlMs` or `lease`; pass them again.
-   * Rejects with `HEARSAY_CONFIG` if the codec cannot read the value.
+   * Rejects with `HEARSAY_CONFIG` if the codec cannot read the value. Stored fields that the schema does not know are kept.
    * @example
    * await flags.update('sale', (isSale) => !isSale)
    */

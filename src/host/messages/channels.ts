@@ -153,8 +153,10 @@ export class Channels {
     roomBytes = 0,
   ): Parcel {
     this.#warnings.unknownOptions('send or publish', options)
-    const way = this.#kind === KIND.topic ? 'encodeReadable' : 'encode'
-    const content = format?.encode(message, way) ?? payloadView(message as Payload)
+    const typed = format?.encode(message)
+    if (typed !== undefined && this.#kind === KIND.topic)
+      format?.checkPublished(message, typed, this.#hearersByName.get(name))
+    const content = typed ?? payloadView(message as Payload)
     const headers = encodeHeaders(options.headers)
     const payload = typeof content === 'string' ? borrowText(content) : content
     const parcel = encodeEnvelope(

@@ -14,6 +14,11 @@ import type { MessageWarnings } from './warnings.ts'
 /** Stands for undefined where a codec cannot. An empty payload does that for JSON, but is a valid text. */
 const UNDEFINED = Uint8Array.of(0xff, ...new TextEncoder().encode('hearsay:undefined'))
 
+/** A check after JSON costs more than the rest of a publish. So it takes the first values of a schema, and then a sample. */
+const CHECKED_FIRST = 100
+const CHECKED_EVERY = 251
+const publishedBySchema = new WeakMap<object, number>()
+
 /** Checks a type that stands alone as an argument or option. */
 export function checkType(call: 'messageType' | 'topic' | 'requestType', type: unknown): void {
   if (isSchema(type)) throw configError('type: { schema } expected, got the schema itself')
@@ -35,27 +40,68 @@ export class Format {
   readonly #codec: Codec<unknown>
   readonly #schema: SchemaCodec | undefined
   readonly #warnings: MessageWarnings
+  /** The schema as the application gave it, if its values travel as JSON. */
+  readonly #jsonSchema: object | undefined
+  /** The last own message that `#accepts` has decoded, until its delivery. */
+  #accepted: { readonly payload: Uint8Array; readonly value: unknown } | undefined
 
   constructor(subject: string, { codec, schema }: MessageType<unknown>, warnings: MessageWarnings) {
     this.#subject = subject
     this.#schema = schema === undefined ? undefined : new SchemaCodec(schema, codec)
     this.#codec = checkedCodec(codecOf(codec))
     this.#warnings = warnings
+    this.#jsonSchema = this.#schema?.isJson ? schema : undefined
   }
 
-  /** `encodeReadable` is for messages whose sender might never learn that a receiver refused them. */
-  encode(value: unknown, way: 'encode' | 'encodeReadable' = 'encode'): Uint8Array {
+  encode(value: unknown): Uint8Array {
     try {
       if (this.#schema === undefined) return this.#codec.encode(value)
-      if (value !== undefined) return this.#schema[way](value)
+      if (value !== undefined) return this.#schema.encode(value)
       this.#schema.validate(value)
       return this.#encodeUndefined()
     } catch (cause) {
-      this.#warnings.invalidCount++
-      const problems = cause instanceof HearsayError ? cause.problems : []
-      const text = `${this.#subject}: the value does not fit its type, and was not sent: ${failureText(cause)}`
-      throw new HearsayError('HEARSAY_CONFIG', text, { reason: 'invalid', problems, cause })
+      throw this.#refusal(cause)
     }
+  }
+
+  /**
+   * A publisher may never learn that subscribers refuse a value that JSON has changed. They may have other
+   * schemas, so this throws only if a subscriber of this node refuses it, and otherwise warns.
+   */
+  checkPublished(
+    value: unknown,
+    payload: Uint8Array,
+    own: Iterable<{ readonly format: Format | undefined }> = [],
+  ): void {
+    if (this.#jsonSchema === undefined || value === undefined) return
+    let isRefused = false
+    for (const { format } of own) isRefused ||= format !== undefined && !format.#accepts(payload)
+    const count = publishedBySchema.get(this.#jsonSchema) ?? 0
+    publishedBySchema.set(this.#jsonSchema, count + 1)
+    if (!isRefused && count >= CHECKED_FIRST && count % CHECKED_EVERY !== 0) return
+    try {
+      this.#schema?.checkAfterJson(value, payload)
+    } catch (cause) {
+      if (isRefused) throw this.#refusal(cause)
+      this.#warnings.failsAfterJson(this.#subject, failureText(cause))
+    }
+  }
+
+  #accepts(payload: Uint8Array): boolean {
+    if (this.#jsonSchema === undefined || this.#accepted?.payload === payload) return true
+    try {
+      this.#accepted = { payload, value: this.#schema?.decode(payload) }
+      return true
+    } catch {
+      return false
+    }
+  }
+
+  #refusal(cause: unknown): HearsayError {
+    this.#warnings.invalidCount++
+    const problems = cause instanceof HearsayError ? cause.problems : []
+    const text = `${this.#subject}: the value does not fit its type, and was not sent: ${failureText(cause)}`
+    return new HearsayError('HEARSAY_CONFIG', text, { reason: 'invalid', problems, cause })
   }
 
   /** The message with its value, or the reason why it is invalid. */
@@ -82,6 +128,9 @@ export class Format {
   #decode(payload: Uint8Array): unknown {
     const schema = this.#schema
     if (schema === undefined) return this.#codec.decode(payload)
+    const accepted = this.#accepted
+    this.#accepted = undefined
+    if (accepted !== undefined && equalBytes(accepted.payload, payload)) return accepted.value
     const isUndefined = schema.isJson ? payload.length === 0 : equalBytes(payload, UNDEFINED)
     return isUndefined ? schema.validate(undefined) : schema.decode(payload)
   }

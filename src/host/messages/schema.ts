@@ -9,6 +9,7 @@ import { configError, isObject, show } from '../base/texts.ts'
 import { stripped } from './stripping.ts'
 
 const PROBLEMS_MAX = 10
+const DEPTH_MAX = 32
 const ASYNC_SCHEMA =
   'the schema returned a promise; move checks that are async or that throw into the listener'
 const AFTER_JSON =
@@ -35,15 +36,17 @@ export class SchemaCodec {
   readonly validate = (value: unknown): unknown => this.#outputOf(value)
 
   encode(value: unknown): Uint8Array {
-    return this.#codec.encode(stripped(value, this.validate(value), this))
+    return this.#codec.encode(this.known(value, this.validate(value)))
   }
 
-  /** Like `encode`, but also throws if the schema would refuse the value after its way through JSON. */
-  encodeReadable(value: unknown): Uint8Array {
-    const input = stripped(value, this.validate(value), this)
-    const bytes = this.#codec.encode(input)
-    if (this.isJson && !survivesJson(input)) this.#outputOf(this.#codec.decode(bytes), AFTER_JSON)
-    return bytes
+  /** The value without the fields that the schema strips. */
+  known(value: unknown, output: unknown): unknown {
+    return stripped(value, output, this)
+  }
+
+  /** Throws if the schema refuses a value after its way through JSON. */
+  checkAfterJson(value: unknown, bytes: Uint8Array): void {
+    if (this.isJson && !survivesJson(value)) this.#outputOf(this.#codec.decode(bytes), AFTER_JSON)
   }
 
   decode(bytes: Uint8Array): unknown {
@@ -63,12 +66,12 @@ export class SchemaCodec {
   }
 }
 
-/** True for plain data, which needs no second validation. The codec has refused circular values. */
-function survivesJson(value: unknown): boolean {
+/** True for plain data, which needs no second validation. A field that the schema strips may be circular. */
+function survivesJson(value: unknown, depth = 0): boolean {
   if (typeof value !== 'object' || value === null) return value !== undefined
-  if (Array.isArray(value)) return value.every(survivesJson)
-  if (Object.getPrototypeOf(value) !== Object.prototype || 'toJSON' in value) return false
-  return Object.values(value).every(survivesJson)
+  const isPlain = Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype
+  if (!isPlain || 'toJSON' in value || depth > DEPTH_MAX) return false
+  return Object.values(value).every((part) => survivesJson(part, depth + 1))
 }
 
 const isPromise = (result: unknown): result is Promise<SchemaResult> => isThenable(result)

@@ -23,6 +23,10 @@ const TEXT = {
     'missed published messages: no member has sent their payloads; check TCP between members',
 } as const
 
+const AFTER_JSON =
+  'published a value that fails its schema after JSON, so subscribers with the same schema refuse it'
+const SUBJECTS_MAX = 100
+
 export interface MessageWarningsParts {
   readonly clock: Clock
   readonly logger: Logger
@@ -34,6 +38,7 @@ export class MessageWarnings {
   readonly #logGate = new LogGate()
   /** A message counts once, however many listeners refuse it. */
   readonly #counted = new WeakSet<Message>()
+  readonly #failingAfterJson = new Set<string>()
 
   constructor(parts: MessageWarningsParts) {
     this.#parts = parts
@@ -44,6 +49,14 @@ export class MessageWarnings {
     this.#counted.add(message)
     this.invalidCount++
     this.warn('invalid', { member: message.from, subject, problem })
+  }
+
+  /** Warns once for each topic. */
+  failsAfterJson(subject: string, problem: string): void {
+    const warned = this.#failingAfterJson
+    if (warned.has(subject) || warned.size >= SUBJECTS_MAX) return
+    warned.add(subject)
+    this.#parts.logger.warn({ subject, problem }, AFTER_JSON)
   }
 
   unknownOptions(call: 'request' | 'query' | 'send or publish', options: object): void {

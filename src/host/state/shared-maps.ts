@@ -32,7 +32,10 @@ import { type SharedParts, SharedSpace, type ValueOf, type View } from './shared
 type Keyed<C> = Exclude<C, { kind: 'gap' }>
 
 /** A codec whose schema may transform the values that it reads. */
-export type MapCodec<In, T> = Pick<Codec<In>, 'encode'> & Pick<Codec<T>, 'decode'>
+export interface MapCodec<In, T> extends Pick<Codec<In>, 'encode'>, Pick<Codec<T>, 'decode'> {
+  /** Only with a schema: the bytes to store in place of the present ones. */
+  overwrite?(present: Uint8Array, bytes: Uint8Array, isEdit: boolean): Uint8Array
+}
 
 export interface CodedParts<In, T = In> extends SharedParts {
   readonly codec: MapCodec<In, T>
@@ -73,7 +76,6 @@ export interface MapParts<In, T> extends CodedParts<In, T> {
 }
 
 export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap<In, T> {
-  const { codec } = parts
   const space = new SharedSpace(parts, 'register', map)
   const entryOf = (key: string, register: ValueOf<'register'>, item: SharedItem) => {
     const box = open(parts, register.value)
@@ -82,14 +84,11 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
     const { value } = box
     return Object.freeze({ key, value, writer, writtenMs, counter, expiresMs, lease, slots })
   }
-  const set = async (key: string, value: In, options: MapWriteOptions = {}) => {
-    checkKey(key)
-    const ttlMs = checkStateOptions(options).ttlMs ?? parts.ttlMs
-    const endsMs = ttlMs === undefined ? undefined : Math.ceil(parts.unixMs() + ttlMs)
-    const lease = readFlag('lease', options)
-    const bytes = codec.encode(value)
-    const op = { lattice: 'register', kind: 'set', value: bytes, endsMs, lease } as const
-    return await space.put(key, op, options)
+  /** A `set` that follows the `get` of its key is an edit, as in `set(key, { ...get(key), on })`. */
+  let gotKey: string | undefined
+  const write = (key: string, value: In, options: MapWriteOptions, isEdit: boolean) => {
+    if (key === gotKey) gotKey = undefined
+    return put(parts, space, { key, value, isEdit }, options)
   }
   /** The value of a key that exists and can be decoded. All reads use this, so that they agree. */
   const read = (key: string) => {
@@ -107,8 +106,11 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       checkText('prefix', prefix)
       return boxes(prefix).map(({ value }) => value)
     },
-    set,
-    get: (key) => read(key)?.value,
+    set: (key, value, options = {}) => write(key, value, options, key === gotKey),
+    get(key) {
+      gotKey = key
+      return read(key)?.value
+    },
     async delete(key, options = {}) {
       checkKey(key)
       return await space.put(key, { lattice: 'register', kind: 'delete' }, options)
@@ -120,7 +122,7 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       const unread = found === undefined ? space.find(key) : undefined
       if (unread !== undefined) throw unreadable(map, key, unread.value)
       const value = next(found?.value)
-      return value === undefined ? NOTHING_DONE : await set(key, value, options)
+      return value === undefined ? NOTHING_DONE : await write(key, value, options, true)
     },
     has: (key) => read(key) !== undefined,
     meta(key) {
@@ -137,6 +139,24 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
     },
     watch: (options) => space.watch(mapView(entryOf), options),
   }
+}
+
+async function put<In, T>(
+  parts: MapParts<In, T>,
+  space: SharedSpace<'register'>,
+  { key, value, isEdit }: { readonly key: string; readonly value: In; readonly isEdit: boolean },
+  options: MapWriteOptions,
+): Promise<Written> {
+  const { codec } = parts
+  checkKey(key)
+  const ttlMs = checkStateOptions(options).ttlMs ?? parts.ttlMs
+  const endsMs = ttlMs === undefined ? undefined : Math.ceil(parts.unixMs() + ttlMs)
+  const lease = readFlag('lease', options)
+  const given = codec.encode(value)
+  const present = codec.overwrite && bytesOf(parts, space, key)
+  const bytes = (present && codec.overwrite?.(present, given, isEdit)) ?? given
+  const op = { lattice: 'register', kind: 'set', value: bytes, endsMs, lease } as const
+  return await space.put(key, op, options)
 }
 
 /** The encoded value of a key. A codec of the application gets a copy. */

@@ -11,9 +11,9 @@ import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts
 import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
 import { cutText } from '../links/slab.ts'
-import { SchemaCodec } from '../messages/schema.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
 import { MapReaders } from './map-readers.ts'
+import { MapSchema } from './map-schema.ts'
 import {
   type CodedParts,
   type MapCodec,
@@ -35,14 +35,16 @@ export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
   readonly isDevelopment: boolean
 }
 
+const WARNINGS_MAX = 10_000
+
 export class SharedState implements SharedValues {
   readonly #parts: SharedStateParts
   readonly watchers: Watchers<SharedChange>
   readonly readers = new MapReaders()
   readonly #shared: SharedParts
   readonly #rulesByMap = new Map<string, LawTrial>()
-  /** Maps with a value that could not be read. Each one is logged once. */
-  readonly #unreadableMaps = new Set<string>()
+  /** Each problem of a map is logged once. */
+  readonly #warned = new Set<string>()
   #unreadable = 0
 
   constructor(parts: SharedStateParts) {
@@ -55,7 +57,7 @@ export class SharedState implements SharedValues {
     checkMapName(name)
     const { ttlMs } = checkStateOptions(options)
     checkNames('map', options)
-    const codec = mapCodecOf(options)
+    const codec = mapCodecOf(options, (text) => this.#warnOnce(name, text))
     this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
     const { unixMs } = this.#parts
     const isBuiltIn = isBuiltInCodec(codecOf(options.codec))
@@ -142,12 +144,18 @@ export class SharedState implements SharedValues {
   readonly #write = ({ map, key, op, options }: SharedWrite): Promise<Written> =>
     this.#parts.write({ kind: 'state-put', map, key, op }, options)
 
+  #warnOnce(map: string, text: string, fields?: object): void {
+    const key = `${map} ${text}`
+    if (this.#warned.has(key)) return
+    if (this.#warned.size >= WARNINGS_MAX) this.#warned.clear()
+    this.#warned.add(key)
+    this.#parts.logger.warn({ map, ...fields }, text)
+  }
+
   #coded<In, T>(map: string, codec: MapCodec<In, T>): CodedParts<In, T> {
     const onUnreadable = (err: unknown) => {
       this.#unreadable++
-      if (this.#unreadableMaps.has(map)) return
-      this.#unreadableMaps.add(map)
-      this.#parts.logger.warn({ map, err }, UNREADABLE)
+      this.#warnOnce(map, UNREADABLE, { err })
     }
     return { codec, onUnreadable, ...this.#shared }
   }
@@ -159,15 +167,14 @@ const OWN_JSON: Codec<unknown> = {
   decode: codecs.json().decode,
 }
 
-function mapCodecOf<In, T>({ codec, schema }: MapOptions<In, T>): MapCodec<In, T> {
+function mapCodecOf<In, T>(
+  { codec, schema }: MapOptions<In, T>,
+  warn: (text: string) => void,
+): MapCodec<In, T> {
   if (schema === undefined && codec === undefined) return OWN_JSON as MapCodec<In, T>
   // Without a schema, `T` is `In`.
   if (schema === undefined) return checkedCodec(codecOf(codec)) as unknown as MapCodec<In, T>
-  const typed = new SchemaCodec(schema, codec as Codec<unknown> | undefined)
-  return {
-    encode: (value) => typed.encodeReadable(value),
-    decode: (bytes) => typed.decode(bytes) as T,
-  }
+  return new MapSchema(schema, codec as Codec<unknown> | undefined, warn) as MapCodec<In, T>
 }
 
 const UNREADABLE =

@@ -1,0 +1,88 @@
+// The codec of a shared map with a schema. It stores the input of the schema, so that transforms apply
+// once, at the reader. It adds the defaults, and in an edit the fields that this schema does not know.
+
+import type { Codec } from '../api/shared-api.ts'
+import type { StandardSchema } from '../api/standard-schema.ts'
+import { checkedCodec, codecOf } from '../base/codecs.ts'
+import { SchemaCodec } from '../messages/schema.ts'
+import { looksSame } from './plain-data.ts'
+import { REFUSED, withDefaults } from './schema-defaults.ts'
+import { type Present, withUnknownFields } from './unknown-fields.ts'
+
+const UNSTABLE =
+  'the schema of a shared map generates a part that cannot be stored, so reads may differ; pass that part in the write, or use a default that the schema accepts after JSON, as with z.coerce.date()'
+const ERASED =
+  'a write to a shared map has removed fields that its schema does not know; to keep those of a newer schema, change the value with update()'
+
+export class MapSchema {
+  readonly #schema: SchemaCodec
+  readonly #codec: Codec<unknown>
+  readonly #warn: (text: string) => void
+
+  constructor(
+    schema: StandardSchema,
+    codec: Codec<unknown> | undefined,
+    warn: (text: string) => void,
+  ) {
+    this.#schema = new SchemaCodec(schema, codec)
+    this.#codec = checkedCodec(codecOf(codec))
+    this.#warn = warn
+  }
+
+  readonly decode = (bytes: Uint8Array): unknown => this.#schema.decode(bytes)
+
+  encode(value: unknown): Uint8Array {
+    const output = this.#schema.validate(value)
+    const input = this.#schema.known(value, output)
+    const bytes = this.#codec.encode(input)
+    this.#schema.checkAfterJson(input, bytes)
+    if (looksSame(input, output)) return bytes
+    const stored = this.#codec.decode(bytes.slice())
+    const filled = withDefaults(stored, this.#read(stored), this.#read)
+    if (!filled.isStable) this.#warn(UNSTABLE)
+    return filled.value === stored ? bytes : this.#codec.encode(filled.value)
+  }
+
+  /** The bytes to store in place of the present ones. Only an edit keeps unknown fields. */
+  overwrite(presentBytes: Uint8Array, bytes: Uint8Array, isEdit: boolean): Uint8Array {
+    const present = this.#presentOf(presentBytes)
+    if (present === undefined) return bytes
+    const next = this.#codec.decode(bytes.slice())
+    // After a transform, a part may equal its old output by chance. The second try ignores those.
+    for (const seen of isEdit ? [present.seen, undefined] : [undefined]) {
+      const merged = withUnknownFields(next, { ...present, seen })
+      if (looksSame(merged, next)) return bytes
+      if (isEdit && this.#readsAlike(merged, next, seen === undefined))
+        return this.#codec.encode(merged)
+    }
+    this.#warn(ERASED)
+    return bytes
+  }
+
+  /** Undefined if the schema refuses the value, or hides nothing of it. */
+  #presentOf(bytes: Uint8Array): Present | undefined {
+    try {
+      const [stored, seen] = [this.#codec.decode(bytes.slice()), this.decode(bytes)]
+      return looksSame(stored, seen)
+        ? undefined
+        : { stored, seen, known: this.#schema.known(stored, seen) }
+    } catch {
+      return undefined
+    }
+  }
+
+  /** A kept field must not change what the writer reads, as it may in another variant of a union. */
+  #readsAlike(merged: unknown, next: unknown, ifUnstable: boolean): boolean {
+    const [result, wanted] = [this.#read(merged), this.#read(next)]
+    if (result === REFUSED) return false
+    return looksSame(result, wanted) || (ifUnstable && !looksSame(wanted, this.#read(next)))
+  }
+
+  readonly #read = (stored: unknown): unknown => {
+    try {
+      return this.decode(this.#codec.encode(stored))
+    } catch {
+      return REFUSED
+    }
+  }
+}

@@ -1,0 +1,64 @@
+// Adds the defaults of a schema to a value before it is stored. Each reader would otherwise generate
+// its own id or time. A Standard Schema does not list its defaults, so this file finds them by trial:
+// a default is a part of the output that the schema also accepts as input, and gives out unchanged.
+
+import { grouped, isFields, looksSame, type Path, partAt, partOf, withParts } from './plain-data.ts'
+
+/** What a reader gets for a stored value, or `REFUSED`. */
+export type Read = (stored: unknown) => unknown
+
+export const REFUSED = Symbol('refused')
+
+/** A schema that reads a field refuses this, or passes it on. */
+const PROBE = { 'hearsay:probe': true }
+
+/** `isStable` is false if readers still get different values. */
+export function withDefaults(value: unknown, output: unknown, read: Read) {
+  const again = read(value)
+  if (again === REFUSED) return { value, isStable: true }
+  const wanted = (path: Path) => partAt(output, path)
+  const agrees = (result: unknown, paths: readonly Path[]) =>
+    result !== REFUSED && paths.every((path) => looksSame(partAt(result, path), wanted(path)))
+  // The same field of all items of a list takes one trial.
+  const fields = grouped(
+    addedPaths(value, output, again, []),
+    (path) => `${path.length} ${path.at(-1)}`,
+  )
+  const defaults = [...fields.values()].filter(
+    (paths) => !agrees(again, paths) || !agrees(read(withParts(value, paths, () => PROBE)), paths),
+  )
+  const isRepeatable = looksSame(again, output)
+  if (defaults.length === 0) return { value, isStable: isRepeatable }
+  const all = withParts(value, defaults.flat(), wanted)
+  if (looksSame(read(all), output)) return { value: all, isStable: true }
+  const storable = defaults.filter((paths) => agrees(read(withParts(value, paths, wanted)), paths))
+  const some = withParts(value, storable.flat(), wanted)
+  const result = read(some)
+  // Two reads within a millisecond agree on the present time.
+  const lacksDate = defaults.some(
+    (paths) => !storable.includes(paths) && paths.some((path) => wanted(path) instanceof Date),
+  )
+  if (looksSame(result, output)) return { value: some, isStable: !lacksDate }
+  return {
+    value: isRepeatable || result === REFUSED ? value : some,
+    isStable: isRepeatable && !lacksDate,
+  }
+}
+
+/** Where the output has a part that the value lacks, or one that differs from read to read. */
+function addedPaths(value: unknown, output: unknown, again: unknown, path: Path): readonly Path[] {
+  if (output === undefined || value === output) return []
+  const keys = sharedKeys(value, output)
+  if (keys === undefined)
+    return value === undefined || value === null || !looksSame(output, again) ? [path] : []
+  return keys.flatMap((key) =>
+    addedPaths(partOf(value, key), partOf(output, key), partOf(again, key), [...path, key]),
+  )
+}
+
+/** Undefined unless both are lists, or both have fields. */
+function sharedKeys(value: unknown, output: unknown): readonly string[] | undefined {
+  if (typeof output !== 'object' || output === null) return undefined
+  if (Array.isArray(output)) return Array.isArray(value) ? Object.keys(value) : undefined
+  return isFields(value) ? Object.keys(output) : undefined
+}
