@@ -24,6 +24,10 @@ export const LAST_DEFAULT_PORT = 7965
 const PAIR_TRIES = 10
 /** How messages name the default address. */
 const ANY_HOST = '0.0.0.0'
+/** The ports that nodes of this process have ever bound. A development server may also reload this module. */
+const USED_PORTS = Symbol.for('hearsay.used-ports')
+const RELOAD_ADVICE =
+  '. An earlier node of this process may be the cause: hot reload, as in Vite or next dev, leaves one running at each save; keep the node on globalThis, and await its leave() first'
 
 /** Where a transport listens, and its limits. */
 export interface NodeTransportOptions {
@@ -88,20 +92,25 @@ async function bindFirst(
   options: NodeTransportOptions,
 ): Promise<NodeTransport> {
   const host = options.host ?? ANY_HOST
+  const used: Set<number> = Reflect.get(globalThis, USED_PORTS) ?? new Set()
+  Reflect.set(globalThis, USED_PORTS, used)
   let last: unknown
   for (const port of ports) {
     try {
-      return await bindAt(port)
+      const transport = await bindAt(port)
+      used.add(port)
+      return transport
     } catch (error) {
       if (!isBusy(error)) throw bindFailed(error, adviceFor(error, host, port))
       last = error
     }
   }
   const first = ports[0] ?? DEFAULT_PORT
+  const more = ports.some((port) => used.has(port)) ? RELOAD_ADVICE : ''
   const which = ports.length > 1 ? `all ports from ${first} to ${ports.at(-1)}` : `port ${first}`
   throw bindFailed(
     last,
-    `${which} on ${host} ${ports.length > 1 ? 'are' : 'is'} in use by another process; stop it, or bind another port (0 takes any free one)`,
+    `${which} on ${host} ${ports.length > 1 ? 'are' : 'is'} in use by another process; stop it, or bind another port (0 takes any free one)${more}`,
   )
 }
 
