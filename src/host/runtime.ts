@@ -223,6 +223,7 @@ export class Runtime {
       requests: messenger.requests,
       others: () => messenger.sender.others(),
       isBesideSerf: this.#platform.config.application === 'serf',
+      headStart: messenger.topics.headStart,
     })
   }
 

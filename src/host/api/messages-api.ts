@@ -137,6 +137,7 @@ export interface Topic<In = Payload, T = In, Result = Delivery> {
   /**
    * Calls the listener for each message. Resolves with a function that ends it, once later messages will arrive.
    * Without a listener, it resolves with the messages for a `for await` loop; leaving the loop ends the subscription.
+   * A `signal` in the options ends either form.
    * @example
    * const stop = await topic.subscribe(({ from, text }) => console.log(from, text))
    * stop()
@@ -149,6 +150,10 @@ export interface Topic<In = Payload, T = In, Result = Delivery> {
    */
   readonly subscribe: {
     (options?: SubscribeOptions): Promise<AsyncIterableIterator<TypedMessage<T>>>
+    (
+      listener: (message: TypedMessage<T>) => void,
+      options: Pick<SubscribeOptions, 'signal'> | undefined,
+    ): Promise<() => void>
     (listener: (message: TypedMessage<T>) => void): Promise<() => void>
   }
   /**

@@ -26,6 +26,7 @@ const NAMES = {
   topic: ['codec', 'schema', 'receipts'],
   requestType: ['codec', 'schema', 'answer'],
   subscribe: ['signal', 'bufferSize'],
+  'subscribe with a listener': ['signal'],
   map: ['codec', 'schema', 'ttlMs'],
   multi: ['codec'],
   custom: ['merge', 'validate', 'codec', 'samples'],

@@ -21,6 +21,8 @@ export interface BroadcastingParts extends Omit<LargeEventsParts, 'onMissed'> {
   readonly logger: Logger
   /** Beside Serf agents there are only small events: they could not fetch a large one. */
   readonly isBesideSerf: boolean
+  /** The wait for the subscriptions that are under way. */
+  readonly headStart: () => Promise<unknown> | undefined
 }
 
 export interface Told {
@@ -46,6 +48,8 @@ export class Broadcasting implements Part {
   async broadcast(event: Told): Promise<{ readonly id: string }> {
     this.#calls++
     try {
+      const headStart = this.#parts.headStart()
+      if (headStart !== undefined) await headStart
       return await this.#send(event)
     } finally {
       this.#calls--

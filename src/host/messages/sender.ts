@@ -38,6 +38,8 @@ export class Sender {
   readonly calls: Budget
   /** Takes the messages to a member while published ones wait for its subscriptions. */
   readonly holds = new Map<string, (message: Outbound, settle: Settle<void>) => void>()
+  /** Lets new subscriptions go to a member before a message of the application does. */
+  beforeSend: (to: string) => void = () => {}
   readonly #parts: SenderParts
   /** Kept from one message to the next. */
   #others: readonly string[] | undefined
@@ -71,13 +73,21 @@ export class Sender {
 
   /** The way back to the process whose message is being delivered. */
   returnPath(from: string): ReturnPath {
-    if (from !== this.selfName) return this.#parts.links.sessionWith(from)
-    return { send: (message, settle) => this.pass(from, message, settle) }
+    if (from === this.selfName)
+      return { send: (message, settle) => this.pass(from, message, settle) }
+    const session = this.#parts.links.sessionWith(from)
+    return {
+      send: (message, settle, scope) => {
+        this.beforeSend(from)
+        session.send(message, settle, scope)
+      },
+    }
   }
 
   /** Sends without a limit on the wait. */
   pass(to: string, message: Outbound, settle: Settle<void>): void {
     const { deliver, selfName } = this.#parts
+    this.beforeSend(to)
     const hold = this.holds.get(to)
     if (hold !== undefined) return hold(message, settle)
     if (to !== selfName) return this.backlogs.send(to, this.#readableBy(to, message), settle)

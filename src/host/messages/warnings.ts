@@ -59,7 +59,7 @@ export class MessageWarnings {
     this.#parts.logger.warn({ subject, problem }, AFTER_JSON)
   }
 
-  unknownOptions(call: 'request' | 'query' | 'send or publish', options: object): void {
+  unknownOptions(call: Parameters<typeof warnOfNames>[0], options: object): void {
     warnOfNames(call, options, this.#parts.logger)
   }
 

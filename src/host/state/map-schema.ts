@@ -1,9 +1,10 @@
 // The codec of a shared map with a schema. It stores the input of the schema, so that transforms apply
 // once, at the reader. It adds the defaults, and in an edit the fields that this schema does not know.
 
+import { copyBytes } from '../../core/base/bytes.ts'
 import type { Codec } from '../api/shared-api.ts'
 import type { StandardSchema } from '../api/standard-schema.ts'
-import { checkedCodec, codecOf } from '../base/codecs.ts'
+import { checkedCodec, codecOf, isBuiltInCodec } from '../base/codecs.ts'
 import { SchemaCodec } from '../messages/schema.ts'
 import { looksSame } from './plain-data.ts'
 import { REFUSED, withDefaults } from './schema-defaults.ts'
@@ -25,7 +26,14 @@ export class MapSchema {
     warn: (text: string) => void,
   ) {
     this.#schema = new SchemaCodec(schema, codec)
-    this.#codec = checkedCodec(codecOf(codec))
+    const given = checkedCodec(codecOf(codec))
+    // A codec of the application may reuse its buffer, or change the bytes that it decodes.
+    this.#codec = isBuiltInCodec(codecOf(codec))
+      ? given
+      : {
+          encode: (value) => copyBytes(given.encode(value)),
+          decode: (bytes) => given.decode(copyBytes(bytes)),
+        }
     this.#warn = warn
   }
 
@@ -37,7 +45,7 @@ export class MapSchema {
     const bytes = this.#codec.encode(input)
     this.#schema.checkAfterJson(input, bytes)
     if (looksSame(input, output)) return bytes
-    const stored = this.#codec.decode(bytes.slice())
+    const stored = this.#codec.decode(bytes)
     const filled = withDefaults(stored, this.#read(stored), this.#read)
     if (!filled.isStable) this.#warn(UNSTABLE)
     return filled.value === stored ? bytes : this.#codec.encode(filled.value)
@@ -47,7 +55,7 @@ export class MapSchema {
   overwrite(presentBytes: Uint8Array, bytes: Uint8Array, isEdit: boolean): Uint8Array {
     const present = this.#presentOf(presentBytes)
     if (present === undefined) return bytes
-    const next = this.#codec.decode(bytes.slice())
+    const next = this.#codec.decode(bytes)
     // After a transform, a part may equal its old output by chance. The second try ignores those.
     for (const seen of isEdit ? [present.seen, undefined] : [undefined]) {
       const merged = withUnknownFields(next, { ...present, seen })
@@ -62,7 +70,7 @@ export class MapSchema {
   /** Undefined if the schema refuses the value, or hides nothing of it. */
   #presentOf(bytes: Uint8Array): Present | undefined {
     try {
-      const [stored, seen] = [this.#codec.decode(bytes.slice()), this.decode(bytes)]
+      const [stored, seen] = [this.#codec.decode(bytes), this.decode(bytes)]
       return looksSame(stored, seen)
         ? undefined
         : { stored, seen, known: this.#schema.known(stored, seen) }

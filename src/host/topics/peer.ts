@@ -1,6 +1,6 @@
 // The subscriptions of one session: keeps the member's list, and sends it ours if it wants that. One
 // update is under way at a time, and later changes are merged, so a slow member costs no more than the
-// list itself.
+// list itself. New subscriptions can also go ahead of their turn, so that no later message overtakes them.
 //
 // The member's list is unknown until its last part arrives, and messages to it are held until then.
 // Invariant: the answer to an added topic goes out before any message of that topic. It states how far
@@ -20,6 +20,8 @@ import { encodeUpdate, type Position, type Update } from './update.ts'
 
 /** So many of the longest names fit into one message. */
 const UPDATE_TOPICS_MAX = 10_000
+/** Without a message to the member, no topic goes ahead while it has not confirmed so many. */
+const UNPROMPTED_MAX = 256
 
 export interface PeerParts {
   readonly name: string
@@ -76,6 +78,11 @@ export class Peer {
   #answered = deferred()
   #sentMs: Millis
   #hasOurList = false
+  #isOurListSent = false
+  /** The topics of `#changed` that were added after our whole list was sent. */
+  readonly #added = new Set<string>()
+  /** The topics that went ahead, and are not confirmed. */
+  #aheadCount = 0
 
   constructor(parts: PeerParts) {
     this.#parts = parts
@@ -137,6 +144,21 @@ export class Peer {
     if (isListed || isOn) this.#changed.set(topic, isListed)
     else this.#changed.delete(topic)
     this.planUpdate()
+    if (!isOn || !this.#isOurListSent) return void this.#added.delete(topic)
+    // This member may reply to a message that goes to another one.
+    if (this.#added.add(topic).size === 1 && this.#sending !== undefined)
+      void Promise.resolve().then(() => this.#aheadCount < UNPROMPTED_MAX && this.sendAhead())
+  }
+
+  /** Sends the new subscriptions now. The planned update follows them, and so confirms them too. */
+  sendAhead(): void {
+    const { channels } = this.#parts
+    if (this.#added.size === 0 || !this.takesUpdates) return
+    if (this.#aheadCount >= channels.size + UPDATE_TOPICS_MAX) return
+    const topics = [...this.#added]
+    this.#added.clear()
+    for (const topic of topics) this.#changed.delete(topic)
+    while (topics.length > 0) this.#sendAdded(topics.splice(0, UPDATE_TOPICS_MAX))
   }
 
   /** Reports a message that found no room. Before the member's list, the answer to it does that. */
@@ -204,6 +226,23 @@ export class Peer {
     this.#parts.onListKnown()
   }
 
+  #sendAdded(add: readonly string[]): void {
+    const { log, onAdded, session, wantsLists } = this.#parts
+    const resolve = () => {
+      this.#aheadCount -= add.length
+      onAdded(add)
+    }
+    const reject = () => {
+      this.#aheadCount -= add.length
+      if (session.end !== undefined) return
+      for (const topic of add) this.#changed.set(topic, true)
+      this.planUpdate()
+    }
+    this.#aheadCount += add.length
+    const update = { add, more: true, run: log.run, wants: wantsLists() }
+    session.send(encodeUpdate(update), { resolve, reject }, 'control')
+  }
+
   async #sendUpdates(): Promise<void> {
     const { clock, onAdded, onOurListConfirmed, session } = this.#parts
     while (this.#next !== undefined) {
@@ -235,16 +274,20 @@ export class Peer {
       ...{ run: log.run, wants: wantsLists(), answers: false },
     }
     this.#flags.missed = false
+    this.#isOurListSent ||= !update.more
+    for (const topic of update.add) this.#added.delete(topic)
     return update
   }
 
   async #send(update: Update): Promise<void> {
-    const { session, tell } = this.#parts
+    const { channels, session, tell } = this.#parts
     while (this.takesUpdates && session.end === undefined) {
       try {
         this.#answered = deferred()
+        // Before a second try, a new subscription to a removed topic may have gone ahead.
+        const remove = update.remove.filter((topic) => !channels.hasListener(topic))
         await new Promise<void>((resolve, reject) =>
-          session.send(encodeUpdate(update), { resolve, reject }, 'control'),
+          session.send(encodeUpdate({ ...update, remove }), { resolve, reject }, 'control'),
         )
         await this.#greeted.promise
         if (this.run !== undefined && update.add.length > 0) await this.#answered.promise

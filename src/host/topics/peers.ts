@@ -52,6 +52,7 @@ export class Peers {
 
   constructor(parts: PeersParts) {
     this.#parts = parts
+    parts.sender.beforeSend = (to) => this.#peerByName.get(to)?.sendAhead()
     this.#deadline = new Deadline(parts.clock, () => {
       if (this.wantsLists) this.living()
       if (parts.channels.size > 0) this.listReceivers()

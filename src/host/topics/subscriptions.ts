@@ -2,8 +2,9 @@
 
 import { HearsayError } from '../../core/index.ts'
 import type { SubscribeOptions } from '../api/messages-api.ts'
+import { onAbort } from '../async/on-abort.ts'
 import { waitAtMost } from '../async/waiting.ts'
-import { show } from '../base/arguments.ts'
+import { checkFunction, checkWaiting, show } from '../base/arguments.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline, NEVER } from '../base/deadline.ts'
@@ -24,6 +25,8 @@ const SUBSCRIBE_MS = 500
 const NUDGE_AFTER_MS = SUBSCRIBE_MS / 2
 /** Each nudge is a rumor, and a busy publisher is silent often. */
 const NUDGE_EVERY_MS = 10_000
+/** A relayed message waits at most so long for earlier subscriptions, so a slow publisher costs others little. */
+const HEAD_START_MS = 100
 
 export interface OpenedTopic extends Opened {
   readonly hasReceipts: boolean
@@ -50,6 +53,10 @@ export class Subscriptions {
   readonly #unread: UnreadMessages
   readonly #deadline: Deadline
   #nudgedMs = -NEVER
+  #announcingCount = 0
+  /** A topic was added since `#headStart` began. */
+  #hasNewTopic = false
+  #headStart: Promise<unknown> | undefined
   #closed: Error | undefined
 
   constructor(parts: SubscriptionsParts) {
@@ -99,7 +106,10 @@ export class Subscriptions {
     if (isFirst) peers.toggle(topic, true)
     if (!gaps.covers(topic) || (opened.hasReceipts && !hints.has(topic))) {
       sender.calls.add(COST_BYTES.call)
+      this.#hasNewTopic ||= isFirst
+      this.#announcingCount++
       await this.#announced(opened)
+      if (--this.#announcingCount === 0) this.#hasNewTopic = false
       sender.calls.remove(COST_BYTES.call)
     }
     gaps.promise(opened)
@@ -114,6 +124,48 @@ export class Subscriptions {
       hints.remove(topic)
       publishers.drop(topic)
     }
+  }
+
+  /** The same, until the signal aborts. */
+  async listenUntil(
+    opened: OpenedTopic,
+    listener: Hear,
+    options: Pick<SubscribeOptions, 'signal'>,
+  ): Promise<() => void> {
+    const { signal } = options
+    checkFunction('listener', listener)
+    checkWaiting({ signal })
+    this.#parts.warnings.unknownOptions('subscribe with a listener', options)
+    if (signal === undefined) return await this.listen(opened, listener)
+    if (signal.aborted) return () => {}
+    const stop = await this.listen(opened, (message) => signal.aborted || listener(message))
+    const cancel = onAbort(signal, stop)
+    const end = () => {
+      cancel()
+      stop()
+    }
+    if (signal.aborted) end()
+    return end
+  }
+
+  /**
+   * A message that members relay could overtake subscriptions on their links, so it waits for this first.
+   * The promises resolve in the order of the calls. Undefined if no subscription is under way.
+   */
+  headStart(): Promise<unknown> | undefined {
+    if (!this.#hasNewTopic) return this.#headStart
+    this.#hasNewTopic = false
+    const { clock, peers } = this.#parts
+    const prompt = peers.listReceivers().filter(({ silentMs }) => silentMs < HEAD_START_MS)
+    if (prompt.length === 0) return this.#headStart
+    const confirmed = Promise.all(prompt.map(({ updated }) => updated))
+    const waited = waitAtMost(clock, { timeoutMs: HEAD_START_MS }, confirmed)
+    const headStart = this.#headStart?.then(() => waited) ?? waited
+    this.#headStart = headStart
+    void headStart.then(() => {
+      if (this.#headStart === headStart) this.#headStart = undefined
+    })
+    return headStart
   }
 
   /** Ends the loops. */

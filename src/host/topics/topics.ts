@@ -84,7 +84,7 @@ export class Topics {
         requests.ask(member, TELL, payloadBytes({ topic, isOn: channels.hasListener(topic) }), {}),
     })
     const isClusterSmall = () => this.#publisher.isClusterSmall
-    this.#treeSender = new TreeSender(base)
+    this.#treeSender = new TreeSender({ headStart: this.headStart, ...base })
     this.#detour = new Detour({ ...base, peers: this.peers, tree: this.#treeSender })
     const parts = {
       ...base,
@@ -125,10 +125,12 @@ export class Topics {
     options?: TopicOptions<unknown>,
   ): Topic<unknown, unknown, unknown> => {
     const opened = this.#open(name, options)
-    const subscribe = (given: Hear | SubscribeOptions = {}) =>
-      isObject(given)
-        ? this.#subscriptions.stream(opened, given as SubscribeOptions)
-        : this.#subscriptions.listen(opened, given)
+    const subscribe = (given: Hear | SubscribeOptions = {}, more?: unknown) => {
+      if (isObject(given)) return this.#subscriptions.stream(opened, given as SubscribeOptions)
+      // As a callback of `map`, it gets an index.
+      if (!isObject(more)) return this.#subscriptions.listen(opened, given)
+      return this.#subscriptions.listenUntil(opened, given, more)
+    }
     return {
       name,
       publish: opened.hasReceipts
@@ -139,6 +141,9 @@ export class Topics {
       subscribers: (options) => this.#subscribers(opened.name, options),
     }
   }
+
+  /** The wait of a relayed message for the subscriptions that are under way. */
+  readonly headStart = (): Promise<unknown> | undefined => this.#subscriptions.headStart()
 
   /** Passes a message to the listeners of its topic. */
   readonly deliver = (topic: string, message: ReceivedMessage): Verdict => {

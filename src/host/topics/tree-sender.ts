@@ -44,6 +44,8 @@ export interface TreeSenderParts {
   readonly roles: MemberRoles
   readonly warnings: MessageWarnings
   readonly largeEvents: () => LargeEvents
+  /** The wait for the subscriptions that are under way. */
+  readonly headStart: () => Promise<unknown> | undefined
 }
 
 export class TreeSender {
@@ -52,6 +54,7 @@ export class TreeSender {
   isFinished = false
   readonly #parts: TreeSenderParts
   readonly #queue: Parcel[] = []
+  readonly #headStarts = new WeakMap<Parcel, Promise<unknown>>()
   readonly #closed = new AbortController()
   #sending: Promise<void> | undefined
   #owesLast = false
@@ -81,6 +84,8 @@ export class TreeSender {
   }
 
   send(message: Parcel): void {
+    const headStart = this.#parts.headStart()
+    if (headStart !== undefined) this.#headStarts.set(message, headStart)
     this.#queue.push(message)
     this.#owesLast = true
     this.#sending ??= this.#sendAll()
@@ -104,6 +109,8 @@ export class TreeSender {
       const messages = this.#takeBatch()
       const isLast = this.isFinished && this.#queue.length === 0
       if (isLast) this.#owesLast = false
+      const newest = messages.at(-1)
+      if (newest && this.#headStarts.has(newest)) await this.#headStarts.get(newest)
       try {
         await this.#sendBatch(encodeBatch({ run: log.run, isLast, messages }))
       } catch (error) {
