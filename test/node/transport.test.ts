@@ -68,6 +68,15 @@ test('both protocols share one port when the system chooses it', async () => {
   expect(String(error)).toContain('in use by another process')
 })
 
+test('the error names hot reload if an earlier node of this process has asked for the port', async () => {
+  const probe = await bind('127.0.0.1', 0)
+  const { port } = probe.bound
+  await expect(bind('127.0.0.1', port)).rejects.not.toThrow('hot reload')
+  await probe.shutdown()
+  await bind('127.0.0.1', port)
+  await expect(bind('127.0.0.1', port)).rejects.toThrow('hot reload')
+})
+
 test('a port in use only by UDP is rejected too, and its TCP socket is closed', async () => {
   // A port that the system offers for UDP may be in use by a TCP connection of another test.
   const probe = await bind('127.0.0.1', 0)
