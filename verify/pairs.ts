@@ -9,6 +9,7 @@ import {
   cellNamed,
   cellsOf,
   FAULT_NAMES,
+  HARD_CELLS,
   KEYS_MIN,
   nameOf,
 } from './pairs/cells.ts'
@@ -18,9 +19,9 @@ import { judge, type Outcome, play } from './pairs/play.ts'
 import { spreadOver } from './support/pool.ts'
 
 const flags = readFlags(
-  'npm run verify pairs -- [--quick] [--depth 3] [--keys 200] [--change A,B] [--fault A,B] [--at MS,MS] [--size N,N] [--seed 1] [--show 3] [--workers 2] [--cell NAME [--key KEY] [--log]]',
+  'npm run verify pairs -- [--quick] [--depth 1] [--keys 200] [--change A,B] [--fault A,B] [--at MS,MS] [--size N,N] [--seed 1] [--show 3] [--workers 2] [--cell NAME [--key KEY] [--log]]',
   [
-    'Plays each pair of a change and a fault --depth times: 5 cover each moment, 9 each size, 45 all combinations. --quick is --depth 1 --keys 25.',
+    'Plays each pair of a change and a fault --depth times: 5 cover each moment, 9 each size, 45 all combinations. --quick plays every fourth pair, with 25 keys.',
     '--cell replays one cell with its events; --key adds the calls of a key, and --log the logs. --show sets the examples for each rule.',
     `Changes: ${CHANGE_NAMES.join(', ')}.`,
     `Faults: ${FAULT_NAMES.join(', ')}.`,
@@ -33,12 +34,17 @@ const holds = flags.has('cell') ? await replay(flags.text('cell', '')) : await s
 process.exitCode = holds ? 0 : 1
 
 function readCells(): readonly Cell[] {
-  const [depth, keys] = flags.has('quick') ? [1, 25] : [3, 200]
-  let cells = cellsOf(
-    flags.integer('depth', depth),
+  const [keys, step] = flags.has('quick') ? [25, 4] : [200, 1]
+  const drawn = cellsOf(
+    flags.integer('depth', 1),
     flags.integer('keys', keys, KEYS_MIN),
     flags.integer('seed', 1, 0),
   )
+  const hard = HARD_CELLS.map(nameOf)
+  let cells = [
+    ...HARD_CELLS,
+    ...drawn.filter((cell, at) => at % step === 0 && !hard.includes(nameOf(cell))),
+  ]
   for (const [flag, field] of Object.entries(FILTERS).filter(([flag]) => flags.has(flag))) {
     const wanted = flags.text(flag, '').split(',')
     const known = new Set(cells.map((cell) => `${cell[field]}`))

@@ -25,6 +25,14 @@ const SIZE_STEP = 4
 export const CHANGE_NAMES = Object.keys(CHANGES) as Cell['change'][]
 export const FAULT_NAMES = Object.keys(FAULTS) as Cell['fault'][]
 
+/** Every sweep has these: replaced voters, two broken paths, votes behind a backlog, and a tie. Few other cells meet them. */
+export const HARD_CELLS: readonly Cell[] = [
+  { change: 'scale-up', fault: 'block', atMs: 0, size: 3, keys: 200, seed: 1 },
+  { change: 'join', fault: 'two-paths', atMs: 0, size: 4, keys: 200, seed: 1 },
+  { change: 'leave', fault: 'backlog', atMs: 700, size: 3, keys: 200, seed: 1 },
+  { change: 'leave', fault: 'refused-tcp', atMs: 700, size: 3, keys: 25, seed: 1 },
+]
+
 /** With fewer, a wave would have no free key. */
 export const KEYS_MIN = 20
 const DEPTH_MAX = 45
