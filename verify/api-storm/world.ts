@@ -4,6 +4,7 @@
 import type { Node, Refusal } from 'hearsay'
 import type { Random } from 'hearsay/core'
 import type { SimCluster } from 'hearsay/testing'
+import { Splits } from '../support/splits.ts'
 import type { Check } from './coverage.ts'
 import type { Log } from './log.ts'
 import { isShort, KNOWN_MS, meetsJoin, type Outage, touches } from './outages.ts'
@@ -124,6 +125,7 @@ export class World {
   /** How often each situation occurred, to show that the storms reach it. */
   readonly counts: Record<string, number> = {}
   readonly outages: Outage[] = []
+  readonly splits: Splits
   /** The time that busy processes may add to a bound. */
   readonly slackMs: number
   /** When the cluster had rested after the last fault. */
@@ -135,6 +137,7 @@ export class World {
     this.cluster = cluster
     this.plan = plan
     this.log = log
+    this.splits = new Splits(cluster)
     this.slackMs = SLACK_TURNS * Math.max(0, ...(plan.turnsMs ?? []))
   }
 
@@ -168,6 +171,7 @@ export class World {
       ...times,
     }
     this.runs.push(run)
+    this.splits.watch(node, () => run.exitMs === NEVER)
     if (run.turnMs > 0) this.cluster.busy(name, run.turnMs)
     const noteReady = () => {
       run.readyMs = this.nowMs

@@ -1,12 +1,12 @@
 // Records the executions of one job, singleton or lock, and checks that they do not overlap.
 
 import { NEVER, type Run, type World } from '../world.ts'
-import { mustExclude, type Quorum } from './conditions.ts'
+import { type Hold, mustExclude, type Quorum } from './conditions.ts'
 
-interface Execution {
-  readonly run: Run
+const DEFAULT_LEASE_MS = 30_000
+
+interface Execution extends Hold {
   readonly signal: AbortSignal
-  readonly fromMs: number
   untilMs: number
   isFinished: boolean
 }
@@ -15,12 +15,14 @@ export class Executions {
   readonly all: Execution[] = []
   readonly key: string
   readonly quorum: Quorum
+  readonly leaseMs: number
   readonly #world: World
 
-  constructor(world: World, name: string, quorum: Quorum) {
+  constructor(world: World, name: string, quorum: Quorum, leaseMs = DEFAULT_LEASE_MS) {
     this.#world = world
     this.key = `${name} with quorum ${quorum}`
     this.quorum = quorum
+    this.leaseMs = leaseMs
   }
 
   /** Reads the signals as a paused process would on waking. A run that goes on during a leave still has its key. */
@@ -60,10 +62,10 @@ export class Executions {
   }
 
   /** Reports a second run, unless the guarantees allow it. */
-  checkExcluded({ fromMs }: Pick<Execution, 'fromMs'>, text: string): void {
+  checkExcluded(hold: Hold, text: string): void {
     const world = this.#world
-    if (mustExclude(world, this.quorum, fromMs, world.nowMs)) {
-      const what = `${this.key}, taken at ${Math.round(fromMs)} ms, ${text} at ${Math.round(world.nowMs)} ms`
+    if (mustExclude(world, this, hold)) {
+      const what = `${this.key}, taken at ${Math.round(hold.fromMs)} ms, ${text} at ${Math.round(world.nowMs)} ms`
       world.violations.push({ rule: 'duplicates', what })
     } else
       world.count(

@@ -14,7 +14,7 @@ const HABITS = ['releases', 'forgets', 'extends', 'section'] as const
 type Habit = (typeof HABITS)[number]
 
 export const handles: MakeWorkload = (world, random) => {
-  const holds = new Executions(world, 'handle', undefined)
+  const holds = new Executions(world, 'handle', undefined, OPTIONS.leaseMs)
   const questions: Call<string | undefined>[] = []
   const expiries: { run: Run; atMs: number; endedMs: number }[] = []
 

@@ -2,13 +2,19 @@
 
 import { pick } from '../plan.ts'
 import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
-import { isConnected, mustExclude, quorumsOf, stopsIn } from './conditions.ts'
+import {
+  type Hold,
+  isConnected,
+  mustExclude,
+  type Quorum,
+  quorumsOf,
+  RECORD_MS,
+  stopsIn,
+} from './conditions.ts'
 import { Executions } from './executions.ts'
 
 const TTL_MS = 3_600_000
 const WAIT_MS = 20_000
-/** The time in which the end of a job reaches its voters. */
-const RECORD_MS = 3000
 
 interface Job {
   readonly executions: Executions
@@ -19,16 +25,16 @@ interface Job {
   /** The calls that left it to another member, with the name that they got. */
   readonly refusals: { readonly run: Run; readonly by?: string | undefined }[]
   readonly calls: Call<unknown>[]
-  /** When a call for it succeeded, so that the key must stay taken. */
-  doneMs: number
+  /** The run or claim that has succeeded, so that the key must stay taken. */
+  done: Hold | undefined
 }
 
 export const jobs: MakeWorkload = (world, random) => {
   const all: Job[] = []
   const ask = (job: Job, run: Run) => {
     const wait = random.chance(0.2)
-    const takenMs = job.executions.all[0]?.fromMs ?? job.doneMs
-    if (takenMs < NEVER && mustExclude(world, job.executions.quorum, takenMs, world.nowMs))
+    const hold = job.executions.all[0] ?? job.done
+    if (hold !== undefined && mustExclude(world, job.executions, hold))
       world.judge('job does not run again')
     job.calls.push(
       job.workMs === undefined
@@ -42,14 +48,22 @@ export const jobs: MakeWorkload = (world, random) => {
       const repeats = world.recoveredMs === NEVER ? 1 : 6
       for (let i = 0; i < repeats && all.length > 0; i++) ask(pick(random, all), run)
       if (random.chance(0.5)) return
+      const quorum = pick(random, quorumsOf(world))
+      const workMs = pick(random, [undefined, undefined, 0, 300, 12_000])
+      const leaseMs = pick(random, [5000, undefined])
       const job: Job = {
-        executions: new Executions(world, `job ${all.length}`, pick(random, quorumsOf(world))),
-        workMs: pick(random, [undefined, undefined, 0, 300, 12_000]),
-        leaseMs: pick(random, [5000, undefined]),
+        executions: new Executions(
+          world,
+          `job ${all.length}`,
+          quorum,
+          workMs === undefined ? undefined : leaseMs,
+        ),
+        workMs,
+        leaseMs,
         throwsAtFirst: random.chance(0.2),
         refusals: [],
         calls: [],
-        doneMs: NEVER,
+        done: undefined,
       }
       all.push(job)
       for (const asker of new Set([run, pick(random, world.callers)])) ask(job, asker)
@@ -66,7 +80,7 @@ async function claim(world: World, job: Job, run: Run): Promise<void> {
   if (!(await run.node.claim(key, { quorum, ttlMs: TTL_MS, timeoutMs: WAIT_MS })))
     return void job.refusals.push({ run })
   checkNotDone(job, run)
-  job.doneMs = world.nowMs
+  job.done = { run, fromMs: world.nowMs, untilMs: world.nowMs }
 }
 
 async function once(world: World, job: Job, run: Run, wait: boolean): Promise<void> {
@@ -75,12 +89,7 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
   const { ran, by } = await run.node.once(
     key,
     ({ signal }) => {
-      const recorded = all.findLast((one) => {
-        const recordedMs = one.untilMs + RECORD_MS
-        const isKilled = one.run.isKilled && one.run.stopMs < recordedMs
-        return one.isFinished && !isKilled && isConnected(world, one.untilMs, recordedMs)
-      })
-      job.doneMs = recorded?.untilMs ?? NEVER
+      job.done = all.findLast((one) => one.isFinished && mustBeRecorded(world, quorum, one))
       checkNotDone(job, run)
       return executions.execute(
         run,
@@ -100,12 +109,19 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
   })
 }
 
-function checkNotDone({ doneMs, executions }: Job, run: Run): void {
-  if (doneMs < NEVER) executions.checkExcluded({ fromMs: doneMs }, `is taken again by ${run.id}`)
+/** A crash takes a finished run whose end has not reached the voters. With a quorum, an outage may too. */
+function mustBeRecorded(world: World, quorum: Quorum, { run, untilMs }: Hold): boolean {
+  const recordedMs = untilMs + RECORD_MS
+  if (isConnected(world, untilMs, recordedMs)) return !run.isKilled || run.stopMs >= recordedMs
+  return quorum === undefined && !run.isKilled
+}
+
+function checkNotDone({ done, executions }: Job, run: Run): void {
+  if (done !== undefined) executions.checkExcluded(done, `is taken again by ${run.id}`)
 }
 
 /** Holds under all faults, unless the winner is killed before its first step. */
-function checkRefusals(world: World, { calls, doneMs, executions, refusals, workMs }: Job): void {
+function checkRefusals(world: World, { calls, done, executions, refusals, workMs }: Job): void {
   for (const { run, by } of refusals) {
     const isWinner = (one: { readonly run: Run }) => workMs === undefined || one.run.name === by
     const wasKilled = calls.some(
@@ -113,14 +129,14 @@ function checkRefusals(world: World, { calls, doneMs, executions, refusals, work
     )
     if (wasKilled) continue
     world.judge('call gives up only for a run that began')
-    if (workMs === undefined ? doneMs < NEVER : executions.all.some(isWinner)) continue
+    if (workMs === undefined ? done !== undefined : executions.all.some(isWinner)) continue
     const what = `${run.id} leaves ${executions.key} to ${by ?? 'another member'}, which never ran it`
     world.violations.push({ rule: 'delivery', what })
   }
 }
 
 /** Some member takes each key, unless a fault met the calls. */
-function checkHasRun(world: World, { calls, doneMs, executions }: Job): void {
+function checkHasRun(world: World, { calls, done, executions }: Job): void {
   const [first] = calls
   if (first === undefined) return
   const untilMs = first.atMs + WAIT_MS
@@ -132,7 +148,7 @@ function checkHasRun(world: World, { calls, doneMs, executions }: Job): void {
     executions.quorum === undefined || (first.atMs >= world.recoveredMs && executions.hasQuorum)
   if (hasCallers && hasVoters && isConnected(world, first.atMs, untilMs)) {
     world.judge('job runs')
-    if (doneMs === NEVER && executions.all.length === 0)
+    if (done === undefined && executions.all.length === 0)
       world.report('delivery', first, `leaves ${executions.key} to nobody`)
   }
 }

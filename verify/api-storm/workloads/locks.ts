@@ -17,7 +17,7 @@ const SETTLE_MS = 3000
 const CROWD = 6
 
 export const locks: MakeWorkload = (world, random) => {
-  const keys = quorumsOf(world).map((quorum) => new Executions(world, 'lock', quorum))
+  const keys = quorumsOf(world).map((quorum) => new Executions(world, 'lock', quorum, LEASE_MS))
   const calls = new LockCalls(world)
   const ask = (sections: Executions, run: Run) =>
     calls.ask(run, sections, pick(random, [0, 20, 300]), { leaseMs: LEASE_MS, timeoutMs: WAIT_MS })

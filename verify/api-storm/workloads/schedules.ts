@@ -4,7 +4,7 @@
 import { runOnce } from 'hearsay/once'
 import { pick } from '../plan.ts'
 import { type MakeWorkload, NEVER, type Run, type World } from '../world.ts'
-import { isCalm, mustExclude } from './conditions.ts'
+import { isCalm, isUndisturbed } from './conditions.ts'
 
 const JOBS = 4
 /** Jobs that end during the leave, soon after it, and after the whole deployment. */
@@ -103,7 +103,8 @@ export const schedules: MakeWorkload = (world, random) => {
 
 function checkJob(world: World, { name, runs, takeOver, workMs }: Job): void {
   const fromMs = runs[0]?.fromMs ?? 0
-  if (!mustExclude(world, undefined, fromMs, world.nowMs)) return
+  // These runs go on after the signal of a leave, so an outage may take their keys.
+  if (!isUndisturbed(world, undefined, fromMs, world.nowMs)) return
   const moment = { what: `${name} with takeOver ${takeOver}`, atMs: fromMs }
   const text = `runs on ${runs.map(({ run, fromMs }) => `${run.id} at ${Math.round(fromMs)} ms`).join(', ')} for ${workMs} ms`
   // A process that is killed just as it finishes cannot report that.

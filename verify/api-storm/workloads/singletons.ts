@@ -12,8 +12,10 @@ const MOVES_MS = 3000
 const VOTERS = 3
 
 export const singletons: MakeWorkload = (world, random) => {
-  const tasks = quorumsOf(world).map((quorum) => new Executions(world, 'singleton', quorum))
   const leaseMs = pick(random, [3000, 10_000, undefined])
+  const tasks = quorumsOf(world).map(
+    (quorum) => new Executions(world, 'singleton', quorum, leaseMs),
+  )
   return {
     start(run) {
       for (const task of tasks) {
@@ -26,7 +28,7 @@ export const singletons: MakeWorkload = (world, random) => {
     },
     act() {},
     check() {
-      for (const task of tasks) checkMoves(world, task, leaseMs ?? 30_000)
+      for (const task of tasks) checkMoves(world, task)
       for (const { hasQuorum, key, running } of tasks) {
         const isSteady =
           running.length === 1 && running.every(({ fromMs }) => fromMs < world.recoveredMs)
@@ -43,8 +45,8 @@ export const singletons: MakeWorkload = (world, random) => {
 }
 
 /** After its holder has left, or the lease of a killed one has ended, another member runs the task. */
-function checkMoves(world: World, task: Executions, leaseMs: number): void {
-  const { all, key } = task
+function checkMoves(world: World, task: Executions): void {
+  const { all, key, leaseMs } = task
   for (const [index, { run, untilMs }] of all.entries()) {
     if (run.stopMs > untilMs || run.stopMs === NEVER) continue
     const atMs = run.stopMs
