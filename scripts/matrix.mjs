@@ -94,7 +94,8 @@ async function underOther(runtime) {
   if (program === undefined) return undefined
   const consumer = join(folder, `with-${runtime}`)
   install(consumer, pack(root, folder))
-  const [, code] = /```js\n(.*?)```/s.exec(readFileSync(join(root, 'README.md'), 'utf8')) ?? []
+  const [, code] =
+    /```js\n(\/\/ hello\.mjs.*?)```/s.exec(readFileSync(join(root, 'README.md'), 'utf8')) ?? []
   writeFileSync(join(consumer, 'program.js'), code ?? '')
   const exact = `${runtime} ${versionOf(program)}`
   console.error(`=== ${exact}: the program of the README`)

@@ -46,7 +46,19 @@ function outputBelow({ page: path, line }: Block): string {
   return text?.code ?? ''
 }
 
-test('the first program of the README prints the author of an event, and why a process failed', async () => {
+test('the first program of the README tells all, runs its job once, and shares the flag', async () => {
+  const service = programOf('README.md', 'service.mjs')
+  const machine = machineOf()
+  const first = await machine.open(service)
+  await first.shows('sale: true, opened by laptop')
+  const second = await machine.open(service)
+  await Promise.all([
+    first.shows('laptop-7947: I am up'),
+    second.shows('sale: true, opened by laptop'),
+  ])
+})
+
+test('the second program of the README prints the author of an event, and why a process failed', async () => {
   const hello = programOf('README.md', 'hello.mjs')
   const machine = machineOf()
   const first = await machine.open(hello)

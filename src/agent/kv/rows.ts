@@ -101,7 +101,7 @@ export const kvRows: readonly CommandRow[] = [
       `hearsay kv set sale '"off"' --map flags`,
       'hearsay kv set flags --map cfg --as json --file flags.json',
       'date | hearsay kv set seen - --own --ttl 30s',
-      'hearsay kv set leader web-1 --as text --lease',
+      'hearsay kv set status draining --as text --lease',
     ],
     flags: [
       map,

@@ -55,7 +55,7 @@ const identityRows: readonly OptionRow[] = [
     'advertise',
     text,
     'Address and port at which other members reach this one.',
-    'the bound address',
+    'a specific bind address, or the one that reaches the seeds',
   ),
   row('label', free, 'Name of the cluster; packets with another label are dropped.', 'none'),
   row(
