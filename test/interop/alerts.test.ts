@@ -108,7 +108,8 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
         serve(cluster.start(`new-${name}`))
         await cluster.complete(cluster.node(name).leave())
         cluster.kill(name)
-        await cluster.run(8000)
+        // Longer than the lease, so that n3 counts the loss.
+        await cluster.run(35_000)
       }
     },
   },
