@@ -1,13 +1,14 @@
-// A lock whose section outlasts `leave()`, beside release 0.4.0, as real processes.
+// A lock whose section outlasts `leave()`, and `holder`, beside release 0.4.0, as real processes.
 
 import { afterEach, expect, test } from 'vitest'
+import { createNode } from '../../src/index.ts'
 import { distOf, TODAY } from './support/builds.ts'
 import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
 const FAMILY = 163
-const LEASE_MS = 4000
+const LEASE_MS = 7000
 const dists = { old: distOf('0.4.0'), new: TODAY }
 const members: ReleaseMember[] = []
 
@@ -45,4 +46,14 @@ test('beside only an earlier release, the process says that its key waits for th
   await holder.ask('leaveAndStay', { timeoutMs: 2000 })
   expect(await old.ask('askForLock', 'k', { timeoutMs: 3 * LEASE_MS })).toBe('ran')
   expect(holder.complaints().join('\n')).toContain('no member follows the jobs and locks')
+})
+
+test('members of an earlier release name the holder, and the question takes no key', async () => {
+  const old = await start('old', 1)
+  const holder = await start('old', 2)
+  await holder.ask('holdLock', 'k', { leaseMs: LEASE_MS })
+  const [bind, join] = [`${loopback(FAMILY, 3)}:7946`, `${loopback(FAMILY, 1)}:7946`]
+  await using node = await createNode({ label: 'end', bind, join, logger: false })
+  expect([await node.holder('k'), await node.holder('free')]).toEqual(['m2', undefined])
+  expect(await old.ask('askForLock', 'free', { timeoutMs: 3000 })).toBe('ran')
 })

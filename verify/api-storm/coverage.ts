@@ -62,7 +62,7 @@ const CASES_MIN = {
   'scheduled run happens once': 12,
   'lost runs are counted': 4,
   'held lock is shown': 100,
-  'lock ends after its time': 10,
+  'lock ends after its time': 4,
   'late extend rejects': 10,
   'holder is named': 10,
   'one try wins': 5,

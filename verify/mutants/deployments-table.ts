@@ -81,6 +81,32 @@ export const deploymentMutants: readonly Mutant[] = [
     ],
   },
   {
+    name: 'lock-expires-late',
+    situation: { workloads: ['handles'], faults: ROLL },
+    defect: 'keeps a lock for twice its ttlMs',
+    aim: 'time',
+    patches: [
+      {
+        file: 'host/once/lock.ts',
+        find: 'clock.now() + ttlMs',
+        replace: 'clock.now() + 2 * ttlMs',
+      },
+    ],
+  },
+  {
+    name: 'holder-names-nobody',
+    situation: { workloads: ['handles'], faults: ROLL },
+    defect: 'reports the lock of another member as free',
+    aim: 'delivery',
+    patches: [
+      {
+        file: 'host/once/holder.ts',
+        find: 'settle.resolve(named)',
+        replace: 'settle.resolve(undefined)',
+      },
+    ],
+  },
+  {
     name: 'lock-calls-race',
     situation: { workloads: ['contention'], faults: ROLL },
     defect: 'lets all calls of a process ask for a lock at once',

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { after, afterEach, test } from 'node:test'
-import { errors } from '@verrou/core'
+import { E_LOCK_NOT_OWNED } from '@verrou/core'
 import { registerStoreTestSuite } from '@verrou/core/test_suite'
 import { clusterOf } from './cluster.mjs'
 
@@ -12,7 +12,7 @@ const heldByKey = new Map()
 
 function lockOf(key, owner) {
   const held = heldByKey.get(key)
-  if (held?.owner !== owner || held.lock.signal.aborted) throw new errors.E_LOCK_NOT_OWNED()
+  if (held?.owner !== owner || held.lock.signal.aborted) throw new E_LOCK_NOT_OWNED()
   return held.lock
 }
 
