@@ -137,7 +137,7 @@ export class Coordination implements Part {
   enterAnnouncing(): void {
     const { commands, links, messenger, remains } = this.#parts
     const { host } = this.tables
-    if (messenger.drain().messages > 0 || links.paths.doubted().length > 0)
+    if (messenger.drain().messages > 0 || links.paths.hasFaults)
       announceReleased(commands, this.leases.held.released)
     if (remains === undefined || this.leases.size === 0) return
     const members = candidatesOf(host, departedName(host.processId))

@@ -5,7 +5,8 @@ import type { Clock } from '../base/clock.ts'
 import { patternOf, Rows } from './rows.ts'
 
 /** E-mail addresses, and the random part of ids such as `cus_9s6XKzkNRiz8i3`. */
-const CUSTOMERS = /(?<![^\s:/])[^\s:/@]+@[^\s:/@.]+\.[^\s:/]+|(?<=_)(?=[a-z]*\d)[a-z\d]{14,}/gi
+const CUSTOMERS =
+  /(?<![^\s:/])[^\s:/@]+@[^\s:/@.]+\.[^\s:/]+|(?<=_)(?=[a-zA-Z]*(?:\d|[A-Z]{2}))[a-zA-Z\d]{14,}/g
 
 export interface LockState {
   readonly name: string

@@ -96,6 +96,11 @@ export class Paths {
     return row?.state === 'broken' ? row : undefined
   }
 
+  /** Whether the last dial to some living member has failed. */
+  get hasFaults(): boolean {
+    return this.#rowByName.size > 0
+  }
+
   /** The members to which the path is broken. */
   broken(): readonly string[] {
     return this.doubted().filter((name) => this.faultOf(name) !== undefined)

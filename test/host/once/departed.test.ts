@@ -184,3 +184,15 @@ test.for(['refused', 'dropped'] as const)(
     expect([next.atMs, heard.mock.calls]).toEqual([undefined, []])
   },
 )
+
+test('a singleton moves at once if its connections are refused from the moment of the leave', async () => {
+  await using cluster = await livingOn()
+  const task = vi.fn()
+  for (const node of cluster.nodes) {
+    node.singleton('poller', task)
+    await cluster.run(1000)
+  }
+  cluster.disconnect('n1', 'refused')
+  await cluster.complete(cluster.node('n1').leave())
+  await cluster.until(() => task.mock.calls.length === 2, { withinMs: 1500 })
+})
