@@ -65,6 +65,7 @@ async function redis({ index, address }: Start): Promise<BackEnd> {
   const store = new Redis(`redis://${address}`)
   const limiter = new RateLimiterRedis({ storeClient: store, ...LIMIT })
   if (index === 0) await store.hset('flags', 'sale', 'true')
+  const release = String(await store.script('LOAD', RELEASE))
   const subscriber = store.duplicate().on('message', (_: string, text: string) => JSON.parse(text))
   await subscriber.subscribe('changes')
   return {
@@ -75,7 +76,7 @@ async function redis({ index, address }: Start): Promise<BackEnd> {
       const holder = randomUUID()
       const answer = await store.set(key, holder, 'PX', LEASE_MS, 'NX')
       if (answer === null) throw new Error(`the lock ${key} is not free`)
-      await store.eval(RELEASE, 1, key, holder)
+      await store.evalsha(release, 1, key, holder)
     },
   }
 }
