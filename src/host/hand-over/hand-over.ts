@@ -159,6 +159,12 @@ export class HandOver<Row extends Placed> {
     this.#mover.changed(key, !this.#isLeaving && owners.every((name) => roster.names.has(name)))
   }
 
+  /** Learns the processes of the members that are known only from the member table. */
+  askPresumed(): void {
+    for (const name of this.#host.roster.names)
+      if (this.keeperOf(name)?.isPresumed) void this.#follow(name)
+  }
+
   keeperOf(name: string): Keeper | undefined {
     return this.#keepers.get(name)
   }
@@ -225,9 +231,6 @@ export class HandOver<Row extends Placed> {
   memberGone(name: string): void {
     this.#withoutBootId.delete(name)
     this.#keepers.set(name, undefined)
-    if (this.#isOpen && this.#host.roster.isFew)
-      for (const other of this.#host.roster.names)
-        if (this.keeperOf(other)?.isPresumed) this.#ask(other)
     this.#check()
   }
 

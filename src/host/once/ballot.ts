@@ -25,6 +25,8 @@ export interface Round extends Pick<Tally, 'horizon' | 'isCutOff' | 'isInContact
   readonly members: readonly string[]
   /** The nearest member that answers decides first. Runs that asked all at once could get one vote each. */
   readonly isOrdered: boolean
+  /** The round waits for late members too. */
+  readonly awaitsAll: boolean
   /** Resolves with undefined if the member gives no vote. */
   readonly ask: (member: string) => Promise<Vote | undefined>
   readonly ownView: () => View
@@ -80,7 +82,7 @@ class Ballot {
 
   /** Asks further members, waits, or ends the round. */
   advance(): void {
-    if (this.#resolve === undefined) return
+    if (this.#resolve === undefined || (this.#round.awaitsAll && this.#pending.size > 0)) return
     const { isOrdered, members, onRival, quorum } = this.#round
     const isWaiting = this.#pending.size > this.#passed.size
     if (this.#asked.size > 0 && onRival !== undefined && this.#isWon())
@@ -102,8 +104,10 @@ class Ballot {
    * requests would add to it. Runs of earlier releases count on a rival to wait for a late voter.
    */
   get #passed(): ReadonlySet<string> {
-    const { onRival, quorum } = this.#round
-    if (this.#late.size === 0 || onRival !== undefined || quorum !== undefined) return this.#late
+    const needed = this.#needed
+    if (this.#late.size === 0 || this.#round.onRival !== undefined) return this.#late
+    // Two small quorums share a voter only if both wait for the nearest members.
+    if (needed !== undefined) return 2 * needed > this.#size ? this.#late : new Set()
     const isMixed = [...this.#viewByName.values()].some(({ panels }) => panels === undefined)
     return this.#late.size > 1 || isMixed ? new Set() : this.#late
   }

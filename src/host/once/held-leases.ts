@@ -63,7 +63,8 @@ export class HeldLeases {
     if (releasedRun && this.released.push(releasedRun) > RELEASED_MAX) this.released.shift()
     if (this.#leave === undefined) return
     const work = workOf(call)
-    this.#tookMsByWork.set(work, Math.max(lease.ageMs, this.#tookMsByWork.get(work) ?? 0))
+    if (call.kind === 'lock')
+      this.#tookMsByWork.set(work, Math.max(lease.ageMs, this.#tookMsByWork.get(work) ?? 0))
     this.#graceByLease.get(lease)?.clear()
     this.#graceByLease.delete(lease)
     this.#awaited.delete(lease)
@@ -104,5 +105,5 @@ export const leaving = () => new HearsayError('HEARSAY_LEFT', 'this node is leav
 
 /** A loop makes a new closure and a new key for each item. Its code and the first word of its keys stay the same. */
 function workOf({ name, work }: Call): string {
-  return `${name.match(/^[^ :/]+[ :/]/)} ${work}`
+  return `${name.match(/^\p{L}*/u)} ${work}`
 }

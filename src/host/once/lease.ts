@@ -38,8 +38,9 @@ export class Lease {
   #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
   #lifeline: Lifeline | undefined
   #isAborted = false
-  /** The renewals that have fallen due since the last confirmed one. */
-  #dueRenewals = 0
+  /** Since the last confirmed renewal, another has fallen due, or has failed. */
+  #isDue = false
+  #hasFailed = false
   #loss: Error | undefined
   #signal: AbortSignal | undefined
   #ttl: { readonly endMs: Millis; readonly onOver: () => Error; readonly alarm: Alarm } | undefined
@@ -50,7 +51,7 @@ export class Lease {
     this.#renewal = clock.alarm(() => this.#renewWhenDue())
     // After a block, the answers to the last renewal are read first.
     this.#expiry = clock.alarm(
-      () => this.#checkTime() && clock.soon(() => this.#dueRenewals > 0 && this.#expire()),
+      () => this.#checkTime() && clock.soon(() => this.#isDue && this.#expire()),
     )
     this.#extend(claim.untilMs - leaseMs, clock.wallOffset())
   }
@@ -152,6 +153,7 @@ export class Lease {
     const [startMs, wallOffsetMs] = [clock.now(), clock.wallOffset()]
     const isEnough = await run.renew(leaseMs, (rival) => this.#meet(rival))
     if (!this.#checkTime()) return
+    this.#hasFailed = !isEnough
     if (isEnough) this.#extend(startMs, wallOffsetMs)
     else this.#renewal.set(clock.now() + leaseMs * RETRY_SHARE)
   }
@@ -160,7 +162,8 @@ export class Lease {
     const { clock, leaseMs } = this.#parts
     this.#renewal.set(clock.now() + leaseMs * RENEW_SHARE)
     void this.renew()
-    if (this.#dueRenewals++ > 0 || this.#state !== 'held') return
+    if (this.#isDue || this.#state !== 'held') return
+    this.#isDue = true
     if (clock.now() >= this.#safeUntilMs) this.#safeUntilMs = clock.now() + leaseMs * RENEW_SHARE
     this.#expiry.set(this.#safeUntilMs)
   }
@@ -180,7 +183,7 @@ export class Lease {
     this.#safeUntilMs = safeUntilMs
     this.#wallOffsetMs = wallOffsetMs
     this.#renewal.set(askedMs + leaseMs * RENEW_SHARE)
-    this.#dueRenewals = 0
+    this.#isDue = false
     this.#expiry.clear()
   }
 
@@ -188,7 +191,7 @@ export class Lease {
   #checkTime(): boolean {
     const { clock, endsInBlock } = this.#parts
     if (this.#ttl && clock.now() >= this.#ttl.endMs) this.#endTtl()
-    const expires = endsInBlock || this.#dueRenewals > 1
+    const expires = endsInBlock || (this.#isDue && this.#hasFailed)
     // The monotonic clock may stop while a machine is suspended; the wall clock shows that time.
     const suspendedMs = Math.max(0, clock.wallOffset() - this.#wallOffsetMs)
     if (expires && clock.now() + suspendedMs >= this.#safeUntilMs) this.#expire()

@@ -43,6 +43,8 @@ interface Line {
   /** The root gives no further turn before this time. */
   nextTurnMs: Millis
   retries: number
+  /** The late member that was passed over at its last turn. It keeps its next one, or it would starve. */
+  passed?: Waiter | undefined
 }
 
 export class Lines {
@@ -249,7 +251,11 @@ export class Lines {
   async #passTurn(line: Line): Promise<boolean> {
     let passesLate = true
     for (let waiter = this.#first(line); waiter !== undefined; waiter = this.#first(line)) {
-      const result = await this.#wake(line, waiter, { passesLate })
+      const result = await this.#wake(line, waiter, {
+        passesLate: passesLate && line.passed !== waiter,
+      })
+      if (line.passed === waiter) line.passed = undefined
+      else if (result === 'late') line.passed = waiter
       if (result === 'woken') return true
       if (result === 'late') passesLate = false
     }

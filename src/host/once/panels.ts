@@ -1,6 +1,6 @@
 // Keeps the recent joins, leaves and restarts, from which rule.ts derives the earlier panels of a key.
 //
-// Invariant: a step stays until the keys have moved. Among few members, each one asks the others for their
+// Invariant: a step stays until the keys have moved. Among up to `HORIZON` members, each one asks the others for their
 // progress, which usually takes a few round trips. Otherwise a step lasts for `HAND_OVER_MS`. A step that
 // stays too long only costs votes. A node is new for as long as its own join would stay.
 
@@ -10,7 +10,6 @@ import type { Alarm } from '../base/clock.ts'
 import { Rendezvous } from '../base/rendezvous.ts'
 import { fieldsOf, listOf, textOf } from '../hand-over/fields.ts'
 import type { HandOver } from '../hand-over/hand-over.ts'
-import { FEW } from '../hand-over/roster.ts'
 import type { Placed, TableHost } from '../hand-over/table.ts'
 import {
   ASK_MS,
@@ -35,7 +34,7 @@ import type { Settling } from './settling.ts'
 
 const REQUEST = 'hearsay:once-progress'
 
-type Moves = Pick<HandOver<Placed>, 'open' | 'keeperOf' | 'isAtRest'>
+type Moves = Pick<HandOver<Placed>, 'open' | 'askPresumed' | 'keeperOf' | 'isAtRest'>
 
 export class Panels {
   readonly #host: TableHost
@@ -67,6 +66,7 @@ export class Panels {
     }
     host.onRequest(REQUEST, () => {
       this.open()
+      if (this.#asksAll) handOver.askPresumed()
       const { processByName, stage } = this.#progress()
       return { stage, processes: [...processByName] }
     })
@@ -149,14 +149,19 @@ export class Panels {
     this.#plan()
   }
 
+  get #asksAll(): boolean {
+    return this.#host.roster.names.size <= HORIZON
+  }
+
   #plan(): void {
     this.#alarm.set(this.#host.clock.now() + backOffMs(this.#rounds++, PROGRESS_MS, PAUSE_MS_MAX))
   }
 
   #askMembers(): void {
     const { roster, selfName } = this.#host
-    if (!roster.isFew || roster.isSelfLeaf || this.#settle() || roster.names.size < 2) return
+    if (!this.#asksAll || roster.isSelfLeaf || this.#settle() || roster.names.size < 2) return
     this.#plan()
+    this.#handOver.askPresumed()
     for (const name of roster.names)
       if (name !== selfName && !this.#asked.has(name)) void this.#ask(name)
   }
@@ -199,16 +204,16 @@ export class Panels {
     const idOf = (name: string) =>
       name === selfName ? processId : (this.#handOver.keeperOf(name)?.processId ?? '')
     const processByName = new Map(
-      (roster.isFew ? [...roster.names] : []).map((name) => [name, idOf(name)]),
+      (this.#asksAll ? [...roster.names] : []).map((name) => [name, idOf(name)]),
     )
-    if (!roster.isFew || !this.#handOver.isAtRest) return { processByName, stage: 'moving' }
+    if (!this.#asksAll || !this.#handOver.isAtRest) return { processByName, stage: 'moving' }
     return { processByName, stage: this.#isNew || this.#hasSteps() ? 'placed' : 'settled' }
   }
 }
 
 function readProgress(text: string): Progress {
   const { processes, stage } = fieldsOf(JSON.parse(text))
-  const pairs = listOf(processes, FEW).map((pair) => listOf(pair, 2))
+  const pairs = listOf(processes, HORIZON).map((pair) => listOf(pair, 2))
   return {
     processByName: new Map(pairs.map(([name, id]) => [textOf(name), textOf(id)])),
     stage: stage === 'placed' || stage === 'settled' ? stage : 'moving',

@@ -7,7 +7,7 @@
 import type { Millis } from '../../core/index.ts'
 import { FEW } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import { ASK_MS, TIE_MS } from '../hand-over/times.ts'
+import { TIE_MS } from '../hand-over/times.ts'
 import { holdRound, type Round, type Verdict } from './ballot.ts'
 import type { Call } from './call.ts'
 import { type Claim, endsWithSuccessor, hasBegun, isFinished, type Stage } from './claims.ts'
@@ -15,6 +15,8 @@ import { ALL, HORIZON, NEAREST, PANEL_SIZE } from './rule.ts'
 import type { OpenRun } from './run-news.ts'
 import type { AskOptions, Voter } from './voter.ts'
 
+/** A shorter time may be over when a claim arrives. */
+const SHORT_TTL_MS = 1000
 const ignore = () => {}
 
 export interface RunParts {
@@ -23,7 +25,7 @@ export interface RunParts {
 }
 
 type RoundOptions = Pick<AskOptions, 'timeoutMs' | 'yields'> &
-  Partial<Pick<Round, 'isOrdered' | 'onRival'>>
+  Partial<Pick<Round, 'awaitsAll' | 'isOrdered' | 'onRival'>>
 
 export class Run {
   readonly call: Call
@@ -66,7 +68,7 @@ export class Run {
   /** Asks the voters to accept a claim. */
   ask(
     claim: Claim,
-    { isOrdered = false, onRival, timeoutMs, yields }: RoundOptions,
+    { awaitsAll = false, isOrdered = false, onRival, timeoutMs, yields }: RoundOptions,
   ): Promise<Verdict> {
     const { host, voter } = this.#parts
     const { clock, paths, roster } = host
@@ -84,6 +86,7 @@ export class Run {
       claim,
       quorum,
       isOrdered,
+      awaitsAll,
       members: goesToAll ? roster.voters(key, ALL) : panel.slice(0, NEAREST),
       onRival: onRival ?? (goesToAll ? ignore : undefined),
       ask: (member) => this.#askMember(member, claim, options),
@@ -159,10 +162,14 @@ export class Run {
     const asked = new Set(host.roster.voters(claim.key, claim.hasQuorum ? ALL : NEAREST))
     voter.runs.end(this.#open, claim)
     voter.keepOwn(claim)
-    const confirming = this.ask(claim, { onRival: ignore })
+    // The caller may ask for a short-lived key again at once, and a late voter would still name this run.
+    const confirming = this.ask(claim, {
+      onRival: ignore,
+      awaitsAll: ttlMs < SHORT_TTL_MS && !claim.hasQuorum,
+    })
     for (const member of new Set([...this.#recipientsOfEnd(), ...voter.onOtherHost(claim)])) {
       if (!asked.has(member)) void this.#askMember(member, claim, { hasWon: true, panel: [] })
-      if (ttlMs < ASK_MS && ignoresExpiredEnds(host, member)) voter.release(member, claim)
+      if (ttlMs < SHORT_TTL_MS && ignoresExpiredEnds(host, member)) voter.release(member, claim)
     }
     if ((await confirming).kind !== 'won' || claim.hasQuorum) voter.spread(claim)
   }

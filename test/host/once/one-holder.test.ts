@@ -163,3 +163,78 @@ test('a free lock costs a question, an answer and a release for each of three vo
   await cluster.run(3000)
   expect(messagesOf(cluster) - before).toBe(9)
 })
+
+test('a partition of 150 ms runs no job twice whose quorum is half of the members', async () => {
+  await using cluster = await settled({ nodes: 4, options })
+  await cluster.complete(
+    Promise.all(cluster.nodes.map(({ claim, name }) => claim(name, { quorum: 2 }))),
+  )
+  await cluster.run(2000)
+  cluster.partition(['n1', 'n2'], { healMs: 150 })
+  const claims = KEYS.flatMap((key) => cluster.nodes.map(({ claim }) => claim(key, { quorum: 2 })))
+  expect((await cluster.complete(Promise.all(claims))).filter(Boolean)).toHaveLength(KEYS.length)
+})
+
+test('a busy member gets its turns at a lock that others always want', async () => {
+  await using cluster = await settled({ nodes: 4, options })
+  const runs: Run[] = []
+  cluster.busy('n4', 100)
+  for (const { lock, name } of cluster.nodes)
+    for (let call = 0; call < 15; call++)
+      lock('k', recordedJob(cluster, runs, name, 500)).catch(ignore)
+  await cluster.run(20_000)
+  expect(runs.filter(({ name }) => name === 'n4').length).toBeGreaterThan(3)
+})
+
+test('a job with a ttlMs of 1 runs again at once beside a busy voter', async () => {
+  await using cluster = await settled({ nodes: 3, options })
+  cluster.busy('n3', 15)
+  const runAll = async () => {
+    for (let at = 0; at < 60; at++) {
+      const { ran } = await cluster
+        .node(`n${1 + (at % 2)}`)
+        .once(`job ${at >> 3}`, ignore, { ttlMs: 1 })
+      expect(ran).toBe(true)
+      await new Promise<void>((done) => cluster.after(5, done))
+    }
+  }
+  await cluster.complete(runAll())
+})
+
+test('a job keeps its key while each turn of its process takes almost half of the lease', async () => {
+  await using cluster = await settled({ nodes: 3, options })
+  const runs = holdAll(cluster, 'n1', 'once', 3000)
+  await cluster.run(500)
+  cluster.busy('n1', 1300)
+  await cluster.run(15_000)
+  expect([runs.length, running(runs)]).toEqual([KEYS.length, KEYS.length])
+})
+
+test('one blocked member stops no lock after 18 newcomers have replaced all others', async () => {
+  await using cluster = await settled({ nodes: 3, options })
+  const old = cluster.nodes
+  await cluster.complete(cluster.node('n1').lock('first', ignore))
+  for (let at = 0; at < 18; at++) cluster.start(`new${at}`)
+  await cluster.run(5000)
+  await cluster.complete(Promise.all(old.map((node) => node.leave())))
+  await cluster.run(3000)
+  cluster.freeze('new9', 2500)
+  const runs = holdAll(cluster, 'new0')
+  await cluster.run(100)
+  expect(runs).toHaveLength(KEYS.length)
+})
+
+test('during a leave, a long section keeps no handler from a short one with the same wrapper', async () => {
+  await using cluster = await settled({ nodes: 3, options })
+  const { leave, lock, onRequest } = cluster.node('n1')
+  void lock('reindex', recordedJob(cluster, [], 'n1'))
+  onRequest('pay', async () => {
+    await new Promise<void>((done) => cluster.after(200, done))
+    await lock('order-7', recordedJob(cluster, [], 'n1', 5))
+    return 'paid'
+  })
+  await cluster.run(10_000)
+  const answer = cluster.node('n2').request('n1', 'pay')
+  cluster.after(50, () => void leave())
+  expect((await cluster.complete(answer)).text).toBe('paid')
+})
