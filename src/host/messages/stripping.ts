@@ -14,11 +14,12 @@ export interface StrippingParts {
 }
 
 const REFUSED = Symbol('refused')
+const OBJECTS_MAX = 10_000
 
 /** Never changes `value`. A field that a transform needs stays, even if the output lacks it. */
 export function stripped(value: unknown, output: unknown, parts: StrippingParts): unknown {
   if (isKeptWhole(value, output)) return value
-  if (parts.isJson && !Object.is(shapedLike(value, output, true), value)) {
+  if (parts.isJson && mayHaveToJson(value) && !Object.is(shapedLike(value, output, true), value)) {
     // The receiver validates what `toJSON` gives out, which may have fields that the instance hides.
     const seen = { hasToJson: false }
     const form = jsonFormOf(value, '', seen)
@@ -41,6 +42,23 @@ function withoutUnread(value: unknown, output: unknown, parts: StrippingParts): 
   const isRepeatable = () => isSame(outputOf(value, parts), output)
   return isSame(result, output) || !isRepeatable() ? read : value
 }
+
+/** False if only dates in the value have a `toJSON`. Fields that the schema strips may be circular, or throw. */
+function mayHaveToJson(value: unknown): boolean {
+  const objects = [value as object].filter((one) => !isLeaf(one))
+  try {
+    for (const one of objects) {
+      if ('toJSON' in one || objects.length > OBJECTS_MAX) return true
+      for (const part of Object.values(one))
+        if (typeof part === 'object' && part !== null && !isLeaf(part)) objects.push(part)
+    }
+    return false
+  } catch {
+    return true
+  }
+}
+
+const isLeaf = (value: object) => value instanceof Date || ArrayBuffer.isView(value)
 
 /** The value as JSON sends it. Fields are converted when they are read: the others may be circular, or throw. */
 function jsonFormOf(value: unknown, key: string, seen: { hasToJson: boolean }): unknown {
@@ -94,12 +112,20 @@ function shapedLike(value: unknown, output: unknown, isJson: boolean): unknown {
   }
   const fields = fieldsOf(value, isJson)
   if (fields === undefined) return value
-  const keys = Object.keys(fields)
-  const kept = keys
-    .filter((key) => Object.hasOwn(other, key))
-    .map((key) => [key, shapedLike(fields[key], other[key], isJson)] as const)
-  const isWhole = kept.length === keys.length && kept.every(([key, one]) => one === fields[key])
-  return isWhole ? value : Object.fromEntries(kept)
+  let kept: Record<string, unknown> = {}
+  let isWhole = true
+  for (const key of Object.keys(fields)) {
+    if (!Object.hasOwn(other, key)) {
+      isWhole = false
+      continue
+    }
+    const part = shapedLike(fields[key], other[key], isJson)
+    isWhole &&= part === fields[key]
+    // An assignment to this name would set the prototype.
+    if (key === '__proto__') kept = { ...kept, [key]: part }
+    else kept[key] = part
+  }
+  return isWhole ? value : kept
 }
 
 interface Probe {
