@@ -56,6 +56,8 @@ export class MapSchema {
     const present = this.#presentOf(presentBytes)
     if (present === undefined) return bytes
     const next = this.#codec.decode(bytes)
+    // A value without parts is meant as written, even if it equals the fallback of the schema.
+    if (typeof next !== 'object' || next === null) return bytes
     // After a transform, a part may equal its old output by chance. The second try ignores those.
     for (const seen of isEdit ? [present.seen, undefined] : [undefined]) {
       const merged = withUnknownFields(next, { ...present, seen })

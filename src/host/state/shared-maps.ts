@@ -75,6 +75,9 @@ export interface MapParts<In, T> extends CodedParts<In, T> {
   readonly unixMs: () => Millis
 }
 
+/** An older `get` has nothing to do with a `set`. */
+const EDIT_WITHIN_MS = 10_000
+
 export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap<In, T> {
   const space = new SharedSpace(parts, 'register', map)
   const entryOf = (key: string, register: ValueOf<'register'>, item: SharedItem) => {
@@ -86,6 +89,8 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
   }
   /** A `set` that follows the `get` of its key is an edit, as in `set(key, { ...get(key), on })`. */
   let gotKey: string | undefined
+  let gotMs = 0
+  const followsGet = (key: string) => key === gotKey && parts.unixMs() - gotMs < EDIT_WITHIN_MS
   const write = (key: string, value: In, options: MapWriteOptions, isEdit: boolean) => {
     if (key === gotKey) gotKey = undefined
     return put(parts, space, { key, value, isEdit }, options)
@@ -106,9 +111,9 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       checkText('prefix', prefix)
       return boxes(prefix).map(({ value }) => value)
     },
-    set: (key, value, options = {}) => write(key, value, options, key === gotKey),
+    set: (key, value, options = {}) => write(key, value, options, followsGet(key)),
     get(key) {
-      gotKey = key
+      if (parts.codec.overwrite) [gotKey, gotMs] = [key, parts.unixMs()]
       return read(key)?.value
     },
     async delete(key, options = {}) {

@@ -16,7 +16,8 @@ const ID_NAMES = ['id', '_id', 'key']
 
 export function withUnknownFields(next: unknown, present: Present): unknown {
   const { stored, known, seen } = present
-  if (isFields(next) && isFields(stored)) return mergedFields(next, stored, present)
+  if (isFields(next) && isFields(stored))
+    return hasOtherId(next, present) ? next : mergedFields(next, stored, present)
   if (Array.isArray(next) && Array.isArray(known)) {
     const origins = originsOf(next, known)
     return next.map((item, at) =>
@@ -25,6 +26,12 @@ export function withUnknownFields(next: unknown, present: Present): unknown {
   }
   // A schema may show a fallback in place of a value that it does not know.
   return stored !== undefined && looksSame(next, seen) ? stored : next
+}
+
+/** An object with another id replaces the stored one, and must not inherit its fields. */
+function hasOtherId(next: Fields, { known, seen }: Present): boolean {
+  const [id, before] = [idOf(next), idOf(known)]
+  return id !== undefined && before !== undefined && id !== before && id !== idOf(seen)
 }
 
 function below({ stored, known, seen }: Present, key: string): Present {

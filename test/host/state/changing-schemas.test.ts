@@ -17,7 +17,7 @@ async function rigWith(schema: StandardSchema) {
   const cluster = await simCluster({ nodes: 1, options: { logger } })
   const { state } = cluster.node('n1')
   const maps = { typed: state.map('m', { schema }), raw: state.map('m') }
-  return { warn, ...maps, [Symbol.asyncDispose]: () => cluster.close() }
+  return { cluster, warn, ...maps, [Symbol.asyncDispose]: () => cluster.close() }
 }
 
 test.each([
@@ -82,6 +82,20 @@ test.each([
     '[{"n":0},{"name":"a","n":2}]',
     '[{"n":0},{"name":"a","n":2,"x":1}]',
   ],
+  [
+    'a whole value that equals its fallback',
+    z.enum(['off']).catch('off'),
+    '"beta"',
+    '"off"',
+    '"off"',
+  ],
+  [
+    'an object with another id',
+    z.object({ owner: Item }),
+    '{"owner":{"id":1,"n":1,"x":1},"y":1}',
+    '{"owner":{"id":2,"n":1}}',
+    '{"owner":{"id":2,"n":1},"y":1}',
+  ],
   ['an item in its place', Items, '[{"n":1,"x":1}]', '[{"n":2}]', '[{"n":2,"x":1}]'],
   [
     'a fallback',
@@ -109,4 +123,13 @@ test('a set after the get of its key is an edit, and another set replaces the va
   await rig.typed.set('k', { n: 3 })
   expect(rig.raw.get('k')).toEqual({ n: 3 })
   expect(rig.warn.mock.calls).toEqual([[{ map: 'm' }, expect.stringContaining('update()')]])
+})
+
+test('a set long after the get of its key replaces the value', async () => {
+  await using rig = await rigWith(Item)
+  await rig.raw.set('k', { n: 1, isAdmin: true })
+  rig.typed.get('k')
+  await rig.cluster.run(60_000)
+  await rig.typed.set('k', { n: 2 })
+  expect(rig.raw.get('k')).toEqual({ n: 2 })
 })
