@@ -1,6 +1,6 @@
 // Notices calls that wait while nobody lets virtual time pass. For `ready` of a node that the cluster
-// began with, it lets the time pass itself, since applications begin with that call. For any other
-// call it prints one hint.
+// began with, it lets the time pass itself, since applications begin with that call. So it does for
+// a `broadcast` behind a `subscribe`, which otherwise needs no time. For any other call it prints one hint.
 //
 // Invariant: a test that calls `run`, `until` or `complete` in the same turn as its call sees no
 // difference. The test gets a copy of the call's promise. Only the original gets a handler here, so a
@@ -15,6 +15,8 @@ import type { VirtualTime } from './virtual-time.ts'
 const HINT_AFTER_MS = 1000
 /** The most virtual time that passes for a call of `ready`. */
 const READY_MS = 3000
+/** The same for `broadcast`: more than its wait for subscriptions. */
+const BROADCAST_MS = 200
 const CALLS_MAX = 1000
 /** Calls that return an object with further calls. */
 const OPENS =
@@ -84,12 +86,13 @@ export class WaitingCalls {
   #method(method: Method, name: string, mayDrive?: (given: unknown[]) => boolean): Method {
     const calls = this
     const opens = OPENS.test(name)
+    const usualMs = name === 'node.broadcast' ? BROADCAST_MS : -1
     return function (...given) {
       const result = method.apply(this, given)
       if (opens && isObject(result)) return calls.#wrap(result, `${name}(…)`)
       if (!(result instanceof Promise)) return result
       if (!calls.#time.isRunning) {
-        const drivesUntilMs = calls.#time.nowMs + (mayDrive?.(given) ? READY_MS : -1)
+        const drivesUntilMs = calls.#time.nowMs + (mayDrive?.(given) ? READY_MS : usualMs)
         calls.#note({ name, promise: result, drivesUntilMs })
         if (!calls.#copyByPromise.has(result)) calls.#copyByPromise.set(result, result.then())
       }
@@ -132,7 +135,8 @@ export class WaitingCalls {
     }
     // A health check waits only this turn for a node that is ready. No virtual time passes.
     const { agenda } = this.#time
-    if (calls.some((call) => this.#drives(call))) agenda.runUntil(agenda.nowMs)
+    if (calls.some((call) => READY.test(call.name) && this.#drives(call)))
+      agenda.runUntil(agenda.nowMs)
   }
 
   #hint(): void {

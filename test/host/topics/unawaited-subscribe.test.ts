@@ -87,3 +87,12 @@ test.each(['before', 'during', 'after'])(
     expect(hear).toHaveBeenCalledTimes(when === 'after' ? 1 : 0)
   },
 )
+
+test('a test can await a broadcast behind a subscribe without running the cluster', async () => {
+  await using rig = await rigOf(3)
+  const hear = vi.fn()
+  void topic(rig.asker, 'reply').subscribe(hear)
+  await broadcast(rig.asker, 'reply')
+  await rig.cluster.run(1000)
+  expect(hear).toHaveBeenCalledOnce()
+})
