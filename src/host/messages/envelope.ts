@@ -19,6 +19,8 @@ export const KIND = {
   timedRequest: 14,
   cancel: 15,
   clock: 16,
+  /** Earlier releases ignore it, and time out. They would take an `error` for one that the handler threw. */
+  overloaded: 17,
 } as const
 type Kind = (typeof KIND)[keyof typeof KIND]
 /** The first byte of the headers that may stand before an envelope. */
@@ -55,6 +57,7 @@ const FORM: Readonly<Record<Kind, { readonly numbered: boolean; readonly named: 
   [KIND.answer]: { numbered: true, named: false },
   [KIND.failure]: { numbered: true, named: false },
   [KIND.error]: { numbered: true, named: false },
+  [KIND.overloaded]: { numbered: true, named: false },
   [KIND.topic]: { numbered: false, named: true },
   [KIND.subscriptions]: { numbered: false, named: false },
   [KIND.prefetched]: { numbered: false, named: true },

@@ -48,7 +48,7 @@ export function remoteError(failure: Failure, from: string): HearsayError {
 
 export function readFailure({ kind, payload }: Envelope): Failure {
   const text = payloadText(payload)
-  if (kind !== KIND.error) return { message: text }
+  if (kind === KIND.failure) return { message: text }
   try {
     const { message, code, invalid, refusedAfterMs } = JSON.parse(text)
     return {

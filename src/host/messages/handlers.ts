@@ -138,7 +138,7 @@ export class Handlers {
     const message = `the handler of ${name} is overloaded, and did not run, since it could not end in time; try again later`
     const payload = payloadBytes({ message, refusedAfterMs: waitedMs } satisfies Failure)
     const send = () =>
-      back.send(encodeEnvelope({ kind: KIND.error, number, payload }), UNAWAITED, 'control')
+      back.send(encodeEnvelope({ kind: KIND.overloaded, number, payload }), UNAWAITED, 'control')
     // A caller in this process that retries at once must not keep the event loop from the runs.
     if (from === sender.selfName) return clock.soon(send)
     links.sessionWith(from).clock.denyDrift(atMs)

@@ -77,6 +77,7 @@ const calls = {
   sendAll: (name, texts) => deliverAll(texts, node.channel(name).sendAll),
   request: (to, name, texts) =>
     Promise.all(texts.map(async (text) => (await node.request(to, name, text)).text)),
+  requestCode: (to, name, options) => node.request(to, name, '', options).catch(({ code }) => code),
   query: async (name, payload) => {
     const { answers, failed, missing } = await node.query(name, payload)
     const texts = answers.map(({ text }) => text).sort()
