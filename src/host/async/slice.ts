@@ -14,6 +14,7 @@ let spentMs: Millis = 0
 
 export class Slice {
   #startMs: Millis = 0
+  #lastTurnMs = Number.POSITIVE_INFINITY
   /** The end of the last slice, if it has left work undone. */
   #cut: { readonly atMs: Millis; readonly spentMs: Millis } | undefined
 
@@ -24,7 +25,10 @@ export class Slice {
     this.#cut = undefined
     if (cut === undefined) return SLICE_MS / sharers
     const othersMs = spentMs - cut.spentMs
-    const allMs = Math.min(PER_TURN * (nowMs - cut.atMs - othersMs), SLICE_MS_MAX)
+    const turnMs = nowMs - cut.atMs - othersMs
+    // One long turn among short ones, as for a garbage collection, must not cause a longer block still.
+    const allMs = Math.min(PER_TURN * Math.min(turnMs, this.#lastTurnMs), SLICE_MS_MAX)
+    this.#lastTurnMs = turnMs
     return Math.max(Math.max(SLICE_MS, allMs) / sharers, allMs - othersMs)
   }
 

@@ -117,3 +117,15 @@ test('a loop over stored values that has fallen behind gets more time beside lon
   clock.jump(400)
   expect(await Promise.race([reading.next(4), 'waits'])).toEqual({ done: false, value: 4 })
 })
+
+test('one long turn among short ones gives a queue no more time', () => {
+  const clock = new ManualClock(0)
+  const queue = new PacedQueue(clock)
+  for (const _ of numbers(5000)) queue.add(() => clock.jump(1))
+  clock.turn()
+  clock.turn()
+  clock.jump(200)
+  const startMs = clock.now()
+  clock.turn()
+  expect(clock.now() - startMs).toBeCloseTo(50, -1)
+})
