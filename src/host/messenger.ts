@@ -79,8 +79,6 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     const requests = new Requests({ ...parts, activity, sender, warnings })
     requests.onRequest(REPORT_REQUEST, ({ text }) => activity.report(text))
     this.requests = requests
-    this.slowMembers = new SlowMembers({ ...parts, requests })
-    activity.slowMembers = () => this.slowMembers.list()
     const large = new LargeMessages({ ...parts, requests, others: () => sender.others() })
     this.#large = large
     const shared = { ...parts, activity, large, listeners, requests, sender, warnings }
@@ -93,6 +91,9 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     this.request = this.requests.request as NodeMessages['request']
     this.onRequest = this.requests.onRequest as NodeMessages['onRequest']
     this.query = this.#query as NodeMessages['query']
+    const { request, onRequest } = this
+    this.slowMembers = new SlowMembers({ ...parts, request, onRequest })
+    activity.slowMembers = () => this.slowMembers.list()
   }
 
   /** Passes a received message on. An earlier release knows only one kind of refusal. */

@@ -128,27 +128,21 @@ export class Runtime {
     this.links = new Links({ ...parts, limits, onLinkLost, ping, user: () => this.messenger })
     this.messenger = this.#makeMessenger(limits)
     const steady = { now: () => clock.now(), wallOffset: () => this.#driver.wallOffsetMs }
-    this.reader = new Reader(
-      parts.machine,
-      steady,
-      config.name,
-      this.links,
-      this.messenger.slowMembers,
-    )
+    const { hub, links, messenger } = this
+    this.reader = new Reader(parts.machine, steady, config.name, links, messenger.slowMembers)
     this.broadcasting = this.#makeBroadcasting(limits)
     this.state = this.#stateOf(steady.wallOffset)
-    const { hub, reader, messenger } = this
     const ready = (waiting: Waiting) => this.ready(waiting)
     const shared = { ...parts, commands, hub, logger }
     this.coordination = new Coordination({
-      ...{ ...shared, limits, links: this.links, reader, messenger, ready },
+      ...{ ...shared, limits, links, reader: this.reader, messenger, ready },
       mayBeSought: () => this.joining.mayBeSought,
     })
     this.openRuns = new OpenRuns(this.coordination.tables)
     this.presence = presenceOf({ ...shared, state: this.state, selfName: config.name })
     const { contact, readiness, joining, search } = makeJoinParts({
       ...shared,
-      alive: () => reader.alive(),
+      alive: () => this.reader.alive(),
       onPingMissed: (name) => this.tunnels.pingMissed(name),
       onAllTried: () => this.gate.allSeedsTried(),
     })

@@ -4,6 +4,7 @@
 // Waits alone prove nothing: distance, lost packets and blocks of this process cause them too.
 
 import type { Millis } from '../../core/index.ts'
+import type { NodeMessages } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
@@ -11,15 +12,12 @@ import type { MemberChange, Part } from '../base/part.ts'
 import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { Links } from '../links/links.ts'
-import { NO_BYTES } from '../links/parcel.ts'
-import type { Requests } from '../messages/requests.ts'
 import { BlockMeter } from './block-meter.ts'
 
-export interface SlowMembersParts {
+export interface SlowMembersParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
   readonly logger: Logger
   readonly links: Links
-  readonly requests: Requests
 }
 
 export interface SlowMember {
@@ -55,7 +53,7 @@ export class SlowMembers implements Part {
     this.#parts = parts
     this.#meter = new BlockMeter(parts.clock)
     this.#alarm = new Deadline(parts.clock, () => this.#look())
-    parts.requests.onRequest(REQUEST, () => this.#meter.read())
+    parts.onRequest(REQUEST, () => this.#meter.read())
   }
 
   list(): readonly SlowMember[] {
@@ -121,7 +119,7 @@ export class SlowMembers implements Part {
   async #ask(name: string, row: Row): Promise<void> {
     row.state = 'asked'
     try {
-      const blockMs = Number((await this.#parts.requests.ask(name, REQUEST, NO_BYTES, {})).text)
+      const blockMs = Number((await this.#parts.request(name, REQUEST)).text)
       row.state = 'idle'
       if (Number.isSafeInteger(blockMs) && blockMs >= 0) this.#note(name, row, blockMs)
     } catch (error) {
