@@ -3,6 +3,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LinkFrames } from '../../../src/core/wire/index.ts'
 import { Outgoing } from '../../../src/host/links/outgoing.ts'
+import * as conditions from '../../../src/sim/network/conditions.ts'
 import { type SimClusterOptions, simCluster } from '../../../src/testing/index.ts'
 
 const DELAY_MS = 10
@@ -10,6 +11,8 @@ const DELAY_MS = 10
 /** A settled cluster in which n2 and n3 subscribe to a topic that n1 has published to. */
 async function rig(options: SimClusterOptions['options'] = {}) {
   onTestFinished(() => void vi.restoreAllMocks())
+  // A random delay has a long tail, which would change the counts and times.
+  vi.spyOn(conditions, 'drawDelay').mockReturnValue(DELAY_MS)
   const cluster = await simCluster({ nodes: 3, delayMs: DELAY_MS, options })
   onTestFinished(() => cluster[Symbol.asyncDispose]())
   const node = cluster.node('n1')
