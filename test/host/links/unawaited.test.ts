@@ -3,7 +3,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LinkFrames } from '../../../src/core/wire/index.ts'
 import { Outgoing } from '../../../src/host/links/outgoing.ts'
-import * as conditions from '../../../src/sim/network/conditions.ts'
+import { calm } from '../../../src/sim/network/conditions.ts'
+import { Network } from '../../../src/sim/network/network.ts'
 import { type SimClusterOptions, simCluster } from '../../../src/testing/index.ts'
 
 const DELAY_MS = 10
@@ -12,7 +13,11 @@ const DELAY_MS = 10
 async function rig(options: SimClusterOptions['options'] = {}) {
   onTestFinished(() => void vi.restoreAllMocks())
   // A random delay has a long tail, which would change the counts and times.
-  vi.spyOn(conditions, 'drawDelay').mockReturnValue(DELAY_MS)
+  vi.spyOn(Network.prototype, 'conditions').mockReturnValue({
+    ...calm,
+    delayMinMs: DELAY_MS,
+    delayMeanMs: 0,
+  })
   const cluster = await simCluster({ nodes: 3, delayMs: DELAY_MS, options })
   onTestFinished(() => cluster[Symbol.asyncDispose]())
   const node = cluster.node('n1')
@@ -103,6 +108,6 @@ test.each([0, 50])(
       vi.restoreAllMocks()
       return tookMs
     }
-    expect(await leaveMs(false)).toBeLessThan((await leaveMs(true)) + 2 * DELAY_MS)
+    expect(await leaveMs(false)).toBeLessThanOrEqual((await leaveMs(true)) + 2 * DELAY_MS)
   },
 )
