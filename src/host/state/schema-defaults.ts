@@ -9,8 +9,9 @@ export type Read = (stored: unknown) => unknown
 
 export const REFUSED = Symbol('refused')
 
+const PROBE_NAME = 'hearsay:probe'
 /** A schema that reads a field refuses this, or passes it on. */
-const PROBE = { 'hearsay:probe': true }
+const PROBE = { [PROBE_NAME]: true }
 
 /** `isStable` is false if readers still get different values. */
 export function withDefaults(value: unknown, output: unknown, read: Read) {
@@ -24,8 +25,14 @@ export function withDefaults(value: unknown, output: unknown, read: Read) {
     addedPaths(value, output, again, []),
     (path) => `${path.length} ${path.at(-1)}`,
   )
+  const probed = (paths: readonly Path[]) => read(withParts(value, paths, () => PROBE))
+  // The earlier version of a strict schema would refuse a new field, so its constant defaults stay with the readers.
+  const staysOut = ([path = []]: readonly Path[]) =>
+    isFields(partAt(value, path.slice(0, -1))) &&
+    !mayBeTime(wanted(path)) &&
+    probed([[...path.slice(0, -1), PROBE_NAME]]) === REFUSED
   const defaults = [...fields.values()].filter(
-    (paths) => !agrees(again, paths) || !agrees(read(withParts(value, paths, () => PROBE)), paths),
+    (paths) => !agrees(again, paths) || !(agrees(probed(paths), paths) || staysOut(paths)),
   )
   const isRepeatable = looksSame(again, output)
   if (defaults.length === 0) return { value, isStable: isRepeatable }
@@ -43,6 +50,13 @@ export function withDefaults(value: unknown, output: unknown, read: Read) {
     value: isRepeatable || result === REFUSED ? value : some,
     isStable: isRepeatable && !lacksDate,
   }
+}
+
+/** The present time looks constant in two trials. Finds dates, timestamps, and texts with a date or a time of day. */
+function mayBeTime(part: unknown): boolean {
+  if (typeof part !== 'object' || part === null)
+    return /\d{10}|\d[-/:.]\d+[-/:.]\d/.test(String(part))
+  return 'toJSON' in part || Object.values(part).some(mayBeTime)
 }
 
 /** Where the output has a part that the value lacks, or one that differs from read to read. */

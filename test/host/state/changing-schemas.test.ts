@@ -133,3 +133,18 @@ test('a set long after the get of its key replaces the value', async () => {
   await rig.typed.set('k', { n: 2 })
   expect(rig.raw.get('k')).toEqual({ n: 2 })
 })
+
+test('a strict schema reads the writes of a newer one with a constant default, and stores its time', async () => {
+  await using cluster = await simCluster({ nodes: 2 })
+  const fields = {
+    text: z.string(),
+    at: z.number().default(() => 1.8e12 + Math.round(cluster.nowMs)),
+  }
+  const older = cluster.node('n1').state.map('m', { schema: z.strictObject(fields) })
+  const schema = z.strictObject({ ...fields, limit: z.number().default(5000) })
+  const newer = cluster.node('n2').state.map('m', { schema })
+  await cluster.complete(newer.set('k', { text: 'a' }, { acks: 'all' }))
+  const at = newer.get('k')?.at
+  await cluster.run(100)
+  expect([older.get('k'), newer.get('k')?.limit]).toEqual([{ text: 'a', at }, 5000])
+})
