@@ -149,6 +149,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
       remains: () => ({
         clock: realClock({ isIdle: true }),
         dialler: new Tcp([], { dialTimeoutMs, isIdle: true }),
+        onExit,
       }),
       resolve,
       told,
@@ -203,4 +204,19 @@ function logMissingSeeds({ seeds, aloneAfterMs }: Plan, logger: Logger): void {
 const bindContext: BindContext = (listener) => {
   const resource = new AsyncResource('HEARSAY_LISTENER')
   return (value) => resource.runInAsyncScope(listener, undefined, value)
+}
+
+/** All nodes share one listener, since Node.js warns of more than ten. */
+const exitListeners = new Set<() => void>()
+
+function callExitListeners(): void {
+  for (const listener of exitListeners) listener()
+}
+
+function onExit(listener: () => void): () => void {
+  if (exitListeners.add(listener).size === 1) process.on('exit', callExitListeners)
+  return () => {
+    if (exitListeners.delete(listener) && exitListeners.size === 0)
+      process.off('exit', callExitListeners)
+  }
 }

@@ -29,6 +29,8 @@ const REDIAL_MS = 10
 export interface Remains {
   readonly clock: Clock
   readonly dialler: Dialler
+  /** Calls the listener as the last step of the process. Returns a function that removes it. */
+  readonly onExit?: (listener: () => void) => () => void
 }
 
 export interface LifelineParts extends Remains {
@@ -50,6 +52,7 @@ export class Lifeline {
   hasTrustee = false
   readonly #parts: LifelineParts
   readonly #alarm: Alarm
+  readonly #offExit: (() => void) | undefined
   readonly #nextStream = streamIds('link')
   readonly #runningByRun = new Map<string, { readonly claim: Claim; readonly leaseMs: Millis }>()
   /** The ends that no trustee has confirmed. A claim that is not done stands for a release. */
@@ -65,6 +68,7 @@ export class Lifeline {
     this.#members = members
     this.#alarm = clock.alarm(() => this.#update())
     this.#alarm.set(clock.now())
+    this.#offExit = parts.onExit?.(() => this.#reportExit())
     dialler.listen((input) => {
       if ('stream' in input) for (const { link } of this.#contactByName.values()) link.take(input)
     })
@@ -86,11 +90,19 @@ export class Lifeline {
     for (const contact of this.#contactByName.values()) this.#report(contact, [claim])
   }
 
+  /** Spares the trustees their wait for a new connection. A key with a quorum waits for its lease, as after a crash. */
+  #reportExit(): void {
+    for (const { claim } of this.#runningByRun.values()) if (!claim.hasQuorum) this.end(claim)
+  }
+
   #update(): void {
     const { clock, dialler } = this.#parts
     const nowMs = clock.now()
     for (const claim of this.#ends) if (claim.untilMs + ANSWER_MS < nowMs) this.#ends.delete(claim)
-    if (this.#runningByRun.size + this.#ends.size === 0) return void dialler.shutdown()
+    if (this.#runningByRun.size + this.#ends.size === 0) {
+      this.#offExit?.()
+      return void dialler.shutdown()
+    }
     this.#alarm.set(nowMs + Math.min(ASK_EVERY_MS, this.#renewEveryMs / 2))
     const contacts = [...this.#contactByName.values()]
     const isLate = ({ reports: [oldest] }: Contact) =>
