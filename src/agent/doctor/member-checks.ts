@@ -265,6 +265,10 @@ const EFFECTS_WITHOUT = [
     'those members vouch for newcomers before they have caught up themselves',
   ],
   ['reportsLocks', 'those members report no held locks, and keep no notes of scheduled runs'],
+  [
+    'reportsPanels',
+    'locks and jobs wait for late members, and can have two holders after a block or a broken path',
+  ],
 ] as const
 
 /** What members of different releases cannot share yet. */

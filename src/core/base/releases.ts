@@ -2,7 +2,7 @@
 // a capability by its name, as in `member.release.relaysWrites`, and compares no versions.
 
 /** The version that each release announces. Other programs announce none, which counts as 0. */
-export const VERSION = { '0.1': 1, '0.2': 7, '0.3': 8, '0.4': 9, '0.5': 10 } as const
+export const VERSION = { '0.1': 1, '0.2': 7, '0.3': 8, '0.4': 9, '0.5': 10, '0.6': 11 } as const
 
 /** The first release with each capability. All later releases have it too. */
 const SINCE = {
@@ -94,6 +94,9 @@ const SINCE = {
   keepsDepartedKeys: '0.5',
   /** Reports the locks that it holds. */
   reportsLocks: '0.5',
+
+  /** Reports its panels with each vote, and wins only with a majority of each. */
+  reportsPanels: '0.6',
 } as const satisfies Record<string, keyof typeof VERSION>
 
 type Since = typeof SINCE
@@ -101,9 +104,9 @@ type Since = typeof SINCE
 /** One release with its capabilities. All members of a release share one such object. */
 export type Release = { readonly [Name in keyof Since]: boolean } & { readonly version: number }
 
-/** The capabilities that a `MemberView` shows. Its fields do not tell 0.5 from 0.4. */
+/** The capabilities that a `MemberView` shows. Its fields do not tell later releases from 0.4. */
 export type ViewedRelease = {
-  readonly [Name in keyof Since as Since[Name] extends '0.5' ? never : Name]: boolean
+  readonly [Name in keyof Since as Since[Name] extends '0.5' | '0.6' ? never : Name]: boolean
 }
 
 function makeRelease(version: number): Release {

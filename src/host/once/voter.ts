@@ -61,6 +61,7 @@ export class Voter {
   readonly #claims: Claims
   readonly #handOver: HandOver<Claim>
   readonly #onFull: (rows: number) => void
+  #hasMetEarlierVoter = false
 
   constructor(tables: Tables, budget: Budget, settling: Settling) {
     const { clock } = tables.host
@@ -103,6 +104,8 @@ export class Voter {
       processes,
     } = await this.#send(member, request, timeoutMs)
     const [held] = claims
+    if (held !== undefined && panel !== undefined && panels === undefined)
+      this.#reportEarlierVoter(member)
     if (held === undefined) throw new Error(`${member} did not answer for the key`)
     return {
       size,
@@ -188,6 +191,15 @@ export class Voter {
     this.deputy.close()
     this.panels.close()
     this.#blocking.close()
+  }
+
+  #reportEarlierVoter(member: string): void {
+    if (this.#hasMetEarlierVoter) return
+    this.#hasMetEarlierVoter = true
+    this.#host.logger.warn(
+      { member },
+      'this voter runs a release before 0.6.0, so locks and jobs wait for late members, and can have two holders after a block or a broken path; complete the upgrade',
+    )
   }
 
   #fateOf(member: string): HolderFate {
