@@ -16,7 +16,7 @@ const HEAD = `# Metrics
 
 An agent serves these for Prometheus at [\`/v1/metrics\`](http-api.md), and an application with \`metrics(node)\` from
 [\`hearsay/health\`](guide.md#health-checks-and-metrics). \`node.metrics()\` returns those of the node, without the \`hearsay_\` in front. Names
-of counters end in \`_total\`. No label contains a name or a tag of a member. Metrics of dropped messages name the reason;
+of counters end in \`_total\`. No label contains a tag of a member, and only that of a slow member has its name. Metrics of dropped messages name the reason;
 [protocol.md](internals/protocol.md#limits) has the limits.
 
 The [metrics by name](#requests-topics-and-jobs-by-name) have the label \`name\`, and are not part of \`node.metrics()\`. Each has up to
