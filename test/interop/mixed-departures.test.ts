@@ -8,7 +8,7 @@ import { loopback } from './support/place.ts'
 import { until } from './support/waiting.ts'
 
 const FAMILY = 163
-const LEASE_MS = 7000
+const LEASE_MS = 4000
 const dists = { old: distOf('0.4.0'), new: TODAY }
 const members: ReleaseMember[] = []
 
@@ -36,7 +36,7 @@ test('an earlier release gets the lock only once the process has exited by itsel
   await start('new', 3)
   expect(await old.ask('askForLock', 'k', { timeoutMs: 1.5 * LEASE_MS })).toBe('HEARSAY_TIMEOUT')
   await holder.ask('stopReading')
-  expect(await old.ask('askForLock', 'k', { timeoutMs: LEASE_MS / 2 })).toBe('ran')
+  expect(await old.ask('askForLock', 'k', { timeoutMs: 1700 })).toBe('ran')
 })
 
 test('beside only an earlier release, the process says that its key waits for the lease', async () => {
