@@ -67,7 +67,10 @@ async function sweep(cells: readonly Cell[]): Promise<boolean> {
     taskOf: (cell) => cell,
     workers: flags.integer('workers', 2),
     onResult: (outcome) => {
-      if (outcome.findings.length > 0) failures.push(outcome)
+      if (outcome.findings.length > 0) {
+        failures.push(outcome)
+        progress.say(`${nameOf(outcome.cell)} fails: ${outcome.findings[0]?.rule}`)
+      }
       for (const [name, count] of Object.entries(outcome.counts))
         counts.set(name, count + (counts.get(name) ?? 0))
       progress.show(++played, failures.length)
