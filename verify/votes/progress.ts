@@ -6,12 +6,12 @@ import { PRODUCTION, takesBefore, withViews } from './rules.ts'
 import { knowledgeIn, membersOf, subsetsOf, talliesOf, textOf, type World } from './world.ts'
 
 /** Asks as a round does. Returns the number of members asked, and whether the run has won. */
-function play(world: World, silent: readonly string[], isCutOff: boolean) {
+function play(world: World, silent: readonly string[], isCutOff: boolean, isCallerNew = false) {
   const { changes } = world
   const tallyOf = talliesOf(world, {
     ofCaller: changes,
     ofVoters: changes,
-    isCallerNew: false,
+    isCallerNew,
     haveMet: true,
   })
   const asked = [...membersOf(world, changes).slice(0, NEAREST)]
@@ -38,7 +38,10 @@ export function* standstillsIn(world: World): Generator<string> {
   const tolerated = isCalm && size >= 5 ? 2 : isOrderly && size >= NEAREST ? 1 : 0
   for (const silent of subsetsOf(members)) {
     const others = members.filter((name) => !silent.includes(name))
-    if (silent.length <= tolerated && !play(world, silent, false).wins)
+    if (
+      silent.length <= tolerated &&
+      [false, true].some((isNew) => !play(world, silent, false, isNew).wins)
+    )
       yield `${textOf(world)}: no run wins without [${silent}]`
     if (!isCalm) continue
     if (play(world, silent, true).wins === play(world, others, true).wins)

@@ -95,7 +95,8 @@ export function nextVoters(
   const isOpen = (name: string) => remains(name, tally) && !wasAsked(name)
   for (const panel of reportedPanels(tally)) {
     for (const name of panel) if (isOpen(name) && !goal(panel, hoped)) agreed.add(name)
-    if (!goal(panel, hoped)) return undefined
+    // The answer of a settled member may still make the votes of newcomers count.
+    if (!goal(panel, hoped) && (knowsPast(tally) || agreed.size < NEAREST)) return undefined
   }
   if (!knowsPast(tally) && [...agreed].every((name) => tally.viewByName.has(name)))
     return tally.horizon().filter(isOpen).slice(0, agreed.size)

@@ -238,3 +238,14 @@ test('during a leave, a long section keeps no handler from a short one with the 
   cluster.after(50, () => void leave())
   expect((await cluster.complete(answer)).text).toBe('paid')
 })
+
+test('a newcomer among newcomers gets its locks while an earlier member refuses TCP', async () => {
+  await using cluster = await settled({ nodes: 4, options })
+  await cluster.complete(cluster.node('n1').lock('first', ignore))
+  cluster.disconnect('n3', 'refused')
+  for (const name of 'abcdefgh') cluster.start(name)
+  await cluster.run(4000)
+  const runs = holdAll(cluster, 'a')
+  await cluster.run(3000)
+  expect(runs).toHaveLength(KEYS.length)
+})
