@@ -60,6 +60,7 @@ interface Registered {
   readonly serve: (request: Asked) => void
   readonly overload: Overload
   runs: number
+  ends: number
 }
 
 const NOWHERE: ReturnPath = { send: () => {} }
@@ -92,7 +93,7 @@ export class Handlers {
   register(name: string, handler: Handler): () => void {
     const run = (request: Asked) => void this.#answer(handler, request, registered)
     const serve = this.#parts.bindContext?.(run) ?? run
-    const registered: Registered = { serve, overload: new Overload(), runs: 0 }
+    const registered: Registered = { serve, overload: new Overload(), runs: 0, ends: 0 }
     this.#registeredByName.set(name, registered)
     this.#onChange(name)
     return () => {
@@ -121,7 +122,8 @@ export class Handlers {
     const wayMs = isRemote ? links.paths.lateness.roundTrips.usualMs(from) : 0
     const leftMs = timeoutMs - waitedMs - wayMs - MARGIN_MS
     const runs = registered.runs + 1
-    const arrival = isTimed ? { atMs: nowMs, timeoutMs, leftMs, waitedMs, runs } : undefined
+    const { ends } = registered
+    const arrival = isTimed ? { atMs: nowMs, timeoutMs, leftMs, waitedMs, runs, ends } : undefined
     // The delay is an estimate, so it does not shorten the run. The caller cancels on time.
     const run = new RunSignal(clock, isTimed ? nowMs + timeoutMs : undefined)
     const back = number === NO_ANSWER ? NOWHERE : sender.returnPath(from)
@@ -208,7 +210,16 @@ export class Handlers {
     group.working--
     this.working--
     registered.runs--
-    if (request.arrival) registered.overload.ended(request.arrival, this.#parts.clock.now())
+    this.#noteEnd(request, registered)
+  }
+
+  #noteEnd({ arrival, run }: Asked, registered: Registered): void {
+    registered.ends++
+    if (arrival === undefined) return
+    const nowMs = this.#parts.clock.now()
+    // A run that its caller cancels early says nothing about the queue.
+    if (run.isAborted && nowMs - arrival.atMs <= arrival.leftMs) return
+    registered.overload.ended(arrival, nowMs, registered.ends)
   }
 
   /** A member whose release is not known yet gets both forms. It takes the first one that it can read. */

@@ -3,7 +3,7 @@
 //
 // Requests queue in two places: before the handler, for the event loop, and inside it, as for a pool
 // of connections. Invariant: nothing is refused until runs have missed their deadlines because of such
-// a queue. So a burst that fits is answered whole, and a handler that is merely slow always runs.
+// a queue. So a burst that fits is answered whole, and a handler that is evenly slow always runs.
 
 import type { Millis } from '../../core/index.ts'
 import { Samples } from './samples.ts'
@@ -17,6 +17,8 @@ export interface Arrival {
   readonly waitedMs: Millis
   /** The runs of this handler at work, with this one. */
   readonly runs: number
+  /** The runs of this handler that have ended so far. */
+  readonly ends: number
 }
 
 /** The number of recent runs from which the next one is predicted. */
@@ -28,8 +30,20 @@ const CAUTION = 1.15
 const SPARE_MS = 10
 /** An overload is over after this time without a miss or refusal. */
 const CALM_MS = 1000
-/** So many misses in a row show a queue inside the handler. */
-const MISSES_MIN = 8
+/** A queue inside the handler counts after so many misses in a row, plus this share of its length. */
+const MISSES_MIN = 4
+const MISSES_SHARE = 0.25
+/** That queue may take this share of a request's time. The rest is for jitter. */
+const FILL_SHARE = 0.8
+/** Beside half as many others, a run in that queue takes between these shares of the time. */
+const HALF_SHARE_MIN = 0.3
+const HALF_SHARE_MAX = 0.8
+/** A run in that queue ends in its turn, give or take this share of the runs. */
+const DISORDER_SHARE = 0.15
+/** A run has bypassed that queue if it overtook this share of the runs. */
+const BYPASS_SHARE = 0.75
+/** The estimated rate of that queue rises at this share of the speed at which it falls. */
+const RISE_SHARE = 0.2
 
 export class Overload {
   readonly #before = new QueueBefore()
@@ -38,14 +52,15 @@ export class Overload {
 
   refuses(arrival: Arrival): boolean {
     // Only runs can correct a prediction, so an old one must not keep them all from starting.
-    if (arrival.atMs - this.#lastEndMs > arrival.timeoutMs) return false
-    return this.#before.refuses(arrival) || this.#inside.refuses(arrival)
+    const isStalled = arrival.atMs - this.#lastEndMs > arrival.timeoutMs
+    return this.#inside.refuses(arrival, isStalled) || (!isStalled && this.#before.refuses(arrival))
   }
 
-  ended(arrival: Arrival, nowMs: Millis): void {
+  /** `ends` counts the runs that have ended, with this one. */
+  ended(arrival: Arrival, nowMs: Millis, ends: number): void {
     this.#lastEndMs = nowMs
     this.#before.ended(arrival, nowMs - arrival.atMs)
-    this.#inside.ended(arrival, nowMs - arrival.atMs)
+    this.#inside.ended(arrival, nowMs - arrival.atMs, arrival.runs - (ends - arrival.ends))
   }
 }
 
@@ -56,7 +71,9 @@ class QueueBefore {
 
   refuses(arrival: Arrival): boolean {
     if (arrival.atMs >= this.#untilMs || !hasQueued(arrival)) return false
-    if (arrival.leftMs >= CAUTION * this.#durations.quantile(0.8) + SPARE_MS) return false
+    const needsMs = this.#durations.quantile(0.8)
+    // If runs outlast the whole limit, the wait is not the cause.
+    if (needsMs > arrival.timeoutMs || arrival.leftMs >= CAUTION * needsMs + SPARE_MS) return false
     this.#untilMs = arrival.atMs + CALM_MS
     return true
   }
@@ -70,34 +87,111 @@ class QueueBefore {
 
 const hasQueued = ({ waitedMs, timeoutMs }: Arrival) => waitedMs > QUEUED_SHARE * timeoutMs
 
+/** A queue inside the handler that has made runs miss. */
+interface Backlog {
+  /** The run that showed it. */
+  readonly onset: Arrival
+  readonly onsetTookMs: Millis
+  runsPerMs: number
+  /** The time of the latest miss or refusal. */
+  troubleMs: Millis
+  /** Fewer runs were no faster. The handler drains, so that all its times are measured again. */
+  isInDoubt: boolean
+}
+
 /**
- * Such a queue shows as runs that need most of their time, followed by misses of runs that had more others
- * ahead of them. The time of a run then grows with their number (Little's law).
+ * In such a queue, the time of a run is in proportion to the runs at work when it began (Little's law).
+ * Every miss is tested for that, so a queue that jitter hides at first is found as it grows.
  */
 class QueueInside {
-  /** Of the latest runs that ended in time, if all of them were slow. */
-  readonly #msPerRun = new Samples(SAMPLES)
-  #runsOfLast = 0
-  #runsAtOnset: number | undefined
+  /** The recent time of a run, by `levelOf` its `runs`. */
+  readonly #tookMsByLevel: Millis[] = []
+  /** The start of the latest run that overtook most others. */
+  #bypassMs = Number.NEGATIVE_INFINITY
   #misses = 0
+  /** The misses that a queue explains, less the answers between them. */
+  #queuedMisses = 0
+  /** Becomes the backlog after enough misses in a row. */
+  #suspected: Backlog | undefined
+  #backlog: Backlog | undefined
 
-  refuses({ runs, leftMs }: Arrival): boolean {
-    if (this.#runsAtOnset === undefined) return false
-    return CAUTION * runs * this.#msPerRun.quantile(0.5) > leftMs
+  refuses({ atMs, runs, leftMs }: Arrival, isStalled: boolean): boolean {
+    if (runs === 1 || (isStalled && this.#backlog?.isInDoubt)) this.#forget()
+    const backlog = this.#backlog
+    if (backlog === undefined || isStalled) return false
+    if (!backlog.isInDoubt && runs <= FILL_SHARE * backlog.runsPerMs * leftMs) return false
+    backlog.troubleMs = atMs
+    return true
   }
 
-  ended({ runs, leftMs, timeoutMs }: Arrival, tookMs: Millis): void {
-    if (tookMs > leftMs) {
-      if (this.#msPerRun.isFull && runs > this.#runsOfLast && ++this.#misses >= MISSES_MIN)
-        this.#runsAtOnset ??= this.#runsOfLast
+  ended(arrival: Arrival, tookMs: Millis, overtaken: number): void {
+    const { atMs, runs, leftMs } = arrival
+    const level = levelOf(runs)
+    this.#tookMsByLevel[level] = ((this.#tookMsByLevel[level] ?? tookMs) + tookMs) / 2
+    if (tookMs <= leftMs && overtaken > BYPASS_SHARE * runs) {
+      // The next request may need no queue either, as with a cache.
+      this.#bypassMs = Math.max(this.#bypassMs, atMs)
+      this.#forget()
+    } else if (this.#backlog === undefined) this.#detect(arrival, tookMs, overtaken)
+    else this.#adjust(this.#backlog, arrival, tookMs)
+  }
+
+  #detect(arrival: Arrival, tookMs: Millis, overtaken: number): void {
+    const { atMs, runs, leftMs } = arrival
+    if (tookMs <= leftMs || atMs <= this.#bypassMs) {
+      this.#misses = 0
+      this.#queuedMisses = Math.max(0, this.#queuedMisses - 1)
+      // Jitter lets single runs through a full queue. Only a shorter queue ends the suspicion.
+      if (runs < FILL_SHARE * (this.#suspected?.onset.runs ?? 0)) this.#forget()
       return
     }
+    this.#misses++
+    const isInTurn = Math.abs(overtaken) <= DISORDER_SHARE * runs
+    if (isInTurn && this.#growsWithRuns(runs, tookMs) && ++this.#queuedMisses >= MISSES_MIN)
+      this.#suspected ??= backlogOf(arrival, tookMs)
+    if (this.#suspected === undefined) return
+    const { onset, onsetTookMs } = this.#suspected
+    // Runs with fewer ahead may have proved as slow by now.
+    if (!this.#growsWithRuns(onset.runs, onsetTookMs)) this.#forget()
+    else if (this.#misses >= MISSES_MIN + MISSES_SHARE * onset.runs)
+      this.#backlog = { ...this.#suspected, troubleMs: atMs + tookMs }
+  }
+
+  /** In a queue, both shares are near a half. A slow handler shows 1, and a stall nearly 0. */
+  #growsWithRuns(runs: number, tookMs: Millis): boolean {
+    const halfMs = this.#tookMsByLevel[levelOf(runs / 2)] ?? tookMs
+    const quarterMs = this.#tookMsByLevel[levelOf(runs / 4)] ?? halfMs
+    return (
+      halfMs > HALF_SHARE_MIN * tookMs &&
+      halfMs < HALF_SHARE_MAX * tookMs &&
+      quarterMs < HALF_SHARE_MAX * halfMs
+    )
+  }
+
+  #adjust(backlog: Backlog, { atMs, runs, leftMs }: Arrival, tookMs: Millis): void {
+    const { onset, onsetTookMs } = backlog
+    const hasMissed = tookMs > leftMs
+    if (hasMissed) backlog.troubleMs = atMs + tookMs
+    if (atMs + tookMs - backlog.troubleMs > onset.timeoutMs) return this.#forget()
+    if (runs <= onset.runs / 2 && tookMs > HALF_SHARE_MAX * onsetTookMs) backlog.isInDoubt = true
+    // Runs that stop at their signal make the queue seem fast. So the rate rises slowly, and never on a miss.
+    const error = runs / Math.max(1, tookMs) - backlog.runsPerMs
+    if (error < 0) backlog.runsPerMs += error / runs
+    else if (!hasMissed) backlog.runsPerMs += (RISE_SHARE * error) / runs
+  }
+
+  #forget(): void {
+    this.#suspected = undefined
+    this.#backlog = undefined
+    this.#queuedMisses = 0
     this.#misses = 0
-    this.#runsOfLast = runs
-    // If a run is still slow beside half as many others, they were not the cause.
-    if (tookMs > timeoutMs / 2 && runs > (this.#runsAtOnset ?? 0) / 2)
-      return this.#msPerRun.add(tookMs / runs)
-    this.#msPerRun.clear()
-    this.#runsAtOnset = undefined
   }
 }
+
+function backlogOf(onset: Arrival, onsetTookMs: Millis): Backlog {
+  const runsPerMs = onset.runs / onsetTookMs
+  return { onset, onsetTookMs, runsPerMs, troubleMs: onset.atMs, isInDoubt: false }
+}
+
+/** Four levels for each doubling, so a million runs need 80. */
+const levelOf = (runs: number) => Math.round(4 * Math.log2(Math.ceil(runs)))

@@ -27,6 +27,10 @@ export class RunSignal {
     return this.#controller.signal
   }
 
+  get isAborted(): boolean {
+    return this.#reason !== undefined
+  }
+
   /** Whether a handler threw this because of the signal. Node's own functions pass the reason as `cause`. */
   hasCaused(error: unknown): boolean {
     return (

@@ -24,10 +24,6 @@ export class Samples {
     this.#values[this.#added++ % this.#sizeMax] = value
   }
 
-  clear(): void {
-    this.#added = 0
-  }
-
   /** The value below which this share of them lies. Infinity if there is none. */
   quantile(share: number): number {
     const sorted = this.#values.slice(0, this.#added).sort((one, other) => one - other)

@@ -36,6 +36,7 @@ describe('a handler that computes for 10 ms', () => {
     const overload = new Overload()
     const ends: { atMs: number; note: () => void }[] = []
     let atMs = 0
+    let ended = 0
     return sentMs.map((sinceMs) => {
       atMs = Math.max(atMs, sinceMs)
       while (ends[0] && ends[0].atMs <= atMs) ends.shift()?.note()
@@ -46,11 +47,12 @@ describe('a handler that computes for 10 ms', () => {
         waitedMs,
         leftMs: 2000 - waitedMs,
         runs: ends.length + 1,
+        ends: ended,
       }
       if (arrival.leftMs <= 0 || overload.refuses(arrival)) return 'refused'
       atMs += 10
       const endMs = atMs + awaitsMs
-      ends.push({ atMs: endMs, note: () => overload.ended(arrival, endMs) })
+      ends.push({ atMs: endMs, note: () => overload.ended(arrival, endMs, ++ended) })
       return endMs - sinceMs <= 2000 ? 'answered' : 'missed'
     })
   }

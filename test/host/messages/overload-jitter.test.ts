@@ -1,0 +1,103 @@
+// A queue inside a handler, with the jitter of a loaded machine. Each request has one second.
+
+import { describe, expect, test } from 'vitest'
+import { Random } from '../../../src/core/base/random.ts'
+import { simCluster } from '../../../src/testing/index.ts'
+
+const range = (length: number) => Array.from({ length }, (_, at) => at)
+const answered = (outcomes: readonly boolean[]) => outcomes.filter(Boolean).length
+
+async function start(seed: number, nodes = 2) {
+  const cluster = await simCluster({ nodes, seed, options: { logger: false } })
+  const random = new Random(seed)
+  const sleep = (ms: number) => new Promise<string>((done) => cluster.after(ms, () => done('')))
+  const around = (ms: number, share = 0.5) => ms * (1 + share * (2 * random.fraction() - 1))
+  /** Does one piece of work at a time. */
+  const pool = (workMs = () => around(50)) => {
+    let last = Promise.resolve('')
+    return (signal?: AbortSignal) => {
+      last = last.then(() => (signal?.aborted ? '' : sleep(workMs())))
+      return last
+    }
+  }
+  const ask = (at: number, from = 'n1') =>
+    cluster
+      .node(from)
+      .request({}, 'work', at, { timeoutMs: 1000 })
+      .then(Boolean, () => false)
+  const askSteadily = (perSecond: number, seconds: number, callers = 1) => {
+    const calls = range(perSecond * seconds).map(async (at) => {
+      await sleep(2000 + ((at + random.fraction()) * 1000) / perSecond)
+      return ask(at, cluster.names[at % callers])
+    })
+    return cluster.complete(Promise.all(calls))
+  }
+  const refusals = () => cluster.node('n2').metrics().handler_refusals_total
+  return Object.assign(cluster, { sleep, around, pool, ask, askSteadily, refusals })
+}
+
+describe.each([1, 2])('an overloaded pool keeps answering (seed %i)', (seed) => {
+  test.each([
+    [60, 50, 'ignores'],
+    [40, 50, 'honours'],
+    [60, 50, 'honours'],
+    [10, 200, 'ignores'],
+  ])('at %i a second with work of %i ms that %s its signal', async (rate, workMs, use) => {
+    await using cluster = await start(seed)
+    const work = cluster.pool(() => cluster.around(workMs))
+    cluster
+      .node('n2')
+      .onRequest('work', ({ signal }) => work(use === 'honours' ? signal : undefined))
+    const lastFiveSeconds = (await cluster.askSteadily(rate, 12)).slice(-5 * rate)
+    expect(answered(lastFiveSeconds)).toBeGreaterThan((0.85 * 5000) / workMs)
+  })
+
+  test('while its event loop blocks for half of the time', async () => {
+    await using cluster = await start(seed)
+    const work = cluster.pool(() => cluster.around(80))
+    cluster.node('n2').onRequest('work', () => work())
+    for (const at of range(70)) cluster.after(2000 + at * 200, () => cluster.freeze('n2', 100))
+    expect(answered((await cluster.askSteadily(36, 12)).slice(-180))).toBeGreaterThan(50)
+  })
+
+  test('on three members that each call and handle', async () => {
+    await using cluster = await start(seed, 3)
+    for (const node of cluster.nodes) {
+      const work = cluster.pool()
+      node.onRequest('work', () => work())
+    }
+    expect(answered((await cluster.askSteadily(120, 10, 3)).slice(-600))).toBeGreaterThan(270)
+  })
+})
+
+test('a pool answers a burst that just fits whole and in order, right after an overload', async () => {
+  await using cluster = await start(1)
+  const work = cluster.pool(() => 50)
+  cluster.node('n2').onRequest('work', () => work())
+  await cluster.askSteadily(40, 5)
+  expect(cluster.refusals()).toBeGreaterThan(0)
+  const order: number[] = []
+  const burst = range(19).map(async (at) => (await cluster.ask(at)) && order.push(at))
+  await cluster.complete(Promise.all(burst))
+  expect(order).toEqual(range(19))
+})
+
+test('a full pool does not cost the answers that come from a cache', async () => {
+  await using cluster = await start(1)
+  const work = cluster.pool()
+  cluster.node('n2').onRequest('work', ({ text }) => (Number(text) % 25 === 0 ? '' : work()))
+  const outcomes = await cluster.askSteadily(40, 5)
+  expect(answered(outcomes.filter((_, at) => at % 25 === 0))).toBe(8)
+})
+
+test.each([
+  ['suddenly', (at: number) => (at < 100 ? 50 : 1500)],
+  ['gradually', (at: number) => Math.min(1000, at * 5)],
+])('a handler without a queue goes on running if it %s becomes slow', async (_, workMs) => {
+  await using cluster = await start(1)
+  cluster
+    .node('n2')
+    .onRequest('work', ({ text }) => cluster.sleep(cluster.around(workMs(Number(text)), 0.2)))
+  expect(await cluster.askSteadily(40, 8)).toContain(false)
+  expect(cluster.refusals()).toBe(0)
+})
