@@ -95,7 +95,9 @@ interface Backlog {
   runsPerMs: number
   /** The time of the latest miss or refusal. */
   troubleMs: Millis
-  /** Fewer runs were no faster. The handler drains, so that all its times are measured again. */
+  /** A slow run among so few raises a doubt: either the queue has slowed, or there is none. */
+  fewRuns: number
+  /** The handler drains, so that a run with none ahead can decide. */
   isInDoubt: boolean
 }
 
@@ -116,9 +118,14 @@ class QueueInside {
   #backlog: Backlog | undefined
 
   refuses({ atMs, runs, leftMs }: Arrival, isStalled: boolean): boolean {
-    if (runs === 1 || (isStalled && this.#backlog?.isInDoubt)) this.#forget()
+    if (this.#backlog?.isInDoubt ? isStalled : runs === 1) this.#forget()
     const backlog = this.#backlog
     if (backlog === undefined || isStalled) return false
+    if (runs === 1) {
+      backlog.isInDoubt = false
+      backlog.fewRuns /= 2
+      return false
+    }
     if (!backlog.isInDoubt && runs <= FILL_SHARE * backlog.runsPerMs * leftMs) return false
     backlog.troubleMs = atMs
     return true
@@ -173,11 +180,13 @@ class QueueInside {
     const hasMissed = tookMs > leftMs
     if (hasMissed) backlog.troubleMs = atMs + tookMs
     if (atMs + tookMs - backlog.troubleMs > onset.timeoutMs) return this.#forget()
-    if (runs <= onset.runs / 2 && tookMs > HALF_SHARE_MAX * onsetTookMs) backlog.isInDoubt = true
+    if (runs === 1 && tookMs > onsetTookMs / 2) return this.#forget()
+    if (runs <= backlog.fewRuns && tookMs > HALF_SHARE_MAX * onsetTookMs) backlog.isInDoubt = true
     // Runs that stop at their signal make the queue seem fast. So the rate rises slowly, and never on a miss.
     const error = runs / Math.max(1, tookMs) - backlog.runsPerMs
-    if (error < 0) backlog.runsPerMs += error / runs
-    else if (!hasMissed) backlog.runsPerMs += (RISE_SHARE * error) / runs
+    const step = error / Math.max(runs, FILL_SHARE * backlog.runsPerMs * leftMs)
+    if (step < 0) backlog.runsPerMs += step
+    else if (!hasMissed) backlog.runsPerMs += RISE_SHARE * step
   }
 
   #forget(): void {
@@ -190,7 +199,8 @@ class QueueInside {
 
 function backlogOf(onset: Arrival, onsetTookMs: Millis): Backlog {
   const runsPerMs = onset.runs / onsetTookMs
-  return { onset, onsetTookMs, runsPerMs, troubleMs: onset.atMs, isInDoubt: false }
+  const fewRuns = onset.runs / 2
+  return { onset, onsetTookMs, runsPerMs, fewRuns, troubleMs: onset.atMs, isInDoubt: false }
 }
 
 /** Four levels for each doubling, so a million runs need 80. */

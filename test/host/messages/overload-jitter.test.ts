@@ -60,6 +60,14 @@ describe.each([1, 2])('an overloaded pool keeps answering (seed %i)', (seed) => 
     expect(answered((await cluster.askSteadily(36, 12)).slice(-180))).toBeGreaterThan(50)
   })
 
+  test('when its capacity then halves', async () => {
+    await using cluster = await start(seed)
+    const slowFromMs = cluster.nowMs + 8000
+    const work = cluster.pool(() => cluster.around(cluster.nowMs < slowFromMs ? 50 : 100))
+    cluster.node('n2').onRequest('work', () => work())
+    expect(answered((await cluster.askSteadily(30, 16)).slice(-180))).toBeGreaterThan(50)
+  })
+
   test('on three members that each call and handle', async () => {
     await using cluster = await start(seed, 3)
     for (const node of cluster.nodes) {
