@@ -35,6 +35,7 @@ export class Run {
   readonly #sinceMs: Millis
   /** The last other member that has answered, and when it was asked. Only a pair of members needs that. */
   #contact = { member: '', askedMs: 0 }
+  #hasEnded = false
 
   constructor(parts: RunParts, call: Call) {
     const { clock, roster, selfName } = parts.host
@@ -101,6 +102,8 @@ export class Run {
   async #askMember(member: string, claim: Claim, options: AskOptions) {
     const { host, voter } = this.#parts
     const askedMs = host.clock.now()
+    // A renewal may still be looking for voters, which would get no news of the end.
+    if (this.#hasEnded && !isFinished(claim)) return undefined
     // A vote that came late would only keep other runs from the key.
     if (!options.hasWon && host.paths.isDoubted(member)) return undefined
     this.#open.recipients.add(member)
@@ -160,6 +163,7 @@ export class Run {
     const { host, voter } = this.#parts
     const claim = { ...this.claim('done', ttlMs), hasFailed: hasFailed || undefined }
     const asked = new Set(host.roster.voters(claim.key, claim.hasQuorum ? ALL : NEAREST))
+    this.#hasEnded = true
     voter.runs.end(this.#open, claim)
     voter.keepOwn(claim)
     // The caller may ask for a short-lived key again at once, and a late voter would still name this run.
@@ -176,6 +180,7 @@ export class Run {
 
   /** Frees the key. */
   release(): void {
+    this.#hasEnded = true
     this.#parts.voter.runs.end(this.#open)
     this.#release(this.#open.id, this.#recipientsOfEnd())
   }

@@ -249,3 +249,16 @@ test('a newcomer among newcomers gets its locks while an earlier member refuses 
   await cluster.run(3000)
   expect(runs).toHaveLength(KEYS.length)
 })
+
+test('a renewal that waits for a late voter takes no key after the release', async () => {
+  await using cluster = await settled({ nodes: 5, options })
+  const [holder = '', next = '', late = ''] = cluster.node('n1').owners('hearsay:lock k', 3)
+  await cluster.complete(cluster.node(holder).lock('k', ignore))
+  void cluster.node(holder).lock('k', recordedJob(cluster, [], holder, 10_002))
+  await cluster.run(9900)
+  cluster.freeze(late, 2000)
+  await cluster.run(300)
+  expect(await cluster.complete(cluster.node(next).lock('k', () => 'ran', { timeoutMs: 0 }))).toBe(
+    'ran',
+  )
+})
