@@ -180,14 +180,16 @@ class Ballot {
   #count(member: string, vote: Vote | undefined): void {
     const { claim, onRival } = this.#round
     this.#pending.delete(member)
-    this.#late.delete(member)
+    const wasLate = this.#late.delete(member)
     if (vote === undefined) return void this.#silent.add(member)
     this.#viewByName.set(member, vote)
     this.#size = Math.max(this.#size, vote.size)
     if (vote.claim === null) this.#isFull = true
     else if (vote.claim.run === claim.run) this.#agreed.add(member)
-    else if (onRival !== undefined) onRival(vote.claim)
-    else if (this.#rival === undefined || hasBegun(vote.claim)) this.#rival = vote.claim
+    else if (onRival !== undefined) {
+      // A late member counts the time of a finished key from a later moment. The next renewal shows a real rival.
+      if (!wasLate || vote.claim.stage !== 'done' || this.#agreed.size < 2) onRival(vote.claim)
+    } else if (this.#rival === undefined || hasBegun(vote.claim)) this.#rival = vote.claim
   }
 
   #end(verdict: Verdict): void {

@@ -262,3 +262,16 @@ test('a renewal that waits for a late voter takes no key after the release', asy
     'ran',
   )
 })
+
+test('a late voter that still has the previous run of a job does not abort the next', async () => {
+  await using cluster = await settled({ nodes: 3, options })
+  const { once } = cluster.node('n1')
+  const runs: Run[] = []
+  await cluster.complete(once('first', ignore))
+  cluster.freeze('n3', 1600)
+  await cluster.complete(once('job', ignore, { ttlMs: 1000 }))
+  await cluster.run(1100)
+  void once('job', recordedJob(cluster, runs, 'n1'))
+  await cluster.run(12_000)
+  expect(running(runs)).toBe(1)
+})
