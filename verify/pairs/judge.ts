@@ -1,7 +1,7 @@
 // Judges the calls of a cell: one run for each key, and progress wherever that is safe.
 //
 // Two runs need a split that the members have shown, a holder that blocked for over half of its lease, or a crash
-// that took the run or every copy. The kind of the fault excuses no second run; it only decides what progress is due.
+// that took the run or every copy. The guarantees name one more case that cells meet: every copy is cut off after a change.
 
 import { BLOCK_SHARE } from '../support/splits.ts'
 import type { Fault, Strike } from './faults.ts'
@@ -41,6 +41,8 @@ const RECORD_MS = 1000
 const RETRY_MS = 11_500
 /** Members know of a lost host within this time, if it leaves them in a tie. */
 const VERDICT_MS = 15_000
+/** For this time, calls wait for a cut-off member that may have the only copy of their key. */
+const HAND_OVER_MS = 30_000
 
 export class Judge {
   readonly findings: Finding[] = []
@@ -93,6 +95,13 @@ export class Judge {
     const mayBeUnsent =
       endedMs + RECORD_MS > Math.min(by.exitMs, this.#isStruck(by) ? strike.fromMs : NEVER)
     if (by.hasCrashed && by.exitMs <= toMs && mayBeUnsent) return 'a crash of the holder'
+    const isApart = (by === strike.victim) !== (rival.by === strike.victim) && toMs < this.#overMs
+    if (
+      isApart &&
+      fleet.running.length === 2 &&
+      toMs >= (this.#cutOffAtLeaveMs ?? NEVER) + HAND_OVER_MS
+    )
+      return 'the only copy was cut off for 30 s after a change'
     return fleet.isWipedOut && by.stopMs <= toMs ? 'a crash of every copy' : undefined
   }
 
@@ -112,7 +121,7 @@ export class Judge {
     const fromMs = Math.max(atMs, by.readyMs)
     const canGoOn = this.#canGoOn(by, atMs, fromMs + GRANT_MS)
     if (!canGoOn && call.error !== undefined) return
-    const dueMs = (canGoOn ? fromMs : Math.max(fromMs, this.#overMs)) + GRANT_MS
+    const dueMs = Math.max(fromMs, canGoOn ? this.#handedOverMs : this.#overMs) + GRANT_MS
     if (by.stopMs <= dueMs) return
     const what = `${by.id} asks at ${timeOf(atMs)}, and ${outcomeOf(call)}; it was due at ${timeOf(dueMs)}`
     this.#expect('late', key, beganMs <= dueMs, what)
@@ -128,7 +137,9 @@ export class Judge {
       fleet.running.length === 2 && fleet.running.every((one) => calls.some(({ by }) => by === one))
     const isDuring = fromMs >= strike.fromMs && fromMs + TIE_MS <= strike.fromMs + strike.forMs
     if (key.use !== 'contended' || !isCut || !areBoth || !isDuring) return
-    const holds = calls.some(({ beganMs }) => beganMs <= fromMs + TIE_MS)
+    const holds = calls.some(
+      ({ beganMs }) => beganMs <= Math.max(fromMs + TIE_MS, this.#handedOverMs + GRANT_MS),
+    )
     const outcomes = calls.map((call) => `${call.by.id} ${outcomeOf(call)}`).join(', and ')
     this.#expect('tie', key, holds, `both ask by ${timeOf(fromMs)}; ${outcomes}`)
   }
@@ -163,6 +174,21 @@ export class Judge {
       const names = [...new Set(members.map(({ node }) => node.name))]
       return 2 * names.filter((name) => silent.has(name)).length < names.length
     })
+  }
+
+  /** When half of the earlier members or more began to leave, if a member was cut off before they had gone. */
+  get #cutOffAtLeaveMs(): number | undefined {
+    const { fleet, harm, strike } = this.#scene
+    const before = fleet.all.filter(({ isNew }) => !isNew)
+    const gone = before.filter(({ exitMs }) => exitMs < NEVER && exitMs >= strike.fromMs)
+    if (harm !== 'cut off' || 2 * gone.length < before.length) return undefined
+    return Math.max(...gone.map(({ stopMs }) => stopMs))
+  }
+
+  get #handedOverMs(): number {
+    const leftMs = this.#cutOffAtLeaveMs
+    // A leave takes up to `GRANT_MS`.
+    return leftMs === undefined ? 0 : Math.min(leftMs + GRANT_MS + HAND_OVER_MS, this.#overMs)
   }
 
   /** When the effects of the fault must have ended. */
