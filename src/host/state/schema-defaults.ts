@@ -9,7 +9,7 @@ export type Read = (stored: unknown) => unknown
 
 export const REFUSED = Symbol('refused')
 
-const PROBE_NAME = 'hearsay:probe'
+const PROBE_NAME = 'no such field'
 /** A schema that reads a field refuses this, or passes it on. */
 const PROBE = { [PROBE_NAME]: true }
 
