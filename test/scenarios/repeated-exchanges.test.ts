@@ -20,18 +20,3 @@ test('a member opens one exchange with a neighbour that answers late, and compar
   cluster.run(seconds(1))
   expect(cluster.tags('b', 'a')).toMatchObject({ step: '5' })
 })
-
-test('a busy member waits longer for a checksum before it opens an exchange', () => {
-  const { cluster, joinEvery } = started(2)
-  joinEvery(0)
-  cluster.run(seconds(5))
-  const before = cluster.counter('a', 'push_pulls_dialled_total')
-  for (const id of ['a', 'b']) cluster.pause(id)
-  cluster.run(1500)
-  cluster.resume('a')
-  cluster.setTags('a', { role: 'web' })
-  cluster.run(800)
-  cluster.resume('b')
-  cluster.run(seconds(3))
-  expect(cluster.counter('a', 'push_pulls_dialled_total')).toBe(before)
-})

@@ -41,8 +41,7 @@ export function compareWith(parts: Parts, member: Member): void {
   if (deferToExchange(parts, member)) return
   const checksum = parts.viewChecksum.value
   sendOwn(parts, member, { kind: 'viewRequest', id: COMPARING, checksum })
-  // The partner of a busy node is probably busy too, so the question and the answer each wait.
-  const at = parts.now + parts.config.probeTimeoutMs + 2 * parts.awareness.recentLagMs(parts.now)
+  const at = parts.now + parts.config.probeTimeoutMs
   parts.timers.set(`compare:${member.name}`, at, { kind: 'compare', name: member.name })
 }
 
