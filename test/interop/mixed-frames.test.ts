@@ -1,4 +1,4 @@
-// Tests encrypted links beside real processes of earlier releases, which read neither marks nor shared frames.
+// Tests encrypted links beside real processes of earlier releases. Those before 0.5.0 read neither marks nor shared frames.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LinkFrames } from '../../src/core/wire/index.ts'
@@ -12,7 +12,7 @@ import { until } from './support/waiting.ts'
 const TEXTS = ['one', 'x'.repeat(100_000), 'three']
 
 test.each(versionsFrom('0.2.0'))(
-  'beside release %s, only the other members share frames, and released locks are free',
+  'beside release %s, only members from 0.5.0 on share frames, and released locks are free',
   async (release) => {
     const family = 200 + VERSIONS.indexOf(release)
     const place = (name: string, at: number) => ({
@@ -42,7 +42,9 @@ test.each(versionsFrom('0.2.0'))(
       20_000,
     )
     expect(old.events('topic').map(({ text }) => text)).toEqual(['first', ...TEXTS])
-    expect(new Set(packShared.mock.calls.map(([all]) => all.length))).toEqual(new Set([2]))
+    expect(new Set(packShared.mock.calls.map(([all]) => all.length))).toEqual(
+      new Set([versionsFrom('0.5.0').includes(release) ? 3 : 2]),
+    )
     expect((await a.request('old', 'echo', 'hi', { timeoutMs: 5000 })).text).toBe('old to a: hi')
 
     // The earlier release votes on most of these keys.
