@@ -34,7 +34,7 @@ import type { Settling } from './settling.ts'
 
 const REQUEST = 'hearsay:once-progress'
 
-type Moves = Pick<HandOver<Placed>, 'open' | 'askPresumed' | 'keeperOf' | 'isAtRest'>
+type Moves = Pick<HandOver<Placed>, 'open' | 'askPresumed' | 'keeperOf' | 'isAtRest' | 'isLeaving'>
 
 export class Panels {
   readonly #host: TableHost
@@ -158,6 +158,7 @@ export class Panels {
   }
 
   #askMembers(): void {
+    if (this.#handOver.isLeaving) return
     const { roster, selfName } = this.#host
     if (!this.#asksAll || roster.isSelfLeaf || this.#settle() || roster.names.size < 2) return
     this.#plan()
