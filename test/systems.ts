@@ -13,6 +13,8 @@ export const HAS_SPECIAL_FILES = !IS_WINDOWS
 export const HAS_DEV_ZERO = !IS_WINDOWS
 /** Windows has neither `sh` nor `bash`. */
 export const HAS_UNIX_SHELL = !IS_WINDOWS
+/** Other systems lack `/proc`, a recent `bash`, or loopback addresses beyond 127.0.0.1. */
+export const IS_LINUX = process.platform === 'linux'
 
 /** The variables that put the state folder of agents into `folder`, on every system. */
 export function stateIn(folder: string) {

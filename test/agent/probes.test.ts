@@ -5,6 +5,7 @@ import { request } from 'node:http'
 import { expect, test } from 'vitest'
 import { NodeSide } from '../../src/agent/http/node-side.ts'
 import { startServer } from '../../src/agent/http/server.ts'
+import { IS_LINUX } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { partsOf } from './support/terminal.ts'
 
@@ -86,14 +87,11 @@ test.each(['rebound.example', '10.9.0.1.rebound.example:7980', '10.9.0.1:7980:1'
   },
 )
 
-test.runIf(process.platform === 'linux')(
-  'an API on 127.0.0.2 accepts that address, and no other',
-  async () => {
-    await using agent = await start('127.0.0.2')
-    expect((await agent.ask('/v1/live', { host: `127.0.0.2:${agent.port}` })).status).toBe(200)
-    expect((await agent.ask('/v1/live')).status).toBe(421)
-  },
-)
+test.runIf(IS_LINUX)('an API on 127.0.0.2 accepts that address, and no other', async () => {
+  await using agent = await start('127.0.0.2')
+  expect((await agent.ask('/v1/live', { host: `127.0.0.2:${agent.port}` })).status).toBe(200)
+  expect((await agent.ask('/v1/live')).status).toBe(421)
+})
 
 test('requests from other sites are rejected, also with an IP address as host', async () => {
   await using agent = await start()

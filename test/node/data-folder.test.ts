@@ -21,7 +21,7 @@ import { encodeRecord } from '../../src/core/disk/records.ts'
 import { HearsayError, type KeptRecord } from '../../src/core/index.ts'
 import type { OpenedDisk } from '../../src/host/index.ts'
 import { type DataFolderOptions, openDataFolder } from '../../src/node/data-folder.ts'
-import { HAS_FILE_MODES, HAS_SPECIAL_FILES } from '../systems.ts'
+import { HAS_FILE_MODES, HAS_SPECIAL_FILES, IS_LINUX } from '../systems.ts'
 
 const US = { label: 'shop', name: 'web-1' }
 const folders: string[] = []
@@ -182,19 +182,14 @@ describe('a missing folder', () => {
     if (HAS_FILE_MODES) expect(statSync(folder).mode & 0o777).toBe(0o700)
   })
 
-  test.skipIf(process.platform !== 'linux')(
-    'is rejected at once if it cannot be created',
-    async () => {
-      for (const folder of ['/proc/x', '/proc/x/y/z']) {
-        const error = await refusal(folder)
-        expect(error).toMatchObject({ code: 'HEARSAY_DATA_DIR', reason: 'unusable' })
-        expect(error.message).toContain(
-          `${folder} cannot be used for the state of this node: ENOENT`,
-        )
-        expect(error.message).toContain('give a folder that is writable')
-      }
-    },
-  )
+  test.runIf(IS_LINUX)('is rejected at once if it cannot be created', async () => {
+    for (const folder of ['/proc/x', '/proc/x/y/z']) {
+      const error = await refusal(folder)
+      expect(error).toMatchObject({ code: 'HEARSAY_DATA_DIR', reason: 'unusable' })
+      expect(error.message).toContain(`${folder} cannot be used for the state of this node: ENOENT`)
+      expect(error.message).toContain('give a folder that is writable')
+    }
+  })
 })
 
 describe('a failing disk', () => {
