@@ -9,7 +9,7 @@ import { Cluster } from './support/cluster.ts'
 import { figureText, median } from './support/figures.ts'
 import { Net } from './support/net.ts'
 import { hearsay, type Program, serf } from './support/programs.ts'
-import { now, type StallWatch } from './support/time.ts'
+import { now, StallWatch } from './support/time.ts'
 
 export const CLUSTER_SIZE = 9
 /** Timers of this process that are later than this show that the machine was stalled. */
@@ -34,11 +34,12 @@ export interface LaneParts {
   readonly rows: readonly Row[]
   readonly pace: Pace
   readonly flags: Flags
-  readonly stalls: StallWatch
 }
 
 export class Lane {
   readonly #parts: LaneParts
+  /** Each lane has its own, since a reading resets it. */
+  readonly #stalls = new StallWatch()
 
   constructor(parts: LaneParts) {
     this.#parts = parts
@@ -84,10 +85,10 @@ export class Lane {
   }
 
   async #try(row: Row, cluster: Cluster): Promise<Result> {
-    const { stalls, index } = this.#parts
-    stalls.take()
+    const { index } = this.#parts
+    this.#stalls.take()
     const first = await this.#once(row, cluster)
-    const stallMs = stalls.take()
+    const stallMs = this.#stalls.take()
     const isExcused = !first.ok && stallMs > STALL_MS
     const result = isExcused ? again(first, stallMs, await this.#once(row, cluster)) : first
     const mark = result.ok ? 'held' : 'DID NOT HOLD'

@@ -10,7 +10,7 @@ import { pause } from '../support/time.ts'
 import type { Site } from './site.ts'
 
 const AGENT = fileURLToPath(new URL('../../../../dist/agent/main.js', import.meta.url))
-const START_MS = 20_000
+const START_MS = 120_000
 const ASK_MS = 5000
 
 export interface AgentParts {

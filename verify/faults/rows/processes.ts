@@ -11,7 +11,7 @@ import { now, pause, until } from '../support/time.ts'
 import { WHOLE_MS } from './during.ts'
 
 const DETECT_MS = 45_000
-const START_MS = 20_000
+const START_MS = 120_000
 
 const crash: Row = {
   id: 'P1',

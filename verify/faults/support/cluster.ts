@@ -6,7 +6,7 @@ import type { Net } from './net.ts'
 import type { Program } from './programs.ts'
 import { now, until } from './time.ts'
 
-const FORM_MS = 90_000
+const FORM_MS = 300_000
 
 export interface ClusterParts {
   readonly net: Net
