@@ -32,7 +32,7 @@ const ISOLATED = [
 /** The tests of adapters whose result depends on the versions of the packages. */
 const BY_VERSION = '{limits,next-servers,originals,planned-time,schedulers,warnings}'
 const BUILDS = 'test/interop/support/builds.ts'
-const SLOW_PROCESSES = { fileParallelism: false, testTimeout: 180_000, hookTimeout: 600_000 }
+const ONE_BY_ONE = { fileParallelism: false }
 
 /** These projects start programs that use the built package. */
 const onPackage: Record<string, ProjectConfig> = {
@@ -41,17 +41,15 @@ const onPackage: Record<string, ProjectConfig> = {
     globalSetup: [BUILDS, 'test/adapters/support/install.ts'],
     fileParallelism: false,
   },
-  deploy: SLOW_PROCESSES,
-  examples: SLOW_PROCESSES,
+  deploy: ONE_BY_ONE,
+  examples: ONE_BY_ONE,
   // These tests mostly wait, so more of them run at once than there are processors.
   interop: {
     globalSetup: BUILDS,
     maxWorkers: 5,
     sequence: { groupOrder: 1 },
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
   },
-  web: { fileParallelism: false, testTimeout: 60_000, hookTimeout: 60_000 },
+  web: ONE_BY_ONE,
 }
 
 /** Points the entry points at their sources, so that a test needs no build. */
@@ -72,7 +70,7 @@ const onSource: Record<string, ProjectConfig> = {
   },
   isolated: { alias, include: ISOLATED },
   // In `.ci/run`, steps with a higher priority can slow one of these tests to over two minutes.
-  long: { alias, include: [...LONG], isolate: false, testTimeout: 600_000 },
+  long: { alias, include: [...LONG], isolate: false, testTimeout: 1_200_000 },
 }
 
 export default defineConfig({
@@ -83,7 +81,10 @@ export default defineConfig({
     maxWorkers: availableParallelism(),
     // Simulations make many short-lived objects; a larger young generation collects them less often.
     execArgv: ['--max-semi-space-size=64'],
-    testTimeout: 120_000,
+    // These limits only guard against hangs, so a slow machine must stay far below them.
+    testTimeout: 300_000,
+    hookTimeout: 600_000,
+    expect: { poll: { timeout: 30_000 } },
     teardownTimeout: 20_000,
     projects: Object.entries({ ...onSource, ...onPackage }).map(([name, options]) => ({
       extends: true,

@@ -55,7 +55,7 @@ test('the shutdown answers its last requests, and another process repeats its re
   expect(await exit).toEqual([0, null])
   expect(leaver.output()).toMatch(/writing the report\n(left\n)+$/)
   await stayer.prints(/runs again here[\s\S]*the report is done/)
-}, 60_000)
+})
 
 test('Fastify answers health checks and metrics', async () => {
   const url = await (await start('fastify.mjs')).prints(/(http:\S+)\n/)
@@ -65,4 +65,4 @@ test('Fastify answers health checks and metrics', async () => {
   }
   for (const path of ['livez', 'readyz']) expect(await ask(path)).toMatch(/^200 .* ok$/)
   expect(await ask('metrics')).toMatch(/^200 text\/plain.* # HELP /)
-}, 60_000)
+})

@@ -8,7 +8,7 @@ let servers: Servers
 
 beforeAll(async () => {
   servers = await Servers.start('limits')
-}, 60_000)
+})
 
 afterAll(async () => await servers[Symbol.asyncDispose]())
 

@@ -52,4 +52,4 @@ test('no second runs twice, and only the second in which a process is killed may
     }
     expect([[], [planned(killedMs)], [planned(deadMs)]]).toContainEqual(missed)
   }
-}, 180_000)
+})

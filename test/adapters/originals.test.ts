@@ -9,7 +9,7 @@ import { IS_OLDEST, PROJECT } from './support/project.ts'
 
 function expectToPass(name: string, ...words: readonly string[]): void {
   const program = ['--test-reporter=tap', `${PROJECT}/programs/${name}.mjs`, ...words]
-  const options = { encoding: 'utf8', timeout: 100_000 } as const
+  const options = { encoding: 'utf8', timeout: 280_000 } as const
   const { status, stdout, stderr } = spawnSync(process.execPath, program, options)
   expect(status, stdout + stderr).toBe(0)
   expect(stdout).toMatch(/^# pass [1-9]/m)

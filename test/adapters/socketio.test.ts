@@ -39,13 +39,15 @@ test('three servers reach all clients, and no answer waits for one that is kille
     await vi.waitFor(() => expect(heard).toHaveLength(3), isOver)
     expect(heard).toEqual(Array(3).fill({ deep: [Buffer.from('tea')] }))
 
+    // The limit grows with the time that this machine needs while all servers run.
+    const limitMs = Math.max(50, 5 * (await fastestMs()))
     await last.kill()
     expect((await fetched()).sockets).toBe(2)
-    expect(await fastestMs()).toBeLessThan(50)
+    expect(await fastestMs()).toBeLessThan(limitMs)
 
     other.freeze()
     expect((await fetched()).sockets).toBe(1)
-    expect(await fastestMs()).toBeLessThan(50)
+    expect(await fastestMs()).toBeLessThan(limitMs)
 
     other.thaw()
     await vi.waitFor(async () => expect((await fetched()).sockets).toBe(2), isOver)

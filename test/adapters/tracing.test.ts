@@ -12,7 +12,7 @@ test('the span of a handler is a child of the span of its request', () => {
   mkdirSync(folder, { recursive: true })
   writeFileSync(`${folder}/tracing.mjs`, programOf('docs/guide.md', 'tracing.mjs').code)
   cpSync(`${NEWEST}/programs/traced.mjs`, `${folder}/main.mjs`)
-  const options = { encoding: 'utf8', timeout: 30_000 } as const
+  const options = { encoding: 'utf8', timeout: 280_000 } as const
   const output = execFileSync(process.execPath, [`${folder}/main.mjs`], options)
   const { client, server } = JSON.parse(output)
   const [{ traceId, spanId }] = client

@@ -26,7 +26,7 @@ test('four processes invalidate a cache, share a flag, and leave', async () => {
   shell.type(lines.slice(0, -2).join('\n'))
   // The others have the flag a few milliseconds later, on a busy machine perhaps after the next command.
   const ask = async () => await (await fetch('http://localhost:3004/coffee')).text()
-  await expect.poll(ask, { timeout: 10_000 }).toContain('sale: true')
+  await expect.poll(ask).toContain('sale: true')
   shell.type(`${lines.slice(-2).join('\n')}\nwait; echo all have left; exit`)
   await shell.prints(/all have left/)
 

@@ -58,7 +58,7 @@ describeWith('prometheus-alertmanager', INSTALL, 'with Alertmanager', (path) => 
     }
   })
 
-  test('no member is declared failed without a fault', { timeout: calmMs + 30_000 }, async () => {
+  test('no member is declared failed without a fault', { timeout: calmMs + 300_000 }, async () => {
     await throughout(calmMs, async () => {
       for (const manager of managers) expect(await manager.peers()).toEqual(addresses)
     })
@@ -101,18 +101,14 @@ describeWith('prometheus-alertmanager', INSTALL, 'with Alertmanager', (path) => 
     }
   })
 
-  test('hearsay declares a killed Alertmanager failed, with evidence', {
-    timeout: 60_000,
-  }, async () => {
+  test('hearsay declares a killed Alertmanager failed, with evidence', async () => {
     await at(managers, 1).program.stop('SIGKILL')
     const survivors = ours.slice(0, 2)
     const cases = await Promise.all(survivors.map((one) => seesFailed(one, at(names, 1), 45_000)))
     for (const evidence of cases) expect(evidence).not.toEqual([])
   })
 
-  test('Alertmanager declares a hearsay node failed that no longer answers', {
-    timeout: 60_000,
-  }, async () => {
+  test('Alertmanager declares a hearsay node failed that no longer answers', async () => {
     const address = at(ours, 1).node.address
     await at(ours, 1).node.close()
     const gone = async (): Promise<boolean> => !(await at(managers, 0).peers()).includes(address)

@@ -36,7 +36,7 @@ describe(`members of release ${RELEASED} and of this version`, () => {
     await Promise.all(members.map((member) => member.kill()))
   })
 
-  test('form one cluster, in any order of starts', { timeout: 60_000 }, async () => {
+  test('form one cluster, in any order of starts', async () => {
     start('earlier', 'old-1', 1)
     start('today', 'new-1', 2)
     start('earlier', 'old-2', 3)
@@ -99,9 +99,7 @@ describe(`members of release ${RELEASED} and of this version`, () => {
     for (const member of members) expect(await member.ask('silentInViews')).toEqual([])
   })
 
-  test('keep their data during a rolling update', {
-    timeout: 60_000,
-  }, async () => {
+  test('keep their data during a rolling update', async () => {
     const state = { dataDir: temporaryFolder(), durability: 'fsync' }
     const before = start('earlier', 'kept', 5, { state })
     await eachSees([before], ['kept', 'new-1', 'new-2', 'old-1', 'old-2'])
@@ -114,7 +112,7 @@ describe(`members of release ${RELEASED} and of this version`, () => {
     expect(await after.ask('shared', 'old-1')).toBe(1)
   })
 
-  test('distinguish a leave from a crash', { timeout: 60_000 }, async () => {
+  test('distinguish a leave from a crash', async () => {
     const [old1, new1, old2, new2, kept] = members as [
       ReleaseMember,
       ReleaseMember,

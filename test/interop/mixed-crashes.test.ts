@@ -12,7 +12,6 @@ const FAMILY = 121
 
 test.each(versionsFrom('0.3.0'))(
   'a kill beside release %s is known before any suspicion could end',
-  { timeout: 180_000 },
   async (release) => {
     const [earlier, today] = [distOf(release), TODAY]
     const addressOf = (at: number) => `${loopback(FAMILY, at + 1)}:7946`

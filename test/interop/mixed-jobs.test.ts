@@ -89,7 +89,7 @@ describe.each(versionsFrom('0.2.0'))('beside release %s', (release) => {
     ['a new member leaves', () => leave('new-3')],
     ['another old member leaves', () => leave('old-2')],
     ['the last old member leaves', () => leave('old-5')],
-  ])('jobs run once and counts stay exact after %s', { timeout: 60_000 }, async (_, change) => {
+  ])('jobs run once and counts stay exact after %s', async (_, change) => {
     await change()
     await checkRound()
   })

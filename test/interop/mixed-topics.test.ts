@@ -119,4 +119,4 @@ test('a wide topic leaves the tree while a member of an earlier release is there
   await old.ask('leave')
   expect(await routeTo(17)).toBe('tree')
   for (const heard of heardByEach) expect(heard).toEqual(sent)
-}, 300_000)
+})

@@ -68,4 +68,4 @@ test('all logs name two workers with one address', async () => {
   await start('new', 'server').ask('alive')
   for (const name of ['a', 'b']) start('new', name, { outboundOnly: true, advertise: place(101) })
   await untilAll('names the cause', (member) => logOf(member).includes('the same address'))
-}, 60_000)
+})

@@ -69,9 +69,6 @@ describe('an upgrade, one process after the other', () => {
   // Each upgrade has addresses of its own, and mostly waits.
   test.concurrent.each(VERSIONS)(
     'from %s loses no write and brings back no deleted key',
-    {
-      timeout: 120_000,
-    },
     async (release) => {
       const earlier = distOf(release)
       await using upgrade = new Upgrade(78 + VERSIONS.indexOf(release))

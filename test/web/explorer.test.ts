@@ -46,7 +46,7 @@ describe('the race', () => {
   test('runs by itself, and says in the end what it has shown', async () => {
     const page = await open()
     const headline = page.locator('#race h1')
-    await headline.filter({ hasText: 'One node alone needs 999' }).waitFor({ timeout: 40_000 })
+    await headline.filter({ hasText: 'One node alone needs 999' }).waitFor({ timeout: 200_000 })
     expect(await headline.textContent()).toContain('all 1000 know after 22 sends in a row')
     expect(await countsOf(page, '#race')).toEqual(['23 of 1000 know', '1000 of 1000 know'])
   })

@@ -7,7 +7,7 @@ import { createServer } from 'node:net'
 import { createInterface } from 'node:readline'
 import { PROJECT } from './project.ts'
 
-const START_WITHIN_MS = 30_000
+const START_WITHIN_MS = 120_000
 
 export class Server {
   readonly url: string

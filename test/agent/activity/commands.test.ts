@@ -18,7 +18,7 @@ beforeAll(async () => {
   const ann = await createNode({ name: 'ann', join: shop.address, ...options })
   await Promise.all([ann, shop].map((node) => node.ready({ atLeast: 2 })))
   agent = await startAgent([], Object.assign(new FakeWorld(), { createNode: async () => ann }))
-}, 120_000)
+})
 afterAll(async () => {
   await agent[Symbol.asyncDispose]()
   await shop.close()

@@ -42,14 +42,16 @@ describe('the expression of a tag filter', () => {
     expect(matches(expression, 'aa')).toBe(false)
   })
 
-  it('is fast even in the most expensive accepted cases', { timeout: 500 }, () => {
-    for (const [expression, length] of [
-      ['a*a*a*b', 12],
-      ['a*a*b', 28],
-      ['a*b', 90],
-      [`${'(a|a)'.repeat(10)}b`, 12],
-    ] as const) {
-      matchesPattern(expression, 'a'.repeat(length), PATTERN_STEPS_MAX)
-    }
-  })
+  it.each([
+    ['a*a*a*b', 12],
+    ['a*a*b', 28],
+    ['a*b', 90],
+    [`${'(a|a)'.repeat(10)}b`, 12],
+  ])(
+    '%s is tried on %i characters, and is too expensive for half as many more',
+    (expression, length) => {
+      const texts = [length, 1.5 * length].map((size) => 'b'.padStart(size, 'a'))
+      expect(texts.map((text) => matches(expression, text))).toEqual([true, false])
+    },
+  )
 })

@@ -9,7 +9,7 @@ import { promisify } from 'node:util'
 import { root } from '../../docs/pages.ts'
 
 const INSTALL = ['ci', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund']
-const WAIT_MS = 30_000
+const WAIT_MS = 120_000
 
 /** Installs the packages of an example, as its lock file lists them. */
 export async function install(name: string): Promise<void> {

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Program, temporaryFolder } from './program.ts'
-import { until } from './waiting.ts'
+import { START_MS, until } from './waiting.ts'
 
 /** One Alertmanager and the reads of its HTTP pages. */
 export class Alertmanager {
@@ -31,7 +31,11 @@ export class Alertmanager {
   }
 
   async ready(): Promise<void> {
-    await until(`${this.program.name} answers`, async () => (await this.peers()).length > 0, 20_000)
+    await until(
+      `${this.program.name} answers`,
+      async () => (await this.peers()).length > 0,
+      START_MS,
+    )
   }
 
   /** The addresses of all members it holds alive, sorted. */

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url'
 import { Program } from './program.ts'
-import { until } from './waiting.ts'
+import { START_MS, until } from './waiting.ts'
 
 const MEMBER = fileURLToPath(new URL('./member.mjs', import.meta.url))
 
@@ -39,7 +39,7 @@ export class ReleaseMember {
     const answer = await until(
       `${this.name} answers ${call}`,
       () => this.#records().find((record) => record.id === id),
-      20_000,
+      id === 1 ? START_MS : 20_000,
     ).catch((error: Error) => {
       throw new Error([error.message, ...this.complaints().slice(-20)].join('\n'))
     })

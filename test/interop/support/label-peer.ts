@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Program, run } from './program.ts'
-import { until } from './waiting.ts'
+import { START_MS, until } from './waiting.ts'
 
 const source = fileURLToPath(new URL('../go-label-peer/', import.meta.url))
 
@@ -61,7 +61,7 @@ export class LabelPeer {
   }
 
   async ready(): Promise<void> {
-    await until(`${this.name} is ready`, () => this.reports('ready').length > 0, 20_000)
+    await until(`${this.name} is ready`, () => this.reports('ready').length > 0, START_MS)
   }
 
   /** Everything it reported of a kind: join, update, gone (left or failed), message, members */

@@ -135,7 +135,7 @@ function testStranger(cluster: Cluster): void {
 }
 
 function testCalm({ peers, ours }: Cluster): void {
-  test('nobody is failed while nothing fails', { timeout: calmMs + 30_000 }, async () => {
+  test('nobody is failed while nothing fails', { timeout: calmMs + 300_000 }, async () => {
     await throughout(calmMs, async () => {
       for (const peer of peers) expect(await peer.alive()).toEqual(ALL)
     })
@@ -171,16 +171,14 @@ function testParting({ peers, ours }: Cluster): void {
     }
   })
 
-  test('a killed memberlist node is failed here, with evidence', { timeout: 60_000 }, async () => {
+  test('a killed memberlist node is failed here, with evidence', async () => {
     await at(peers, 1).program.stop('SIGKILL')
     const survivors = ours.slice(0, 2)
     const cases = await Promise.all(survivors.map((one) => seesFailed(one, 'go-2', 45_000)))
     for (const evidence of cases) expect(evidence).not.toEqual([])
   })
 
-  test('a node of ours that falls silent is failed at memberlist', {
-    timeout: 60_000,
-  }, async () => {
+  test('a node of ours that falls silent is failed at memberlist', async () => {
     await at(ours, 1).node.close()
     const failed = (): boolean =>
       at(peers, 0)

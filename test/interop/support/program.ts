@@ -87,7 +87,7 @@ export function run(
   words: readonly string[],
   options: { readonly cwd?: string; readonly env?: Readonly<Record<string, string>> } = {},
 ): Promise<string> {
-  const settings = { cwd: options.cwd, env: { ...process.env, ...options.env }, timeout: 180_000 }
+  const settings = { cwd: options.cwd, env: { ...process.env, ...options.env }, timeout: 600_000 }
   return new Promise((resolve, reject) => {
     execFile(command, [...words], settings, (error, stdout, stderr) => {
       if (error === null) resolve(stdout)

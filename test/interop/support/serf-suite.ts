@@ -110,7 +110,7 @@ function testEvents({ agents, ours }: Cluster): void {
 }
 
 function testCalm({ agents, ours }: Cluster): void {
-  test('nobody is failed while nothing fails', { timeout: calmMs + 30_000 }, async () => {
+  test('nobody is failed while nothing fails', { timeout: calmMs + 300_000 }, async () => {
     await throughout(calmMs, async () => {
       for (const agent of agents) expect(await agent.alive()).toEqual(ALL)
     })
@@ -151,14 +151,14 @@ function testParting({ agents, ours }: Cluster): void {
     }
   })
 
-  test('a killed Serf agent is failed here, with evidence', { timeout: 60_000 }, async () => {
+  test('a killed Serf agent is failed here, with evidence', async () => {
     await at(agents, 1).program.stop('SIGKILL')
     const survivors = ours.slice(0, 2)
     const cases = await Promise.all(survivors.map((one) => seesFailed(one, 'serf-2', 45_000)))
     for (const evidence of cases) expect(evidence).not.toEqual([])
   })
 
-  test('a node of ours that falls silent is failed at Serf', { timeout: 60_000 }, async () => {
+  test('a node of ours that falls silent is failed at Serf', async () => {
     await at(ours, 1).node.close()
     const failed = async (): Promise<boolean> => (await at(agents, 0).statusOf('z-2')) === 'failed'
     await until('serf-1 has z-2 failed', failed, 45_000)

@@ -1,7 +1,7 @@
 // A real Serf agent on a loopback address of its own.
 
 import { Program, run } from './program.ts'
-import { until } from './waiting.ts'
+import { START_MS, until } from './waiting.ts'
 
 export interface SerfMember {
   readonly name: string
@@ -43,7 +43,7 @@ export class SerfAgent {
 
   /** Waits until the agent answers its command line. */
   async ready(): Promise<void> {
-    await until(`${this.name} answers`, async () => (await this.members()).length > 0, 20_000)
+    await until(`${this.name} answers`, async () => (await this.members()).length > 0, START_MS)
   }
 
   async members(): Promise<readonly SerfMember[]> {

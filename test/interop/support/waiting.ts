@@ -1,6 +1,10 @@
 // Helpers of the interop tests that wait in real time, which only these tests may: until a
 // condition is true, or to check that nothing happens.
 
+const STEP_MS = 100
+/** The limit for the start of a process, which depends only on the speed of the machine. */
+export const START_MS = 120_000
+
 /** Resolves after `ms` milliseconds. */
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms))
@@ -8,16 +12,16 @@ export function sleep(ms: number): Promise<void> {
 
 /**
  * Asks every 100 ms until `check` gives something true, and returns it. A throwing check counts
- * as not yet. Throws after `limitMs`, naming what was waited for and the last answer.
+ * as not yet. Throws after `limitMs`, naming what was waited for and the last answer. Only the
+ * pauses between checks count, so that a slow or stalled machine does not use up the limit.
  */
 export async function until<T>(
   what: string,
   check: () => T | Promise<T>,
   limitMs: number,
 ): Promise<NonNullable<T>> {
-  const end = Date.now() + limitMs
   let last: unknown
-  for (;;) {
+  for (let leftMs = limitMs; ; leftMs -= STEP_MS) {
     try {
       const answer = await check()
       if (answer) return answer
@@ -25,8 +29,8 @@ export async function until<T>(
     } catch (error) {
       last = error
     }
-    if (Date.now() >= end) break
-    await sleep(100)
+    if (leftMs <= 0) break
+    await sleep(STEP_MS)
   }
   throw new Error(`waited ${limitMs} ms in vain: ${what}; last: ${show(last)}`)
 }

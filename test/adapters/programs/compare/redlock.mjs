@@ -7,6 +7,11 @@ import { compare, nodes, outcome, redis } from './compare.mjs'
 const LONG_MS = 60_000
 const SHORT_MS = 50
 
+/** Waits in steps, so that the nodes have turns to report the expiry even if the process stalls. */
+async function outlastShortLock() {
+  for (let step = 0; step < 20; step++) await sleep(SHORT_MS / 10)
+}
+
 async function withRedlock() {
   const client = await redis()
   const redlock = new Redlock([client], { retryCount: 0 })
@@ -42,7 +47,7 @@ compare('locks', async ({ isRedis, name, note, pick }) => {
   for (let count = 0; count < 100; count++) {
     const [step, ms] = [pick(Object.keys(steps)), pick([LONG_MS, LONG_MS, SHORT_MS])]
     const result = await outcome(() => steps[step](ms))
-    if (ms === SHORT_MS && step !== 'release' && result === undefined) await sleep(2 * SHORT_MS)
+    if (ms === SHORT_MS && step !== 'release' && result === undefined) await outlastShortLock()
     note(step, ms, result, await Promise.all(keys.map(pick(clients).isHeld)))
   }
 })

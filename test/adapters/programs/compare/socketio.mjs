@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { createAdapter } from '@socket.io/redis-adapter'
 import { socketIoAdapter } from 'hearsay/socketio'
 import adapters from 'socket.io-adapter'
@@ -114,9 +115,12 @@ test('a local broadcast waits only for the acknowledgements of local clients', a
   assert.deepEqual(await acknowledged(one.local, 'tea'), [[1, 'tea']])
 })
 
-test('requestsTimeout ends a question that no server answers', { timeout: 4000 }, async (t) => {
+test('requestsTimeout ends a question that no server answers', async (t) => {
   const [one] = await onHearsay(t, { requestsTimeout: 50 })
-  const [error] = await askServers(one, 'unknown')
+  const asked = askServers(one, 'unknown')
+  // Timers fire in order on any machine, and this one precedes the default of five seconds.
+  const late = sleep(4000, [new Error('still waiting')], { ref: false })
+  const [error] = await Promise.race([asked, late])
   assert.equal(error.message, 'timeout reached: only 0 responses received out of 2')
 })
 

@@ -65,4 +65,4 @@ test('with stalled members Lifeguard has a twentieth of plain SWIM’s false ala
   expect(lifeguard?.falseAlarmsOfSwim).toBeGreaterThan(1000)
   expect(lifeguard).toMatchObject({ detector: 'lifeguard', holds: true })
   expect(hearsay?.falseAlarmsCut).toBeGreaterThan(20)
-}, 120_000)
+})
