@@ -98,13 +98,19 @@ async function chooseNode(page) {
   await page.locator('.card').waitFor()
 }
 
+/** Stops the race while the news still spreads: at its end, one side is a single colour. */
+async function takeRace(page) {
+  const next = page.locator('#race').getByRole('button', { name: 'One round on' })
+  await page.locator('#race').getByRole('button', { name: 'Pause' }).press('Home')
+  for (let round = 0; round < 7; round++) await next.click()
+  await page.locator('#race h1').filter({ hasText: 'After 14 sends' }).waitFor()
+  const clip = await frameOf(page, '#race', '#race .legend')
+  await page.screenshot({ path: join(out, 'race.png'), clip })
+}
+
 async function takeExplorer(url) {
   const page = await open(url)
-  await page
-    .locator('#race h1')
-    .filter({ hasText: 'One node alone needs 999' })
-    .waitFor({ timeout: 60_000 })
-  await page.screenshot({ path: join(out, 'race.png'), clip: await frameOf(page, '#race', 500) })
+  await takeRace(page)
   for (const scene of ['count', 'break', 'bill']) {
     const part = page.locator(`#${scene}`)
     await part.scrollIntoViewIfNeeded()
@@ -118,18 +124,11 @@ async function takeExplorer(url) {
   await takeVariants(new URL('laboratory.html', url).href, 'laboratory', chooseNode)
 }
 
-async function frameOf(page, selector, height) {
+/** The frame of an element, down to the end of its part `last`. */
+async function frameOf(page, selector, last) {
   const { x, y, width } = await page.locator(selector).boundingBox()
-  return { x: x - 10, y, width: width + 20, height }
-}
-
-/** Down to the end of the time line, however many looked for themselves. */
-async function caseHeight(page) {
-  const [card, line] = await Promise.all([
-    page.locator('.case').boundingBox(),
-    page.locator('svg.line').boundingBox(),
-  ])
-  return line.y + line.height - card.y
+  const end = await page.locator(last).boundingBox()
+  return { x: x - 10, y, width: width + 20, height: end.y + end.height - y + 4 }
 }
 
 async function takeDashboard() {
@@ -152,7 +151,7 @@ async function takeDashboard() {
   await page.locator('svg.line').waitFor()
   await page.screenshot({
     path: join(out, 'case.png'),
-    clip: await frameOf(page, '.case', await caseHeight(page)),
+    clip: await frameOf(page, '.case', 'svg.line'),
   })
   const shows = (selector) => async (one) => await one.locator(selector).first().waitFor()
   await takeVariants(`${url}/#case/eve`, 'case', shows('svg.line'))

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import { whyJson } from '../../src/agent/http/views.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
 import { summarizeCase } from '../../src/web/case/case-summary.ts'
+import { ticksOf } from '../../src/web/case/lanes.ts'
 
 async function storyOfN4(cluster: SimCluster) {
   const why = await cluster.complete(cluster.node('n1').investigate('n4'))
@@ -47,4 +48,13 @@ test('a quick restart is no false alarm', async () => {
   const { headline, answers } = await storyOfN4(cluster)
   expect(headline).toMatch(/: a quick restart\.$/)
   expect(answers.at(-1)?.answer).toBe('Yes: this was a quick restart.')
+})
+
+test('the time line of a crash has times, although its verdict takes under a second', () => {
+  expect(ticksOf(-1000, 210, 7)).toEqual([-800, -600, -400, -200, 0, 200])
+  expect(ticksOf(0, 160, 4)).toEqual([0, 50, 100, 150])
+})
+
+test('the time line of a long suspicion has a few whole seconds', () => {
+  expect(ticksOf(-1000, 9500, 4)).toEqual([0, 3000, 6000, 9000])
 })

@@ -77,3 +77,15 @@ function probesOf(own: readonly Evidence[]): readonly Span[] {
   const ms = Date.parse(confirmed.at)
   return [{ fromMs: ms, toMs: ms, kind: 'probe', text: 'no answer either' }]
 }
+
+const SHORT_STEPS_MS = [50, 100, 200, 500]
+
+/** Returns round times for the axis, at most `max` steps of them. All times count from the first probe. */
+export function ticksOf(fromMs: number, toMs: number, max: number): readonly number[] {
+  const leastMs = (toMs - fromMs) / max
+  const stepMs = SHORT_STEPS_MS.find((ms) => ms >= leastMs) ?? Math.ceil(leastMs / 1000) * 1000
+  // An edge before the first probe gets no time, since it also stands for anything earlier.
+  const first = Math.min(0, Math.floor(fromMs / stepMs) + 1)
+  const length = Math.floor(toMs / stepMs) - first + 1
+  return Array.from({ length }, (_, at) => (first + at) * stepMs)
+}

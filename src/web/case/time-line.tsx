@@ -1,7 +1,7 @@
 // Draws a case over time: the suspected member on top, and below it each member that probed it.
 
 import type { CaseSummary } from './case-summary.ts'
-import type { Lane, Span } from './lanes.ts'
+import { type Lane, type Span, ticksOf } from './lanes.ts'
 
 /** The sizes of the drawing. On a phone, names stand above their lanes instead of beside them. */
 interface Layout {
@@ -14,7 +14,7 @@ interface Layout {
 
 const WIDE: Layout = { width: 880, left: 130, row: 40, nameAt: 13, ticksMax: 7 }
 const NARROW: Layout = { width: 340, left: 0, row: 48, nameAt: -5, ticksMax: 4 }
-const RIGHT = 12
+const RIGHT = 18
 const TOP = 42
 const BAR = 17
 /** Approximate width of a letter, to know which text fits. */
@@ -43,11 +43,11 @@ export function TimeLine({ summary }: { readonly summary: CaseSummary }) {
       role="img"
       aria-label="The case in time: who looked when, and how long the member was suspected"
     >
-      {ticks(zero, to, layout.ticksMax).map((ms) => (
+      {ticksOf(from - zero, to - zero, layout.ticksMax).map((ms) => (
         <g key={ms}>
-          <line class="grid" x1={x(ms)} x2={x(ms)} y1={TOP - 6} y2={bottom} />
-          <text class="faint" x={x(ms)} y={bottom + 18} text-anchor="middle">
-            {ms === zero && layout === WIDE ? 'first probe' : `${(ms - zero) / 1000} s`}
+          <line class="grid" x1={x(zero + ms)} x2={x(zero + ms)} y1={TOP - 6} y2={bottom} />
+          <text class="faint" x={x(zero + ms)} y={bottom + 18} text-anchor="middle">
+            {ms === 0 && layout === WIDE ? 'first probe' : `${ms / 1000} s`}
           </text>
         </g>
       ))}
@@ -152,11 +152,4 @@ function Bar({
       )}
     </g>
   )
-}
-
-/** Returns whole seconds, few enough to be readable. */
-function ticks(zero: number, to: number, max: number): readonly number[] {
-  const seconds = Math.floor((to - zero) / 1000)
-  const step = Math.max(1, Math.ceil(seconds / max))
-  return Array.from({ length: Math.floor(seconds / step) + 1 }, (_, at) => zero + at * step * 1000)
 }
