@@ -1,4 +1,4 @@
-// How to fill each table of docs/guarantees.md with small entries, through the public API.
+// How to fill each table of docs/limits.md with small entries, through the public API.
 
 import type { Node } from 'hearsay'
 import { expressStore } from 'hearsay/limits'

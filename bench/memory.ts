@@ -1,4 +1,4 @@
-// Prints the heap that each table of docs/guarantees.md takes at its limit. Each row runs in a process of
+// Prints the heap that each table of docs/limits.md takes at its limit. Each row runs in a process of
 // its own, and scales up from a sample. Ends with status 1 if a table could fill a heap of 256 MiB.
 //
 //   npm run bench memory

@@ -31,7 +31,7 @@ export interface ScheduleOptions {
    * `node.once`. A job that takes it and ends after the abort counts as cut off, even if it throws. Default false.
    */
   readonly withSignal?: boolean | undefined
-  /** As for `node.once`: how long a blocked or silent process keeps its run. Default 30 seconds. */
+  /** As for `node.once`: a blocked or silent process keeps its run for at least half of this time. Default 30 seconds. */
   readonly leaseMs?: number | undefined
   /**
    * Called when a run is left out because the members could not be asked: this node has not joined yet, for example.

@@ -20,7 +20,7 @@ export interface ClaimOptions extends Waiting {
 export interface LeaseOptions extends Pick<ClaimOptions, 'quorum'> {
   /**
    * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. If you set it or a
-   * `quorum`, and in every lock, a blocked or silent process keeps its key for this time. Choose more than twice the
+   * `quorum`, and in every lock, a blocked or silent process keeps its key for at least half of this time. Choose more than twice the
    * longest time for which it may block.
    */
   readonly leaseMs?: number | undefined
