@@ -187,9 +187,15 @@ export class ScheduledJob implements Follower {
           ? await takeTurn(new Turns(), 'scheduler', hold)
           : undefined
         if (turn?.kind === 'lost') return this.#reportLoss(due, turn.why, hold)
+        // A job would miss the event of a signal that has aborted during that wait.
+        const isTooLate = this.#options.withSignal ? held?.signal.aborted : held?.loss !== undefined
         // Reading the signal makes `once` count the run as cut off.
-        isCutOff = held?.loss !== undefined && lease.signal.aborted
+        isCutOff = isTooLate === true && lease.signal.aborted
         isCutOff ||= (await this.#applyRules(due, schedule, lease)) === 'interrupted'
+      } catch (error) {
+        // The job has not begun, because a leaving node gets no second key.
+        if (this.#options.takeOver) isCutOff = lease.signal.aborted
+        throw error
       } finally {
         isOver = !isCutOff
         hold?.end(isOver)

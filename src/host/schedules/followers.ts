@@ -2,6 +2,7 @@
 // application has dropped is freed. New jobs are kept for a while: a scheduler drops a job whose only date
 // has passed, and its run may still need a repeat.
 
+import { BoundedMap } from '../../core/base/bounded-map.ts'
 import type { Millis } from '../../core/index.ts'
 import { JOBS_MAX, type PlannedRun } from './run-notes.ts'
 
@@ -12,29 +13,32 @@ export interface Follower {
 
 const NEW_MS = 10_000
 const NEW_MAX = 256
+/** A further follower of one job replaces the newest. */
+const PER_JOB_MAX = 16
 
 export class Followers {
-  readonly #refByJob = new Map<string, WeakRef<Follower>>()
-  readonly #newByJob = new Map<string, { readonly follower: Follower; readonly sinceMs: Millis }>()
+  readonly #refsByJob = new BoundedMap<string, readonly WeakRef<Follower>[]>(JOBS_MAX)
+  readonly #newByJob = new BoundedMap<string, { follower: Follower; sinceMs: Millis }>(NEW_MAX)
   readonly #freed = new FinalizationRegistry<string>((job) => {
-    if (this.of(job) === undefined) this.#refByJob.delete(job)
+    if (this.of(job) === undefined) this.#refsByJob.delete(job)
   })
 
-  /** Replaces an earlier follower of the job. Returns whether there was none. */
+  /** Returns whether the job had no follower. */
   add(job: string, follower: Follower, nowMs: Millis): boolean {
-    const isNew = !this.#refByJob.has(job)
-    setNewest(this.#refByJob, job, new WeakRef(follower), JOBS_MAX)
-    setNewest(this.#newByJob, job, { follower, sinceMs: nowMs }, NEW_MAX)
+    const earlier = this.#livingOf(job).slice(0, PER_JOB_MAX - 1)
+    this.#refsByJob.setNewest(job, [...earlier, new WeakRef(follower)])
+    this.#newByJob.setNewest(job, { follower, sinceMs: nowMs })
     this.#freed.register(follower, job)
-    return isNew
+    return earlier.length === 0
   }
 
+  /** The newest follower that the application has not dropped. */
   of(job: string): Follower | undefined {
-    return this.#refByJob.get(job)?.deref()
+    return this.#livingOf(job).at(-1)?.deref()
   }
 
   jobs(): readonly string[] {
-    return [...this.#refByJob.keys()]
+    return [...this.#refsByJob.keys()]
   }
 
   /** The followers have received the runs that were open at this time. */
@@ -42,10 +46,8 @@ export class Followers {
     for (const [job, { sinceMs }] of this.#newByJob)
       if (atMs >= sinceMs + NEW_MS) this.#newByJob.delete(job)
   }
-}
 
-function setNewest<T>(map: Map<string, T>, key: string, value: T, sizeMax: number): void {
-  map.delete(key)
-  map.set(key, value)
-  if (map.size > sizeMax) map.delete(map.keys().next().value ?? key)
+  #livingOf(job: string): readonly WeakRef<Follower>[] {
+    return this.#refsByJob.get(job)?.filter((ref) => ref.deref() !== undefined) ?? []
+  }
 }

@@ -21,7 +21,7 @@ export interface PlannedRun {
   readonly dueMs: Millis | undefined
 }
 
-/** What has happened to a run so far. */
+/** The counts that limit the repeats of a run. */
 export interface History {
   /** How often it has begun. Counted only with `takeOver`. */
   readonly starts: number

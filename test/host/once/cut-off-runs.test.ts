@@ -274,3 +274,33 @@ test('jobs that the application has dropped are freed, and a kept one still repo
   await rig.cluster.run(MINUTE_MS)
   expect([rig.lost(), typeof kept]).toEqual([1, 'function'])
 })
+
+test('a job still reports losses after further ones of its name were dropped', async () => {
+  await using rig = await rigWith({}, MINUTE_MS)
+  const node = rig.cluster.node('n2')
+  const kept = rig.schedule(node)
+  for (let at = 0; at < 50; at++) rig.schedule(node)
+  await rig.cluster.run(20_000)
+  await collectGarbage()
+  await rig.begin(['n1'])
+  rig.cluster.kill('n1')
+  await rig.cluster.run(MINUTE_MS)
+  expect([rig.lost(), typeof kept]).toEqual([1, 'function'])
+})
+
+test.each([{ withSignal: true }, { noOverlap: true }])(
+  'a run with %j begins once, with a fresh signal, if its member leaves just after the tick',
+  async (more) => {
+    for (const afterMs of [4, 10, 20, 40]) {
+      await using cluster = await settled({ nodes: 3, options: { logger: false } })
+      const aborted: boolean[] = []
+      const job = (run: Partial<ScheduledRun>) => aborted.push(run.signal?.aborted === true)
+      const options: ScheduleOptions = { onSkip() {}, ...TAKE_OVER, ...more }
+      const tick = (name: string) => runOnce(cluster.node(name), 'billing', job, options)(TICK)
+      const first = tick('n1')
+      await cluster.run(afterMs)
+      await cluster.complete(Promise.all([first, tick('n2'), cluster.node('n1').leave()]))
+      expect(aborted).toEqual([false])
+    }
+  },
+)
