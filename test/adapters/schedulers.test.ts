@@ -12,7 +12,7 @@ import { IS_OLDEST, load } from './support/project.ts'
 vi.mock('../../src/adapters/warn.ts')
 
 load('reflect-metadata')
-const { Module } = load('@nestjs/common')
+const { Logger, Module } = load('@nestjs/common')
 const { NestFactory } = load('@nestjs/core')
 const { Cron: CronMethod, ScheduleModule, SchedulerRegistry } = load('@nestjs/schedule')
 const { CronJob } = load('cron')
@@ -290,3 +290,28 @@ test.each([true, false])(
     ])
   },
 )
+
+test('a Nest job succeeds although it logs an error under the name of the scheduler', async () => {
+  await using cluster = await settledCluster()
+  const log = () => new Logger('Scheduler').error(new Error('one address is invalid'))
+  class Jobs {
+    early() {
+      log()
+    }
+    async late() {
+      await pass(cluster, 500)
+      log()
+    }
+  }
+  for (const name of ['early', 'late']) {
+    const method = Object.getOwnPropertyDescriptor(Jobs.prototype, name)
+    CronMethod(OFTEN, { name })(Jobs.prototype, name, method)
+  }
+  class App {}
+  Module({ imports: [ScheduleModule.forRoot()], providers: [Jobs] })(App)
+  const app = await NestFactory.createApplicationContext(App, { logger: false })
+  runCronJobsOnce(cluster.node('n1'), app.get(SchedulerRegistry))
+  await advance(cluster, 10_000)
+  await app.close()
+  expect(cluster.node('n1').metrics()).toMatchObject({ jobs_total: 4, job_errors_total: 0 })
+})

@@ -8,11 +8,14 @@ type Callback = (this: unknown, ...args: unknown[]) => unknown
 
 interface Run {
   hasThrown: boolean
+  /** Whether the last logged error was one that Nest has caught. */
+  wasCaught?: Promise<boolean>
   readonly callbacks: Promise<unknown>[]
 }
 
 /** The context of the logger in Nest's `ScheduleExplorer`. */
 const SCHEDULER = 'Scheduler'
+const PENDING = Symbol('pending')
 
 const current = new AsyncLocalStorage<Run>()
 const watched = new WeakSet<object>()
@@ -26,9 +29,19 @@ export function watchLogger(registry: object): void {
   watched.add(shared)
   shared.error = function (this: { readonly context?: string } | undefined, ...args: unknown[]) {
     const run = current.getStore()
-    if (run !== undefined && this?.context === SCHEDULER) run.hasThrown = true
+    if (run !== undefined && this?.context === SCHEDULER) run.wasCaught = endsNow(run)
     return Reflect.apply(error, this, args)
   }
+}
+
+/**
+ * The application may have a logger of the same name. But only Nest logs in the step that ends the callback:
+ * after a line of the method, Nest still has to await its result.
+ */
+async function endsNow({ callbacks }: Run): Promise<boolean> {
+  await undefined
+  const [callback = PENDING] = callbacks
+  return (await Promise.race([callback, PENDING]).catch(() => {})) !== PENDING
 }
 
 /** Fires a job. `hasThrown` resolves when its callbacks have ended, also without `waitForCompletion`. */
@@ -46,7 +59,8 @@ async function outcomeOf(run: Run, fired: Promise<unknown>): Promise<boolean> {
   const results = await Promise.allSettled(run.callbacks)
   // Before Node.js 24, an enabled storage slows each promise of the process.
   if (--runningCount === 0) current.disable()
-  return run.hasThrown || results.some(({ status }) => status === 'rejected')
+  if (run.hasThrown || (await run.wasCaught)) return true
+  return results.some(({ status }) => status === 'rejected')
 }
 
 function watchCallback(callback: Callback): Callback {
