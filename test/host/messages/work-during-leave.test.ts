@@ -199,3 +199,21 @@ test.for([800, 2000])(
     expect(new Set(await cluster.complete(Promise.all(results)))).toEqual(new Set(['ok']))
   },
 )
+
+test.for([
+  ['is refused if its work has always taken longer', 'job', [2500, 3000], 'HEARSAY_LEFT'],
+  ['begins if its work has once been quick enough', 'job', [10, 3000], 'ok'],
+  ['begins while a handler may need it', 'handler', [2500, 3000], 'ok'],
+] as const)('the first section late in a leave %s', async ([, kind, earlierMs, expected]) => {
+  await using cluster = await settled()
+  const server = cluster.node('n2')
+  const sync = (ms: number) => outcome(server.lock('sync', () => sleep(cluster, ms)))
+  for (const ms of earlierMs) await cluster.complete(sync(ms))
+  void BEGIN[kind](server, cluster.node('n1'), () => sleep(cluster, 4000))
+  await cluster.run(50)
+  void server.leave()
+  await cluster.run(3000)
+  expect(await cluster.complete(sync(2500))).toBe(expected)
+  expect(await cluster.complete(sync(2500))).toBe('HEARSAY_LEFT')
+  await cluster.run(3000)
+})
