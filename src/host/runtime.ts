@@ -347,6 +347,7 @@ export class Runtime {
   }
 
   close(): Promise<void> {
+    this.broadcasting.flush()
     return this.#end(undefined)
   }
 

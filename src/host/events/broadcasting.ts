@@ -34,6 +34,8 @@ export interface Told {
 export class Broadcasting implements Part {
   readonly large: LargeEvents
   readonly #parts: BroadcastingParts
+  /** Each sends an event that waits for subscriptions. */
+  readonly #delayed = new Set<() => void>()
   /** Events without a payload that are not reported yet. */
   #missed = 0
   /** Calls that have not given their event to the core yet. */
@@ -49,11 +51,15 @@ export class Broadcasting implements Part {
     this.#calls++
     try {
       const headStart = this.#parts.headStart()
-      if (headStart !== undefined) await headStart
-      return await this.#send(event)
+      return await (headStart === undefined ? this.#send(event) : this.#sendAfter(headStart, event))
     } finally {
       this.#calls--
     }
+  }
+
+  /** Ends the wait for subscriptions, so that the close of the node rejects no earlier call. */
+  flush(): void {
+    for (const send of this.#delayed) send()
   }
 
   get isBusy(): boolean {
@@ -67,6 +73,16 @@ export class Broadcasting implements Part {
 
   close(why: Error): void {
     this.large.close(why)
+  }
+
+  #sendAfter(headStart: Promise<unknown>, event: Told): Promise<{ readonly id: string }> {
+    return new Promise((resolve) => {
+      const send = () => {
+        if (this.#delayed.delete(send)) resolve(this.#send(event))
+      }
+      this.#delayed.add(send)
+      void headStart.then(send)
+    })
   }
 
   async #send(event: Told): Promise<{ readonly id: string }> {
