@@ -42,6 +42,8 @@ const HALF_SHARE_MAX = 0.8
 const DISORDER_SHARE = 0.15
 /** A run has bypassed that queue if it overtook this share of the runs. */
 const BYPASS_SHARE = 0.75
+/** With this share of its length, that queue must be quicker than at its onset. */
+const FEW_SHARE = 0.7
 /** The estimated rate of that queue rises at this share of the speed at which it falls. */
 const RISE_SHARE = 0.2
 
@@ -181,7 +183,7 @@ class QueueInside {
     if (hasMissed) backlog.troubleMs = atMs + tookMs
     if (atMs + tookMs - backlog.troubleMs > onset.timeoutMs) return this.#forget()
     if (runs === 1 && tookMs > onsetTookMs / 2) return this.#forget()
-    if (runs <= backlog.fewRuns && tookMs > HALF_SHARE_MAX * onsetTookMs) backlog.isInDoubt = true
+    if (runs <= backlog.fewRuns && tookMs > onsetTookMs) backlog.isInDoubt = true
     // Runs that stop at their signal make the queue seem fast. So the rate rises slowly, and never on a miss.
     const error = runs / Math.max(1, tookMs) - backlog.runsPerMs
     const step = error / Math.max(runs, FILL_SHARE * backlog.runsPerMs * leftMs)
@@ -199,7 +201,7 @@ class QueueInside {
 
 function backlogOf(onset: Arrival, onsetTookMs: Millis): Backlog {
   const runsPerMs = onset.runs / onsetTookMs
-  const fewRuns = onset.runs / 2
+  const fewRuns = FEW_SHARE * onset.runs
   return { onset, onsetTookMs, runsPerMs, fewRuns, troubleMs: onset.atMs, isInDoubt: false }
 }
 

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../../src/core/base/random.ts'
+import { type Arrival, Overload } from '../../../src/host/messages/overload.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const range = (length: number) => Array.from({ length }, (_, at) => at)
@@ -108,4 +109,26 @@ test.each([
     .onRequest('work', ({ text }) => cluster.sleep(cluster.around(workMs(Number(text)), 0.2)))
   expect(await cluster.askSteadily(40, 8)).toContain(false)
   expect(cluster.refusals()).toBe(0)
+})
+
+/** Plays 40 requests a second to a handler that slows to 1.1 s. Returns for how many seconds it refuses. */
+function refusedSeconds(seed: number): number {
+  const [random, overload] = [new Random(seed), new Overload()]
+  let open: { arrival: Arrival; endMs: number }[] = []
+  let [ends, refusals] = [0, 0]
+  for (const at of range(800)) {
+    const atMs = 25 * (at + random.fraction())
+    for (const { arrival, endMs } of open) if (endMs <= atMs) overload.ended(arrival, endMs, ++ends)
+    open = open.filter(({ endMs }) => endMs > atMs)
+    const arrival = { atMs, ends, timeoutMs: 1000, leftMs: 990, waitedMs: 0, runs: open.length + 1 }
+    const endMs = atMs + Math.min(1100, 10 * at) * (0.8 + 0.4 * random.fraction())
+    if (overload.refuses(arrival)) refusals++
+    else open = [...open, { arrival, endMs }].sort((one, other) => one.endMs - other.endMs)
+  }
+  return refusals / 40
+}
+
+test('a handler that slows as if it had a queue refuses for under four seconds on average', () => {
+  const seconds = range(100).map(refusedSeconds)
+  expect(seconds.reduce((sum, one) => sum + one) / seconds.length).toBeLessThan(4)
 })
