@@ -11,7 +11,7 @@ import { REFUSED, withDefaults } from './schema-defaults.ts'
 import { type Present, withUnknownFields } from './unknown-fields.ts'
 
 const UNSTABLE =
-  'the schema of a shared map generates a part that cannot be stored, so reads may differ; pass that part in the write, or use a default that the schema accepts after JSON, as with z.coerce.date()'
+  'the schema of a shared map generates a part that cannot be stored, so reads may differ; pass that part in the write, or use a default that the schema accepts after JSON, as with z.coerce.date(), in an object that is not strict'
 const ERASED =
   'a write to a shared map has removed fields that its schema does not know; to keep those of a newer schema, change the value with update()'
 

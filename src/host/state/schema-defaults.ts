@@ -4,7 +4,7 @@
 
 import { grouped, isFields, looksSame, type Path, partAt, partOf, withParts } from './plain-data.ts'
 
-/** What a reader gets for a stored value, or `REFUSED`. */
+/** Returns the output of the schema for a stored value, or `REFUSED`. */
 export type Read = (stored: unknown) => unknown
 
 export const REFUSED = Symbol('refused')
@@ -26,25 +26,29 @@ export function withDefaults(value: unknown, output: unknown, read: Read) {
     (path) => `${path.length} ${path.at(-1)}`,
   )
   const probed = (paths: readonly Path[]) => read(withParts(value, paths, () => PROBE))
-  // The earlier version of a strict schema would refuse a new field, so its constant defaults stay with the readers.
+  // The earlier version of a strict schema would refuse a new field, so its defaults stay with the readers.
   const staysOut = ([path = []]: readonly Path[]) =>
+    partAt(value, path) === undefined &&
     isFields(partAt(value, path.slice(0, -1))) &&
-    !mayBeTime(wanted(path)) &&
     probed([[...path.slice(0, -1), PROBE_NAME]]) === REFUSED
-  const defaults = [...fields.values()].filter(
-    (paths) => !agrees(again, paths) || !(agrees(probed(paths), paths) || staysOut(paths)),
+  const found = [...fields.values()].filter(
+    (paths) => !agrees(again, paths) || !agrees(probed(paths), paths),
   )
+  const defaults = found.filter((paths) => !staysOut(paths))
+  const lacksTime = found.some((paths) => !defaults.includes(paths) && mayBeTime(paths.map(wanted)))
   const isRepeatable = looksSame(again, output)
-  if (defaults.length === 0) return { value, isStable: isRepeatable }
+  if (defaults.length === 0) return { value, isStable: isRepeatable && !lacksTime }
   const all = withParts(value, defaults.flat(), wanted)
-  if (looksSame(read(all), output)) return { value: all, isStable: true }
+  if (looksSame(read(all), output)) return { value: all, isStable: !lacksTime }
   const storable = defaults.filter((paths) => agrees(read(withParts(value, paths, wanted)), paths))
   const some = withParts(value, storable.flat(), wanted)
   const result = read(some)
   // Two reads within a millisecond agree on the present time.
-  const lacksDate = defaults.some(
-    (paths) => !storable.includes(paths) && paths.some((path) => wanted(path) instanceof Date),
-  )
+  const lacksDate =
+    lacksTime ||
+    defaults.some(
+      (paths) => !storable.includes(paths) && paths.some((path) => wanted(path) instanceof Date),
+    )
   if (looksSame(result, output)) return { value: some, isStable: !lacksDate }
   return {
     value: isRepeatable || result === REFUSED ? value : some,

@@ -26,6 +26,7 @@ test.each([
   ['items of a list', z.array(z.object({ id })), [{}, { id: 0 }, {}]],
   ['a date', z.object({ at: z.coerce.date().default(() => new Date(next())) }), {}],
   ['a fallback', z.object({ id: z.number().catch(next) }), { id: 'x' }],
+  ['a fallback in a strict object', z.strictObject({ id: z.number().catch(next) }), { id: 'x' }],
   ['a field beside transforms', z.object({ id, n: doubled, m: doubled.prefault(4) }), { n: 1 }],
 ])('all reads of one write agree on a generated default: %s', async (_, schema, value) => {
   await using rig = await rigWith(schema)
@@ -134,17 +135,15 @@ test('a set long after the get of its key replaces the value', async () => {
   expect(rig.raw.get('k')).toEqual({ n: 2 })
 })
 
-test('a strict schema reads the writes of a newer one with a constant default, and stores its time', async () => {
-  await using cluster = await simCluster({ nodes: 2 })
-  const fields = {
-    text: z.string(),
-    at: z.number().default(() => 1.8e12 + Math.round(cluster.nowMs)),
-  }
-  const older = cluster.node('n1').state.map('m', { schema: z.strictObject(fields) })
-  const schema = z.strictObject({ ...fields, limit: z.number().default(5000) })
-  const newer = cluster.node('n2').state.map('m', { schema })
-  await cluster.complete(newer.set('k', { text: 'a' }, { acks: 'all' }))
-  const at = newer.get('k')?.at
-  await cluster.run(100)
-  expect([older.get('k'), newer.get('k')?.limit]).toEqual([{ text: 'a', at }, 5000])
+test.each([
+  ['a constant', z.number().default(5000), 0],
+  ['an id', id, 1],
+  ['a time', z.number().default(() => 1.8e12), 1],
+])('a strict schema reads the writes of a newer one that adds %s', async (_, added, warnings) => {
+  const schema = z.strictObject({ text: z.string() })
+  await using rig = await rigWith(schema.extend({ added }))
+  await rig.typed.set('k', { text: 'a' })
+  expect(rig.cluster.node('n1').state.map('m', { schema }).get('k')).toEqual({ text: 'a' })
+  expect(rig.typed.get('k')).toEqual({ text: 'a', added: expect.any(Number) })
+  expect(rig.warn).toHaveBeenCalledTimes(warnings)
 })
