@@ -17,7 +17,7 @@ import { legacySender, receiveLegacyCounts } from './legacy-counts.ts'
 
 const REQUEST = 'hearsay limits'
 const BATCH_REQUEST = 'hearsay:limit-changes'
-/** Tells the next owner that a count has reached its limit, or no longer has. Earlier releases ignore it. */
+/** Reports that a count has reached its limit, no longer has, or was reset. Earlier releases ignore it. */
 const SPENT_REQUEST = 'hearsay:limit-spent'
 const ROWS_MAX = 100_000
 /** Each of these waits fits into the one before: for the owner, for a forwarded change, for a count that is moving. */
@@ -55,7 +55,7 @@ export class SharedCounts {
   readonly #batches: Batches
   readonly #known: KnownCounts
   readonly #estimates: Estimates
-  readonly #tell: TableHost['tell']
+  readonly #host: TableHost
   readonly #countById = new ExpiringRows<{ count: Count; untilMs: Millis }>(IDS_MAX)
   readonly #now: () => Millis
   readonly #newId: () => string
@@ -77,7 +77,7 @@ export class SharedCounts {
     this.#now = clock.now
     this.#warnOfNoKeeper = tables.overflow(NO_KEEPER)
     this.#table = table
-    this.#tell = tables.host.tell
+    this.#host = tables.host
     this.#known = new KnownCounts(clock.now)
     this.#estimates = new Estimates(tables.host, this.#known)
     this.#handOver = tables.add<CountRow>({
@@ -192,9 +192,13 @@ export class SharedCounts {
     const wasSpent = answer.hits - hits >= hitsMax
     const outlastsWait = answer.leftMs === -1 || answer.leftMs > ANSWER_WITHIN_MS
     const isNews = how === 'set' || (isSpent !== wasSpent && outlastsWait)
-    const next = isNews ? this.#handOver.nextOwner(key) : undefined
-    if (next !== undefined && next !== this.#node.name)
-      this.#tell(next, SPENT_REQUEST, JSON.stringify({ key, owner, ...count }))
+    const { isFew, names } = this.#host.roster
+    // Any member may have kept the count from before a reset.
+    const goesToAll = how === 'delete' && isFew && outlastsWait && (wasSpent || answer.hits > 1)
+    if (!isNews && !goesToAll) return answer
+    for (const name of goesToAll ? names : [this.#handOver.nextOwner(key)])
+      if (name !== undefined && name !== this.#node.name)
+        this.#host.tell(name, SPENT_REQUEST, JSON.stringify({ key, owner, ...count }))
     return answer
   }
 

@@ -140,3 +140,12 @@ test('hits settle although their process has no further turn after its node has 
   cluster.kill('n1')
   expect(await cluster.complete(hits)).toHaveLength(KEYS.length)
 })
+
+test('a count that another member has reset does not return when its owner stalls', async () => {
+  await using cluster = await start(STORES.express, 3)
+  for (let round = 0; round < 3; round++) await cluster.hitAll(0)
+  const store = expressStore(cluster.node('n2'), 'api')
+  await cluster.complete(Promise.all(KEYS.map((key) => store.resetKey(key))))
+  cluster.freeze('n4', 3000)
+  expect((await cluster.hitAll(0)).counts).toEqual(KEYS.map(() => 1))
+})
