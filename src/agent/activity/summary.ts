@@ -64,7 +64,9 @@ export function locksOf({ members }: Survey) {
       if (refused) row.refused = (row.refused ?? 0) + refused
     }
   }
+  // A single refused try is normal, so it does not keep a free lock in the list.
   return sorted()
+    .filter((row) => row.holders.length + row.waiting + row.timedOut > 0 || row.refused !== 1)
     .filter(({ holders, waiting }) => holders.length + waiting > 0)
     .sort((a, b) => b.waitMs - a.waitMs)
 }

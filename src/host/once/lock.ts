@@ -53,9 +53,9 @@ export class Locks implements LockReads {
   readonly #leases: Leases
   readonly #queueByName = new Map<string, Queue>()
   readonly #holdByName = new Map<string, { readonly lease: Lease; readonly sinceMs: Millis }>()
-  readonly #missed = new ExpiringRows<{ timedOut: number; refused: number; untilMs: Millis }>(
-    NAMES_MAX,
-  )
+  readonly #timedOut = new ExpiringRows<{ count: number; untilMs: Millis }>(NAMES_MAX)
+  /** Refused tries are common, and must not displace the timeouts. */
+  readonly #refused = new ExpiringRows<{ count: number; untilMs: Millis }>(NAMES_MAX)
   /** The calls that have not begun to ask the members. */
   #queuedCalls = 0
 
@@ -140,13 +140,19 @@ export class Locks implements LockReads {
 
   states(): readonly LockState[] {
     const nowMs = this.#leases.host.clock.now()
-    const names = [this.#holdByName.keys(), this.#queueByName.keys(), this.#missed.keys(nowMs)]
+    const names = [
+      this.#holdByName.keys(),
+      this.#queueByName.keys(),
+      this.#timedOut.keys(nowMs),
+      this.#refused.keys(nowMs),
+    ]
     return [...new Set(names.flatMap((some) => [...some]))].flatMap((name) => {
       const [hold, queue] = [this.#holdByName.get(name), this.#queueByName.get(name)]
       const heldMs = hold && hold.lease.loss === undefined ? nowMs - hold.sinceMs : undefined
       const waiting = queue?.calls.size ?? 0
       const waitMs = nowMs - ((queue && firstOf(queue))?.sinceMs ?? nowMs)
-      const { timedOut = 0, refused } = this.#missed.get(name, nowMs) ?? {}
+      const timedOut = this.#timedOut.get(name, nowMs)?.count ?? 0
+      const refused = this.#refused.get(name, nowMs)?.count
       const isIdle = heldMs === undefined && waiting + timedOut === 0 && !refused
       return isIdle ? [] : { name, heldMs, waiting, waitMs, timedOut, ...(refused && { refused }) }
     })
@@ -234,9 +240,9 @@ export class Locks implements LockReads {
     if (!isTry) this.timeouts++
     if ((error as HearsayError).reason !== 'busy') return
     const nowMs = this.#leases.host.clock.now()
-    const row = { timedOut: 0, refused: 0, ...this.#missed.get(name, nowMs) }
-    row[isTry ? 'refused' : 'timedOut']++
-    this.#missed.setEvicting(name, { ...row, untilMs: nowMs + TIMED_OUT_MS }, nowMs)
+    const rows = isTry ? this.#refused : this.#timedOut
+    const count = (rows.get(name, nowMs)?.count ?? 0) + 1
+    rows.setEvicting(name, { count, untilMs: nowMs + TIMED_OUT_MS }, nowMs)
   }
 
   #note(queue: Queue, delay: DelayCause | undefined): void {

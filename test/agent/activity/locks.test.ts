@@ -1,6 +1,7 @@
 // Held and awaited locks in the metrics and in doctor, in virtual time.
 
 import { expect, test } from 'vitest'
+import { locksOf } from '../../../src/agent/activity/summary.ts'
 import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkJobs } from '../../../src/agent/doctor/job-check.ts'
 import { metricsText } from '../../../src/agent/health.ts'
@@ -92,4 +93,19 @@ test.for([
     for (const lock of locks) await lock.release()
   }
   expect(series.size).toBe(count)
+})
+
+test('refused tries at many locks do not hide a lock whose calls time out', async () => {
+  await using cluster = await settled({ nodes: 2 })
+  const [holder, other] = [cluster.node('n1'), cluster.node('n2')]
+  await cluster.complete(holder.acquire('k'))
+  await cluster.run(31_000)
+  await cluster.complete(other.acquire('k', { timeoutMs: 100 }).catch(String))
+  const tries = Array.from({ length: 150 }, (_, at) =>
+    holder.lock(`order ${at}`, () => other.acquire(`order ${at}`, { timeoutMs: 0 }).catch(String)),
+  )
+  await cluster.complete(Promise.all(tries))
+  expect(await findingsOf(cluster)).toEqual([expect.stringContaining('1 timed out')])
+  const survey = await cluster.complete(surveyOf(holder, '', {}))
+  expect(locksOf(survey).map(({ name }) => name)).toEqual(['k'])
 })
