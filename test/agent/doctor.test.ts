@@ -167,3 +167,10 @@ test.each([
   const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
   expect(finding?.message).toContain(effect)
 })
+
+test('doctor names a member of release 0.5.0, and only the limits of that release', () => {
+  const self = member('ann', { meta: hearsayMeta('11') })
+  const members = [self, member('bob', { meta: hearsayMeta('10') })]
+  const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
+  expect(finding?.message).toMatch(/runs on bob, so locks and jobs wait for late members[^;]*$/)
+})

@@ -156,6 +156,13 @@ const calls = {
   },
   holdLock: (key, options) =>
     new Promise((begun) => void node.lock(key, () => new Promise(() => begun()), options)),
+  // Gives one tick of a scheduler to a job that never ends.
+  tick: async (name, plannedMs) => {
+    const { runOnce } = await import(pathToFileURL(`${dist}/adapters/once.js`).href)
+    const job = () => new Promise(() => print({ event: { kind: 'job', name } }))
+    const date = new Date(plannedMs)
+    void runOnce(node, name, job, { takeOver: true })({ date, triggeredAt: date })
+  },
   askForLock: (key, options) => node.lock(key, () => 'ran', options).catch(({ code }) => code),
   leaveAndStay: async (options) => await node.leave(options),
   // The process then exits unless hearsay keeps it alive.
