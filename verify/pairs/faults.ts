@@ -15,7 +15,7 @@ export interface Strike {
 
 export interface Fault {
   /**
-   * What it does to the victim, which decides what progress is due. A slow victim and one that has a detour must go on.
+   * The effect on the victim decides how much progress is due. A slow victim and one that has a detour must go on.
    * A paused one must keep its keys. One that is cut off or absent may lose them, but only the former can win a tie.
    */
   readonly harm: 'slow' | 'detour' | 'paused' | 'cut off' | 'absent'

@@ -13,7 +13,7 @@ import type { KnownCounts } from './known-counts.ts'
 /** The option that all stores of rate limits take. */
 export interface WhenLateOptions {
   /**
-   * What a hit does if the member that counts it answers late. With `'estimate'`, a hit far below its limit
+   * Decides whether a hit waits if the member that counts it answers late. With `'estimate'`, a hit far below its limit
    * does not wait, and counts later. Up to a quarter more than the limit may pass then. Default `'wait'`.
    */
   readonly whenLate?: 'wait' | 'estimate' | undefined

@@ -1,4 +1,4 @@
-// What the log, `why`, `doctor` and the dashboard say about a slow member.
+// The texts about a slow member that the log, `why`, `doctor` and the dashboard share.
 
 export const SLOWED_CALLS =
   'requests and messages to it, the rate limits that it counts, the locks that it holds, and among two members all locks and jobs'

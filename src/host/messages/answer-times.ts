@@ -1,4 +1,4 @@
-// How quickly each member answers the requests of one name that may go to any member. A handler can be
+// Measures how quickly each member answers the requests of one name that may go to any member. A handler can be
 // slow on a member that is not late, as when its database hangs. It is slow only in comparison with the
 // same handler on other members, so equal members keep equal shares however long their work takes.
 

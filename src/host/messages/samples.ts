@@ -14,10 +14,7 @@ export class Samples {
   }
 
   countAbove(bound: number): number {
-    return this.#values.reduce(
-      (sum, value, at) => sum + Number(at < this.#added && value > bound),
-      0,
-    )
+    return this.#values.reduce((sum, value) => sum + Number(value > bound), 0)
   }
 
   add(value: number): void {
@@ -26,7 +23,7 @@ export class Samples {
 
   /** The value below which this share of them lies. Infinity if there is none. */
   quantile(share: number): number {
-    const sorted = this.#values.slice(0, this.#added).sort((one, other) => one - other)
+    const sorted = this.#values.toSorted((one, other) => one - other)
     return sorted[Math.floor(share * sorted.length)] ?? Number.POSITIVE_INFINITY
   }
 }

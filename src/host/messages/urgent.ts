@@ -1,4 +1,4 @@
-// Which messages overtake those of the application: hearsay's own requests, and their answers.
+// Selects the messages that overtake those of the application: hearsay's own requests, and their answers.
 
 import { OWN_PREFIX } from './checks.ts'
 

@@ -24,7 +24,7 @@ export interface MemberStep {
   readonly kind: 'joined' | 'left' | 'lost'
 }
 
-/** What a member knows about the voters of a key. */
+/** One member's knowledge of the voters of a key. */
 export interface View {
   /** The present panel, then the earlier ones. Undefined for a release before 0.6. */
   readonly panels: readonly Panel[] | undefined
