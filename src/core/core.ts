@@ -20,6 +20,7 @@ import { assemble, type CoreParts } from './kernel/assemble.ts'
 import { perform } from './kernel/commands.ts'
 import { keyUse } from './kernel/key-use.ts'
 import { watchedMembers } from './kernel/members/crash-checks.ts'
+import { isBusyWithJoins } from './kernel/members/join-batches.ts'
 import type { Commands, Parts, Service } from './kernel/port/parts.ts'
 import { viewOf } from './kernel/port/views.ts'
 import { step } from './kernel/step.ts'
@@ -94,6 +95,10 @@ export class Core implements Machine, Reads {
 
   watched(): readonly string[] {
     return watchedMembers(this.#parts).map(({ name }) => name)
+  }
+
+  isBusyWithJoins(nowMs: Millis): boolean {
+    return isBusyWithJoins(this.#parts, nowMs)
   }
 
   dialled(): readonly JoinTarget[] {

@@ -48,6 +48,7 @@ export function withStep(machine: Machine & Reads, step: Machine['step']): Machi
     memberView: (name) => machine.memberView(name),
     evidence: (name) => machine.evidence(name),
     watched: () => machine.watched?.() ?? [],
+    isBusyWithJoins: (nowMs) => machine.isBusyWithJoins?.(nowMs) ?? false,
     viewChecksum: () => machine.viewChecksum(),
     queued: () => machine.queued(),
     counters: () => machine.counters(),

@@ -94,6 +94,8 @@ export interface Reads {
   evidence(name: string): readonly Evidence[]
   /** The ring neighbours to which the host should keep a connection; see the command `link-lost`. */
   watched?(): readonly string[]
+  /** Whether this process is overloaded, and so many members join that these neighbours will soon change. */
+  isBusyWithJoins?(nowMs: Millis): boolean
   /** The addresses to join that have neither answered nor failed yet. */
   dialled?(): readonly JoinTarget[]
   /** Members that are alive or suspect, including ourselves. */

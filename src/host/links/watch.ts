@@ -8,7 +8,7 @@ import { Deadline } from '../base/deadline.ts'
 
 export interface WatchParts {
   readonly clock: Clock
-  readonly machine: Pick<Reads, 'size' | 'watched'>
+  readonly machine: Pick<Reads, 'isBusyWithJoins' | 'size' | 'watched'>
   /** Dials a member unless its link is connected. Returns whether it is. */
   readonly connect: (name: string) => boolean
   /** Called when the other side, or the network, has closed the connection to a member. */
@@ -19,6 +19,11 @@ export interface WatchParts {
 const FOLLOW_MS_PER_MEMBER = 10
 /** The watch also follows when no member has changed for this long. */
 const QUIET_MS = 1000
+/**
+ * An overloaded node waits so long for the end of a flood of joins. Its batches are seconds apart, each brings other
+ * neighbours, and those refuse a member that they do not have yet. Probes find crashes meanwhile.
+ */
+const FLOOD_MS_MAX = 60_000
 
 export class Watch {
   readonly #parts: WatchParts
@@ -51,7 +56,9 @@ export class Watch {
     if (this.#changes === undefined) return 0
     const { clock, machine } = this.#parts
     const { firstMs, lastMs } = this.#changes
-    return Math.min(firstMs + machine.size * FOLLOW_MS_PER_MEMBER, lastMs + QUIET_MS) - clock.now()
+    const nowMs = clock.now()
+    if (machine.isBusyWithJoins?.(nowMs)) return Math.min(QUIET_MS, firstMs + FLOOD_MS_MAX - nowMs)
+    return Math.min(firstMs + machine.size * FOLLOW_MS_PER_MEMBER, lastMs + QUIET_MS) - nowMs
   }
 
   connectionLost(name: string): void {

@@ -191,3 +191,22 @@ test('a large cluster is watched a second after its last change', () => {
   clock.run(100)
   expect(watch.has('b')).toBe(true)
 })
+
+test.each([
+  [20_000, 20_000],
+  [300_000, 60_000],
+])('in a flood of joins of %i ms, a busy node first dials after %i ms', (floodMs, firstMs) => {
+  const clock = new ManualClock()
+  const startMs = clock.now()
+  const dialsMs: number[] = []
+  const isBusyWithJoins = (nowMs: number) => nowMs < startMs + floodMs
+  const watch = new Watch({
+    clock,
+    machine: { size: 500, watched: () => ['n2'], isBusyWithJoins },
+    connect: () => dialsMs.push(clock.now() - startMs) > 0,
+    onLinkLost: () => {},
+  })
+  watch.membersChanged()
+  clock.run(70_000)
+  expect(dialsMs[0]).toBe(firstMs)
+})

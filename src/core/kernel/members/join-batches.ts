@@ -11,6 +11,7 @@ import { log, type Parts, tellServices } from '../port/parts.ts'
 import { scheduleEager } from '../port/rumors.ts'
 import { aliveMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
+import { scheduleComparison } from './table-comparison.ts'
 import { reconcileWith, usesTableMessages } from './table-digests.ts'
 
 /** Up to this size gossip is faster than batches, and takes less processor time. */
@@ -21,20 +22,41 @@ const ROUNDS = 2
 const PAUSE_MS_PER_MEMBER = 1
 /** The pause also has this multiple of the time that the last round took. */
 const BACK_OFF = 3
+/**
+ * A busy node rests for its usual delay once for so many members. Node.js accepts one connection in each
+ * iteration of its event loop, so rounds that fill the cores hold up the seed, and cause further rounds.
+ */
+const MEMBERS_PER_LAG = 12
+/** A process whose ticks are usually later than this is overloaded. The host's grid delays them by up to 20 ms. */
+const BUSY_LAG_MS = 25
 const PAUSE_MS_MAX = 10_000
 /** After this many failed rounds in a row, the held joins are gossiped. */
 const FAILURES_MAX = 3
 
 /** Whether the join of a new member is part of a flood, and can travel in a batch. */
-export function isBatched(parts: Parts, { quiet }: { readonly quiet?: boolean }): boolean {
+export function isBatched(
+  parts: Parts,
+  { quiet, coming = 0 }: { readonly quiet?: boolean; readonly coming?: number },
+): boolean {
   const { joinFlood, config, members, now } = parts
   if (!usesTableMessages(parts) || config.pushPullIntervalMs === 0) return false
-  if (!joinFlood.count(now) || quiet === true || members.size <= GOSSIP_ROWS_MAX) return false
+  if (!joinFlood.count(now, coming) || quiet === true || members.size + coming <= GOSSIP_ROWS_MAX)
+    return false
   if (!joinFlood.needsGossip(members)) return joinFlood.held.length < config.membersMax
   const text =
     'many members join; their joins travel in batches only if all run hearsay 0.3 or later'
   log(parts, 'info', 'join-flood', text)
   return false
+}
+
+/** Whether a large table grows by a flood of joins while this process is overloaded. */
+export function isBusyWithJoins(parts: Parts, nowMs: number): boolean {
+  const { awareness, joinFlood, members } = parts
+  return (
+    joinFlood.isUnderWay(nowMs) &&
+    members.size > GOSSIP_ROWS_MAX &&
+    awareness.usualLagMs > BUSY_LAG_MS
+  )
 }
 
 /** Keeps a join for the next round, and starts the rounds if none run. */
@@ -61,11 +83,21 @@ export function runBatchRound(parts: Parts): void {
     joinFlood.held = joinFlood.held.slice(sent)
     if (joinFlood.held.length === 0) joinFlood.roundsLeft--
     if (joinFlood.roundsLeft > 0) scheduleRound(parts, parts.now - startMs)
+    else scheduleComparison(parts)
   })
 }
 
-function scheduleRound({ timers, members, random, now }: Parts, tookMs: number): void {
-  const pauseMs = Math.min(PAUSE_MS_MAX, members.size * PAUSE_MS_PER_MEMBER + BACK_OFF * tookMs)
+/** The time that a busy node leaves between two rounds, or two probes, during a flood. */
+export function restMs(parts: Parts): number {
+  const { awareness, members, now } = parts
+  if (!isBusyWithJoins(parts, now)) return 0
+  return Math.min(PAUSE_MS_MAX, (awareness.usualLagMs * members.size) / MEMBERS_PER_LAG)
+}
+
+function scheduleRound(parts: Parts, tookMs: number): void {
+  const { timers, members, random, now } = parts
+  const busyMs = Math.max(BACK_OFF * tookMs, restMs(parts))
+  const pauseMs = Math.min(PAUSE_MS_MAX, members.size * PAUSE_MS_PER_MEMBER + busyMs)
   timers.set('join-batch', now + pauseMs * (0.5 + random.fraction()), { kind: 'join-batch' })
 }
 
@@ -81,4 +113,5 @@ function gossipHeld(parts: Parts): void {
   }
   joinFlood.roundsLeft = joinFlood.failures = 0
   scheduleEager(parts, 'calm')
+  scheduleComparison(parts)
 }

@@ -16,7 +16,6 @@ import { COMPARE_QUIET_MS, compareWith } from './table-comparison.ts'
 const COMPARE_LATEST_MS = 3000
 /** About this many members look the seeds up in a round, which spares the name server. */
 const LOOK_UPS = 8
-const AFTER_BATCHES_MS = 250
 /**
  * The most plain members (without hearsay's own messages) that a node exchanges tables with after a
  * change. In a longer row, some wait for their own push/pull.
@@ -38,6 +37,8 @@ export function pushPullTick(parts: Parts): void {
   // A member that has left receives no more news. Its table would bring back members that others
   // have forgotten.
   if (parts.membership.leaving) return
+  // Batches of joins exchange the table already.
+  if (parts.joinFlood.roundsLeft > 0) return
   const [member] = members.pick(1, partnerTest(parts))
   if (member !== undefined) syncWith(parts, member.name, member.address, false)
 }
@@ -49,12 +50,11 @@ export function pushPullTick(parts: Parts): void {
  */
 export function earlyPushPull(parts: Parts): void {
   const { members, timers, now } = parts
-  if (parts.membership.leaving) return
-  // Batches of joins change the table all the time, and repair it as well.
-  const restsAt =
-    parts.joinFlood.roundsLeft > 0
-      ? now + AFTER_BATCHES_MS
-      : Math.min(parts.changedMs + COMPARE_QUIET_MS, parts.changesSinceMs + COMPARE_LATEST_MS)
+  if (parts.membership.leaving || parts.joinFlood.roundsLeft > 0) return
+  const restsAt = Math.min(
+    parts.changedMs + COMPARE_QUIET_MS,
+    parts.changesSinceMs + COMPARE_LATEST_MS,
+  )
   if (restsAt > now) return timers.set('early-push-pull', restsAt, { kind: 'early-push-pull' })
   for (const leaf of members.ownLeaves()) compareWith(parts, leaf)
   const { plain, successor } = ringNeighbours(parts)

@@ -18,6 +18,7 @@ import { ProbeRound } from '../swim/probe.ts'
 import { detectsCrashes } from '../swim/rules.ts'
 import { accuse } from './accusing.ts'
 import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
+import { restMs } from './join-batches.ts'
 import { endSweep, startSweep } from './sweeps.ts'
 import { scheduleComparison } from './table-comparison.ts'
 
@@ -31,7 +32,8 @@ const LAGS_MAX = 20
 /** Starts a probe round at each probe interval, unless one is still running. */
 export function probeTick(parts: Parts, dueMs: number): void {
   const { config, timers, now } = parts
-  const every = config.probeIntervalMs
+  // Probes would take a fixed share of each second, so a slower machine would never finish a large start.
+  const every = Math.max(config.probeIntervalMs, restMs(parts))
   const next = dueMs + every > now ? dueMs + every : now + every
   timers.set('probe-tick', next, { kind: 'probe-tick' })
   if (parts.probe !== undefined || parts.membership.leaving) return
@@ -142,6 +144,7 @@ export function closeRound(parts: Parts, probe: ProbeRound): void {
  */
 export function handleLateTick(parts: Parts, lateMs: number): void {
   const { awareness, config, now } = parts
+  awareness.noteTick(lateMs)
   if (lateMs > config.probeTimeoutMs * LATE_SHARE)
     awareness.noteLag(now, Math.min(lateMs, config.probeIntervalMs))
   const isLong = lateMs > PAUSE_INTERVALS * config.probeIntervalMs

@@ -96,7 +96,8 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
     if (aboutOther && reason === 'vsn') merge.versionSkips++
     return drop(parts, reason)
   }
-  const origin = { how: 'push-pull', via: merge.via, quiet: merge.quiet } as const
+  const coming = Math.max(0, merge.entries.length - members.size)
+  const origin = { how: 'push-pull', via: merge.via, quiet: merge.quiet, coming } as const
   const { addr, port, meta, vsn } = entry
   const update = { incarnation, node, addr, port, meta, vsn }
   const state = STATES[entry.state]

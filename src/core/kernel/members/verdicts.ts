@@ -44,6 +44,8 @@ export interface Origin {
   readonly health?: number
   /** All other members know it already, so it is not passed on. */
   readonly quiet?: boolean
+  /** Its table has at least this many further members that are new here. */
+  readonly coming?: number
   /** This node has queued the rumor before the verdict. */
   readonly isSpread?: boolean
   /** Called when the rumor has been sent often enough. */

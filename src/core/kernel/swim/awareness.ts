@@ -6,10 +6,14 @@
 const SUDDEN_PAUSES = 2
 /** A late tick is remembered for this time. */
 const LAG_MEMORY_MS = 10_000
+/** The usual delay follows each tick by this share. A tick adds little, so one pause hardly counts. */
+const USUAL_SHARE = 0.25
+const USUAL_STEP_MS = 20
 
 export class Awareness {
   readonly #max: number
   #score = 0
+  #usualLagMs = 0
   #pause = { endMs: 0, lengthMs: 0, inRow: 0 }
   #lag = { atMs: 0, lengthMs: 0 }
 
@@ -35,6 +39,15 @@ export class Awareness {
     const inRow = Math.max(ranMs, lengthMs) <= 2 * last.lengthMs ? last.inRow + 1 : 1
     this.#pause = { endMs, lengthMs, inRow }
     return inRow > SUDDEN_PAUSES ? 'usual' : 'sudden'
+  }
+
+  noteTick(lagMs: number): void {
+    this.#usualLagMs += Math.min(USUAL_STEP_MS, (lagMs - this.#usualLagMs) * USUAL_SHARE)
+  }
+
+  /** The delay that the ticks of this process have as a rule. */
+  get usualLagMs(): number {
+    return this.#usualLagMs
   }
 
   noteLag(nowMs: number, lengthMs: number): void {

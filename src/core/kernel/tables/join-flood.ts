@@ -24,9 +24,13 @@ export class JoinFlood {
   /** One member that cannot read digests. The table is searched only after this one has changed. */
   #earlier: Member | undefined
 
-  /** Counts a join, and returns whether it is part of a flood. */
-  count(nowMs: Millis): boolean {
-    if (!this.#joins.spend(nowMs)) this.#untilMs = nowMs + LASTS_MS
+  /** Counts a join, and returns whether it is part of a flood. At least `coming` further joins follow at once. */
+  count(nowMs: Millis, coming = 0): boolean {
+    if (!this.#joins.spend(nowMs) || coming > BURST_JOINS) this.#untilMs = nowMs + LASTS_MS
+    return this.isUnderWay(nowMs)
+  }
+
+  isUnderWay(nowMs: Millis): boolean {
     return this.roundsLeft > 0 || nowMs < this.#untilMs
   }
 
