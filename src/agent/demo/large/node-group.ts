@@ -16,6 +16,7 @@ const topicOf = (node: Node) => node.topic('news', { receipts: false })
 /** A seed accepts only 32 connections from one address, so the nodes must get to use theirs. */
 const STARTS_PER_ITERATION = 4
 const RECOUNT_MS = 5000
+const COUNTED_NODES = 8
 
 /** A call of a method of `NodeGroup`. */
 export interface Call {
@@ -105,12 +106,13 @@ export class NodeGroup {
     }
   }
 
-  /** The living members in the tables of all nodes. Counting takes time, so a count is reused. */
+  /** The living members in the tables of a few nodes. Counting takes time, so a count is reused. */
   #countRows(): number {
     const atMs = this.#clock.now()
     if (atMs - this.#rows.atMs < RECOUNT_MS) return this.#rows.count
     let count = 0
-    for (const node of this.#nodeByName.values()) count += node.metrics().members_alive ?? 0
+    for (const node of [...this.#nodeByName.values()].slice(0, COUNTED_NODES))
+      count += node.metrics().members_alive ?? 0
     this.#rows = { count, atMs }
     return count
   }

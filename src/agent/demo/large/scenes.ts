@@ -55,7 +55,7 @@ async function join({ context, output, cluster }: Scene, startMs: number): Promi
   let now = await cluster.progress()
   const text = () =>
     `${now.started} started, ${now.joined} joined, ${now.complete} see all ${count}`
-  const progress = () => now.rows
+  const progress = () => now.rows + now.joined + now.complete
   const isDone = await until({ text, boundMs, context, progress, pollMs: POLL_MS }, async () => {
     now = await cluster.progress()
     return now.complete === count
