@@ -101,6 +101,11 @@ export class Core implements Machine, Reads {
     return isBusyWithJoins(this.#parts, nowMs)
   }
 
+  patienceMs(): Millis {
+    const { awareness, members, now } = this.#parts
+    return awareness.patienceMs(now, members.size)
+  }
+
   dialled(): readonly JoinTarget[] {
     return this.#parts.seeds.joins.dialled
   }

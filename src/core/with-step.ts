@@ -49,6 +49,7 @@ export function withStep(machine: Machine & Reads, step: Machine['step']): Machi
     evidence: (name) => machine.evidence(name),
     watched: () => machine.watched?.() ?? [],
     isBusyWithJoins: (nowMs) => machine.isBusyWithJoins?.(nowMs) ?? false,
+    patienceMs: () => machine.patienceMs?.() ?? 0,
     viewChecksum: () => machine.viewChecksum(),
     queued: () => machine.queued(),
     counters: () => machine.counters(),

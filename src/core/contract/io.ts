@@ -96,6 +96,8 @@ export interface Reads {
   watched?(): readonly string[]
   /** Whether this process is overloaded, and so many members join that these neighbours will soon change. */
   isBusyWithJoins?(nowMs: Millis): boolean
+  /** The further time that this node gives an answer while it is busy in a large cluster; otherwise 0. */
+  patienceMs?(): Millis
   /** The addresses to join that have neither answered nor failed yet. */
   dialled?(): readonly JoinTarget[]
   /** Members that are alive or suspect, including ourselves. */

@@ -50,7 +50,14 @@ export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly logger: Logger
   readonly paths: Pick<
     Paths,
-    'check' | 'faultOf' | 'isDoubted' | 'unlessDoubted' | 'isLate' | 'lateAfterMs' | 'whenLate'
+    | 'check'
+    | 'faultOf'
+    | 'isDoubted'
+    | 'unlessDoubted'
+    | 'isLate'
+    | 'lateAfterMs'
+    | 'patienceMs'
+    | 'whenLate'
   >
   readonly selfName: string
   /** Identifies this run of the process. */

@@ -143,8 +143,8 @@ export class Handshake {
   }
 
   /** Closes streams on which nothing has happened for too long. */
-  expire(timeoutMs: Millis): void {
-    const nowMs = this.#parts.clock.now()
+  expire(timeoutMs: Millis, patienceMs: Millis): void {
+    const nowMs = this.#parts.clock.now() - patienceMs
     if (this.#dial !== undefined) {
       const { connectMs, isOpen, sinceMs } = this.#dial
       const limitMs = isOpen ? timeoutMs : Math.min(connectMs, timeoutMs)

@@ -329,14 +329,14 @@ export class Link {
 
   /** Opens, checks, replaces or closes the stream, whatever is due. */
   #look(): void {
-    const { clock, timeoutMs } = this.#parts
+    const { clock, paths, timeoutMs } = this.#parts
     const nowMs = clock.now()
     this.#alarmAtMs = NEVER
     const wasDialling = this.#handshake.isRunning
-    this.#handshake.expire(timeoutMs)
+    this.#handshake.expire(timeoutMs, paths.patienceMs)
     if (wasDialling && !this.#handshake.isRunning) this.#noteFailedDial(REASON_TEXT.timeout)
     if (this.#connection !== undefined) this.#lookAtConnection(this.#connection, nowMs)
-    const dueAtMs = (this.#waitingSinceMs ?? NEVER) + timeoutMs
+    const dueAtMs = (this.#waitingSinceMs ?? NEVER) + timeoutMs + paths.patienceMs
     const isOverdue = nowMs >= dueAtMs
     if (this.#connection === undefined && (isOverdue || this.hasMemberLeft)) return this.giveUp()
     if (!isOverdue) this.#lookBy(dueAtMs)
@@ -347,7 +347,8 @@ export class Link {
 
   #lookAtConnection(connection: Connection, nowMs: Millis): void {
     this.#checkIfDue(connection, nowMs)
-    const stallAtMs = (connection.awaitingSinceMs ?? NEVER) + STALL_MS
+    const stallAtMs =
+      (connection.awaitingSinceMs ?? NEVER) + STALL_MS + this.#parts.paths.patienceMs
     const isWatched = this.#parts.watch.has(this.name)
     const idleMs = isWatched ? KEEP_ALIVE_MS : IDLE_MS
     const idleAtMs = Math.max(connection.heardMs, connection.toldMs) + idleMs
@@ -357,7 +358,7 @@ export class Link {
   }
 
   #checkIfDue({ awaitingSinceMs = NEVER, heardMs }: Connection, nowMs: Millis): void {
-    const silentSinceMs = Math.max(awaitingSinceMs, heardMs)
+    const silentSinceMs = Math.max(awaitingSinceMs, heardMs) + this.#parts.paths.patienceMs
     const atMs = Math.max(silentSinceMs + CHECK_AFTER_MS, this.#nextCheckMs)
     if (nowMs < atMs) return this.#lookBy(atMs)
     this.#nextCheckMs = nowMs + CHECK_EVERY_MS
@@ -366,7 +367,7 @@ export class Link {
 
   /** Only a message reveals that the member has restarted, or has given the session up. */
   #pingIfDue(nowMs: Millis): void {
-    const afterMs = this.#parts.pingAfterMs(this.name)
+    const afterMs = this.#parts.pingAfterMs(this.name) + this.#parts.paths.patienceMs
     if (afterMs === NEVER) return
     const atMs = this.#connection === undefined ? nowMs : this.#connection.heardMs + afterMs
     if (nowMs >= atMs) this.send(EMPTY_PARCEL, IGNORED, 'control')

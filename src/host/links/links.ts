@@ -76,6 +76,7 @@ export class Links {
           ? machine.memberView(name)?.address
           : undefined,
       connect: (name) => this.#connect(name, TRIAL_ATTEMPT),
+      patienceMs: () => machine.patienceMs?.() ?? 0,
       onDoubt: (name, error) => this.#linkByName.get(name)?.recall(error),
     })
     this.paths.onChange((name) => user().pathChanged(name))
@@ -103,7 +104,8 @@ export class Links {
       },
       noteWait: (name, waitedMs) => {
         const restMs = waitedMs - LONG_WAIT_MS
-        if (restMs > 0 && restMs > this.paths.lateness.roundTrips.usualMs(name))
+        const { paths } = this
+        if (restMs > 0 && restMs > paths.lateness.roundTrips.usualMs(name) + paths.patienceMs)
           user().waitedFor(name)
       },
       countSent: () => void this.#sent++,

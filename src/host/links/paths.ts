@@ -23,6 +23,7 @@ export interface PathsParts {
   readonly connect: (name: string) => boolean
   /** Resolves with whether the member answers a ping. */
   readonly ping: (name: string) => Promise<boolean>
+  readonly patienceMs: () => Millis
   /** Called after each failed dial to a doubted member. */
   readonly onDoubt: (name: string, error: Error) => void
 }
@@ -85,10 +86,21 @@ export class Paths {
     this.#parts = parts
     this.lateness = new Lateness(parts.clock, (name) => this.#announceLate(name))
     // After a pause of this process, the answers to its dials are read first.
-    this.#alarm = new Deadline(parts.clock, () => this.#soon(() => this.#look()))
+    this.#alarm = new Deadline(parts.clock, () => {
+      const rangMs = parts.clock.now()
+      this.#soon(() => this.#look(rangMs))
+    })
   }
 
   // ---- verdicts ---------------------------------------------------------------------------
+
+  /**
+   * The further time that a busy node gives each answer in a large cluster, as its probes do. Each check,
+   * ping and new dial would make all members busier, and so cause more of them.
+   */
+  get patienceMs(): Millis {
+    return this.#parts.patienceMs()
+  }
 
   /** Undefined unless the path to the member is broken. */
   faultOf(name: string): PathFault | undefined {
@@ -290,10 +302,12 @@ export class Paths {
     this.#alarm.by(sinceMs + withinMs)
   }
 
-  #look(): void {
+  /** A dial that began after `rangMs` has had no chance yet, however long this iteration took. */
+  #look(rangMs: Millis): void {
     const nowMs = this.#parts.clock.now()
     for (const [stream, { name, sinceMs, lateMs }] of this.#dialByStream) {
-      if (nowMs < lateMs) this.#alarm.by(lateMs)
+      const dueMs = lateMs + this.patienceMs
+      if (rangMs < dueMs) this.#alarm.by(Math.min(dueMs, nowMs + RETRY_MS_MAX))
       else if (this.endDial(stream)) this.failed(name, REASON_TEXT.timeout, sinceMs)
     }
     for (const [name, row] of this.#rowByName) {

@@ -102,13 +102,13 @@ export class Attempt {
 
   async #voteAndConfirm(): Promise<Outcome> {
     const run = this.#run
-    const { clock } = this.#parts.host
+    const { clock, paths } = this.#parts.host
     const pauses = this.#parts.pausesOf(run.call)
     const startMs = clock.now()
     let doublings = 0
     let firstTookMs: Millis | undefined
     for (let retries = 0; ; retries++) {
-      const timeoutMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX)
+      const timeoutMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX) + paths.patienceMs
       let verdict = await run.ask(run.claim('asked', LEASE_MS), {
         timeoutMs,
         isOrdered: true,

@@ -18,9 +18,11 @@ export function parentsOf({ roster, selfName }: TableHost, key: string): readonl
     .nearest(key, innerCount + NEAREST - 1)
     .filter((name) => roster.releaseOf(name).keepsLines)
   const rank = ranked.indexOf(selfName)
+  // A busy member accepts connections slowly, so those near the root serve only other inner members.
+  const lowest = ranked.slice(Math.floor(innerCount / FAN_OUT), innerCount)
   const first =
     rank >= 0
       ? Math.max(0, Math.floor((rank - 1) / FAN_OUT))
-      : ranked.indexOf(new Rendezvous(ranked.slice(0, innerCount)).first(selfName) ?? '')
+      : ranked.indexOf(new Rendezvous(lowest).first(selfName) ?? '')
   return ranked.slice(first, rank >= 0 ? rank : undefined).slice(0, NEAREST)
 }

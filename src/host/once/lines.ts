@@ -196,7 +196,7 @@ export class Lines {
     if (parent === undefined) return
     line.parent = parent
     const isTrusted = !roster.isFew && roster.view(parent)?.status === 'alive'
-    const timeoutMs = isTrusted ? ENTER_AMONG_MANY_MS : ASK_MS
+    const timeoutMs = isTrusted ? ENTER_AMONG_MANY_MS + paths.patienceMs : ASK_MS
     const asking = request(parent, ENTER_REQUEST, { key }, { timeoutMs })
     const answer = await paths.unlessDoubted(parent, asking).catch(() => undefined)
     if (answer?.text === 'true' || line.parent !== parent) return
@@ -215,7 +215,7 @@ export class Lines {
     const isVoter = roster.nearest(line.key, NEAREST).includes(selfName)
     const claim = isVoter ? this.#claimOf(line.key) : undefined
     if (claim === undefined) {
-      line.nextTurnMs = nowMs + TURN_MS
+      line.nextTurnMs = nowMs + TURN_MS + this.#host.paths.patienceMs
       void this.#passTurn(line).then((isUsed) => isUsed || this.keyChanged(line.key, 'ended'))
       return line.nextTurnMs
     }

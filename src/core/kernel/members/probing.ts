@@ -26,8 +26,6 @@ import { scheduleComparison } from './table-comparison.ts'
 const LATE_SHARE = 0.1
 /** A tick that is later than this many probe intervals follows a pause. */
 const PAUSE_INTERVALS = 2
-const MEMBERS_PER_LAG = 50
-const LAGS_MAX = 20
 
 /** Starts a probe round at each probe interval, unless one is still running. */
 export function probeTick(parts: Parts, dueMs: number): void {
@@ -50,7 +48,7 @@ function startRound(parts: Parts, member: Member): void {
   const { config, now, timers } = parts
   const seqNo = parts.pendingPings.expect({ kind: 'probe' })
   if (seqNo === undefined) return
-  const extraMs = patienceMs(parts)
+  const extraMs = parts.awareness.patienceMs(now, parts.members.size)
   const endMs = now + extraMs + parts.awareness.scale(config.probeIntervalMs)
   parts.probe = new ProbeRound(member, seqNo, now, endMs)
   parts.counters.add('probes_total')
@@ -60,14 +58,6 @@ function startRound(parts: Parts, member: Member): void {
     seqNo,
   })
   timers.set('probe-end', endMs, { kind: 'probe-end', seqNo })
-}
-
-/**
- * The further time that a busy node gives each step of a round. Other members are probably busy too. Every
- * member handles every false suspicion, which makes all of them busier, so a large cluster can afford few.
- */
-function patienceMs({ awareness, members, now }: Parts): number {
-  return awareness.recentLagMs(now) * Math.min(LAGS_MAX, Math.floor(members.size / MEMBERS_PER_LAG))
 }
 
 /**

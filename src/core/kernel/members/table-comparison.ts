@@ -42,7 +42,8 @@ export function compareWith(parts: Parts, member: Member): void {
   if (deferToExchange(parts, member)) return
   const checksum = parts.viewChecksum.value
   sendOwn(parts, member, { kind: 'viewRequest', id: COMPARING, checksum })
-  const at = parts.now + parts.config.probeTimeoutMs
+  const { awareness, config, members, now } = parts
+  const at = now + config.probeTimeoutMs + awareness.patienceMs(now, members.size)
   parts.timers.set(`compare:${member.name}`, at, { kind: 'compare', name: member.name })
 }
 

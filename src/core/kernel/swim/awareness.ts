@@ -9,6 +9,8 @@ const LAG_MEMORY_MS = 10_000
 /** The usual delay follows each tick by this share. A tick adds little, so one pause hardly counts. */
 const USUAL_SHARE = 0.25
 const USUAL_STEP_MS = 20
+const MEMBERS_PER_LAG = 50
+const LAGS_MAX = 20
 
 export class Awareness {
   readonly #max: number
@@ -57,6 +59,14 @@ export class Awareness {
   /** The longest delay of a recent tick. */
   recentLagMs(nowMs: number): number {
     return nowMs - this.#lag.atMs < LAG_MEMORY_MS ? this.#lag.lengthMs : 0
+  }
+
+  /**
+   * The further time that a busy node gives each answer. Other members are probably busy too. Every member
+   * handles every false suspicion, which makes all of them busier, so a large cluster can afford few.
+   */
+  patienceMs(nowMs: number, members: number): number {
+    return this.recentLagMs(nowMs) * Math.min(LAGS_MAX, Math.floor(members / MEMBERS_PER_LAG))
   }
 
   /** Returns `durationMs`, stretched in proportion to the score. */
