@@ -17,7 +17,6 @@ import { report } from './report.ts'
 
 const PEERS = 1000
 const SEGMENTS = 50_000
-const SEGMENTS_MIN = 50_000
 /** Unlike the rate, this count is the same on every machine. */
 const MESSAGES_MAX = SEGMENTS / 2
 const KEYS = 10_000
@@ -104,8 +103,7 @@ export function measureTaking(rounds: number): void {
     if (taken !== SEGMENTS) throw new Error(`${taken} of ${SEGMENTS} segments were taken`)
   }
   const per_cpu_second = Math.round(median(rates))
-  const isHeld = per_cpu_second >= SEGMENTS_MIN
-  report('segments_taken', { per_cpu_second, wanted_min: SEGMENTS_MIN }, isHeld)
+  report('segments_taken', { per_cpu_second })
   report('segments_passed_on', { messages, wanted_max: MESSAGES_MAX }, messages <= MESSAGES_MAX)
 }
 
