@@ -2,10 +2,8 @@
 //
 // A leaving node cannot see who calls `lock`: a handler that must finish, or a loop that would never stop.
 // So it admits both, and judges the section. Each one gets a short time before its signal aborts, and none
-// begins if the same work has just needed more time than is left. Once the handlers have ended, that also
-// holds for work that always needed more before the leave.
+// begins if the same work has just needed more time than is left.
 
-import { BoundedMap } from '../../core/base/bounded-map.ts'
 import { HearsayError, type Millis } from '../../core/index.ts'
 import { Condition } from '../async/condition.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
@@ -16,7 +14,6 @@ import type { Lease } from './lease.ts'
 /** A section may go on for this share of `leaveTimeoutMs` before its signal aborts. */
 const GRACE_SHARE = 0.2
 const RELEASED_MAX = 250
-const WORKS_MAX = 256
 
 export interface LeaveLimits {
   readonly timeoutMs: Millis
@@ -31,14 +28,12 @@ export class HeldLeases {
   readonly ended: Condition
   readonly #callByLease = new Map<Lease, Call>()
   readonly #graceByLease = new Map<Lease, Alarm>()
-  /** The shortest section before the leave, and the longest that has ended during it. */
-  readonly #shortestMsByWork = new BoundedMap<string, Millis>(WORKS_MAX)
-  readonly #longestMsByWork = new BoundedMap<string, Millis>(WORKS_MAX)
+  /** Of the sections that have ended during the leave. */
+  readonly #tookMsByWork = new Map<string, Millis>()
   readonly #budget: Budget
   readonly #clock: Clock
   #awaited = new Set<Lease>()
   #leave: LeaveLimits | undefined
-  #awaitsHandlers = true
 
   constructor(clock: Clock, budget: Budget) {
     this.#budget = budget
@@ -66,8 +61,10 @@ export class HeldLeases {
     this.#callByLease.delete(lease)
     this.#budget.remove(COST_BYTES.lease)
     if (releasedRun && this.released.push(releasedRun) > RELEASED_MAX) this.released.shift()
-    if (call.kind === 'lock') this.#noteDuration(workOf(call), lease.ageMs)
     if (this.#leave === undefined) return
+    const work = workOf(call)
+    if (call.kind === 'lock')
+      this.#tookMsByWork.set(work, Math.max(lease.ageMs, this.#tookMsByWork.get(work) ?? 0))
     this.#graceByLease.get(lease)?.clear()
     this.#graceByLease.delete(lease)
     this.#awaited.delete(lease)
@@ -77,10 +74,8 @@ export class HeldLeases {
   /** Whether the end of the node is likely to cut this section off. */
   isTooLate(call: Call): boolean {
     if (this.#leave === undefined) return false
-    const work = workOf(call)
-    const earlierMs = this.#awaitsHandlers ? undefined : this.#shortestMsByWork.get(work)
-    const tookMs = Math.max(this.#longestMsByWork.get(work) ?? 0, earlierMs ?? 0)
-    return tookMs > 0 && this.#clock.now() + tookMs > this.#leave.runsEndMs()
+    const tookMs = this.#tookMsByWork.get(workOf(call))
+    return tookMs !== undefined && this.#clock.now() + tookMs > this.#leave.runsEndMs()
   }
 
   /** Aborts the signals of jobs, and of sections that are too old for a handler to await them. */
@@ -92,18 +87,10 @@ export class HeldLeases {
     }
   }
 
-  /** Call it when the handlers have ended. */
   abortAll(): void {
-    this.#awaitsHandlers = false
     const error = leaving()
     for (const lease of this) lease.abort(error)
     this.#awaited = new Set(this)
-  }
-
-  #noteDuration(work: string, ms: Millis): void {
-    const [shortest, longest] = [this.#shortestMsByWork, this.#longestMsByWork]
-    if (this.#leave === undefined) shortest.set(work, Math.min(ms, shortest.get(work) ?? ms))
-    else longest.set(work, Math.max(ms, longest.get(work) ?? ms))
   }
 
   #abortSoon(lease: Lease, { timeoutMs, runsEndMs }: LeaveLimits): void {

@@ -200,20 +200,18 @@ test.for([800, 2000])(
   },
 )
 
-test.for([
-  ['is refused if its work has always taken longer', 'job', [2500, 3000], 'HEARSAY_LEFT'],
-  ['begins if its work has once been quick enough', 'job', [10, 3000], 'ok'],
-  ['begins while a handler may need it', 'handler', [2500, 3000], 'ok'],
-] as const)('the first section late in a leave %s', async ([, kind, earlierMs, expected]) => {
-  await using cluster = await settled()
-  const server = cluster.node('n2')
-  const sync = (ms: number) => outcome(server.lock('sync', () => sleep(cluster, ms)))
-  for (const ms of earlierMs) await cluster.complete(sync(ms))
-  void BEGIN[kind](server, cluster.node('n1'), () => sleep(cluster, 4000))
-  await cluster.run(50)
-  void server.leave()
-  await cluster.run(3000)
-  expect(await cluster.complete(sync(2500))).toBe(expected)
-  expect(await cluster.complete(sync(2500))).toBe('HEARSAY_LEFT')
-  await cluster.run(3000)
+test('an aborted singleton saves under a lock whose section once took longer than a leave', async () => {
+  await using cluster = await simCluster({ nodes: 3 })
+  const node = cluster.node('n1')
+  const save = (ms: number) =>
+    node.lock('index', () => new Promise((done) => cluster.after(ms, () => done(ms))))
+  await cluster.complete(save(6000))
+  let saved: unknown
+  node.singleton('poll', async ({ signal }) => {
+    await new Promise((done) => signal.addEventListener('abort', done))
+    saved = await save(20)
+  })
+  await cluster.run(1000)
+  await cluster.complete(node.leave())
+  expect(saved).toBe(20)
 })
