@@ -20,7 +20,6 @@ import { assemble, type CoreParts } from './kernel/assemble.ts'
 import { perform } from './kernel/commands.ts'
 import { keyUse } from './kernel/key-use.ts'
 import { watchedMembers } from './kernel/members/crash-checks.ts'
-import { isBusyWithJoins } from './kernel/members/join-batches.ts'
 import type { Commands, Parts, Service } from './kernel/port/parts.ts'
 import { viewOf } from './kernel/port/views.ts'
 import { step } from './kernel/step.ts'
@@ -97,13 +96,9 @@ export class Core implements Machine, Reads {
     return watchedMembers(this.#parts).map(({ name }) => name)
   }
 
-  isBusyWithJoins(nowMs: Millis): boolean {
-    return isBusyWithJoins(this.#parts, nowMs)
-  }
-
   patienceMs(): Millis {
     const { awareness, members, now } = this.#parts
-    return awareness.patienceMs(now, members.size)
+    return awareness.isBusy ? awareness.patienceMs(now, members.size) : 0
   }
 
   dialled(): readonly JoinTarget[] {

@@ -48,7 +48,6 @@ export function withStep(machine: Machine & Reads, step: Machine['step']): Machi
     memberView: (name) => machine.memberView(name),
     evidence: (name) => machine.evidence(name),
     watched: () => machine.watched?.() ?? [],
-    isBusyWithJoins: (nowMs) => machine.isBusyWithJoins?.(nowMs) ?? false,
     patienceMs: () => machine.patienceMs?.() ?? 0,
     viewChecksum: () => machine.viewChecksum(),
     queued: () => machine.queued(),

@@ -94,8 +94,6 @@ export interface Reads {
   evidence(name: string): readonly Evidence[]
   /** The ring neighbours to which the host should keep a connection; see the command `link-lost`. */
   watched?(): readonly string[]
-  /** Whether this process is overloaded, and so many members join that these neighbours will soon change. */
-  isBusyWithJoins?(nowMs: Millis): boolean
   /** The further time that this node gives an answer while it is busy in a large cluster; otherwise 0. */
   patienceMs?(): Millis
   /** The addresses to join that have neither answered nor failed yet. */

@@ -8,7 +8,7 @@ import { Deadline } from '../base/deadline.ts'
 
 export interface WatchParts {
   readonly clock: Clock
-  readonly machine: Pick<Reads, 'isBusyWithJoins' | 'size' | 'watched'>
+  readonly machine: Pick<Reads, 'patienceMs' | 'size' | 'watched'>
   /** Dials a member unless its link is connected. Returns whether it is. */
   readonly connect: (name: string) => boolean
   /** Called when the other side, or the network, has closed the connection to a member. */
@@ -20,10 +20,10 @@ const FOLLOW_MS_PER_MEMBER = 10
 /** The watch also follows when no member has changed for this long. */
 const QUIET_MS = 1000
 /**
- * An overloaded node waits so long for the end of a flood of joins. Its batches are seconds apart, each brings other
- * neighbours, and those refuse a member that they do not have yet. Probes find crashes meanwhile.
+ * A busy node adds its patience to the quiet time, and this multiple to the longest wait. Its batches of
+ * joins are seconds apart, and each brings other neighbours, which refuse a member that they lack.
  */
-const FLOOD_MS_MAX = 60_000
+const PATIENCES_MAX = 4
 
 export class Watch {
   readonly #parts: WatchParts
@@ -56,9 +56,9 @@ export class Watch {
     if (this.#changes === undefined) return 0
     const { clock, machine } = this.#parts
     const { firstMs, lastMs } = this.#changes
-    const nowMs = clock.now()
-    if (machine.isBusyWithJoins?.(nowMs)) return Math.min(QUIET_MS, firstMs + FLOOD_MS_MAX - nowMs)
-    return Math.min(firstMs + machine.size * FOLLOW_MS_PER_MEMBER, lastMs + QUIET_MS) - nowMs
+    const patienceMs = machine.patienceMs?.() ?? 0
+    const latestMs = firstMs + machine.size * FOLLOW_MS_PER_MEMBER + PATIENCES_MAX * patienceMs
+    return Math.min(latestMs, lastMs + QUIET_MS + patienceMs) - clock.now()
   }
 
   connectionLost(name: string): void {

@@ -42,3 +42,14 @@ test('among 100 members, two busy ones open no connection to check each other', 
   for (let count = 0; count < 4; count++) await cluster.complete(caller.request('n50', 'work'))
   expect(dials() - before).toBe(0)
 })
+
+test('after one pause, a request among 100 members still avoids a broken path in time', async () => {
+  await using cluster = await simCluster({ nodes: 100, options: { logger: false } })
+  for (const name of ['n2', 'n3']) cluster.node(name).onRequest('work', () => '')
+  await cluster.run(3000)
+  cluster.cut('n13', 'n2')
+  cluster.freeze('n13', 1900)
+  await cluster.run(3000)
+  const calls = [1, 2].map(() => cluster.node('n13').request({}, 'work', '', { timeoutMs: 1000 }))
+  expect((await cluster.complete(Promise.all(calls))).map(({ from }) => from)).toEqual(['n3', 'n3'])
+})

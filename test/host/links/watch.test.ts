@@ -192,21 +192,15 @@ test('a large cluster is watched a second after its last change', () => {
   expect(watch.has('b')).toBe(true)
 })
 
-test.each([
-  [20_000, 20_000],
-  [300_000, 60_000],
-])('in a flood of joins of %i ms, a busy node first dials after %i ms', (floodMs, firstMs) => {
+test('a busy node dials no neighbours between two batches of joins', () => {
   const clock = new ManualClock()
-  const startMs = clock.now()
-  const dialsMs: number[] = []
-  const isBusyWithJoins = (nowMs: number) => nowMs < startMs + floodMs
-  const watch = new Watch({
-    clock,
-    machine: { size: 500, watched: () => ['n2'], isBusyWithJoins },
-    connect: () => dialsMs.push(clock.now() - startMs) > 0,
-    onLinkLost: () => {},
-  })
-  watch.membersChanged()
-  clock.run(70_000)
-  expect(dialsMs[0]).toBe(firstMs)
+  const machine = { size: 500, watched: () => ['b'], patienceMs: () => 3000 }
+  const watch = new Watch({ clock, machine, connect: () => true, onLinkLost() {} })
+  for (let batch = 0; batch < 3; batch++) {
+    watch.membersChanged()
+    clock.run(3000)
+  }
+  expect(watch.has('b')).toBe(false)
+  clock.run(1000)
+  expect(watch.has('b')).toBe(true)
 })

@@ -27,8 +27,6 @@ const BACK_OFF = 3
  * iteration of its event loop, so rounds that fill the cores hold up the seed, and cause further rounds.
  */
 const MEMBERS_PER_LAG = 12
-/** A process whose ticks are usually later than this is overloaded. The host's grid delays them by up to 20 ms. */
-const BUSY_LAG_MS = 25
 const PAUSE_MS_MAX = 10_000
 /** After this many failed rounds in a row, the held joins are gossiped. */
 const FAILURES_MAX = 3
@@ -47,16 +45,6 @@ export function isBatched(
     'many members join; their joins travel in batches only if all run hearsay 0.3 or later'
   log(parts, 'info', 'join-flood', text)
   return false
-}
-
-/** Whether a large table grows by a flood of joins while this process is overloaded. */
-export function isBusyWithJoins(parts: Parts, nowMs: number): boolean {
-  const { awareness, joinFlood, members } = parts
-  return (
-    joinFlood.isUnderWay(nowMs) &&
-    members.size > GOSSIP_ROWS_MAX &&
-    awareness.usualLagMs > BUSY_LAG_MS
-  )
 }
 
 /** Keeps a join for the next round, and starts the rounds if none run. */
@@ -88,9 +76,8 @@ export function runBatchRound(parts: Parts): void {
 }
 
 /** The time that a busy node leaves between two rounds, or two probes, during a flood. */
-export function restMs(parts: Parts): number {
-  const { awareness, members, now } = parts
-  if (!isBusyWithJoins(parts, now)) return 0
+export function restMs({ awareness, joinFlood, members, now }: Parts): number {
+  if (!awareness.isBusy || !joinFlood.isUnderWay(now) || members.size <= GOSSIP_ROWS_MAX) return 0
   return Math.min(PAUSE_MS_MAX, (awareness.usualLagMs * members.size) / MEMBERS_PER_LAG)
 }
 

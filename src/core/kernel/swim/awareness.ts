@@ -9,6 +9,8 @@ const LAG_MEMORY_MS = 10_000
 /** The usual delay follows each tick by this share. A tick adds little, so one pause hardly counts. */
 const USUAL_SHARE = 0.25
 const USUAL_STEP_MS = 20
+/** The host's grid delays each tick by up to 20 ms, so one pause on top of that stays within this. */
+const BUSY_LAG_MS = 40
 const MEMBERS_PER_LAG = 50
 const LAGS_MAX = 20
 
@@ -50,6 +52,10 @@ export class Awareness {
   /** The delay that the ticks of this process have as a rule. */
   get usualLagMs(): number {
     return this.#usualLagMs
+  }
+
+  get isBusy(): boolean {
+    return this.#usualLagMs > BUSY_LAG_MS
   }
 
   noteLag(nowMs: number, lengthMs: number): void {
