@@ -19,11 +19,13 @@ import type { TunnelHello } from '../wire/tunnel-hello.ts'
 import type { Evidence } from './evidence.ts'
 import type { KeyCommand, KeyNotice, KeyOutcome } from './key-io.ts'
 import type { LeafCommand } from './leaf-commands.ts'
+import type { Receipt, ViewAnswer } from './member-answers.ts'
 import type { Change, MemberView, Status } from './member-view.ts'
 import type { MetaCommand } from './meta-commands.ts'
 import type { SharedChange, StateReads } from './state-io.ts'
 
 export type * from './key-io.ts'
+export type * from './member-answers.ts'
 export type * from './member-view.ts'
 export type * from './state-io.ts'
 
@@ -331,35 +333,6 @@ export type Obstacle =
   | { readonly kind: 'name-taken'; readonly holder: Address }
   /** No member has sent us the logical time of events yet, so ours would count as old. */
   | { readonly kind: 'event-clock' }
-
-/** The answer of a member about its own view. */
-export interface ViewAnswer {
-  readonly name: string
-  /** The 32-bit sum of one CRC-32 for each living member. Suspects count as alive. */
-  readonly checksum: number
-  readonly alive: number
-  readonly suspect: number
-  readonly failed: number
-  readonly left: number
-  /** Rows that differ from ours; empty if the checksums are equal. At most 64. */
-  readonly differs: readonly ViewDifference[]
-}
-
-/** A member whose status differs between two nodes. */
-export interface ViewDifference {
-  readonly name: string
-  readonly ours: Status | 'unknown'
-  readonly theirs: Status | 'unknown'
-}
-
-/** A member's record of when it first received an event. */
-export interface Receipt {
-  readonly name: string
-  /** The member that sent it; empty at the author. */
-  readonly from: string
-  /** Milliseconds of the wall clock (Unix time) at the member. */
-  readonly wallMs: Millis
-}
 
 // ---- notices ----------------------------------------------------------------------
 
