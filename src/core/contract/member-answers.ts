@@ -27,6 +27,6 @@ export interface Receipt {
   readonly name: string
   /** The member that sent it; empty at the author. */
   readonly from: string
-  /** numbereconds of the wall clock (Unix time) at the member. */
+  /** Milliseconds of the wall clock (Unix time) at the member. */
   readonly wallMs: number
 }
