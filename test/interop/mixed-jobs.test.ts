@@ -21,6 +21,11 @@ let rounds = 0
 const askAll = (call: string, ...given: unknown[]) =>
   Promise.all([...members.values()].map((member) => member.ask(call, ...given)))
 
+async function untilAllOwnKeys(): Promise<void> {
+  const agree = async () => (await askAll('ownerCount')).every((count) => count === members.size)
+  await until('all members own keys', agree, 20_000)
+}
+
 async function start(release: keyof typeof dists): Promise<void> {
   const host = addresses.push(`${loopback(FAMILY, addresses.length + 1)}:7946`)
   const options = {
@@ -30,8 +35,14 @@ async function start(release: keyof typeof dists): Promise<void> {
     join: addresses,
   }
   const member = new ReleaseMember(dists[release], options)
+  const others = [...members.values()]
   members.set(member.name, member)
   started.push(member)
+  // Release 0.2 doubles counts among its own members if one begins to count while it joins.
+  if (dists[release] === distOf('0.2.0')) {
+    await untilAllOwnKeys()
+    await Promise.all(others.map((other) => other.ask('limit', 'get', CLIENTS)))
+  }
   await member.ask('limit', 'get', [])
   for (const options of QUORUMS) await member.ask('schedule', options)
 }
@@ -46,8 +57,7 @@ async function leave(name: string): Promise<void> {
 
 /** All members count the same hits, new jobs run once, and those of earlier rounds do not run. */
 async function checkRound(): Promise<void> {
-  const agree = async () => (await askAll('ownerCount')).every((count) => count === members.size)
-  await until('all members own keys', agree, 20_000)
+  await untilAllOwnKeys()
   const counts = async () => new Set((await askAll('limit', 'get', CLIENTS)).flat())
   await expect.poll(counts, { timeout: 5000 }).toEqual(new Set([hits]))
   await askAll('limit', 'increment', CLIENTS)

@@ -1,8 +1,9 @@
 // Exchanges counts with members of release 0.2. They find counting members by a topic, and add
-// each count that they receive, so none may be sent to them twice.
+// each count that they receive, so none may be sent to them twice. They may send one twice themselves,
+// since they keep it until the answer, and a join starts two transfers.
 
 import { releaseAt } from '../../core/base/releases.ts'
-import { hearsayVersion } from '../../core/index.ts'
+import { hearsayVersion, type Millis } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { Waiting } from '../../host/api/waiting-api.ts'
@@ -14,22 +15,46 @@ import type { Change, CountTable } from './count-table.ts'
 
 const TOPIC = 'hearsay limits'
 const REQUEST = 'hearsay limits moved'
+/** A count from the same member can be a repeat for so long. */
+const REPEAT_MS = 5000
+
+interface Arrival {
+  readonly from: string
+  readonly change: Change
+  readonly atMs: Millis
+}
 
 export function receiveLegacyCounts(
   node: Node,
   table: CountTable,
   handOver: HandOver<CountRow>,
 ): void {
+  const { clock } = tablesOf(node).host
+  const arrivalByRow = new WeakMap<CountRow, Arrival>()
+  const add = (arrival: Arrival): void => {
+    const { change } = arrival
+    const known = table.get(change.key)
+    table.apply({ ...change, hits: newHits(arrival, known && arrivalByRow.get(known)) })
+    const row = table.get(change.key)
+    if (row !== undefined) arrivalByRow.set(row, arrival)
+  }
   node.onRequest(REQUEST, ({ from, text }) => {
     for (const change of JSON.parse(text) as readonly Change[]) {
       // Only a member that leaves gives away a key that it owns.
       if (handOver.owner(change.key) === from) handOver.legacyLeaves(from)
-      table.apply(change)
+      add({ from, change, atMs: clock.now() })
       handOver.spread(change.key)
     }
     return ''
   })
   whenLegacyMemberLives(node, () => announce(node, handOver))
+}
+
+/** A repeat has at least the same hits, and no more time left. A count that began after the transfer is younger. */
+function newHits({ from, change, atMs }: Arrival, last: Arrival | undefined): number {
+  if (last?.from !== from || atMs > last.atMs + REPEAT_MS) return change.hits
+  const isRepeat = change.hits >= last.change.hits && change.windowMs <= last.change.windowMs
+  return isRepeat ? change.hits - last.change.hits : change.hits
 }
 
 /** Calls `begin` once. Without such a member, the topic would connect all members for nothing. */
