@@ -5,10 +5,8 @@ import { moduleOf } from './build.ts'
 import type { Hunters, Mutant } from './mutant.ts'
 import type { Hunt, Storm } from './worker.ts'
 
-/** The time limit of one storm; it normally takes a fraction of a second. */
-const STORM_MS_MAX = 60_000
-/** Without a defect, reaching the limit fails the check, and a busy machine must not cause that. */
-const SOUND_STORM_MS_MAX = 600_000
+/** A storm takes seconds at most. A hang counts as a finding, so a busy machine must not reach this limit. */
+const STORM_MS_MAX = 600_000
 
 export interface Caught {
   readonly mutant: Mutant
@@ -37,19 +35,18 @@ export function hunt(mutant: Mutant, { by, seeds, plans, aim }: Plan): Promise<C
   const twice = mutant.name === 'sound' || mutant.aim === 'S18' || mutant.aim === 'S21'
   // The naive model can find defects that the checkers cannot.
   const secondOpinion = mutant.name === 'sound' || mutant.aim === 'model'
-  const limitMs = mutant.name === 'sound' ? SOUND_STORM_MS_MAX : STORM_MS_MAX
   const workerData: Hunt = { module: moduleOf(mutant), seeds, plans, by, aim, twice, secondOpinion }
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData })
   return new Promise((resolve, reject) => {
     const stop = (): void => {
       const seed = seeds[storms.length] ?? 0
-      storms.push({ seed, id: 'time', what: `not over after ${limitMs} ms` })
+      storms.push({ seed, id: 'hang', what: `not over after ${STORM_MS_MAX} ms` })
       void worker.terminate()
     }
-    let alarm = setTimeout(stop, limitMs)
+    let alarm = setTimeout(stop, STORM_MS_MAX)
     worker.on('message', (storm: Storm) => {
       clearTimeout(alarm)
-      alarm = setTimeout(stop, limitMs)
+      alarm = setTimeout(stop, STORM_MS_MAX)
       storms.push(storm)
     })
     worker.on('error', reject)
