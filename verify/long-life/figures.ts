@@ -6,6 +6,8 @@ import type { SimCluster } from 'hearsay/testing'
 /** For each name, the highest value of any member. */
 export type Figures = ReadonlyMap<string, number>
 
+/** Counters and durations. */
+const NOT_A_SIZE = /_total|_ms(_max)?$/
 const IDLE_MINUTES = 60
 /** Days differ by chance. */
 const SPREAD = 1.1
@@ -64,7 +66,7 @@ export async function figuresOf(cluster: SimCluster): Promise<Figures> {
       idle_bytes_a_minute: Math.round((sentIn(metrics) - (before[at] ?? 0)) / IDLE_MINUTES),
     }
     for (const [name, value] of Object.entries(all)) {
-      if (!/_total|_ms$/.test(name)) figures.set(name, Math.max(value, figures.get(name) ?? 0))
+      if (!NOT_A_SIZE.test(name)) figures.set(name, Math.max(value, figures.get(name) ?? 0))
     }
   }
   return figures
