@@ -90,7 +90,8 @@ test.each([
   ['a count that began later is added', 'n2', 100, { hits: 5, windowMs: 59_950 }, 10],
   ['a smaller count is added', 'n2', 0, { hits: 2, windowMs: 40_000 }, 7],
   ['the count of another member is added', 'n3', 0, { hits: 5, windowMs: 40_000 }, 10],
-  ['a much later transfer is added', 'n2', 25_000, { hits: 5, windowMs: 36_000 }, 10],
+  ['a count that ends later is added', 'n2', 3000, { hits: 5, windowMs: 39_000 }, 10],
+  ['a late repeat adds nothing', 'n2', 6000, { hits: 5, windowMs: 34_000 }, 5],
 ])('after release 0.2 has moved a count, %s', async (_, from, afterMs, second, hits) => {
   await using cluster = await simCluster({ nodes: 3 })
   const counts = new SharedCounts(cluster.node('n1'))

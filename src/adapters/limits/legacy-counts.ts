@@ -15,8 +15,8 @@ import type { Change, CountTable } from './count-table.ts'
 
 const TOPIC = 'hearsay limits'
 const REQUEST = 'hearsay limits moved'
-/** A count from the same member can be a repeat for so long. */
-const REPEAT_MS = 5000
+/** Two transfers of one count differ by this much in their delay at most. */
+const JITTER_MS = 500
 
 interface Arrival {
   readonly from: string
@@ -50,10 +50,11 @@ export function receiveLegacyCounts(
   whenLegacyMemberLives(node, () => announce(node, handOver))
 }
 
-/** A repeat has at least the same hits, and no more time left. A count that began after the transfer is younger. */
+/** A repeat has at least the same hits, in the same window. A count that began after the transfer ends later. */
 function newHits({ from, change, atMs }: Arrival, last: Arrival | undefined): number {
-  if (last?.from !== from || atMs > last.atMs + REPEAT_MS) return change.hits
-  const isRepeat = change.hits >= last.change.hits && change.windowMs <= last.change.windowMs
+  if (last?.from !== from || change.hits < last.change.hits) return change.hits
+  const agedMs = last.change.windowMs - change.windowMs
+  const isRepeat = agedMs >= Math.max(0, atMs - last.atMs - JITTER_MS)
   return isRepeat ? change.hits - last.change.hits : change.hits
 }
 
