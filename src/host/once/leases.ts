@@ -183,6 +183,9 @@ export class Leases implements AttemptParts, RunParts {
       const taken = await this.#attempt(call, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
       if (taken instanceof Lease) return taken
       if (taken.kind === 'lost' && isFinished(taken.claim)) return taken.claim
+      // The next turn may come at once, before the timer of its wait.
+      const { timeoutMs, wholeMs } = waiting()
+      if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
       delay = delayOf(taken)
     }
   }

@@ -55,11 +55,19 @@ export function noRoom({ name }: Call): HearsayError {
   return new HearsayError('HEARSAY_NO_ROOM', text)
 }
 
-/** The error of a try. */
-export function timedOut({ kind, name }: Call, { reason, text }: DelayCause): HearsayError {
-  return new HearsayError('HEARSAY_TIMEOUT', `${kind} ${name}: not within 0 ms: ${text}`, {
-    reason,
-  })
+/** The error of a try, or of a call whose time has ended during an attempt. */
+export function timedOut(
+  { kind, name }: Call,
+  { reason, text }: DelayCause,
+  withinMs = 0,
+): HearsayError {
+  return new HearsayError(
+    'HEARSAY_TIMEOUT',
+    `${kind} ${name}: not within ${Math.round(withinMs)} ms: ${text}`,
+    {
+      reason,
+    },
+  )
 }
 
 /** Adds the reason to the error of a time limit. The reason of the caller's signal stays as it is. */

@@ -232,6 +232,22 @@ describe('a call that waits', () => {
     await expect(cluster.complete(ended)).rejects.toThrow('enough')
     await cluster.close()
   })
+
+  test('ends after its time also on a busy member whose votes stay undecided', async () => {
+    const { cluster } = await OnceRig.make({ nodes: 3, seed: 15 })
+    cluster.busy('n2', 100)
+    await cluster.run(3000)
+    cluster.block('tcp', ['n2'])
+    const codes: string[] = []
+    for (const key of ['a', 'b', 'c', 'd'])
+      cluster
+        .node('n2')
+        .once(key, () => {}, { wait: true, timeoutMs: 20_000 })
+        .catch(({ code }) => codes.push(code))
+    await cluster.run(40_000)
+    expect(codes).toEqual(Array(4).fill('HEARSAY_TIMEOUT'))
+    await cluster.close()
+  })
 })
 
 describe('the signal of a run', () => {
