@@ -75,6 +75,12 @@ const rows: readonly Mutant[] = [
     aim: 'recovers',
     patches: [
       { file: 'host/once/lease.ts', find: '!mustYield(this.#parts.claim, rival)', replace: 'true' },
+      // Otherwise one lease still ends for lack of votes.
+      {
+        file: 'host/once/ballot.ts',
+        find: 'vote.claim.run === claim.run)',
+        replace: 'vote.claim.run === claim.run || (onRival && !claim.hasQuorum))',
+      },
     ],
   },
   {
