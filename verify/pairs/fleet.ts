@@ -19,6 +19,8 @@ export interface Process {
   stopMs: number
   exitMs: number
   hasCrashed: boolean
+  /** When it has declared each other member failed. */
+  readonly verdictMsByName: Map<string, number>
   blockedUntilMs: number
   blockedForMs: number
 }
@@ -128,10 +130,22 @@ export class Fleet {
   #add(node: Node, isNew: boolean): Process {
     const id = this.all.some((one) => one.id === node.name) ? `${node.name}'` : node.name
     const times = { readyMs: NEVER, stopMs: NEVER, exitMs: NEVER, blockedUntilMs: 0 }
-    const process = { id, node, isNew, hasCrashed: false, blockedForMs: 0, ...times }
+    const verdictMsByName = new Map<string, number>()
+    const process = {
+      id,
+      node,
+      isNew,
+      hasCrashed: false,
+      verdictMsByName,
+      blockedForMs: 0,
+      ...times,
+    }
     this.all.push(process)
     this.splits.watch(node, () => process.exitMs === NEVER)
-    node.on('member-failed', ({ member }) => this.note(`${id} declares ${member.name} failed`))
+    node.on('member-failed', ({ member }) => {
+      verdictMsByName.set(member.name, this.nowMs)
+      this.note(`${id} declares ${member.name} failed`)
+    })
     void this.#awaitReady(process)
     return process
   }

@@ -121,7 +121,7 @@ export class Judge {
     const fromMs = Math.max(atMs, by.readyMs)
     const canGoOn = this.#canGoOn(by, atMs, fromMs + GRANT_MS)
     if (!canGoOn && call.error !== undefined) return
-    const dueMs = Math.max(fromMs, canGoOn ? this.#handedOverMs : this.#overMs) + GRANT_MS
+    const dueMs = Math.max(fromMs, canGoOn ? this.#handedOverMs(by) : this.#overMs) + GRANT_MS
     if (by.stopMs <= dueMs) return
     const what = `${by.id} asks at ${timeOf(atMs)}, and ${outcomeOf(call)}; it was due at ${timeOf(dueMs)}`
     this.#expect('late', key, beganMs <= dueMs, what)
@@ -138,7 +138,7 @@ export class Judge {
     const isDuring = fromMs >= strike.fromMs && fromMs + TIE_MS <= strike.fromMs + strike.forMs
     if (key.use !== 'contended' || !isCut || !areBoth || !isDuring) return
     const holds = calls.some(
-      ({ beganMs }) => beganMs <= Math.max(fromMs + TIE_MS, this.#handedOverMs + GRANT_MS),
+      ({ by, beganMs }) => beganMs <= Math.max(fromMs + TIE_MS, this.#handedOverMs(by) + GRANT_MS),
     )
     const outcomes = calls.map((call) => `${call.by.id} ${outcomeOf(call)}`).join(', and ')
     this.#expect('tie', key, holds, `both ask by ${timeOf(fromMs)}; ${outcomes}`)
@@ -185,10 +185,23 @@ export class Judge {
     return Math.max(...gone.map(({ stopMs }) => stopMs))
   }
 
-  get #handedOverMs(): number {
-    const leftMs = this.#cutOffAtLeaveMs
+  /** Until then, a caller may wait for a silent member, because at most half of the earlier members remain beside it. */
+  #handedOverMs(by: Process): number {
+    const { fleet, harm, strike } = this.#scene
+    const { victim, peers } = strike
+    if (harm !== 'cut off' && !victim.hasCrashed && !(harm === 'detour' && this.#isStruck(by)))
+      return 0
+    const silent = by === victim ? peers : [victim]
+    const before = fleet.all.filter(({ isNew }) => !isNew)
+    const gone = before.filter(({ exitMs }) => exitMs < NEVER && exitMs >= strike.fromMs)
+    const remaining = before.filter((one) => !gone.includes(one) && !silent.includes(one))
+    if (gone.length === 0 || 2 * remaining.length > before.length) return 0
+    const leftMs = Math.max(...gone.map(({ stopMs }) => stopMs))
+    const failedMs = Math.max(
+      ...silent.map(({ node }) => by.verdictMsByName.get(node.name) ?? NEVER),
+    )
     // A leave takes up to `GRANT_MS`.
-    return leftMs === undefined ? 0 : Math.min(leftMs + GRANT_MS + HAND_OVER_MS, this.#overMs)
+    return Math.min(leftMs + GRANT_MS + HAND_OVER_MS, failedMs, this.#overMs)
   }
 
   /** When the effects of the fault must have ended. */

@@ -6,10 +6,10 @@ import {
   type Hold,
   isConnected,
   mustExclude,
-  type Quorum,
   quorumsOf,
   RECORD_MS,
   stopsIn,
+  type Terms,
 } from './conditions.ts'
 import { Executions } from './executions.ts'
 
@@ -89,7 +89,7 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
   const { ran, by } = await run.node.once(
     key,
     ({ signal }) => {
-      job.done = all.findLast((one) => one.isFinished && mustBeRecorded(world, quorum, one))
+      job.done = all.findLast((one) => one.isFinished && mustBeRecorded(world, executions, one))
       checkNotDone(job, run)
       return executions.execute(
         run,
@@ -110,10 +110,22 @@ async function once(world: World, job: Job, run: Run, wait: boolean): Promise<vo
 }
 
 /** A crash takes a finished run whose end has not reached the voters. With a quorum, an outage may too. */
-function mustBeRecorded(world: World, quorum: Quorum, { run, untilMs }: Hold): boolean {
+function mustBeRecorded(world: World, { quorum, leaseMs }: Terms, hold: Hold): boolean {
+  const { run, untilMs } = hold
   const recordedMs = untilMs + RECORD_MS
   if (isConnected(world, untilMs, recordedMs)) return !run.isKilled || run.stopMs >= recordedMs
-  return quorum === undefined && !run.isKilled
+  return quorum === undefined && !run.isKilled && !isEndUnsent(world, hold, leaseMs)
+}
+
+/** Whether the process had no TCP to any other member from the end of its job until its lease ended, or it exited. */
+function isEndUnsent(world: World, { run, fromMs, untilMs }: Hold, leaseMs: number): boolean {
+  return world.outagesIn(untilMs, untilMs).some((outage) => {
+    if (outage.kind !== 'tcp' && outage.kind !== 'no-tcp') return false
+    const renewedMs = Math.max(fromMs, outage.fromMs - leaseMs / 3)
+    const freeMs = Math.min(renewedMs + leaseMs - world.slackMs, run.endMs)
+    const isAlone = world.runs.every((one) => one === run || outage.separates(run.name, one.name))
+    return isAlone && freeMs <= Math.min(outage.overMs, world.nowMs)
+  })
 }
 
 function checkNotDone({ done, executions }: Job, run: Run): void {

@@ -178,10 +178,15 @@ function checkChoice(world: World, offers: readonly Offer[], round: Round): void
     const owner = round.owners.find((name) => steady.includes(name))
     if (froms[0] !== owner)
       world.report('delivery', call, `reaches ${froms}, not the owner ${owner}`)
-  } else if (!world.plan.hasTinyLimits) {
+  } else if (!world.plan.hasTinyLimits && !isAnyBusy(world, [call.run.name, ...steady])) {
     world.judge('requests are spread')
     const shares = steady.map((name) => froms.filter((from) => from === name).length)
     if (Math.max(...shares) - Math.min(...shares) > 1)
       world.report('delivery', call, `reaches ${froms} among ${steady}`)
   }
+}
+
+/** Slow members get a smaller share, and to a busy caller all others look slower than itself. */
+function isAnyBusy({ runs }: World, names: readonly string[]): boolean {
+  return runs.some(({ name, turnMs }) => turnMs > 0 && names.includes(name))
 }
