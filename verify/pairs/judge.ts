@@ -168,34 +168,41 @@ export class Judge {
     const silent = new Set(crashes.map(({ node }) => node.name))
     if (isMet)
       for (const { node } of isVictim ? strike.peers : [strike.victim]) silent.add(node.name)
-    const before = fleet.all.filter(({ isNew }) => !isNew)
     const staying = fleet.all.filter(({ stopMs, hasCrashed }) => stopMs === NEVER || hasCrashed)
-    return [before, staying].every((members) => {
+    return [this.#earlier, staying].every((members) => {
       const names = [...new Set(members.map(({ node }) => node.name))]
       return 2 * names.filter((name) => silent.has(name)).length < names.length
     })
   }
 
+  /** The members from before the change. */
+  get #earlier(): Process[] {
+    return this.#scene.fleet.all.filter(({ isNew }) => !isNew)
+  }
+
+  /** The earlier members that have exited since the fault began. */
+  get #gone(): Process[] {
+    const { fromMs } = this.#scene.strike
+    return this.#earlier.filter(({ exitMs }) => exitMs < NEVER && exitMs >= fromMs)
+  }
+
   /** When half of the earlier members or more began to leave, if a member was cut off before they had gone. */
   get #cutOffAtLeaveMs(): number | undefined {
-    const { fleet, harm, strike } = this.#scene
-    const before = fleet.all.filter(({ isNew }) => !isNew)
-    const gone = before.filter(({ exitMs }) => exitMs < NEVER && exitMs >= strike.fromMs)
-    if (harm !== 'cut off' || 2 * gone.length < before.length) return undefined
+    const gone = this.#gone
+    if (this.#scene.harm !== 'cut off' || 2 * gone.length < this.#earlier.length) return undefined
     return Math.max(...gone.map(({ stopMs }) => stopMs))
   }
 
   /** Until then, a caller may wait for a silent member, because at most half of the earlier members remain beside it. */
   #handedOverMs(by: Process): number {
-    const { fleet, harm, strike } = this.#scene
+    const { harm, strike } = this.#scene
     const { victim, peers } = strike
     if (harm !== 'cut off' && !victim.hasCrashed && !(harm === 'detour' && this.#isStruck(by)))
       return 0
     const silent = by === victim ? peers : [victim]
-    const before = fleet.all.filter(({ isNew }) => !isNew)
-    const gone = before.filter(({ exitMs }) => exitMs < NEVER && exitMs >= strike.fromMs)
-    const remaining = before.filter((one) => !gone.includes(one) && !silent.includes(one))
-    if (gone.length === 0 || 2 * remaining.length > before.length) return 0
+    const gone = this.#gone
+    const remaining = this.#earlier.filter((one) => !gone.includes(one) && !silent.includes(one))
+    if (gone.length === 0 || 2 * remaining.length > this.#earlier.length) return 0
     const leftMs = Math.max(...gone.map(({ stopMs }) => stopMs))
     const failedMs = Math.max(
       ...silent.map(({ node }) => by.verdictMsByName.get(node.name) ?? NEVER),
