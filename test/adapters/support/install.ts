@@ -5,6 +5,9 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs'
 import { IS_OLDEST, NEWEST, PROJECT } from './project.ts'
 
+/** npm can hang after its downloads, and Vitest sets no limit on this setup. It usually takes under a minute. */
+const INSTALL_MS = 600_000
+
 /** Vitest calls it before the tests. */
 export function setup(): void {
   install(NEWEST)
@@ -21,7 +24,12 @@ function install(cwd: string): void {
   const [lock, installed] = [`${cwd}/package-lock.json`, `${cwd}/node_modules/.installed.json`]
   if (existsSync(installed) && readFileSync(installed).equals(readFileSync(lock))) return
   const words = ['ci', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund']
-  execFileSync('npm', words, { cwd, stdio: ['ignore', 'ignore', 'inherit'] })
+  execFileSync('npm', words, {
+    cwd,
+    stdio: ['ignore', 'ignore', 'inherit'],
+    timeout: INSTALL_MS,
+    killSignal: 'SIGKILL',
+  })
   cpSync(lock, installed)
 }
 
