@@ -25,6 +25,8 @@ const NEWS_MS = 2000
 const ANSWERED_MS = 1000
 /** A handler starts at most this long after its caller has timed out. */
 const LATE_MS = 200
+/** From this delay on, jitter alone can make a member late for a moment, and requests then avoid it. */
+const JITTER_DELAY_MS = 20
 
 /** A period in which a process has the handler. */
 interface Offer {
@@ -41,6 +43,12 @@ interface Round {
   readonly owners: readonly string[] | undefined
   /** Whether the caller took a killed process for alive. */
   readonly hasGhost: boolean
+}
+
+/** A round whose calls did not go to the members in turn. */
+interface Uneven {
+  readonly call: Call<Message>
+  readonly what: string
 }
 
 export const routes: MakeWorkload = (world, random) => {
@@ -97,13 +105,16 @@ export const routes: MakeWorkload = (world, random) => {
       })
     },
     check() {
+      const uneven: Uneven[] = []
       for (const round of rounds) {
         for (const call of round.calls) {
           checkOutcome(world, call, runnerById.get(call.id))
           checkAnswered(world, offers, round, call)
         }
-        checkChoice(world, offers, round)
+        checkChoice(world, offers, round, uneven)
       }
+      const allowed = world.plan.delayMs >= JITTER_DELAY_MS ? 1 : 0
+      for (const { call, what } of uneven.slice(allowed)) world.report('delivery', call, what)
     },
   }
 }
@@ -167,7 +178,7 @@ function checkAnswered(
   )
 }
 
-function checkChoice(world: World, offers: readonly Offer[], round: Round): void {
+function checkChoice(world: World, offers: readonly Offer[], round: Round, uneven: Uneven[]): void {
   const [call] = round.calls.toSorted((one, other) => other.settledMs - one.settledMs)
   const froms = round.calls.map(({ value }) => value?.from)
   if (call === undefined || froms.includes(undefined) || !isCalm(world, round, call)) return
@@ -182,7 +193,7 @@ function checkChoice(world: World, offers: readonly Offer[], round: Round): void
     world.judge('requests are spread')
     const shares = steady.map((name) => froms.filter((from) => from === name).length)
     if (Math.max(...shares) - Math.min(...shares) > 1)
-      world.report('delivery', call, `reaches ${froms} among ${steady}`)
+      uneven.push({ call, what: `reaches ${froms} among ${steady}` })
   }
 }
 
