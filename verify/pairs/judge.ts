@@ -195,7 +195,7 @@ export class Judge {
 
   /** Until then, a caller may wait for a silent member, because at most half of the earlier members remain beside it. */
   #handedOverMs(by: Process): number {
-    const { harm, strike } = this.#scene
+    const { fleet, harm, strike } = this.#scene
     const { victim, peers } = strike
     if (harm !== 'cut off' && !victim.hasCrashed && !(harm === 'detour' && this.#isStruck(by)))
       return 0
@@ -204,8 +204,10 @@ export class Judge {
     const remaining = this.#earlier.filter((one) => !gone.includes(one) && !silent.includes(one))
     if (gone.length === 0 || 2 * remaining.length > this.#earlier.length) return 0
     const leftMs = Math.max(...gone.map(({ stopMs }) => stopMs))
+    // A fault that names no peers cuts its victim off from all others.
+    const awaited = silent.length > 0 ? silent : fleet.running.filter((one) => one !== by)
     const failedMs = Math.max(
-      ...silent.map(({ node }) => by.verdictMsByName.get(node.name) ?? NEVER),
+      ...awaited.map(({ node }) => by.verdictMsByName.get(node.name) ?? NEVER),
     )
     // A leave takes up to `GRANT_MS`.
     return Math.min(leftMs + GRANT_MS + HAND_OVER_MS, failedMs, this.#overMs)
