@@ -121,7 +121,11 @@ export function runCronJobsOnce(
     if (wrapped.has(job)) return
     wrapped.add(job)
     if ((options.takeOver || options.noOverlap) && !job.waitForCompletion) {
-      warn('takeOver and noOverlap do not wait for an async job', `give ${name} waitForCompletion`)
+      warn(
+        'takeOver and noOverlap do not wait for an async job',
+        `give ${name} waitForCompletion`,
+        name,
+      )
     }
     const fire = job.fireOnTick.bind(job)
     const start: Start = (run, report) => {

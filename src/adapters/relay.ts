@@ -21,7 +21,11 @@ export class Relay {
     this.#names = namesByNode.get(node) ?? new Set()
     if (this.#names.has(this.topic.name)) {
       const advice = 'give each its own node, or its own `key` or `name`'
-      warn('two adapters on one node do not reach each other', `${this.topic.name}; ${advice}`)
+      warn(
+        'two adapters on one node do not reach each other',
+        `${this.topic.name}; ${advice}`,
+        name,
+      )
     }
     namesByNode.set(node, this.#names.add(this.topic.name))
     this.subscribed = this.topic

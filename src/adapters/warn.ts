@@ -1,16 +1,15 @@
 // Reports problems of adapters that have no caller to return to, as warnings of the process.
 
-import { LogGate, MINUTE_MS } from '../core/base/log-gate.ts'
 import { realClock } from '../host/base/clock.ts'
 import { messageOf } from '../host/base/thrown.ts'
 import { visible } from '../host/base/visible.ts'
+import { mayWarn } from '../host/base/warning-limit.ts'
 
 const clock = realClock()
-const gate = new LogGate()
 
-/** Warns of each problem at most once a minute, and returns whether it did. `problem` is a fixed text; values belong in `detail`. */
-export function warn(problem: string, detail: unknown): boolean {
-  if (gate.open(problem, clock.now(), MINUTE_MS) === undefined) return false
+/** Warns of each problem and subject at most once a minute, and returns whether it did. `problem` is a fixed text; values belong in `detail`. */
+export function warn(problem: string, detail: unknown, subject = ''): boolean {
+  if (!mayWarn(process, problem, subject, clock.now())) return false
   process.emitWarning(visible(`hearsay: ${problem}: ${messageOf(detail)}`, 2000))
   return true
 }
@@ -18,5 +17,5 @@ export function warn(problem: string, detail: unknown): boolean {
 /** Warns of options that an adapter does not have, such as those for the connection to Redis. */
 export function warnOfUnused(adapter: string, unused: object): void {
   const names = Object.keys(unused).join(', ')
-  if (names !== '') warn(`${adapter} ignores some options`, `${names}; remove them`)
+  if (names !== '') warn(`${adapter} ignores some options`, `${names}; remove them`, names)
 }

@@ -4,8 +4,8 @@
 
 import { closeSync, openSync } from 'node:fs'
 import { devNull } from 'node:os'
-import { LogGate, MINUTE_MS } from '../core/base/log-gate.ts'
 import { codeOf } from '../host/base/thrown.ts'
+import { mayWarn } from '../host/base/warning-limit.ts'
 import type { Logger } from '../host/index.ts'
 
 /** Delay of the test; at most one runs in this time. Connections without an answer are still open then. */
@@ -29,7 +29,7 @@ export interface FileWatchParts {
 export class FileWatch {
   readonly #parts: FileWatchParts
   #timer: NodeJS.Timeout | undefined
-  readonly #logGate = new LogGate()
+  #heldBack = 0
 
   constructor(parts: FileWatchParts) {
     this.#parts = parts
@@ -62,10 +62,11 @@ export class FileWatch {
   }
 
   #log(reason: string, step: string): void {
-    const heldBack = this.#logGate.open('files', this.#parts.now(), MINUTE_MS)
-    if (heldBack === undefined) return
-    const more = heldBack > 0 ? { heldBack } : {}
-    this.#parts.logger.error({ reason, ...more }, step)
+    const { logger, now } = this.#parts
+    const heldBack = this.#heldBack++
+    if (!mayWarn(logger, 'files', '', now())) return
+    this.#heldBack = 0
+    logger.error(heldBack > 0 ? { reason, heldBack } : { reason }, step)
   }
 }
 

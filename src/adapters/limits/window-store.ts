@@ -57,6 +57,7 @@ export class WindowStore {
       warn(
         'whenLate has no effect',
         `the limit of ${this.prefix.slice(0, -1)} is no number; use one limiter for each limit`,
+        this.prefix,
       )
   }
 

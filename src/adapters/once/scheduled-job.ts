@@ -152,17 +152,20 @@ export class ScheduledJob implements Follower {
       warn(
         'a process that starts later adds runs to maxRuns or maxExecutions',
         `${this.#name}; end the job at a date instead`,
+        this.#name,
       )
     }
     if (schedule.next === undefined && schedule.atMs === undefined) {
       this.#isHiddenReported ||= warn(
         'runOnce sees no schedule, so only calls within the same second run once',
         `${this.#name}; pass it directly to a current version of croner, node-cron, or cron without a context`,
+        this.#name,
       )
     } else if (mayBeTooLate(schedule, nowMs, this.#lastPlannedMs)) {
       warn(
         'a job began over four minutes after its planned time, so it may run twice',
         `${this.#name}; unless it was started by hand, check what paused this process`,
+        this.#name,
       )
     }
   }

@@ -3,6 +3,7 @@
 
 import type { Logger } from '../api/node-api.ts'
 import { configError, isObject } from './arguments.ts'
+import { mayWarn, ONCE } from './warning-limit.ts'
 
 const WRITE = ['acks', 'timeoutMs'] as const
 const CLAIM = ['quorum', 'ttlMs', 'timeoutMs', 'signal'] as const
@@ -54,18 +55,12 @@ export function checkNames(call: keyof typeof NAMES, options: unknown): void {
   throw configError(`${problems.join('; ')} (the options are ${known.join(', ')})`, problems)
 }
 
-const WARNINGS_MAX = 100
-const warnedByLogger = new WeakMap<Logger, Set<string>>()
-
 /** Logs each option that this call does not have, once. For calls that have always accepted such options. */
 export function warnOfNames(call: keyof typeof NAMES, options: unknown, logger: Logger): void {
   if (!isObject(options)) return
   const known: readonly string[] = NAMES[call]
   for (const key in options) {
-    if (known.includes(key)) continue
-    const warned = warnedByLogger.get(logger) ?? new Set()
-    if (warned.has(`${call} ${key}`) || warned.size >= WARNINGS_MAX) continue
-    warnedByLogger.set(logger, warned.add(`${call} ${key}`))
+    if (known.includes(key) || !mayWarn(logger, call, key, 0, ONCE)) continue
     logger.warn({ options: known.join(', ') }, `${call} ignores ${unknownOption(key, known)}`)
   }
 }

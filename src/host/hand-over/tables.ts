@@ -1,9 +1,9 @@
 // The tables of a node whose rows live at the owners of their keys. Passes changes of members and the
 // end of the node on to their hand-overs.
 
-import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import { HearsayError, type MemberView } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
+import { warnEachMinute } from '../base/warning-limit.ts'
 import { AWAIT_REQUEST } from './exchange.ts'
 import { textOf } from './fields.ts'
 import { HandOver } from './hand-over.ts'
@@ -44,12 +44,10 @@ export class Tables {
 
   /** Returns a function that counts the rows for which a table had no room, and logs their total. */
   overflow(message: string): (rows: number) => void {
-    const { clock, logger } = this.host
     let total = 0
-    const gate = new LogGate()
     return (rows) => {
       total += rows
-      if (gate.open(message, clock.now(), MINUTE_MS) !== undefined) logger.warn({ total }, message)
+      warnEachMinute(this.host, { total }, message)
     }
   }
 

@@ -5,11 +5,11 @@
 // goes only to the session that has confirmed the fetch. A process that restarts in between would
 // otherwise get an id without a payload. After a failed fetch, the member gets the whole message.
 
-import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import { concat } from '../../core/index.ts'
 import type { Message } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import { payloadBytes } from '../base/payload.ts'
+import { warnEachMinute } from '../base/warning-limit.ts'
 import { reasonOf } from '../links/errors.ts'
 import { QueueSize } from '../links/limits.ts'
 import { NO_BYTES, PAYLOAD_BYTES_MAX, type Parcel } from '../links/parcel.ts'
@@ -54,7 +54,6 @@ export class LargeMessages {
   readonly #relayed: PayloadStore
   readonly #prefetchedBySession = new WeakMap<Session, Prefetched>()
   readonly #nextId: () => string
-  readonly #logGate = new LogGate()
 
   constructor(parts: LargeMessagesParts) {
     const { clock, limits, requests } = parts
@@ -113,9 +112,7 @@ export class LargeMessages {
   }
 
   #warn(member: string, text: string): undefined {
-    const { clock, logger } = this.#parts
-    if (this.#logGate.open('own-copy', clock.now(), MINUTE_MS) === undefined) return
-    logger.warn({ member }, text)
+    warnEachMinute(this.#parts, { member }, text, member)
   }
 
   async #prefetch({ from, text: id }: Message): Promise<Uint8Array> {

@@ -1,10 +1,10 @@
-// Counts invalid messages, and logs problems with messages: each kind once a minute at most.
+// Counts invalid messages, and logs problems with messages: each kind once a minute for each subject.
 
-import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import type { Message } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { warnOfNames } from '../base/option-names.ts'
+import { warnEachMinute, warnOnce } from '../base/warning-limit.ts'
 
 const TEXT = {
   invalid: 'refused a message that does not fit its type; compare the types on both members',
@@ -25,7 +25,6 @@ const TEXT = {
 
 const AFTER_JSON =
   'published a value that fails its schema after JSON, so subscribers with the same schema refuse it'
-const SUBJECTS_MAX = 100
 
 export interface MessageWarningsParts {
   readonly clock: Clock
@@ -35,10 +34,8 @@ export interface MessageWarningsParts {
 export class MessageWarnings {
   invalidCount = 0
   readonly #parts: MessageWarningsParts
-  readonly #logGate = new LogGate()
   /** A message counts once, however many listeners refuse it. */
   readonly #counted = new WeakSet<Message>()
-  readonly #failingAfterJson = new Set<string>()
 
   constructor(parts: MessageWarningsParts) {
     this.#parts = parts
@@ -53,10 +50,7 @@ export class MessageWarnings {
 
   /** Warns once for each topic. */
   failsAfterJson(subject: string, problem: string): void {
-    const warned = this.#failingAfterJson
-    if (warned.has(subject) || warned.size >= SUBJECTS_MAX) return
-    warned.add(subject)
-    this.#parts.logger.warn({ subject, problem }, AFTER_JSON)
+    warnOnce(this.#parts.logger, { subject, problem }, AFTER_JSON, subject)
   }
 
   unknownOptions(call: Parameters<typeof warnOfNames>[0], options: object): void {
@@ -64,8 +58,7 @@ export class MessageWarnings {
   }
 
   warn(kind: keyof typeof TEXT, fields: Readonly<Record<string, string>>): void {
-    const { clock, logger } = this.#parts
-    if (this.#logGate.open(kind, clock.now(), MINUTE_MS) === undefined) return
-    logger.warn(fields, TEXT[kind])
+    const { subject, handler, member, topic } = fields
+    warnEachMinute(this.#parts, fields, TEXT[kind], subject ?? handler ?? member ?? topic)
   }
 }

@@ -10,6 +10,7 @@ import { HearsayError, type Millis, Random } from '../../core/index.ts'
 import type { Limits } from '../async/limited-wait.ts'
 import { nextIteration, remaining } from '../async/waiting.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
+import { warnOnce } from '../base/warning-limit.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../links/limits.ts'
@@ -73,7 +74,6 @@ export class Leases implements AttemptParts, RunParts {
   #waitingCalls = 0
   #readyUntilMs = 0
   readonly #votes: VoteQueue
-  #isReleaseReported = false
 
   constructor(tables: Tables, { followOwners, limits, mayBeSought }: LeasesParts) {
     const { host } = tables
@@ -253,10 +253,9 @@ export class Leases implements AttemptParts, RunParts {
   }
 
   #reportEarlierRelease(): void {
-    if (this.#isReleaseReported) return
-    this.#isReleaseReported = true
     const [member] = this.host.roster.earlierReleases
-    this.host.logger.warn(
+    warnOnce(
+      this.host.logger,
       { member },
       'this member runs an earlier release, so a job that threw may count as finished, and only a quorum keeps the key of a silent holder; update it',
     )

@@ -4,7 +4,6 @@
 // the next one begins to ask when the first has the lock or has given up. Calls that asked side by side
 // would overtake each other whenever one of them had to ask again.
 
-import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { LockReads, LockState } from '../activity/locks.ts'
 import { NAMES_MAX } from '../activity/rows.ts'
@@ -12,6 +11,7 @@ import type { LockOptions, NodeOnce } from '../api/once-api.ts'
 import { isTimeout, type Settle, wait } from '../async/waiting.ts'
 import { checkFunction } from '../base/arguments.ts'
 import { COST_BYTES } from '../base/budget.ts'
+import { warnEachMinute } from '../base/warning-limit.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import { type Call, keyOf } from './call.ts'
 import { checkLock, checkTtl } from './checks.ts'
@@ -49,7 +49,6 @@ interface Queue {
 export class Locks implements LockReads {
   timeouts = 0
   expired = 0
-  readonly #logGate = new LogGate()
   readonly #leases: Leases
   readonly #queueByName = new Map<string, Queue>()
   readonly #holdByName = new Map<string, { readonly lease: Lease; readonly sinceMs: Millis }>()
@@ -115,13 +114,13 @@ export class Locks implements LockReads {
   }
 
   #endAfter(name: string, lease: Lease, ttlMs: Millis): boolean {
-    const { clock, logger } = this.#leases.host
-    return lease.endAt(clock.now() + ttlMs, () => {
+    const { host } = this.#leases
+    return lease.endAt(host.clock.now() + ttlMs, () => {
       const advice = 'release it earlier, extend it, or raise ttlMs'
       this.expired++
       this.#forget(name, lease)
-      if (this.#logGate.open('expired', clock.now(), MINUTE_MS) !== undefined)
-        logger.warn({ lock: name, ttlMs }, `a lock has expired before its release; ${advice}`)
+      const text = `a lock has expired before its release; ${advice}`
+      warnEachMinute(host, { lock: name, ttlMs }, text, name)
       return lost(name, `it has expired after ${ttlMs} ms; ${advice}`)
     })
   }

@@ -7,6 +7,7 @@ import type { NodeOnce, OnceOptions, OnceRun } from '../api/once-api.ts'
 import { remaining } from '../async/waiting.ts'
 import { isEventKind } from '../base/arguments.ts'
 import { warnOfNames } from '../base/option-names.ts'
+import { warnOnce } from '../base/warning-limit.ts'
 import { checkClaim, checkOnce } from './checks.ts'
 import type { Claim } from './claims.ts'
 import { Lease } from './lease.ts'
@@ -21,7 +22,6 @@ const ABORTED_RUNS_MAX = 3
 export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
   readonly #leases: Leases
   readonly #activity: Activity
-  readonly #warnedKeys = new Set<string>()
 
   constructor(leases: Leases, activity: Activity) {
     this.#activity = activity
@@ -40,9 +40,9 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
 
   /** Users of `EventEmitter` expect `once` to add a listener. */
   #warnOfEventKind(key: string): void {
-    if (!isEventKind(key) || this.#warnedKeys.has(key)) return
-    this.#warnedKeys.add(key)
-    this.#leases.host.logger.warn(
+    if (!isEventKind(key)) return
+    warnOnce(
+      this.#leases.host.logger,
       { key },
       `once('${key}', fn) runs fn now as a job on one member, and adds no listener; use on('${key}', fn) for the event, or rename the job`,
     )

@@ -1,8 +1,10 @@
 // Reports the jobs that cannot run because too few members vote: in the log, and to `hearsay doctor`.
 
+import { MINUTE_MS } from '../../core/base/log-gate.ts'
 import type { Millis } from '../../core/index.ts'
 import { jobNameOf, type Stall } from '../activity/jobs.ts'
 import { NAMES_MAX } from '../activity/rows.ts'
+import { warnEachMinute } from '../base/warning-limit.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Outcome } from './attempt.ts'
@@ -10,13 +12,11 @@ import type { Shortfall } from './ballot.ts'
 import type { Call } from './call.ts'
 import { noQuorumText } from './misses.ts'
 
-const WARN_EVERY_MS = 60_000
 /** A nightly job is still reported on the next day, unless the members have changed. */
 const KEPT_MS = 86_400_000
 
 interface StallRow {
   readonly stall: Stall
-  readonly warnedMs: Millis
   readonly untilMs: Millis
   /** The cluster as it was then. */
   readonly living: number
@@ -26,7 +26,6 @@ interface StallRow {
 export class Stalls {
   readonly #host: TableHost
   readonly #rows = new ExpiringRows<StallRow>(NAMES_MAX)
-  #quietUntilMs = 0
 
   constructor(host: TableHost) {
     this.#host = host
@@ -48,20 +47,13 @@ export class Stalls {
   }
 
   #add(name: string, { reached, needed }: Shortfall): void {
-    const { clock, logger, roster } = this.#host
+    const { clock, roster } = this.#host
     const nowMs = clock.now()
     const stall = { name, reached, needed }
     const living = roster.names.size
-    let warnedMs = this.#rows.get(name, nowMs)?.warnedMs ?? Number.NEGATIVE_INFINITY
-    if (nowMs >= Math.max(warnedMs + WARN_EVERY_MS, this.#quietUntilMs)) {
-      warnedMs = nowMs
-      if (this.#rows.size === NAMES_MAX) this.#quietUntilMs = nowMs + WARN_EVERY_MS
-      logger.warn(
-        { job: name, why: noQuorumText(stall) },
-        'a job lacks its quorum, and does not run',
-      )
-    }
-    const untilMs = nowMs + (living < needed ? KEPT_MS : WARN_EVERY_MS)
-    this.#rows.setEvicting(name, { stall, warnedMs, untilMs, living, size: roster.size }, nowMs)
+    const fields = { job: name, why: noQuorumText(stall) }
+    warnEachMinute(this.#host, fields, 'a job lacks its quorum, and does not run', name)
+    const untilMs = nowMs + (living < needed ? KEPT_MS : MINUTE_MS)
+    this.#rows.setEvicting(name, { stall, untilMs, living, size: roster.size }, nowMs)
   }
 }

@@ -10,6 +10,7 @@ import type { Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Budget } from '../base/budget.ts'
 import { hashOf, type Rendezvous } from '../base/rendezvous.ts'
+import { warnOnce } from '../base/warning-limit.ts'
 import type { HandOver } from '../hand-over/hand-over.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
@@ -61,7 +62,6 @@ export class Voter {
   readonly #claims: Claims
   readonly #handOver: HandOver<Claim>
   readonly #onFull: (rows: number) => void
-  #hasMetEarlierVoter = false
 
   constructor(tables: Tables, budget: Budget, settling: Settling) {
     const { clock } = tables.host
@@ -194,9 +194,8 @@ export class Voter {
   }
 
   #reportEarlierVoter(member: string): void {
-    if (this.#hasMetEarlierVoter) return
-    this.#hasMetEarlierVoter = true
-    this.#host.logger.warn(
+    warnOnce(
+      this.#host.logger,
       { member },
       'this voter runs a release before 0.6.0, so locks and jobs wait for late members, and can have two holders after a block or a broken path; complete the upgrade',
     )

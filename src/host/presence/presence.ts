@@ -19,6 +19,7 @@ import { type BindContext, Listeners } from '../async/listeners.ts'
 import { checkFunction, checkName, checkText } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
 import { codecs } from '../base/codecs.ts'
+import { warnOnce } from '../base/warning-limit.ts'
 import type { Hub } from '../events/hub.ts'
 import type { StateOfNode } from '../state/node-state.ts'
 import { encodeLine } from './line.ts'
@@ -75,7 +76,6 @@ class Rooms {
   #round: Pending[] = []
   #isNotifying = false
   #nextId = 0
-  #hasWarned = false
 
   constructor(parts: PresenceParts) {
     const { clock, logger, hub, bindContext } = parts
@@ -216,9 +216,7 @@ class Rooms {
   }
 
   #warnOfInvalid(member: string): void {
-    if (this.#hasWarned) return
-    this.#hasWarned = true
     const text = `presence ignores invalid values in the map ${MAP}; use another map for your own keys`
-    this.#parts.logger.warn({ member }, text)
+    warnOnce(this.#parts.logger, { member }, text)
   }
 }

@@ -10,6 +10,7 @@ import type { Clock } from '../base/clock.ts'
 import { checkedCodec, codecOf, codecs, isBuiltInCodec } from '../base/codecs.ts'
 import { exactJson } from '../base/json.ts'
 import { checkNames } from '../base/option-names.ts'
+import { warnOnce } from '../base/warning-limit.ts'
 import { cutText } from '../links/slab.ts'
 import { type LawTrial, type MergeFault, MergeRules } from './custom-merge.ts'
 import { MapReaders } from './map-readers.ts'
@@ -35,16 +36,12 @@ export interface SharedStateParts extends Pick<StateAsker, 'write' | 'tell'> {
   readonly isDevelopment: boolean
 }
 
-const WARNINGS_MAX = 10_000
-
 export class SharedState implements SharedValues {
   readonly #parts: SharedStateParts
   readonly watchers: Watchers<SharedChange>
   readonly readers = new MapReaders()
   readonly #shared: SharedParts
   readonly #rulesByMap = new Map<string, LawTrial>()
-  /** Each problem of a map is logged once. */
-  readonly #warned = new Set<string>()
   #unreadable = 0
 
   constructor(parts: SharedStateParts) {
@@ -57,7 +54,9 @@ export class SharedState implements SharedValues {
     checkMapName(name)
     const { ttlMs } = checkStateOptions(options)
     checkNames('map', options)
-    const codec = mapCodecOf(options, (text) => this.#warnOnce(name, text))
+    const codec = mapCodecOf(options, (text) =>
+      warnOnce(this.#parts.logger, { map: name }, text, name),
+    )
     this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
     const { unixMs } = this.#parts
     const isBuiltIn = isBuiltInCodec(codecOf(options.codec))
@@ -144,18 +143,10 @@ export class SharedState implements SharedValues {
   readonly #write = ({ map, key, op, options }: SharedWrite): Promise<Written> =>
     this.#parts.write({ kind: 'state-put', map, key, op }, options)
 
-  #warnOnce(map: string, text: string, fields?: object): void {
-    const key = `${map} ${text}`
-    if (this.#warned.has(key)) return
-    if (this.#warned.size >= WARNINGS_MAX) this.#warned.clear()
-    this.#warned.add(key)
-    this.#parts.logger.warn({ map, ...fields }, text)
-  }
-
   #coded<In, T>(map: string, codec: MapCodec<In, T>): CodedParts<In, T> {
     const onUnreadable = (err: unknown) => {
       this.#unreadable++
-      this.#warnOnce(map, UNREADABLE, { err })
+      warnOnce(this.#parts.logger, { map, err }, UNREADABLE, map)
     }
     return { codec, onUnreadable, ...this.#shared }
   }

@@ -6,11 +6,11 @@
 // up (shared-address.ts). A restart must not wait long, so a silent leaf of the same name soon loses its
 // tunnel. If it dials again, it was only slow, and is now the one to give up the address.
 
-import { LogGate, MINUTE_MS } from '../../core/base/log-gate.ts'
 import type { Address, Command, Config, Millis, StreamId } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import { payloadBytes, payloadText } from '../base/payload.ts'
+import { warnEachMinute } from '../base/warning-limit.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
 import type { TunnelPool } from './tunnel-pool.ts'
@@ -59,7 +59,6 @@ export class LeafTunnels {
   readonly #alarm: Alarm
   readonly #deadline: Alarm
   readonly #leaves = new Map<Tunnel, Leaf>()
-  readonly #logGate = new LogGate()
 
   constructor(parts: LeafTunnelsParts) {
     this.#parts = parts
@@ -180,8 +179,7 @@ export class LeafTunnels {
   }
 
   #warn(text: string, address: Address, names?: readonly string[]): void {
-    const { clock, logger } = this.#parts
-    if (this.#logGate.open(text, clock.now(), MINUTE_MS) === undefined) return
-    logger.warn({ address: String(address), ...(names && { names: names.join(', ') }) }, text)
+    const fields = { address: String(address), ...(names && { names: names.join(', ') }) }
+    warnEachMinute(this.#parts, fields, text, fields.address)
   }
 }

@@ -10,6 +10,7 @@ import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import { payloadBytes } from '../base/payload.ts'
+import { warnOnce } from '../base/warning-limit.ts'
 import type { Tunnel } from './tunnel.ts'
 import type { TunnelMessage } from './tunnel-messages.ts'
 import type { TunnelPeers } from './tunnel-peers.ts'
@@ -46,7 +47,6 @@ export class OutboundMode {
   readonly #spares = new Map<Tunnel, Tunnel>()
   /** Living members to which a tunnel has been open. */
   readonly #connected = new Set<string>()
-  readonly #warned = new Set<string>()
   #tickAtMs = Number.POSITIVE_INFINITY
   #isStopped = false
 
@@ -134,7 +134,7 @@ export class OutboundMode {
     const self = machine.memberView(config.name)
     if (self?.hearsay === true && !self.isLeaf) {
       if (self.meta.length < META_BYTES_MAX) tell({ kind: 'set-leaf', isLeaf: true })
-      else this.#warnOnce({}, NO_MARK)
+      else warnOnce(this.#parts.logger, {}, NO_MARK)
     }
     this.#tickWithin(tickMs)
   }
@@ -151,7 +151,7 @@ export class OutboundMode {
     const release = releaseOf(member)
     const { pool } = this.#parts
     if (!release.acceptsTunnels || isLeaf) return
-    if (!release.servesLeaves) this.#warnOnce({ name }, EARLIER_RELEASE)
+    if (!release.servesLeaves) warnOnce(this.#parts.logger, { name }, EARLIER_RELEASE)
     // Members open their streams only in a tunnel that this node has dialled.
     const present = pool.find(address)
     if (present?.isDialled === false && !present.isPinned) present.end()
@@ -177,10 +177,5 @@ export class OutboundMode {
     if (leftMs >= 1) return this.#tickWithin(leftMs)
     const spare = pool.dial(tunnel.address)
     if (spare !== undefined) this.#spares.set(spare, tunnel)
-  }
-
-  #warnOnce(fields: { readonly name?: string }, text: string): void {
-    if (!this.#warned.has(text)) this.#parts.logger.warn(fields, text)
-    this.#warned.add(text)
   }
 }

@@ -1,10 +1,10 @@
 // Remembers the addresses whose packets must go by TCP, and logs the changes.
 
 import { BoundedMap } from '../../core/base/bounded-map.ts'
-import { LogGate } from '../../core/base/log-gate.ts'
 import type { Address, AddressKey, Config } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
+import { mayWarn } from '../base/warning-limit.ts'
 import type { TunnelPeers } from './tunnel-peers.ts'
 
 /** UDP does not get through, or the member has asked for TCP. */
@@ -35,7 +35,6 @@ const QUIET_MS = 10_000
 export class TcpRoutes {
   readonly #parts: TcpRoutesParts
   readonly #causes: BoundedMap<AddressKey, TcpCause>
-  readonly #logGate = new LogGate()
   #datagramMs = Number.NEGATIVE_INFINITY
   /** No datagram arrives at all. Finding that out for each member would take a probe for each. */
   #isAllBlocked = false
@@ -74,7 +73,7 @@ export class TcpRoutes {
   log(line: keyof typeof LINES, address: Address): void {
     const { clock, logger, peers } = this.#parts
     const [level, text] = LINES[line]
-    const isQuiet = this.#logGate.open(line, clock.now(), QUIET_MS) === undefined
+    const isQuiet = !mayWarn(logger, text, '', clock.now(), QUIET_MS)
     logger[isQuiet ? 'debug' : level](
       { name: peers.at(address)?.name, address: String(address) },
       text,

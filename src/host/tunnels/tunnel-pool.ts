@@ -5,6 +5,7 @@ import type { WireSettings } from '../../core/wire/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { StreamInput, Transport } from '../base/transport.ts'
+import { warnOnce } from '../base/warning-limit.ts'
 import { Tunnel, type TunnelListener } from './tunnel.ts'
 
 interface TunnelPoolParts extends TunnelListener {
@@ -34,7 +35,6 @@ export class TunnelPool {
   readonly #byAddress = new Map<AddressKey, Tunnel>()
   readonly #opened = new WeakSet<Tunnel>()
   #isTicking = false
-  #hasWarned = false
 
   constructor(parts: TunnelPoolParts) {
     this.#alarm = parts.clock.alarm(() => this.#tick())
@@ -104,8 +104,7 @@ export class TunnelPool {
     if (this.#byStream.size < TUNNELS_MAX) return true
     const text =
       'too many TCP connections carry packets, so some packets are dropped; allow UDP between the members'
-    if (!this.#hasWarned) this.#parts.logger.warn({ limit: TUNNELS_MAX }, text)
-    this.#hasWarned = true
+    warnOnce(this.#parts.logger, { limit: TUNNELS_MAX }, text)
     return false
   }
 
