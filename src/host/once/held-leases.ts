@@ -2,7 +2,7 @@
 //
 // A leaving node cannot see who calls `lock`: a handler that must finish, or a loop that would never stop.
 // So it admits both, and judges the section. Each one gets a short time before its signal aborts, and none
-// begins if the same work has just needed more time than is left.
+// begins if the same work has shown during this leave that an abort would not end it in time.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import { Condition } from '../async/condition.ts'
@@ -34,6 +34,7 @@ export class HeldLeases {
   readonly #clock: Clock
   #awaited = new Set<Lease>()
   #leave: LeaveLimits | undefined
+  #leaveSinceMs: Millis = 0
 
   constructor(clock: Clock, budget: Budget) {
     this.#budget = budget
@@ -62,13 +63,17 @@ export class HeldLeases {
     this.#budget.remove(COST_BYTES.lease)
     if (releasedRun && this.released.push(releasedRun) > RELEASED_MAX) this.released.shift()
     if (this.#leave === undefined) return
-    const work = workOf(call)
-    if (call.kind === 'lock')
-      this.#tookMsByWork.set(work, Math.max(lease.ageMs, this.#tookMsByWork.get(work) ?? 0))
+    if (call.kind === 'lock') this.#noteDuration(workOf(call), lease)
     this.#graceByLease.get(lease)?.clear()
     this.#graceByLease.delete(lease)
     this.#awaited.delete(lease)
     this.ended.check()
+  }
+
+  /** A late section gets its abort when half of the remaining time is over. So it fits into twice its overrun. */
+  #noteDuration(work: string, { ageMs, overrunMs = ageMs }: Lease): void {
+    const tookMs = Math.min(ageMs, this.#clock.now() - this.#leaveSinceMs, 2 * overrunMs)
+    this.#tookMsByWork.set(work, Math.max(tookMs, this.#tookMsByWork.get(work) ?? 0))
   }
 
   /** Whether the end of the node is likely to cut this section off. */
@@ -81,6 +86,7 @@ export class HeldLeases {
   /** Aborts the signals of jobs, and of sections that are too old for a handler to await them. */
   leave(limits: LeaveLimits): void {
     this.#leave = limits
+    this.#leaveSinceMs = this.#clock.now()
     for (const [lease, { kind }] of this.#callByLease) {
       if (kind === 'lock' && lease.ageMs <= limits.timeoutMs) this.#abortSoon(lease, limits)
       else lease.abort(leaving())
@@ -103,7 +109,10 @@ export class HeldLeases {
 
 export const leaving = () => new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
 
-/** A loop makes a new closure and a new key for each item. Its code and the first word of its keys stay the same. */
+/**
+ * Limits a refusal to one loop, so that a slow section keeps no other lock out. A loop makes a new closure and a
+ * new key for each item, but its code and the first word of its keys stay the same.
+ */
 function workOf({ name, work }: Call): string {
   return `${name.match(/^\p{L}*/u)} ${work}`
 }

@@ -37,7 +37,7 @@ export class Lease {
   #wallOffsetMs: Millis = 0
   #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
   #lifeline: Lifeline | undefined
-  #isAborted = false
+  #abortedMs: Millis | undefined
   /** Since the last confirmed renewal, another has fallen due, or has failed. */
   #isDue = false
   #hasFailed = false
@@ -69,7 +69,13 @@ export class Lease {
 
   /** Whether the signal has aborted so far. Unlike the signal, it does not read the clock. */
   get wasAborted(): boolean {
-    return this.#isAborted
+    return this.#abortedMs !== undefined
+  }
+
+  /** How long the run has gone on since its abort; undefined if it never took its signal. */
+  get overrunMs(): Millis | undefined {
+    const nowMs = this.#parts.clock.now()
+    return this.#signal && nowMs - (this.#abortedMs ?? nowMs)
   }
 
   /** Why another run may have the key by now; undefined while it is held. */
@@ -81,7 +87,7 @@ export class Lease {
   /** Asks the job to stop. The key stays taken until it has. */
   abort(reason: unknown): void {
     if (this.#state === 'ended') return
-    this.#isAborted = true
+    this.#abortedMs ??= this.#parts.clock.now()
     this.#abort.abort(reason)
   }
 

@@ -1,0 +1,63 @@
+// Which locks a leaving node admits, when all of them go through one helper.
+
+import { expect, test } from 'vitest'
+import type { OnceRun } from '../../../src/index.ts'
+import { recordedJob, settled } from './rig.ts'
+
+/** `leave` begins beside a handler that works for nearly all of the time. */
+async function shop() {
+  const cluster = await settled({ nodes: 2, options: { logger: false } })
+  const node = cluster.node('n1')
+  const sleep = (ms: number) => new Promise<void>((done) => cluster.after(ms, done))
+  const withLock = (key: string, work: (run: OnceRun) => unknown) =>
+    node.lock(`shop:${key}`, (run) => work(run))
+  const leave = async () => {
+    node.onRequest('work', () => sleep(4450))
+    void cluster.node('n2').request('n1', 'work')
+    await cluster.run(20)
+    void node.leave()
+  }
+  return { cluster, leave, sleep, withLock, [Symbol.asyncDispose]: () => cluster.close() }
+}
+
+test.for([-20_000, -3000, 100, 3000])(
+  'a section that begins %i ms after leave() and stops at its signal keeps no later lock out',
+  async (atMs) => {
+    await using rig = await shop()
+    const { cluster, leave, sleep, withLock } = rig
+    void sleep(Math.max(0, atMs)).then(() => withLock('import', recordedJob(cluster, [], 'n1')))
+    await cluster.run(Math.max(0, -atMs))
+    await leave()
+    await cluster.run(4200)
+    expect(await cluster.complete(withLock('order', () => 'paid'))).toBe('paid')
+    await cluster.run(1000)
+  },
+)
+
+test('the time of a section before leave() keeps no later lock out', async () => {
+  await using rig = await shop()
+  const { cluster, leave, sleep, withLock } = rig
+  void withLock('import', () => sleep(20_200))
+  await cluster.run(20_000)
+  await leave()
+  await cluster.run(4000)
+  expect(await cluster.complete(withLock('order', () => 'paid'))).toBe('paid')
+  await cluster.run(1000)
+})
+
+test.for([
+  [700, 'never takes'],
+  [1000, 'never takes'],
+  [1700, 'ignores'],
+] as const)('a loop whose section of %i ms %s its signal ends in time', async ([ms, use]) => {
+  await using rig = await shop()
+  const { cluster, leave, sleep, withLock } = rig
+  const work = (run: OnceRun) => (use === 'ignores' && run.signal.aborted) || sleep(ms)
+  const loop = async () => {
+    for (;;) await withLock('item', work)
+  }
+  await leave()
+  const end = cluster.complete(loop(), { withinMs: 4500 })
+  await expect(end).rejects.toMatchObject({ code: 'HEARSAY_LEFT' })
+  await cluster.run(2000)
+})
