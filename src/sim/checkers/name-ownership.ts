@@ -32,7 +32,6 @@ interface Send extends Readonly<Pick<Notes, 'pauses' | 'pausedMs'>> {
 
 /** The process at an address, and whether it has given up its name. */
 interface Resident {
-  readonly address: AddressKey
   readonly name: string
   hasGivenUp: boolean
   /** When it claimed its name again. */
@@ -60,7 +59,8 @@ export class NameOwnership implements Checker {
     pausedMs: 0,
   }))
   readonly #residentByObserver = new Map<string, Resident>()
-  readonly #residentByAddress = new Map<AddressKey, Resident>()
+  /** By name too: a leave may arrive after a node of another name has taken the address. */
+  readonly #residentByPlace = new Map<string, Resident>()
 
   observe(observation: Observation): string | undefined {
     const notes = this.#notes.of(observation)
@@ -78,8 +78,8 @@ export class NameOwnership implements Checker {
     }
     if (observation.kind !== 'transition') return undefined
     const before = notes.holderByName.get(observation.subject)?.address
-    const resident = before === undefined ? undefined : this.#residentByAddress.get(before)
-    const isGivenUp = resident?.name === observation.subject && saysSo(resident, observation.atMs)
+    const resident = this.#residentByPlace.get(`${observation.subject} ${before}`)
+    const isGivenUp = resident !== undefined && saysSo(resident, observation.atMs)
     return judge(notes, observation, { atMs, ownMs, isGivenUp })
   }
 
@@ -87,9 +87,9 @@ export class NameOwnership implements Checker {
     if (observation.kind === 'started') {
       const { name, advertise } = observation.config
       const tookBackMs = Number.NEGATIVE_INFINITY
-      const resident = { address: advertise.key, name, hasGivenUp: false, tookBackMs }
+      const resident = { name, hasGivenUp: false, tookBackMs }
       this.#residentByObserver.set(observation.observer, resident)
-      this.#residentByAddress.set(resident.address, resident)
+      this.#residentByPlace.set(`${name} ${advertise.key}`, resident)
     }
     const resident = this.#residentByObserver.get(observation.observer)
     if (resident === undefined) return
