@@ -4,7 +4,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../hand-over/fields.ts'
-import { type Claim, LEASE_MS } from './claims.ts'
+import { type Claim, LEASE_MS, RIVALS_MAX } from './claims.ts'
 import { PANEL_SIZE, type Panel } from './rule.ts'
 
 export type KeyOfRun = Pick<Claim, 'key' | 'run'>
@@ -68,6 +68,17 @@ export function writeClaim(claim: Claim, now: Millis): object {
     return { key, run, holder, hasQuorum, ttlMs, isTentative, hasFailed, isDone: true }
   const isAsked = flagOf(stage === 'asked')
   return { key, run, holder, hasQuorum, ttlMs, address, sinceMs, isAsked, isFirm, isTentative }
+}
+
+/** A row of the hand-over has all claims of a key. Releases before 0.7 read only the first. */
+export function writeRow(first: Claim, all: readonly Claim[], now: Millis): object {
+  const rivals = all.filter(({ run }) => run !== first.run).map((claim) => writeClaim(claim, now))
+  return rivals.length === 0 ? writeClaim(first, now) : { rivals, ...writeClaim(first, now) }
+}
+
+export function readRow(value: unknown, now: Millis): readonly Claim[] {
+  const { rivals = [] } = fieldsOf(value)
+  return [value, ...listOf(rivals, RIVALS_MAX)].map((claim) => readClaim(claim, now))
 }
 
 /** Throws if the value is not a request. */

@@ -1,9 +1,11 @@
 // The keys that this member remembers as taken, each with the run that took it. Time and the state
 // of members come in as arguments.
 //
-// A claim is asked, running or done, and tentative until its run has begun. Invariant: `acquire` never
-// takes a key from another run that is past `asked`. Copies of a claim also arrive by hand-over, in
-// any order. So released runs are remembered for a minute: a late copy would take the key again.
+// A claim is asked, running or done, and tentative until its run has reported its begin. A lock is in use long
+// before that. Invariant: a claim that is past `asked` stays until its own run or its time ends, and `acquire`
+// refuses other runs meanwhile. Copies also arrive by hand-over, in any order, and a late one looks like a live run.
+// So a key can have several claims: answers name the first, and its rivals wait behind it. Released runs are
+// remembered for a minute, since a late copy would take the key again. `npm run verify votes` enumerates the orders.
 
 import type { Millis } from '../../core/index.ts'
 import type { Budget } from '../base/budget.ts'
@@ -58,17 +60,15 @@ export const CLAIMS_MAX = 100_000
  */
 const RELEASED_MS = 60_000
 const RELEASED_MAX = 10_000
-const RIVALS_MAX = 8
+/** Of more rivals for one key, the longest ones stay. */
+export const RIVALS_MAX = 8
 const RANK: Readonly<Record<Stage, number>> = { asked: 0, running: 1, done: 2 }
 
 export class Claims {
   readonly #parts: ClaimsParts
   readonly #claims: ExpiringRows<Claim>
-  /**
-   * Tentative claims, and leases with a quorum, that arrived while another run had their key. That one may be
-   * outdated or about to withdraw, so they replace it when it ends.
-   */
-  readonly #rivals = new ExpiringRows<{ untilMs: Millis; claims: readonly Claim[] }>(CLAIMS_MAX)
+  /** The further claims of a key. The first one may be outdated or about to withdraw. */
+  readonly #rivals: ExpiringRows<{ untilMs: Millis; claims: readonly Claim[] }>
   readonly #released = new ExpiringRows(RELEASED_MAX)
   /** No key is taken after this time. */
   lastUntilMs: Millis = 0
@@ -76,19 +76,30 @@ export class Claims {
   constructor(parts: ClaimsParts) {
     this.#parts = parts
     this.#claims = new ExpiringRows(CLAIMS_MAX, parts.budget)
+    this.#rivals = new ExpiringRows(CLAIMS_MAX, parts.budget)
   }
 
   keys(now: Millis): readonly string[] {
-    return this.#claims.keys(now)
+    const hidden = this.#rivals.keys(now).filter((key) => !this.#claims.get(key, now))
+    return this.#claims.keys(now).concat(hidden)
   }
 
   /** The run that has a key now. */
   get(key: string, now: Millis): Claim | undefined {
     const claim = this.#claims.get(key, now)
-    if (claim !== undefined && !this.#hasEnded(claim, now)) return claim
-    const [next] = this.#rivalsOf(key, now)
-    if (next !== undefined) this.#claims.set(key, next, now)
-    return next
+    if (claim !== undefined && !this.hasEnded(claim, now)) return claim
+    if (this.#rivals.get(key, now) === undefined) return undefined
+    return this.#store(key, this.all(key, now), now)
+  }
+
+  /** The claims of a key that have not ended. */
+  all(key: string, now: Millis): readonly Claim[] {
+    return this.#stored(key, now).filter((claim) => !this.hasEnded(claim, now))
+  }
+
+  /** The claims of all keys, also those that have ended with their holder. */
+  filter(matches: (claim: Claim) => boolean, now: Millis): readonly Claim[] {
+    return this.keys(now).flatMap((key) => this.#stored(key, now).filter(matches))
   }
 
   /** Takes a key that no other run has won. Returns the run that has it now; undefined without room. */
@@ -100,22 +111,18 @@ export class Claims {
     return isWon ? held : this.merge(claim, now)
   }
 
-  /** The same for a run that has won already. Of two such runs, all members keep the same one. */
+  /** The same for a run that has won already. Of two such runs, all members name the same one. */
   merge(claim: Claim, now: Millis): Claim | undefined {
     // A short `ttlMs` may be over on arrival, or before a late copy of the lease comes.
     if (claim.stage === 'done' && hasBegun(claim) && claim.untilMs < now + RELEASED_MS)
       this.release(claim.key, claim.run, now)
-    const held = this.get(claim.key, now)
-    const mayOutlast = held?.stage === 'running' && (claim.isTentative || isQuorumLease(claim))
-    if (mayOutlast && held.run !== claim.run) this.#noteRival(claim, now)
-    if (isFinished(claim)) this.#dropRival(claim.key, claim.run, now)
-    if (held !== undefined && (this.#hasEnded(claim, now) || !replaces(claim, held))) return held
-    const untilMs =
-      held !== undefined && held.run !== claim.run && isQuorumLease(held) ? held.untilMs : 0
-    const next = { ...claim, untilMs: Math.max(claim.untilMs, untilMs) }
-    if (!this.#claims.set(claim.key, next, now)) return undefined
-    this.lastUntilMs = Math.max(this.lastUntilMs, next.untilMs)
-    return next
+    const before = this.all(claim.key, now)
+    const claims = before.some(({ run }) => run === claim.run)
+      ? before.map((kept) => (kept.run === claim.run ? combine(kept, claim) : kept))
+      : [...before, { ...claim }]
+    const open = claims.filter((one) => !this.hasEnded(one, now))
+    // A holder that counts as failed may refute that, and its claim then counts again.
+    return this.#store(claim.key, open.length > 0 ? open : claims, now)
   }
 
   /** Whether further keys would leave enough room for the votes of this member. */
@@ -123,15 +130,16 @@ export class Claims {
     return 2 * this.#claims.size < CLAIMS_MAX && !this.#claims.lacksHeap(now)
   }
 
-  /** Withdraws the vote for a run that has not won. */
+  /** Removes the claim of a run, unless that has finished. The run may ask again. */
   withdraw(key: string, run: string, now: Millis): void {
-    if (this.#claims.get(key, now)?.run === run) this.#claims.delete(key)
-    this.#dropRival(key, run, now)
+    const stays = (claim: Claim) => claim.run !== run || isFinished(claim)
+    const claims = this.#stored(key, now)
+    if (!claims.every(stays)) this.#store(key, claims.filter(stays), now)
   }
 
   /** Frees the key of a run that has ended unfinished. */
   release(key: string, run: string, now: Millis): void {
-    if (!isFinished(this.#claims.get(key, now))) this.withdraw(key, run, now)
+    this.withdraw(key, run, now)
     this.#released.setEvicting(run, { untilMs: now + RELEASED_MS }, now)
   }
 
@@ -140,25 +148,7 @@ export class Claims {
     return this.#released.get(run, now) !== undefined
   }
 
-  #rivalsOf(key: string, now: Millis): readonly Claim[] {
-    return this.#rivals.get(key, now)?.claims.filter((claim) => !this.#hasEnded(claim, now)) ?? []
-  }
-
-  /** Keeps the longest lease of each run. */
-  #noteRival(claim: Claim, now: Millis): void {
-    const claims = [claim, ...this.#rivalsOf(claim.key, now)]
-      .sort((one, other) => other.untilMs - one.untilMs)
-      .filter(({ run }, at, all) => all.findIndex((one) => one.run === run) === at)
-      .slice(0, RIVALS_MAX)
-    this.#rivals.set(claim.key, { claims, untilMs: (claims[0] ?? claim).untilMs }, now)
-  }
-
-  #dropRival(key: string, run: string, now: Millis): void {
-    const rivals = this.#rivals.get(key, now)
-    if (rivals !== undefined) rivals.claims = rivals.claims.filter((claim) => claim.run !== run)
-  }
-
-  #hasEnded(claim: Claim, now: Millis): boolean {
+  hasEnded(claim: Claim, now: Millis): boolean {
     if (claim.untilMs <= now) return true
     if (isFinished(claim)) return false
     if (this.isReleased(claim.run, now)) return true
@@ -166,6 +156,29 @@ export class Claims {
     const fate = this.#parts.fateOf(claim.holder)
     if (claim.stage === 'asked') return fate !== 'alive'
     return fate === 'ended' || (fate === 'silent' && !claim.isFirm)
+  }
+
+  #stored(key: string, now: Millis): readonly Claim[] {
+    const first = this.#claims.get(key, now)
+    const rivals = this.#rivals.get(key, now)?.claims ?? []
+    return first === undefined ? rivals : [first, ...rivals]
+  }
+
+  /** Replaces the claims of a key. Returns the first; undefined without one, or without room. */
+  #store(key: string, claims: readonly Claim[], now: Millis): Claim | undefined {
+    let [first] = claims
+    for (const claim of claims) if (first && goesBefore(claim, first)) first = claim
+    if (first === undefined) this.#claims.delete(key)
+    else if (!this.#claims.set(key, first, now)) return undefined
+    const rivals = claims
+      .filter((claim) => claim !== first && claim.stage !== 'asked')
+      .sort((one, other) => other.untilMs - one.untilMs)
+      .slice(0, RIVALS_MAX)
+    const untilMs = rivals[0]?.untilMs
+    if (untilMs === undefined) this.#rivals.delete(key)
+    else this.#rivals.set(key, { claims: rivals, untilMs }, now)
+    this.lastUntilMs = Math.max(this.lastUntilMs, first?.untilMs ?? 0, untilMs ?? 0)
+    return first
   }
 }
 
@@ -192,25 +205,38 @@ function isQuorumLease({ hasQuorum, stage }: Claim): boolean {
   return hasQuorum && stage === 'running'
 }
 
-/** Whether a claim replaces another at a voter. */
-function replaces(claim: Claim, held: Claim): boolean {
-  // A run that may still withdraw only extends its own claim.
-  if (claim.isTentative && held.stage !== 'asked')
-    return claim.run === held.run && held.isTentative === true && claim.untilMs > held.untilMs
+/** Merges two claims of one run. Returns `kept` itself if the other adds nothing. */
+function combine(kept: Claim, claim: Claim): Claim {
+  if (claim.stage !== kept.stage) return RANK[claim.stage] > RANK[kept.stage] ? { ...claim } : kept
+  // The end of a finished key is fixed, and each delay of a copy adds to it. So the earliest is the most exact.
+  if (isFinished(kept))
+    return isFinished(claim) && claim.untilMs < kept.untilMs
+      ? { ...kept, untilMs: claim.untilMs }
+      : kept
+  if (isFinished(claim)) return { ...claim }
+  const untilMs = Math.max(kept.untilMs, claim.untilMs)
+  const isTentative = kept.isTentative && claim.isTentative
+  const address = kept.address === DEPARTED ? DEPARTED : claim.address || kept.address
+  if (untilMs === kept.untilMs && isTentative === kept.isTentative && address === kept.address)
+    return kept
+  return { ...claim, untilMs, isTentative, address, isFirm: kept.isFirm || claim.isFirm }
+}
+
+/** Whether a voter names this claim instead of that of another run. */
+function goesBefore(claim: Claim, held: Claim): boolean {
+  if (claim.isTentative && held.stage !== 'asked') return false
   if (claim.stage !== held.stage) return RANK[claim.stage] > RANK[held.stage]
   // A run that has begun goes before one that may not have.
-  if (held.isTentative && (claim.run === held.run || !isQuorumLease(held))) return true
-  if (claim.stage === 'done') return false
-  if (claim.run === held.run) return claim.untilMs > held.untilMs
-  // The first vote stays. Of two runs that have begun, all voters must keep the same one.
-  if (claim.stage === 'asked' || held.hasQuorum) return false
+  if (held.isTentative && !isQuorumLease(held)) return true
+  // The first vote stays. Of two runs that have begun, all voters must name the same one.
+  if (claim.stage !== 'running' || held.hasQuorum) return false
   return claim.hasQuorum || isLater(claim, held)
 }
 
 /** Whether a running job must abort because a voter has another run. Voters keep each of two leases with a quorum. */
 export function mustYield(own: Claim, rival: Claim): boolean {
   if (!hasBegun(rival)) return false
-  return own.hasQuorum ? isQuorumLease(rival) && isLater(rival, own) : replaces(rival, own)
+  return own.hasQuorum ? isQuorumLease(rival) && isLater(rival, own) : goesBefore(rival, own)
 }
 
 /** The later of two runs wins, since the earlier one may be left over from a process that has ended. */

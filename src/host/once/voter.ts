@@ -23,8 +23,8 @@ import {
   type ClaimRequest,
   type KeyOfRun,
   REQUEST_CLAIMS_MAX,
-  readClaim,
-  writeClaim,
+  readRow,
+  writeRow,
 } from './claim-messages.ts'
 import {
   CLAIMS_MAX,
@@ -83,8 +83,8 @@ export class Voter {
       sharers: PANEL_SIZE,
       spares: (claim, ranking) => this.onOtherHost(claim, ranking),
       onProcess: (name, id) => this.panels.noteProcess(name, id),
-      write: (_, claim) => writeClaim(claim, clock.now()),
-      merge: (written) => this.#receive(readClaim(written, clock.now())),
+      write: (key, claim) => writeRow(claim, this.#claims.all(key, clock.now()), clock.now()),
+      merge: (row) => readRow(row, clock.now()).filter((claim) => this.#receive(claim))[0]?.key,
       isPolling: () => this.#claims.lastUntilMs > clock.now(),
       sendLegacy: (to, keys, waiting) => this.#sendLegacy(to, keys, waiting),
     })
@@ -167,10 +167,8 @@ export class Voter {
   /** Checks the runs of a member that has left, or is another process now. */
   checkRunsOf(name: string): void {
     const nowMs = this.#host.clock.now()
-    for (const key of this.#claims.keys(nowMs)) {
-      const claim = this.#claims.get(key, nowMs)
-      if (claim?.holder === name) void this.#verify(claim)
-    }
+    for (const claim of this.#claims.filter(({ holder }) => holder === name, nowMs))
+      if (!this.#claims.hasEnded(claim, nowMs)) void this.#verify(claim)
   }
 
   /** The run that has a key, as far as this member knows. */
@@ -180,10 +178,8 @@ export class Voter {
 
   /** Frees the keys of runs that their holder has released. */
   freeRuns(runs: ReadonlySet<string>): void {
-    for (const key of this.#claims.keys(this.#host.clock.now())) {
-      const claim = this.claimOf(key)
-      if (claim !== undefined && runs.has(claim.run)) this.#free(claim, true)
-    }
+    for (const claim of this.#claims.filter(({ run }) => runs.has(run), this.#host.clock.now()))
+      this.#free(claim, true)
   }
 
   close(): void {
@@ -298,16 +294,18 @@ export class Voter {
     return claim?.stage === 'asked' ? undefined : claim
   }
 
-  /** Returns the key if this node did not know the run in this stage. */
-  #receive(claim: Claim): string | undefined {
-    const before = this.#won(claim.key)
-    const held = this.#claims.merge(claim, this.#host.clock.now())
+  /** Returns whether this node did not know the run in this stage. */
+  #receive(claim: Claim): boolean {
+    const nowMs = this.#host.clock.now()
+    const find = () => this.#claims.all(claim.key, nowMs).find(({ run }) => run === claim.run)
+    const before = find()
+    const held = this.#claims.merge(claim, nowMs)
+    const kept = find()
     if (held === undefined) this.#onFull(1)
-    else if (held.run !== claim.run && claim.isTentative) void this.#verify(claim)
-    if (held === undefined || isSameStep(held, before)) return undefined
-    this.#noteKept(held)
-    void this.#verify(held)
-    return claim.key
+    if (kept === undefined ? before === undefined : isSameStep(kept, before)) return false
+    if (held?.run === claim.run) this.#noteKept(held)
+    if (kept !== undefined) void this.#verify(kept)
+    return true
   }
 
   async #sendLegacy(to: string, keys: readonly string[], waiting: Waiting): Promise<void> {
