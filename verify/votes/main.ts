@@ -1,11 +1,12 @@
 // Plays the rule of the vote (src/host/once/rule.ts) through all small worlds, and requires that the same
-// search rejects each unsafe rule.
+// search rejects each unsafe rule. Does the same for a voter's table of claims.
 
 import { readFlags } from '../../bench/support/flags.ts'
+import { CASTS, searchMerges, UNSAFE_TABLES } from './merges.ts'
 import { earlySettlements, risksBesideEarlier, standstillsIn } from './progress.ts'
-import { PRODUCTION, type Rule, UNSAFE } from './rules.ts'
+import { PRODUCTION, type Rule, UNSAFE, WITHOUT_PAST } from './rules.ts'
 import { Safety } from './safety.ts'
-import { worldsOf } from './world.ts'
+import { CROWDED, worldsOf } from './world.ts'
 
 const SHOWN_MAX = 10
 
@@ -20,7 +21,9 @@ const rankings = names.flatMap((_, last) => {
   const some = names.slice(0, last + 1)
   return last < 5 ? [some.join(''), some.toReversed().join('')] : [some.join('')]
 })
-const worlds = [...new Set(rankings)].flatMap((ranked) => [...worldsOf(ranked, changes)])
+const worlds = [...new Set(rankings)]
+  .flatMap((ranked) => [...worldsOf(ranked, changes)])
+  .concat(CROWDED)
 
 function counterexampleOf(rule: Rule): string | undefined {
   const safety = new Safety(rule)
@@ -29,11 +32,19 @@ function counterexampleOf(rule: Rule): string | undefined {
 }
 
 const faults = [...earlySettlements()]
-for (const [name, rule] of Object.entries(UNSAFE)) {
-  const counterexample = counterexampleOf(rule)
+
+function requireRejection(name: string, counterexample: string | undefined): void {
   if (counterexample === undefined) faults.push(`not rejected: ${name}`)
   else console.log(`rejected: ${name}\n  ${counterexample}`)
 }
+
+for (const [name, Table] of Object.entries(UNSAFE_TABLES))
+  requireRejection(name, searchMerges(['lock', 'lock'], Table).fault)
+const merges = CASTS.map((cast) => searchMerges(cast))
+faults.push(...merges.flatMap(({ fault }) => fault ?? []))
+console.log(`claims: ${merges.reduce((sum, { states }) => sum + states, 0)} states of a voter`)
+for (const [name, rule] of Object.entries(UNSAFE)) requireRejection(name, counterexampleOf(rule))
+requireRejection('newcomers decide alone', new Safety(WITHOUT_PAST).counterexampleIn(CROWDED))
 const safety = new Safety(PRODUCTION)
 for (const [at, world] of worlds.entries()) {
   const counterexample = safety.counterexampleIn(world)

@@ -27,6 +27,11 @@ function play(world: World, silent: readonly string[], isCutOff: boolean, isCall
   }
 }
 
+function renewsInContact(world: World, agreed: readonly string[]): boolean {
+  const knowledge = { ofCaller: [], ofVoters: [], isCallerNew: false, haveMet: true }
+  return PRODUCTION.renews(talliesOf(world, knowledge)(agreed, false, true))
+}
+
 export function* standstillsIn(world: World): Generator<string> {
   const { changes, settled } = world
   const members = [...membersOf(world, changes)]
@@ -44,6 +49,8 @@ export function* standstillsIn(world: World): Generator<string> {
     )
       yield `${textOf(world)}: no run wins without [${silent}]`
     if (!isCalm) continue
+    if (size === 2 && others.length === 1 && !renewsInContact(world, others))
+      yield `${textOf(world)}: [${others}] cannot renew while its partner is late`
     if (play(world, silent, true).wins === play(world, others, true).wins)
       yield `${textOf(world)}: not exactly one of [${silent}] and [${others}] goes on`
     if (silent.length * others.length === 0 && play(world, silent, false).asked > NEAREST)

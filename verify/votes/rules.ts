@@ -48,11 +48,27 @@ const taking = (rule: Rule['takes']): Rule => ({ takes: rule, renews: rule })
 const reading = (change: Parameters<typeof withViews>[1]) =>
   taking((tally) => PRODUCTION.takes(withViews(tally, change)))
 
+/** Unsafe only where newcomers fill a panel. */
+export const WITHOUT_PAST = taking((tally) => PRODUCTION.takes({ ...tally, horizon: () => [] }))
+
 export const UNSAFE: Readonly<Record<string, Rule>> = {
   'the vote of 0.5.0': taking(takesBefore),
   'the renewal of 0.5.0': { ...PRODUCTION, renews: ofNearest(1) },
   'two of three take': taking(ofNearest(2)),
   'two of three renew': { ...PRODUCTION, renews: ofNearest(2) },
+  'one of a pair renews without contact': {
+    ...PRODUCTION,
+    renews: (tally) => PRODUCTION.renews({ ...tally, isInContact: () => true }),
+  },
+  'one of any panel renews in contact': {
+    ...PRODUCTION,
+    renews: (tally) =>
+      ofNearest(1)(tally) && tally.horizon().length > 2 && tally.horizon().every(tally.isInContact),
+  },
+  'a tie is broken in contact': {
+    ...PRODUCTION,
+    takes: (tally) => PRODUCTION.takes({ ...tally, isCutOff: () => true }),
+  },
   'voters report no panels': reading((view, name) =>
     name === CALLER ? view : { ...view, panels: [] },
   ),

@@ -21,6 +21,23 @@ interface Win {
   readonly known: string
 }
 
+/** A holder that renews in contact counts on that no path has been broken for long enough to break a tie. */
+const ROUNDS = {
+  takes: { goal: 'takes', isInContact: false },
+  renews: { goal: 'renews', isInContact: false },
+  'takes in contact': { goal: 'takes', isInContact: true },
+  'renews in contact': { goal: 'renews', isInContact: true },
+} as const
+type Round = keyof typeof ROUNDS
+
+const MEETINGS: readonly (readonly [first: Round, second: Round])[] = [
+  ['takes', 'takes'],
+  ['renews', 'takes'],
+  ['renews in contact', 'takes in contact'],
+]
+/** Contact matters only to a panel of two, which these worlds have beside panels of each other size. */
+const CONTACT_MEMBERS_MAX = 5
+
 export class Safety {
   rounds = 0
   readonly #rule: Rule
@@ -35,9 +52,10 @@ export class Safety {
     const { changes } = world
     for (let won = 0; won <= changes.length; won++)
       for (let moved = 0; moved <= changes.length; moved++) {
-        const later = this.#winsAround(world, moved, 'takes')
         const before = { ...world, changes: changes.slice(0, won) }
-        for (const goal of ['takes', 'renews'] as const)
+        for (const [goal, rivalGoal] of MEETINGS) {
+          if (ROUNDS[goal].isInContact && world.ranked.length > CONTACT_MEMBERS_MAX) continue
+          const later = this.#winsAround(world, moved, rivalGoal)
           for (const first of this.#winsAround(before, moved <= won ? moved : 0, goal)) {
             const copies = copiesOf(world, first.voters, won, moved)
             const hasCrashed = changes
@@ -52,19 +70,21 @@ export class Safety {
             if (second !== undefined)
               return `${textOf(world)}: a run ${goal} with ${first.voters} after ${won} changes, keys move after ${moved}, and another takes with ${second.voters}`
           }
+        }
       }
     return undefined
   }
 
-  #winsAround(world: World, moved: number, goal: keyof Rule): readonly Win[] {
+  #winsAround(world: World, moved: number, goal: Round): readonly Win[] {
     const settled = membersOf(world, world.changes.slice(0, moved))
     const afterMove = { ...world, settled, changes: world.changes.slice(moved) }
     return [...this.#wins(world, moved, goal), ...(moved > 0 ? this.#wins(afterMove, 0, goal) : [])]
   }
 
   /** The smallest sets of voters that reach the goal. */
-  #wins(world: World, common: number, goal: keyof Rule): readonly Win[] {
-    const id = `${goal} ${common} ${textOf(world)}`
+  #wins(world: World, common: number, round: Round): readonly Win[] {
+    const { goal, isInContact } = ROUNDS[round]
+    const id = `${round} ${common} ${textOf(world)}`
     const kept = this.#winsByWorld.get(id)
     if (kept !== undefined) return kept
     const wins: Win[] = []
@@ -78,7 +98,8 @@ export class Safety {
         const voters = names.join('')
         if (wins.some((win) => isWithin(win.voters, voters) && isWithin(known, win.known))) continue
         this.rounds++
-        if (this.#rule[goal](tallyOf(names))) wins.push({ voters, known })
+        if (this.#rule[goal](tallyOf(names, !isInContact, isInContact)))
+          wins.push({ voters, known })
       }
     }
     this.#winsByWorld.set(id, wins)

@@ -44,6 +44,13 @@ export function membersOf({ ranked, settled }: World, known: readonly Change[]):
   })
 }
 
+/** Newcomers fill the whole panel, so only a member beyond it knows the past. */
+export const CROWDED: World = {
+  ranked: 'abcdef',
+  settled: 'f',
+  changes: [...'abcde'].map((name) => ({ name, kind: 'joins' })),
+}
+
 /** All worlds that use each name, with up to so many changes. */
 export function* worldsOf(ranked: string, changesMax: number): Generator<World> {
   function* extend(world: World, absent: string): Generator<World> {
@@ -103,7 +110,7 @@ export function talliesOf(world: World, { ofCaller, ofVoters, isCallerNew, haveM
   const own = isCallerNew ? ofNew : viewOf(world, ofCaller, false, haveMet)
   const isNew = (name: string) => world.changes.some((change) => change.name === name)
   const gone = ofCaller.map(({ name }) => name).filter((name) => !members.includes(name))
-  return (agreed: Iterable<string>, isCutOff = true): Tally => {
+  return (agreed: Iterable<string>, isCutOff = true, isInContact = false): Tally => {
     const viewByName = new Map([[CALLER, own]])
     for (const name of agreed) viewByName.set(name, isNew(name) ? ofNew : ofOld)
     return {
@@ -113,7 +120,7 @@ export function talliesOf(world: World, { ofCaller, ofVoters, isCallerNew, haveM
       horizon: () => members,
       isGone: (name) => gone.includes(name),
       isCutOff: () => isCutOff,
-      isInContact: () => false,
+      isInContact: () => isInContact,
     }
   }
 }
