@@ -18,7 +18,7 @@ import {
   u32,
 } from './fields.ts'
 import type { DropReason } from './limits.ts'
-import { type NodeState, writeNodeState } from './node-state.ts'
+import { type NodeState, RUN_ROW, writeNodeState } from './node-state.ts'
 import { type Struct, struct } from './struct.ts'
 
 /** The type byte of each memberlist message and wrapper, by name. */
@@ -89,6 +89,7 @@ const ALIVE = struct({ kind: 'alive' }, [
   ['Port', 'port', u16],
   ['Meta', 'meta', recurring(bytesOrNil)],
   ['Vsn', 'vsn', recurring(bytesOrNil)],
+  RUN_ROW,
 ])
 
 const ERROR = struct({ kind: 'error' }, [['Error', 'error', prose]])
@@ -129,7 +130,7 @@ export type Dead = Omit<ValueOf<typeof DEAD>, 'witness'> & {
   readonly witness?: string | undefined
 }
 /** Announces a living member. `vsn` is PMin, PMax, PCur, DMin, DMax, DCur. */
-export type Alive = ValueOf<typeof ALIVE>
+export type Alive = Omit<ValueOf<typeof ALIVE>, 'runId'> & Pick<NodeState, 'runId'>
 /** An application's message in a packet. */
 export interface User {
   readonly kind: 'user'

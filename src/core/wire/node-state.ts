@@ -3,13 +3,16 @@
 // and names the fault of invalid ones.
 
 import { type ByteReader, type ByteWriter, EMPTY } from '../base/bytes.ts'
-import { bytes, bytesOrNil, int, recurring, str, u16, u32 } from './fields.ts'
+import { bytes, bytesOrNil, int, optional, recurring, str, u16, u32 } from './fields.ts'
 import { readMapHeader, readNil, writeMapHeader } from './msgpack.ts'
-import { type FieldsOf, keyHeader, struct } from './struct.ts'
+import { type FieldsOf, keyHeader, type Struct, struct } from './struct.ts'
 
 const addrField = recurring(bytes)
 const metaField = recurring(bytesOrNil)
 const vsnField = recurring(bytesOrNil)
+
+/** hearsay's own field. memberlist and earlier releases skip it, and do not pass it on. */
+export const RUN_ROW = ['Run', 'runId', optional(u16), 'omitempty'] as const
 
 const ROWS = [
   ['Name', 'name', str],
@@ -22,15 +25,19 @@ const ROWS = [
 ] as const
 
 /** One member in a push/pull; `state` is 0 alive, 1 suspect, 2 dead, 3 left. */
-export type NodeState = FieldsOf<typeof ROWS>
+export type NodeState = FieldsOf<typeof ROWS> & {
+  /** A random number that tells one process of this name from the next. */
+  readonly runId?: number | undefined
+}
 
-export const NODE_STATE = struct({}, ROWS)
+export const NODE_STATE: Struct<NodeState> = struct({}, [...ROWS, RUN_ROW])
 
 const ADDR = keyHeader('Addr')
 const INCARNATION = keyHeader('Incarnation')
 const META = keyHeader('Meta')
 const NAME = keyHeader('Name')
 const PORT = keyHeader('Port')
+const RUN = keyHeader('Run')
 const STATE = keyHeader('State')
 const VSN = keyHeader('Vsn')
 
@@ -45,14 +52,18 @@ export function readNodeState(reader: ByteReader): NodeState {
 
 /** Fails unless all keys are there, in ascending order. */
 function readUsualForm(reader: ByteReader): NodeState {
-  if (readMapHeader(reader) !== ROWS.length) reader.fail('form')
+  const entries = readMapHeader(reader)
+  const hasRun = entries === ROWS.length + 1
+  if (entries !== ROWS.length && !hasRun) reader.fail('form')
   const addr = addrField.read(behind(ADDR, reader))
   const incarnation = u32.read(behind(INCARNATION, reader))
   const meta = readNil(behind(META, reader)) ? EMPTY : metaField.read(reader)
   const name = str.read(behind(NAME, reader))
   const port = u16.read(behind(PORT, reader))
+  const runId = hasRun ? u16.read(behind(RUN, reader)) : undefined
   const state = int.read(behind(STATE, reader))
   const vsn = readNil(behind(VSN, reader)) ? EMPTY : vsnField.read(reader)
+  if (hasRun) return { name, addr, port, meta, incarnation, state, vsn, runId }
   return { name, addr, port, meta, incarnation, state, vsn }
 }
 
@@ -66,7 +77,7 @@ function behind(key: Uint8Array, reader: ByteReader): ByteReader {
 
 /** Writes the same bytes as `NODE_STATE.write`. */
 export function writeNodeState(writer: ByteWriter, node: NodeState): void {
-  writeMapHeader(writer, ROWS.length)
+  writeMapHeader(writer, ROWS.length + (node.runId === undefined ? 0 : 1))
   writer.raw(ADDR)
   addrField.write(writer, node.addr)
   writer.raw(INCARNATION)
@@ -77,6 +88,10 @@ export function writeNodeState(writer: ByteWriter, node: NodeState): void {
   str.write(writer, node.name)
   writer.raw(PORT)
   u16.write(writer, node.port)
+  if (node.runId !== undefined) {
+    writer.raw(RUN)
+    u16.write(writer, node.runId)
+  }
   writer.raw(STATE)
   int.write(writer, node.state)
   writer.raw(VSN)

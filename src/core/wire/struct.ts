@@ -52,11 +52,13 @@ export class Struct<T extends object> implements Kind<T> {
   /** In ascending order of the keys. */
   readonly #sorted: readonly PreparedRow[]
   readonly #omitsAny: boolean
+  readonly #hasOptional: boolean
 
   constructor(rows: readonly Row[], fixed: object) {
     this.#declared = rows.map(prepare)
     this.#sorted = [...rows].sort((a, b) => (a[0] < b[0] ? -1 : 1)).map(prepare)
     this.#omitsAny = rows.some((row) => row[3] === 'omitempty')
+    this.#hasOptional = rows.some((row) => row[2].zero === undefined)
     this.#blank = { ...fixed }
     for (const [, property, kind] of rows) {
       if (kind.zero !== undefined) this.#blank[property] = kind.zero
@@ -66,7 +68,8 @@ export class Struct<T extends object> implements Kind<T> {
 
   /** Reads the struct. The value is meaningless if the reader has failed by then. */
   read(reader: ByteReader): T {
-    const values = { ...this.#blank }
+    // A spread copy gets a hidden class of its own with each further property.
+    const values = this.#hasOptional ? Object.assign({}, this.#blank) : { ...this.#blank }
     const entries = readMapHeader(reader)
     if (entries >= 0) this.#readMap(reader, entries, values)
     else if (!readNil(reader)) this.#readArray(reader, values)

@@ -89,6 +89,7 @@ export function aliveMessage(member: Member): Alive {
     port: member.address.port,
     meta: member.meta,
     vsn: member.vsn,
+    runId: member.runId,
   }
 }
 
@@ -114,6 +115,7 @@ export function nodeState(member: Member): NodeState {
     incarnation: member.incarnation,
     state: STATE_NUMBER[member.status],
     vsn: member.vsn,
+    runId: member.runId,
   }
 }
 

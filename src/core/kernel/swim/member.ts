@@ -15,6 +15,8 @@ export class Member {
   /** PMin, PMax, PCur, DMin, DMax, DCur; empty if never received. */
   vsn: Uint8Array
   incarnation: number
+  /** Tells its process from the next one; undefined if it has none, or an earlier release passed its row on. */
+  runId: number | undefined = undefined
   status: MemberStatus
   /** When this node first learned of the member. Later failures do not change it. */
   metMs: number

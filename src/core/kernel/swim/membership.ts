@@ -10,12 +10,12 @@
 //   - A leaf may end its suspicion of another leaf without a refutation: `#endsUnfoundedSuspicion`.
 
 import { Address, addressKey } from '../../base/address.ts'
-import { equalBytes } from '../../base/bytes.ts'
+import { EMPTY, equalBytes } from '../../base/bytes.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import { INCARNATION_MAX } from '../../wire/limits.ts'
 import { Member, type MemberStatus } from './member.ts'
 import type { Members } from './members.ts'
-import { wins } from './precedence.ts'
+import { isOtherRun, wins } from './precedence.ts'
 import type { Rules } from './rules.ts'
 import type {
   Accusation,
@@ -87,7 +87,10 @@ export class Membership {
     const aboutUs = update.node === this.#members.self.name
     if (aboutUs && this.#leaving) return IGNORED
     const known = this.#members.find(update.node)
-    if (known !== undefined && !aboutUs && this.#isEcho(known, update)) return ECHO
+    if (known !== undefined && !aboutUs && this.#isEcho(known, update)) {
+      known.runId ??= update.runId
+      return ECHO
+    }
     const address = new Address(update.addr, update.port || this.#members.self.address.port)
     if (known === undefined) return this.#judgeNewcomer(update, address, nowMs, options)
     const moves = !this.#sameAddress(known.address, address)
@@ -331,7 +334,8 @@ export class Membership {
   #judgeOurselves(self: Member, update: AliveUpdate): Verdict {
     if (update.incarnation < self.incarnation) return { ...IGNORED, holdsUs: true }
     const same = equalBytes(update.meta, self.meta) && equalBytes(update.vsn, self.vsn)
-    if (update.incarnation === self.incarnation && same) return { ...ECHO, holdsUs: true }
+    if (update.incarnation === self.incarnation && same && !isOtherRun(self, update))
+      return { ...ECHO, holdsUs: true }
     return { kind: 'refute', accused: update.incarnation, by: '', holdsUs: true }
   }
 
@@ -343,9 +347,11 @@ export class Membership {
     reclaimed: boolean,
   ): Verdict {
     const before = member.status
-    const metaBefore = member.meta
-    const changed = !equalBytes(member.meta, update.meta)
+    const hasRestarted = isOtherRun(member, update)
+    const metaBefore = hasRestarted ? EMPTY : member.meta
+    const changed = hasRestarted || !equalBytes(member.meta, update.meta)
     member.incarnation = update.incarnation
+    member.runId = update.runId
     if (changed) member.meta = this.#sharedMeta(update.meta)
     member.release = this.#settings.announcedRelease(member.meta)
     member.isLeaf = this.#settings.announcesLeaf(member.meta)

@@ -5,6 +5,7 @@
 // late accusation cannot undo a refutation.
 
 import type { Member, MemberStatus } from './member.ts'
+import type { AliveUpdate } from './statements.ts'
 
 /** A leave is a dead message of a member about itself. */
 type Statement = 'alive' | 'suspect' | 'dead'
@@ -25,4 +26,9 @@ const PRECEDENCE: Record<Statement, Record<MemberStatus, number>> = {
 /** Whether a statement counts. membership.ts says what follows, and lists the exceptions. */
 export function wins(statement: Statement, incarnation: number, row: Member): boolean {
   return incarnation - row.incarnation >= PRECEDENCE[statement][row.status]
+}
+
+/** Whether a statement is about another process than the row. A quick restart may change nothing else. */
+export function isOtherRun(row: Member, { runId }: AliveUpdate): boolean {
+  return row.runId !== undefined && runId !== undefined && row.runId !== runId
 }

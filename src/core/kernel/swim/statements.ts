@@ -14,6 +14,7 @@ export interface AliveUpdate {
   readonly port: number
   readonly meta: Uint8Array
   readonly vsn: Uint8Array
+  readonly runId?: number | undefined
 }
 
 /**
@@ -66,7 +67,7 @@ export type Verdict =
       readonly before: MemberStatus | 'unknown'
       /** When that status began. */
       readonly beforeMs: number
-      /** Its meta has changed. */
+      /** Its meta has changed, or it is a new process, whose `metaBefore` is empty. */
       readonly changed: boolean
       readonly metaBefore: Uint8Array
       /** The previous address, if the name has moved. */
