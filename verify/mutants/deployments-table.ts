@@ -114,8 +114,8 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/once/lock.ts',
-        find: 'if (firstOf(queue) === queued) queued.onFirst()',
-        replace: 'queued.onFirst()',
+        find: 'if (firstOf(queue) !== queued)',
+        replace: 'if (false)',
       },
     ],
   },

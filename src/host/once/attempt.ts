@@ -10,10 +10,12 @@
 
 import { backOffMs } from '../../core/base/back-off.ts'
 import type { Millis, Random } from '../../core/index.ts'
+import { ENDED } from '../async/on-abort.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../hand-over/times.ts'
 import type { LostVote, Verdict } from './ballot.ts'
 import type { Call } from './call.ts'
+import type { CallWait } from './call-wait.ts'
 import { type Claim, hasBegun, isLater, LEASE_MS, NO_HOLDER, type Stage } from './claims.ts'
 import { type Miss, noRoom } from './misses.ts'
 import type { Pauses } from './pauses.ts'
@@ -58,6 +60,9 @@ export class Attempt {
   readonly #parts: AttemptParts
   readonly #run: Run
   readonly #options: AttemptOptions
+  /** The outcome if the time ends during a further vote. */
+  #lastMiss: Miss | undefined
+  #isOver = false
 
   constructor(parts: AttemptParts, run: Run, options: AttemptOptions) {
     this.#parts = parts
@@ -65,17 +70,30 @@ export class Attempt {
     this.#options = options
   }
 
-  /** Asks until the outcome is clear, or the time is over. Ends the run unless it has won. */
-  async decide(): Promise<Outcome> {
-    const { kind, quorum } = this.#run.call
+  /** Asks until the outcome is clear, or the wait of the call ends. Ends the run unless it has won. */
+  async decide(wait: CallWait): Promise<Outcome> {
     let outcome: Outcome | undefined
+    wait.noteAsking()
     try {
-      if (kind === 'lock' && quorum === undefined) outcome = await this.#takeFastPath()
-      outcome ??= await this.#voteAndConfirm()
+      outcome = await wait.until<Outcome>(({ resolve, reject }) => {
+        this.#takePath().then(resolve, reject)
+        return () => {
+          this.#isOver = true
+        }
+      }, wait.voteLimits)
       return outcome
+    } catch (error) {
+      if (this.#lastMiss === undefined || !wait.isLimit(error)) throw error
+      return this.#lastMiss
     } finally {
       if (outcome?.kind !== 'won') this.#run.giveUp()
     }
+  }
+
+  async #takePath(): Promise<Outcome> {
+    const { kind, quorum } = this.#run.call
+    const outcome = kind === 'lock' && quorum === undefined ? await this.#takeFastPath() : undefined
+    return outcome ?? (await this.#voteAndConfirm())
   }
 
   // ---- the fast path ----------------------------------------------------------------------
@@ -87,7 +105,7 @@ export class Attempt {
     for (let rounds = 1; ; rounds++) {
       const claim = this.#tentativeClaim()
       // Tries wait in no line, so the first voter chooses among them.
-      const verdict = await run.ask(claim, { isOrdered: isTry, yields: this.#yields })
+      const verdict = await this.#ask(claim, { isOrdered: isTry, yields: this.#yields })
       if (verdict.kind === 'won') return won(claim)
       if (verdict.kind !== 'lost' || run.isLeftOver(verdict.to)) return undefined
       if (isTry && (verdict.wasAhead || this.#precedes(verdict.to))) return undefined
@@ -109,7 +127,7 @@ export class Attempt {
     let firstTookMs: Millis | undefined
     for (let retries = 0; ; retries++) {
       const timeoutMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX) + paths.patienceMs
-      let verdict = await run.ask(run.claim('asked', LEASE_MS), {
+      let verdict = await this.#ask(run.claim('asked', LEASE_MS), {
         timeoutMs,
         isOrdered: true,
         yields: this.#yields,
@@ -117,7 +135,7 @@ export class Attempt {
       pauses.throwIfEnded()
       if (verdict.kind === 'won') {
         const claim = this.#tentativeClaim()
-        verdict = await run.ask(claim, { timeoutMs })
+        verdict = await this.#ask(claim, { timeoutMs })
         if (verdict.kind === 'won') return won(claim)
       }
       run.withdraw()
@@ -125,8 +143,8 @@ export class Attempt {
       firstTookMs ??= tookMs
       const miss = this.#afterFailedVote(verdict, { retries, tookMs, firstTookMs })
       if (miss !== undefined) return miss
-      if (tookMs >= this.#options.withinMs)
-        return verdict.kind === 'too-few' ? verdict : { kind: 'undecided' }
+      this.#lastMiss = verdict.kind === 'too-few' ? verdict : { kind: 'undecided' }
+      if (tookMs >= this.#options.withinMs) return this.#lastMiss
       if (verdict.kind !== 'lost') doublings++
       await pauses.pause(this.#randomPauseMs(retries), run.call)
     }
@@ -172,6 +190,11 @@ export class Attempt {
   }
 
   // ---- for both paths ---------------------------------------------------------------------
+
+  #ask(claim: Claim, options: Parameters<Run['ask']>[1]): Promise<Verdict> {
+    if (this.#isOver) throw ENDED
+    return this.#run.ask(claim, options)
+  }
 
   #tentativeClaim(): Claim {
     return this.#run.claim(this.#options.stage, this.#options.claimMs, true)

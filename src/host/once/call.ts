@@ -2,8 +2,9 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { ClaimOptions } from '../api/once-api.ts'
+import type { Limits } from '../async/limited-wait.ts'
 
-export interface Call extends Omit<ClaimOptions, 'ttlMs'> {
+export interface Call extends Omit<ClaimOptions, 'ttlMs'>, Limits {
   readonly kind: 'once' | 'claim' | 'singleton' | 'lock'
   /** The key as the application knows it. */
   readonly name: string
@@ -15,5 +16,8 @@ export interface Call extends Omit<ClaimOptions, 'ttlMs'> {
   /** Locks whose `work` is the same as text are likely to be held for equally long. */
   readonly work?: unknown
 }
+
+/** Begins each error of a call. */
+export const titleOf = ({ kind, name }: Pick<Call, 'kind' | 'name'>) => `${kind} ${name}`
 
 export const keyOf = (kind: 'lock' | 'singleton', name: string) => `hearsay:${kind} ${name}`

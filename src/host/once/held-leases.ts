@@ -89,25 +89,31 @@ export class HeldLeases {
     this.#leaveSinceMs = this.#clock.now()
     for (const [lease, { kind }] of this.#callByLease) {
       if (kind === 'lock' && lease.ageMs <= limits.timeoutMs) this.#abortSoon(lease, limits)
-      else lease.abort(leaving())
+      else lease.abortWithNode(leaving())
     }
   }
 
   abortAll(): void {
     const error = leaving()
-    for (const lease of this) lease.abort(error)
+    for (const lease of this) lease.abortWithNode(error)
     this.#awaited = new Set(this)
   }
 
   #abortSoon(lease: Lease, { timeoutMs, runsEndMs }: LeaveLimits): void {
     const nowMs = this.#clock.now()
-    const alarm = this.#clock.alarm(() => lease.abort(leaving()))
+    const alarm = this.#clock.alarm(() => lease.abortWithNode(leaving()))
     alarm.set(nowMs + Math.min(GRACE_SHARE * timeoutMs, (runsEndMs() - nowMs) / 2))
     this.#graceByLease.set(lease, alarm)
   }
 }
 
 export const leaving = () => new HearsayError('HEARSAY_LEFT', 'this node is leaving the cluster')
+
+export function tooLate(): HearsayError {
+  const text =
+    'this node is leaving the cluster, and the same section has just needed more time than is left; stop sections at their signal, or raise leaveTimeoutMs'
+  return new HearsayError('HEARSAY_LEFT', text)
+}
 
 /**
  * Limits a refusal to one loop, so that a slow section keeps no other lock out. A loop makes a new closure and a

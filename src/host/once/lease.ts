@@ -7,8 +7,10 @@
 
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import { titleOf } from './call.ts'
 import { type Claim, mustYield, RENEW_SHARE } from './claims.ts'
 import type { Lifeline } from './lifeline.ts'
+import { withTitle } from './misses.ts'
 import type { Run } from './run.ts'
 
 /** A failed renewal is repeated after this share of the lease time. */
@@ -89,6 +91,11 @@ export class Lease {
     if (this.#state === 'ended') return
     this.#abortedMs ??= this.#parts.clock.now()
     this.#abort.abort(reason)
+  }
+
+  /** The same for an error of the whole node, which gets the name of the call. */
+  abortWithNode(error: Error): void {
+    if (!this.wasAborted) this.abort(withTitle(error, this.#parts.run.call))
   }
 
   /** Aborts with the error of `onOver` at this time, and frees the key. False if the key is not held any more. */
@@ -212,7 +219,7 @@ export class Lease {
 
   #lose(why: string): void {
     if (this.#state !== 'held') return
-    const text = `${this.#parts.claim.key}: ${why}`
+    const text = `${titleOf(this.#parts.run.call)}: ${why}`
     const reason = new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'lost' })
     this.#loss = reason
     this.#stop('lost')

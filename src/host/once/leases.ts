@@ -15,20 +15,21 @@ import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../links/limits.ts'
 import { Attempt, type AttemptOptions, type AttemptParts } from './attempt.ts'
-import type { Call } from './call.ts'
+import { type Call, titleOf } from './call.ts'
+import { CallWait } from './call-wait.ts'
 import { type Claim, isFinished, LEASE_MS } from './claims.ts'
 import { HeldLeases, type LeaveLimits, leaving } from './held-leases.ts'
 import { Lease } from './lease.ts'
 import type { Lifeline } from './lifeline.ts'
 import {
   AWAITED,
-  type DelayCause,
   delayOf,
   errorOf,
   type Miss,
   timedOut,
   UNANSWERED,
   withReason,
+  withTitle,
 } from './misses.ts'
 import { Pauses } from './pauses.ts'
 import { Run, type RunParts } from './run.ts'
@@ -43,11 +44,9 @@ export const JOIN_MS = 10_000
 const READY_MS = 100
 /** How long a vote may stay undecided by default. */
 const DECIDE_MS = 60_000
-/** A vote gets at least this time, in which silent members usually answer or fail. */
+/** Unless its call ends, a vote gets at least this time, in which silent members usually answer or fail. */
 const DECIDE_MS_MIN = 15_000
 const WAITING_CALLS_MAX = 100_000
-
-type OnDelay = (delay: DelayCause | undefined) => void
 
 interface LeasesParts {
   readonly limits: NodeLimits
@@ -97,18 +96,29 @@ export class Leases implements AttemptParts, RunParts {
   // ---- taking keys ------------------------------------------------------------------------
 
   /** Takes a key for a fixed time. False if another run has it. */
-  async claim(call: Call, ttlMs: Millis): Promise<boolean> {
-    this.#checkBudget(call)
-    return await this.#votes.run(call, decideMs(call, ttlMs), () => this.#claim(call, ttlMs))
+  claim(call: Call, ttlMs: Millis): Promise<boolean> {
+    return this.#vote(call, ttlMs, (wait) => this.#claim(wait, ttlMs))
   }
 
-  async #claim(call: Call, ttlMs: Millis): Promise<boolean> {
+  async #vote<T>(call: Call, ttlMs: Millis, vote: (wait: CallWait) => Promise<T>): Promise<T> {
+    this.#checkBudget(call)
+    const wait = new CallWait(this.host.clock, call)
+    try {
+      return await this.#votes.run(wait, decideMs(call, ttlMs), this.awaitJoin(wait), () =>
+        vote(wait),
+      )
+    } catch (error) {
+      throw withTitle(error, call)
+    }
+  }
+
+  async #claim(wait: CallWait, ttlMs: Millis): Promise<boolean> {
     const { clock } = this.host
-    await this.joined(call)
+    const { call } = wait
     const run = new Run(this, call)
     const withinMs = decideMs(call, ttlMs)
     const options = { stage: 'done', claimMs: ttlMs, withinMs, line: 'none' } as const
-    const outcome = await new Attempt(this, run, options).decide()
+    const outcome = await new Attempt(this, run, options).decide(wait)
     this.stalls.note(call, outcome)
     if (outcome.kind === 'lost') return false
     if (outcome.kind !== 'won') throw errorOf(call, outcome)
@@ -117,31 +127,30 @@ export class Leases implements AttemptParts, RunParts {
     await nextIteration(clock)
     // If this process was paused in between, another node may have the key now.
     if (clock.now() < outcome.claim.untilMs) return true
-    const text = `${call.name}: its ttlMs of ${ttlMs} was over before the members had answered; use a longer one`
+    const text = `${titleOf(call)}: its ttlMs of ${ttlMs} was over before the members had answered; use a longer one`
     throw new HearsayError('HEARSAY_TIMEOUT', text)
   }
 
   /** Resolves with the lease, or with the run that has begun instead. */
   async acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
-    this.#checkBudget(call)
-    return await this.#votes.run(call, decideMs(call, ttlMs), () => this.#acquire(call, ttlMs))
-  }
-
-  async #acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
-    await this.joined(call)
-    const taken = await this.#attempt(call, 'none', decideMs(call, ttlMs))
+    const attempt = (wait: CallWait) => this.#attempt(wait, 'none', decideMs(call, ttlMs))
+    const taken = await this.#vote(call, ttlMs, attempt)
     if (taken instanceof Lease) return taken
     if (taken.kind === 'lost') return taken.claim
     throw errorOf(call, taken)
   }
 
-  /** Waits for the lease, or until another run has finished. `onDelay` receives the reason for each wait, and undefined for each attempt. */
-  async awaitEnd(call: Call, onDelay?: OnDelay): Promise<Lease | Claim> {
+  /** Waits for the lease, or until another run has finished. */
+  async awaitEnd(call: Call, wait = new CallWait(this.host.clock, call)): Promise<Lease | Claim> {
     if (call.kind === 'once') this.checkRoom(call)
     this.#waitingCalls++
+    this.budget.add(COST_BYTES.keyCall)
     try {
-      return await this.#counted(this.#waitInLine(call, onDelay))
+      return await this.#waitInLine(wait)
+    } catch (error) {
+      throw withTitle(error, call)
     } finally {
+      this.budget.remove(COST_BYTES.keyCall)
       this.#waitingCalls--
     }
   }
@@ -158,43 +167,34 @@ export class Leases implements AttemptParts, RunParts {
     if (isFull) throw tooMany(call, `${entries} calls hold keys or wait for them`, false)
   }
 
-  async #counted<T>(asking: Promise<T>): Promise<T> {
-    this.budget.add(COST_BYTES.keyCall)
-    try {
-      return await asking
-    } finally {
-      this.budget.remove(COST_BYTES.keyCall)
-    }
-  }
-
-  async #waitInLine(call: Call, onDelay?: OnDelay): Promise<Lease | Claim> {
-    const waiting = await this.joined(call)
+  async #waitInLine(wait: CallWait): Promise<Lease | Claim> {
+    const { call } = wait
+    await this.awaitJoin(wait)
     let delay = this.#waitsBeforeAsking(call) ? AWAITED : undefined
     for (let turns = 0; ; ) {
       if (delay !== undefined) {
         // A try takes no place, which would keep the next try from a free lock.
         if (call.isTry) throw timedOut(call, delay)
-        onDelay?.(delay)
+        wait.noteDelay(delay)
         if (delay.reason === 'busy' && !this.#isCrowded(call))
           this.voter.awaitKey(call.key, turns++)
-        await this.#awaitTurn(call, waiting(), delay)
+        await this.#awaitTurn(wait)
       }
-      onDelay?.(undefined)
-      const taken = await this.#attempt(call, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
+      const taken = await this.#attempt(wait, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
       if (taken instanceof Lease) return taken
       if (taken.kind === 'lost' && isFinished(taken.claim)) return taken.claim
       // The next turn may come at once, before the timer of its wait.
-      const { timeoutMs, wholeMs } = waiting()
+      const { timeoutMs, wholeMs } = wait.rest()
       if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
       delay = delayOf(taken)
     }
   }
 
   /** The same for a key that is released after each run. */
-  async awaitLease(call: Call, onDelay?: OnDelay): Promise<Lease> {
-    const taken = await this.awaitEnd(call, onDelay)
+  async awaitLease(call: Call, wait?: CallWait): Promise<Lease> {
+    const taken = await this.awaitEnd(call, wait)
     if (taken instanceof Lease) return taken
-    const text = `${call.key}: ${taken.holder} has used this key for a job; rename that job`
+    const text = `${titleOf(call)}: ${taken.holder} has used the key '${call.key}' for a job; rename that job`
     throw new HearsayError('HEARSAY_CONFIG', text)
   }
 
@@ -208,34 +208,32 @@ export class Leases implements AttemptParts, RunParts {
     return !call.isTry && this.voter.lines.isAwaited(call.key)
   }
 
-  async #awaitTurn(call: Call, waiting: Limits, delay: DelayCause): Promise<void> {
-    try {
-      await this.pausesOf(call).until({
-        waiting,
-        what: `${call.kind} ${call.name}`,
-        late: () => delay.text,
-        begin: (settle) => this.voter.lines.enter(call.key, () => settle.resolve()),
-      })
-    } catch (error) {
-      throw withReason(error, call, delay)
-    }
+  #awaitTurn(wait: CallWait): Promise<void> {
+    const { call } = wait
+    return wait.until(
+      this.pausesOf(call).ending(({ resolve }) => this.voter.lines.enter(call.key, resolve)),
+    )
+  }
+
+  async awaitJoin(wait: CallWait): Promise<void> {
+    wait.rest = await this.joined(wait.call, wait.rest)
   }
 
   /**
    * Waits until this node has joined and may ask for keys. Returns a function that gives the rest of the
    * call's limits. Only the join counts against them, since no caller can shorten the wait after it.
    */
-  async joined(call: Call): Promise<() => Limits> {
+  async joined(call: Call, earlier?: () => Limits): Promise<() => Limits> {
     const { clock, ready, roster } = this.host
-    const { kind, signal, timeoutMs } = call
+    const { kind, signal } = call
     const pauses = this.pausesOf(call)
-    let rest = remaining(clock, call)
+    let rest = earlier ?? remaining(clock, call)
     signal?.throwIfAborted()
     pauses.throwIfEnded()
     if (kind === 'lock' && clock.now() < this.#readyUntilMs) return rest
-    const joinMs = kind === 'lock' ? timeoutMs || JOIN_MS : (timeoutMs ?? JOIN_MS)
+    const isDefault = call.timeoutMs === undefined || (kind === 'lock' && call.timeoutMs === 0)
     try {
-      await ready({ signal, timeoutMs: kind === 'singleton' ? undefined : joinMs })
+      await ready(isDefault && kind !== 'singleton' ? { signal, timeoutMs: JOIN_MS } : rest())
     } catch (error) {
       throw withReason(error, call, UNANSWERED)
     }
@@ -262,15 +260,16 @@ export class Leases implements AttemptParts, RunParts {
   }
 
   async #attempt(
-    call: Call,
+    wait: CallWait,
     line: AttemptOptions['line'],
     withinMs: Millis,
   ): Promise<Lease | Miss> {
+    const { call } = wait
     const { leaseMs = LEASE_MS } = call
     const pauses = this.pausesOf(call)
     const run = new Run(this, call)
     const options = { stage: 'running', claimMs: leaseMs, withinMs, line } as const
-    const outcome = await new Attempt(this, run, options).decide()
+    const outcome = await new Attempt(this, run, options).decide(wait)
     this.stalls.note(call, outcome)
     if (outcome.kind !== 'won') return outcome
     const lease = this.#hold(call, run, outcome.claim)
@@ -278,6 +277,7 @@ export class Leases implements AttemptParts, RunParts {
     if (mayBegin() && pauses.ended === undefined) {
       // No call gives up because of a lock, so its voters need not know that it begins.
       if (call.kind === 'lock') return lease
+      // Rivals give up at this report, so the job has begun, and the call's limits no longer apply.
       void lease.renew()
       // The report must leave the process before the job can block it.
       await nextIteration(this.host.clock)
@@ -351,14 +351,14 @@ export class Leases implements AttemptParts, RunParts {
   close(error: Error): void {
     this.pauses.end(error)
     this.#lockPauses.end(error)
-    for (const lease of this.held) lease.abort(error)
+    for (const lease of this.held) lease.abortWithNode(error)
     this.voter.close()
     for (const lease of this.held) lease.abandon()
   }
 }
 
-function tooMany({ kind, name }: Call, calls: string, isAtLimit: boolean): HearsayError {
-  const text = `${kind} ${name}: ${calls}, ${whyFull(isAtLimit)}; await earlier ones before you call again`
+function tooMany(call: Call, calls: string, isAtLimit: boolean): HearsayError {
+  const text = `${titleOf(call)}: ${calls}, ${whyFull(isAtLimit)}; await earlier ones before you call again`
   return new HearsayError('HEARSAY_QUEUE_FULL', text)
 }
 

@@ -8,26 +8,21 @@ import { HearsayError, type Millis } from '../../core/index.ts'
 import type { LockReads, LockState } from '../activity/locks.ts'
 import { NAMES_MAX } from '../activity/rows.ts'
 import type { LockOptions, NodeOnce } from '../api/once-api.ts'
-import { isTimeout, type Settle, wait } from '../async/waiting.ts'
 import { checkFunction } from '../base/arguments.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import { warnEachMinute } from '../base/warning-limit.ts'
 import { ExpiringRows } from '../hand-over/expiring-rows.ts'
 import { type Call, keyOf } from './call.ts'
+import { CallWait, type Delay } from './call-wait.ts'
 import { checkLock, checkTtl } from './checks.ts'
 import { LEASE_MS } from './claims.ts'
-import { leaving } from './held-leases.ts'
+import { tooLate } from './held-leases.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
-import { AWAITED, type DelayCause, heldBy, timedOut, UNANSWERED, withReason } from './misses.ts'
+import { BEHIND, heldBy, timedOut, withTitle } from './misses.ts'
 
 /** Longer than the default lease, so that a call outlasts a silent holder. */
 const WAIT_MS = 60_000
-/** A lock that was busy counts as unanswered once the members have been asked for this time. */
-const SILENT_MS = 500
-/** It also takes this share of the call's wait, up to a limit. Among busy members, the last vote of a long wait may just be slow. */
-const SILENT_SHARE = 0.2
-const SILENT_MS_MAX = 3000
 /** Reports name a lock for this time after it has refused a try, or a call has timed out on it. */
 const TIMED_OUT_MS = 60_000
 
@@ -37,13 +32,9 @@ interface QueuedCall {
   onFirst: (() => void) | undefined
 }
 
-interface Queue {
+interface Queue extends Delay {
   /** In the order of the calls. */
   readonly calls: Set<QueuedCall>
-  /** The last reason why these calls did not get the lock. */
-  delay: DelayCause
-  /** Since when the members have been asked without a result. */
-  askedMs?: Millis | undefined
 }
 
 export class Locks implements LockReads {
@@ -160,38 +151,24 @@ export class Locks implements LockReads {
   async #acquire(call: Call): Promise<Lease> {
     const leases = this.#leases
     leases.checkRoom(call, this.#queuedCalls)
-    const queue = this.#queueByName.get(call.name) ?? { calls: new Set(), delay: UNANSWERED }
-    const queued: QueuedCall = { sinceMs: leases.host.clock.now(), onFirst: undefined }
+    const queue = this.#queueByName.get(call.name) ?? { calls: new Set() }
+    const wait = new CallWait(leases.host.clock, call, queue)
+    const queued: QueuedCall = { sinceMs: wait.sinceMs, onFirst: undefined }
     this.#queueByName.set(call.name, queue)
     queue.calls.add(queued)
     const dequeue = this.#countQueued(queue)
     try {
-      const rest = await leases.joined(call)
-      if (call.isTry && firstOf(queue) !== queued) throw timedOut(call, BEHIND)
-      return await wait<Lease>({
-        clock: leases.host.clock,
-        // The limits of the call end its wait also during a vote. A try ends with its one attempt.
-        waiting: call.isTry ? { signal: call.signal } : rest(),
-        what: `lock ${call.name}`,
-        late: () => this.#delayOf(queue, queued).text,
-        begin: (settle) => {
-          let isOver = false
-          queued.onFirst = () => {
-            queued.onFirst = undefined
-            dequeue()
-            this.#ask({ ...call, ...rest() }, queue, settle, () => isOver)
-          }
-          if (firstOf(queue) === queued) queued.onFirst()
-          return () => {
-            isOver = true
-            queued.onFirst = undefined
-          }
-        },
-      })
+      await leases.awaitJoin(wait)
+      if (firstOf(queue) !== queued) await awaitFirst(wait, queued)
+      dequeue()
+      const lease = await leases.awaitLease(call, wait)
+      wait.noteDelay(heldBy(leases.host.selfName))
+      if (!leases.held.isTooLate(call)) return lease
+      lease.release()
+      throw tooLate()
     } catch (error) {
-      const named = withReason(error, call, this.#delayOf(queue, queued))
-      if (isTimeout(named) && !call.signal?.aborted) this.#countMiss(call, named)
-      throw named
+      if (wait.isLimit(error)) this.#countMiss(call, error)
+      throw withTitle(error, call)
     } finally {
       dequeue()
       queue.calls.delete(queued)
@@ -215,26 +192,6 @@ export class Locks implements LockReads {
     }
   }
 
-  /** A lease that comes after the end of the call is released. */
-  #ask(call: Call, queue: Queue, settle: Settle<Lease>, isOver: () => boolean): void {
-    const onDelay = (delay?: DelayCause) => {
-      if (!this.#isDelayedByOwnVote(call, queue, delay)) this.#note(queue, delay)
-    }
-    this.#leases.awaitLease(call, onDelay).then((lease) => {
-      this.#note(queue, heldBy(this.#leases.host.selfName))
-      if (!isOver() && !this.#leases.held.isTooLate(call)) return settle.resolve(lease)
-      lease.release()
-      if (!isOver()) settle.reject(leaving())
-    }, settle.reject)
-  }
-
-  /** While members are silent, the vote of an earlier call goes on, and delays later ones. That is no busy lock. */
-  #isDelayedByOwnVote({ name }: Call, queue: Queue, delay: DelayCause | undefined): boolean {
-    if (delay === AWAITED) return queue.delay !== UNANSWERED || queue.askedMs !== undefined
-    const isOurs = delay?.holder === this.#leases.host.selfName && !this.#holdByName.has(name)
-    return isOurs && this.#leases.host.clock.now() >= (queue.askedMs ?? Infinity) + SILENT_MS
-  }
-
   #countMiss({ isTry, name }: Call, error: unknown): void {
     if (!isTry) this.timeouts++
     if ((error as HearsayError).reason !== 'busy') return
@@ -242,21 +199,6 @@ export class Locks implements LockReads {
     const rows = isTry ? this.#refused : this.#timedOut
     const count = (rows.get(name, nowMs)?.count ?? 0) + 1
     rows.setEvicting(name, { count, untilMs: nowMs + TIMED_OUT_MS }, nowMs)
-  }
-
-  #note(queue: Queue, delay: DelayCause | undefined): void {
-    queue.delay = delay ?? queue.delay
-    queue.askedMs = delay ? undefined : (queue.askedMs ?? this.#leases.host.clock.now())
-  }
-
-  #delayOf(
-    { askedMs = Number.POSITIVE_INFINITY, delay }: Queue,
-    { sinceMs }: QueuedCall,
-  ): DelayCause {
-    const nowMs = this.#leases.host.clock.now()
-    const shareMs = Math.min(SILENT_MS_MAX, SILENT_SHARE * (nowMs - sinceMs))
-    const isSilent = nowMs >= askedMs + Math.max(SILENT_MS, shareMs)
-    return isSilent && delay.reason === 'busy' ? UNANSWERED : delay
   }
 }
 
@@ -275,9 +217,14 @@ function lost(name: string, why: string): HearsayError {
   return new HearsayError('HEARSAY_TIMEOUT', `lock ${name}: ${why}`, { reason: 'lost' })
 }
 
-const BEHIND: DelayCause = {
-  reason: 'busy',
-  text: 'an earlier call of this process asks for the key',
+function awaitFirst(wait: CallWait, queued: QueuedCall): Promise<void> {
+  if (wait.call.isTry) throw timedOut(wait.call, BEHIND)
+  return wait.until(({ resolve }) => {
+    queued.onFirst = resolve
+    return () => {
+      queued.onFirst = undefined
+    }
+  })
 }
 
 function firstOf({ calls }: Queue): QueuedCall | undefined {

@@ -4,7 +4,7 @@
 import { HearsayError } from '../../core/index.ts'
 import { isTimeout } from '../async/waiting.ts'
 import type { Shortfall } from './ballot.ts'
-import type { Call } from './call.ts'
+import { type Call, titleOf } from './call.ts'
 import type { Claim } from './claims.ts'
 
 /** The outcome of an attempt that has not won. */
@@ -18,10 +18,14 @@ export type Miss =
 export interface DelayCause {
   readonly reason: 'busy' | 'silent'
   readonly text: string
-  readonly holder?: string
 }
 
-export const AWAITED: DelayCause = { reason: 'busy', text: 'other calls wait for the key' }
+export const AWAITED = busy('other calls waited for the key')
+export const BEHIND = busy('an earlier call of this process asked for the key')
+export const CROWDED: DelayCause = {
+  reason: 'silent',
+  text: 'earlier calls still waited for their votes; make fewer calls at once',
+}
 export const UNANSWERED: DelayCause = {
   reason: 'silent',
   text: 'the members have not answered; check them with `hearsay doctor`',
@@ -31,8 +35,12 @@ const UNDECIDED: DelayCause = {
   text: 'the members did not decide in time who runs it; try again, and check their load with `hearsay doctor`',
 }
 
+function busy(why: string): DelayCause {
+  return { reason: 'busy', text: `${why}; try again later, or raise timeoutMs` }
+}
+
 export function heldBy(holder: string): DelayCause {
-  return { reason: 'busy', text: `${holder || 'another member'} had the key`, holder }
+  return busy(`${holder || 'another member'} had the key`)
 }
 
 export function noQuorumText({ reached, needed }: Shortfall): string {
@@ -44,30 +52,31 @@ export function delayOf(miss: Miss): DelayCause {
   return miss.kind === 'lost' ? heldBy(miss.claim.holder) : UNDECIDED
 }
 
-export function errorOf({ name }: Call, miss: Miss): HearsayError {
+export function errorOf(call: Call, miss: Miss): HearsayError {
   const code = miss.kind === 'too-few' ? 'HEARSAY_NO_QUORUM' : 'HEARSAY_TIMEOUT'
   const { reason, text } = delayOf(miss)
-  return new HearsayError(code, `${name}: ${text}`, { reason })
+  return new HearsayError(code, `${titleOf(call)}: ${text}`, { reason })
 }
 
-export function noRoom({ name }: Call): HearsayError {
-  const text = `${name}: the members remember too many keys; use a shorter ttlMs`
+export function noRoom(call: Call): HearsayError {
+  const text = `${titleOf(call)}: the members remember too many keys; use a shorter ttlMs`
   return new HearsayError('HEARSAY_NO_ROOM', text)
 }
 
-/** The error of a try, or of a call whose time has ended during an attempt. */
-export function timedOut(
-  { kind, name }: Call,
-  { reason, text }: DelayCause,
-  withinMs = 0,
-): HearsayError {
-  return new HearsayError(
-    'HEARSAY_TIMEOUT',
-    `${kind} ${name}: not within ${Math.round(withinMs)} ms: ${text}`,
-    {
-      reason,
-    },
-  )
+/** The error of a try, or of a call whose time has ended. */
+export function timedOut(call: Call, { reason, text }: DelayCause, withinMs = 0): HearsayError {
+  const when = withinMs === 0 ? ' at once' : `, at least not within ${Math.round(withinMs)} ms`
+  const message = `${titleOf(call)}: could not begin${when}, because ${text}`
+  return new HearsayError('HEARSAY_TIMEOUT', message, { reason })
+}
+
+/** Names the call in an error of the whole node, such as its leave. The reason of the caller's signal stays as it is. */
+export function withTitle(error: unknown, call: Pick<Call, 'kind' | 'name' | 'signal'>): unknown {
+  if (!(error instanceof HearsayError) || error === call.signal?.reason) return error
+  const title = `${titleOf(call)}: `
+  if (error.message.startsWith(title)) return error
+  const { cause, code, message, problems, reason } = error
+  return new HearsayError(code, title + message, { cause, problems, ...(reason && { reason }) })
 }
 
 /** Adds the reason to the error of a time limit. The reason of the caller's signal stays as it is. */

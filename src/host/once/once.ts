@@ -73,7 +73,7 @@ export class Once implements Pick<NodeOnce, 'once' | 'claim'> {
 
 function failedElsewhere({ key, holder, untilMs }: Claim, nowMs: Millis): HearsayError {
   const seconds = Math.ceil((untilMs - nowMs) / 1000)
-  const text = `${key}: the job threw on ${holder}, and its key stays taken for ${seconds} s; see the log there, and pass wait in all calls to have it repeated`
+  const text = `once ${key}: the job threw on ${holder}, and its key stays taken for ${seconds} s; see the log there, and pass wait in all calls to have it repeated`
   return new HearsayError('HEARSAY_JOB_FAILED', text)
 }
 

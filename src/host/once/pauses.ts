@@ -34,16 +34,20 @@ export class Pauses {
   }
 
   async until(parts: Omit<WaitParts<void>, 'clock'>): Promise<void> {
+    await wait({ clock: this.#clock, ...parts, begin: this.ending(parts.begin) })
+  }
+
+  /** Lets a wait also fail when the node ends. */
+  ending(begin: WaitParts<void>['begin']): WaitParts<void>['begin'] {
     this.throwIfEnded()
-    const begin = (settle: Settle<void>) => {
-      const undo = parts.begin(settle)
+    return (settle) => {
+      const undo = begin(settle)
       this.#open.add(settle)
       return () => {
         this.#open.delete(settle)
         undo()
       }
     }
-    await wait({ clock: this.#clock, ...parts, begin })
   }
 
   end(error: Error): void {

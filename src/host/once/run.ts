@@ -102,7 +102,7 @@ export class Run {
   async #askMember(member: string, claim: Claim, options: AskOptions) {
     const { host, voter } = this.#parts
     const askedMs = host.clock.now()
-    // A renewal may still be looking for voters, which would get no news of the end.
+    // A round may still be looking for voters, which would get no news of the end.
     if (this.#hasEnded && !isFinished(claim)) return undefined
     // A vote that came late would only keep other runs from the key.
     if (!options.hasWon && host.paths.isDoubted(member)) return undefined
@@ -141,6 +141,7 @@ export class Run {
   }
 
   giveUp(): void {
+    this.#hasEnded = true
     this.withdraw()
     this.#parts.voter.runs.end(this.#open)
   }

@@ -9,6 +9,7 @@ import { keyOf } from './call.ts'
 import { checkSingleton } from './checks.ts'
 import type { Lease } from './lease.ts'
 import type { Leases } from './leases.ts'
+import { withTitle } from './misses.ts'
 
 /** After a task has thrown, other members get the first chance to run it. */
 const YIELD_MS = 200
@@ -42,7 +43,7 @@ export class Singletons {
   readonly singleton: NodeOnce['singleton'] = (name, run, options = {}) => {
     checkSingleton(name, run, options)
     const { ended } = this.#parts.leases.pauses
-    if (ended !== undefined) throw ended
+    if (ended !== undefined) throw withTitle(ended, { kind: 'singleton', name })
     const stop = new AbortController()
     const task = { name, run, options, stopped: stop.signal, retries: 0 }
     const running = this.#keepRunning(task)
@@ -61,7 +62,7 @@ export class Singletons {
   tagsChanged(): void {
     for (const [task, lease] of this.#leaseByTask) {
       if (!this.#mayRun(task))
-        lease.abort(new Error(`${task.name}: this node no longer has the tags`))
+        lease.abort(new Error(`singleton ${task.name}: this node no longer has the tags`))
     }
   }
 

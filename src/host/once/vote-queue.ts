@@ -4,7 +4,8 @@
 import type { Millis } from '../../core/index.ts'
 import type { Settle } from '../async/waiting.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
-import type { Call } from './call.ts'
+import type { CallWait } from './call-wait.ts'
+import { CROWDED } from './misses.ts'
 import type { Pauses } from './pauses.ts'
 
 /** Votes may take this share of what is still free. */
@@ -22,15 +23,21 @@ export class VoteQueue {
     this.#pauses = pauses
   }
 
-  /** Begins the vote at once if it has room, and otherwise within this time. */
-  async run<T>(call: Call, withinMs: Millis, vote: () => Promise<T>): Promise<T> {
+  /** Begins the vote after the join: at once if it has room, and otherwise within this time. */
+  async run<T>(
+    wait: CallWait,
+    withinMs: Millis,
+    joined: Promise<void>,
+    vote: () => Promise<T>,
+  ): Promise<T> {
     // The budget must have room for the lease of a job, since nothing refuses the call later.
-    const costBytes = call.kind === 'once' ? COST_BYTES.lease : COST_BYTES.queuedLock
+    const costBytes = wait.call.kind === 'once' ? COST_BYTES.lease : COST_BYTES.queuedLock
     const voteBytes = COST_BYTES.keyCall - costBytes
     this.#calls.add(costBytes)
     try {
+      await joined
       if (this.#waiting.size > 0 || this.#votes.exceeds(FREE_SHARE))
-        await this.#awaitRoom(call, withinMs)
+        await this.#awaitRoom(wait, withinMs)
       this.#votes.add(voteBytes)
       return await vote().finally(() => this.#endVote(voteBytes))
     } finally {
@@ -44,15 +51,17 @@ export class VoteQueue {
     next?.resolve()
   }
 
-  #awaitRoom({ kind, name, signal }: Call, timeoutMs: Millis): Promise<void> {
-    return this.#pauses.until({
-      waiting: { signal, timeoutMs },
-      what: `${kind} ${name}`,
-      late: () => 'earlier calls still wait for their votes; make fewer calls at once',
-      begin: (settle) => {
-        this.#waiting.add(settle)
-        return () => this.#waiting.delete(settle)
-      },
+  #awaitRoom(wait: CallWait, withinMs: Millis): Promise<void> {
+    const begin = this.#pauses.ending((settle) => {
+      this.#waiting.add(settle)
+      return () => this.#waiting.delete(settle)
     })
+    const limits = wait.voteLimits
+    const { signal, timeoutMs = withinMs } = limits
+    return wait.until(
+      begin,
+      timeoutMs < withinMs ? limits : { signal, timeoutMs: withinMs },
+      CROWDED,
+    )
   }
 }
