@@ -65,6 +65,10 @@ export const programs = {
       does: 'the programs and tests of earlier releases against this one',
       needsPages: true,
     },
+    soak: {
+      does: 'three real processes for two hours, with deployments and kills',
+      needsPages: true,
+    },
     storm: { does: 'the core under random faults, with every invariant checked', node: SIMULATION },
     votes: {
       does: 'the rule for locks and jobs, in all configurations of up to seven members',
