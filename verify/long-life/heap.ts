@@ -20,7 +20,7 @@ interface Snapshot {
   readonly strings: string[]
 }
 
-/** The cost of a former member in docs/internals/thresholds.md. */
+/** The cost of a former member in docs/internals/memory.md. */
 const FORMER_BYTES = 160
 /** Hash tables double, and up to 16 feeds wait for a compaction. */
 const SLACK_BYTES = 50_000
