@@ -119,6 +119,7 @@ export class Asker implements RequestEvents {
 
   taken(attempt: Attempt): void {
     this.#parts.links.paths.lateness.settled(attempt.to, attempt, true)
+    attempt.request.times?.delivered(attempt.to, this.#parts.clock.now() - attempt.sentMs)
     if (attempt.state !== 'sent') return
     attempt.state = 'taken'
     const { request, isTimed, to } = attempt
@@ -131,6 +132,7 @@ export class Asker implements RequestEvents {
   refused(attempt: Attempt, error: unknown): void {
     const { request, to } = attempt
     this.#parts.links.paths.lateness.settled(to, attempt, false)
+    request.times?.delivered(to, undefined)
     if (request.hasEnded) return
     const reason = reasonOf(error)
     if (attempt.state === 'uncertain') return request.reject(error)
@@ -231,15 +233,11 @@ export class Asker implements RequestEvents {
 
   #forgetAttempt(request: OpenRequest): void {
     if (request.attempt === undefined) return
-    const { to, number, tookMs } = request.attempt
-    if (request.times !== undefined) {
-      const nowMs = this.#parts.clock.now()
-      request.times.ended(
-        to,
-        nowMs >= request.deadlineMs ? Number.POSITIVE_INFINITY : tookMs,
-        nowMs,
-      )
-    }
+    const { to, number, sentMs, tookMs } = request.attempt
+    request.times?.ended(to, {
+      tookMs: this.#parts.clock.now() >= request.deadlineMs ? Number.POSITIVE_INFINITY : tookMs,
+      limitMs: request.deadlineMs - sentMs,
+    })
     const { byNumber, budget } = this.#attemptsAt(to)
     request.attempt = undefined
     byNumber.delete(number)

@@ -28,15 +28,12 @@ const QUEUED_SHARE = 0.1
 /** Predictions are this much too long, since runs and answers vary. */
 const CAUTION = 1.15
 const SPARE_MS = 10
-/** An overload is over after this time without a miss or refusal. */
-const CALM_MS = 1000
 /** A queue inside the handler counts after so many misses in a row, plus this share of its length. */
 const MISSES_MIN = 4
 const MISSES_SHARE = 0.25
 /** That queue may take this share of a request's time. The rest is for jitter. */
 const FILL_SHARE = 0.8
-/** Beside half as many others, a run in that queue takes between these shares of the time. */
-const HALF_SHARE_MIN = 0.3
+/** Beside half as many others, a run in that queue takes less than this share of the time. */
 const HALF_SHARE_MAX = 0.8
 /** A run in that queue ends in its turn, give or take this share of the runs. */
 const DISORDER_SHARE = 0.15
@@ -44,8 +41,6 @@ const DISORDER_SHARE = 0.15
 const BYPASS_SHARE = 0.75
 /** With this share of its length, that queue must be quicker than at its onset. */
 const FEW_SHARE = 0.7
-/** The estimated rate of that queue rises at this share of the speed at which it falls. */
-const RISE_SHARE = 0.2
 
 export class Overload {
   readonly #before = new QueueBefore()
@@ -53,6 +48,7 @@ export class Overload {
   #lastEndMs: Millis = 0
 
   refuses(arrival: Arrival): boolean {
+    this.#before.arrived(arrival)
     // Only runs can correct a prediction, so an old one must not keep them all from starting.
     const isStalled = arrival.atMs - this.#lastEndMs > arrival.timeoutMs
     return this.#inside.refuses(arrival, isStalled) || (!isStalled && this.#before.refuses(arrival))
@@ -66,24 +62,37 @@ export class Overload {
   }
 }
 
-/** A request that has queued for the event loop needs as much time as most recent runs took. */
+/**
+ * The queue for the event loop stands while each request was already waiting when the one before it
+ * arrived. After a block it empties at once, so a refusal would make room for no other request.
+ */
 class QueueBefore {
   readonly #durations = new Samples(SAMPLES)
-  #untilMs: Millis = 0
+  #standsSinceMs: Millis = 0
+  #lastQueuedMs: Millis = 0
+  /** The start of the latest run that missed its deadline only because it had queued. */
+  #missMs = Number.NEGATIVE_INFINITY
+
+  arrived(arrival: Arrival): void {
+    if (!hasQueued(arrival)) return
+    const sentMs = arrival.atMs - arrival.waitedMs
+    if (sentMs + SPARE_MS > this.#lastQueuedMs) this.#standsSinceMs = sentMs + SPARE_MS
+    this.#lastQueuedMs = arrival.atMs
+  }
 
   refuses(arrival: Arrival): boolean {
-    if (arrival.atMs >= this.#untilMs || !hasQueued(arrival)) return false
+    const { atMs, leftMs, timeoutMs } = arrival
+    if (!hasQueued(arrival) || this.#missMs < this.#standsSinceMs) return false
+    if (atMs - this.#standsSinceMs < timeoutMs) return false
     const needsMs = this.#durations.quantile(0.8)
     // If runs outlast the whole limit, the wait is not the cause.
-    if (needsMs > arrival.timeoutMs || arrival.leftMs >= CAUTION * needsMs + SPARE_MS) return false
-    this.#untilMs = arrival.atMs + CALM_MS
-    return true
+    return needsMs <= timeoutMs && leftMs < CAUTION * needsMs + SPARE_MS
   }
 
   ended(arrival: Arrival, tookMs: Millis): void {
     this.#durations.add(tookMs)
     if (hasQueued(arrival) && tookMs > arrival.leftMs && tookMs < arrival.timeoutMs)
-      this.#untilMs = arrival.atMs + tookMs + CALM_MS
+      this.#missMs = Math.max(this.#missMs, arrival.atMs)
   }
 }
 
@@ -94,11 +103,8 @@ interface Backlog {
   /** The run that showed it. */
   readonly onset: Arrival
   readonly onsetTookMs: Millis
-  runsPerMs: number
   /** The time of the latest miss or refusal. */
   troubleMs: Millis
-  /** A slow run among so few raises a doubt: either the queue has slowed, or there is none. */
-  fewRuns: number
   /** The handler drains, so that a run with none ahead can decide. */
   isInDoubt: boolean
 }
@@ -108,6 +114,7 @@ interface Backlog {
  * Every miss is tested for that, so a queue that jitter hides at first is found as it grows.
  */
 class QueueInside {
+  readonly #pace = new Pace()
   /** The recent time of a run, by `levelOf` its `runs`. */
   readonly #tookMsByLevel: Millis[] = []
   /** The start of the latest run that overtook most others. */
@@ -125,16 +132,17 @@ class QueueInside {
     if (backlog === undefined || isStalled) return false
     if (runs === 1) {
       backlog.isInDoubt = false
-      backlog.fewRuns /= 2
       return false
     }
-    if (!backlog.isInDoubt && runs <= FILL_SHARE * backlog.runsPerMs * leftMs) return false
+    const isDoubted = backlog.isInDoubt && FILL_SHARE * leftMs < backlog.onsetTookMs
+    if (!isDoubted && runs * this.#pace.msPerRun <= FILL_SHARE * leftMs) return false
     backlog.troubleMs = atMs
     return true
   }
 
   ended(arrival: Arrival, tookMs: Millis, overtaken: number): void {
     const { atMs, runs, leftMs } = arrival
+    this.#pace.ended(arrival, tookMs)
     const level = levelOf(runs)
     this.#tookMsByLevel[level] = ((this.#tookMsByLevel[level] ?? tookMs) + tookMs) / 2
     if (tookMs <= leftMs && overtaken > BYPASS_SHARE * runs) {
@@ -157,24 +165,17 @@ class QueueInside {
     this.#misses++
     const isInTurn = Math.abs(overtaken) <= DISORDER_SHARE * runs
     if (isInTurn && this.#growsWithRuns(runs, tookMs) && ++this.#queuedMisses >= MISSES_MIN)
-      this.#suspected ??= backlogOf(arrival, tookMs)
+      this.#suspected ??= { onset: arrival, onsetTookMs: tookMs, troubleMs: atMs, isInDoubt: false }
     if (this.#suspected === undefined) return
-    const { onset, onsetTookMs } = this.#suspected
-    // Runs with fewer ahead may have proved as slow by now.
-    if (!this.#growsWithRuns(onset.runs, onsetTookMs)) this.#forget()
-    else if (this.#misses >= MISSES_MIN + MISSES_SHARE * onset.runs)
+    if (this.#misses >= MISSES_MIN + MISSES_SHARE * this.#suspected.onset.runs)
       this.#backlog = { ...this.#suspected, troubleMs: atMs + tookMs }
   }
 
-  /** In a queue, both shares are near a half. A slow handler shows 1, and a stall nearly 0. */
+  /** In a queue, both shares are near a half. A slow handler shows 1. */
   #growsWithRuns(runs: number, tookMs: Millis): boolean {
     const halfMs = this.#tookMsByLevel[levelOf(runs / 2)] ?? tookMs
     const quarterMs = this.#tookMsByLevel[levelOf(runs / 4)] ?? halfMs
-    return (
-      halfMs > HALF_SHARE_MIN * tookMs &&
-      halfMs < HALF_SHARE_MAX * tookMs &&
-      quarterMs < HALF_SHARE_MAX * halfMs
-    )
+    return halfMs < HALF_SHARE_MAX * tookMs && quarterMs < HALF_SHARE_MAX * halfMs
   }
 
   #adjust(backlog: Backlog, { atMs, runs, leftMs }: Arrival, tookMs: Millis): void {
@@ -183,12 +184,7 @@ class QueueInside {
     if (hasMissed) backlog.troubleMs = atMs + tookMs
     if (atMs + tookMs - backlog.troubleMs > onset.timeoutMs) return this.#forget()
     if (runs === 1 && tookMs > onsetTookMs / 2) return this.#forget()
-    if (runs <= backlog.fewRuns && tookMs > onsetTookMs) backlog.isInDoubt = true
-    // Runs that stop at their signal make the queue seem fast. So the rate rises slowly, and never on a miss.
-    const error = runs / Math.max(1, tookMs) - backlog.runsPerMs
-    const step = error / Math.max(runs, FILL_SHARE * backlog.runsPerMs * leftMs)
-    if (step < 0) backlog.runsPerMs += step
-    else if (!hasMissed) backlog.runsPerMs += RISE_SHARE * step
+    if (runs <= FEW_SHARE * onset.runs && tookMs > onsetTookMs) backlog.isInDoubt = true
   }
 
   #forget(): void {
@@ -199,10 +195,27 @@ class QueueInside {
   }
 }
 
-function backlogOf(onset: Arrival, onsetTookMs: Millis): Backlog {
-  const runsPerMs = onset.runs / onsetTookMs
-  const fewRuns = FEW_SHARE * onset.runs
-  return { onset, onsetTookMs, runsPerMs, fewRuns, troubleMs: onset.atMs, isInDoubt: false }
+/** The mean time from the end of one run to that of the next, while the handler has work. */
+class Pace {
+  #spanMs: Millis = 0
+  #ends = 0
+  #lastEndMs: Millis = 0
+
+  get msPerRun(): Millis {
+    return this.#spanMs / this.#ends
+  }
+
+  ended({ atMs, leftMs }: Arrival, tookMs: Millis): void {
+    const gapMs = Math.min(tookMs, atMs + tookMs - this.#lastEndMs)
+    this.#lastEndMs = atMs + tookMs
+    // A late run that stops at its signal does no work, and would make the queue seem fast.
+    if (tookMs > leftMs && gapMs < 1) return
+    this.#spanMs += gapMs
+    // Many runs may end in one turn of the event loop, so the mean must also span some time.
+    if (++this.#ends < 2 * SAMPLES || this.#spanMs < QUEUED_SHARE * leftMs) return
+    this.#spanMs /= 2
+    this.#ends /= 2
+  }
 }
 
 /** Four levels for each doubling, so a million runs need 80. */

@@ -85,7 +85,8 @@ export class Providers {
     const avoided = this.#parts.avoided(key !== undefined)
     const { clock, paths } = this.#parts
     const isPrompt = (member: string) =>
-      !paths.isLate(member) && !group.times.isSlow(member, paths.lateAfterMs(member), clock.now())
+      !paths.isLate(member) &&
+      !group.times.isSlow(member, group.reachable, paths.lateAfterMs(member), clock.now())
     const skipped = avoided.length === 0 ? tried : [...tried, ...avoided]
     const choice = chooseIn(group, key, skipped, isPrompt)
     if (choice !== undefined) return choice

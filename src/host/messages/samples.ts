@@ -17,6 +17,11 @@ export class Samples {
     return this.#values.reduce((sum, value) => sum + Number(value > bound), 0)
   }
 
+  /** False if there is none. */
+  areBelow(bound: number): boolean {
+    return this.#added > 0 && this.#values.every((value) => value < bound)
+  }
+
   add(value: number): void {
     this.#values[this.#added++ % this.#sizeMax] = value
   }
