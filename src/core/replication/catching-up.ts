@@ -7,6 +7,7 @@
 
 import type { Command, CommandId } from '../contract/io.ts'
 import { done } from '../kernel/port/parts.ts'
+import type { Member } from '../kernel/swim/member.ts'
 import { ALL_SIXTEENTHS } from '../state/feed-hash.ts'
 import { Asked } from '../state/waits.ts'
 import type { StateSync } from '../wire/state-messages.ts'
@@ -68,6 +69,8 @@ function askDue(parts: PullParts<Uses>, untilMs: number): void {
   const behind = [...catchUps.askedByName].filter(([, { caughtUp }]) => caughtUp < catchUps.calls)
   const due = syncRounds.nextAt(now) > now ? [] : behind.filter(([, one]) => one.againMs <= now)
   if (due.length > 0) syncRounds.charge(now, 1)
+  // Few pulls run at once, and silent members must not take their places.
+  due.sort(([, one], [, other]) => Number(other.differs) - Number(one.differs))
   for (const [name, asked] of due) ask(parts, name, asked)
   const againMs = behind.reduce((min, [, one]) => Math.min(min, one.againMs), now + UNANSWERED_MS)
   expectTask(parts, 'catch-up', Math.min(untilMs, Math.max(againMs, syncRounds.nextAt(now))))
@@ -103,23 +106,35 @@ function ask(parts: PullParts<Uses>, name: string, asked: Asked): void {
   if (asked.tries++ < COMPARISONS) {
     asked.comparison = { salt: compareWith(parts, member, 'all'), call }
     asked.unansweredMs = Math.min(asked.unansweredMs, parts.now)
-    return
+    // A slow process is always a turn behind members that write, so it cannot wait for equal stores.
+    if (!asked.differs || !parts.state.overload.isOn(parts.now)) return
   }
+  pullFrom(parts, member, asked)
+}
+
+function pullFrom(parts: PullParts<Uses>, member: Member, asked: Asked): void {
+  const { catchUps, pulls, syncWaits } = parts.state
+  const call = catchUps.calls
   const finished = () => {
     const { store, earlyFeeds, isBehind } = parts.state
     if (isBehind) return startFullSync(parts, member, () => caughtUp(parts, asked, call))
     if (earlyFeeds.size === 0 && !store.isShort(parts.now)) return caughtUp(parts, asked, call)
     // Some of it may have been refused here, for lack of room or because of its stamps. So the next
     // comparison decides.
-    asked.tries = 0
+    asked.startOver()
   }
-  startPull(parts, member, { mask: ALL_SIXTEENTHS, unknownOwners: true, finished })
+  if (startPull(parts, member, { mask: ALL_SIXTEENTHS, unknownOwners: true, finished })) return
+  // Pulls of announced values would take each free place before the next tick.
+  pulls.enqueue(member.name, () => {
+    const isAwaited = syncWaits.groups.size > 0 && catchUps.askedByName.get(member.name) === asked
+    if (isAwaited && asked.differs) pullFrom(parts, member, asked)
+  })
 }
 
 /** Finishes the calls up to `call` if this was the last member that they needed. */
 function caughtUp(parts: LocalParts<'waits'>, asked: Asked, call: number): void {
   asked.caughtUp = Math.max(asked.caughtUp, call)
-  asked.tries = 0
+  asked.startOver()
   settleQuorums(parts, parts.state.syncWaits)
   askAgain(parts, asked, parts.now)
 }
@@ -138,9 +153,11 @@ function askAgain(parts: LocalParts<'waits'>, asked: Asked, atMs: number): void 
 export function noteAnswer(parts: LocalParts<'waits'>, sync: StateSync, name: string): void {
   const { hops, salt, equalMask } = sync
   const asked = parts.state.catchUps.askedByName.get(name)
-  if (hops !== 1 || asked?.comparison.salt !== salt || asked.tries === 0) return
-  asked.unansweredMs = Number.POSITIVE_INFINITY
+  if (hops !== 1 || asked === undefined || asked.tries === 0) return
   const isEqual = equalMask === ALL_SIXTEENTHS
+  asked.differs ||= !isEqual
+  if (asked.comparison.salt !== salt) return
+  asked.unansweredMs = Number.POSITIVE_INFINITY
   if (isEqual) caughtUp(parts, asked, asked.comparison.call)
   else askAgain(parts, asked, parts.now + AGAIN_MS)
 }

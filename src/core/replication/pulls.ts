@@ -31,16 +31,17 @@ type Uses = Exclude<Group, 'ring'>
 
 const PATIENCE = 3
 
-/** Fetches what this node lacks in some sixteenths of the space, unless too many fetches run. */
+/** Fetches what this node lacks in some sixteenths of the space. False if it cannot begin now. */
 export function startPull(
   parts: PullParts<Uses>,
   member: Member,
   pull: Omit<Pull, 'chunksLeft'>,
-): void {
+): boolean {
   const { pulls, overload } = parts.state
-  if (overload.delaysPulls(parts.now)) return
+  if (overload.delaysPulls(parts.now)) return false
   const hasBegun = pulls.begin(member.name, { ...pull, chunksLeft: CHUNKS_MAX })
   if (hasBegun) askForChunk(parts, member.name)
+  return hasBegun
 }
 
 /** Continues the pulls that were interrupted. */
@@ -143,7 +144,9 @@ function goOn(
   if (pull === undefined) return
   if (!chunk.more) {
     pulls.noteFinished(pull)
-    return pull.finished?.()
+    pull.finished?.()
+    for (const start of pulls.takeQueued()) start()
+    return
   }
   const chunksLeft = pull.chunksLeft - 1
   if (chunk.deltas.length === 0 || chunksLeft === 0) return

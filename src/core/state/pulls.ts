@@ -45,6 +45,8 @@ interface IncompleteDelta {
 }
 
 const PULLS_MAX = 2
+/** Callers try again, so further pulls join the queue later. */
+const QUEUED_MAX = 64
 /** After a chunk, an interrupted pull asks for the next one for so long. */
 const RETRY_FOR_MS = 30_000
 /** A pull without a chunk for so long no longer keeps other pulls from fetching the same. */
@@ -60,6 +62,7 @@ export class Pulls {
   readonly #pullByName = new Map<string, Pull>()
   readonly #incompleteByName = new Map<string, IncompleteDelta>()
   readonly #paused: string[] = []
+  readonly #queuedByName = new Map<string, () => void>()
 
   /** The number of running pulls. */
   get size(): number {
@@ -73,6 +76,18 @@ export class Pulls {
     // A full sync takes missing keys as deleted, so it needs each feed from its beginning.
     if (pull.inventory !== undefined && pull.chunkMs === undefined) this.discard(name)
     return true
+  }
+
+  /** Keeps the start of a pull that found no place, for `takeQueued`. */
+  enqueue(name: string, start: () => void): void {
+    if (this.#queuedByName.size < QUEUED_MAX) this.#queuedByName.set(name, start)
+  }
+
+  /** The starts that have waited for a place since the last call, the oldest first. */
+  takeQueued(): readonly (() => void)[] {
+    const starts = [...this.#queuedByName.values()]
+    this.#queuedByName.clear()
+    return starts
   }
 
   /** The running pull from a member. */

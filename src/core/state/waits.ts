@@ -62,12 +62,20 @@ export class Asked {
   caughtUp = 0
   /** Comparisons and pulls since then. */
   tries = 0
+  /** It has answered since then, and did not hold the same. */
+  differs = false
   /** The salt of the last comparison, and the last call before its start. */
   comparison = { salt: 0, call: 0 }
   /** When to try again. */
   againMs = Number.NEGATIVE_INFINITY
   /** When the first comparison began that it has not answered. */
   unansweredMs = Number.POSITIVE_INFINITY
+
+  /** Makes the next try a first comparison. */
+  startOver(): void {
+    this.tries = 0
+    this.differs = false
+  }
 }
 
 /** How far this node has caught up with each member. */

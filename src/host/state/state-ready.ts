@@ -3,14 +3,14 @@
 
 import { HearsayError } from '../../core/index.ts'
 import type { Logger, Waiting } from '../api/node-api.ts'
-import type { StateReady, StateReadyOptions } from '../api/shared-api.ts'
+import type { StateReady, StateReadyOptions, Synced } from '../api/shared-api.ts'
 import type { SharedMap } from '../api/shared-kinds-api.ts'
 import { isTimeout, pause, wait, waitAtMost } from '../async/waiting.ts'
 import { checkListOfTexts, checkWaiting, configError, readFlag, show } from '../base/arguments.ts'
 import { checkNames } from '../base/option-names.ts'
 import { messageOf } from '../base/thrown.ts'
 import type { StateAsker } from './state-commands.ts'
-import { Search, type Vouching, type VouchingParts } from './vouching.ts'
+import { Search, type SearchTerms, type Vouching, type VouchingParts } from './vouching.ts'
 
 export interface StateReadyParts extends Pick<StateAsker, 'sync'>, VouchingParts {
   readonly vouching: Vouching
@@ -60,9 +60,11 @@ export async function stateReady(
     await parts.joined(left())
     if (isRequired) await awaitBeingFound(parts, left)
     if (reachablePeers(parts).length > 0) {
-      search = searchOf(parts, left, isRequired)
+      const sync = new LivingSync(parts, left)
+      // Both begin together, so that each comparison or pull counts for both.
+      search = searchOf(parts, { left, onCompare: () => sync.begin() }, isRequired)
       await parts.vouching.catchUp(search)
-      peersSynced = await syncWithLiving(parts, left)
+      peersSynced = await sync.finish()
       search = undefined
     }
     for (const one of wanted) await present(parts, one, left())
@@ -88,10 +90,15 @@ async function awaitBeingFound(parts: StateReadyParts, left: () => Waiting): Pro
   }
 }
 
-function searchOf(parts: StateReadyParts, left: () => Waiting, isRequired: boolean): Search {
+function searchOf(
+  parts: StateReadyParts,
+  { left, onCompare }: Pick<SearchTerms, 'left' | 'onCompare'>,
+  isRequired: boolean,
+): Search {
   const patienceMs = isRequired ? Math.min(SOUGHT_MS, (left().timeoutMs ?? 0) / 2) : 0
   return new Search(parts, {
     left,
+    onCompare,
     peers: () => reachablePeers(parts),
     patientUntilMs: parts.clock.now() + patienceMs,
     whyEnded: parts.whyEnded,
@@ -99,21 +106,37 @@ function searchOf(parts: StateReadyParts, left: () => Waiting, isRequired: boole
 }
 
 /** Needs fewer members if some fail or leave meanwhile, but never none: the values may have ended with them. */
-async function syncWithLiving(parts: StateReadyParts, left: () => Waiting): Promise<number> {
-  const needed = () => Math.min(PEERS, Math.max(1, reachablePeers(parts).length))
-  let peers = needed()
-  let syncing = parts.sync({ ...left(), peers })
-  const hasEnded = () =>
-    syncing.then(
-      () => true,
-      () => true,
-    )
-  while ((await waitAtMost(parts.clock, { timeoutMs: RECOUNT_MS }, hasEnded())) !== true) {
-    if (needed() >= peers) continue
-    peers = needed()
-    syncing = Promise.race([syncing, parts.sync({ ...left(), peers })])
+class LivingSync {
+  readonly #parts: StateReadyParts
+  readonly #left: () => Waiting
+  /** The calls that have begun, by the number of members that each needs. */
+  readonly #callByPeers = new Map<number, Promise<Synced>>()
+
+  constructor(parts: StateReadyParts, left: () => Waiting) {
+    this.#parts = parts
+    this.#left = left
   }
-  return (await syncing).synced
+
+  /** Begins to catch up with as many members as are needed now, unless it has already. */
+  begin(): Promise<Synced> {
+    const peers = Math.min(PEERS, Math.max(1, reachablePeers(this.#parts).length))
+    const call = this.#callByPeers.get(peers) ?? this.#parts.sync({ ...this.#left(), peers })
+    this.#callByPeers.set(peers, call)
+    // `finish` reports the error, unless the search fails first.
+    call.catch(() => {})
+    return call
+  }
+
+  /** Resolves with the number of members that this node has caught up with. */
+  async finish(): Promise<number> {
+    const calls = new Set<Promise<Synced>>()
+    for (;;) {
+      const first = Promise.race(calls.add(this.begin()))
+      const hasEnded = Promise.allSettled([first]).then(() => true)
+      if ((await waitAtMost(this.#parts.clock, { timeoutMs: RECOUNT_MS }, hasEnded)) === true)
+        return (await first).synced
+    }
+  }
 }
 
 /** Two workers that only dial out cannot reach each other. */

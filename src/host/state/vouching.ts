@@ -34,6 +34,8 @@ export interface SearchTerms {
   readonly left: () => Waiting
   /** Until then, the search waits for a cluster that may be about to find a new seed. */
   readonly patientUntilMs: Millis
+  /** Called after the start of each comparison. */
+  readonly onCompare: () => void
   /** Why this node has ended; undefined while it runs. */
   readonly whyEnded: () => Error | undefined
 }
@@ -232,7 +234,9 @@ export class Search {
 
   /** `run` reports the end of the node. */
   #catchUp(from: string | undefined): Promise<boolean> {
-    return this.#parts.catchUp(from, this.#waiting()).catch(() => false)
+    const caughtUp = this.#parts.catchUp(from, this.#waiting()).catch(() => false)
+    this.#terms.onCompare()
+    return caughtUp
   }
 
   #waiting(): Waiting {
