@@ -6,7 +6,7 @@ import type { Logger, Node, Ready } from './api/node-api.ts'
 import type { Unfinished, Waiting } from './api/waiting-api.ts'
 import { Commands } from './async/commands.ts'
 import { Deadlines } from './async/deadlines.ts'
-import { ENDED } from './async/on-abort.ts'
+import { ENDED, onAbort } from './async/on-abort.ts'
 import { IGNORED, wait } from './async/waiting.ts'
 import type { Clock } from './base/clock.ts'
 import type { Part } from './base/part.ts'
@@ -76,9 +76,9 @@ export class Runtime {
   readonly #persistence: Persistence
   readonly #contact: FirstContact
   readonly #search: SeedSearch
-  readonly #abort = () => void this.close()
   readonly #ended = new AbortController()
   #resolveClosed: (error: Error | undefined) => void = () => {}
+  #ignoreSignal: (() => void) | undefined
   #leaving: Promise<Unfinished | undefined> | undefined
   #closing: Promise<void> | undefined
 
@@ -282,7 +282,8 @@ export class Runtime {
     this.joining.run()
     this.coordination.start()
     this.#platform.told?.start((address) => this.#move(address))
-    this.#platform.signal?.addEventListener('abort', this.#abort, { once: true })
+    const { signal } = this.#platform
+    this.#ignoreSignal = signal && onAbort(signal, () => void this.close())
   }
 
   #move(address: Address): void {
@@ -384,7 +385,7 @@ export class Runtime {
   }
 
   async #shutdown(error: Error | undefined): Promise<void> {
-    this.#platform.signal?.removeEventListener('abort', this.#abort)
+    this.#ignoreSignal?.()
     this.#ended.abort(ENDED)
     this.#platform.told?.stop()
     for (const part of this.parts) part.stop?.()

@@ -1,6 +1,7 @@
 // Calls functions when a signal aborts. An application often has one signal for everything that it
 // starts, and Node.js warns of a memory leak from eleven listeners on. So each signal gets one
-// listener, which makes all calls.
+// listener, which makes all calls. It is removed with the last call, since Node.js never frees a
+// combined signal that has a listener.
 
 /**
  * The reason of aborts that no application sees. Without one, each abort makes a `DOMException`, which Node.js
@@ -8,27 +9,39 @@
  */
 export const ENDED = new Error('this work has ended')
 
-const callsBySignal = new WeakMap<AbortSignal, Set<() => void>>()
+const callsBySignal = new WeakMap<AbortSignal, Calls>()
 
 /** Calls `call` once when the signal aborts. Returns a function that cancels this. */
 export function onAbort(signal: AbortSignal, call: () => void): () => void {
-  const calls = callsBySignal.get(signal) ?? listenTo(signal)
+  const calls = callsBySignal.get(signal) ?? new Calls(signal)
   // The same function may be given twice.
   const one = () => call()
   calls.add(one)
-  return () => void calls.delete(one)
+  return () => {
+    if (calls.delete(one) && calls.size === 0) calls.stop()
+  }
 }
 
-function listenTo(signal: AbortSignal): Set<() => void> {
-  const calls = new Set<() => void>()
-  callsBySignal.set(signal, calls)
-  const callAll = () => {
-    const due = [...calls]
-    calls.clear()
+class Calls extends Set<() => void> {
+  readonly #signal: AbortSignal
+
+  constructor(signal: AbortSignal) {
+    super()
+    this.#signal = signal
+    callsBySignal.set(signal, this)
+    signal.addEventListener('abort', this.#callAll)
+  }
+
+  stop(): void {
+    this.clear()
     // A weak map does not shrink when the garbage collector removes its keys.
-    callsBySignal.delete(signal)
+    callsBySignal.delete(this.#signal)
+    this.#signal.removeEventListener('abort', this.#callAll)
+  }
+
+  readonly #callAll = (): void => {
+    const due = [...this]
+    this.stop()
     for (const call of due) call()
   }
-  signal.addEventListener('abort', callAll, { once: true })
-  return calls
 }
