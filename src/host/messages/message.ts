@@ -4,6 +4,9 @@ import type { Message, MessageHeaders, TypedMessage } from '../api/messages-api.
 import { payloadText } from '../base/payload.ts'
 import { configError, show } from '../base/texts.ts'
 
+/** `console.log` shows so much of a payload. */
+const SHOWN_LENGTH = 200
+
 class RawMessage implements Message {
   readonly from: string
   readonly payload: Uint8Array
@@ -34,6 +37,18 @@ class RawMessage implements Message {
   get text(): string {
     this.#text ??= payloadText(this.payload)
     return this.#text
+  }
+
+  /** The form for `console.log`, which shows no getters. */
+  [Symbol.for('nodejs.util.inspect.custom')](): object {
+    const { from, headers, payload, text } = this
+    const shown = text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}…` : text
+    return {
+      from,
+      ...(text === '' && payload.length > 0 ? { payload } : { text: shown }),
+      ...(this instanceof DecodedMessage && shown === text && { value: this.value }),
+      ...(Object.keys(headers).length > 0 && { headers: { ...headers } }),
+    }
   }
 }
 
