@@ -1,6 +1,7 @@
 // Notices calls that wait while nobody lets virtual time pass. For `ready` of a node that the cluster
 // began with, it lets the time pass itself, since applications begin with that call. So it does for
-// a `broadcast` behind a `subscribe`, which otherwise needs no time. For any other call it prints one hint.
+// a `broadcast` behind a `subscribe`, which otherwise needs no time, and for a `publish` that only
+// waits for the next iteration of its event loop. For any other call it prints one hint.
 //
 // Invariant: a test that calls `run`, `until` or `complete` in the same turn as its call sees no
 // difference. The test gets a copy of the call's promise. Only the original gets a handler here, so a
@@ -15,8 +16,11 @@ import type { VirtualTime } from './virtual-time.ts'
 const HINT_AFTER_MS = 1000
 /** The most virtual time that passes for a call of `ready`. */
 const READY_MS = 3000
-/** The same for `broadcast`: more than its wait for subscriptions. */
-const BROADCAST_MS = 200
+/** The same for other calls. `broadcast` gets more than its wait for subscriptions. */
+const MS_BY_CALL: Readonly<Record<string, Millis>> = {
+  'node.broadcast': 200,
+  'node.topic(…).publish': 0,
+}
 const CALLS_MAX = 1000
 /** Calls that return an object with further calls. */
 const OPENS =
@@ -86,7 +90,7 @@ export class WaitingCalls {
   #method(method: Method, name: string, mayDrive?: (given: unknown[]) => boolean): Method {
     const calls = this
     const opens = OPENS.test(name)
-    const usualMs = name === 'node.broadcast' ? BROADCAST_MS : -1
+    const usualMs = MS_BY_CALL[name] ?? -1
     return function (...given) {
       const result = method.apply(this, given)
       if (opens && isObject(result)) return calls.#wrap(result, `${name}(…)`)
@@ -101,7 +105,9 @@ export class WaitingCalls {
   }
 
   #note(call: Call): void {
-    if (this.#fresh.length + this.#waiting.size < CALLS_MAX) this.#fresh.push(call)
+    // In a loop of awaited calls, the newest is the one that waits.
+    if (this.#fresh.length + this.#waiting.size >= CALLS_MAX) this.#fresh.pop()
+    if (this.#waiting.size < CALLS_MAX) this.#fresh.push(call)
     void this.#look()
   }
 
