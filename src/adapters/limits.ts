@@ -2,11 +2,13 @@
 // check them. The owner of a client's key counts; none of the packages is imported.
 
 import type { Node } from '../host/api/node-api.ts'
+import { checkText } from '../host/base/texts.ts'
 import { type WhenLateOptions, wantsEstimates } from './limits/estimates.ts'
 import { type FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
 import { NestThrottlerStorage } from './limits/nest-storage.ts'
 import { SharedCounts } from './limits/shared-counts.ts'
 import { WindowStore, type WindowStoreOptions } from './limits/window-store.ts'
+import { warnOfArguments } from './setup.ts'
 import { checkAppVersion } from './versions.ts'
 import { warn, warnOfUnused } from './warn.ts'
 
@@ -24,6 +26,7 @@ export function expressStore(node: Node, name: string, options?: WindowStoreOpti
   const { resetExpiryOnChange, whenLate, ...unused } = options ?? {}
   checkAppVersion('express-rate-limit')
   warnOfUnused('expressStore', unused)
+  warnOfArguments('expressStore', () => checkText('name', name))
   return new WindowStore(node, name, { resetExpiryOnChange, whenLate })
 }
 
@@ -36,6 +39,7 @@ export function honoStore(node: Node, name: string, options?: WindowStoreOptions
   const { resetExpiryOnChange, whenLate, ...unused } = options ?? {}
   checkAppVersion('hono-rate-limiter')
   warnOfUnused('honoStore', unused)
+  warnOfArguments('honoStore', () => checkText('name', name))
   return new WindowStore(node, name, { resetExpiryOnChange, whenLate })
 }
 

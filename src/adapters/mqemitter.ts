@@ -4,6 +4,7 @@ import type { EventEmitter } from 'node:events'
 import type { MQEmitter } from 'mqemitter'
 import type { Node } from '../host/api/node-api.ts'
 import { HearsayEmitter } from './mqemitter/emitter.ts'
+import { checkNode } from './setup.ts'
 import { checkVersion } from './versions.ts'
 import { warnOfUnused } from './warn.ts'
 
@@ -31,6 +32,7 @@ export function mqEmitter(
   const { name = 'default', ...others } = options
   const { concurrency, matchEmptyLevels, separator, wildcardOne, wildcardSome, ...unused } = others
   checkVersion('mqemitter')
+  checkNode(node, 'topic')
   warnOfUnused('mqEmitter', unused)
   return new HearsayEmitter(node, name, others)
 }

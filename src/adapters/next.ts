@@ -1,12 +1,14 @@
 // The entry point `hearsay/next`: what one server of Next.js revalidates is renewed on all.
 
 import type { Node } from '../host/api/node-api.ts'
+import { checkFunction, checkNumber } from '../host/base/arguments.ts'
 import { realClock } from '../host/index.ts'
 import { BuiltInCache, offerAsDefault, readBuildId } from './next/built-in-cache.ts'
 import { type NextCacheHandler, valueHandler } from './next/handler.ts'
 import { pageHandler } from './next/page-handler.ts'
 import { Revalidations } from './next/revalidations.ts'
 import { leaveOnSignals } from './next/shutdown.ts'
+import { warnOfArguments } from './setup.ts'
 import { checkVersion } from './versions.ts'
 import { warnOfUnused } from './warn.ts'
 
@@ -37,6 +39,10 @@ export function nextCacheHandler(
 ): NextCacheHandler {
   const { bytesMax = 50 * 1_048_576, ...unused } = options
   warnOfUnused('nextCacheHandler', unused)
+  warnOfArguments('nextCacheHandler', () => {
+    checkFunction('start', start)
+    checkNumber('bytesMax', bytesMax, { fits: (bytes) => bytes >= 0, expected: '0 or more bytes' })
+  })
   shared[SERVER] ??= startServer(start)
   const { revalidations, builtIn } = shared[SERVER]
   const pages = pageHandler(revalidations, builtIn)

@@ -2,12 +2,15 @@
 // @nestjs/schedule. Each instance schedules its jobs as usual.
 
 import type { Node } from '../host/api/node-api.ts'
+import { checkCount, checkFunction, checkText, readFlag } from '../host/base/arguments.ts'
+import { checkLease } from '../host/once/checks.ts'
 import { checkTask } from './once/coordinated-tasks.ts'
 import { fireWatched, watchLogger } from './once/nest-errors.ts'
 import type { ScheduledRun, ScheduleOptions } from './once/options.ts'
 import { grantPermit, takePermit } from './once/permits.ts'
 import { ScheduledJob, type Start } from './once/scheduled-job.ts'
 import { type CronJob, checkCronVersion } from './once/schedules.ts'
+import { checkNode, warnOfArguments } from './setup.ts'
 import { checkAppVersion } from './versions.ts'
 import { warn, warnOfUnused } from './warn.ts'
 
@@ -50,6 +53,10 @@ export function runCoordinator(
   const { quorum, ...unused } = options
   checkAppVersion('node-cron')
   warnOfUnused('runCoordinator', unused)
+  warnOfArguments('runCoordinator', () => {
+    checkNode(node, 'claim')
+    checkCount('quorum', quorum)
+  })
   return {
     shouldRun: (key, ttlMs) => {
       checkTask(key)
@@ -79,6 +86,11 @@ export function runOnce<This, Args extends unknown[], WithSignal extends boolean
 ): [WithSignal] extends [true]
   ? (...fromScheduler: unknown[]) => Promise<void>
   : (this: This, ...args: Args) => Promise<void> {
+  warnOfArguments('runOnce', () => {
+    checkText('name', name)
+    checkFunction('job', job)
+    checkSchedule(node, options)
+  })
   const call = (run: ScheduledRun, self: unknown, args: readonly unknown[]) =>
     Reflect.apply(job, self, options.withSignal ? [run] : args)
   // An argument would replace the default value of a parameter, and `length` does not count those.
@@ -109,6 +121,8 @@ export function runCronJobsOnce(
   options: ScheduleOptions = {},
 ): void {
   checkAppVersion('@nestjs/schedule')
+  checkFunction('registry.getCronJobs', registry?.getCronJobs)
+  warnOfArguments('runCronJobsOnce', () => checkSchedule(node, options))
   const jobs = [...registry.getCronJobs()]
   const unnamed = jobs.find(([name]) => UUID.test(name))
   if (unnamed !== undefined) {
@@ -150,6 +164,14 @@ export function runCronJobsOnce(
     // The name may also be the id of a database row, which all members share.
     if (UUID.test(name)) warn('a cron job runs once only if all members use the same name', name)
   }
+}
+
+function checkSchedule(node: Node, options: ScheduleOptions): void {
+  checkNode(node, 'once')
+  checkCount('quorum', options.quorum)
+  checkLease(options)
+  if (options.onSkip) checkFunction('onSkip', options.onSkip)
+  for (const flag of ['noOverlap', 'takeOver', 'withSignal']) readFlag(flag, options)
 }
 
 /** `cron` passes its `onComplete` to the method of a job, and Nest has no other way to give it an argument. */

@@ -99,6 +99,8 @@ declare module 'mqemitter' {
     readonly closed: boolean
     constructor(options: object)
     on(topic: string, listener: Listener, done?: () => void): this
+    removeListener(topic: string, listener: Listener, done?: () => void): this
+    removeAllListeners(topic: string, done?: () => void): this
     emit(message: Message, done?: (error?: Error) => void): this
     close(done: () => void): this
   }

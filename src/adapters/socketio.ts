@@ -2,6 +2,8 @@
 
 import type { Adapter } from 'socket.io-adapter'
 import type { Node } from '../host/api/node-api.ts'
+import { checkMs } from '../host/base/arguments.ts'
+import { checkNode, warnOfArguments } from './setup.ts'
 import { HearsayAdapter } from './socketio/adapter.ts'
 import { checkVersion } from './versions.ts'
 import { warnOfUnused } from './warn.ts'
@@ -24,6 +26,10 @@ export function socketIoAdapter(node: Node, options: SocketIoOptions = {}): type
   const { key, requestsTimeout, ...unused } = options
   checkVersion('socket.io-adapter')
   warnOfUnused('socketIoAdapter', unused)
+  warnOfArguments('socketIoAdapter', () => {
+    checkNode(node, 'topic')
+    if (requestsTimeout) checkMs('requestsTimeout', requestsTimeout)
+  })
   // Socket.IO calls it with `new`, once for each of its namespaces.
   return class extends HearsayAdapter {
     constructor(namespace: unknown) {

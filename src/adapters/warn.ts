@@ -1,5 +1,7 @@
 // Reports problems of adapters that have no caller to return to, as warnings of the process.
 
+import type { Node } from '../host/api/node-api.ts'
+import { REPORT_ERROR } from '../host/async/listeners.ts'
 import { realClock } from '../host/base/clock.ts'
 import { messageOf } from '../host/base/thrown.ts'
 import { visible } from '../host/base/visible.ts'
@@ -18,4 +20,11 @@ export function warn(problem: string, detail: unknown, subject = ''): boolean {
 export function warnOfUnused(adapter: string, unused: object): void {
   const names = Object.keys(unused).join(', ')
   if (names !== '') warn(`${adapter} ignores some options`, `${names}; remove them`, names)
+}
+
+/** Gives the error of a callback to the node's logger. An object that only wraps a node has none. */
+export function reportError(node: Node, subject: string, error: unknown): void {
+  const report = Reflect.get(node, REPORT_ERROR)
+  if (report) report(error, subject)
+  else warn('a listener failed', error, subject)
 }

@@ -6,6 +6,7 @@ import type { Member, MemberFilter, NodeEvent, NodeEventKind } from './api/event
 import type { NodeKeys } from './api/keys-api.ts'
 import type { Node } from './api/node-api.ts'
 import type { NodeState } from './api/state-api.ts'
+import { catchRejection, REPORT_ERROR } from './async/listeners.ts'
 import { type Settle, wait } from './async/waiting.ts'
 import {
   checkAtLeast,
@@ -15,13 +16,14 @@ import {
   checkKind,
   checkName,
   checkText,
-  checkWaiting,
   copyBytes,
   readFlag,
   readSeeds,
   readTags,
 } from './base/arguments.ts'
 import { IS_LEAVING } from './base/is-leaving.ts'
+import { namedError } from './base/named-error.ts'
+import { checkOptions, warnOfNames } from './base/option-names.ts'
 import { payloadBytes } from './base/payload.ts'
 import { plainConfig } from './config-view.ts'
 import { TABLES, type Tables } from './hand-over/tables.ts'
@@ -66,6 +68,7 @@ class Hearsay implements Node {
   readonly [TABLES]: Tables
   readonly [OPEN_RUNS]: OpenRuns
   readonly [ACTIVITY]: Activity
+  readonly [REPORT_ERROR]: (error: unknown, subject: string) => void
   readonly channel: Node['channel']
   readonly topic: Node['topic']
   readonly request: Node['request']
@@ -77,7 +80,7 @@ class Hearsay implements Node {
 
   constructor(parts: NodeParts, runtime: Runtime) {
     const { config, transport } = parts
-    const { clock, commands, reader } = runtime
+    const { clock, commands, logger, reader } = runtime
     const { probeTimeoutMs } = config
     this.#parts = parts
     this.#runtime = runtime
@@ -105,7 +108,7 @@ class Hearsay implements Node {
       readKey: parts.readKey,
     })
     const protocolTo = (name: string) => runtime.tunnels.protocolTo(name)
-    const asking = questionsOf({ commands, protocolTo, reader, clock, probeTimeoutMs })
+    const asking = questionsOf({ commands, protocolTo, reader, clock, logger, probeTimeoutMs })
     const { investigate, ping, views, coverage } = asking
     this.investigate = investigate
     this.ping = ping
@@ -121,6 +124,7 @@ class Hearsay implements Node {
     this.lock = locks.lock
     this.acquire = locks.acquire
     this.holder = holders.holder
+    this[REPORT_ERROR] = (error, subject) => hub.countError(error, subject)
     this[TABLES] = tables
     this[OPEN_RUNS] = runtime.openRuns
     this[ACTIVITY] = messenger.activity
@@ -173,6 +177,7 @@ class Hearsay implements Node {
     options: { readonly kinds?: readonly NodeEventKind[]; readonly signal?: AbortSignal } = {},
   ): AsyncIterableIterator<NodeEvent> => {
     checkEventOptions(options)
+    warnOfNames('events', options, this.#runtime.logger)
     if (options.kinds?.includes('owners-change')) this.#runtime.coordination.ownership.begin()
     return this.#runtime.hub.events(options)
   }
@@ -182,11 +187,16 @@ class Hearsay implements Node {
   readonly broadcast: Node['broadcast'] = async (name, payload, options = {}) => {
     checkName('name', name)
     const coalesce = readFlag('coalesce', options)
-    return await this.#runtime.broadcasting.broadcast({
-      name,
-      payload: payloadBytes(payload),
-      coalesce,
-    })
+    warnOfNames('broadcast', options, this.#runtime.logger)
+    try {
+      return await this.#runtime.broadcasting.broadcast({
+        name,
+        payload: payloadBytes(payload),
+        coalesce,
+      })
+    } catch (error) {
+      throw namedError(error, 'broadcast', name)
+    }
   }
 
   readonly gossip: Node['gossip'] = async (payload) => {
@@ -197,6 +207,7 @@ class Hearsay implements Node {
   readonly send: Node['send'] = async (name, payload, options = {}) => {
     checkName('name', name)
     const reliable = readFlag('reliable', options)
+    warnOfNames('node.send', options, this.#runtime.logger)
     const bytes = copyBytes('payload', payload)
     const { commands, gate, links, messenger } = this.#runtime
     await gate.pass<unknown>(bytes.length, {}, () => {
@@ -215,14 +226,14 @@ class Hearsay implements Node {
   }
 
   readonly join: Node['join'] = async (seeds, waiting = {}) => {
-    checkWaiting(waiting)
+    checkOptions('join', waiting, this.#runtime.logger)
     const { clock, commands } = this.#runtime
     const parts = { clock, commands, resolve: this.#parts.resolve }
     return await joinOnce(parts, readSeeds(seeds), waiting)
   }
 
   readonly ready: Node['ready'] = async (options = {}) => {
-    checkWaiting(options)
+    checkOptions('node.ready', options, this.#runtime.logger)
     checkAtLeast(options.atLeast)
     return await this.#runtime.ready(options)
   }
@@ -230,11 +241,12 @@ class Hearsay implements Node {
   // ---- ending -------------------------------------------------------------------------
 
   readonly leave: Node['leave'] = async (waiting = {}) => {
-    checkWaiting(waiting)
+    checkOptions('leave', waiting, this.#runtime.logger)
     const { signal, timeoutMs, onUnfinished } = waiting
     if (onUnfinished !== undefined) checkFunction('onUnfinished', onUnfinished)
     const leaving = this.#runtime.leave(timeoutMs).then((unfinished) => {
-      if (unfinished !== undefined) onUnfinished?.(unfinished)
+      const report = (error: unknown) => this[REPORT_ERROR](error, 'onUnfinished')
+      if (unfinished !== undefined) catchRejection(onUnfinished?.(unfinished), report)
     })
     await wait({
       clock: this.#parts.clock,

@@ -10,6 +10,7 @@ import { type BindContext, Listeners } from './async/listeners.ts'
 import { isTimeout } from './async/waiting.ts'
 import { checkFilter, checkWaiting } from './base/arguments.ts'
 import type { Clock } from './base/clock.ts'
+import { namedError } from './base/named-error.ts'
 import type { MemberChange, Part } from './base/part.ts'
 import { LargeMessages } from './large-events/large-messages.ts'
 import type { MessageLimits } from './links/limits.ts'
@@ -149,7 +150,9 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     const question = this.requests.question(name, payload, options)
     const askAll = async (rest: Waiting) =>
       this.sender.members(filter).map((to) => this.#ask(to, question, rest))
-    const asking = this.#parts.gate.pass(bytesOf(question), waiting, askAll)
+    const asking = this.#parts.gate.pass(bytesOf(question), waiting, askAll).catch((error) => {
+      throw namedError(error, 'query', question.name, waiting)
+    })
     return new RunningQuery(asking, waiting.signal)
   }
 

@@ -1,7 +1,6 @@
 // Opens a node on Node.js: checks the options, binds the sockets, chooses name and address, and
 // starts a core. It does not wait until the node has joined, so it always returns soon.
 
-import { AsyncResource } from 'node:async_hooks'
 import { hostname } from 'node:os'
 import {
   type Address,
@@ -14,8 +13,8 @@ import {
   type Reads,
 } from '../core/index.ts'
 import type { Cipher } from '../core/wire/index.ts'
+import { bindContext } from '../host/async/context.ts'
 import {
-  type BindContext,
   type Clock,
   isObject,
   type Logger,
@@ -125,7 +124,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
     const resolve = seedResolver({
       ...families,
       logger,
-      findSeeds: plan.findSeeds,
+      findSeeds: plan.findSeeds && bindContext(plan.findSeeds),
       onAddresses: async (seed, addresses) => {
         // A later call of `join` must not move a node that members reach already.
         if (machine.size <= 1 || plan.seeds.includes(seed)) await told.followRoute(addresses)
@@ -198,12 +197,6 @@ function logMissingSeeds({ seeds, aloneAfterMs }: Plan, logger: Logger): void {
     { aloneAfterMs },
     'aloneAfterMs is set, but join is empty: this node looks for no other member, and runs every job itself; check the variable that join comes from',
   )
-}
-
-/** Works like `AsyncResource.bind`, whose function has 3 KiB of deprecated accessors in Node 20. */
-const bindContext: BindContext = (listener) => {
-  const resource = new AsyncResource('HEARSAY_LISTENER')
-  return (value) => resource.runInAsyncScope(listener, undefined, value)
 }
 
 /** All nodes share one listener, since Node.js warns of more than ten. */

@@ -17,12 +17,14 @@ export function decodeEvent(
   message: Uint8Array,
   context: { channel: string; pattern: string | undefined },
   { deserializer, reviver }: GraphqlOptions,
+  report: (error: unknown) => void,
 ): unknown {
   if (message[0] !== SERIALIZED && !deserializer && !reviver) return unpackValue(message)
   const bytes = serializedOf(message)
   try {
     return deserializer ? deserializer(bytes, context) : JSON.parse(bytes.toString(), reviver)
   } catch (error) {
+    report(error)
     warn('graphqlPubSub cannot decode an event, and passes on its text', error)
     return bytes.toString()
   }

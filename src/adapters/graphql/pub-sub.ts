@@ -4,11 +4,15 @@
 import { PubSubEngine } from 'graphql-subscriptions'
 import { HearsayError } from '../../core/index.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { bindContext } from '../../host/async/context.ts'
+import { caught } from '../../host/async/listeners.ts'
+import { checkFunction } from '../../host/base/arguments.ts'
 import { configError, show } from '../../host/base/texts.ts'
 import { isError } from '../../host/base/thrown.ts'
 import { type AdapterTopic, checkSize, NO_RECEIPTS, publish } from '../publish.ts'
+import { checkNode, warnOfArguments } from '../setup.ts'
 import { shortName } from '../short-name.ts'
-import { warn, warnOfUnused } from '../warn.ts'
+import { reportError, warn, warnOfUnused } from '../warn.ts'
 import type { GraphqlMethods, GraphqlOptions } from './api.ts'
 import { decodeEvent, encodeEvent, splitName, withName } from './events.ts'
 import { globOf } from './glob.ts'
@@ -40,7 +44,15 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
     const { reviver, deserializer, serializer, triggerTransform, ...unused } = options
     if (reviver && deserializer)
       throw configError('reviver and deserializer: give only one of them')
+    checkNode(node, 'topic')
     warnOfUnused('graphqlPubSub', unused)
+    for (const [name, value] of Object.entries({
+      reviver,
+      deserializer,
+      serializer,
+      triggerTransform,
+    }))
+      if (value) warnOfArguments('graphqlPubSub', () => checkFunction(name, value))
     this.#node = node
     this.#options = options
     this.#allEvents = node.topic(ALL_EVENTS, NO_RECEIPTS)
@@ -65,7 +77,11 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
     const name = String(this.#options.triggerTransform?.(wanted, options) ?? wanted)
     const trigger = this.#triggerOf(name, Boolean(options?.pattern))
     const id = ++this.#lastId
-    trigger.listenerById.set(id, listener as Listener)
+    const report = (error: unknown) => {
+      reportError(this.#node, `graphql ${name}`, error)
+      warn('a listener of graphqlPubSub failed', isError(error) ? error.stack : error)
+    }
+    trigger.listenerById.set(id, bindContext(caught(listener as Listener, report)))
     this.#triggerById.set(id, trigger)
     try {
       await trigger.stop
@@ -123,8 +139,11 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
     if (known !== undefined) return known
     const listenerById = new Map<number, Listener>()
     const pattern = isPattern ? name : undefined
-    const deliver = (channel: string, event: Uint8Array) =>
-      callAll(listenerById.values(), decodeEvent(event, { channel, pattern }, this.#options))
+    const report = (error: unknown) => reportError(this.#node, `graphql ${name}`, error)
+    const deliver = (channel: string, event: Uint8Array) => {
+      const value = decodeEvent(event, { channel, pattern }, this.#options, report)
+      for (const listener of [...listenerById.values()]) listener(value)
+    }
     const stop = isPattern
       ? this.#subscribeToPattern(name, deliver)
       : this.#topic(name).subscribe(({ payload }) => deliver(name, payload))
@@ -143,16 +162,5 @@ export class HearsayPubSub extends PubSubEngine implements GraphqlMethods {
 
   #topic(name: string): AdapterTopic {
     return this.#node.topic(shortName(`graphql ${name}`), NO_RECEIPTS)
-  }
-}
-
-/** A listener that throws does not keep the event from the others. */
-function callAll(listeners: Iterable<Listener>, value: unknown): void {
-  for (const listener of [...listeners]) {
-    try {
-      listener(value)
-    } catch (error) {
-      warn('a listener of graphqlPubSub failed', isError(error) ? error.stack : error)
-    }
   }
 }

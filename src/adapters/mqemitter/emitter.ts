@@ -6,11 +6,13 @@
 import { EventEmitter } from 'node:events'
 import MQEmitter, { type Listener, type Message } from 'mqemitter'
 import type { Node } from '../../host/api/node-api.ts'
+import { bindContext } from '../../host/async/context.ts'
 import { checkText, configError, show } from '../../host/base/texts.ts'
 import { publish } from '../publish.ts'
 import { Relay } from '../relay.ts'
 import { packValue } from '../values.ts'
-import { warn } from '../warn.ts'
+import { reportError, warn } from '../warn.ts'
+import { BoundListeners } from './bound-listeners.ts'
 
 /** The types that `mqemitter-redis` keeps. */
 const KEPT = ['binary', 'date', 'error', 'number', 'regexp'] as const
@@ -21,10 +23,14 @@ export class HearsayEmitter extends MQEmitter {
   readonly state = new EventEmitter()
   readonly #relay: Relay
   readonly #separator: string
+  readonly #listeners: BoundListeners
 
   constructor(node: Node, name: string, options: { readonly separator?: string | undefined }) {
     super(options)
     this.#separator = options.separator || '/'
+    this.#listeners = new BoundListeners((error, topic) =>
+      reportError(node, `mqemitter ${topic}`, error),
+    )
     this.#relay = new Relay(node, `mqemitter ${name}`, (message) => {
       this.#checkTopic(message as Message)
       super.emit(message as Message)
@@ -37,9 +43,18 @@ export class HearsayEmitter extends MQEmitter {
 
   /** Calls `done` once messages of other members will arrive. */
   override on(topic: string, listener: Listener, done?: () => void): this {
-    super.on(topic, listener)
+    super.on(topic, listener && this.#listeners.add(topic, listener, this))
     if (done) this.#whenSubscribed(done)
     return this
+  }
+
+  override removeListener(topic: string, listener: Listener, done?: () => void): this {
+    return super.removeListener(topic, this.#listeners.take(topic, listener) ?? listener, done)
+  }
+
+  override removeAllListeners(topic: string, done?: () => void): this {
+    this.#listeners.clear(topic)
+    return super.removeAllListeners(topic, done)
   }
 
   /** Calls `done` after the listeners of this process. It does not wait for other members. */
@@ -54,7 +69,14 @@ export class HearsayEmitter extends MQEmitter {
       else warn('mqEmitter dropped a message', error)
       return this
     }
-    super.emit(message, done)
+    const { isEmitting } = this.#listeners
+    this.#listeners.isEmitting = true
+    try {
+      // The last listener calls `done`, which must not run in the context of that listener.
+      super.emit(message, done && bindContext(done))
+    } finally {
+      this.#listeners.isEmitting = isEmitting
+    }
     return this
   }
 

@@ -8,6 +8,9 @@ import { activityOf } from '../../host/activity/activity.ts'
 import { type EndJob, ON_LEASE, UNCOUNTED } from '../../host/activity/jobs.ts'
 import type { Logger, Node } from '../../host/api/node-api.ts'
 import type { OnceOptions, OnceRun } from '../../host/api/once-api.ts'
+import { bindContext } from '../../host/async/context.ts'
+import { catchRejection } from '../../host/async/listeners.ts'
+import { isObject } from '../../host/base/arguments.ts'
 import { realClock } from '../../host/base/clock.ts'
 import { warnOfNames } from '../../host/base/option-names.ts'
 import { codeOf } from '../../host/base/thrown.ts'
@@ -19,8 +22,9 @@ import type { Follower } from '../../host/schedules/followers.ts'
 import type { Hold } from '../../host/schedules/hold.ts'
 import { type OpenRuns, openRunsOf } from '../../host/schedules/open-runs.ts'
 import type { PlannedRun } from '../../host/schedules/run-notes.ts'
+import { checkNode } from '../setup.ts'
 import { shortName } from '../short-name.ts'
-import { warn } from '../warn.ts'
+import { reportError, warn } from '../warn.ts'
 import type { ScheduledRun, ScheduleOptions } from './options.ts'
 import { delayMs, mayBeTooLate, plannedMs } from './planned-time.ts'
 import { type Schedule, scheduleOf } from './schedules.ts'
@@ -48,6 +52,7 @@ const clock = realClock()
 
 /** An object that only wraps a node has no logger, so its warnings go to the process. */
 function loggerOf(node: Node): Logger {
+  if (!isObject(node)) checkNode(node, 'once')
   if (TABLES in node) return tablesOf(node).host.logger
   const log = (fields: object, text: string) => void warn(text, JSON.stringify(fields))
   return { trace() {}, debug() {}, info() {}, warn: log, error: log }
@@ -97,11 +102,11 @@ export class ScheduledJob implements Follower {
   }
 
   /** Also waits for the runs that the scheduler of this process has not started, while the job is active. */
-  found(run: PlannedRun): void {
+  readonly found = bindContext((run: PlannedRun): void => {
     const { start, isActive } = this.#withoutTick
     if (!this.#abortByPlannedMs.has(run.plannedMs) && isActive?.() !== false)
       void this.#adopt(run, start)
-  }
+  })
 
   /** Errors of the job reach the scheduler, and those of the cluster go to `onSkip`. */
   async run(fromScheduler: readonly unknown[], start: Start): Promise<void> {
@@ -344,7 +349,8 @@ export class ScheduledJob implements Follower {
   }
 
   #skip(error: Error): void {
-    if (this.#options.onSkip) this.#options.onSkip(error)
+    const report = (thrown: unknown) => reportError(this.#node, `onSkip ${this.#name}`, thrown)
+    if (this.#options.onSkip) catchRejection(this.#options.onSkip(error), report)
     else {
       const why = `${visible(error.message, 1000)} (job ${visible(this.#name)})`
       console.warn(`hearsay: a scheduled job did not run here: ${why}`)

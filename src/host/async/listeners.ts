@@ -15,6 +15,9 @@ export interface ListenersParts {
 
 export type BindContext = <T>(listener: (value: T) => void) => (value: T) => void
 
+/** The method of a node that counts and logs the error of a callback, for adapters. */
+export const REPORT_ERROR: unique symbol = Symbol.for('hearsay.report-error')
+
 /** A queue of calls for the next iteration. */
 export class Listeners {
   readonly #parts: ListenersParts
@@ -28,24 +31,31 @@ export class Listeners {
   /** Binds a listener to the present async context, and reports its errors. */
   bind<T>(subject: string, listener: (value: T) => void): (value: T) => void {
     const { bindContext, onError } = this.#parts
-    const report = (error: unknown) => onError(error, subject)
-    // The stack of its errors is cut at this name (`log-text.ts`).
-    const hearsayCallsListener = (value: T) => {
-      try {
-        // An unhandled rejection would end the whole process.
-        const result: unknown = listener(value)
-        if (isThenable(result)) Promise.resolve(result).catch(report)
-      } catch (error) {
-        report(error)
-      }
-    }
-    return bindContext?.(hearsayCallsListener) ?? hearsayCallsListener
+    const call = caught(listener, (error) => onError(error, subject))
+    return bindContext?.(call) ?? call
   }
 
   /** Makes a call in the next iteration, or later in a long burst. */
   later(call: () => void): void {
     this.#calls.add(call)
   }
+}
+
+/** Returns a function that calls the listener, and reports its errors. */
+export function caught<T>(listener: (value: T) => void, report: (error: unknown) => void) {
+  // The stack of its errors is cut at this name (`log-text.ts`).
+  return function hearsayCallsListener(value: T): void {
+    try {
+      catchRejection(listener(value), report)
+    } catch (error) {
+      report(error)
+    }
+  }
+}
+
+/** Reports it if the result of a callback is a promise that rejects. An unhandled rejection would end the process. */
+export function catchRejection(result: unknown, report: (error: unknown) => void): void {
+  if (isThenable(result)) Promise.resolve(result).catch(report)
 }
 
 /** Whether a value is a promise, of any realm or library. */

@@ -89,7 +89,7 @@ function checkSignal(signal: unknown): void {
   throw configError(`signal: an AbortSignal expected, got ${show(signal)}`)
 }
 
-function checkMs(what: string, value: unknown): void {
+export function checkMs(what: string, value: unknown): void {
   if (typeof value === 'number' && value >= 0 && value <= WAIT_MS_MAX) return
   throw configError(`${what}: 0 to ${WAIT_MS_MAX} ms (a day) expected, got ${show(value)}`)
 }

@@ -2,13 +2,14 @@
 // otherwise be ignored silently. arguments.ts checks the values.
 
 import type { Logger } from '../api/node-api.ts'
-import { configError, isObject } from './arguments.ts'
+import { checkWaiting, configError, isObject } from './arguments.ts'
 import { mayWarn, ONCE } from './warning-limit.ts'
 
 const WRITE = ['acks', 'timeoutMs'] as const
 const CLAIM = ['quorum', 'ttlMs', 'timeoutMs', 'signal'] as const
 const MESSAGE = ['headers', 'timeoutMs', 'signal'] as const
 const REQUEST = ['codec', 'schema', 'answer', ...MESSAGE] as const
+const WAITING = ['timeoutMs', 'signal'] as const
 const WATCH = ['prefix', 'initial', 'signal'] as const
 
 /** By the name of the call. */
@@ -21,7 +22,19 @@ const NAMES = {
   ownWatch: ['node', ...WATCH],
   sync: ['peers', 'timeoutMs', 'signal'],
   ready: ['keys', 'required', 'timeoutMs', 'signal'],
-  keys: ['timeoutMs', 'signal'],
+  'node.ready': ['atLeast', ...WAITING],
+  leave: ['onUnfinished', ...WAITING],
+  join: WAITING,
+  investigate: WAITING,
+  ping: WAITING,
+  views: WAITING,
+  coverage: WAITING,
+  subscribers: WAITING,
+  compare: WAITING,
+  events: ['kinds', 'signal'],
+  broadcast: ['coalesce'],
+  'node.send': ['reliable'],
+  keys: WAITING,
   keyStep: ['force', 'timeoutMs', 'signal'],
   messageType: ['codec', 'schema'],
   topic: ['codec', 'schema', 'receipts'],
@@ -38,7 +51,7 @@ const NAMES = {
   once: ['wait', 'leaseMs', ...CLAIM],
   singleton: ['quorum', 'leaseMs', 'tags'],
   lock: ['quorum', 'leaseMs', 'timeoutMs', 'signal', 'ttlMs'],
-  holder: ['timeoutMs', 'signal'],
+  holder: WAITING,
   runOnce: ['quorum', 'noOverlap', 'takeOver', 'leaseMs', 'onSkip', 'withSignal'],
 } as const satisfies Readonly<Record<string, readonly string[]>>
 
@@ -63,6 +76,12 @@ export function warnOfNames(call: keyof typeof NAMES, options: unknown, logger: 
     if (known.includes(key) || !mayWarn(logger, call, key, 0, ONCE)) continue
     logger.warn({ options: known.join(', ') }, `${call} ignores ${unknownOption(key, known)}`)
   }
+}
+
+/** Checks the time limit and the signal of a call, and logs its unknown options. */
+export function checkOptions(call: keyof typeof NAMES, options: unknown, logger: Logger): void {
+  checkWaiting(options)
+  warnOfNames(call, options, logger)
 }
 
 /** The text about an unknown option, with the one that may be meant. */

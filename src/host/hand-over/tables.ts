@@ -89,7 +89,7 @@ export class Tables {
 }
 
 export function tablesOf(node: Node): Tables {
-  const tables = (node as { readonly [TABLES]?: Tables })[TABLES]
+  const tables = (node as { readonly [TABLES]?: Tables } | undefined)?.[TABLES]
   if (tables !== undefined) return tables
   const text = 'node: not a node of this release of hearsay; pass the result of await createNode()'
   throw new HearsayError('HEARSAY_CONFIG', text)

@@ -2,7 +2,7 @@
 // loggers that take their arguments in another order, and handles loggers that fail.
 
 import type { Logger, LoggerOption } from '../api/node-api.ts'
-import { isThenable } from '../async/listeners.ts'
+import { catchRejection } from '../async/listeners.ts'
 import { isObject, show } from '../base/arguments.ts'
 import { logText, messageText, thrownText } from './log-text.ts'
 import { SILENT, standardErrorLogger } from './standard-error.ts'
@@ -49,9 +49,7 @@ function guarded(write: Write, nameOf: NameOf): Logger {
   const guard = (level: Level) => (fields: object, message: string) => {
     const line = `${level}: ${message}`
     try {
-      const result = write(level, fields, message)
-      // An unhandled rejection would end the process.
-      if (isThenable(result)) Promise.resolve(result).catch((error: unknown) => failed(line, error))
+      catchRejection(write(level, fields, message), (error) => failed(line, error))
     } catch (error) {
       failed(line, error)
     }

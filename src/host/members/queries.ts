@@ -2,11 +2,12 @@
 // they have received an event.
 
 import type { Millis } from '../../core/index.ts'
-import type { Node } from '../api/node-api.ts'
+import type { Logger, Node } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
 import { pause } from '../async/waiting.ts'
-import { checkName, checkWaiting } from '../base/arguments.ts'
+import { checkName } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
+import { checkOptions } from '../base/option-names.ts'
 import { parseEventId } from '../base/payload.ts'
 import type { Reader } from './member-reads.ts'
 import { coverageReport, viewReport } from './reports.ts'
@@ -15,6 +16,7 @@ export interface QuestionParts {
   readonly commands: Commands
   readonly reader: Reader
   readonly clock: Clock
+  readonly logger: Logger
   readonly probeTimeoutMs: Millis
   readonly protocolTo: (name: string) => 'udp' | 'tcp'
 }
@@ -34,11 +36,11 @@ const ACCUSERS_MAX = 8
 type Questions = Pick<Node, 'investigate' | 'ping' | 'views' | 'coverage'>
 
 export function questionsOf(parts: QuestionParts): Questions {
-  const { commands, reader, clock, probeTimeoutMs } = parts
+  const { commands, reader, clock, logger, probeTimeoutMs } = parts
   return {
     async investigate(name, waiting = {}) {
       checkName('name', name)
-      checkWaiting(waiting)
+      checkOptions('investigate', waiting, logger)
       const { signal, timeoutMs = CASE_MS } = waiting
       const names = reader.accusersOf(name).slice(0, ACCUSERS_MAX)
       if (names.length === 0) return reader.why(name)
@@ -48,7 +50,7 @@ export function questionsOf(parts: QuestionParts): Questions {
     },
     async ping(name, waiting = {}) {
       checkName('name', name)
-      checkWaiting(waiting)
+      checkOptions('ping', waiting, logger)
       const isTcp = parts.protocolTo(name) === 'tcp'
       const { signal, timeoutMs = probeTimeoutMs * (isTcp ? TCP_ROUND_TRIPS : 1) } = waiting
       const endMs = clock.now() + timeoutMs
@@ -62,13 +64,13 @@ export function questionsOf(parts: QuestionParts): Questions {
       return { rttMs, protocol: parts.protocolTo(name) }
     },
     async views(waiting = {}) {
-      checkWaiting(waiting)
+      checkOptions('views', waiting, logger)
       const { signal, timeoutMs = ASK_MS } = waiting
       const outcome = await commands.ask({ kind: 'ask-views', timeoutMs }, 'views', { signal })
       return viewReport(reader.ownView(), outcome)
     },
     async coverage(id, waiting = {}) {
-      checkWaiting(waiting)
+      checkOptions('coverage', waiting, logger)
       const { signal, timeoutMs = ASK_MS } = waiting
       const command = { kind: 'ask-event', event: parseEventId(id), timeoutMs } as const
       const endMs = clock.now() + timeoutMs

@@ -11,12 +11,13 @@ import type {
 import type { Payload } from '../api/state-api.ts'
 import type { Listeners } from '../async/listeners.ts'
 import { checkFunction, checkName, checkWaiting } from '../base/arguments.ts'
+import { namedError } from '../base/named-error.ts'
 import { payloadView } from '../base/payload.ts'
 import { type Parcel, sizeOf } from '../links/parcel.ts'
 import type { Verdict } from '../links/verdict.ts'
 import type { Outbound } from './backlogs.ts'
 import { wireName } from './checks.ts'
-import { deliver } from './delivery.ts'
+import { deliver, withNamedErrors } from './delivery.ts'
 import { borrowText, encodeEnvelope, KIND } from './envelope.ts'
 import { checkType, type Format, formatOf } from './format.ts'
 import { encodeHeaders } from './headers.ts'
@@ -137,12 +138,16 @@ export class Channels {
     // A call that waits would keep the value on the heap, beside its bytes. With a default among the
     // parameters, V8 would keep it in spite of this assignment.
     message = undefined
-    if (this.#gate.isOpen || to === this.#sender.selfName)
-      await this.#sender.send(to, bytes, options)
-    else
-      await this.#gate.pass(sizeOf(bytes), options, (waiting) =>
-        this.#sender.send(to, bytes, waiting),
-      )
+    try {
+      if (this.#gate.isOpen || to === this.#sender.selfName)
+        await this.#sender.send(to, bytes, options)
+      else
+        await this.#gate.pass(sizeOf(bytes), options, (waiting) =>
+          this.#sender.send(to, bytes, waiting),
+        )
+    } catch (error) {
+      throw namedError(error, 'channel', opened.name, options)
+    }
   }
 
   /** The bytes of a message, for any number of members. `roomBytes` stay free in front. */
@@ -171,12 +176,19 @@ export class Channels {
     checkWaiting(options)
     const bytes = this.encode(opened, message, options)
     message = undefined
-    return await this.#gate.pass(sizeOf(bytes), options, (waiting) => {
-      const outbound = this.#large.spread(bytes)
-      return deliver(this.#sender.others(), { calls: this.#sender.calls, waiting }, (to, settle) =>
-        this.#sender.begin(to, outbound, settle, waiting),
-      )
-    })
+    try {
+      const delivery = await this.#gate.pass(sizeOf(bytes), options, (waiting) => {
+        const outbound = this.#large.spread(bytes)
+        return deliver(
+          this.#sender.others(),
+          { calls: this.#sender.calls, waiting },
+          (to, settle) => this.#sender.begin(to, outbound, settle, waiting),
+        )
+      })
+      return withNamedErrors(delivery, 'channel', opened.name, options)
+    } catch (error) {
+      throw namedError(error, 'channel', opened.name, options)
+    }
   }
 
   /** The number of channels with a listener. */

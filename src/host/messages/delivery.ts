@@ -5,6 +5,7 @@ import type { Delivery, Refusal } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Settle } from '../async/waiting.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
+import { namedError } from '../base/named-error.ts'
 
 /** Accepts an outcome with and without a value. */
 export type Ended = Settle<boolean> & Settle<void>
@@ -25,6 +26,13 @@ export function deliver(
     calls.add(costBytes)
     for (const name of names) send(name, new Reply(round, name))
   })
+}
+
+/** Names the call in the error of each member. */
+export function withNamedErrors(delivery: Delivery, call: string, name: string, waiting: Waiting) {
+  if (delivery.failed.length === 0) return delivery
+  const named = (one: Refusal) => ({ ...one, error: namedError(one.error, call, name, waiting) })
+  return { taken: delivery.taken, failed: delivery.failed.map(named) }
 }
 
 /** The heap that a call takes while it waits for so many members. Their queues count its messages. */

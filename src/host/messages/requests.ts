@@ -12,6 +12,7 @@ import type {
 import type { Waiting } from '../api/waiting-api.ts'
 import { checkFunction, checkWaiting } from '../base/arguments.ts'
 import { exactJson } from '../base/json.ts'
+import { namedError } from '../base/named-error.ts'
 import { notTaken, reasonOf } from '../links/errors.ts'
 import { UNAWAITED_URGENT } from '../links/outgoing.ts'
 import { NO_BYTES } from '../links/parcel.ts'
@@ -143,7 +144,7 @@ export class Requests {
         ? this.#asker.ask(to, question, waiting)
         : gate.pass(bytesOf(question), waiting, (rest) => this.#asker.ask(to, question, rest))
     const answer = answerFormat ? decoded(asking, answerFormat) : asking
-    return end ? counted(answer, end, isError) : answer
+    return end ? counted(answer, { name, signal: waiting.signal }, end, isError) : answer
   }
 
   /** Sends a request with checked arguments, without waiting for the join. */
@@ -296,6 +297,7 @@ function decoded(asking: Promise<ReceivedMessage>, format: Format): Promise<Type
 
 function counted<T>(
   asking: Promise<T>,
+  call: Waiting & { readonly name: string },
   end: (hasFailed: boolean) => void,
   isError?: (error: unknown) => boolean,
 ): Promise<T> {
@@ -306,7 +308,7 @@ function counted<T>(
     },
     (error) => {
       end(isError?.(error) ?? true)
-      throw error
+      throw namedError(error, 'request', call.name, call)
     },
   )
 }

@@ -71,7 +71,7 @@ export function checkSingleton(name: unknown, run: unknown, options: SingletonOp
   if (tags !== undefined) checkFilter({ tags })
 }
 
-function checkLease({ leaseMs }: LeaseOptions): void {
+export function checkLease({ leaseMs }: LeaseOptions): void {
   if (leaseMs === undefined) return
   const fits = (ms: number) => ms >= LEASE_MS_MIN && ms <= LEASE_MS_MAX
   checkNumber('leaseMs', leaseMs, {

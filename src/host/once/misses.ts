@@ -3,6 +3,7 @@
 
 import { HearsayError } from '../../core/index.ts'
 import { isTimeout } from '../async/waiting.ts'
+import { namedError } from '../base/named-error.ts'
 import type { Shortfall } from './ballot.ts'
 import { type Call, titleOf } from './call.ts'
 import type { Claim } from './claims.ts'
@@ -72,11 +73,7 @@ export function timedOut(call: Call, { reason, text }: DelayCause, withinMs = 0)
 
 /** Names the call in an error of the whole node, such as its leave. The reason of the caller's signal stays as it is. */
 export function withTitle(error: unknown, call: Pick<Call, 'kind' | 'name' | 'signal'>): unknown {
-  if (!(error instanceof HearsayError) || error === call.signal?.reason) return error
-  const title = `${titleOf(call)}: `
-  if (error.message.startsWith(title)) return error
-  const { cause, code, message, problems, reason } = error
-  return new HearsayError(code, title + message, { cause, problems, ...(reason && { reason }) })
+  return namedError(error, call.kind, call.name, call)
 }
 
 /** Adds the reason to the error of a time limit. The reason of the caller's signal stays as it is. */

@@ -4,6 +4,7 @@
 import { BACK_OFF_MS_MAX, backOffMs } from '../../core/base/back-off.ts'
 import type { Activity } from '../activity/activity.ts'
 import type { NodeOnce, OnceRun, SingletonOptions } from '../api/once-api.ts'
+import { bindContext } from '../async/context.ts'
 import { onAbort } from '../async/on-abort.ts'
 import { keyOf } from './call.ts'
 import { checkSingleton } from './checks.ts'
@@ -45,7 +46,7 @@ export class Singletons {
     const { ended } = this.#parts.leases.pauses
     if (ended !== undefined) throw withTitle(ended, { kind: 'singleton', name })
     const stop = new AbortController()
-    const task = { name, run, options, stopped: stop.signal, retries: 0 }
+    const task = { name, run: bindContext(run), options, stopped: stop.signal, retries: 0 }
     const running = this.#keepRunning(task)
     return async () => {
       stop.abort()

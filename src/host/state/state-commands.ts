@@ -9,7 +9,9 @@ import type { Commands } from '../async/commands.ts'
 import { isTimeout } from '../async/waiting.ts'
 import { checkCount, checkWaiting } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
+import { namedError } from '../base/named-error.ts'
 import { checkNames } from '../base/option-names.ts'
+import { show } from '../base/texts.ts'
 
 /** A command that writes. Its quorum comes from the options. */
 export type StateWrite = Extract<Command, { kind: 'state-set' | 'state-delete' | 'state-put' }> & {
@@ -51,8 +53,12 @@ export class StateCommands implements StateAsker {
   readonly write = async (command: StateWrite, options: WriteOptions): Promise<Written> => {
     const { acks, timeoutMs = WAIT_MS } = options
     let written = { acked: 1, needed: 1 }
-    if (acks === undefined) await this.#parts.commands.ask(command, 'ok')
-    else written = await this.#acknowledged(command, acks, timeoutMs)
+    try {
+      if (acks === undefined) await this.#parts.commands.ask(command, 'ok')
+      else written = await this.#acknowledged(command, acks, timeoutMs)
+    } catch (error) {
+      throw namedError(error, ...callOf(command))
+    }
     await this.#parts.settled()
     return written
   }
@@ -132,4 +138,10 @@ export class StateCommands implements StateAsker {
       return { acked: 1, needed: 2 }
     }
   }
+}
+
+function callOf(write: StateWrite): [call: string, name: string] {
+  if (write.kind !== 'state-put')
+    return [write.kind === 'state-set' ? 'set' : 'delete', show(write.key)]
+  return ['write', write.key === '' ? show(write.map) : `${show(write.key)} in ${show(write.map)}`]
 }

@@ -8,7 +8,7 @@ import type { Message, NodeMessages } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { KeyComparison, UncomparedMember } from '../api/shared-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import { checkWaiting } from '../base/arguments.ts'
+import { checkOptions } from '../base/option-names.ts'
 import { checkedPlace } from './state-explain.ts'
 
 const REQUEST = 'hearsay:compare'
@@ -58,9 +58,9 @@ export async function compareKey(
   about: About,
   options: Waiting = {},
 ): Promise<KeyComparison> {
-  checkWaiting(options)
+  checkOptions('compare', options, parts.logger)
   const question = { ...about, ...heldOf(parts.reads, about) }
-  const waiting = { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS }
+  const waiting = { signal: options.signal, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS }
   const names = parts.peerNames().toSorted()
   const payload = JSON.stringify(question)
   const ask = async (name: string) => {

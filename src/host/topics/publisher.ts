@@ -13,11 +13,12 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { IGNORED, type Settle, settleWithin } from '../async/waiting.ts'
 import { checkWaiting } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
+import { namedError } from '../base/named-error.ts'
 import { tooLarge } from '../links/errors.ts'
 import type { MessageLimits } from '../links/limits.ts'
 import { PAYLOAD_BYTES_MAX, type Parcel, sizeOf } from '../links/parcel.ts'
 import type { Channels, Opened } from '../messages/channels.ts'
-import { deliver, type Ended } from '../messages/delivery.ts'
+import { deliver, type Ended, withNamedErrors } from '../messages/delivery.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
@@ -95,10 +96,10 @@ export class Publisher {
         this.#deliver(opened.name, message, waiting),
       )
       if (delivery.failed.length > 0) counts.errors++
-      return delivery
+      return withNamedErrors(delivery, 'publish', opened.name, options)
     } catch (error) {
       counts.errors++
-      throw error
+      throw namedError(error, 'publish', opened.name, options)
     }
   }
 
@@ -121,7 +122,7 @@ export class Publisher {
       return this.#endsBurst(message) ? this.#yield().then() : Promise.resolve()
     } catch (error) {
       if (counts !== undefined) counts.errors++
-      return Promise.reject(error)
+      return Promise.reject(namedError(error, 'publish', opened.name, options))
     }
   }
 
@@ -131,7 +132,7 @@ export class Publisher {
       await gate.pass(sizeOf(message), waiting, async () => this.#send(topic, message, clock.now()))
     } catch (error) {
       counts.errors++
-      throw error
+      throw namedError(error, 'publish', topic, waiting)
     }
     if (this.#endsBurst(message)) await this.#yield()
   }

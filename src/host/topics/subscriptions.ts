@@ -8,6 +8,7 @@ import { checkFunction, checkWaiting, show } from '../base/arguments.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline, NEVER } from '../base/deadline.ts'
+import { namedError } from '../base/named-error.ts'
 import { type MessageLimits, tableBudget, whyFull } from '../links/limits.ts'
 import type { Channels, Hear, Opened } from '../messages/channels.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
@@ -91,7 +92,7 @@ export class Subscriptions {
   }
 
   async listen(opened: OpenedTopic, listener: Hear, moreBytes = 0): Promise<() => void> {
-    if (this.#closed !== undefined) throw this.#closed
+    if (this.#closed !== undefined) throw namedError(this.#closed, 'subscribe', opened.name)
     const topic = opened.name
     const { channels, gaps, hints, limits, peers, sender, publishers } = this.#parts
     const isFirst = !channels.hasListener(topic)

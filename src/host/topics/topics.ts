@@ -239,6 +239,7 @@ export class Topics {
 
   async #subscribers(topic: string, options: Waiting = {}): Promise<readonly string[]> {
     checkWaiting(options)
+    this.#parts.warnings.unknownOptions('subscribers', options)
     const { channels, clock, gate, selfName } = this.#parts
     const rest = remaining(clock, { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS })
     if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)

@@ -8,6 +8,7 @@ import {
   type Millis,
   Random,
 } from '../../core/index.ts'
+import { bindContext } from '../../host/async/context.ts'
 import { readKeyText } from '../../host/base/key-text.ts'
 import {
   isObject,
@@ -79,6 +80,7 @@ export class VirtualNodes {
     const node = startNode({
       ...this.#partsOf(name, own),
       isDevelopment,
+      bindContext,
       config,
       machine: core,
       limits: own.limits,

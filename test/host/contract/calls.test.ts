@@ -1,0 +1,109 @@
+// Every call treats its options, its time limit, its signal and its errors alike.
+
+import { getEventListeners } from 'node:events'
+import { expect, test } from 'vitest'
+import { HearsayError } from '../../../src/core/index.ts'
+import { CALLS, handlesOf, NAME, pair, type Trait } from './table.ts'
+
+const callsWith = (trait: Trait) =>
+  Object.keys(CALLS).filter((name) => CALLS[name]?.[0].includes(trait))
+
+interface Outcome {
+  hasEnded: boolean
+  value?: unknown
+  /** The error of the call, or those that its result lists. */
+  errors: readonly Error[]
+}
+
+/** A pair whose second member has the handler and the listeners. */
+async function served(name: string) {
+  const rig = await pair()
+  rig.other.onRequest(NAME, () => '')
+  rig.other.channel(NAME).on(() => {})
+  await rig.cluster.complete(rig.other.topic(NAME).subscribe(() => {}))
+  await rig.cluster.run(1000)
+  const [handle = '', method = ''] = name.split(/[. ]/)
+  const owner = Object(handlesOf(rig.node)[handle])
+  const [, args = [], usual] = CALLS[name] ?? []
+  const invoke = async (options: object) => await owner[method](...args, { ...usual, ...options })
+  const call = (options: object) => {
+    const outcome: Outcome = { hasEnded: false, errors: [] }
+    const errorsIn = (failed: { error?: Error }[] = []) =>
+      failed.flatMap(({ error }) => error ?? [])
+    void invoke(options)
+      .then(
+        (value) => ({ value, errors: errorsIn(value?.failed) }),
+        (error) => ({ errors: [error] }),
+      )
+      .then((end) => Object.assign(outcome, end, { hasEnded: true }))
+    return outcome
+  }
+  return { call, ...rig }
+}
+
+test.each(Object.keys(CALLS))('%s names a misspelled option, and no other', async (name) => {
+  await using rig = await served(name)
+  const right = rig.call({})
+  const wrong = rig.call({ timeout: 300 })
+  await rig.cluster.run(100)
+  expect(right.errors).not.toContainEqual(expect.objectContaining({ code: 'HEARSAY_CONFIG' }))
+  const texts = [...rig.lines, ...wrong.errors.map(String)]
+  expect(texts.filter((text) => text.includes(': unknown'))).toEqual([
+    expect.stringContaining('timeout: unknown'),
+  ])
+})
+
+test.each(callsWith('timeoutMs'))('%s ends at its limit beside a lost host', async (name) => {
+  await using rig = await served(name)
+  rig.cluster.crash('n2')
+  const outcome = rig.call({ timeoutMs: 300 })
+  await rig.cluster.run(400)
+  expect(outcome.hasEnded).toBe(true)
+  if (callsWith('name').includes(name))
+    for (const { message } of outcome.errors) expect(message).toContain(NAME)
+})
+
+test.each(callsWith('signal'))(
+  '%s ends at its signal, with no error but its reason',
+  async (name) => {
+    await using rig = await served(name)
+    rig.cluster.freeze('n2', 3000)
+    const stop = new AbortController()
+    const outcome = rig.call({ signal: stop.signal })
+    await rig.cluster.run(200)
+    stop.abort(new HearsayError('HEARSAY_LEFT', 'the lock around this call has ended'))
+    await rig.cluster.run(50)
+    expect(outcome.hasEnded).toBe(true)
+    for (const error of outcome.errors) expect(error).toBe(stop.signal.reason)
+  },
+)
+
+test.each(callsWith('signal'))('%s leaves no listener on its signal', async (name) => {
+  await using rig = await served(name)
+  const { signal } = new AbortController()
+  const limit = callsWith('timeoutMs').includes(name) ? { timeoutMs: 500 } : {}
+  const outcomes = Array.from({ length: 12 }, () => rig.call({ signal, ...limit }))
+  expect(getEventListeners(signal, 'abort').length).toBeLessThanOrEqual(1)
+  await rig.cluster.until(() => outcomes.every(({ hasEnded }) => hasEnded))
+  for (const { value } of outcomes) {
+    if (typeof value === 'function') value()
+    else await Object(value).return?.()
+  }
+  expect(getEventListeners(signal, 'abort')).toEqual([])
+})
+
+test.each(callsWith('name'))('%s names its subject when its node closes', async (name) => {
+  await using rig = await served(name)
+  rig.cluster.freeze('n2', 3000)
+  const before = rig.call({})
+  await rig.cluster.run(100)
+  await rig.node.close()
+  const after = rig.call({})
+  await rig.cluster.run(100)
+  expect(after.errors).not.toEqual([])
+  for (const error of [...before.errors, ...after.errors])
+    expect(error).toMatchObject({
+      code: expect.stringMatching(/^HEARSAY_/),
+      message: expect.stringContaining(NAME),
+    })
+})
