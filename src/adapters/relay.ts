@@ -9,6 +9,8 @@ import { warn } from './warn.ts'
 
 const namesByNode = new WeakMap<Node, Set<string>>()
 
+type Receive = (value: unknown, from: string) => void
+
 export class Relay {
   readonly topic: AdapterTopic
   /** Resolves once messages will arrive, with the function that ends the subscription. */
@@ -16,7 +18,8 @@ export class Relay {
   readonly #names: Set<string>
   #isOpen = true
 
-  constructor(node: Node, name: string, receive: (value: unknown, from: string) => void) {
+  /** With `receipts`, the node's meta names the topic even in a large cluster, so that questions wait for it. */
+  constructor(node: Node, name: string, receive: Receive, { receipts = false } = {}) {
     this.topic = node.topic(shortName(name, MESSAGE_NAME_BYTES_MAX), NO_RECEIPTS)
     this.#names = namesByNode.get(node) ?? new Set()
     if (this.#names.has(this.topic.name)) {
@@ -28,7 +31,7 @@ export class Relay {
       )
     }
     namesByNode.set(node, this.#names.add(this.topic.name))
-    this.subscribed = this.topic
+    this.subscribed = (receipts ? node.topic(this.topic.name) : this.topic)
       .subscribe(({ from, payload }) =>
         this.#isOpen && from !== node.name ? receive(unpackValue(payload), from) : undefined,
       )

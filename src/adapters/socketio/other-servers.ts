@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Channel, Message, Topic } from '../../host/api/messages-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { WITH_SILENT } from '../../host/topics/topic-hints.ts'
 import { checkSize, publish, publishWithReceipts, warnOfLoss } from '../publish.ts'
 import { Relay } from '../relay.ts'
 import { unpackValue } from '../values.ts'
@@ -12,8 +13,8 @@ import { type Data, packMessage, type ServerMessage, TYPE } from './messages.ts'
 import { type Outcome, Questions } from './questions.ts'
 import { Suspects } from './suspects.ts'
 
-/** A member that has not said in this time whether it runs this namespace is not asked. */
-const KNOWN_WITHIN_MS = 1000
+/** A member that has not said in this time whether it runs this namespace is judged by its meta. */
+const SERVERS = { timeoutMs: 1000, [WITH_SILENT]: true }
 /** A server that is still blocked after this time is about to fail. A question goes on without it, as it would then. */
 const HUNG_MS = 5000
 
@@ -52,11 +53,12 @@ export class OtherServers {
     this.#settings = settings
     this.#nsp = nsp
     this.#suspects = Suspects.of(node)
-    this.#relay = new Relay(node, `${key} ${nsp}`, (value, from) => {
+    const onMessage = (value: unknown, from: string) => {
       const message = value as ServerMessage
       const { requestId } = message.data
       return receive(message, (type, data) => this.#reply(from, type, { requestId, ...data }))
-    })
+    }
+    this.#relay = new Relay(node, `${key} ${nsp}`, onMessage, { receipts: true })
     this.#asking = node.topic(this.#relay.topic.name)
     this.#answers = node.channel(this.#relay.topic.name)
     this.#stops = [
@@ -72,7 +74,7 @@ export class OtherServers {
   async names(): Promise<readonly string[]> {
     const { node } = this.#settings
     try {
-      const names = await this.#relay.topic.subscribers({ timeoutMs: KNOWN_WITHIN_MS })
+      const names = await this.#relay.topic.subscribers(SERVERS)
       return names.filter((name) => name !== node.name && this.#suspects.mayAnswer(name))
     } catch (error) {
       warn('Socket.IO cannot ask the other servers', error)

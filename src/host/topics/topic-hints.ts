@@ -13,6 +13,12 @@ const PREFIX = 'hearsay:topic:'
 const NUDGE_PREFIX = 'hearsay:nudge:'
 const SUBSCRIPTIONS_MAX = 32
 
+/**
+ * An option of `topic.subscribers` for adapters: a member that does not answer counts if its meta names the
+ * topic. All copies of the package share the symbol.
+ */
+export const WITH_SILENT: unique symbol = Symbol.for('hearsay.withSilent')
+
 export interface TopicHintsParts {
   readonly roles: MemberRoles
   /** Changes the names in the filter, which is announced soon. */

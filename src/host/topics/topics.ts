@@ -28,7 +28,7 @@ import { RemotePublishers } from './remote-publishers.ts'
 import { MemberRoles } from './roles.ts'
 import { decodeSequence, SEQUENCE_BYTES } from './sequence.ts'
 import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
-import { TopicHints } from './topic-hints.ts'
+import { filterOfTopics, hintsAt, TopicHints, WITH_SILENT } from './topic-hints.ts'
 import { TreeReceiver } from './tree-receiver.ts'
 import { TreeSender, type TreeSenderParts } from './tree-sender.ts'
 import { decodeUpdate } from './update.ts'
@@ -247,7 +247,18 @@ export class Topics {
     const answers = await Promise.all(peers.map((peer) => this.#subscribes(peer, topic, rest)))
     options.signal?.throwIfAborted()
     const own = channels.hasListener(topic) ? [selfName] : []
-    return [...own, ...peers.filter((_, at) => answers[at]).map(({ name }) => name)].sort()
+    const found = peers.filter(
+      (peer, at) =>
+        answers[at] || (WITH_SILENT in options && this.#isSilentSubscriber(peer, topic)),
+    )
+    return [...own, ...found.map(({ name }) => name)].sort()
+  }
+
+  /** A list that has arrived during the wait for others decides. Without a filter, any topic is possible. */
+  #isSilentSubscriber({ isListKnown, name, topics }: Peer, topic: string): boolean {
+    if (isListKnown) return topics?.has(topic) === true
+    const filter = filterOfTopics(this.#parts.memberView(name))
+    return filter === undefined || hintsAt(filter, topic)
   }
 
   async #subscribes(peer: Peer, topic: string, rest: () => Waiting): Promise<boolean | undefined> {
