@@ -49,6 +49,7 @@ export const dropGroups: readonly MetricGroup[] = [
       overload: 'With a keyring: a packet beyond the rate limit.',
       stream_limit: 'A TCP connection beyond the limit.',
       stream_memory: 'A TCP connection while unfinished ones use too much memory.',
+      http: 'An HTTP or TLS request to the gossip port, such as a scrape or a health check.',
       merge_limit: 'A member table while too many others wait.',
     }),
   },

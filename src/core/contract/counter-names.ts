@@ -121,6 +121,7 @@ const REFUSALS = [
   'stranger',
   'stream_limit',
   'stream_memory',
+  'http',
   'table_full',
   'unasked',
   'unknown_ack',

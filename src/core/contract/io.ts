@@ -138,8 +138,10 @@ export type Command =
   | { readonly kind: 'restore'; readonly kept: Kept }
   /** The generation that a `keep` effect asked for is on disk. */
   | { readonly kind: 'life'; readonly generation: number }
-  /** Starts gossiping. The first command of every node, except for `restore`. */
-  | { readonly kind: 'start' }
+  /** Starts gossiping. The first command of every node, except for `restore`. A random `runId` shows the members a quick restart. */
+  | { readonly kind: 'start'; readonly runId?: number | undefined }
+  /** Compares label and key with the node at an address; outcome `seed-checked`. */
+  | { readonly kind: 'check-seed'; readonly address: Address }
   /**
    * The present addresses of configured seeds, which replace earlier addresses of the same seeds.
    * They are joined now, and retried without end. Outcome `joined` for the dialled addresses, or `ok`
@@ -262,6 +264,11 @@ export type Outcome =
   | { readonly kind: 'synced'; readonly synced: number; readonly needed: number }
   | { readonly kind: 'event'; readonly event: EventId }
   | { readonly kind: 'rtt'; readonly rttMs: Millis }
+  /** `other-key`: it has our label too. `closed`: it has another label, is busy, or is no node. */
+  | {
+      readonly kind: 'seed-checked'
+      readonly finding: 'same-key' | 'other-key' | 'closed' | 'silent' | 'refused' | 'unreachable'
+    }
   | {
       readonly kind: 'views'
       readonly answers: readonly ViewAnswer[]

@@ -19,6 +19,7 @@ import { checkForCrash } from './members/crash-checks.ts'
 import { join, takeSeeds } from './members/joining.ts'
 import { tunnelLost, tunnelRenewed } from './members/leaves.ts'
 import { leave } from './members/leaving.ts'
+import { checkSeed } from './members/seed-check.ts'
 import { applyVerdict } from './members/verdicts.ts'
 import { openUser } from './port/dialling.ts'
 import { DONE, done, type Parts, type Service, tellServices } from './port/parts.ts'
@@ -33,7 +34,8 @@ import { gossipRaw } from './user-messages.ts'
 const FULL: Outcome = { kind: 'full', maxWaiting: OWN_WAITING_MAX }
 
 export const perform = {
-  start(parts, _command, id) {
+  start(parts, { runId }, id) {
+    if (parts.rules.checksNames && runId !== undefined) parts.members.self.runId ??= runId & 0xffff
     start(parts)
     tellServices(parts, { kind: 'started' })
     done(parts, id, DONE)
@@ -51,6 +53,10 @@ export const perform = {
   join(parts, { targets, connectMs }, id) {
     if (parts.membership.leaving) return done(parts, id, { kind: 'leaving' })
     join(parts, targets, id, { connectMs })
+  },
+
+  'check-seed'(parts, { address }, id) {
+    checkSeed(parts, address, (finding) => done(parts, id, { kind: 'seed-checked', finding }))
   },
 
   leave(parts, { timeoutMs }, id) {

@@ -6,7 +6,7 @@ import type { PingPurpose } from './port/dialling.ts'
 import { silenceText } from './port/foreign-clusters.ts'
 import { log, notify, type Parts } from './port/parts.ts'
 import type { ProbeRound, StreamOutcome } from './swim/probe.ts'
-import type { Exchange, PushPullPurpose } from './tables/open-streams.ts'
+import type { Exchange, PushPullPurpose, SeedFinding } from './tables/open-streams.ts'
 
 /** Handles a dialled stream that ended without its answer. */
 export function failed(parts: Parts, exchange: Exchange, reason: CloseReason, detail = ''): void {
@@ -17,6 +17,7 @@ export function failed(parts: Parts, exchange: Exchange, reason: CloseReason, de
     return notify(parts, { kind: 'done', id: purpose.id, outcome: { kind: 'timeout' } })
   }
   if (purpose.kind === 'request') return purpose.ended(undefined)
+  if (purpose.kind === 'seed-check') return purpose.ended(seedFinding(reason, exchange.isOpen))
   if (purpose.kind === 'ping') {
     return streamPinged(parts, purpose, pingOutcome(reason, exchange.isOpen))
   }
@@ -76,6 +77,11 @@ function endSoon(parts: Parts, probe: ProbeRound): void {
   if (at >= probe.endMs) return
   probe.isCutShort = true
   parts.timers.set('probe-end', at, { kind: 'probe-end', seqNo: probe.seqNo })
+}
+
+function seedFinding(reason: CloseReason, isOpen: boolean): SeedFinding {
+  if (isOpen) return reason === 'timeout' ? 'silent' : 'closed'
+  return reason === 'refused' ? reason : 'unreachable'
 }
 
 function pingOutcome(reason: CloseReason, isOpen: boolean): StreamOutcome {

@@ -35,7 +35,14 @@ import {
   WHOLE_MS,
   write,
 } from './port/dialling.ts'
-import { answerText, closedText } from './port/foreign-clusters.ts'
+import {
+  answerText,
+  beginsHttp,
+  closedText,
+  HTTP_TEXT,
+  isLocalTrial,
+  logOtherProject,
+} from './port/foreign-clusters.ts'
 import { isOutside } from './port/networks.ts'
 import { drop, log, notify, type Parts, tellServices } from './port/parts.ts'
 import { failed, joinFailed, streamPinged } from './stream-failures.ts'
@@ -75,6 +82,7 @@ function sendRequest(parts: Parts, exchange: Exchange): void {
   const { purpose, stream } = exchange
   exchange.isOpen = true
   if (purpose.kind === 'accepted') return
+  if (purpose.kind === 'seed-check') return purpose.opened(exchange)
   const request =
     purpose.kind === 'push-pull' ? encodeMessage(tableRequest(parts, purpose)) : purpose.request
   write(parts, exchange, request)
@@ -83,6 +91,7 @@ function sendRequest(parts: Parts, exchange: Exchange): void {
     stream,
     purpose.kind === 'request' ? purpose.withinMs : parts.config.tcpTimeoutMs,
   )
+  if ('isLeave' in purpose) return end(parts, stream)
   if (purpose.kind !== 'user') return
   end(parts, stream)
   if (purpose.id !== undefined)
@@ -93,6 +102,7 @@ export function received(parts: Parts, stream: StreamId, bytes: Uint8Array): voi
   const exchange = parts.exchanges.find(stream)
   // We have already answered on this stream: further bytes are ignored.
   if (exchange === undefined || exchange.onEnd !== undefined) return
+  exchange.firstByte ??= bytes[0]
   exchange.reader.push(bytes)
   const accepted = exchange.purpose.kind === 'accepted'
   if (accepted && refuseBeyondMemory(parts, stream)) return
@@ -172,15 +182,22 @@ type Unreadable = Extract<StreamRead, { kind: 'failed' }>
 
 function unreadable(parts: Parts, exchange: Exchange, failure: Unreadable): void {
   const { reason, foreignLabel, keyTrouble, authenticated } = failure
-  drop(parts, reason)
   const { stream, peer, purpose } = exchange
+  if (purpose.kind === 'accepted' && beginsHttp(exchange.firstByte)) {
+    drop(parts, 'http')
+    log(parts, 'warn', 'stream:http', HTTP_TEXT, { from: peer.toString() })
+    return end(parts, stream)
+  }
+  drop(parts, reason)
   if (purpose.kind !== 'accepted') {
     end(parts, stream)
     // The peer closed the stream without sending a byte: it refused us.
     if (reason === 'empty') return failed(parts, exchange, 'end')
     const detail = keyTrouble === undefined ? reason : answerText(keyTrouble)
-    if (purpose.kind === 'push-pull' && keyTrouble !== undefined && keyTrouble !== 'not-gossip') {
-      return joinFailed(parts, purpose, 'key', `unreadable answer: ${detail}`)
+    if (keyTrouble !== undefined && keyTrouble !== 'not-gossip') {
+      if (purpose.kind === 'seed-check') return purpose.ended('other-key')
+      if (purpose.kind === 'push-pull')
+        return joinFailed(parts, purpose, 'key', `unreadable answer: ${detail}`)
     }
     return failed(parts, exchange, 'reset', `unreadable answer: ${detail}`)
   }
@@ -191,7 +208,8 @@ function unreadable(parts: Parts, exchange: Exchange, failure: Unreadable): void
   }
   // Load balancers and monitors connect and close at once to check the port.
   const level = reason === 'empty' ? 'debug' : 'warn'
-  log(parts, level, `stream:${keyTrouble ?? reason}`, closedText(reason, keyTrouble), fields)
+  if (reason === 'label' && isLocalTrial(parts, peer)) logOtherProject(parts, fields)
+  else log(parts, level, `stream:${keyTrouble ?? reason}`, closedText(reason, keyTrouble), fields)
   // Only an authenticated member receives the reason; any other host receives nothing.
   if (authenticated) write(parts, exchange, encodeMessage({ kind: 'error', error: ERROR_TEXT }))
   end(parts, stream)
@@ -293,6 +311,8 @@ function answered(
   }
   if (purpose.kind === 'user') return
   if (purpose.kind === 'request') return purpose.ended(message)
+  if (purpose.kind === 'seed-check')
+    return purpose.ended(message.kind === 'ack' ? 'same-key' : 'closed')
   if (message.kind === 'error') return joinFailed(parts, purpose, 'error', message.error)
   if (message.kind !== 'pushPull') return joinFailed(parts, purpose, 'garbage', message.kind)
   takeTable(parts, purpose, message)

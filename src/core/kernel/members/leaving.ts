@@ -4,16 +4,41 @@
 // Invariant: the leave message comes last, because members ignore a node that has left. The command is
 // answered once: when that message was sent often enough, no other member is left, or its time is
 // over. A service that never finishes its hand-over cannot hold the node.
+//
+// A seed that has our request to join makes this node a member, and would later report it as failed. So
+// the phases begin after its answer. A seed that stays silent gets the leave behind that request.
 
+import type { Address } from '../../base/address.ts'
 import type { CommandId, Millis, Outcome } from '../../contract/io.ts'
+import { openPushPull } from '../port/dialling.ts'
 import type { LeaveStep } from '../port/news.ts'
 import { DONE, done, type Parts } from '../port/parts.ts'
 import { sendEagerly } from '../port/rumors.ts'
 import { transmitLimit } from '../tables/transmit-queue.ts'
 import { applyVerdict } from './verdicts.ts'
 
+const JOIN_POLL_MS = 5
+
 /** Starts to leave. */
 export function leave(parts: Parts, timeoutMs: Millis, id: CommandId): void {
+  const startMs = parts.now
+  const patienceMs = Math.min(timeoutMs / 2, parts.config.probeTimeoutMs)
+  const run = () => {
+    const waitedMs = parts.now - startMs
+    if (waitedMs < patienceMs && awaitedSeeds(parts).length > 0)
+      parts.timers.set(`leave-join:${id}`, parts.now + JOIN_POLL_MS, { kind: 'service', run })
+    else runPhases(parts, Math.max(timeoutMs / 2, timeoutMs - waitedMs), id)
+  }
+  run()
+}
+
+/** The seeds that may know this node, although it does not know them. */
+function awaitedSeeds({ exchanges, members, rules }: Parts): readonly Address[] {
+  if (!rules.leavesQuickly) return []
+  return exchanges.unansweredJoins().filter(({ key }) => members.findByAddress(key) === undefined)
+}
+
+function runPhases(parts: Parts, timeoutMs: Millis, id: CommandId): void {
   const handOver = (leftMs: Millis) => {
     parts.leaveId = id
     parts.timers.set('leave', parts.now + leftMs, { kind: 'leave', id })
@@ -39,6 +64,14 @@ export function sendLeave(parts: Parts): void {
     how: 'own',
     finished,
   })
+  for (const address of awaitedSeeds(parts)) {
+    const target = { address, seed: String(address) }
+    openPushPull(
+      parts,
+      { kind: 'push-pull', join: false, target, isLeave: true },
+      parts.config.probeTimeoutMs,
+    )
+  }
   if (parts.rules.leavesQuickly) sendEagerly(parts, 'urgent')
   else if (!counted) leaveEnded(parts, DONE)
 }
@@ -51,6 +84,7 @@ export function sendLeave(parts: Parts): void {
 export function endLeaveIfSent(parts: Parts): void {
   const { config, rules, members, outbox } = parts
   if (parts.leaveId === undefined || !rules.leavesQuickly || !parts.membership.leaving) return
+  if (parts.exchanges.hasUnsentLeave) return
   const told = outbox.membership.find(config.name)?.transmissions ?? 0
   const isTold = told >= transmitLimit(config.retransmitMult, members.livingCount + 1)
   if (isTold || !members.hasPeers) leaveEnded(parts, DONE)

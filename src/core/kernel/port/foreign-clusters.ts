@@ -2,7 +2,7 @@
 // one side only. They are as exact as the bytes allow, since this is the first mistake of nearly
 // every set-up. Each line names the side where the remedy is.
 
-import type { Address } from '../../base/address.ts'
+import { type Address, isLoopbackHost } from '../../base/address.ts'
 import type { KeyTrouble } from '../../wire/key-mismatch.ts'
 import type { Unpacked } from '../../wire/packet.ts'
 import type { WireSettings } from '../../wire/settings.ts'
@@ -22,6 +22,24 @@ export function logForeign(
   const text = keyTrouble === 'none-here' ? MAYBE_SEALED : KEY_TEXT[keyTrouble]
   const line = `dropped a packet: ${text}`
   log(parts, 'warn', `packet:${keyTrouble}`, line, { from: from.toString() })
+}
+
+/** Whether both nodes stay on this machine, and ours has no key. Several projects then share the ports. */
+export function isLocalTrial({ config }: Port, peer: Address): boolean {
+  return (
+    config.keyring.length === 0 &&
+    isLoopbackHost(config.advertise.host) &&
+    isLoopbackHost(peer.host)
+  )
+}
+
+const OTHER_PROJECT_EVERY_MS = 3_600_000
+
+/** Another project dials our port for as long as it runs. A rare line still shows a misspelt label. */
+export function logOtherProject(parts: Port, fields: Readonly<Record<string, string>>): void {
+  if (parts.logGate.open('other-project', parts.now, OTHER_PROJECT_EVERY_MS) === undefined) return
+  const text = `closed a stream of ${OTHER_LABEL}; this is normal if several projects run on this machine`
+  log(parts, 'warn', 'stream:label', text, fields)
 }
 
 /** Says why we closed a stream that another node opened. */
@@ -45,6 +63,16 @@ export function silenceText({ label: ourLabel, keyring }: WireSettings): string 
 export function answerText(keyTrouble: KeyTrouble): string {
   return KEY_TEXT[keyTrouble]
 }
+
+const TLS_HANDSHAKE = 0x16
+
+/** Whether a stream begins like an HTTP method, the preface of HTTP/2, or TLS. No message of gossip does. */
+export function beginsHttp(firstByte = 0): boolean {
+  return firstByte === TLS_HANDSHAKE || 'CDGHOPT'.includes(String.fromCharCode(firstByte))
+}
+
+export const HTTP_TEXT =
+  'closed what looks like an HTTP or HTTPS request: this is the gossip port; point scrapes and health checks at the HTTP port'
 
 const OTHER_LABEL = 'another cluster: its label differs from that of this node'
 

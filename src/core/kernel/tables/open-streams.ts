@@ -3,7 +3,7 @@
 
 import type { Address } from '../../base/address.ts'
 import { streamIds } from '../../base/stream-ids.ts'
-import type { CommandId, JoinFailure, JoinTarget, StreamId } from '../../contract/io.ts'
+import type { CommandId, JoinFailure, JoinTarget, Outcome, StreamId } from '../../contract/io.ts'
 import type { NodeState, StreamMessage } from '../../wire/messages.ts'
 import type { StreamReader } from '../../wire/stream.ts'
 import type { StreamOutcome } from '../swim/probe.ts'
@@ -18,11 +18,15 @@ export interface PushPullPurpose {
   readonly kind: 'push-pull'
   readonly join: boolean
   readonly target: JoinTarget
+  /** Brings our leave to a seed that has not answered our join. */
+  readonly isLeave?: true
   /** Sends a digest in place of the table, and the rows with the `wanted` checksums. */
   readonly digest?: { readonly wanted?: readonly number[] }
   /** Receives the outcome; without it a failure goes to the log. */
   readonly ended?: ((outcome: PushPullOutcome) => void) | undefined
 }
+
+export type SeedFinding = Extract<Outcome, { kind: 'seed-checked' }>['finding']
 
 export type Purpose =
   | { readonly kind: 'accepted' }
@@ -42,6 +46,12 @@ export type Purpose =
       readonly request: Uint8Array
       readonly ended: (answer: StreamMessage | undefined) => void
     }
+  /** A check of a seed, which writes by itself once the stream is open. */
+  | {
+      readonly kind: 'seed-check'
+      readonly opened: (exchange: Exchange) => void
+      readonly ended: (finding: SeedFinding) => void
+    }
   /** Sends a user message; without `id`, no command waits for it. */
   | { readonly kind: 'user'; readonly id: CommandId | undefined; readonly request: Uint8Array }
 
@@ -51,6 +61,8 @@ export interface Exchange {
   readonly purpose: Purpose
   readonly reader: StreamReader
   isOpen: boolean
+  /** The first byte that has arrived. */
+  firstByte?: number | undefined
   /** Set by a service that has answered, and waits until the asker ends the stream. */
   onEnd?: () => void
   /** Work that waits for the end of this push/pull, whatever its outcome. */
@@ -119,6 +131,19 @@ export class Exchanges {
       if (exchange.purpose.kind === 'push-pull' && exchange.peer.equals(peer)) return exchange
     }
     return undefined
+  }
+
+  get hasUnsentLeave(): boolean {
+    return [...this.#exchangeByStream.values()].some(
+      ({ isOpen, purpose }) => !isOpen && 'isLeave' in purpose,
+    )
+  }
+
+  /** The addresses that have our request to join, and have not answered it. */
+  unansweredJoins(): Address[] {
+    return [...this.#exchangeByStream.values()]
+      .filter(({ isOpen, purpose }) => isOpen && purpose.kind === 'push-pull' && purpose.join)
+      .map(({ peer }) => peer)
   }
 
   /** Number of streams that were opened to us from one host. */

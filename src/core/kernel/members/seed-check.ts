@@ -1,0 +1,60 @@
+// Finds out whether a seed has our label and another key. It answers no stranger, and a closed connection
+// alone shows nothing: other clusters, busy members and proxies close too.
+//
+// Every release refuses another label at once, but judges the key only after further bytes. So the check
+// sends the same ping on two streams, and holds back the end of the first. A seed has another key if it
+// closes the second stream, keeps the first open, and closes that one when its end arrives.
+//
+// Invariant: the held stream opens first. So a slow process that refuses both closes it first.
+
+import type { Address } from '../../base/address.ts'
+import { labelHeader } from '../../wire/label.ts'
+import { encodeMessage } from '../../wire/messages.ts'
+import { packStream } from '../../wire/stream.ts'
+import { dial, end, limitSilence } from '../port/dialling.ts'
+import type { Parts } from '../port/parts.ts'
+import { pingMessage } from '../port/views.ts'
+import type { Exchange, SeedFinding } from '../tables/open-streams.ts'
+
+const CONNECT_MS = 500
+/** A seed may block its event loop for this long. */
+const ANSWER_MS = 3000
+/** The held stream must outlast the other by this time, which covers a retransmission. */
+const MARGIN_MS = 500
+
+/** Calls `report` once. */
+export function checkSeed(parts: Parts, to: Address, report: (finding: SeedFinding) => void): void {
+  const { exchanges, members, timers, wire } = parts
+  const ping = packStream(encodeMessage(pingMessage(members.self, '', 0)), wire, { dialled: true })
+  // The label alone also finds a key on one side only. Without a label, the bytes must show that there is none.
+  const cut = labelHeader(wire.label).length || ping.length - 1
+  let hasWaited = false
+
+  const sendRest = (held: Exchange, finding: SeedFinding) => {
+    if (exchanges.find(held.stream) === undefined) return
+    send(parts, held, ping.subarray(cut), ANSWER_MS)
+    hasWaited = finding === 'closed'
+    if (hasWaited) return
+    end(parts, held.stream)
+    report(finding)
+  }
+  const opened = (held: Exchange) => {
+    send(parts, held, ping.subarray(0, cut), 2 * ANSWER_MS)
+    const ended = (finding: SeedFinding) => {
+      const run = () => sendRest(held, finding)
+      if (finding !== 'closed') return run()
+      timers.set(`seed-check:${held.stream}`, parts.now + MARGIN_MS, { kind: 'service', run })
+    }
+    const sendWhole = (whole: Exchange) => send(parts, whole, ping, ANSWER_MS)
+    dial(parts, to, { kind: 'seed-check', opened: sendWhole, ended }, ANSWER_MS)
+  }
+  const ended = (finding: SeedFinding) =>
+    report(hasWaited && finding === 'closed' ? 'other-key' : finding)
+  dial(parts, to, { kind: 'seed-check', opened, ended }, CONNECT_MS)
+}
+
+function send(parts: Parts, { stream }: Exchange, bytes: Uint8Array, withinMs: number): void {
+  parts.counters.add('stream_bytes_sent_total', bytes.length)
+  parts.effects.push({ kind: 'write', stream, bytes })
+  limitSilence(parts, stream, withinMs)
+}
