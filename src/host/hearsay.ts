@@ -6,6 +6,7 @@ import type { Member, MemberFilter, NodeEvent, NodeEventKind } from './api/event
 import type { NodeKeys } from './api/keys-api.ts'
 import type { Node } from './api/node-api.ts'
 import type { NodeState } from './api/state-api.ts'
+import type { LeaveOptions } from './api/waiting-api.ts'
 import { catchRejection, REPORT_ERROR } from './async/listeners.ts'
 import { type Settle, wait } from './async/waiting.ts'
 import {
@@ -240,7 +241,11 @@ class Hearsay implements Node {
 
   // ---- ending -------------------------------------------------------------------------
 
-  readonly leave: Node['leave'] = async (waiting = {}) => {
+  readonly leave: Node['leave'] = async (given = {}) => {
+    // As a listener of `process`, this gets the name of the signal.
+    const waiting = (
+      typeof given === 'string' && /^SIG[A-Z\d]+$/.test(given) ? {} : given
+    ) as LeaveOptions
     checkOptions('leave', waiting, this.#runtime.logger)
     const { signal, timeoutMs, onUnfinished } = waiting
     if (onUnfinished !== undefined) checkFunction('onUnfinished', onUnfinished)
