@@ -3,14 +3,17 @@
 import type { Logger } from './api/node-api.ts'
 import type { Commands } from './async/commands.ts'
 import { FirstContact } from './members/first-contact.ts'
+import { Founding } from './members/founding.ts'
 import { Readiness } from './members/readiness.ts'
 import { Joining } from './members/seed-joiner.ts'
 import { SeedSearch } from './members/seed-search.ts'
+import type { Requests } from './messages/requests.ts'
 import type { NodeParts } from './node-parts.ts'
 
 interface JoinHost extends NodeParts {
   readonly commands: Commands
   readonly logger: Logger
+  readonly requests: Requests
   readonly alive: () => number
   readonly onPingMissed: (name: string) => void
   readonly onAllTried: () => void
@@ -22,6 +25,7 @@ export function makeJoinParts(host: JoinHost) {
     ...host,
     onContact: () => readiness.memberChanged(),
   })
+  const founding: Founding = new Founding({ ...host, onEnd: () => readiness.memberChanged() })
   const hasSeeds = seeds.length > 0
   const living = () => host.machine.size
   const readiness = new Readiness({
@@ -29,6 +33,7 @@ export function makeJoinParts(host: JoinHost) {
     living,
     clock,
     contact,
+    founding,
     hasSeeds,
     selfName: config.name,
   })
@@ -38,8 +43,13 @@ export function makeJoinParts(host: JoinHost) {
     hasOthers: () => alive() > 1,
     dialled: () => host.machine.dialled?.() ?? [],
     isSeed: () => search.isSelfSeed,
-    onResolved: (targets) => search.seedsResolved(targets),
+    hasKey: config.keyring.length > 0,
+    onTargets: (targets) => founding.seedsResolved(targets, { isWhole: false }),
+    onResolved: (targets) => {
+      search.seedsResolved(targets)
+      founding.seedsResolved(targets, { isWhole: true })
+    },
     onRound: (result) => readiness.roundEnded(result),
   })
-  return { contact, readiness, joining, search }
+  return { contact, founding, readiness, joining, search }
 }

@@ -22,6 +22,8 @@ export interface ToldAddress {
 }
 
 export interface NodeParts {
+  /** A random number by which the members tell this process from an earlier one of its name. */
+  readonly runId?: number | undefined
   readonly machine: Machine & Reads
   readonly config: Config
   readonly transport: Transport

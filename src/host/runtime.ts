@@ -132,7 +132,7 @@ export class Runtime {
     this.reader = new Reader(parts.machine, steady, config.name, links, messenger.slowMembers)
     this.broadcasting = this.#makeBroadcasting(limits)
     this.state = this.#stateOf(steady.wallOffset)
-    const ready = (waiting: Waiting) => this.ready(waiting)
+    const ready = (waiting: Waiting) => this.ready(waiting, 'joining the cluster')
     const shared = { ...parts, commands, hub, logger }
     this.coordination = new Coordination({
       ...{ ...shared, limits, links, reader: this.reader, messenger, ready },
@@ -140,8 +140,9 @@ export class Runtime {
     })
     this.openRuns = new OpenRuns(this.coordination.tables)
     this.presence = presenceOf({ ...shared, state: this.state, selfName: config.name })
-    const { contact, readiness, joining, search } = makeJoinParts({
+    const { contact, founding, readiness, joining, search } = makeJoinParts({
       ...shared,
+      requests: messenger.requests,
       alive: () => this.reader.alive(),
       onPingMissed: (name) => this.tunnels.pingMissed(name),
       onAllTried: () => this.gate.allSeedsTried(),
@@ -150,11 +151,11 @@ export class Runtime {
     this.#search = search
     this.readiness = readiness
     this.joining = joining
-    this.parts = this.#listParts()
+    this.parts = this.#listParts(founding)
   }
 
   /** The order matters: a part reads what earlier ones have noted about a member. */
-  #listParts(): readonly Part[] {
+  #listParts(founding: Part): readonly Part[] {
     const { clock, logger, tunnels } = this
     const { config, machine } = this.#platform
     return [
@@ -169,6 +170,7 @@ export class Runtime {
       this.messenger,
       this.messenger.slowMembers,
       this.#contact,
+      founding,
       this.joining,
       this.#search,
       this.broadcasting.large.fetcher,
@@ -276,7 +278,7 @@ export class Runtime {
   start(): void {
     this.#driver.start()
     this.#persistence.begin()
-    this.commands.tell({ kind: 'start' })
+    this.commands.tell({ kind: 'start', runId: this.#platform.runId })
     if (this.readiness.isJoining) this.#openGateWhenReady()
     else this.gate.open()
     this.joining.run()

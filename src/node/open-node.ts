@@ -34,6 +34,7 @@ import { openDataFolder } from './data-folder.ts'
 import { defaultName, withOwnIdentity } from './default-name.ts'
 import { nodeBudget } from './heap.ts'
 import { readKeyText } from './key-text.ts'
+import { LABEL_CAUTION } from './label-advice.ts'
 import { type Plan, readOptions } from './options.ts'
 import { seedResolver } from './resolve.ts'
 import { Tcp } from './tcp.ts'
@@ -141,6 +142,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
     const parts = {
       ...plan,
       readKey,
+      runId: clock.seed(),
       machine,
       config,
       transport,
@@ -186,7 +188,10 @@ function logExposure(config: Config, { bound }: Transport, logger: Logger): void
     )
   }
   if (isOpen && config.label === '') {
-    logger.info({}, 'no label: nodes of another cluster can join by accident; set label')
+    logger.info(
+      {},
+      `no label: nodes of another cluster can join by accident; set label, but ${LABEL_CAUTION}`,
+    )
   }
 }
 

@@ -83,7 +83,7 @@ export type NodeEvent =
       readonly member: Member
       readonly rejoin: boolean
     }
-  /** A member changed its tags or its address, or is `alive` again after a suspicion. */
+  /** A member changed its tags or its address, restarted before it had failed, or is `alive` again after a suspicion. */
   | { readonly kind: 'member-update'; readonly atMs: number; readonly member: Member }
   /** A member did not answer. It may still object. After a crash, `member-failed` follows at once. */
   | {

@@ -1,7 +1,7 @@
 // Decides when `ready()` resolves: when enough members are alive or, without a number, when this
 // node has joined another or knows that there is none. The latter holds without seeds, or if only
 // our own address and free ports of this machine answered. Never resolves while the core reports an
-// obstacle, or before a member that this node has joined answers.
+// obstacle, before a member that this node has joined answers, or while founding.ts objects.
 
 import type { HearsayError, Millis, Obstacle } from '../../core/index.ts'
 import type { Ready } from '../api/node-api.ts'
@@ -10,12 +10,14 @@ import { show } from '../base/arguments.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Part } from '../base/part.ts'
 import type { FirstContact } from './first-contact.ts'
+import type { Founding } from './founding.ts'
 
 export interface ReadinessParts {
   readonly selfName: string
   readonly clock: Clock
   readonly hasSeeds: boolean
   readonly contact: Pick<FirstContact, 'problem' | 'stop'>
+  readonly founding?: Pick<Founding, 'problem' | 'stop'>
   /** Members alive now, including ourselves. */
   readonly alive: () => number
   /** The same with suspects. It costs much less, because it copies no rows. */
@@ -68,7 +70,10 @@ export class Readiness implements Part {
   roundEnded({ joined, alone }: { readonly joined: boolean; readonly alone: boolean }): void {
     if (joined || alone) this.#settled = true
     // The first member stays ready, whoever joins it later.
-    if (alone && !joined && this.#parts.alive() === 1) this.#parts.contact.stop()
+    if (alone && !joined && this.#parts.alive() === 1) {
+      this.#parts.contact.stop()
+      this.#parts.founding?.stop()
+    }
     this.memberChanged()
   }
 
@@ -87,7 +92,8 @@ export class Readiness implements Part {
   /** The present obstacle and the next step, as text; undefined if there is none. */
   get obstacleText(): string | undefined {
     const obstacle = this.#obstacle
-    if (obstacle === undefined) return this.#problem ?? this.#parts.contact.problem
+    if (obstacle === undefined)
+      return this.#problem ?? this.#parts.contact.problem ?? this.#parts.founding?.problem
     if (obstacle.kind === 'event-clock') return 'no member has answered since this node joined'
     const name = show(this.#parts.selfName)
     return `the node at ${obstacle.holder} has the same name ${name}; give one of them another name`

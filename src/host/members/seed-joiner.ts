@@ -13,6 +13,7 @@ import type { MemberChange, Part } from '../base/part.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
 import {
   FIRST_INSTANCE_HINT,
+  isScanned,
   isVacant,
   lateText,
   type SeedRound,
@@ -31,6 +32,9 @@ export interface JoiningParts {
   readonly hasOthers: () => boolean
   /** The addresses that have neither answered nor failed yet. */
   readonly dialled?: () => readonly JoinTarget[]
+  readonly hasKey?: boolean
+  /** Receives addresses while other seeds are still being resolved. */
+  readonly onTargets?: (targets: readonly JoinTarget[]) => void
   readonly onResolved?: (targets: readonly JoinTarget[]) => void
   /** Whether the resolved seeds name this node. */
   readonly isSeed?: () => boolean
@@ -116,6 +120,7 @@ export class Joining implements Part {
     const dials: Promise<Dialled>[] = []
     const onTargets = (targets: readonly JoinTarget[]) => {
       for (const target of targets) early.add(target)
+      this.#parts.onTargets?.(targets)
       dials.push(this.#dialEarly(targets))
     }
     const resolved = await resolve(seeds, { onTargets, signal: this.#stop.signal })
@@ -151,7 +156,10 @@ export class Joining implements Part {
 
   #judge(resolved: Resolved, dials: readonly Dialled[]): void {
     const reached = dials.flatMap((dialled) => dialled.reached)
-    const failures = dials.flatMap((dialled) => dialled.failures)
+    // Other projects share the ports of this machine. With a key, a rejection may mean that ours is wrong.
+    const failures = dials
+      .flatMap((dialled) => dialled.failures)
+      .filter((failure) => this.#parts.hasKey || !(isScanned(failure) && showsProcess(failure)))
     const joined = reached.length > 0
     const hasOthers = this.#parts.hasOthers()
     // A regular look-up that has found only members says nothing new.

@@ -1,6 +1,7 @@
 // Explains the last round over the configured seeds if `ready` has timed out: which seeds were
 // tried, and why each of them was not joined.
 
+import { isLoopbackHost } from '../../core/base/address.ts'
 import type { JoinFailure, JoinTarget } from '../../core/index.ts'
 import { failureLines } from './join-call.ts'
 import type { UnresolvedSeed } from './resolver.ts'
@@ -24,6 +25,12 @@ const FIRST_DEPLOYMENT_HINT = ', or set aloneAfterMs (--alone-after) if they do 
 const VACANT: readonly JoinFailure['reason'][] = ['self', 'refused', 'timeout', 'unreachable']
 
 export const showsProcess = ({ reason }: JoinFailure) => !VACANT.includes(reason)
+
+/** Whether an address is one of the ports that a seed such as `localhost` stands for. */
+export function isScanned({ seed, address }: JoinTarget): boolean {
+  const host = seed.toLowerCase().replace(/^\[(.*)\]$/, '$1')
+  return isLoopbackHost(address.host) && (host === 'localhost' || host === address.host)
+}
 
 /** Whether a round has found no sign of a cluster, although all its sources have answered. */
 export function isVacant({ reached, failures, unresolved }: SeedRound): boolean {

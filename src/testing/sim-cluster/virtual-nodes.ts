@@ -83,6 +83,7 @@ export class VirtualNodes {
       bindContext,
       config,
       machine: core,
+      runId: seed,
       limits: own.limits,
       aloneAfterMs: own.aloneAfterMs,
       signal: own.signal,

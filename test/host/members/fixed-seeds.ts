@@ -4,12 +4,14 @@
 import {
   type Address,
   Core,
+  type CoreOptions,
   ipv4,
   makeConfig,
   Random,
   type Tunables,
 } from '../../../src/core/index.ts'
-import { type Node, type ResolveSeeds, startNode } from '../../../src/host/index.ts'
+import { type Logger, type Node, type ResolveSeeds, startNode } from '../../../src/host/index.ts'
+import { NodeCipher, nonceSource } from '../../../src/node/cipher.ts'
 import { Network } from '../../../src/sim/network/index.ts'
 import { VirtualProcess } from '../../../src/testing/sim-cluster/virtual-process.ts'
 import { VirtualTime } from '../../../src/testing/sim-cluster/virtual-time.ts'
@@ -17,6 +19,11 @@ import { VirtualTime } from '../../../src/testing/sim-cluster/virtual-time.ts'
 /** How a process ends. A container closes its connections, and then its address is silent. */
 export const ENDS = ['leave', 'kill', 'lost container', 'lost host'] as const
 export type End = (typeof ENDS)[number]
+
+interface StartOptions extends Pick<CoreOptions, 'keyring' | 'label'> {
+  readonly isMoved?: boolean
+  readonly logger?: Logger
+}
 
 interface Run {
   readonly address: Address
@@ -49,15 +56,20 @@ export class FixedSeeds {
     return nodes
   }
 
-  start(name: string, { isMoved = false } = {}): Node {
+  start(name: string, { isMoved = false, logger, ...own }: StartOptions = {}): Node {
     const before = isMoved ? undefined : this.#runs.get(name)
     const address = before?.address ?? ipv4(10, 0, 0, ++this.#hosts, 7946)
     const seed = this.#random.bits()
     const process = new VirtualProcess({ network: this.#network, address, seed })
-    const config = makeConfig({ ...this.#options, name, advertise: address })
+    const config = makeConfig({ ...this.#options, ...own, name, advertise: address })
     const node = startNode({
       config,
-      machine: new Core(config, { random: new Random(seed) }),
+      machine: new Core(config, {
+        random: new Random(seed),
+        cipher: new NodeCipher(),
+        nonce: nonceSource(),
+      }),
+      logger,
       clock: process.clock,
       transport: process.transport,
       leaveTimeoutMs: 5000,
