@@ -66,7 +66,10 @@ export const NO_SUCH_KEY_HINT = 'hearsay kv ls lists the existing keys'
 const HINT_BY_CODE = new Map<string, string>([
   ['token', 'set HEARSAY_TOKEN, or run this command as the user of the agent'],
   ['wrong-host', 'use 127.0.0.1, or start the agent with --http-name'],
-  ['HEARSAY_NO_SUCH_MEMBER', 'hearsay members lists the known members'],
+  [
+    'HEARSAY_NO_SUCH_MEMBER',
+    'hearsay members lists the known members; an agent knows only those with its --label',
+  ],
   ['not-found', 'the agent may run an earlier release: update it, or ask another one with --addr'],
   ['no-such-key', NO_SUCH_KEY_HINT],
   [

@@ -3,6 +3,7 @@
 
 import type { NodeEvent } from '../../host/api/event-api.ts'
 import { withoutKeys } from '../../node/key-text.ts'
+import { LABEL_CAUTION } from '../../node/label-advice.ts'
 import { type CommandContext, type Flags, listFlag, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, type Exit, exits } from '../contract.ts'
 import { type DetectionTimes, detectionOf, detectionText } from '../detection.ts'
@@ -244,8 +245,11 @@ function startLines(life: AgentLife, { print, flags, io }: CommandContext): read
   }
   if (life.label === '' && life.isExposed) {
     lines.push(note('no --label: this cluster can merge with any other that has no label'))
+    lines.push(note(LABEL_CAUTION))
   }
   if (flags.dev === true) lines.push(row('next', 'run the same command in a second terminal'))
+  if (flags.dev === true && life.label === '')
+    lines.push(row('', 'to join your own program instead, add --label with its label'))
   return lines
 }
 

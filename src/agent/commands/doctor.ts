@@ -43,7 +43,8 @@ async function askAgent(
     if (!(error instanceof CommandError) || error.exit !== exits.noAgent) throw error
     const wasAsked = context.flags.addr !== undefined
     if (wasAsked) throw error
-    const fix = 'hearsay agent --dev, then hearsay doctor again'
+    const fix =
+      'hearsay agent --dev (add --label with the label of your program), then hearsay doctor again'
     return {
       name: undefined,
       findings: [note('agent', 'no agent runs on this machine, so only the host was checked', fix)],

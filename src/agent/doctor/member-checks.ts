@@ -6,6 +6,7 @@ import { releaseAt } from '../../core/base/releases.ts'
 import { hearsayVersion, withOffers } from '../../core/index.ts'
 import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
+import { LABEL_CAUTION } from '../../node/label-advice.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, pasted, plural, visible } from '../terminal/text.ts'
@@ -139,7 +140,9 @@ function encryption({
   }
   if (label === '') {
     const message = 'no label: another cluster without a label can merge with this one by accident'
-    findings.push(note('label', message, 'give every member the same --label'))
+    findings.push(
+      note('label', message, `give every member the same --label, but ${LABEL_CAUTION}`),
+    )
   }
   return findings
 }
@@ -198,11 +201,20 @@ const STRANGERS: readonly StrangerRow[] = [
   },
 ]
 
-function strangers({ metrics }: AgentFacts): readonly Finding[] {
+function strangers({ metrics, isExposed, isEncrypted }: AgentFacts): readonly Finding[] {
   const findings = STRANGERS.flatMap(({ find, pattern, check, says, fix }): readonly Finding[] => {
     const hits = Object.entries(metrics).filter(([name, value]) => value > 0 && pattern.test(name))
     const count = hits.reduce((sum, [, value]) => sum + value, 0)
-    return count === 0 ? [] : [find(check, `${count} ${says}`, fix)]
+    if (count === 0) return []
+    if (check === 'label' && !isExposed && !isEncrypted)
+      return [
+        note(
+          check,
+          `${count} ${says}`,
+          'normal beside other projects on this machine; to join one, start the agent with its --label',
+        ),
+      ]
+    return [find(check, `${count} ${says}`, fix)]
   })
   return findings.length > 0 ? findings : [good('strangers', 'no packet was rejected')]
 }

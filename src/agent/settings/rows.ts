@@ -143,7 +143,7 @@ const agentRows: readonly OptionRow[] = [
   row(
     'dev',
     off,
-    'For trials: uses loopback only, and joins other --dev agents of this machine.',
+    'For trials: uses loopback only, and joins the agents and programs of this machine that have the same --label.',
     'off',
   ),
   row('ui', off, 'Also serve web pages that show the cluster.', 'off'),
