@@ -6,7 +6,7 @@
 import { majorityOf } from '../../core/index.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Call } from './call.ts'
-import { type Claim, hasBegun } from './claims.ts'
+import { type Claim, hasBegun, isFinished } from './claims.ts'
 import { ALL, isReached, nextVoters, renews, type Tally, takes, type View } from './rule.ts'
 
 /** The answer of one member. */
@@ -182,12 +182,14 @@ class Ballot {
     this.#pending.delete(member)
     const wasLate = this.#late.delete(member)
     if (vote === undefined) return void this.#silent.add(member)
+    // A late member counts the time of a finished key from a later moment. A second copy corrects that.
+    if (wasLate && this.#resolve === undefined && isFinished(claim)) void this.#round.ask(member)
     this.#viewByName.set(member, vote)
     this.#size = Math.max(this.#size, vote.size)
     if (vote.claim === null) this.#isFull = true
     else if (vote.claim.run === claim.run) this.#agreed.add(member)
     else if (onRival !== undefined) {
-      // A late member counts the time of a finished key from a later moment. The next renewal shows a real rival.
+      // A late member may name a finished run whose time is over. The next renewal shows a real rival.
       if (!wasLate || vote.claim.stage !== 'done' || this.#agreed.size < 2) onRival(vote.claim)
     } else if (this.#rival === undefined || hasBegun(vote.claim)) this.#rival = vote.claim
   }
