@@ -78,7 +78,11 @@ export class Coordination implements Part {
     const locks = new Locks(leases)
     activity.locks = locks
     this.locks = locks
-    this.holders = new Holders(leases, (name) => locks.holds(name) || this.singletons.runs(name))
+    this.holders = new Holders(
+      leases,
+      (name) => locks.holds(name) || this.singletons.runs(name),
+      (name) => locks.lastBusyMs(name),
+    )
     this.leases = leases
     this.#parts = parts
     this.#trustee = new Trustee({

@@ -101,8 +101,8 @@ export const deploymentMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'host/once/holder.ts',
-        find: 'settle.resolve(named)',
-        replace: 'settle.resolve(undefined)',
+        find: 'return found.holder',
+        replace: 'return undefined',
       },
     ],
   },

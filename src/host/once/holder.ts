@@ -3,17 +3,24 @@
 // The voters of the key name a member, and that member has the last word: a voter may still have a claim
 // that was released, or that never won. Some voters lack the claim, so a key counts as free only when
 // most members of each panel (rule.ts) have answered. So no single late member delays the call.
+//
+// A try can lose at one voter before the winner has its other votes. So just after `busy`, a search that finds no
+// holder awaits all voters, and is repeated while a run that it saw at first still asks for the key.
 
+import { backOffMs } from '../../core/base/back-off.ts'
 import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
 import type { NodeOnce } from '../api/once-api.ts'
-import { type Settle, wait } from '../async/waiting.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import { isTimeout, type Settle, wait } from '../async/waiting.ts'
+import { namedError } from '../base/named-error.ts'
 import { fieldsOf, listOf } from '../hand-over/fields.ts'
 import { FEW } from '../hand-over/roster.ts'
+import { PAUSE_MS_MIN } from '../hand-over/times.ts'
 import { reasonOf } from '../links/errors.ts'
 import { type Call, keyOf } from './call.ts'
 import { checkHolder } from './checks.ts'
 import { readClaim, readReply, writeClaim } from './claim-messages.ts'
-import { type Claim, DEPARTED } from './claims.ts'
+import { type Claim, DEPARTED, hasBegun } from './claims.ts'
 import { JOIN_MS, type Leases } from './leases.ts'
 import { UNANSWERED, withReason } from './misses.ts'
 import { GONE, PANEL_SIZE, type Panel } from './rule.ts'
@@ -21,6 +28,16 @@ import { GONE, PANEL_SIZE, type Panel } from './rule.ts'
 const REQUEST = 'hearsay:once-holder'
 /** The word of the voters counts if the named member takes longer to answer. */
 const CONFIRM_MS = 50
+/** After `busy`, the winner gets this time to end its vote. */
+const UNDECIDED_MS = 2000
+/** Meanwhile, each search waits this long for late members. */
+const PATIENCE_MS = 500
+
+interface Finding {
+  readonly holder?: string
+  /** The runs that have a vote, but not the key. */
+  readonly asking: readonly string[]
+}
 
 interface Answer {
   /** Whether the member holds the key itself. Earlier releases do not say. */
@@ -31,11 +48,17 @@ interface Answer {
 export class Holders {
   readonly #leases: Leases
   readonly #holds: (name: string) => boolean
+  readonly #busyMsOf: (name: string) => Millis
 
-  constructor(leases: Leases, holds: (name: string) => boolean) {
+  constructor(
+    leases: Leases,
+    holds: (name: string) => boolean,
+    busyMsOf: (name: string) => Millis,
+  ) {
     const { host, voter } = leases
     this.#leases = leases
     this.#holds = holds
+    this.#busyMsOf = busyMsOf
     host.onRequest(REQUEST, ({ text: name }) => {
       const claims = keysOf(name).flatMap((key) => voter.claimOf(key) ?? [])
       const nowMs = host.clock.now()
@@ -45,35 +68,62 @@ export class Holders {
 
   readonly holder: NodeOnce['holder'] = async (name, options = {}) => {
     checkHolder(name, options)
+    return await this.#holder(name, options).catch((error) =>
+      Promise.reject(namedError(error, 'holder', name, options)),
+    )
+  }
+
+  async #holder(name: string, options: Waiting): Promise<string | undefined> {
     const { clock, selfName } = this.#leases.host
     const { signal, timeoutMs = JOIN_MS } = options
     const call: Call = { kind: 'lock', name, key: keyOf('lock', name), signal, timeoutMs }
     const rest = await this.#leases.joined(call)
     if (this.#holds(name)) return selfName
-    return await wait<string | undefined>({
-      ...{ clock, waiting: rest(), what: `holder ${name}`, late: () => UNANSWERED.text },
-      begin: (settle) => this.#find(call, settle),
-    }).catch((error) => Promise.reject(withReason(error, call, UNANSWERED)))
+    const halfMs = (rest().timeoutMs ?? timeoutMs) / 2
+    const untilMs = Math.min(this.#busyMsOf(name) + UNDECIDED_MS, clock.now() + halfMs)
+    const search = () =>
+      wait<Finding>({
+        ...{ clock, waiting: rest(), what: `holder ${name}`, late: () => UNANSWERED.text },
+        begin: (settle) => this.#find(call, Math.min(untilMs, clock.now() + PATIENCE_MS), settle),
+      })
+    let found = await search().catch((error) => Promise.reject(withReason(error, call, UNANSWERED)))
+    const first = new Set(found.asking)
+    for (let retries = 0; found.asking.some((run) => first.has(run)); retries++) {
+      const pauseMs = backOffMs(retries, PAUSE_MS_MIN, CONFIRM_MS)
+      if (clock.now() + pauseMs >= untilMs) break
+      await this.#leases.pausesOf(call).pause(pauseMs, { signal })
+      // Without a further answer, the first one stands.
+      found = await search().catch((error) =>
+        isTimeout(error) && !signal?.aborted ? { asking: [] } : Promise.reject(error),
+      )
+    }
+    return found.holder
   }
 
-  #find(call: Call, settle: Settle<string | undefined>): () => void {
+  /** Until `untilMs`, a key counts as free only when all voters have answered, and their word only if most have, and agree. */
+  #find(call: Call, untilMs: Millis, settle: Settle<Finding>): () => void {
     const { clock } = this.#leases.host
     const groups = keysOf(call.name).flatMap((key) => this.#panelsOf(key))
     const [asked, answers] = [new Set<string>(), new Map<string, Answer>()]
     let [open, dueMs, isOver] = [0, Number.POSITIVE_INFINITY, false]
     const isHeard = (voters: readonly string[]) =>
       voters.filter((one) => answers.has(one)).length >= neededOf(voters.length)
-    const judge = (isDue = clock.now() >= dueMs) => {
+    const judge = () => {
       const named = namedBy(answers)
       if (named !== undefined) {
         ask(named)
         dueMs = Math.min(dueMs, clock.now() + CONFIRM_MS)
-        if (answers.get(named)?.isHolder || isDue || open === 0) settle.resolve(named)
-        else alarm.set(dueMs)
-      } else if (groups.every(isHeard)) settle.resolve(undefined)
-      else if (open === 0) settle.reject(this.#leases.pausesOf(call).ended ?? unanswered(call))
+        const isClear = (open === 1 || groups.every(isHeard)) && !hasRival(named, answers)
+        const endMs = isClear ? dueMs : Math.max(dueMs, untilMs)
+        if (answers.get(named)?.isHolder || clock.now() >= endMs || open === 0)
+          settle.resolve({ holder: named, asking: [] })
+        else alarm.set(endMs)
+      } else if (groups.every(isHeard)) {
+        if (open > 0 && clock.now() < untilMs) alarm.set(untilMs)
+        else settle.resolve({ asking: askingIn(answers) })
+      } else if (open === 0) settle.reject(this.#leases.pausesOf(call).ended ?? unanswered(call))
     }
-    const alarm = clock.alarm(() => judge(true))
+    const alarm = clock.alarm(judge)
     const ask = (member: string): void => {
       if (asked.has(member)) return
       asked.add(member)
@@ -129,6 +179,17 @@ const keysOf = (name: string) => [keyOf('lock', name), keyOf('singleton', name)]
 const unanswered = ({ name }: Call) =>
   new HearsayError('HEARSAY_TIMEOUT', `holder ${name}: ${UNANSWERED.text}`)
 const neededOf = (voters: number) => (voters > PANEL_SIZE ? voters - 2 : majorityOf(voters))
+
+function hasRival(member: string, answers: ReadonlyMap<string, Answer>): boolean {
+  return [...answers.values()].some(({ claims }) =>
+    claims.some((one) => one && one.holder !== member),
+  )
+}
+
+function askingIn(answers: ReadonlyMap<string, Answer>): readonly string[] {
+  const claims = [...answers.values()].flatMap((answer) => answer.claims)
+  return claims.flatMap((claim) => (claim && !hasBegun(claim) ? claim.run : []))
+}
 
 /** The member that says so itself, or else the one that most voters name and that has not denied it. */
 function namedBy(answers: ReadonlyMap<string, Answer>): string | undefined {

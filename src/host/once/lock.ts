@@ -94,6 +94,13 @@ export class Locks implements LockReads {
     return this.#leases.lostCount
   }
 
+  /** When a call of this node last ended with `busy` on a lock. */
+  lastBusyMs(name: string): Millis {
+    const nowMs = this.#leases.host.clock.now()
+    const rows = [this.#refused.get(name, nowMs), this.#timedOut.get(name, nowMs)]
+    return Math.max(...rows.flatMap((row) => row?.untilMs ?? [])) - TIMED_OUT_MS
+  }
+
   holds(name: string): boolean {
     const hold = this.#holdByName.get(name)
     return hold !== undefined && hold.lease.loss === undefined
