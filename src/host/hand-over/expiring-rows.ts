@@ -34,6 +34,10 @@ export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
     return [...this.#rowByKey.keys()]
   }
 
+  filter(matches: (row: Row) => boolean, now: Millis): readonly Row[] {
+    return [...this.#rowByKey.values()].filter((row) => row.untilMs > now && matches(row))
+  }
+
   get(key: string, now: Millis): Row | undefined {
     const row = this.#rowByKey.get(key)
     return row !== undefined && row.untilMs > now ? row : undefined

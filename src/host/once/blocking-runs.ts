@@ -2,11 +2,11 @@
 // off at that moment. The key would then stay taken there, and so for all, until the lease ends.
 //
 // Invariant: only news from the holder frees a key. A run is checked when news of it is overdue, so a run
-// that renews its lease costs no message.
+// that renews a lease of up to 30 s costs no message.
 
 import type { Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
-import { type Claim, DEPARTED, hasBegun, isFinished } from './claims.ts'
+import { type Claim, DEPARTED, hasBegun, isFinished, LEASE_MS } from './claims.ts'
 
 /** A run that has not reported its begin is checked after this time. Locks report only with their first renewal. */
 const CHECK_MS = 500
@@ -56,6 +56,6 @@ export class BlockingRuns {
 /** A run renews its lease after a third of it. A departed holder does not know who has its key. */
 function overdueMs(claim: Claim, nowMs: Millis): Millis {
   return hasBegun(claim) && claim.address !== DEPARTED
-    ? Math.max(CHECK_MS, (claim.untilMs - nowMs) / 2)
+    ? Math.max(CHECK_MS, Math.min(LEASE_MS, claim.untilMs - nowMs) / 2)
     : CHECK_MS
 }

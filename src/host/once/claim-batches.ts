@@ -83,9 +83,7 @@ export class ClaimBatches {
     const sentMs = clock.now()
     const written = entries.map(({ request }) => writeRequest(request, sentMs))
     const payload = JSON.stringify(isList ? written : written[0])
-    if (
-      entries.every(({ request }) => (request.free ?? request.awaits) && request.put.length === 0)
-    ) {
+    if (entries.every(({ request }) => isNotice(request))) {
       this.#host.tell(member, REQUEST, payload)
       for (const { resolve } of entries) resolve(NO_REPLY)
       return
@@ -100,4 +98,8 @@ export class ClaimBatches {
       for (const { reject } of entries) reject(error)
     }
   }
+}
+
+function isNotice({ awaits, free, orphan, put }: ClaimRequest): boolean {
+  return put.length === 0 && (free ?? awaits ?? orphan) !== undefined
 }

@@ -12,6 +12,8 @@ export type KeyOfRun = Pick<Claim, 'key' | 'run'>
 /** Takes keys or extends their time, after freeing one. */
 export interface ClaimRequest {
   readonly free?: KeyOfRun | undefined
+  /** A run that has ended with its holder, for a voter that does not know that member (unknown-holders.ts). */
+  readonly orphan?: KeyOfRun | undefined
   readonly put: readonly Claim[]
   /** The run has won its key before: it renews, finishes or releases it. */
   readonly hasWon: boolean
@@ -42,10 +44,18 @@ export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
 export const SIZE_MAX = 1_000_000
 
 export function writeRequest(
-  { free, put, hasWon, yields, view, awaits }: ClaimRequest,
+  { free, orphan, put, hasWon, yields, view, awaits }: ClaimRequest,
   now: Millis,
 ): object {
-  return { hasWon, yields, free, view, awaits, put: put.map((claim) => writeClaim(claim, now)) }
+  return {
+    hasWon,
+    yields,
+    free,
+    orphan,
+    view,
+    awaits,
+    put: put.map((claim) => writeClaim(claim, now)),
+  }
 }
 
 /** On the wire, the claims are called `slots`. With `request`, true stands for the run that has asked. */
@@ -83,10 +93,11 @@ export function readRow(value: unknown, now: Millis): readonly Claim[] {
 
 /** Throws if the value is not a request. */
 export function readRequest(value: unknown, now: Millis): ClaimRequest {
-  const { free, put, hasWon, yields, view, awaits } = fieldsOf(value)
+  const { free, orphan, put, hasWon, yields, view, awaits } = fieldsOf(value)
   const claims = listOf(put, REQUEST_CLAIMS_MAX).map((claim) => readClaim(claim, now))
   return {
     free: readFree(free),
+    orphan: readFree(orphan),
     put: claims,
     hasWon: hasWon === true,
     yields: flagOf(yields),

@@ -99,7 +99,8 @@ export class Claims {
 
   /** The claims of all keys, also those that have ended with their holder. */
   filter(matches: (claim: Claim) => boolean, now: Millis): readonly Claim[] {
-    return this.keys(now).flatMap((key) => this.#stored(key, now).filter(matches))
+    const rivals = this.#rivals.filter(() => true, now).flatMap(({ claims }) => claims)
+    return this.#claims.filter(matches, now).concat(rivals.filter(matches))
   }
 
   /** Takes a key that no other run has won. Returns the run that has it now; undefined without room. */
@@ -151,7 +152,10 @@ export class Claims {
   hasEnded(claim: Claim, now: Millis): boolean {
     if (claim.untilMs <= now) return true
     if (isFinished(claim)) return false
-    if (this.isReleased(claim.run, now)) return true
+    return this.isReleased(claim.run, now) || this.hasEndedWithHolder(claim)
+  }
+
+  hasEndedWithHolder(claim: Claim): boolean {
     if (claim.stage === 'done' || isQuorumLease(claim) || claim.address === DEPARTED) return false
     const fate = this.#parts.fateOf(claim.holder)
     if (claim.stage === 'asked') return fate !== 'alive'

@@ -41,6 +41,7 @@ import { Panels } from './panels.ts'
 import { ALL, HORIZON, NEAREST, PANEL_SIZE, type Panel } from './rule.ts'
 import { RunNews } from './run-news.ts'
 import type { Settling } from './settling.ts'
+import { UnknownHolders } from './unknown-holders.ts'
 
 /** A member gives no vote while taken keys are on their way to it, for this time at most. */
 const FILL_MS = 10_000
@@ -61,6 +62,7 @@ export class Voter {
   readonly #blocking: BlockingRuns
   readonly #claims: Claims
   readonly #handOver: HandOver<Claim>
+  readonly #unknown: UnknownHolders
   readonly #onFull: (rows: number) => void
 
   constructor(tables: Tables, budget: Budget, settling: Settling) {
@@ -72,6 +74,12 @@ export class Voter {
     this.lines = new Lines(tables.host, claimOf, (claim) => this.#blocking.add(claim))
     this.deputy = new Deputy({ clock, claimOf, giveTurn: this.lines.giveTurn })
     this.runs = new RunNews(tables.host, (run) => this.#claims.isReleased(run, clock.now()))
+    this.#unknown = new UnknownHolders({
+      host: tables.host,
+      claims: this.#claims,
+      tell: (to, orphan) => this.#send(to, { orphan, put: [], hasWon: true }).catch(() => {}),
+      withdraw: (claim) => this.#free(claim, false),
+    })
     this.#onFull = tables.overflow(
       `this node remembers ${CLAIMS_MAX} keys of jobs, or as many as its heap allows, and refuses further ones; use a shorter ttlMs`,
     )
@@ -164,9 +172,15 @@ export class Voter {
     this.#handOver.spread(claim.key)
   }
 
-  /** Checks the runs of a member that has left, or is another process now. */
-  checkRunsOf(name: string): void {
-    const nowMs = this.#host.clock.now()
+  /** Checks the runs of a member that has left, or may be another process now. */
+  memberChanged(name: string, hasRestarted: boolean): void {
+    const { clock, roster, selfName } = this.#host
+    const status = name === selfName ? undefined : roster.view(name)?.status
+    this.lines.memberChanged(name)
+    if (roster.isGone(name)) this.deputy.memberGone(name)
+    if (status === 'dead') this.#unknown.memberFailed(name)
+    if (!this.#unknown.meet(name) && !hasRestarted && status !== 'left') return
+    const nowMs = clock.now()
     for (const claim of this.#claims.filter(({ holder }) => holder === name, nowMs))
       if (!this.#claims.hasEnded(claim, nowMs)) void this.#verify(claim)
   }
@@ -210,7 +224,7 @@ export class Voter {
   }
 
   async #answer(request: ClaimRequest, from: string): Promise<ClaimReply> {
-    const { awaits, free, put, hasWon, view } = request
+    const { awaits, free, orphan, put, hasWon, view } = request
     const { clock, roster } = this.#host
     const handOver = this.#handOver
     const key = put[0]?.key
@@ -222,6 +236,7 @@ export class Voter {
     const filling = needsKeys && !abstains ? handOver.filled(FILL_MS) : undefined
     if (filling !== undefined) await filling
     if (free !== undefined) this.#free(free, hasWon)
+    if (orphan !== undefined) this.#unknown.takeReport(orphan)
     if (awaits !== undefined) this.deputy.add(awaits.key, from, awaits.patienceMs)
     if (abstains) return { size: roster.size, claims: [] }
     const claims = put.map((claim) => this.#put(claim, request))
@@ -304,6 +319,7 @@ export class Voter {
     if (held === undefined) this.#onFull(1)
     if (kept === undefined ? before === undefined : isSameStep(kept, before)) return false
     if (held?.run === claim.run) this.#noteKept(held)
+    this.#unknown.note(claim)
     if (kept !== undefined) void this.#verify(kept)
     return true
   }
