@@ -23,11 +23,9 @@ import { Links } from './links/links.ts'
 import { PathLog } from './links/path-log.ts'
 import { guardedLogger } from './log/logging.ts'
 import { MemberLog } from './log/member-log.ts'
-import type { FirstContact } from './members/first-contact.ts'
 import { Reader } from './members/member-reads.ts'
 import type { Readiness } from './members/readiness.ts'
 import type { Joining } from './members/seed-joiner.ts'
-import type { SeedSearch } from './members/seed-search.ts'
 import { JoinGate } from './messages/join-gate.ts'
 import { Messenger } from './messenger.ts'
 import type { NodeParts } from './node-parts.ts'
@@ -74,8 +72,7 @@ export class Runtime {
   readonly #platform: NodeParts
   readonly #driver: Driver
   readonly #persistence: Persistence
-  readonly #contact: FirstContact
-  readonly #search: SeedSearch
+  readonly #join: ReturnType<typeof makeJoinParts>
   readonly #ended = new AbortController()
   #resolveClosed: (error: Error | undefined) => void = () => {}
   #ignoreSignal: (() => void) | undefined
@@ -140,22 +137,20 @@ export class Runtime {
     })
     this.openRuns = new OpenRuns(this.coordination.tables)
     this.presence = presenceOf({ ...shared, state: this.state, selfName: config.name })
-    const { contact, founding, readiness, joining, search } = makeJoinParts({
+    this.#join = makeJoinParts({
       ...shared,
       requests: messenger.requests,
       alive: () => this.reader.alive(),
       onPingMissed: (name) => this.tunnels.pingMissed(name),
       onAllTried: () => this.gate.allSeedsTried(),
     })
-    this.#contact = contact
-    this.#search = search
-    this.readiness = readiness
-    this.joining = joining
-    this.parts = this.#listParts(founding)
+    this.readiness = this.#join.readiness
+    this.joining = this.#join.joining
+    this.parts = this.#listParts()
   }
 
   /** The order matters: a part reads what earlier ones have noted about a member. */
-  #listParts(founding: Part): readonly Part[] {
+  #listParts(): readonly Part[] {
     const { clock, logger, tunnels } = this
     const { config, machine } = this.#platform
     return [
@@ -169,10 +164,10 @@ export class Runtime {
       this.broadcasting,
       this.messenger,
       this.messenger.slowMembers,
-      this.#contact,
-      founding,
+      this.#join.contact,
+      this.#join.founding,
       this.joining,
-      this.#search,
+      this.#join.search,
       this.broadcasting.large.fetcher,
       this.readiness,
       this.coordination,
@@ -187,7 +182,7 @@ export class Runtime {
   #linkLost(name: string, isWatched: boolean): void {
     if (isWatched) {
       this.commands.tell({ kind: 'link-lost', name })
-      this.#search.connectionLost(name)
+      this.#join.search.connectionLost(name)
     }
     this.coordination.connectionLost(name)
   }
@@ -374,7 +369,7 @@ export class Runtime {
   #needsJoin(): boolean {
     const { machine } = this.#platform
     // Packets that were sent before any member has answered may have to be sent again by TCP.
-    if (this.#contact.problem !== undefined && machine.counters().user_copies_sent_total)
+    if (this.#join.contact.problem !== undefined && machine.counters().user_copies_sent_total)
       return true
     if (this.gate.isOpen && !this.readiness.isJoining) return false
     if (this.gate.waiting.messages > 0 || this.broadcasting.isBusy) return true

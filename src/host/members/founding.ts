@@ -10,25 +10,36 @@ import { EMPTY } from '../../core/base/bytes.ts'
 import {
   type Address,
   type AddressKey,
+  type Config,
   type JoinTarget,
   type Millis,
   type Outcome,
   Random,
+  type Reads,
 } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
 import type { Commands } from '../async/commands.ts'
+import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { reasonOf } from '../links/errors.ts'
-import type { Requests } from '../messages/requests.ts'
-import type { NodeParts } from '../node-parts.ts'
+import type { ResolveSeeds } from './resolver.ts'
 import { isScanned } from './seed-report.ts'
 
-interface FoundingParts
-  extends Pick<NodeParts, 'clock' | 'config' | 'machine' | 'resolve' | 'seeds'> {
+interface FoundingParts {
+  readonly clock: Clock
+  readonly config: Config
+  readonly machine: Reads
+  readonly resolve: ResolveSeeds
+  readonly seeds: readonly string[]
   readonly commands: Commands
   readonly logger: Logger
-  readonly requests: Pick<Requests, 'ask' | 'onRequest'>
+  readonly requests: {
+    /** Does not wait for the join. */
+    ask(to: string, name: string, payload: Uint8Array, waiting: Waiting): Promise<{ text: string }>
+    onRequest(name: string, answer: () => string): unknown
+  }
   readonly onEnd: () => void
 }
 
