@@ -40,7 +40,8 @@ export interface LockOptions extends LeaseOptions {
   readonly timeoutMs?: number | undefined
   /**
    * The lock ends this long after it was granted, even if its holder goes on. Up to 31 days. It changes the default of
-   * `leaseMs` to twice this time, within 5 to 30 seconds. Default: no expiry.
+   * `leaseMs` to twice this time, within 5 to 30 seconds. Set `leaseMs` too if the process may block for over 15 seconds.
+   * Default: no expiry.
    */
   readonly ttlMs?: number | undefined
 }
@@ -57,7 +58,8 @@ export interface LockHandle extends AsyncDisposable {
    */
   readonly release: () => Promise<void>
   /**
-   * Lets the lock end `ms` from now. Rejects with `HEARSAY_TIMEOUT` and the `reason` `lost` if it has ended already.
+   * Lets the lock end `ms` from now, with the lease that this `ttlMs` would give. It waits for the members only if the present
+   * lease is too short. Rejects with `HEARSAY_TIMEOUT` and the `reason` `lost` if the lock has ended, or is lost during that wait.
    * @example
    * const lock = await node.acquire('export', { ttlMs: 5000 })
    * await lock.extend(10_000)
@@ -105,8 +107,9 @@ export interface NodeOnce {
    * Runs a job unless another call, on any member, has taken the key. If this process fails during the run, the key
    * becomes free again.
    * If the job throws, the call rejects, and without `wait` the key stays taken. Rejects with `HEARSAY_NO_QUORUM` if
-   * too few members vote. Rejects with `HEARSAY_TIMEOUT` if this node has not joined within `timeoutMs` (10 seconds),
-   * or [the vote stays undecided](guarantees.md#jobs). A key has up to 1024 characters.
+   * too few members vote. Rejects with `HEARSAY_TIMEOUT` if this node has not joined within 10 seconds, or
+   * [the vote stays undecided](guarantees.md#jobs). `timeoutMs` and `signal` end the wait for the key, and leave it free.
+   * A job that has begun goes on. A key has up to 1024 characters.
    * @example
    * const { ran, by } = await node.once('report 2026-12-22', () => console.log('writing the report'))
    * console.log(ran ? 'done' : `${by} does it`)
@@ -126,7 +129,7 @@ export interface NodeOnce {
   /**
    * Keeps a task running on one of the members that make this call. The task stays here until its signal aborts, even if
    * `run` returns earlier. If `run` throws, the error is logged, and the task starts again after 1 to 30 seconds. Returns a
-   * function that stops it on this node, and resolves when `run` has ended.
+   * function that stops it on this node, and resolves when `run` has ended. So `run` must not await that function.
    * @example
    * const stop = node.singleton('poller', ({ signal }) => {
    *   const timer = setInterval(() => console.log('polling'), 1000)

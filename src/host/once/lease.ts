@@ -6,6 +6,7 @@
 // may continue before any timer runs, so each read of the signal checks the time.
 
 import { HearsayError, type Millis } from '../../core/index.ts'
+import { type Deferred, deferred } from '../async/waiting.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import { titleOf } from './call.ts'
 import { type Claim, mustYield, RENEW_SHARE } from './claims.ts'
@@ -17,6 +18,8 @@ import type { Run } from './run.ts'
 const RETRY_SHARE = 1 / 30
 /** The signal aborts this share before the lease ends: time to stop, and room for clocks of different speed. */
 const MARGIN_SHARE = 0.1
+/** With this share left, a lease counts as new. A loop of long extensions so does not ask the voters each time. */
+const FRESH_SHARE = 1 - MARGIN_SHARE - RETRY_SHARE
 
 export interface LeaseParts {
   readonly clock: Clock
@@ -35,6 +38,11 @@ export class Lease {
   readonly #renewal: Alarm
   readonly #expiry: Alarm
   readonly #abort = new AbortController()
+  /** The lease that renewals ask for, and the last one that the voters have confirmed. */
+  #leaseMs: Millis
+  #confirmedMs: Millis = 0
+  /** Resolves at the next confirmation, or when the renewals stop. */
+  #change: Deferred | undefined
   #safeUntilMs = Number.NEGATIVE_INFINITY
   #wallOffsetMs: Millis = 0
   #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
@@ -43,6 +51,7 @@ export class Lease {
   /** Since the last confirmed renewal, another has fallen due, or has failed. */
   #isDue = false
   #hasFailed = false
+  #isAbandoned = false
   #loss: Error | undefined
   #signal: AbortSignal | undefined
   #ttl: { readonly endMs: Millis; readonly onOver: () => Error; readonly alarm: Alarm } | undefined
@@ -50,12 +59,13 @@ export class Lease {
   constructor(parts: LeaseParts) {
     const { clock, leaseMs, claim } = parts
     this.#parts = parts
+    this.#leaseMs = leaseMs
     this.#renewal = clock.alarm(() => this.#renewWhenDue())
     // After a block, the answers to the last renewal are read first.
     this.#expiry = clock.alarm(
       () => this.#checkTime() && clock.soon(() => this.#isDue && this.#expire()),
     )
-    this.#extend(claim.untilMs - leaseMs, clock.wallOffset())
+    this.#extend(claim.untilMs - leaseMs, leaseMs, clock.wallOffset())
   }
 
   get ageMs(): Millis {
@@ -109,6 +119,28 @@ export class Lease {
     return true
   }
 
+  /**
+   * Lets the key outlast a block of `ms`, as far as a lease of `leaseMs` allows that. Returns the wait for the voters;
+   * undefined if the confirmed lease is long enough, or the node has left.
+   */
+  cover(ms: Millis, leaseMs: Millis): Promise<void> | undefined {
+    const untilMs = this.#parts.clock.now() + Math.min(ms, leaseMs * FRESH_SHARE)
+    if (untilMs <= this.#safeUntilMs - this.#suspendedMs) return undefined
+    this.#leaseMs = Math.max(this.#leaseMs, leaseMs)
+    this.#lifeline?.add(this.#parts.claim, this.#leaseMs)
+    return this.#state === 'held' ? this.#renewUntil(untilMs) : undefined
+  }
+
+  /** Resolves also at a release, since the holder may not await its last extension. */
+  async #renewUntil(untilMs: Millis): Promise<void> {
+    this.#renewWhenDue()
+    while (this.#checkTime() && untilMs > this.#safeUntilMs - this.#suspendedMs) {
+      this.#change ??= deferred()
+      await this.#change.promise
+    }
+    if (this.#loss !== undefined || this.#isAbandoned) throw this.#loss ?? this.#abort.signal.reason
+  }
+
   #endTtl(): void {
     const reason = this.#ttl?.onOver()
     this.#clearTtl()
@@ -135,7 +167,7 @@ export class Lease {
   release(): void {
     if (this.#state === 'ended') return
     this.#stop('ended')
-    this.#reportEnd(this.#parts.leaseMs)
+    this.#reportEnd(this.#leaseMs)
     this.#parts.run.release()
     this.#parts.onEnd(this.#parts.claim.run)
   }
@@ -145,12 +177,13 @@ export class Lease {
     if (!this.#checkTime()) return
     this.#stop('departed')
     this.#lifeline = lifeline
-    lifeline.add(this.#parts.claim, this.#parts.leaseMs)
+    lifeline.add(this.#parts.claim, this.#leaseMs)
     if (this.#ttl) this.endAt(this.#ttl.endMs, this.#ttl.onOver)
   }
 
   /** Stops renewing, and leaves the key to expire unless the lifeline has it. */
   abandon(): void {
+    this.#isAbandoned = true
     if (this.#state !== 'departed') this.#stop('ended')
     this.#parts.onEnd()
   }
@@ -161,18 +194,19 @@ export class Lease {
   }
 
   async renew(): Promise<void> {
-    const { run, clock, leaseMs } = this.#parts
+    const { run, clock } = this.#parts
     if (!this.#checkTime()) return
-    const [startMs, wallOffsetMs] = [clock.now(), clock.wallOffset()]
+    const [startMs, leaseMs, wallOffsetMs] = [clock.now(), this.#leaseMs, clock.wallOffset()]
     const isEnough = await run.renew(leaseMs, (rival) => this.#meet(rival))
     if (!this.#checkTime()) return
     this.#hasFailed = !isEnough
-    if (isEnough) this.#extend(startMs, wallOffsetMs)
-    else this.#renewal.set(clock.now() + leaseMs * RETRY_SHARE)
+    if (isEnough) this.#extend(startMs, leaseMs, wallOffsetMs)
+    else this.#renewal.set(clock.now() + this.#confirmedMs * RETRY_SHARE)
   }
 
   #renewWhenDue(): void {
-    const { clock, leaseMs } = this.#parts
+    const { clock } = this.#parts
+    const leaseMs = this.#confirmedMs
     this.#renewal.set(clock.now() + leaseMs * RENEW_SHARE)
     void this.renew()
     if (this.#isDue || this.#state !== 'held') return
@@ -189,15 +223,26 @@ export class Lease {
   }
 
   /** Counts from the time of the request, since each voter counts from a later moment. */
-  #extend(askedMs: Millis, wallOffsetMs: Millis): void {
-    const { leaseMs } = this.#parts
+  #extend(askedMs: Millis, leaseMs: Millis, wallOffsetMs: Millis): void {
     const safeUntilMs = askedMs + leaseMs * (1 - MARGIN_SHARE)
     if (safeUntilMs <= this.#safeUntilMs) return
     this.#safeUntilMs = safeUntilMs
     this.#wallOffsetMs = wallOffsetMs
     this.#renewal.set(askedMs + leaseMs * RENEW_SHARE)
+    this.#confirmedMs = leaseMs
     this.#isDue = false
     this.#expiry.clear()
+    this.#noteChange()
+  }
+
+  #noteChange(): void {
+    this.#change?.resolve()
+    this.#change = undefined
+  }
+
+  /** The monotonic clock may stop while a machine is suspended; the wall clock shows that time. */
+  get #suspendedMs(): Millis {
+    return Math.max(0, this.#parts.clock.wallOffset() - this.#wallOffsetMs)
   }
 
   /** Aborts the signal if the time is over. Returns whether the key is still held. */
@@ -205,21 +250,20 @@ export class Lease {
     const { clock, endsInBlock } = this.#parts
     if (this.#ttl && clock.now() >= this.#ttl.endMs) this.#endTtl()
     const expires = endsInBlock || (this.#isDue && this.#hasFailed)
-    // The monotonic clock may stop while a machine is suspended; the wall clock shows that time.
-    const suspendedMs = Math.max(0, clock.wallOffset() - this.#wallOffsetMs)
-    if (expires && clock.now() + suspendedMs >= this.#safeUntilMs) this.#expire()
+    if (expires && clock.now() + this.#suspendedMs >= this.#safeUntilMs) this.#expire()
     return this.#state === 'held'
   }
 
   #expire(): void {
     this.#lose(
-      `too few members renewed the lease of ${this.#parts.leaseMs} ms in time; check the network, or raise leaseMs if the process was blocked`,
+      `too few members renewed the lease of ${this.#confirmedMs} ms in time; check the network, or raise leaseMs to twice the longest block of this process`,
     )
   }
 
   #lose(why: string): void {
     if (this.#state !== 'held') return
-    const text = `${titleOf(this.#parts.run.call)}: ${why}`
+    const early = this.#ttl ? 'it was lost before its ttlMs was over, because ' : ''
+    const text = `${titleOf(this.#parts.run.call)}: ${early}${why}`
     const reason = new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'lost' })
     this.#loss = reason
     this.#stop('lost')
@@ -231,6 +275,7 @@ export class Lease {
     this.#state = state
     this.#renewal.clear()
     this.#expiry.clear()
+    this.#noteChange()
     if (state === 'ended') this.#clearTtl()
   }
 }

@@ -75,6 +75,8 @@ export class Locks implements LockReads {
     checkLock(name, options)
     const lease = await this.#acquire(callOf(name, options, options.ttlMs))
     this.#hold(name, lease, options)
+    const { leaseMs } = options
+    let extensions = 0
     const release = () => this.#release(name, lease)
     return {
       get signal() {
@@ -82,8 +84,14 @@ export class Locks implements LockReads {
       },
       extend: async (ms) => {
         checkTtl('ms', ms)
-        if (this.#endAfter(name, lease, ms)) return
-        throw lease.loss ?? lease.signal.reason ?? lost(name, 'it was released; acquire it again')
+        if (!this.#endAfter(name, lease, ms))
+          throw lease.loss ?? lease.signal.reason ?? lost(name, 'it was released; acquire it again')
+        const number = ++extensions
+        const confirming = lease.cover(ms, leaseMs ?? leaseFor(ms))
+        if (confirming === undefined) return
+        await confirming
+        // As `ttlMs` counts from the grant.
+        if (number === extensions) this.#endAfter(name, lease, ms)
       },
       release,
       [Symbol.asyncDispose]: release,

@@ -1,7 +1,7 @@
 // Notices calls that wait while nobody lets virtual time pass. For `ready` of a node that the cluster
 // began with, it lets the time pass itself, since applications begin with that call. So it does for
-// a `broadcast` behind a `subscribe`, which otherwise needs no time, and for a `publish` that only
-// waits for the next iteration of its event loop. For any other call it prints one hint.
+// a `broadcast` behind a `subscribe` and for `extend`, which otherwise need no time, and for a `publish`
+// that only waits for the next iteration of its event loop. For any other call it prints one hint.
 //
 // Invariant: a test that calls `run`, `until` or `complete` in the same turn as its call sees no
 // difference. The test gets a copy of the call's promise. Only the original gets a handler here, so a
@@ -16,8 +16,9 @@ import type { VirtualTime } from './virtual-time.ts'
 const HINT_AFTER_MS = 1000
 /** The most virtual time that passes for a call of `ready`. */
 const READY_MS = 3000
-/** The same for other calls. `broadcast` gets more than its wait for subscriptions. */
+/** The same for other calls. `broadcast` gets more than its wait for subscriptions, and `extend` the default lease. */
 const MS_BY_CALL: Readonly<Record<string, Millis>> = {
+  'lock.extend': 30_000,
   'node.broadcast': 200,
   'node.topic(…).publish': 0,
 }
@@ -92,7 +93,9 @@ export class WaitingCalls {
     const opens = OPENS.test(name)
     const usualMs = MS_BY_CALL[name] ?? -1
     return function (...given) {
-      const result = method.apply(this, given)
+      let result = method.apply(this, given)
+      if (name === 'node.acquire' && result instanceof Promise)
+        result = result.then((lock) => calls.#wrap(lock, 'lock'))
       if (opens && isObject(result)) return calls.#wrap(result, `${name}(…)`)
       if (!(result instanceof Promise)) return result
       if (!calls.#time.isRunning) {

@@ -1,0 +1,84 @@
+// `extend` protects a lock against blocks as well as `acquire` with that time does.
+
+import { expect, test } from 'vitest'
+import { loggerTo, settled } from './rig.ts'
+
+const quiet = (nodes: number) => settled({ nodes, options: { logger: false } })
+
+test.for([
+  [{ ttlMs: 2000 }, 1000, 60_000, 25_000],
+  [{ ttlMs: 2000, quorum: 2 }, 1000, 8000, 7500],
+  [{ ttlMs: 20_000 }, 9000, 20_000, 19_500],
+  [{ ttlMs: 2000, leaseMs: 80_000 }, 1000, 40_000, 39_500],
+] as const)(
+  'a lock with %o that is extended after %i ms by %i ms outlasts a block of %i ms',
+  async ([terms, afterMs, ms, blockMs]) => {
+    await using cluster = await quiet(3)
+    const lock = await cluster.complete(cluster.node('n1').acquire('k', terms))
+    await cluster.run(afterMs)
+    await lock.extend(ms)
+    cluster.freeze('n1', blockMs)
+    const rival = cluster.node('n2').acquire('k', { ...terms, timeoutMs: blockMs + 10 })
+    await expect(cluster.complete(rival)).rejects.toMatchObject({ reason: 'busy' })
+    expect(lock.signal.aborted).toBe(false)
+  },
+)
+
+test.for([
+  [undefined, 31_000],
+  [4000, 7000],
+] as const)(
+  'with leaseMs %s, a lost host frees an extended lock within %i ms',
+  async ([leaseMs, withinMs]) => {
+    await using cluster = await quiet(4)
+    const lock = await cluster.complete(cluster.node('n1').acquire('k', { ttlMs: 2000, leaseMs }))
+    await lock.extend(3_600_000)
+    cluster.crash('n1')
+    await cluster.complete(cluster.node('n2').acquire('k'), { withinMs })
+  },
+)
+
+/** A lock of one second, with a lease of five, whose other voters block. */
+async function besideBlock(blockMs: number) {
+  const cluster = await quiet(3)
+  const lock = await cluster.complete(cluster.node('n1').acquire('k', { ttlMs: 1000 }))
+  for (const name of ['n2', 'n3']) cluster.freeze(name, blockMs)
+  return Object.assign(cluster, { lock })
+}
+
+test('only an extension beyond the lease waits for the voters, and the lock does not expire meanwhile', async () => {
+  await using cluster = await besideBlock(3000)
+  const { lock, nowMs } = cluster
+  await lock.extend(2000)
+  expect(cluster.nowMs).toBe(nowMs)
+  await cluster.complete(lock.extend(10_000))
+  expect([cluster.nowMs - nowMs >= 3000, lock.signal.aborted]).toEqual([true, false])
+})
+
+test('an extension that no voter confirms rejects when the lease ends', async () => {
+  await using cluster = await besideBlock(6000)
+  const extending = cluster.complete(cluster.lock.extend(60_000), { withinMs: 4510 })
+  await expect(extending).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT', reason: 'lost' })
+})
+
+test('an extension that waits resolves at the release', async () => {
+  await using cluster = await besideBlock(3000)
+  const { extend, release } = cluster.lock
+  await cluster.complete(Promise.all([extend(60_000), release()]), { withinMs: 1 })
+})
+
+test('an extension that waits rejects when its node is closed', async () => {
+  await using cluster = await besideBlock(3000)
+  const both = Promise.all([cluster.lock.extend(60_000), cluster.node('n1').close()])
+  await expect(both).rejects.toMatchObject({ code: 'HEARSAY_CLOSED' })
+})
+
+test('a lock that is lost before its ttlMs names the options in its error and in the log', async () => {
+  const lines: string[] = []
+  await using cluster = await settled({ nodes: 2, options: { logger: loggerTo(lines) } })
+  const { signal } = await cluster.complete(cluster.node('n1').acquire('k', { ttlMs: 600_000 }))
+  cluster.freeze('n1', 28_000)
+  await cluster.run(28_100)
+  for (const text of [signal.reason.message, lines.join('\n')])
+    expect(text).toMatch(/lock k: it was lost before its ttlMs .* 30000 ms.*raise leaseMs/)
+})
