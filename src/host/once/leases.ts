@@ -274,7 +274,9 @@ export class Leases implements AttemptParts, RunParts {
     const pauses = this.pausesOf(call)
     const run = new Run(this, call)
     const options = { stage: 'running', claimMs: leaseMs, withinMs, line } as const
+    const startMs = this.host.clock.now()
     const outcome = await new Attempt(this, run, options).decide(wait)
+    if (line !== 'none') this.voter.lines.noteVote(this.host.clock.now() - startMs)
     this.stalls.note(call, outcome)
     if (outcome.kind !== 'won') return outcome
     const lease = this.#hold(call, run, outcome.claim)

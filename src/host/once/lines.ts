@@ -24,6 +24,8 @@ const TURN_REQUEST = 'hearsay:once-turn'
 const ENTER_AMONG_MANY_MS = 15_000
 /** The time in which a call should use its turn. */
 const TURN_MS = 1000
+/** A turn takes about as long as a vote. The rest is room for chance. */
+const VOTES_PER_TURN = 3
 /** A place is renewed like a lease, because a call that stops waiting sends nothing. */
 const PLACE_MS = 90_000
 
@@ -43,11 +45,13 @@ interface Line {
   /** The root gives no further turn before this time. */
   nextTurnMs: Millis
   retries: number
-  /** The late member that was passed over at its last turn. It keeps its next one, or it would starve. */
-  passed?: Waiter | undefined
+  /** The time that the deputy has named for its own turn. */
+  deputyTurnMs: Millis
 }
 
 export class Lines {
+  /** How long a turn of this node may take, judged by its last vote. The shortest round trip hides jitter and load. */
+  ownTurnMs: Millis = 0
   readonly #host: TableHost
   readonly #claimOf: (key: string) => Claim | undefined
   readonly #onBlocked: (claim: Claim) => void
@@ -65,7 +69,7 @@ export class Lines {
     this.#onBlocked = onBlocked
     this.#host = host
     this.#claimOf = claimOf
-    host.onRequest(ENTER_REQUEST, ({ from, text }) => String(this.#admit(read(text).key, from)))
+    host.onRequest(ENTER_REQUEST, ({ from, text }) => String(this.#admit(read(text), from)))
     host.onRequest(TURN_REQUEST, async ({ text }) => String(await this.#takeTurn(read(text))))
   }
 
@@ -73,6 +77,10 @@ export class Lines {
   enter(key: string, wake: () => void): () => void {
     const line = this.#add(key, wake, Number.POSITIVE_INFINITY)
     return () => void line.untilMsByWaiter.delete(wake)
+  }
+
+  noteVote(tookMs: Millis): void {
+    this.ownTurnMs = Math.min(TURN_MS, Math.round(VOTES_PER_TURN * tookMs))
   }
 
   /** Gives a turn outside the line. */
@@ -114,12 +122,14 @@ export class Lines {
   // ---- places -----------------------------------------------------------------------------
 
   /** Returns false without room. The member then waits elsewhere. */
-  #admit(key: string, member: string): boolean {
+  #admit({ key, turnMs }: ReturnType<typeof read>, member: string): boolean {
     if (this.#lineByKey.size >= CLAIMS_MAX && !this.#lineByKey.has(key)) return false
     // A boot id is a rumor to all members. Waiters notice the end of a lower parent by its connection.
     const { roster, selfName } = this.#host
-    if (roster.nearest(key, NEAREST).includes(selfName)) roster.announceBootId()
-    this.#add(key, member, this.#host.clock.now() + PLACE_MS)
+    const voters = roster.nearest(key, NEAREST)
+    if (voters.includes(selfName)) roster.announceBootId()
+    const line = this.#add(key, member, this.#host.clock.now() + PLACE_MS)
+    if (member === voters[1]) line.deputyTurnMs = turnMs
     return true
   }
 
@@ -133,6 +143,7 @@ export class Lines {
       renewMs: 0,
       nextTurnMs: 0,
       retries: 0,
+      deputyTurnMs: 0,
     }
     this.#lineByKey.set(key, line)
     line.untilMsByWaiter.set(waiter, untilMs)
@@ -197,7 +208,7 @@ export class Lines {
     line.parent = parent
     const isTrusted = !roster.isFew && roster.view(parent)?.status === 'alive'
     const timeoutMs = isTrusted ? ENTER_AMONG_MANY_MS + paths.patienceMs : ASK_MS
-    const asking = request(parent, ENTER_REQUEST, { key }, { timeoutMs })
+    const asking = request(parent, ENTER_REQUEST, { key, turnMs: this.ownTurnMs }, { timeoutMs })
     const answer = await paths.unlessDoubted(parent, asking).catch(() => undefined)
     if (answer?.text === 'true' || line.parent !== parent) return
     silent.add(parent)
@@ -215,7 +226,7 @@ export class Lines {
     const isVoter = roster.nearest(line.key, NEAREST).includes(selfName)
     const claim = isVoter ? this.#claimOf(line.key) : undefined
     if (claim === undefined) {
-      line.nextTurnMs = nowMs + TURN_MS + this.#host.paths.patienceMs
+      line.nextTurnMs = nowMs + this.#turnMs(line)
       void this.#passTurn(line).then((isUsed) => isUsed || this.keyChanged(line.key, 'ended'))
       return line.nextTurnMs
     }
@@ -227,13 +238,22 @@ export class Lines {
     return nowMs + TURN_MS
   }
 
+  /** The deputy passes over a late member (deputy.ts). The root does so only where no deputy could, since two turns collide. */
+  #turnMs(line: Line): Millis {
+    const { paths, roster } = this.#host
+    const [, deputy] = roster.nearest(line.key, NEAREST)
+    const fullMs = TURN_MS + paths.patienceMs
+    if (deputy === undefined || this.#first(line) !== deputy) return fullMs
+    return Math.min(fullMs, 2 * paths.lateAfterMs(deputy) + line.deputyTurnMs)
+  }
+
   #backOff(line: Line): void {
     line.nextTurnMs =
       this.#host.clock.now() + backOffMs(line.retries++, PAUSE_MS_MIN / 2, PAUSE_MS_MAX)
   }
 
   /** A turn uses up the place. Further waiters get a new one, behind those of other members. */
-  async #takeTurn({ key, isForAll }: ReturnType<typeof read>): Promise<boolean> {
+  async #takeTurn({ key, isForAll }: { key: string; isForAll: boolean }): Promise<boolean> {
     const line = this.#lineByKey.get(key)
     if (line === undefined) return false
     const standsIn = this.#host.roster.isFew && typeof this.#first(line) === 'string'
@@ -249,54 +269,39 @@ export class Lines {
 
   /** Resolves with false if no call waits any more. */
   async #passTurn(line: Line): Promise<boolean> {
-    let passesLate = true
-    for (let waiter = this.#first(line); waiter !== undefined; waiter = this.#first(line)) {
-      const result = await this.#wake(line, waiter, {
-        passesLate: passesLate && line.passed !== waiter,
-      })
-      if (line.passed === waiter) line.passed = undefined
-      else if (result === 'late') line.passed = waiter
-      if (result === 'woken') return true
-      if (result === 'late') passesLate = false
-    }
+    for (let waiter = this.#first(line); waiter !== undefined; waiter = this.#first(line))
+      if (await this.#wake(line, waiter, false)) return true
     return false
   }
 
   #wakeAll(line: Line): void {
-    for (const waiter of [...line.untilMsByWaiter.keys()])
-      void this.#wake(line, waiter, { isForAll: true })
+    for (const waiter of [...line.untilMsByWaiter.keys()]) void this.#wake(line, waiter, true)
   }
 
   /** A member that does not answer still counts on its place, and its call may have woken. */
-  async #wake(
-    { key, untilMsByWaiter }: Line,
-    waiter: Waiter,
-    { isForAll = false, passesLate = false },
-  ): Promise<'woken' | 'empty' | 'late'> {
+  async #wake({ key, untilMsByWaiter }: Line, waiter: Waiter, isForAll: boolean): Promise<boolean> {
     const untilMs = untilMsByWaiter.get(waiter) ?? 0
     untilMsByWaiter.delete(waiter)
     if (typeof waiter !== 'string') {
       waiter()
-      return 'woken'
+      return true
     }
-    const { clock, paths, request } = this.#host
-    return await new Promise((resolve) => {
-      const asking = request(waiter, TURN_REQUEST, { key, isForAll })
-      // A late member uses its turn later. If the next one is late too, load is the likely cause.
-      const cancel = paths.whenLate(waiter, () => passesLate && resolve('late'))
-      const keepPlace = () => {
-        if (clock.now() < untilMs) this.#add(key, waiter, untilMs)
-        resolve('woken')
-      }
-      void asking
-        .then(({ text }) => resolve(text === 'true' ? 'woken' : 'empty'), keepPlace)
-        .then(cancel)
-    })
+    const { clock, request } = this.#host
+    try {
+      return (await request(waiter, TURN_REQUEST, { key, isForAll })).text === 'true'
+    } catch {
+      if (clock.now() < untilMs) this.#add(key, waiter, untilMs)
+      return true
+    }
   }
 }
 
 /** Throws if the text is no message of a line. */
 function read(text: string) {
-  const { key, isForAll } = fieldsOf(JSON.parse(text))
-  return { key: textOf(key, KEY_LENGTH_MAX), isForAll: isForAll === true }
+  const { key, isForAll, turnMs } = fieldsOf(JSON.parse(text))
+  return {
+    key: textOf(key, KEY_LENGTH_MAX),
+    isForAll: isForAll === true,
+    turnMs: typeof turnMs === 'number' ? Math.max(0, turnMs) : 0,
+  }
 }
