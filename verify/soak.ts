@@ -1,7 +1,7 @@
 // `npm run verify soak`: three real processes run an ordinary service on loopback. One stays, and the
 // others are replaced or killed. The run goes on after a problem, and then ends with status 1.
 
-import { randomBytes } from 'node:crypto'
+import { randomBytes, randomInt } from 'node:crypto'
 import { mkdirSync, mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -50,7 +50,7 @@ async function run(): Promise<void> {
     await lasting.scrape('/hearsay/v1/members')
     lasting.send('sample')
     // Chance moves the steps against the schedule of the job.
-    await sleep(everyMs * (0.4 + 0.2 * Math.random()))
+    await sleep((everyMs * randomInt(400, 600)) / 1000)
     ;[older, newer] = [newer, await replace(older, [lasting, newer], step)]
     if ((step + 1) % STEPS_A_REPORT === 0) report()
   }
