@@ -135,7 +135,8 @@ export class Voter {
     const { paths, roster } = this.#host
     const [root, deputy, third] = roster.nearest(key, NEAREST)
     if (!root || !deputy || !third || paths.isDoubted(deputy)) return
-    const patienceMs = backOffMs(lostTurns, 2 * paths.lateAfterMs(root), LEASE_MS)
+    const firstMs = Math.max(2 * paths.lateAfterMs(root), this.lines.ownTurnMs)
+    const patienceMs = backOffMs(lostTurns, firstMs, LEASE_MS)
     this.#send(deputy, { awaits: { key, patienceMs }, put: [], hasWon: true }).catch(() => {})
   }
 
