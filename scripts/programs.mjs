@@ -71,7 +71,7 @@ export const programs = {
     },
     storm: { does: 'the core under random faults, with every invariant checked', node: SIMULATION },
     votes: {
-      does: 'the rule for locks and jobs, in all configurations of up to seven members',
+      does: 'the rule for locks and jobs among up to seven members, and all orders of claims',
       node: SIMULATION,
     },
   },
