@@ -8,28 +8,23 @@ import { BoundedMap } from '../../core/base/bounded-map.ts'
 import type { Millis } from '../../core/index.ts'
 import { Samples } from './samples.ts'
 
-/** A request that has ended. */
-export interface Outcome {
-  /** Infinity if the time ran out. Undefined after other errors. */
-  readonly tookMs: Millis | undefined
-  readonly limitMs: Millis
-}
-
 interface Row {
   readonly receipts: Waits
   readonly answers: Waits
   /** The times of more answers, so that rare long requests are among them. */
   readonly history: Samples
+  /** 1 for a request whose time ran out, and 0 for an answer. */
+  readonly timeouts: Samples
   askedMs: Millis
-  /** The limit of the latest request whose time ran out. */
-  missedLimitMs: Millis
 }
 
 const MEMBERS_MAX = 1024
 /** A delay counts if all but one of so many requests had it, or if so many in a row are still open. */
 const RECENT = 5
 const OWED_MIN = 2
+/** The numbers of values in a row's `history` and `timeouts`. */
 const HISTORY = 50
+const OUTCOMES = 10
 /** Much longer is this multiple of a time, plus the margin. */
 const SLOW_FACTOR = 4
 const MARGIN_MS = 40
@@ -42,6 +37,8 @@ const TRIAL_MS_MAX = 5000
 
 export class AnswerTimes {
   readonly #rowByMember = new BoundedMap<string, Row>(MEMBERS_MAX)
+  /** The member that ended the last search. If most members hang, it saves a search for each. */
+  #quick = ''
 
   /** `all` have the handler, with this member. `wayMs` is the time that its distance explains. */
   isSlow(member: string, all: ReadonlySet<string>, wayMs: Millis, nowMs: Millis): boolean {
@@ -49,11 +46,11 @@ export class AnswerTimes {
     if (row === undefined) return false
     const delayMs = row.answers.delayMs(nowMs) - wayMs
     if (delayMs < MARGIN_MS || isTrialDue(row, nowMs)) return false
-    const areQuicker = (needed: number, thanMs: Millis) =>
-      this.#answerWithin(all, needed, muchLessThan(thanMs), nowMs)
-    if (hangs(row, wayMs, nowMs)) return areQuicker(1, delayMs)
-    if (areQuicker(all.size / 2, row.receipts.delayMs(nowMs) - wayMs)) return true
-    return delayMs > SLOW_MS_MIN && areQuicker((all.size + 1) / 2, delayMs)
+    const areQuicker = (needed: number) =>
+      this.#answerWithin(all, needed, muchLessThan(delayMs), nowMs)
+    if (hangs(row, wayMs, nowMs)) return areQuicker(1)
+    if (row.receipts.delayMs(nowMs) - wayMs > MARGIN_MS) return areQuicker(all.size / 2)
+    return delayMs > SLOW_MS_MIN && areQuicker((all.size + 1) / 2)
   }
 
   /** Notes a request. `delivered` and `ended` must follow, in any order. */
@@ -69,12 +66,14 @@ export class AnswerTimes {
     this.#rowByMember.get(member)?.receipts.ended(tookMs)
   }
 
-  ended(member: string, { tookMs, limitMs }: Outcome): void {
+  /** `tookMs` is Infinity if the time ran out, and undefined after other errors. */
+  ended(member: string, tookMs: Millis | undefined): void {
     const row = this.#rowByMember.get(member)
     if (row === undefined) return
     row.answers.ended(tookMs)
-    if (tookMs !== undefined) row.history.add(tookMs)
-    if (tookMs === Number.POSITIVE_INFINITY) row.missedLimitMs = limitMs
+    if (tookMs === undefined) return
+    row.timeouts.add(Number.isFinite(tookMs) ? 0 : 1)
+    if (Number.isFinite(tookMs)) row.history.add(tookMs)
   }
 
   forget(member: string): void {
@@ -82,19 +81,27 @@ export class AnswerTimes {
   }
 
   /** Whether at least `needed` members have given all their recent answers within this time. */
-  #answerWithin(all: Iterable<string>, needed: number, withinMs: Millis, nowMs: Millis): boolean {
-    if (withinMs <= 0) return false
+  #answerWithin(
+    all: ReadonlySet<string>,
+    needed: number,
+    withinMs: Millis,
+    nowMs: Millis,
+  ): boolean {
+    const isQuick = (member: string) =>
+      this.#rowByMember.get(member)?.answers.areWithin(withinMs, nowMs)
+    if (needed === 1 && all.has(this.#quick) && isQuick(this.#quick)) return true
     let found = 0
     for (const member of all) {
-      if (this.#rowByMember.get(member)?.answers.areWithin(withinMs, nowMs)) found++
-      if (found >= needed) return true
+      if (!isQuick(member) || ++found < needed) continue
+      this.#quick = member
+      return true
     }
     return false
   }
 
   #addRow(member: string): Row {
     const [receipts, answers, history] = [new Waits(), new Waits(), new Samples(HISTORY)]
-    const row = { receipts, answers, history, askedMs: 0, missedLimitMs: 0 }
+    const row = { receipts, answers, history, timeouts: new Samples(OUTCOMES), askedMs: 0 }
     this.#rowByMember.set(member, row)
     return row
   }
@@ -103,10 +110,9 @@ export class AnswerTimes {
 const muchLessThan = (ms: Millis) => (ms - MARGIN_MS) / SLOW_FACTOR
 
 /** Its requests time out, or it has been silent for much longer than its own answers take. */
-function hangs({ answers, history, missedLimitMs }: Row, wayMs: Millis, nowMs: Millis): boolean {
-  const hasMissed = answers.recent.countAbove(Number.MAX_VALUE) > 0
-  // A single long request may time out on a healthy member too.
-  if (hasMissed) return answers.delayMs(nowMs) > missedLimitMs / 2
+function hangs({ answers, history, timeouts }: Row, wayMs: Millis, nowMs: Millis): boolean {
+  // A few long requests may time out on a healthy member too.
+  if (timeouts.countAbove(0) >= OUTCOMES / 2) return true
   return history.countAbove(muchLessThan(answers.owedMs(nowMs) - wayMs)) === 0
 }
 

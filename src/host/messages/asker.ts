@@ -233,11 +233,11 @@ export class Asker implements RequestEvents {
 
   #forgetAttempt(request: OpenRequest): void {
     if (request.attempt === undefined) return
-    const { to, number, sentMs, tookMs } = request.attempt
-    request.times?.ended(to, {
-      tookMs: this.#parts.clock.now() >= request.deadlineMs ? Number.POSITIVE_INFINITY : tookMs,
-      limitMs: request.deadlineMs - sentMs,
-    })
+    const { to, number, tookMs } = request.attempt
+    request.times?.ended(
+      to,
+      this.#parts.clock.now() >= request.deadlineMs ? Number.POSITIVE_INFINITY : tookMs,
+    )
     const { byNumber, budget } = this.#attemptsAt(to)
     request.attempt = undefined
     byNumber.delete(number)

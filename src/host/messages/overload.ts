@@ -33,7 +33,8 @@ const MISSES_MIN = 4
 const MISSES_SHARE = 0.25
 /** That queue may take this share of a request's time. The rest is for jitter. */
 const FILL_SHARE = 0.8
-/** Beside half as many others, a run in that queue takes less than this share of the time. */
+/** Beside half as many others, a run in that queue takes between these shares of the time. */
+const HALF_SHARE_MIN = 0.3
 const HALF_SHARE_MAX = 0.8
 /** A run in that queue ends in its turn, give or take this share of the runs. */
 const DISORDER_SHARE = 0.15
@@ -105,7 +106,7 @@ interface Backlog {
   readonly onsetTookMs: Millis
   /** The time of the latest miss or refusal. */
   troubleMs: Millis
-  /** The handler drains, so that a run with none ahead can decide. */
+  /** A run among few was slow too. The handler drains, so that a run with none ahead shows whether there is a queue. */
   isInDoubt: boolean
 }
 
@@ -134,6 +135,7 @@ class QueueInside {
       backlog.isInDoubt = false
       return false
     }
+    // A request with ample time for the slow runs ends in time if there is no queue.
     const isDoubted = backlog.isInDoubt && FILL_SHARE * leftMs < backlog.onsetTookMs
     if (!isDoubted && runs * this.#pace.msPerRun <= FILL_SHARE * leftMs) return false
     backlog.troubleMs = atMs
@@ -171,11 +173,15 @@ class QueueInside {
       this.#backlog = { ...this.#suspected, troubleMs: atMs + tookMs }
   }
 
-  /** In a queue, both shares are near a half. A slow handler shows 1. */
+  /** In a queue, both shares are near a half. A slow handler shows 1, and a stall nearly 0. */
   #growsWithRuns(runs: number, tookMs: Millis): boolean {
     const halfMs = this.#tookMsByLevel[levelOf(runs / 2)] ?? tookMs
     const quarterMs = this.#tookMsByLevel[levelOf(runs / 4)] ?? halfMs
-    return halfMs < HALF_SHARE_MAX * tookMs && quarterMs < HALF_SHARE_MAX * halfMs
+    return (
+      halfMs > HALF_SHARE_MIN * tookMs &&
+      halfMs < HALF_SHARE_MAX * tookMs &&
+      quarterMs < HALF_SHARE_MAX * halfMs
+    )
   }
 
   #adjust(backlog: Backlog, { atMs, runs, leftMs }: Arrival, tookMs: Millis): void {
@@ -202,15 +208,15 @@ class Pace {
   #lastEndMs: Millis = 0
 
   get msPerRun(): Millis {
-    return this.#spanMs / this.#ends
+    return this.#spanMs / Math.max(1, this.#ends)
   }
 
-  ended({ atMs, leftMs }: Arrival, tookMs: Millis): void {
+  ended({ atMs, leftMs, runs }: Arrival, tookMs: Millis): void {
     const gapMs = Math.min(tookMs, atMs + tookMs - this.#lastEndMs)
     this.#lastEndMs = atMs + tookMs
-    // A late run that stops at its signal does no work, and would make the queue seem fast.
-    if (tookMs > leftMs && gapMs < 1) return
-    this.#spanMs += gapMs
+    // Runs that end just after their deadline may have stopped at their signal. They must not make the queue seem fast.
+    const mayHaveStopped = tookMs > leftMs && FILL_SHARE * tookMs < leftMs
+    this.#spanMs += mayHaveStopped ? Math.max(this.msPerRun, tookMs / runs) : gapMs
     // Many runs may end in one turn of the event loop, so the mean must also span some time.
     if (++this.#ends < 2 * SAMPLES || this.#spanMs < QUEUED_SHARE * leftMs) return
     this.#spanMs /= 2

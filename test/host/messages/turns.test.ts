@@ -1,0 +1,94 @@
+// Requests for any member go to each in turn. A member loses its turn for its own trouble, not because another is quick.
+
+import { expect, test } from 'vitest'
+import { AnswerTimes } from '../../../src/host/messages/answer-times.ts'
+import { simCluster } from '../../../src/testing/index.ts'
+
+const range = (length: number) => Array.from({ length }, (_, at) => at)
+const HANGS = 60_000
+
+/** The workers take `usualMs` at first, and then each its own time. Returns their percentages of the last requests. */
+async function sharesOf(
+  usualMs: number,
+  laterMs: readonly number[],
+  { timeoutMs = 10_000, turnMs = 0 } = {},
+) {
+  await using cluster = await simCluster({ nodes: laterMs.length + 1, options: { logger: false } })
+  const asked: number[] = []
+  for (const [at, node] of cluster.nodes.slice(1).entries())
+    node.onRequest('work', () => {
+      const workMs = asked.push(at) > 24 ? (laterMs[at] ?? 0) : usualMs
+      return new Promise<string>((done) => cluster.after(workMs, () => done('')))
+    })
+  await cluster.run(2000)
+  cluster.busy('n2', turnMs)
+  for (const _ of range(180)) {
+    cluster
+      .node('n1')
+      .request({}, 'work', '', { timeoutMs })
+      .catch(() => {})
+    await cluster.run(40)
+  }
+  return laterMs.map((_, at) =>
+    Math.round(asked.slice(-60).filter((one) => one === at).length / 0.6),
+  )
+}
+
+test.each([
+  ['one of four fails at once', 600, [0, 600, 600, 600]],
+  ['one of two fails at once', 600, [0, 600]],
+  ['two of four fail at once', 600, [0, 0, 600, 600]],
+  ['three of four fail at once', 150, [0, 0, 0, 150]],
+  ['one of four has a cold cache', 2, [120, 2, 2, 2]],
+])('workers keep equal shares if %s', async (_, usualMs, laterMs) => {
+  expect(await sharesOf(usualMs, laterMs)).toEqual(laterMs.map(() => 100 / laterMs.length))
+})
+
+test.each([
+  ['is slow against most others', [600, 10, 10], {}],
+  ['falls silent, long before its requests time out', [HANGS, 10], {}],
+  ['lets its requests time out, as most others do', [900, 900, 10], { timeoutMs: 500 }],
+  ['reads its requests late', [10, 10], { turnMs: 470 }],
+])('a worker loses its turn if it %s', async (_, laterMs, options) => {
+  expect((await sharesOf(10, laterMs, options))[0]).toBeLessThan(10)
+})
+
+/** Whether a worker with these answers is slow beside one that answers at once, after two more requests and a wait. */
+function isSlowAfter(answersMs: readonly number[], waitMs: number): boolean {
+  const times = new AnswerTimes()
+  const ask = (member: string, tookMs?: number) => {
+    times.asked(member, 0)
+    times.delivered(member, 1)
+    if (tookMs !== undefined) times.ended(member, tookMs)
+  }
+  ask('quick', 1)
+  for (const tookMs of [...answersMs, undefined, undefined]) ask('worker', tookMs)
+  return times.isSlow('worker', new Set(['quick', 'worker']), 10, waitMs)
+}
+
+test('one timeout among usual answers costs no turn', () => {
+  expect(isSlowAfter([150, 150, 150, 150, Number.POSITIVE_INFINITY], 100)).toBe(false)
+})
+
+test('a silence costs no turn if an earlier answer took as long', () => {
+  const quick = range(20).map(() => 10)
+  expect([isSlowAfter(quick, 500), isSlowAfter([500, ...quick], 500)]).toEqual([true, false])
+})
+
+test('a batch is spread evenly, although one worker has given a quick answer', async () => {
+  await using cluster = await simCluster({ nodes: 4, options: { logger: false } })
+  for (const node of cluster.nodes.slice(1))
+    node.onRequest(
+      'work',
+      ({ text }) =>
+        new Promise<string>((done) => cluster.after(node.name === text ? 0 : 400, () => done(''))),
+    )
+  await cluster.run(2000)
+  const batch = (cachedAt: string, size = 30) =>
+    cluster.complete(
+      Promise.all(range(size).map(() => cluster.node('n1').request({}, 'work', cachedAt))),
+    )
+  await batch('n2')
+  for (const _ of range(3)) if ((await batch('n2', 1))[0]?.from === 'n2') break
+  expect((await batch('')).filter(({ from }) => from === 'n2')).toHaveLength(10)
+})
