@@ -18,7 +18,7 @@ export function unpack({ commit }: Release, parent: string): string {
   cpSync('dist', join(folder, 'dist'), { recursive: true })
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'))
   const manifest = JSON.parse(readFileSync('package.json', 'utf8'))
-  // The tests of 0.5.0 begin with a build, which must leave today's `dist` as it is.
+  // From 0.5.0 on, the tests begin with a build, which must leave today's `dist` as it is.
   const scripts = { 'build:lib': 'exit 0' }
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...manifest, scripts }))
   return folder

@@ -1,0 +1,76 @@
+// `npm run verify estimates`: compares the estimates for requests with the plain rules that they replace,
+// which are to take turns and to refuse nothing. No application may lose over 2% of its good answers.
+
+import { readFlags } from '../bench/support/flags.ts'
+import { type Application, drawApplication } from './estimates/application.ts'
+import { conflictOf, findLoss, type Rounds } from './estimates/judge.ts'
+import { goodAnswers } from './estimates/play.ts'
+import { type Edit, type Library, loadLibrary } from './releases/library.ts'
+import { versionsFrom } from './releases/list.ts'
+
+/** The first release with estimates. */
+const FIRST = '0.6.0'
+const TAKES_TURNS: Edit = { file: 'shared/host.js', from: ' && isPrompt(one)', to: '' }
+const REFUSES_NOTHING: Edit = {
+  file: 'shared/host.js',
+  from: 'registered.overload.refuses(arrival)',
+  to: 'false',
+}
+const ESTIMATES = {
+  'both estimates': [],
+  'passing over': [REFUSES_NOTHING],
+  refusing: [TAKES_TURNS],
+}
+
+const flags = readFlags(
+  'npm run verify estimates -- [--seeds 180] [--seed N] [--release VERSION] [--against VERSION]',
+  `  --seed     plays this seed alone, or --seeds from it on
+  --release  checks this release instead of today's package
+  --against  compares with this release instead of the plain rules`,
+)
+const firstSeed = flags.integer('seed', 1)
+const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 180)
+const release = flags.choice('release', versionsFrom(FIRST))
+const against = flags.choice('against', versionsFrom('0.5.0'))
+
+const baseline = await (against
+  ? loadLibrary(against)
+  : loadLibrary(release, [TAKES_TURNS, REFUSES_NOTHING]))
+const variants = await Promise.all(
+  Object.entries(against ? { 'both estimates': [] } : ESTIMATES).map(async ([name, edits]) => ({
+    ...{ name, edits },
+    library: await loadLibrary(release, edits),
+  })),
+)
+const [harmed, inConflict] = [new Set<number>(), new Set<number>()]
+for (let seed = firstSeed; seed < firstSeed + seeds; seed++) await check(drawApplication(seed))
+console.log(`${seeds} applications: ${harmed.size} harmed, ${inConflict.size} in a known conflict`)
+if (harmed.size > 0) console.log('Narrow the estimate. Add --seed N to play one application again.')
+process.exitCode = harmed.size === 0 ? 0 : 1
+
+async function check(application: Application): Promise<void> {
+  const expected = roundsOf(baseline, application)
+  for (const { name, edits, library } of variants) {
+    const tested = roundsOf(library, application)
+    const loss = await findLoss(expected, tested)
+    if (loss === undefined) continue
+    const conflict = against ? undefined : conflictOf(application, loss)
+    const isKnown =
+      conflict !== undefined &&
+      !(await findLoss(roundsOf(await loadLibrary(FIRST, edits), application), tested))
+    const list = isKnown ? inConflict : harmed
+    list.add(application.seed)
+    const figures = `${loss.got} good answers with ${name}, against ${loss.expected}`
+    console.log(isKnown ? `conflict: ${figures}; ${conflict}` : `HARM: ${figures}`)
+    console.log(`  ${JSON.stringify(application)}`)
+  }
+}
+
+/** Plays each round at most once. */
+function roundsOf(library: Library, application: Application): Rounds {
+  const results: Promise<number>[] = []
+  return (round) => {
+    results[round] ??= goodAnswers(library, application, round)
+    return results[round]
+  }
+}

@@ -1,0 +1,66 @@
+// Draws a scenario from a seed: a small service, and what happens to its processes on an ordinary day.
+
+import { Random } from 'hearsay/core'
+import { pick } from '../api-storm/plan.ts'
+import type { Service } from './service.ts'
+
+export interface Scenario {
+  readonly seed: number
+  readonly servers: number
+  readonly network: 'lan' | 'lossy' | 'zones' | 'tcp only'
+  /** The time between the steps of the event. */
+  readonly gapMs: number
+  readonly event: keyof typeof EVENTS
+}
+
+type Event = (service: Service, gapMs: number) => unknown
+
+const rolling =
+  (how: Parameters<Service['end']>[1]): Event =>
+  async (service, gapMs) => {
+    for (const name of service.cluster.names) {
+      service.start()
+      await service.sleep(gapMs)
+      await service.end(name, how)
+    }
+  }
+
+export const EVENTS = {
+  calm: () => {},
+  'rolling deployment': rolling('leave'),
+  'deployment without leave': rolling('kill'),
+  'deployment that removes machines': rolling('crash'),
+  async 'blue-green deployment'(service, gapMs) {
+    const { names } = service.cluster
+    for (const _ of names) service.start()
+    await service.sleep(gapMs)
+    await Promise.all(names.map((name) => service.end(name, 'leave')))
+  },
+  'scale-up': (service) => service.cluster.names.map(() => service.start()),
+  'scale-down': (service) =>
+    Promise.all(service.cluster.names.slice(1).map((name) => service.end(name, 'leave'))),
+  async restart(service, gapMs) {
+    const name = service.anyName()
+    await service.end(name, 'kill')
+    await service.sleep(gapMs)
+    service.start(name)
+  },
+  'lost machine': (service) => service.end(service.anyName(), 'crash'),
+  block: (service, gapMs) => service.freeze(service.anyName(), gapMs),
+  'long pause': (service) => service.freeze(service.anyName(), 20_000),
+  'busy process': (service) => service.cluster.busy(service.anyName(), 200),
+  'short partition': (service) => service.cluster.partition([service.anyName()], { healMs: 3000 }),
+  'reset connections': (service) => service.cluster.disconnect(service.anyName()),
+} satisfies Record<string, Event>
+
+export function drawScenario(seed: number): Scenario {
+  const random = new Random(seed)
+  const events = Object.keys(EVENTS) as Scenario['event'][]
+  return {
+    seed,
+    event: events[seed % events.length] ?? 'calm',
+    servers: pick(random, [2, 2, 3, 3, 4, 6]),
+    network: pick(random, ['lan', 'lan', 'lan', 'lossy', 'zones', 'tcp only']),
+    gapMs: pick(random, [500, 2000, 5000]),
+  }
+}
