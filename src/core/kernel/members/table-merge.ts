@@ -98,8 +98,8 @@ function mergeEntry(parts: Parts, entry: NodeState, merge: Merge): void {
   }
   const coming = Math.max(0, merge.entries.length - members.size)
   const origin = { how: 'push-pull', via: merge.via, quiet: merge.quiet, coming } as const
-  const { addr, port, meta, vsn } = entry
-  const update = { incarnation, node, addr, port, meta, vsn }
+  const { addr, port, meta, vsn, runId } = entry
+  const update = { incarnation, node, addr, port, meta, vsn, runId }
   const state = STATES[entry.state]
   if (state === 'alive') {
     const verdict = membership.alive(update, now, { invited: merge.invited })
