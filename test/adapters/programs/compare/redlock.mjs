@@ -1,8 +1,12 @@
-// `acquire` and `holder` beside Redlock: tries, releases, extensions and expiries, also with outdated handles.
+// `acquire` and `holder` beside Redlock: tries, releases, extensions and expiries, also with outdated handles, and a holder that blocks.
 
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { createInterface } from 'node:readline'
+import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import Redlock from 'redlock'
-import { compare, nodes, outcome, redis } from './compare.mjs'
+import { compare, nodes, outcome, REDIS, redis } from './compare.mjs'
 
 const LONG_MS = 60_000
 const SHORT_MS = 50
@@ -50,4 +54,52 @@ compare('locks', async ({ isRedis, name, note, pick }) => {
     if (ms === SHORT_MS && step !== 'release' && result === undefined) await outlastShortLock()
     note(step, ms, result, await Promise.all(keys.map(pick(clients).isHeld)))
   }
+})
+
+/** `held` is the state after 12 s of the block and after 35 s. Only a lock without `leaseMs` differs from Redlock's. */
+const BLOCKED = [
+  { key: 'long', options: { ttlMs: 600_000, leaseMs: 1_200_000 }, held: [true, true] },
+  {
+    key: 'quorum',
+    options: { ttlMs: 600_000, leaseMs: 1_200_000, quorum: 'majority' },
+    held: [true, true],
+  },
+  {
+    key: 'extended',
+    options: { ttlMs: 3000, leaseMs: 1_200_000 },
+    extendMs: 600_000,
+    held: [true, true],
+  },
+  { key: 'expired', options: { ttlMs: 3000, leaseMs: 6000 }, held: [false, false] },
+  {
+    key: 'default lease',
+    options: { ttlMs: 3000 },
+    extendMs: 600_000,
+    held: [true, true],
+    ours: [true, false],
+  },
+]
+
+test('with a lease of twice its duration, a lock outlasts a block as with Redlock', async (t) => {
+  const plan = JSON.stringify({ join: nodes[0].address, locks: BLOCKED, ...REDIS })
+  const holder = spawn(process.execPath, [`${import.meta.dirname}/redlock-holder.mjs`, plan], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  })
+  t.after(() => holder.kill())
+  const lines = createInterface(holder.stdout)[Symbol.asyncIterator]()
+  const rivals = [await withRedlock(), withHearsay(nodes[0])]
+  const isRefused = (rival, key) =>
+    rival.acquire(key, LONG_MS).then(
+      (lock) => lock.release().then(() => false),
+      () => true,
+    )
+  const expected = (at) => BLOCKED.map(({ held, ours = held }) => [held[at], ours[at]])
+  assert.equal((await lines.next()).value, 'blocks')
+  for (const [at, ms] of [12_000, 23_000].entries()) {
+    await sleep(ms)
+    const tries = BLOCKED.map(({ key }) => Promise.all(rivals.map((one) => isRefused(one, key))))
+    assert.deepEqual(await Promise.all(tries), expected(at))
+  }
+  holder.stdin.end()
+  assert.deepEqual(JSON.parse((await lines.next()).value), expected(1))
 })
