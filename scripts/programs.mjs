@@ -38,6 +38,10 @@ export const programs = {
     },
     crash: { does: 'real agents with state on disk, killed during writes', file: 'faults/crash' },
     effects: { does: 'a hash of all effects for each seed, to compare around a refactoring' },
+    estimates: {
+      does: 'the estimates for requests, against taking turns and refusing nothing',
+      node: SIMULATION,
+    },
     faults: { does: 'real agents under faults in namespaces; needs root', file: 'faults/main' },
     fuzz: {
       does: 'damaged bytes against every decoder, and against whole nodes',
@@ -62,7 +66,8 @@ export const programs = {
       node: SIMULATION,
     },
     releases: {
-      does: 'the programs and tests of earlier releases against this one',
+      does: 'the programs, tests and behaviour of earlier releases against this one',
+      node: SIMULATION,
       needsPages: true,
     },
     soak: {
