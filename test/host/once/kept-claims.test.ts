@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import { readClaim } from '../../../src/host/once/claim-messages.ts'
 import { Claims, DEPARTED } from '../../../src/host/once/claims.ts'
+import { UnknownHolders, type UnknownHoldersParts } from '../../../src/host/once/unknown-holders.ts'
 
 const claimOf = (run: string, ttlMs: number, fields = {}) =>
   readClaim({ key: 'k', run, holder: run, ttlMs, ...fields }, 0)
@@ -28,3 +29,31 @@ test('a late copy does not tie a departed run to the fate of its name again', ()
   claims.merge(claimOf('a', 2000, { address: '10.0.0.1:7946' }), 0)
   expect(claims.get('k', 1)?.run).toBe('a')
 })
+
+test.each([
+  { holder: 'unknown', kept: undefined, told: ['other'] },
+  { holder: 'known', kept: 'known', told: [] },
+])(
+  "another member's verdict ends a claim only if its holder is unknown: $holder",
+  ({ holder, ...expected }) => {
+    const [claims, told] = [new Claims({ fateOf: () => 'alive' }), [] as string[]]
+    const roster = {
+      view: (name: string) => (name === 'known' ? {} : undefined),
+      nearest: () => ['self', 'other'],
+    }
+    const unknown = new UnknownHolders({
+      host: {
+        clock: { now: () => 0 },
+        roster,
+        selfName: 'self',
+      } as unknown as UnknownHoldersParts['host'],
+      claims,
+      tell: (member) => told.push(member),
+      withdraw: ({ key, run }) => claims.withdraw(key, run, 0),
+    })
+    claims.merge(claimOf(holder, 1000), 0)
+    unknown.takeReport({ key: 'k', run: holder })
+    unknown.takeReport({ key: 'k', run: holder })
+    expect({ kept: claims.get('k', 0)?.run, told }).toEqual(expected)
+  },
+)
