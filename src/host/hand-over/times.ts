@@ -6,7 +6,7 @@ export const ASK_MS = 2000
 export const GOSSIP_MS = 1000
 /** Members that start together know each other this long after they have met the first one. */
 export const SETTLE_MS = 2000
-/** A hand-over that no member confirms counts as over after this time. It outlasts the default lease of a cut-off holder. */
+/** A hand-over that no member confirms counts as over after this time. It outlasts a cut-off holder's lease of 30 s. */
 export const HAND_OVER_MS = 30_000
 /** A run breaks a tie once its paths to the other half have been broken for this time. */
 export const TIE_MS = 10_000
