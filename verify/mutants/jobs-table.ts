@@ -79,7 +79,7 @@ const rows: readonly Mutant[] = [
       {
         file: 'host/once/ballot.ts',
         find: 'vote.claim.run === claim.run)',
-        replace: 'vote.claim.run === claim.run || (onRival && !claim.hasQuorum))',
+        replace: 'vote.claim.run === claim.run || (isRenewal && !claim.hasQuorum))',
       },
     ],
   },

@@ -7,7 +7,16 @@ import { majorityOf } from '../../core/index.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import type { Call } from './call.ts'
 import { type Claim, hasBegun, isFinished } from './claims.ts'
-import { ALL, isReached, nextVoters, renews, type Tally, takes, type View } from './rule.ts'
+import {
+  ALL,
+  type Goal,
+  isReached,
+  nextVoters,
+  renews,
+  type Tally,
+  takes,
+  type View,
+} from './rule.ts'
 
 /** The answer of one member. */
 export interface Vote extends View {
@@ -30,7 +39,9 @@ export interface Round extends Pick<Tally, 'horizon' | 'isCutOff' | 'isInContact
   /** Resolves with undefined if the member gives no vote. */
   readonly ask: (member: string) => Promise<Vote | undefined>
   readonly ownView: () => View
-  /** Given once the run has won. A rival then ends no round, and is reported also after its end. */
+  /** The run has its votes already: it renews, finishes, or confirms with a quorum. A rival then ends no round. */
+  readonly isRenewal: boolean
+  /** Receives the rivals that a renewal meets, also after its end. */
   readonly onRival: ((rival: Claim) => void) | undefined
 }
 
@@ -83,11 +94,10 @@ class Ballot {
   /** Asks further members, waits, or ends the round. */
   advance(): void {
     if (this.#resolve === undefined || (this.#round.awaitsAll && this.#pending.size > 0)) return
-    const { isOrdered, members, onRival, quorum } = this.#round
+    const { isOrdered, isRenewal, members, quorum } = this.#round
     const isWaiting = this.#pending.size > this.#passed.size
-    if (this.#asked.size > 0 && onRival !== undefined && this.#isWon())
-      return this.#end({ kind: 'won' })
-    if (isWaiting && (onRival === undefined || quorum !== undefined)) return
+    if (this.#asked.size > 0 && isRenewal && this.#isWon()) return this.#end({ kind: 'won' })
+    if (isWaiting && (!isRenewal || quorum !== undefined)) return
     if (this.#rival !== undefined)
       return this.#end({ kind: 'lost', to: this.#rival, wasAhead: this.#agreed.size > 0 })
     const unasked = members.filter((name) => !this.#asked.has(name))
@@ -105,11 +115,15 @@ class Ballot {
    */
   get #passed(): ReadonlySet<string> {
     const needed = this.#needed
-    if (this.#late.size === 0 || this.#round.onRival !== undefined) return this.#late
+    if (this.#late.size === 0 || this.#round.isRenewal) return this.#late
     // Two small quorums share a voter only if both wait for the nearest members.
     if (needed !== undefined) return 2 * needed > this.#size ? this.#late : new Set()
     const isMixed = [...this.#viewByName.values()].some(({ panels }) => panels === undefined)
     return this.#late.size > 1 || isMixed ? new Set() : this.#late
+  }
+
+  get #goal(): Goal {
+    return this.#round.isRenewal ? renews : takes
   }
 
   get #needed(): number | undefined {
@@ -126,16 +140,15 @@ class Ballot {
   #isWon(): boolean {
     const needed = this.#needed
     if (needed !== undefined) return this.#agreed.size >= needed && !this.#lacksOldVoter
-    return isReached(this.#round.onRival ? renews : takes, this.#tally(this.#agreed))
+    return isReached(this.#goal, this.#tally(this.#agreed))
   }
 
   #further(passed: ReadonlySet<string>): readonly string[] | undefined {
-    const { claim, host, onRival } = this.#round
+    const { claim, host } = this.#round
     const needed = this.#needed
     const hoped = new Set([...this.#agreed, ...this.#pending].filter((name) => !passed.has(name)))
     const wasAsked = (name: string) => this.#asked.has(name)
-    if (needed === undefined)
-      return nextVoters(onRival ? renews : takes, this.#tally(hoped), wasAsked)
+    if (needed === undefined) return nextVoters(this.#goal, this.#tally(hoped), wasAsked)
     const missing = this.#agreed.size >= needed ? ALL : Math.max(0, needed - hoped.size)
     return host.roster
       .voters(claim.key, ALL)
@@ -178,7 +191,7 @@ class Ballot {
   }
 
   #count(member: string, vote: Vote | undefined): void {
-    const { claim, onRival } = this.#round
+    const { claim, isRenewal, onRival } = this.#round
     this.#pending.delete(member)
     const wasLate = this.#late.delete(member)
     if (vote === undefined) return void this.#silent.add(member)
@@ -188,9 +201,9 @@ class Ballot {
     this.#size = Math.max(this.#size, vote.size)
     if (vote.claim === null) this.#isFull = true
     else if (vote.claim.run === claim.run) this.#agreed.add(member)
-    else if (onRival !== undefined) {
+    else if (isRenewal) {
       // A late member may name a finished run whose time is over. The next renewal shows a real rival.
-      if (!wasLate || vote.claim.stage !== 'done' || this.#agreed.size < 2) onRival(vote.claim)
+      if (!wasLate || vote.claim.stage !== 'done' || this.#agreed.size < 2) onRival?.(vote.claim)
     } else if (this.#rival === undefined || hasBegun(vote.claim)) this.#rival = vote.claim
   }
 

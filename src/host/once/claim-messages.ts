@@ -19,7 +19,7 @@ export interface ClaimRequest {
   readonly hasWon: boolean
   /** The run gets no vote while others wait for the key. */
   readonly yields?: boolean | undefined
-  /** The hash of the caller's panel. Runs with a quorum, and releases before 0.6, send none. */
+  /** The hash of the caller's panel, `NO_PANEL`, or absent: see `followsPanels`. */
   readonly view?: number | undefined
   /** The sender waits for this key, and wants a turn if it stays free for this time (deputy.ts). */
   readonly awaits?: { readonly key: string; readonly patienceMs: Millis } | undefined
@@ -42,6 +42,17 @@ export const REQUEST_CLAIMS_MAX = 500
 export const KEY_LENGTH_MAX = 1024
 export const CLAIM_MS_MAX = 31 * 24 * 3_600_000
 export const SIZE_MAX = 1_000_000
+
+/** The `view` of a run that follows the panels, in a request whose answer it does not read. */
+export const NO_PANEL = 0
+
+/**
+ * Whether the sender asks the voters of earlier panels itself (rule.ts). Runs with a quorum, trustees and releases
+ * before 0.6 do not, so the voter must await and pass on the keys for them.
+ */
+export function followsPanels({ view }: ClaimRequest): boolean {
+  return view !== undefined
+}
 
 export function writeRequest(
   { free, orphan, put, hasWon, yields, view, awaits }: ClaimRequest,

@@ -249,7 +249,7 @@ export class Leases implements AttemptParts, RunParts {
       rest = remaining(clock, limits)
     }
     pauses.throwIfEnded()
-    if (!this.settling.isNew && Number.isFinite(roster.metMs))
+    if (!this.settling.isStarting && Number.isFinite(roster.metMs))
       this.#readyUntilMs = clock.now() + READY_MS
     if (roster.earlierReleases.size > 0) this.#reportEarlierRelease()
     return rest

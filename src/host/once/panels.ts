@@ -2,7 +2,7 @@
 //
 // Invariant: a step stays until the keys have moved. Among up to `HORIZON` members, each one asks the others for their
 // progress, which usually takes a few round trips. Otherwise a step lasts for `HAND_OVER_MS`. A step that
-// stays too long only costs votes. A node is new for as long as its own join would stay.
+// stays too long only costs votes. A node is new for as long as its own join would stay, and settled afterwards.
 
 import { backOffMs } from '../../core/base/back-off.ts'
 import type { Millis } from '../../core/index.ts'
@@ -191,7 +191,7 @@ export class Panels {
     if (!this.#isNew && !this.#hasSteps()) return true
     // Newcomers that know only each other must not settle among themselves.
     const isVouched = [...this.#progressByName.values()].some(({ stage }) => stage === 'settled')
-    if (this.#isNew && this.#settling.isNew && !isVouched) return false
+    if (this.#isNew && this.#settling.isStarting && !isVouched) return false
     if (!maySettle(this.#host.selfName, this.#progress(), (name) => this.#progressByName.get(name)))
       return false
     this.#hasSettled = true

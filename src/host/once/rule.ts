@@ -56,7 +56,10 @@ export type Goal = (panel: Panel, tally: Tally) => boolean
 
 // ---- who votes ------------------------------------------------------------------------------
 
-/** The panels of a key now and before each step. `ranked` has the members of all those times, the nearest first. */
+/**
+ * The panels of a key now and before each step. `ranked` has the members of all those times, the nearest first.
+ * If a, b and c ran, d joined and then b was lost, they are [a c d], [a GONE c d] and [a GONE c].
+ */
 export function panelsOf(
   ranked: readonly string[],
   present: ReadonlySet<string>,
@@ -67,6 +70,7 @@ export function panelsOf(
   const addPanel = () => {
     const names = ranked.filter((name) => stateByName.get(name) !== 'joined').slice(0, PANEL_SIZE)
     // Two of the other three meet every three of four, and a member that left has handed over its part of a tie.
+    // So after d has left [a b c d], the panel is [a b c]. As [a b c GONE] it would need all three, and wait for a late one.
     const spare = names.length === 4 && names.find((name) => stateByName.get(name) === 'left')
     const panel = names
       .filter((name) => name !== spare)
@@ -168,7 +172,11 @@ function knowsPast({ agreed, horizon, silent, viewByName }: Tally): boolean {
   return horizon().every((name) => agreed.has(name) || (passesSilent && silent.has(name)))
 }
 
-/** A new process may have replaced a voter unnoticed. It counts in a panel that a settled member has seen it enter. */
+/**
+ * A new process may have replaced a voter unnoticed. It counts in a panel that a settled member has seen it enter.
+ * If a reports [a b c] and before that [a b], the new c counts in [a b c]. If a reports only [a b c], it may mean an
+ * earlier c, whose claims are lost. Then a and c are no majority, and the run needs b too.
+ */
 function remembers(name: string, panel: Panel, { viewByName }: Tally): boolean {
   const own = viewByName.get(name)
   if (own?.isNew !== true) return true

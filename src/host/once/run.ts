@@ -17,7 +17,6 @@ import type { AskOptions, Voter } from './voter.ts'
 
 /** A shorter time may be over when a claim arrives. */
 const SHORT_TTL_MS = 1000
-const ignore = () => {}
 
 export interface RunParts {
   readonly host: TableHost
@@ -89,7 +88,8 @@ export class Run {
       isOrdered,
       awaitsAll,
       members: goesToAll ? roster.voters(key, ALL) : panel.slice(0, NEAREST),
-      onRival: onRival ?? (goesToAll ? ignore : undefined),
+      isRenewal: hasWon || goesToAll,
+      onRival,
       ask: (member) => this.#askMember(member, claim, options),
       ownView: () => voter.panels.viewOf(key),
       horizon: () => roster.voters(key, HORIZON),
@@ -169,7 +169,6 @@ export class Run {
     voter.keepOwn(claim)
     // The caller may ask for a short-lived key again at once, and a late voter would still name this run.
     const confirming = this.ask(claim, {
-      onRival: ignore,
       awaitsAll: ttlMs < SHORT_TTL_MS && !claim.hasQuorum,
     })
     for (const member of new Set([...this.#recipientsOfEnd(), ...voter.onOtherHost(claim)])) {

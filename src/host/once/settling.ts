@@ -1,9 +1,9 @@
 // Decides when a node that has just started may ask for keys.
 //
 // Members that start together know different parts of the cluster, and a restarted seed may not have
-// been found yet. Two runs could then win among different voters. A node is settled once that time has
-// passed. It need not wait if it has run alone, or if such a member or a settled one vouches for it
-// by naming its voters.
+// been found yet. Two runs could then win among different voters. A node is starting until that time has
+// passed. It need not wait if it has run alone, or if such a member or one past its start vouches for it
+// by naming its voters. "New" and "settled" mean something else: whether the keys have moved (panels.ts).
 
 import { backOffMs } from '../../core/base/back-off.ts'
 import type { Millis } from '../../core/index.ts'
@@ -69,7 +69,7 @@ export class Settling {
   }
 
   /** Whether this node may not know all members yet, or they may not know it. */
-  get isNew(): boolean {
+  get isStarting(): boolean {
     const { host, mayBeSought } = this.#parts
     return mayBeSought() || host.clock.now() < host.roster.metMs + SETTLE_MS
   }
@@ -89,7 +89,7 @@ export class Settling {
   /** Returns whether this node may ask for keys now. */
   #admit(): boolean {
     const { roster } = this.#parts.host
-    if (!this.isNew) {
+    if (!this.isStarting) {
       this.#hasAskedAlone ||= !Number.isFinite(roster.metMs)
       return true
     }
@@ -117,7 +117,7 @@ export class Settling {
     const others = members.filter((name) => name !== selfName && roster.releaseOf(name).namesVoters)
     if (others.length === 0) return
     this.#nextQuestionMs = nowMs + backOffMs(this.#questions++, 5 * PROGRESS_MS, SETTLE_MS)
-    // A member that is not settled names no voters, and earlier releases refuse the question.
+    // A member that is still starting names no voters, and earlier releases refuse the question.
     for (const member of others) this.#ask(member).catch(() => {})
   }
 
@@ -132,8 +132,8 @@ export class Settling {
   /** Leaves out members that have just joined, as its own runs do. */
   #answer(): readonly string[] {
     const { roster } = this.#parts.host
-    const isSettled = Number.isFinite(roster.metMs) && !this.isNew
-    if (!isSettled && !this.hasRunAlone) return []
+    const isPastStart = Number.isFinite(roster.metMs) && !this.isStarting
+    if (!isPastStart && !this.hasRunAlone) return []
     return [...roster.names].filter((name) => !roster.hasJoinedWithin(name, HOLD_MS))
   }
 }

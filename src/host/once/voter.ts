@@ -21,7 +21,9 @@ import { ClaimBatches } from './claim-batches.ts'
 import {
   type ClaimReply,
   type ClaimRequest,
+  followsPanels,
   type KeyOfRun,
+  NO_PANEL,
   REQUEST_CLAIMS_MAX,
   readRow,
   writeRow,
@@ -126,7 +128,7 @@ export class Voter {
 
   /** Frees a key at a member, for a run that has not won. It waits there as the run's votes do, and so keeps their order. */
   withdraw(member: string, { key, run }: KeyOfRun, hasQuorum: boolean): void {
-    const view = hasQuorum ? undefined : 0
+    const view = hasQuorum ? undefined : NO_PANEL
     this.#send(member, { free: { key, run }, put: [], hasWon: false, view }).catch(() => {})
   }
 
@@ -143,7 +145,7 @@ export class Voter {
   /** Keeps a finished key of this process, which so never repeats that job. */
   keepOwn(claim: Claim): void {
     if (this.#claims.hasSpareRoom(this.#host.clock.now()))
-      this.#put(claim, { put: [], hasWon: true, view: 0 })
+      this.#put(claim, { put: [], hasWon: true, view: NO_PANEL })
   }
 
   /** One member of another host, if the nearest members of a finished key share theirs. */
@@ -232,7 +234,7 @@ export class Voter {
     // Earlier releases ask leaves too. They go on to the next member after an answer without a vote.
     if (!hasWon && key !== undefined && roster.isSelfLeaf) return { size: roster.size, claims: [] }
     if (key !== undefined) this.panels.open()
-    const needsKeys = !hasWon && view === undefined
+    const needsKeys = !hasWon && !followsPanels(request)
     const abstains = needsKeys && !roster.isFew && clock.now() < roster.metMs + SETTLE_MS
     const filling = needsKeys && !abstains ? handOver.filled(FILL_MS) : undefined
     if (filling !== undefined) await filling
@@ -241,7 +243,7 @@ export class Voter {
     if (awaits !== undefined) this.deputy.add(awaits.key, from, awaits.patienceMs)
     if (abstains) return { size: roster.size, claims: [] }
     const claims = put.map((claim) => this.#put(claim, request))
-    if (view !== undefined && key !== undefined) {
+    if (followsPanels(request) && key !== undefined) {
       const { isNew, panels, processes } = this.panels.viewOf(key)
       const isSame = panels.every((panel) => hashOfPanel(panel) === view)
       return {
@@ -270,7 +272,8 @@ export class Voter {
     this.deputy.keyChanged(key)
   }
 
-  #put(claim: Claim, { hasWon, yields, view }: ClaimRequest): Claim | null {
+  #put(claim: Claim, request: ClaimRequest): Claim | null {
+    const { hasWon, yields } = request
     const { key, run } = claim
     const nowMs = this.#host.clock.now()
     if (yields && this.lines.isAwaited(key) && this.#claims.get(key, nowMs) === undefined)
@@ -278,8 +281,8 @@ export class Voter {
     const held = this.#claims[hasWon ? 'merge' : 'acquire'](claim, nowMs)
     if (held === undefined) this.#onFull(1)
     else if (held.run === run) {
-      if (view === undefined) this.#handOver.changed(key, copiesOf(held))
-      else this.#handOver.shared(key)
+      if (followsPanels(request)) this.#handOver.shared(key)
+      else this.#handOver.changed(key, copiesOf(held))
       this.#noteKept(held)
     } else if (held.stage === 'done') void this.#verify(held)
     else this.#blocking.add(held)
