@@ -4,6 +4,8 @@
 import { HearsayError } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 
+/** These errors name the wrong argument themselves. */
+const OF_ARGUMENTS = ['HEARSAY_CONFIG', 'HEARSAY_TOO_LARGE']
 /** One error can end 100,000 calls of the same name, and a copy for each would block the process. */
 const lastCopies = new WeakMap<Error, HearsayError>()
 
@@ -12,7 +14,7 @@ export function namedError<T>(error: T, call: string, name: string, waiting?: Wa
   if (!(error instanceof HearsayError) || error === waiting?.signal?.reason) return error
   const { cause, code, message, problems, reason } = error
   const start = `${call} ${name}: `
-  if (code === 'HEARSAY_CONFIG' || message.startsWith(start)) return error
+  if (OF_ARGUMENTS.includes(code) || message.startsWith(start)) return error
   const text = start + (message.startsWith(`${call}: `) ? message.slice(call.length + 2) : message)
   const last = lastCopies.get(error)
   const details = { cause, problems, ...(reason && { reason }) }
