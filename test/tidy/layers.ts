@@ -124,6 +124,7 @@ export const layers: readonly Layer[] = [
       'src/core/wire/state-limits.ts',
       'src/agent/activity/summary.ts',
       'src/agent/internal-maps.ts',
+      'src/agent/size-text.ts',
       'src/host/base/slow-texts.ts',
     ],
     mayTypes: [

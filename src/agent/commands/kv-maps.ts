@@ -2,7 +2,7 @@
 
 import type { RunCommand } from '../command.ts'
 import { exits } from '../contract.ts'
-import { sizeText } from '../terminal/keys-table.ts'
+import { sizeText } from '../size-text.ts'
 import { plural } from '../terminal/text.ts'
 
 /** Prints a row for each of them. */

@@ -1,7 +1,7 @@
 // Removes a failed or left member at this node and at every living member that runs hearsay.
 
-import { HearsayError } from '../../core/index.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { isUnsupported } from '../../host/links/errors.ts'
 import { answerOf, REMOVE_REQUEST } from '../../host/members/removal.ts'
 import type { RemovedAt } from './shapes.ts'
 
@@ -29,7 +29,6 @@ async function ask(node: Node, member: string, name: string): Promise<string> {
   try {
     return (await node.request(member, REMOVE_REQUEST, name, { timeoutMs: ANSWER_WITHIN_MS })).text
   } catch (error) {
-    const reason = error instanceof HearsayError ? error.reason : undefined
-    return reason === 'no-listener' || reason === 'release' ? 'unsupported' : 'silent'
+    return isUnsupported(error) ? 'unsupported' : 'silent'
   }
 }

@@ -1,7 +1,7 @@
 // Formats a change of a key as a line for people.
 
 import type { StreamItem } from '../http/shapes.ts'
-import { sizeText } from './keys-table.ts'
+import { sizeText } from '../size-text.ts'
 import type { Paint, Shade } from './style.ts'
 import { visible } from './text.ts'
 import { clockText, parseTimestamp } from './time.ts'

@@ -2,6 +2,7 @@
 
 import type { ListedSharedKey } from '../http/shared-shapes.ts'
 import type { ListedKey } from '../http/state-shapes.ts'
+import { sizeText } from '../size-text.ts'
 import type { Cell, Table } from './table.ts'
 import { ageText, parseTimestamp } from './time.ts'
 
@@ -38,11 +39,4 @@ function sizeAndValue(
     [...ends, ...(isLease ? ['lease'] : [])].join(', ') || '-',
     preview === null ? { text: 'bytes', shade: 'dim' } : preview,
   ]
-}
-
-/** `12 B`, `3.4 KiB`. */
-export function sizeText(bytes: number): string {
-  if (bytes < 1024) return `${bytes} B`
-  if (bytes < 1_048_576) return `${(bytes / 1024).toFixed(1)} KiB`
-  return `${(bytes / 1_048_576).toFixed(1)} MiB`
 }

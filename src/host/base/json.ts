@@ -94,7 +94,7 @@ function lossInForm(value: object, form: unknown): string | undefined {
 }
 
 /** An object without a class, of any realm. */
-function isPlain(value: object): boolean {
+export function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value)
   return prototype === null || Object.getPrototypeOf(prototype) === null
 }

@@ -34,6 +34,11 @@ export function reasonOf(error: unknown): string | undefined {
   return error instanceof HearsayError ? (error.reason ?? error.code) : undefined
 }
 
+/** Whether the member does not know a request of the library, since it runs an earlier release or another program. */
+export function isUnsupported(error: unknown): boolean {
+  return reasonOf(error) === 'no-listener' || reasonOf(error) === 'release'
+}
+
 export function notTaken(
   reason: NotTakenReason,
   name: string,

@@ -2,6 +2,7 @@
 // instead, because the receiver would apply the transforms a second time. A Standard Schema does not
 // list its fields, so this file finds them by validating copies.
 
+import { isPlain } from '../base/json.ts'
 import { isObject } from '../base/texts.ts'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -192,9 +193,4 @@ function isData(value: unknown): value is Fields {
 /** An instance whose content cannot be seen. */
 function isOpaque(value: unknown): boolean {
   return isObject(value) && !isPlain(value) && Object.keys(value).length === 0
-}
-
-function isPlain(value: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value)
-  return prototype === null || Object.getPrototypeOf(prototype) === null
 }

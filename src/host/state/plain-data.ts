@@ -1,14 +1,12 @@
 // Compares and changes the values that go into a schema and come out of it. No function changes its argument.
 
+import { isPlain } from '../base/json.ts'
+
 export type Fields = Readonly<Record<string, unknown>>
 export type Path = readonly string[]
 
-/** An object without a class, of any realm. */
-export function isFields(value: unknown): value is Fields {
-  if (typeof value !== 'object' || value === null) return false
-  const prototype: unknown = Object.getPrototypeOf(value)
-  return prototype === null || Object.getPrototypeOf(prototype) === null
-}
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && isPlain(value)
 
 export function partOf(value: unknown, key: string): unknown {
   const has = typeof value === 'object' && value !== null && Object.hasOwn(value, key)

@@ -2,13 +2,14 @@
 // it has not seen a write of the key that this node holds, or still reads what this node has deleted.
 // Any member can ask, also when the writer is gone.
 
-import { HearsayError, type StateReads } from '../../core/index.ts'
+import type { StateReads } from '../../core/index.ts'
 import { crc32 } from '../../core/wire/index.ts'
 import type { Message, NodeMessages } from '../api/messages-api.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { KeyComparison, UncomparedMember } from '../api/shared-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { checkOptions } from '../base/option-names.ts'
+import { isUnsupported } from '../links/errors.ts'
 import { checkedPlace } from './state-explain.ts'
 
 const REQUEST = 'hearsay:compare'
@@ -122,8 +123,7 @@ function judge(reads: Reads, ours: Question, theirs: Difference | null): readonl
 }
 
 function reasonOf(error: unknown): readonly Verdict[] {
-  const reason = error instanceof HearsayError ? error.reason : undefined
-  return [reason === 'no-listener' || reason === 'release' ? 'unsupported' : 'silent']
+  return [isUnsupported(error) ? 'unsupported' : 'silent']
 }
 
 /** Reads a question or an answer; throws if its writes are not well-formed. */

@@ -12,7 +12,7 @@ import { Condition } from '../async/condition.ts'
 import { ENDED } from '../async/on-abort.ts'
 import { waitAtMost } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
-import { reasonOf } from '../links/errors.ts'
+import { isUnsupported } from '../links/errors.ts'
 
 export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
@@ -219,7 +219,7 @@ export class Search {
       return text === 'yes' || text === 'sought' ? text : 'no'
     } catch (error) {
       // Earlier releases cannot say, and count as they do among themselves.
-      return reasonOf(error) === 'no-listener' || reasonOf(error) === 'release' ? 'yes' : undefined
+      return isUnsupported(error) ? 'yes' : undefined
     }
   }
 

@@ -9,13 +9,14 @@ import {
   topicsOf,
 } from '../../agent/activity/summary.ts'
 import type { Survey } from '../../agent/http/activity-shapes.ts'
+import { sizeText } from '../../agent/size-text.ts'
 import { SLOW_FIX, SLOWED_CALLS } from '../../host/base/slow-texts.ts'
 import { listText, spanText } from '../case/case-summary.ts'
 import { get } from '../dashboard/api.ts'
 import { nowMs } from '../dashboard/cluster.ts'
 import { useLatest } from '../dashboard/use-latest.ts'
 import { counted } from '../plurals.ts'
-import { numberText, sizeText } from '../state/summary.ts'
+import { numberText } from '../state/summary.ts'
 import { RateCharts } from './rate-charts.tsx'
 
 const EVERY_MS = 3000

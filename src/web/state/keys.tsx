@@ -1,13 +1,13 @@
 // The keys of a shared map, the elements of a set, or the own keys of all members, in parts.
 
 import { type Signal, useSignal } from '@preact/signals'
+import { sizeText } from '../../agent/size-text.ts'
 import { agoText } from '../case/case-summary.ts'
 import { nowMs, skewMs } from '../dashboard/cluster.ts'
 import { type ElementsJson, pathOf, type SharedKeyListJson, type StateKeyListJson } from './api.ts'
 import { stateLink } from './links.ts'
 import { PART, Pager } from './pager.tsx'
 import { Prefix } from './prefix.tsx'
-import { sizeText } from './summary.ts'
 import { useAnswer } from './use-answer.ts'
 
 export interface KeysProps {

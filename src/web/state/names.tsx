@@ -2,11 +2,12 @@
 
 import { useSignal } from '@preact/signals'
 import { isInternalMap } from '../../agent/internal-maps.ts'
+import { sizeText } from '../../agent/size-text.ts'
 import { pathOf, type SharedMapListJson } from './api.ts'
 import { stateLink } from './links.ts'
 import { PART, Pager } from './pager.tsx'
 import { Prefix } from './prefix.tsx'
-import { numberText, sizeText } from './summary.ts'
+import { numberText } from './summary.ts'
 import { useAnswer } from './use-answer.ts'
 
 export function Names() {

@@ -1,11 +1,11 @@
 // One key of a shared map, or another shared value: what it is, who wrote it, and who may lack it.
 
+import { sizeText } from '../../agent/size-text.ts'
 import { agoText } from '../case/case-summary.ts'
 import { mayWrite, nowMs, skewMs } from '../dashboard/cluster.ts'
 import { type ExplanationJson, pathOf, type SharedKeyJson } from './api.ts'
 import { Change } from './change.tsx'
 import { Holders } from './holders.tsx'
-import { sizeText } from './summary.ts'
 import { useAnswer } from './use-answer.ts'
 
 export interface OneKeyProps {

@@ -1,13 +1,14 @@
 // The start of the State page: one sentence, how much is held, what waits, and all names.
 
 import { PRESENCE_MAP } from '../../agent/internal-maps.ts'
+import { sizeText } from '../../agent/size-text.ts'
 import { agoText } from '../case/case-summary.ts'
 import { list, nowMs, skewMs } from '../dashboard/cluster.ts'
 import { caseLink } from '../dashboard/links.ts'
 import type { LaggardListJson, SharedMapListJson, StateStatsJson } from './api.ts'
 import { pathOf } from './api.ts'
 import { Names } from './names.tsx'
-import { calmText, noticesOf, numberText, percentText, shares, sizeText } from './summary.ts'
+import { calmText, noticesOf, numberText, percentText, shares } from './summary.ts'
 import { useAnswer } from './use-answer.ts'
 
 export function Overview() {

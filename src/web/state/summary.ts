@@ -54,13 +54,6 @@ export function percentText(share: number): string {
   return `${Math.floor(share * 100)} %`
 }
 
-/** `12 B`, `3.4 KiB`. */
-export function sizeText(bytes: number): string {
-  if (bytes < 1024) return `${bytes} B`
-  if (bytes < 1_048_576) return `${(bytes / 1024).toFixed(1)} KiB`
-  return `${(bytes / 1_048_576).toFixed(1)} MiB`
-}
-
 /** A number with spaces between its thousands. */
 export function numberText(value: number): string {
   return String(value).replaceAll(/\B(?=(\d{3})+$)/g, '\u202f')
