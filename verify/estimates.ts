@@ -54,7 +54,7 @@ async function check(application: Application): Promise<void> {
     const tested = roundsOf(library, application)
     const loss = await findLoss(expected, tested)
     if (loss === undefined) continue
-    const conflict = against ? undefined : conflictOf(application, loss)
+    const conflict = against ? undefined : conflictOf(application, loss, name)
     const isKnown =
       conflict !== undefined &&
       !(await findLoss(roundsOf(await loadLibrary(FIRST, edits), application), tested))

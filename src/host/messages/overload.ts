@@ -42,6 +42,8 @@ const DISORDER_SHARE = 0.15
 const BYPASS_SHARE = 0.75
 /** With this share of its length, that queue must be quicker than at its onset. */
 const FEW_SHARE = 0.7
+/** Older runs lose half of their weight in the pace at most this often. */
+const FADE_MS = 100
 
 export class Overload {
   readonly #before = new QueueBefore()
@@ -205,6 +207,7 @@ class QueueInside {
 class Pace {
   #spanMs: Millis = 0
   #ends = 0
+  #fadedMs: Millis = 0
   #lastEndMs: Millis = 0
 
   get msPerRun(): Millis {
@@ -214,11 +217,18 @@ class Pace {
   ended({ atMs, leftMs, runs }: Arrival, tookMs: Millis): void {
     const gapMs = Math.min(tookMs, atMs + tookMs - this.#lastEndMs)
     this.#lastEndMs = atMs + tookMs
+    this.#fade(this.#lastEndMs)
     // Runs that end just after their deadline may have stopped at their signal. They must not make the queue seem fast.
     const mayHaveStopped = tookMs > leftMs && FILL_SHARE * tookMs < leftMs
     this.#spanMs += mayHaveStopped ? Math.max(this.msPerRun, tookMs / runs) : gapMs
-    // Many runs may end in one turn of the event loop, so the mean must also span some time.
-    if (++this.#ends < 2 * SAMPLES || this.#spanMs < QUEUED_SHARE * leftMs) return
+    this.#ends++
+  }
+
+  /** Many runs may end in one turn of the event loop. Fading in its middle would split them from their time. */
+  #fade(nowMs: Millis): void {
+    if (nowMs - this.#fadedMs < FADE_MS) return
+    this.#fadedMs = nowMs
+    if (this.#ends < 2 * SAMPLES) return
     this.#spanMs /= 2
     this.#ends /= 2
   }

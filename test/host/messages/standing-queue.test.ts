@@ -13,6 +13,8 @@ interface Request {
   readonly computesMs?: number
   readonly poolMs?: number
   readonly awaitsMs?: number
+  /** It ends at a multiple of this time. */
+  readonly turnMs?: number
   readonly honoursSignal?: boolean
 }
 
@@ -47,8 +49,10 @@ function play(requests: readonly Request[]) {
     atMs += computesMs
     const isSkipped = request.honoursSignal && poolFreeMs > sentMs + timeoutMs
     poolFreeMs = Math.max(poolFreeMs, atMs) + (isSkipped ? 0 : poolMs)
-    open.push({ arrival, endMs: poolFreeMs + awaitsMs })
-    return poolFreeMs + awaitsMs <= sentMs + timeoutMs ? 'answered' : 'missed'
+    const { turnMs = 1 } = request
+    const endMs = turnMs * Math.ceil((poolFreeMs + awaitsMs) / turnMs)
+    open.push({ arrival, endMs })
+    return endMs <= sentMs + timeoutMs ? 'answered' : 'missed'
   })
 }
 
@@ -124,4 +128,36 @@ test('a pool that is never idle answers a burst that just fits, some time after 
   const fullLoad = steady(20, 4, (ms) => ({ sentMs: 6500 + ms, ...work }))
   const burst = steady(13, 1, () => ({ sentMs: 10_500, ...work }))
   expect(countOf(play([...overload, ...fullLoad, ...burst]).slice(-13), 'answered')).toBe(13)
+})
+
+test('a queue that stands for long refuses nothing while all runs end in time', () => {
+  const requests = steady(50, 5, () => ({ readMs: 480, computesMs: 20, awaitsMs: 480 }))
+  expect(new Set(play(requests))).toEqual(new Set(['answered']))
+})
+
+test('a queue that has stood for less than the limit of a request does not refuse it', () => {
+  const work = { readMs: 900, computesMs: 20, awaitsMs: 700 }
+  const hasty = steady(50, 1, () => ({ sentMs: 0, ...work }))
+  const patient = { ...work, sentMs: 0, readMs: 1700, timeoutMs: 2500 }
+  expect(play([...hasty, patient]).at(-1)).toBe('answered')
+})
+
+test('a queue refuses no request whose limit most runs outlast anyway', () => {
+  const work = { computesMs: 20, awaitsMs: 700 }
+  const cached = { sentMs: 5000, timeoutMs: 600 }
+  expect(play([...steady(100, 5, () => work), cached]).at(-1)).toBe('answered')
+})
+
+test('a service that slows to about the limit is not taken for a queue after a few misses', () => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const random = new Random(seed)
+    const awaitsMs = (ms: number) => Math.min(1000, ms / 5) * (0.8 + 0.4 * random.fraction())
+    expect(play(steady(40, 8, (ms) => ({ awaitsMs: awaitsMs(ms) })))).not.toContain('refused')
+  }
+})
+
+test('a pool whose runs end in bunches misses no deadline once it refuses', () => {
+  const bunched = steady(1000, 6, () => ({ poolMs: 2, turnMs: 64 }))
+  const outcomes = play(bunched)
+  expect(outcomes.slice(outcomes.indexOf('refused'))).not.toContain('missed')
 })
