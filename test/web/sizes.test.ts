@@ -6,7 +6,8 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { Served } from '../../src/agent/index.ts'
-import { startBrowser, violations } from './support/browser.ts'
+import { FakeWorld } from '../agent/support/fake-world.ts'
+import { headline, startBrowser, violations } from './support/browser.ts'
 import { HOSTILE, nodeAmong } from './support/fake-cluster.ts'
 import { serveAgent } from './support/served.ts'
 
@@ -31,8 +32,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-async function dashboardAmong(others: number): Promise<Page> {
-  const served = await serveAgent(await nodeAmong(others))
+async function dashboardAmong(others: number, world?: FakeWorld): Promise<Page> {
+  const served = await serveAgent(await nodeAmong(others, world))
   open.push(served)
   const page = await (await browser.newContext()).newPage()
   page.on('pageerror', (error) => expect.fail(String(error)))
@@ -44,6 +45,42 @@ test('a member that is alone is told how to get company', async () => {
   const page = await dashboardAmong(0)
   await page.getByRole('heading', { name: 'ann is alone' }).waitFor()
   expect(await page.locator('main').textContent()).toContain('hearsay agent --join 127.0.0.1:7946')
+})
+
+test('after many deployments the living members come first, and those that left are folded', async () => {
+  const world = new FakeWorld()
+  for (let at = 0; at <= 70; at++) {
+    const [name, address] = [`old-web-${at}`, `10.0.1.${at}:7946`]
+    const status = at === 0 ? 'failed' : 'left'
+    world.rowByName.set(name, { status, incarnation: 1, options: { name }, address })
+  }
+  const page = await dashboardAmong(2, world)
+  const fold = page.getByText('70 members have left')
+  await fold.waitFor()
+  const tiles = await page.locator('.tile a').allTextContents()
+  expect(tiles).toEqual(['ann', 'web-1', 'web-2', 'old-web-0'])
+  const left = page.locator('main details a').first()
+  expect(await left.isVisible()).toBe(false)
+  await fold.click()
+  await left.waitFor()
+  expect(await violations(page)).toEqual([])
+  await page.getByLabel('Find a member').fill('web')
+  await page.getByText('73 found').waitFor()
+  expect(await page.locator('.found a').first().textContent()).toBe('web-1')
+})
+
+test('different views are the headline only if they last', async () => {
+  const page = await dashboardAmong(2)
+  await headline(page, 'All 3 members are alive')
+  const groups = [{ members: ['ann', 'web-1'] }, { members: ['web-2'] }]
+  let asked = 0
+  await page.route('**/v1/views*', (route) => {
+    asked++
+    return route.fulfill({ json: { groups, silent: [] } })
+  })
+  await page.reload()
+  await headline(page, 'Members see 2 different clusters.')
+  expect(asked).toBeGreaterThanOrEqual(3)
 })
 
 describe('a thousand members', () => {

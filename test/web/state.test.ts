@@ -66,7 +66,7 @@ test('an empty store says how to write the first value', async () => {
 
 test('the names of all shared values lead to their keys', async () => {
   const page = await show(small)
-  await headline(page, '3 of 6 other members have confirmed all that ann wrote.')
+  await headline(page, 'ann shares its state with 5 other members.')
   await page.getByRole('row', { name: 'prices map 20' }).waitFor()
   await page.getByRole('link', { name: 'visits' }).click()
   await page.getByText('The value is 3; made of one slot.').waitFor()

@@ -1,7 +1,7 @@
 // The state of the cluster for this page. It is read again when the agent reports an event, and
 // every few seconds. A hidden tab has no connection; a lost connection is opened again.
 
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 import { browserNowMs } from '../clock.ts'
 import {
   ApiError,
@@ -23,12 +23,16 @@ const VIEWS_MS = 15_000
 const SETTLE_MS = 150
 /** The page compares views again this long after the last change, once it has spread. */
 const SPREAD_MS = 1500
+/** Views differ while any news spreads, so the page shows a difference only if it finds one so often in a row. */
+const DIFFERENCES_MIN = 3
 
 const RUMORS_MAX = 50
 
 export type Line = 'connecting' | 'live' | 'lost' | 'locked'
 
 export const list = signal<readonly MemberJson[]>([])
+/** The members that have not left. Each deployment adds to the others. */
+export const present = computed(() => list.value.filter(({ status }) => status !== 'left'))
 export const seenBy = signal('')
 /** When the list was read, by this browser's clock. */
 export const readAtMs = signal<number | undefined>(undefined)
@@ -62,6 +66,7 @@ const stream = new EventStream({
 })
 let settling: number | undefined
 let spreading: number | undefined
+let differences = 0
 
 /** Begins to follow the cluster, for as long as the page is open. */
 export function follow(): void {
@@ -97,6 +102,10 @@ function look(): void {
 function soon(): void {
   clearTimeout(settling)
   settling = setTimeout(refresh, SETTLE_MS)
+  compareSoon()
+}
+
+function compareSoon(): void {
   clearTimeout(spreading)
   spreading = setTimeout(compare, SPREAD_MS)
 }
@@ -121,7 +130,11 @@ async function refresh(): Promise<void> {
 async function compare(): Promise<void> {
   if (document.hidden) return
   try {
-    agreement.value = await views()
+    const found = await views()
+    differences = found.groups.length > 1 ? differences + 1 : 0
+    const isInDoubt = differences > 0 && differences < DIFFERENCES_MIN
+    agreement.value = isInDoubt ? undefined : found
+    if (isInDoubt) compareSoon()
   } catch {
     // The header says that the agent does not answer; old answers of others would mislead.
     agreement.value = undefined

@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { MemberJson } from './api.ts'
-import { list } from './cluster.ts'
+import { present } from './cluster.ts'
 import { MemberNames } from './member-names.tsx'
 import { MemberSquares } from './member-squares.tsx'
 
@@ -10,8 +10,8 @@ const GROUPS_MAX = 50
 
 export function Crowd() {
   const tag = useSignal('')
-  const tags = [...new Set(list.value.flatMap((member) => Object.keys(member.tags)))].sort()
-  const groups = groupsBy(tag.value, list.value)
+  const tags = [...new Set(present.value.flatMap((member) => Object.keys(member.tags)))].sort()
+  const groups = groupsBy(tag.value, present.value)
   return (
     <>
       <p>
@@ -43,7 +43,7 @@ export function Crowd() {
       ))}
       {groups.length > GROUPS_MAX && <p>and {groups.length - GROUPS_MAX} more groups</p>}
       <MemberNames
-        members={list.value.filter(({ status }) => status === 'suspect' || status === 'failed')}
+        members={present.value.filter(({ status }) => status === 'suspect' || status === 'failed')}
       />
     </>
   )

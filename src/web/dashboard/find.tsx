@@ -6,13 +6,14 @@ import { useKey } from '../keys.tsx'
 import type { MemberJson } from './api.ts'
 import { list } from './cluster.ts'
 import { caseLink } from './links.ts'
-import { MemberNames } from './member-names.tsx'
+import { livingFirst, MemberNames } from './member-names.tsx'
 
 export function Find() {
   const text = useSignal('')
   const input = useRef<HTMLInputElement>(null)
   useKey('/', () => input.current?.select())
-  const found = text.value === '' ? [] : list.value.filter((member) => matches(member, text.value))
+  const found =
+    text.value === '' ? [] : livingFirst(list.value.filter((one) => matches(one, text.value)))
   const leave = (): void => {
     text.value = ''
     input.current?.blur()

@@ -12,6 +12,12 @@ export const STATUS = {
   left: '– left',
 } as const
 
+const RANK = { alive: 0, suspect: 0, failed: 1, left: 2 } as const
+
+export function livingFirst(members: readonly MemberJson[]): readonly MemberJson[] {
+  return members.toSorted((one, other) => RANK[one.status] - RANK[other.status])
+}
+
 export function MemberNames({ members }: { readonly members: readonly MemberJson[] }) {
   return (
     <ul class="names">

@@ -1,13 +1,13 @@
-// The page Now: one sentence, three figures, and all members at a glance.
+// The page Now: one sentence, three figures, and the members at a glance. Those that have left are folded.
 
 import { useComputed } from '@preact/signals'
 import { NextStep } from '../case/case-card.tsx'
 import { agoText, summarizeCase } from '../case/case-summary.ts'
 import type { MemberJson } from './api.ts'
-import { agreement, list, nowMs, own, readAtMs, seenBy, skewMs } from './cluster.ts'
+import { agreement, list, nowMs, own, present, readAtMs, seenBy, skewMs } from './cluster.ts'
 import { Crowd } from './crowd.tsx'
 import { caseLink } from './links.ts'
-import { STATUS } from './member-names.tsx'
+import { livingFirst, MemberNames, STATUS } from './member-names.tsx'
 import { calmText, type Known, troublesOf } from './summary.ts'
 import { useWhy } from './use-why.ts'
 
@@ -21,7 +21,8 @@ export function Now() {
     <section>
       <News />
       <Figures />
-      {list.value.length <= TILES_MAX ? <Tiles /> : <Crowd />}
+      {present.value.length <= TILES_MAX ? <Tiles /> : <Crowd />}
+      <Left />
     </section>
   )
 }
@@ -29,7 +30,7 @@ export function Now() {
 /** Shows problems and their ages. A component of its own, so that the clock redraws no squares. */
 function News() {
   const known = useComputed<Known>(() => ({
-    list: list.value,
+    list: present.value,
     seenBy: seenBy.value,
     agreement: agreement.value,
     nowMs: nowMs.value + skewMs.value,
@@ -88,7 +89,7 @@ function firstStep(next: string): string {
 
 /** Shows how to start a second member, if there is only one. */
 function Invitation() {
-  const [first, ...others] = list.value
+  const [first, ...others] = present.value
   if (first === undefined || others.length > 0) return null
   return (
     <p>
@@ -99,7 +100,6 @@ function Invitation() {
 
 function Figures() {
   const alive = list.value.filter(({ status }) => status === 'alive').length
-  const present = list.value.filter(({ status }) => status !== 'left').length
   const groups = agreement.value?.groups ?? []
   const answered = groups.reduce((sum, group) => sum + group.members.length, 0)
   const agreeing = Math.max(0, ...groups.map((group) => group.members.length))
@@ -109,7 +109,7 @@ function Figures() {
       <div>
         <dt>members alive</dt>
         <dd>
-          {alive} of {present}
+          {alive} of {present.value.length}
         </dd>
       </div>
       <div>
@@ -128,7 +128,7 @@ function Tiles() {
   const at = nowMs.value + skewMs.value
   return (
     <ul class="tiles">
-      {list.value.map((member) => (
+      {livingFirst(present.value).map((member) => (
         <li key={member.name} class={`tile ${member.status}`}>
           <a href={caseLink(member.name)} title={member.name}>
             {member.name}
@@ -140,6 +140,20 @@ function Tiles() {
         </li>
       ))}
     </ul>
+  )
+}
+
+/** The latest first. */
+function Left() {
+  const left = list.value
+    .filter(({ status }) => status === 'left')
+    .sort((one, other) => Date.parse(other.since) - Date.parse(one.since))
+  if (left.length === 0) return null
+  return (
+    <details>
+      <summary>{left.length === 1 ? '1 member has' : `${left.length} members have`} left</summary>
+      <MemberNames members={left} />
+    </details>
   )
 }
 

@@ -139,7 +139,9 @@ interface NameBox {
   readonly y: number
 }
 
-const shortened = (name: string): string => (name.length > 12 ? `${name.slice(0, 11)}…` : name)
+/** Keeps both ends, since the names of pods differ only in the last letters. */
+const shortened = (name: string): string =>
+  name.length > 12 ? `${name.slice(0, 6)}…${name.slice(-5)}` : name
 
 function Told({
   from,

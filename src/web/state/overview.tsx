@@ -136,10 +136,10 @@ function Laggards({ name }: { readonly name: string }) {
   if (found === undefined || found.laggards.length === 0) return null
   return (
     <>
-      <h2>Members that have not confirmed all writes of {name}</h2>
+      <h2>Writes of {name} that await confirmation</h2>
       <p class="lead">
-        A member confirms them the next time that it compares its state with {name}. In a large
-        cluster that takes minutes.
+        Some are normal while {name} writes. A member usually has a write at once, but confirms it
+        the next time that it compares its state with {name}. In a large cluster that takes minutes.
       </p>
       <table class="receipts">
         <thead>

@@ -34,13 +34,15 @@ export function noticesOf(stats: StateStatsJson): readonly Notice[] {
   return notices
 }
 
-/** The headline when nothing needs attention; `others` are the members that hold state, too. */
-export function calmText({ name, keys, laggards, gone }: StateStatsJson, others: number): string {
+/**
+ * The headline when nothing needs attention; `others` are the members that hold state, too. Confirmations
+ * come only with anti-entropy, so a healthy member that keeps writing always lacks some.
+ */
+export function calmText({ name, keys, laggards }: StateStatsJson, others: number): string {
   if (keys === 0) return 'No member has stored anything yet.'
-  const all = others + gone
-  if (all === 0) return `${name} is alone with its state.`
+  if (others === 0) return `${name} is alone with its state.`
   if (laggards === 0) return `All members have what ${name} wrote.`
-  return `${Math.max(0, all - laggards)} of ${counted(all, 'other member')} have confirmed all that ${name} wrote.`
+  return `${name} shares its state with ${counted(others, 'other member')}.`
 }
 
 /** The shares of the limits that are used, of keys and of bytes. */
