@@ -32,6 +32,8 @@ export interface Count {
   readonly hits: number
   /** Until the window ends. -1: it has no end. */
   readonly leftMs: Millis
+  /** The sum of refunds.ts. Missing if it is 0, and before release 0.7. */
+  readonly refunded?: number
 }
 
 export const NONE: Count = { hits: 0, leftMs: 0 }

@@ -9,6 +9,8 @@ import type { Change, Count } from './count-table.ts'
 interface Row {
   readonly owner: string
   readonly hits: number
+  /** The sum of the refunds that `hits` includes. */
+  readonly refunded: number
   readonly untilMs: Millis
 }
 
@@ -27,9 +29,9 @@ export class KnownCounts {
     return row && { owner: row.owner, hits: row.hits, leftMs: leftMsOf(row, this.#now()) }
   }
 
-  set(key: string, owner: string, { hits, leftMs }: Count): void {
+  set(key: string, owner: string, { hits, leftMs, refunded = 0 }: Count): void {
     const untilMs = leftMs === -1 ? Number.POSITIVE_INFINITY : this.#now() + leftMs
-    this.#rows.setEvicting(key, { owner, hits, untilMs }, this.#now())
+    this.#rows.setEvicting(key, { owner, hits, refunded, untilMs }, this.#now())
   }
 
   delete(key: string): void {
@@ -39,12 +41,14 @@ export class KnownCounts {
   /** Corrects the count of a member that has applied a change in place of the owner. */
   raise({ key, how, hits }: Change, count: Count): Count {
     if (how !== 'add') this.delete(key)
-    const known = this.get(key)
+    const known = this.#rows.get(key, this.#now())
     if (known === undefined) return count
-    const isLow = count.hits < known.hits + hits
-    const raised = isLow ? { hits: known.hits + hits, leftMs: known.leftMs } : count
-    const row = this.#rows.get(key, this.#now())
-    if (row) this.#rows.set(key, { ...row, hits: raised.hits }, this.#now())
+    const { refunded = 0 } = count
+    // The sum includes this change, unless it comes from an earlier release.
+    const least = known.hits + Math.max(0, hits) - Math.max(0, -hits, refunded - known.refunded)
+    const isLow = count.hits < least
+    const raised = isLow ? { ...count, hits: least, leftMs: leftMsOf(known, this.#now()) } : count
+    this.#rows.set(key, { ...known, hits: raised.hits, refunded }, this.#now())
     return raised
   }
 }

@@ -14,10 +14,11 @@ import { type Change, type Count, CountTable, NONE } from './count-table.ts'
 import { Estimates, type Limit } from './estimates.ts'
 import { KnownCounts } from './known-counts.ts'
 import { legacySender, receiveLegacyCounts } from './legacy-counts.ts'
+import { Refunds } from './refunds.ts'
 
 const REQUEST = 'hearsay limits'
 const BATCH_REQUEST = 'hearsay:limit-changes'
-/** Reports that a count has reached its limit, no longer has, or was reset. Earlier releases ignore it. */
+/** Reports that a count has reached its limit, or was lowered or set. Earlier releases ignore it. */
 const SPENT_REQUEST = 'hearsay:limit-spent'
 const ROWS_MAX = 100_000
 /** Each of these waits fits into the one before: for the owner, for a forwarded change, for a count that is moving. */
@@ -54,6 +55,7 @@ export class SharedCounts {
   readonly #handOver: HandOver<CountRow>
   readonly #batches: Batches
   readonly #known: KnownCounts
+  readonly #refunds: Refunds
   readonly #estimates: Estimates
   readonly #host: TableHost
   readonly #countById = new ExpiringRows<{ count: Count; untilMs: Millis }>(IDS_MAX)
@@ -79,6 +81,7 @@ export class SharedCounts {
     this.#table = table
     this.#host = tables.host
     this.#known = new KnownCounts(clock.now)
+    this.#refunds = new Refunds(clock.now)
     this.#estimates = new Estimates(tables.host, this.#known)
     this.#handOver = tables.add<CountRow>({
       name: 'hearsay:limit-rows',
@@ -103,9 +106,9 @@ export class SharedCounts {
     })
     node.onRequest(REQUEST, ({ text }) => this.#answer(JSON.parse(text)).then(JSON.stringify))
     node.onRequest(SPENT_REQUEST, ({ text }) => {
-      const { key, owner, hits, leftMs } = fieldsOf(JSON.parse(text))
-      const count = { hits: numberOf(hits), leftMs: numberOf(leftMs) }
-      this.#known.set(shortName(textOf(key)), textOf(owner), count)
+      const { key, owner, hits, leftMs, refunded = 0 } = fieldsOf(JSON.parse(text))
+      const count = { hits: numberOf(hits), leftMs: numberOf(leftMs), refunded: numberOf(refunded) }
+      this.#takeReport(shortName(textOf(key)), textOf(owner), count)
       return ''
     })
     receiveLegacyCounts(node, table, this.#handOver)
@@ -191,15 +194,22 @@ export class SharedCounts {
     else this.#known.delete(key)
     const wasSpent = answer.hits - hits >= hitsMax
     const outlastsWait = answer.leftMs === -1 || answer.leftMs > ANSWER_WITHIN_MS
-    const isNews = how === 'set' || (isSpent !== wasSpent && outlastsWait)
+    const isNews = how === 'set' || ((isSpent !== wasSpent || hits < 0) && outlastsWait)
     const { isFew, names } = this.#host.roster
     // Any member may have kept the count from before a reset.
     const goesToAll = how === 'delete' && isFew && outlastsWait && (wasSpent || answer.hits > 1)
     if (!isNews && !goesToAll) return answer
     for (const name of goesToAll ? names : [this.#handOver.nextOwner(key)])
-      if (name !== undefined && name !== this.#node.name)
+      if (name === this.#node.name) this.#takeReport(key, owner, count)
+      else if (name !== undefined)
         this.#host.tell(name, SPENT_REQUEST, JSON.stringify({ key, owner, ...count }))
     return answer
+  }
+
+  #takeReport(key: string, owner: string, count: Count): void {
+    if (!this.#refunds.copy(key, count)) return
+    if (count.hits > 0) this.#known.set(key, owner, count)
+    else this.#known.delete(key)
   }
 
   /** Answers null if a forwarded change got no count. Only its first member repeats it, so repeats do not multiply. */
@@ -239,7 +249,7 @@ export class SharedCounts {
     const earlier = id && this.#countById.get(id, this.#now())?.count
     if (earlier) return earlier
     if (this.#handOver.lacksKeepers) this.#warnOfNoKeeper(1)
-    const here = this.#table.apply(change)
+    const here = this.#refunds.add(change, this.#table.apply(change))
     const count = this.#lacksOwner(change.key) ? this.#known.raise(change, here) : here
     this.#handOver.changed(change.key, 1)
     if (id) this.#remember(id, count)
