@@ -100,7 +100,7 @@ export function errorFor(outcome: Outcome, command: Command): HearsayError {
     case 'full':
       return new HearsayError('HEARSAY_QUEUE_FULL', `${what}: ${fullText(outcome)}`)
     case 'no-room':
-      return new HearsayError('HEARSAY_NO_ROOM', `${what}: ${ROOM_TEXT[outcome.what]}`)
+      return new HearsayError('HEARSAY_NO_ROOM', `${what}: ${roomText(outcome, command)}`)
     case 'too-many':
       return new HearsayError('HEARSAY_NO_ROOM', `${what}: ${tooManyText(command)}`)
     case 'clock-ahead':
@@ -150,6 +150,13 @@ const ROOM_TEXT: Readonly<Record<OutcomeOf<'no-room'>['what'], string>> = {
     'the cluster holds the values of 20 000 process runs, which is the limit; delete values of former members (their parts of counters stay), or write from a process that has written before',
   keys: 'the cluster has 100 000 keys, which is the limit of each node; delete some',
   bytes: 'the cluster has 64 MiB of keys and values, which is the limit of each node; delete some',
+}
+
+function roomText({ what }: OutcomeOf<'no-room'>, command: Command): string {
+  const isMapSet =
+    command.kind === 'state-put' && command.op.lattice === 'register' && command.op.kind === 'set'
+  if (!isMapSet || (what !== 'bytes' && what !== 'stream-bytes')) return ROOM_TEXT[what]
+  return `${ROOM_TEXT[what]}; a map with a schema also stores its defaults, which take room: make such fields optional`
 }
 
 function tooManyText(command: Command): string {

@@ -9,9 +9,9 @@ export type Read = (stored: unknown) => unknown
 
 export const REFUSED = Symbol('refused')
 
-const PROBE_NAME = 'no such field'
+export const PROBE_NAME = 'no such field'
 /** A schema that reads a field refuses this, or passes it on. */
-const PROBE = { [PROBE_NAME]: true }
+export const PROBE = { [PROBE_NAME]: true }
 
 /** `isStable` is false if readers still get different values. */
 export function withDefaults(value: unknown, output: unknown, read: Read) {
@@ -57,14 +57,19 @@ export function withDefaults(value: unknown, output: unknown, read: Read) {
 }
 
 /** The present time looks constant in two trials. Finds dates, timestamps, and texts with a date or a time of day. */
-function mayBeTime(part: unknown): boolean {
+export function mayBeTime(part: unknown): boolean {
   if (typeof part !== 'object' || part === null)
     return /\d{10}|\d[-/:.]\d+[-/:.]\d/.test(String(part))
   return 'toJSON' in part || Object.values(part).some(mayBeTime)
 }
 
 /** Where the output has a part that the value lacks, or one that differs from read to read. */
-function addedPaths(value: unknown, output: unknown, again: unknown, path: Path): readonly Path[] {
+export function addedPaths(
+  value: unknown,
+  output: unknown,
+  again: unknown,
+  path: Path,
+): readonly Path[] {
   if (output === undefined || value === output) return []
   const keys = sharedKeys(value, output)
   if (keys === undefined)
@@ -75,7 +80,7 @@ function addedPaths(value: unknown, output: unknown, again: unknown, path: Path)
 }
 
 /** Undefined unless both are lists, or both have fields. */
-function sharedKeys(value: unknown, output: unknown): readonly string[] | undefined {
+export function sharedKeys(value: unknown, output: unknown): readonly string[] | undefined {
   if (typeof output !== 'object' || output === null) return undefined
   if (Array.isArray(output)) return Array.isArray(value) ? Object.keys(value) : undefined
   return isFields(value) ? Object.keys(output) : undefined

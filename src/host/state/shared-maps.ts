@@ -27,6 +27,7 @@ import {
   show,
 } from '../base/arguments.ts'
 import { checkNames } from '../base/option-names.ts'
+import type { WriteKind } from './map-schema.ts'
 import { type SharedParts, SharedSpace, type ValueOf, type View } from './shared-space.ts'
 
 type Keyed<C> = Exclude<C, { kind: 'gap' }>
@@ -34,7 +35,7 @@ type Keyed<C> = Exclude<C, { kind: 'gap' }>
 /** A codec whose schema may transform the values that it reads. */
 export interface MapCodec<In, T> extends Pick<Codec<In>, 'encode'>, Pick<Codec<T>, 'decode'> {
   /** Only with a schema: the bytes to store in place of the present ones. */
-  overwrite?(present: Uint8Array, bytes: Uint8Array, isEdit: boolean): Uint8Array
+  overwrite?(present: Uint8Array, value: In, kind: WriteKind): Uint8Array
 }
 
 export interface CodedParts<In, T = In> extends SharedParts {
@@ -91,9 +92,9 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
   let gotKey: string | undefined
   let gotMs = 0
   const followsGet = (key: string) => key === gotKey && parts.unixMs() - gotMs < EDIT_WITHIN_MS
-  const write = (key: string, value: In, options: MapWriteOptions, isEdit: boolean) => {
+  const write = (key: string, value: In, options: MapWriteOptions, kind: WriteKind) => {
     if (key === gotKey) gotKey = undefined
-    return put(parts, space, { key, value, isEdit }, options)
+    return put(parts, space, { key, value, kind }, options)
   }
   /** The value of a key that exists and can be decoded. All reads use this, so that they agree. */
   const read = (key: string) => {
@@ -111,7 +112,8 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       checkText('prefix', prefix)
       return boxes(prefix).map(({ value }) => value)
     },
-    set: (key, value, options = {}) => write(key, value, options, followsGet(key)),
+    set: (key, value, options = {}) =>
+      write(key, value, options, followsGet(key) ? 'set-after-get' : 'set'),
     get(key) {
       if (parts.codec.overwrite) [gotKey, gotMs] = [key, parts.unixMs()]
       return read(key)?.value
@@ -127,7 +129,7 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
       const unread = found === undefined ? space.find(key) : undefined
       if (unread !== undefined) throw unreadable(map, key, unread.value)
       const value = next(found?.value)
-      return value === undefined ? NOTHING_DONE : await write(key, value, options, true)
+      return value === undefined ? NOTHING_DONE : await write(key, value, options, 'update')
     },
     has: (key) => read(key) !== undefined,
     meta(key) {
@@ -149,7 +151,7 @@ export function sharedMap<In, T>(parts: MapParts<In, T>, map: string): SharedMap
 async function put<In, T>(
   parts: MapParts<In, T>,
   space: SharedSpace<'register'>,
-  { key, value, isEdit }: { readonly key: string; readonly value: In; readonly isEdit: boolean },
+  { key, value, kind }: { readonly key: string; readonly value: In; readonly kind: WriteKind },
   options: MapWriteOptions,
 ): Promise<Written> {
   const { codec } = parts
@@ -157,9 +159,8 @@ async function put<In, T>(
   const ttlMs = checkStateOptions(options).ttlMs ?? parts.ttlMs
   const endsMs = ttlMs === undefined ? undefined : Math.ceil(parts.unixMs() + ttlMs)
   const lease = readFlag('lease', options)
-  const given = codec.encode(value)
   const present = codec.overwrite && bytesOf(parts, space, key)
-  const bytes = (present && codec.overwrite?.(present, given, isEdit)) ?? given
+  const bytes = (present && codec.overwrite?.(present, value, kind)) ?? codec.encode(value)
   const op = { lattice: 'register', kind: 'set', value: bytes, endsMs, lease } as const
   return await space.put(key, op, options)
 }

@@ -34,7 +34,7 @@ function hasOtherId(next: Fields, { known, seen }: Present): boolean {
   return id !== undefined && before !== undefined && id !== before && id !== idOf(seen)
 }
 
-function below({ stored, known, seen }: Present, key: string): Present {
+export function below({ stored, known, seen }: Present, key: string): Present {
   return { stored: partOf(stored, key), known: partOf(known, key), seen: partOf(seen, key) }
 }
 
@@ -51,7 +51,7 @@ function mergedFields(next: Fields, stored: Fields, present: Present): Fields {
 }
 
 /** For each item, its place in the list before the edit; undefined for a new one. */
-function originsOf(
+export function originsOf(
   next: readonly unknown[],
   before: readonly unknown[],
 ): readonly (number | undefined)[] {

@@ -1,0 +1,98 @@
+// Remembers which added fields the trials of schema-defaults.ts have stored. A later write repeats those
+// choices, and needs one trial for all fields. If that fails, as it may in a union, it makes the full trials.
+
+import type { StandardSchema } from '../api/standard-schema.ts'
+import { isFields, looksSame, type Path, partAt, partOf } from './plain-data.ts'
+import {
+  addedPaths,
+  mayBeTime,
+  PROBE,
+  PROBE_NAME,
+  type Read,
+  sharedKeys,
+} from './schema-defaults.ts'
+
+const FIELDS_MAX = 4096
+const UNKNOWN = Symbol('unknown')
+
+/** Applications may open a map anew for each write. */
+const knownBySchema = new WeakMap<StandardSchema, KnownDefaults>()
+
+export interface Filled {
+  readonly value: unknown
+  /** The objects that have got a field. */
+  readonly parents: readonly Path[]
+}
+
+export class KnownDefaults {
+  /** For each depth, whether the field with a name was stored. */
+  readonly #isStored: Map<string, boolean>[] = []
+  #size = 0
+
+  static of(schema: StandardSchema): KnownDefaults {
+    const known = knownBySchema.get(schema) ?? new KnownDefaults()
+    knownBySchema.set(schema, known)
+    return known
+  }
+
+  /** Notes the result of the full trials. */
+  learn(value: unknown, output: unknown, filled: unknown): void {
+    for (const path of addedPaths(value, output, output, [])) {
+      const [name, depth] = [path.at(-1), path.length - 1]
+      if (name === undefined || name === '__proto__' || this.#size >= FIELDS_MAX) continue
+      this.#isStored[depth] ??= new Map()
+      if (!this.#isStored[depth].has(name)) this.#size++
+      // The trial finds a field that is wrongly stored, but not a constant one that is missing.
+      if (!this.#isStored[depth].get(name))
+        this.#isStored[depth].set(name, partAt(filled, path) !== partAt(value, path))
+    }
+  }
+
+  /** Undefined if the output adds a field that needs the full trials. */
+  fill(value: unknown, output: unknown): Filled | undefined {
+    const parents: Path[] = []
+    const filled = value === null ? UNKNOWN : this.#filled(value, output, [], parents)
+    return filled === UNKNOWN || filled === undefined ? undefined : { value: filled, parents }
+  }
+
+  #filled(value: unknown, output: unknown, path: Path, parents: Path[]): unknown {
+    let copy: Record<string, unknown> | undefined
+    for (const key of sharedKeys(value, output) ?? []) {
+      const [given, read] = [partOf(value, key), partOf(output, key)]
+      if (read === undefined || read === given) continue
+      const part =
+        given === undefined || given === null
+          ? this.#added(given, read, this.#isStored[path.length]?.get(key))
+          : this.#filled(given, read, [...path, key], parents)
+      if (part === UNKNOWN) return UNKNOWN
+      if (part === given) continue
+      if (given === undefined && parents.at(-1) !== path && isFields(value)) parents.push(path)
+      copy ??= Object(Array.isArray(value) ? [...value] : { ...Object(value) }) as Record<
+        string,
+        unknown
+      >
+      copy[key] = part
+    }
+    return copy ?? value
+  }
+
+  #added(given: unknown, read: unknown, isStored: boolean | undefined): unknown {
+    if (isStored) return read
+    return isStored === undefined || mayBeTime(read) ? UNKNOWN : given
+  }
+}
+
+/** Whether a filled value gives the same output, and no strict object has got a field. */
+export function passesTrial(
+  decoded: unknown,
+  { parents }: Filled,
+  output: unknown,
+  validate: Read,
+): boolean {
+  if (!parents.every((path) => Reflect.set(Object(partAt(decoded, path)), PROBE_NAME, PROBE)))
+    return false
+  const result = validate(decoded)
+  for (const one of [decoded, result])
+    for (const path of parents) Reflect.deleteProperty(Object(partAt(one, path)), PROBE_NAME)
+  return looksSame(result, output)
+}
