@@ -24,7 +24,7 @@ const NAMES = Object.keys(WORKLOADS)
 
 const flags = readFlags(
   'npm run verify api-storm -- [--seeds 200] [--from 1] [--seed S] [--plan FILE] [--only A,B [--large | --wide]] [--deploy] [--shrink 3] [--workers 2]',
-  `Checks the guarantees of the public API under random faults. --deploy plays only deployments. --only takes ${NAMES.join(', ')}.`,
+  `Checks the guarantees of the public API under random faults. --deploy plays only deployments. --only takes ${NAMES.join(', ')}; or else slow-start or failed-start.`,
 )
 
 const only = flags.text('only', '')
@@ -76,7 +76,8 @@ function readPlans(): readonly Plan[] {
   const file = flags.text('plan', '')
   if (file !== '') return [readPlan(file)]
   const plansOf = (seed: number) => {
-    if (only === 'slow-member') return [planOf(seed, only)]
+    if (only === 'slow-member' || only === 'slow-start' || only === 'failed-start')
+      return [planOf(seed, only)]
     if (only !== '') return [draw(seed, only.split(','))]
     if (isDeploy) return [planOf(seed, 'deployments')]
     return groupsOf(seed).map((group) => planOf(seed, group))

@@ -79,6 +79,8 @@ export interface Plan {
   readonly turnsMs?: readonly number[] | undefined
   /** The shared values that a new process must fetch. Default: one. */
   readonly storeKeys?: number | undefined
+  /** The first members keep writing values of this size while a process starts. */
+  readonly writes?: { readonly everyMs: number; readonly bytes: number } | undefined
   /** Rounds of calls between the faults, on average. Default: 25. */
   readonly rounds?: number | undefined
   /** The rest before the last calls, and the time that they have. Default: 40 s, in which every `gap` comes. */
@@ -112,6 +114,8 @@ const PARTITION_MS = 35_000
 export const LASTING_MS = 40_000
 /** The first members have settled by then. */
 const OPENING_AT_MS = 6000
+/** The time limit of a start. */
+const START_REST_MS = 10_000
 
 function isOutage({ kind }: Pick<Fault, 'kind'>): boolean {
   return [...OUTAGES, ...DISCONNECTS].some((outage) => outage === kind)
@@ -261,6 +265,32 @@ export function drawDeployment(seed: number, workloads: readonly string[]): Plan
     roles: plan.roles && ['service', 'service', 'worker'],
     storeKeys: pick(random, [1, 300, 2000]),
     faults: [first, roll, ...others.map((one) => ({ ...one, atMs: roll.atMs + one.atMs }))],
+  }
+}
+
+/** A plan in which up to three processes with slow event loops start, while the others write. */
+export function drawSlowStart(seed: number, workloads: readonly string[]): Plan {
+  const random = new Random(seed)
+  const nodes = 2 + random.below(4)
+  const turnMs = pick(random, [150, 300, 500])
+  return {
+    ...calmPlan(seed, workloads),
+    nodes,
+    turnsMs: [...Array<number>(nodes).fill(0), turnMs, turnMs, turnMs],
+    storeKeys: pick(random, [1, 300]),
+    writes: { everyMs: turnMs / pick(random, [1, 2]), bytes: pick(random, [10, 2000]) },
+    restMs: START_REST_MS,
+    faults: [{ kind: 'scale-up', atMs: OPENING_AT_MS, forMs: 0, seed }],
+  }
+}
+
+/** A plan in which a process starts while members pause beyond its time limit. Mostly these are all members. */
+export function drawFailedStart(seed: number, workloads: readonly string[]): Plan {
+  return {
+    ...calmPlan(seed, workloads),
+    nodes: pick(new Random(seed), [1, 1, 2, 3]),
+    restMs: START_REST_MS,
+    faults: [{ kind: 'start-beside-paused', atMs: OPENING_AT_MS, forMs: 15_000, seed }],
   }
 }
 

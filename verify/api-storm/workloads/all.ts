@@ -2,9 +2,11 @@
 
 import {
   drawDeployment,
+  drawFailedStart,
   drawFlood,
   drawLargePlan,
   drawSlowPlan,
+  drawSlowStart,
   drawSmallPlan,
   drawWidePlan,
   type Plan,
@@ -82,6 +84,8 @@ const GROUPS = {
   slow: [drawSlowPlan, ['warnings']],
   'slow-member': [drawSlowMember, ['slow-member']],
   deployments: [drawDeployment, [...OF_DEPLOYMENTS, 'jobs', 'singletons']],
+  'slow-start': [drawSlowStart, ['starts']],
+  'failed-start': [drawFailedStart, ['starts']],
 } as const
 
 type Group = keyof typeof GROUPS
@@ -95,7 +99,8 @@ export function groupsOf(seed: number): readonly Group[] {
   const second = seed % 3 === 0 ? 'deployments' : seed % 13 === 0 ? 'wide' : 'large'
   const rare = seed % 40 === 20 ? 'flood' : seed % 10 === 5 ? 'slow' : undefined
   const beside = seed % 8 === 1 ? 'slow-member' : undefined
-  return ([first, second, rare, beside] as const).filter((group) => group !== undefined)
+  const start = seed % 4 === 0 ? 'slow-start' : seed % 4 === 2 ? 'failed-start' : undefined
+  return ([first, second, rare, beside, start] as const).filter((group) => group !== undefined)
 }
 
 export function planOf(seed: number, group: Group): Plan {

@@ -6,6 +6,8 @@ import { type Call, type MakeWorkload, NEVER, type Run, type World } from '../wo
 import { firstGrantMs, isCalm } from './conditions.ts'
 
 const MAP = 'flags'
+/** Each writer keeps the time of its last write here. */
+const LOAD = 'load'
 /** When a running member takes a free lock, after the start of another. */
 const PROBES_MS = [0, 150, 600]
 
@@ -18,7 +20,7 @@ interface Start {
 const keysAt = ({ node }: Run) => node.state.map(MAP).keys().length
 
 export const starts: MakeWorkload = (world, random) => {
-  const { storeKeys = 1 } = world.plan
+  const { storeKeys = 1, writes } = world.plan
   const all: Start[] = []
   const grants: Call<unknown>[] = []
   const probes: Call<unknown>[] = []
@@ -35,6 +37,20 @@ export const starts: MakeWorkload = (world, random) => {
     if (run.stopMs === NEVER) grants.push(take(run, kind))
   }
 
+  async function keepWriting(
+    run: Run,
+    { everyMs, bytes }: NonNullable<typeof writes>,
+  ): Promise<void> {
+    const load = run.node.state.map(LOAD)
+    const isAwaited = () =>
+      all.length <= world.plan.nodes || all.some(({ call }) => call.settledMs === NEVER)
+    await world.sleep(run, (world.plan.faults[0]?.atMs ?? 0) - 1000 + random.below(everyMs))
+    while (isAwaited()) {
+      load.set(run.name, `${world.nowMs}`.padEnd(bytes)).catch(() => {})
+      await world.sleep(run, everyMs)
+    }
+  }
+
   return {
     start(run) {
       if (world.runs.length === 1) fill(run, storeKeys)
@@ -42,8 +58,11 @@ export const starts: MakeWorkload = (world, random) => {
       const keepers = world.active.filter(
         (one) => !isFirst && one.role === 'service' && keysAt(one) === storeKeys,
       )
+      if (isFirst && writes !== undefined) void keepWriting(run, writes)
+      const written = writes === undefined ? [] : writesAtAll(keepers)
       const call = world.call(run, 'state.ready', async () => {
         await run.node.state.ready({ required: true })
+        if (written.length > 0) checkWrites(world, run, written)
         return keysAt(run)
       })
       all.push({ call, keepers })
@@ -65,6 +84,28 @@ function fill({ node }: Run, keys: number): void {
   const flags = node.state.map(MAP)
   for (let at = 0; at < keys; at++)
     flags.set(`flag ${at}`, { isOn: true, note: `rule ${at * 7919}` }).catch(() => {})
+}
+
+type Write = readonly [writer: string, atMs: number]
+
+const writeAt = ({ node }: Run, writer: string) => Number(node.state.map(LOAD).get(writer) ?? 0)
+
+/** The last write of each member that all of them hold. */
+function writesAtAll(runs: readonly Run[]): readonly Write[] {
+  return runs.map(({ name }) => [name, Math.min(...runs.map((run) => writeAt(run, name)))])
+}
+
+function checkWrites(world: World, run: Run, written: readonly Write[]): void {
+  const lacking = written.filter(([writer, atMs]) => writeAt(run, writer) < atMs)
+  const cause = { what: `the start of ${run.id}`, atMs: run.startMs }
+  const text = `lacks writes of ${lacking.map(([writer]) => writer).join(', ')}`
+  world.checkThat(
+    'ready process has the writes before its start',
+    'delivery',
+    cause,
+    lacking.length === 0,
+    text,
+  )
 }
 
 function checkStart(world: World, { call, keepers }: Start, storeKeys: number): void {
