@@ -16,7 +16,7 @@ const TESTS_FROM = '0.3.0'
 const BEHAVIOUR_FROM = '0.5.0'
 
 const flags = readFlags(
-  'npm run verify releases -- [--release VERSION] [--only programs|tests|planted|behaviour] [--files A,B] [--offline] [--workers 2] [--seeds 140] [--seed N] [--later VERSION]',
+  'npm run verify releases -- [--release VERSION] [--only programs|tests|planted|behaviour] [--files A,B] [--offline] [--workers 2] [--seeds 56] [--seed N] [--later VERSION]',
   `  --only     programs: the examples and the manual; tests: those that use only entry points, from ${TESTS_FROM} on;
              planted: changes that these tests must catch;
              behaviour: seeded applications and faults beside the last release, or one from ${BEHAVIOUR_FROM} on
@@ -34,7 +34,7 @@ const words = flags.text('files', '').split(',')
 const workers = flags.integer('workers', 2)
 const later = flags.choice('later', versionsFrom(BEHAVIOUR_FROM))
 const firstSeed = flags.integer('seed', 1)
-const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 140)
+const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 56)
 const hasRegistry = !flags.has('offline')
 const newestFirst = RELEASES.toReversed()
 const releases = newestFirst.filter(

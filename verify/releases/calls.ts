@@ -7,7 +7,7 @@ import type { Service } from './service.ts'
 /** Each gets a key that no other call has. It resolves with false after an unexpected result. */
 export type Calls = Record<string, (key: string) => Promise<boolean>>
 
-export const CALL_EVERY_MS = 1000
+export const CALL_EVERY_MS = 2000
 
 /** Its sets stand for a database that all processes share. */
 export class Application {

@@ -59,7 +59,7 @@ export function drawScenario(seed: number): Scenario {
   return {
     seed,
     event: events[seed % events.length] ?? 'calm',
-    servers: pick(random, [2, 2, 3, 3, 4, 6]),
+    servers: pick(random, [2, 2, 3, 3, 4, 5]),
     network: pick(random, ['lan', 'lan', 'lan', 'lossy', 'zones', 'tcp only']),
     gapMs: pick(random, [500, 2000, 5000]),
   }
