@@ -84,9 +84,9 @@ export const livenessMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'kernel/members/verdicts.ts',
-        find: "queueRumor(parts, name, message, { urgency: 'urgent', finished: origin.finished })",
+        find: 'queueRumor(parts, name, message, { fallback, finished: origin.finished })',
         replace:
-          "if (member !== parts.members.self) queueRumor(parts, name, message, { urgency: 'urgent', finished: origin.finished })",
+          'if (member !== parts.members.self) queueRumor(parts, name, message, { fallback, finished: origin.finished })',
       },
       {
         // A member that has left also answers pings, and says that it has left.

@@ -119,6 +119,8 @@ function makeBudgets(config: Config): Budgets {
     // floods: small sends in quick succession.
     urgent: new TokenBucket(3, 2 * gossipsPerSecond),
     calm: new TokenBucket(1, 8 * gossipsPerSecond),
+    // Enough for one lost host among thousands: a suspicion, two confirmations and the verdict.
+    memberNews: new TokenBucket(12 * config.retransmitMult, gossipsPerSecond / 5),
     packets: new TokenBucket(8000, 8000),
     overload: new TokenBucket(1, 1),
     earlyPushPull: new TokenBucket(2, 0.5),

@@ -3,6 +3,7 @@
 
 import { encodeMessage } from '../../wire/messages.ts'
 import { openPing } from '../port/dialling.ts'
+import { limitsNews } from '../port/news-budget.ts'
 import type { Parts } from '../port/parts.ts'
 import { pingMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
@@ -78,17 +79,18 @@ export function askRelays(
  * answered us last: if this node is partly cut off, random relays may not receive its request.
  */
 function pickRelays(
-  { members, config, rules }: Parts,
+  parts: Parts,
   { name }: Member,
   isRelay: (row: Member) => boolean,
 ): readonly Member[] {
+  const { members, config, rules } = parts
   const { indirectChecks } = config
   if (!rules.prefersRecentContacts || indirectChecks === 0)
     return members.pick(indirectChecks, isRelay)
   const known = members.detours.relayTo(name)
   const near = members.detours.lastReached ?? members.heardLast(isRelay)
   const first = new Set([known, near].filter((row) => row && isRelay(row)))
-  const width = members.detours.widthTo(name, indirectChecks)
+  const width = members.detours.widthTo(name, indirectChecks, { isSparing: limitsNews(parts) })
   const more = members.pick(
     Math.max(0, width - first.size),
     (row) => !first.has(row) && isRelay(row),

@@ -9,12 +9,13 @@
 // drops it.
 
 import { encodeMessage } from '../../wire/messages.ts'
+import { limitsNews } from '../port/news-budget.ts'
 import { log, notify, type Parts, tellServices } from '../port/parts.ts'
 import { announceForgotten, recordDeparted } from '../port/removing.ts'
 import { gossipToLastContacts } from '../port/rumors.ts'
 import { pingMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
-import { ProbeRound } from '../swim/probe.ts'
+import { ProbeRound, SWEEP_MEMBERS_MAX } from '../swim/probe.ts'
 import { detectsCrashes } from '../swim/rules.ts'
 import { accuse } from './accusing.ts'
 import { askRelays, pingByStream, pingDirectly } from './indirect-pings.ts'
@@ -69,7 +70,6 @@ export function probeIndirectly(parts: Parts): void {
   if (probe === undefined || probe.isIndirect) return
   probe.indirectMs = parts.now
   parts.timers.clear('probe-direct')
-  parts.counters.add('probes_indirect_total')
   const { member, seqNo } = probe
   // After a late tick the round would end at once, before a relay or the stream could answer.
   const lateMs = parts.now - probe.startMs - parts.config.probeTimeoutMs
@@ -77,10 +77,22 @@ export function probeIndirectly(parts: Parts): void {
     parts.timers.set('probe-end', probe.endMs + lateMs, { kind: 'probe-end', seqNo })
   }
   notify(parts, { kind: 'ping-missed', name: member.name })
+  if (isDecided(parts, member)) return closeRound(parts, probe)
+  parts.counters.add('probes_indirect_total')
   const { names, nacksExpected } = askRelays(parts, member, seqNo)
   probe.relays = names
   probe.nacksExpected = nacksExpected
   if (pingByStream(parts, member, seqNo)) probe.stream = 'pending'
+}
+
+/**
+ * Whether a failed round would change nothing: the suspicion has all its confirmations, and no sweep
+ * would follow. Relays and a stream would only delay the refutation of a slow member.
+ */
+function isDecided(parts: Parts, { suspicion }: Member): boolean {
+  if (suspicion === undefined || suspicion.confirmations < Math.max(1, suspicion.needed))
+    return false
+  return limitsNews(parts) && parts.members.livingCount > SWEEP_MEMBERS_MAX
 }
 
 /** Ends a round without an ack. The member becomes suspect, unless it answered over the stream. */

@@ -8,6 +8,7 @@
 import type { Address } from '../../base/address.ts'
 import { EMPTY } from '../../base/bytes.ts'
 import { type Ack, encodeMessage, type Nack } from '../../wire/messages.ts'
+import { limitsNews } from '../port/news-budget.ts'
 import { drop, notify, type Parts } from '../port/parts.ts'
 import type { Claim, Waiting } from '../swim/pending-pings.ts'
 import type { ProbeRound } from '../swim/probe.ts'
@@ -34,6 +35,7 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
   const waiting = parts.pendingPings.take(ack.seqNo)
   switch (waiting?.kind) {
     case undefined:
+      noteLateAck(parts, from)
       return drop(parts, 'unknown_ack')
     case 'probe':
       return probeAcked(parts, from)
@@ -56,6 +58,11 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
     case 'own-name-conflict':
       if (parts.ownNameConflict?.seqNo === ack.seqNo) parts.ownNameConflict.answer = 'ack'
   }
+}
+
+function noteLateAck(parts: Parts, from: Address): void {
+  const member = parts.members.findByAddress(from.key)
+  if (member !== undefined && limitsNews(parts)) parts.members.detours.ackedLate(member, parts.now)
 }
 
 /**

@@ -9,7 +9,13 @@ import type { Address } from '../../base/address.ts'
 import { encodeMessage } from '../../wire/messages.ts'
 import { log, type Parts } from '../port/parts.ts'
 import { trace } from '../port/removing.ts'
-import { gossipToLastContacts, scheduleEager, type Urgency } from '../port/rumors.ts'
+import {
+  type Fallback,
+  gossipToLastContacts,
+  scheduleEager,
+  scheduleNews,
+  type Urgency,
+} from '../port/rumors.ts'
 import { aliveMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { Accusation } from '../swim/statements.ts'
@@ -90,7 +96,7 @@ const HEARD_INTERVALS = 3
  * Sends an accusation to the accused itself if we have received something from it recently. A
  * member that is partly cut off may miss the rumor, and would not refute in time. A suspicion from
  * a push/pull is not passed on as a rumor, so the accused then gets it in any case, within a
- * budget.
+ * budget. A member that acks late is slow and not cut off, so further packets would only delay it.
  */
 export function notifyAccused(
   parts: Parts,
@@ -100,13 +106,17 @@ export function notifyAccused(
   const { config, rules, now, budgets } = parts
   if (!rules.tellsAccused) return
   const heardMs = member.seenMs ?? Number.NEGATIVE_INFINITY
-  const isHeard = now - heardMs <= HEARD_INTERVALS * config.probeIntervalMs
+  const recentMs = HEARD_INTERVALS * config.probeIntervalMs
+  const isSlow = now - parts.members.detours.lateAckMs(member.name) <= recentMs
+  const isHeard = now - heardMs <= recentMs && !isSlow
   if (isHeard || (!isTold && budgets.answers.spend(now)))
     sendIncarnation(parts, member, member.address)
 }
 
 interface RumorSettings {
-  readonly urgency: Urgency
+  readonly urgency?: Urgency
+  /** Without one, the rumor is exempt from the budget for news about members. */
+  readonly fallback?: Fallback | undefined
   readonly finished?: (() => void) | undefined
 }
 
@@ -115,7 +125,7 @@ export function queueRumor(
   parts: Parts,
   name: string,
   message: Uint8Array,
-  { urgency, finished }: RumorSettings = { urgency: 'urgent' },
+  { urgency = 'urgent', fallback, finished }: RumorSettings = {},
 ): void {
   // Another node holds our name: members would take this message as news about that node.
   if (parts.ownNameConflict?.hasName === true && name === parts.members.self.name)
@@ -124,5 +134,6 @@ export function queueRumor(
   const { self } = parts.members
   if (self.isLeaf && name !== self.name && parts.members.find(name)?.isLeaf === true) return
   parts.outbox.membership.add(message, { name, finished, repaired: urgency === 'calm' })
-  scheduleEager(parts, urgency)
+  if (fallback === undefined) scheduleEager(parts, urgency)
+  else scheduleNews(parts, urgency, fallback)
 }

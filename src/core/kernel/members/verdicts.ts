@@ -11,6 +11,7 @@ import type { Evidence } from '../../contract/io.ts'
 import { looksAlike } from '../../contract/meta.ts'
 import { encodeMessage } from '../../wire/messages.ts'
 import type { MemberChange } from '../port/news.ts'
+import { limitsNews, spendOnNews } from '../port/news-budget.ts'
 import { drop, notify, type Parts, tellServices } from '../port/parts.ts'
 import { addObstacle } from '../port/readiness-blockers.ts'
 import { recordDeparted, trace } from '../port/removing.ts'
@@ -113,10 +114,7 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   if (check?.isVacant === true) forgetCheck(parts, check.seqNo)
   parts.joinFlood.noteVersion(member)
   if (before === 'unknown' && isBatched(parts, origin)) holdJoin(parts, member)
-  else if (origin.quiet !== true) {
-    const urgency = before === 'suspect' ? 'urgent' : 'calm'
-    queueRumor(parts, member.name, encodeMessage(aliveMessage(member)), { urgency })
-  }
+  else if (origin.quiet !== true) spreadAlive(parts, verdict)
   if (before !== 'unknown') parts.timers.clear(`suspicion:${member.name}`)
   trace(parts, member, before, origin.how)
   if (before === 'suspect') {
@@ -146,6 +144,15 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   if (!isOwnStart) scheduleComparison(parts)
 }
 
+/** A refutation races against timers, so it never waits for a tick. A flood of joins does at a busy node. */
+function spreadAlive(parts: Parts, { member, before }: Revived): void {
+  const message = encodeMessage(aliveMessage(member))
+  if (before === 'suspect') return queueRumor(parts, member.name, message, { fallback: 'calm' })
+  const isFlood = before === 'unknown' && parts.joinFlood.isUnderWay(parts.now)
+  const fallback = isFlood && parts.awareness.isBusy ? 'tick' : undefined
+  queueRumor(parts, member.name, message, { urgency: 'calm', fallback })
+}
+
 /**
  * Records the old address of a name that moved. If another node took the name of a member behind a
  * partition, the healer still looks for that member there.
@@ -164,12 +171,14 @@ function applySuspicion(parts: Parts, verdict: Suspected, origin: Origin): void 
   const isDiscounted = origin.how === 'push-pull' && parts.rules.discountsTableSuspicions
   if (origin.isSpread !== true && !isDiscounted) {
     const message = encodeMessage({ kind: 'suspect', incarnation, node: member.name, from: by })
-    queueRumor(parts, member.name, message)
+    // After a report of its death, the accused has too little time to wait for ticks.
+    queueRumor(parts, member.name, message, { fallback: suspicion.isShortened ? 'calm' : 'tick' })
   }
   setSuspicionTimer(parts, member)
   if (origin.how === 'own') {
     const health = origin.health ?? parts.awareness.score
     addEvidence(parts, member, { kind: 'suspect', incarnation, health, lagMs: parts.lagMs })
+    if (limitsNews(parts) && suspicion.timeoutMs > 0) sendIncarnation(parts, member, member.address)
     // The other members may have finished with this one long ago.
     scheduleComparison(parts)
   } else {
@@ -223,6 +232,7 @@ function applyConfirmation(parts: Parts, { member, by }: Confirmed): void {
     parts,
     member.name,
     encodeMessage({ kind: 'suspect', incarnation, node: member.name, from: by }),
+    { fallback: 'tick' },
   )
   setSuspicionTimer(parts, member)
   const { confirmations, needed } = suspicion
@@ -234,7 +244,9 @@ function applyGone(parts: Parts, verdict: Gone, origin: Origin): void {
   const { incarnation, name } = member
   const message = encodeMessage({ kind: 'dead', incarnation, node: name, from: by, witness })
   if (origin.isSpread !== true) {
-    queueRumor(parts, name, message, { urgency: 'urgent', finished: origin.finished })
+    // Each member has its own timer for a suspect, but none for a leave or a crash.
+    const fallback = member.status === 'dead' && !member.hasCrashed ? 'tick' : undefined
+    queueRumor(parts, name, message, { fallback, finished: origin.finished })
   }
   parts.timers.clear(`suspicion:${name}`)
   trace(parts, member, before, origin.how)
@@ -360,11 +372,13 @@ const HEARD_INTERVALS = 5
  * Gossips to the members that sent something last, if our probes fail. When hosts are lost in numbers,
  * many still count as alive, and random receivers could use up all copies.
  */
-function gossipToSurvivors({ awareness, config, rules, members, now, outbox }: Parts): void {
+function gossipToSurvivors(parts: Parts): void {
+  const { awareness, config, rules, members, now, outbox } = parts
   if (!rules.prefersRecentContacts || awareness.score === 0) return
   const latest = [...members.fromSelf()]
     .filter((row) => row.status === 'alive' && !row.isUnseen)
     .sort((one, other) => (other.seenMs ?? 0) - (one.seenMs ?? 0))
   if (now - (latest[0]?.seenMs ?? 0) >= HEARD_INTERVALS * config.probeIntervalMs) return
-  for (const member of latest.slice(0, outbox.limit * COPIES_SHARE)) outbox.gossip(member)
+  const receivers = latest.slice(0, outbox.limit * COPIES_SHARE)
+  if (spendOnNews(parts, receivers.length)) for (const member of receivers) outbox.gossip(member)
 }

@@ -102,6 +102,7 @@ export interface Port {
   readonly questions: Questions
   /** Reasons why other members do not accept us or our events; changed by readiness-blockers.ts alone. */
   readonly obstacles: Map<Obstacle['kind'], Obstacle>
+  readonly awareness: Awareness
   readonly budgets: Budgets
   readonly logGate: LogGate
   /** The time of the present step. */
@@ -118,7 +119,6 @@ export interface Port {
 export interface Parts extends Port {
   readonly codec: PacketCodec
   readonly pendingPings: PendingPings
-  readonly awareness: Awareness
   readonly joinFlood: JoinFlood
   /** How late the last tick was. */
   lagMs: Millis
@@ -172,6 +172,8 @@ export interface Budgets {
   /** Eager sends of new rumors. */
   readonly urgent: TokenBucket
   readonly calm: TokenBucket
+  /** Packets that news about members may take beside those of the ticks. */
+  readonly memberNews: TokenBucket
   /** Packets decrypted, and how often too many of them lower our health. */
   readonly packets: TokenBucket
   readonly overload: TokenBucket

@@ -13,6 +13,7 @@ import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
 import type { OwnOptions } from '../tables/backlog.ts'
 import type { Rumor } from '../tables/transmit-queue.ts'
+import { spendOnNews, tickRestMs } from './news-budget.ts'
 import { drop, factOf, type Port } from './parts.ts'
 
 /** The share of a rumor's copies that is sent at once. The rest covers losses at the ticks. */
@@ -45,6 +46,18 @@ export function scheduleEager(parts: Port, urgency: Urgency): void {
   scheduleTick(parts)
 }
 
+/** How news about a member travels beyond its budget: with the ticks, or at once to a few members. */
+export type Fallback = 'tick' | 'calm'
+
+/** Schedules news about a member. It costs nothing if it can join an eager send that is due anyway. */
+export function scheduleNews(parts: Port, urgency: Urgency, fallback: Fallback): void {
+  if (!parts.started) return
+  const isDue = parts.timers.has(EAGER_KEY[urgency])
+  if (isDue || spendOnNews(parts, eagerCopies(parts, urgency))) scheduleEager(parts, urgency)
+  else if (fallback === 'calm') scheduleEager(parts, 'calm')
+  else scheduleTick(parts)
+}
+
 /** Sends new rumors at once: urgent ones to many members, calm ones to a few. */
 export function sendEagerly(parts: Port, urgency: Urgency): void {
   const { outbox, members } = parts
@@ -54,7 +67,7 @@ export function sendEagerly(parts: Port, urgency: Urgency): void {
   if (outbox.isEmpty) return
   parts.budgets[urgency].spend(parts.now)
   const qualifies = receiverTest(parts)
-  const copies = urgency === 'urgent' ? eagerCopies(parts) : CALM_COPIES
+  const copies = eagerCopies(parts, urgency)
   const sides = urgency === 'urgent' ? 2 : 1
   const isOnRing = (member: Member) => !member.isLeaf && qualifies(member)
   const receivers = ringReceivers(members, isOnRing, { sides, copies })
@@ -65,7 +78,8 @@ export function sendEagerly(parts: Port, urgency: Urgency): void {
   for (const member of [...receivers, ...more]) outbox.gossip(member)
   // The remaining copies go out a whole interval later, when the cause of a loss may be over.
   if (parts.timers.has('gossip')) {
-    parts.timers.set('gossip', parts.now + parts.config.gossipIntervalMs, { kind: 'gossip' })
+    const waitMs = parts.config.gossipIntervalMs + tickRestMs(parts)
+    parts.timers.set('gossip', parts.now + waitMs, { kind: 'gossip' })
   }
 }
 
@@ -126,7 +140,7 @@ function scheduleTick(parts: Port): void {
   if (every === 0 || timers.has('gossip') || (outbox.isEmpty && rules.ticksOnDemand)) return
   const phase = parts.gossipPhase
   const next = (Math.floor((now - phase) / every) + 1) * every + phase
-  timers.set('gossip', next > now ? next : now + every, { kind: 'gossip' })
+  timers.set('gossip', (next > now ? next : now + every) + tickRestMs(parts), { kind: 'gossip' })
 }
 
 /**
@@ -153,8 +167,8 @@ function refill(parts: Port): void {
   if (backlog.size > 0) backlog.refill(parts.now, factOf(parts, 'backlogLimits'))
 }
 
-function eagerCopies(parts: Port): number {
-  return Math.round(parts.outbox.limit * EAGER_SHARE)
+function eagerCopies(parts: Port, urgency: Urgency): number {
+  return urgency === 'urgent' ? Math.round(parts.outbox.limit * EAGER_SHARE) : CALM_COPIES
 }
 
 /** Removes rumors that we have sent, and that other members have sent us often enough. */

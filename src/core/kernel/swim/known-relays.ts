@@ -8,11 +8,15 @@ interface Detour {
   relay: Member | undefined
   /** How often it has refuted a suspicion since a ping from us or a relay last reached it. */
   refutations: number
+  /** When its last ack arrived that nothing waited for any more. */
+  lateAckMs?: number
 }
 
 /** The most members remembered. If more are out of reach, the cluster is partitioned. */
 const DETOURS_MAX = 256
 const RELAYS_MAX = 32
+/** A pause explains this many refutations. A member that is partly cut off soon needs more. */
+const PAUSE_REFUTATIONS = 3
 
 export class Detours {
   /**
@@ -29,15 +33,16 @@ export class Detours {
 
   /**
    * How many relays to ask. While no relay is known, the number doubles with each refuted
-   * suspicion.
+   * suspicion. With `isSparing`, the first few do not count, since each relay pings the member.
    */
-  widthTo(name: string, usual: number): number {
+  widthTo(name: string, usual: number, { isSparing = false } = {}): number {
     const { relay, refutations } = this.#detourByName.get(name) ?? {
       relay: undefined,
       refutations: 0,
     }
+    const doublings = refutations - (isSparing ? PAUSE_REFUTATIONS : 0)
     return relay === undefined
-      ? Math.max(usual, Math.min(usual * 2 ** refutations, RELAYS_MAX))
+      ? Math.max(usual, Math.min(usual * 2 ** doublings, RELAYS_MAX))
       : usual
   }
 
@@ -57,11 +62,18 @@ export class Detours {
 
   /** Records that a member refuted a suspicion: some other member can reach it. */
   answered(name: string): void {
-    const { relay, refutations } = this.#detourByName.get(name) ?? {
-      relay: undefined,
-      refutations: 0,
-    }
-    this.#note(name, { relay, refutations: refutations + 1 })
+    const detour = this.#detourByName.get(name) ?? { relay: undefined, refutations: 0 }
+    this.#note(name, { ...detour, refutations: detour.refutations + 1 })
+  }
+
+  /** Records a late ack of a present or former suspect. It is slow, so more relays would not help. */
+  ackedLate({ name, status }: Member, nowMs: number): void {
+    if (status !== 'suspect' && !this.#detourByName.has(name)) return
+    this.#note(name, { relay: this.relayTo(name), refutations: 0, lateAckMs: nowMs })
+  }
+
+  lateAckMs(name: string): number {
+    return this.#detourByName.get(name)?.lateAckMs ?? Number.NEGATIVE_INFINITY
   }
 
   #note(name: string, detour: Detour): void {

@@ -46,6 +46,8 @@ const HEARSAY = {
   // ---- spreading news ----
   /** Most copies of a new rumor go out at once. memberlist waits for the next tick. */
   gossipsEagerly: true,
+  /** A large cluster has a budget for eager news about members, and sends slow suspects less. */
+  limitsMemberNews: true,
   /** Gossip ticks pause while there is no rumor or no receiver. */
   ticksOnDemand: true,
   /** A node sends no rumors that the others evidently have: frequent echoes, and its seed's table. */
