@@ -42,7 +42,14 @@ async function splitsAfter(act: (fleet: Fleet, victim: Process) => unknown) {
 test('a join beside a busy member breaks no rule', () => {
   const { findings, counts } = judge(cell, history)
   expect(findings).toEqual([])
-  expect(Object.keys(counts).sort()).toEqual(['late', 'lost', 'overlap', 'repeat', 'stuck'])
+  expect(Object.keys(counts).sort()).toEqual([
+    'late',
+    'limit',
+    'lost',
+    'overlap',
+    'repeat',
+    'stuck',
+  ])
 })
 
 test('sections may follow each other but not overlap, and a finished job may not follow itself', () => {
@@ -57,6 +64,15 @@ test('a needless abort, a late grant and an endless call each break a rule', () 
   ])
   expect(rulesBrokenBy('lock', 'free', runs(5001, 5001))).toEqual(['late'])
   expect(rulesBrokenBy('lock', 'contended', {})).toEqual(['stuck'])
+})
+
+test('a call that gives up must do so in time, never run later, and leave its key', () => {
+  const by = history.fleet.all.find((one) => one !== history.strike.victim) as Process
+  const hasty = { by, haste: { by: 'timeoutMs', ms: 300 }, settledMs: CHANGE_MS + 300 } as const
+  expect(rulesBrokenBy('job', 'hasty', hasty, runs(400, 400))).toEqual([])
+  expect(rulesBrokenBy('job', 'hasty', { ...hasty, settledMs: CHANGE_MS + 400 })).toEqual(['limit'])
+  expect(rulesBrokenBy('job', 'hasty', { ...runs(400, 400), ...hasty })).toEqual(['limit'])
+  expect(rulesBrokenBy('job', 'hasty', hasty, runs(30_000, 30_000))).toEqual(['late'])
 })
 
 test('a block is a split only from the verdict until the member returns', async () => {

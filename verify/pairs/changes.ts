@@ -1,4 +1,4 @@
-// The planned changes of a cluster: joins, leaves and restarts.
+// The planned changes of a cluster: joins, leaves, restarts, and the replacement of a lost host.
 
 import { type Fleet, NEVER, type Process } from './fleet.ts'
 
@@ -10,6 +10,8 @@ export interface Change {
   readonly leavers: (size: number) => number
   /** The leavers still run so long after its begin. */
   readonly leaveMs: number
+  /** The hosts of its leavers were lost earlier, so that their leases end during the change. */
+  readonly followsLoss?: boolean
   readonly apply: (fleet: Fleet, leavers: readonly Process[]) => unknown
 }
 
@@ -51,6 +53,13 @@ export const CHANGES = {
       for (const one of leavers) fleet.crash(one, 'kill')
       return startAgain(fleet, leavers)
     },
+  },
+  'replace-lost': {
+    ...SWAPS,
+    wideSize: 17,
+    leaveMs: -NEVER,
+    followsLoss: true,
+    apply: (fleet) => fleet.start(),
   },
 } as const satisfies Record<string, Change>
 

@@ -5,7 +5,7 @@ import { type SimCluster, simCluster } from 'hearsay/testing'
 import { Splits } from '../support/splits.ts'
 
 export const NEVER = Number.POSITIVE_INFINITY
-/** The virtual time of the change. Before it, the cluster settles and takes its first keys. */
+/** The virtual time of the change. Before it, the cluster settles and takes its first keys. A change that follows a loss comes later. */
 export const CHANGE_MS = 10_000
 
 /** The times of things that have not happened are Infinity. */

@@ -6,7 +6,7 @@
 import { BLOCK_SHARE } from '../support/splits.ts'
 import type { Fault, Strike } from './faults.ts'
 import { type Fleet, NEVER, type Process, timeOf } from './fleet.ts'
-import type { Call, Key } from './keys.ts'
+import type { Call, Haste, Key } from './keys.ts'
 
 export const RULES = {
   overlap: 'two runs of a key at one time',
@@ -15,6 +15,7 @@ export const RULES = {
   late: 'a free key came late to a member that could go on',
   tie: 'neither side of a tie went on',
   stuck: 'a call failed or never ended, or no member ran its job',
+  limit: 'a call outlasted its limit or signal, or ran after its end',
 } as const
 
 export type Rule = keyof typeof RULES
@@ -34,6 +35,9 @@ export interface Scene {
 
 /** Leaves room for a newcomer that settles, and for a voter that has just fallen silent. */
 const GRANT_MS = 5000
+/** A call ends this soon after its limit. The time in which a newcomer settles does not count. */
+const LIMIT_MS = 2
+const START_MS = 2100
 const TIE_MS = 20_000
 /** The end of a job reaches the other members within this time. */
 const RECORD_MS = 1000
@@ -62,7 +66,10 @@ export class Judge {
       for (const rival of rivals) this.#checkExcluded(key, run, rival)
       this.#checkKept(key, run)
     }
-    for (const call of key.calls) this.#checkSettled(key, call)
+    for (const call of key.calls) {
+      if (call.haste === undefined) this.#checkSettled(key, call)
+      else this.#checkLimit(key, call, call.haste)
+    }
     this.#checkGrant(key)
     this.#checkTie(key)
   }
@@ -115,8 +122,12 @@ export class Judge {
   }
 
   #checkGrant(key: Key): void {
-    const [call] = key.calls
-    if (key.use !== 'free' || call === undefined) return
+    // Calls that have given up leave their key free.
+    const isLeft =
+      key.use === 'hasty' &&
+      key.calls.every(({ by, beganMs, haste }) => !by.hasCrashed && (!haste || beganMs === NEVER))
+    const call = key.calls.find(({ haste }) => haste === undefined)
+    if ((key.use !== 'free' && !isLeft) || call === undefined) return
     const { by, atMs, beganMs } = call
     const fromMs = Math.max(atMs, by.readyMs)
     const canGoOn = this.#canGoOn(by, atMs, fromMs + GRANT_MS)
@@ -156,6 +167,24 @@ export class Judge {
     this.#expect('stuck', key, holds, `${by.id} asks at ${timeOf(atMs)}, and ${outcomeOf(call)}`)
   }
 
+  #checkLimit(key: Key, call: Call, haste: Haste): void {
+    const { harm, strike } = this.#scene
+    const { by, atMs, beganMs, settledMs } = call
+    if (by.hasCrashed) return
+    const isTimed = haste.by === 'timeoutMs'
+    // A try awaits its vote, and a process that stands still ends no call.
+    const mayBeLate =
+      (isTimed && haste.ms === 0) ||
+      (by === strike.victim && harm !== 'detour' && harm !== 'cut off')
+    const dueMs = mayBeLate
+      ? NEVER
+      : atMs + haste.ms + LIMIT_MS + (isTimed && by.isNew ? START_MS : 0)
+    const holds =
+      Math.min(beganMs, settledMs) < dueMs && (beganMs === NEVER || beganMs <= settledMs)
+    const what = `${by.id} asks at ${timeOf(atMs)} with a ${haste.by} of ${haste.ms} ms, and ${outcomeOf(call)}`
+    this.#expect('limit', key, holds, what)
+  }
+
   /** Whether the process reached most members throughout this period, before and after the change. */
   #canGoOn(process: Process, fromMs: number, toMs: number): boolean {
     const { fleet, harm, strike } = this.#scene
@@ -169,7 +198,9 @@ export class Judge {
     if (isMet)
       for (const { node } of isVictim ? strike.peers : [strike.victim]) silent.add(node.name)
     const staying = fleet.all.filter(({ stopMs, hasCrashed }) => stopMs === NEVER || hasCrashed)
-    return [this.#earlier, staying].every((members) => {
+    const earlier = fleet.all.filter(({ isNew }) => !isNew)
+    return [earlier, staying].every((all) => {
+      const members = all.filter((one) => crashes.includes(one) || !this.#wasLostEarlier(one))
       const names = [...new Set(members.map(({ node }) => node.name))]
       return 2 * names.filter((name) => silent.has(name)).length < names.length
     })
@@ -177,7 +208,12 @@ export class Judge {
 
   /** The members from before the change. */
   get #earlier(): Process[] {
-    return this.#scene.fleet.all.filter(({ isNew }) => !isNew)
+    return this.#scene.fleet.all.filter((one) => !one.isNew && !this.#wasLostEarlier(one))
+  }
+
+  /** Whether the members knew of its failure before the fault began. */
+  #wasLostEarlier({ exitMs }: Process): boolean {
+    return exitMs + VERDICT_MS < this.#scene.strike.fromMs
   }
 
   /** The earlier members that have exited since the fault began. */

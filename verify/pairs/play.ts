@@ -28,6 +28,9 @@ const WAVES_MS = [10, 1100, 2100, 4500]
 const OUTLAST_MS = 2000
 /** After the fault, members meet again and the leases of lost holders end within this time. */
 const SETTLE_MS = 90_000
+/** A host is lost after the first renewals of its keys. Its replacement starts just before the first of these leases ends. */
+const LOSS_MS = 17_000
+const REPLACEMENT_MS = FIRST_KEYS_MS + DEFAULT_LEASE_MS * (4 / 3) - 300
 
 export async function play(cell: Cell, log?: (note: Note) => void): Promise<History> {
   const random = new Random(
@@ -41,7 +44,8 @@ export async function play(cell: Cell, log?: (note: Note) => void): Promise<Hist
     cell.fault === 'half-lease-block' || random.chance(0.7) ? SHORT_LEASE_MS : DEFAULT_LEASE_MS
   const { leavers, victim } = cast(cell, fleet, random)
   const keys = new Keys(fleet, random.fork(), leaseMs, cell.keys)
-  const at = (ms: number) => fleet.wait(CHANGE_MS + ms - fleet.nowMs)
+  const changeMs = change.followsLoss ? REPLACEMENT_MS : CHANGE_MS
+  const at = (ms: number) => fleet.wait(changeMs + ms - fleet.nowMs)
   let struck = victim === undefined ? [] : [victim]
 
   async function playFault(): Promise<Strike> {
@@ -63,6 +67,10 @@ export async function play(cell: Cell, log?: (note: Note) => void): Promise<Hist
   await cluster.run(FIRST_KEYS_MS - fleet.nowMs)
   fleet.note(`${cell.size} members take keys, with leases of ${leaseMs} ms`)
   void at(0).then(() => change.apply(fleet, leavers))
+  for (const lost of change.followsLoss ? leavers : []) {
+    keys.takeOrphans(lost)
+    cluster.after(LOSS_MS - fleet.nowMs, () => fleet.crash(lost, 'crash'))
+  }
   const faulted = playFault()
   keys.takeFirst(
     struck,
@@ -70,9 +78,9 @@ export async function play(cell: Cell, log?: (note: Note) => void): Promise<Hist
     SHORT_LEASE_MS / 3,
   )
   for (const ms of WAVES_MS) void at(ms).then(() => keys.wave(struck))
-  const strike = await cluster.complete(faulted, { withinMs: SETTLE_MS })
+  const strike = await cluster.complete(faulted, { withinMs: changeMs + SETTLE_MS })
   await settle(fleet, keys)
-  keys.repeatJobs()
+  keys.askAgain()
   await settle(fleet, keys)
   // The close of the cluster would end the calls that still wait.
   const copies = keys.all.map((key) => ({ ...key, calls: key.calls.map((call) => ({ ...call })) }))
