@@ -180,7 +180,8 @@ export class Attempt {
     // The rival needs time to withdraw, but a vote that this node's own voter refuses takes none.
     // So the try also goes on for a multiple of the duration of its first vote.
     if (retries < RETRIES_OF_TRY || tookMs < RETRIES_OF_TRY * firstTookMs) return true
-    return wasAhead && tookMs < ASK_MS
+    // Two tries may each meet the other's last vote. The earlier one stays, or both would give up.
+    return (wasAhead || (to.stage === 'asked' && this.#precedes(to))) && tookMs < ASK_MS
   }
 
   /** With equal pauses, two runs would meet again. */
