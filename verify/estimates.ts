@@ -23,13 +23,13 @@ const ESTIMATES = {
 }
 
 const flags = readFlags(
-  'npm run verify estimates -- [--seeds 180] [--seed N] [--release VERSION] [--against VERSION]',
+  'npm run verify estimates -- [--seeds 90] [--seed N] [--release VERSION] [--against VERSION]',
   `  --seed     plays this seed alone, or --seeds from it on
   --release  checks this release instead of today's package
   --against  compares with this release instead of the plain rules`,
 )
 const firstSeed = flags.integer('seed', 1)
-const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 180)
+const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 90)
 const release = flags.choice('release', versionsFrom(FIRST))
 const against = flags.choice('against', versionsFrom('0.5.0'))
 

@@ -24,7 +24,7 @@ const RECENT = 5
 const OWED_MIN = 2
 /** The numbers of values in a row's `history` and `timeouts`. */
 const HISTORY = 50
-const OUTCOMES = 10
+const OUTCOMES = 16
 /** Much longer is this multiple of a time, plus the margin. */
 const SLOW_FACTOR = 4
 const MARGIN_MS = 40
