@@ -4,6 +4,7 @@
 
 import type { Clock } from '../base/clock.ts'
 import { PacedQueue } from './paced-queue.ts'
+import { TurnMeter } from './turn-meter.ts'
 
 export interface ListenersParts {
   readonly clock: Clock
@@ -30,8 +31,8 @@ export class Listeners {
 
   /** Binds a listener to the present async context, and reports its errors. */
   bind<T>(subject: string, listener: (value: T) => void): (value: T) => void {
-    const { bindContext, onError } = this.#parts
-    const call = caught(listener, (error) => onError(error, subject))
+    const { bindContext, clock, onError } = this.#parts
+    const call = caught(listener, (error) => onError(error, subject), TurnMeter.of(clock))
     return bindContext?.(call) ?? call
   }
 
@@ -42,11 +43,21 @@ export class Listeners {
 }
 
 /** Returns a function that calls the listener, and reports its errors. */
-export function caught<T>(listener: (value: T) => void, report: (error: unknown) => void) {
+export function caught<T>(
+  listener: (value: T) => void,
+  report: (error: unknown) => void,
+  meter?: TurnMeter,
+) {
   // The stack of its errors is cut at this name (`log-text.ts`).
   return function hearsayCallsListener(value: T): void {
     try {
-      catchRejection(listener(value), report)
+      const result: unknown = listener(value)
+      if (!isThenable(result)) return
+      const end = meter?.beginCall()
+      Promise.resolve(result).then(end, (error) => {
+        end?.()
+        report(error)
+      })
     } catch (error) {
       report(error)
     }

@@ -6,6 +6,7 @@
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Slice } from './slice.ts'
+import { TurnMeter } from './turn-meter.ts'
 
 export const BATCH_CALLS = 64
 const BATCHES_MAX = 256
@@ -16,7 +17,7 @@ const busyByClock = new WeakMap<Clock, number>()
 export class PacedQueue {
   readonly #clock: Clock
   readonly #onIterationEnd: (() => void) | undefined
-  readonly #slice = new Slice()
+  readonly #slice: Slice
   #added: (() => void)[] = []
   /** Older calls, the next one last. */
   #due: (() => void)[] = []
@@ -25,6 +26,7 @@ export class PacedQueue {
 
   constructor(clock: Clock, onIterationEnd?: () => void) {
     this.#clock = clock
+    this.#slice = new Slice(TurnMeter.of(clock))
     this.#onIterationEnd = onIterationEnd
   }
 
@@ -50,7 +52,8 @@ export class PacedQueue {
       this.#due = this.#added.reverse().concat(this.#due)
       this.#added = []
       const nowMs = clock.now()
-      this.#untilMs = nowMs + this.#slice.begin(nowMs, this.#countBusy(0))
+      const sliceMs = this.#slice.begin(nowMs, this.#countBusy(0))
+      this.#untilMs = sliceMs > 0 ? nowMs + sliceMs : Number.NEGATIVE_INFINITY
     }
     for (let left = Math.min(this.#due.length, BATCH_CALLS); left > 0; left--) {
       if (clock.now() > this.#untilMs) break

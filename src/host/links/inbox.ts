@@ -6,6 +6,7 @@
 // session keeps its verdict until then, so a new stream does not deliver it again.
 
 import { BATCH_CALLS, PacedQueue } from '../async/paced-queue.ts'
+import { noteReading } from '../async/slice.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Connection } from './connection.ts'
 import type { Outgoing } from './outgoing.ts'
@@ -48,7 +49,8 @@ export class Inbox {
     if (this.#waiting.size > WAITING_MAX || this.#waitingBytes > WAITING_BYTES_MAX) return false
     let count = 0
     const hasTime = () => this.#parts.clock.now() - connection.heardMs < DIRECT_MS
-    return connection.read(queue, (message) => {
+    const startMs = this.#parts.clock.now()
+    const isSound = connection.read(queue, (message) => {
       const isDirect = this.isEmpty && (++count === 1 || (count <= BATCH_CALLS && hasTime()))
       if (isDirect) return this.#take(message, connection, session)
       if (isPing(message) || this.#parts.isUrgent(message))
@@ -59,6 +61,8 @@ export class Inbox {
         this.#take(message, connection, session)
       })
     })
+    if (this.#waiting.size > BATCH_CALLS) noteReading(this.#parts.clock.now() - startMs)
+    return isSound
   }
 
   #deliver(message: Uint8Array): Verdict {

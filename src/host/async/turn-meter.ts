@@ -1,0 +1,123 @@
+// Measures how long the application's turns take without the work that deliveries cause. An async listener
+// goes on between two slices. If that time counted as a turn, each slice would lengthen the next.
+//
+// So before slices get longer, all queues of a node that are behind rest until the listeners have ended.
+// The turns that follow are quiet: they are the application's own.
+
+import type { Millis } from '../../core/index.ts'
+import type { Clock } from '../base/clock.ts'
+
+const REST_MS_MAX = 3000
+/** Some listeners never end, so a rest is shorter while their number does not fall. */
+const PATIENT_TURNS = 6
+const PATIENT_MS_MAX = 1000
+/** Beside async listeners. The first may still read the burst, and the longer of the others counts. */
+const QUIET_TURNS = 3
+/** A measurement ends this long, plus some turns, after the backlog has ended or turns took twice as long. */
+const VALID_MS = 3000
+const VALID_TURNS = 4
+
+const meterByClock = new WeakMap<Clock, TurnMeter>()
+
+export interface Turn {
+  readonly endMs: Millis
+  readonly tookMs: Millis
+  /** The shorter one of this turn and the one before. */
+  readonly usualMs: Millis
+  /** Some listeners had not ended when it began. */
+  readonly goesOn: boolean
+  /** Other slices have made calls in it. */
+  readonly isShared: boolean
+}
+
+interface Rest {
+  /** The slice that measures. */
+  readonly leader: object
+  readonly sinceMs: Millis
+  readonly patienceMs: Millis
+  readonly turnsNeeded: number
+  readonly quietTurnsMs: Millis[]
+  /** The open calls before the present turn. */
+  calls: number
+  /** No delivery can go on in the present turn. */
+  isQuiet: boolean
+}
+
+class OpenCalls {
+  count = 0
+  readonly end = () => void this.count--
+}
+
+export class TurnMeter {
+  #ownTurnMs: Millis = 0
+  #isDoubted = false
+  #validUntilMs = Number.NEGATIVE_INFINITY
+  /** Those since the last rest. A call that has outlasted one must not lengthen the next. */
+  #calls = new OpenCalls()
+  #rest: Rest | undefined
+
+  static of(clock: Clock): TurnMeter {
+    const meter = meterByClock.get(clock) ?? new TurnMeter()
+    meterByClock.set(clock, meter)
+    return meter
+  }
+
+  get hasOpenCalls(): boolean {
+    return this.#calls.count > 0
+  }
+
+  /** Notes that a listener or handler goes on after its return. Returns the function that notes its end. */
+  beginCall(): () => void {
+    this.#calls.count++
+    return this.#calls.end
+  }
+
+  /** The application's own turn, asked after a long one. Undefined if the slice must rest. */
+  ownTurnMs(slice: object, turn: Turn): Millis | undefined {
+    const { endMs, usualMs } = turn
+    const present = { calls: this.#calls.count, isQuiet: !this.hasOpenCalls && !turn.isShared }
+    const rest = this.#rest
+    if (rest === undefined && endMs <= this.#validUntilMs) {
+      this.#isDoubted ||= usualMs > 2 * this.#ownTurnMs
+      if (!this.#isDoubted) this.#confirm(endMs)
+    } else if (rest === undefined) {
+      const turnsNeeded = turn.goesOn ? QUIET_TURNS : 1
+      const patienceMs = Math.min(PATIENT_TURNS * usualMs, PATIENT_MS_MAX)
+      this.#rest = {
+        leader: slice,
+        sinceMs: endMs,
+        patienceMs,
+        turnsNeeded,
+        quietTurnsMs: [],
+        ...present,
+      }
+    } else if (rest.leader === slice || endMs - rest.sinceMs >= REST_MS_MAX) {
+      this.#noteTurn(rest, turn)
+      Object.assign(rest, present)
+    }
+    return this.#rest === undefined ? this.#ownTurnMs : undefined
+  }
+
+  /** Takes this turn as the application's own, if the queues rest. */
+  endRest(nowMs: Millis, turnMs: Millis): void {
+    if (this.#rest === undefined) return
+    this.#rest = undefined
+    this.#isDoubted = false
+    this.#calls = new OpenCalls()
+    this.#ownTurnMs = turnMs
+    this.#confirm(nowMs)
+  }
+
+  #noteTurn(rest: Rest, { endMs, tookMs }: Turn): void {
+    const { calls, quietTurnsMs, sinceMs, turnsNeeded } = rest
+    if (rest.isQuiet) quietTurnsMs.push(tookMs)
+    const areEnding = this.#calls.count < calls
+    const limitMs = areEnding ? REST_MS_MAX : rest.patienceMs
+    if (quietTurnsMs.length >= turnsNeeded || endMs - sinceMs >= limitMs)
+      this.endRest(endMs, Math.max(tookMs, ...quietTurnsMs.slice(1)))
+  }
+
+  #confirm(nowMs: Millis): void {
+    this.#validUntilMs = nowMs + VALID_MS + VALID_TURNS * this.#ownTurnMs
+  }
+}

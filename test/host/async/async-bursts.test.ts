@@ -1,0 +1,64 @@
+// The work that listeners do after an `await` does not lengthen the slices of a burst.
+
+import { expect, test } from 'vitest'
+import { Listeners } from '../../../src/host/async/listeners.ts'
+import { ManualClock } from '../../../src/testing/index.ts'
+
+/** Each call works for 1 ms, waits for some iterations, and works for `laterMs`. The second turn reads the burst. */
+async function burst({
+  queues = 1,
+  waits = 1,
+  laterMs = 3,
+  turnMs = 0,
+  isAwaited = true,
+  readMs = 0,
+}) {
+  const clock = new ManualClock(0)
+  const waiting: (() => void)[] = []
+  let done = 0
+  const handle = async () => {
+    clock.jump(1)
+    for (let left = waits; left > 0; left--) await new Promise<void>((go) => waiting.push(go))
+    clock.jump(laterMs)
+    done++
+  }
+  for (let queue = 0; queue < queues; queue++) {
+    const listeners = new Listeners({ clock, onError() {} })
+    const listener = listeners.bind<void>('rows', isAwaited ? handle : () => void handle())
+    for (let at = 0; at < 6000 / queues; at++) listeners.later(listener)
+  }
+  let [longestMs, turns] = [0, 0]
+  while (done < 6000) {
+    const startMs = clock.now()
+    clock.turn()
+    clock.jump(turnMs + (++turns === 2 ? readMs : 0))
+    for (const go of waiting.splice(0)) go()
+    await Promise.resolve().then()
+    longestMs = Math.max(longestMs, clock.now() - startMs)
+  }
+  return { longestMs, share: (done * (1 + laterMs)) / clock.now() }
+}
+
+test.each([
+  {},
+  { waits: 3 },
+  { waits: 10 },
+  { readMs: 150 },
+  { queues: 3 },
+  { queues: 3, waits: 2 },
+  { isAwaited: false },
+])(
+  'a burst blocks an idle process only for 50 ms and the work that follows them: %j',
+  async (shape) => {
+    expect((await burst(shape)).longestMs).toBeLessThan(220)
+  },
+)
+
+test.each([{ laterMs: 0 }, { laterMs: 0, waits: 3 }, {}, { waits: 3 }])(
+  'async listeners get most of a busy process, and block it for under a second: %j',
+  async (shape) => {
+    const { longestMs, share } = await burst({ turnMs: 200, ...shape })
+    expect(share).toBeGreaterThan(0.55)
+    expect(longestMs).toBeLessThan(1000)
+  },
+)
