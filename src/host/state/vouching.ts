@@ -148,7 +148,7 @@ export class Search {
     })
     if (views.length === 0) return ''
     const more = views.length > NAMED_MAX ? ` and ${views.length - NAMED_MAX} more` : ''
-    return `; this node waited for ${views.slice(0, NAMED_MAX).join(', ')}${more}: check whether that process is paused, overloaded or cut off`
+    return `; this node waited for ${views.slice(0, NAMED_MAX).join(', ')}${more}: check whether that process is paused, overloaded or cut off, and raise timeoutMs if this one is short of processor time`
   }
 
   get #isOver(): boolean {
