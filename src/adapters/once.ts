@@ -105,15 +105,16 @@ export function runOnce<This, Args extends unknown[], WithSignal extends boolean
 }
 
 /**
- * For Nest: each run of a method with `@Cron` happens on one member. Call it after `app.init()` or `app.listen()`. The
- * decorators need a `name`. Jobs that `addCronJob` adds later run once, too. `@Interval` and `@Timeout` stay as they are.
+ * For Nest: each run of a method with `@Cron` happens on one member. Call it in the factory of a provider: Nest starts its
+ * schedules before `app.listen()` returns, and until this call each process runs them. The decorators need a `name`.
+ * Jobs that `addCronJob` adds later run once, too. `@Interval` and `@Timeout` stay as they are.
  * `noOverlap`, `takeOver`, `withSignal` and the report of a lost run need the decorator's option `waitForCompletion`.
  * @example
  * import { SchedulerRegistry } from '@nestjs/schedule'
  * import { runCronJobsOnce } from 'hearsay/once'
  *
- * await app.listen(3000)
- * runCronJobsOnce(node, app.get(SchedulerRegistry))
+ * const useFactory = (registry: SchedulerRegistry) => runCronJobsOnce(node, registry)
+ * const cronOnce = { provide: 'cronOnce', inject: [SchedulerRegistry], useFactory } // add it to `providers`
  */
 export function runCronJobsOnce(
   node: Node,
@@ -162,7 +163,9 @@ export function runCronJobsOnce(
     add(name, job)
     wrap(name, job)
     // The name may also be the id of a database row, which all members share.
-    if (UUID.test(name)) warn('a cron job runs once only if all members use the same name', name)
+    if (!UUID.test(name)) return
+    const advice = `${name}; if Nest has generated it, give @Cron('${job.cronTime.source}') a name`
+    warn('a cron job runs once only if all members use the same name', advice)
   }
 }
 

@@ -2,7 +2,12 @@
 // schedulers run on fake timers, which advance together with the virtual time of the cluster.
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { runCoordinator, runCronJobsOnce, runOnce } from '../../src/adapters/once.ts'
+import {
+  type CronRegistry,
+  runCoordinator,
+  runCronJobsOnce,
+  runOnce,
+} from '../../src/adapters/once.ts'
 import { warn } from '../../src/adapters/warn.ts'
 import { metricsText } from '../../src/agent/health.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
@@ -314,4 +319,28 @@ test('a Nest job succeeds although it logs an error under the name of the schedu
   await advance(cluster, 10_000)
   await app.close()
   expect(cluster.node('n1').metrics()).toMatchObject({ jobs_total: 4, job_errors_total: 0 })
+})
+
+test('with the factory of a provider, Nest jobs run once while the application still starts', async () => {
+  await using cluster = await settledCluster()
+  const work = vi.fn()
+  const starting = cluster.nodes.map((node) => {
+    class Jobs {
+      work() {
+        work()
+      }
+    }
+    const method = Object.getOwnPropertyDescriptor(Jobs.prototype, 'work')
+    CronMethod(OFTEN, { name: 'job' })(Jobs.prototype, 'work', method)
+    class App {
+      onApplicationBootstrap = () => pass(cluster, 9000)
+    }
+    const useFactory = (registry: CronRegistry) => runCronJobsOnce(node, registry)
+    const cronOnce = { provide: 'cronOnce', inject: [SchedulerRegistry], useFactory }
+    Module({ imports: [ScheduleModule.forRoot()], providers: [Jobs, cronOnce] })(App)
+    return NestFactory.createApplicationContext(App, { logger: false })
+  })
+  await advance(cluster, 11_000)
+  for (const app of await Promise.all(starting)) await app.close()
+  expect(work).toHaveBeenCalledTimes(2)
 })

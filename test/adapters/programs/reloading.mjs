@@ -1,4 +1,5 @@
-// Saves a module three times under a development server, and prints what all members answer after each save.
+// Saves a module under a development server, and prints what all members answer after each of three good saves.
+// A save between them throws after it has added its handler.
 // Arguments: `vite` or `next`, and the code of the module.
 
 import { once } from 'node:events'
@@ -31,10 +32,10 @@ async function next() {
   return () => fetch(`http://127.0.0.1:${http.address().port}/`)
 }
 
-const save = (text) =>
+const save = (text, more = '') =>
   writeFileSync(
     join(root, 'reloading.mjs'),
-    code.replace('hello', text).replace("'shop'", `'reloading-${process.pid}'`),
+    code.replace("hello')", `${text}')${more}`).replace("'shop'", `'reloading-${process.pid}'`),
   )
 
 rmSync(root, { recursive: true, force: true })
@@ -44,11 +45,17 @@ save('save 1')
 const get = await { vite, next }[server]()
 for (const text of ['save 1', 'save 2', 'save 3']) {
   let answers = ''
+  if (text === 'save 3') await saveTypo()
   if (text !== 'save 1') save(text)
   for (let tries = 0; tries < 100 && !answers.includes(text); tries++) {
-    answers = await (await get()).text()
+    answers = await get().then((response) => response.text(), String)
     await pause(200)
   }
   console.log(`answers: ${answers}`)
 }
 process.exit()
+
+async function saveTypo() {
+  save('a typo', '; node.tpoic()')
+  while ((await get().catch(() => {}))?.ok) await pause(200)
+}
