@@ -47,6 +47,10 @@ export const programs = {
       does: 'damaged bytes against every decoder, and against whole nodes',
       node: ['--no-warnings'],
     },
+    'gossip-load': {
+      does: 'the packets of each member while many join or are lost',
+      node: SIMULATION,
+    },
     'long-life': {
       does: 'weeks of deployments; no table, heap, file or traffic may grow',
       file: 'long-life/main',
