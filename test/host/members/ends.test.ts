@@ -2,6 +2,7 @@
 
 import { expect, onTestFinished, test } from 'vitest'
 import { simCluster } from '../../../src/testing/index.ts'
+import { FixedSeeds } from './fixed-seeds.ts'
 
 async function watched(options = {}, nodes = 3) {
   const cluster = await simCluster({
@@ -80,3 +81,29 @@ test('a first start is no update', async () => {
   await cluster.run(5000)
   expect(events).toEqual([])
 })
+
+test('a leave is no failure if most members have not learned of the join yet', async () => {
+  const { cluster, events } = await watched({ retransmitMult: 1 }, 12)
+  for (let round = 0; round < 6; round++) {
+    const node = cluster.start(`job-${round}`)
+    cluster.after(3, () => node.leave())
+    await cluster.run(1000)
+  }
+  await cluster.run(10_000)
+  expect(events.filter((text) => text.includes('failed'))).toEqual([])
+  expect(cluster.viewsAgree()).toBe(true)
+})
+
+test.each([1, 2, 3])(
+  'a namesake that leaves after %i ms does not end the holder of the name',
+  async (lifeMs) => {
+    const cluster = new FixedSeeds(['seed'])
+    const [seed] = await cluster.form(1)
+    let leaves = 0
+    seed?.on('member-leave', () => leaves++)
+    const namesake = cluster.start('n1', { isMoved: true })
+    cluster.time.after(lifeMs, () => void namesake.leave())
+    await cluster.time.run(3000)
+    expect(leaves).toBe(0)
+  },
+)

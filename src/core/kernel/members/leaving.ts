@@ -18,18 +18,27 @@ import { transmitLimit } from '../tables/transmit-queue.ts'
 import { applyVerdict } from './verdicts.ts'
 
 const JOIN_POLL_MS = 5
+/** Just after the join, this many members that have answered get the leave by a stream. */
+const FIRST_CONTACTS = 3
 
 /** Starts to leave. */
 export function leave(parts: Parts, timeoutMs: Millis, id: CommandId): void {
   const startMs = parts.now
-  const patienceMs = Math.min(timeoutMs / 2, parts.config.probeTimeoutMs)
+  const { probeTimeoutMs } = parts.config
   const run = () => {
     const waitedMs = parts.now - startMs
-    if (waitedMs < patienceMs && awaitedSeeds(parts).length > 0)
+    const seedsMs = awaitedSeeds(parts).length > 0 ? probeTimeoutMs : 0
+    const patienceMs = isNameInDoubt(parts) ? 3 * probeTimeoutMs : seedsMs
+    if (waitedMs < Math.min(patienceMs, timeoutMs / 2))
       parts.timers.set(`leave-join:${id}`, parts.now + JOIN_POLL_MS, { kind: 'service', run })
     else runPhases(parts, Math.max(timeoutMs / 2, timeoutMs - waitedMs), id)
   }
   run()
+}
+
+/** If another node has our name, members would take our leave for its own. */
+function isNameInDoubt({ ownNameConflict }: Parts): boolean {
+  return ownNameConflict?.hasName === false && ownNameConflict.settledMs === undefined
 }
 
 /** The seeds that may know this node, although it does not know them. */
@@ -58,13 +67,16 @@ function runPhase(parts: Parts, step: LeaveStep, [service, ...rest] = parts.serv
 /** Sends memberlist's leave message: a dead message about ourselves. */
 export function sendLeave(parts: Parts): void {
   if (parts.membership.leaving) return
-  const finished = () => leaveEnded(parts, DONE)
+  const finished = () => {
+    if (!parts.exchanges.hasUnsentLeave) leaveEnded(parts, DONE)
+  }
   const counted = parts.members.hasPeers
   applyVerdict(parts, parts.membership.leave(parts.now), parts.config.name, {
     how: 'own',
     finished,
   })
-  for (const address of awaitedSeeds(parts)) {
+  const isOurName = parts.ownNameConflict?.hasName !== true
+  for (const address of isOurName ? [...awaitedSeeds(parts), ...firstContacts(parts)] : []) {
     const target = { address, seed: String(address) }
     openPushPull(
       parts,
@@ -76,6 +88,17 @@ export function sendLeave(parts: Parts): void {
   else if (!counted) leaveEnded(parts, DONE)
 }
 
+/** Just after the join, random members may not know this node yet, and would ignore its leave. */
+function firstContacts({ config, members, now, rules, seeds }: Parts): readonly Address[] {
+  if (!rules.leavesQuickly || !seeds.wereSought) return []
+  const others = [...members.rows].filter((row) => row !== members.self && !row.isGone)
+  // Gossip reaches both ring neighbours in any case.
+  if (others.length <= 2 || others.some(({ metMs }) => now - metMs >= config.probeIntervalMs))
+    return []
+  const contacts = others.filter(({ isLeaf, seenMs }) => !isLeaf && seenMs !== undefined)
+  return contacts.slice(0, FIRST_CONTACTS).map(({ address }) => address)
+}
+
 /**
  * Ends the `leave` command when no other member is left, or when the leave message was sent often
  * enough for the remaining ones. Checked after each step: members that leave together would
@@ -85,7 +108,7 @@ export function endLeaveIfSent(parts: Parts): void {
   const { config, rules, members, outbox } = parts
   if (parts.leaveId === undefined || !rules.leavesQuickly || !parts.membership.leaving) return
   if (parts.exchanges.hasUnsentLeave) return
-  const told = outbox.membership.find(config.name)?.transmissions ?? 0
+  const told = outbox.membership.find(config.name)?.transmissions ?? Number.POSITIVE_INFINITY
   const isTold = told >= transmitLimit(config.retransmitMult, members.livingCount + 1)
   if (isTold || !members.hasPeers) leaveEnded(parts, DONE)
 }

@@ -18,7 +18,7 @@ export interface PushPullPurpose {
   readonly kind: 'push-pull'
   readonly join: boolean
   readonly target: JoinTarget
-  /** Brings our leave to a seed that has not answered our join. */
+  /** Brings our leave, and needs no answer. */
   readonly isLeave?: true
   /** Sends a digest in place of the table, and the rows with the `wanted` checksums. */
   readonly digest?: { readonly wanted?: readonly number[] }
