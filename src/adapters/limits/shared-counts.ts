@@ -3,7 +3,7 @@
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import { ExpiringRows } from '../../host/hand-over/expiring-rows.ts'
-import { fieldsOf, listOf, numberOf, textOf } from '../../host/hand-over/fields.ts'
+import { listOf } from '../../host/hand-over/fields.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
 import type { TableHost } from '../../host/hand-over/table.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
@@ -15,11 +15,10 @@ import { Estimates, type Limit } from './estimates.ts'
 import { KnownCounts } from './known-counts.ts'
 import { legacySender, receiveLegacyCounts } from './legacy-counts.ts'
 import { Refunds } from './refunds.ts'
+import { type Report, Reports } from './reports.ts'
 
 const REQUEST = 'hearsay limits'
 const BATCH_REQUEST = 'hearsay:limit-changes'
-/** Reports that a count has reached its limit, or was lowered or set. Earlier releases ignore it. */
-const SPENT_REQUEST = 'hearsay:limit-spent'
 const ROWS_MAX = 100_000
 /** Each of these waits fits into the one before: for the owner, for a forwarded change, for a count that is moving. */
 const ANSWER_WITHIN_MS = 1000
@@ -56,6 +55,7 @@ export class SharedCounts {
   readonly #batches: Batches
   readonly #known: KnownCounts
   readonly #refunds: Refunds
+  readonly #reports: Reports
   readonly #estimates: Estimates
   readonly #host: TableHost
   readonly #countById = new ExpiringRows<{ count: Count; untilMs: Millis }>(IDS_MAX)
@@ -105,12 +105,7 @@ export class SharedCounts {
       return JSON.stringify(changes.map((change) => this.#applyAtOnce(change)))
     })
     node.onRequest(REQUEST, ({ text }) => this.#answer(JSON.parse(text)).then(JSON.stringify))
-    node.onRequest(SPENT_REQUEST, ({ text }) => {
-      const { key, owner, hits, leftMs, refunded = 0 } = fieldsOf(JSON.parse(text))
-      const count = { hits: numberOf(hits), leftMs: numberOf(leftMs), refunded: numberOf(refunded) }
-      this.#takeReport(shortName(textOf(key)), textOf(owner), count)
-      return ''
-    })
+    this.#reports = new Reports(node, tables.host, (report) => this.#takeReport(report))
     receiveLegacyCounts(node, table, this.#handOver)
     this.#handOver.open()
     void node.closed.then(() => {
@@ -194,22 +189,23 @@ export class SharedCounts {
     else this.#known.delete(key)
     const wasSpent = answer.hits - hits >= hitsMax
     const outlastsWait = answer.leftMs === -1 || answer.leftMs > ANSWER_WITHIN_MS
-    const isNews = how === 'set' || ((isSpent !== wasSpent || hits < 0) && outlastsWait)
+    const isNews = how === 'set' || (isSpent !== wasSpent && outlastsWait)
     const { isFew, names } = this.#host.roster
     // Any member may have kept the count from before a reset.
     const goesToAll = how === 'delete' && isFew && outlastsWait && (wasSpent || answer.hits > 1)
-    if (!isNews && !goesToAll) return answer
+    const isRefund = hits < 0 && outlastsWait
+    if (!isNews && !goesToAll && !isRefund) return answer
+    const report = { key, owner, ...count }
     for (const name of goesToAll ? names : [this.#handOver.nextOwner(key)])
-      if (name === this.#node.name) this.#takeReport(key, owner, count)
-      else if (name !== undefined)
-        this.#host.tell(name, SPENT_REQUEST, JSON.stringify({ key, owner, ...count }))
+      if (name === this.#node.name) this.#takeReport(report)
+      else if (name !== undefined) this.#reports.send(name, report, isRefund && !isNews)
     return answer
   }
 
-  #takeReport(key: string, owner: string, count: Count): void {
-    if (!this.#refunds.copy(key, count)) return
-    if (count.hits > 0) this.#known.set(key, owner, count)
-    else this.#known.delete(key)
+  #takeReport(report: Report): void {
+    if (!this.#refunds.copy(report.key, report)) return
+    if (report.hits > 0) this.#known.set(report.key, report.owner, report)
+    else this.#known.delete(report.key)
   }
 
   /** Answers null if a forwarded change got no count. Only its first member repeats it, so repeats do not multiply. */
