@@ -2,7 +2,7 @@
 // choices, and needs one trial for all fields. If that fails, as it may in a union, it makes the full trials.
 
 import type { StandardSchema } from '../api/standard-schema.ts'
-import { isFields, looksSame, type Path, partAt, partOf } from './plain-data.ts'
+import { type Fields, looksSame, type Path, partAt, partOf } from './plain-data.ts'
 import {
   addedPaths,
   mayBeTime,
@@ -56,29 +56,33 @@ export class KnownDefaults {
   }
 
   #filled(value: unknown, output: unknown, path: Path, parents: Path[]): unknown {
-    let copy: Record<string, unknown> | undefined
-    for (const key of sharedKeys(value, output) ?? []) {
-      const [given, read] = [partOf(value, key), partOf(output, key)]
-      if (read === undefined || read === given) continue
-      const part =
-        given === undefined || given === null
-          ? this.#added(given, read, this.#isStored[path.length]?.get(key))
-          : this.#filled(given, read, [...path, key], parents)
-      if (part === UNKNOWN) return UNKNOWN
-      if (part === given) continue
-      if (given === undefined && parents.at(-1) !== path && isFields(value)) parents.push(path)
-      copy ??= Object(Array.isArray(value) ? [...value] : { ...Object(value) }) as Record<
-        string,
-        unknown
-      >
-      copy[key] = part
+    const keys = sharedKeys(value, output)
+    if (keys === undefined) return value
+    const [given, read] = [value as Fields, output as Fields]
+    const isStored = this.#isStored[path.length]
+    const added = keys.filter((key) => !Object.hasOwn(given, key))
+    const left = added.filter((key) => isStored?.get(key) !== true)
+    if (left.some((key) => this.#needsTrials(path, key, read[key]))) return UNKNOWN
+    const gains = left.length < added.length
+    if (gains) parents.push(path)
+    // A copy of the output costs far less than adding each field.
+    const copy = Object(Array.isArray(value) ? [...value] : { ...(gains && read), ...given })
+    for (const key of gains ? left : []) delete copy[key]
+    for (const [key, part] of Object.entries(given)) {
+      const result = partOf(output, key)
+      if (part === result || result === undefined) continue
+      if (part !== null && part !== undefined)
+        copy[key] = this.#filled(part, result, [...path, key], parents)
+      else if (isStored?.get(key)) copy[key] = result
+      else if (this.#needsTrials(path, key, result)) return UNKNOWN
+      if (copy[key] === UNKNOWN) return UNKNOWN
     }
-    return copy ?? value
+    return copy
   }
 
-  #added(given: unknown, read: unknown, isStored: boolean | undefined): unknown {
-    if (isStored) return read
-    return isStored === undefined || mayBeTime(read) ? UNKNOWN : given
+  /** Whether a field that was not stored before may have to be stored now. */
+  #needsTrials({ length }: Path, key: string, part: unknown): boolean {
+    return part !== undefined && (this.#isStored[length]?.has(key) !== true || mayBeTime(part))
   }
 }
 

@@ -23,12 +23,23 @@ export function looksSame(one: unknown, other: unknown, outer: readonly unknown[
   if (Array.isArray(one) !== Array.isArray(other)) return false
   const [form, otherForm] = [formOf(one), formOf(other)]
   if (typeof form !== 'object' || typeof otherForm !== 'object') return form === otherForm
+  if (hasSameParts(form, otherForm)) return true
   const inner = [...outer, one]
   return (
     Object.keys(form).every((key) => looksSame(partOf(form, key), partOf(otherForm, key), inner)) &&
     Object.keys(otherForm).every(
       (key) => Object.hasOwn(form, key) || partOf(otherForm, key) === undefined,
     )
+  )
+}
+
+/** The usual case of flat objects, decided without a look-up for each field. */
+function hasSameParts(one: object, other: object): boolean {
+  const areSame = (list: readonly unknown[], others: readonly unknown[]) =>
+    list.length === others.length && list.every((item, at) => item === others[at])
+  return (
+    areSame(Object.keys(one), Object.keys(other)) &&
+    areSame(Object.values(one), Object.values(other))
   )
 }
 
