@@ -8,7 +8,7 @@ const options = { logger: false } as const
 test.for([
   [true, false],
   [false, true],
-])(
+] as const)(
   'two scripts with outboundOnly %s vanish, and a short lease of a pair aborts: %s',
   async ([outboundOnly, aborts]) => {
     await using cluster = await settled({ nodes: 2, options })
