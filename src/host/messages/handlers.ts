@@ -7,6 +7,7 @@ import type { Activity } from '../activity/activity.ts'
 import type { TypedMessage } from '../api/messages-api.ts'
 import type { Payload } from '../api/state-api.ts'
 import { type BindContext, isThenable } from '../async/listeners.ts'
+import { TurnMeter } from '../async/turn-meter.ts'
 import type { Clock } from '../base/clock.ts'
 import { payloadBytes } from '../base/payload.ts'
 import { reasonOf } from '../links/errors.ts'
@@ -190,10 +191,12 @@ export class Handlers {
     group.working++
     this.working++
     registered.runs++
+    let endCall: (() => void) | undefined
     let runs: Map<number, RunSignal> | undefined
     try {
       const result = answer(message.withSignalOf(run))
       if (isThenable(result)) runs = this.#runsOf(message.from).set(number, run)
+      if (runs !== undefined) endCall = TurnMeter.of(this.#parts.clock).beginCall()
       const payload = encode(await result)
       const reject = (error: unknown) => isUnsendable(error) && fail(error)
       back.send(
@@ -206,6 +209,7 @@ export class Handlers {
     }
     run.end()
     runs?.delete(number)
+    endCall?.()
     end?.(hasFailed)
     group.working--
     this.working--
