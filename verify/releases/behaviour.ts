@@ -5,8 +5,7 @@ import { drawApplication } from '../estimates/application.ts'
 import { goodAnswers, ORDERS } from '../estimates/play.ts'
 import { Figures, findWorse } from './figures.ts'
 import { type Library, loadLibrary } from './library.ts'
-import { drawScenario } from './scenario.ts'
-import { playScenario } from './service.ts'
+import { drawScenario, playScenario } from './scenario.ts'
 
 export interface BehaviourOptions {
   readonly earlier: string

@@ -1,8 +1,15 @@
 // The application of each process in a scenario: the calls that it repeats, and the results that it expects.
 
 import type { Node } from 'hearsay'
-import type { Library } from './library.ts'
-import type { Service } from './service.ts'
+import type { Figures } from './figures.ts'
+import type { Cluster, Library } from './library.ts'
+
+interface Service {
+  readonly cluster: Cluster
+  readonly figures: Figures
+  sleep(ms: number): Promise<void>
+  isWell(node: Node): boolean
+}
 
 /** Each gets a key that no other call has. It resolves with false after an unexpected result. */
 export type Calls = Record<string, (key: string) => Promise<boolean>>

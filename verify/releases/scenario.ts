@@ -1,8 +1,13 @@
-// Draws a scenario from a seed: a small service, and what happens to its processes on an ordinary day.
+// Draws and plays a scenario: a small service, and what happens to its processes on an ordinary day.
 
 import { Random } from 'hearsay/core'
 import { pick } from '../api-storm/plan.ts'
-import type { Service } from './service.ts'
+import type { Figures } from './figures.ts'
+import type { Library } from './library.ts'
+import { nameOf, Service } from './service.ts'
+
+const SETTLE_MS = 4000
+const AFTERMATH_MS = 12_000
 
 export interface Scenario {
   readonly seed: number
@@ -25,7 +30,7 @@ const rolling =
     }
   }
 
-export const EVENTS = {
+const EVENTS = {
   calm: () => {},
   'rolling deployment': rolling('leave'),
   'deployment without leave': rolling('kill'),
@@ -63,4 +68,27 @@ export function drawScenario(seed: number): Scenario {
     network: pick(random, ['lan', 'lan', 'lan', 'lossy', 'zones', 'tcp only']),
     gapMs: pick(random, [500, 2000, 5000]),
   }
+}
+
+export async function playScenario(
+  library: Library,
+  scenario: Scenario,
+  round: number,
+): Promise<Figures> {
+  const { event, gapMs, network, servers } = scenario
+  const seed = 1000 * scenario.seed + round
+  const cluster = await library.simCluster({
+    seed,
+    nodes: Array.from({ length: servers }, (_, at) => nameOf(seed, at)),
+    loss: network === 'lossy' ? 0.01 : 0,
+    options: { logger: false, tcpOnly: network === 'tcp only' },
+  })
+  await cluster.run(SETTLE_MS)
+  const service = new Service(cluster, library, network === 'zones')
+  await cluster.run(SETTLE_MS)
+  await cluster.complete(Promise.resolve(EVENTS[event](service, gapMs)), { withinMs: 300_000 })
+  await cluster.run(AFTERMATH_MS)
+  const figures = await service.finish()
+  await cluster.close()
+  return figures
 }

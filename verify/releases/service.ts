@@ -7,41 +7,15 @@ import { pick } from '../api-storm/plan.ts'
 import { Application, CALL_EVERY_MS } from './calls.ts'
 import { Figures } from './figures.ts'
 import { type Cluster, type Library, sleep } from './library.ts'
-import { EVENTS, type Scenario } from './scenario.ts'
 
-const SETTLE_MS = 4000
-const AFTERMATH_MS = 12_000
 const LOOK_EVERY_MS = 100
 const ZONE_MS = 40
 /** A call that takes longer counts as failed. */
 const PATIENCE_MS = 65_000
 const FOREVER = Number.POSITIVE_INFINITY
 
-export async function playScenario(
-  library: Library,
-  scenario: Scenario,
-  round: number,
-): Promise<Figures> {
-  const { event, gapMs, network, servers } = scenario
-  const seed = 1000 * scenario.seed + round
-  const cluster = await library.simCluster({
-    seed,
-    nodes: Array.from({ length: servers }, (_, at) => nameOf(seed, at)),
-    loss: network === 'lossy' ? 0.01 : 0,
-    options: { logger: false, tcpOnly: network === 'tcp only' },
-  })
-  await cluster.run(SETTLE_MS)
-  const service = new Service(cluster, library, network === 'zones')
-  await cluster.run(SETTLE_MS)
-  await cluster.complete(Promise.resolve(EVENTS[event](service, gapMs)), { withinMs: 300_000 })
-  await cluster.run(AFTERMATH_MS)
-  const figures = await service.finish()
-  await cluster.close()
-  return figures
-}
-
 /** Each round has other names, so that keys fall to other members. */
-const nameOf = (seed: number, at: number) => `web-${seed}-${at}`
+export const nameOf = (seed: number, at: number) => `web-${seed}-${at}`
 
 export class Service {
   readonly figures = new Figures()
