@@ -14,6 +14,7 @@ const FOLDER = 'build/soak'
 /** An odd number of steps, so that each hits both replaced processes. */
 const STEPS = ['deploy', 'deploy', 'kill', 'deploy', 'deploy', 'restart', 'deploy'] as const
 const STEPS_A_REPORT = 5
+const START_TRIES = 3
 const LAST_JOBS_MS = 10_000
 
 const flags = readFlags(
@@ -69,11 +70,15 @@ async function replace(old: ServiceProcess, others: readonly ServiceProcess[], s
   return next
 }
 
-function start(others: readonly ServiceProcess[], name = `web-${started}`, port = 0) {
-  const id = name === LASTING ? name : `${name}/${started}`
+/** Repeats a failed start, as a platform does. Otherwise the next kill would leave no majority. */
+async function start(others: readonly ServiceProcess[], name = `web-${started}`, port = 0) {
   const seeds = others.flatMap(({ ports }) => (ports ? `127.0.0.1:${ports.gossip}` : []))
-  started++
-  return new ServiceProcess({ file, id, name, port, seeds, key, rate }).started()
+  for (let tries = 1; ; tries++) {
+    const id = name === LASTING ? name : `${name}/${started}`
+    started++
+    const one = await new ServiceProcess({ file, id, name, port, seeds, key, rate }).started()
+    if (one.isRunning || tries === START_TRIES) return one
+  }
 }
 
 /** Prints the figures and the new problems. Returns whether the run has ended without any. */

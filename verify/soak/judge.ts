@@ -25,8 +25,8 @@ const FAILURES_AFTER_KILL_MS = 5000
 const FAILURE_OF_A_KILL = /HEARSAY_NOT_TAKEN (gone|restarted|unreachable)/
 /** A job or singleton that waits longer is lost. */
 const TAKE_OVER_MS = 60_000
-/** Tables and compiled code grow for the first half of this time. */
-const MEMORY_FROM_MINUTES = 60
+/** Members hold events for an hour, so the heap grows for the first half of this time. */
+const MEMORY_FROM_MINUTES = 120
 /** From the third quarter of a run to the last. */
 const GROWTH_MAX = { heapBytes: 1e6, externalBytes: 1e6, descriptors: 4 }
 

@@ -68,7 +68,11 @@ async function makeCall(number: number): Promise<void> {
     await call?.(`${id} ${number}`)
   } catch (error) {
     const { code, reason, message } = Object(error)
-    note({ kind: 'failure', sinceMs, text: `${feature}: ${code} ${reason}: ${message}` })
+    note({
+      kind: 'failure',
+      sinceMs,
+      text: `${feature}: ${[code, reason, message].join(' ').trim()}`,
+    })
   }
   clearTimeout(hang)
   if ((number + 1) % calls.length === 0) note({ kind: 'calls', count: calls.length })
