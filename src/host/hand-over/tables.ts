@@ -3,6 +3,7 @@
 
 import { HearsayError, type MemberView } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
+import type { Alarm } from '../base/clock.ts'
 import { warnEachMinute } from '../base/warning-limit.ts'
 import { AWAIT_REQUEST } from './exchange.ts'
 import { textOf } from './fields.ts'
@@ -14,6 +15,8 @@ import type { Placed, Table, TableHost } from './table.ts'
 export const TABLES: unique symbol = Symbol.for('hearsay.tables')
 
 const AWAITED_TABLES_MAX = 16
+/** A boot id is a rumor to all. Many members that open a table at about the same time need none. */
+const OPENING_MS = 10_000
 
 type Followed = Pick<
   HandOver<Placed>,
@@ -25,6 +28,7 @@ export class Tables {
   readonly #handOvers: Followed[] = []
   /** For each table that this node lacks, the members that have asked for it. */
   readonly #askersByTable = new Map<string, Set<string>>()
+  #opening: Alarm | undefined
   #end: 'leave' | 'close' | undefined
 
   constructor(host: TableHost) {
@@ -68,8 +72,19 @@ export class Tables {
     const askers = this.#askersByTable.get(table) ?? new Set()
     askers.add(asker)
     if (this.#askersByTable.size < AWAITED_TABLES_MAX) this.#askersByTable.set(table, askers)
-    this.host.roster.announceBootId()
+    if (this.host.roster.isFew) this.host.roster.announceBootId()
+    else this.#announceUnlessOpened()
     return false
+  }
+
+  #announceUnlessOpened(): void {
+    const { clock, roster } = this.host
+    if (this.#opening !== undefined || this.#end !== undefined) return
+    this.#opening = clock.alarm(() => {
+      this.#opening = undefined
+      if (this.#askersByTable.size > 0 && this.#end === undefined) roster.announceBootId()
+    })
+    this.#opening.set(clock.now() + OPENING_MS)
   }
 
   leave(): void {
@@ -84,6 +99,7 @@ export class Tables {
 
   close(): void {
     this.#end = 'close'
+    this.#opening?.clear()
     for (const one of this.#handOvers) one.close()
   }
 }

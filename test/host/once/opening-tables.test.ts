@@ -1,0 +1,40 @@
+// Many members open a table at different moments, and ask others that do not have it yet.
+
+import { expect, test } from 'vitest'
+import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
+import type { Node } from '../../../src/host/api/node-api.ts'
+import { simCluster } from '../../../src/testing/index.ts'
+
+const hit = (node: Node, key: string) =>
+  SharedCounts.of(node).apply({ key, how: 'add', hits: 1, windowMs: 600_000 })
+
+test('members that open their rate limits one after another cause no rumors', async () => {
+  await using cluster = await simCluster({ nodes: 18, seed: 1 })
+  await cluster.run(5000)
+  const copies = () => cluster.node('n1').metrics().membership_copies_sent_total
+  const before = copies()
+  for (const node of cluster.nodes) {
+    void hit(node, node.name)
+    await cluster.run(50)
+  }
+  await cluster.run(15_000)
+  expect(copies()).toBe(before)
+})
+
+test('a member that restarts just after it lacked the table shares the counts later', async () => {
+  await using cluster = await simCluster({ nodes: 18, seed: 1 })
+  await cluster.run(5000)
+  const hitAll = async (name: string) => {
+    const counts = Promise.all([...'abcdefgh'].map((key) => hit(cluster.node(name), key)))
+    await cluster.run(4000)
+    return (await counts).map(({ hits }) => hits)
+  }
+  await hitAll('n1')
+  cluster.kill('n2')
+  await cluster.start('n2')
+  await cluster.run(3000)
+  SharedCounts.of(cluster.node('n2'))
+  await cluster.run(1000)
+  expect(await hitAll('n2')).toEqual(Array(8).fill(2))
+  expect(await hitAll('n1')).toEqual(Array(8).fill(3))
+})
