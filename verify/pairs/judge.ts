@@ -117,7 +117,11 @@ export class Judge {
   #checkKept(key: Key, { by, atMs, beganMs, abortedMs, endedMs }: Call): void {
     const { fleet, harm } = this.#scene
     if (endedMs >= by.stopMs || fleet.splits.within(atMs, endedMs) !== undefined) return
-    if (harm !== 'paused' && !this.#canGoOn(by, beganMs, endedMs)) return
+    // A pause excuses nothing, but a host that was lost before it may have been half of the voters.
+    const endsInLoss = fleet.all.some(
+      (one) => this.#wasLostEarlier(one) && endedMs < one.exitMs + VERDICT_MS,
+    )
+    if ((harm !== 'paused' || endsInLoss) && !this.#canGoOn(by, beganMs, endedMs)) return
     this.#expect('lost', key, abortedMs === NEVER, `${by.id} loses it at ${timeOf(abortedMs)}`)
   }
 
