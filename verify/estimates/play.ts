@@ -8,6 +8,7 @@ import { type Application, ORDERS_PER_SECOND } from './application.ts'
 import { GOOD, type Order, Worker } from './worker.ts'
 
 export const ORDERS = 30 * ORDERS_PER_SECOND
+const JOIN_MS = 20_000
 const SETTLE_MS = 3000
 const RETRY_AFTER_MS = 20
 
@@ -21,8 +22,15 @@ export async function goodAnswers(
   const workers = namesOf('worker', application.workers)
   const callers = namesOf('web', application.callers)
   const nodes = [...workers, ...callers]
-  const cluster = await library.simCluster({ nodes, seed, options: { logger: false } })
+  const cluster = await library.simCluster({
+    nodes: nodes.slice(0, 1),
+    seed,
+    options: { logger: false },
+  })
+  // The zones must exist before the members measure their round trips.
+  for (const name of nodes.slice(1)) cluster.start(name)
   if (application.zoneMs > 0) divideIntoZones(cluster, application.zoneMs)
+  await cluster.run(JOIN_MS)
   await startWorkers(cluster, application, workers)
   const orders = sendOrders(
     cluster,

@@ -49,7 +49,11 @@ export class AnswerTimes {
     const areQuicker = (needed: number) =>
       this.#answerWithin(all, needed, muchLessThan(delayMs), nowMs)
     if (hangs(row, wayMs, nowMs)) return areQuicker(1)
-    if (row.receipts.delayMs(nowMs) - wayMs > MARGIN_MS) return areQuicker(all.size / 2)
+    if (
+      row.receipts.delayMs(nowMs) - Math.max(wayMs, 2 * (row.receipts.shortestMs ?? 0)) >
+      MARGIN_MS
+    )
+      return areQuicker(all.size / 2)
     return delayMs > SLOW_MS_MIN && areQuicker((all.size + 1) / 2)
   }
 
@@ -125,6 +129,8 @@ function isTrialDue({ answers, askedMs }: Row, nowMs: Millis): boolean {
 /** The waits for one kind of reply of one member. */
 class Waits {
   readonly recent = new Samples(RECENT)
+  /** That of receipts shows the distance of a member whose round trip is not known yet. */
+  shortestMs: Millis | undefined
   #open = 0
   /** The open waits that began after the last reply, and the start of the first one. */
   #owed = 0
@@ -138,6 +144,7 @@ class Waits {
   ended(tookMs: Millis | undefined): void {
     if (this.#open === 0) return
     this.#open--
+    if (tookMs !== undefined) this.shortestMs = Math.min(this.shortestMs ?? tookMs, tookMs)
     this.#owed = Number.isFinite(tookMs) ? 0 : Math.min(this.#owed, this.#open)
     if (tookMs !== undefined) this.recent.add(tookMs)
   }
