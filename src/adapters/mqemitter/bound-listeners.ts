@@ -16,26 +16,44 @@ export class BoundListeners {
   }
 
   add(topic: string, listener: Listener, emitter: object): Listener {
-    const call = bindContext((args: unknown[]) => Reflect.apply(listener, emitter, args))
+    // The base class gives a listener with one parameter only `done`.
+    const call = bindContext((args: unknown[]) =>
+      Reflect.apply(listener, emitter, listener.length === 1 ? args.slice(1) : args),
+    )
+    // The base class drains its queue by recursion through `done`, so that call gets a short stack.
     const bound: Listener = (message, done) => {
-      // A failed listener counts as done, or it would keep its share of `concurrency` for ever.
-      let ends = 0
-      const end = (...args: []) => ends++ === 0 && done(...args)
-      const fail = (error: unknown) => {
-        this.#onError(error, topic)
-        end()
-      }
-      try {
-        // The base class gives a listener with one parameter only `done`.
-        catchRejection(call(listener.length === 1 ? [end] : [message, end]), fail)
-      } catch (error) {
-        if (this.isEmitting) throw error
-        fail(error)
-      }
+      if (this.#endsAtOnce(topic, (end) => call([message, end]), done)) done()
     }
     const byListener = this.#byTopic.get(topic) ?? new Map<Listener, Listener[]>()
     this.#byTopic.set(topic, byListener.set(listener, [...(byListener.get(listener) ?? []), bound]))
     return bound
+  }
+
+  /** Runs a listener. If it ends only later, this calls `done`, outside the context of the listener. */
+  #endsAtOnce(topic: string, run: (end: () => void) => unknown, done: () => void): boolean {
+    let hasEnded = false
+    let later: ((value: undefined) => void) | undefined
+    const end = () => {
+      if (hasEnded) return
+      hasEnded = true
+      later?.(undefined)
+    }
+    // A failed listener counts as done, or it would keep its share of `concurrency` for ever.
+    const fail = (error: unknown) => {
+      this.#onError(error, topic)
+      end()
+    }
+    try {
+      catchRejection(run(end), fail)
+    } catch (error) {
+      if (!this.isEmitting) fail(error)
+      else {
+        if (hasEnded) done()
+        throw error
+      }
+    }
+    if (!hasEnded) later = bindContext(done)
+    return hasEnded
   }
 
   /** Forgets the earliest registration of a listener, and returns its function. */

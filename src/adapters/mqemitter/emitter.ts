@@ -6,7 +6,6 @@
 import { EventEmitter } from 'node:events'
 import MQEmitter, { type Listener, type Message } from 'mqemitter'
 import type { Node } from '../../host/api/node-api.ts'
-import { bindContext } from '../../host/async/context.ts'
 import { checkText, configError, show } from '../../host/base/texts.ts'
 import { publish } from '../publish.ts'
 import { Relay } from '../relay.ts'
@@ -72,8 +71,7 @@ export class HearsayEmitter extends MQEmitter {
     const { isEmitting } = this.#listeners
     this.#listeners.isEmitting = true
     try {
-      // The last listener calls `done`, which must not run in the context of that listener.
-      super.emit(message, done && bindContext(done))
+      super.emit(message, done)
     } finally {
       this.#listeners.isEmitting = isEmitting
     }
