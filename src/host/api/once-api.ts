@@ -19,8 +19,7 @@ export interface ClaimOptions extends Waiting {
 /** How a job keeps its key while it runs. */
 export interface LeaseOptions extends Pick<ClaimOptions, 'quorum'> {
   /**
-   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. With the profile `wan`, jobs and
-   * singletons without a quorum have 3 minutes. If you set it or a
+   * How long the key stays taken without a renewal: 1 second to a day, by default 30 seconds. If you set it or a
    * `quorum`, and in every lock, a blocked or silent process keeps its key for at least half of this time. Choose more than twice the
    * longest time for which it may block.
    */

@@ -6,7 +6,7 @@
 // may pause after the vote, and another node may have the key by then. So the call reads the clock
 // again after its last wait.
 
-import { type Config, HearsayError, type Millis, Random } from '../../core/index.ts'
+import { HearsayError, type Millis, Random } from '../../core/index.ts'
 import type { Limits } from '../async/limited-wait.ts'
 import { nextIteration, remaining } from '../async/waiting.ts'
 import { type Budget, COST_BYTES } from '../base/budget.ts'
@@ -46,12 +46,9 @@ const READY_MS = 100
 const DECIDE_MS = 60_000
 /** Unless its call ends, a vote gets at least this time, in which silent members usually answer or fail. */
 const DECIDE_MS_MIN = 15_000
-/** A holder renews without lost voters once they have failed. With `wan` that can take 90 s, and over half of a lease is always left. */
-const WAN_JOB_LEASE_MS = 180_000
 const WAITING_CALLS_MAX = 100_000
 
 interface LeasesParts {
-  readonly config: Pick<Config, 'profile'>
   readonly limits: NodeLimits
   /** Whether a running cluster may be searching for this node. */
   readonly mayBeSought: () => boolean
@@ -72,16 +69,14 @@ export class Leases implements AttemptParts, RunParts {
   readonly #lockPauses: Pauses
   readonly held: HeldLeases
   lostCount = 0
-  readonly #jobLeaseMs: Millis
   readonly #followOwners: () => void
   #waitingCalls = 0
   #readyUntilMs = 0
   readonly #votes: VoteQueue
 
-  constructor(tables: Tables, { config, followOwners, limits, mayBeSought }: LeasesParts) {
+  constructor(tables: Tables, { followOwners, limits, mayBeSought }: LeasesParts) {
     const { host } = tables
     this.host = host
-    this.#jobLeaseMs = config.profile === 'wan' ? WAN_JOB_LEASE_MS : LEASE_MS
     this.#followOwners = followOwners
     this.random = new Random(host.clock.seed())
     this.budget = tableBudget(limits)
@@ -270,7 +265,7 @@ export class Leases implements AttemptParts, RunParts {
     withinMs: Millis,
   ): Promise<Lease | Miss> {
     const { call } = wait
-    const { leaseMs = this.#defaultLeaseMs(call) } = call
+    const { leaseMs = LEASE_MS } = call
     const pauses = this.pausesOf(call)
     const run = new Run(this, call)
     const options = { stage: 'running', claimMs: leaseMs, withinMs, line } as const
@@ -295,13 +290,8 @@ export class Leases implements AttemptParts, RunParts {
     return { kind: 'undecided' }
   }
 
-  /** Only a key that the failure of its holder frees may get a longer lease. */
-  #defaultLeaseMs({ kind, quorum }: Call): Millis {
-    return kind === 'lock' || quorum !== undefined ? LEASE_MS : this.#jobLeaseMs
-  }
-
   #hold(call: Call, run: Run, claim: Claim): Lease {
-    const { kind, leaseMs = this.#defaultLeaseMs(call) } = call
+    const { kind, leaseMs = LEASE_MS } = call
     const { clock, logger, roster } = this.host
     const lease: Lease = new Lease({
       run,

@@ -80,12 +80,14 @@ test.each([
 )
 
 test.each([4, 6])(
-  'with the profile wan, jobs outlast the loss of half of %i hosts',
+  'with the profile wan, jobs with a lease of 3 minutes outlast the loss of half of %i hosts',
   async (nodes) => {
     const cluster = await settled({ nodes, options: () => ({ profile: 'wan' }) })
     const runs: Run[] = []
     for (const key of KEYS) {
-      void cluster.node('n4').once(key, recordedJob(cluster, runs, 'n4', 240_000))
+      void cluster
+        .node('n4')
+        .once(key, recordedJob(cluster, runs, 'n4', 240_000), { leaseMs: 180_000 })
       await cluster.run(9900)
     }
     for (const name of cluster.names.slice(0, nodes / 2)) cluster.crash(name)
