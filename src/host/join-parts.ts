@@ -7,7 +7,7 @@ import { Founding } from './members/founding.ts'
 import { Readiness } from './members/readiness.ts'
 import { Joining } from './members/seed-joiner.ts'
 import { SeedSearch } from './members/seed-search.ts'
-import type { Requests } from './messages/requests.ts'
+import type { Requests } from './messages/requests/requests.ts'
 import type { NodeParts } from './node-parts.ts'
 
 interface JoinHost extends NodeParts {

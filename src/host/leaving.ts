@@ -22,7 +22,7 @@ import type { Clock } from './base/clock.ts'
 import type { Coordination } from './coordination.ts'
 import type { Broadcasting } from './events/broadcasting.ts'
 import type { Messenger } from './messenger.ts'
-import type { LeaveLimits } from './once/held-leases.ts'
+import type { LeaveLimits } from './once/caller/held-leases.ts'
 
 /** Default of `leaveTimeoutMs`. */
 export const LEAVE_TIMEOUT_MS = 5_000

@@ -19,19 +19,19 @@ import type { Links } from './links/links.ts'
 import type { SessionEnd } from './links/session.ts'
 import type { Verdict } from './links/verdict.ts'
 import { SlowMembers } from './members/slow-members.ts'
-import { Channels } from './messages/channels.ts'
+import { Channels } from './messages/channels/channels.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from './messages/envelope.ts'
 import { decodeHeaders, withoutHeaders } from './messages/headers.ts'
 import type { JoinGate } from './messages/join-gate.ts'
 import { ReceivedMessage } from './messages/message.ts'
-import { bytesOf } from './messages/open-request.ts'
-import { type Reply, RunningQuery } from './messages/query.ts'
+import { bytesOf } from './messages/requests/open-request.ts'
+import { type Reply, RunningQuery } from './messages/requests/query.ts'
 import {
   PING_AWAITED_MS,
   type Question,
   type RequestOptions,
   Requests,
-} from './messages/requests.ts'
+} from './messages/requests/requests.ts'
 import { Sender } from './messages/sender.ts'
 import { MessageWarnings } from './messages/warnings.ts'
 import { Topics, type TopicsHost } from './topics/topics.ts'

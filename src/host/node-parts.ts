@@ -9,7 +9,7 @@ import type { Transport } from './base/transport.ts'
 import type { ReadKey } from './keys/keys.ts'
 import type { NodeLimits } from './links/limits.ts'
 import type { ResolveSeeds } from './members/resolver.ts'
-import type { Remains } from './once/lifeline.ts'
+import type { Remains } from './once/trustees/lifeline.ts'
 import type { OpenedDisk } from './state/disk.ts'
 
 /** The address that a node advertises. It may change while the node runs. */

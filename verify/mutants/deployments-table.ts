@@ -26,7 +26,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'time',
     patches: [
       {
-        file: 'host/once/settling.ts',
+        file: 'host/once/vote/settling.ts',
         find: 'return this.#size !== undefined &&',
         replace: 'return false &&',
       },
@@ -39,7 +39,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'leave',
     patches: [
       {
-        file: 'host/once/leases.ts',
+        file: 'host/once/caller/leases.ts',
         find: 'enterFinishing(limits: LeaveLimits): void {',
         replace: 'enterFinishing(limits: LeaveLimits): void { this.#lockPauses.end(leaving())',
       },
@@ -52,7 +52,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'host/once/trustee.ts',
+        file: 'host/once/trustees/trustee.ts',
         find: 'this.#put(claim, process)',
         replace: 'this.#free(claim)',
       },
@@ -64,7 +64,11 @@ export const deploymentMutants: readonly Mutant[] = [
     defect: 'keeps the keys of a process that has exited until their leases end',
     aim: 'time',
     patches: [
-      { file: 'host/once/trustee.ts', find: 'if (isConnected(process)) return', replace: 'return' },
+      {
+        file: 'host/once/trustees/trustee.ts',
+        find: 'if (isConnected(process)) return',
+        replace: 'return',
+      },
     ],
   },
   {

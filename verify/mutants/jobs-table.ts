@@ -29,8 +29,12 @@ const rows: readonly Mutant[] = [
     defect: 'frees a lease with a quorum when its holder counts as failed',
     aim: 'duplicates',
     patches: [
-      { file: 'host/once/claims.ts', find: "'done' || isQuorumLease(claim)", replace: "'done'" },
-      { file: 'host/once/claims.ts', find: ' && !claim.isFirm', replace: '' },
+      {
+        file: 'host/once/vote/claims.ts',
+        find: "'done' || isQuorumLease(claim)",
+        replace: "'done'",
+      },
+      { file: 'host/once/vote/claims.ts', find: ' && !claim.isFirm', replace: '' },
     ],
   },
   {
@@ -40,7 +44,7 @@ const rows: readonly Mutant[] = [
     aim: 'partition',
     patches: [
       {
-        file: 'host/once/ballot.ts',
+        file: 'host/once/vote/ballot.ts',
         find: 'majorityOf(this.#size)',
         replace: 'Math.ceil(this.#size / 2)',
       },
@@ -51,7 +55,7 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] },
     defect: 'aborts the signal after the lease has ended',
     aim: 'duplicates',
-    patches: [{ file: 'host/once/lease.ts', find: '(1 - MARGIN_SHARE)', replace: '2' }],
+    patches: [{ file: 'host/once/caller/lease.ts', find: '(1 - MARGIN_SHARE)', replace: '2' }],
   },
   {
     name: 'aborted-run-finishes',
@@ -74,10 +78,14 @@ const rows: readonly Mutant[] = [
     defect: 'lets two runs continue after a partition',
     aim: 'recovers',
     patches: [
-      { file: 'host/once/lease.ts', find: '!mustYield(this.#parts.claim, rival)', replace: 'true' },
+      {
+        file: 'host/once/caller/lease.ts',
+        find: '!mustYield(this.#parts.claim, rival)',
+        replace: 'true',
+      },
       // Otherwise one lease still ends for lack of votes.
       {
-        file: 'host/once/ballot.ts',
+        file: 'host/once/vote/ballot.ts',
         find: 'vote.claim.run === claim.run)',
         replace: 'vote.claim.run === claim.run || (isRenewal && !claim.hasQuorum))',
       },
@@ -90,7 +98,7 @@ const rows: readonly Mutant[] = [
     aim: 'delivery',
     patches: [
       {
-        file: 'host/once/attempt.ts',
+        file: 'host/once/caller/attempt.ts',
         find: 'hasBegun(rival) && !mayBeVote',
         replace: '!mayBeVote',
       },
@@ -108,7 +116,7 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['locks'], faults: [['redeploy', 8000, 0]] },
     defect: 'leaves waiting calls asleep after a release',
     aim: 'time',
-    patches: [{ file: 'host/once/voter.ts', find: 'if (wasHeld)', replace: 'if (false)' }],
+    patches: [{ file: 'host/once/voter/voter.ts', find: 'if (wasHeld)', replace: 'if (false)' }],
   },
   {
     name: 'lock-ignores-rivals',
@@ -117,7 +125,7 @@ const rows: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'host/once/attempt.ts',
+        file: 'host/once/caller/attempt.ts',
         find: "if (!asksAgain) return { kind: 'lost', claim: verdict.to }",
         replace: 'if (!asksAgain) return won(claim)',
       },
@@ -136,7 +144,7 @@ const rows: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'host/once/voter.ts',
+        file: 'host/once/voter/voter.ts',
         find: 'get: (key) => this.#won(key)',
         replace: 'get: () => undefined',
       },

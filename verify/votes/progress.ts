@@ -1,7 +1,13 @@
 // The further duties of the rule: it goes on where that is safe, is no bolder than 0.5.0 beside its voters, and ends a
 // change only after the hand-over. Each check yields its violations.
 
-import { maySettle, NEAREST, nextVoters, type Progress, takes } from '../../src/host/once/rule.ts'
+import {
+  maySettle,
+  NEAREST,
+  nextVoters,
+  type Progress,
+  takes,
+} from '../../src/host/once/vote/rule.ts'
 import { PRODUCTION, takesBefore, withViews } from './rules.ts'
 import { knowledgeIn, membersOf, subsetsOf, talliesOf, textOf, type World } from './world.ts'
 

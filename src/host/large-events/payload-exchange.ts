@@ -13,7 +13,7 @@ import { payloadBytes } from '../base/payload.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { MessageLimits } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
-import type { Requests } from '../messages/requests.ts'
+import type { Requests } from '../messages/requests/requests.ts'
 import { decodeReferral, encodeReferral, ID_LENGTH } from './payload-requests.ts'
 import { SILENT_MS, unlessSilent } from './silence.ts'
 

@@ -10,7 +10,7 @@ import { pause, waitAtMost } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { Links } from '../links/links.ts'
-import type { Requests } from '../messages/requests.ts'
+import type { Requests } from '../messages/requests/requests.ts'
 import { encodeIds, KEEP } from './payload-requests.ts'
 
 /** If a member takes longer, the next one is asked as well. */

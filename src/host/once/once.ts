@@ -8,10 +8,10 @@ import { remaining } from '../async/waiting.ts'
 import { isEventKind } from '../base/arguments.ts'
 import { warnOfNames } from '../base/option-names.ts'
 import { warnOnce } from '../base/warning-limit.ts'
+import { Lease } from './caller/lease.ts'
+import type { Leases } from './caller/leases.ts'
 import { checkClaim, checkOnce } from './checks.ts'
-import type { Claim } from './claims.ts'
-import { Lease } from './lease.ts'
-import type { Leases } from './leases.ts'
+import type { Claim } from './vote/claims.ts'
 
 /** How long a key stays taken by default: after `claim`, and after the end of a job. */
 const CLAIM_MS = 30_000

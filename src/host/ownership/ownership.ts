@@ -8,7 +8,7 @@ import type { Clock } from '../base/clock.ts'
 import { Rendezvous } from '../base/rendezvous.ts'
 import type { Hub } from '../events/hub.ts'
 import { wireName } from '../messages/checks.ts'
-import type { Providers } from '../messages/providers.ts'
+import type { Providers } from '../messages/requests/providers.ts'
 import { SteadyMembers } from './steady-members.ts'
 
 /** How long a member must be alive before it takes keys, and failed before it loses them. */

@@ -4,7 +4,7 @@
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline, NEVER } from '../base/deadline.ts'
-import type { Opened } from '../messages/channels.ts'
+import type { Opened } from '../messages/channels/channels.ts'
 
 /** An episode ends after this time without a loss. One that goes on is reported again after `REMIND_MS`. */
 const QUIET_MS = 2000

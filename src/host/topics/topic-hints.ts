@@ -5,7 +5,7 @@
 // A changed filter also makes publishers check their path to this node, since gossip passes a cut.
 
 import { MARK, type MemberView } from '../../core/index.ts'
-import { mayContain } from '../messages/name-filter.ts'
+import { mayContain } from '../messages/requests/name-filter.ts'
 import type { MemberRoles } from './roles.ts'
 
 /** No handler of an application begins like this. Without a name behind it, it stands for all topics. */

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../../src/core/base/random.ts'
-import { type Arrival, Overload } from '../../../src/host/messages/overload.ts'
+import { type Arrival, Overload } from '../../../src/host/messages/requests/overload.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const range = (length: number) => Array.from({ length }, (_, at) => at)

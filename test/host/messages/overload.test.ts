@@ -2,7 +2,7 @@
 
 import { describe, expect, test, vi } from 'vitest'
 import { PeerClock } from '../../../src/host/links/peer-clock.ts'
-import { Overload } from '../../../src/host/messages/overload.ts'
+import { Overload } from '../../../src/host/messages/requests/overload.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const range = (length: number) => Array.from({ length }, (_, at) => at)

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { filterOf, mayContain } from '../../../src/host/messages/name-filter.ts'
+import { filterOf, mayContain } from '../../../src/host/messages/requests/name-filter.ts'
 import type { RequestTarget } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 

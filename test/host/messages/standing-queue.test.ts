@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { Random } from '../../../src/core/base/random.ts'
-import { type Arrival, Overload } from '../../../src/host/messages/overload.ts'
+import { type Arrival, Overload } from '../../../src/host/messages/requests/overload.ts'
 
 interface Request {
   readonly sentMs: number

@@ -1,7 +1,7 @@
 // Requests for any member go to each in turn. A member loses its turn for its own trouble, not because another is quick.
 
 import { expect, test } from 'vitest'
-import { AnswerTimes } from '../../../src/host/messages/answer-times.ts'
+import { AnswerTimes } from '../../../src/host/messages/requests/answer-times.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const range = (length: number) => Array.from({ length }, (_, at) => at)

@@ -7,8 +7,8 @@ import {
   readRequest,
   writeReply,
   writeRequest,
-} from '../../../src/host/once/claim-messages.ts'
-import { CLAIMS_MAX, type Claim, Claims } from '../../../src/host/once/claims.ts'
+} from '../../../src/host/once/vote/claim-messages.ts'
+import { CLAIMS_MAX, type Claim, Claims } from '../../../src/host/once/vote/claims.ts'
 
 const claim = (key: string, differs: Partial<Claim> = {}): Claim => ({
   key,

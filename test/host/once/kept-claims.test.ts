@@ -1,9 +1,12 @@
 // A voter keeps each claim for as long as its run may use the key, and no longer.
 
 import { expect, test } from 'vitest'
-import { readClaim } from '../../../src/host/once/claim-messages.ts'
-import { Claims, DEPARTED } from '../../../src/host/once/claims.ts'
-import { UnknownHolders, type UnknownHoldersParts } from '../../../src/host/once/unknown-holders.ts'
+import { readClaim } from '../../../src/host/once/vote/claim-messages.ts'
+import { Claims, DEPARTED } from '../../../src/host/once/vote/claims.ts'
+import {
+  UnknownHolders,
+  type UnknownHoldersParts,
+} from '../../../src/host/once/voter/unknown-holders.ts'
 
 const claimOf = (run: string, ttlMs: number, fields = {}) =>
   readClaim({ key: 'k', run, holder: run, ttlMs, ...fields }, 0)

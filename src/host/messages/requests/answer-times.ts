@@ -1,0 +1,165 @@
+// Judges which members lose their turn for the requests of one name that may go to any member.
+//
+// A quick answer may be an error or come from a cache, so it does not prove that another member is unwell.
+// The weaker the evidence against a member, the more members must be much quicker: one if it hangs, half
+// of all if it reads requests late, and most if only its answers are slow.
+
+import { BoundedMap } from '../../../core/base/bounded-map.ts'
+import type { Millis } from '../../../core/index.ts'
+import { Samples } from './samples.ts'
+
+interface Row {
+  readonly receipts: Waits
+  readonly answers: Waits
+  /** The times of more answers, so that rare long requests are among them. */
+  readonly history: Samples
+  /** 1 for a request whose time ran out, and 0 for an answer. */
+  readonly timeouts: Samples
+  askedMs: Millis
+}
+
+const MEMBERS_MAX = 1024
+/** A delay counts if all but one of so many requests had it, or if so many in a row are still open. */
+const RECENT = 5
+const OWED_MIN = 2
+/** The numbers of values in a row's `history` and `timeouts`. */
+const HISTORY = 50
+const OUTCOMES = 16
+/** Much longer is this multiple of a time, plus the margin. */
+const SLOW_FACTOR = 4
+const MARGIN_MS = 40
+/** Quicker answers are never slow. A cold cache needs requests to become warm. */
+const SLOW_MS_MIN = 250
+/** A slow member gets one request after this multiple of its shortest delay, to show whether it has recovered. */
+const TRIAL_FACTOR = 4
+const TRIAL_MS_MIN = 1000
+const TRIAL_MS_MAX = 5000
+
+export class AnswerTimes {
+  readonly #rowByMember = new BoundedMap<string, Row>(MEMBERS_MAX)
+  /** The member that ended the last search. If most members hang, it saves a search for each. */
+  #quick = ''
+
+  /** `all` have the handler, with this member. `wayMs` is the time that its distance explains. */
+  isSlow(member: string, all: ReadonlySet<string>, wayMs: Millis, nowMs: Millis): boolean {
+    const row = this.#rowByMember.get(member)
+    if (row === undefined) return false
+    const delayMs = row.answers.delayMs(nowMs) - wayMs
+    if (delayMs < MARGIN_MS || isTrialDue(row, nowMs)) return false
+    const areQuicker = (needed: number) =>
+      this.#answerWithin(all, needed, muchLessThan(delayMs), nowMs)
+    if (hangs(row, wayMs, nowMs)) return areQuicker(1)
+    if (
+      row.receipts.delayMs(nowMs) - Math.max(wayMs, 2 * (row.receipts.shortestMs ?? 0)) >
+      MARGIN_MS
+    )
+      return areQuicker(all.size / 2)
+    return delayMs > SLOW_MS_MIN && areQuicker((all.size + 1) / 2)
+  }
+
+  /** Notes a request. `delivered` and `ended` must follow, in any order. */
+  asked(member: string, nowMs: Millis): void {
+    const row = this.#rowByMember.get(member) ?? this.#addRow(member)
+    row.receipts.began(nowMs)
+    row.answers.began(nowMs)
+    row.askedMs = nowMs
+  }
+
+  /** `tookMs` is the time until the receipt. It is undefined if the member did not take the request. */
+  delivered(member: string, tookMs: Millis | undefined): void {
+    this.#rowByMember.get(member)?.receipts.ended(tookMs)
+  }
+
+  /** `tookMs` is Infinity if the time ran out, and undefined after other errors. */
+  ended(member: string, tookMs: Millis | undefined): void {
+    const row = this.#rowByMember.get(member)
+    if (row === undefined) return
+    row.answers.ended(tookMs)
+    if (tookMs === undefined) return
+    row.timeouts.add(Number.isFinite(tookMs) ? 0 : 1)
+    if (Number.isFinite(tookMs)) row.history.add(tookMs)
+  }
+
+  forget(member: string): void {
+    this.#rowByMember.delete(member)
+  }
+
+  /** Whether at least `needed` members have given all their recent answers within this time. */
+  #answerWithin(
+    all: ReadonlySet<string>,
+    needed: number,
+    withinMs: Millis,
+    nowMs: Millis,
+  ): boolean {
+    const isQuick = (member: string) =>
+      this.#rowByMember.get(member)?.answers.areWithin(withinMs, nowMs)
+    if (needed === 1 && all.has(this.#quick) && isQuick(this.#quick)) return true
+    let found = 0
+    for (const member of all) {
+      if (!isQuick(member) || ++found < needed) continue
+      this.#quick = member
+      return true
+    }
+    return false
+  }
+
+  #addRow(member: string): Row {
+    const [receipts, answers, history] = [new Waits(), new Waits(), new Samples(HISTORY)]
+    const row = { receipts, answers, history, timeouts: new Samples(OUTCOMES), askedMs: 0 }
+    this.#rowByMember.set(member, row)
+    return row
+  }
+}
+
+const muchLessThan = (ms: Millis) => (ms - MARGIN_MS) / SLOW_FACTOR
+
+/** Its requests time out, or it has been silent for much longer than its own answers take. */
+function hangs({ answers, history, timeouts }: Row, wayMs: Millis, nowMs: Millis): boolean {
+  // A few long requests may time out on a healthy member too.
+  if (timeouts.countAbove(0) >= OUTCOMES / 2) return true
+  return history.countAbove(muchLessThan(answers.owedMs(nowMs) - wayMs)) === 0
+}
+
+function isTrialDue({ answers, askedMs }: Row, nowMs: Millis): boolean {
+  const { recent } = answers
+  const leastMs = Math.max(answers.owedMs(nowMs), recent.isFull ? recent.quantile(0) : 0)
+  return nowMs - askedMs >= Math.min(Math.max(TRIAL_MS_MIN, TRIAL_FACTOR * leastMs), TRIAL_MS_MAX)
+}
+
+/** The waits for one kind of reply of one member. */
+class Waits {
+  readonly recent = new Samples(RECENT)
+  /** That of receipts shows the distance of a member whose round trip is not known yet. */
+  shortestMs: Millis | undefined
+  #open = 0
+  /** The open waits that began after the last reply, and the start of the first one. */
+  #owed = 0
+  #owesSinceMs: Millis = 0
+
+  began(nowMs: Millis): void {
+    this.#open++
+    if (this.#owed++ === 0) this.#owesSinceMs = nowMs
+  }
+
+  ended(tookMs: Millis | undefined): void {
+    if (this.#open === 0) return
+    this.#open--
+    if (tookMs !== undefined) this.shortestMs = Math.min(this.shortestMs ?? tookMs, tookMs)
+    this.#owed = Number.isFinite(tookMs) ? 0 : Math.min(this.#owed, this.#open)
+    if (tookMs !== undefined) this.recent.add(tookMs)
+  }
+
+  owedMs(nowMs: Millis): Millis {
+    return this.#owed >= OWED_MIN ? nowMs - this.#owesSinceMs : 0
+  }
+
+  /** One quick reply proves nothing: its request may have come just before a block ended. */
+  delayMs(nowMs: Millis): Millis {
+    const mayBeSlow = this.recent.countAbove(MARGIN_MS) >= RECENT - 1
+    return Math.max(mayBeSlow ? this.recent.quantile(1 / RECENT) : 0, this.owedMs(nowMs))
+  }
+
+  areWithin(ms: Millis, nowMs: Millis): boolean {
+    return this.recent.areBelow(ms) && this.owedMs(nowMs) < ms
+  }
+}

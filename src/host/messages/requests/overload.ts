@@ -1,0 +1,238 @@
+// Judges whether a request for one handler can still end in time. Under overload the oldest request
+// would otherwise always begin just before its deadline, so that no run reaches its caller.
+//
+// Requests queue in two places: before the handler, for the event loop, and inside it, as for a pool
+// of connections. Invariant: nothing is refused until runs have missed their deadlines because of such
+// a queue. So a burst that fits is answered whole, and a handler that is evenly slow always runs.
+
+import type { Millis } from '../../../core/index.ts'
+import { Samples } from './samples.ts'
+
+/** The situation in which a request reaches its handler. */
+export interface Arrival {
+  readonly atMs: Millis
+  readonly timeoutMs: Millis
+  /** The time for the run: the limit, less the wait so far and the way through the network. */
+  readonly leftMs: Millis
+  readonly waitedMs: Millis
+  /** The runs of this handler at work, with this one. */
+  readonly runs: number
+  /** The runs of this handler that have ended so far. */
+  readonly ends: number
+}
+
+/** The number of recent runs from which the next one is predicted. */
+const SAMPLES = 16
+/** A request has queued if it has waited for this share of its limit. */
+const QUEUED_SHARE = 0.1
+/** Predictions are this much too long, since runs and answers vary. */
+const CAUTION = 1.15
+const SPARE_MS = 10
+/** A queue inside the handler counts after so many misses in a row, plus this share of its length. */
+const MISSES_MIN = 4
+const MISSES_SHARE = 0.25
+/** That queue may take this share of a request's time. The rest is for jitter. */
+const FILL_SHARE = 0.8
+/** Beside half as many others, a run in that queue takes between these shares of the time. */
+const HALF_SHARE_MIN = 0.3
+const HALF_SHARE_MAX = 0.8
+/** A run in that queue ends in its turn, give or take this share of the runs. */
+const DISORDER_SHARE = 0.15
+/** A run has bypassed that queue if it overtook this share of the runs. */
+const BYPASS_SHARE = 0.75
+/** With this share of its length, that queue must be quicker than at its onset. */
+const FEW_SHARE = 0.7
+/** Older runs lose half of their weight in the pace at most this often. */
+const FADE_MS = 100
+
+export class Overload {
+  readonly #before = new QueueBefore()
+  readonly #inside = new QueueInside()
+  #lastEndMs: Millis = 0
+
+  refuses(arrival: Arrival): boolean {
+    this.#before.arrived(arrival)
+    // Only runs can correct a prediction, so an old one must not keep them all from starting.
+    const isStalled = arrival.atMs - this.#lastEndMs > arrival.timeoutMs
+    return this.#inside.refuses(arrival, isStalled) || (!isStalled && this.#before.refuses(arrival))
+  }
+
+  /** `ends` counts the runs that have ended, with this one. */
+  ended(arrival: Arrival, nowMs: Millis, ends: number): void {
+    this.#lastEndMs = nowMs
+    this.#before.ended(arrival, nowMs - arrival.atMs)
+    this.#inside.ended(arrival, nowMs - arrival.atMs, arrival.runs - (ends - arrival.ends))
+  }
+}
+
+/**
+ * The queue for the event loop stands while each request was already waiting when the one before it
+ * arrived. After a block it empties at once, so a refusal would make room for no other request.
+ */
+class QueueBefore {
+  readonly #durations = new Samples(SAMPLES)
+  #standsSinceMs: Millis = 0
+  #lastQueuedMs: Millis = 0
+  /** The start of the latest run that missed its deadline only because it had queued. */
+  #missMs = Number.NEGATIVE_INFINITY
+
+  arrived(arrival: Arrival): void {
+    if (!hasQueued(arrival)) return
+    const sentMs = arrival.atMs - arrival.waitedMs
+    if (sentMs + SPARE_MS > this.#lastQueuedMs) this.#standsSinceMs = sentMs + SPARE_MS
+    this.#lastQueuedMs = arrival.atMs
+  }
+
+  refuses(arrival: Arrival): boolean {
+    const { atMs, leftMs, timeoutMs } = arrival
+    if (!hasQueued(arrival) || this.#missMs < this.#standsSinceMs) return false
+    if (atMs - this.#standsSinceMs < timeoutMs) return false
+    const needsMs = this.#durations.quantile(0.8)
+    // If runs outlast the whole limit, the wait is not the cause.
+    return needsMs <= timeoutMs && leftMs < CAUTION * needsMs + SPARE_MS
+  }
+
+  ended(arrival: Arrival, tookMs: Millis): void {
+    this.#durations.add(tookMs)
+    if (hasQueued(arrival) && tookMs > arrival.leftMs && tookMs < arrival.timeoutMs)
+      this.#missMs = Math.max(this.#missMs, arrival.atMs)
+  }
+}
+
+const hasQueued = ({ waitedMs, timeoutMs }: Arrival) => waitedMs > QUEUED_SHARE * timeoutMs
+
+/** A queue inside the handler that has made runs miss. */
+interface Backlog {
+  /** The run that showed it. */
+  readonly onset: Arrival
+  readonly onsetTookMs: Millis
+  /** The time of the latest miss or refusal. */
+  troubleMs: Millis
+  /** A run among few was slow too. The handler drains, so that a run with none ahead shows whether there is a queue. */
+  isInDoubt: boolean
+}
+
+/**
+ * In such a queue, the time of a run is in proportion to the runs at work when it began (Little's law).
+ * Every miss is tested for that, so a queue that jitter hides at first is found as it grows.
+ */
+class QueueInside {
+  readonly #pace = new Pace()
+  /** The recent time of a run, by `levelOf` its `runs`. */
+  readonly #tookMsByLevel: Millis[] = []
+  /** The start of the latest run that overtook most others. */
+  #bypassMs = Number.NEGATIVE_INFINITY
+  #misses = 0
+  /** The misses that a queue explains, less the answers between them. */
+  #queuedMisses = 0
+  /** Becomes the backlog after enough misses in a row. */
+  #suspected: Backlog | undefined
+  #backlog: Backlog | undefined
+
+  refuses({ atMs, runs, leftMs }: Arrival, isStalled: boolean): boolean {
+    if (this.#backlog?.isInDoubt ? isStalled : runs === 1) this.#forget()
+    const backlog = this.#backlog
+    if (backlog === undefined || isStalled) return false
+    if (runs === 1) {
+      backlog.isInDoubt = false
+      return false
+    }
+    // A request with ample time for the slow runs ends in time if there is no queue.
+    const isDoubted = backlog.isInDoubt && FILL_SHARE * leftMs < backlog.onsetTookMs
+    if (!isDoubted && runs * this.#pace.msPerRun <= FILL_SHARE * leftMs) return false
+    backlog.troubleMs = atMs
+    return true
+  }
+
+  ended(arrival: Arrival, tookMs: Millis, overtaken: number): void {
+    const { atMs, runs, leftMs } = arrival
+    this.#pace.ended(arrival, tookMs)
+    const level = levelOf(runs)
+    this.#tookMsByLevel[level] = ((this.#tookMsByLevel[level] ?? tookMs) + tookMs) / 2
+    if (tookMs <= leftMs && overtaken > BYPASS_SHARE * runs) {
+      // The next request may need no queue either, as with a cache.
+      this.#bypassMs = Math.max(this.#bypassMs, atMs)
+      this.#forget()
+    } else if (this.#backlog === undefined) this.#detect(arrival, tookMs, overtaken)
+    else this.#adjust(this.#backlog, arrival, tookMs)
+  }
+
+  #detect(arrival: Arrival, tookMs: Millis, overtaken: number): void {
+    const { atMs, runs, leftMs } = arrival
+    if (tookMs <= leftMs || atMs <= this.#bypassMs) {
+      this.#misses = 0
+      this.#queuedMisses = Math.max(0, this.#queuedMisses - 1)
+      // Jitter lets single runs through a full queue. Only a shorter queue ends the suspicion.
+      if (runs < FILL_SHARE * (this.#suspected?.onset.runs ?? 0)) this.#forget()
+      return
+    }
+    this.#misses++
+    const isInTurn = Math.abs(overtaken) <= DISORDER_SHARE * runs
+    if (isInTurn && this.#growsWithRuns(runs, tookMs) && ++this.#queuedMisses >= MISSES_MIN)
+      this.#suspected ??= { onset: arrival, onsetTookMs: tookMs, troubleMs: atMs, isInDoubt: false }
+    if (this.#suspected === undefined) return
+    if (this.#misses >= MISSES_MIN + MISSES_SHARE * this.#suspected.onset.runs)
+      this.#backlog = { ...this.#suspected, troubleMs: atMs + tookMs }
+  }
+
+  /** In a queue, both shares are near a half. A slow handler shows 1, and a stall nearly 0. */
+  #growsWithRuns(runs: number, tookMs: Millis): boolean {
+    const halfMs = this.#tookMsByLevel[levelOf(runs / 2)] ?? tookMs
+    const quarterMs = this.#tookMsByLevel[levelOf(runs / 4)] ?? halfMs
+    return (
+      halfMs > HALF_SHARE_MIN * tookMs &&
+      halfMs < HALF_SHARE_MAX * tookMs &&
+      quarterMs < HALF_SHARE_MAX * halfMs
+    )
+  }
+
+  #adjust(backlog: Backlog, { atMs, runs, leftMs }: Arrival, tookMs: Millis): void {
+    const { onset, onsetTookMs } = backlog
+    const hasMissed = tookMs > leftMs
+    if (hasMissed) backlog.troubleMs = atMs + tookMs
+    if (atMs + tookMs - backlog.troubleMs > onset.timeoutMs) return this.#forget()
+    if (runs === 1 && tookMs > onsetTookMs / 2) return this.#forget()
+    if (runs <= FEW_SHARE * onset.runs && tookMs > onsetTookMs) backlog.isInDoubt = true
+  }
+
+  #forget(): void {
+    this.#suspected = undefined
+    this.#backlog = undefined
+    this.#queuedMisses = 0
+    this.#misses = 0
+  }
+}
+
+/** The mean time from the end of one run to that of the next, while the handler has work. */
+class Pace {
+  #spanMs: Millis = 0
+  #ends = 0
+  #fadedMs: Millis = 0
+  #lastEndMs: Millis = 0
+
+  get msPerRun(): Millis {
+    return this.#spanMs / Math.max(1, this.#ends)
+  }
+
+  ended({ atMs, leftMs, runs }: Arrival, tookMs: Millis): void {
+    const gapMs = Math.min(tookMs, atMs + tookMs - this.#lastEndMs)
+    this.#lastEndMs = atMs + tookMs
+    this.#fade(this.#lastEndMs)
+    // Runs that end just after their deadline may have stopped at their signal. They must not make the queue seem fast.
+    const mayHaveStopped = tookMs > leftMs && FILL_SHARE * tookMs < leftMs
+    this.#spanMs += mayHaveStopped ? Math.max(this.msPerRun, tookMs / runs) : gapMs
+    this.#ends++
+  }
+
+  /** Many runs may end in one turn of the event loop. Fading in its middle would split them from their time. */
+  #fade(nowMs: Millis): void {
+    if (nowMs - this.#fadedMs < FADE_MS) return
+    this.#fadedMs = nowMs
+    if (this.#ends < 2 * SAMPLES) return
+    this.#spanMs /= 2
+    this.#ends /= 2
+  }
+}
+
+/** Four levels for each doubling, so a million runs need 80. */
+const levelOf = (runs: number) => Math.round(4 * Math.log2(Math.ceil(runs)))

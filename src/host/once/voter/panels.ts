@@ -1,0 +1,222 @@
+// Keeps the recent joins, leaves and restarts, from which rule.ts derives the earlier panels of a key.
+//
+// Invariant: a step stays until the keys have moved. Among up to `HORIZON` members, each one asks the others for their
+// progress, which usually takes a few round trips. Otherwise a step lasts for `HAND_OVER_MS`. A step that
+// stays too long only costs votes. A node is new for as long as its own join would stay, and settled afterwards.
+
+import { backOffMs } from '../../../core/base/back-off.ts'
+import type { Millis } from '../../../core/index.ts'
+import type { Alarm } from '../../base/clock.ts'
+import { Rendezvous } from '../../base/rendezvous.ts'
+import { fieldsOf, listOf, textOf } from '../../hand-over/fields.ts'
+import type { HandOver } from '../../hand-over/hand-over.ts'
+import type { Placed, TableHost } from '../../hand-over/table.ts'
+import {
+  ASK_MS,
+  GOSSIP_MS,
+  HAND_OVER_MS,
+  PAUSE_MS_MAX,
+  PROGRESS_MS,
+  SETTLE_MS,
+} from '../../hand-over/times.ts'
+import { reasonOf } from '../../links/errors.ts'
+import {
+  HORIZON,
+  type MemberStep,
+  maySettle,
+  PANEL_SIZE,
+  type Panel,
+  type Progress,
+  panelsOf,
+  type View,
+} from '../vote/rule.ts'
+import type { Settling } from '../vote/settling.ts'
+
+const REQUEST = 'hearsay:once-progress'
+
+type Moves = Pick<HandOver<Placed>, 'open' | 'askPresumed' | 'keeperOf' | 'isAtRest' | 'isLeaving'>
+
+export class Panels {
+  readonly #host: TableHost
+  readonly #handOver: Moves
+  readonly #settling: Settling
+  readonly #alarm: Alarm
+  readonly #steps: (MemberStep & { readonly atMs: Millis })[] = []
+  readonly #processByName = new Map<string, string>()
+  readonly #asked = new Set<string>()
+  /** Replaced with each step, so that an earlier answer counts no more. */
+  #progressByName = new Map<string, Progress>()
+  /** Ranks the present members together with those of the steps. */
+  #rendezvous: Rendezvous | undefined
+  #phase: 'unused' | 'open' | 'closed' = 'unused'
+  #hasSettled = false
+  #rounds = 0
+
+  constructor(host: TableHost, handOver: Moves, settling: Settling) {
+    this.#host = host
+    this.#handOver = handOver
+    this.#settling = settling
+    this.#processByName.set(host.selfName, host.processId)
+    this.#alarm = host.clock.alarm(() => this.#askMembers())
+    host.roster.onChange = (name, change) => {
+      const hasLeft =
+        host.roster.view(name)?.status === 'left' && handOver.keeperOf(name)?.state === 'leaving'
+      if (change === 'removed') this.#processByName.delete(name)
+      this.#add(name, change === 'added' ? 'joined' : hasLeft ? 'left' : 'lost')
+    }
+    host.onRequest(REQUEST, () => {
+      this.open()
+      if (this.#asksAll) handOver.askPresumed()
+      const { processByName, stage } = this.#progress()
+      return { stage, processes: [...processByName] }
+    })
+  }
+
+  /** A node that has not met any key sends nothing. */
+  open(): void {
+    if (this.#phase !== 'unused') return
+    this.#phase = 'open'
+    this.#handOver.open()
+    if (this.#isNew || this.#hasSteps()) this.#plan()
+  }
+
+  close(): void {
+    this.#phase = 'closed'
+    this.#alarm.clear()
+  }
+
+  /** The hand-over notices a restart before gossip brings the news. */
+  noteProcess(name: string, id: string): void {
+    if (!this.#host.roster.names.has(name)) return
+    if ((this.#processByName.get(name) ?? id) !== id) this.#add(name, 'lost')
+    this.#processByName.set(name, id)
+  }
+
+  viewOf(key: string): View & { readonly panels: readonly Panel[] } {
+    const { roster } = this.#host
+    const isNew = this.#isNew
+    const present = roster.voters(key, PANEL_SIZE)
+    const earlier = isNew || !this.#hasSteps() ? [] : this.#earlierPanels(key, present)
+    const processes =
+      isNew || earlier.length > 0
+        ? present.map((name) => this.#processByName.get(name) ?? '')
+        : undefined
+    return { isNew, panels: [present, ...earlier], processes }
+  }
+
+  #earlierPanels(key: string, present: Panel): readonly Panel[] {
+    const { roster } = this.#host
+    this.#rendezvous ??= new Rendezvous(
+      new Set([...roster.names, ...this.#steps.map(({ name }) => name)]),
+    )
+    const ranked = this.#rendezvous.nearest(key, Math.min(HORIZON, PANEL_SIZE + this.#steps.length))
+    return panelsOf([...new Set([...ranked, ...present])], roster.names, this.#steps).slice(1)
+  }
+
+  /** A worker takes no part in the hand-over, and so relies on the views of its voters. */
+  get #isNew(): boolean {
+    const { roster } = this.#host
+    if (roster.isSelfLeaf) return true
+    if (this.#hasSettled || this.#settling.hasRunAlone) return false
+    return !Number.isFinite(roster.metMs) || this.#lasts(roster.metMs)
+  }
+
+  /** A step moves no keys if the first one was taken clearly later. */
+  #lasts(atMs: Millis): boolean {
+    const { clock, roster } = this.#host
+    const nowMs = clock.now()
+    return nowMs < atMs + HAND_OVER_MS && Math.min(nowMs, roster.usedMs) < atMs + GOSSIP_MS
+  }
+
+  /** Drops the steps that are over. */
+  #hasSteps(): boolean {
+    const first = this.#steps.findIndex(({ atMs }) => this.#lasts(atMs))
+    if (first !== 0) this.#rendezvous = undefined
+    if (first > 0) this.#steps.splice(0, first)
+    else if (first < 0) this.#steps.length = 0
+    return first >= 0
+  }
+
+  #add(name: string, kind: MemberStep['kind']): void {
+    const atMs = this.#host.clock.now()
+    this.#hasSteps()
+    // The first table of members arrives in one step, which lasts as long as this node is new.
+    if (atMs > this.#host.roster.metMs || !this.#isNew) this.#steps.push({ name, kind, atMs })
+    this.#rendezvous = undefined
+    if (this.#phase !== 'open') return
+    this.#progressByName = new Map()
+    this.#rounds = 0
+    this.#plan()
+  }
+
+  get #asksAll(): boolean {
+    return this.#host.roster.names.size <= HORIZON
+  }
+
+  #plan(): void {
+    this.#alarm.set(this.#host.clock.now() + backOffMs(this.#rounds++, PROGRESS_MS, PAUSE_MS_MAX))
+  }
+
+  #askMembers(): void {
+    if (this.#handOver.isLeaving) return
+    const { roster, selfName } = this.#host
+    if (!this.#asksAll || roster.isSelfLeaf || this.#settle() || roster.names.size < 2) return
+    this.#plan()
+    this.#handOver.askPresumed()
+    for (const name of roster.names)
+      if (name !== selfName && !this.#asked.has(name)) void this.#ask(name)
+  }
+
+  async #ask(name: string): Promise<void> {
+    const { clock, request, roster } = this.#host
+    const progressByName = this.#progressByName
+    this.#asked.add(name)
+    try {
+      progressByName.set(
+        name,
+        readProgress((await request(name, REQUEST, '', { timeoutMs: ASK_MS })).text),
+      )
+    } catch (error) {
+      // A release before 0.6 reports no progress. It gets the time that its own runs allow.
+      const isOver = clock.now() >= (this.#steps.at(-1)?.atMs ?? roster.metMs) + SETTLE_MS
+      if (reasonOf(error) === 'no-listener' && isOver)
+        progressByName.set(name, { ...this.#progress(), stage: 'placed' })
+    }
+    this.#asked.delete(name)
+    this.#settle()
+  }
+
+  /** Returns whether no change is under way any more. */
+  #settle(): boolean {
+    if (!this.#isNew && !this.#hasSteps()) return true
+    // Newcomers that know only each other must not settle among themselves.
+    const isVouched = [...this.#progressByName.values()].some(({ stage }) => stage === 'settled')
+    if (this.#isNew && this.#settling.isStarting && !isVouched) return false
+    if (!maySettle(this.#host.selfName, this.#progress(), (name) => this.#progressByName.get(name)))
+      return false
+    this.#hasSettled = true
+    this.#steps.length = 0
+    this.#progressByName = new Map()
+    return true
+  }
+
+  #progress(): Progress {
+    const { processId, roster, selfName } = this.#host
+    const idOf = (name: string) =>
+      name === selfName ? processId : (this.#handOver.keeperOf(name)?.processId ?? '')
+    const processByName = new Map(
+      (this.#asksAll ? [...roster.names] : []).map((name) => [name, idOf(name)]),
+    )
+    if (!this.#asksAll || !this.#handOver.isAtRest) return { processByName, stage: 'moving' }
+    return { processByName, stage: this.#isNew || this.#hasSteps() ? 'placed' : 'settled' }
+  }
+}
+
+function readProgress(text: string): Progress {
+  const { processes, stage } = fieldsOf(JSON.parse(text))
+  const pairs = listOf(processes, HORIZON).map((pair) => listOf(pair, 2))
+  return {
+    processByName: new Map(pairs.map(([name, id]) => [textOf(name), textOf(id)])),
+    stage: stage === 'placed' || stage === 'settled' ? stage : 'moving',
+  }
+}

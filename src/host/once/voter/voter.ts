@@ -1,0 +1,354 @@
+// Remembers for other members which keys are taken, and asks other voters for the runs of this node.
+//
+// claims.ts has the states of a key. Invariant: only claims that have won are handed over, never
+// votes. A new voter may lack a taken key that is still on its way. It says so with its vote, and the
+// caller asks the earlier voters too (rule.ts). Runs with a quorum, and those of earlier releases, do not
+// follow that rule. For them a new voter waits for the hand-over, and among many members it first abstains.
+
+import { backOffMs } from '../../../core/base/back-off.ts'
+import type { Millis } from '../../../core/index.ts'
+import type { Waiting } from '../../api/waiting-api.ts'
+import type { Budget } from '../../base/budget.ts'
+import { hashOf, type Rendezvous } from '../../base/rendezvous.ts'
+import { warnOnce } from '../../base/warning-limit.ts'
+import type { HandOver } from '../../hand-over/hand-over.ts'
+import type { TableHost } from '../../hand-over/table.ts'
+import type { Tables } from '../../hand-over/tables.ts'
+import { ASK_MS, SETTLE_MS } from '../../hand-over/times.ts'
+import { Deputy } from '../lines/deputy.ts'
+import { Lines } from '../lines/lines.ts'
+import type { Vote } from '../vote/ballot.ts'
+import { ClaimBatches } from '../vote/claim-batches.ts'
+import {
+  type ClaimReply,
+  type ClaimRequest,
+  followsPanels,
+  type KeyOfRun,
+  NO_PANEL,
+  REQUEST_CLAIMS_MAX,
+  readRow,
+  writeRow,
+} from '../vote/claim-messages.ts'
+import {
+  CLAIMS_MAX,
+  type Claim,
+  Claims,
+  type HolderFate,
+  isFinished,
+  LEASE_MS,
+  NO_HOLDER,
+} from '../vote/claims.ts'
+import { ALL, HORIZON, NEAREST, PANEL_SIZE, type Panel } from '../vote/rule.ts'
+import { RunNews } from '../vote/run-news.ts'
+import type { Settling } from '../vote/settling.ts'
+import { BlockingRuns } from './blocking-runs.ts'
+import { Panels } from './panels.ts'
+import { UnknownHolders } from './unknown-holders.ts'
+
+/** A member gives no vote while taken keys are on their way to it, for this time at most. */
+const FILL_MS = 10_000
+
+export interface AskOptions extends Pick<ClaimRequest, 'hasWon' | 'yields'> {
+  readonly timeoutMs?: Millis | undefined
+  /** The caller's panel, which the voter compares with its own. */
+  readonly panel?: Panel | undefined
+}
+
+export class Voter {
+  readonly lines: Lines
+  readonly panels: Panels
+  readonly deputy: Deputy
+  readonly runs: RunNews
+  readonly #host: TableHost
+  readonly #batches: ClaimBatches
+  readonly #blocking: BlockingRuns
+  readonly #claims: Claims
+  readonly #handOver: HandOver<Claim>
+  readonly #unknown: UnknownHolders
+  readonly #onFull: (rows: number) => void
+
+  constructor(tables: Tables, budget: Budget, settling: Settling) {
+    const { clock } = tables.host
+    this.#host = tables.host
+    this.#claims = new Claims({ budget, fateOf: (member) => this.#fateOf(member) })
+    const claimOf = (key: string) => this.#claims.get(key, clock.now())
+    this.#blocking = new BlockingRuns({ clock, claimOf, verify: (claim) => this.#verify(claim) })
+    this.lines = new Lines(tables.host, claimOf, (claim) => this.#blocking.add(claim))
+    this.deputy = new Deputy({ clock, claimOf, giveTurn: this.lines.giveTurn })
+    this.runs = new RunNews(tables.host, (run) => this.#claims.isReleased(run, clock.now()))
+    this.#unknown = new UnknownHolders({
+      host: tables.host,
+      claims: this.#claims,
+      tell: (to, orphan) => this.#send(to, { orphan, put: [], hasWon: true }).catch(() => {}),
+      withdraw: (claim) => this.#free(claim, false),
+    })
+    this.#onFull = tables.overflow(
+      `this node remembers ${CLAIMS_MAX} keys of jobs, or as many as its heap allows, and refuses further ones; use a shorter ttlMs`,
+    )
+    this.#handOver = tables.add<Claim>({
+      name: 'hearsay:once-rows',
+      keys: () => this.#claims.keys(clock.now()),
+      get: (key) => this.#won(key),
+      copies: copiesOf,
+      sharers: PANEL_SIZE,
+      spares: (claim, ranking) => this.onOtherHost(claim, ranking),
+      onProcess: (name, id) => this.panels.noteProcess(name, id),
+      write: (key, claim) => writeRow(claim, this.#claims.all(key, clock.now()), clock.now()),
+      merge: (row) => readRow(row, clock.now()).filter((claim) => this.#receive(claim))[0]?.key,
+      isPolling: () => this.#claims.lastUntilMs > clock.now(),
+      sendLegacy: (to, keys, waiting) => this.#sendLegacy(to, keys, waiting),
+    })
+    this.#batches = new ClaimBatches(tables.host, (request, from) => this.#answer(request, from))
+    this.panels = new Panels(tables.host, this.#handOver, settling)
+  }
+
+  /** Asks a member, or this node itself, to note that a key is taken. */
+  async ask(member: string, claim: Claim, asking: AskOptions): Promise<Vote> {
+    const { hasWon, yields, timeoutMs, panel } = asking
+    const request = { put: [claim], hasWon, yields, view: panel && hashOfPanel(panel) }
+    const {
+      size,
+      isNew = false,
+      claims,
+      panels,
+      processes,
+    } = await this.#send(member, request, timeoutMs)
+    const [held] = claims
+    if (held !== undefined && panel !== undefined && panels === undefined)
+      this.#reportEarlierVoter(member)
+    if (held === undefined) throw new Error(`${member} did not answer for the key`)
+    return {
+      size,
+      isNew,
+      claim: held,
+      panels: panel && panels?.length === 0 ? [panel] : panels,
+      processes,
+    }
+  }
+
+  /** Frees a key at a member, for a run that has not won. It waits there as the run's votes do, and so keeps their order. */
+  withdraw(member: string, { key, run }: KeyOfRun, hasQuorum: boolean): void {
+    const view = hasQuorum ? undefined : NO_PANEL
+    this.#send(member, { free: { key, run }, put: [], hasWon: false, view }).catch(() => {})
+  }
+
+  /** Names this node to the deputy of a key. Each turn that won nothing doubles the patience. */
+  awaitKey(key: string, lostTurns: number): void {
+    const { paths, roster } = this.#host
+    const [root, deputy, third] = roster.nearest(key, NEAREST)
+    if (!root || !deputy || !third || paths.isDoubted(deputy)) return
+    const firstMs = Math.max(2 * paths.lateAfterMs(root), this.lines.ownTurnMs)
+    const patienceMs = backOffMs(lostTurns, firstMs, LEASE_MS)
+    this.#send(deputy, { awaits: { key, patienceMs }, put: [], hasWon: true }).catch(() => {})
+  }
+
+  /** Keeps a finished key of this process, which so never repeats that job. */
+  keepOwn(claim: Claim): void {
+    if (this.#claims.hasSpareRoom(this.#host.clock.now()))
+      this.#put(claim, { put: [], hasWon: true, view: NO_PANEL })
+  }
+
+  /** One member of another host, if the nearest members of a finished key share theirs. */
+  onOtherHost(
+    claim: Claim,
+    ranking: Pick<Rendezvous, 'nearest'> = this.#host.roster,
+  ): readonly string[] {
+    if (!isFinished(claim) || claim.hasQuorum) return []
+    const { roster } = this.#host
+    const ranked = ranking.nearest(claim.key, HORIZON)
+    const first = roster.view(ranked[0] ?? '')?.address
+    const at = ranked.findIndex(
+      (name) => first && roster.view(name)?.address.hasHostOf(first) === false,
+    )
+    return at < NEAREST ? [] : ranked.slice(at, at + 1)
+  }
+
+  /** The same for a run that has won. If either fails, the member asks about the run later (blocking-runs.ts). */
+  release(member: string, { key, run }: KeyOfRun): void {
+    this.#send(member, { free: { key, run }, put: [], hasWon: true }).catch(() => {})
+  }
+
+  /** Keeps a claim here, and sends it to its owners when they can be reached. */
+  spread(claim: Claim): void {
+    this.#handOver.open()
+    this.#receive(claim)
+    this.#handOver.spread(claim.key)
+  }
+
+  /** Checks the runs of a member that has left, or may be another process now. */
+  memberChanged(name: string, hasRestarted: boolean): void {
+    const { clock, roster, selfName } = this.#host
+    const status = name === selfName ? undefined : roster.view(name)?.status
+    this.lines.memberChanged(name)
+    if (roster.isGone(name)) this.deputy.memberGone(name)
+    if (status === 'dead') this.#unknown.memberFailed(name)
+    if (!this.#unknown.meet(name) && !hasRestarted && status !== 'left') return
+    const nowMs = clock.now()
+    for (const claim of this.#claims.filter(({ holder }) => holder === name, nowMs))
+      if (!this.#claims.hasEnded(claim, nowMs)) void this.#verify(claim)
+  }
+
+  /** The run that has a key, as far as this member knows. */
+  claimOf(key: string): Claim | undefined {
+    return this.#claims.get(key, this.#host.clock.now())
+  }
+
+  /** Frees the keys of runs that their holder has released. */
+  freeRuns(runs: ReadonlySet<string>): void {
+    for (const claim of this.#claims.filter(({ run }) => runs.has(run), this.#host.clock.now()))
+      this.#free(claim, true)
+  }
+
+  close(): void {
+    this.lines.close()
+    this.deputy.close()
+    this.panels.close()
+    this.#blocking.close()
+  }
+
+  #reportEarlierVoter(member: string): void {
+    warnOnce(
+      this.#host.logger,
+      { member },
+      'this voter runs a release before 0.6.0, so locks and jobs wait for late members, and can have two holders after a block or a broken path; complete the upgrade',
+    )
+  }
+
+  #fateOf(member: string): HolderFate {
+    const view = this.#host.roster.view(member)
+    if (view?.status === 'left') return 'left'
+    if (view?.status !== 'dead') return 'alive'
+    return view.hasCrashed ? 'ended' : 'silent'
+  }
+
+  #send(member: string, request: ClaimRequest, timeoutMs = ASK_MS): Promise<ClaimReply> {
+    if (member === this.#host.selfName) return this.#answer(request, member)
+    return this.#batches.send(member, request, timeoutMs)
+  }
+
+  async #answer(request: ClaimRequest, from: string): Promise<ClaimReply> {
+    const { awaits, free, orphan, put, hasWon, view } = request
+    const { clock, roster } = this.#host
+    const handOver = this.#handOver
+    const key = put[0]?.key
+    // Earlier releases ask leaves too. They go on to the next member after an answer without a vote.
+    if (!hasWon && key !== undefined && roster.isSelfLeaf) return { size: roster.size, claims: [] }
+    if (key !== undefined) this.panels.open()
+    const needsKeys = !hasWon && !followsPanels(request)
+    const abstains = needsKeys && !roster.isFew && clock.now() < roster.metMs + SETTLE_MS
+    const filling = needsKeys && !abstains ? handOver.filled(FILL_MS) : undefined
+    if (filling !== undefined) await filling
+    if (free !== undefined) this.#free(free, hasWon)
+    if (orphan !== undefined) this.#unknown.takeReport(orphan)
+    if (awaits !== undefined) this.deputy.add(awaits.key, from, awaits.patienceMs)
+    if (abstains) return { size: roster.size, claims: [] }
+    const claims = put.map((claim) => this.#put(claim, request))
+    if (followsPanels(request) && key !== undefined) {
+      const { isNew, panels, processes } = this.panels.viewOf(key)
+      const isSame = panels.every((panel) => hashOfPanel(panel) === view)
+      return {
+        size: roster.size,
+        isNew: isNew || undefined,
+        claims,
+        panels: isSame ? [] : panels,
+        processes,
+      }
+    }
+    // The vote of a member that leaves must outlast it. Under load, some other row is always under way.
+    if (handOver.isLeaving)
+      await handOver.placed(
+        clock.now() + ASK_MS / 2,
+        put.map((claim) => claim.key),
+      )
+    const isNew = !roster.isFew && clock.now() < roster.metMs + FILL_MS
+    return { size: roster.size, isNew: isNew || undefined, claims }
+  }
+
+  #free({ key, run }: KeyOfRun, hasWon: boolean): void {
+    const nowMs = this.#host.clock.now()
+    const wasHeld = this.#claims.get(key, nowMs)?.run === run
+    this.#claims[hasWon ? 'release' : 'withdraw'](key, run, nowMs)
+    if (wasHeld) this.lines.keyChanged(key, hasWon ? 'ended' : 'withdrawn')
+    this.deputy.keyChanged(key)
+  }
+
+  #put(claim: Claim, request: ClaimRequest): Claim | null {
+    const { hasWon, yields } = request
+    const { key, run } = claim
+    const nowMs = this.#host.clock.now()
+    if (yields && this.lines.isAwaited(key) && this.#claims.get(key, nowMs) === undefined)
+      return { ...claim, run: 'waiting', holder: NO_HOLDER, stage: 'asked' }
+    const held = this.#claims[hasWon ? 'merge' : 'acquire'](claim, nowMs)
+    if (held === undefined) this.#onFull(1)
+    else if (held.run === run) {
+      if (followsPanels(request)) this.#handOver.shared(key)
+      else this.#handOver.changed(key, copiesOf(held))
+      this.#noteKept(held)
+    } else if (held.stage === 'done') void this.#verify(held)
+    else this.#blocking.add(held)
+    return held ?? null
+  }
+
+  #noteKept(claim: Claim): void {
+    if (claim.stage === 'asked') return
+    this.#host.roster.announceBootId()
+    this.lines.keyChanged(claim.key, isFinished(claim) ? 'ended' : 'taken')
+    this.deputy.keyChanged(claim.key, claim.isTentative ? claim.holder : undefined)
+  }
+
+  /** Asks the holder about a run whose end this node may have missed, or would miss. False without an answer. */
+  async #verify(claim: Claim): Promise<boolean> {
+    if (isFinished(claim)) return true
+    const news = await this.runs.ask(claim)
+    if (news === 'over') this.#free(claim, true)
+    else if (typeof news === 'object') this.#put(news, { put: [], hasWon: true })
+    return news !== undefined
+  }
+
+  // ---- handing over -----------------------------------------------------------------------
+
+  /** Votes are not handed over, since their run would not know where to withdraw them. */
+  #won(key: string): Claim | undefined {
+    const claim = this.#claims.get(key, this.#host.clock.now())
+    return claim?.stage === 'asked' ? undefined : claim
+  }
+
+  /** Returns whether this node did not know the run in this stage. */
+  #receive(claim: Claim): boolean {
+    const nowMs = this.#host.clock.now()
+    const find = () => this.#claims.all(claim.key, nowMs).find(({ run }) => run === claim.run)
+    const before = find()
+    const held = this.#claims.merge(claim, nowMs)
+    const kept = find()
+    if (held === undefined) this.#onFull(1)
+    if (kept === undefined ? before === undefined : isSameStep(kept, before)) return false
+    if (held?.run === claim.run) this.#noteKept(held)
+    this.#unknown.note(claim)
+    if (kept !== undefined) void this.#verify(kept)
+    return true
+  }
+
+  async #sendLegacy(to: string, keys: readonly string[], waiting: Waiting): Promise<void> {
+    const claims = keys.flatMap((key) => this.#won(key) ?? [])
+    do
+      await this.#send(
+        to,
+        { put: claims.splice(0, REQUEST_CLAIMS_MAX), hasWon: true },
+        waiting.timeoutMs,
+      )
+    while (claims.length > 0)
+  }
+}
+
+function hashOfPanel(panel: Panel): number {
+  return hashOf(panel.join('\n')).high
+}
+
+function isSameStep({ run, stage, isTentative }: Claim, other: Claim | undefined): boolean {
+  return run === other?.run && stage === other.stage && isTentative === other.isTentative
+}
+
+/** All members keep a key with a quorum, so that any later quorum finds it. */
+function copiesOf({ hasQuorum }: Claim): number {
+  return hasQuorum ? ALL : NEAREST
+}
