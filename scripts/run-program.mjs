@@ -11,7 +11,7 @@ const [folder, name, ...options] = process.argv.slice(2)
 const table = programs[folder]
 const usage = [
   `usage: npm run ${folder} NAME -- [OPTION…]; --help lists the options of a name\n`,
-  ...Object.entries(table).map(([one, { does }]) => `  ${one.padEnd(11)}${does}`),
+  ...Object.entries(table).map(([one, { does }]) => `  ${one.padEnd(13)}${does}`),
 ].join('\n')
 
 if ([undefined, '--help', '-h'].includes(name)) {
