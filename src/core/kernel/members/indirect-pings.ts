@@ -3,8 +3,8 @@
 
 import { encodeMessage } from '../../wire/messages.ts'
 import { openPing } from '../port/dialling.ts'
-import { limitsNews } from '../port/news-budget.ts'
 import type { Parts } from '../port/parts.ts'
+import { limitsNews } from '../port/rumors.ts'
 import { pingMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import type { ProbeRound } from '../swim/probe.ts'

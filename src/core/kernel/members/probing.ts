@@ -9,10 +9,9 @@
 // drops it.
 
 import { encodeMessage } from '../../wire/messages.ts'
-import { limitsNews } from '../port/news-budget.ts'
 import { log, notify, type Parts, tellServices } from '../port/parts.ts'
 import { announceForgotten, recordDeparted } from '../port/removing.ts'
-import { gossipToLastContacts } from '../port/rumors.ts'
+import { gossipToLastContacts, limitsNews } from '../port/rumors.ts'
 import { pingMessage } from '../port/views.ts'
 import type { Member } from '../swim/member.ts'
 import { ProbeRound, SWEEP_MEMBERS_MAX } from '../swim/probe.ts'
