@@ -67,10 +67,11 @@ test('an extension that waits resolves at the release', async () => {
   await cluster.complete(Promise.all([extend(60_000), release()]), { withinMs: 1 })
 })
 
-test('an extension that waits rejects when its node is closed', async () => {
+test('an extension that waits ends with its node, and the signal aborts', async () => {
   await using cluster = await besideBlock(3000)
   const both = Promise.all([cluster.lock.extend(60_000), cluster.node('n1').close()])
-  await expect(both).rejects.toMatchObject({ code: 'HEARSAY_CLOSED' })
+  await both
+  expect(cluster.lock.signal.reason).toMatchObject({ code: 'HEARSAY_CLOSED' })
 })
 
 test('a lock that is lost before its ttlMs names the options in its error and in the log', async () => {

@@ -48,6 +48,8 @@ test('the time of a section before leave() keeps no later lock out', async () =>
 test.for([
   [700, 'never takes'],
   [1000, 'never takes'],
+  [950, 'ignores'],
+  [1200, 'ignores'],
   [1700, 'ignores'],
 ] as const)('a loop whose section of %i ms %s its signal ends in time', async ([ms, use]) => {
   await using rig = await shop()

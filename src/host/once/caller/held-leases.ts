@@ -13,6 +13,7 @@ import type { Lease } from './lease.ts'
 
 /** A section may go on for this share of `leaveTimeoutMs` before its signal aborts. */
 const GRACE_SHARE = 0.2
+const AT_ONCE_MS = 50
 const RELEASED_MAX = 250
 
 export interface LeaveLimits {
@@ -70,9 +71,14 @@ export class HeldLeases {
     this.ended.check()
   }
 
-  /** A late section gets its abort when half of the remaining time is over. So it fits into twice its overrun. */
-  #noteDuration(work: string, { ageMs, overrunMs = ageMs }: Lease): void {
-    const tookMs = Math.min(ageMs, this.#clock.now() - this.#leaveSinceMs, 2 * overrunMs)
+  /**
+   * A late section gets its abort when half of the remaining time is over. So it fits into twice its overrun.
+   * One that began during the leave and did not stop at once may have ignored its signal, so all of its time counts.
+   */
+  #noteDuration(work: string, { ageMs, overrunMs = ageMs, wasAborted }: Lease): void {
+    const leaveMs = this.#clock.now() - this.#leaveSinceMs
+    const mayStopEarly = ageMs > leaveMs || (wasAborted && overrunMs <= AT_ONCE_MS)
+    const tookMs = mayStopEarly ? Math.min(ageMs, leaveMs, 2 * overrunMs) : ageMs
     this.#tookMsByWork.set(work, Math.max(tookMs, this.#tookMsByWork.get(work) ?? 0))
   }
 

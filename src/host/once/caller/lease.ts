@@ -51,7 +51,6 @@ export class Lease {
   /** Since the last confirmed renewal, another has fallen due, or has failed. */
   #isDue = false
   #hasFailed = false
-  #isAbandoned = false
   #loss: Error | undefined
   #signal: AbortSignal | undefined
   #ttl: { readonly endMs: Millis; readonly onOver: () => Error; readonly alarm: Alarm } | undefined
@@ -131,14 +130,14 @@ export class Lease {
     return this.#state === 'held' ? this.#renewUntil(untilMs) : undefined
   }
 
-  /** Resolves also at a release, since the holder may not await its last extension. */
+  /** Resolves also at a release or the end of the node, since the holder may not await its last extension. */
   async #renewUntil(untilMs: Millis): Promise<void> {
     this.#renewWhenDue()
     while (this.#checkTime() && untilMs > this.#safeUntilMs - this.#suspendedMs) {
       this.#change ??= deferred()
       await this.#change.promise
     }
-    if (this.#loss !== undefined || this.#isAbandoned) throw this.#loss ?? this.#abort.signal.reason
+    if (this.#loss !== undefined) throw this.#loss
   }
 
   #endTtl(): void {
@@ -183,7 +182,6 @@ export class Lease {
 
   /** Stops renewing, and leaves the key to expire unless the lifeline has it. */
   abandon(): void {
-    this.#isAbandoned = true
     if (this.#state !== 'departed') this.#stop('ended')
     this.#parts.onEnd()
   }
