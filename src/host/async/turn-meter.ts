@@ -8,7 +8,7 @@ import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 
 const REST_MS_MAX = 3000
-/** Some listeners never end, so a rest is shorter while their number does not fall. */
+/** Some listeners wait for long. So a rest ends after so many turns, unless as many more would see all of them end. */
 const PATIENT_TURNS = 6
 const PATIENT_MS_MAX = 1000
 /** Beside async listeners. The first may still read the burst, and the longer of the others counts. */
@@ -111,8 +111,9 @@ export class TurnMeter {
   #noteTurn(rest: Rest, { endMs, tookMs }: Turn): void {
     const { calls, quietTurnsMs, sinceMs, turnsNeeded } = rest
     if (rest.isQuiet) quietTurnsMs.push(tookMs)
-    const areEnding = this.#calls.count < calls
-    const limitMs = areEnding ? REST_MS_MAX : rest.patienceMs
+    const { count } = this.#calls
+    const endSoon = count < PATIENT_TURNS * (calls - count)
+    const limitMs = endSoon ? REST_MS_MAX : rest.patienceMs
     if (quietTurnsMs.length >= turnsNeeded || endMs - sinceMs >= limitMs)
       this.endRest(endMs, Math.max(tookMs, ...quietTurnsMs.slice(1)))
   }

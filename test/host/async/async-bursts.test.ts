@@ -62,3 +62,21 @@ test.each([{ laterMs: 0 }, { laterMs: 0, waits: 3 }, {}, { waits: 3 }])(
     expect(longestMs).toBeLessThan(1000)
   },
 )
+
+test('listeners that await slow I/O hold a burst back for only a few turns', async () => {
+  const clock = new ManualClock(0)
+  const listeners = new Listeners({ clock, onError() {} })
+  const waiting: (() => void)[] = []
+  const slow = listeners.bind<void>('slow', () => new Promise<void>((go) => waiting.push(go)))
+  const timesMs: number[] = []
+  const quick = listeners.bind<void>('quick', () => timesMs.push(clock.now()) && clock.jump(8))
+  for (let at = 0; at < 250; at++) slow()
+  for (let at = 0; at < 40; at++) listeners.later(quick)
+  while (timesMs.length < 40) {
+    clock.turn()
+    clock.jump(20)
+    for (const go of waiting.splice(0, 2)) go()
+    await Promise.resolve().then()
+  }
+  expect(Math.max(...timesMs.map((ms, at) => ms - (timesMs[at - 1] ?? ms)))).toBeLessThan(200)
+})
