@@ -83,7 +83,9 @@ export function filterOfTopics(view: MemberView | undefined): string | undefined
   return view?.marks?.includes(MARK.subscribes) ? view.offers : ''
 }
 
+export const namesTopic = (filter: string, topic: string) => mayContain(filter, PREFIX + topic)
+
 /** Whether a filter names a topic, or stands for all. */
 export function hintsAt(filter: string, topic: string): boolean {
-  return mayContain(filter, PREFIX + topic) || mayContain(filter, PREFIX)
+  return namesTopic(filter, topic) || mayContain(filter, PREFIX)
 }

@@ -28,7 +28,7 @@ import { RemotePublishers } from './remote-publishers.ts'
 import { MemberRoles } from './roles.ts'
 import { decodeSequence, SEQUENCE_BYTES } from './sequence.ts'
 import { type OpenedTopic, Subscriptions } from './subscriptions.ts'
-import { filterOfTopics, hintsAt, TopicHints, WITH_SILENT } from './topic-hints.ts'
+import { filterOfTopics, namesTopic, TopicHints, WITH_SILENT } from './topic-hints.ts'
 import { TreeReceiver } from './tree-receiver.ts'
 import { TreeSender, type TreeSenderParts } from './tree-sender.ts'
 import { decodeUpdate } from './update.ts'
@@ -254,11 +254,11 @@ export class Topics {
     return [...own, ...found.map(({ name }) => name)].sort()
   }
 
-  /** A list that has arrived during the wait for others decides. Without a filter, any topic is possible. */
+  /** A list that has arrived during the wait for others decides. A filter that stands for all topics is no evidence. */
   #isSilentSubscriber({ isListKnown, name, topics }: Peer, topic: string): boolean {
     if (isListKnown) return topics?.has(topic) === true
     const filter = filterOfTopics(this.#parts.memberView(name))
-    return filter === undefined || hintsAt(filter, topic)
+    return filter !== undefined && namesTopic(filter, topic)
   }
 
   async #subscribes(peer: Peer, topic: string, rest: () => Waiting): Promise<boolean | undefined> {

@@ -39,13 +39,22 @@ test.each([4, 50])('among %i members, it waits for a blocked server', async (nod
   expect(await cluster.ask()).toMatchObject({ answers: 2 })
 })
 
-test('it waits only a second for a blocked member that is no server', async () => {
-  await using cluster = await start()
-  cluster.freeze('n4', 4000)
-  const { answers, ms } = await cluster.ask()
-  expect(answers).toBe(2)
-  expect(ms).toBeLessThan(1100)
-})
+test.each([0, 40])(
+  'it waits only a second for a blocked bystander with %i more topics',
+  async (count) => {
+    await using cluster = await start()
+    for (let at = 0; at < count; at++)
+      void cluster
+        .node('n4')
+        .topic(`t${at}`)
+        .subscribe(() => {})
+    await cluster.run(3000)
+    cluster.freeze('n4', 4000)
+    const { answers, ms } = await cluster.ask()
+    expect(answers).toBe(2)
+    expect(ms).toBeLessThan(1100)
+  },
+)
 
 test.each(['kill', 'crash'] as const)('after a %s, it ends with the suspicion', async (fault) => {
   await using cluster = await start()
