@@ -3,8 +3,8 @@
 import type { EventEmitter } from 'node:events'
 import type { MQEmitter } from 'mqemitter'
 import type { Node } from '../host/api/node-api.ts'
+import { checkNode } from '../host/base/texts.ts'
 import { HearsayEmitter } from './mqemitter/emitter.ts'
-import { checkNode } from './setup.ts'
 import { checkVersion } from './versions.ts'
 import { warnOfUnused } from './warn.ts'
 

@@ -3,6 +3,7 @@
 
 import type { Node } from '../host/api/node-api.ts'
 import { checkCount, checkFunction, checkText, readFlag } from '../host/base/arguments.ts'
+import { checkNode } from '../host/base/texts.ts'
 import { checkLease } from '../host/once/checks.ts'
 import { checkTask } from './once/coordinated-tasks.ts'
 import { fireWatched, watchLogger } from './once/nest-errors.ts'
@@ -10,7 +11,7 @@ import type { ScheduledRun, ScheduleOptions } from './once/options.ts'
 import { grantPermit, takePermit } from './once/permits.ts'
 import { ScheduledJob, type Start } from './once/scheduled-job.ts'
 import { type CronJob, checkCronVersion } from './once/schedules.ts'
-import { checkNode, warnOfArguments } from './setup.ts'
+import { warnOfArguments } from './setup.ts'
 import { checkAppVersion } from './versions.ts'
 import { warn, warnOfUnused } from './warn.ts'
 

@@ -2,6 +2,7 @@
 
 import type { Node } from '../host/api/node-api.ts'
 import { isLeaving } from '../host/base/is-leaving.ts'
+import { checkNode } from '../host/base/texts.ts'
 import { lazyModule } from './http/lazy-module.ts'
 import { measureLoopLag } from './http/loop-lag.ts'
 import { notReadyText } from './not-ready.ts'
@@ -97,6 +98,7 @@ const watchedByNode = new WeakMap<Node, Watched>()
 
 /** Starts to watch a node at the first call for it. */
 function watch(node: Node): Watched {
+  checkNode(node, 'ready')
   const known = watchedByNode.get(node)
   if (known !== undefined) return known
   const joined = node.ready().then(

@@ -7,6 +7,7 @@ import type { Server } from 'node:http'
 import { HearsayError } from '../core/index.ts'
 import type { Node } from '../host/api/node-api.ts'
 import { realClock } from '../host/base/clock.ts'
+import { checkNode } from '../host/base/texts.ts'
 import { visible } from '../host/base/visible.ts'
 import { DEFAULT_HTTP_PORT } from './contract.ts'
 import { EMBEDDED_PAGES } from './http/embedded-pages.ts'
@@ -52,6 +53,7 @@ export async function serveAgent(node: Node, options: ServeOptions = {}): Promis
   const { server, path = PATH, write = false, tokenForReads } = options
   const token = options.token ?? randomBytes(32).toString('base64url')
   check(path, token)
+  checkNode(node, 'config')
   const read = (name: string) => Buffer.from(EMBEDDED_PAGES[name] ?? '')
   const pages = pagesOf(Object.keys(EMBEDDED_PAGES), read, 'dashboard.html')
   const clock = realClock()

@@ -5,11 +5,14 @@ import type { Listener } from 'mqemitter'
 import { bindContext } from '../../host/async/context.ts'
 import { catchRejection } from '../../host/async/listeners.ts'
 
+const DEPTH_MAX = 200
+
 export class BoundListeners {
   /** A listener that throws during `emit` throws at the caller of `emit`. */
   isEmitting = false
   readonly #onError: (error: unknown, topic: string) => void
   readonly #byTopic = new Map<string, Map<Listener, Listener[]>>()
+  #depth = 0
 
   constructor(onError: (error: unknown, topic: string) => void) {
     this.#onError = onError
@@ -20,13 +23,23 @@ export class BoundListeners {
     const call = bindContext((args: unknown[]) =>
       Reflect.apply(listener, emitter, listener.length === 1 ? args.slice(1) : args),
     )
-    // The base class drains its queue by recursion through `done`, so that call gets a short stack.
     const bound: Listener = (message, done) => {
-      if (this.#endsAtOnce(topic, (end) => call([message, end]), done)) done()
+      if (this.#endsAtOnce(topic, (end) => call([message, end]), done)) this.#finish(done)
     }
     const byListener = this.#byTopic.get(topic) ?? new Map<Listener, Listener[]>()
     this.#byTopic.set(topic, byListener.set(listener, [...(byListener.get(listener) ?? []), bound]))
     return bound
+  }
+
+  /** The base class drains its queue by recursion through `done`, so a long queue continues on a new stack. */
+  #finish(done: () => void): void {
+    if (this.#depth >= DEPTH_MAX) return queueMicrotask(done)
+    this.#depth++
+    try {
+      done()
+    } finally {
+      this.#depth--
+    }
   }
 
   /** Runs a listener. If it ends only later, this calls `done`, outside the context of the listener. */
@@ -56,11 +69,11 @@ export class BoundListeners {
     return hasEnded
   }
 
-  /** Forgets the earliest registration of a listener, and returns its function. */
+  /** Forgets the latest registration of a listener, and returns its function. */
   take(topic: string, listener: Listener): Listener | undefined {
     const byListener = this.#byTopic.get(topic)
     const all = byListener?.get(listener)
-    const bound = all?.shift()
+    const bound = all?.pop()
     if (all?.length === 0) byListener?.delete(listener)
     if (byListener?.size === 0) this.clear(topic)
     return bound

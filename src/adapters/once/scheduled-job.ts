@@ -13,6 +13,7 @@ import { catchRejection } from '../../host/async/listeners.ts'
 import { isObject } from '../../host/base/arguments.ts'
 import { realClock } from '../../host/base/clock.ts'
 import { warnOfNames } from '../../host/base/option-names.ts'
+import { checkNode } from '../../host/base/texts.ts'
 import { codeOf } from '../../host/base/thrown.ts'
 import { visible } from '../../host/base/visible.ts'
 import { TABLES, tablesOf } from '../../host/hand-over/tables.ts'
@@ -22,7 +23,6 @@ import type { Follower } from '../../host/schedules/followers.ts'
 import type { Hold } from '../../host/schedules/hold.ts'
 import { type OpenRuns, openRunsOf } from '../../host/schedules/open-runs.ts'
 import type { PlannedRun } from '../../host/schedules/run-notes.ts'
-import { checkNode } from '../setup.ts'
 import { shortName } from '../short-name.ts'
 import { reportError, warn } from '../warn.ts'
 import type { ScheduledRun, ScheduleOptions } from './options.ts'
@@ -86,6 +86,8 @@ export class ScheduledJob implements Follower {
   readonly #sinceMs: number
   /** The planned times that this member runs or waits for. It can abort the wait for a run that it only found. */
   readonly #abortByPlannedMs = new Map<number, AbortController | undefined>()
+  /** Makes a call in the async context in which the job was set up. */
+  readonly #inContext = bindContext((call: () => void) => call())
   #lastPlannedMs: number | undefined
   #latestTickMs = Number.NEGATIVE_INFINITY
   #isHiddenReported = false
@@ -102,11 +104,11 @@ export class ScheduledJob implements Follower {
   }
 
   /** Also waits for the runs that the scheduler of this process has not started, while the job is active. */
-  readonly found = bindContext((run: PlannedRun): void => {
+  found(run: PlannedRun): void {
     const { start, isActive } = this.#withoutTick
     if (!this.#abortByPlannedMs.has(run.plannedMs) && isActive?.() !== false)
-      void this.#adopt(run, start)
-  })
+      this.#inContext(() => void this.#adopt(run, start))
+  }
 
   /** Errors of the job reach the scheduler, and those of the cluster go to `onSkip`. */
   async run(fromScheduler: readonly unknown[], start: Start): Promise<void> {

@@ -49,3 +49,9 @@ function textOf(value: unknown): string {
     return `an ${typeof value}`
   }
 }
+
+/** Throws `HEARSAY_CONFIG` unless the node has the method that its user needs. */
+export function checkNode(node: object, method: string): void {
+  if (typeof Object(node)[method] === 'function') return
+  throw configError(`node: the result of await createNode() expected, got ${show(node)}`)
+}

@@ -86,15 +86,15 @@ test('a rejected listener of an emitter frees its share of the concurrency', asy
   expect(rig.node.metrics().listener_errors_total).toBe(2)
 })
 
-test('an emitter drains 1500 messages that have waited for a slow listener', async () => {
+test('an emitter drains 5000 messages that have waited for a slow listener', async () => {
   await using rig = await pair()
   const emitter = mqEmitter(rig.node, { concurrency: 1 })
   let count = 0
   emitter.on('slow', (_message, done) => rig.cluster.after(10, done)).emit({ topic: 'slow' })
   emitter.on(NAME, (_message, done) => done())
-  for (let at = 0; at < 1500; at++) emitter.emit({ topic: NAME }, () => count++)
+  for (let at = 0; at < 5000; at++) emitter.emit({ topic: NAME }, () => count++)
   await rig.cluster.run(100)
-  expect(count).toBe(1500)
+  expect(count).toBe(5000)
 })
 
 test('a rejection of onSkip is logged', async () => {
