@@ -112,7 +112,7 @@ export class LargeMessages {
   }
 
   #warn(member: string, text: string): undefined {
-    warnEachMinute(this.#parts, { member }, text, member)
+    warnEachMinute(this.#parts, { member }, text)
   }
 
   async #prefetch({ from, text: id }: Message): Promise<Uint8Array> {
