@@ -168,9 +168,12 @@ test.each([
   expect(finding?.message).toContain(effect)
 })
 
-test('doctor names a member of release 0.5.0, and only the limits of that release', () => {
-  const self = member('ann', { meta: hearsayMeta('11') })
-  const members = [self, member('bob', { meta: hearsayMeta('10') })]
+test.each([
+  ['10', /runs on bob, so locks and jobs wait for late members[^;]*(;[^;]*){2}$/],
+  ['11', /runs on bob, so a lock can have two holders[^;]*; a quick restart[^;]*$/],
+])('doctor names a member of version %s, and only the limits of its release', (version, limits) => {
+  const self = member('ann', { meta: hearsayMeta('12') })
+  const members = [self, member('bob', { meta: hearsayMeta(version) })]
   const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
-  expect(finding?.message).toMatch(/runs on bob, so locks and jobs wait for late members[^;]*$/)
+  expect(finding?.message).toMatch(limits)
 })

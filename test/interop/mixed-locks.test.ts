@@ -1,4 +1,4 @@
-// Handles of locks, `holder` and repeats of scheduled runs, beside real members of release 0.5.0.
+// Handles of locks, `holder` and repeats of scheduled runs, beside real members of releases 0.5.0 and 0.6.0.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ScheduledJob } from '../../src/adapters/once/scheduled-job.ts'
@@ -14,7 +14,7 @@ const FAMILY = 173
 const POLL = { timeout: 45_000 }
 const TRY = { timeoutMs: 0 }
 
-async function start() {
+async function start(release: '0.5.0' | '0.6.0' = '0.5.0') {
   const warn = vi.fn()
   const logger = { debug() {}, info() {}, warn, error: warn }
   const join = `${loopback(FAMILY, 1)}:7946`
@@ -22,7 +22,7 @@ async function start() {
   onTestFinished(() => node.close())
   const startOld = (name: string, host: number) => {
     const bind = `${loopback(FAMILY, host)}:7946`
-    const member = new ReleaseMember(distOf('0.5.0'), { name, label: 'locks', bind, join })
+    const member = new ReleaseMember(distOf(release), { name, label: 'locks', bind, join })
     onTestFinished(async () => void (await member.kill()))
     return member
   }
@@ -32,25 +32,31 @@ async function start() {
   return { node, old, other, warn }
 }
 
-test('a handle and an earlier lock exclude each other, and holder names both', async () => {
-  const { node, old, warn } = await start()
-  expect(await node.holder('theirs')).toBeUndefined()
-  await old.ask('holdLock', 'theirs', {})
-  expect(await node.holder('theirs')).toBe('old')
-  await expect(node.acquire('theirs', TRY)).rejects.toMatchObject({ reason: 'busy' })
+test.each([
+  ['0.5.0', 'a release before 0.6.0'],
+  ['0.6.0', 'runs release 0.6.0'],
+] as const)(
+  'a handle and a lock of %s exclude each other, and holder names both',
+  async (release, line) => {
+    const { node, old, warn } = await start(release)
+    expect(await node.holder('theirs')).toBeUndefined()
+    await old.ask('holdLock', 'theirs', {})
+    expect(await node.holder('theirs')).toBe('old')
+    await expect(node.acquire('theirs', TRY)).rejects.toMatchObject({ reason: 'busy' })
 
-  const handle = await node.acquire('ours')
-  expect(await node.holder('ours')).toBe('new')
-  expect(await old.ask('askForLock', 'ours', TRY)).toBe('HEARSAY_TIMEOUT')
-  await handle.extend(100)
-  expect(await old.ask('askForLock', 'ours', { timeoutMs: POLL.timeout })).toBe('ran')
-  await expect.poll(() => node.holder('ours'), POLL).toBeUndefined()
+    const handle = await node.acquire('ours')
+    expect(await node.holder('ours')).toBe('new')
+    expect(await old.ask('askForLock', 'ours', TRY)).toBe('HEARSAY_TIMEOUT')
+    await handle.extend(100)
+    expect(await old.ask('askForLock', 'ours', { timeoutMs: POLL.timeout })).toBe('ran')
+    await expect.poll(() => node.holder('ours'), POLL).toBeUndefined()
 
-  const lines = warn.mock.calls.filter(([, text]) => text.includes('a release before 0.6.0'))
-  expect(lines).toMatchObject([
-    [{ member: expect.stringMatching(/old|other/) }, expect.any(String)],
-  ])
-})
+    const lines = warn.mock.calls.filter(([, text]) => text.includes(line))
+    expect(lines).toMatchObject([
+      [{ member: expect.stringMatching(/old|other/) }, expect.any(String)],
+    ])
+  },
+)
 
 test('each release repeats a scheduled run that was cut off on the other', async () => {
   const { node, old, other } = await start()

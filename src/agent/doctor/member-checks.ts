@@ -201,20 +201,16 @@ const STRANGERS: readonly StrangerRow[] = [
   },
 ]
 
+const BESIDE_PROJECTS =
+  'normal beside other projects on this machine; to join one, start the agent with its --label'
+
 function strangers({ metrics, isExposed, isEncrypted }: AgentFacts): readonly Finding[] {
   const findings = STRANGERS.flatMap(({ find, pattern, check, says, fix }): readonly Finding[] => {
     const hits = Object.entries(metrics).filter(([name, value]) => value > 0 && pattern.test(name))
     const count = hits.reduce((sum, [, value]) => sum + value, 0)
     if (count === 0) return []
-    if (check === 'label' && !isExposed && !isEncrypted)
-      return [
-        note(
-          check,
-          `${count} ${says}`,
-          'normal beside other projects on this machine; to join one, start the agent with its --label',
-        ),
-      ]
-    return [find(check, `${count} ${says}`, fix)]
+    const isLocal = check === 'label' && !isExposed && !isEncrypted
+    return [find(check, `${count} ${says}`, isLocal ? BESIDE_PROJECTS : fix)]
   })
   return findings.length > 0 ? findings : [good('strangers', 'no packet was rejected')]
 }
@@ -281,6 +277,8 @@ const EFFECTS_WITHOUT = [
     'reportsPanels',
     'locks and jobs wait for late members, and can have two holders after a block or a broken path',
   ],
+  ['keepsRivalClaims', 'a lock can have two holders after the loss of a host'],
+  ['announcesRuns', 'a quick restart may cause no event'],
 ] as const
 
 /** What members of different releases cannot share yet. */

@@ -2,7 +2,15 @@
 // a capability by its name, as in `member.release.relaysWrites`, and compares no versions.
 
 /** The version that each release announces. Other programs announce none, which counts as 0. */
-export const VERSION = { '0.1': 1, '0.2': 7, '0.3': 8, '0.4': 9, '0.5': 10, '0.6': 11 } as const
+export const VERSION = {
+  '0.1': 1,
+  '0.2': 7,
+  '0.3': 8,
+  '0.4': 9,
+  '0.5': 10,
+  '0.6': 11,
+  '0.7': 12,
+} as const
 
 /** The first release with each capability. All later releases have it too. */
 const SINCE = {
@@ -97,6 +105,11 @@ const SINCE = {
 
   /** Reports its panels with each vote, and wins only with a majority of each. */
   reportsPanels: '0.6',
+
+  /** As a voter, keeps each confirmed claim until its own run ends. */
+  keepsRivalClaims: '0.7',
+  /** Announces the run id of its process, and passes on those of others. */
+  announcesRuns: '0.7',
 } as const satisfies Record<string, keyof typeof VERSION>
 
 type Since = typeof SINCE
@@ -106,7 +119,9 @@ export type Release = { readonly [Name in keyof Since]: boolean } & { readonly v
 
 /** The capabilities that a `MemberView` shows. Its fields do not tell later releases from 0.4. */
 export type ViewedRelease = {
-  readonly [Name in keyof Since as Since[Name] extends '0.5' | '0.6' ? never : Name]: boolean
+  readonly [Name in keyof Since as Since[Name] extends '0.5' | '0.6' | '0.7'
+    ? never
+    : Name]: boolean
 }
 
 function makeRelease(version: number): Release {

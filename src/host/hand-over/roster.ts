@@ -4,8 +4,15 @@
 // A process that restarts quickly looks unchanged in that table, although it has lost its rows. So
 // a process adds a random boot id to its entry once others depend on its memory. Its successor lacks that boot id.
 
-import { releaseOf, type ViewedRelease } from '../../core/base/releases.ts'
-import { type Change, type MemberView, type Millis, Random, type Reads } from '../../core/index.ts'
+import { releaseAt, releaseOf, type ViewedRelease } from '../../core/base/releases.ts'
+import {
+  type Change,
+  hearsayVersion,
+  type MemberView,
+  type Millis,
+  Random,
+  type Reads,
+} from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Rendezvous } from '../base/rendezvous.ts'
 
@@ -28,6 +35,8 @@ export class Roster {
   /** Since when a member may keep rows, as far as the member table shows. */
   usedMs: Millis = Number.POSITIVE_INFINITY
   onChange: ((name: string, change: 'added' | 'removed' | 'restarted') => void) | undefined
+  /** The living members of release 0.6. */
+  readonly droppingClaims = new Set<string>()
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
   readonly #earlierReleases = new Set<string>()
@@ -140,6 +149,8 @@ export class Roster {
     this.#countFailures(member, change)
     this.#hasMetLeaves ||= member.isLeaf === true
     include(this.#leaves, name, member.isLeaf === true && !isGone(member))
+    const { keepsRivalClaims, reportsPanels } = releaseAt(hearsayVersion(member.meta))
+    include(this.droppingClaims, name, reportsPanels && !keepsRivalClaims && !isGone(member))
     include(this.#earlierReleases, name, !releaseOf(member).batchesClaims && mayKeep(member))
     include(
       this.#lackingRoom,

@@ -114,8 +114,8 @@ export class Voter {
       processes,
     } = await this.#send(member, request, timeoutMs)
     const [held] = claims
-    if (held !== undefined && panel !== undefined && panels === undefined)
-      this.#reportEarlierVoter(member)
+    if (held !== undefined && panel !== undefined)
+      this.#reportEarlierVoter(member, panels !== undefined)
     if (held === undefined) throw new Error(`${member} did not answer for the key`)
     return {
       size,
@@ -206,12 +206,13 @@ export class Voter {
     this.#blocking.close()
   }
 
-  #reportEarlierVoter(member: string): void {
-    warnOnce(
-      this.#host.logger,
-      { member },
-      'this voter runs a release before 0.6.0, so locks and jobs wait for late members, and can have two holders after a block or a broken path; complete the upgrade',
-    )
+  #reportEarlierVoter(member: string, hasPanels: boolean): void {
+    const { logger, roster } = this.#host
+    if (hasPanels && !roster.droppingClaims.has(member)) return
+    const text = hasPanels
+      ? 'this voter runs release 0.6.0, so a lock can have two holders after the loss of a host; complete the upgrade'
+      : 'this voter runs a release before 0.6.0, so locks and jobs wait for late members, and can have two holders after a block or a broken path; complete the upgrade'
+    warnOnce(logger, { member }, text)
   }
 
   #fateOf(member: string): HolderFate {
