@@ -39,6 +39,7 @@ const RARE_REQUESTS = {
     { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1 },
   ],
   'hearsay:caught-up': '',
+  'hearsay:founded': '',
   'hearsay:blocks': '',
   'hearsay:subscribes': 'narrow',
   'hearsay:subscribed': '',
