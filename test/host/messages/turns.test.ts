@@ -46,6 +46,8 @@ test.each([
 
 test.each([
   ['is slow against most others', [600, 10, 10], {}],
+  ['becomes slow beside one other', [400, 10], {}],
+  ['becomes slow, as half of all do', [400, 400, 10, 10], {}],
   ['falls silent, long before its requests time out', [HANGS, 10], {}],
   ['lets its requests time out, as most others do', [900, 900, 10], { timeoutMs: 500 }],
   ['reads its requests late', [10, 10], { turnMs: 470 }],
@@ -91,4 +93,47 @@ test('a batch is spread evenly, although one worker has given a quick answer', a
   await batch('n2')
   for (const _ of range(3)) if ((await batch('n2', 1))[0]?.from === 'n2') break
   expect((await batch('')).filter(({ from }) => from === 'n2')).toHaveLength(10)
+})
+
+const repeat = (count: number, ms: number) => range(count).map(() => ms)
+const TIMEOUT = Number.POSITIVE_INFINITY
+
+/** Whether one of two workers is slow after these answers. The last of its receipts' times repeats. */
+function isSlowBeside(otherMs: number, answersMs: readonly number[], receiptsMs = [1]): boolean {
+  const times = new AnswerTimes()
+  const ask = (member: string, receiptMs: number | undefined, tookMs: number) => {
+    times.asked(member, 0)
+    times.delivered(member, receiptMs)
+    times.ended(member, tookMs)
+  }
+  ask('other', 1, otherMs)
+  let isSlow = false
+  for (const [at, tookMs] of answersMs.entries()) {
+    ask('worker', receiptsMs[at] ?? receiptsMs.at(-1), tookMs)
+    isSlow = times.isSlow('worker', new Set(['other', 'worker']), 10, 0)
+  }
+  return isSlow
+}
+
+test.each([
+  ['has become much slower', [...repeat(50, 20), ...repeat(5, 400)]],
+  ['stays much slower for long', [...repeat(50, 20), ...repeat(1000, 400)]],
+  ['slows down gradually', range(100).map((at) => 20 + 4 * at)],
+  ['lets a third of its requests time out', range(3).flatMap(() => [180, 180, TIMEOUT])],
+])('one of two workers loses its turn if it %s, unless the other answers at once', (_, ms) => {
+  expect([isSlowBeside(20, ms), isSlowBeside(2, ms)]).toEqual([true, false])
+})
+
+test.each([
+  ['was always slower', repeat(50, 600)],
+  ['has a cold cache', [...repeat(50, 20), ...repeat(5, 200)]],
+  ['has recovered', [...repeat(50, 20), ...repeat(50, 400), 20, 20]],
+  ['was much quicker only long ago', [...repeat(50, 20), ...repeat(300, 200), ...repeat(5, 400)]],
+])('one of two workers keeps its turn if it %s', (_, answersMs) => {
+  expect(isSlowBeside(20, answersMs)).toBe(false)
+})
+
+test('slow receipts cost a near worker its turn, but not a distant one', () => {
+  const isSlowWith = (receiptsMs: number[]) => isSlowBeside(2, repeat(6, 200), receiptsMs)
+  expect([isSlowWith([1, 160]), isSlowWith([80, 160])]).toEqual([true, false])
 })

@@ -1,8 +1,8 @@
 // Judges which members lose their turn for the requests of one name that may go to any member.
 //
 // A quick answer may be an error or come from a cache, so it does not prove that another member is unwell.
-// The weaker the evidence against a member, the more members must be much quicker: one if it hangs, half
-// of all if it reads requests late, and most if only its answers are slow.
+// The weaker the evidence against a member, the more members must be much quicker: one if it hangs or has
+// degraded, half of all if it reads requests late, and most if its answers are slow as usual.
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { Millis } from '../../../core/index.ts'
@@ -16,6 +16,9 @@ interface Row {
   /** 1 for a request whose time ran out, and 0 for an answer. */
   readonly timeouts: Samples
   askedMs: Millis
+  /** The mean of `history` in good times. It rises slowly, and only while the member keeps its turn. */
+  usualMs: Millis
+  isPassedOver: boolean
 }
 
 const MEMBERS_MAX = 1024
@@ -25,6 +28,11 @@ const OWED_MIN = 2
 /** The numbers of values in a row's `history` and `timeouts`. */
 const HISTORY = 50
 const OUTCOMES = 16
+const DEGRADED_TIMEOUTS = 3
+/** One answer raises a member's usual time by at most this factor. */
+const USUAL_RISE = 1.01
+/** A handler that takes longer does not answer at once, however long the others take. */
+const AT_ONCE_MS_MAX = 10
 /** Much longer is this multiple of a time, plus the margin. */
 const SLOW_FACTOR = 4
 const MARGIN_MS = 40
@@ -44,17 +52,8 @@ export class AnswerTimes {
   isSlow(member: string, all: ReadonlySet<string>, wayMs: Millis, nowMs: Millis): boolean {
     const row = this.#rowByMember.get(member)
     if (row === undefined) return false
-    const delayMs = row.answers.delayMs(nowMs) - wayMs
-    if (delayMs < MARGIN_MS || isTrialDue(row, nowMs)) return false
-    const areQuicker = (needed: number) =>
-      this.#answerWithin(all, needed, muchLessThan(delayMs), nowMs)
-    if (hangs(row, wayMs, nowMs)) return areQuicker(1)
-    if (
-      row.receipts.delayMs(nowMs) - Math.max(wayMs, 2 * (row.receipts.shortestMs ?? 0)) >
-      MARGIN_MS
-    )
-      return areQuicker(all.size / 2)
-    return delayMs > SLOW_MS_MIN && areQuicker((all.size + 1) / 2)
+    row.isPassedOver = this.#losesTurn(row, all, wayMs, nowMs)
+    return row.isPassedOver
   }
 
   /** Notes a request. `delivered` and `ended` must follow, in any order. */
@@ -77,22 +76,32 @@ export class AnswerTimes {
     row.answers.ended(tookMs)
     if (tookMs === undefined) return
     row.timeouts.add(Number.isFinite(tookMs) ? 0 : 1)
-    if (Number.isFinite(tookMs)) row.history.add(tookMs)
+    if (!Number.isFinite(tookMs)) return
+    row.history.add(tookMs)
+    const usualMsMax = Math.max(1, row.usualMs) * (row.isPassedOver ? 1 : USUAL_RISE)
+    if (row.answers.recent.isFull) row.usualMs = Math.min(row.history.mean, usualMsMax)
   }
 
   forget(member: string): void {
     this.#rowByMember.delete(member)
   }
 
-  /** Whether at least `needed` members have given all their recent answers within this time. */
-  #answerWithin(
-    all: ReadonlySet<string>,
-    needed: number,
-    withinMs: Millis,
-    nowMs: Millis,
-  ): boolean {
-    const isQuick = (member: string) =>
-      this.#rowByMember.get(member)?.answers.areWithin(withinMs, nowMs)
+  #losesTurn(row: Row, all: ReadonlySet<string>, wayMs: Millis, nowMs: Millis): boolean {
+    const delayMs = row.answers.delayMs(nowMs) - wayMs
+    if (delayMs < MARGIN_MS || isTrialDue(row, nowMs)) return false
+    const isQuicker = (other: Row) => other.answers.areWithin(muchLessThan(delayMs), nowMs)
+    if (hangs(row, wayMs, nowMs)) return this.#hasAtLeast(1, all, isQuicker)
+    const isHealthy = (other: Row) => isQuicker(other) && !answersAtOnce(other, row)
+    if (hasDegraded(row, delayMs) && this.#hasAtLeast(1, all, isHealthy)) return true
+    if (readsLate(row, wayMs, nowMs)) return this.#hasAtLeast(all.size / 2, all, isQuicker)
+    return delayMs > SLOW_MS_MIN && this.#hasAtLeast((all.size + 1) / 2, all, isQuicker)
+  }
+
+  #hasAtLeast(needed: number, all: ReadonlySet<string>, test: (row: Row) => boolean): boolean {
+    const isQuick = (member: string) => {
+      const row = this.#rowByMember.get(member)
+      return row !== undefined && test(row)
+    }
     if (needed === 1 && all.has(this.#quick) && isQuick(this.#quick)) return true
     let found = 0
     for (const member of all) {
@@ -104,20 +113,43 @@ export class AnswerTimes {
   }
 
   #addRow(member: string): Row {
-    const [receipts, answers, history] = [new Waits(), new Waits(), new Samples(HISTORY)]
-    const row = { receipts, answers, history, timeouts: new Samples(OUTCOMES), askedMs: 0 }
+    const row = {
+      receipts: new Waits(),
+      answers: new Waits(),
+      history: new Samples(HISTORY),
+      timeouts: new Samples(OUTCOMES),
+      askedMs: 0,
+      usualMs: Number.POSITIVE_INFINITY,
+      isPassedOver: false,
+    }
     this.#rowByMember.set(member, row)
     return row
   }
 }
 
 const muchLessThan = (ms: Millis) => (ms - MARGIN_MS) / SLOW_FACTOR
+const roundTripMs = ({ receipts }: Row) => receipts.shortestMs ?? 0
 
 /** Its requests time out, or it has been silent for much longer than its own answers take. */
 function hangs({ answers, history, timeouts }: Row, wayMs: Millis, nowMs: Millis): boolean {
   // A few long requests may time out on a healthy member too.
   if (timeouts.countAbove(0) >= OUTCOMES / 2) return true
   return history.countAbove(muchLessThan(answers.owedMs(nowMs) - wayMs)) === 0
+}
+
+function hasDegraded({ timeouts, usualMs }: Row, delayMs: Millis): boolean {
+  if (timeouts.countAbove(0) >= DEGRADED_TIMEOUTS) return true
+  return delayMs > SLOW_MS_MIN && usualMs < muchLessThan(delayMs)
+}
+
+/** Whether `other` takes far less time than the work usually takes on `row`, as errors do. */
+function answersAtOnce(other: Row, row: Row): boolean {
+  const workMs = Math.min((row.usualMs - roundTripMs(row)) / SLOW_FACTOR, AT_ONCE_MS_MAX)
+  return other.answers.recent.areBelow(roundTripMs(other) + workMs)
+}
+
+function readsLate(row: Row, wayMs: Millis, nowMs: Millis): boolean {
+  return row.receipts.delayMs(nowMs) - Math.max(wayMs, 2 * roundTripMs(row)) > MARGIN_MS
 }
 
 function isTrialDue({ answers, askedMs }: Row, nowMs: Millis): boolean {

@@ -13,6 +13,10 @@ export class Samples {
     return this.#added >= this.#sizeMax
   }
 
+  get mean(): number {
+    return this.#values.reduce((sum, value) => sum + value, 0) / this.#values.length
+  }
+
   countAbove(bound: number): number {
     return this.#values.reduce((sum, value) => sum + Number(value > bound), 0)
   }
