@@ -1,3 +1,5 @@
+// Checks the arguments of an adapter when it is set up, since its first run may come hours later.
+
 import { messageOf } from '../host/base/thrown.ts'
 import { warn } from './warn.ts'
 
