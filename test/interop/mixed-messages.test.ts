@@ -193,7 +193,12 @@ function testTypes(pair: Pair): void {
     async (from, to, headers, code) => {
       const name = `${from} to ${to}`
       const texts = ['[1]', `"${LARGE}"`]
-      const request = { reason: 'failed', message: `${to} failed to answer: none left`, code }
+      const call = from === 'new' ? `request ${name}: ` : ''
+      const request = {
+        reason: 'failed',
+        message: `${call}${to} failed to answer: none left`,
+        code,
+      }
       await pair.ask(to, 'serveJson', name)
       for (const text of texts) {
         const results = await pair.ask(from, 'sendEachKind', to, name, text, {
