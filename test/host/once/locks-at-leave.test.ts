@@ -63,3 +63,16 @@ test.for([
   await expect(end).rejects.toMatchObject({ code: 'HEARSAY_LEFT' })
   await cluster.run(2000)
 })
+
+test('a section of 4 s that takes no signal is not repeated when only 3 s are left', async () => {
+  await using rig = await shop()
+  const { cluster, leave, sleep, withLock } = rig
+  const pay = () => withLock('order', () => sleep(4000))
+  const second = pay().then(pay)
+  await cluster.run(2500)
+  await leave()
+  await expect(cluster.complete(second, { withinMs: 2000 })).rejects.toMatchObject({
+    code: 'HEARSAY_LEFT',
+  })
+  await cluster.run(4000)
+})

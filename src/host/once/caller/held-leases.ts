@@ -64,7 +64,7 @@ export class HeldLeases {
     this.#budget.remove(COST_BYTES.lease)
     if (releasedRun && this.released.push(releasedRun) > RELEASED_MAX) this.released.shift()
     if (this.#leave === undefined) return
-    if (call.kind === 'lock') this.#noteDuration(workOf(call), lease)
+    if (call.kind === 'lock') this.#noteDuration(workOf(call), lease, this.#leave)
     this.#graceByLease.get(lease)?.clear()
     this.#graceByLease.delete(lease)
     this.#awaited.delete(lease)
@@ -73,12 +73,16 @@ export class HeldLeases {
 
   /**
    * A late section gets its abort when half of the remaining time is over. So it fits into twice its overrun.
-   * One that began during the leave and did not stop at once may have ignored its signal, so all of its time counts.
+   * All of its time counts if it may ignore its signal: it never took it, or began during the leave and did not stop at once.
+   * A section that is longer than any leave says nothing about the next one.
    */
-  #noteDuration(work: string, { ageMs, overrunMs = ageMs, wasAborted }: Lease): void {
+  #noteDuration(work: string, { ageMs, overrunMs, wasAborted }: Lease, leave: LeaveLimits): void {
     const leaveMs = this.#clock.now() - this.#leaveSinceMs
-    const mayStopEarly = ageMs > leaveMs || (wasAborted && overrunMs <= AT_ONCE_MS)
-    const tookMs = mayStopEarly ? Math.min(ageMs, leaveMs, 2 * overrunMs) : ageMs
+    const countsWhole =
+      overrunMs === undefined
+        ? ageMs <= leave.timeoutMs
+        : ageMs <= leaveMs && !(wasAborted && overrunMs <= AT_ONCE_MS)
+    const tookMs = countsWhole ? ageMs : Math.min(ageMs, leaveMs, 2 * (overrunMs ?? ageMs))
     this.#tookMsByWork.set(work, Math.max(tookMs, this.#tookMsByWork.get(work) ?? 0))
   }
 
