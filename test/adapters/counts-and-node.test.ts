@@ -42,3 +42,22 @@ test.each(['leave', 'close'] as const)(
     )
   },
 )
+
+test.each([{ hits: { toString: 1 }, leftMs: 5 }, { hits: '7', leftMs: 5 }, { hits: 7 }, 7])(
+  'a member counts by itself if the owner answers %j',
+  async (answer) => {
+    await using cluster = await simCluster({ nodes: 2 })
+    const counts = SharedCounts.of(cluster.node('n1'))
+    const owner = cluster.node('n2')
+    const onRequest = owner.onRequest.bind(owner)
+    const damaged = vi.fn(() => JSON.stringify([answer]))
+    vi.spyOn(owner, 'onRequest').mockImplementation((name, handler) =>
+      onRequest<unknown, unknown>(name, name === 'hearsay:limit-changes' ? damaged : handler),
+    )
+    SharedCounts.of(owner)
+    await cluster.run(2000)
+    const hits = [...'abcdefgh'].map((key) => counts.apply({ ...HIT, key }))
+    for (const count of await cluster.complete(Promise.all(hits))) expect(count.hits).toBe(1)
+    expect(damaged).toHaveBeenCalled()
+  },
+)

@@ -3,12 +3,16 @@
 // of claims do (host/once/vote/claim-batches.ts), would hold one change each.
 
 import type { Clock } from '../../host/base/clock.ts'
-import type { Change, Count } from './count-table.ts'
+import { listOf } from '../../host/hand-over/fields.ts'
+import { type Change, type Count, readCount } from './count-table.ts'
 
 export const BATCH_CHANGES_MAX = 1000
 
 /** Null: the owner has not applied the change. Undefined: the owner did not answer. */
-export type Outcome = Count | null | undefined
+type Outcome = Count | null | undefined
+
+export const readOutcome = (value: unknown): Outcome => (value === null ? null : readCount(value))
+export const readOutcomes = (value: unknown) => listOf(value, BATCH_CHANGES_MAX).map(readOutcome)
 
 type Send = (owner: string, changes: readonly Change[]) => Promise<readonly Outcome[] | undefined>
 

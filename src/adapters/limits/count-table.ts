@@ -2,6 +2,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import { ExpiringRows } from '../../host/hand-over/expiring-rows.ts'
+import { fieldsOf, numberOf } from '../../host/hand-over/fields.ts'
 import { type CountRow, emptyRow, leftMsOf, mergeRow } from './count-row.ts'
 
 /** A change of a count. */
@@ -37,6 +38,13 @@ export interface Count {
 }
 
 export const NONE: Count = { hits: 0, leftMs: 0 }
+
+/** Checks a count that another member has sent. */
+export function readCount(value: unknown): Count {
+  const { hits, leftMs, refunded } = fieldsOf(value)
+  const count = { hits: numberOf(hits), leftMs: numberOf(leftMs) }
+  return refunded === undefined ? count : { ...count, refunded: numberOf(refunded) }
+}
 /** How long a deleted count is remembered at most, in case another member sends it again. */
 const TOMBSTONE_MS = 600_000
 

@@ -2,10 +2,10 @@
 // stand in for the owner. Some applications refund each hit, so the refunds of an iteration share one message.
 
 import type { Node } from '../../host/api/node-api.ts'
-import { fieldsOf, listOf, numberOf, textOf } from '../../host/hand-over/fields.ts'
+import { fieldsOf, listOf, textOf } from '../../host/hand-over/fields.ts'
 import type { TableHost } from '../../host/hand-over/table.ts'
 import { shortName } from '../short-name.ts'
-import type { Count } from './count-table.ts'
+import { type Count, readCount } from './count-table.ts'
 
 export interface Report extends Count {
   readonly key: string
@@ -45,7 +45,6 @@ export class Reports {
 }
 
 function readReport(value: unknown): Report {
-  const { key, owner, hits, leftMs, refunded = 0 } = fieldsOf(value)
-  const count = { hits: numberOf(hits), leftMs: numberOf(leftMs), refunded: numberOf(refunded) }
-  return { key: shortName(textOf(key)), owner: textOf(owner), ...count }
+  const { key, owner } = fieldsOf(value)
+  return { key: shortName(textOf(key)), owner: textOf(owner), refunded: 0, ...readCount(value) }
 }

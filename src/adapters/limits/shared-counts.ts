@@ -8,7 +8,7 @@ import type { HandOver } from '../../host/hand-over/hand-over.ts'
 import type { TableHost } from '../../host/hand-over/table.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
 import { shortName } from '../short-name.ts'
-import { BATCH_CHANGES_MAX, Batches, type Outcome } from './batches.ts'
+import { BATCH_CHANGES_MAX, Batches, readOutcome, readOutcomes } from './batches.ts'
 import { type CountRow, readRow, writeRow } from './count-row.ts'
 import { type Change, type Count, CountTable, NONE } from './count-table.ts'
 import { Estimates, type Limit } from './estimates.ts'
@@ -98,7 +98,7 @@ export class SharedCounts {
       sendLegacy: legacySender(node, table),
     })
     this.#batches = new Batches(clock, (owner, changes) =>
-      this.#request(owner, BATCH_REQUEST, changes, ANSWER_WITHIN_MS),
+      this.#request(owner, BATCH_REQUEST, changes, ANSWER_WITHIN_MS, readOutcomes),
     )
     node.onRequest(BATCH_REQUEST, ({ text }) => {
       const changes = listOf(JSON.parse(text), BATCH_CHANGES_MAX) as readonly Change[]
@@ -162,7 +162,7 @@ export class SharedCounts {
       if (count === null) {
         change = { id: this.#newId(), ...change }
         const routed = { hops: 1, silent, ...change }
-        count = await this.#request<Outcome>(owner, REQUEST, routed, ANSWER_WITHIN_MS)
+        count = await this.#request(owner, REQUEST, routed, ANSWER_WITHIN_MS, readOutcome)
       }
       if (count && isStandIn) return this.#known.raise(change, count)
       if (count) return this.#learn(owner, change, count, limit)
@@ -218,7 +218,7 @@ export class SharedCounts {
     const owner = await this.#ownerOf(change.key)
     if (owner === this.#node.name || hops >= HOPS_MAX) return this.#applyHere(change)
     const forwarded = { hops: hops + 1, ...change }
-    return (await this.#request<Outcome>(owner, REQUEST, forwarded, FORWARD_WITHIN_MS)) ?? null
+    return (await this.#request(owner, REQUEST, forwarded, FORWARD_WITHIN_MS, readOutcome)) ?? null
   }
 
   /** Waits if this node is the owner, and the count may be on its way here. */
@@ -256,16 +256,17 @@ export class SharedCounts {
     this.#countById.setEvicting(id, { count, untilMs: this.#now() + IDS_MS }, this.#now())
   }
 
-  /** Undefined if the owner did not answer; it is passed over then. */
+  /** Undefined if the owner gave no valid answer; it is passed over then. */
   async #request<T>(
     owner: string,
     name: string,
     payload: object,
     timeoutMs: Millis,
+    read: (answer: unknown) => T,
   ): Promise<T | undefined> {
     try {
       const { text } = await this.#node.request(owner, name, JSON.stringify(payload), { timeoutMs })
-      return JSON.parse(text)
+      return read(JSON.parse(text))
     } catch {
       this.#handOver.passOver(owner)
       return undefined
