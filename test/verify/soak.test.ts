@@ -8,9 +8,17 @@ type Line = readonly [second: number, of: string, fact: Fact]
 
 const [A, B] = ['web-1/1', 'web-2/2']
 const KILL: Line = [100, A, { kind: 'kill' }]
-const SAMPLE = { heapBytes: 30e6, externalBytes: 5e6, rssBytes: 0, descriptors: 30, cpuMs: 0 }
+const SAMPLE = {
+  heapBytes: 30e6,
+  codeBytes: 0,
+  externalBytes: 5e6,
+  rssBytes: 0,
+  descriptors: 30,
+  cpuMs: 0,
+}
 const GONE = 'request: HEARSAY_NOT_TAKEN gone'
 const FAILED = 'web-1 is FAILED {"member":"web-1"}'
+const SKIP = 'a scheduled job did not run here: once job: this node is leaving the cluster'
 const SUSPECT = 'web-1 is SUSPECT {"member":"web-1"}'
 
 const due: Line = [98, B, { kind: 'due', key: 'job' }]
@@ -45,6 +53,7 @@ test.each<[string, Line[]]>([
   ['a clean end', [[100, A, { kind: 'stop' }], exit(0)]],
   ['the effects of a kill', [KILL, exit('SIGKILL'), failure(101, GONE), warning(101, FAILED)]],
   ['the repeat of a killed job', [due, begin(99, A), KILL, begin(101, B), end(102, B)]],
+  ['a skipped tick in a leave', [[100, B, { kind: 'stop' }], warning(101, SKIP)]],
   ['the suspicion of a stalled process', [stall(A, 2000), warning(101, SUSPECT)]],
 ])('it accepts %s', (_, lines) => expect(problemsOf(lines)).toEqual([]))
 
@@ -63,6 +72,7 @@ test.each<[string, Line[], string]>([
   ['a lost singleton', [[7100, B, { kind: 'end', key: 'poller' }]], 'singleton'],
   ['a false failure', [stall(A, 2000), warning(101, FAILED)], FAILED],
   ['another warning beside a kill', [KILL, warning(101, 'a queue is full')], 'queue'],
+  ['a skipped tick without a leave', [warning(101, SKIP)], SKIP],
   ['a false suspicion', [stall(A, 50), stall(LASTING, 900), warning(101, SUSPECT)], SUSPECT],
 ])('it finds %s', (_, lines, text) => {
   expect(problemsOf(lines)).toEqual([expect.stringContaining(text)])

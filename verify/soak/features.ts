@@ -4,8 +4,11 @@
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Node } from 'hearsay'
+import { graphqlPubSub } from 'hearsay/graphql'
 import { expressStore } from 'hearsay/limits'
+import { mqEmitter } from 'hearsay/mqemitter'
 import { runOnce } from 'hearsay/once'
+import { socketIoAdapter } from 'hearsay/socketio'
 import { LASTING, type Note } from './record.ts'
 
 export type Calls = Readonly<Record<string, (id: string) => Promise<unknown>>>
@@ -18,7 +21,12 @@ const JOB_MS = 1000
 const ignore = () => {}
 
 export async function startFeatures(node: Node, note: Note): Promise<Calls> {
-  return { ...(await values(node, note)), ...(await messages(node, note)), ...keys(node, note) }
+  return {
+    ...(await values(node, note)),
+    ...(await messages(node, note)),
+    ...keys(node, note),
+    ...(await adapters(node)),
+  }
 }
 
 async function values(node: Node, note: Note): Promise<Calls> {
@@ -105,6 +113,25 @@ function keys(node: Node, note: Note): Calls {
       const { totalHits } = await limits.increment(id)
       if (totalHits !== 1) note({ kind: 'wrong', text: `one hit counts as ${totalHits}` })
     },
+  }
+}
+
+/** Calls the adapters as their libraries do. The Socket.IO namespace has no clients. */
+async function adapters(node: Node): Promise<Calls> {
+  const pubSub = graphqlPubSub(node)
+  await pubSub.subscribe('comments', ignore, {})
+  const emitter = mqEmitter(node)
+  emitter.on('sensors/+', (_, done) => done())
+  const namespace = { name: '/', sockets: new Map(), server: { encoder: { encode: () => [] } } }
+  const rooms = new (socketIoAdapter(node))(namespace)
+  return {
+    graphql: (id) => pubSub.publish('comments', { id }),
+    mqtt: (id) =>
+      new Promise((resolve, reject) => {
+        const topic = `sensors/${encodeURIComponent(id)}`
+        emitter.emit({ topic, payload: TEXT }, (error) => (error ? reject(error) : resolve(id)))
+      }),
+    room: async (id) => rooms.broadcast({ type: 2, data: ['news', id] }, { rooms: new Set([id]) }),
   }
 }
 

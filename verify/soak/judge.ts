@@ -1,6 +1,7 @@
 // Judges the record of a soak, also one that is still being written. A kill excuses the calls that were
 // on their way to that process, the warnings about it, and a repeat of its job. A stall of a process excuses
 // only the warnings that report it, since a check must not judge the speed of the machine.
+// A process that leaves may report that it skips a tick; another must then run that job.
 
 import { median } from '../../bench/support/lines.ts'
 import { type Entry, entriesOf, LASTING } from './record.ts'
@@ -21,6 +22,7 @@ const WARNINGS_OF_STALLS = [
   ['this process was paused', 500],
   ['is SUSPECT', 500],
 ] as const
+const SKIP_OF_A_LEAVE = /a scheduled job did not run here.*this node is leaving/
 const FAILURES_AFTER_KILL_MS = 5000
 const FAILURE_OF_A_KILL = /HEARSAY_NOT_TAKEN (gone|restarted|unreachable)/
 /** A job or singleton that waits longer is lost. */
@@ -136,6 +138,8 @@ const warnings: Judge = (record) => {
         .some((kill) => names(text, kill) || WARNING_OF_A_KILL.test(text)),
   )
   const bad = notOfKills.filter(({ atMs, of, text }) => {
+    if (SKIP_OF_A_LEAVE.test(text))
+      return !entriesOf(record, 'stop').some((stop) => stop.of === of && stop.atMs <= atMs)
     const [, leastMs] = WARNINGS_OF_STALLS.find(([words]) => text.includes(words)) ?? []
     if (leastMs === undefined) return true
     return !stalls
@@ -145,7 +149,7 @@ const warnings: Judge = (record) => {
   const [ofKills, ofStalls] = [all.length - notOfKills.length, notOfKills.length - bad.length]
   return {
     figures: [
-      `warnings and gaps: ${all.length}; ${ofKills} of kills, ${ofStalls} of measured stalls`,
+      `warnings and gaps: ${all.length}; ${ofKills} of kills, ${ofStalls} of measured stalls or leaves`,
     ],
     problems: bad.map((warning) => at(warning, warning.text)),
   }

@@ -8,6 +8,8 @@ export const LASTING = 'lasting'
 
 export interface Sample {
   readonly heapBytes: number
+  /** The part of the heap that is compiled code, with its metadata. */
+  readonly codeBytes: number
   /** Buffers and other memory outside the heap. */
   readonly externalBytes: number
   readonly rssBytes: number

@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
-import { getHeapSpaceStatistics, writeHeapSnapshot } from 'node:v8'
+import { getHeapCodeStatistics, getHeapSpaceStatistics, writeHeapSnapshot } from 'node:v8'
 import { createNode } from 'hearsay'
 import { serveAgent } from 'hearsay/agent'
 import { metrics } from 'hearsay/health'
@@ -95,10 +95,12 @@ function sample(): void {
   globalThis.gc?.()
   const { heapUsed, external, rss } = process.memoryUsage()
   const { user, system } = process.cpuUsage()
+  const code = getHeapCodeStatistics()
   const spaces = getHeapSpaceStatistics().map((one) => [one.space_name, one.space_used_size])
   note({
     kind: 'sample',
     heapBytes: heapUsed,
+    codeBytes: code.code_and_metadata_size + code.bytecode_and_metadata_size,
     externalBytes: external,
     rssBytes: rss,
     descriptors: readdirSync('/dev/fd').length,
