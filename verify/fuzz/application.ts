@@ -85,8 +85,11 @@ function jobs(node: Node, work: () => Promise<string>): Act {
   store.init({ windowMs: 60_000 })
   node.singleton('singleton', ignore)
   const scheduled = runOnce(node, 'scheduled', (_: object) => work(), { onSkip: ignore })
+  // A second tick for one planned time would count for the real time, and a seed would not repeat its run.
+  let ticks = 0
+  const tick = (date: Date) => scheduled({ date, triggeredAt: date })
   return (peer) => [
-    scheduled({ date: new Date(0), triggeredAt: new Date(0) }),
+    tick(new Date(1000 * ticks++)),
     node.once(`job ${peer}`, work, { wait: true }),
     node.lock('lock', work, { timeoutMs: 5000 }),
     store.increment(peer),
