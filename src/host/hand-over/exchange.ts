@@ -2,6 +2,7 @@
 // receiver. Turns each failure into a status as well.
 
 import type { Millis } from '../../core/index.ts'
+import { waitAtMost } from '../async/waiting.ts'
 import { reasonOf } from '../links/errors.ts'
 import { fieldsOf, textOf } from './fields.ts'
 import type { Keeper } from './keepers.ts'
@@ -31,19 +32,32 @@ const LATE_MS = 100
 const PATIENCE = 5
 
 /**
- * Returns the status of the member; undefined if it is gone. A busy process asks once more, with more
- * time. Otherwise it would turn to one member after another, and each new connection would add to its load.
+ * Returns the status of the member; undefined if it is gone. Among many members, a busy process waits
+ * longer. Otherwise it would turn to one member after another, and each new connection would add to its load.
  */
 export async function exchange<Row extends Placed>(
   host: TableHost,
   table: Table<Row>,
   transfer: Transfer,
 ): Promise<Status | undefined> {
-  const dueMs = host.clock.now() + transfer.timeoutMs
-  const status = await exchangeOnce(host, table, transfer)
-  const wasBusy = status?.keeper.state === 'silent' && host.clock.now() > dueMs + LATE_MS
-  if (!wasBusy || host.roster.isFew) return status
-  return await exchangeOnce(host, table, { ...transfer, timeoutMs: PATIENCE * transfer.timeoutMs })
+  if (host.roster.isFew) return await exchangeOnce(host, table, transfer)
+  const { clock } = host
+  const { timeoutMs } = transfer
+  const dueMs = clock.now() + timeoutMs
+  const wasBusy = () => clock.now() > dueMs + LATE_MS
+  if (transfer.keys.length > 0) {
+    // Rows must not arrive long after this node has sent them elsewhere, so they get a second request.
+    const status = await exchangeOnce(host, table, transfer)
+    if (status?.keeper.state !== 'silent' || !wasBusy()) return status
+    return await exchangeOnce(host, table, { ...transfer, timeoutMs: PATIENCE * timeoutMs })
+  }
+  const asking = exchangeOnce(host, table, { ...transfer, timeoutMs: (PATIENCE + 1) * timeoutMs })
+  const hasEnded = await waitAtMost(
+    clock,
+    { timeoutMs },
+    asking.then(() => true),
+  )
+  return hasEnded === true || wasBusy() ? await asking : { keeper: { state: 'silent' } }
 }
 
 async function exchangeOnce<Row extends Placed>(

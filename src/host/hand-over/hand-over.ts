@@ -280,6 +280,10 @@ export class HandOver<Row extends Placed> {
     return this.#phase === 'joining' || this.#phase === 'open'
   }
 
+  get #isNew(): boolean {
+    return this.#isAnnouncing || this.#host.clock.now() < this.#newUntilMs
+  }
+
   get #isFilling(): boolean {
     return this.#phase === 'joining' || this.#isAnnouncing || this.#isSourceByName.size > 0
   }
@@ -297,7 +301,7 @@ export class HandOver<Row extends Placed> {
   }
 
   #ask(name: string): void {
-    if (this.#isAnnouncing || this.#host.clock.now() < this.#newUntilMs) this.#expectRows(name)
+    if (this.#isNew) this.#expectRows(name)
     void this.#follow(name)
   }
 
@@ -350,11 +354,13 @@ export class HandOver<Row extends Placed> {
   #note(name: string, keeper: Keeper | undefined): void {
     if (this.#host.roster.leaves.has(name)) return this.memberGone(name)
     if (keeper?.state === 'silent' || this.#withoutBootId.has(name)) this.#planPoll()
+    const isAsPresumed = this.#keepers.get(name)?.isPresumed && keeper?.state === 'keeps'
     if (!this.#keepers.set(name, keeper) || keeper === undefined) return
     if (keeper.state === 'leaving' && !this.#isLeaving) this.#expectRows(name)
     if (keeper.processId === undefined) return
     this.#table.onProcess?.(name, keeper.processId)
-    this.#ask(name)
+    // A confirmed presumption moves no rows, and both sides have each other's status now.
+    if (!isAsPresumed || this.#isNew || this.#host.roster.isFew) this.#ask(name)
   }
 
   // ---- messages ---------------------------------------------------------------------------

@@ -1,8 +1,9 @@
 // Many members open a table at different moments, and ask others that do not have it yet.
 
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
 import type { Node } from '../../../src/host/api/node-api.ts'
+import { tablesOf } from '../../../src/host/hand-over/tables.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const hit = (node: Node, key: string) =>
@@ -38,3 +39,19 @@ test('a member that restarts just after it lacked the table shares the counts la
   expect(await hitAll('n2')).toEqual(Array(8).fill(2))
   expect(await hitAll('n1')).toEqual(Array(8).fill(3))
 })
+
+test.each([0, 1500])(
+  'among many members, the first hit of a process that blocks for %d ms needs one exchange of status',
+  async (blockMs) => {
+    await using cluster = await simCluster({ nodes: 18, seed: 1 })
+    for (const node of cluster.nodes) SharedCounts.of(node)
+    await cluster.run(5000)
+    const asked = cluster.nodes.map((node) => vi.spyOn(tablesOf(node).host, 'request'))
+    const count = hit(cluster.node('n1'), 'client')
+    if (blockMs > 0) cluster.freeze('n1', blockMs)
+    await cluster.run(8000)
+    expect((await count).hits).toBe(1)
+    const names = asked.flatMap(({ mock }) => mock.calls.map(([, name]) => name))
+    expect(names).toEqual(['hearsay:limit-rows'])
+  },
+)
