@@ -51,3 +51,29 @@ test('false suspicions among members that slow down with their traffic end, and 
   expect(rateOver(5)).toBeLessThan(3)
   expect(total('failures_total')).toBe(0)
 })
+
+test('the tables of others cause few checks of suspects whose verdicts are about to fall', () => {
+  const { cluster, joiners, total } = formed(100)
+  for (const id of joiners.slice(0, 33)) cluster.crash(id, 'silent')
+  cluster.run(seconds(30))
+  expect(total('failures_total')).toBe(67 * 33)
+  expect(total('crash_checks_total')).toBeLessThan(67)
+})
+
+test('a flood of joins shares the packets of the usual rounds', () => {
+  const { cluster, formsWithin, joinEvery, joiners, total } = started(100, { compression: false })
+  joinEvery(0, joiners.slice(0, 9))
+  cluster.run(seconds(10))
+  joinEvery(20, joiners.slice(9))
+  expect(formsWithin(seconds(4))).toBe(true)
+  expect(total('packets_sent_total') / 100).toBeLessThan(120)
+})
+
+test('the periodic push/pull of a large table sends only checksums', () => {
+  const { cluster, total } = formed(130)
+  const [bytes, exchanges] = [total('stream_bytes_sent_total'), total('push_pulls_dialled_total')]
+  cluster.run(seconds(50))
+  const bytesEach =
+    (total('stream_bytes_sent_total') - bytes) / (total('push_pulls_dialled_total') - exchanges)
+  expect(bytesEach).toBeLessThan(130 * 10)
+})

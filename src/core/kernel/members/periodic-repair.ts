@@ -12,7 +12,10 @@ import type { Member } from '../swim/member.ts'
 import { chooseLost, pingLost } from './healing.ts'
 import { unreachedSeeds } from './joining.ts'
 import { COMPARE_QUIET_MS, compareWith } from './table-comparison.ts'
+import { reconcileWith } from './table-digests.ts'
 
+/** A larger table travels as a digest. Members that have started together also send theirs together. */
+const WHOLE_ROWS_MAX = 128
 const COMPARE_LATEST_MS = 3000
 /** About this many members look the seeds up in a round, which spares the name server. */
 const LOOK_UPS = 8
@@ -40,7 +43,9 @@ export function pushPullTick(parts: Parts): void {
   // Batches of joins exchange the table already.
   if (parts.joinFlood.roundsLeft > 0) return
   const [member] = members.pick(1, partnerTest(parts))
-  if (member !== undefined) syncWith(parts, member.name, member.address, false)
+  if (member === undefined) return
+  if (members.size > WHOLE_ROWS_MAX) reconcileWith(parts, member)
+  else syncWith(parts, member.name, member.address, false)
 }
 
 /**

@@ -9,7 +9,9 @@
 import type { NodeState, PushPull } from '../../wire/messages.ts'
 import { checkNodeState } from '../../wire/semantics.ts'
 import { drop, log, type Parts, tellServices } from '../port/parts.ts'
+import { spendOnNews } from '../port/rumors.ts'
 import { rowChecksum } from '../port/views.ts'
+import type { Member } from '../swim/member.ts'
 import type { Merge } from '../tables/open-streams.ts'
 import { checkReported } from './crash-checks.ts'
 import { takeOwnNameReport } from './own-name-reports.ts'
@@ -18,6 +20,8 @@ import { applyVerdict } from './verdicts.ts'
 const ENTRIES_A_STEP = 256
 /** The most checks that one table causes by the rows that it lacks. */
 const MISSING_CHECKS_MAX = 16
+/** A check of a silent member sends about so many packets in its first second. */
+const CHECK_PACKETS = 24
 const STATES = ['alive', 'suspect', 'dead', 'left'] as const
 
 export interface MergeOptions {
@@ -131,10 +135,22 @@ function checkDeadRow(parts: Parts, { name, incarnation }: NodeState): void {
   const member = members.find(name)
   if (member?.status !== 'suspect' || member.incarnation !== incarnation) return
   if (!rules.checksCrashes) return
-  if (members.canReach(member)) return void checkReported(parts, member)
+  if (members.canReach(member)) {
+    if (isWorthCheck(parts, member)) checkReported(parts, member)
+    return
+  }
   // A leaf cannot check another leaf, and no confirmation follows a failure that it has missed.
   const accusation = { node: name, incarnation, from: members.self.name }
   applyVerdict(parts, membership.silent(member, accusation, now), name, { how: 'push-pull' })
+}
+
+/**
+ * While verdicts spread, each table has many that are about to fall here too. A check that would outlast
+ * its suspicion can only prove a crash sooner, so it needs room in the budget for news.
+ */
+function isWorthCheck(parts: Parts, { suspicion }: Member): boolean {
+  const checkEndMs = parts.now + parts.config.suspicionMult * parts.config.probeIntervalMs
+  return (suspicion?.deadlineMs ?? 0) > checkEndMs || spendOnNews(parts, CHECK_PACKETS)
 }
 
 /**

@@ -144,12 +144,12 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   if (!isOwnStart) scheduleComparison(parts)
 }
 
-/** A refutation races against timers, so it never waits for a tick. A flood of joins does at a busy node. */
+/** A refutation races against timers, so it never waits for a tick. A flood of joins does. */
 function spreadAlive(parts: Parts, { member, before }: Revived): void {
   const message = encodeMessage(aliveMessage(member))
   if (before === 'suspect') return queueRumor(parts, member.name, message, { fallback: 'calm' })
   const isFlood = before === 'unknown' && parts.joinFlood.isUnderWay(parts.now)
-  const fallback = isFlood && parts.awareness.isBusy ? 'tick' : undefined
+  const fallback = isFlood ? 'tick' : undefined
   queueRumor(parts, member.name, message, { urgency: 'calm', fallback })
 }
 
