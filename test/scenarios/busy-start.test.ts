@@ -21,7 +21,8 @@ function costsOfForming(turnMs?: number) {
   expect(total('suspicions_total')).toBe(0)
   return {
     exchanges: total('push_pulls_dialled_total') / MEMBERS,
-    packets: total('packets_sent_total') / MEMBERS,
+    // Probes and their acks depend only on how long the start takes.
+    packets: (total('packets_sent_total') - 2 * total('probes_total')) / MEMBERS,
   }
 }
 

@@ -17,6 +17,11 @@ export interface TestFile {
 const OTHER_SUBJECTS = /^test\/(bench|ci|deploy|docs|examples|interop|package|tidy|verify|web)\b/
 /** Some tests import public types from the file that declares them. */
 const PUBLIC_TYPES = /^src\/host\/(index|api\/[\w-]+)\.ts$/
+/** Public options use these types, but no release has exported them by name. */
+const SCHEMA_TYPES = {
+  source: 'src/host/api/standard-schema.ts',
+  built: 'dist/types/host/api/standard-schema.js',
+}
 /** This helper starts nodes from internal parts. Many tests take only its loggers. */
 const LOGGERS = { path: 'test/host/fake-node.ts', names: /^\{( (loggerInto|loggerOf),?)+ \}$/ }
 /** Such a test depends on more than its imports, so it runs for each release. */
@@ -42,7 +47,8 @@ export function linkTests(folder: string): readonly TestFile[] {
     return importsOf(path, read(path)).every(({ target, names }) => {
       if (entries.has(target)) return true
       if (PUBLIC_TYPES.test(target) && names.startsWith('type ')) {
-        write(target, `export type * from '${pathTo('dist/index.js', target)}'\n`)
+        const built = target === SCHEMA_TYPES.source ? SCHEMA_TYPES.built : 'dist/index.js'
+        write(target, `export type * from '${pathTo(built, target)}'\n`)
         return true
       }
       if (!target.startsWith('test/')) return false

@@ -14,6 +14,13 @@ export interface Excuse {
 
 export const EXCUSES: readonly Excuse[] = [
   {
+    until: '0.6.0',
+    file: 'test/scenarios/busy-start.test.ts',
+    failures: ['need no more exchanges or packets than fast ones'],
+    reason:
+      'Route: floods of joins share the usual rounds. Busy members send 81 packets instead of 106, but fast ones 58 instead of 111.',
+  },
+  {
     until: '0.5.0',
     file: 'test/host/topics/schema-after-json.test.ts',
     failures: ['that JSON changes'],
