@@ -61,7 +61,7 @@ const PAUSE_MS_MAX = 5000
 const RIVAL_MS = 60_000
 
 const UNCHECKED =
-  'this node begins a new cluster beside seeds that do not accept it; that is right if they have another label; otherwise compare label and keyring before they stop, or their shared values are lost'
+  'this node begins a new cluster beside seeds that do not accept it; that is right if they have another label, and passes if they are only overloaded; otherwise compare label and keyring before they stop, or their shared values are lost'
 
 export class Founding implements Part {
   /** Why this node is not ready, and the next step. */
