@@ -80,7 +80,7 @@ export const deploymentMutants: readonly Mutant[] = [
       {
         file: 'adapters/once/scheduled-job.ts',
         find: 'void this.#adopt(run, start)',
-        replace: 'return',
+        replace: 'undefined',
       },
     ],
   },
