@@ -46,8 +46,8 @@ export function takeIntent(parts: SerfParts, intent: Intent): IntentVerdict {
 }
 
 /**
- * Sends a living member the leave that a push/pull reports of it. That may be the leave of an earlier
- * run. Until the member refutes it, its crash would count as a leave.
+ * Sends a living member a leave that a push/pull reports of it, or that came before it did. That may be
+ * the leave of an earlier run. Until the member refutes it, its crash would count as a leave.
  */
 export function askToRefute({ config, members, outbox }: SerfParts, intent: Intent): void {
   const member = members.find(intent.node)

@@ -51,17 +51,18 @@ export class SerfMembers {
 
   // ---- memberlist's news --------------------------------------------------------------
 
-  /** Records that a member joined or returned. */
-  arrived(name: string, now: Millis): void {
+  /** Records that a member joined or returned. Returns an earlier leave intent that now counts against it. */
+  arrived(name: string, now: Millis): Intent | undefined {
     const known = this.#rowByName.get(name)
     if (known !== undefined) {
       known.status = 'alive'
-      return
+      return undefined
     }
     const early = this.#earlyByName.get(name)
     const counts = early !== undefined && now - early.atMs <= EARLY_MS
     const status = counts && early.kind === 'leave' ? 'leaving' : 'alive'
     this.#rowByName.set(name, { status, ltime: counts ? early.ltime : 0n })
+    return status === 'leaving' ? early : undefined
   }
 
   /** Records that a member is gone: it left if it announced that before, else it failed. */

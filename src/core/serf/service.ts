@@ -6,7 +6,7 @@ import { type Service, setTimer } from '../kernel/port/parts.ts'
 import { decodeOwnMessage } from '../wire/own-messages.ts'
 import { decodeSerfMessage } from '../wire/serf-messages.ts'
 import { isRelay } from '../wire/serf-queries.ts'
-import { receiveIntent, sendJoinIntent, sendLeaveIntent } from './intents.ts'
+import { askToRefute, receiveIntent, sendJoinIntent, sendLeaveIntent } from './intents.ts'
 import { ourSerfState, takeSerfState } from './push-pull.ts'
 import { receiveQuery } from './queries.ts'
 import { receiveRelay } from './query-responses.ts'
@@ -42,13 +42,12 @@ export const serfService: Service<SerfParts> = {
 }
 
 /** A member that is gone after a leave intent has left, even if memberlist calls it dead. */
-function followChange(
-  { serf: { members }, now }: SerfParts,
-  { change, member }: MemberChange,
-): void {
+function followChange(parts: SerfParts, { change, member }: MemberChange): void {
+  const { members } = parts.serf
   if (change === 'join') {
     member.countsAsLeft = false
-    members.arrived(member.name, now)
+    const leave = members.arrived(member.name, parts.now)
+    if (leave !== undefined) askToRefute(parts, leave)
   } else if (change === 'failed' || change === 'leave') {
     members.departed(member.name)
     member.countsAsLeft = members.statusOf(member.name) === 'left'

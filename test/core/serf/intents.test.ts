@@ -53,6 +53,13 @@ describe('the state in a push/pull', () => {
     expect(told(rig, effects)).toContainEqual({ kind: 'leave', node: 'a', ltime: 4n, prune: false })
   })
 
+  it('asks a member to refute a leave that arrived before it did', () => {
+    const rig = besideAgent()
+    exchange(rig, { leftMembers: ['a'], statusLtimes: new Map([['a', 3n]]) })
+    const effects = arrive(rig, 'a', 3)
+    expect(told(rig, effects)).toContainEqual({ kind: 'leave', node: 'a', ltime: 4n, prune: false })
+  })
+
   it('does not raise the time of a leave each time two members exchange it', () => {
     const rig = besideAgent()
     arrive(rig, 'a', 3)
