@@ -61,6 +61,7 @@ export class NameOwnership implements Checker {
   readonly #residentByObserver = new Map<string, Resident>()
   /** By name too: a leave may arrive after a node of another name has taken the address. */
   readonly #residentByPlace = new Map<string, Resident>()
+  readonly #nameByAddress = new Map<AddressKey, string>()
 
   observe(observation: Observation): string | undefined {
     const notes = this.#notes.of(observation)
@@ -78,9 +79,16 @@ export class NameOwnership implements Checker {
     }
     if (observation.kind !== 'transition') return undefined
     const before = notes.holderByName.get(observation.subject)?.address
-    const resident = this.#residentByPlace.get(`${observation.subject} ${before}`)
-    const isGivenUp = resident !== undefined && saysSo(resident, observation.atMs)
+    const isGivenUp =
+      before !== undefined && this.#isGivenUp(notes, observation.subject, before, atMs)
     return judge(notes, observation, { atMs, ownMs, isGivenUp })
+  }
+
+  /** Once another name has the address, a late leave can still end an inquiry, but does not replace it. */
+  #isGivenUp(notes: Notes, name: string, address: AddressKey, atMs: Millis): boolean {
+    const resident = this.#residentByPlace.get(`${name} ${address}`)
+    if (resident === undefined || !saysSo(resident, atMs)) return false
+    return this.#nameByAddress.get(address) === name || recentSends(notes, address, atMs).length > 0
   }
 
   #follow(observation: Observation): void {
@@ -90,6 +98,7 @@ export class NameOwnership implements Checker {
       const resident = { name, hasGivenUp: false, tookBackMs }
       this.#residentByObserver.set(observation.observer, resident)
       this.#residentByPlace.set(`${name} ${advertise.key}`, resident)
+      this.#nameByAddress.set(advertise.key, name)
     }
     const resident = this.#residentByObserver.get(observation.observer)
     if (resident === undefined) return
