@@ -114,7 +114,7 @@ function note(notes: Notes, { subject, from, to, row }: Transition): void {
 
 function judge(notes: Notes, message: Message, to: AddressKey): string | undefined {
   const limit = (notes.config?.retransmitMult ?? 0) * Math.ceil(Math.log10(notes.rowsMost + 1))
-  if (message.kind === 'user') return judgePayload(notes, message.payload, limit)
+  if (message.kind === 'user') return judgePayload(notes, message.payload, limit, to)
   if (message.kind !== 'alive' && message.kind !== 'suspect' && message.kind !== 'dead') {
     return undefined
   }
@@ -135,21 +135,30 @@ function isMember({ addressByName, nameByAddress }: Notes, to: AddressKey): bool
   return name !== undefined && addressByName.get(name) === to
 }
 
-function judgePayload(notes: Notes, payload: Uint8Array, limit: number): string | undefined {
+function judgePayload(
+  notes: Notes,
+  payload: Uint8Array,
+  limit: number,
+  to: AddressKey,
+): string | undefined {
   if (payload[0] === OWN_MESSAGE) return undefined
+  const leaver = leaverIn(notes, payload)
+  // Like an accusation, a leave intent also goes to its subject, so that it can refute.
+  if (leaver !== undefined && notes.addressByName.get(leaver) === to) return undefined
   const id = text(payload)
   const copies = count(notes.copiesByPayload, id)
-  const direct = isOwnLeaveIntent(notes, payload) ? notes.rowsMost - 1 : 0
+  const direct = leaver === notes.config?.name ? notes.rowsMost - 1 : 0
   const allowed = limit * Math.max(1, notes.wantedByPayload.get(id) ?? 0) + direct
   return copies > allowed
     ? `${copies} copies, at most ${allowed}, of user message ${id}`
     : undefined
 }
 
-function isOwnLeaveIntent({ config }: Notes, payload: Uint8Array): boolean {
-  if (config?.application !== 'serf') return false
+/** The subject of a leave intent; undefined for another message. */
+function leaverIn({ config }: Notes, payload: Uint8Array): string | undefined {
+  if (config?.application !== 'serf') return undefined
   const message = decodeSerfMessage(payload)
-  return typeof message === 'object' && message.kind === 'leave' && message.node === config.name
+  return typeof message === 'object' && message.kind === 'leave' ? message.node : undefined
 }
 
 function count(counts: Map<string, number>, what: string): number {
