@@ -373,9 +373,9 @@ const cases: readonly Case[] = [
   },
   {
     id: 'S12',
-    what: 'the leave intent of another member beyond the limit',
-    valid: [...besideSerf, ...[1, 2, 3, 4].map((atMs): Line => [atMs, 'a', leaveIntent('b')])],
-    modified: [[5, 'a', leaveIntent('b')]],
+    what: 'the leave intent of another member beyond the limit and one copy for that member',
+    valid: [...besideSerf, ...[1, 2, 3, 4, 5].map((atMs): Line => [atMs, 'a', leaveIntent('b')])],
+    modified: [[6, 'a', leaveIntent('b')]],
   },
   {
     id: 'S13',

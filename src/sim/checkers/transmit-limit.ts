@@ -143,9 +143,10 @@ function judgePayload(
 ): string | undefined {
   if (payload[0] === OWN_MESSAGE) return undefined
   const leaver = leaverIn(notes, payload)
-  // Like an accusation, a leave intent also goes to its subject, so that it can refute.
-  if (leaver !== undefined && notes.addressByName.get(leaver) === to) return undefined
   const id = text(payload)
+  // One further copy of a leave intent goes to its subject, so that it can refute.
+  const isToLeaver = leaver !== undefined && notes.addressByName.get(leaver) === to
+  if (isToLeaver && count(notes.copiesByPayload, `${id} to its subject`) === 1) return undefined
   const copies = count(notes.copiesByPayload, id)
   const direct = leaver === notes.config?.name ? notes.rowsMost - 1 : 0
   const allowed = limit * Math.max(1, notes.wantedByPayload.get(id) ?? 0) + direct
