@@ -103,6 +103,24 @@ test('a handler with a pool keeps answering at three times its capacity, says so
   expect(countOf(await cluster.askSteadily(30, 2), 'n2')).toBe(60)
 })
 
+test('a pool that skips expired work answers its capacity of every batch', async () => {
+  await using cluster = await start(2)
+  let pool = Promise.resolve()
+  cluster.node('n2').onRequest('work', ({ signal }) => {
+    pool = pool.then(() => (signal.aborted ? undefined : cluster.sleep(105)))
+    return pool.then(() => '')
+  })
+  await cluster.run(2000)
+  const ask = () => cluster.node('n1').request('n2', 'work', '', { timeoutMs: 1000 })
+  const batches = range(12).map(async (second) => {
+    await cluster.sleep(second * 1000)
+    const results = await Promise.allSettled(range(25).map(ask))
+    return results.filter(({ status }) => status === 'fulfilled').length
+  })
+  const answered = await cluster.complete(Promise.all(batches))
+  expect(Math.min(...answered)).toBeGreaterThanOrEqual(8)
+})
+
 test('a handler that often outlasts its callers by design always runs', async () => {
   await using cluster = await start(2)
   cluster

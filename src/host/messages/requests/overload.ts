@@ -192,6 +192,8 @@ class QueueInside {
     if (hasMissed) backlog.troubleMs = atMs + tookMs
     if (atMs + tookMs - backlog.troubleMs > onset.timeoutMs) return this.#forget()
     if (runs === 1 && tookMs > onsetTookMs / 2) return this.#forget()
+    // As many runs as at the onset no longer delay one, as when a whole batch stops at its signals.
+    if (runs >= onset.runs && tookMs < onsetTookMs / 2) return this.#forget()
     if (runs <= FEW_SHARE * onset.runs && tookMs > onsetTookMs) backlog.isInDoubt = true
   }
 
