@@ -69,6 +69,16 @@ describe.each([1, 2])('an overloaded pool keeps answering (seed %i)', (seed) => 
     expect(answered((await cluster.askSteadily(30, 16)).slice(-180))).toBeGreaterThan(50)
   })
 
+  test.each([
+    [1500, 75, 10, 700],
+    [1000, 50, 12, 850],
+  ])('while its work changes every %i ms between %i and %i ms', async (ms, slow, quick, least) => {
+    await using cluster = await start(seed)
+    const work = cluster.pool(() => cluster.around(cluster.nowMs % (2 * ms) < ms ? slow : quick))
+    cluster.node('n2').onRequest('work', () => work())
+    expect(answered(await cluster.askSteadily(80, 30))).toBeGreaterThan(least)
+  })
+
   test('on three members that each call and handle', async () => {
     await using cluster = await start(seed, 3)
     for (const node of cluster.nodes) {

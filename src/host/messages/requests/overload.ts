@@ -42,8 +42,10 @@ const DISORDER_SHARE = 0.15
 const BYPASS_SHARE = 0.75
 /** With this share of its length, that queue must be quicker than at its onset. */
 const FEW_SHARE = 0.7
-/** Older runs lose half of their weight in the pace at most this often. */
-const FADE_MS = 100
+/** The estimated rate of that queue rises at this share of the speed at which it falls. */
+const RISE_SHARE = 0.2
+/** A run that took less than this share of its time has met no full queue. */
+const QUICK_SHARE = 0.25
 
 export class Overload {
   readonly #before = new QueueBefore()
@@ -106,9 +108,12 @@ interface Backlog {
   /** The run that showed it. */
   readonly onset: Arrival
   readonly onsetTookMs: Millis
+  runsPerMs: number
   /** The time of the latest miss or refusal. */
   troubleMs: Millis
-  /** A run among few was slow too. The handler drains, so that a run with none ahead shows whether there is a queue. */
+  /** A slow run among so few raises a doubt: either the queue has slowed, or there is none. */
+  fewRuns: number
+  /** The handler drains, so that a run with none ahead can decide. */
   isInDoubt: boolean
 }
 
@@ -117,11 +122,12 @@ interface Backlog {
  * Every miss is tested for that, so a queue that jitter hides at first is found as it grows.
  */
 class QueueInside {
-  readonly #pace = new Pace()
   /** The recent time of a run, by `levelOf` its `runs`. */
   readonly #tookMsByLevel: Millis[] = []
   /** The start of the latest run that overtook most others. */
   #bypassMs = Number.NEGATIVE_INFINITY
+  /** The end of the latest run that missed its deadline. */
+  #lastMissMs = Number.NEGATIVE_INFINITY
   #misses = 0
   /** The misses that a queue explains, less the answers between them. */
   #queuedMisses = 0
@@ -135,18 +141,19 @@ class QueueInside {
     if (backlog === undefined || isStalled) return false
     if (runs === 1) {
       backlog.isInDoubt = false
+      backlog.fewRuns /= 2
       return false
     }
     // A request with ample time for the slow runs ends in time if there is no queue.
     const isDoubted = backlog.isInDoubt && FILL_SHARE * leftMs < backlog.onsetTookMs
-    if (!isDoubted && runs * this.#pace.msPerRun <= FILL_SHARE * leftMs) return false
+    if (!isDoubted && runs <= FILL_SHARE * backlog.runsPerMs * leftMs) return false
     backlog.troubleMs = atMs
     return true
   }
 
   ended(arrival: Arrival, tookMs: Millis, overtaken: number): void {
     const { atMs, runs, leftMs } = arrival
-    this.#pace.ended(arrival, tookMs)
+    if (tookMs > leftMs) this.#lastMissMs = atMs + tookMs
     const level = levelOf(runs)
     this.#tookMsByLevel[level] = ((this.#tookMsByLevel[level] ?? tookMs) + tookMs) / 2
     if (tookMs <= leftMs && overtaken > BYPASS_SHARE * runs) {
@@ -169,7 +176,7 @@ class QueueInside {
     this.#misses++
     const isInTurn = Math.abs(overtaken) <= DISORDER_SHARE * runs
     if (isInTurn && this.#growsWithRuns(runs, tookMs) && ++this.#queuedMisses >= MISSES_MIN)
-      this.#suspected ??= { onset: arrival, onsetTookMs: tookMs, troubleMs: atMs, isInDoubt: false }
+      this.#suspected ??= backlogOf(arrival, tookMs)
     if (this.#suspected === undefined) return
     if (this.#misses >= MISSES_MIN + MISSES_SHARE * this.#suspected.onset.runs)
       this.#backlog = { ...this.#suspected, troubleMs: atMs + tookMs }
@@ -192,9 +199,15 @@ class QueueInside {
     if (hasMissed) backlog.troubleMs = atMs + tookMs
     if (atMs + tookMs - backlog.troubleMs > onset.timeoutMs) return this.#forget()
     if (runs === 1 && tookMs > onsetTookMs / 2) return this.#forget()
-    // As many runs as at the onset no longer delay one, as when a whole batch stops at its signals.
-    if (runs >= onset.runs && tookMs < onsetTookMs / 2) return this.#forget()
-    if (runs <= FEW_SHARE * onset.runs && tookMs > onsetTookMs) backlog.isInDoubt = true
+    // Late runs that stop at their signal delay nobody, however many they are.
+    const wasBehindMisses = runs >= onset.runs && atMs < this.#lastMissMs
+    if (wasBehindMisses && tookMs < QUICK_SHARE * leftMs) return this.#forget()
+    if (runs <= backlog.fewRuns && tookMs > onsetTookMs) backlog.isInDoubt = true
+    // Stopped runs and quick spells make the queue seem fast. So the rate rises slowly, and never on a miss.
+    const error = runs / Math.max(1, tookMs) - backlog.runsPerMs
+    const step = error / Math.max(runs, FILL_SHARE * backlog.runsPerMs * leftMs)
+    if (step < 0) backlog.runsPerMs += step
+    else if (!hasMissed) backlog.runsPerMs += RISE_SHARE * step
   }
 
   #forget(): void {
@@ -205,35 +218,10 @@ class QueueInside {
   }
 }
 
-/** The mean time from the end of one run to that of the next, while the handler has work. */
-class Pace {
-  #spanMs: Millis = 0
-  #ends = 0
-  #fadedMs: Millis = 0
-  #lastEndMs: Millis = 0
-
-  get msPerRun(): Millis {
-    return this.#spanMs / Math.max(1, this.#ends)
-  }
-
-  ended({ atMs, leftMs, runs }: Arrival, tookMs: Millis): void {
-    const gapMs = Math.min(tookMs, atMs + tookMs - this.#lastEndMs)
-    this.#lastEndMs = atMs + tookMs
-    this.#fade(this.#lastEndMs)
-    // Runs that end just after their deadline may have stopped at their signal. They must not make the queue seem fast.
-    const mayHaveStopped = tookMs > leftMs && FILL_SHARE * tookMs < leftMs
-    this.#spanMs += mayHaveStopped ? Math.max(this.msPerRun, tookMs / runs) : gapMs
-    this.#ends++
-  }
-
-  /** Many runs may end in one turn of the event loop. Fading in its middle would split them from their time. */
-  #fade(nowMs: Millis): void {
-    if (nowMs - this.#fadedMs < FADE_MS) return
-    this.#fadedMs = nowMs
-    if (this.#ends < 2 * SAMPLES) return
-    this.#spanMs /= 2
-    this.#ends /= 2
-  }
+function backlogOf(onset: Arrival, onsetTookMs: Millis): Backlog {
+  const runsPerMs = onset.runs / onsetTookMs
+  const fewRuns = FEW_SHARE * onset.runs
+  return { onset, onsetTookMs, runsPerMs, fewRuns, troubleMs: onset.atMs, isInDoubt: false }
 }
 
 /** Four levels for each doubling, so a million runs need 80. */
