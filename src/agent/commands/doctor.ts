@@ -5,11 +5,13 @@ import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import { isHealthy, note, worstFirst } from '../doctor/findings.ts'
 import { checkHost } from '../doctor/host-checks.ts'
+import { checkAgentRelease } from '../doctor/release-check.ts'
 import type { Finding } from '../http/shapes.ts'
 import { stateFolder } from '../settings/state-folder.ts'
 import type { Printer } from '../terminal/printer.ts'
 import type { Shade } from '../terminal/style.ts'
 import { plural, visible } from '../terminal/text.ts'
+import { packageVersion } from '../version.ts'
 
 /** Checks this host and, through its agent, the cluster. */
 export const doctor: RunCommand = async (context) => {
@@ -37,8 +39,10 @@ async function askAgent(
   context: CommandContext,
 ): Promise<{ readonly name: string | undefined; readonly findings: readonly Finding[] }> {
   try {
-    const { name, findings } = await context.agent().ask('checks')
-    return { name, findings }
+    const agent = context.agent()
+    const info = await agent.ask('info')
+    const { name, findings } = await agent.ask('checks')
+    return { name, findings: [...findings, ...checkAgentRelease(info, packageVersion())] }
   } catch (error) {
     if (!(error instanceof CommandError) || error.exit !== exits.noAgent) throw error
     const wasAsked = context.flags.addr !== undefined
