@@ -23,7 +23,7 @@ const VIRTUAL = testsIn(
 )
 /** These tests replace modules or depend on the state of the process, so each gets its own. */
 const ISOLATED = [
-  'test/agent/{serve-agent,state-folder}.test.ts',
+  'test/agent/{doctor-release,serve-agent,state-folder}.test.ts',
   'test/docs/{api-examples,examples,programs}.test.ts',
   'test/host/budget-costs.test.ts',
   'test/host/log/{logging,standard-error}.test.ts',
