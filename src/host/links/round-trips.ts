@@ -30,6 +30,11 @@ export class RoundTrips {
     return Math.min(row?.shortestMs ?? NEVER, this.#medianMs)
   }
 
+  /** The member is at most this distant, however few its samples are. Undefined without any. */
+  shortestMs(name: string): Millis | undefined {
+    return this.#rowByName.get(name)?.shortestMs
+  }
+
   note(name: string, tookMs: Millis, nowMs: Millis): void {
     const row = this.#rowByName.get(name) ?? this.#addRow(name, nowMs)
     const beforeMs = row.shortestMs

@@ -3,6 +3,8 @@
 import { expect, test } from 'vitest'
 import { AnswerTimes } from '../../../src/host/messages/requests/answer-times.ts'
 import { simCluster } from '../../../src/testing/index.ts'
+import { runPlan } from '../../../verify/api-storm/run.ts'
+import { planOf } from '../../../verify/api-storm/workloads/all.ts'
 
 const range = (length: number) => Array.from({ length }, (_, at) => at)
 const HANGS = 60_000
@@ -136,4 +138,9 @@ test.each([
 test('slow receipts cost a near worker its turn, but not a distant one', () => {
   const isSlowWith = (receiptsMs: number[]) => isSlowBeside(2, repeat(6, 200), receiptsMs)
   expect([isSlowWith([1, 160]), isSlowWith([80, 160])]).toEqual([true, false])
+})
+
+test('a near worker that is busy from the first request on does not pass for a distant one', async () => {
+  const { violations, counts } = await runPlan(planOf(393, 'slow-member'))
+  expect([violations, counts['judged: requests avoid a slow member']]).toEqual([[], 1])
 })

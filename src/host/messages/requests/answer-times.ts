@@ -16,6 +16,8 @@ interface Row {
   /** 1 for a request whose time ran out, and 0 for an answer. */
   readonly timeouts: Samples
   askedMs: Millis
+  /** The shortest round trip of the link, which other traffic measures too. */
+  linkMs: Millis
   /** The mean of `history` in good times. It rises slowly, and only while the member keeps its turn. */
   usualMs: Millis
   isPassedOver: boolean
@@ -57,11 +59,12 @@ export class AnswerTimes {
   }
 
   /** Notes a request. `delivered` and `ended` must follow, in any order. */
-  asked(member: string, nowMs: Millis): void {
+  asked(member: string, nowMs: Millis, linkMs = Number.POSITIVE_INFINITY): void {
     const row = this.#rowByMember.get(member) ?? this.#addRow(member)
     row.receipts.began(nowMs)
     row.answers.began(nowMs)
     row.askedMs = nowMs
+    row.linkMs = linkMs
   }
 
   /** `tookMs` is the time until the receipt. It is undefined if the member did not take the request. */
@@ -119,6 +122,7 @@ export class AnswerTimes {
       history: new Samples(HISTORY),
       timeouts: new Samples(OUTCOMES),
       askedMs: 0,
+      linkMs: Number.POSITIVE_INFINITY,
       usualMs: Number.POSITIVE_INFINITY,
       isPassedOver: false,
     }
@@ -149,7 +153,9 @@ function answersAtOnce(other: Row, row: Row): boolean {
 }
 
 function readsLate(row: Row, wayMs: Millis, nowMs: Millis): boolean {
-  return row.receipts.delayMs(nowMs) - Math.max(wayMs, 2 * roundTripMs(row)) > MARGIN_MS
+  // By its receipts alone, a member that was busy from the first request on would seem distant.
+  const distanceMs = Math.min(row.linkMs, roundTripMs(row))
+  return row.receipts.delayMs(nowMs) - Math.max(wayMs, 2 * distanceMs) > MARGIN_MS
 }
 
 function isTrialDue({ answers, askedMs }: Row, nowMs: Millis): boolean {

@@ -225,7 +225,8 @@ export class Asker implements RequestEvents {
     do this.#lastNumber = (this.#lastNumber + 1) % MOVABLE
     while (byNumber.has(offset + this.#lastNumber))
     request.attempt = new Attempt(request, to, offset + this.#lastNumber, this.#parts.clock.now())
-    request.times?.asked(to, request.attempt.sentMs)
+    const { roundTrips } = this.#parts.links.paths.lateness
+    request.times?.asked(to, request.attempt.sentMs, roundTrips.shortestMs(to))
     byNumber.set(request.attempt.number, request.attempt)
     budget.add(request.costBytes)
     return request.attempt
