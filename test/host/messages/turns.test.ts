@@ -144,3 +144,34 @@ test('a near worker that is busy from the first request on does not pass for a d
   const { violations, counts } = await runPlan(planOf(393, 'slow-member'))
   expect([violations, counts['judged: requests avoid a slow member']]).toEqual([[], 1])
 })
+
+/** Sends a batch of 12 each minute, while the first of three workers blocks for these times. Returns its shares. */
+async function batchSharesOf(blocksMs: readonly number[], workMs = 0) {
+  await using cluster = await simCluster({ nodes: 4, options: { logger: false } })
+  for (const [at, node] of cluster.nodes.slice(1).entries())
+    node.onRequest(
+      'work',
+      () => new Promise<string>((done) => cluster.after(at === 0 ? workMs : 0, () => done(''))),
+    )
+  const shares: number[] = []
+  for (const blockMs of blocksMs) {
+    await cluster.run(60_000)
+    if (blockMs > 0) cluster.freeze('n2', blockMs)
+    const batch = range(12).map(() => cluster.node('n1').request({}, 'work'))
+    const answers = await cluster.complete(Promise.all(batch))
+    shares.push(answers.filter(({ from }) => from === 'n2').length)
+  }
+  return shares
+}
+
+test.each([150, 450])('one block of %i ms costs no share of the next batches', async (blockMs) => {
+  expect(await batchSharesOf([0, blockMs, 0, 0])).toEqual([4, 4, 4, 4])
+})
+
+test('a worker that blocks in each batch loses its share, however rare they are', async () => {
+  expect(await batchSharesOf([0, 450, 450, 450, 450])).toEqual([4, 4, 4, 1, 1])
+})
+
+test('a block does not excuse a slow handler', async () => {
+  expect(await batchSharesOf([150, 0, 0], 900)).toEqual([4, 1, 1])
+})

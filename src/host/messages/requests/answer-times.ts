@@ -15,6 +15,8 @@ interface Row {
   readonly history: Samples
   /** 1 for a request whose time ran out, and 0 for an answer. */
   readonly timeouts: Samples
+  /** 1 for a pause in the requests that followed late receipts, and 0 for another. */
+  readonly pauses: Samples
   askedMs: Millis
   /** The shortest round trip of the link, which other traffic measures too. */
   linkMs: Millis
@@ -44,6 +46,8 @@ const SLOW_MS_MIN = 250
 const TRIAL_FACTOR = 4
 const TRIAL_MS_MIN = 1000
 const TRIAL_MS_MAX = 5000
+/** So long a time without a request is a pause. */
+const PAUSE_MS = 30_000
 
 export class AnswerTimes {
   readonly #rowByMember = new BoundedMap<string, Row>(MEMBERS_MAX)
@@ -61,10 +65,11 @@ export class AnswerTimes {
   /** Notes a request. `delivered` and `ended` must follow, in any order. */
   asked(member: string, nowMs: Millis, linkMs = Number.POSITIVE_INFINITY): void {
     const row = this.#rowByMember.get(member) ?? this.#addRow(member)
+    row.linkMs = linkMs
+    if (nowMs - row.askedMs >= PAUSE_MS) endPause(row, nowMs)
     row.receipts.began(nowMs)
     row.answers.began(nowMs)
     row.askedMs = nowMs
-    row.linkMs = linkMs
   }
 
   /** `tookMs` is the time until the receipt. It is undefined if the member did not take the request. */
@@ -121,6 +126,7 @@ export class AnswerTimes {
       answers: new Waits(),
       history: new Samples(HISTORY),
       timeouts: new Samples(OUTCOMES),
+      pauses: new Samples(RECENT),
       askedMs: 0,
       linkMs: Number.POSITIVE_INFINITY,
       usualMs: Number.POSITIVE_INFINITY,
@@ -156,6 +162,21 @@ function readsLate(row: Row, wayMs: Millis, nowMs: Millis): boolean {
   // By its receipts alone, a member that was busy from the first request on would seem distant.
   const distanceMs = Math.min(row.linkMs, roundTripMs(row))
   return row.receipts.delayMs(nowMs) - Math.max(wayMs, 2 * distanceMs) > MARGIN_MS
+}
+
+/**
+ * Forgets a delay that came only once. One block or lost packet delays a whole batch, and during a
+ * pause no trial can show that it has passed.
+ */
+function endPause(row: Row, nowMs: Millis): void {
+  const { answers, pauses, receipts } = row
+  const workMs = answers.delayMs(nowMs) - receipts.delayMs(nowMs)
+  const wasLate = readsLate(row, 0, nowMs)
+  if (wasLate && workMs < SLOW_MS_MIN && pauses.countAbove(0) === 0) {
+    receipts.recent.clear()
+    answers.recent.clear()
+  }
+  pauses.add(Number(wasLate))
 }
 
 function isTrialDue({ answers, askedMs }: Row, nowMs: Millis): boolean {

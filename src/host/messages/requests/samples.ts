@@ -30,6 +30,11 @@ export class Samples {
     this.#values[this.#added++ % this.#sizeMax] = value
   }
 
+  clear(): void {
+    this.#values.length = 0
+    this.#added = 0
+  }
+
   /** The value below which this share of them lies. Infinity if there is none. */
   quantile(share: number): number {
     const sorted = this.#values.toSorted((one, other) => one - other)
