@@ -40,9 +40,11 @@ async function askAgent(
 ): Promise<{ readonly name: string | undefined; readonly findings: readonly Finding[] }> {
   try {
     const agent = context.agent()
-    const info = await agent.ask('info')
     const { name, findings } = await agent.ask('checks')
-    return { name, findings: [...findings, ...checkAgentRelease(info, packageVersion())] }
+    // A proxy may allow only the route of the checks.
+    const info = await agent.ask('info').catch(() => undefined)
+    const notes = info === undefined ? [] : checkAgentRelease(info, packageVersion())
+    return { name, findings: [...findings, ...notes] }
   } catch (error) {
     if (!(error instanceof CommandError) || error.exit !== exits.noAgent) throw error
     const wasAsked = context.flags.addr !== undefined
