@@ -79,6 +79,20 @@ describe.each([1, 2])('an overloaded pool keeps answering (seed %i)', (seed) => 
     expect(answered(await cluster.askSteadily(80, 30))).toBeGreaterThan(least)
   })
 
+  test('while a few callers allow ten times as long', async () => {
+    await using cluster = await start(seed)
+    const work = cluster.pool(() => cluster.around(25))
+    cluster.node('n2').onRequest('work', () => work())
+    for (const at of range(200))
+      cluster.after(5000 + 125 * at, () => {
+        cluster
+          .node('n1')
+          .request({}, 'work', '', { timeoutMs: 10_000 })
+          .catch(() => {})
+      })
+    expect(answered(await cluster.askSteadily(72, 30))).toBeGreaterThan(700)
+  })
+
   test('on three members that each call and handle', async () => {
     await using cluster = await start(seed, 3)
     for (const node of cluster.nodes) {

@@ -44,7 +44,7 @@ const BYPASS_SHARE = 0.75
 const FEW_SHARE = 0.7
 /** The estimated rate of that queue rises at this share of the speed at which it falls. */
 const RISE_SHARE = 0.2
-/** A run that took less than this share of its time has met no full queue. */
+/** A run that took less than this share of its time, and of the time that others missed, has met no full queue. */
 const QUICK_SHARE = 0.25
 
 export class Overload {
@@ -201,7 +201,8 @@ class QueueInside {
     if (runs === 1 && tookMs > onsetTookMs / 2) return this.#forget()
     // Late runs that stop at their signal delay nobody, however many they are.
     const wasBehindMisses = runs >= onset.runs && atMs < this.#lastMissMs
-    if (wasBehindMisses && tookMs < QUICK_SHARE * leftMs) return this.#forget()
+    const isQuick = tookMs < QUICK_SHARE * Math.min(leftMs, onset.leftMs)
+    if (wasBehindMisses && isQuick) return this.#forget()
     if (runs <= backlog.fewRuns && tookMs > onsetTookMs) backlog.isInDoubt = true
     // Stopped runs and quick spells make the queue seem fast. So the rate rises slowly, and never on a miss.
     const error = runs / Math.max(1, tookMs) - backlog.runsPerMs
