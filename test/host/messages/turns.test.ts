@@ -145,8 +145,11 @@ test('a near worker that is busy from the first request on does not pass for a d
   expect([violations, counts['judged: requests avoid a slow member']]).toEqual([[], 1])
 })
 
-/** Sends a batch of 12 each minute, while the first of three workers blocks for these times. Returns its shares. */
-async function batchSharesOf(blocksMs: readonly number[], workMs = 0) {
+/** Sends a batch of 12 each minute, while one of three workers blocks for these times. Returns the shares of n2. */
+async function batchSharesOf(
+  blocksMs: readonly number[],
+  { workMs = 0, limitsMs = [10_000], blocked = 'n2' } = {},
+) {
   await using cluster = await simCluster({ nodes: 4, options: { logger: false } })
   for (const [at, node] of cluster.nodes.slice(1).entries())
     node.onRequest(
@@ -156,8 +159,9 @@ async function batchSharesOf(blocksMs: readonly number[], workMs = 0) {
   const shares: number[] = []
   for (const blockMs of blocksMs) {
     await cluster.run(60_000)
-    if (blockMs > 0) cluster.freeze('n2', blockMs)
-    const batch = range(12).map(() => cluster.node('n1').request({}, 'work'))
+    if (blockMs > 0) cluster.freeze(blocked, blockMs)
+    const timeoutMs = limitsMs[shares.length] ?? 10_000
+    const batch = range(12).map(() => cluster.node('n1').request({}, 'work', '', { timeoutMs }))
     const answers = await cluster.complete(Promise.all(batch))
     shares.push(answers.filter(({ from }) => from === 'n2').length)
   }
@@ -173,5 +177,13 @@ test('a worker that blocks in each batch loses its share, however rare they are'
 })
 
 test('a block does not excuse a slow handler', async () => {
-  expect(await batchSharesOf([150, 0, 0], 900)).toEqual([4, 1, 1])
+  expect(await batchSharesOf([150, 0, 0], { workMs: 900 })).toEqual([4, 1, 1])
+})
+
+test('a block is excused only once a batch has ample time for another', async () => {
+  expect(await batchSharesOf([0, 700, 0, 0], { limitsMs: repeat(3, 1000) })).toEqual([4, 4, 1, 4])
+})
+
+test('a block of a healthy worker gives a slow one no share', async () => {
+  expect(await batchSharesOf([0, 0, 150, 0], { workMs: 3000, blocked: 'n3' })).toEqual([4, 1, 1, 1])
 })

@@ -6,6 +6,7 @@
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { Millis } from '../../../core/index.ts'
+import { NEVER } from '../../base/deadline.ts'
 import { Samples } from './samples.ts'
 
 interface Row {
@@ -15,7 +16,7 @@ interface Row {
   readonly history: Samples
   /** 1 for a request whose time ran out, and 0 for an answer. */
   readonly timeouts: Samples
-  /** 1 for a pause in the requests that followed late receipts, and 0 for another. */
+  /** 1 for a pause in the requests that followed an excusable delay, and 0 for another. */
   readonly pauses: Samples
   askedMs: Millis
   /** The shortest round trip of the link, which other traffic measures too. */
@@ -63,10 +64,10 @@ export class AnswerTimes {
   }
 
   /** Notes a request. `delivered` and `ended` must follow, in any order. */
-  asked(member: string, nowMs: Millis, linkMs = Number.POSITIVE_INFINITY): void {
+  asked(member: string, nowMs: Millis, linkMs = NEVER, deadlineMs = NEVER): void {
     const row = this.#rowByMember.get(member) ?? this.#addRow(member)
     row.linkMs = linkMs
-    if (nowMs - row.askedMs >= PAUSE_MS) endPause(row, nowMs)
+    if (nowMs - row.askedMs >= PAUSE_MS) endPause(row, deadlineMs - nowMs, nowMs)
     row.receipts.began(nowMs)
     row.answers.began(nowMs)
     row.askedMs = nowMs
@@ -165,18 +166,20 @@ function readsLate(row: Row, wayMs: Millis, nowMs: Millis): boolean {
 }
 
 /**
- * Forgets a delay that came only once. One block or lost packet delays a whole batch, and during a
- * pause no trial can show that it has passed.
+ * Counts a delay that came only once as one sample, if the request has ample time for another. One block
+ * or lost packet delays a whole batch, and during a pause no trial can show that it has passed.
  */
-function endPause(row: Row, nowMs: Millis): void {
+function endPause(row: Row, leftMs: Millis, nowMs: Millis): void {
   const { answers, pauses, receipts } = row
-  const workMs = answers.delayMs(nowMs) - receipts.delayMs(nowMs)
-  const wasLate = readsLate(row, 0, nowMs)
-  if (wasLate && workMs < SLOW_MS_MIN && pauses.countAbove(0) === 0) {
-    receipts.recent.clear()
-    answers.recent.clear()
+  const delayMs = answers.delayMs(nowMs)
+  const workMs = delayMs - receipts.delayMs(nowMs)
+  const isHarmless = workMs < SLOW_MS_MIN && delayMs < muchLessThan(leftMs)
+  const isExcusable = isHarmless && readsLate(row, 0, nowMs)
+  if (isExcusable && pauses.countAbove(0) === 0) {
+    receipts.recent.keepLargest()
+    answers.recent.keepLargest()
   }
-  pauses.add(Number(wasLate))
+  pauses.add(Number(isExcusable))
 }
 
 function isTrialDue({ answers, askedMs }: Row, nowMs: Millis): boolean {

@@ -226,7 +226,7 @@ export class Asker implements RequestEvents {
     while (byNumber.has(offset + this.#lastNumber))
     request.attempt = new Attempt(request, to, offset + this.#lastNumber, this.#parts.clock.now())
     const { roundTrips } = this.#parts.links.paths.lateness
-    request.times?.asked(to, request.attempt.sentMs, roundTrips.shortestMs(to))
+    request.times?.asked(to, request.attempt.sentMs, roundTrips.shortestMs(to), request.deadlineMs)
     byNumber.set(request.attempt.number, request.attempt)
     budget.add(request.costBytes)
     return request.attempt

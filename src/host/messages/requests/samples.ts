@@ -30,9 +30,10 @@ export class Samples {
     this.#values[this.#added++ % this.#sizeMax] = value
   }
 
-  clear(): void {
-    this.#values.length = 0
-    this.#added = 0
+  keepLargest(): void {
+    if (this.#added === 0) return
+    this.#values.splice(0, this.#sizeMax, Math.max(...this.#values))
+    this.#added = 1
   }
 
   /** The value below which this share of them lies. Infinity if there is none. */
