@@ -148,7 +148,7 @@ test('a near worker that is busy from the first request on does not pass for a d
 /** Sends a batch of 12 each minute, while one of three workers blocks for these times. Returns the shares of n2. */
 async function batchSharesOf(
   blocksMs: readonly number[],
-  { workMs = 0, limitsMs = [10_000], blocked = 'n2' } = {},
+  { workMs = 0, limitMs = (_batch: number, _at: number): number => 10_000, blocked = 'n2' } = {},
 ) {
   await using cluster = await simCluster({ nodes: 4, options: { logger: false } })
   for (const [at, node] of cluster.nodes.slice(1).entries())
@@ -160,8 +160,9 @@ async function batchSharesOf(
   for (const blockMs of blocksMs) {
     await cluster.run(60_000)
     if (blockMs > 0) cluster.freeze(blocked, blockMs)
-    const timeoutMs = limitsMs[shares.length] ?? 10_000
-    const batch = range(12).map(() => cluster.node('n1').request({}, 'work', '', { timeoutMs }))
+    const batch = range(12).map((at) =>
+      cluster.node('n1').request({}, 'work', '', { timeoutMs: limitMs(shares.length, at) }),
+    )
     const answers = await cluster.complete(Promise.all(batch))
     shares.push(answers.filter(({ from }) => from === 'n2').length)
   }
@@ -181,7 +182,14 @@ test('a block does not excuse a slow handler', async () => {
 })
 
 test('a block is excused only once a batch has ample time for another', async () => {
-  expect(await batchSharesOf([0, 700, 0, 0], { limitsMs: repeat(3, 1000) })).toEqual([4, 4, 1, 4])
+  expect(
+    await batchSharesOf([0, 150, 0, 0], { limitMs: (batch) => (batch < 3 ? 1000 : 10_000) }),
+  ).toEqual([4, 4, 1, 4])
+})
+
+test('a block is not excused for the requests of a batch that have a short limit', async () => {
+  const limitMs = (_: number, at: number) => (at < 3 ? 10_000 : 1000)
+  expect(await batchSharesOf([0, 150, 0], { limitMs })).toEqual([4, 4, 1])
 })
 
 test('a block of a healthy worker gives a slow one no share', async () => {

@@ -18,6 +18,7 @@ interface Row {
   readonly timeouts: Samples
   /** 1 for a pause in the requests that followed an excusable delay, and 0 for another. */
   readonly pauses: Samples
+  excusedUntilMs: Millis
   askedMs: Millis
   /** The shortest round trip of the link, which other traffic measures too. */
   linkMs: Millis
@@ -49,6 +50,7 @@ const TRIAL_MS_MIN = 1000
 const TRIAL_MS_MAX = 5000
 /** So long a time without a request is a pause. */
 const PAUSE_MS = 30_000
+const SPARE_MS = 5000
 
 export class AnswerTimes {
   readonly #rowByMember = new BoundedMap<string, Row>(MEMBERS_MAX)
@@ -56,10 +58,17 @@ export class AnswerTimes {
   #quick = ''
 
   /** `all` have the handler, with this member. `wayMs` is the time that its distance explains. */
-  isSlow(member: string, all: ReadonlySet<string>, wayMs: Millis, nowMs: Millis): boolean {
+  isSlow(
+    member: string,
+    all: ReadonlySet<string>,
+    wayMs: Millis,
+    nowMs: Millis,
+    deadlineMs = NEVER,
+  ): boolean {
     const row = this.#rowByMember.get(member)
     if (row === undefined) return false
-    row.isPassedOver = this.#losesTurn(row, all, wayMs, nowMs)
+    const isExcused = nowMs < row.excusedUntilMs && canWait(row, deadlineMs - nowMs, nowMs)
+    row.isPassedOver = !isExcused && this.#losesTurn(row, all, wayMs, nowMs)
     return row.isPassedOver
   }
 
@@ -128,6 +137,7 @@ export class AnswerTimes {
       history: new Samples(HISTORY),
       timeouts: new Samples(OUTCOMES),
       pauses: new Samples(RECENT),
+      excusedUntilMs: 0,
       askedMs: 0,
       linkMs: Number.POSITIVE_INFINITY,
       usualMs: Number.POSITIVE_INFINITY,
@@ -166,20 +176,21 @@ function readsLate(row: Row, wayMs: Millis, nowMs: Millis): boolean {
 }
 
 /**
- * Counts a delay that came only once as one sample, if the request has ample time for another. One block
- * or lost packet delays a whole batch, and during a pause no trial can show that it has passed.
+ * Excuses late reads that came only once, for the batch that ends a pause. One block or lost packet
+ * delays a whole batch, and during a pause no trial can show that it has passed.
  */
 function endPause(row: Row, leftMs: Millis, nowMs: Millis): void {
   const { answers, pauses, receipts } = row
-  const delayMs = answers.delayMs(nowMs)
-  const workMs = delayMs - receipts.delayMs(nowMs)
-  const isHarmless = workMs < SLOW_MS_MIN && delayMs < muchLessThan(leftMs)
-  const isExcusable = isHarmless && readsLate(row, 0, nowMs)
-  if (isExcusable && pauses.countAbove(0) === 0) {
-    receipts.recent.keepLargest()
-    answers.recent.keepLargest()
-  }
+  const workMs = answers.delayMs(nowMs) - receipts.delayMs(nowMs)
+  const isExcusable =
+    workMs < SLOW_MS_MIN && readsLate(row, 0, nowMs) && canWait(row, leftMs, nowMs)
+  if (isExcusable && pauses.countAbove(0) === 0) row.excusedUntilMs = nowMs + MARGIN_MS
   pauses.add(Number(isExcusable))
+}
+
+/** Whether a request would end in time even after a much longer delay. */
+function canWait({ answers }: Row, leftMs: Millis, nowMs: Millis): boolean {
+  return answers.areWithin(leftMs - SPARE_MS, nowMs)
 }
 
 function isTrialDue({ answers, askedMs }: Row, nowMs: Millis): boolean {

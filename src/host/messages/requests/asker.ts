@@ -158,7 +158,7 @@ export class Asker implements RequestEvents {
     const { lastError, name, target, tried } = request
     if (typeof target === 'string') return this.#send(request, target)
     if (this.#closed !== undefined) return request.reject(this.#closed)
-    const choice = this.#providers.choose(name, target, tried)
+    const choice = this.#providers.choose(name, target, tried, request.deadlineMs)
     if (choice !== undefined) {
       this.unrouted.delete(request)
       request.hasNext = choice.hasNext

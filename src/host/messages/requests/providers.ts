@@ -2,7 +2,7 @@
 // member table may name a member too many; that one refuses the request, which then asks here again.
 
 import { BoundedMap } from '../../../core/base/bounded-map.ts'
-import type { MemberView } from '../../../core/index.ts'
+import type { MemberView, Millis } from '../../../core/index.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
 import type { Clock } from '../../base/clock.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
@@ -80,13 +80,20 @@ export class Providers {
     name: string,
     { key, tags }: RequestTarget,
     tried: Iterable<string> = NONE,
+    deadlineMs?: Millis,
   ): Choice | undefined {
     const group = this.#groupOf(name, tags)
     const avoided = this.#parts.avoided(key !== undefined)
     const { clock, paths } = this.#parts
     const isPrompt = (member: string) =>
       !paths.isLate(member) &&
-      !group.times.isSlow(member, group.reachable, paths.lateAfterMs(member), clock.now())
+      !group.times.isSlow(
+        member,
+        group.reachable,
+        paths.lateAfterMs(member),
+        clock.now(),
+        deadlineMs,
+      )
     const skipped = avoided.length === 0 ? tried : [...tried, ...avoided]
     const choice = chooseIn(group, key, skipped, isPrompt)
     if (choice !== undefined) return choice

@@ -30,12 +30,6 @@ export class Samples {
     this.#values[this.#added++ % this.#sizeMax] = value
   }
 
-  keepLargest(): void {
-    if (this.#added === 0) return
-    this.#values.splice(0, this.#sizeMax, Math.max(...this.#values))
-    this.#added = 1
-  }
-
   /** The value below which this share of them lies. Infinity if there is none. */
   quantile(share: number): number {
     const sorted = this.#values.toSorted((one, other) => one - other)
