@@ -135,11 +135,12 @@ test('a queue that stands for long refuses nothing while all runs end in time', 
   expect(new Set(play(requests))).toEqual(new Set(['answered']))
 })
 
-test('a queue that has stood for less than the limit of a request does not refuse it', () => {
-  const work = { readMs: 900, computesMs: 20, awaitsMs: 700 }
-  const hasty = steady(50, 1, () => ({ sentMs: 0, ...work }))
-  const patient = { ...work, sentMs: 0, readMs: 1700, timeoutMs: 2500 }
-  expect(play([...hasty, patient]).at(-1)).toBe('answered')
+test('blocks cause no refusals once an overload has ended', () => {
+  const overload = steady(100, 3, () => ({ computesMs: 20, awaitsMs: 700 }))
+  const blocks = steady(40, 8, (ms) => ({ readMs: ms - (ms % 500) + 500, awaitsMs: 700 }))
+  const outcomes = play([...overload, ...blocks.slice(120)])
+  expect(outcomes.slice(0, 300)).toContain('refused')
+  expect(outcomes.slice(-120)).not.toContain('refused')
 })
 
 test('a queue refuses no request whose limit most runs outlast anyway', () => {
@@ -160,4 +161,30 @@ test('a pool whose runs end in bunches misses no deadline once it refuses', () =
   const bunched = steady(1000, 6, () => ({ poolMs: 2, turnMs: 64 }))
   const outcomes = play(bunched)
   expect(outcomes.slice(outcomes.indexOf('refused'))).not.toContain('missed')
+})
+
+test('an overloaded event loop keeps its capacity, although refusals empty its queue', () => {
+  const random = new Random(1)
+  let sentMs = 0
+  const requests = steady(70, 20, () => {
+    sentMs -= (1000 / 70) * Math.log(1 - random.fraction())
+    return { sentMs, timeoutMs: 500, computesMs: 20, awaitsMs: 240 + 120 * random.fraction() }
+  })
+  expect(countOf(play(requests), 'answered')).toBeGreaterThan(930)
+})
+
+/** Whether a pool still refuses after its queue has made runs miss, and further runs took these times. */
+function refusesAfter(laterMs: readonly number[]): boolean {
+  const overload = new Overload()
+  const limits = { timeoutMs: 1000, leftMs: 1000, waitedMs: 0, ends: 0 }
+  let runs = 0
+  for (const tookMs of [...Array.from({ length: 40 }, (_, at) => 50 * (at + 1)), ...laterMs]) {
+    const endMs = 50 * ++runs
+    overload.ended({ ...limits, atMs: endMs - tookMs, runs }, endMs, runs)
+  }
+  return overload.refuses({ ...limits, atMs: 50 * runs, runs })
+}
+
+test('a queue ends when its late runs vanish at once, but not in a quick spell', () => {
+  expect([refusesAfter([200]), refusesAfter([900, 500, 200])]).toEqual([false, true])
 })

@@ -28,6 +28,10 @@ const QUEUED_SHARE = 0.1
 /** Predictions are this much too long, since runs and answers vary. */
 const CAUTION = 1.15
 const SPARE_MS = 10
+/** The queue for the event loop stands if it takes longer to empty. */
+const STANDS_MS = 40
+/** An overload is over after this time without that, or without a miss or refusal. */
+const CALM_MS = 1000
 /** A queue inside the handler counts after so many misses in a row, plus this share of its length. */
 const MISSES_MIN = 4
 const MISSES_SHARE = 0.25
@@ -70,34 +74,39 @@ export class Overload {
 /**
  * The queue for the event loop stands while each request was already waiting when the one before it
  * arrived. After a block it empties at once, so a refusal would make room for no other request.
+ * Refusals empty it too, so it still counts for a while after it has stood.
  */
 class QueueBefore {
   readonly #durations = new Samples(SAMPLES)
-  #standsSinceMs: Millis = 0
+  #firstQueuedMs: Millis = 0
   #lastQueuedMs: Millis = 0
-  /** The start of the latest run that missed its deadline only because it had queued. */
-  #missMs = Number.NEGATIVE_INFINITY
+  #stoodMs = Number.NEGATIVE_INFINITY
+  /** The time of the latest refusal, or of the latest miss that only the queue has caused. */
+  #troubleMs = Number.NEGATIVE_INFINITY
 
   arrived(arrival: Arrival): void {
     if (!hasQueued(arrival)) return
-    const sentMs = arrival.atMs - arrival.waitedMs
-    if (sentMs + SPARE_MS > this.#lastQueuedMs) this.#standsSinceMs = sentMs + SPARE_MS
-    this.#lastQueuedMs = arrival.atMs
+    const { atMs, waitedMs } = arrival
+    if (atMs - waitedMs + SPARE_MS > this.#lastQueuedMs) this.#firstQueuedMs = atMs
+    this.#lastQueuedMs = atMs
+    if (atMs - this.#firstQueuedMs > STANDS_MS) this.#stoodMs = atMs
   }
 
   refuses(arrival: Arrival): boolean {
     const { atMs, leftMs, timeoutMs } = arrival
-    if (!hasQueued(arrival) || this.#missMs < this.#standsSinceMs) return false
-    if (atMs - this.#standsSinceMs < timeoutMs) return false
+    const isCalm = atMs - Math.min(this.#stoodMs, this.#troubleMs) >= CALM_MS
+    if (isCalm || !hasQueued(arrival)) return false
     const needsMs = this.#durations.quantile(0.8)
     // If runs outlast the whole limit, the wait is not the cause.
-    return needsMs <= timeoutMs && leftMs < CAUTION * needsMs + SPARE_MS
+    if (needsMs > timeoutMs || leftMs >= CAUTION * needsMs + SPARE_MS) return false
+    this.#troubleMs = atMs
+    return true
   }
 
   ended(arrival: Arrival, tookMs: Millis): void {
     this.#durations.add(tookMs)
     if (hasQueued(arrival) && tookMs > arrival.leftMs && tookMs < arrival.timeoutMs)
-      this.#missMs = Math.max(this.#missMs, arrival.atMs)
+      this.#troubleMs = arrival.atMs + tookMs
   }
 }
 
@@ -126,7 +135,7 @@ class QueueInside {
   readonly #tookMsByLevel: Millis[] = []
   /** The start of the latest run that overtook most others. */
   #bypassMs = Number.NEGATIVE_INFINITY
-  /** The end of the latest run that missed its deadline. */
+  /** The end of the latest run, if it missed its deadline. */
   #lastMissMs = Number.NEGATIVE_INFINITY
   #misses = 0
   /** The misses that a queue explains, less the answers between them. */
@@ -153,7 +162,6 @@ class QueueInside {
 
   ended(arrival: Arrival, tookMs: Millis, overtaken: number): void {
     const { atMs, runs, leftMs } = arrival
-    if (tookMs > leftMs) this.#lastMissMs = atMs + tookMs
     const level = levelOf(runs)
     this.#tookMsByLevel[level] = ((this.#tookMsByLevel[level] ?? tookMs) + tookMs) / 2
     if (tookMs <= leftMs && overtaken > BYPASS_SHARE * runs) {
@@ -162,6 +170,7 @@ class QueueInside {
       this.#forget()
     } else if (this.#backlog === undefined) this.#detect(arrival, tookMs, overtaken)
     else this.#adjust(this.#backlog, arrival, tookMs)
+    this.#lastMissMs = tookMs > leftMs ? atMs + tookMs : Number.NEGATIVE_INFINITY
   }
 
   #detect(arrival: Arrival, tookMs: Millis, overtaken: number): void {
