@@ -1,4 +1,4 @@
-// A handler refuses only while a queue stands, and judges each request by its own limit.
+// A handler refuses only for a queue, and judges each request by its own limit.
 
 import { expect, test } from 'vitest'
 import { Random } from '../../../src/core/base/random.ts'
@@ -135,9 +135,12 @@ test('a queue that stands for long refuses nothing while all runs end in time', 
   expect(new Set(play(requests))).toEqual(new Set(['answered']))
 })
 
-test('blocks cause no refusals once an overload has ended', () => {
+test('quick runs are not refused for blocks once an overload has ended', () => {
   const overload = steady(100, 3, () => ({ computesMs: 20, awaitsMs: 700 }))
-  const blocks = steady(40, 8, (ms) => ({ readMs: ms - (ms % 500) + 500, awaitsMs: 700 }))
+  const blocks = steady(40, 8, (ms, at) => ({
+    readMs: ms - (ms % 500) + 500,
+    awaitsMs: at % 3 ? 10 : 700,
+  }))
   const outcomes = play([...overload, ...blocks.slice(120)])
   expect(outcomes.slice(0, 300)).toContain('refused')
   expect(outcomes.slice(-120)).not.toContain('refused')
@@ -187,4 +190,22 @@ function refusesAfter(laterMs: readonly number[]): boolean {
 
 test('a queue ends when its late runs vanish at once, but not in a quick spell', () => {
   expect([refusesAfter([200]), refusesAfter([900, 500, 200])]).toEqual([false, true])
+})
+
+test('a handler that computes after an await is overloaded, although it reads its queue at once', () => {
+  const overload = new Overload()
+  const sentMs = steady(70, 20, () => ({})).map((request) => request.sentMs)
+  let [nowMs, ends, answers] = [0, 0, 0]
+  while (sentMs[0] !== undefined) {
+    const atMs = Math.max(nowMs, sentMs[0])
+    const arrivals = sentMs.splice(0, sentMs.findLastIndex((ms) => ms <= atMs) + 1).map((ms) => {
+      const waitedMs = atMs - ms
+      return { atMs, timeoutMs: 500, waitedMs, leftMs: 500 - waitedMs, runs: 1, ends }
+    })
+    const begun = arrivals.filter((one) => one.leftMs > 0 && !overload.refuses(one))
+    nowMs = atMs + 20 * begun.length
+    for (const arrival of begun) overload.ended(arrival, nowMs, ++ends)
+    answers += begun.filter(({ leftMs }) => nowMs - atMs <= leftMs).length
+  }
+  expect(answers).toBeGreaterThan(700)
 })

@@ -32,6 +32,8 @@ const SPARE_MS = 10
 const STANDS_MS = 40
 /** An overload is over after this time without that, or without a miss or refusal. */
 const CALM_MS = 1000
+/** This share of the runs is many. */
+const MANY_SHARE = 0.25
 /** A queue inside the handler counts after so many misses in a row, plus this share of its length. */
 const MISSES_MIN = 4
 const MISSES_SHARE = 0.25
@@ -72,12 +74,14 @@ export class Overload {
 }
 
 /**
- * The queue for the event loop stands while each request was already waiting when the one before it
- * arrived. After a block it empties at once, so a refusal would make room for no other request.
- * Refusals empty it too, so it still counts for a while after it has stood.
+ * A request that has queued for the event loop needs as much time as most recent runs took.
+ * That queue stands while each request was already waiting when the one before it arrived.
  */
 class QueueBefore {
   readonly #durations = new Samples(SAMPLES)
+  /** Positive while many runs are quick. It fades with time, since the last few ends after a block are all slow. */
+  #quickness = 0
+  #lastEndMs: Millis = 0
   #firstQueuedMs: Millis = 0
   #lastQueuedMs: Millis = 0
   #stoodMs = Number.NEGATIVE_INFINITY
@@ -94,19 +98,31 @@ class QueueBefore {
 
   refuses(arrival: Arrival): boolean {
     const { atMs, leftMs, timeoutMs } = arrival
-    const isCalm = atMs - Math.min(this.#stoodMs, this.#troubleMs) >= CALM_MS
-    if (isCalm || !hasQueued(arrival)) return false
+    if (atMs - this.#troubleMs >= CALM_MS || !hasQueued(arrival)) return false
     const needsMs = this.#durations.quantile(0.8)
     // If runs outlast the whole limit, the wait is not the cause.
     if (needsMs > timeoutMs || leftMs >= CAUTION * needsMs + SPARE_MS) return false
+    if (this.#hasRoom(atMs)) return false
     this.#troubleMs = atMs
     return true
   }
 
   ended(arrival: Arrival, tookMs: Millis): void {
+    const endMs = arrival.atMs + tookMs
     this.#durations.add(tookMs)
+    this.#quickness *= Math.exp((this.#lastEndMs - endMs) / CALM_MS)
+    this.#quickness += Number(tookMs < QUEUED_SHARE * arrival.leftMs) - MANY_SHARE
+    this.#lastEndMs = endMs
     if (hasQueued(arrival) && tookMs > arrival.leftMs && tookMs < arrival.timeoutMs)
-      this.#troubleMs = arrival.atMs + tookMs
+      this.#troubleMs = endMs
+  }
+
+  /**
+   * After a mere block the queue empties at once, and a refusal would help no other request. It also
+   * empties at once if runs compute after an `await`, but then the event loop delays even quick runs.
+   */
+  #hasRoom(atMs: Millis): boolean {
+    return atMs - this.#stoodMs >= CALM_MS && this.#quickness > 0
   }
 }
 
