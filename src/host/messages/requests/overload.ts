@@ -32,8 +32,10 @@ const SPARE_MS = 10
 const STANDS_MS = 40
 /** An overload is over after this time without that, or without a miss or refusal. */
 const CALM_MS = 1000
-/** This share of the runs is many. */
+/** Many runs are quick if this share of them takes less than both that time and that share of their own. */
 const MANY_SHARE = 0.25
+const SHORT_MS = 100
+const SHORT_SHARE = 0.05
 /** A queue inside the handler counts after so many misses in a row, plus this share of its length. */
 const MISSES_MIN = 4
 const MISSES_SHARE = 0.25
@@ -111,7 +113,8 @@ class QueueBefore {
     const endMs = arrival.atMs + tookMs
     this.#durations.add(tookMs)
     this.#quickness *= Math.exp((this.#lastEndMs - endMs) / CALM_MS)
-    this.#quickness += Number(tookMs < QUEUED_SHARE * arrival.leftMs) - MANY_SHARE
+    this.#quickness +=
+      Number(tookMs < Math.min(SHORT_MS, SHORT_SHARE * arrival.leftMs)) - MANY_SHARE
     this.#lastEndMs = endMs
     if (hasQueued(arrival) && tookMs > arrival.leftMs && tookMs < arrival.timeoutMs)
       this.#troubleMs = endMs
