@@ -30,10 +30,11 @@ const CAUTION = 1.15
 const SPARE_MS = 10
 /** The queue for the event loop stands if it takes longer to empty. */
 const STANDS_MS = 40
-/** An overload is over after this time without that, or without a miss or refusal. */
+/** An overload is over after this time without a miss or refusal. Standing queues and quick runs count as long. */
 const CALM_MS = 1000
-/** Many runs are quick if this share of them takes less than both that time and that share of their own. */
+/** A block causes no refusals while this share of the runs is quick. */
 const MANY_SHARE = 0.25
+/** Such a run takes less than this time, and less than this share of the time that it has left. */
 const SHORT_MS = 100
 const SHORT_SHARE = 0.05
 /** A queue inside the handler counts after so many misses in a row, plus this share of its length. */
@@ -69,8 +70,8 @@ export class Overload {
 
   /** `ends` counts the runs that have ended, with this one. */
   ended(arrival: Arrival, nowMs: Millis, ends: number): void {
+    this.#before.ended(arrival, nowMs - arrival.atMs, nowMs - this.#lastEndMs)
     this.#lastEndMs = nowMs
-    this.#before.ended(arrival, nowMs - arrival.atMs)
     this.#inside.ended(arrival, nowMs - arrival.atMs, arrival.runs - (ends - arrival.ends))
   }
 }
@@ -83,7 +84,6 @@ class QueueBefore {
   readonly #durations = new Samples(SAMPLES)
   /** Positive while many runs are quick. It fades with time, since the last few ends after a block are all slow. */
   #quickness = 0
-  #lastEndMs: Millis = 0
   #firstQueuedMs: Millis = 0
   #lastQueuedMs: Millis = 0
   #stoodMs = Number.NEGATIVE_INFINITY
@@ -109,15 +109,13 @@ class QueueBefore {
     return true
   }
 
-  ended(arrival: Arrival, tookMs: Millis): void {
-    const endMs = arrival.atMs + tookMs
+  ended(arrival: Arrival, tookMs: Millis, sinceLastEndMs: Millis): void {
     this.#durations.add(tookMs)
-    this.#quickness *= Math.exp((this.#lastEndMs - endMs) / CALM_MS)
+    this.#quickness *= Math.exp(-sinceLastEndMs / CALM_MS)
     this.#quickness +=
       Number(tookMs < Math.min(SHORT_MS, SHORT_SHARE * arrival.leftMs)) - MANY_SHARE
-    this.#lastEndMs = endMs
     if (hasQueued(arrival) && tookMs > arrival.leftMs && tookMs < arrival.timeoutMs)
-      this.#troubleMs = endMs
+      this.#troubleMs = arrival.atMs + tookMs
   }
 
   /**
