@@ -337,8 +337,7 @@ export class Link {
     if (wasDialling && !this.#handshake.isRunning) this.#noteFailedDial(REASON_TEXT.timeout)
     if (this.#connection !== undefined) this.#lookAtConnection(this.#connection, nowMs)
     // The grace delays the last dial, so the messages wait as much longer.
-    const dueAtMs =
-      (this.#waitingSinceMs ?? NEVER) + timeoutMs + paths.patienceMs + paths.pauseMs(0)
+    const dueAtMs = (this.#waitingSinceMs ?? NEVER) + timeoutMs + paths.patienceMs + paths.graceMs
     const isOverdue = nowMs >= dueAtMs
     if (this.#connection === undefined && (isOverdue || this.hasMemberLeft)) return this.giveUp()
     if (!isOverdue) this.#lookBy(dueAtMs)

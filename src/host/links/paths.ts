@@ -103,6 +103,11 @@ export class Paths {
     return this.#parts.patienceMs()
   }
 
+  /** The silence that this node's own lag explains; 0 unless it is behind. */
+  get graceMs(): Millis {
+    return this.#parts.graceMs()
+  }
+
   /** How long a member may be silent before a repair, where a calm node allows `usualMs`. */
   silenceMs(usualMs: Millis): Millis {
     return this.pauseMs(usualMs + this.patienceMs)
@@ -110,12 +115,12 @@ export class Paths {
 
   /** The same for a dial to connect. The member's system answers that, so only one of the three lags of a grace counts. */
   connectMs(usualMs: Millis): Millis {
-    return Math.max(usualMs + this.patienceMs, this.#parts.graceMs() / 3)
+    return Math.max(usualMs + this.patienceMs, this.graceMs / 3)
   }
 
   /** The pause before a failed repair is repeated. The news that its member has gone may wait in this node's own input. */
   pauseMs(usualMs: Millis): Millis {
-    return Math.max(usualMs, this.#parts.graceMs())
+    return Math.max(usualMs, this.graceMs)
   }
 
   /** Undefined unless the path to the member is broken. */

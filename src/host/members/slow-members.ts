@@ -123,8 +123,7 @@ export class SlowMembers implements Part {
       else if (isDue && !links.paths.isDoubted(name)) due.push([name, row])
     }
     due.sort(([, one], [, other]) => one.askedMs - other.askedMs)
-    if (links.paths.pauseMs(0) > OVERLOAD.graceMs)
-      this.#limitedUntilMs = clock.now() + OVERLOAD.forMs
+    if (links.paths.graceMs > OVERLOAD.graceMs) this.#limitedUntilMs = clock.now() + OVERLOAD.forMs
     if (clock.now() < this.#limitedUntilMs) due.splice(OVERLOAD.questions)
     for (const [name, row] of due) void this.#ask(name, row)
     if (this.#rowByName.size > 0) this.#alarm.by(clock.now() + ASK_EVERY_MS)
