@@ -183,7 +183,7 @@ export class Locks implements LockReads {
       lease.release()
       throw tooLate()
     } catch (error) {
-      if (wait.isLimit(error)) this.#countMiss(wait, error)
+      if (wait.isLimit(error)) this.#countMiss(call, error)
       throw withTitle(error, call)
     } finally {
       dequeue()
@@ -208,9 +208,7 @@ export class Locks implements LockReads {
     }
   }
 
-  #countMiss(wait: CallWait, error: unknown): void {
-    const { isTry, name } = wait.call
-    wait.noteMiss()
+  #countMiss({ isTry, name }: Call, error: unknown): void {
     if (!isTry) this.timeouts++
     if ((error as HearsayError).reason !== 'busy') return
     const nowMs = this.#leases.host.clock.now()

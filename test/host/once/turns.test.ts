@@ -83,24 +83,34 @@ test.for([
   },
 )
 
-test('a busy member recovers from one long section while the others meet their limits', async () => {
-  await using cluster = await settled({ nodes: 3, seed: 2, options: { logger: false } })
-  const sleep = (ms: number) => new Promise<void>((done) => cluster.after(ms, done))
-  cluster.busy('n2', 200)
-  await cluster.run(2000)
-  let [sections, isOver] = [0, false]
-  const section = () => sleep(++sections === 20 ? 3500 : 100)
-  const loop = async (name: string) => {
-    while (!isOver) await cluster.node(name).lock('k1', section)
-  }
-  const loops = Array(8).fill(['n1', 'n3']).flat().map(loop)
-  const errors: Promise<unknown>[] = []
-  for (let second = 0; second < 25; second++) {
-    const call = cluster.node('n2').lock('k1', section, { timeoutMs: 3000 })
-    errors.push(call.catch((error) => error.code))
-    await cluster.run(1000)
-  }
-  isOver = true
-  await cluster.complete(Promise.all([...loops, ...errors]))
-  expect((await Promise.all(errors.slice(10))).filter(Boolean)).toEqual([])
-})
+test.for([
+  ['meet their limits', 60_000],
+  ['time out too', 2600],
+] as const)(
+  'a busy member recovers from one long section while the others %s',
+  async ([, timeoutMs]) => {
+    await using cluster = await settled({ nodes: 3, seed: 2, options: { logger: false } })
+    const sleep = (ms: number) => new Promise<void>((done) => cluster.after(ms, done))
+    cluster.busy('n2', 200)
+    await cluster.run(2000)
+    let [sections, isOver] = [0, false]
+    const section = () => sleep(++sections === 20 ? 3500 : 100)
+    const loop = async (name: string) => {
+      while (!isOver)
+        await cluster
+          .node(name)
+          .lock('k1', section, { timeoutMs })
+          .catch(() => {})
+    }
+    const loops = Array(8).fill(['n1', 'n3']).flat().map(loop)
+    const errors: Promise<unknown>[] = []
+    for (let second = 0; second < 25; second++) {
+      const call = cluster.node('n2').lock('k1', section, { timeoutMs: 3000 })
+      errors.push(call.catch((error) => error.code))
+      await cluster.run(1000)
+    }
+    isOver = true
+    await cluster.complete(Promise.all([...loops, ...errors]))
+    expect((await Promise.all(errors.slice(10))).filter(Boolean)).toEqual([])
+  },
+)

@@ -15,6 +15,8 @@ const SILENT_MS = 500
 /** It also takes this share of the call's wait, up to a limit. Among busy members, the last vote of a long wait may just be slow. */
 const SILENT_SHARE = 0.2
 const SILENT_MS_MAX = 3000
+/** A turn allows for three round trips (lines.ts). A waiting call needs two: one to get its turn, and one to vote. */
+const NEEDED_TURN_SHARE = 2 / 3
 
 /** The calls of this process for one lock share this, since only the first of them asks. */
 export interface Delay {
@@ -22,8 +24,8 @@ export interface Delay {
   cause?: DelayCause
   /** Since when the members have been asked without a result. */
   askedMs?: Millis | undefined
-  /** The last call that has timed out. */
-  miss?: { readonly atMs: Millis; readonly timeoutMs: Millis }
+  /** The calls that wait, including the first. */
+  readonly calls?: ReadonlySet<unknown>
 }
 
 export class CallWait {
@@ -64,16 +66,11 @@ export class CallWait {
     return isTimeout(error) && error !== this.call.signal?.reason
   }
 
-  /** Whether a call with at least as much time has timed out during this wait. */
-  get followsMiss(): boolean {
-    const { miss } = this.#delay
+  /** Whether this call is about to time out, and its queue needs more turns than fit into its limit. */
+  isFailing(turnMs: Millis): boolean {
     const { timeoutMs = Number.POSITIVE_INFINITY } = this.call
-    return miss !== undefined && miss.atMs > this.sinceMs && miss.timeoutMs >= timeoutMs
-  }
-
-  noteMiss(): void {
-    const { timeoutMs } = this.call
-    if (timeoutMs) this.#delay.miss = { atMs: this.#clock.now(), timeoutMs }
+    const queueMs = (this.#delay.calls?.size ?? 0) * turnMs
+    return queueMs > timeoutMs && (this.rest().timeoutMs ?? timeoutMs) < NEEDED_TURN_SHARE * turnMs
   }
 
   noteAsking(): void {

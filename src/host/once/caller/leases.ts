@@ -186,7 +186,7 @@ export class Leases implements AttemptParts, RunParts {
             lostTurns: turns++,
             ownTurnMs: this.voter.lines.ownTurnMs,
             hasBacklog,
-            isFailing: wait.followsMiss,
+            isFailing: wait.isFailing(this.voter.lines.ownTurnMs),
           })
         await this.#awaitTurn(wait)
       }

@@ -34,7 +34,7 @@ export interface KeyWait extends QueueState {
 export interface QueueState {
   /** The sender's calls for the key pile up. */
   readonly hasBacklog?: boolean | undefined
-  /** They already time out. */
+  /** They are too many for their limit, and the first is about to time out. */
   readonly isFailing?: boolean | undefined
 }
 
