@@ -17,6 +17,8 @@ const SILENT_SHARE = 0.2
 const SILENT_MS_MAX = 3000
 /** A turn allows for three round trips (lines.ts). A waiting call needs two: one to get its turn, and one to vote. */
 const NEEDED_TURN_SHARE = 2 / 3
+/** A failing queue needs this many times the limit. Callers that retry can still work off a shorter one. */
+const FAILING_QUEUE_LIMITS = 2
 
 /** The calls of this process for one lock share this, since only the first of them asks. */
 export interface Delay {
@@ -66,11 +68,12 @@ export class CallWait {
     return isTimeout(error) && error !== this.call.signal?.reason
   }
 
-  /** Whether this call is about to time out, and its queue needs more turns than fit into its limit. */
+  /** Whether this call is about to time out, and its queue needs far more turns than fit into its limit. */
   isFailing(turnMs: Millis): boolean {
     const { timeoutMs = Number.POSITIVE_INFINITY } = this.call
     const queueMs = (this.#delay.calls?.size ?? 0) * turnMs
-    return queueMs > timeoutMs && (this.rest().timeoutMs ?? timeoutMs) < NEEDED_TURN_SHARE * turnMs
+    const restMs = this.rest().timeoutMs ?? timeoutMs
+    return queueMs > FAILING_QUEUE_LIMITS * timeoutMs && restMs < NEEDED_TURN_SHARE * turnMs
   }
 
   noteAsking(): void {
