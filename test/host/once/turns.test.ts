@@ -84,23 +84,23 @@ test.for([
 )
 
 test.for([
-  ['meet their limits', 60_000],
-  ['time out too', 2600],
+  ['meet their limits', 60_000, false],
+  ['time out too', 2600, true],
 ] as const)(
   'a busy member recovers from one long section while the others %s',
-  async ([, timeoutMs]) => {
+  async ([, timeoutMs, othersFail]) => {
     await using cluster = await settled({ nodes: 3, seed: 2, options: { logger: false } })
     const sleep = (ms: number) => new Promise<void>((done) => cluster.after(ms, done))
     cluster.busy('n2', 200)
     await cluster.run(2000)
-    let [sections, isOver] = [0, false]
+    let [sections, failuresOfOthers, isOver] = [0, 0, false]
     const section = () => sleep(++sections === 20 ? 3500 : 100)
     const loop = async (name: string) => {
       while (!isOver)
         await cluster
           .node(name)
           .lock('k1', section, { timeoutMs })
-          .catch(() => {})
+          .catch(() => failuresOfOthers++)
     }
     const loops = Array(8).fill(['n1', 'n3']).flat().map(loop)
     const errors: Promise<unknown>[] = []
@@ -112,6 +112,7 @@ test.for([
     isOver = true
     await cluster.complete(Promise.all([...loops, ...errors]))
     expect((await Promise.all(errors.slice(10))).filter(Boolean)).toEqual([])
+    expect(failuresOfOthers > 0).toBe(othersFail)
   },
 )
 
