@@ -116,27 +116,30 @@ test.for([
   },
 )
 
-test('a busy member that retries with a short limit gets the lock beside a backlog', async () => {
-  await using cluster = await settled({ nodes: 3, options: { logger: false } })
-  const section = () => new Promise<void>((done) => cluster.after(50, done))
-  cluster.busy('n2', 200)
-  await cluster.run(2000)
-  let isOver = false
-  const loop = async (name: string) => {
-    while (!isOver) await cluster.node(name).lock('k1', section, { timeoutMs: 3000 })
-  }
-  const retry = (tries: number): Promise<unknown> =>
-    cluster
-      .node('n2')
-      .lock('k1', section, { timeoutMs: 1000 })
-      .catch((error) => (tries > 1 ? retry(tries - 1) : error.code))
-  const loops = Array(8).fill(['n1', 'n3']).flat().map(loop)
-  const errors: Promise<unknown>[] = []
-  for (let burst = 0; burst < 4; burst++) {
-    errors.push(retry(5), retry(5), retry(5))
-    await cluster.run(6000)
-  }
-  isOver = true
-  await cluster.complete(Promise.all([...loops, ...errors]))
-  expect((await Promise.all(errors)).filter(Boolean)).toEqual([])
-})
+test.for([3, 6])(
+  'a busy member that retries %i calls gets the lock beside a backlog',
+  async (calls) => {
+    await using cluster = await settled({ nodes: 3, options: { logger: false } })
+    const section = () => new Promise<void>((done) => cluster.after(50, done))
+    cluster.busy('n2', 200)
+    await cluster.run(2000)
+    let isOver = false
+    const loop = async (name: string) => {
+      while (!isOver) await cluster.node(name).lock('k1', section, { timeoutMs: 3000 })
+    }
+    const retry = (tries: number): Promise<unknown> =>
+      cluster
+        .node('n2')
+        .lock('k1', section, { timeoutMs: 1000 })
+        .catch((error) => (tries > 1 ? retry(tries - 1) : error.code))
+    const loops = Array(8).fill(['n1', 'n3']).flat().map(loop)
+    const errors: Promise<unknown>[] = []
+    for (let burst = 0; burst < 4; burst++) {
+      for (let call = 0; call < calls; call++) errors.push(retry(calls + 2))
+      await cluster.run(2000 * calls)
+    }
+    isOver = true
+    await cluster.complete(Promise.all([...loops, ...errors]))
+    expect((await Promise.all(errors)).filter(Boolean)).toEqual([])
+  },
+)

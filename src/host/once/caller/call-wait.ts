@@ -19,6 +19,8 @@ const SILENT_MS_MAX = 3000
 const NEEDED_TURN_SHARE = 2 / 3
 /** A failing queue needs this many times the limit. Callers that retry can still work off a shorter one. */
 const FAILING_QUEUE_LIMITS = 2
+/** It also has at least this many calls. With a short limit, a few calls that retry would otherwise lose their turns. */
+const FAILING_CALLS_MIN = 7
 
 /** The calls of this process for one lock share this, since only the first of them asks. */
 export interface Delay {
@@ -71,7 +73,9 @@ export class CallWait {
   /** Whether this call is about to time out, and its queue needs far more turns than fit into its limit. */
   isFailing(turnMs: Millis): boolean {
     const { timeoutMs = Number.POSITIVE_INFINITY } = this.call
-    const queueMs = (this.#delay.calls?.size ?? 0) * turnMs
+    const calls = this.#delay.calls?.size ?? 0
+    if (calls < FAILING_CALLS_MIN) return false
+    const queueMs = calls * turnMs
     const restMs = this.rest().timeoutMs ?? timeoutMs
     return queueMs > FAILING_QUEUE_LIMITS * timeoutMs && restMs < NEEDED_TURN_SHARE * turnMs
   }
