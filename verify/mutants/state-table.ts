@@ -267,7 +267,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'isPressed ? state.agreedMs : now - 1',
       },
     ],
-    seed: 3017,
+    seed: 987,
   },
   {
     name: 'behind-unnoticed',
@@ -294,20 +294,7 @@ export const stateMutants: readonly Mutant[] = [
           'for (const [key, held] of needless) if (held.length === 0) forgetSlots(parts, key, held)',
       },
     ],
-    seed: 183,
-  },
-  {
-    name: 'exchange-by-half',
-    defect: 'merges a full sync of which some could not be taken',
-    aim: 'lost',
-    patches: [
-      {
-        file: 'replication/full-sync.ts',
-        find: 'if (!feeds.every((feed) => isHere(store.find(feed.feedKey), feed))) return false',
-        replace: 'if (!feeds.some((feed) => isHere(store.find(feed.feedKey), feed))) return false',
-      },
-    ],
-    seed: 4345,
+    seed: 85,
   },
   {
     name: 'checksums-unread',
@@ -320,7 +307,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (state.repairs.spend(now)) return',
       },
     ],
-    seed: 183,
+    seed: 85,
   },
   {
     name: 'each-drops-another',

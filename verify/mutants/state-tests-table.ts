@@ -1,4 +1,4 @@
-// Defects of replicated state that only show with much data, after weeks, or beside earlier releases.
+// Defects of replicated state that only show with much data, after weeks, beside earlier releases, or very rarely.
 // The `aim` of each row is the test file that must fail.
 
 import { customRows } from './custom-table.ts'
@@ -22,6 +22,14 @@ const rows: readonly TestedRow[] = [
     file: 'replication/pulls.ts',
     find: "inventory === undefined ? 'delta' : 'fullSync'",
     replace: "'write'",
+  },
+  {
+    name: 'exchange-by-half',
+    defect: 'merges a full sync of which some could not be taken',
+    aim: 'scenarios/state/refused-in-full-sync',
+    file: 'replication/full-sync.ts',
+    find: 'if (!feeds.every((feed) => isHere(store.find(feed.feedKey), feed))) return false',
+    replace: 'if (!feeds.some((feed) => isHere(store.find(feed.feedKey), feed))) return false',
   },
   {
     name: 'no-room-for-disk',
