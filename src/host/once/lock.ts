@@ -23,7 +23,7 @@ import { LEASE_MS } from './protocol/claims.ts'
 
 /** Longer than the default lease, so that a call outlasts a silent holder. */
 const WAIT_MS = 60_000
-/** Reports name a lock for this time after it has refused a try, or a call has timed out on it. */
+/** A node remembers for this time that a lock has refused a try, or that a call has timed out on it. */
 const TIMED_OUT_MS = 60_000
 
 interface QueuedCall {
@@ -175,7 +175,10 @@ export class Locks implements LockReads {
     const dequeue = this.#countQueued(queue)
     try {
       await leases.awaitJoin(wait)
-      if (firstOf(queue) !== queued) await awaitFirst(wait, queued)
+      if (firstOf(queue) !== queued) {
+        await awaitFirst(wait, queued)
+        wait.hasBacklog = this.#timedOut.get(call.name, leases.host.clock.now()) !== undefined
+      }
       dequeue()
       const lease = await leases.awaitLease(call, wait)
       wait.noteDelay(heldBy(leases.host.selfName))

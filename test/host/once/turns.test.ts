@@ -116,16 +116,23 @@ test.for([
   },
 )
 
-test.for([3, 6])(
-  'a busy member that retries %i calls gets the lock beside a backlog',
-  async (calls) => {
+test.for([
+  [12, 'wait long', 3000, false],
+  [6, 'time out', 1000, true],
+] as const)(
+  'a busy member that retries %i calls gets the lock while the others %s',
+  async ([calls, , timeoutMs, othersFail]) => {
     await using cluster = await settled({ nodes: 3, options: { logger: false } })
     const section = () => new Promise<void>((done) => cluster.after(50, done))
     cluster.busy('n2', 200)
     await cluster.run(2000)
-    let isOver = false
+    let [failuresOfOthers, isOver] = [0, false]
     const loop = async (name: string) => {
-      while (!isOver) await cluster.node(name).lock('k1', section, { timeoutMs: 3000 })
+      while (!isOver)
+        await cluster
+          .node(name)
+          .lock('k1', section, { timeoutMs })
+          .catch(() => failuresOfOthers++)
     }
     const retry = (tries: number): Promise<unknown> =>
       cluster
@@ -141,5 +148,6 @@ test.for([3, 6])(
     isOver = true
     await cluster.complete(Promise.all([...loops, ...errors]))
     expect((await Promise.all(errors)).filter(Boolean)).toEqual([])
+    expect(failuresOfOthers > 0).toBe(othersFail)
   },
 )

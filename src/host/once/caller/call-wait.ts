@@ -37,6 +37,8 @@ export class CallWait {
   readonly sinceMs: Millis
   /** Gives the rest of the call's limits. */
   rest: () => Limits
+  /** This call has waited behind others of this process, and a call for its lock has timed out lately (deputy.ts). */
+  hasBacklog = false
   readonly #clock: Clock
   readonly #delay: Delay
 

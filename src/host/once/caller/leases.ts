@@ -14,7 +14,6 @@ import { warnOnce } from '../../base/warning-limit.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import type { Tables } from '../../hand-over/tables.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../links/limits.ts'
-import { hasQueuedLong } from '../lines/deputy.ts'
 import { type Claim, isFinished, LEASE_MS } from '../protocol/claims.ts'
 import { VoterClient } from '../protocol/voter-client.ts'
 import type { Lifeline } from '../trustees/lifeline.ts'
@@ -173,7 +172,6 @@ export class Leases implements AttemptParts, RunParts {
 
   async #waitInLine(wait: CallWait): Promise<Lease | Claim> {
     const { call } = wait
-    const hasBacklog = hasQueuedLong(this.host.clock.now() - wait.sinceMs, call.timeoutMs)
     await this.awaitJoin(wait)
     let delay = this.#waitsBeforeAsking(call) ? AWAITED : undefined
     for (let turns = 0; ; ) {
@@ -185,7 +183,7 @@ export class Leases implements AttemptParts, RunParts {
           this.client.awaitKey(call.key, {
             lostTurns: turns++,
             ownTurnMs: this.voter.lines.ownTurnMs,
-            hasBacklog,
+            hasBacklog: wait.hasBacklog,
             isFailing: wait.isFailing(this.voter.lines.ownTurnMs),
           })
         await this.#awaitTurn(wait)

@@ -32,7 +32,7 @@ export interface KeyWait extends QueueState {
 }
 
 export interface QueueState {
-  /** The sender's calls for the key pile up. */
+  /** The sender's calls for the key pile up, and one has timed out lately. */
   readonly hasBacklog?: boolean | undefined
   /** They are too many for their limit, and the first is about to time out. */
   readonly isFailing?: boolean | undefined
