@@ -1,6 +1,7 @@
 // Defects of replicated state that only show with much data, after weeks, beside earlier releases, or very rarely.
 // The `aim` of each row is the test file that must fail.
 
+import { compactionRows } from './compaction-table.ts'
 import { customRows } from './custom-table.ts'
 import { majorityRows } from './majorities-table.ts'
 import type { Mutant, TestedRow } from './mutant.ts'
@@ -378,118 +379,7 @@ const rows: readonly TestedRow[] = [
     find: 'older.size === 0 ?',
     replace: 'older.size >= 0 ?',
   },
-  {
-    name: 'never-compacted',
-    defect: 'keeps the feed of each run that added to a counter',
-    aim: 'scenarios/state/compaction',
-    file: 'replication/compacting.ts',
-    find: 'FEEDS_MIN = 16',
-    replace: 'FEEDS_MIN = 16e3',
-  },
-  {
-    name: 'compacted-covers-all',
-    defect: 'forgets a slot that has grown since it was merged',
-    aim: 'core/state/compaction',
-    file: 'state/compaction.ts',
-    find: 'isCovered(row, rowOf(table, row))',
-    replace: 'isCovered({ ...row, down: 0 }, rowOf(table, row))',
-  },
-  {
-    name: 'compacted-twins-go',
-    defect: 'forgets both of two equal compacted slots',
-    aim: 'scenarios/state/compaction',
-    file: 'state/compaction.ts',
-    find: '!isTwin && ',
-    replace: '(!isTwin || slot !== merged) && ',
-  },
-  {
-    name: 'compacted-always-anew',
-    defect: 'sends all rows of a counter with every compaction',
-    aim: 'scenarios/state/compaction',
-    file: 'state/compaction.ts',
-    find: 'slot.length > bytes',
-    replace: 'slot.length < 0',
-  },
-  {
-    name: 'compacted-too-long',
-    defect: 'merges more rows than a slot may have',
-    aim: 'core/state/compaction',
-    file: 'state/compaction.ts',
-    find: 'MERGED_BYTES_MAX = 16_384',
-    replace: 'MERGED_BYTES_MAX = 1e9',
-  },
-  {
-    name: 'latest-add-cancelled',
-    defect: 'cancels all adds of an element that it compacts',
-    aim: 'scenarios/state/compaction',
-    file: 'state/compaction.ts',
-    find: 'byGeneration(row, latest) < 0',
-    replace: 'byGeneration(row, latest) <= 0',
-  },
-  {
-    name: 'cancelled-add-stands',
-    defect: 'lets a cancelled add stand for the others',
-    aim: 'core/state/compaction',
-    file: 'state/compaction.ts',
-    find: 'row.up > rowOf(all, row).down',
-    replace: 'row.up > 0 * all.length',
-  },
-  {
-    name: 'adds-compacted-early',
-    defect: 'cancels adds while a member lacks the one that stays',
-    aim: 'scenarios/state/compaction',
-    file: 'replication/compacting.ts',
-    find: 'feed.changedMs > state.agreedMs',
-    replace: 'feed.changedMs < -1e99',
-  },
-  {
-    name: 'remove-repeats-all',
-    defect: 'cannot remove an element with thousands of writers',
-    aim: 'core/state/compaction',
-    file: 'state/lattices/element.ts',
-    find: 'REPEATED_BYTES_MAX = 16_384',
-    replace: 'REPEATED_BYTES_MAX = 1e9',
-  },
-  {
-    name: 'no-room-to-compact',
-    defect: 'refuses a compacted feed in a store that is full of feeds',
-    aim: 'core/state/store',
-    file: 'state/store.ts',
-    find: 'SPARE_FEEDS = 1000',
-    replace: 'SPARE_FEEDS = 0',
-  },
-  {
-    name: 'compacted-when-mixed',
-    defect: 'compacts feeds beside an earlier release',
-    aim: 'scenarios/state/compaction',
-    file: 'replication/compacting.ts',
-    find: 'v1Members(parts).length > 0',
-    replace: 'v1Members(parts).length < 0',
-  },
-  {
-    name: 'compacted-above-gap',
-    defect: 'compacts slots that no member can forget',
-    aim: 'scenarios/state/compaction',
-    file: 'replication/compacting.ts',
-    find: ' && version <= feed.replica.base',
-    replace: ' && version > 0',
-  },
-  {
-    name: 'remove-repeats-nothing',
-    defect: 'lets a removal rely on a compaction that others may lack',
-    aim: 'core/state/compaction',
-    file: 'state/lattices/element.ts',
-    find: 'newest.has(row)',
-    replace: 'newest.size < 0',
-  },
-  {
-    name: 'former-own-too-long',
-    defect: 'goes on from all rows of an element with thousands of writers',
-    aim: 'core/state/compaction',
-    file: 'state/lattices/element.ts',
-    find: 'joined.length <= REPEATED_BYTES_MAX',
-    replace: 'joined.length > 0',
-  },
+  ...compactionRows,
 ]
 
 export const testedStateMutants: readonly Mutant[] = rows.map(
