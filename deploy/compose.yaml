@@ -4,7 +4,7 @@ name: hearsay
 services:
   agent:
     build: { context: .., dockerfile: deploy/Dockerfile }
-    image: hearsay:0.8.0
+    image: hearsay:0.9.0
     environment:
       HEARSAY_KEY: ${HEARSAY_KEY:?make one with npx hearsay keygen}
       NODE_OPTIONS: --max-old-space-size=160 --max-semi-space-size=4

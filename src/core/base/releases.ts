@@ -1,7 +1,7 @@
 // What each release of hearsay can do. A member announces a version in its tag `hs`. Code asks for
 // a capability by its name, as in `member.release.relaysWrites`, and compares no versions.
 
-/** The version that each release announces. Other programs announce none, which counts as 0. */
+/** The version that each release announces. 0.8 announces that of 0.7, and other programs none, or 0. */
 export const VERSION = {
   '0.1': 1,
   '0.2': 7,
@@ -10,6 +10,7 @@ export const VERSION = {
   '0.5': 10,
   '0.6': 11,
   '0.7': 12,
+  '0.9': 13,
 } as const
 
 /** The first release with each capability. All later releases have it too. */
@@ -119,7 +120,7 @@ export type Release = { readonly [Name in keyof Since]: boolean } & { readonly v
 
 /** The capabilities that a `MemberView` shows. Its fields do not tell later releases from 0.4. */
 export type ViewedRelease = {
-  readonly [Name in keyof Since as Since[Name] extends '0.5' | '0.6' | '0.7'
+  readonly [Name in keyof Since as Since[Name] extends '0.5' | '0.6' | '0.7' | '0.9'
     ? never
     : Name]: boolean
 }
