@@ -16,6 +16,9 @@ const { CronJob } = load('cron') as { CronJob: MakeJob }
 const jobs: Job[] = []
 const THREE = Date.parse('2026-12-22T03:00:00Z')
 
+const timesOf = (candidates: readonly unknown[]) =>
+  scheduleOf(candidates, { nowMs: THREE, sinceMs: 0 })
+
 afterAll(() => {
   for (const job of jobs) job.stop()
 })
@@ -33,18 +36,18 @@ describe.each([
   test.each([-20, 0, 3, 999, 1000, 5000, 59_000, 240_000])(
     'a run that starts %i ms late',
     (lateMs) => {
-      expect(plannedMs(scheduleOf([jobOf(kind, '0 * * * *')]), THREE + lateMs)).toBe(THREE)
+      expect(plannedMs(timesOf([jobOf(kind, '0 * * * *')]), THREE + lateMs)).toBe(THREE)
     },
   )
 
   test('a job each second has a time for each second', () => {
     const job = jobOf(kind, '* * * * * *')
-    expect(plannedMs(scheduleOf([undefined, job]), THREE + 400)).toBe(THREE)
-    expect(plannedMs(scheduleOf([undefined, job]), THREE + 1100)).toBe(THREE + 1000)
+    expect(plannedMs(timesOf([undefined, job]), THREE + 400)).toBe(THREE)
+    expect(plannedMs(timesOf([undefined, job]), THREE + 1100)).toBe(THREE + 1000)
   })
 
   test('a run far from any planned time has the time of its second', () => {
-    expect(plannedMs(scheduleOf([jobOf(kind, '0 * * * *')]), THREE + 1_800_400)).toBe(
+    expect(plannedMs(timesOf([jobOf(kind, '0 * * * *')]), THREE + 1_800_400)).toBe(
       THREE + 1_800_000,
     )
   })
@@ -53,7 +56,7 @@ describe.each([
 test.each([[[]], [[null]], [[{ nextRun: 7 }]], [['text', { cronTime: null }]]])(
   'without a plan it is the present second: %j',
   (candidates) => {
-    expect(plannedMs(scheduleOf(candidates), THREE + 1400)).toBe(THREE + 1000)
-    expect(plannedMs(scheduleOf(candidates), THREE + 990)).toBe(THREE + 1000)
+    expect(plannedMs(timesOf(candidates), THREE + 1400)).toBe(THREE + 1000)
+    expect(plannedMs(timesOf(candidates), THREE + 990)).toBe(THREE + 1000)
   },
 )

@@ -1,16 +1,24 @@
 // Finds the time for which a scheduler started a job. Each process starts it a little later, and a busy
 // one much later; the planned time is the same for all.
 
-import type { Next, Schedule } from './schedules.ts'
+/** The first planned time after another one, both as Unix time. */
+export type Next = (afterMs: number) => number | undefined
+
+/** What a scheduler tells about its times. */
+export interface Times {
+  /** The planned time of this run, if the scheduler states it. */
+  readonly atMs?: number | undefined
+  readonly next?: Next
+}
 
 /** A timer may ring this much before its time. */
-const EARLY_MS = 50
+export const EARLY_MS = 50
 /** The longest delay after which the planned time is still found. */
 const LATE_MS_MAX = 256_000
 const SECOND_MS = 1000
 
 /** The planned second of the present run, as Unix time; the present second if there is none. */
-export function plannedMs(schedule: Schedule, nowMs: number): number {
+export function plannedMs(schedule: Times, nowMs: number): number {
   return Math.floor((find(schedule, nowMs) ?? nowMs + EARLY_MS) / SECOND_MS) * SECOND_MS
 }
 
@@ -21,13 +29,13 @@ export function delayMs(atMs: number, nowMs: number): number {
 }
 
 /** Whether a run may be too late to find its planned time. It is not if none has passed since the previous run. */
-export function mayBeTooLate(schedule: Schedule, nowMs: number, previousMs?: number): boolean {
+export function mayBeTooLate(schedule: Times, nowMs: number, previousMs?: number): boolean {
   const foundMs = find(schedule, nowMs)
   if (foundMs !== undefined) return nowMs - foundMs > LATE_MS_MAX
   return previousMs === undefined || (schedule.next?.(previousMs) ?? nowMs) < nowMs
 }
 
-function find({ atMs, next }: Schedule, nowMs: number): number | undefined {
+function find({ atMs, next }: Times, nowMs: number): number | undefined {
   const latestMs = nowMs + EARLY_MS
   let foundMs = atMs
   for (let lateMs = SECOND_MS; next !== undefined && lateMs <= LATE_MS_MAX; lateMs *= 2) {

@@ -48,6 +48,7 @@ const NOT_TAKEN_OVER: Turn = {
 }
 
 const clock = realClock()
+const wallMs = () => clock.now() + clock.wallOffset()
 
 /** An object that only wraps a node has no logger, so its warnings go to the process. */
 export function loggerOf(node: Node): Logger {
@@ -87,6 +88,8 @@ export class ScheduledJob implements Follower {
   readonly #abortByPlannedMs = new Map<number, AbortController | undefined>()
   /** Makes a call in the async context in which the job was set up. */
   readonly #inContext = bindContext((call: () => void) => call())
+  /** The Unix time of the latest call, or else of the setup. */
+  #calledMs = wallMs()
   #lastPlannedMs: number | undefined
   #latestTickMs = Number.NEGATIVE_INFINITY
   #isHiddenReported = false
@@ -110,12 +113,13 @@ export class ScheduledJob implements Follower {
 
   /** Errors of the job reach the scheduler, and those of the cluster go to `onSkip`. */
   async run(fromScheduler: readonly unknown[], start: Start): Promise<void> {
-    const schedule = scheduleOf(fromScheduler)
-    const nowMs = clock.now() + clock.wallOffset()
+    const nowMs = wallMs()
+    const schedule = scheduleOf(fromScheduler, { nowMs, sinceMs: this.#calledMs })
+    this.#calledMs = nowMs
     this.#warnOfExtraRuns(schedule, nowMs)
     const { noOverlap = schedule.noOverlap === true, takeOver } = this.#options
     const atMs = this.#timeOf(schedule, nowMs)
-    const dueMs = this.#now() - delayMs(atMs, nowMs)
+    const dueMs = this.#now() - delayMs(atMs, wallMs())
     const due: DueRun = { job: this.#name, plannedMs: atMs, dueMs, noOverlap, start, errors: [] }
     this.#latestTickMs = Math.max(this.#latestTickMs, atMs)
     // A clock that is behind starts a run that this member has found already.
@@ -157,6 +161,13 @@ export class ScheduledJob implements Follower {
       warn(
         'a process that starts later adds runs to maxRuns or maxExecutions',
         `${this.#name}; end the job at a date instead`,
+        this.#name,
+      )
+    }
+    if (schedule.isUnaligned) {
+      warn(
+        'this croner counts an interval from the start of each process, so each of them may run the job',
+        `${this.#name}; install croner 9.1 or later`,
         this.#name,
       )
     }

@@ -2,19 +2,24 @@
 
 import { configError, isObject } from '../../host/base/texts.ts'
 import { checkAppVersion } from '../versions.ts'
+import { countsFromStartAt, type IntervalJob, tickOf } from './croner-interval.ts'
+import { type Next, plannedMs, type Times } from './planned-time.ts'
 
-/** The first planned time after another one, both as Unix time. */
-export type Next = (afterMs: number) => number | undefined
+/** The times of a call, as Unix time. */
+interface Call {
+  readonly nowMs: number
+  /** That of the previous call of this job, or else of its setup. */
+  readonly sinceMs: number
+}
 
-export interface Schedule {
-  /** The planned time of this run, if the scheduler states it. */
-  readonly atMs?: number
-  readonly next?: Next
+export interface Schedule extends Times {
   /** The scheduler starts no run while another one is at work. */
   readonly noOverlap?: boolean
   readonly onOverlap?: () => unknown
   /** The least time between runs, if each process counts it from its own start. */
   readonly intervalMs?: number
+  /** The scheduler ignores `startAt` when it counts an interval, so each process has other ticks. */
+  readonly isUnaligned?: boolean
   /** Each process ends the job after so many of its own calls. */
   readonly runsMax?: number | undefined
 }
@@ -31,7 +36,7 @@ export interface CronJob {
   }
 }
 
-interface CronerJob {
+interface CronerJob extends IntervalJob {
   readonly constructor: new (plan: string | Date, options: object) => CronerJob
   readonly options: {
     readonly protect?: boolean | ((job: CronerJob) => unknown)
@@ -40,7 +45,7 @@ interface CronerJob {
     readonly startAt?: unknown
   }
   /** Only versions from 10 on have a method for the single date. */
-  readonly _states?: { readonly once?: { readonly getDate: () => Date } }
+  readonly _states?: IntervalJob['_states'] & { readonly once?: { readonly getDate: () => Date } }
   readonly getPattern: () => string
   readonly nextRun: (after: Date) => Date | null
 }
@@ -56,9 +61,9 @@ interface NodeCronContext {
 }
 
 /** The schedule of the first of these values that comes from a known scheduler. */
-export function scheduleOf(candidates: readonly unknown[]): Schedule {
+export function scheduleOf(candidates: readonly unknown[], call: Call): Schedule {
   for (const one of candidates.filter(isObject)) {
-    if ('getPattern' in one && 'nextRun' in one) return ofCroner(one as CronerJob)
+    if ('getPattern' in one && 'nextRun' in one) return ofCroner(one as CronerJob, call)
     if ('cronTime' in one && isObject(one.cronTime)) return ofCron(one as CronJob)
     if ('triggeredAt' in one && 'date' in one && one.date instanceof Date)
       return ofNodeCron(one as NodeCronContext)
@@ -74,19 +79,29 @@ export function checkCronVersion({ cronTime }: CronJob): void {
 }
 
 /** The job itself has no next run once its last one has begun, so a copy without limits is asked. */
-function ofCroner(job: CronerJob): Schedule {
+function ofCroner(job: CronerJob, call: Call): Schedule {
   checkAppVersion('croner')
   const { protect, interval = 0, maxRuns, startAt } = job.options
   const limits = { name: undefined, maxRuns: undefined, startAt: undefined, stopAt: undefined }
   const plan = job._states?.once?.getDate() ?? job.getPattern()
   const copy = new job.constructor(plan, { ...job.options, ...limits, interval: 0 })
+  const next: Next = (afterMs) => copy.nextRun(new Date(afterMs))?.getTime()
+  const hasInterval = Boolean(startAt) && interval > 1 && typeof plan === 'string'
   return {
-    next: (afterMs) => copy.nextRun(new Date(afterMs))?.getTime(),
+    next,
+    ...(hasInterval ? ofInterval(job, next, call) : {}),
     noOverlap: Boolean(protect),
     onOverlap: () => typeof protect === 'function' && protect(job),
     intervalMs: startAt ? 0 : interval * 1000,
     runsMax: maxRuns,
   }
+}
+
+/** A late tick gets the time that its pattern gives to a punctual one, as members of 0.8 compute it. */
+function ofInterval(job: CronerJob, next: Next, { nowMs, sinceMs }: Call): Schedule {
+  if (!countsFromStartAt(job, nowMs)) return { isUnaligned: true }
+  const tickMs = tickOf(job, nowMs, sinceMs)
+  return tickMs === undefined ? {} : { atMs: plannedMs({ next }, tickMs) }
 }
 
 function ofNodeCron({ date, task }: NodeCronContext): Schedule {

@@ -1,0 +1,128 @@
+// Jobs of croner with `startAt` and an `interval`, on each version that counts their ticks in another way.
+// croner runs on fake timers, which advance together with the virtual time of the cluster.
+
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { runOnce, type ScheduledRun } from '../../src/adapters/once.ts'
+import { warn } from '../../src/adapters/warn.ts'
+import { type SimCluster, simCluster } from '../../src/testing/index.ts'
+import { load } from './support/project.ts'
+
+vi.mock('../../src/adapters/warn.ts')
+
+const THREE = Date.parse('2026-12-22T03:00:00Z')
+const EACH_SECOND = '* * * * * *'
+const STEP_MS = 100
+/** Ticks at 3:00:06, 3:00:12 and so on. */
+const EVERY_6_S = { startAt: new Date(THREE - 60_000), interval: 6 }
+
+let cluster: SimCluster
+/** The planned seconds of the runs, counted from three o'clock. */
+let runs: number[]
+
+beforeEach(async () => {
+  vi.mocked(warn).mockReset().mockReturnValue(true)
+  vi.useFakeTimers({ now: THREE + 100, toFake: ['Date', 'setTimeout', 'clearTimeout'] })
+  cluster = await simCluster({ nodes: 3, seed: 1 })
+  await cluster.run(10_000)
+  runs = []
+})
+afterEach(async () => {
+  await cluster.close()
+  vi.useRealTimers()
+})
+
+async function advance(ms: number): Promise<void> {
+  for (let at = 0; at < ms; at += STEP_MS) {
+    await vi.advanceTimersByTimeAsync(STEP_MS)
+    await cluster.run(STEP_MS)
+  }
+}
+
+function jobOn(member: string): (job: unknown) => Promise<void> {
+  const note = ({ date }: ScheduledRun) => runs.push((date.getTime() - THREE) / 1000)
+  return runOnce(cluster.node(member), 'report', note, { withSignal: true })
+}
+
+function delayed(job: (self: unknown) => unknown, ms: number) {
+  return (self: unknown) => void setTimeout(() => job(self), ms)
+}
+
+describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
+  const { Cron } = load(name)
+
+  test.each([1700, 5000])('a tick that is %i ms late does not run again', async (lateMs) => {
+    new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n1'))
+    new Cron(EACH_SECOND, { ...EVERY_6_S }, delayed(jobOn('n2'), lateMs))
+    await advance(23_500)
+    expect(runs).toEqual([6, 12, 18])
+    expect(warn).not.toHaveBeenCalled()
+  })
+
+  test('a late tick runs for its planned time if no other member had one', async () => {
+    new Cron(EACH_SECOND, { ...EVERY_6_S }, delayed(jobOn('n1'), 1700))
+    await advance(15_000)
+    expect(runs).toEqual([6, 12])
+  })
+
+  test.each([
+    [EACH_SECOND, { startAt: new Date(THREE - 59_300), interval: 4 }],
+    [EACH_SECOND, { startAt: new Date(THREE + 2700), interval: 4 }],
+    ['*/5 * * * * *', { startAt: new Date(THREE - 58_000), interval: 7 }],
+  ])('a punctual tick of %s with %j has the key of its second', async (pattern, options) => {
+    const seconds: number[] = []
+    const job = jobOn('n1')
+    new Cron(pattern, { ...options }, (self: unknown) => {
+      seconds.push(Math.floor((Date.now() - THREE) / 1000))
+      return job(self)
+    })
+    await advance(21_400)
+    expect(seconds.length).toBeGreaterThan(1)
+    expect(runs).toEqual(seconds)
+  })
+
+  test('trigger() runs after a tick, in a paused job, and on a member that started later', async () => {
+    const ticking = new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n1'))
+    const paused = new Cron(EACH_SECOND, { ...EVERY_6_S, paused: true }, jobOn('n2'))
+    await advance(7000)
+    const later = new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n3'))
+    for (const job of [ticking, paused, later]) {
+      await cluster.complete(job.trigger())
+      await advance(1000)
+    }
+    expect(runs).toEqual([6, 7, 8, 9])
+  })
+
+  test('a tick that is five minutes late causes a warning, unlike a call by hand', async () => {
+    const job = jobOn('n1')
+    const hourly = new Cron(EACH_SECOND, { startAt: new Date(THREE), interval: 3600 }, job)
+    vi.setSystemTime(THREE + 3_900_000)
+    await cluster.complete(job(hourly))
+    vi.setSystemTime(THREE + 4_000_000)
+    await cluster.complete(hourly.trigger())
+    expect(runs).toEqual([3600, 4000])
+    expect(vi.mocked(warn).mock.calls.flat()).toEqual([
+      expect.stringContaining('may run twice'),
+      expect.any(String),
+      'report',
+    ])
+  })
+})
+
+test('with croner 11.2, trigger() runs in a job that was paused during the last tick', async () => {
+  const { Cron } = load('croner-11.2')
+  new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n1'))
+  const paused = new Cron(EACH_SECOND, { ...EVERY_6_S, paused: true }, jobOn('n2'))
+  await advance(8000)
+  paused.resume()
+  await cluster.complete(paused.trigger())
+  expect(runs).toEqual([6, 8])
+})
+
+test('croner 9.0 still runs the job, and a warning names the version that aligns the processes', async () => {
+  const { Cron } = load('croner-9.0')
+  await advance(1000)
+  new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n1'))
+  await advance(7000)
+  expect(runs).toEqual([7])
+  expect(warn).toHaveBeenCalledWith(expect.any(String), expect.stringContaining('9.1'), 'report')
+})
