@@ -25,6 +25,7 @@ const isBase = below(
   'src/core/contract/errors.ts',
   'src/core/wire/state-limits.ts',
   'src/host/base/clock.ts',
+  'src/host/base/copies.ts',
   'src/host/base/thrown.ts',
   'src/host/base/visible.ts',
 )

@@ -2,6 +2,7 @@
 // check them. The owner of a client's key counts; none of the packages is imported.
 
 import type { Node } from '../host/api/node-api.ts'
+import { ofNode } from '../host/base/copies.ts'
 import { checkText } from '../host/base/texts.ts'
 import { type WhenLateOptions, wantsEstimates } from './limits/estimates.ts'
 import { type FastifyLimitOptions, FastifyLimitStore } from './limits/fastify-store.ts'
@@ -67,16 +68,14 @@ export function fastifyStore(
   }
 }
 
-const nodesWithUnnamedStore = new WeakSet<Node>()
-
 /** A second plugin may have another `nameSpace`, which its store cannot see. */
 function noteUnnamedStore(node: Node): void {
-  if (nodesWithUnnamedStore.has(node)) {
+  const stores = ofNode(node, 'unnamed stores of Fastify', () => ({ count: 0 }))
+  if (stores.count++ > 0) {
     const advice =
       'the nameSpace of the plugin has no effect; use fastifyStore(node, { nameSpace })'
     warn('two plugins of @fastify/rate-limit share their counts', advice)
   }
-  nodesWithUnnamedStore.add(node)
 }
 
 /**

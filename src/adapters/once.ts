@@ -3,6 +3,7 @@
 
 import type { Node } from '../host/api/node-api.ts'
 import { checkCount, checkFunction, checkText, readFlag } from '../host/base/arguments.ts'
+import { ofProcess } from '../host/base/copies.ts'
 import { warnOfNames } from '../host/base/option-names.ts'
 import { checkNode } from '../host/base/texts.ts'
 import { checkLease } from '../host/once/checks.ts'
@@ -190,4 +191,4 @@ function fireWith(run: ScheduledRun, job: RegisteredJob, fire: () => unknown): u
   }
 }
 
-const wrapped = new WeakSet<RegisteredJob>()
+const wrapped = ofProcess('wrapped jobs of cron', () => new WeakSet<RegisteredJob>())

@@ -2,12 +2,11 @@
 
 import { MESSAGE_NAME_BYTES_MAX } from '../core/base/limits.ts'
 import type { Node } from '../host/api/node-api.ts'
+import { ofNode } from '../host/base/copies.ts'
 import { type AdapterTopic, NO_RECEIPTS } from './publish.ts'
 import { shortName } from './short-name.ts'
 import { unpackValue } from './values.ts'
 import { warn } from './warn.ts'
-
-const namesByNode = new WeakMap<Node, Set<string>>()
 
 type Receive = (value: unknown, from: string) => void
 
@@ -21,7 +20,7 @@ export class Relay {
   /** With `receipts`, the node's meta names the topic even in a large cluster, so that questions wait for it. */
   constructor(node: Node, name: string, receive: Receive, { receipts = false } = {}) {
     this.topic = node.topic(shortName(name, MESSAGE_NAME_BYTES_MAX), NO_RECEIPTS)
-    this.#names = namesByNode.get(node) ?? new Set()
+    this.#names = ofNode(node, 'topics of adapters', () => new Set())
     if (this.#names.has(this.topic.name)) {
       const advice = 'give each its own node, or its own `key` or `name`'
       warn(
@@ -30,7 +29,7 @@ export class Relay {
         name,
       )
     }
-    namesByNode.set(node, this.#names.add(this.topic.name))
+    this.#names.add(this.topic.name)
     this.subscribed = (receipts ? node.topic(this.topic.name) : this.topic)
       .subscribe(({ from, payload }) =>
         this.#isOpen && from !== node.name ? receive(unpackValue(payload), from) : undefined,

@@ -22,6 +22,7 @@ import {
   readSeeds,
   readTags,
 } from './base/arguments.ts'
+import { ITSELF, VALUES, type Values } from './base/copies.ts'
 import { IS_LEAVING } from './base/is-leaving.ts'
 import { trimList } from './base/lists.ts'
 import { namedError } from './base/named-error.ts'
@@ -67,6 +68,8 @@ class Hearsay implements Node {
   readonly acquire: Node['acquire']
   readonly holder: Node['holder']
   readonly presence: Node['presence']
+  readonly [ITSELF] = (): this => this
+  readonly [VALUES]: Values = new Map()
   readonly [TABLES]: Tables
   readonly [OPEN_RUNS]: OpenRuns
   readonly [ACTIVITY]: Activity
@@ -140,8 +143,9 @@ class Hearsay implements Node {
    */
   start(): void {}
 
+  // In a getter, `this` may be a proxy, which has no private fields.
   get address(): string {
-    return this.#runtime.address
+    return this[ITSELF]().#runtime.address
   }
 
   // ---- reading ------------------------------------------------------------------------
@@ -269,7 +273,7 @@ class Hearsay implements Node {
   }
 
   get [IS_LEAVING](): boolean {
-    return this.#runtime.isLeaving
+    return this[ITSELF]().#runtime.isLeaving
   }
 
   readonly close = (): Promise<void> => this.#runtime.close()

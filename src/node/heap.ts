@@ -1,5 +1,6 @@
 // Sizes the budget of hearsay's tables from the limit of the heap. All nodes of a thread share it.
 
+import { ofProcess } from '../host/base/copies.ts'
 import { Budget } from '../host/index.ts'
 
 const MIB = 1_048_576
@@ -9,13 +10,11 @@ const SEMI_SPACES = 3
 const YOUNG_SHARE = 0.15
 const YOUNG_BYTES_MAX = 192 * MIB
 
-let shared: Budget | undefined
-
 /** A part of the budget for one node, which closes it at its end. */
 export function nodeBudget(): Budget {
   // Bun has no limit of the heap. Reading it loads two modules, which most programs never need.
-  shared ??= new Budget(process.versions.bun ? undefined : () => BUDGET_SHARE * readOldBytes())
-  return shared.part()
+  const bytesMax = process.versions.bun ? undefined : () => BUDGET_SHARE * readOldBytes()
+  return ofProcess('budget of the heap', () => new Budget(bytesMax)).part()
 }
 
 function readOldBytes(): number {

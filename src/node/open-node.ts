@@ -14,6 +14,7 @@ import {
 } from '../core/index.ts'
 import type { Cipher } from '../core/wire/index.ts'
 import { bindContext } from '../host/async/context.ts'
+import { ofProcess } from '../host/base/copies.ts'
 import {
   type Clock,
   isObject,
@@ -212,11 +213,12 @@ function logMissingSeeds({ seeds, aloneAfterMs }: Plan, logger: Logger): void {
 }
 
 /** All nodes share one listener, since Node.js warns of more than ten. */
-const exitListeners = new Set<() => void>()
-
-function callExitListeners(): void {
-  for (const listener of exitListeners) listener()
-}
+const { exitListeners, callExitListeners } = ofProcess('exit listeners', () => ({
+  exitListeners: new Set<() => void>(),
+  callExitListeners: (): void => {
+    for (const listener of exitListeners) listener()
+  },
+}))
 
 function onExit(listener: () => void): () => void {
   if (exitListeners.add(listener).size === 1) process.on('exit', callExitListeners)

@@ -3,6 +3,7 @@
 // So this file also watches Nest's logger, and the async context says which run an error belongs to.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { ofProcess } from '../../host/base/copies.ts'
 
 type Callback = (this: unknown, ...args: unknown[]) => unknown
 
@@ -17,9 +18,11 @@ interface Run {
 const SCHEDULER = 'Scheduler'
 const PENDING = Symbol('pending')
 
-const current = new AsyncLocalStorage<Run>()
-const watched = new WeakSet<object>()
-let runningCount = 0
+const { current, watched, running } = ofProcess('runs of Nest', () => ({
+  current: new AsyncLocalStorage<Run>(),
+  watched: new WeakSet<object>(),
+  running: new Set<Run>(),
+}))
 
 /** The registry has a logger of the same class as the scheduler. Its lines stay as they are. */
 export function watchLogger(registry: object): void {
@@ -49,7 +52,7 @@ export function fireWatched(job: object, fire: () => unknown) {
   const run: Run = { hasThrown: false, callbacks: [] }
   const callbacks: unknown = Reflect.get(job, '_callbacks')
   if (Array.isArray(callbacks)) Reflect.set(job, '_callbacks', callbacks.map(watchCallback))
-  runningCount++
+  running.add(run)
   const fired = current.run(run, async () => fire())
   return { fired, hasThrown: outcomeOf(run, fired) }
 }
@@ -57,8 +60,9 @@ export function fireWatched(job: object, fire: () => unknown) {
 async function outcomeOf(run: Run, fired: Promise<unknown>): Promise<boolean> {
   await Promise.allSettled([fired])
   const results = await Promise.allSettled(run.callbacks)
+  running.delete(run)
   // Before Node.js 24, an enabled storage slows each promise of the process.
-  if (--runningCount === 0) current.disable()
+  if (running.size === 0) current.disable()
   if (run.hasThrown || (await run.wasCaught)) return true
   return results.some(({ status }) => status === 'rejected')
 }

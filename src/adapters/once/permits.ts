@@ -2,6 +2,7 @@
 // never run, so the member that has taken the key permits one such call.
 
 import type { Node } from '../../host/api/node-api.ts'
+import { ofNode } from '../../host/base/copies.ts'
 import type { ScheduledRun } from './options.ts'
 
 interface Permit {
@@ -10,20 +11,19 @@ interface Permit {
 }
 
 const VALID_MS = 60_000
-const permitsByNode = new WeakMap<Node, Map<string, Permit>>()
+const permitsOf = (node: Node) => ofNode(node, 'permits of jobs', () => new Map<string, Permit>())
 
 export function grantPermit(node: Node, name: string, run: ScheduledRun): void {
-  const permits = permitsByNode.get(node) ?? new Map<string, Permit>()
+  const permits = permitsOf(node)
   clearTimeout(permits.get(name)?.timer)
   permits.set(name, { run, timer: setTimeout(() => permits.delete(name), VALID_MS).unref() })
-  permitsByNode.set(node, permits)
 }
 
 /** The run that the permit is for; undefined if there is none. */
 export function takePermit(node: Node, name: string): ScheduledRun | undefined {
-  const permits = permitsByNode.get(node)
-  const permit = permits?.get(name)
+  const permits = permitsOf(node)
+  const permit = permits.get(name)
   clearTimeout(permit?.timer)
-  permits?.delete(name)
+  permits.delete(name)
   return permit?.run
 }

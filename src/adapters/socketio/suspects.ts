@@ -3,13 +3,12 @@
 
 import type { Node } from '../../host/api/node-api.ts'
 import { nextIteration, pause, waitAtMost } from '../../host/async/waiting.ts'
+import { ofNode } from '../../host/base/copies.ts'
 import type { TableHost } from '../../host/hand-over/table.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
 
 /** Each check takes a place in the blocked server's queue of connections, so they are rare. */
 const CHECK_EVERY_MS = 1000
-
-const suspectsByNode = new WeakMap<Node, Suspects>()
 
 /** `mayRun`: its process was blocked until it failed, or it is a worker, which cannot be checked. */
 type OnGone = (name: string, mayRun: boolean) => void
@@ -34,9 +33,7 @@ export class Suspects {
   }
 
   static of(node: Node): Suspects {
-    const suspects = suspectsByNode.get(node) ?? new Suspects(node)
-    suspectsByNode.set(node, suspects)
-    return suspects
+    return ofNode(node, 'suspects of Socket.IO', () => new Suspects(node))
   }
 
   /** Whether a question should wait for this member. */

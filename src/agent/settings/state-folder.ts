@@ -6,6 +6,7 @@ import { accessSync, constants, lstatSync, readdirSync, rmSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import * as v from 'valibot'
+import { ofProcess } from '../../host/base/copies.ts'
 import { makeFolders, nearestFolder } from '../../node/folders.ts'
 import { isSameBoot, macBootMs, processTable } from '../../node/machine.ts'
 import { codeOf, type Environment } from '../contract.ts'
@@ -88,7 +89,7 @@ export function enterAgent(folder: string, entry: NewEntry): () => void {
 }
 
 /** Entries of this process: an application may serve several nodes. */
-const entered = new Set<string>()
+const entered = ofProcess('entries of agents', () => new Set<string>())
 
 function freeId(agents: string, pid: number): string {
   let id = String(pid)

@@ -3,13 +3,15 @@
 // listener, which makes all calls. It is removed with the last call, since Node.js never frees a
 // combined signal that has a listener.
 
+import { ofProcess } from '../base/copies.ts'
+
 /**
  * The reason of aborts that no application sees. Without one, each abort makes a `DOMException`, which Node.js
  * enters in a table that never shrinks.
  */
 export const ENDED = new Error('this work has ended')
 
-const callsBySignal = new WeakMap<AbortSignal, Calls>()
+const callsBySignal = ofProcess('calls of signals', () => new WeakMap<AbortSignal, Calls>())
 
 /** Calls `call` once when the signal aborts. Returns a function that cancels this. */
 export function onAbort(signal: AbortSignal, call: () => void): () => void {

@@ -2,6 +2,7 @@
 // gets more time if the application's turns are long. A fixed time would leave it an ever smaller share.
 
 import type { Millis } from '../../core/index.ts'
+import { ofProcess } from '../base/copies.ts'
 import type { Turn, TurnMeter } from './turn-meter.ts'
 
 /** The time beside short turns. */
@@ -17,12 +18,11 @@ const FADE = 0.9
 const JITTER = 1.5
 
 /** The time of all slices of this thread. If one counted another as a turn, they would lengthen each other. */
-let spentMs: Millis = 0
-let readingMs: Millis = 0
+const thread = ofProcess('time of slices', () => ({ spentMs: 0, readingMs: 0 }))
 
 /** Notes the time that it took to read a burst, which is no turn of the application either. */
 export function noteReading(tookMs: Millis): void {
-  readingMs += tookMs
+  thread.readingMs += tookMs
 }
 
 /** The end of a slice that has left work undone. */
@@ -61,8 +61,8 @@ export class Slice {
     this.#startMs = nowMs
     this.#cut = undefined
     if (cut === undefined) return SLICE_MS / sharers
-    const othersMs = spentMs - cut.spentMs
-    const turnMs = nowMs - cut.atMs - othersMs - (readingMs - cut.readingMs)
+    const othersMs = thread.spentMs - cut.spentMs
+    const turnMs = nowMs - cut.atMs - othersMs - (thread.readingMs - cut.readingMs)
     // One long turn among short ones, as for a garbage collection, must not cause a longer block still.
     const usualMs = Math.min(turnMs, this.#lastTurnMs)
     this.#lastTurnMs = turnMs
@@ -95,10 +95,10 @@ export class Slice {
 
   end(nowMs: Millis, isBehind: boolean): void {
     const tookMs = nowMs - this.#startMs
-    spentMs += tookMs
+    thread.spentMs += tookMs
     this.#startMs = nowMs
     const goesOn = this.#meter?.hasOpenCalls === true
-    if (isBehind) this.#cut = { atMs: nowMs, spentMs, readingMs, tookMs, goesOn }
+    if (isBehind) this.#cut = { atMs: nowMs, tookMs, goesOn, ...thread }
     else this.#work = undefined
   }
 }

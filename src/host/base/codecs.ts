@@ -3,6 +3,7 @@
 // that.
 
 import type { Codec } from '../api/shared-api.ts'
+import { ofProcess } from './copies.ts'
 import { exactJson } from './json.ts'
 import { checkUnicode, configError, isObject, show } from './texts.ts'
 
@@ -30,16 +31,17 @@ function asciiOf(bytes: Uint8Array): string | undefined {
  * for those that JSON would change.
  */
 function json<T>(): Codec<T> {
-  return { encode: encodeJson, decode: decodeJson }
+  return { ...builtIn.json }
 }
 
-// One function for all, because codecs are compared by their functions.
-const encodeJson = (value: unknown) => encoder.encode(exactJson('value', value))
-const decodeJson = (bytes: Uint8Array) => JSON.parse(textOf(bytes))
+const jsonCodec = {
+  encode: (value: unknown) => encoder.encode(exactJson('value', value)),
+  decode: (bytes: Uint8Array) => JSON.parse(textOf(bytes)),
+}
 
 /** Text as UTF-8. */
 function text(): Codec<string> {
-  return textCodec
+  return builtIn.text
 }
 
 const textCodec: Codec<string> = {
@@ -55,7 +57,7 @@ const textCodec: Codec<string> = {
 
 /** Bytes as they are; copied both ways. */
 function bytes(): Codec<Uint8Array> {
-  return bytesCodec
+  return builtIn.bytes
 }
 
 const bytesCodec: Codec<Uint8Array> = {
@@ -65,6 +67,9 @@ const bytesCodec: Codec<Uint8Array> = {
   },
   decode: (value) => Uint8Array.from(value),
 }
+
+/** Codecs are compared by their functions, so all copies of the package use the same ones. */
+const builtIn = ofProcess('codecs', () => ({ json: jsonCodec, text: textCodec, bytes: bytesCodec }))
 
 /**
  * The codecs that come with hearsay: `json()`, `text()` and `bytes()`.
@@ -76,7 +81,11 @@ export const codecs = { json, text, bytes }
 
 /** Whether a codec decodes with one of these functions, which neither change nor keep their input. */
 export function isBuiltInCodec({ decode }: Pick<Codec<unknown>, 'decode'>): boolean {
-  return decode === decodeJson || decode === textCodec.decode || decode === bytesCodec.decode
+  return (
+    decode === builtIn.json.decode ||
+    decode === builtIn.text.decode ||
+    decode === builtIn.bytes.decode
+  )
 }
 
 /** The codec in the options of a call; JSON if left out. */

@@ -5,6 +5,7 @@ import { MINUTE_MS } from '../../core/base/log-gate.ts'
 import type { Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from './clock.ts'
+import { ofProcess } from './copies.ts'
 
 /** The interval of a warning that is not repeated. */
 export const ONCE = Number.POSITIVE_INFINITY
@@ -13,7 +14,10 @@ const SUBJECTS_MAX = 20
 const ONCE_SUBJECTS_MAX = 1000
 
 /** For each log and text, the times at which its subjects may appear again, the earliest first. */
-const quietByLog = new WeakMap<object, Map<string, Map<string, Millis>>>()
+const quietByLog = ofProcess(
+  'quiet warnings',
+  () => new WeakMap<object, Map<string, Map<string, Millis>>>(),
+)
 
 /** Whether this warning may go to this log now. `text` must be one of a fixed set. */
 export function mayWarn(

@@ -4,6 +4,7 @@
 
 import type { Logger } from '../api/node-api.ts'
 import { type Alarm, type Clock, realClock } from '../base/clock.ts'
+import { ofProcess } from '../base/copies.ts'
 import { LineLimit, WINDOW_MS } from './line-limit.ts'
 import { type LogEntry, logText } from './log-text.ts'
 
@@ -81,12 +82,10 @@ export const SILENT: Logger = {
   error: () => {},
 }
 
-let shared: LimitedLog | undefined
-
 /** Warnings and errors of one node, on standard error. */
 export function standardErrorLogger(nameOf: () => string | undefined): Logger {
-  shared ??= new LimitedLog(realClock({ isIdle: true }), { write, onExit })
-  return shared.loggerOf(nameOf)
+  const make = () => new LimitedLog(realClock({ isIdle: true }), { write, onExit })
+  return ofProcess('standard error', make).loggerOf(nameOf)
 }
 
 let writing = 0

@@ -11,6 +11,7 @@ import type { Millis } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
 import { ENDED } from '../async/on-abort.ts'
 import { pause } from '../async/waiting.ts'
+import { partOf } from '../base/copies.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { Part } from '../base/part.ts'
 import type { HandOver } from '../hand-over/hand-over.ts'
@@ -210,5 +211,5 @@ export class OpenRuns implements Part {
 
 /** Undefined for an object that only wraps a node. */
 export function openRunsOf(node: Node): OpenRuns | undefined {
-  return (node as { readonly [OPEN_RUNS]?: OpenRuns })[OPEN_RUNS]
+  return partOf(node, OPEN_RUNS)
 }

@@ -1,0 +1,50 @@
+// Keeps the state that all copies of this package must share. Bundlers, workspaces and hot reload load a
+// module several times in one process, and each copy has its own variables and classes. Applications also wrap
+// a node in a proxy, which has another identity. So no module keeps such state in a variable or a `WeakMap` of its own.
+//
+// The first copy that asks for a name makes its value, and later releases may receive that value. So give a
+// value a new name if its shape changes, and never test it with `instanceof`.
+
+/** The method of a node that returns the node itself. Deep proxies wrap each object that they return, but no result of a call. */
+export const ITSELF: unique symbol = Symbol.for('hearsay.itself')
+/** The property with the named values, of a node and of `globalThis`. */
+export const VALUES: unique symbol = Symbol.for('hearsay.values')
+
+export type Values = Map<string, unknown>
+
+/** A property of the node behind any proxy or wrapper. Undefined if an imitation or an earlier release lacks it. */
+export function partOf<T>(node: object, key: symbol): T | undefined {
+  const given = Object(node)
+  return (given[ITSELF]?.() ?? given)[key]
+}
+
+/** The value of this name that belongs to a node. It is freed with the node. */
+export function ofNode<T>(node: object, name: string, make: () => T): T {
+  return kept(partOf<Values>(node, VALUES) ?? valuesBeside(node), name, make)
+}
+
+/** The value of this name that belongs to the thread. */
+export function ofProcess<T>(name: string, make: () => T): T {
+  const all = globalThis as { [VALUES]?: Values }
+  all[VALUES] ??= new Map()
+  return kept(all[VALUES], name, make)
+}
+
+/** For an imitation, and for a node of an earlier release. Its promise `closed` is the same behind each proxy. */
+function valuesBeside(node: object): Values {
+  const { closed } = Object(node)
+  const byNode = ofProcess('values of other nodes', () => new WeakMap<object, Values>())
+  return kept(byNode, Object(closed ?? node), () => new Map())
+}
+
+function kept<Key, T>(
+  values: { get(key: Key): unknown; set(key: Key, value: NoInfer<T>): unknown },
+  key: Key,
+  make: () => T,
+): T {
+  const known = values.get(key) as T | undefined
+  if (known !== undefined) return known
+  const made = make()
+  values.set(key, made)
+  return made
+}
