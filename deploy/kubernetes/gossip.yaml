@@ -35,5 +35,8 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: { gossip: shop }
-    # store.yaml has its own budget, and Kubernetes cannot evict a pod that has two.
-    matchExpressions: [{ key: app, operator: NotIn, values: [hearsay-store] }]
+    matchExpressions:
+      # store.yaml has its own budget, and Kubernetes cannot evict a pod that has two.
+      - { key: app, operator: NotIn, values: [hearsay-store] }
+      # A Job has no number of replicas. One of its pods, even a finished one, would block all evictions.
+      - { key: batch.kubernetes.io/job-name, operator: DoesNotExist }

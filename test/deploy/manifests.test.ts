@@ -25,6 +25,7 @@ describe.skipIf(isImpossible('etcd', 'kube-apiserver', 'kubectl'))('the API serv
 
   test.each([
     'deploy/kubernetes',
+    'deploy/kubernetes-cron.yaml',
     'deploy/kubernetes-restore.yaml',
     'examples/service/kubernetes.yaml',
   ])('accepts %s under the standard restricted', async (path) =>

@@ -28,11 +28,15 @@ const API = {
     ...[`--advertise-address=${Machine.address}`, '--kubelet-preferred-address-types=InternalIP'],
   ],
 }
+const MANAGER = [
+  ...[ACCESS, '--leader-elect=false', '--authentication-skip-lookup'],
+  '--service-account-private-key-file=accounts.key',
+]
+/** These only read and write objects. Those for volumes would create folders on the host. */
+const CONTROLLERS =
+  'deployment,replicaset,statefulset,job,disruption,garbagecollector,serviceaccount'
 const NODE = {
-  'kube-controller-manager': [
-    ...[ACCESS, '--leader-elect=false', '--authentication-skip-lookup'],
-    '--service-account-private-key-file=accounts.key',
-  ],
+  'kube-controller-manager': MANAGER,
   'kube-scheduler': [ACCESS, '--leader-elect=false', '--authentication-skip-lookup'],
   coredns: ['-conf', 'Corefile'],
   kubelet: [
@@ -60,9 +64,16 @@ export class Kubernetes {
     await this.run('label', 'namespace', 'shop', ...strict)
   }
 
+  /** Also starts the controllers that create pods and compute budgets. No kubelet runs those pods. */
+  async startControllers(): Promise<void> {
+    await this.startApi()
+    this.#serve({ 'kube-controller-manager': [...MANAGER, `--controllers=${CONTROLLERS}`] })
+    await this.run('wait', '--for=create', 'serviceaccount/default', '--timeout=5m')
+  }
+
   /** Asks once to evict a pod, where `kubectl` would retry. Resolves with the answer. */
-  async evict(name: string): Promise<string> {
-    const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } }
+  async evict(name: string, deleteOptions: { dryRun?: ['All'] } = {}): Promise<string> {
+    const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name }, deleteOptions }
     const url = `https://127.0.0.1:6443/api/v1/namespaces/shop/pods/${name}/eviction`
     const words = ['--insecure', '--oauth2-bearer', TOKEN, '--json', JSON.stringify(body), url]
     return (await this.#machine.run('curl', words)).stdout
