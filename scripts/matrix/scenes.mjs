@@ -1,16 +1,24 @@
 // Says what a reader does with each program of the guide and with the agent, and what must follow.
 
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 
-/** The code of the programs by their file names: those of the guide, and the README's chat. */
+const inRepository = (path) => new URL(`../../${path}`, import.meta.url)
+const read = (path) => readFileSync(inRepository(path), 'utf8')
+
+/** The code of the programs by their file names: those of the guides, the README's chat and the complete service. */
 export function printedPrograms() {
   const chat = programsOf('README.md').filter(([name]) => name === 'hello.mjs')
-  return new Map([...chat, ...programsOf('docs/guide.md')])
+  const guides = readdirSync(inRepository('docs/guide')).map((name) => `docs/guide/${name}`)
+  const pages = ['docs/guide.md', ...guides, 'docs/production/health-checks.md']
+  const service = readdirSync(inRepository('examples/service'))
+    .filter((name) => name.endsWith('.mjs'))
+    .map((name) => [name, read(`examples/service/${name}`)])
+  return new Map([...chat, ...pages.flatMap(programsOf), ...service])
 }
 
 function programsOf(page) {
-  const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8')
+  const text = read(page)
   const blocks = text.matchAll(/^```js\n\/\/ ([\w.-]+\.mjs)\n(.*?)^```$/gms)
   return [...blocks].map(([, name, code]) => [name, code])
 }

@@ -5,12 +5,12 @@ import { dirname, join, relative, resolve } from 'node:path'
 
 /** Folders of the package, and what may be at its top. */
 const SHIPPED =
-  /^(dist|docs|examples|deploy)\/|^(LICENSE|(README|CHANGELOG|CONTRIBUTING|SECURITY)\.md|package\.json)$/
+  /^(dist|docs|examples|deploy)\/|^(LICENSE|(README|CHANGELOG|CONTRIBUTING|SECURITY)\.md|package\.json|llms\.txt)$/
 /** Entry points that browsers can load too, once bundled. */
 const PORTABLE = ['core', 'wire', 'sim', 'state', 'testing']
 
 export function checkContents(folder, manifest) {
-  for (const file of ['LICENSE', 'README.md', 'package.json', 'dist/third-party.txt']) {
+  for (const file of ['LICENSE', 'README.md', 'llms.txt', 'package.json', 'dist/third-party.txt']) {
     if (!existsSync(join(folder, file))) throw new Error(`${file} is missing: see "files"`)
   }
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })

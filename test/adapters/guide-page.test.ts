@@ -5,7 +5,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
-import { programOf } from '../docs/pages.ts'
+import { guideProgram } from '../docs/pages.ts'
 import { PROJECT } from './support/project.ts'
 
 const children: ChildProcess[] = []
@@ -17,7 +17,7 @@ afterEach(() => {
 
 /** Resolves once the program has run to its last line. */
 async function start(name: string, ...seeds: readonly string[]) {
-  const code = programOf('docs/guide.md', name)
+  const code = guideProgram(name)
     .code.replace("'localhost', join: 'localhost'", "'127.0.0.1:0', join: process.argv.slice(2)")
     .replace('port: 8080', 'port: 0')
   // Beside the packages, so that they are found.

@@ -1,17 +1,14 @@
-// The examples of the page "Coming from Redis" run with the real packages, each in a process of its
+// The examples that replace Redis in the manual run with the real packages, each in a process of its
 // own with a node.
 
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { page, redisReplacements } from '../docs/pages.ts'
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url))
-const page = readFileSync(path('../../docs/redis.md'), 'utf8')
-/** Without the lines for Redis. */
-const examples = [...page.matchAll(/^```diff\n([\s\S]*?)^```$/gm)].map(([, lines = '']) =>
-  lines.replaceAll(/^-.*\n/gm, '').replaceAll(/^[ +]/gm, ''),
-)
+const examples = redisReplacements()
 
 const NODE = `import { createNode } from 'hearsay'
 export const node = await createNode({ label: 'redis-page', bind: '127.0.0.1:0', logger: false })
@@ -26,13 +23,15 @@ await node.leave()
 process.exit(0)
 `
 
-test('each node on the page has a key', () => {
-  const calls = page.match(/createNode\(.*/g) ?? []
-  expect(calls).not.toEqual([])
-  for (const call of calls) expect(call).toContain('keyring')
-})
+test.each(['docs/guide.md', 'docs/adapters/nextjs.md'])(
+  'the node to copy in %s has a key',
+  (path) => {
+    const first = page(path).blocks.find(({ code }) => code.includes('createNode('))
+    expect(first?.code).toMatch(/createNode\(\{[^}]*keyring/)
+  },
+)
 
-test('the page has examples', () => expect(examples.length).toBeGreaterThan(5))
+test('the pages have examples', () => expect(examples.length).toBeGreaterThan(5))
 
 test.each(examples.map((code, at) => [code.split('\n')[0] ?? '', at, code] as const))(
   '%s …',

@@ -3,14 +3,14 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { programOf } from '../docs/pages.ts'
+import { guideProgram } from '../docs/pages.ts'
 import { NEWEST } from './support/project.ts'
 
 test('the span of a handler is a child of the span of its request', () => {
   // Beside the packages, so that they are found.
   const folder = `${NEWEST}/node_modules/.tracing`
   mkdirSync(folder, { recursive: true })
-  writeFileSync(`${folder}/tracing.mjs`, programOf('docs/guide.md', 'tracing.mjs').code)
+  writeFileSync(`${folder}/tracing.mjs`, guideProgram('tracing.mjs').code)
   cpSync(`${NEWEST}/programs/traced.mjs`, `${folder}/main.mjs`)
   const options = { encoding: 'utf8', timeout: 280_000 } as const
   const output = execFileSync(process.execPath, [`${folder}/main.mjs`], options)

@@ -1,10 +1,10 @@
-// Each adapter fits the types of the package that it is for, also as the page "Coming from Redis"
-// shows it.
+// Each adapter fits the types of the package that it is for, also as the manual shows it.
 
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { redisReplacements } from '../docs/pages.ts'
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url))
 
@@ -19,10 +19,7 @@ test('the adapters compile with the packages', () => {
 })
 
 test('the examples for those who come from Redis compile', () => {
-  const page = readFileSync(path('../../docs/redis.md'), 'utf8')
-  const examples = [...page.matchAll(/^```diff\n([\s\S]*?)^```$/gm)].map(([, lines = '']) =>
-    lines.replaceAll(/^-.*\n/gm, '').replaceAll(/^[ +]/gm, ''),
-  )
+  const examples = redisReplacements()
   expect(examples.length).toBeGreaterThan(5)
   // Beside the packages, so that they are found.
   const folder = 'node_modules/.examples'

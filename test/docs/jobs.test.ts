@@ -2,10 +2,8 @@
 
 import { afterEach, expect, test } from 'vitest'
 import { Machine } from './machine.ts'
-import { type Block, page, programOf } from './pages.ts'
+import { type Block, guideProgram as guide, page } from './pages.ts'
 
-const GUIDE = 'docs/guide.md'
-const guide = (name: string) => programOf(GUIDE, name)
 let machine = new Machine()
 
 afterEach(async () => {
@@ -14,8 +12,8 @@ afterEach(async () => {
 })
 
 /** The lines of the first output that the guide shows below a program. */
-function linesBelow({ line }: Block): readonly string[] {
-  const text = page(GUIDE).blocks.find((one) => one.line > line && one.language === 'text')
+function linesBelow({ page: path, line }: Block): readonly string[] {
+  const text = page(path).blocks.find((one) => one.line > line && one.language === 'text')
   return text?.code.trimEnd().split('\n') ?? []
 }
 

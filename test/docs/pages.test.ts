@@ -1,11 +1,11 @@
 // Tests that the links, commands, flags, scripts and files which the pages name exist.
 
-import { existsSync, readFileSync } from 'node:fs'
-import { dirname, join, normalize } from 'node:path'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { programs } from '../../scripts/programs.mjs'
 import { commonFlags, fullCommandRows, rowOf } from '../../src/agent/catalog.ts'
-import { anchors, codeSpans, files, type Page, page, pages, root } from './pages.ts'
+import { anchors, brokenLinks, codeSpans, files, type Page, page, pages, root } from './pages.ts'
 
 interface Manifest {
   readonly version: string
@@ -23,16 +23,13 @@ function typed({ blocks, ...rest }: Page): readonly string[] {
 }
 
 describe('links', () => {
-  for (const one of all) {
-    test(`of ${one.path} have a target`, () => {
-      const targets = [...one.prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = '']) => target)
-      const own = targets.filter((target) => !/^[a-z]+:/.test(target))
-      expect(own.filter((target) => !leadsSomewhere(one, target))).toEqual([])
-    })
+  const inFolders = ['deploy/README.md', ...exampleReadmes()].map(page)
+  for (const { path, prose } of [...all, ...inFolders]) {
+    test(`of ${path} have a target`, () => expect(brokenLinks(path, prose)).toEqual([]))
   }
 })
 
-test('the pages and anchors of release 0.7.0 still exist: put <a id> above a renamed heading', () => {
+test('the released pages and anchors still exist: leave an <a id> where a heading is renamed or moved', () => {
   const path = join(root, 'test/docs/released-anchors.json')
   const anchorsByPage: Record<string, string> = JSON.parse(readFileSync(path, 'utf8'))
   const lost = Object.entries(anchorsByPage).flatMap(([name, released]) => {
@@ -43,12 +40,9 @@ test('the pages and anchors of release 0.7.0 still exist: put <a id> above a ren
   expect(lost).toEqual([])
 })
 
-function leadsSomewhere(from: Page, target: string): boolean {
-  const [file = '', anchor] = target.split('#')
-  const path = file === '' ? from.path : normalize(join(dirname(from.path), file))
-  if (!existsSync(join(root, path))) return false
-  // Of two headings with one anchor, a link finds only the first.
-  return anchor === undefined || anchors(page(path)).filter((one) => one === anchor).length === 1
+function exampleReadmes(): readonly string[] {
+  const paths = readdirSync(join(root, 'examples')).map((name) => `examples/${name}/README.md`)
+  return ['examples/README.md', ...paths.filter((path) => existsSync(join(root, path)))]
 }
 
 describe('commands in the pages', () => {

@@ -1,7 +1,7 @@
 // Reads the written pages: code blocks, code spans, links and headings. Supports only the Markdown
 // that these pages use.
 
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -71,6 +71,23 @@ export function programOf(path: string, name: string): Block {
   return block
 }
 
+/** The program with this file name, on whichever guide has it. */
+export function guideProgram(name: string): Block {
+  const hasIt = ({ path, text }: Page) =>
+    path.startsWith('docs/') && text.includes(`\n// ${name}\n`)
+  const [first, second] = pages().filter(hasIt)
+  if (first === undefined || second !== undefined) throw new Error(`one page must have ${name}`)
+  return programOf(first.path, name)
+}
+
+/** The blocks that replace Redis, without the lines for Redis. */
+export function redisReplacements(): readonly string[] {
+  const diffs = pages()
+    .filter(({ path }) => /^docs\/(redis|adapters)\//.test(path))
+    .flatMap(({ blocks }) => blocks.filter(({ language }) => language === 'diff'))
+  return diffs.map(({ code }) => code.replaceAll(/^-.*\n/gm, '').replaceAll(/^[ +]/gm, ''))
+}
+
 /** Where the file of an example is written: a folder for each page, under the name that it gives. */
 export function blockPath({ page: path, line, language, code }: Block): string {
   const name = /^\/\/ ([\w.-]+\.m?[jt]s)\n/.exec(code)?.[1] ?? `line-${line}.${language}`
@@ -92,6 +109,23 @@ export function anchors({ prose }: Page): readonly string[] {
       .replaceAll(' ', '-'),
   )
   return [...headings, ...ids]
+}
+
+/** The targets of the links in a text, without those to the web. */
+export function links(text: string): readonly string[] {
+  const targets = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = '']) => target)
+  return targets.filter((target) => !/^[a-z]+:/.test(target))
+}
+
+/** The links of a text that lead nowhere if it stands in the file at this path. */
+export function brokenLinks(from: string, text: string): readonly string[] {
+  return links(text).filter((target) => {
+    const [file = '', anchor] = target.split('#')
+    const path = file === '' ? from : join(dirname(from), file)
+    if (!existsSync(join(root, path))) return true
+    // Of two headings with one anchor, a link finds only the first.
+    return anchor !== undefined && anchors(page(path)).filter((one) => one === anchor).length !== 1
+  })
 }
 
 /** Writes a file for a test, under a folder that Git ignores; answers its path. */

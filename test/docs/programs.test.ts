@@ -6,9 +6,8 @@ import { createServer, type RequestListener, type Server } from 'node:http'
 import { afterEach, describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { Machine } from './machine.ts'
-import { type Block, examples, page, programOf } from './pages.ts'
+import { type Block, examples, guideProgram as guide, page, programOf } from './pages.ts'
 
-const GUIDE = 'docs/guide.md'
 const open: Machine[] = []
 
 afterEach(async () => {
@@ -20,8 +19,6 @@ function machineOf(...parts: ConstructorParameters<typeof Machine>): Machine {
   open.push(machine)
   return machine
 }
-
-const guide = (name: string) => programOf(GUIDE, name)
 
 /** Node's HTTP server, at any free port, whatever a program asks for. */
 function fakeHttp() {
@@ -173,10 +170,6 @@ describe('the guide', () => {
     for (const run of tests) await run()
   })
 
-  test.each(['main.mjs', 'service.mjs', 'jobs.mjs'])('shows %s as the example has it', (name) => {
-    expect(guide(name).code).toBe(`// ${name}\n${page(`examples/service/${name}`).text}`)
-  })
-
   test('answers health checks', async () => {
     const { servers, http } = fakeHttp()
     const machine = machineOf({ modules: { 'node:http': http } })
@@ -192,8 +185,9 @@ describe('the guide', () => {
 })
 
 describe('examples of other pages that start a node', () => {
+  const hasOwnTests = /^README|^docs\/guide\/|health-checks/
   const startsNode = ({ page: path, code }: Block) =>
-    /^import .*createNode.* from 'hearsay'$/m.test(code) && !['README.md', GUIDE].includes(path)
+    /^import .*createNode.* from 'hearsay'$/m.test(code) && !hasOwnTests.test(path)
   const serveAgent = async () => ({ url: 'http://127.0.0.1:7980/' })
 
   test.each(examples().filter(startsNode))('$page:$line runs', async (example) => {

@@ -23,12 +23,12 @@ export const errorTable = {
     cause: 'A call took longer than its `timeoutMs`, or a running job or lock lost its lease.',
     retry:
       'It depends on the `reason`. Without one, a request or message may still arrive, so repeat it only if its handler is idempotent. Waiting again with `ready`, `state.ready`, `state.sync` or `holder` is always safe.',
-    next: 'For a request, look for a [slow member](troubleshooting.md#a-slow-member), or raise `timeoutMs`. For `ready` and `state.ready`, or if the node has not joined, see [the start hangs](troubleshooting.md#the-start-hangs).',
+    next: 'For a request, look for a [slow member](troubleshooting/requests.md#a-slow-member), or raise `timeoutMs`. For `ready` and `state.ready`, or if the node has not joined, see [the start hangs](troubleshooting/start-and-exit.md#the-start-hangs).',
     reasons: {
       busy: {
         cause: 'Another call had the lock or job key.',
         retry: 'Safe: your callback did not run.',
-        next: '[Find the holder](troubleshooting.md#a-lock-times-out), or raise `timeoutMs`.',
+        next: '[Find the holder](troubleshooting/locks.md#a-lock-times-out), or raise `timeoutMs`.',
       },
       silent: {
         cause: 'Too few members answered the vote in time.',
@@ -38,12 +38,12 @@ export const errorTable = {
       lost: {
         cause: 'The lease or `ttlMs` ended while your callback ran.',
         retry: 'Only if idempotent: it ran, perhaps beside the next holder.',
-        next: 'Raise `ttlMs` or [`leaseMs`](guarantees.md#leases), and stop when `signal` aborts.',
+        next: 'Raise `ttlMs` or [`leaseMs`](guarantees/leases.md), and stop when `signal` aborts.',
       },
       overloaded: {
         cause: 'Load shedding: the receiver expected to miss the deadline of the request.',
         retry: 'Safe after a pause: the handler did not run.',
-        next: 'Send less, or add members with [that handler](troubleshooting.md#an-overloaded-handler).',
+        next: 'Send less, or add members with [that handler](troubleshooting/requests.md#an-overloaded-handler).',
       },
     },
   },
@@ -92,11 +92,11 @@ export const errorTable = {
   HEARSAY_NO_QUORUM: {
     cause: 'Too few members could vote on a call of `once` or `claim`.',
     retry: 'Safe: the job did not run here.',
-    next: 'Compare the numbers in the message with `hearsay members`. [Outbound-only members](guarantees.md#networks) do not count.',
+    next: 'Compare the numbers in the message with `hearsay members`. [Outbound-only members](production/outbound-only.md) do not count.',
     reasons: {
       silent: {
         cause: 'Fewer members answered than the call needs.',
-        next: 'Start more members, [check your `quorum`](guarantees.md#what-a-quorum-promises), or [restore the majority](troubleshooting.md#a-lost-majority).',
+        next: 'Start more members, [check your `quorum`](guarantees/quorums.md), or [restore the majority](troubleshooting/jobs.md#a-lost-majority).',
       },
     },
   },
@@ -110,12 +110,12 @@ export const errorTable = {
       'Backpressure: too many messages wait to be sent, or too many calls wait for locks or jobs.',
     retry:
       'Safe after a pause: nothing was sent or run. If the error is an entry of `failed`, that holds only for the member of that entry.',
-    next: 'Await your calls, so that fewer are open at once. Look for a [slow member](troubleshooting.md#a-slow-member). [Limits](limits.md) has the size of each queue.',
+    next: 'Await your calls, so that fewer are open at once. Look for a [slow member](troubleshooting/requests.md#a-slow-member). [Limits](limits.md) has the size of each queue.',
   },
   HEARSAY_LEFT: {
     cause: 'This node is leaving the cluster, or has left.',
     retry: 'Not on this node. A call that was already open may have had its effect.',
-    next: 'End your loop or consumer at this error. In a [graceful shutdown](guide.md#shut-down-cleanly), close your server before you call `leave()`.',
+    next: 'End your loop or consumer at this error. In a [graceful shutdown](guide/graceful-shutdown.md), close your server before you call `leave()`.',
   },
   HEARSAY_CLOSED: {
     cause: 'The node or adapter was closed, by your code or after an internal error.',
@@ -155,7 +155,7 @@ export const errorTable = {
   HEARSAY_JOIN_FAILED: {
     cause: '`node.join()` or `hearsay join` reached no member.',
     retry: 'Safe. The option `join` retries by itself, and never throws this error.',
-    next: 'Read `problems`, which covers each seed. See also [nodes do not see each other](troubleshooting.md#nodes-do-not-see-each-other).',
+    next: 'Read `problems`, which covers each seed. See also [nodes do not see each other](troubleshooting/cannot-join.md).',
     reasons: {
       refused: {
         cause: 'No process listens on that port (`ECONNREFUSED`).',
@@ -221,7 +221,7 @@ export const errorTable = {
     cause: 'Clock skew: the clocks of the members differ too much to order writes.',
     retry:
       'Correct the clock first. Then read the value before you repeat a write that is not idempotent.',
-    next: 'Run `hearsay doctor`, and [synchronise the clocks](state.md#clock-skew) with NTP.',
+    next: 'Run `hearsay doctor`, and [synchronise the clocks](state/consistency.md#clock-skew) with NTP.',
   },
   HEARSAY_NOT_SHARING: {
     cause: 'A node with the option `meta` cannot write shared values.',
@@ -231,7 +231,7 @@ export const errorTable = {
   HEARSAY_DATA_DIR: {
     cause: 'The node cannot open its data folder.',
     retry: 'Safe: no node has started.',
-    next: 'Read the `reason`. Each process needs [its own name and folder](state.md#on-disk).',
+    next: 'Read the `reason`. Each process needs [its own name and folder](state/persistence.md).',
     reasons: {
       'in-use': {
         cause: 'Another node has the folder.',
@@ -262,7 +262,7 @@ export const errorTable = {
     cause:
       'A change of encryption keys was refused: it could cut members off, or gossip is not encrypted.',
     retry: 'Safe: the refused step changed nothing.',
-    next: 'Repair the members that `problems` names, and [rotate](production.md#change-the-key) again. Without a key, [turn encryption on](production.md#encrypt-a-running-cluster) first.',
+    next: 'Repair the members that `problems` names, and [rotate](production/key-rotation.md) again. Without a key, [turn encryption on](production/security.md#encrypt-a-running-cluster) first.',
   },
   HEARSAY_TOO_MANY_DELETED: {
     cause: 'Only in release 0.1.0: too many deletions waited for other members.',

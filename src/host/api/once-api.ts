@@ -6,7 +6,7 @@ import type { Waiting } from './waiting-api.ts'
 export interface ClaimOptions extends Waiting {
   /**
    * `majority`: more than half of the cluster size. A number: so many members. Default: the members that can be reached.
-   * Outbound-only members do not count. See [what a quorum promises](guarantees.md#what-a-quorum-promises).
+   * Outbound-only members do not count. See [what a quorum promises](guarantees/quorums.md).
    */
   readonly quorum?: number | 'majority' | undefined
   /**
@@ -96,9 +96,9 @@ export type OnceResult<T> =
   | { readonly ran: false; readonly by: string | undefined }
 
 /**
- * Runs a job on one member, although all of them ask to run it. Two runs need [one of three causes](guarantees.md#jobs): a running
+ * Runs a job on one member, although all of them ask to run it. Two runs need [one of three causes](guarantees/jobs.md): a running
  * member that counts as failed or is not known yet, a holder that blocks or ignores its `signal`, or a crash. **In a partition each side runs it once**, since neither can
- * ask the other. A fixed [quorum](guarantees.md#what-a-quorum-promises) prevents that.
+ * ask the other. A fixed [quorum](guarantees/quorums.md) prevents that.
  *
  * The key names the job and the time it is for, such as `report 2026-12-22`. Three members remember who took it, or all
  * members with a `quorum`. They pass that on when members join, leave or restart.
@@ -109,7 +109,7 @@ export interface NodeOnce {
    * becomes free again.
    * If the job throws, the call rejects, and without `wait` the key stays taken. Rejects with `HEARSAY_NO_QUORUM` if
    * too few members vote. Rejects with `HEARSAY_TIMEOUT` if this node has not joined within 10 seconds, or
-   * [the vote stays undecided](guarantees.md#jobs). `timeoutMs` and `signal` end the wait for the key, and leave it free.
+   * [the vote stays undecided](guarantees/jobs.md). `timeoutMs` and `signal` end the wait for the key, and leave it free.
    * A job that has begun goes on. A key has up to 1024 characters.
    * @example
    * const { ran, by } = await node.once('report 2026-12-22', () => console.log('writing the report'))
@@ -148,7 +148,7 @@ export interface NodeOnce {
    * The calls of one process run in their order. Rejects with `HEARSAY_TIMEOUT`: its `reason` is `busy` or `silent` if
    * the callback did not run, and `lost` if the lock was lost or expired while it ran. It is not reentrant. A key has up to
    * 1000 characters. **In a partition each side has its own lock**, unless it has a
-   * [quorum](guarantees.md#locks).
+   * [quorum](guarantees/locks.md).
    * @example
    * const token = await node.lock('refresh token', async () => 'a new token', { timeoutMs: 5000 })
    * console.log(token)

@@ -20,7 +20,7 @@ export interface OwnerChange {
  * Divides keys among the members: each key belongs to one of them, and all members know to which. A key is any text, such as
  * the name of a job or the number of a user. Only members that run hearsay own keys.
  *
- * Keys move when a member joins, leaves or fails; a `suspect` member keeps them. [While they move](guarantees.md#owners), and
+ * Keys move when a member joins, leaves or fails; a `suspect` member keeps them. [While they move](guarantees/sharding.md), and
  * in a partition, two members can consider themselves the owner.
  */
 export interface NodeOwnership {

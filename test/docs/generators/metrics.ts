@@ -15,7 +15,7 @@ const HEAD = `# Metrics
      npx vitest run test/docs/agent-pages.test.ts -u -->
 
 An agent serves these for Prometheus at [\`/v1/metrics\`](http-api.md), and an application with \`metrics(node)\` from
-[\`hearsay/health\`](guide.md#health-checks-and-metrics). \`node.metrics()\` returns those of the node, without the \`hearsay_\` in front. Names
+[\`hearsay/health\`](production/health-checks.md). \`node.metrics()\` returns those of the node, without the \`hearsay_\` in front. Names
 of counters end in \`_total\`. No label contains a tag of a member, and only that of a slow member has its name. Metrics of dropped messages name the reason;
 [protocol.md](internals/protocol.md#limits) has the limits.
 
