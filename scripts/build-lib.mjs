@@ -8,6 +8,7 @@ import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
+import { withLinksFrom } from './declaration-links.mjs'
 import { entries, manifest } from './entries.mjs'
 import { writeOutput } from './output.mjs'
 
@@ -260,7 +261,8 @@ function types() {
       .replaceAll('Uint8Array<ArrayBufferLike>', 'Uint8Array')
       .replaceAll('Uint8Array<ArrayBuffer>', 'ReturnType<typeof Uint8Array.of>')
     // They expect the names of scripts, too.
-    found.set(`types/${path}`, text.replaceAll(IMPORTS, '$1$2.js$3'))
+    const shipped = text.replaceAll(IMPORTS, '$1$2.js$3')
+    found.set(`types/${path}`, withLinksFrom(`dist/types/${path}`, shipped))
     for (const [, , name] of text.matchAll(IMPORTS)) {
       follow(
         relative(from, resolve(from, dirname(path), `${name.slice(1)}.d.ts`)).replaceAll(sep, '/'),

@@ -26,6 +26,11 @@ export function checkContents(folder, manifest) {
     const lost = sources.filter((_, at) => typeof sourcesContent[at] !== 'string')
     if (lost.length > 0) throw new Error(`${file} lacks the text of ${lost.join(', ')}`)
   }
+  for (const file of files.filter((one) => one.endsWith('.d.ts'))) {
+    const links = readFileSync(join(folder, file), 'utf8').match(/(?<=\]\()[\w./-]+\.md/g) ?? []
+    const dead = links.filter((link) => !existsSync(join(folder, dirname(file), link)))
+    if (dead.length > 0) throw new Error(`${file} links to missing pages: ${dead.join(', ')}`)
+  }
   for (const name of PORTABLE) {
     const builtins = builtinsOf(join(folder, manifest.exports[`./${name}`].default))
     if (builtins.length > 0) throw new Error(`hearsay/${name} needs Node: ${builtins.join(', ')}`)
