@@ -221,7 +221,7 @@ export class Runtime {
 
   #makeMessenger(limits: MessageLimits): Messenger {
     const { bindContext, clock, config, machine } = this.#platform
-    return new Messenger({
+    const messenger = new Messenger({
       clock,
       selfName: config.name,
       links: this.links,
@@ -241,6 +241,8 @@ export class Runtime {
       onError: (error, subject) => this.hub.countError(error, subject),
       bindContext,
     })
+    messenger.activity.disk = () => this.#persistence.report()
+    return messenger
   }
 
   #stateOf(wallOffsetMs: () => Millis): StateOfNode {

@@ -44,6 +44,13 @@ test('a healthy cluster has only findings of severity ok', () => {
   expect(bad({ metrics })).toEqual([])
 })
 
+test.each(['owner', 'unshared', 'outdated', 'astray', 'pulls', 'pulls_busy', 'answers'])(
+  'rx_drop_state_%s_total grows in a healthy cluster, and blames no member',
+  (reason) => {
+    expect(bad({ metrics: { [`rx_drop_state_${reason}_total`]: 3 } })).toEqual([])
+  },
+)
+
 describe('doctor finds', () => {
   test.each<[string, Partial<AgentFacts>]>([
     ['error advertise', { self: member('ann', { host: '0.0.0.0' }) }],
@@ -63,7 +70,8 @@ describe('doctor finds', () => {
     ['warning key', { metrics: { hearsay_rx_drop_crypto_total: 3 } }],
     ['warning name', { metrics: { name_conflicts_total: 1 } }],
     ['warning health', { metrics: { hearsay_health_score: 2 } }],
-    ['error disk', { metrics: { disk_failing: 1 } }],
+    ['note garbage', { metrics: { rx_drop_state_total: 1 } }],
+    ['note garbage', { metrics: { rx_drop_state_slot_total: 1 } }],
     ['error clock', { metrics: { state_unheard_by: 2 } }],
     ['warning clock', { metrics: { state_stalls_total: 1 } }],
     ['warning clock', { metrics: { hearsay_state_clock_ahead_ms: 5000 } }],
@@ -176,4 +184,13 @@ test.each([
   const members = [self, member('bob', { meta: hearsayMeta(version) })]
   const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
   expect(finding?.message).toMatch(limits)
+})
+
+test('doctor says which earlier release each member runs', () => {
+  const running = (name: string, version: string) => member(name, { meta: hearsayMeta(version) })
+  const members = [running('ann', '13'), running('bob', '12'), running('cat', '11')]
+  const findings = checkFacts(facts({ self: running('ann', '13'), members }))
+  expect(findings.find(({ check }) => check === 'release')?.fix).toMatch(
+    /: 0.6 on cat; 0.7 or 0.8 on bob$/,
+  )
 })

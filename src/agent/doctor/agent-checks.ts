@@ -1,16 +1,20 @@
 // The agent's part of `hearsay doctor`: checks the data that it has, then pings members, exchanges
 // state with some, compares their views and resolves its seeds.
 
+import { isLoopbackHost } from '../../core/base/address.ts'
 import { announcesLeaf, HearsayError } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import { seedResolver } from '../../node/resolve.ts'
 import { FUNCTION_SEED } from '../../node/seed-function.ts'
+import { slowMembersOf } from '../activity/summary.ts'
 import { surveyOf } from '../activity/survey.ts'
 import { reasonOf } from '../contract.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
+import { type Symptom, seenFrom, withCauses } from './causes.ts'
+import { checkDisks } from './disk-check.ts'
 import { broken, good, note, warning } from './findings.ts'
 import { checkJobs } from './job-check.ts'
 import { checkLinks } from './link-check.ts'
@@ -39,19 +43,22 @@ export async function checkAgent(agent: AgentToCheck): Promise<readonly Finding[
   const others = node.members({ status: ['alive', 'suspect'] }).filter((one) => !one.self)
   const inner = others.filter(({ meta }) => !announcesLeaf(meta))
   const reachable = announcesLeaf(self.meta) ? inner : others
+  const surveyed = surveyOf(node, '', { timeoutMs: WAIT_MS })
   const asked = await Promise.all([
     pingAll(node, reachable.slice(0, PINGED_MAX)),
     dialSome(node, inner.slice(0, DIALLED_MAX)),
     compareViews(node),
-    surveyOf(node, '', { timeoutMs: WAIT_MS }).then((survey) => [
-      ...checkLinks(survey),
+    surveyed.then((survey) => [
+      ...checkDisks(survey, { name: node.name, isFailing: metrics.disk_failing === 1 }),
+      ...checkLinks(survey, node.name),
       ...checkJobs(survey),
     ]),
     members.length > 1 ? checkReady(node) : [],
     resolveSeeds(agent.seeds),
     others.length === 0 ? joinSeeds(node, listOf(agent.seeds)) : [],
   ])
-  return [...checkFacts(facts), ...asked.flat()]
+  const slow = slowMembersOf(await surveyed).map(({ name }) => name)
+  return withCauses([...checkFacts(facts), ...asked.flat()], { members, slow })
 }
 
 /** Explains why the node advertises its address; empty if that is unknown. */
@@ -69,12 +76,12 @@ function checkReady(node: Node): Promise<readonly Finding[]> {
   )
 }
 
-async function pingAll(node: Node, members: readonly Member[]): Promise<readonly Finding[]> {
+async function pingAll(node: Node, members: readonly Member[]): Promise<readonly Symptom[]> {
   if (members.length === 0) return []
   const results = await Promise.all(
     members.map(async ({ name }) => {
       const result = await node.ping(name, { timeoutMs: WAIT_MS }).catch(() => undefined)
-      return { name: visible(name), ...result }
+      return { name, ...result }
     }),
   )
   const silent = results.filter((one) => one.rttMs === undefined).map((one) => one.name)
@@ -84,37 +91,38 @@ async function pingAll(node: Node, members: readonly Member[]): Promise<readonly
     const message = `${plural(members.length, 'member')} answered${byTcp.length === 0 ? ' by UDP' : ''}, the slowest in ${measuredText(slowest)}`
     return [good(byTcp.length === 0 ? 'udp' : 'ping', message), ...tcpFindings(node, byTcp)]
   }
-  const message = `no answer by UDP from ${listed(silent)}`
+  const message = `no answer by UDP from ${shown(silent)}`
   const fix =
     'check their load, and open the gossip port for UDP in both directions; hearsay why NAME shows details'
-  return [
-    silent.length === members.length ? broken('udp', message, fix) : warning('udp', message, fix),
-    ...tcpFindings(node, byTcp),
-  ]
+  const find = silent.length === members.length ? broken : warning
+  return [seenFrom(node.name, silent, find('udp', message, fix)), ...tcpFindings(node, byTcp)]
 }
 
+const shown = (names: readonly string[]) => listed(names.map((name) => visible(name)))
+
 /** Names the members whose packets go by TCP, and the cause. */
-function tcpFindings(node: Node, names: readonly string[]): readonly Finding[] {
+function tcpFindings(node: Node, names: readonly string[]): readonly Symptom[] {
   if (names.length === 0) return []
   const { tcpOnly, outboundOnly } = node.config()
-  const message = `packets go by TCP to ${listed(names)}`
+  const message = `packets go by TCP to ${shown(names)}`
   if (outboundOnly !== true && node.metrics().outbound_only === 1) {
     const fix = 'check --advertise and the firewall; for a worker, set --outbound-only'
-    return [warning('packets', `members cannot connect to ${node.address}, so ${message}`, fix)]
+    const text = `members cannot connect to ${node.address}, so ${message}`
+    return [seenFrom(node.name, names, warning('packets', text, fix))]
   }
   if (tcpOnly === true || outboundOnly === true)
     return [good('packets', `${message}, as configured`)]
   const fix =
     'if the log says that UDP does not get through, open the gossip port for UDP in both directions; otherwise those members have chosen TCP, or one side was busy'
-  return [note('packets', message, fix)]
+  return [seenFrom(node.name, names, note('packets', message, fix))]
 }
 
-async function dialSome(node: Node, members: readonly Member[]): Promise<readonly Finding[]> {
+async function dialSome(node: Node, members: readonly Member[]): Promise<readonly Symptom[]> {
   const results = await Promise.all(
     members.map(async ({ name, address }) => {
       const joined = node.join([address], { timeoutMs: 2 * WAIT_MS })
       const problem = await joined.then((result) => result.failures[0]?.detail, reasonOf)
-      return { name: visible(name), problem }
+      return { name, problem }
     }),
   )
   const failed = results.filter((one) => one.problem !== undefined)
@@ -122,9 +130,10 @@ async function dialSome(node: Node, members: readonly Member[]): Promise<readonl
     return members.length === 0 ? [] : [good('tcp', `${plural(members.length, 'member')} answered`)]
   }
   const [first] = failed
-  const names = listed(failed.map((one) => one.name))
-  const message = `no exchange over TCP with ${names}: ${visible(first?.problem ?? '', 300)}`
-  return [warning('tcp', message, 'open the gossip port for TCP as well as UDP')]
+  const names = failed.map((one) => one.name)
+  const message = `no exchange over TCP with ${shown(names)}: ${visible(first?.problem ?? '', 300)}`
+  const fix = 'check their load, and open the gossip port for TCP as well as UDP'
+  return [seenFrom(node.name, names, warning('tcp', message, fix))]
 }
 
 async function compareViews(node: Node): Promise<readonly Finding[]> {
@@ -137,7 +146,7 @@ async function compareViews(node: Node): Promise<readonly Finding[]> {
       ? [good('views', 'all members that answered have the same member table')]
       : []
   }
-  const who = listed(others.flatMap((group) => group.members).map((name) => visible(name)))
+  const who = shown(others.flatMap((group) => group.members))
   const fix =
     'hearsay views shows the differences; they are normal for seconds after a change, not for minutes'
   return [note('views', `different member table at ${who}`, fix)]
@@ -150,7 +159,7 @@ function namesFinding(
 ): Finding {
   const [first] = failures
   if (first === undefined) return good('dns', `${names.length} names of seeds can be resolved`)
-  const some = listed(failures.map(({ seed }) => visible(seed)))
+  const some = shown(failures.map(({ seed }) => seed))
   const message = `${failures.length} of ${names.length} names of seeds cannot be resolved: ${some}; ${visible(first.detail, 300)}`
   return warning('dns', message, 'correct them, or remove them from the list')
 }
@@ -179,8 +188,8 @@ async function resolveSeeds(
       )
     }
     const hosts = targets.filter((one) => one.seed === seed).map(({ address }) => address.host)
-    const shown = hosts.length === 0 ? 'the same as another seed' : listed([...new Set(hosts)], 4)
-    return good('dns', `${visible(seed)} resolves to ${shown}`)
+    const found = hosts.length === 0 ? 'the same as another seed' : listed([...new Set(hosts)], 4)
+    return good('dns', `${visible(seed)} resolves to ${found}`)
   })
 }
 
@@ -195,12 +204,17 @@ async function joinSeeds(node: Node, seeds: readonly string[]): Promise<readonly
   if (problems.length === 0) return []
   const message = `this member is alone, and no seed could be joined: ${visible(problems.slice(0, 3).join('; '), 600)}`
   // If all seeds are on this machine, this member is probably just the first to start.
-  const isLocal = seeds.every((seed) => hostOf(seed) === 'localhost')
+  const isLocal = seeds.every((seed) => hostOf(seed) === 'localhost' || isLoopbackRange(seed))
   const find = isLocal ? note : broken
   return [find('join', message, 'hearsay join ADDRESS gives details; the agent keeps trying')]
 }
 
+/** A loopback address without a port stands for all default ports of this machine. */
+const isLoopbackRange = (seed: string) => isLoopbackHost(hostOf(seed)) && !/[\d\]]:\d+$/.test(seed)
+
+/** A member that is its own only seed has no problem. */
 function problemsOf(error: unknown): readonly string[] {
+  if (error instanceof HearsayError && error.reason === 'self') return []
   if (error instanceof HearsayError && error.problems.length > 0) return error.problems
   return [reasonOf(error)]
 }

@@ -7,14 +7,15 @@ import type { Survey } from '../http/activity-shapes.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
 import { measuredText } from '../terminal/time.ts'
+import { type Symptom, seenFrom } from './causes.ts'
 import { good, note, warning } from './findings.ts'
 
 const STUCK_MS = 3000
 const FIX =
   'check that the event loop of the receiver is not blocked, and that its gossip port is open for TCP'
 
-export function checkLinks(survey: Survey): readonly Finding[] {
-  return [...linkFindings(survey), ...pathFindings(survey), ...slowFindings(survey)]
+export function checkLinks(survey: Survey, selfName: string): readonly Symptom[] {
+  return [...linkFindings(survey, selfName), ...pathFindings(survey), ...slowFindings(survey)]
 }
 
 function slowFindings(survey: Survey): readonly Finding[] {
@@ -26,7 +27,7 @@ function slowFindings(survey: Survey): readonly Finding[] {
   return [warning('slow', text, SLOW_FIX)]
 }
 
-function pathFindings({ members }: Survey): readonly Finding[] {
+function pathFindings({ members }: Survey): readonly Symptom[] {
   const broken = members.flatMap(({ member, brokenPaths = [] }) =>
     brokenPaths.map(({ to, protocol, reason }) =>
       visible(`from ${member} to ${to} over ${protocol} (${reason})`, 400),
@@ -34,24 +35,32 @@ function pathFindings({ members }: Survey): readonly Finding[] {
   )
   if (broken.length === 0) return []
   const fix = 'open the gossip port between these members, and check their routes and proxies'
-  return [warning('paths', `no connection ${listed(broken, 5)}`, fix)]
+  const paths = members.flatMap(({ member, brokenPaths = [] }) =>
+    brokenPaths.map(({ to }) => ({ from: member, to })),
+  )
+  return [{ paths, ...warning('paths', `no connection ${listed(broken, 5)}`, fix) }]
 }
 
-function linkFindings({ members, silent }: Survey): readonly Finding[] {
+function linkFindings({ members, silent }: Survey, selfName: string): readonly Symptom[] {
   const stuck = members.flatMap(stuckLinks)
-  if (stuck.length > 0) return [warning('links', `stuck: ${listed(stuck, 5)}`, FIX)]
+  if (stuck.length > 0) {
+    const texts = stuck.map(
+      ({ from, to, reason }) => `from ${visible(from)} to ${visible(to)} (${reason})`,
+    )
+    return [{ paths: stuck, ...warning('links', `stuck: ${listed(texts, 5)}`, FIX) }]
+  }
   if (members.length > 0 && silent.length > 0) {
     const names = listed(silent.map((name) => visible(name)))
-    return [note('links', `no answer over the link to ${names}`, FIX)]
+    return [seenFrom(selfName, silent, note('links', `no answer over the link to ${names}`, FIX))]
   }
   return members.length > 1 ? [good('links', `no link of ${members.length} members is stuck`)] : []
 }
 
-function stuckLinks({ member, queues, unreachable }: Survey['members'][number]): string[] {
+function stuckLinks({ member, queues, unreachable }: Survey['members'][number]) {
   const reasons = new Map(unreachable.map((to) => [to, 'gave up within the last minute']))
   for (const { to, messages, waitMs } of queues) {
     if (waitMs < STUCK_MS) continue
     reasons.set(to, `no receipt for ${measuredText(waitMs)}, ${plural(messages, 'message')} queued`)
   }
-  return [...reasons].map(([to, reason]) => `from ${visible(member)} to ${visible(to)} (${reason})`)
+  return [...reasons].map(([to, reason]) => ({ from: member, to, reason }))
 }

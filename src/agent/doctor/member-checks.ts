@@ -2,16 +2,18 @@
 // from facts to findings.
 
 import { isLoopbackHost } from '../../core/base/address.ts'
-import { releaseAt } from '../../core/base/releases.ts'
-import { hearsayVersion, withOffers } from '../../core/index.ts'
+import { withOffers } from '../../core/index.ts'
 import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
+import { differInFamily } from '../../host/base/address-families.ts'
 import { LABEL_CAUTION } from '../../node/label-advice.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, pasted, plural, visible } from '../terminal/text.ts'
+import { type Symptom, seenFrom } from './causes.ts'
 import { broken, good, note, warning } from './findings.ts'
 import { checkKeyUse } from './key-check.ts'
+import { checkMemberReleases } from './release-check.ts'
 import { checkState } from './state-checks.ts'
 
 /** A snapshot of the agent. */
@@ -33,12 +35,12 @@ export interface AgentFacts {
   readonly label: string
 }
 
-type Check = (facts: AgentFacts) => readonly Finding[]
+type Check = (facts: AgentFacts) => readonly Symptom[]
 
 const LAG_MS_WORRYING = 100
 
 /** The findings of every check. */
-export function checkFacts(facts: AgentFacts): readonly Finding[] {
+export function checkFacts(facts: AgentFacts): readonly Symptom[] {
   return checks.flatMap((check) => check(facts))
 }
 
@@ -50,7 +52,7 @@ const checks: readonly Check[] = [
   checkKeyUse,
   strangers,
   versions,
-  releases,
+  checkMemberReleases,
   tagSize,
   health,
   loopLag,
@@ -58,7 +60,7 @@ const checks: readonly Check[] = [
   checkState,
 ]
 
-function statuses({ members }: AgentFacts): readonly Finding[] {
+function statuses({ self, members }: AgentFacts): readonly Symptom[] {
   const named = (status: string) =>
     members.filter((one) => one.status === status).map((one) => one.name)
   const failed = named('failed')
@@ -71,7 +73,9 @@ function statuses({ members }: AgentFacts): readonly Finding[] {
   }
   if (suspect.length > 0) {
     const fix = `hearsay why ${pasted(suspect[0] ?? '')}`
-    findings.push(warning('members', `suspect: ${shown(suspect)}`, fix))
+    findings.push(
+      seenFrom(self.name, suspect, warning('members', `suspect: ${shown(suspect)}`, fix)),
+    )
   }
   return findings.length > 0 ? findings : [good('members', 'no member is suspect or failed')]
 }
@@ -112,10 +116,9 @@ function advertised({ self, members, addressReason = '' }: AgentFacts): readonly
 
 /** A member has one address: machines without its family reach it only through other members. */
 function otherFamily(self: Member, others: readonly Member[]): readonly Finding[] {
-  const isIpv6 = (member: Member) => member.host.includes(':')
-  const apart = others.filter((one) => isIpv6(one) !== isIpv6(self))
+  const apart = others.filter((one) => differInFamily(one, self))
   if (apart.length === 0) return []
-  const [theirs, ours] = isIpv6(self) ? ['IPv4', 'IPv6'] : ['IPv6', 'IPv4']
+  const [theirs, ours] = self.host.includes(':') ? ['IPv4', 'IPv6'] : ['IPv6', 'IPv4']
   const names = listed(apart.map((one) => visible(one.name)))
   const message = `this member has an ${ours} address, but these have ${theirs} addresses: ${names}`
   const fix =
@@ -186,8 +189,9 @@ const STRANGERS: readonly StrangerRow[] = [
   },
   {
     find: note,
+    // The other drops of state are part of each deployment, such as a late delta of a member that has left.
     pattern:
-      /rx_drop_(size|crc|compress|bomb|nesting|type|msgpack|state|name|addr|meta|truncated)_/,
+      /rx_drop_(size|crc|compress|bomb|nesting|type|msgpack|name|addr|meta|truncated|state(_ignored|_slot|_generation|_beat)?)_total/,
     check: 'garbage',
     says: 'invalid packets or entries were dropped',
     fix: 'caused by a faulty member, a damaged link or another program; the log has the addresses',
@@ -224,78 +228,6 @@ function versions({ self, members }: AgentFacts): readonly Finding[] {
   return [note('version', message, 'normal during an upgrade; complete it')]
 }
 
-/** What a member prevents if it lacks a capability; the worst first. */
-const EFFECTS_WITHOUT = [
-  ['collectsTombstones', 'members cannot free all memory of deleted keys yet'],
-  [
-    'collectsTombstones',
-    'a member that has reached its limit of keys or bytes cannot delete those of others yet',
-  ],
-  ['keepsLinks', 'hearsay kv compare cannot ask all members yet'],
-  [
-    'readsTableDigests',
-    'joins do not travel in batches yet, which slows a start of hundreds of members',
-  ],
-  [
-    'acceptsTunnels',
-    'those members need UDP, and cannot reach a member that accepts no connections',
-  ],
-  ['expiresByClusterTime', 'those members end shared keys by their own clock, even if it is wrong'],
-  ['witnessesCrashes', 'a crash of those members takes seconds to detect'],
-  [
-    'readsHeadersAndCodes',
-    'those members get no headers of messages, and exchange no codes of errors',
-  ],
-  [
-    'relaysPayloads',
-    'those members relay no large messages, so the sender sends each of them a copy',
-  ],
-  ['reportsActivity', 'those members report no topics, jobs or stuck links'],
-  ['relaysEvents', 'streams of events are slower, and need more packets'],
-  [
-    'announcesTopicRoles',
-    'topics need a connection to each subscriber, and a crash of those members is a gap in all topics',
-  ],
-  ['checksCrashReports', 'those members take reports of crashes unchecked'],
-  ['relaysWrites', 'lost events of many authors and steady writes arrive later'],
-  ['servesLeaves', 'workers that only dial out may still be chosen as relays and voters'],
-  [
-    'announcesHandlers',
-    'those members announce no handlers, and run requests after their deadline',
-  ],
-  [
-    'notesFailedRuns',
-    'a job that threw may count as finished, and only a quorum keeps the key of a silent holder',
-  ],
-  ['keepsDepartedKeys', 'those members keep no key for a job or lock that outlasts leave()'],
-  [
-    'vouchesWhenCaughtUp',
-    'those members vouch for newcomers before they have caught up themselves',
-  ],
-  ['reportsLocks', 'those members report no held locks, and keep no notes of scheduled runs'],
-  [
-    'reportsPanels',
-    'locks and jobs wait for late members, and can have two holders after a block or a broken path',
-  ],
-  ['keepsRivalClaims', 'a lock can have two holders after the loss of a host'],
-  ['announcesRuns', 'a quick restart may cause no event'],
-] as const
-
-/** What members of different releases cannot share yet. */
-function releases({ self, members }: AgentFacts): readonly Finding[] {
-  const current = hearsayVersion(self.meta)
-  const earlier = members.filter(({ status, meta }) => {
-    const version = hearsayVersion(meta)
-    return status !== 'left' && status !== 'failed' && version > 0 && version < current
-  })
-  if (earlier.length === 0) return []
-  const names = listed(earlier.map((one) => visible(one.name)))
-  const oldest = releaseAt(Math.min(...earlier.map(({ meta }) => hearsayVersion(meta))))
-  const effects = EFFECTS_WITHOUT.filter(([name]) => !oldest[name]).map(([, effect]) => effect)
-  const message = `an earlier release runs on ${names}, so ${effects.join('; ')}`
-  return [note('release', message, 'normal during an upgrade; complete it')]
-}
-
 function tagSize({ self }: AgentFacts): readonly Finding[] {
   const used = withOffers(self.meta, '').length
   if (used < META_BYTES_MAX * 0.8) return [good('tags', `${used} of ${META_BYTES_MAX} bytes`)]
@@ -303,21 +235,21 @@ function tagSize({ self }: AgentFacts): readonly Finding[] {
   return [warning('tags', message, 'shorten the tags; store large values elsewhere')]
 }
 
-function health({ metrics }: AgentFacts): readonly Finding[] {
+function health({ self, metrics }: AgentFacts): readonly Symptom[] {
   const score = metricOf(metrics, 'health_score')
   if (score === 0) return [good('health', 'own health score 0')]
   const message = `own health score is ${score}: probes of this member fail or come late`
   const fix =
     'check whether this process or its network is overloaded: see loop lag and packet loss'
-  return [warning('health', message, fix)]
+  return [seenFrom(self.name, [self.name], warning('health', message, fix))]
 }
 
-function loopLag({ lag }: AgentFacts): readonly Finding[] {
+function loopLag({ self, lag }: AgentFacts): readonly Symptom[] {
   const shown = `event-loop lag p99 ${lag.p99Ms.toFixed(0)} ms, worst ${lag.maxMs.toFixed(0)} ms`
   if (lag.p99Ms < LAG_MS_WORRYING) return [good('loop', shown)]
   const fix =
     'something blocks the event loop of this process; a blocked member reports false failures'
-  return [warning('loop', shown, fix)]
+  return [seenFrom(self.name, [self.name], warning('loop', shown, fix))]
 }
 
 /** An Alertmanager delays notifications by its rank among all names, so ours must sort last. */

@@ -1,4 +1,4 @@
-// Doctor's checks of replicated state: the disk, clocks and size limits.
+// Doctor's checks of replicated state: clocks and size limits.
 
 import { STATE_BYTES_HELD_MAX, STATE_KEYS_HELD_MAX } from '../../core/wire/state-limits.ts'
 import type { Member } from '../../host/api/event-api.ts'
@@ -23,22 +23,7 @@ const FULL = 0.8
 /** Returns nothing if there is no fault, since most clusters hold no state. */
 export function checkState(facts: StateFacts): readonly Finding[] {
   const { metrics } = facts
-  return [
-    ...disk(metrics),
-    ...clocks(metrics),
-    ...room(metrics),
-    ...refusals(metrics),
-    ...waiting(facts),
-  ]
-}
-
-/** While the disk fails, writes that must reach it are refused, and a restart loses the others. */
-function disk(metrics: StateFacts['metrics']): readonly Finding[] {
-  if (metricOf(metrics, 'disk_failing') === 0) return []
-  const message = 'this agent cannot write its state to disk: a restart loses all later writes'
-  const fix =
-    'free space on the disk or repair it; the log has the error, and the agent keeps trying'
-  return [broken('disk', message, fix)]
+  return [...clocks(metrics), ...room(metrics), ...refusals(metrics), ...waiting(facts)]
 }
 
 function clocks(metrics: StateFacts['metrics']): readonly Finding[] {

@@ -31,6 +31,7 @@ export const report = v.object({
   unreachable: names,
   slowMembers: v.optional(v.array(v.object({ name: text, blockMs: number }))),
   brokenPaths: v.optional(v.array(v.object({ to: text, protocol: text, reason: text }))),
+  disk: v.optional(v.object({ failure: v.optional(text) })),
 })
 
 export const survey = v.object({

@@ -111,6 +111,9 @@ const SINCE = {
   keepsRivalClaims: '0.7',
   /** Announces the run id of its process, and passes on those of others. */
   announcesRuns: '0.7',
+
+  /** Reports whether it can write its data folder. */
+  reportsDisk: '0.9',
 } as const satisfies Record<string, keyof typeof VERSION>
 
 type Since = typeof SINCE

@@ -7,6 +7,7 @@ import type { Links } from '../links/links.ts'
 import { protocolsOf } from '../links/path-log.ts'
 import type { SessionEnd } from '../links/session.ts'
 import type { SlowMember } from '../members/slow-members.ts'
+import type { DiskReport } from '../state/disk.ts'
 import { Jobs } from './jobs.ts'
 import { byAge, type LockReads, seriesNames, totalsOf } from './locks.ts'
 import { Calls, NAMES_MAX, Rows } from './rows.ts'
@@ -29,6 +30,7 @@ export class Activity {
   readonly seriesOfLock: (name: string) => string
   handlerRefusals = 0
   slowMembers: () => readonly SlowMember[] = () => []
+  disk: () => DiskReport | undefined = () => undefined
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: Links
@@ -95,6 +97,7 @@ export class Activity {
     const subscriptions = firstOf(this.#subscribed(), (name) => name.startsWith(prefix))
     const runs = firstOf(this.jobs.running, (run) => matches(run) || run.key.startsWith(prefix))
     const locks = this.locks.states().filter(matches)
+    const disk = this.disk()
     return {
       uptimeMs: nowMs - this.#startMs,
       requests: totals(this.requests),
@@ -122,6 +125,7 @@ export class Activity {
         .slice(0, NAMES_MAX),
       slowMembers: [...this.slowMembers()],
       brokenPaths: this.#brokenPaths().slice(0, NAMES_MAX),
+      ...(disk && { disk }),
     }
   }
 

@@ -3,6 +3,7 @@
 
 import type { Millis, Reads } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
+import { adviceBetween } from '../base/address-families.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { PathFault, Paths } from './paths.ts'
@@ -19,6 +20,7 @@ const ANSWERING_MS = 8000
 const SILENT_MS = 15_000
 /** A node without TCP has a broken path to every member, so lines keep this distance. */
 const LOOK_MS = 1000
+const CHECK_PATH = 'check the firewalls, routes and proxies between the two'
 
 export function protocolsOf({ answersPings }: PathFault): string {
   return answersPings ? 'TCP' : 'TCP and UDP'
@@ -54,7 +56,7 @@ export class PathLog {
   }
 
   #look(): void {
-    const { clock, logger, selfName } = this.#parts
+    const { clock, logger, machine, selfName } = this.#parts
     if (this.#unlogged.size > 0) this.#alarm.by(clock.now() + LOOK_MS)
     for (const member of this.#unlogged) {
       const fault = this.#paths.faultOf(member)
@@ -62,9 +64,11 @@ export class PathLog {
       this.#unlogged.delete(member)
       this.#logged.add(member)
       const { address, reason: why } = fault
+      const ours = machine.memberView(selfName)?.address
+      const advice = adviceBetween(address, ours, CHECK_PATH)
       return logger.warn(
         { from: selfName, member, address: String(address), protocol: protocolsOf(fault), why },
-        'this node cannot connect to a living member over TCP, so calls that name it fail; check the firewalls, routes and proxies between the two',
+        `this node cannot connect to a living member over TCP, so calls that name it fail; ${advice}`,
       )
     }
   }

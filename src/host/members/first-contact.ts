@@ -6,6 +6,7 @@ import { releaseOf } from '../../core/base/releases.ts'
 import type { Config, MemberView, Reads } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
+import { adviceBetween } from '../base/address-families.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 
@@ -25,6 +26,8 @@ const WAIT_MS_MIN = 10
 /** After so many pings without an answer, UDP may be blocked, and later there is a warning. */
 const UNREPORTED_PINGS = 3
 const WARNING_PINGS = 10
+const CHECK_ADDRESSES =
+  'set advertise to addresses that the members can reach, and check the firewall'
 
 export class FirstContact implements Part {
   readonly #parts: FirstContactParts
@@ -47,7 +50,8 @@ export class FirstContact implements Part {
     const { config, machine } = this.#parts
     const theirs = `${this.#asked.name} at ${this.#asked.address}`
     const ours = machine.memberView(config.name)?.address
-    return `this node has joined, but no member answers at its advertised address, such as ${theirs}; this node advertises ${ours}. Set advertise to addresses that the members can reach, and check the firewall`
+    const advice = adviceBetween(this.#asked.address, ours, CHECK_ADDRESSES)
+    return `this node has joined, but no member answers at its advertised address, such as ${theirs}; this node advertises ${ours}; ${advice}`
   }
 
   memberChanged({ change, member }: MemberChange): void {

@@ -1,4 +1,5 @@
-// The interface between a node and the disk for its state. `node/` implements it.
+// The interface between a node and the disk for its state, and the advice when that disk fails.
+// `node/` implements the interface.
 
 import type { DiskJob, Durability, FileContents, Kept } from '../../core/index.ts'
 
@@ -20,4 +21,20 @@ export interface OpenedDisk {
   readonly kept: Kept
   readonly book: FileContents
   readonly fileBytes: number
+}
+
+/** Other members may read this, so it has no path. `failure` is the code of the error. */
+export interface DiskReport {
+  readonly failure?: string
+}
+
+/** The failure of a disk that does not answer. */
+export const HANGING = 'timeout'
+
+/** The next step after a failure with this code. */
+export function diskAdvice(failure: string): string {
+  if (failure === HANGING) return 'check the disk or its mount, the node goes on once it answers'
+  if (failure === 'ENOENT' || failure === 'ENOTDIR')
+    return 'the file or its folder was deleted or unmounted; if the folder is missing, create or mount it, and the node writes all values again'
+  return 'free some space or make it writable, the node tries again by itself'
 }

@@ -17,8 +17,8 @@ import {
 } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
-import { messageOf } from '../base/thrown.ts'
-import type { OpenedDisk } from './disk.ts'
+import { codeOf, messageOf } from '../base/thrown.ts'
+import { type DiskReport, diskAdvice, HANGING, type OpenedDisk } from './disk.ts'
 
 export interface Persistence {
   /** Gives the core the state of its earlier runs. Called before its start. */
@@ -33,6 +33,8 @@ export interface Persistence {
   /** Writes the remaining records, then releases the disk. */
   close(): Promise<void>
   counters(): Readonly<Record<string, number>>
+  /** Undefined without a disk. */
+  report(): DiskReport | undefined
 }
 
 interface PersistenceParts {
@@ -57,6 +59,7 @@ const NO_PERSISTENCE: Persistence = {
   settled: () => SETTLED,
   close: () => SETTLED,
   counters: () => ({}),
+  report: () => undefined,
 }
 
 /** A job that takes longer counts as a failure until it ends. */
@@ -78,6 +81,7 @@ class DiskPersistence implements Persistence {
   #lives: { readonly upTo: number; readonly generation: number }[] = []
   #running: Promise<void> | undefined
   #failure: HearsayError | undefined
+  #failureCode = ''
   #isClosed = false
   readonly #counts = { jobs: 0, replaced: 0, bytes: 0, failures: 0 }
 
@@ -90,7 +94,7 @@ class DiskPersistence implements Persistence {
     })
     this.#hangingAlarm = parts.clock.alarm(() => {
       const cause = new Error(`the disk has not answered for ${HANGING_MS / 1000} s`)
-      this.#reportFailure(cause, 'check the disk or its mount, the node goes on once it answers')
+      this.#reportFailure(cause, HANGING)
     })
   }
 
@@ -133,6 +137,10 @@ class DiskPersistence implements Persistence {
       disk_failures_total: this.#counts.failures,
       disk_failing: this.#failure === undefined ? 0 : 1,
     }
+  }
+
+  report(): DiskReport {
+    return this.#failure === undefined ? {} : { failure: this.#failureCode }
   }
 
   #rearm(): void {
@@ -178,17 +186,15 @@ class DiskPersistence implements Persistence {
 
   #failed(cause: unknown): void {
     this.#queue.ended('failed', this.#parts.clock.now())
-    this.#reportFailure(
-      cause,
-      'free some space or make it writable, the node tries again by itself',
-    )
+    this.#reportFailure(cause, codeOf(cause) || 'error')
   }
 
   /** Logs a failure, and rejects the writes that wait for the disk until a job succeeds. */
-  #reportFailure(cause: unknown, nextStep: string): void {
+  #reportFailure(cause: unknown, code: string): void {
+    this.#failureCode = code
     this.#counts.failures++
     const reason = messageOf(cause)
-    const text = `${this.#path} cannot be written: ${reason}; what was set is shared, but a restart forgets it; ${nextStep}`
+    const text = `${this.#path} cannot be written: ${reason}; what was set is shared, but a restart forgets it; ${diskAdvice(code)}`
     this.#failure = new HearsayError('HEARSAY_DISK_FAILED', text, { cause })
     this.#parts.logger.error({ path: this.#path, reason }, text)
     const waiters = this.#waiters

@@ -8,6 +8,7 @@ import { releaseOf } from '../../core/base/releases.ts'
 import type { Address, Command, Config, MemberView, Millis, Reads } from '../../core/index.ts'
 import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Logger } from '../api/node-api.ts'
+import { differInFamily, FAMILY_ADVICE } from '../base/address-families.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import { payloadBytes } from '../base/payload.ts'
 import { warnOnce } from '../base/warning-limit.ts'
@@ -30,8 +31,8 @@ interface OutboundModeParts {
   readonly onForgotten: (address: Address, sinceMs: Millis) => void
 }
 
-const UNREACHABLE =
-  'members cannot connect to this node, so it keeps a TCP connection to each; check advertise and the firewall, or set outboundOnly'
+const UNREACHABLE = 'members cannot connect to this node, so it keeps a TCP connection to each'
+const CHECK_ADDRESS = 'check advertise and the firewall, or set outboundOnly'
 const EARLIER_RELEASE =
   'this member runs an earlier release, and takes this worker for a relay and voter; update it'
 const NO_MARK =
@@ -58,9 +59,15 @@ export class OutboundMode {
   }
 
   switchOn(): void {
-    const { logger, ownAddress } = this.#parts
+    const { config, logger, machine, ownAddress } = this.#parts
     this.isOn = true
-    logger.warn({ advertise: String(ownAddress()) }, UNREACHABLE)
+    const others = machine
+      .memberViews()
+      .filter(({ name, status }) => name !== config.name && status === 'alive')
+    const isApart =
+      others.length > 0 && others.every(({ address }) => differInFamily(address, ownAddress()))
+    const advice = isApart ? FAMILY_ADVICE : CHECK_ADDRESS
+    logger.warn({ advertise: String(ownAddress()) }, `${UNREACHABLE}; ${advice}`)
     this.#tick()
   }
 

@@ -3,6 +3,7 @@
 import { BoundedMap } from '../../core/base/bounded-map.ts'
 import type { Address, AddressKey, Config } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
+import { adviceBetween } from '../base/address-families.ts'
 import type { Clock } from '../base/clock.ts'
 import { mayWarn } from '../base/warning-limit.ts'
 import type { TunnelPeers } from './tunnel-peers.ts'
@@ -18,10 +19,7 @@ interface TcpRoutesParts {
 }
 
 const LINES = {
-  blocked: [
-    'warn',
-    'UDP to a member does not get through, so its packets go by TCP; open the port for UDP, or set tcpOnly',
-  ],
+  blocked: ['warn', 'UDP to a member does not get through, so its packets go by TCP'],
   chosen: ['info', 'packets to a member go by TCP, as it has asked'],
   backlog: [
     'info',
@@ -29,6 +27,7 @@ const LINES = {
   ],
   udp: ['info', 'packets to a member go by UDP again'],
 } as const
+const OPEN_UDP = 'open the port for UDP, or set tcpOnly'
 /** A firewall affects many members at once. Further lines within this time have the level debug. */
 const QUIET_MS = 10_000
 
@@ -71,8 +70,10 @@ export class TcpRoutes {
   }
 
   log(line: keyof typeof LINES, address: Address): void {
-    const { clock, logger, peers } = this.#parts
-    const [level, text] = LINES[line]
+    const { clock, config, logger, peers } = this.#parts
+    const [level, fact] = LINES[line]
+    const text =
+      line === 'blocked' ? `${fact}; ${adviceBetween(config.advertise, address, OPEN_UDP)}` : fact
     const isQuiet = !mayWarn(logger, text, '', clock.now(), QUIET_MS)
     logger[isQuiet ? 'debug' : level](
       { name: peers.at(address)?.name, address: String(address) },

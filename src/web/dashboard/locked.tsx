@@ -19,8 +19,9 @@ export function Locked({ onOpen }: { readonly onOpen: () => void }) {
     <section>
       <h1>This member needs its token.</h1>
       <p>
-        It is in the file of <code>--http-token-file</code>, or beside the agent's entry in the
-        state folder of its user: <code>~/.local/state/hearsay/agents/PID.token</code>
+        In an application, it is the option <code>token</code> of <code>serveAgent</code>. For an
+        agent, it is in the file of <code>--http-token-file</code>. Without either, it is in the
+        state folder of the user: <code>~/.local/state/hearsay/agents/PID.token</code>
       </p>
       <form class="filters" onSubmit={submit}>
         <label>

@@ -1,0 +1,34 @@
+// Finds the members that cannot write their data folders, in the reports of the members.
+
+import { diskAdvice } from '../../host/state/disk.ts'
+import type { Survey } from '../http/activity-shapes.ts'
+import type { Finding } from '../http/shapes.ts'
+import { listed, visible } from '../terminal/text.ts'
+import { broken, good } from './findings.ts'
+
+/** Returns one finding for each kind of failure, and nothing if no member reports a data folder. */
+export function checkDisks(
+  survey: Survey,
+  own: { readonly name: string; readonly isFailing: boolean },
+): readonly Finding[] {
+  // A node of an earlier release in this process has only the metric.
+  const members = survey.members.map(({ member, disk }) => ({
+    member,
+    disk: disk ?? (member === own.name && own.isFailing ? { failure: 'error' } : undefined),
+  }))
+  const namesWith = (failure: string | undefined) =>
+    listed(
+      members
+        .filter(({ disk }) => disk !== undefined && disk.failure === failure)
+        .map(({ member }) => visible(member)),
+    )
+  const failures = [...new Set(members.flatMap(({ disk }) => disk?.failure ?? []))]
+  if (failures.length > 0) {
+    return failures.map((failure) => {
+      const message = `${namesWith(failure)} cannot write the state to disk (${visible(failure)}): a restart or a backup there lacks all later writes`
+      return broken('disk', message, `${diskAdvice(failure)}; its log has the error`)
+    })
+  }
+  const hasFolders = members.some(({ disk }) => disk !== undefined)
+  return hasFolders ? [good('disk', `the data folder is written on ${namesWith(undefined)}`)] : []
+}

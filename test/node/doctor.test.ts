@@ -1,0 +1,52 @@
+// Tests the findings of doctor that need a real disk or real addresses.
+
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { checkAgent } from '../../src/agent/doctor/agent-checks.ts'
+import { createNode } from '../../src/index.ts'
+import { loggerInto } from '../host/fake-node.ts'
+import { CAN_DELETE_OPEN_FILES } from '../systems.ts'
+
+const FACTS = { lag: { p99Ms: 1, maxMs: 1 }, isEncrypted: false, isExposed: false, label: '' }
+
+test.skipIf(!CAN_DELETE_OPEN_FILES)(
+  'doctor on another member names a deleted data folder, until it is created again',
+  async () => {
+    const dataDir = mkdtempSync(join(tmpdir(), 'hearsay-disk-'))
+    onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }))
+    const lines: string[] = []
+    const bind = '127.0.0.1:0'
+    const logger = loggerInto(lines)
+    await using store = await createNode({ name: 'store', bind, state: { dataDir }, logger })
+    await using node = await createNode({ name: 'app', bind, join: store.address, logger: false })
+    await node.ready({ atLeast: 2 })
+    const disks = async () =>
+      (await checkAgent({ ...FACTS, node, seeds: undefined }))
+        .filter(({ check }) => check === 'disk')
+        .map(({ severity, message, fix }) => `${severity}: ${message}; ${fix}`)
+        .join('\n')
+    await expect.poll(disks).toMatch(/^ok: .* on store/)
+
+    rmSync(dataDir, { recursive: true })
+    await node.state.map('flags').set('sale', true)
+    await expect.poll(disks).toMatch(/^error: store cannot write .*ENOENT.* create or mount it/)
+    expect(await disks()).not.toContain(dataDir)
+    expect(lines.join('\n')).toContain('if the folder is missing, create or mount it')
+
+    mkdirSync(dataDir)
+    await expect.poll(disks).toMatch(/^ok: .* on store/)
+  },
+)
+
+test('a lone member that is its own seed has no problem, unless another seed refuses', async () => {
+  const options = { bind: '127.0.0.1:0', logger: false } as const
+  await using node = await createNode({ name: 'lone', ...options })
+  const ended = await createNode({ name: 'ended', ...options })
+  await ended.close()
+  const joinFindings = async (...seeds: string[]) =>
+    (await checkAgent({ ...FACTS, node, seeds })).filter(({ check }) => check === 'join')
+  expect(await joinFindings(node.address)).toEqual([])
+  expect(await joinFindings(node.address, ended.address)).toMatchObject([{ severity: 'error' }])
+})
