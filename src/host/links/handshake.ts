@@ -3,8 +3,8 @@
 //
 // Our dial waits for the welcome; the member's offer waits for its first frame. Invariant: a stream
 // replaces the connection only after an answer to our fresh nonce, so a replayed hello ends no
-// session. If both sides dial at once, each would drop its stream for the other's. The earlier name
-// prevails.
+// session. If both sides say hello at once, each would drop its stream for the other's. The earlier name
+// prevails. A dial that has not connected gives way, since it may never connect.
 
 import type { ViewedRelease } from '../../core/base/releases.ts'
 import { type Address, concat, equalBytes, type Millis, type StreamId } from '../../core/index.ts'
@@ -60,7 +60,7 @@ interface Dial {
   isOpen: boolean
 }
 
-/** For so long our own dial comes before one of a member with a later name. */
+/** For so long our own connected dial comes before one of a member with a later name. */
 const PRECEDENCE_MS = 1000
 /**
  * The time for the first dial to connect. Each further one gets as much more. Where packets are lost,
@@ -107,11 +107,12 @@ export class Handshake {
   /** Answers the hello of the member. False if the stream is not wanted. */
   accept(stream: StreamId, hello: Greeting): boolean {
     const { clock, name, paths, selfName, wire } = this.#parts
-    const nowMs = clock.now()
-    // If both dial at once, the stream of the member with the earlier name is used.
+    // The member can only choose our stream once that has connected, and carried our hello.
     const isOursFirst =
-      selfName < name && nowMs - (this.#dial?.sinceMs ?? 0) < paths.silenceMs(PRECEDENCE_MS)
-    if (this.#dial !== undefined && isOursFirst) return false
+      selfName < name &&
+      this.#dial?.isOpen === true &&
+      clock.now() - this.#dial.sinceMs < paths.silenceMs(PRECEDENCE_MS)
+    if (isOursFirst) return false
     this.stop()
     const nonce = wire.nonce()
     const connection = this.#connectionOn(stream, hello, concat(hello.nonce, nonce), false)

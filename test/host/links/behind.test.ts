@@ -102,3 +102,16 @@ test('a member with turns of a second keeps its messages through 12 s without TC
   const asking = cluster.node('n1').request('n2', 'work', '', { timeoutMs: 40_000 })
   expect((await cluster.complete(asking)).from).toBe('n2')
 })
+
+test('members with turns of 600 ms accept the dial of one that their own dials do not reach', async () => {
+  await using cluster = await connected(3)
+  await slowDown(cluster, 600)
+  await cluster.run(4000)
+  cluster.disconnect('n3', 'dropped')
+  const ask = (from: string, to: string) =>
+    cluster.node(from).request(to, 'work', '', { timeoutMs: 10_000 })
+  for (const name of ['n1', 'n2']) ask(name, 'n3').catch(() => {})
+  await cluster.run(2000)
+  const answers = await cluster.complete(Promise.all([ask('n3', 'n1'), ask('n3', 'n2')]))
+  expect(answers.map(({ from }) => from)).toEqual(['n1', 'n2'])
+})
