@@ -1,4 +1,4 @@
-// A wide topic with large batches, whose payloads members fetch from each other.
+// The relay of a wide topic is lost, so the members behind it must repair their messages.
 
 import { expect, test } from 'vitest'
 import { start } from './support.ts'
@@ -25,3 +25,26 @@ test.each(['n3', 'n4'])(
     expect(Math.max(...delaysMs)).toBeLessThan(1000)
   },
 )
+
+test('30 members with turns of 400 ms have each message within 4 s, although two hosts are lost', async () => {
+  await using cluster = await start({ nodes: 30, options: { logger: false } })
+  const lost = ['n24', 'n29']
+  const delaysMs: number[] = []
+  const topicOf = (name: string) => cluster.node(name).topic('a', { receipts: false })
+  const subscribe = (name: string) =>
+    topicOf(name).subscribe(({ text }) => {
+      if (!lost.includes(name)) delaysMs.push(cluster.nowMs - Number(text))
+    })
+  await cluster.complete(Promise.all(cluster.names.map(subscribe)))
+  await cluster.run(3000)
+  for (const [at, name] of cluster.names.entries()) cluster.busy(name, 360 + 3 * at)
+  await cluster.run(6000)
+  for (const name of lost) cluster.after(2000, () => cluster.crash(name))
+  for (let count = 0; count < 50; count++) {
+    void topicOf(`n${1 + (count % 3)}`).publish(String(cluster.nowMs))
+    await cluster.run(200)
+  }
+  await cluster.run(8000)
+  expect(delaysMs).toHaveLength(50 * 28)
+  expect(Math.max(...delaysMs)).toBeLessThan(4000)
+})
