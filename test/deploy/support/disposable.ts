@@ -4,6 +4,6 @@
 export function requireDisposableMachine(): void {
   if (process.env.DISPOSABLE_MACHINE === '1') return
   throw new Error(
-    'refused: the tests of containers change vm.overcommit_memory, kernel.panic, the cgroups and /var of their host. Set DISPOSABLE_MACHINE=1 on a virtual machine that you discard afterwards. Elsewhere, run: npm run test:deploy -- manifests unit',
+    'refused: the tests of containers change vm.overcommit_memory, kernel.panic, the cgroups and /var of their host. Set DISPOSABLE_MACHINE=1 on a virtual machine that you discard afterwards. Elsewhere, run: npm run test:deploy -- manifests cron-pods unit',
   )
 }
