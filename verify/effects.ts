@@ -2,19 +2,22 @@
 // A refactoring must leave the output unchanged. The exit code is 0 only if every seed holds.
 
 import { readFlags } from '../bench/support/flags.ts'
+import { checkPlants } from './effects/planted.ts'
 import { type Played, play, SWEEPS, type Task } from './effects/sweeps.ts'
 import { spreadOver } from './support/pool.ts'
 
 const NAMES = Object.keys(SWEEPS)
 
 const flags = readFlags(
-  'npm run verify effects -- [--of storm] [--from 1] [--seeds 1000] [--threads 2] [--trace SEED]',
+  'npm run verify effects -- [--of storm] [--from 1] [--seeds 1000] [--threads 2] [--trace SEED] [--planted]',
   `Prints one line for each seed: its hashes, and the verdict of the checkers. --of takes ${NAMES.join(', ')}.
---trace prints all that is hashed for one seed. Compare two traces to find the first difference.`,
+--trace prints all that is hashed for one seed. Compare two traces to find the first difference.
+--planted changes the code that each scene is meant to reach, and expects other hashes.`,
 )
 const sweep = (flags.choice('of', NAMES) ?? 'storm') as Task['sweep']
 
-if (flags.has('trace'))
+if (flags.has('planted')) process.exitCode = (await checkPlants()) ? 0 : 1
+else if (flags.has('trace'))
   print(await play({ sweep, seed: flags.integer('trace', 1, 0) }, console.log))
 else await playAll(flags.integer('from', 1, 0), flags.integer('seeds', 1000))
 

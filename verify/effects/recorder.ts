@@ -64,6 +64,10 @@ export class Recorder {
     }
   }
 
+  addOutcomes(outcomes: readonly unknown[]): void {
+    for (const outcome of outcomes) this.#add('calls', outcome)
+  }
+
   /** Restores the wrapped methods, and returns the hashes. */
   end(): Readonly<Record<string, string>> {
     for (const undo of this.#undo) undo()

@@ -1,9 +1,11 @@
 // Plays one seed of a sweep, with all its checkers, while a recorder hashes the effects.
 
 import { proveSchedule, runStorm, type StormOptions } from 'hearsay/sim'
+import { simCluster } from 'hearsay/testing'
 import { runPlan } from '../api-storm/run.ts'
 import { groupsOf, planOf } from '../api-storm/workloads/all.ts'
 import { Recorder, type Trace } from './recorder.ts'
+import { sceneOf } from './scenes.ts'
 
 export interface Task {
   readonly sweep: keyof typeof SWEEPS
@@ -22,6 +24,7 @@ export const SWEEPS = {
   'state-storm': (seed: number) => storm(seed, { membersMax: 8, state: true }),
   prove,
   'api-storm': apiStorm,
+  scenes: scene,
 }
 
 export async function play({ sweep, seed }: Task, trace?: Trace): Promise<Played> {
@@ -48,4 +51,19 @@ async function apiStorm(seed: number, recorder: Recorder): Promise<string | unde
     failure ??= first && `${first.rule} (${group}): ${first.what}`
   }
   return failure
+}
+
+async function scene(seed: number, recorder: Recorder): Promise<string | undefined> {
+  recorder.watchHosts()
+  const { nodes, play } = sceneOf(seed)
+  const options = (name: string) => ({ logger: recorder.loggerOf(name) })
+  const cluster = await simCluster({ nodes, seed, options })
+  try {
+    recorder.addOutcomes(await play(cluster))
+    return undefined
+  } catch (error) {
+    return String(error)
+  } finally {
+    await cluster.close()
+  }
 }

@@ -22,6 +22,7 @@ const place = join(root, 'build', 'mutants')
 const TARGETS = {
   core: { input: 'src/sim/index.ts', folder: 'src/core' },
   api: { input: 'verify/api-storm/run.ts', folder: 'src' },
+  effects: { input: 'verify/effects/sweeps.ts', folder: 'src' },
 } as const
 
 /** Replaces all earlier bundles with those of `wanted`; throws if a patch does not apply. */
@@ -71,7 +72,7 @@ function sourceOf(specifier: string): string | undefined {
   return join(root, 'src', built.replace(/\.js$/, '.ts'))
 }
 
-/** The module that exports `runStorm` or `runPlan` for a defect. */
+/** The module that exports `runStorm`, `runPlan` or `play` for a defect. */
 export function moduleOf({ name }: Mutant): string {
   return join(place, name, 'storms.js')
 }
