@@ -1,4 +1,4 @@
-// Tests a rolling upgrade of a cluster with shared values: process by process, with state on disk, while
+// Tests a rolling upgrade of a cluster with shared values, and its rollback: process by process, while
 // members set and delete keys. Nothing may be lost, and no deleted key may return.
 
 import { describe, test } from 'vitest'
@@ -10,11 +10,14 @@ import { temporaryFolder } from './support/program.ts'
 import { sleep, until } from './support/waiting.ts'
 
 const NAMES = ['a', 'b', 'c'] as const
-type Name = (typeof NAMES)[number]
+/** Only the members in `NAMES` have data folders. */
+const WITHOUT_FOLDERS = ['d', 'e', 'f', 'g', 'h', 'i'] as const
+const ALL = [...NAMES, ...WITHOUT_FOLDERS]
+type Name = (typeof ALL)[number]
 
 class Upgrade {
   readonly #members = new Map<Name, ReleaseMember>()
-  readonly #folders = new Map(NAMES.map((name) => [name, temporaryFolder()]))
+  readonly #folders = new Map<Name, string>(NAMES.map((name) => [name, temporaryFolder()]))
   readonly #expected = new Map<string, string>()
   readonly #family: number
 
@@ -24,10 +27,17 @@ class Upgrade {
 
   start(dist: string, name: Name): void {
     const place = (at: number) => `${loopback(this.#family, at + 1)}:7946`
-    const state = { dataDir: this.#folders.get(name), durability: 'fsync' }
-    const join = NAMES.map((_, at) => place(at))
-    const options = { name, bind: place(NAMES.indexOf(name)), label: 'upgrade', join, state }
+    const dataDir = this.#folders.get(name)
+    const state = dataDir === undefined ? {} : { dataDir, durability: 'fsync' }
+    const join = ALL.flatMap((one, at) =>
+      this.#folders.has(one) === this.#folders.has(name) ? place(at) : [],
+    )
+    const options = { name, bind: place(ALL.indexOf(name)), label: 'upgrade', join, state }
     this.#members.set(name, new ReleaseMember(dist, options))
+  }
+
+  async stateReady(name: Name): Promise<void> {
+    await this.#members.get(name)?.ask('stateReady')
   }
 
   async end(name: Name, how: 'leave' | 'kill'): Promise<void> {
@@ -100,4 +110,45 @@ describe('an upgrade, one process after the other', () => {
       await upgrade.agree()
     },
   )
+})
+
+describe('a rollback to the last release, by the steps of the manual', () => {
+  const last = distOf(VERSIONS.at(-1) ?? '')
+
+  test.concurrent('with data folders keeps what was written today, also after a full stop', async () => {
+    await using rollback = new Upgrade(230)
+    for (const name of NAMES) rollback.start(TODAY, name)
+    for (const name of NAMES) await rollback.set(name, `${name}-0`, `by ${name}`)
+    for (const name of NAMES) {
+      await rollback.agree()
+      await rollback.set(name, `${name}-1`, 'today')
+      await rollback.delete(name, `${name}-0`)
+      await rollback.end(name, 'leave')
+      rollback.start(last, name)
+    }
+    await rollback.agree()
+    for (const name of NAMES) await rollback.end(name, 'leave')
+    for (const name of NAMES) rollback.start(last, name)
+    await rollback.agree()
+  })
+
+  test.concurrent('without data folders hands all values to the new processes', async () => {
+    await using rollback = new Upgrade(231)
+    const pairs = [
+      ['d', 'g'],
+      ['e', 'h'],
+      ['f', 'i'],
+    ] as const
+    for (const [name] of pairs) rollback.start(TODAY, name)
+    for (const [name] of pairs) await rollback.set(name, `${name}-0`, `by ${name}`)
+    await rollback.agree()
+    for (const [name, successor] of pairs) {
+      rollback.start(last, successor)
+      await rollback.stateReady(successor)
+      await rollback.set(name, `${name}-1`, 'today')
+      await rollback.delete(name, `${name}-0`)
+      await rollback.end(name, 'leave')
+    }
+    await rollback.agree()
+  })
 })

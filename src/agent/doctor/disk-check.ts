@@ -6,7 +6,7 @@ import type { Finding } from '../http/shapes.ts'
 import { listed, visible } from '../terminal/text.ts'
 import { broken, good } from './findings.ts'
 
-/** Returns one finding for each kind of failure, and nothing if no member reports a data folder. */
+/** Returns one finding for each kind of failure, and one for the disks that work. A backup checks that one. */
 export function checkDisks(
   survey: Survey,
   own: { readonly name: string; readonly isFailing: boolean },
@@ -22,13 +22,13 @@ export function checkDisks(
         .filter(({ disk }) => disk !== undefined && disk.failure === failure)
         .map(({ member }) => visible(member)),
     )
-  const failures = [...new Set(members.flatMap(({ disk }) => disk?.failure ?? []))]
-  if (failures.length > 0) {
-    return failures.map((failure) => {
-      const message = `${namesWith(failure)} cannot write the state to disk (${visible(failure)}): a restart or a backup there lacks all later writes`
-      return broken('disk', message, `${diskAdvice(failure)}; its log has the error`)
-    })
-  }
-  const hasFolders = members.some(({ disk }) => disk !== undefined)
-  return hasFolders ? [good('disk', `the data folder is written on ${namesWith(undefined)}`)] : []
+  const failures = new Set(
+    members.flatMap(({ disk }) => (disk === undefined ? [] : [disk.failure])),
+  )
+  return [...failures].map((failure) => {
+    const names = namesWith(failure)
+    if (failure === undefined) return good('disk', `the data folder is written on ${names}`)
+    const message = `${names} cannot write the state to disk (${visible(failure)}): a restart or a backup there lacks all later writes`
+    return broken('disk', message, `${diskAdvice(failure)}; its log has the error`)
+  })
 }

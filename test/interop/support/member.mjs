@@ -177,6 +177,7 @@ const calls = {
     )
   },
   silentInViews: async () => (await node.views({ timeoutMs: 1500 })).silent,
+  stateReady: async () => void (await node.state.ready({ required: true })),
   leave: async () => await node.leave(),
 }
 
