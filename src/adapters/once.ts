@@ -1,23 +1,28 @@
 // Scheduled jobs that run on one member of the cluster: for node-cron, croner, cron and
 // @nestjs/schedule. Each instance schedules its jobs as usual.
 
+import type { JobHistory } from '../host/api/history-api.ts'
 import type { Node } from '../host/api/node-api.ts'
+import type { Waiting } from '../host/api/waiting-api.ts'
 import { checkCount, checkFunction, checkText, readFlag } from '../host/base/arguments.ts'
 import { ofProcess } from '../host/base/copies.ts'
 import { warnOfNames } from '../host/base/option-names.ts'
-import { checkNode } from '../host/base/texts.ts'
+import { checkNode, configError } from '../host/base/texts.ts'
 import { checkLease } from '../host/once/checks.ts'
+import { openRunsOf } from '../host/schedules/open-runs.ts'
 import { checkTask } from './once/coordinated-tasks.ts'
+import { type Start, storedName } from './once/job-run.ts'
 import { fireWatched, watchLogger } from './once/nest-errors.ts'
 import { checkJobName } from './once/nest-names.ts'
 import type { CronJobsOptions, ScheduledRun, ScheduleOptions } from './once/options.ts'
 import { grantPermit, takePermit } from './once/permits.ts'
-import { loggerOf, ScheduledJob, type Start } from './once/scheduled-job.ts'
+import { loggerOf, ScheduledJob } from './once/scheduled-job.ts'
 import { type CronJob, checkCronVersion } from './once/schedules.ts'
 import { warnOfArguments } from './setup.ts'
 import { checkAppVersion } from './versions.ts'
 import { warn, warnOfUnused } from './warn.ts'
 
+export type { JobHistory, JobRun } from '../host/api/history-api.ts'
 export type { CronJobsOptions, ScheduledRun, ScheduleOptions } from './once/options.ts'
 
 /** What node-cron asks before each run of a task. */
@@ -149,11 +154,11 @@ export function runCronJobsOnce(
     const fire = job.fireOnTick.bind(job)
     const start: Start = (run, report) => {
       grantPermit(node, name, run)
-      const { fired, hasThrown } = fireWatched(
+      const { fired, errors } = fireWatched(
         job,
         options.withSignal ? () => fireWith(run, job, fire) : fire,
       )
-      report(hasThrown)
+      report(errors)
       return fired
     }
     const isActive = () => job.isActive ?? job.running ?? true
@@ -170,6 +175,30 @@ export function runCronJobsOnce(
     wrap(name, job)
     checkJobName(node, name, job, options.requireNames ?? false)
   }
+}
+
+/**
+ * The last run, success and failure of a job of `runOnce` or `runCronJobsOnce`, on whichever member. Any member can ask,
+ * also one that does not schedule the job. Undefined for an unknown name. Runs on members before release 0.9.0 are
+ * not recorded. Rejects if none of the three members that keep the history answers. `timeoutMs` is 10 seconds by default.
+ * @example
+ * import { jobHistory } from 'hearsay/once'
+ *
+ * const history = await jobHistory(node, 'report')
+ * if (history?.last?.result === 'failed') console.log(history.last.member, history.last.errorType)
+ */
+export async function jobHistory(
+  node: Node,
+  name: string,
+  options: Waiting = {},
+): Promise<JobHistory | undefined> {
+  checkNode(node, 'once')
+  checkText('name', name)
+  const histories = openRunsOf(node)?.histories
+  if (histories !== undefined) return await histories.read(storedName(name), options)
+  throw configError(
+    'node: it keeps no history of jobs; pass the result of await createNode() of hearsay 0.9.0 or later',
+  )
 }
 
 function checkSchedule(node: Node, options: ScheduleOptions): void {

@@ -31,7 +31,7 @@ import { Messenger } from './messenger.ts'
 import type { NodeParts } from './node-parts.ts'
 import { passNotice } from './notices.ts'
 import { presenceOf } from './presence/presence.ts'
-import { OpenRuns } from './schedules/open-runs.ts'
+import type { OpenRuns } from './schedules/open-runs.ts'
 import { StateOfNode } from './state/node-state.ts'
 import { type Persistence, persistenceOf } from './state/persistence.ts'
 import { StateCommands } from './state/state-commands.ts'
@@ -136,7 +136,7 @@ export class Runtime {
       ...{ ...shared, limits, links, reader: this.reader, messenger, ready },
       mayBeSought: () => this.joining.mayBeSought,
     })
-    this.openRuns = new OpenRuns(this.coordination.tables)
+    this.openRuns = this.coordination.openRuns
     this.presence = presenceOf({ ...shared, state: this.state, selfName: config.name })
     this.#join = makeJoinParts({
       ...shared,

@@ -1,4 +1,4 @@
-// Finds out whether a job in Nest's registry has thrown. `cron` catches the errors of its callbacks, so
+// Finds out what a job in Nest's registry has thrown. `cron` catches the errors of its callbacks, so
 // this file wraps those. Nest catches the error of a method with `@Cron` even earlier, and only logs it.
 // So this file also watches Nest's logger, and the async context says which run an error belongs to.
 
@@ -8,9 +8,9 @@ import { ofProcess } from '../../host/base/copies.ts'
 type Callback = (this: unknown, ...args: unknown[]) => unknown
 
 interface Run {
-  hasThrown: boolean
-  /** Whether the last logged error was one that Nest has caught. */
-  wasCaught?: Promise<boolean>
+  readonly errors: unknown[]
+  /** The last logged error, if it was one that Nest has caught. */
+  caught?: Promise<readonly unknown[]>
   readonly callbacks: Promise<unknown>[]
 }
 
@@ -32,7 +32,8 @@ export function watchLogger(registry: object): void {
   watched.add(shared)
   shared.error = function (this: { readonly context?: string } | undefined, ...args: unknown[]) {
     const run = current.getStore()
-    if (run !== undefined && this?.context === SCHEDULER) run.wasCaught = endsNow(run)
+    if (run !== undefined && this?.context === SCHEDULER)
+      run.caught = endsNow(run).then((wasCaught) => (wasCaught ? [args[0]] : []))
     return Reflect.apply(error, this, args)
   }
 }
@@ -47,24 +48,24 @@ async function endsNow({ callbacks }: Run): Promise<boolean> {
   return (await Promise.race([callback, PENDING]).catch(() => {})) !== PENDING
 }
 
-/** Fires a job. `hasThrown` resolves when its callbacks have ended, also without `waitForCompletion`. */
+/** Fires a job. `errors` resolves when its callbacks have ended, also without `waitForCompletion`. */
 export function fireWatched(job: object, fire: () => unknown) {
-  const run: Run = { hasThrown: false, callbacks: [] }
+  const run: Run = { errors: [], callbacks: [] }
   const callbacks: unknown = Reflect.get(job, '_callbacks')
   if (Array.isArray(callbacks)) Reflect.set(job, '_callbacks', callbacks.map(watchCallback))
   running.add(run)
   const fired = current.run(run, async () => fire())
-  return { fired, hasThrown: outcomeOf(run, fired) }
+  return { fired, errors: errorsOf(run, fired) }
 }
 
-async function outcomeOf(run: Run, fired: Promise<unknown>): Promise<boolean> {
+async function errorsOf(run: Run, fired: Promise<unknown>): Promise<readonly unknown[]> {
   await Promise.allSettled([fired])
   const results = await Promise.allSettled(run.callbacks)
   running.delete(run)
   // Before Node.js 24, an enabled storage slows each promise of the process.
   if (running.size === 0) current.disable()
-  if (run.hasThrown || (await run.wasCaught)) return true
-  return results.some(({ status }) => status === 'rejected')
+  const rejections = results.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []))
+  return [...run.errors, ...((await run.caught) ?? []), ...rejections]
 }
 
 function watchCallback(callback: Callback): Callback {
@@ -78,7 +79,7 @@ function watchCallback(callback: Callback): Callback {
       // A rejection that `cron` does not handle must stay unhandled.
       return result.then()
     } catch (error) {
-      if (run !== undefined) run.hasThrown = true
+      run?.errors.push(error)
       throw error
     }
   }

@@ -5,7 +5,7 @@
 
 import { HearsayError } from '../../core/index.ts'
 import { activityOf } from '../../host/activity/activity.ts'
-import { type EndJob, ON_LEASE, UNCOUNTED } from '../../host/activity/jobs.ts'
+import { ON_LEASE, UNCOUNTED } from '../../host/activity/jobs.ts'
 import type { Logger, Node } from '../../host/api/node-api.ts'
 import type { OnceOptions, OnceRun } from '../../host/api/once-api.ts'
 import { bindContext } from '../../host/async/context.ts'
@@ -17,26 +17,29 @@ import { codeOf } from '../../host/base/thrown.ts'
 import { visible } from '../../host/base/visible.ts'
 import { TABLES, tablesOf } from '../../host/hand-over/tables.ts'
 import type { Lease } from '../../host/once/caller/lease.ts'
-import { KEY_LENGTH_MAX } from '../../host/once/protocol/claim-messages.ts'
 import type { Follower } from '../../host/schedules/followers.ts'
-import type { Hold } from '../../host/schedules/hold.ts'
+import type { Hold, Role } from '../../host/schedules/hold.ts'
 import { type OpenRuns, openRunsOf } from '../../host/schedules/open-runs.ts'
 import type { PlannedRun } from '../../host/schedules/run-notes.ts'
-import { shortName } from '../short-name.ts'
 import { reportError, warn } from '../warn.ts'
-import type { ScheduledRun, ScheduleOptions } from './options.ts'
+import {
+  type DueRun,
+  fieldsOf,
+  type Result,
+  runJob,
+  type Start,
+  storedName,
+  timeOf,
+} from './job-run.ts'
+import type { ScheduleOptions } from './options.ts'
 import { delayMs, mayBeTooLate, plannedMs } from './planned-time.ts'
 import { type Schedule, scheduleOf } from './schedules.ts'
 import { type Standing, type Turn, Turns } from './turns.ts'
-
-type Result = Parameters<EndJob>[0]
 
 /** How long members remember that a run has ended; their clocks may differ by as much. It must exceed `NOTE_MS`. */
 const REMEMBERED_MS = 300_000
 /** The key of an interval ends this much earlier, so that it is free for the next run. */
 const INTERVAL_SLACK_MS = 500
-/** Leaves room for the time in a key. */
-const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 /** A wait ends with these if this node stops. */
 const STOP_CODES: readonly unknown[] = ['HEARSAY_LEFT', 'HEARSAY_CLOSED']
 const OUTDATED = new Error('this process was paused while it waited for a run')
@@ -58,22 +61,10 @@ export function loggerOf(node: Node): Logger {
   return { trace() {}, debug() {}, info() {}, warn: log, error: log }
 }
 
-/** Calls the job of the application. If its scheduler catches errors, `report` takes whether the job has thrown. */
-export type Start = (run: ScheduledRun, report: (hasThrown: Promise<boolean>) => void) => unknown
-
 /** How to start a run for which the scheduler of this process gave no tick. */
 interface WithoutTick {
   readonly start: Start
   readonly isActive?: () => boolean
-}
-
-/** What this member does about one planned time. */
-interface DueRun extends PlannedRun {
-  readonly start: Start
-  /** What the job has thrown here. */
-  readonly errors: unknown[]
-  /** Ends the wait for the key. */
-  readonly signal?: AbortSignal
 }
 
 export class ScheduledJob implements Follower {
@@ -96,7 +87,7 @@ export class ScheduledJob implements Follower {
 
   constructor(node: Node, name: string, options: ScheduleOptions, withoutTick: WithoutTick) {
     this.#node = node
-    this.#name = name.length > NAME_LENGTH_MAX ? shortName(name) : name
+    this.#name = storedName(name)
     this.#options = options
     this.#withoutTick = withoutTick
     this.#openRuns = openRunsOf(node)
@@ -125,10 +116,14 @@ export class ScheduledJob implements Follower {
     // A clock that is behind starts a run that this member has found already.
     this.#abortByPlannedMs.get(atMs)?.abort()
     this.#abortByPlannedMs.set(atMs, undefined)
+    const uncount = this.#openRuns?.count?.()
     const attending = this.#try(due, schedule)
     const watching = attending
       .then((isOver) => (isOver ? undefined : this.#watch(due, 'waits')), ignore)
-      .finally(() => this.#abortByPlannedMs.delete(atMs))
+      .finally(() => {
+        uncount?.()
+        this.#abortByPlannedMs.delete(atMs)
+      })
     try {
       if (!takeOver) watching.catch(warnOfUnwatched)
       await attending
@@ -140,19 +135,17 @@ export class ScheduledJob implements Follower {
     if (due.errors.length > 0) throw due.errors[0]
   }
 
-  /** No scheduler waits for this run, so its error goes to the log. */
-  async #adopt({ job, plannedMs, dueMs, noOverlap }: PlannedRun, start: Start): Promise<void> {
+  /** No scheduler waits for this run, so only the log has its error. */
+  async #adopt(run: PlannedRun, start: Start): Promise<void> {
+    const { job, plannedMs, dueMs, noOverlap, runner } = run
     const abort = new AbortController()
     const { signal } = abort
-    const due: DueRun = { job, plannedMs, dueMs, noOverlap, start, errors: [], signal }
+    const due: DueRun = { job, plannedMs, dueMs, noOverlap, runner, start, errors: [], signal }
+    const uncount = this.#openRuns?.count?.()
     this.#abortByPlannedMs.set(plannedMs, abort)
     await this.#watch(due, 'found').catch(warnOfUnwatched)
     if (!signal.aborted) this.#abortByPlannedMs.delete(plannedMs)
-    for (const err of due.errors)
-      loggerOf(this.#node).error(
-        { ...fieldsOf(due), err },
-        'the repeat of a scheduled job has thrown',
-      )
+    uncount?.()
   }
 
   /** Reports why the cluster may run this job more often than one process would. */
@@ -197,8 +190,8 @@ export class ScheduledJob implements Follower {
   /** Asks once for the key. Resolves with whether the run has come to its end here. */
   async #try(due: DueRun, schedule: Schedule): Promise<boolean> {
     let isOver = false
-    await this.#once(timeOf(due), async (lease, held) => {
-      const hold = this.#openRuns?.hold(due, 'runs')
+    const outcome = await this.#once(timeOf(due), async (lease, held) => {
+      const hold = this.#hold(due, 'runs')
       let isCutOff = false
       try {
         // A late tick finds the key free if the run was cut off before, so this start counts too.
@@ -220,6 +213,8 @@ export class ScheduledJob implements Follower {
         hold?.end(isOver)
       }
     })
+    // A stand-in for a node in a test may resolve with nothing.
+    due.runner = outcome?.by
     return isOver
   }
 
@@ -238,43 +233,16 @@ export class ScheduledJob implements Follower {
    * the second key would count a finished run as cut off.
    */
   #startAlone(due: DueRun, lease: OnceRun, wait: boolean): Promise<Result | undefined> {
-    if (!due.noOverlap) return this.#start(due, lease)
+    if (!due.noOverlap) return runJob(this.#node, due, lease)
     return new Promise((resolve, reject) => {
-      const job = () => this.#start(due, lease).then(resolve)
+      const job = () => runJob(this.#node, due, lease).then(resolve)
       this.#once('running', job, { ttlMs: 1, wait }).then(() => resolve(undefined), reject)
     })
   }
 
-  async #start(due: DueRun, lease: OnceRun): Promise<Result> {
-    const end = activityOf(this.#node)?.jobs.beginRun('once', `${this.#name} ${timeOf(due)}`)
-    const errors: unknown[] = []
-    let taken: AbortSignal | undefined
-    let reported: Promise<boolean> | undefined
-    const run = {
-      date: new Date(due.plannedMs),
-      get signal() {
-        taken = lease.signal
-        return taken
-      },
-    }
-    try {
-      await due.start(run, (hasThrown) => {
-        reported = hasThrown
-      })
-    } catch (error) {
-      errors.push(error)
-    }
-    // Most jobs stop by throwing the reason of their signal, which would end a process without a handler.
-    const result = taken?.aborted ? 'interrupted' : errors.length > 0 ? 'failed' : 'succeeded'
-    if (result === 'failed') due.errors.push(...errors)
-    if (result !== 'succeeded' || reported === undefined) end?.(result)
-    else void reported.then((hasThrown) => end?.(hasThrown ? 'failed' : result))
-    return result
-  }
-
   /** Waits for the run of another member. If that never ends, one of the waiting members reacts. */
   async #watch(due: DueRun, role: 'waits' | 'found'): Promise<void> {
-    const hold = this.#openRuns?.hold(due, role)
+    const hold = this.#hold(due, role)
     const turns = new Turns()
     let hasReacted = false
     let isOver = true
@@ -309,6 +277,11 @@ export class ScheduledJob implements Follower {
     } finally {
       hold?.end(isOver)
     }
+  }
+
+  #hold(due: DueRun, role: Role): Hold | undefined {
+    due.hold = this.#openRuns?.hold(due, role)
+    return due.hold
   }
 
   #standing({ plannedMs, dueMs }: DueRun, role: 'waits' | 'found'): Standing {
@@ -356,7 +329,7 @@ export class ScheduledJob implements Follower {
       ...terms,
       [UNCOUNTED]: true,
     }
-    await this.#node.once(`${this.#name} ${what}`, (lease) => job(lease, held), options)
+    return await this.#node.once(`${this.#name} ${what}`, (lease) => job(lease, held), options)
   }
 
   #skip(error: Error): void {
@@ -376,14 +349,12 @@ async function takeTurn(turns: Turns, standing: Standing, hold: Hold | undefined
   return turn
 }
 
-function hasPassed(turn: Promise<void>): Promise<boolean> {
+function hasPassed(turn: Promise<unknown>): Promise<boolean> {
   return turn.then(
     () => false,
     (error) => error === PASSED || Promise.reject(error),
   )
 }
 
-const timeOf = ({ plannedMs }: PlannedRun) => new Date(plannedMs).toISOString()
-const fieldsOf = (run: PlannedRun) => ({ job: run.job, plannedFor: timeOf(run) })
 const warnOfUnwatched = (error: unknown) => warn('a lost run of a job may go unreported', error)
 const ignore = () => {}

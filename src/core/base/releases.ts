@@ -114,6 +114,8 @@ const SINCE = {
 
   /** Reports whether it can write its data folder. */
   reportsDisk: '0.9',
+  /** Records its scheduled runs, and keeps the history of jobs. */
+  keepsJobHistory: '0.9',
 } as const satisfies Record<string, keyof typeof VERSION>
 
 type Since = typeof SINCE

@@ -98,6 +98,7 @@ export class Activity {
     const runs = firstOf(this.jobs.running, (run) => matches(run) || run.key.startsWith(prefix))
     const locks = this.locks.states().filter(matches)
     const disk = this.disk()
+    const history = this.jobs.histories?.report(prefix)
     return {
       uptimeMs: nowMs - this.#startMs,
       requests: totals(this.requests),
@@ -126,6 +127,7 @@ export class Activity {
       slowMembers: [...this.slowMembers()],
       brokenPaths: this.#brokenPaths().slice(0, NAMES_MAX),
       ...(disk && { disk }),
+      ...(history && { history }),
     }
   }
 

@@ -1,6 +1,7 @@
 // Counts the runs of jobs and singletons by name, with the time of the last success.
 
 import type { Millis } from '../../core/index.ts'
+import type { JobHistory } from '../api/history-api.ts'
 import type { Clock } from '../base/clock.ts'
 import { Calls, patternOf } from './rows.ts'
 
@@ -26,6 +27,24 @@ export interface Stall {
   readonly needed: number
 }
 
+export type NamedHistory = JobHistory & { readonly name: string }
+
+/** The histories of the scheduled jobs that this member keeps. */
+export interface HistoryReads {
+  list(): readonly NamedHistory[]
+  /** The records of the jobs whose names begin with the prefix, for another member. Undefined if there are none. */
+  report(prefix: string): { readonly records: unknown[]; readonly hasMore: boolean } | undefined
+  collect(): Collection
+}
+
+/** Merges the records in the reports of members. */
+interface Collection {
+  /** Takes records on their arrival, because they have ages. Throws if one is damaged. */
+  add(records: readonly unknown[]): void
+  /** `atMs` is the present Unix time. */
+  end(): { readonly atMs: Millis; readonly list: readonly NamedHistory[] }
+}
+
 export type EndJob = (result: 'succeeded' | 'failed' | 'interrupted') => void
 
 export class Jobs extends Calls {
@@ -34,6 +53,8 @@ export class Jobs extends Calls {
   lostCount = 0
   /** The node sets this when it has its leases. */
   stalls: () => readonly Stall[] = () => []
+  /** The node sets this when it has its tables. */
+  histories: HistoryReads | undefined
   readonly #clock: Clock
 
   constructor(clock: Clock) {
@@ -58,6 +79,11 @@ export class Jobs extends Calls {
         this.of(name).lastSuccessMs = Math.round(clock.now() + clock.wallOffset())
     }
   }
+}
+
+/** Whether the last run of a scheduled job has failed, was interrupted or was lost. */
+export function isFailing({ last }: JobHistory): boolean {
+  return last !== undefined && last.result !== 'started' && last.result !== 'succeeded'
 }
 
 /** The name that all runs of a job share. */

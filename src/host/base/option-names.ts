@@ -53,6 +53,7 @@ const NAMES = {
   singleton: ['quorum', 'leaseMs', 'tags'],
   lock: ['quorum', 'leaseMs', 'timeoutMs', 'signal', 'ttlMs'],
   holder: WAITING,
+  jobHistory: WAITING,
   runOnce: SCHEDULE,
   runCronJobsOnce: [...SCHEDULE, 'requireNames'],
 } as const satisfies Readonly<Record<string, readonly string[]>>

@@ -1,15 +1,19 @@
 // Keeps the note of one run open, while this node runs it or waits for it. The holder of the run's key
-// also counts starts and leaves in the note.
+// also counts starts and leaves in the note, and adds its start or the loss of the run to the job's history.
 
 import type { Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
-import { type History, joined, NOTE_MS, type Note, type PlannedRun } from './run-notes.ts'
+import type { Histories } from './histories.ts'
+import type { EndRun } from './own-runs.ts'
+import { type History, joined, NOTE_MS, type Note, type PlannedRun, RENEW_MS } from './run-notes.ts'
 
 /** `runs`: the run begins here. `waits`: this node saw it begin elsewhere. `found`: it has only the note. */
 export type Role = 'runs' | 'waits' | 'found'
 
 export interface HoldParts {
   readonly clock: Clock
+  readonly selfName: string
+  readonly histories: Histories
   /** The holds that have not ended. */
   readonly holds: Set<Hold>
   readonly isLeaving: () => boolean
@@ -18,7 +22,6 @@ export interface HoldParts {
   readonly exchange: (note: Note) => Promise<readonly Note[]>
 }
 
-const RENEW_MS = 60_000
 const OPEN = { starts: 0, leaves: 0, isOver: false, isLost: false, untilMs: 0 }
 
 export class Hold {
@@ -30,9 +33,12 @@ export class Hold {
   /** Most runs end before the first renewal, and then only their runner writes. */
   #reportsEnd: boolean
 
-  constructor(parts: HoldParts, { job, plannedMs, noOverlap, dueMs }: PlannedRun, role: Role) {
+  constructor(parts: HoldParts, run: PlannedRun, role: Role) {
+    const { job, plannedMs, noOverlap, dueMs, runner: other } = run
+    const isRecorded = other !== undefined && parts.histories.isRecorded(other)
+    const runner = role === 'runs' ? parts.selfName : isRecorded ? other : undefined
     this.#parts = parts
-    this.#note = { job, plannedMs, noOverlap, dueMs, ...OPEN }
+    this.#note = { job, plannedMs, noOverlap, dueMs, runner, ...OPEN }
     this.#reportsEnd = role !== 'waits'
     this.#renewedMs = parts.clock.now()
     this.#renewal = parts.clock.alarm(() => this.#renew())
@@ -55,8 +61,10 @@ export class Hold {
 
   /** Resolves when the keepers have counted a start here. The job may end this process with its first statement. */
   async countStart(): Promise<void> {
+    const { histories, selfName } = this.#parts
+    if (this.#note.starts > 0) histories.noteLoss(this.#note)
     this.#isRunning = true
-    this.#write({ starts: this.#note.starts + 1 })
+    this.#write({ starts: this.#note.starts + 1, runner: selfName })
     if (this.#parts.isLeaving()) this.leave()
     await this.history()
   }
@@ -67,7 +75,14 @@ export class Hold {
     this.#isRunning = false
   }
 
+  /** Adds a start on this member to the history of the job. */
+  record(): EndRun {
+    const { job, plannedMs, starts } = this.#note
+    return this.#parts.histories.ownRuns.begin(job, plannedMs, starts)
+  }
+
   markLost(): void {
+    this.#parts.histories.noteLoss(this.#note)
     this.#write({ isOver: true, isLost: true })
   }
 

@@ -1,6 +1,7 @@
 // Remembers which runs of scheduled jobs have begun and not ended, for members that did not see them begin.
 // Three members keep the notes of a job, whether they schedule it or not, and hand them over. A member that
-// schedules the job asks for them: at once, and then at growing intervals.
+// schedules the job asks for them: at once, and then at growing intervals. The same rows carry the history of
+// each job (histories.ts).
 //
 // A note is only a hint to wait for the key of the run; that key decides whether the run is repeated.
 // Invariant: a note expires before the key of a finished run does. Only members that run the job or wait
@@ -11,15 +12,22 @@ import type { Millis } from '../../core/index.ts'
 import type { Node } from '../api/node-api.ts'
 import { ENDED } from '../async/on-abort.ts'
 import { pause } from '../async/waiting.ts'
+import { type Budget, COST_BYTES } from '../base/budget.ts'
 import { partOf } from '../base/copies.ts'
 import { Deadline } from '../base/deadline.ts'
-import type { Part } from '../base/part.ts'
+import type { MemberChange, Part } from '../base/part.ts'
+import { fieldsOf, listOf } from '../hand-over/fields.ts'
 import type { HandOver } from '../hand-over/hand-over.ts'
-import type { TableHost } from '../hand-over/table.ts'
+import type { Table, TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import { type Follower, Followers } from './followers.ts'
+import { Histories } from './histories.ts'
 import { Hold, type HoldParts, type Role } from './hold.ts'
+import { writeRecord } from './job-record.ts'
+import type { RecordRow } from './job-records.ts'
 import {
+  COPIES,
+  FILL_MS,
   JOBS_MAX,
   type JobRow,
   type Note,
@@ -34,18 +42,20 @@ export const OPEN_RUNS: unique symbol = Symbol.for('hearsay.open-runs')
 
 const TABLE = 'hearsay:schedule-rows'
 const REQUEST = 'hearsay:schedule-runs'
-const COPIES = 3
 /** The pause between two questions doubles between these times. */
 const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 60_000
 const ASK_MS = 2000
-/** How long a new keeper waits for its notes before it answers. */
-const FILL_MS = 1000
+/** To earlier releases, the entry with the record of a job is a note that has expired. */
+const EXPIRED = { plannedMs: 0, ttlMs: 0 }
 
 export class OpenRuns implements Part {
+  readonly histories: Histories
   readonly #host: TableHost
+  readonly #budget: Budget
+  readonly #holdParts: HoldParts
   readonly #notes = new RunNotes()
-  readonly #handOver: HandOver<JobRow>
+  readonly #handOver: HandOver<JobRow | RecordRow>
   readonly #onEvicted: (jobs: number) => void
   readonly #followers = new Followers()
   readonly #holds = new Set<Hold>()
@@ -54,33 +64,63 @@ export class OpenRuns implements Part {
   #questions = 0
   #isAsking = false
 
-  constructor(tables: Tables) {
-    const { clock, onRequest, request } = tables.host
-    const { rows } = this.#notes
+  /** `calls` is the budget that refuses further calls of `once`. */
+  constructor(tables: Tables, calls: Budget) {
+    const { clock, onRequest, selfName } = tables.host
     this.#host = tables.host
+    this.#budget = calls.part()
     this.#nextQuestion = new Deadline(clock, () => void this.#askKeepers())
     this.#onEvicted = tables.overflow(
       `this node keeps the runs of ${JOBS_MAX} scheduled jobs and forgets the oldest; give runOnce fewer names`,
     )
-    this.#handOver = tables.add<JobRow>({
+    this.#handOver = tables.add(this.#table())
+    this.histories = new Histories(tables.host, this.#handOver)
+    this.#holdParts = {
+      ...{ clock, selfName, histories: this.histories, holds: this.#holds },
+      isLeaving: () => this.#handOver.isLeaving,
+      write: (note) => this.#write(note),
+      exchange: (note) => this.#exchange(note),
+    }
+    onRequest(REQUEST, async ({ text }) => {
+      const [note] = text === '' ? [] : readNotes(JSON.parse(text), clock.now())
+      return writeNotes(await (note ? this.#mergeHere(note) : this.#openHere()), clock.now())
+    })
+  }
+
+  /** The hand-over marks the record of a job, which outlasts its notes. */
+  #table(): Table<JobRow | RecordRow> {
+    const { clock, request } = this.#host
+    const { rows } = this.#notes
+    const records = () => this.histories.records
+    const recorded = () => records().list(clock.now())
+    return {
       name: TABLE,
-      keys: () => rows.keys(clock.now()),
-      get: (job) => rows.get(job, clock.now()),
+      keys: () => [...new Set([...rows.keys(clock.now()), ...recorded().map(({ job }) => job)])],
+      get: (job) => records().get(job, clock.now()) ?? rows.get(job, clock.now()),
       copies: () => COPIES,
-      write: (_, { notes }) => writeNotes(notes, clock.now()),
-      merge: (written) =>
-        readNotes(written, clock.now()).filter((note) => this.#keep(note))[0]?.job,
-      drop: (job) => rows.delete(job),
+      spares: (row, ranking) => ('runs' in row ? this.histories.spares(row.job, ranking) : []),
+      write: (job, row) => [
+        ...writeNotes(rows.get(job, clock.now())?.notes ?? [], clock.now()),
+        ...('runs' in row ? [{ job, record: writeRecord(row, clock.now()), ...EXPIRED }] : []),
+      ],
+      merge: (written) => this.#mergeRow(written),
+      drop: (job) => {
+        rows.delete(job)
+        records().delete(job)
+      },
       onLeave: () => {
         for (const hold of this.#holds) hold.leave()
       },
       // No earlier release has this table, and its refusal says so.
       sendLegacy: (to, _, waiting) => request(to, TABLE, {}, waiting),
-    })
-    onRequest(REQUEST, async ({ text }) => {
-      const [note] = text === '' ? [] : readNotes(JSON.parse(text), clock.now())
-      return writeNotes(await (note ? this.#mergeHere(note) : this.#openHere()), clock.now())
-    })
+    }
+  }
+
+  /** Returns the job if the other keepers may lack this news. */
+  #mergeRow(written: unknown): string | undefined {
+    const [news] = readNotes(written, this.now()).filter((note) => this.#keep(note))
+    const { record } = fieldsOf(listOf(written, Number.POSITIVE_INFINITY).at(-1) ?? {})
+    return (record === undefined ? undefined : this.histories.receive(record)) ?? news?.job
   }
 
   /** The time on the steady clock of this node. */
@@ -96,20 +136,24 @@ export class OpenRuns implements Part {
   /** Passes the open runs of this job to the follower, for as long as the application refers to that. */
   follow(job: string, follower: Follower): void {
     if (!this.#followers.add(job, follower, this.now())) return
+    this.histories.schedule(job)
     this.#questions = 0
     this.#planQuestion()
   }
 
   /** Undefined after the node has stopped. */
   hold(run: PlannedRun, role: Role): Hold | undefined {
-    const parts: HoldParts = {
-      clock: this.#host.clock,
-      holds: this.#holds,
-      isLeaving: () => this.#handOver.isLeaving,
-      write: (note) => this.#write(note),
-      exchange: (note) => this.#exchange(note),
-    }
-    return this.#stopped.signal.aborted ? undefined : new Hold(parts, run, role)
+    return this.#stopped.signal.aborted ? undefined : new Hold(this.#holdParts, run, role)
+  }
+
+  /** Counts the heap that a run or the wait for it takes beside its key. Returns the function that ends the count. */
+  count(): () => void {
+    this.#budget.add(COST_BYTES.scheduledRun)
+    return () => this.#budget.remove(COST_BYTES.scheduledRun)
+  }
+
+  memberChanged({ member }: MemberChange): void {
+    this.histories.memberChanged(member)
   }
 
   /** A deployment may end the process that counted a loss before the next scrape. The note outlasts it. */
@@ -120,6 +164,7 @@ export class OpenRuns implements Part {
   stop(): void {
     this.#stopped.abort(ENDED)
     this.#nextQuestion.stop()
+    this.histories.ownRuns.stop()
     for (const hold of this.#holds) hold.end(false)
   }
 
@@ -181,6 +226,7 @@ export class OpenRuns implements Part {
     const askedMs = this.now()
     const own = await this.#openHere()
     const jobs = this.#followers.jobs()
+    this.histories.confirmWhenDue(jobs)
     const keepers = new Set(
       await Promise.all(jobs.map((job) => this.#handOver.confirmedOwner(job))),
     )

@@ -19,6 +19,8 @@ export interface PlannedRun {
   readonly noOverlap: boolean
   /** The planned time on the steady clock of this node. Release 0.5.0 does not send it. */
   readonly dueMs: Millis | undefined
+  /** The member of its latest start. Releases before 0.9.0 do not send it. */
+  readonly runner?: string | undefined
 }
 
 /** The counts that limit the repeats of a run. */
@@ -44,6 +46,11 @@ export interface JobRow extends Placed {
 
 /** How long a note lasts after it was written or renewed. */
 export const NOTE_MS = 240_000
+/** How often a note, and the record of a run at work, are renewed. */
+export const RENEW_MS = 60_000
+/** How many members keep the row of a job, and how long a new one waits for its rows before it answers. */
+export const COPIES = 3
+export const FILL_MS = 1000
 export const JOBS_MAX = 10_000
 /** The most notes of a job, and of an answer. */
 const OPEN_MAX = 100
@@ -97,8 +104,10 @@ export class RunNotes {
 
 /** Merges two notes of one run. */
 export function joined(known: Note, note: Note): Note {
+  const latest = [note, known].filter(({ starts }) => starts >= Math.max(known.starts, note.starts))
   return {
     ...note,
+    runner: latest.find(({ runner }) => runner !== undefined)?.runner,
     dueMs: known.dueMs ?? note.dueMs,
     starts: Math.max(known.starts, note.starts),
     leaves: Math.max(known.leaves, note.leaves),
@@ -130,12 +139,13 @@ export function writeNotes(notes: readonly Note[], nowMs: Millis): object[] {
 export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
   return listOf(value, NOTES_MAX).map((note) => {
     const { job, plannedMs, noOverlap, isOver, ttlMs } = fieldsOf(note)
-    const { ageMs, isLost, starts = 0, leaves = 0 } = fieldsOf(note)
+    const { ageMs, isLost, runner, starts = 0, leaves = 0 } = fieldsOf(note)
     return {
       job: textOf(job, KEY_LENGTH_MAX),
       plannedMs: numberOf(plannedMs, -DATE_MS_MAX, DATE_MS_MAX),
       noOverlap: noOverlap === true,
       dueMs: ageMs === undefined ? undefined : nowMs - numberOf(ageMs, 0, DATE_MS_MAX),
+      runner: runner === undefined ? undefined : textOf(runner),
       starts: numberOf(starts, 0, Number.MAX_SAFE_INTEGER),
       leaves: numberOf(leaves, 0, Number.MAX_SAFE_INTEGER),
       isOver: isOver === true,

@@ -37,6 +37,8 @@ export interface LifelineParts extends Remains {
   readonly wire: WireSettings
   readonly processId: string
   readonly members: ReadonlyMap<string, Address>
+  /** The records of the scheduled runs of this process: all, or those with these keys. */
+  readonly records: (keys?: readonly string[]) => readonly object[]
 }
 
 interface Contact {
@@ -157,7 +159,8 @@ export class Lifeline {
       untilMs: nowMs + leaseMs,
     }))
     contact.reports.push({ sentMs: nowMs, ends })
-    contact.link.send(writeReport(renewals, ends, nowMs))
+    const records = this.#parts.records(isDue ? undefined : ends.map(({ key }) => key))
+    contact.link.send(writeReport(renewals, ends, records, nowMs))
   }
 
   #answered(name: string, contact: Contact, message: Uint8Array): void {

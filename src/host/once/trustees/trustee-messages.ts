@@ -17,6 +17,8 @@ export interface Report {
   /** Renewed leases, and finished runs. */
   readonly put: readonly Claim[]
   readonly free: readonly Claim[]
+  /** The records of its scheduled runs, as `host/schedules` writes them. */
+  readonly records: unknown
 }
 
 export interface Answer {
@@ -28,20 +30,23 @@ export interface Answer {
 export function writeReport(
   renewals: readonly Claim[],
   ends: readonly Claim[],
+  records: readonly object[],
   now: Millis,
 ): Parcel {
   const write = (claims: readonly Claim[]) => claims.map((claim) => writeClaim(claim, now))
   const put = write([...renewals, ...ends.filter(({ stage }) => stage === 'done')])
   const free = write(ends.filter(({ stage }) => stage !== 'done'))
-  const payload = payloadBytes(JSON.stringify({ put, free }))
+  const payload = payloadBytes(
+    JSON.stringify({ put, free, ...(records.length > 0 && { records }) }),
+  )
   return encodeEnvelope({ kind: KIND.request, name: TRUSTEE_REQUEST, payload })
 }
 
 /** Throws if the text is no report. */
 export function readReport(text: string, now: Millis): Report {
-  const { put, free } = fieldsOf(JSON.parse(text))
+  const { put, free, records = [] } = fieldsOf(JSON.parse(text))
   const read = (claims: unknown) => listOf(claims, CLAIMS_MAX).map((one) => readClaim(one, now))
-  return { put: read(put), free: read(free) }
+  return { put: read(put), free: read(free), records }
 }
 
 export function writeAnswer({ members, isLeaving }: Answer): string {

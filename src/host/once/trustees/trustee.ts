@@ -30,6 +30,7 @@ export interface TrusteeParts {
   readonly config: Config
   readonly isConnected: (name: string) => boolean
   readonly isLeaving: () => boolean
+  readonly onRecords: (records: unknown) => void
 }
 
 export class Trustee {
@@ -63,10 +64,11 @@ export class Trustee {
   }
 
   #answer(process: string, text: string): string {
-    const { host, isLeaving } = this.#parts
-    const { put, free } = readReport(text, host.clock.now())
+    const { host, isLeaving, onRecords } = this.#parts
+    const { put, free, records } = readReport(text, host.clock.now())
     for (const claim of put) this.#put(claim, process)
     for (const claim of free) this.#free(claim)
+    onRecords(records)
     return writeAnswer({ members: candidatesOf(host, process), isLeaving: isLeaving() })
   }
 

@@ -1,0 +1,31 @@
+// The history of a scheduled job, as `jobHistory` of `hearsay/once` returns it.
+
+/** One run of a scheduled job. */
+export interface JobRun {
+  /** The member that ran it. */
+  readonly member: string
+  /** The time for which the scheduler had planned it, as Unix time. */
+  readonly plannedMs: number
+  /** When it began, as Unix time on the clock of the member that answers. */
+  readonly startMs: number
+  /** Missing while it runs, and if it was lost. */
+  readonly durationMs?: number
+  /**
+   * `started`: it is at work. `failed`: it threw. `interrupted`: it took its signal, and ended after the abort.
+   * `lost`: its process ended or fell silent during the run. A late report of its end replaces `lost`.
+   */
+  readonly result: 'started' | 'succeeded' | 'failed' | 'interrupted' | 'lost'
+  /** The `code` of the error of a failed run, or else its `name`. The text of the error is only in the log of `member`. */
+  readonly errorType?: string
+}
+
+/** The latest runs of a scheduled job, on any member. */
+export interface JobHistory {
+  /** When a member first scheduled the job, as Unix time. */
+  readonly sinceMs: number
+  /** The run that began last. Missing if the job has never run. */
+  readonly last?: JobRun
+  readonly lastSuccess?: JobRun
+  /** The last run that failed, was interrupted or was lost. */
+  readonly lastFailure?: JobRun
+}

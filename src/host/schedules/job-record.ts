@@ -1,0 +1,183 @@
+// The record of one scheduled job: its latest runs, and how two copies of it merge. Time comes in as an argument.
+//
+// A run is started, then perhaps lost, then ended. Invariant: a later state wins a merge, so a runner that was only
+// silent corrects the report of its loss. Times are those of the steady clock and travel as ages, so a wrong wall
+// clock hides no later run. A transfer makes each time a little later, so the earliest copy of it is the best.
+// A record has no text of an error and no return value, since each reader of the cluster can see it.
+
+import { DATE_MS_MAX } from '../../core/base/limits.ts'
+import type { Millis } from '../../core/index.ts'
+import type { JobHistory, JobRun } from '../api/history-api.ts'
+import { fieldsOf, listOf, numberOf, textOf } from '../hand-over/fields.ts'
+import { ASK_MS } from '../hand-over/times.ts'
+import { KEY_LENGTH_MAX } from '../once/protocol/claim-messages.ts'
+import { NOTE_MS } from './run-notes.ts'
+
+export interface Run extends Pick<JobRun, 'member' | 'plannedMs' | 'result'> {
+  /** Tells the repeats of one planned time apart. */
+  readonly attempt: number
+  readonly startMs: Millis
+  /** Until its end or its last sign of life. Undefined if only its loss was reported: `startMs` is an estimate then. */
+  readonly forMs: Millis | undefined
+  readonly errorType?: string | undefined
+}
+
+export interface JobRecord {
+  readonly job: string
+  readonly sinceMs: Millis
+  readonly untilMs: Millis
+  /** It has had runs for two planned times. */
+  readonly isRecurring: boolean
+  /** The last run, and the last one of each of `KINDS`. */
+  readonly runs: readonly Run[]
+}
+
+/** How long a record lasts after the last run, if no member schedules the job. It outlasts a month. */
+export const RECORD_MS = 35 * 86_400_000
+export const ERROR_TYPE = /^[\w.-]{1,64}$/
+
+const STATE_BY_RESULT = { started: 0, lost: 1, succeeded: 2, failed: 2, interrupted: 2 } as const
+/** A loss is kept apart, because it may turn out to be wrong, and the failure before it counts again then. */
+const KINDS: readonly (readonly Run['result'][])[] = [
+  ['succeeded'],
+  ['failed', 'interrupted'],
+  ['lost'],
+]
+const RUNS_MAX = 1 + KINDS.length
+
+/** What a member knows that schedules a job now, or has news of a run. */
+export function recordOf(job: string, nowMs: Millis, run?: Run): JobRecord {
+  const sinceMs = run?.startMs ?? nowMs
+  return { job, sinceMs, untilMs: nowMs + RECORD_MS, isRecurring: false, runs: run ? [run] : [] }
+}
+
+export function merged(known: JobRecord, news: JobRecord, nowMs: Millis): JobRecord {
+  const all = [...known.runs]
+  for (const run of news.runs) {
+    const at = all.findIndex((one) => isSameRun(one, run))
+    if (at < 0) all.push(run)
+    else all[at] = mergedRun(all[at] as Run, run)
+  }
+  const last = lastOf(all)
+  // The last run stays open, so its next sign of life still counts.
+  const runs = all.map((run) => (run !== last && isSilent(run, nowMs) ? lost(run) : run))
+  const kept = [last, ...KINDS.map((results) => lastOf(runs, results))]
+  const hasRecurred = all.some(({ plannedMs }) => plannedMs !== last?.plannedMs)
+  return {
+    job: known.job,
+    sinceMs: Math.min(known.sinceMs, news.sinceMs),
+    untilMs: Math.max(known.untilMs, news.untilMs),
+    isRecurring: known.isRecurring || news.isRecurring || hasRecurred,
+    runs: runs.filter((run) => kept.includes(run)),
+  }
+}
+
+/** Whether a merge has added the end or the loss of a run, or an earlier first time. */
+export function hasGained(before: JobRecord, after: JobRecord): boolean {
+  const isKnown = (run: Run) =>
+    before.runs.some((one) => isSameRun(one, run) && one.result === run.result)
+  const hasNewEnd = after.runs.some((run) => run.result !== 'started' && !isKnown(run))
+  return hasNewEnd || after.sinceMs < before.sinceMs - ASK_MS
+}
+
+/** A planned time can run again once its key has expired, which takes longer than `NOTE_MS`. */
+function isSameRun(one: Run, other: Run): boolean {
+  if (one.plannedMs !== other.plannedMs) return false
+  if (one.member !== other.member || one.attempt !== other.attempt) return false
+  const isEstimated = one.forMs === undefined || other.forMs === undefined
+  return isEstimated || Math.abs(one.startMs - other.startMs) < NOTE_MS
+}
+
+function mergedRun(known: Run, run: Run): Run {
+  const further = STATE_BY_RESULT[run.result] > STATE_BY_RESULT[known.result] ? run : known
+  const measured = [known, run].filter(({ forMs }) => forMs !== undefined)
+  if (measured.length === 0) return known
+  const startMs = Math.min(...measured.map((one) => one.startMs))
+  return { ...further, startMs, forMs: Math.max(...measured.map(({ forMs = 0 }) => forMs)) }
+}
+
+function lastOf(runs: readonly Run[], results?: readonly Run['result'][]): Run | undefined {
+  let last: Run | undefined
+  for (const run of runs)
+    if (results?.includes(run.result) !== false && (!last || isLater(run, last))) last = run
+  return last
+}
+
+/** A transfer can take as long as `ASK_MS`, so closer starts do not show the order. */
+function isLater(run: Run, other: Run): boolean {
+  const [byPlan, byStart] = [run.plannedMs - other.plannedMs, run.startMs - other.startMs]
+  if (byPlan === 0) return (run.attempt - other.attempt || byStart) > 0
+  return (Math.abs(byStart) < ASK_MS ? byPlan : byStart) > 0
+}
+
+function isSilent({ result, startMs, forMs = 0 }: Run, nowMs: Millis): boolean {
+  return result === 'started' && nowMs > startMs + forMs + NOTE_MS
+}
+
+const lost = (run: Run): Run => ({ ...run, result: 'lost' })
+
+/** The member that shows a record. */
+export interface Viewpoint {
+  readonly nowMs: Millis
+  readonly wallOffsetMs: Millis
+  readonly hasFailed: (member: string) => boolean
+}
+
+/** Shows a run as lost also if no member that schedules its job is left to report that. */
+export function historyOf(record: JobRecord, view: Viewpoint): JobHistory {
+  const unixMs = (ms: Millis) => Math.round(ms + view.wallOffsetMs)
+  const isLost = (run: Run) =>
+    isSilent(run, view.nowMs) || (run.result === 'started' && view.hasFailed(run.member))
+  const runs = record.runs.map((run) => (isLost(run) ? lost(run) : run))
+  const shown = ({ member, plannedMs, startMs, forMs = 0, result, errorType }: Run): JobRun => ({
+    ...{ member, plannedMs, startMs: unixMs(startMs) },
+    ...(result !== 'started' && result !== 'lost' && { durationMs: Math.round(forMs) }),
+    result,
+    ...(errorType !== undefined && { errorType }),
+  })
+  const last = lastOf(runs)
+  const success = lastOf(runs, ['succeeded'])
+  const failure = lastOf(runs, ['failed', 'interrupted', 'lost'])
+  return {
+    sinceMs: unixMs(record.sinceMs),
+    ...(last && { last: shown(last) }),
+    ...(success && { lastSuccess: shown(success) }),
+    ...(failure && { lastFailure: shown(failure) }),
+  }
+}
+
+/** The record as JSON, with durations in place of times. */
+export function writeRecord(record: JobRecord, nowMs: Millis): object {
+  const { job, sinceMs, untilMs, isRecurring } = record
+  const ageOf = (ms: Millis) => Math.max(0, Math.floor(nowMs - ms))
+  const runs = record.runs.map(({ startMs, ...run }) => ({ ageMs: ageOf(startMs), ...run }))
+  const ttlMs = Math.min(Math.max(0, Math.floor(untilMs - nowMs)), RECORD_MS)
+  return { job, ageMs: ageOf(sinceMs), ttlMs, isRecurring, runs }
+}
+
+/** Throws if the value is no record. */
+export function readRecord(value: unknown, nowMs: Millis): JobRecord {
+  const { job, ageMs, ttlMs, isRecurring, runs } = fieldsOf(value)
+  return {
+    job: textOf(job, KEY_LENGTH_MAX),
+    sinceMs: nowMs - numberOf(ageMs, 0, DATE_MS_MAX),
+    untilMs: nowMs + numberOf(ttlMs, 0, RECORD_MS),
+    isRecurring: isRecurring === true,
+    runs: listOf(runs, RUNS_MAX).flatMap((run) => readRun(run, nowMs) ?? []),
+  }
+}
+
+/** Undefined for a result that only a later release knows. */
+function readRun(value: unknown, nowMs: Millis): Run | undefined {
+  const { member, plannedMs, attempt, ageMs, forMs, result, errorType } = fieldsOf(value)
+  if (!Object.hasOwn(STATE_BY_RESULT, textOf(result))) return undefined
+  return {
+    member: textOf(member),
+    plannedMs: numberOf(plannedMs, -DATE_MS_MAX, DATE_MS_MAX),
+    attempt: numberOf(attempt, 0, Number.MAX_SAFE_INTEGER),
+    startMs: nowMs - numberOf(ageMs, 0, DATE_MS_MAX),
+    forMs: forMs === undefined ? undefined : numberOf(forMs, 0, DATE_MS_MAX),
+    result: result as Run['result'],
+    errorType: typeof errorType === 'string' && ERROR_TYPE.test(errorType) ? errorType : undefined,
+  }
+}
