@@ -4,6 +4,7 @@ import type { CommandContext } from '../command.ts'
 import { type Exit, exits } from '../contract.ts'
 import type { Survey } from '../http/activity-shapes.ts'
 import { memberWait } from '../member-wait.ts'
+import type { Table } from '../terminal/table.ts'
 import { listed, visible } from '../terminal/text.ts'
 import { gapsOf } from './summary.ts'
 
@@ -12,10 +13,14 @@ const ASK_MS = 1500
 type Cells = readonly (string | number)[]
 
 /** Further fields of the answer, their rows in the same columns, and notes below the table. */
-interface Extra {
+export interface Extra {
   readonly body: object
   readonly rows: readonly Cells[]
   readonly notes: readonly string[]
+  /** Columns after the usual ones, which only these rows fill. */
+  readonly columns?: readonly string[]
+  /** A table of its own, above the usual one. */
+  readonly above?: Table
 }
 
 interface Listing<Row> {
@@ -47,8 +52,12 @@ export async function list<Row extends { readonly name: string }>(
     names: [...new Set(rows.map(({ name }) => name))],
     text: () => {
       const cells = [...rows.map(cellsOf), ...(extra?.rows ?? [])]
-      if (cells.length === 0) print.talk(`no ${field} found`)
-      else print.table({ columns, rows: cells.map((row) => row.map(String)) })
+      const all = [...columns, ...(extra?.columns ?? [])]
+      const filled = cells.map((row) => all.map((_, at) => String(row[at] ?? '-')))
+      if (extra?.above) print.figures(extra.above)
+      if (extra?.above && cells.length > 0) print.line('')
+      if (cells.length > 0) print.table({ columns: all, rows: filled })
+      else if (!extra?.above) print.talk(`no ${field} found`)
       for (const note of extra?.notes ?? []) print.talk(note)
     },
   })

@@ -54,7 +54,8 @@ export const activityRows: readonly CommandRow[] = [
   {
     name: 'jobs',
     args: '[prefix]',
-    summary: 'show which member runs which job or holds which lock, and how many runs have failed',
+    summary:
+      'show the last runs of scheduled jobs, and which member runs which job or holds which lock',
     examples: ['hearsay jobs', 'hearsay jobs report -o json'],
     flags: [],
     takes: ['output', 'agent'],

@@ -1,21 +1,30 @@
-// Asks the living members for their reports of requests, topics, jobs and queues.
+// Asks the living members for their reports of requests, topics, jobs and queues, and merges the
+// histories of scheduled jobs in them.
 
 import * as v from 'valibot'
 import { releaseAt } from '../../core/base/releases.ts'
 import { hearsayVersion } from '../../core/index.ts'
 import { activityOf, REPORT_REQUEST } from '../../host/activity/activity.ts'
+import { isFailing } from '../../host/activity/jobs.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { Waiting } from '../../host/api/waiting-api.ts'
-import { report, type Survey } from '../http/activity-shapes.ts'
+import { type Survey, sentReport } from '../http/activity-shapes.ts'
 
 /** Each question needs a connection. */
 const ASKED_MAX = 256
 
 export async function surveyOf(node: Node, prefix: string, waiting: Waiting): Promise<Survey> {
+  const activity = activityOf(node)
+  const histories = activity?.jobs.histories?.collect()
+  const survey: Survey = { members: [], silent: [], cannotSay: [], notAsked: [] }
+  let moreSchedules = false
+  const add = (member: string, { history, ...report }: v.InferOutput<typeof sentReport>) => {
+    histories?.add(history?.records ?? [])
+    moreSchedules ||= history?.hasMore === true
+    survey.members.push({ member, ...report })
+  }
   // The own report comes first, so that its queues do not show the questions.
-  const own = activityOf(node)?.report(prefix)
-  const members = own === undefined ? [] : [{ member: node.name, ...own }]
-  const survey: Survey = { members, silent: [], cannotSay: [], notAsked: [] }
+  if (activity !== undefined) add(node.name, activity.report(prefix))
   const asked: string[] = []
   const others = node.members({ status: ['alive', 'suspect'] }).filter(({ self }) => !self)
   for (const { name, meta } of others.sort((a, b) => (a.name < b.name ? -1 : 1))) {
@@ -26,7 +35,7 @@ export async function surveyOf(node: Node, prefix: string, waiting: Waiting): Pr
   const ask = async (member: string) => {
     try {
       const { text } = await node.request(member, REPORT_REQUEST, prefix, waiting)
-      survey.members.push({ member, ...v.parse(report, JSON.parse(text)) })
+      add(member, v.parse(sentReport, JSON.parse(text)))
     } catch {
       survey.silent.push(member)
     }
@@ -34,5 +43,9 @@ export async function surveyOf(node: Node, prefix: string, waiting: Waiting): Pr
   await Promise.all(asked.map(ask))
   survey.members.sort((a, b) => (a.member < b.member ? -1 : 1))
   survey.silent.sort()
-  return survey
+  const { atMs, list = [] } = histories?.end() ?? {}
+  const schedules = list
+    .map((job) => ({ isFailing: isFailing(job), ...job }))
+    .sort((a, b) => Number(b.isFailing) - Number(a.isFailing) || a.name.localeCompare(b.name, 'en'))
+  return { ...survey, atMs, schedules, moreSchedules }
 }

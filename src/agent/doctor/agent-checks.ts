@@ -19,6 +19,7 @@ import { broken, good, note, warning } from './findings.ts'
 import { checkJobs } from './job-check.ts'
 import { checkLinks } from './link-check.ts'
 import { type AgentFacts, checkFacts } from './member-checks.ts'
+import { checkSchedules } from './schedule-check.ts'
 
 export interface AgentToCheck
   extends Omit<AgentFacts, 'self' | 'members' | 'metrics' | 'waitingFor' | 'addressReason'> {
@@ -52,6 +53,7 @@ export async function checkAgent(agent: AgentToCheck): Promise<readonly Finding[
       ...checkDisks(survey, { name: node.name, isFailing: metrics.disk_failing === 1 }),
       ...checkLinks(survey, node.name),
       ...checkJobs(survey),
+      ...checkSchedules(survey),
     ]),
     members.length > 1 ? checkReady(node) : [],
     resolveSeeds(agent.seeds),

@@ -62,6 +62,7 @@ const EFFECTS_WITHOUT = [
   ],
   ['keepsRivalClaims', 'a lock can have two holders after the loss of a host'],
   ['announcesRuns', 'a quick restart may cause no event'],
+  ['keepsJobHistory', 'scheduled runs on those members are missing from the history of jobs'],
   ['reportsDisk', 'only doctor on those members finds out that their disk fails'],
 ] as const
 

@@ -15,7 +15,7 @@ const lock = v.object({
   refused: v.optional(number),
 })
 
-export const report = v.object({
+const report = v.object({
   uptimeMs: number,
   requests: v.array(call),
   topics: v.array(v.object({ name: text, published: number, received: number, errors: number })),
@@ -34,10 +34,38 @@ export const report = v.object({
   disk: v.optional(v.object({ failure: v.optional(text) })),
 })
 
+/** A report as it travels. The agent merges the records of scheduled jobs into `schedules`. */
+export const sentReport = v.object({
+  ...report.entries,
+  history: v.optional(v.object({ records: v.array(v.unknown()), hasMore: v.boolean() })),
+})
+
+const run = v.object({
+  member: text,
+  plannedMs: number,
+  startMs: number,
+  durationMs: v.optional(number),
+  result: v.picklist(['started', 'succeeded', 'failed', 'interrupted', 'lost']),
+  errorType: v.optional(text),
+})
+const schedule = v.object({
+  name: text,
+  isFailing: v.boolean(),
+  sinceMs: number,
+  last: v.optional(run),
+  lastSuccess: v.optional(run),
+  lastFailure: v.optional(run),
+})
+export type Schedule = v.InferOutput<typeof schedule>
+
 export const survey = v.object({
   members: v.array(v.object({ member: text, ...report.entries })),
   silent: names,
   cannotSay: names,
   notAsked: names,
+  // An agent before release 0.9.0 answers without these.
+  atMs: v.optional(number),
+  schedules: v.optional(v.array(schedule)),
+  moreSchedules: v.optional(v.boolean()),
 })
 export type Survey = v.InferOutput<typeof survey>

@@ -47,6 +47,10 @@ export const activityGroups: readonly MetricGroup[] = [
       job_errors_by_name_total: 'Runs that threw.',
       job_last_success_timestamp_seconds:
         'When the last successful run ended on this member, as Unix time.',
+      schedule_last_success_timestamp_seconds:
+        'When the last successful run of a scheduled job ended on any member, as Unix time. The three members that keep its history show it.',
+      schedule_since_timestamp_seconds:
+        'When a member first scheduled the job, as Unix time. The same members show it.',
       lock_held_by_name_seconds:
         'For how long this member has held the lock. Absent if it does not.',
       lock_calls_waiting_by_name:

@@ -2,8 +2,10 @@
 // already, and the histograms of prom-client only take single values.
 
 import type { Activity } from '../../host/activity/activity.ts'
+import type { NamedHistory } from '../../host/activity/jobs.ts'
 import { byAge, type LockState, totalsOf } from '../../host/activity/locks.ts'
 import { BUCKETS_MS, type CallRow, NAMES_MAX } from '../../host/activity/rows.ts'
+import { endOf } from '../activity/schedule-text.ts'
 import { visible } from '../terminal/text.ts'
 import { metricWords } from './table.ts'
 
@@ -22,12 +24,24 @@ export function textByName(activity: Activity): string {
       counter(subject, 'errors', rows.list()),
     ]),
     family('job_last_success_timestamp_seconds', 'gauge', successes),
+    scheduleFamilies(jobs.histories?.list() ?? []),
     family('slow_member_block_seconds', 'gauge', blocks),
     lockFamilies(activity),
     ...(['published', 'errors', 'received'] as const).map((field) =>
       counter('topic', field, topics.list()),
     ),
   ].join('')
+}
+
+function scheduleFamilies(histories: readonly NamedHistory[]): string {
+  const successes = histories.flatMap(({ name, lastSuccess }) =>
+    lastSuccess ? `{${labelOf(name)}} ${endOf(lastSuccess) / 1000}` : [],
+  )
+  const starts = histories.map(({ name, sinceMs }) => `{${labelOf(name)}} ${sinceMs / 1000}`)
+  return (
+    family('schedule_last_success_timestamp_seconds', 'gauge', successes) +
+    family('schedule_since_timestamp_seconds', 'gauge', starts)
+  )
 }
 
 /** Locks whose names differ only in ids share their series. The oldest ones get a series first. */
