@@ -28,7 +28,7 @@ class Upgrade {
   start(dist: string, name: Name): void {
     const place = (at: number) => `${loopback(this.#family, at + 1)}:7946`
     const dataDir = this.#folders.get(name)
-    const state = dataDir === undefined ? {} : { dataDir, durability: 'fsync' }
+    const state = dataDir === undefined ? undefined : { dataDir, durability: 'fsync' }
     const join = ALL.flatMap((one, at) =>
       this.#folders.has(one) === this.#folders.has(name) ? place(at) : [],
     )
