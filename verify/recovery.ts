@@ -1,26 +1,32 @@
-// `npm run verify recovery`: checks that an overload ends when its cause ends, and that deployments and
-// wide topics cost each member little. Work takes CPU time here, which it does in no other simulation.
+// `npm run verify recovery`: checks that an overload ends when its cause ends, that a deployment fails no more
+// calls than in the last release, and that deployments and wide topics cost each member little. Work takes
+// CPU time here, which it does in no other simulation.
 
 import { resolve } from 'node:path'
 import { readFlags } from '../bench/support/flags.ts'
 import { calibrate } from './recovery/costs.ts'
+import { compareCounts } from './recovery/count-judge.ts'
+import { type Damage, playDeployment, SEEDS_MIN, USUAL_DEPLOYMENT } from './recovery/deployments.ts'
 import { loadWithProcesses } from './recovery/processes.ts'
 import { RealService } from './recovery/real-service.ts'
 import { play, type Scenario, TRIGGERS, type Verdict } from './recovery/scenario.ts'
 import { countPublish, countStep } from './recovery/traffic.ts'
 import { VirtualService } from './recovery/virtual-service.ts'
 import { buildRelease } from './releases/build.ts'
-import { RELEASES, versionsFrom } from './releases/list.ts'
+import type { Library } from './releases/library.ts'
+import { RELEASES, VERSIONS, versionsFrom } from './releases/list.ts'
 
-const PARTS = { overloads, steps, topics, real, calibration }
+const PARTS = { overloads, steps, topics, deployments, real, calibration }
 const USUAL_PARTS = ['overloads', 'steps', 'topics']
 
 const flags = readFlags(
-  'npm run verify recovery -- [--only PART] [--members N] [--trigger NAME] [--seed 1] [--headroom 2] [--load 1] [--surge N] [--after 30] [--release VERSION]',
-  `  --only      ${USUAL_PARTS.join(', ')}; only on request real and calibration, which need an idle machine
+  'npm run verify recovery -- [--only PART] [--members N] [--trigger NAME] [--seed 1] [--seeds 5] [--headroom 2] [--quota 54] [--load 1] [--surge N] [--after 30] [--release VERSION]',
+  `  --only      ${USUAL_PARTS.join(', ')}; only on request deployments, and real and calibration, which need an idle machine
   --trigger   ${Object.keys(TRIGGERS).join(', ')}
+  --seeds     the number of seeds that the part deployments plays on each release; at least ${SEEDS_MIN}
   --headroom  the CPU quota, as a multiple of the calm need
-  --load      a multiple of the usual 4.5 calls a second on each member
+  --quota     the CPU quota of the part deployments, in millicores
+  --load      a multiple of the usual 4.5 calls a second on each member; ${USUAL_DEPLOYMENT.load} in the part deployments
   --surge     the members that a deployment replaces at once; by default a quarter
   --after     the seconds from the end of the trigger to the verdict
   --release   checks this release instead of today's package; the part real runs both`,
@@ -34,6 +40,13 @@ const settings = {
   load: flags.number('load', 1),
   surge: flags.has('surge') ? flags.integer('surge', 1, 1) : undefined,
   afterSeconds: flags.integer('after', 30, 0),
+}
+const seeds = flags.integer('seeds', SEEDS_MIN, SEEDS_MIN)
+const deployment = {
+  members: flags.integer('members', USUAL_DEPLOYMENT.members, 3),
+  load: flags.number('load', USUAL_DEPLOYMENT.load),
+  millicores: flags.integer('quota', USUAL_DEPLOYMENT.millicores, 1),
+  surge: settings.surge,
 }
 const library = await loadWithProcesses(version)
 const counts = { passed: 0, failed: 0 }
@@ -57,6 +70,27 @@ async function steps(): Promise<void> {
 async function topics(): Promise<void> {
   for (const size of sizes([30, 60, 100]))
     report(`${size} members, a wide topic`, await countPublish(library, size, seed))
+}
+
+async function deployments(): Promise<void> {
+  const last = VERSIONS.at(-1)
+  const before = await playSeeds(await loadWithProcesses(last))
+  const now = await playSeeds(library)
+  const title = `${deployment.members} members replaced at ${deployment.millicores}m, against ${last}`
+  const compare = (name: keyof Damage) =>
+    compareCounts(
+      before.map((run) => run[name]),
+      now.map((run) => run[name]),
+    )
+  report(`${title}, failed calls`, compare('failedCalls'))
+  report(`${title}, false failures`, compare('falseFailures'))
+  console.log(`     suspicions, not judged: ${compare('suspicions').text}`)
+}
+
+async function playSeeds(played: Library): Promise<readonly Damage[]> {
+  const runs: Damage[] = []
+  for (let at = 0; at < seeds; at++) runs.push(await playDeployment(played, deployment, seed + at))
+  return runs
 }
 
 async function real(): Promise<void> {

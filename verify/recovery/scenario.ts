@@ -52,7 +52,7 @@ export const TRIGGERS = {
     await service.load(ratesOf({ members, load }))
   },
   /** Replaces all members. A new pod takes 10 s to become ready. */
-  async deployment(service, { members, surge }) {
+  async deployment(service, { members, surge }: Pick<Scenario, 'members' | 'surge'>) {
     const step = surge ?? Math.ceil(members / 4)
     for (let rest = members; rest > 0; rest -= step) {
       await service.add(Math.min(step, rest))
@@ -66,7 +66,7 @@ export const TRIGGERS = {
 
 const JUDGED_SECONDS = 10
 /** The time limit of a call. */
-const OUTCOME_MS = 5000
+export const OUTCOME_MS = 5000
 const LATE_SHARE_MAX = 0.02
 const BYTES_FACTOR_MAX = 1.5
 

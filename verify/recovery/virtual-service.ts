@@ -21,6 +21,8 @@ const STEP_MS_MAX = 30_000
 
 export class VirtualService implements Service {
   readonly warmUpSeconds = 20
+  /** The members that some node has declared failed. */
+  readonly declaredFailed = new Set<string>()
   readonly #library: Library
   readonly #random: () => number
   readonly #tallies = new Tallies()
@@ -112,6 +114,7 @@ export class VirtualService implements Service {
       tallies,
       ...this.#library,
     })
+    node.on('member-failed', ({ member }) => this.declaredFailed.add(member.name))
     await node.ready()
     for (const kind of KINDS) {
       const plan = () => this.#cluster.after(gapMs(this.#rates[kind], random), call)
