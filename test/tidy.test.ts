@@ -176,6 +176,11 @@ describe('style', () => {
     expect(found.filter((line) => /^src\/(?:host|node|adapters)\//.test(line))).toEqual([])
   })
 
+  test('no module keeps state by the identity of a node', () => {
+    const found = calls(/\bWeak(?:Map|Set)<Node\b/g, [], 'use ofNode of src/host/base/copies.ts')
+    expect(found.filter((line) => line.startsWith('src/'))).toEqual([])
+  })
+
   test('no shell is started', () => {
     const shells = files.flatMap((file) =>
       file.imports

@@ -1,5 +1,6 @@
 // The error class of the library: a stable code, a message with the next step, and a cause.
 
+import { brand } from '../base/brand.ts'
 import type { errorTable } from './error-table.ts'
 
 /** Stable codes; the message may change, the code never does. */
@@ -14,9 +15,6 @@ export interface HearsayErrorDetails {
   readonly problems?: readonly string[]
 }
 
-/** Marks the errors of every copy of this file. Jest loads two: for `import` and for `require`. */
-const BRAND = Symbol.for('hearsay.error')
-
 /** The error of a call that fails: a stable `code`, a message with the next step, and a `cause`. */
 export class HearsayError extends Error {
   /** Identifies the error; never changes. */
@@ -27,8 +25,7 @@ export class HearsayError extends Error {
   readonly problems: readonly string[]
 
   static {
-    Object.defineProperty(HearsayError.prototype, BRAND, { value: true })
-    Object.defineProperty(HearsayError, Symbol.hasInstance, { value: hasInstance })
+    brand(HearsayError, 'hearsay.error')
   }
 
   constructor(code: HearsayErrorCode, message: string, details: HearsayErrorDetails = {}) {
@@ -38,10 +35,4 @@ export class HearsayError extends Error {
     this.reason = details.reason
     this.problems = details.problems ?? []
   }
-}
-
-/** Subclasses inherit this function, and keep the usual rule. */
-function hasInstance(this: unknown, value: unknown): boolean {
-  if (this === HearsayError) return BRAND in Object(value)
-  return Function.prototype[Symbol.hasInstance].call(this, value)
 }
