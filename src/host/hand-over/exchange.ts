@@ -40,11 +40,16 @@ export async function exchange<Row extends Placed>(
   table: Table<Row>,
   transfer: Transfer,
 ): Promise<Status | undefined> {
-  if (host.roster.isFew) return await exchangeOnce(host, table, transfer)
   const { clock } = host
   const { timeoutMs } = transfer
   const dueMs = clock.now() + timeoutMs
   const wasBusy = () => clock.now() > dueMs + LATE_MS
+  if (host.roster.isFew) {
+    const status = await exchangeOnce(host, table, transfer)
+    // A process that has loaded code meanwhile may not even have sent its question.
+    const mayRepeat = status?.keeper.state === 'silent' && transfer.keys.length === 0 && wasBusy()
+    return mayRepeat ? await exchangeOnce(host, table, transfer) : status
+  }
   if (transfer.keys.length > 0) {
     // Rows must not arrive long after this node has sent them elsewhere, so they get a second request.
     const status = await exchangeOnce(host, table, transfer)

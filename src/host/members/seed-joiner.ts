@@ -8,6 +8,7 @@ import type { JoinFailure, JoinTarget, Outcome } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
 import { ENDED } from '../async/on-abort.ts'
+import { SteppedWait } from '../async/stepped-wait.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { withAdvice } from './join-call.ts'
@@ -20,7 +21,6 @@ import {
   type SeedRound,
   showsProcess,
 } from './seed-report.ts'
-import { SeedWait } from './seed-wait.ts'
 
 export interface JoiningParts {
   readonly seeds: readonly string[]
@@ -58,12 +58,18 @@ const OTHER_CLUSTER =
 const BESIDE_OTHERS =
   'this node starts alone although its seeds listed others, so it lacks their shared values and may repeat their jobs; if they still run, check the network, and remove aloneAfterMs or set it a minute above the time of the DNS cache'
 
+/** For this long, a running cluster may still find a seed that has just started. seed-search.ts is the other side. */
+const SOUGHT_MS = 2000
+const SOUGHT_STEP_MS = 250
+
 export class Joining implements Part {
   readonly #parts: JoiningParts
   readonly #retry: Alarm
   readonly #stop = new AbortController()
   readonly #aloneAlarm: Alarm
-  readonly #seedWait: SeedWait
+  readonly #seedWait: SteppedWait
+  /** The wait runs at most once. */
+  #isSeedWaitUsed = false
   #mayStartAlone = false
   /** Whether this node has met a member, or has started alone. */
   #hasBegun = false
@@ -79,7 +85,7 @@ export class Joining implements Part {
 
   constructor(parts: JoiningParts) {
     this.#parts = parts
-    this.#seedWait = new SeedWait(parts.clock)
+    this.#seedWait = new SteppedWait(parts.clock, SOUGHT_STEP_MS)
     this.#retry = parts.clock.alarm(() => this.run())
     this.#aloneAlarm = parts.clock.alarm(() => {
       this.#mayStartAlone = true
@@ -120,11 +126,21 @@ export class Joining implements Part {
   }
 
   stop(): void {
-    this.#seedWait.stop()
+    this.#endSeedWait()
     this.#stop.abort(ENDED)
     this.#aloneAlarm.clear()
     this.#round.abort(ENDED)
     this.#retry.clear()
+  }
+
+  #beginSeedWait(): void {
+    if (!this.#isSeedWaitUsed) this.#seedWait.begin(SOUGHT_MS)
+    this.#isSeedWaitUsed = true
+  }
+
+  #endSeedWait(): void {
+    this.#isSeedWaitUsed = true
+    this.#seedWait.stop()
   }
 
   async #hold(signal: AbortSignal): Promise<void> {
@@ -142,7 +158,7 @@ export class Joining implements Part {
     this.#parts.onResolved?.(resolved.targets)
     // A name may list this node only once it is healthy, long after it has joined.
     const isNew = this.#last === undefined || !this.#parts.hasOthers()
-    if (isNew && this.#parts.isSeed?.()) this.#seedWait.begin()
+    if (isNew && this.#parts.isSeed?.()) this.#beginSeedWait()
     if (signal.aborted) return
     if (resolved.targets.length === 0) {
       this.#last = { ...NOBODY, unresolved: resolved.failures }
@@ -182,7 +198,7 @@ export class Joining implements Part {
       this.#last = { reached, failures, unresolved: resolved.failures }
     const alone = resolved.failures.length === 0 && failures.every(isNobody)
     // The ports of `localhost` name every member, so none can be missing.
-    if (failures.some(isUnusedLocalPort)) this.#seedWait.stop()
+    if (failures.some(isUnusedLocalPort)) this.#endSeedWait()
     this.#parts.onRound({ joined, alone })
     this.#parts.onAllTried()
     this.#hasBegun ||= joined
