@@ -3,7 +3,7 @@
 name: hearsay-store
 
 x-environment: &environment
-  HEARSAY_KEY: ${HEARSAY_KEY:?make one with npx hearsay keygen}
+  HEARSAY_KEY: ${HEARSAY_KEY:?make one with openssl rand -base64 32}
   NODE_OPTIONS: --max-old-space-size=160 --max-semi-space-size=4
   HEARSAY_LABEL: shop
   HEARSAY_JOIN: dns:hearsay-store

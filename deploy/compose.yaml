@@ -1,12 +1,12 @@
 # Three agents that find each other by the name of their service:
-#   HEARSAY_KEY=$(npx hearsay keygen) docker compose -f deploy/compose.yaml up --build
+#   HEARSAY_KEY=$(openssl rand -base64 32) docker compose -f deploy/compose.yaml up --build
 name: hearsay
 services:
   agent:
     build: { context: .., dockerfile: deploy/Dockerfile }
     image: hearsay:0.9.0
     environment:
-      HEARSAY_KEY: ${HEARSAY_KEY:?make one with npx hearsay keygen}
+      HEARSAY_KEY: ${HEARSAY_KEY:?make one with openssl rand -base64 32}
       NODE_OPTIONS: --max-old-space-size=160 --max-semi-space-size=4
       HEARSAY_LABEL: shop
       HEARSAY_JOIN: dns:agent # all containers of this service

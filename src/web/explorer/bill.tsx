@@ -19,10 +19,10 @@ export function Bill() {
       <h3>See it with real processes</h3>
       <p>
         hearsay does this for Node.js services: they know which of them are alive, and tell each
-        other news, without a server in the middle. This command starts five members on your
-        machine. They pass a rumor on, lose one member, and say why.
+        other news, without a server in the middle. In a clone of hearsay, this command starts five
+        members on your machine. They pass a rumor on, lose one member, and say why.
       </p>
-      <CommandLine text="npx hearsay up 5" />
+      <CommandLine text="npm ci && npm start" />
     </section>
   )
 }
