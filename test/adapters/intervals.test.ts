@@ -44,7 +44,7 @@ function jobOn(member: string): (job: unknown) => Promise<void> {
 }
 
 function delayed(job: (self: unknown) => unknown, ms: number) {
-  return (self: unknown) => void setTimeout(() => job(self), ms)
+  return (self: unknown) => void cluster.after(ms, () => job(self))
 }
 
 describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
@@ -72,7 +72,7 @@ describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
     const seconds: number[] = []
     const job = jobOn('n1')
     new Cron(pattern, { ...options }, (self: unknown) => {
-      seconds.push(Math.floor((Date.now() - THREE) / 1000))
+      seconds.push(Math.floor((Number(vi.getMockedSystemTime()) - THREE) / 1000))
       return job(self)
     })
     await advance(21_400)
