@@ -34,6 +34,8 @@ export interface InboxParts {
   readonly deliver: (topic: string, message: ReceivedMessage) => Verdict
   /** Counts the waiting messages of all publishers. */
   readonly waitingSize: QueueSize
+  /** When this node first met another member; `NEVER` before. The tree leaves out older messages, without a report. */
+  readonly joinedMs: () => Millis
   /** Calls `expire`. */
   readonly deadline: Deadline
 }
@@ -56,6 +58,8 @@ export class Inbox {
   readonly #parts: InboxParts
   readonly #cursors = new Map<string, Cursor>()
   readonly #waiting = new Map<string, EarlyArrivals>()
+  /** For each topic, the last stated message that the tree has yet to bring. */
+  readonly #expected = new Map<string, { readonly serial: number; readonly atMs: Millis }>()
 
   constructor(parts: InboxParts) {
     this.#parts = parts
@@ -86,13 +90,16 @@ export class Inbox {
 
   /** Reports a gap if the message at this position has not arrived, and can no longer come. */
   reportIfMissing([topic, serial, ageMs, byTree]: Position): void {
-    const { clock, gaps } = this.#parts
+    const { clock, deadline, gaps, joinedMs } = this.#parts
     const cursor = this.#cursorOf(topic)
     const isHere = ({ sequence }: Arrival) => sequence.serial === serial
     if (serial <= cursor.settled || this.#waiting.get(topic)?.arrivals.some(isHere)) return
     const atMs = clock.now() - ageMs
-    // The tree may still bring it, and reports its own losses.
-    if (byTree && ageMs < MISSING_MS && gaps.covers(topic, atMs)) return
+    // The tree may still bring it. It cannot report the loss of an event that no digest names any more.
+    if (byTree && ageMs < MISSING_MS && atMs >= joinedMs() && gaps.covers(topic, atMs)) {
+      this.#expected.set(topic, { serial, atMs })
+      return deadline.by(atMs + MISSING_MS)
+    }
     gaps.report([topic], atMs)
     cursor.settled = serial
     this.#release(topic)
@@ -109,11 +116,17 @@ export class Inbox {
     if (byTree) cursor.delivered = Math.max(cursor.delivered, serial)
   }
 
-  /** Delivers the messages whose wait ends by this time. */
+  /** Delivers the messages whose wait ends by this time, and reports the expected ones that have not come. */
   expire(nowMs: Millis): void {
+    const { clock, deadline } = this.#parts
+    for (const [topic, { serial, atMs }] of this.#expected) {
+      if (atMs + MISSING_MS > nowMs) deadline.by(atMs + MISSING_MS)
+      else if (this.#expected.delete(topic))
+        this.reportIfMissing([topic, serial, clock.now() - atMs, false])
+    }
     for (const [topic, { untilMs }] of this.#waiting) {
       if (untilMs <= nowMs) this.#release(topic, NEVER)
-      else this.#parts.deadline.by(untilMs)
+      else deadline.by(untilMs)
     }
   }
 
@@ -125,6 +138,7 @@ export class Inbox {
   drop(topic: string): void {
     this.#release(topic, NEVER)
     this.#cursors.delete(topic)
+    this.#expected.delete(topic)
   }
 
   #cursorOf(topic: string): Cursor {

@@ -14,12 +14,15 @@ import type { Update } from './update.ts'
 
 /** Within this time after a path breaks, a publisher that takes the detour has said so along the tree. */
 const DETOUR_MS = 20_000
+/** The tree brings the messages from this long before the join. The table of the seed arrives within the same time. */
+const JOIN_SLACK_MS = 1000
 /** Repairs can still bring events of earlier runs of a member. */
 const RUNS_MAX = 3
 /** Repairs can bring events of members that were never in the table. Only this limit removes their entries. */
 const MEMBERS_MAX = 16_384
 
-export interface RemotePublishersParts extends Omit<PublisherRunParts, 'deadline' | 'waitingSize'> {
+export interface RemotePublishersParts
+  extends Omit<PublisherRunParts, 'deadline' | 'waitingSize' | 'joinedMs'> {
   readonly limits: MessageLimits
   readonly roles: MemberRoles
 }
@@ -30,6 +33,7 @@ export class RemotePublishers {
   readonly #runsByName = new Map<string, PublisherRun[]>()
   readonly #lostMarkMsByName = new Map<string, Millis>()
   readonly #reportedFaults = new WeakSet<PathFault>()
+  #joinedMs = NEVER
 
   constructor(parts: RemotePublishersParts) {
     const deadline = new Deadline(parts.clock, () => {
@@ -37,7 +41,7 @@ export class RemotePublishers {
       for (const runs of this.#runsByName.values()) for (const run of runs) run.expire(nowMs)
     })
     const waitingSize = new QueueSize(parts.limits, 'earlier messages')
-    this.#parts = { deadline, waitingSize, ...parts }
+    this.#parts = { deadline, waitingSize, joinedMs: () => this.#joinedMs, ...parts }
   }
 
   /** Finds the run that a message names. An unknown one replaces the earlier runs of its member. */
@@ -67,6 +71,7 @@ export class RemotePublishers {
 
   memberChanged(name: string, change: Change, view: MemberView | undefined): void {
     if (change === 'forget') return this.#forget(name)
+    if (change === 'join') this.#reportTimeBeforeJoin(name)
     for (const run of this.#runsOf(name)) {
       run.hasPublished ||= this.#parts.roles.has(name, 'publishes')
       run.memberChanged(change, view?.hasCrashed === true)
@@ -123,6 +128,18 @@ export class RemotePublishers {
     }
     this.#runsByName.delete(name)
     this.#lostMarkMsByName.delete(name)
+  }
+
+  /**
+   * `subscribe` also resolves before a late join. A publisher that gets our list then states what this node
+   * has missed. Any other one may have used any topic.
+   */
+  #reportTimeBeforeJoin(name: string): void {
+    const { clock, gaps, links, roles } = this.#parts
+    this.#joinedMs = Math.min(this.#joinedMs, clock.now())
+    if (clock.now() > this.#joinedMs + JOIN_SLACK_MS || !roles.has(name, 'publishes')) return
+    if (!roles.wantingLists.has(name) || !links.canReach(name))
+      gaps.reportAll(this.#joinedMs - JOIN_SLACK_MS)
   }
 
   /** Release 0.4 takes no detour, and may never have reached this node. So a lasting fault is a gap in all topics. */
