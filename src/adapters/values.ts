@@ -2,7 +2,11 @@
 // bytes, then a list of the types that JSON has lost. Members of earlier releases ignore that list.
 
 import { types } from 'node:util'
+import { LOST_MESSAGE, losesMessage } from '../host/base/json.ts'
+import { namedMessageOf } from '../host/base/thrown.ts'
+import { mayWarn, ONCE } from '../host/base/warning-limit.ts'
 import { type TypeName, VALUE_TYPES } from './value-types.ts'
+import { warn } from './warn.ts'
 
 type Path = readonly (string | number)[]
 
@@ -71,6 +75,7 @@ function plainOf(original: unknown, walk: Walk): unknown {
     walk.chunkPaths.push({ path: [...walk.path], size: bytes.length })
     return null
   }
+  if (!walk.kept.includes('error') && losesMessage(value)) warnOfLostMessage(value)
   const copy = Array.isArray(value) ? [] : Object.create(null)
   for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
     walk.path.push(key)
@@ -78,6 +83,11 @@ function plainOf(original: unknown, walk: Walk): unknown {
     walk.path.pop()
   }
   return copy
+}
+
+function warnOfLostMessage(error: object): void {
+  if (mayWarn(process, 'lost message', '', 0, ONCE))
+    warn(LOST_MESSAGE, `the error was ${namedMessageOf(error)}`)
 }
 
 function jsonOf(value: unknown, key: string | number = ''): unknown {

@@ -199,7 +199,7 @@ class Hearsay implements Node {
     try {
       return await this.#runtime.broadcasting.broadcast({
         name,
-        payload: payloadBytes(payload),
+        payload: payloadBytes(payload, this.#runtime.logger),
         coalesce,
       })
     } catch (error) {

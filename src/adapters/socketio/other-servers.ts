@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Channel, Message, Topic } from '../../host/api/messages-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { namedMessageOf } from '../../host/base/thrown.ts'
 import { WITH_SILENT } from '../../host/topics/topic-hints.ts'
 import { checkSize, publish, publishWithReceipts, warnOfLoss } from '../publish.ts'
 import { Relay } from '../relay.ts'
@@ -127,7 +128,7 @@ export class OtherServers {
       checkSize(bytes)
     } catch (error) {
       warn('Socket.IO cannot send an answer to another server', error)
-      const failed = { requestId: data.requestId, failure: String(error) }
+      const failed = { requestId: data.requestId, failure: namedMessageOf(error) }
       bytes = packMessage({ type: TYPE.failure, nsp: this.#nsp, data: failed })
     }
     this.#answers.send(to, bytes).catch(warnOfLoss)

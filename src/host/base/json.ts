@@ -1,24 +1,29 @@
 // Writes shared values as JSON, and refuses values that JSON would change silently. NaN would come
 // back as null, a function would be missing, and a Map would be empty. The error names the place
 // and the remedy. Properties that are undefined are left out, as usual. -0 becomes 0, which
-// compares equal. Objects with a `toJSON` decide their form themselves.
+// compares equal. Objects with a `toJSON` decide their form themselves. An error with fields of its
+// own loses only its message, which causes a warning.
 
 import { HearsayError } from '../../core/index.ts'
-import { isError } from './thrown.ts'
+import type { Logger } from '../api/node-api.ts'
+import { isError, messageOf, namedMessageOf } from './thrown.ts'
+import { warnOnce } from './warning-limit.ts'
 
 export const PROBLEM_LENGTH_MAX = 200
+export const LOST_MESSAGE =
+  'a value contains an error, and JSON leaves out its message; send { message: error.message, code: error.code } in its place'
 
 /** A value as JSON. Throws `HEARSAY_CONFIG` if it would be read as something else. */
-export function exactJson(what: string, value: unknown): string {
+export function exactJson(what: string, value: unknown, logger?: Logger): string {
   let json: string | undefined
   let loss: string | undefined
   try {
     json = JSON.stringify(value)
-    loss = lossIn(value)
+    loss = lossIn(value, logger)
   } catch (cause) {
-    const reason = isError(cause) ? `: ${cause.message.split('\n')[0] ?? ''}` : ''
+    const reason = messageOf(cause).split('\n')[0]
     const help = 'convert bigints to strings, and remove circular references'
-    throw refusal(`${what}: it cannot be written as JSON${reason}; ${help}`, cause)
+    throw refusal(`${what}: it cannot be written as JSON: ${reason}; ${help}`, cause)
   }
   if (loss !== undefined) throw refusal(what + loss)
   if (json === undefined) throw refusal(`${what}: it has no JSON representation`)
@@ -31,7 +36,7 @@ function refusal(text: string, cause?: unknown): HearsayError {
 }
 
 /** Where and how JSON would change a value: `.load[2]: …`. Circular values are refused before. */
-function lossIn(value: unknown): string | undefined {
+function lossIn(value: unknown, logger?: Logger): string | undefined {
   switch (typeof value) {
     case 'number':
       if (Number.isFinite(value)) return undefined
@@ -42,32 +47,34 @@ function lossIn(value: unknown): string | undefined {
     case 'symbol':
       return `: a ${typeof value} cannot be written as JSON; leave it out`
     case 'object':
-      return value === null ? undefined : lossInObject(value)
+      return value === null ? undefined : lossInObject(value, logger)
     default:
       return undefined
   }
 }
 
-function lossInObject(value: object): string | undefined {
-  if (Array.isArray(value)) return lossInList(value)
+function lossInObject(value: object, logger?: Logger): string | undefined {
+  if (Array.isArray(value)) return lossInList(value, logger)
   if (ArrayBuffer.isView(value)) {
     return ': bytes cannot be written as JSON; encode them as base64, or use codecs.bytes()'
   }
   if ('toJSON' in value && typeof value.toJSON === 'function') {
-    return lossInForm(value, value.toJSON(''))
+    return lossInForm(value, value.toJSON(''), logger)
   }
-  return lossInParts(value)
+  return lossInParts(value, logger)
 }
 
-function lossInParts(value: object): string | undefined {
+function lossInParts(value: object, logger?: Logger): string | undefined {
   // Reads only the values, because names are needed only for an error.
   const parts: readonly unknown[] = Object.values(value)
   if (parts.length === 0 && !isPlain(value)) {
     const name: unknown = value.constructor?.name
     return `: a ${String(name)} would become an empty object; convert it to an array or a plain object`
   }
+  if (logger !== undefined && losesMessage(value))
+    warnOnce(logger, { error: namedMessageOf(value).slice(0, PROBLEM_LENGTH_MAX) }, LOST_MESSAGE)
   for (let at = 0; at < parts.length; at++) {
-    const loss = parts[at] === undefined ? undefined : lossIn(parts[at])
+    const loss = parts[at] === undefined ? undefined : lossIn(parts[at], logger)
     if (loss === undefined) continue
     const key = Object.keys(value)[at] ?? ''
     // `toJSON` decides the form of the other properties, and is not lost itself.
@@ -76,21 +83,27 @@ function lossInParts(value: object): string | undefined {
   return undefined
 }
 
-function lossInList(list: readonly unknown[]): string | undefined {
+function lossInList(list: readonly unknown[], logger?: Logger): string | undefined {
   for (let at = 0; at < list.length; at++) {
-    const loss = lossIn(list[at])
+    const loss = lossIn(list[at], logger)
     if (loss !== undefined) return `[${at}]${loss}`
   }
   return undefined
 }
 
 /** Checks the result of a `toJSON`. If the result has a `toJSON` too, that one is not called. */
-function lossInForm(value: object, form: unknown): string | undefined {
+function lossInForm(value: object, form: unknown, logger?: Logger): string | undefined {
   if (value instanceof Date && form === null) {
     return ': an invalid Date cannot be written as JSON; leave it out or use null'
   }
-  if (typeof form !== 'object' || form === null) return lossIn(form)
-  return Array.isArray(form) ? lossInList(form) : lossInParts(form)
+  if (typeof form !== 'object' || form === null) return lossIn(form, logger)
+  return Array.isArray(form) ? lossInList(form, logger) : lossInParts(form, logger)
+}
+
+/** Whether this is an error whose message is not among the fields that JSON writes. */
+export function losesMessage(value: object): boolean {
+  if (isPlain(value) || !isError(value)) return false
+  return !Object.keys(value).includes('message') && messageOf(value) !== ''
 }
 
 /** An object without a class, of any realm. */

@@ -19,12 +19,13 @@ export interface Failure {
 }
 
 export function failureOf(error: unknown): Failure {
+  const text = messageOf(error, 'its handler threw a value that is no error')
+  const message = text.slice(0, FAILURE_LENGTH_MAX)
   try {
-    const code: unknown = (error as Failure | undefined)?.code
-    return { message: messageOf(error).slice(0, FAILURE_LENGTH_MAX), code: sendableCode(code) }
+    return { message, code: sendableCode((error as Failure | undefined)?.code) }
   } catch {
-    // An application can throw anything, even a value that cannot become text.
-    return { message: 'its handler threw a value that is no error' }
+    // The code may be a getter that throws.
+    return { message }
   }
 }
 

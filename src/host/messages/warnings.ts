@@ -41,6 +41,10 @@ export class MessageWarnings {
     this.#parts = parts
   }
 
+  get logger(): Logger {
+    return this.#parts.logger
+  }
+
   invalid(message: Message, subject: string, problem: string): void {
     if (this.#counted.has(message)) return
     this.#counted.add(message)

@@ -126,7 +126,7 @@ class Rooms {
       const { whyEnded } = this.#parts.state
       if (whyEnded !== undefined) throw whyEnded
       this.#writer.checkWritable()
-      this.#put(page, id, encodeLine({ id, room, user, meta }))
+      this.#put(page, id, encodeLine({ id, room, user, meta }, this.#parts.logger))
     }
     set(first)
     return {

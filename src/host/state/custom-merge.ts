@@ -5,6 +5,7 @@ import type { CustomRules } from '../../core/index.ts'
 import type { Codec, CustomOptions } from '../api/shared-api.ts'
 import { checkFunction, configError, show } from '../base/arguments.ts'
 import { codecOf } from '../base/codecs.ts'
+import { namedMessageOf } from '../base/thrown.ts'
 import { brokenLaw } from './merge-laws.ts'
 
 export interface MergeRulesParts {
@@ -59,7 +60,7 @@ export class MergeRules<T> implements CustomRules, LawTrial {
       this.#meet(one, other)
       return this.#merged(one, other)
     } catch (err) {
-      this.#tell({ problem: `it threw: ${show(err)}`, err })
+      this.#tell({ problem: `it threw: ${namedMessageOf(err)}`, err })
       throw err
     }
   }
@@ -74,7 +75,7 @@ export class MergeRules<T> implements CustomRules, LawTrial {
     try {
       return this.#options.validate?.(value) ?? true
     } catch (err) {
-      this.#tell({ problem: `its validate threw: ${show(err)}`, err })
+      this.#tell({ problem: `its validate threw: ${namedMessageOf(err)}`, err })
       return false
     }
   }

@@ -2,6 +2,7 @@
 // an iterator. Makes no decisions; the core keeps the state.
 
 import type { MemberView, Millis, Notice, StateItem, StateReads } from '../../core/index.ts'
+import type { Logger } from '../api/node-api.ts'
 import type { OwnWriteOptions, WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import type {
   KeysOf,
@@ -29,6 +30,7 @@ import { Watchers } from './watchers.ts'
 export interface OwnStateParts {
   readonly selfName: string
   readonly clock: Clock
+  readonly logger: Logger
   readonly reads: StateReads
   readonly memberView: (name: string) => MemberView | undefined
   readonly write: StateAsker['write']
@@ -122,7 +124,8 @@ export class OwnState {
     checkWriteOptions(options)
     checkNames('ownSet', options)
     if (typeof value === 'string') checkUnicode('value', value)
-    const command = { kind: 'state-set', key, value: valueBytes('value', value), ttlMs } as const
+    const bytes = valueBytes('value', value, this.#parts.logger)
+    const command = { kind: 'state-set', key, value: bytes, ttlMs } as const
     return await this.#parts.write(command, options)
   }
 

@@ -42,6 +42,11 @@ export class SharedState implements SharedValues {
   readonly readers = new MapReaders()
   readonly #shared: SharedParts
   readonly #rulesByMap = new Map<string, LawTrial>()
+  /** The default codec of maps. The core copies the encoded value into a slot, so it needs no buffer of its own. */
+  readonly #ownJson: Codec<unknown> = {
+    encode: (value) => cutText(exactJson('value', value, this.#parts.logger)),
+    decode: codecs.json().decode,
+  }
   #unreadable = 0
 
   constructor(parts: SharedStateParts) {
@@ -54,9 +59,7 @@ export class SharedState implements SharedValues {
     checkMapName(name)
     const { ttlMs } = checkStateOptions(options)
     checkNames('map', options)
-    const codec = mapCodecOf(options, (text) =>
-      warnOnce(this.#parts.logger, { map: name }, text, name),
-    )
+    const codec = this.#mapCodecOf(name, options)
     this.readers.add(name, options.schema ?? codecOf(options.codec).decode, codec.decode)
     const { unixMs } = this.#parts
     const isBuiltIn = isBuiltInCodec(codecOf(options.codec))
@@ -66,14 +69,14 @@ export class SharedState implements SharedValues {
   readonly multi = <T>(name: string, options: Pick<MapOptions<T>, 'codec'> = {}) => {
     checkMapName(name)
     checkNames('multi', options)
-    return sharedMulti<T>(this.#coded(name, checkedCodec(codecOf(options.codec))), name)
+    return sharedMulti<T>(this.#coded(name, this.#checked(options.codec)), name)
   }
 
   readonly custom = <T>(name: string, options: CustomOptions<T>) => {
     checkMapName(name)
     checkFunction('merge', isObject(options) ? options.merge : options)
     checkNames('custom', options)
-    const coded = this.#coded(name, checkedCodec(codecOf(options.codec)))
+    const coded = this.#coded(name, this.#checked(options.codec))
     const rules = this.#rulesOf(name, options, coded.codec)
     const check = (bytes: Uint8Array, present: Uint8Array | undefined) => {
       rules.checkValue(bytes)
@@ -143,6 +146,20 @@ export class SharedState implements SharedValues {
   readonly #write = ({ map, key, op, options }: SharedWrite): Promise<Written> =>
     this.#parts.write({ kind: 'state-put', map, key, op }, options)
 
+  #checked<T>(codec: Codec<T> | undefined): Codec<T> {
+    return checkedCodec(codecOf(codec), this.#parts.logger)
+  }
+
+  #mapCodecOf<In, T>(map: string, { codec, schema }: MapOptions<In, T>): MapCodec<In, T> {
+    const { logger } = this.#parts
+    if (schema === undefined && codec === undefined) return this.#ownJson as MapCodec<In, T>
+    // Without a schema, `T` is `In`.
+    if (schema === undefined) return this.#checked(codec) as unknown as MapCodec<In, T>
+    const warn = (text: string) => warnOnce(logger, { map }, text, map)
+    const given = codec as Codec<unknown> | undefined
+    return new MapSchema(schema, given, warn, logger) as MapCodec<In, T>
+  }
+
   #coded<In, T>(map: string, codec: MapCodec<In, T>): CodedParts<In, T> {
     const onUnreadable = (err: unknown) => {
       this.#unreadable++
@@ -150,22 +167,6 @@ export class SharedState implements SharedValues {
     }
     return { codec, onUnreadable, ...this.#shared }
   }
-}
-
-/** The default codec of maps. The core copies the encoded value into a slot, so it needs no buffer of its own. */
-const OWN_JSON: Codec<unknown> = {
-  encode: (value) => cutText(exactJson('value', value)),
-  decode: codecs.json().decode,
-}
-
-function mapCodecOf<In, T>(
-  { codec, schema }: MapOptions<In, T>,
-  warn: (text: string) => void,
-): MapCodec<In, T> {
-  if (schema === undefined && codec === undefined) return OWN_JSON as MapCodec<In, T>
-  // Without a schema, `T` is `In`.
-  if (schema === undefined) return checkedCodec(codecOf(codec)) as unknown as MapCodec<In, T>
-  return new MapSchema(schema, codec as Codec<unknown> | undefined, warn) as MapCodec<In, T>
 }
 
 const UNREADABLE =

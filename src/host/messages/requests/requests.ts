@@ -32,6 +32,7 @@ import { encodeHeaders } from '../headers.ts'
 import type { JoinGate } from '../join-gate.ts'
 import type { ReceivedMessage } from '../message.ts'
 import { checkType, type Format, formatOf } from '../schemas/format.ts'
+import type { MessageWarnings } from '../warnings.ts'
 import { Asker, type AskerParts } from './asker.ts'
 import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
 import { Offers, type OffersParts } from './offers.ts'
@@ -119,7 +120,7 @@ export class Requests {
     this.#parts.warnings.unknownOptions(call, options)
     const name = wireName(given)
     const { format, answerFormat } = this.#formatsOf(name, options)
-    const payload = encodeWith(format, value)
+    const payload = encodeWith(format, value, this.#parts.warnings)
     const encodedHeaders = encodeHeaders(options.headers)
     return { name, payload, answerFormat, encodedHeaders, isQuery: call === 'query' }
   }
@@ -191,7 +192,7 @@ export class Requests {
     checkFunction('answer', answer)
     checkType('requestType', type)
     const { format, answerFormat } = this.#formatsOf(name, type)
-    const encode = (value: unknown) => encodeWith(answerFormat, value)
+    const encode = (value: unknown) => encodeWith(answerFormat, value, this.#parts.warnings)
     return this.#handlers.register(name, { answer, format, encode, onError: this.#parts.onError })
   }
 
@@ -287,11 +288,15 @@ export class Requests {
 }
 
 /** The same bytes as `payloadBytes`, but small ones get no memory of their own. */
-function encodeWith(format: Format | undefined, value: unknown): Uint8Array {
+function encodeWith(
+  format: Format | undefined,
+  value: unknown,
+  { logger }: MessageWarnings,
+): Uint8Array {
   if (format !== undefined) return format.encode(value)
   if (value === undefined) return NO_BYTES
   if (value instanceof Uint8Array) return cutCopy(value)
-  return cutText(typeof value === 'string' ? value : exactJson('payload', value))
+  return cutText(typeof value === 'string' ? value : exactJson('payload', value, logger))
 }
 
 function decoded(asking: Promise<ReceivedMessage>, format: Format): Promise<TypedMessage<unknown>> {
