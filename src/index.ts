@@ -42,6 +42,7 @@ export type * from './host/api/once-api.ts'
 export type * from './host/api/ownership-api.ts'
 export type * from './host/api/presence-api.ts'
 export type * from './host/api/state-api.ts'
+export type * from './host/api/tracing-api.ts'
 export type {
   CoverageReport,
   EventOfKind,

@@ -38,7 +38,10 @@ for (const { name, target } of entries) {
 test('peers are optional, and their ranges begin at the oldest version that is tested', () => {
   // No upper bound: npm refuses to install hearsay beside a version out of range, even if it is unused.
   const { peerDependencies, peerDependenciesMeta } = manifest
-  const { dependencies: tested } = JSON.parse(read('test/adapters/oldest/package.json'))
+  const dependenciesIn = (folder: string) => JSON.parse(read(`${folder}/package.json`)).dependencies
+  // The oldest Next.js refuses this one as its peer, so it has an alias beside the SDK.
+  const api = dependenciesIn('test/adapters/otel')['opentelemetry-api-oldest'].split('@').at(-1)
+  const tested = { '@opentelemetry/api': api, ...dependenciesIn('test/adapters/oldest') }
   const names = Object.keys(peerDependencies)
   expect(peerDependencies).toEqual(
     Object.fromEntries(names.map((name) => [name, `>=${tested[name]}`])),

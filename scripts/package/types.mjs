@@ -46,9 +46,10 @@ import * as flexible from 'hearsay/limits/flexible'
 import * as mqemitter from 'hearsay/mqemitter'
 import * as next from 'hearsay/next'
 import * as once from 'hearsay/once'
+import * as otel from 'hearsay/otel'
 import * as socketio from 'hearsay/socketio'
 export const serve = serveAgent
-export const others = [graphql, health, limits, flexible, mqemitter, next, once, socketio]
+export const others = [graphql, health, limits, flexible, mqemitter, next, once, otel, socketio]
 `
 
 /** By name: the kind of package, its compiler options, and whether TypeScript 7 still has them. */

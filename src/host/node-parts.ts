@@ -3,6 +3,7 @@
 
 import type { Address, Config, Input, Machine, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
+import type { Tracing } from './api/tracing-api.ts'
 import type { BindContext } from './async/listeners.ts'
 import type { Clock } from './base/clock.ts'
 import type { Transport } from './base/transport.ts'
@@ -48,6 +49,7 @@ export interface NodeParts {
   readonly readKey?: ReadKey | undefined
   /** Aborting closes the node. */
   readonly signal?: AbortSignal | undefined
+  readonly tracing?: Tracing | false | undefined
   readonly bindContext?: BindContext | undefined
   /** The option that names its data folder. */
   readonly state?: { readonly dataDir: string } | undefined

@@ -14,6 +14,7 @@ import {
   optionTable,
 } from '../core/index.ts'
 import { KEYS_MAX, Keyring, LABEL_BYTES_MAX } from '../core/wire/index.ts'
+import { tracingProblems } from '../host/activity/tracing.ts'
 import { trimKeyring, trimList } from '../host/base/lists.ts'
 import {
   type FindSeeds,
@@ -45,6 +46,7 @@ export interface Plan {
   readonly leaveTimeoutMs: number
   readonly signal: AbortSignal | undefined
   readonly state: StatePlan | undefined
+  readonly tracing: NodeOptions['tracing']
   /** All options of the core except name and address. */
   readonly core: Omit<CoreOptions, 'name' | 'advertise'>
 }
@@ -63,6 +65,7 @@ export interface PartialEndpoint {
 const HOST_OPTIONS: readonly string[] = [
   ...['name', 'bind', 'advertise', 'label', 'keyring', 'join', 'tags', 'meta', 'profile'],
   ...['application', 'allow', 'logger', 'leaveTimeoutMs', 'signal', 'state', 'aloneAfterMs'],
+  'tracing',
 ]
 const KNOWN: readonly string[] = [...HOST_OPTIONS, ...Object.keys(optionTable)]
 
@@ -84,8 +87,10 @@ export function readOptions(options: NodeOptions): Plan {
     leaveTimeoutMs: waitOf('leaveTimeoutMs', options.leaveTimeoutMs, report) ?? LEAVE_TIMEOUT_MS,
     signal: signalOf(options.signal, report),
     state: stateOf(options, report),
+    tracing: options.tracing,
     core: coreOptionsOf(options, report),
   }
+  for (const problem of tracingProblems(plan.tracing)) report(problem)
   for (const problem of coreProblems({ ...plan.core, name: plan.name ?? 'x' })) report(problem)
   if (problems.length === 0) return plan
   throw wrongOptions(problems)

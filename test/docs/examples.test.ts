@@ -95,6 +95,7 @@ test('examples have the types they claim', () => {
         'hearsay/graphql': source('adapters/graphql.ts'),
         'hearsay/mqemitter': source('adapters/mqemitter.ts'),
         'hearsay/next': source('adapters/next.ts'),
+        'hearsay/otel': source('adapters/otel.ts'),
         'hearsay/testing': source('testing/index.ts'),
       },
     },

@@ -108,6 +108,7 @@ export const layers: readonly Layer[] = [
     folder: 'src/adapters',
     may: [...CORE_WITH_BASE, 'src/host'],
     npm: [
+      '@opentelemetry/api',
       'graphql-subscriptions',
       'mqemitter',
       'next',
@@ -150,7 +151,7 @@ export const layers: readonly Layer[] = [
     folder: 'bench',
     // Benchmarks are compiled, and use the built package by its own name, as its users do.
     may: [],
-    npm: ['hearsay', 'ioredis', 'rate-limiter-flexible', 'valibot', 'zod'],
+    npm: ['@opentelemetry/api', 'hearsay', 'ioredis', 'rate-limiter-flexible', 'valibot', 'zod'],
     node: true,
   },
   {
@@ -168,6 +169,7 @@ export const layers: readonly Layer[] = [
     folder: 'test',
     may: ['src', 'bench', 'verify', 'scripts'],
     npm: [
+      '@opentelemetry/api',
       'vite',
       'vitest',
       'fast-check',

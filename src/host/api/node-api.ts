@@ -20,6 +20,7 @@ import type { NodeOnce } from './once-api.ts'
 import type { NodeOwnership } from './ownership-api.ts'
 import type { NodePresence } from './presence-api.ts'
 import type { NodeState } from './state-api.ts'
+import type { Tracing } from './tracing-api.ts'
 import type { LeaveOptions, Waiting } from './waiting-api.ts'
 
 export type * from './event-api.ts'
@@ -99,6 +100,8 @@ export interface NodeOptions extends Partial<Tunables> {
    * values.
    */
   readonly state?: StateOptions | undefined
+  /** With `openTelemetry()` from `hearsay/otel`, the node makes spans for requests, messages, locks and jobs. Default false. */
+  readonly tracing?: Tracing | false | undefined
   /** How long `leave` may take. Default 5000. */
   readonly leaveTimeoutMs?: number | undefined
   /** Aborting it closes the node. */

@@ -8,6 +8,7 @@ import {
   makeConfig,
   type Tunables,
 } from '../../core/index.ts'
+import { tracingProblems } from '../../host/activity/tracing.ts'
 import { parseNetwork } from '../../host/base/ip-text.ts'
 import { readKeyText } from '../../host/base/key-text.ts'
 import { trimKeyring, trimList } from '../../host/base/lists.ts'
@@ -37,6 +38,7 @@ export interface SimNodeOptions
       | 'profile'
       | 'signal'
       | 'tags'
+      | 'tracing'
     > {
   /**
    * Encryption keys as base64 text or 16, 24 or 32 bytes, the first encrypts. The virtual cipher hides nothing.
@@ -167,9 +169,10 @@ function namesOf(nodes: SimClusterOptions['nodes']): readonly string[] {
 /** The configuration of one node's core. Throws `HEARSAY_CONFIG` with all problems. */
 export function configOf(name: string, advertise: Address, options: SimNodeOptions) {
   const { logger, leaveTimeoutMs, aloneAfterMs, signal, host, limits, livesOn, ...others } = options
-  const { tags, keyring, allow, ...core } = others
+  const { tags, keyring, allow, tracing, ...core } = others
   const wrongTags = Object.entries(tags ?? {}).flatMap(([key, text]) => tagProblem(key, text) ?? [])
   const problems = [...wrongTags, ...limitProblems(limits), ...[loggerProblem(logger) ?? []].flat()]
+  problems.push(...tracingProblems(tracing))
   if (host !== undefined && typeof host !== 'string') {
     problems.push(`host: a string expected, got ${show(host)}`)
   }

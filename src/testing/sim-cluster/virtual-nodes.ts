@@ -87,6 +87,7 @@ export class VirtualNodes {
       limits: own.limits,
       aloneAfterMs: own.aloneAfterMs,
       signal: own.signal,
+      tracing: own.tracing,
       readKey: readKeyText,
       clock: process.clock,
       transport: process.transport,

@@ -118,6 +118,10 @@ export const ENTRIES = {
     'adapters/next.ts',
     'A cache handler for Next.js: `revalidateTag` for all servers.',
   ],
+  'hearsay/otel': [
+    'adapters/otel.ts',
+    'Spans for OpenTelemetry, by the option `tracing`. Needs `@opentelemetry/api`.',
+  ],
   'hearsay/state': [
     'state/index.ts',
     'Types and codecs of shared values, for code that does not run a node.',

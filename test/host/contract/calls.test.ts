@@ -3,7 +3,7 @@
 import { getEventListeners } from 'node:events'
 import { expect, test } from 'vitest'
 import { HearsayError } from '../../../src/core/index.ts'
-import { CALLS, handlesOf, NAME, pair, type Trait } from './table.ts'
+import { CALLS, callOf, NAME, pair, serve, type Trait } from './table.ts'
 
 const callsWith = (trait: Trait) =>
   Object.keys(CALLS).filter((name) => CALLS[name]?.[0].includes(trait))
@@ -18,21 +18,16 @@ interface Outcome {
 /** A pair whose second member has the handler and the listeners. */
 async function served(name: string) {
   const rig = await pair()
-  rig.other.onRequest(NAME, () => '')
-  rig.other.channel(NAME).on(() => {})
-  await rig.cluster.complete(rig.other.topic(NAME).subscribe(() => {}))
-  await rig.cluster.run(1000)
-  const [handle = '', method = ''] = name.split(/[. ]/)
-  const owner = Object(handlesOf(rig.node)[handle])
-  const [, args = [], usual] = CALLS[name] ?? []
-  const invoke = async (options: object) => await owner[method](...args, { ...usual, ...options })
+  await serve(rig)
+  const begin = callOf(rig.node, name)
+  const invoke = async (options: object) => await begin(options)
   const call = (options: object) => {
     const outcome: Outcome = { hasEnded: false, errors: [] }
     const errorsIn = (failed: { error?: Error }[] = []) =>
       failed.flatMap(({ error }) => error ?? [])
     void invoke(options)
       .then(
-        (value) => ({ value, errors: errorsIn(value?.failed) }),
+        (value) => ({ value, errors: errorsIn(Object(value).failed) }),
         (error) => ({ errors: [error] }),
       )
       .then((end) => Object.assign(outcome, end, { hasEnded: true }))

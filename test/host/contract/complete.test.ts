@@ -29,5 +29,8 @@ test('the table of adapters has every export of their entry points', async () =>
   )
   const urls = [...paths].map((path) => new URL(`src/${path}.ts`, root))
   const modules = await Promise.all(urls.map((url) => import(url.href)))
-  expect(Object.keys(ADAPTERS).sort()).toEqual(modules.flatMap(Object.keys).sort())
+  // That export takes no node. `tracing.test.ts` checks it with every call.
+  expect([...Object.keys(ADAPTERS), 'openTelemetry'].sort()).toEqual(
+    modules.flatMap(Object.keys).sort(),
+  )
 })

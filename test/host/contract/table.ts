@@ -9,7 +9,7 @@ import { nextCacheHandler } from '../../../src/adapters/next.ts'
 import { runCoordinator, runCronJobsOnce, runOnce } from '../../../src/adapters/once.ts'
 import { socketIoAdapter } from '../../../src/adapters/socketio.ts'
 import type { Node } from '../../../src/host/index.ts'
-import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
+import { type SimCluster, type SimNodeOptions, simCluster } from '../../../src/testing/index.ts'
 
 /** The name of every request, topic, channel and key here. */
 export const NAME = 'invoice'
@@ -18,14 +18,22 @@ const nothing = () => {}
 const custom = (node: Node) => node.state.custom<number>(NAME, { merge: Math.max })
 
 /** Two members. `lines` has the warnings and errors of both. */
-export async function pair() {
+export async function pair(more: SimNodeOptions = {}) {
   const lines: string[] = []
   const write = (fields: object, text: string) => lines.push(`${text} ${Object.values(fields)}`)
   const logger = { trace: nothing, debug: nothing, info: nothing, warn: write, error: write }
-  const cluster = await simCluster({ nodes: 2, options: { logger, keyring: [keyOf(0)] } })
+  const cluster = await simCluster({ nodes: 2, options: { logger, keyring: [keyOf(0)], ...more } })
   await cluster.run(3000)
   const [node, other] = [cluster.node('n1'), cluster.node('n2')]
   return { cluster, lines, node, other, [Symbol.asyncDispose]: () => cluster.close() }
+}
+
+/** Gives the second member the handler and the listeners. */
+export async function serve({ cluster, other }: { cluster: SimCluster; other: Node }) {
+  other.onRequest(NAME, () => '')
+  other.channel(NAME).on(nothing)
+  await cluster.complete(other.topic(NAME).subscribe(nothing))
+  await cluster.run(1000)
 }
 
 /** The objects whose methods the tables name. */
@@ -119,6 +127,29 @@ export const CALLS: Readonly<Record<string, Call>> = {
       (handle): [string, Call] => [`${handle}.watch`, [['signal'], []]],
     ),
   ),
+}
+
+/** Returns a function that makes the call of this row, with further options. */
+export function callOf(node: Node, name: string): (options: object) => unknown {
+  const [handle = '', method = ''] = name.split(/[. ]/)
+  const owner = Object(handlesOf(node)[handle])
+  const [, args = [], usual] = CALLS[name] ?? []
+  return (options) => owner[method](...args, { ...usual, ...options })
+}
+
+/** The spans of these calls with the option `tracing`, on both members. Other calls make none. */
+export const SPANS: Readonly<Record<string, readonly string[]>> = {
+  'node.request': ['request', 'answer'],
+  'node.request to any member': ['request', 'answer'],
+  'node.request by key': ['request', 'answer'],
+  'node.query': ['query', 'answer'],
+  'node.lock': ['lock wait', 'lock hold'],
+  'node.acquire': ['lock wait', 'lock hold'],
+  'node.once': ['once', 'job'],
+  'node.once with wait': ['once', 'job'],
+  'channel.send': ['send', 'process'],
+  'channel.sendAll': ['send', 'process'],
+  'topic.publish': ['publish', 'process'],
 }
 
 type Callback = readonly [

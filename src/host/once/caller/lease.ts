@@ -34,6 +34,8 @@ export interface LeaseParts {
 }
 
 export class Lease {
+  /** Runs once, when the lease is released or lost, or ends with its node. */
+  onOver: ((loss: Error | undefined) => void) | undefined
   readonly #parts: LeaseParts
   readonly #renewal: Alarm
   readonly #expiry: Alarm
@@ -275,6 +277,10 @@ export class Lease {
     this.#expiry.clear()
     this.#noteChange()
     if (state === 'ended') this.#clearTtl()
+    if (state === 'departed') return
+    const { onOver } = this
+    this.onOver = undefined
+    onOver?.(this.#loss)
   }
 }
 

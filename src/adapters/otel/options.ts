@@ -1,0 +1,91 @@
+// Adds to the options of a call without changing the caller's object, and carries the trace context in
+// the headers of a message. Wrong options pass unchanged, so that the call refuses them as usual.
+
+import { type Context, propagation, ROOT_CONTEXT, type Span, trace } from '@opentelemetry/api'
+import type { MessageHeaders, MessageOptions } from '../../host/api/messages-api.ts'
+import { payloadBytes } from '../../host/base/payload.ts'
+import { isObject } from '../../host/base/texts.ts'
+import { HEADERS_BYTES_MAX } from '../../host/links/parcel.ts'
+import { isInternal } from '../../host/messages/checks.ts'
+
+/** The names that `hearsay/next` and `hearsay/graphql` use for themselves. They lack the prefix of the others. */
+const OF_ADAPTERS: readonly unknown[] = ['next:digest', 'next:table', 'graphql*']
+/** No character takes more bytes as JSON. */
+const ESCAPE_BYTES = 6
+/** An inherited getter may read a private field, so it runs on the caller's object. */
+const ON_ORIGINAL: ProxyHandler<object> = { get: (original, key) => Reflect.get(original, key) }
+
+/** Whether a request, topic or channel belongs to the application. */
+export function isTraced(name: unknown): name is string {
+  return typeof name === 'string' && !isInternal(name) && !OF_ADAPTERS.includes(name)
+}
+
+export function withOption<T extends object>(
+  options: T | undefined,
+  key: string | symbol,
+  value: unknown,
+): T | undefined {
+  if (options === undefined) return { [key]: value } as T
+  if (!isObject(options)) return options
+  const copy = Object.assign({ [key]: value, ...options }, { [key]: value })
+  if (Object.getPrototypeOf(options) === Object.prototype) return copy
+  return Object.setPrototypeOf(copy, new Proxy(options, ON_ORIGINAL))
+}
+
+/** The caller's own headers win. Headers that leave no room travel without the context. */
+export function withContext<T extends MessageOptions>(
+  options: T | undefined,
+  span: Span,
+  parent: Context,
+): T | undefined {
+  const given = options?.headers
+  if (given !== undefined && !mayExtend(given)) return options
+  const headers = headersOf(trace.setSpan(parent, span))
+  if (headers === undefined) return options
+  const all = given === undefined ? headers : { ...headers, ...definedOf(given) }
+  return fits(all) ? withOption(options, 'headers', all) : options
+}
+
+/** The context of the sender. That of the registration may have a span that ended long ago. */
+export function contextOf({ headers }: { readonly headers: MessageHeaders }): Context {
+  try {
+    return propagation.extract(ROOT_CONTEXT, headers)
+  } catch {
+    return ROOT_CONTEXT
+  }
+}
+
+function mayExtend(given: MessageHeaders): boolean {
+  return isObject(given) && !(Symbol.iterator in given) && given.traceparent === undefined
+}
+
+function definedOf(given: MessageHeaders): MessageHeaders {
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
+}
+
+/** Undefined if the application's propagator writes nothing, or throws. */
+function headersOf(active: Context): MessageHeaders | undefined {
+  const headers: Record<string, string> = {}
+  let isEmpty = true
+  const set = (_carrier: unknown, name: string, value: unknown) => {
+    headers[name] = String(value)
+    isEmpty = false
+  }
+  try {
+    propagation.inject(active, headers, { set })
+  } catch {
+    return undefined
+  }
+  return isEmpty ? undefined : headers
+}
+
+function fits(headers: MessageHeaders): boolean {
+  let length = 1
+  for (const name in headers) {
+    const value = headers[name]
+    if (typeof value !== 'string') return false
+    length += name.length + value.length + 1
+  }
+  if (length * ESCAPE_BYTES <= HEADERS_BYTES_MAX) return true
+  return payloadBytes(headers).length <= HEADERS_BYTES_MAX
+}

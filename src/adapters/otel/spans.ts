@@ -1,0 +1,91 @@
+// Begins the spans of one node, with the SDK that is registered at that moment, and limits their names.
+
+import {
+  type Attributes,
+  type Context,
+  INVALID_SPAN_CONTEXT,
+  type Span,
+  type SpanKind,
+  type Tracer,
+  type TracerProvider,
+  trace,
+} from '@opentelemetry/api'
+import { seriesNames } from '../../host/activity/locks.ts'
+import { NAMES_MAX } from '../../host/activity/rows.ts'
+import type { TracingHost } from '../../host/activity/tracing.ts'
+import { warnOnce } from '../../host/base/warning-limit.ts'
+
+const SUBJECT_LENGTH_MAX = 255
+/** All copies of the API's version 1 find the SDK here. A copy ignores one that an older minor version has registered. */
+const REGISTRY = Symbol.for('opentelemetry.js.api.1')
+const OLDER_API =
+  "spans are lost: the SDK uses an older @opentelemetry/api than hearsay does; add the SDK's version to your dependencies, and check with npm ls @opentelemetry/api"
+
+/** Gives the form of a key or name that stands in the name of a span. */
+export type NameOf = (subject: string) => string
+
+export class Spans {
+  readonly #member: string
+  readonly #host: TracingHost
+  #provider: TracerProvider | undefined
+  #tracer: Tracer | undefined
+
+  constructor(member: string, host: TracingHost) {
+    this.#member = member
+    this.#host = host
+    this.#checkApi()
+  }
+
+  /** Returns a function that gives one of about 100 names, with `*` for ids, as in the metrics of locks. */
+  names(): NameOf {
+    const seriesOf = seriesNames(this.#host.clock)
+    const withoutIds = new Set<string>()
+    return (subject) => {
+      if (withoutIds.has(subject)) return subject
+      const name = seriesOf(subject)
+      if (name === subject && withoutIds.size < NAMES_MAX) withoutIds.add(name)
+      return name
+    }
+  }
+
+  /** Whether a context has a span. Frequent calls begin no trace of their own. */
+  isInTrace(parent: Context): boolean {
+    if (trace.getSpan(parent) !== undefined) return true
+    this.#checkApi()
+    return false
+  }
+
+  /** Never throws: a sampler or a span processor of the application must not fail the call. */
+  begin(name: string, kind: SpanKind, attributes: Attributes, parent: Context): Span {
+    attributes['hearsay.member'] = this.#member
+    try {
+      return this.#currentTracer().startSpan(name, { kind, attributes }, parent)
+    } catch {
+      return trace.wrapSpanContext(trace.getSpanContext(parent) ?? INVALID_SPAN_CONTEXT)
+    }
+  }
+
+  /** A tracer from before the start of the SDK would stay silent if the SDK has another copy of the API. */
+  #currentTracer(): Tracer {
+    const provider = this.#checkApi()
+    if (provider !== this.#provider || this.#tracer === undefined) {
+      this.#tracer = provider.getTracer('hearsay')
+      this.#provider = provider
+    }
+    return this.#tracer
+  }
+
+  /** Returns the provider that this copy of the API uses, and warns if it is not the registered one. */
+  #checkApi(): TracerProvider {
+    const provider = trace.getTracerProvider()
+    const registry = Reflect.get(globalThis, REGISTRY)
+    if (registry?.trace !== undefined && registry.trace !== provider)
+      warnOnce(this.#host.logger, { apiOfSdk: registry.version }, OLDER_API)
+    return provider
+  }
+}
+
+/** The start of a key or name. The call itself refuses one that is no string. */
+export function subjectOf(name: unknown): string {
+  return typeof name === 'string' ? name.slice(0, SUBJECT_LENGTH_MAX) : ''
+}
