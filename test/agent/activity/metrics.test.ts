@@ -72,7 +72,10 @@ test('doctor names a stuck link between two other members until it works again',
   await using cluster = await simCluster({ nodes: 3 })
   const n2 = cluster.node('n2')
   const check = async () =>
-    checkLinks(await cluster.complete(surveyOf(cluster.node('n1'), '', { timeoutMs: 500 })))[0]
+    checkLinks(
+      await cluster.complete(surveyOf(cluster.node('n1'), '', { timeoutMs: 500 })),
+      'n1',
+    )[0]
   await cluster.complete(
     cluster
       .node('n3')

@@ -30,7 +30,7 @@ function repeat(cluster: SimCluster, blockMs: number, everyMs: number, forMs = 6
 test('the log, why, doctor and the metrics name a member with long turns until it recovers', async () => {
   const { cluster, node, lines } = await rig()
   const findings = async () =>
-    checkLinks(await cluster.complete(surveyOf(cluster.node('n2'), '', {})))
+    checkLinks(await cluster.complete(surveyOf(cluster.node('n2'), '', {})), 'n2')
   cluster.busy('n3', 200)
   await cluster.run(100_000)
   expect(lines).toMatchObject([{ member: 'n3', blockMs: 200 }])

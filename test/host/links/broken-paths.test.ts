@@ -59,7 +59,7 @@ describe.each<[string, string, (cluster: SimCluster) => void]>([
     expect(lines).toMatchObject([{ member: 'n2', protocol }])
     expect(n1.why('n2')?.advice).toContain(`n1 cannot reach n2 over ${protocol} (`)
     const survey = await cluster.complete(surveyOf(cluster.node('n3'), '', { timeoutMs: 500 }))
-    expect(checkLinks(survey).at(-1)?.message).toContain(`from n1 to n2 over ${protocol} (`)
+    expect(checkLinks(survey, 'n1').at(-1)?.message).toContain(`from n1 to n2 over ${protocol} (`)
     cluster.heal()
     await cluster.run(7000)
     expect(await cluster.askAll()).toContain('n2')
