@@ -21,7 +21,6 @@ const installed = { ...manifest.dependencies, ...manifest.peerDependencies }
 const programs = ['agent/main', 'agent/demo/large/worker', 'agent/sim/worker']
 /** What `import 'hearsay'`, adapters and the command line load without the core. */
 const isBase = below(
-  'src/core/base/brand.ts',
   'src/core/base/limits.ts',
   'src/core/base/log-gate.ts',
   'src/core/contract/errors.ts',

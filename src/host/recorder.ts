@@ -3,6 +3,7 @@
 // input is a line of JSON. Types that JSON lacks are wrapped: `{"$bytes":"0aff"}`, `{"$big":"1"}`,
 // `{"$map":[…]}`, `{"$address":["7f000001",7946]}`.
 
+import { isAddress } from '../core/base/address.ts'
 import { Address, type Input, type Millis } from '../core/index.ts'
 import { KEY_ID_BYTES } from '../core/wire/index.ts'
 
@@ -111,7 +112,7 @@ export function parseJson(line: string): unknown {
 
 function wrap(value: unknown): unknown {
   if (value instanceof Uint8Array) return { $bytes: hexOf(value) }
-  if (value instanceof Address) return { $address: [hexOf(value.ip), value.port] }
+  if (isAddress(value)) return { $address: [hexOf(value.ip), value.port] }
   if (value instanceof Map) return { $map: [...value].map(wrap) }
   if (typeof value === 'bigint') return { $big: value.toString() }
   if (Array.isArray(value)) return value.map(wrap)

@@ -3,7 +3,6 @@
 // mapped into IPv6 (::ffff:a.b.c.d) equals the plain one, but its bytes are kept as received.
 
 import { assert } from './assert.ts'
-import { brand } from './brand.ts'
 
 /** The key by which addresses are compared: a number for IPv4, a string for IPv6. */
 export type AddressKey = number | string
@@ -17,10 +16,6 @@ export class Address {
    * The bytes of an IPv6 address. Those of IPv4 are in the key, which saves memory in large tables.
    */
   readonly #ipv6: Uint8Array | undefined
-
-  static {
-    brand(Address, 'hearsay.address')
-  }
 
   constructor(ip: Uint8Array, port: number) {
     assert(ip.length === 4 || ip.length === 16, 'an address has 4 or 16 bytes')
@@ -56,6 +51,11 @@ export class Address {
   toString(): string {
     return this.isIpv4 ? `${this.host}:${this.port}` : `[${this.host}]:${this.port}`
   }
+}
+
+/** Unlike `instanceof`, this also accepts the addresses of another copy of the package. */
+export function isAddress(value: unknown): value is Address {
+  return typeof (value as Partial<Address> | undefined)?.hasHostOf === 'function'
 }
 
 /** Shorthand for an IPv4 address: `ipv4(127, 0, 0, 1, 7946)`. */

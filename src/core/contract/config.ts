@@ -3,7 +3,7 @@
 // other code reads raw options. Defaults are memberlist's (its `config.go`) unless the row says
 // otherwise.
 
-import { Address } from '../base/address.ts'
+import { type Address, isAddress } from '../base/address.ts'
 import { PORT_MAX } from '../base/limits.ts'
 import { utf8Length } from '../base/text.ts'
 import { DATAGRAM_BYTES_MAX, LABEL_BYTES_MAX, META_BYTES_MAX } from '../wire/limits.ts'
@@ -386,7 +386,7 @@ function checkOptions(options: CoreOptions): readonly string[] {
 
 function checkIdentity({ advertise, label, keyring }: CoreOptions): readonly string[] {
   const problems: string[] = []
-  if (!(advertise instanceof Address) || advertise.port < 1 || advertise.port > PORT_MAX) {
+  if (!isAddress(advertise) || advertise.port < 1 || advertise.port > PORT_MAX) {
     problems.push(
       `advertise: an address with a port from 1 to ${PORT_MAX} expected, got ${advertise}`,
     )

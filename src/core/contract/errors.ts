@@ -1,6 +1,5 @@
 // The error class of the library: a stable code, a message with the next step, and a cause.
 
-import { brand } from '../base/brand.ts'
 import type { errorTable } from './error-table.ts'
 
 /** Stable codes; the message may change, the code never does. */
@@ -15,6 +14,9 @@ export interface HearsayErrorDetails {
   readonly problems?: readonly string[]
 }
 
+/** Marks the errors of every copy of this file. Jest loads two: for `import` and for `require`. */
+const BRAND = Symbol.for('hearsay.error')
+
 /** The error of a call that fails: a stable `code`, a message with the next step, and a `cause`. */
 export class HearsayError extends Error {
   /** Identifies the error; never changes. */
@@ -25,7 +27,8 @@ export class HearsayError extends Error {
   readonly problems: readonly string[]
 
   static {
-    brand(HearsayError, 'hearsay.error')
+    Object.defineProperty(HearsayError.prototype, BRAND, { value: true })
+    Object.defineProperty(HearsayError, Symbol.hasInstance, { value: hasInstance })
   }
 
   constructor(code: HearsayErrorCode, message: string, details: HearsayErrorDetails = {}) {
@@ -35,4 +38,10 @@ export class HearsayError extends Error {
     this.reason = details.reason
     this.problems = details.problems ?? []
   }
+}
+
+/** Subclasses inherit this function, and keep the usual rule. */
+function hasInstance(this: unknown, value: unknown): boolean {
+  if (this === HearsayError) return BRAND in Object(value)
+  return Function.prototype[Symbol.hasInstance].call(this, value)
 }
