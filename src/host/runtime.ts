@@ -116,7 +116,7 @@ export class Runtime {
       bindContext: parts.bindContext,
     })
     const limits = { ...MESSAGE_LIMITS, ...parts.limits }
-    this.gate = new JoinGate({ clock, logger, limits, lateText: () => this.#lateText(undefined) })
+    this.gate = this.#makeGate(limits)
     const onLinkLost = (name: string, isWatched: boolean) => this.#linkLost(name, isWatched)
     const ping = (name: string) =>
       commands.outcome({ kind: 'ping', name, timeoutMs: config.probeIntervalMs }).then(
@@ -205,6 +205,12 @@ export class Runtime {
       tell: (command) => this.commands.tell(command),
       onFailure: (error) => this.#fail(error),
     })
+  }
+
+  #makeGate(limits: MessageLimits): JoinGate {
+    const lateText = () => this.#lateText(undefined)
+    const isJoining = () => this.readiness.isJoining
+    return new JoinGate({ clock: this.clock, logger: this.logger, limits, lateText, isJoining })
   }
 
   #makeBroadcasting(limits: MessageLimits): Broadcasting {

@@ -7,20 +7,24 @@
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { LimitedWait } from '../async/limited-wait.ts'
+import { SteppedWait } from '../async/stepped-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
-import type { Alarm, Clock } from '../base/clock.ts'
+import type { Clock } from '../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 
 /** The first member of a cluster may never find a seed, and must work too. */
 const JOIN_MS = 5000
+const STEP_MS = 250
 /** The first seed to answer may have just started itself, and know nobody. The others get this much longer. */
 const OTHER_SEEDS_MS = 250
+const NOT_READY = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
 
 export interface JoinGateParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly limits: MessageLimits
+  readonly isJoining: () => boolean
   /** Why the node has not joined yet. */
   readonly lateText: () => string
 }
@@ -29,21 +33,23 @@ export class JoinGate {
   isOpen = false
   readonly waiting: QueueSize
   readonly #parts: JoinGateParts
-  readonly #alarm: Alarm
+  readonly #wait: SteppedWait
   readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject'>>()
   readonly #heldParts: HeldParts
   readonly #opened = deferred()
-  readonly #untilMs: number
   #isReady = false
   #hasTriedAllSeeds = false
+  /** The gate has opened without a join, and no message has passed since. */
+  #owesWarning = false
 
   constructor(parts: JoinGateParts) {
     this.#parts = parts
     this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
     this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
-    this.#alarm = parts.clock.alarm(() => this.#expire())
-    this.#untilMs = parts.clock.now() + JOIN_MS
-    this.#alarm.set(this.#untilMs)
+    this.#wait = new SteppedWait(parts.clock, STEP_MS, () => {
+      if (!this.#wait.isRunning) this.#expire()
+    })
+    this.#wait.begin(JOIN_MS)
   }
 
   /** Resolves when calls are no longer held. */
@@ -53,7 +59,17 @@ export class JoinGate {
 
   /** Makes a call now, or after the join with the rest of its time. */
   pass<T>(sizeBytes: number, waiting: Waiting, call: (waiting: Waiting) => Promise<T>): Promise<T> {
-    return this.isOpen ? call(waiting) : this.#hold(sizeBytes, waiting, call)
+    if (!this.isOpen) return this.#hold(sizeBytes, waiting, call)
+    this.notePassed()
+    return call(waiting)
+  }
+
+  /** Warns of the first calls that go out without a join. They seem to succeed, although they reach nobody. */
+  notePassed(calls = 1): void {
+    if (!this.#owesWarning) return
+    const { isJoining, lateText, logger } = this.#parts
+    this.#owesWarning = false
+    if (isJoining()) logger.warn({ calls, why: lateText() }, NOT_READY)
   }
 
   #hold<T>(
@@ -74,7 +90,7 @@ export class JoinGate {
     if (this.#isReady || this.isOpen) return
     this.#isReady = true
     if (this.#hasTriedAllSeeds) this.open()
-    else this.#alarm.set(Math.min(this.#untilMs, this.#parts.clock.now() + OTHER_SEEDS_MS))
+    else this.#wait.begin(Math.min(OTHER_SEEDS_MS, JOIN_MS - this.#wait.usedMs))
   }
 
   allSeedsTried(): void {
@@ -84,22 +100,21 @@ export class JoinGate {
 
   open(): void {
     this.isOpen = true
-    this.#alarm.clear()
+    this.#wait.stop()
     this.#opened.resolve()
     for (const held of this.#held) held.release()
   }
 
   /** Rejects the held calls. */
   close(error: Error): void {
+    this.#owesWarning = false
     for (const held of this.#held) held.reject(error)
     this.open()
   }
 
   #expire(): void {
-    const { lateText, logger } = this.#parts
-    const text = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
-    if (this.#held.size > 0 && !this.#isReady)
-      logger.warn({ calls: this.#held.size, why: lateText() }, text)
+    this.#owesWarning = !this.#isReady
+    if (this.#held.size > 0) this.notePassed(this.#held.size)
     this.open()
   }
 }
