@@ -68,6 +68,7 @@ interface WithoutTick {
 }
 
 export class ScheduledJob implements Follower {
+  readonly sharesState = true
   readonly #node: Node
   readonly #name: string
   readonly #options: ScheduleOptions

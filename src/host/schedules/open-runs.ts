@@ -16,6 +16,7 @@ import { type Budget, COST_BYTES } from '../base/budget.ts'
 import { partOf } from '../base/copies.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { MemberChange, Part } from '../base/part.ts'
+import { warnOnce } from '../base/warning-limit.ts'
 import { fieldsOf, listOf } from '../hand-over/fields.ts'
 import type { HandOver } from '../hand-over/hand-over.ts'
 import type { Table, TableHost } from '../hand-over/table.ts'
@@ -48,6 +49,8 @@ const PAUSE_MS_MAX = 60_000
 const ASK_MS = 2000
 /** To earlier releases, the entry with the record of a job is a note that has expired. */
 const EXPIRED = { plannedMs: 0, ttlMs: 0 }
+const UNSHARED =
+  'two copies of hearsay have this scheduled job, and one is older than 0.9.0, so the job never runs if one wraps the other; update each copy that npm ls hearsay lists'
 
 export class OpenRuns implements Part {
   readonly histories: Histories
@@ -135,6 +138,8 @@ export class OpenRuns implements Part {
 
   /** Passes the open runs of this job to the follower, for as long as the application refers to that. */
   follow(job: string, follower: Follower): void {
+    if (this.#followers.conflictsWith(job, follower))
+      warnOnce(this.#host.logger, { job }, UNSHARED, job)
     if (!this.#followers.add(job, follower, this.now())) return
     this.histories.schedule(job)
     this.#questions = 0
