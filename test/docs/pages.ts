@@ -7,6 +7,9 @@ import { fileURLToPath } from 'node:url'
 
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 
+/** `test/adapters/frameworks.test.ts` builds and runs its code. */
+export const FRAMEWORKS_PAGE = 'docs/adapters/frameworks.md'
+
 export interface Block {
   readonly page: string
   readonly line: number
@@ -59,8 +62,9 @@ export function files(folder: string): readonly string[] {
 export function examples(): readonly Block[] {
   const isCode = ({ language, code }: Block) =>
     (language === 'ts' || language === 'js') && /^(?:import|export) /m.test(code)
-  // The page of the adapters has excerpts, which need other packages.
-  const complete = pages().filter(({ path }) => path !== 'docs/api/adapters.md')
+  // The code of these pages needs other packages.
+  const excerpts = ['docs/api/adapters.md', FRAMEWORKS_PAGE]
+  const complete = pages().filter(({ path }) => !excerpts.includes(path))
   return complete.flatMap(({ blocks }) => blocks.filter(isCode))
 }
 

@@ -15,12 +15,18 @@ export function setup(): void {
     install(`${NEWEST}/oldest`)
     replace(`${PROJECT}/programs`, `${NEWEST}/programs`)
   }
+  addHearsay(PROJECT)
+}
+
+/** Copies the built package into a project. */
+export function addHearsay(project: string): void {
   for (const name of ['package.json', 'dist']) {
-    replace(`${PROJECT}/node_modules/hearsay/${name}`, `${NEWEST}/../../${name}`)
+    replace(`${project}/node_modules/hearsay/${name}`, `${NEWEST}/../../${name}`)
   }
 }
 
-function install(cwd: string): void {
+/** Installs the packages of a project's lock file, unless they are there. */
+export function install(cwd: string): void {
   const [lock, installed] = [`${cwd}/package-lock.json`, `${cwd}/node_modules/.installed.json`]
   if (existsSync(installed) && readFileSync(installed).equals(readFileSync(lock))) return
   const words = ['ci', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund']
