@@ -1,12 +1,12 @@
 // Finds problems that would keep a node from starting, by the same rules as the start, without
 // opening a port or changing a file. Only the start itself finds out whether a port is free.
 
-import { existsSync, readFileSync } from 'node:fs'
 import { Address, HearsayError } from '../core/index.ts'
 import type { NodeOptions } from '../host/index.ts'
 import { ipKind, parseIp } from './address-text.ts'
 import { advertiseConfigured } from './advertise.ts'
 import { checkDataFolder } from './data-folder.ts'
+import { readText } from './dns.ts'
 import { machineAddresses } from './interfaces.ts'
 import { systemNames } from './names.ts'
 import { type Plan, readOptions } from './options.ts'
@@ -88,6 +88,5 @@ export async function isOfThisMachine(host: string): Promise<boolean> {
 
 /** True if the system lets a socket listen on an address that the machine may only get later. */
 function mayBindAny(): boolean {
-  const path = '/proc/sys/net/ipv4/ip_nonlocal_bind'
-  return existsSync(path) && readFileSync(path, 'utf8').trim() === '1'
+  return readText('/proc/sys/net/ipv4/ip_nonlocal_bind').trim() === '1'
 }

@@ -27,7 +27,8 @@ export function nearestFolder(folder: string): string {
   return at
 }
 
-function isThere(path: string): boolean {
+/** Unlike `existsSync`, it does not throw for a path that `node --permission` hides. */
+export function isThere(path: string): boolean {
   try {
     statSync(path)
     return true

@@ -2,11 +2,11 @@
 // shows which interface has the default route, which ones are bridges, and which IPv6 addresses are
 // temporary. On other systems there are only names and hardware addresses.
 
-import { existsSync } from 'node:fs'
 import { constants, networkInterfaces } from 'node:os'
 import { HearsayError } from '../core/index.ts'
 import { parseIp } from './address-text.ts'
 import { readText } from './dns.ts'
+import { isThere } from './folders.ts'
 
 /** An address of this machine. All but the first two fields are hints for the choice. */
 export interface MachineAddress {
@@ -146,5 +146,5 @@ const hexOf = (address: string) => Buffer.from(parseIp(address) ?? []).toString(
  */
 function isBridge(name: string, mac: string, read: ReadFile): boolean {
   const folder = `/sys/class/net/${name}`
-  return existsSync(`${folder}/bridge`) && read(`${folder}/address`).trim() === mac
+  return isThere(`${folder}/bridge`) && read(`${folder}/address`).trim() === mac
 }

@@ -1,7 +1,7 @@
 // The encryption keys of an agent: from `--key`, else `HEARSAY_KEY`, else the key file. A source
 // without a key is an error and never means "no encryption". No message shows a key.
 
-import { existsSync } from 'node:fs'
+import { isThere } from '../../node/folders.ts'
 import { readKeyText } from '../../node/key-text.ts'
 import { CommandError, type Environment, exits, reasonOf } from '../contract.ts'
 import { visible } from '../terminal/text.ts'
@@ -43,7 +43,7 @@ export function findKeys({ keys, env, platform }: KeySource, file: string | unde
 
 /** Reads the keys of a secret file, at least one, as base64 with padding. Throws exit 2. */
 export function readKeys(file: string, platform: NodeJS.Platform): readonly string[] {
-  if (readKeyText(file).ok && !existsSync(file)) {
+  if (readKeyText(file).ok && !isThere(file)) {
     const message =
       'the key file does not exist; its name is not shown, because it may be a key itself'
     throw new CommandError(exits.usage, message, 'write the key into a file and give its path')
@@ -53,7 +53,7 @@ export function readKeys(file: string, platform: NodeJS.Platform): readonly stri
 
 /** Refuses the path of a file as a key: it can look like base64, but is easy to guess. */
 function typedKeys(source: string, text: string): readonly string[] {
-  if (!text.includes('/') || !existsSync(text.trim())) return keysIn(source, text)
+  if (!text.includes('/') || !isThere(text.trim())) return keysIn(source, text)
   const message = `${source} is the path of a file, not a key`
   throw new CommandError(exits.usage, message, 'give it as --keyring-file or HEARSAY_KEYRING_FILE')
 }

@@ -1,0 +1,19 @@
+// Uses the main features on two nodes, with a data folder if one is given. Prints "done" at the end.
+
+import { createNode } from 'hearsay'
+import { metricsText } from 'hearsay/health'
+import { expressStore } from 'hearsay/limits'
+import { runOnce } from 'hearsay/once'
+
+const [dataDir] = process.argv.slice(2)
+const common = { label: 'permission', bind: 'localhost:0', logger: false }
+const a = await createNode({ name: 'a', ...common, ...(dataDir && { state: { dataDir } }) })
+const b = await createNode({ name: 'b', ...common, join: a.address })
+await b.ready({ atLeast: 2 })
+await a.state.map('flags').set('sale', true, { acks: 'all' })
+await b.lock('report', () => {})
+await runOnce(a, 'report', () => {})()
+await expressStore(a, 'api').increment('client')
+await metricsText(a)
+await Promise.all([a.leave(), b.leave()])
+console.log('done')
