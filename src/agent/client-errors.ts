@@ -63,6 +63,9 @@ const EXIT_BY_STATUS = new Map<number, Exit>([
 /** Default hint for a missing key. Commands that know the map give a more exact one. */
 export const NO_SUCH_KEY_HINT = 'hearsay kv ls lists the existing keys'
 
+/** The same for a value that the application cannot read. */
+export const UNREADABLE_HINT = `correct the value; a JSON string needs quotes, such as '"off"'. To write it unchecked, add --as text`
+
 const HINT_BY_CODE = new Map<string, string>([
   ['token', 'set HEARSAY_TOKEN, or run this command as the user of the agent'],
   ['wrong-host', 'use 127.0.0.1, or start the agent with --http-name'],
@@ -72,10 +75,7 @@ const HINT_BY_CODE = new Map<string, string>([
   ],
   ['not-found', 'the agent may run an earlier release: update it, or ask another one with --addr'],
   ['no-such-key', NO_SUCH_KEY_HINT],
-  [
-    'unreadable',
-    `correct the value; a JSON string needs quotes, such as '"off"'. To write it unchecked, add --as text`,
-  ],
+  ['unreadable', UNREADABLE_HINT],
   ['HEARSAY_TIMEOUT', 'hearsay members lists the alive members'],
   ['HEARSAY_CLOCK_AHEAD', 'hearsay doctor checks the clocks'],
   ['no-such-element', 'hearsay kv members SET lists its elements'],

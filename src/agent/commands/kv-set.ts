@@ -1,12 +1,15 @@
 // `hearsay kv set KEY VALUE`: stores the exact bytes from the command line, a file or standard
 // input, up to the size limit. The agent refuses those that an application could not read (kv/readable.ts).
+// A file loses its comments and last commas only with `--as json`, or after that refusal.
 
 import { isUtf8 } from 'node:buffer'
 import { KEY_TTL_MS_MAX } from '../../core/base/limits.ts'
 import { VALUE_BYTES_MAX } from '../../core/wire/state-limits.ts'
+import { UNREADABLE_HINT } from '../client-errors.ts'
 import { type CommandContext, type RunCommand, textFlag } from '../command.ts'
 import { CommandError, codeOf, type Exit, exits } from '../contract.ts'
 import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
+import { type JsonFile, readJsonFile } from '../kv/json-file.ts'
 import { type KeyScope, writtenScopeOf } from '../kv/key-scope.ts'
 import { judgeValue } from '../kv/readable.ts'
 import { readSmallBytes } from '../settings/bounded-file.ts'
@@ -29,9 +32,12 @@ export const kvSet: RunCommand = async (context) => {
       help,
     )
   }
-  const value = await givenValue(context)
-  noteEncoding(context.print, value)
+  const given = await givenValue(context)
   const type = textFlag(flags, 'as')
+  const path = textFlag(flags, 'file')
+  const file = path === undefined ? undefined : readJsonFile(path, given)
+  const value = type === 'json' && file !== undefined ? jsonOf(file, given) : given
+  noteEncoding(print, value)
   checkType(value, type)
   if (flags.dryRun === true) {
     const line = `would set ${shown} to ${plural(value.length, 'byte')}`
@@ -41,7 +47,40 @@ export const kvSet: RunCommand = async (context) => {
   }
   const ttl = ttlMs === undefined ? {} : { ttlMs: String(ttlMs) }
   const lease = flags.lease === true ? { lease: 'true' } : {}
-  return await write(context, scope, { key, value, type, life: { ...ttl, ...lease } })
+  const asGiven = { key, value, type, life: { ...ttl, ...lease } }
+  return await (file ? writeFile(context, scope, asGiven, file) : write(context, scope, asGiven))
+}
+
+type Scope = Extract<KeyScope, { kind: 'map' | 'own' }>
+
+const FILE_HINT = 'correct the file; to write it as it is, use --as text or --as bytes'
+
+function jsonOf(file: JsonFile, given: Uint8Array): Uint8Array {
+  if (file.kind === 'invalid') throw new CommandError(exits.usage, file.problem, FILE_HINT)
+  return file.kind === 'converted' ? checkSize(file.json) : given
+}
+
+async function writeFile(
+  context: CommandContext,
+  scope: Scope,
+  given: Write,
+  file: JsonFile,
+): Promise<Exit> {
+  const advice =
+    file.kind === 'invalid'
+      ? `${file.problem}; for another codec, add --as text or --as bytes`
+      : 'add --as json to convert the file, or --as text for codecs.text()'
+  try {
+    return await write(context, scope, { advice, ...given })
+  } catch (error) {
+    if (!(error instanceof CommandError) || error.hint !== UNREADABLE_HINT) throw error
+    if (file.kind === 'converted' && given.type === undefined) {
+      const value = checkSize(file.json)
+      return await writeFile(context, scope, { ...given, value }, { kind: 'exact' })
+    }
+    const hint = file.kind === 'invalid' ? `${file.problem}; ${FILE_HINT}` : FILE_HINT
+    throw new CommandError(error.exit, error.message, hint, error)
+  }
 }
 
 interface Write {
@@ -49,20 +88,22 @@ interface Write {
   readonly value: Uint8Array
   /** The value of `--as`. */
   readonly type: string | undefined
+  /** The next step if the value is not JSON. */
+  readonly advice?: string
   readonly life: { readonly ttlMs?: string; readonly lease?: string }
 }
 
 async function write(
   context: CommandContext,
-  scope: Extract<KeyScope, { kind: 'map' | 'own' }>,
-  { key, value: body, type, life }: Write,
+  scope: Scope,
+  { key, value: body, type, advice, life }: Write,
 ): Promise<Exit> {
   const { print } = context
   const acks = acksQuery(context)
   const client = context.agent()
   const isJudged = scope.kind === 'map' && type !== 'text' && type !== 'bytes'
   const verdict = isJudged
-    ? await judgeValue(client, { map: scope.map, key, value: body })
+    ? await judgeValue(client, { map: scope.map, key, value: body }, advice)
     : undefined
   const query = { ...life, ...acks, ...(verdict?.isCheckedByAgent ? { check: 'true' } : {}) }
   const question = { key, query, body, timeoutMs: answerMs(context) }

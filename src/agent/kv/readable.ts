@@ -20,6 +20,7 @@ export interface Verdict {
 export async function judgeValue(
   client: AgentClient,
   { map, key, value }: { readonly map: string; readonly key: string; readonly value: Uint8Array },
+  advice = adviceFor(value),
 ): Promise<Verdict> {
   const query = { prefix: key, limit: '1' }
   const { keys, opened } = await client.ask('sharedKeys', { param: map, query })
@@ -27,7 +28,7 @@ export async function judgeValue(
   if (opened === true || isJson(value)) return { isCheckedByAgent }
   const present = keys.find((one) => one.key === key)
   if (present !== undefined && isPlainText(present)) return { isCheckedByAgent }
-  const note = `note: the value is not JSON, so a map with the default codec cannot read it; ${adviceFor(value)}`
+  const note = `note: the value is not JSON, so a map with the default codec cannot read it; ${advice}`
   return { isCheckedByAgent, note }
 }
 
@@ -42,7 +43,7 @@ function isPlainText({ preview }: ListedSharedKey): boolean {
   return !JSON_START.test(preview ?? '') && !isJson(Buffer.from(preview ?? ''))
 }
 
-function isJson(value: Uint8Array): boolean {
+export function isJson(value: Uint8Array): boolean {
   try {
     JSON.parse(Buffer.from(value).toString('utf8'))
     return isUtf8(value)

@@ -107,7 +107,10 @@ export const kvRows: readonly CommandRow[] = [
       map,
       own,
       acks,
-      { flags: '--file <file>', help: 'read the value from this file' },
+      {
+        flags: '--file <file>',
+        help: 'read the value from this file; JSON loses its comments and last commas with --as json, or if the application cannot read it otherwise',
+      },
       {
         flags: '--as <type>',
         help: 'reject a value that is not of this type; maps read JSON by default, so text and bytes also confirm that the map has such a codec',

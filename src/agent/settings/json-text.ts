@@ -11,13 +11,22 @@ export interface ParsedJson {
 }
 
 const DEPTH_MAX = 32
-const SPACE = /(?:[\s\ufeff]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y
+const BLANK = /[\s\ufeff]+|\/\/[^\n]*|\/\*[\s\S]*?\*\//.source
+const SPACE = new RegExp(`(?:${BLANK})*`, 'y')
 const STRING = /"(?:[^"\\\p{Cc}]|\\(?:["\\/bfnrt]|u[0-9A-Fa-f]{4}))*"/uy
 const SCALAR = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y
 
 /** Parses the whole text. Throws an `Error` that names line and column. */
 export function parseJson(text: string): ParsedJson {
   return new Parser(text).whole()
+}
+
+/** The same text as strict JSON, without comments, white space and last commas. Numbers keep all their digits. */
+export function strictJson(text: string): string {
+  parseJson(text)
+  const without = (from: string, pattern: string) =>
+    from.replace(new RegExp(`(${STRING.source})|${pattern}`, 'gu'), '$1')
+  return without(without(text, BLANK), String.raw`,(?=[\]\}])`)
 }
 
 class Parser {
