@@ -28,12 +28,15 @@ import { trimList } from './base/lists.ts'
 import { namedError } from './base/named-error.ts'
 import { checkOptions, warnOfNames } from './base/option-names.ts'
 import { payloadBytes } from './base/payload.ts'
+import { warnOfReserved } from './base/reserved-names.ts'
 import { plainConfig } from './config-view.ts'
+import { INTERNAL_EVENTS } from './events/broadcasting.ts'
 import { TABLES, type Tables } from './hand-over/tables.ts'
 import { keysOf } from './keys/keys.ts'
 import { joinOnce } from './members/join-call.ts'
 import { questionsOf } from './members/queries.ts'
 import { Removal } from './members/removal.ts'
+import { isInternal } from './messages/checks.ts'
 import type { NodeParts } from './node-parts.ts'
 import { Runtime } from './runtime.ts'
 import { OPEN_RUNS, type OpenRuns } from './schedules/open-runs.ts'
@@ -98,7 +101,11 @@ class Hearsay implements Node {
     this.topic = messenger.topic
     this.request = messenger.request
     this.query = messenger.query
-    this.onRequest = messenger.onRequest
+    this.onRequest = (name, answer, type) => {
+      const stop = messenger.onRequest(name, answer, type)
+      if (isInternal(name)) warnOfReserved(logger, 'handler', name, type)
+      return stop
+    }
     this.remove = new Removal({
       onRequest: messenger.onRequest,
       now: () => clock.now(),
@@ -196,6 +203,7 @@ class Hearsay implements Node {
     checkName('name', name)
     const coalesce = readFlag('coalesce', options)
     warnOfNames('broadcast', options, this.#runtime.logger)
+    if (INTERNAL_EVENTS.includes(name)) warnOfReserved(this.#runtime.logger, 'event', name, options)
     try {
       return await this.#runtime.broadcasting.broadcast({
         name,

@@ -15,6 +15,7 @@ import {
 import type { Cipher } from '../core/wire/index.ts'
 import { bindContext } from '../host/async/context.ts'
 import { ofProcess } from '../host/base/copies.ts'
+import { throwIfAborted } from '../host/base/signals.ts'
 import {
   type Clock,
   isObject,
@@ -71,7 +72,7 @@ export async function openNode(
   extras: OpenExtras = {},
 ): Promise<Node> {
   const plan = withOwnIdentity(readOptions(options), hostname())
-  plan.signal?.throwIfAborted()
+  throwIfAborted(plan.signal)
   const clock = realClock()
   const self = { name: plan.name }
   const logger = loggerOf(plan.logger, () => self.name)
@@ -122,7 +123,7 @@ async function openOn(opened: OpenedDisk | undefined, opening: Opening): Promise
       cipher: new NodeCipher(),
       nonce: nonceSource(),
     })
-    plan.signal?.throwIfAborted()
+    throwIfAborted(plan.signal)
     const resolve = seedResolver({
       ...families,
       logger,

@@ -16,6 +16,7 @@ import {
 import { KEYS_MAX, Keyring, LABEL_BYTES_MAX } from '../core/wire/index.ts'
 import { tracingProblems } from '../host/activity/tracing.ts'
 import { trimKeyring, trimList } from '../host/base/lists.ts'
+import { isSignal } from '../host/base/signals.ts'
 import {
   type FindSeeds,
   isObject,
@@ -216,7 +217,7 @@ function waitOf(name: string, value: unknown, report: Report): number | undefine
 }
 
 function signalOf(value: unknown, report: Report): AbortSignal | undefined {
-  if (value === undefined || value instanceof AbortSignal) return value
+  if (value === undefined || isSignal(value)) return value
   report('signal: an AbortSignal expected')
   return undefined
 }

@@ -91,6 +91,15 @@ test('a single node is ready immediately, and stops when its signal is aborted',
   await expect(create({ signal: abort.signal })).rejects.toThrow('aborted')
 })
 
+test('a node stops at the signal of a polyfill, which has no reason', async () => {
+  const signal = Object.assign(new EventTarget(), { aborted: false })
+  const node = await create({ name: 'a', signal: signal as AbortSignal })
+  signal.aborted = true
+  signal.dispatchEvent(new Event('abort'))
+  expect(await node.closed).toBeUndefined()
+  await expect(create({ signal: signal as AbortSignal })).rejects.toThrow('aborted')
+})
+
 test('callbacks run in the async context they were registered in', async () => {
   const storage = new AsyncLocalStorage<string>()
   const node = await create({ name: 'a' })

@@ -8,6 +8,7 @@ import type { Member } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { Waiting } from '../../host/api/waiting-api.ts'
 import { isTimeout } from '../../host/async/waiting.ts'
+import { AS_INTERNAL } from '../../host/base/reserved-names.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
 import type { CountRow } from './count-row.ts'
@@ -38,15 +39,19 @@ export function receiveLegacyCounts(
     const row = table.get(change.key)
     if (row !== undefined) arrivalByRow.set(row, arrival)
   }
-  node.onRequest(REQUEST, ({ from, text }) => {
-    for (const change of JSON.parse(text) as readonly Change[]) {
-      // Only a member that leaves gives away a key that it owns.
-      if (handOver.owner(change.key) === from) handOver.legacyLeaves(from)
-      add({ from, change, atMs: clock.now() })
-      handOver.spread(change.key)
-    }
-    return ''
-  })
+  node.onRequest(
+    REQUEST,
+    ({ from, text }) => {
+      for (const change of JSON.parse(text) as readonly Change[]) {
+        // Only a member that leaves gives away a key that it owns.
+        if (handOver.owner(change.key) === from) handOver.legacyLeaves(from)
+        add({ from, change, atMs: clock.now() })
+        handOver.spread(change.key)
+      }
+      return ''
+    },
+    AS_INTERNAL,
+  )
   whenLegacyMemberLives(node, () => announce(node, handOver))
 }
 

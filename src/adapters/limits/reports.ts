@@ -2,6 +2,7 @@
 // stand in for the owner. Some applications refund each hit, so the refunds of an iteration share one message.
 
 import type { Node } from '../../host/api/node-api.ts'
+import { AS_INTERNAL } from '../../host/base/reserved-names.ts'
 import { fieldsOf, listOf, textOf } from '../../host/hand-over/fields.ts'
 import type { TableHost } from '../../host/hand-over/table.ts'
 import { shortName } from '../short-name.ts'
@@ -22,11 +23,15 @@ export class Reports {
 
   constructor(node: Node, host: TableHost, take: (report: Report) => void) {
     this.#host = host
-    node.onRequest(REQUEST, ({ text }) => {
-      const last = fieldsOf(JSON.parse(text))
-      for (const one of [...listOf(last.before ?? [], REPORTS_MAX), last]) take(readReport(one))
-      return ''
-    })
+    node.onRequest(
+      REQUEST,
+      ({ text }) => {
+        const last = fieldsOf(JSON.parse(text))
+        for (const one of [...listOf(last.before ?? [], REPORTS_MAX), last]) take(readReport(one))
+        return ''
+      },
+      AS_INTERNAL,
+    )
   }
 
   send(name: string, report: Report, mayWait: boolean): void {

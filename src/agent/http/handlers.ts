@@ -3,6 +3,8 @@
 import { HearsayError } from '../../core/index.ts'
 import type { MemberFilter, MemberStatus } from '../../host/api/event-api.ts'
 import { trimList } from '../../host/base/lists.ts'
+import { AS_INTERNAL } from '../../host/base/reserved-names.ts'
+import { TRACE_EVENT } from '../../host/events/node-events.ts'
 import { statuses } from '../choices.ts'
 import { apiVersion } from '../contract.ts'
 import { detectionOf } from '../detection.ts'
@@ -115,7 +117,8 @@ export const handlers: Handlers = {
 
   sendEvent: async ({ agent, body }) => {
     const { name, coalesce = false } = body
-    const { id } = await agent.node.broadcast(name, payloadOf(body), { coalesce })
+    const options = { coalesce, ...(name === TRACE_EVENT && AS_INTERNAL) }
+    const { id } = await agent.node.broadcast(name, payloadOf(body), options)
     return { apiVersion, kind: 'EventSent', id, name }
   },
 

@@ -3,6 +3,7 @@
 
 import { accessSync, constants, realpathSync, statSync } from 'node:fs'
 import type { Node } from '../../host/api/node-api.ts'
+import { AS_INTERNAL } from '../../host/base/reserved-names.ts'
 import { KEY_STORAGE_REQUEST, type KeyStorage } from '../../host/keys/key-storage.ts'
 import { reasonOf } from '../contract.ts'
 import { warning } from '../doctor/findings.ts'
@@ -32,10 +33,14 @@ export class KeyFile {
     this.#keysFrom = parts.settings.keysFrom ?? 'its configuration'
     this.#keys = parts.settings.keyring
     this.stop = keys.onChange((ring) => this.#changed(ring))
-    onRequest(KEY_STORAGE_REQUEST, (): KeyStorage => {
-      const isStored = this.#isFile && this.#problem === undefined
-      return { by: isStored ? 'file' : 'nobody', source: this.#keysFrom }
-    })
+    onRequest(
+      KEY_STORAGE_REQUEST,
+      (): KeyStorage => {
+        const isStored = this.#isFile && this.#problem === undefined
+        return { by: isStored ? 'file' : 'nobody', source: this.#keysFrom }
+      },
+      AS_INTERNAL,
+    )
   }
 
   /** Returns a finding for doctor if a restart would cut this agent off. */

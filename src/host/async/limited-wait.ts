@@ -4,6 +4,7 @@
 import { HearsayError, type Millis } from '../../core/index.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
+import { abortReason } from '../base/signals.ts'
 import { Deadlines } from './deadlines.ts'
 import { onAbort } from './on-abort.ts'
 
@@ -41,10 +42,10 @@ export abstract class LimitedWait<T> implements Settle<T> {
 
   /** Starts the time limit, and follows the signal. */
   limit(clock: Clock, { signal, timeoutMs, wholeMs }: Limits): void {
-    if (signal?.aborted) this.reject(signal.reason)
+    if (signal?.aborted) this.reject(abortReason(signal))
     if (this.hasEnded) return
     if (signal !== undefined)
-      this.#stopListening = onAbort(signal, () => this.reject(signal.reason))
+      this.#stopListening = onAbort(signal, () => this.reject(abortReason(signal)))
     if (timeoutMs === undefined) return
     this.#timeoutMs = wholeMs ?? timeoutMs
     this.#deadlines = Deadlines.of(clock)

@@ -7,6 +7,7 @@
 
 import type { Waiting } from '../api/waiting-api.ts'
 import type { Clock } from '../base/clock.ts'
+import { abortReason } from '../base/signals.ts'
 import { codeOf } from '../base/thrown.ts'
 import { LimitedWait, type Limits, type Settle } from './limited-wait.ts'
 
@@ -45,7 +46,7 @@ class NamedWait<T> extends LimitedWait<T> {
 
 export function wait<T>(parts: WaitParts<T>): Promise<T> {
   const { clock, waiting = {}, begin } = parts
-  if (waiting.signal?.aborted) return Promise.reject(waiting.signal.reason)
+  if (waiting.signal?.aborted) return Promise.reject(abortReason(waiting.signal))
   return new Promise((resolve, reject) => {
     const one = new NamedWait<T>(parts, { resolve, reject })
     one.onEnd = begin(bound(one))

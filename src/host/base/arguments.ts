@@ -5,6 +5,7 @@ import { KEY_TTL_MS_MAX } from '../../core/base/limits.ts'
 import { HEARSAY_TAG } from '../../core/index.ts'
 import type { MemberStatus, NodeEventKind } from '../api/event-api.ts'
 import { trimList } from './lists.ts'
+import { isSignal } from './signals.ts'
 import { checkText, checkUnicode, configError, isObject, show } from './texts.ts'
 
 export { checkText, checkUnicode, configError, isObject, show }
@@ -86,7 +87,7 @@ export function checkWaiting(waiting: unknown): void {
 }
 
 function checkSignal(signal: unknown): void {
-  if (signal === undefined || signal instanceof AbortSignal) return
+  if (signal === undefined || isSignal(signal)) return
   throw configError(`signal: an AbortSignal expected, got ${show(signal)}`)
 }
 

@@ -15,6 +15,7 @@ const lenientDecoder = new TextDecoder()
 /** Up to this size, the exception of `decoder` costs more than the decoding. */
 const LENIENT_BYTES_MAX = 1024
 const REPLACEMENT = { character: '\uFFFD', firstByte: 0xef }
+const BOM_BYTES = [0xef, 0xbb, 0xbf]
 const LTIME_DIGITS_MAX = 20
 
 /**
@@ -49,6 +50,12 @@ export function payloadText(payload: Uint8Array): string {
   } catch {
     return ''
   }
+}
+
+/** The same for a name. It keeps a byte order mark at the start, since that is a part of the name. */
+export function nameText(bytes: Uint8Array): string {
+  const hasMark = BOM_BYTES.every((byte, at) => bytes[at] === byte)
+  return hasMark ? `\uFEFF${payloadText(bytes)}` : payloadText(bytes)
 }
 
 /** `ltime-name`. */

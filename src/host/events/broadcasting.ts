@@ -2,6 +2,7 @@
 // packet are announced by a small one, and fetched.
 
 import type { Notice } from '../../core/index.ts'
+import { TOPIC_EVENT } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import { type Commands, errorFor, type OutcomeOf } from '../async/commands.ts'
 import type { Part } from '../base/part.ts'
@@ -11,6 +12,9 @@ import { PAYLOAD_BYTES_MAX } from '../links/parcel.ts'
 import type { Reader } from '../members/member-reads.ts'
 import type { Hub } from './hub.ts'
 import { TRACE_EVENT, userEvent } from './node-events.ts'
+
+/** Listeners receive no event with one of these names. */
+export const INTERNAL_EVENTS: readonly string[] = [LARGE_EVENT, TOPIC_EVENT, TRACE_EVENT]
 
 type Heard = Extract<Notice, { kind: 'event' }>
 

@@ -1,7 +1,7 @@
 // The bytes of a message on a link: its kind, a number or a name that says where it belongs, and the
 // payload.
 
-import { payloadText } from '../base/payload.ts'
+import { nameText } from '../base/payload.ts'
 import { LARGE_BYTES, NO_BYTES, type Parcel } from '../links/parcel.ts'
 import { borrowBytes, cutBytes } from '../links/slab.ts'
 
@@ -142,7 +142,7 @@ function nameAt(bytes: Uint8Array, from: number, to: number): string {
   let isLast = known.length === to - from
   for (let i = 0; isLast && i < known.length; i++) isLast = known[i] === bytes[from + i]
   if (isLast) return last.name
-  const name = payloadText(bytes.subarray(from, to))
+  const name = nameText(bytes.subarray(from, to))
   last = { name, bytes: bytes.slice(from, to) }
   return name
 }

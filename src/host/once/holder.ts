@@ -13,7 +13,7 @@ import type { NodeOnce } from '../api/once-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { isTimeout, type Settle, wait } from '../async/waiting.ts'
 import { namedError } from '../base/named-error.ts'
-import { fieldsOf, listOf } from '../hand-over/fields.ts'
+import { fieldsOf, listOf, textOf } from '../hand-over/fields.ts'
 import { FEW } from '../hand-over/roster.ts'
 import { PAUSE_MS_MIN } from '../hand-over/times.ts'
 import { reasonOf } from '../links/errors.ts'
@@ -26,6 +26,10 @@ import { type Claim, DEPARTED, hasBegun } from './protocol/claims.ts'
 import { GONE, PANEL_SIZE, type Panel } from './protocol/rule.ts'
 
 const REQUEST = 'hearsay:once-holder'
+/** The same with the name as JSON. Members before 0.9 lack it, and so get no name that they would misread. */
+const JSON_REQUEST = 'hearsay:once-holder-json'
+/** A text loses a byte order mark at its start, and half of a surrogate pair. */
+const CHANGED_AS_TEXT = /^\uFEFF|\p{Cs}/u
 /** The word of the voters counts if the named member takes longer to answer. */
 const CONFIRM_MS = 50
 /** After `busy`, the winner gets this time to end its vote. */
@@ -59,11 +63,13 @@ export class Holders {
     this.#leases = leases
     this.#holds = holds
     this.#busyMsOf = busyMsOf
-    host.onRequest(REQUEST, ({ text: name }) => {
+    const answer = (name: string) => {
       const claims = keysOf(name).flatMap((key) => voter.claimOf(key) ?? [])
       const nowMs = host.clock.now()
       return { isHolder: holds(name), claims: claims.map((one) => writeClaim(one, nowMs)) }
-    })
+    }
+    host.onRequest(REQUEST, ({ text }) => answer(text))
+    host.onRequest(JSON_REQUEST, ({ text }) => answer(textOf(JSON.parse(text))))
   }
 
   readonly holder: NodeOnce['holder'] = async (name, options = {}) => {
@@ -157,7 +163,9 @@ export class Holders {
   async #ask(member: string, { name, timeoutMs }: Call): Promise<Answer> {
     const { clock, request } = this.#leases.host
     try {
-      const { text } = await request(member, REQUEST, name, { timeoutMs })
+      const { text } = await (CHANGED_AS_TEXT.test(name)
+        ? request(member, JSON_REQUEST, JSON.stringify(name), { timeoutMs })
+        : request(member, REQUEST, name, { timeoutMs }))
       const { isHolder, claims } = fieldsOf(JSON.parse(text))
       const read = listOf(claims, 2).map((one) => readClaim(one, clock.now()))
       return { isHolder: isHolder === true, claims: read }

@@ -2,7 +2,7 @@
 // that the application would take for missing.
 
 import { codecs } from '../base/codecs.ts'
-import { payloadText } from '../base/payload.ts'
+import { nameText } from '../base/payload.ts'
 import { messageOf } from '../base/thrown.ts'
 
 /** The key of the readers in `node.state`. All copies of the package share the symbol. */
@@ -45,7 +45,7 @@ export class MapReaders {
   /** Answers `READABLE_REQUEST`. */
   answer(payload: Uint8Array): Readability {
     const end = payload.indexOf(0)
-    return this.judge(payloadText(payload.subarray(0, end)), payload.slice(end + 1))
+    return this.judge(nameText(payload.subarray(0, end)), payload.slice(end + 1))
   }
 
   #problemOf(map: string, bytes: Uint8Array): string | undefined {

@@ -9,6 +9,7 @@ import type { Logger } from '../api/node-api.ts'
 import type { KeyComparison, UncomparedMember } from '../api/shared-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { checkOptions } from '../base/option-names.ts'
+import { throwIfAborted } from '../base/signals.ts'
 import { isUnsupported } from '../links/errors.ts'
 import { checkedPlace } from './state-explain.ts'
 
@@ -69,7 +70,7 @@ export async function compareKey(
     return judge(parts.reads, question, heldIn<Difference>(answer))
   }
   const verdicts = await Promise.all(names.map((name) => ask(name).catch(reasonOf)))
-  options.signal?.throwIfAborted()
+  throwIfAborted(options.signal)
   const all = (verdict: Verdict) => names.filter((_, at) => verdicts[at]?.includes(verdict))
   warnOfEarlierReleases(parts.logger, all('unsupported'))
   const absent = parts.reads.stats().waitingFor.filter((name) => !names.includes(name))

@@ -12,6 +12,7 @@ import { Condition } from '../async/condition.ts'
 import { ENDED } from '../async/on-abort.ts'
 import { waitAtMost } from '../async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
+import { throwIfAborted } from '../base/signals.ts'
 import { isUnsupported } from '../links/errors.ts'
 
 export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
@@ -131,7 +132,7 @@ export class Search {
         this.#nextRound()
         const progress = this.#progress.until(clock.now() + Math.min(ROUND_MS, timeoutMs))
         if (progress !== undefined) await waitAtMost(clock, { signal }, progress)
-        signal?.throwIfAborted()
+        throwIfAborted(signal)
       }
       return this.#isVouchedFor || !this.#isSought()
     } finally {

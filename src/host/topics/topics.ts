@@ -15,7 +15,8 @@ import type { SubscribeOptions, Topic, TopicOptions } from '../api/messages-api.
 import type { Waiting } from '../api/waiting-api.ts'
 import { remaining, waitAtMost } from '../async/waiting.ts'
 import { checkWaiting, configError, isObject, show } from '../base/arguments.ts'
-import { payloadBytes } from '../base/payload.ts'
+import { nameText, payloadBytes } from '../base/payload.ts'
+import { throwIfAborted } from '../base/signals.ts'
 import type { Links } from '../links/links.ts'
 import type { SessionEnd } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
@@ -123,7 +124,7 @@ export class Topics {
         },
       }),
     })
-    requests.onRequest(ASK, ({ text }) => channels.hasListener(text))
+    requests.onRequest(ASK, ({ payload }) => channels.hasListener(nameText(payload)))
     // Without an answer, release 0.2 repeats this request every second.
     requests.onRequest(TELL, () => '')
   }
@@ -253,7 +254,7 @@ export class Topics {
     if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)
     const peers = this.peers.living()
     const answers = await Promise.all(peers.map((peer) => this.#subscribes(peer, topic, rest)))
-    options.signal?.throwIfAborted()
+    throwIfAborted(options.signal)
     const own = channels.hasListener(topic) ? [selfName] : []
     const found = peers.filter(
       (peer, at) =>

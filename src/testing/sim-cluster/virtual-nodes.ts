@@ -10,6 +10,7 @@ import {
 } from '../../core/index.ts'
 import { bindContext } from '../../host/async/context.ts'
 import { readKeyText } from '../../host/base/key-text.ts'
+import { throwIfAborted } from '../../host/base/signals.ts'
 import {
   isObject,
   loggerOf,
@@ -72,7 +73,7 @@ export class VirtualNodes {
     const stays = before !== undefined && !isMoved && before.options.host === own.host
     const address = stays ? before.address : this.#machines.nextAddress(own.host)
     const config = configOf(name, address, own)
-    own.signal?.throwIfAborted()
+    throwIfAborted(own.signal)
     const seed = this.#parts.random.bits()
     const process = new VirtualProcess({ network: this.#parts.network, address, seed })
     const core = new Core(config, { random: new Random(seed), ...sealingBy(seed) })

@@ -100,7 +100,8 @@ places that has some:
 - \`--key BASE64\`. Other users of the machine can see it in the list of processes.
 - \`HEARSAY_KEY\`, with commas between several keys
 - \`keyringFile\`, with one base64 key per line and comments behind \`#\`, or a JSON list as Serf has it. Other users
-  must not be able to change the file. All may read it only if it is read-only or belongs to root, as secrets in containers do.
+  must not be able to change the file. All may read it only if the agent's own user cannot write it, as with secrets in containers:
+  the file is read-only, or belongs to root while the agent runs as another user. So an agent that runs as root refuses mode 0644; run \`chmod 600\`.
 
 The first key encrypts, and all of them decrypt. A key has 16, 24 or 32 bytes. Padding is optional, and quotes or
 \`KEY=\` around a key are ignored. Keys of 24 and 32 bytes may be hexadecimal; 32 hexadecimal digits are base64 of 24

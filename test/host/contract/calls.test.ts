@@ -73,6 +73,31 @@ test.each(callsWith('signal'))(
   },
 )
 
+/** As that of the package abort-controller, its signal has neither `reason` nor `throwIfAborted`. */
+function polyfilledController() {
+  const signal = Object.assign(new EventTarget(), { aborted: false })
+  const abort = () => {
+    signal.aborted = true
+    signal.dispatchEvent(new Event('abort'))
+  }
+  return { signal, abort }
+}
+
+test.each(callsWith('signal'))('%s accepts the signal of a polyfill', async (name) => {
+  await using rig = await served(name)
+  rig.cluster.freeze('n2', 3000)
+  const { signal, abort } = polyfilledController()
+  const outcomes = [rig.call({ signal })]
+  await rig.cluster.run(200)
+  abort()
+  outcomes.push(rig.call({ signal }))
+  await rig.cluster.run(50)
+  for (const { hasEnded, errors } of outcomes) {
+    expect(hasEnded).toBe(true)
+    for (const error of errors) expect(error).toHaveProperty('name', 'AbortError')
+  }
+})
+
 test.each(callsWith('signal'))('%s leaves no listener on its signal', async (name) => {
   await using rig = await served(name)
   const { signal } = new AbortController()

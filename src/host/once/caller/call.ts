@@ -21,3 +21,6 @@ export interface Call extends Omit<ClaimOptions, 'ttlMs'>, Limits {
 export const titleOf = ({ kind, name }: Pick<Call, 'kind' | 'name'>) => `${kind} ${name}`
 
 export const keyOf = (kind: 'lock' | 'singleton', name: string) => `hearsay:${kind} ${name}`
+
+/** Whether `keyOf` can give this key. */
+export const isKeyOfLock = (key: string) => /^hearsay:(lock|singleton) /.test(key)

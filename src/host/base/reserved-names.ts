@@ -1,0 +1,26 @@
+// Warns of an application's name that collides with an internal one. The call still goes ahead.
+
+import type { Logger } from '../api/node-api.ts'
+import { warnOnce } from './warning-limit.ts'
+
+const INTERNAL_USE = Symbol.for('hearsay.internal-use')
+
+/** The options with which adapters and the agent use an internal name through the public API. */
+export const AS_INTERNAL: object = { [INTERNAL_USE]: true }
+
+const TEXT = {
+  event:
+    'hearsay uses this event name itself, so no listener receives the event; choose a name that does not begin with hearsay:',
+  handler:
+    'this handler has a name that hearsay reserves, and may replace one that locks, topics or limits need; choose a name that does not begin with hearsay',
+  job: 'this job key is also the key of a lock or singleton, so each blocks the other; choose a key that does not begin with hearsay:',
+} as const
+
+export function warnOfReserved(
+  logger: Logger,
+  kind: keyof typeof TEXT,
+  name: string,
+  options?: unknown,
+): void {
+  if (!(INTERNAL_USE in Object(options))) warnOnce(logger, { [kind]: name }, TEXT[kind], name)
+}
