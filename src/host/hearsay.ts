@@ -2,6 +2,7 @@
 // core. Makes no decisions about the protocol. `runtime.ts` connects the parts behind it.
 
 import { ACTIVITY, type Activity } from './activity/activity.ts'
+import { attachTracing } from './activity/tracing.ts'
 import type { Member, MemberFilter, NodeEvent, NodeEventKind } from './api/event-api.ts'
 import type { NodeKeys } from './api/keys-api.ts'
 import type { Node } from './api/node-api.ts'
@@ -47,6 +48,7 @@ export type { NodeParts }
 export function startNode(parts: NodeParts): Node {
   const runtime = new Runtime(parts)
   const node = new Hearsay(parts, runtime)
+  if (parts.tracing) attachTracing(parts.tracing, node, runtime)
   runtime.start()
   return node
 }

@@ -1,8 +1,9 @@
 // Runs a scheduled job on the member that has its key, and reports the result: to the metrics, to the
-// history of the job, and for an error to the log.
+// history of the job, to its span, and for an error to the log.
 
 import { activityOf } from '../../host/activity/activity.ts'
 import type { EndJob } from '../../host/activity/jobs.ts'
+import { type TracedRun, tracerOf } from '../../host/activity/tracing.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { OnceRun } from '../../host/api/once-api.ts'
 import { TABLES, tablesOf } from '../../host/hand-over/tables.ts'
@@ -39,10 +40,17 @@ const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 /** The name of a job in its keys, notes and history. */
 export const storedName = (name: string) => (name.length > NAME_LENGTH_MAX ? shortName(name) : name)
 export const timeOf = ({ plannedMs }: PlannedRun) => new Date(plannedMs).toISOString()
+const keyOf = (run: PlannedRun) => `${run.job} ${timeOf(run)}`
 export const fieldsOf = (run: PlannedRun) => ({ job: run.job, plannedFor: timeOf(run) })
 
+/** Undefined for a node without tracing. */
+export function beginSpan(node: Node, run: PlannedRun): TracedRun | undefined {
+  return tracerOf(node)?.scheduledRun(keyOf(run))
+}
+
 export async function runJob(node: Node, due: DueRun, lease: OnceRun): Promise<Result> {
-  const end = beginReport(node, due)
+  const span = beginSpan(node, due)
+  const end = beginReport(node, due, span)
   const errors: unknown[] = []
   let taken: AbortSignal | undefined
   let reported: Promise<readonly unknown[]> | undefined
@@ -53,10 +61,12 @@ export async function runJob(node: Node, due: DueRun, lease: OnceRun): Promise<R
       return taken
     },
   }
-  try {
-    await due.start(run, (caught) => {
+  const start = () =>
+    due.start(run, (caught) => {
       reported = caught
     })
+  try {
+    await (span === undefined ? start() : span.within(start))
   } catch (error) {
     errors.push(error)
   }
@@ -68,13 +78,14 @@ export async function runJob(node: Node, due: DueRun, lease: OnceRun): Promise<R
   return result
 }
 
-function beginReport(node: Node, due: DueRun): (result: Result, err: unknown) => void {
-  const count = activityOf(node)?.jobs.beginRun('once', `${due.job} ${timeOf(due)}`)
+function beginReport(node: Node, due: DueRun, span: TracedRun | undefined) {
+  const count = activityOf(node)?.jobs.beginRun('once', keyOf(due))
   // The node of an older copy of hearsay keeps no history.
   const record = due.hold?.record?.()
-  return (result, err) => {
+  return (result: Result, err: unknown) => {
     count?.(result)
     record?.(result, err)
+    span?.end(result, err)
     if (result === 'failed' && TABLES in node)
       tablesOf(node).host.logger.error({ ...fieldsOf(due), err }, 'a scheduled job has thrown')
   }

@@ -23,6 +23,7 @@ import { type OpenRuns, openRunsOf } from '../../host/schedules/open-runs.ts'
 import type { PlannedRun } from '../../host/schedules/run-notes.ts'
 import { reportError, warn } from '../warn.ts'
 import {
+  beginSpan,
   type DueRun,
   fieldsOf,
   type Result,
@@ -131,6 +132,7 @@ export class ScheduledJob implements Follower {
       if (takeOver) await watching
     } catch (error) {
       if (!(error instanceof HearsayError)) throw error
+      beginSpan(this.#node, due)?.end('skipped', error)
       this.#skip(error)
     }
     if (due.errors.length > 0) throw due.errors[0]
@@ -301,6 +303,7 @@ export class ScheduledJob implements Follower {
     const activity = activityOf(this.#node)
     if (activity !== undefined) activity.jobs.lostCount++
     hold?.markLost()
+    beginSpan(this.#node, due)?.end('lost')
     this.#log(due, why)
   }
 
