@@ -1,10 +1,12 @@
 // hearsay with an encryption key beside Redis and NATS without one, in turns and in one run. Prints
 // medians, and ratios hearsay / broker. Ends with status 1 if a bar is missed or a message is lost.
+// With `--beside`, an earlier release of hearsay takes the place of the brokers.
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { System } from './messages/clients.ts'
 import { Group } from './messages/group.ts'
-import { type Figures, TASKS, type Task } from './messages/tasks.ts'
+import { type Figures, rateOver, TASKS, type Task } from './messages/tasks.ts'
+import { BESIDE_TEXT } from './support/earlier.ts'
 import { readFlags } from './support/flags.ts'
 import { median, progress } from './support/lines.ts'
 
@@ -12,10 +14,15 @@ const STOPPED = 'stopped-receiver'
 const NAMES = [...Object.keys(TASKS), STOPPED]
 const ONLY_TEXT = `--only takes these rows, or parts of their names: ${NAMES.join(', ')}`
 
-const flags = readFlags('npm run bench messages -- [--rounds 5] [--quick] [--only A,B]', ONLY_TEXT)
+const flags = readFlags(
+  'npm run bench messages -- [--rounds 5] [--quick] [--only A,B] [--beside FOLDER]',
+  `${ONLY_TEXT}\n${BESIDE_TEXT}`,
+)
 
 const rounds = flags.number('rounds', flags.has('quick') ? 1 : 5)
 const only = flags.text('only', '').split(',')
+const beside = flags.text('beside', '') || undefined
+const EARLIER_BAR = rateOver('earlier', 0.98)
 const ROUND_MS = 1000
 /** Lets one system finish its background work before the next one is measured. */
 const REST_MS = 300
@@ -36,10 +43,14 @@ for (const name of NAMES.filter((one) => only.some((part) => one.includes(part))
   else report(name, task, await compare(task))
 }
 
+function othersOf({ brokers }: Task): readonly System[] {
+  return beside === undefined ? brokers : ['earlier']
+}
+
 async function compare(task: Task): Promise<ReadonlyMap<System, readonly Figures[]>> {
   const turns: { system: System; group: Group; figures: Figures[] }[] = []
-  for (const system of ['hearsay', ...task.brokers] as const) {
-    const group = await Group.start(system, task)
+  for (const system of ['hearsay', ...othersOf(task)] as const) {
+    const group = await Group.start(system, { beside, ...task })
     await task.prepare?.(group)
     turns.push({ system, group, figures: [] })
   }
@@ -55,19 +66,16 @@ async function compare(task: Task): Promise<ReadonlyMap<System, readonly Figures
   return new Map(turns.map(({ system, figures }) => [system, figures.slice(1)]))
 }
 
-function report(
-  task: string,
-  { bar, brokers }: Task,
-  measured: ReadonlyMap<System, readonly Figures[]>,
-): void {
+function report(task: string, row: Task, measured: ReadonlyMap<System, readonly Figures[]>): void {
+  const bar = beside === undefined ? row.bar : EARLIER_BAR
   for (const figure of Object.keys(measured.get('hearsay')?.[0] ?? {})) {
     const of = (system: System) =>
       median((measured.get(system) ?? []).flatMap((one) => one[figure] ?? []))
-    const beside = brokers.flatMap((name) => [
+    const others = othersOf(row).flatMap((name) => [
       [name, of(name)],
       [`over_${name}`, of('hearsay') / of(name)],
     ])
-    const line = { task, figure, hearsay: of('hearsay'), ...Object.fromEntries(beside) }
+    const line = { task, figure, hearsay: of('hearsay'), ...Object.fromEntries(others) }
     if (bar?.figure === figure) {
       const ratio = of('hearsay') / of(bar.over)
       print({

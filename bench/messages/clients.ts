@@ -3,9 +3,10 @@
 import { createRequire } from 'node:module'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { RateLimiterAbstract } from 'rate-limiter-flexible'
+import { requireIn } from '../support/earlier.ts'
 import type { Broker } from '../support/processes.ts'
 
-export type System = Broker | 'hearsay'
+export type System = Broker | 'hearsay' | 'earlier'
 
 export interface Start {
   /** The first process sends, and the second answers requests. */
@@ -15,6 +16,8 @@ export interface Start {
   readonly members: number
   /** hearsay uses `broadcast` in place of `publish`. */
   readonly usesEvents?: boolean | undefined
+  /** The folder with the release that runs as `earlier`. */
+  readonly beside?: string | undefined
 }
 
 /** A message of about 100 bytes as JSON. */
@@ -46,7 +49,8 @@ export const PACKAGES: Readonly<Record<Broker, URL>> = {
   redis: new URL('../../../bench/messages/redlock/', import.meta.url),
 }
 export const CONNECT: Readonly<Record<System, (start: Start) => Promise<Client>>> = {
-  hearsay,
+  hearsay: (start) => hearsay(start, (path) => import(path)),
+  earlier: (start) => hearsay(start, async (path) => requireIn(start.beside ?? '', path)),
   redis,
   nats,
 }
@@ -56,8 +60,17 @@ const PIPELINED_BYTES_MAX = 4096
 const LIMIT = { points: 1e9, duration: 60 }
 const LEASE_MS = 30_000
 
-async function hearsay({ index, address, members, usesEvents }: Start): Promise<Client> {
-  const { createNode } = await import('hearsay')
+interface Entries {
+  readonly hearsay: typeof import('hearsay')
+  readonly 'hearsay/limits/flexible': typeof import('hearsay/limits/flexible')
+}
+type Load = <Path extends keyof Entries>(path: Path) => Promise<Entries[Path]>
+
+async function hearsay(
+  { index, address, members, usesEvents }: Start,
+  load: Load,
+): Promise<Client> {
+  const { createNode } = await load('hearsay')
   const node = await createNode({
     name: `p${index}`,
     bind: '127.0.0.1:0',
@@ -89,7 +102,7 @@ async function hearsay({ index, address, members, usesEvents }: Start): Promise<
       await nextTurn()
     },
     read: (key) => map.get(key),
-    limiter: async () => (await import('hearsay/limits/flexible')).flexibleLimiter(node, LIMIT),
+    limiter: async () => (await load('hearsay/limits/flexible')).flexibleLimiter(node, LIMIT),
     lock: (key, section) => node.lock(key, section),
   }
 }

@@ -2,15 +2,15 @@
 
 import { randomBytes, randomUUID } from 'node:crypto'
 import type { Broker } from '../support/processes.ts'
-import type { Start } from './clients.ts'
+import type { Start, System } from './clients.ts'
 import type { Group } from './group.ts'
 
 export type Figures = Readonly<Record<string, number>>
 
-/** A limit for the ratio hearsay / broker of one figure. */
+/** A limit for the ratio hearsay / other system of one figure. */
 export interface Bar {
   readonly figure: string
-  readonly over: Broker
+  readonly over: System
   readonly atMost?: number
   readonly atLeast?: number
 }
@@ -33,7 +33,7 @@ const KEYS = 5000
 /** Long enough for the wait of a cold start, and for V8 to compile the code of a lock. */
 const LOCKS_WARM_UP_MS = 4000
 
-const rateOver = (over: Broker, atLeast: number): Bar => ({ figure: RATE, over, atLeast })
+export const rateOver = (over: System, atLeast: number): Bar => ({ figure: RATE, over, atLeast })
 
 export const TASKS: Readonly<Record<string, Task>> = {
   'latency-to-1': latency(1, 1000),
