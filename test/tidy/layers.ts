@@ -123,6 +123,7 @@ export const layers: readonly Layer[] = [
     may: [
       'src/sim/lab',
       'src/core/wire/state-limits.ts',
+      'src/agent/activity/schedule-text.ts',
       'src/agent/activity/summary.ts',
       'src/agent/internal-maps.ts',
       'src/agent/size-text.ts',

@@ -6,6 +6,8 @@ import { startBrowser, violations } from './support/browser.ts'
 import { HOSTILE, nodeAmong } from './support/fake-cluster.ts'
 import { serveAgent } from './support/served.ts'
 
+const HOUR_MS = 3_600_000
+
 const reportOf = (count: number) => ({
   member: 'ann',
   uptimeMs: 4 * count,
@@ -19,7 +21,7 @@ const reportOf = (count: number) => ({
   unreachable: [],
 })
 
-test('the page shows rates, the slowest receiver, running jobs and held locks, with names as text', ({
+test('the page shows rates, the slowest receiver, running and failed jobs and held locks, with names as text', ({
   onTestFinished,
 }) =>
   inFolder(async (folder) => {
@@ -31,6 +33,7 @@ test('the page shows rates, the slowest receiver, running jobs and held locks, w
     const page = await (await browser.newContext()).newPage()
     let asked = 0
     const slowMembers: object[] = []
+    const schedules: object[] = []
     await page.route('**/v1/activity', (route) =>
       route.fulfill({
         json: {
@@ -38,6 +41,8 @@ test('the page shows rates, the slowest receiver, running jobs and held locks, w
           silent: [],
           cannotSay: ['old'],
           notAsked: [],
+          atMs: 8 * HOUR_MS,
+          schedules,
         },
       }),
     )
@@ -50,5 +55,19 @@ test('the page shows rates, the slowest receiver, running jobs and held locks, w
     slowMembers.push({ name: 'web-1', blockMs: 300 })
     await page.getByRole('heading', { name: 'web-1 is slow' }).waitFor()
     await page.getByText('web-1 (about 300 ms)').waitFor()
+    const last = {
+      member: 'ann',
+      startMs: 0,
+      durationMs: 4000,
+      result: 'failed',
+      errorType: 'E_LOGIN',
+    }
+    schedules.push({ name: HOSTILE, isFailing: true, sinceMs: 0, last, lastFailure: last })
+    const name = `The last run of ${HOSTILE} failed with E_LOGIN on ann.`
+    await page.getByRole('heading', { name }).waitFor()
+    await page
+      .getByRole('row', { name: `${HOSTILE} failed with E_LOGIN 7 hours ago ann` })
+      .waitFor()
+    await page.getByText('web-1 is slow').waitFor()
     expect(await violations(page)).toEqual([])
   }))

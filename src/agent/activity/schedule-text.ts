@@ -27,14 +27,14 @@ export function scheduleTexts({ atMs = 0 }: Survey, span: SpanText) {
   return {
     ago,
     /** In the order of `SCHEDULE_COLUMNS`; undefined for an empty cell. */
-    cells: ({ name, sinceMs, last, lastSuccess, lastFailure }: Schedule) =>
+    cells: ({ name, isFailing, sinceMs, last, lastSuccess, lastFailure }: Schedule) =>
       [
         name,
         last ? outcome(last) : `none in ${span(atMs - sinceMs)}`,
         last?.member,
         last?.durationMs === undefined ? undefined : span(last.durationMs),
         lastSuccess && ago(lastSuccess),
-        lastFailure && outcome(lastFailure),
+        lastFailure && (isFailing ? ago(lastFailure) : outcome(lastFailure)),
       ] as const,
   }
 }

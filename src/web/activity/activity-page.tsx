@@ -1,4 +1,5 @@
-// The page Requests and jobs: rates over time, the slowest receiver, and the jobs, locks, requests and topics of all members.
+// The page Requests and jobs: the history of scheduled jobs, rates over time, the slowest receiver, and the
+// jobs, locks, requests and topics of all members.
 
 import {
   gapsOf,
@@ -16,12 +17,12 @@ import { get } from '../dashboard/api.ts'
 import { nowMs } from '../dashboard/cluster.ts'
 import { useLatest } from '../dashboard/use-latest.ts'
 import { counted } from '../plurals.ts'
-import { numberText } from '../state/summary.ts'
 import { RateCharts } from './rate-charts.tsx'
+import { failingHeadline, Schedules } from './schedules.tsx'
+import { Table } from './table.tsx'
 
 const EVERY_MS = 3000
 const SLOW_MS = 250
-const ROWS_MAX = 50
 const NAMES_MAX = 5
 
 export function Activity() {
@@ -48,9 +49,14 @@ function Reports({ survey }: { readonly survey: Survey }) {
     const runs = running.map(({ key, forMs }) => `${key} for ${spanText(forMs)}`)
     return [name, member, namesText(runs), count, errors]
   })
+  const headlines = [failingHeadline(survey), linkHeadline(survey, queues[0])]
+  const [headline = 'No receiver is behind.', problem] = headlines.filter(
+    (one) => one !== undefined,
+  )
   return (
     <>
-      <h1>{headlineOf(survey, queues[0])}</h1>
+      <h1>{headline}</h1>
+      {problem !== undefined && <p>{problem}</p>}
       <SlowMembers survey={survey} />
       <p class="faint">
         Reports of {counted(survey.members.length, 'member')}. Counts begin at the start of each
@@ -61,6 +67,8 @@ function Reports({ survey }: { readonly survey: Survey }) {
           {namesText(names)}: {reason}.
         </p>
       ))}
+      <Schedules survey={survey} />
+      <h2>Rates</h2>
       <RateCharts survey={survey} />
       <Table
         title="Jobs"
@@ -141,52 +149,12 @@ function namesText(names: readonly string[]): string {
   return listText([...names.slice(0, NAMES_MAX), ...more]) || '–'
 }
 
-function headlineOf(survey: Survey, slowest: { to: string; waitMs: number } | undefined): string {
+function linkHeadline(survey: Survey, slowest: { to: string; waitMs: number } | undefined) {
   const failed = survey.members.find(({ unreachable }) => unreachable.length > 0)
   if (failed !== undefined)
     return `${failed.member} could not reach ${namesText(failed.unreachable)} over TCP.`
   const slow = slowMembersOf(survey).map(({ name }) => name)
   if (slow.length > 0) return `${namesText(slow)} ${slow.length > 1 ? 'are' : 'is'} slow.`
-  if (slowest === undefined || slowest.waitMs < SLOW_MS) return 'No receiver is behind.'
+  if (slowest === undefined || slowest.waitMs < SLOW_MS) return undefined
   return `${slowest.to} is the slowest receiver: a message has waited ${spanText(slowest.waitMs)}.`
-}
-
-interface TableProps {
-  readonly title: string
-  readonly columns: readonly string[]
-  readonly rows: readonly (readonly (string | number)[])[]
-  readonly hasMore?: boolean
-}
-
-function Table({ title, columns, rows, hasMore = false }: TableProps) {
-  return (
-    <>
-      <h2>{title}</h2>
-      {rows.length === 0 ? (
-        <p class="faint">There are none.</p>
-      ) : (
-        <table class="receipts held">
-          <thead>
-            <tr>
-              {columns.map((column) => (
-                <th key={column}>{column}</th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {rows.slice(0, ROWS_MAX).map((row) => (
-              <tr key={`${row[0]} ${row[1]}`}>
-                {row.map((cell, at) => (
-                  <td key={columns[at]}>{typeof cell === 'number' ? numberText(cell) : cell}</td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
-      {(hasMore || rows.length > ROWS_MAX) && (
-        <p class="faint">There are more than this page shows.</p>
-      )}
-    </>
-  )
 }

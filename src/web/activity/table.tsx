@@ -1,0 +1,47 @@
+// A titled table of the page Requests and jobs.
+
+import type { ComponentChild } from 'preact'
+import { numberText } from '../state/summary.ts'
+
+const ROWS_MAX = 50
+
+interface TableProps {
+  readonly title: string
+  readonly columns: readonly string[]
+  /** The first two cells tell the rows apart. */
+  readonly rows: readonly (readonly ComponentChild[])[]
+  readonly hasMore?: boolean | undefined
+}
+
+export function Table({ title, columns, rows, hasMore = false }: TableProps) {
+  return (
+    <>
+      <h2>{title}</h2>
+      {rows.length === 0 ? (
+        <p class="faint">There are none.</p>
+      ) : (
+        <table class="receipts held">
+          <thead>
+            <tr>
+              {columns.map((column) => (
+                <th key={column}>{column}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.slice(0, ROWS_MAX).map((row) => (
+              <tr key={`${row[0]} ${row[1]}`}>
+                {row.map((cell, at) => (
+                  <td key={columns[at]}>{typeof cell === 'number' ? numberText(cell) : cell}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+      {(hasMore || rows.length > ROWS_MAX) && (
+        <p class="faint">There are more than this page shows.</p>
+      )}
+    </>
+  )
+}
