@@ -55,6 +55,8 @@ export const activityGroups: readonly MetricGroup[] = [
         'For how long this member has held the lock. Absent if it does not.',
       lock_calls_waiting_by_name:
         'Calls that wait for the lock on this member. Absent if none does.',
+      lock_wait_duration_seconds:
+        'Histogram of the time until a call of `lock` or `acquire` got its lock or gave up. It covers all locks, and has no label `name`.',
       slow_member_block_seconds:
         'The usual length of the blocks of a slow member. Absent for other members.',
       topic_published_by_name_total: 'Messages that this member has published.',

@@ -1,16 +1,16 @@
-// Writes the metrics that have the label `name` as Prometheus text. The node has filled the buckets
-// already, and the histograms of prom-client only take single values.
+// Writes the metrics that have the label `name`, and the histogram of locks, as Prometheus text.
+// The node has filled the buckets already, and the histograms of prom-client only take single values.
 
 import type { Activity } from '../../host/activity/activity.ts'
 import type { NamedHistory } from '../../host/activity/jobs.ts'
 import { byAge, type LockState, totalsOf } from '../../host/activity/locks.ts'
-import { BUCKETS_MS, type CallRow, NAMES_MAX } from '../../host/activity/rows.ts'
+import { BUCKETS_MS, type Durations, NAMES_MAX } from '../../host/activity/rows.ts'
 import { endOf } from '../activity/schedule-text.ts'
 import { visible } from '../terminal/text.ts'
 import { metricWords } from './table.ts'
 
 export function textByName(activity: Activity): string {
-  const { requests, handlers, jobs, slowMembers, topics } = activity
+  const { requests, handlers, jobs, locks, slowMembers, topics } = activity
   const calls = Object.entries({ request: requests, handler: handlers, job: jobs })
   const successes = jobs
     .list()
@@ -20,13 +20,22 @@ export function textByName(activity: Activity): string {
   const blocks = slowMembers().map(({ name, blockMs }) => `{${labelOf(name)}} ${blockMs / 1000}`)
   return [
     ...calls.flatMap(([subject, rows]) => [
-      family(`${subject}_duration_seconds`, 'histogram', rows.list().flatMap(histogram)),
+      family(
+        `${subject}_duration_seconds`,
+        'histogram',
+        rows.list().flatMap((row) => histogram(row, [labelOf(row.name)])),
+      ),
       counter(subject, 'errors', rows.list()),
     ]),
     family('job_last_success_timestamp_seconds', 'gauge', successes),
     scheduleFamilies(jobs.histories?.list() ?? []),
     family('slow_member_block_seconds', 'gauge', blocks),
     lockFamilies(activity),
+    family(
+      'lock_wait_duration_seconds',
+      'histogram',
+      locks.waits ? histogram(locks.waits, []) : [],
+    ),
     ...(['published', 'errors', 'received'] as const).map((field) =>
       counter('topic', field, topics.list()),
     ),
@@ -76,17 +85,18 @@ function counter<Field extends string>(
   return family(`${subject}_${field}_by_name_total`, 'counter', samples)
 }
 
-function histogram({ name, buckets, count, totalMs }: CallRow): string[] {
-  const label = labelOf(name)
+function histogram({ buckets, count, totalMs }: Durations, labels: readonly string[]): string[] {
+  const own = labels.length > 0 ? `{${labels}}` : ''
+  const bucket = (le: number | string) => `_bucket{${[...labels, `le="${le}"`]}}`
   let within = 0
   return [
     ...BUCKETS_MS.map((ms, at) => {
       within += buckets[at] ?? 0
-      return `_bucket{${label},le="${ms / 1000}"} ${within}`
+      return `${bucket(ms / 1000)} ${within}`
     }),
-    `_bucket{${label},le="+Inf"} ${count}`,
-    `_sum{${label}} ${totalMs / 1000}`,
-    `_count{${label}} ${count}`,
+    `${bucket('+Inf')} ${count}`,
+    `_sum${own} ${totalMs / 1000}`,
+    `_count${own} ${count}`,
   ]
 }
 

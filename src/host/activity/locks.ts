@@ -2,7 +2,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
-import { patternOf, Rows } from './rows.ts'
+import { type Durations, patternOf, Rows } from './rows.ts'
 
 /** E-mail addresses, and the random part of ids such as `cus_9s6XKzkNRiz8i3`. */
 const CUSTOMERS =
@@ -28,6 +28,8 @@ export interface LockReads {
   readonly expired: number
   /** Includes those of jobs and singletons. */
   readonly lostLeases: number
+  /** The waits of all calls that have ended, with or without the lock. */
+  readonly waits?: Durations
   readonly states: () => readonly LockState[]
 }
 

@@ -110,16 +110,31 @@ export class Rows<Row extends object> {
   }
 }
 
-export interface CallRow {
-  readonly name: string
+/** A histogram of the time that calls took. */
+export interface Durations {
   /** Calls that have ended, with or without an error. */
   count: number
-  errors: number
   totalMs: Millis
-  /** Of a job, as Unix time. */
-  lastSuccessMs?: number
   /** The calls in each of `BUCKETS_MS`, without those in lower buckets. */
   readonly buckets: number[]
+}
+
+export function noDurations(): Durations {
+  return { count: 0, totalMs: 0, buckets: BUCKETS_MS.map(() => 0) }
+}
+
+export function addDuration(durations: Durations, ms: Millis): void {
+  const at = BUCKETS_MS.findIndex((bound) => ms <= bound)
+  if (at >= 0) durations.buckets[at] = (durations.buckets[at] ?? 0) + 1
+  durations.count++
+  durations.totalMs += ms
+}
+
+export interface CallRow extends Durations {
+  readonly name: string
+  errors: number
+  /** Of a job, as Unix time. */
+  lastSuccessMs?: number
 }
 
 export type EndCall = (hasFailed: boolean) => void
@@ -130,13 +145,7 @@ export class Calls extends Rows<CallRow> {
   #timed = { longestMs: 0 }
 
   constructor(clock: Clock) {
-    super(clock, (name) => ({
-      name,
-      count: 0,
-      errors: 0,
-      totalMs: 0,
-      buckets: BUCKETS_MS.map(() => 0),
-    }))
+    super(clock, (name) => ({ name, errors: 0, ...noDurations() }))
     this.#clock = clock
   }
 
@@ -154,11 +163,8 @@ export class Calls extends Rows<CallRow> {
       // The row of a long call may have given way meanwhile.
       const row = this.of(name)
       const ms = this.#clock.now() - startMs
-      const at = BUCKETS_MS.findIndex((bound) => ms <= bound)
-      if (at >= 0) row.buckets[at] = (row.buckets[at] ?? 0) + 1
+      addDuration(row, ms)
       if (hasFailed) row.errors++
-      row.count++
-      row.totalMs += ms
       timed.longestMs = Math.max(timed.longestMs, ms)
     }
   }

@@ -89,7 +89,8 @@ test.for([
   for (let id = 0; id < 200; ) {
     const calls = Array.from({ length: 20 }, () => node.acquire(name.replace('ID', `${id++}`)))
     const locks = await cluster.complete(Promise.all(calls))
-    for (const [one] of (await metricsText(node)).matchAll(/^hearsay_lock.*\}/gm)) series.add(one)
+    for (const [one] of (await metricsText(node)).matchAll(/^hearsay_lock.*name=.*\}/gm))
+      series.add(one)
     for (const lock of locks) await lock.release()
   }
   expect(series.size).toBe(count)
@@ -108,4 +109,16 @@ test('refused tries at many locks do not hide a lock whose calls time out', asyn
   expect(await findingsOf(cluster)).toEqual([expect.stringContaining('1 timed out')])
   const survey = await cluster.complete(surveyOf(holder, '', {}))
   expect(locksOf(survey).map(({ name }) => name)).toEqual(['k'])
+})
+
+test('a histogram keeps the waits that have ended, with or without the lock', async () => {
+  await using cluster = await holding('order 17', 2100)
+  const other = cluster.node('n2')
+  const calls = [{ timeoutMs: 500 }, {}].map((limit) => other.lock('order 17', () => {}, limit))
+  await cluster.complete(Promise.allSettled(calls))
+  const text = await metricsText(other)
+  const bucket = (le: string) =>
+    text.split(`lock_wait_duration_seconds_bucket{le="${le}"} `)[1]?.[0]
+  expect(['0.25', '1', '2.5', '+Inf'].map(bucket)).toEqual(['0', '1', '2', '2'])
+  expect(text).toMatch(/^hearsay_lock_wait_duration_seconds_sum 2\.5/m)
 })
