@@ -17,7 +17,7 @@ export const areas = {
   messages: ['host/messages/', 'host/links/'],
   topics: ['host/topics/'],
   tunnels: ['host/tunnels/'],
-  jobs: ['host/once/', 'host/ownership/'],
+  jobs: ['host/once/', 'host/ownership/', 'host/schedules/'],
   locks: ['host/once/lock', 'host/once/leases', 'host/once/joins', 'host/once/singleton'],
   host: ['host/', 'testing/'],
   node: ['node/'],

@@ -2,7 +2,8 @@
 
 import v8 from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { runOnce } from '../../src/adapters/once.ts'
 import type { Node } from '../../src/host/index.ts'
 import { codecs } from '../../src/index.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
@@ -83,3 +84,31 @@ test.each(Object.entries(TABLES))('%s count about what they take', async (_, pre
   await cluster.run(5000)
   expect(budget.bytes).toBe(idleBytes)
 })
+
+test.each([{}, { takeOver: true, noOverlap: true }])(
+  'hanging scheduled runs with %j count about what they take',
+  async (options) => {
+    const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(ignore)
+    onTestFinished(() => warnings.mockRestore())
+    const budget = useBudget()
+    await using cluster = await simCluster({ nodes: 1, options: { logger: false } })
+    await cluster.run(3000)
+    const ends: (() => void)[] = []
+    const hang = () => new Promise<void>((end) => ends.push(end))
+    const tick = { date: new Date(0), triggeredAt: new Date(0) }
+    const before = { heap: heapBytes(), counted: budget.bytes }
+    const calls = Array.from({ length: ENTRIES }, (_, at) =>
+      runOnce(cluster.node('n1'), `sync ${at}`, hang, options)(tick),
+    )
+    await cluster.until(() => ends.length === ENTRIES)
+    warnings.mockClear()
+    const counted = budget.bytes - before.counted
+    const ratio = counted / (heapBytes() - before.heap)
+    expect(ratio).toBeGreaterThan(0.7)
+    expect(ratio).toBeLessThan(2)
+    for (const end of ends) end()
+    await cluster.complete(Promise.all(calls))
+    // Only the finished keys still count.
+    expect(budget.bytes - before.counted).toBeLessThan(counted / 10)
+  },
+)

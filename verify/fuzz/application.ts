@@ -37,8 +37,9 @@ const RARE_REQUESTS = {
   'hearsay:remove': 'gone',
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': [
-    { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1 },
+    { job: 'other', plannedMs: 0, ttlMs: 1000, ageMs: 5, starts: 1, leaves: 1, runner: 'gone' },
   ],
+  'hearsay:schedule-history': '"other"',
   'hearsay:caught-up': '',
   'hearsay:founded': '',
   'hearsay:blocks': '',

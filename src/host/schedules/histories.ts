@@ -14,12 +14,13 @@ import { wait } from '../async/waiting.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkOptions } from '../base/option-names.ts'
 import { warnOnce } from '../base/warning-limit.ts'
-import { listOf } from '../hand-over/fields.ts'
+import { listOf, textOf } from '../hand-over/fields.ts'
 import type { HandOver } from '../hand-over/hand-over.ts'
 import type { Placement } from '../hand-over/keepers.ts'
 import { FEW, mayKeep } from '../hand-over/roster.ts'
 import type { TableHost } from '../hand-over/table.ts'
 import { ASK_MS } from '../hand-over/times.ts'
+import { KEY_LENGTH_MAX } from '../once/protocol/claim-messages.ts'
 import {
   historyOf,
   type JobRecord,
@@ -58,7 +59,7 @@ export class Histories implements HistoryReads {
       write: (record) => this.#write(record),
     })
     onRequest(REQUEST, async ({ text }) => {
-      const record = await this.#readHere(text)
+      const record = await this.#readHere(textOf(JSON.parse(text), KEY_LENGTH_MAX))
       return record ? [writeRecord(record, clock.now())] : []
     })
   }
@@ -231,7 +232,7 @@ export class Histories implements HistoryReads {
     const { clock, request, selfName } = this.#host
     if (keeper === selfName) return []
     try {
-      const { text } = await request(keeper, REQUEST, job, { timeoutMs: ASK_MS })
+      const { text } = await request(keeper, REQUEST, JSON.stringify(job), { timeoutMs: ASK_MS })
       return listOf(JSON.parse(text), 1).map((one) => readRecord(one, clock.now()))
     } catch (error) {
       this.#handOver.passOver(keeper)

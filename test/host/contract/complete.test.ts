@@ -29,8 +29,8 @@ test('the table of adapters has every export of their entry points', async () =>
   )
   const urls = [...paths].map((path) => new URL(`src/${path}.ts`, root))
   const modules = await Promise.all(urls.map((url) => import(url.href)))
-  // That export takes no node. `tracing.test.ts` checks it with every call.
-  expect([...Object.keys(ADAPTERS), 'openTelemetry'].sort()).toEqual(
+  // `openTelemetry` takes no node: `tracing.test.ts` checks it with every call. `jobHistory` is one of the calls.
+  expect([...Object.keys(ADAPTERS), 'openTelemetry', 'jobHistory'].sort()).toEqual(
     modules.flatMap(Object.keys).sort(),
   )
 })

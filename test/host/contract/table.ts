@@ -6,7 +6,7 @@ import { flexibleLimiter } from '../../../src/adapters/limits/flexible.ts'
 import { expressStore, fastifyStore, honoStore, nestStorage } from '../../../src/adapters/limits.ts'
 import { mqEmitter } from '../../../src/adapters/mqemitter.ts'
 import { nextCacheHandler } from '../../../src/adapters/next.ts'
-import { runCoordinator, runCronJobsOnce, runOnce } from '../../../src/adapters/once.ts'
+import { jobHistory, runCoordinator, runCronJobsOnce, runOnce } from '../../../src/adapters/once.ts'
 import { socketIoAdapter } from '../../../src/adapters/socketio.ts'
 import type { Node } from '../../../src/host/index.ts'
 import { type SimCluster, type SimNodeOptions, simCluster } from '../../../src/testing/index.ts'
@@ -39,6 +39,7 @@ export async function serve({ cluster, other }: { cluster: SimCluster; other: No
 /** The objects whose methods the tables name. */
 export const handlesOf = (node: Node): Readonly<Record<string, object>> => ({
   node,
+  once: { jobHistory: jobHistory.bind(undefined, node) },
   keys: node.keys,
   channel: node.channel(NAME),
   topic: node.topic(NAME),
@@ -93,6 +94,7 @@ export const CALLS: Readonly<Record<string, Call>> = {
   'node.onRequest': [[], [NAME, nothing]],
   'node.channel': [[], [NAME]],
   'node.topic': [[], [NAME]],
+  'once.jobHistory': [NAMED, [NAME]],
   'keys.list': [WAITS, []],
   'keys.install': [WAITS, [keyOf(1)]],
   'keys.use': [WAITS, [keyOf(0)]],

@@ -163,6 +163,23 @@ const calls = {
     const date = new Date(plannedMs)
     void runOnce(node, name, job, { takeOver: true })({ date, triggeredAt: date })
   },
+  // Gives one tick to each job, which throws if it has a code. Returns the jobs that ran here.
+  runScheduled: async (names, afterMs, code) => {
+    const { runOnce } = await import(pathToFileURL(`${dist}/adapters/once.js`).href)
+    const date = new Date(Date.UTC(2200, 0) + afterMs)
+    const ran = []
+    const tick = (name) => {
+      const job = () =>
+        ran.push(name) && code && Promise.reject(Object.assign(new Error(), { code }))
+      return runOnce(node, name, job)({ date, triggeredAt: date })
+    }
+    await Promise.allSettled(names.map(tick))
+    return ran
+  },
+  histories: async (names) => {
+    const { jobHistory } = await import(pathToFileURL(`${dist}/adapters/once.js`).href)
+    return await Promise.all(names.map((name) => jobHistory(node, name)))
+  },
   askForLock: (key, options) => node.lock(key, () => 'ran', options).catch(({ code }) => code),
   leaveAndStay: async (options) => await node.leave(options),
   // The process then exits unless hearsay keeps it alive.

@@ -1,0 +1,71 @@
+// The history of scheduled jobs in `hearsay jobs`, the HTTP API and doctor, with an agent and an application on real sockets.
+
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { runOnce } from '../../../src/adapters/once.ts'
+import { createNode, type Node } from '../../../src/index.ts'
+import { FakeWorld } from '../support/fake-world.ts'
+import { type RunningAgent, startAgent } from '../support/running-agent.ts'
+
+const HOSTILE = 'bill\u001b[2J'
+const LOGIN = Object.assign(new Error('wrong password tulip-42'), { code: 'E_LOGIN' })
+const kept: unknown[] = []
+let agent: RunningAgent
+let bob: Node
+let plannedMs: number
+
+async function run(node: Node, name: string, job: () => unknown): Promise<void> {
+  const date = new Date(plannedMs)
+  await runOnce(node, name, job)({ date, triggeredAt: date }).catch(String)
+}
+
+// The member that has run the jobs is gone by the time of the questions.
+beforeAll(async () => {
+  const options = { label: 'schedules', bind: '127.0.0.1:0', logger: false } as const
+  bob = await createNode({ name: 'bob', ...options })
+  const shop = await createNode({ name: 'shop', join: bob.address, ...options })
+  const ann = await createNode({ name: 'ann', join: bob.address, ...options })
+  await Promise.all([ann, shop].map((node) => node.ready({ atLeast: 3 })))
+  agent = await startAgent([], Object.assign(new FakeWorld(), { createNode: async () => ann }))
+  plannedMs = Math.floor(Date.now() / 1000) * 1000
+  await run(shop, 'report', () => {})
+  await run(shop, HOSTILE, () => Promise.reject(LOGIN))
+  kept.push(runOnce(ann, 'backup', () => {}))
+  await shop.leave()
+})
+afterAll(async () => {
+  await agent[Symbol.asyncDispose]()
+  await bob.close()
+})
+
+test('on a terminal, jobs has a table of scheduled jobs, with the failing one first', async () => {
+  const { exit, out } = await agent.ask('jobs --color never', { isTerminal: true })
+  expect(exit).toBe(0)
+  expect(out).toMatch(
+    /^bill\\u\{1b\}\[2J\s.*failed with E_LOGIN \S+ ago.*backup.*none in.*report/ms,
+  )
+})
+
+test('in a pipe, the columns of jobs keep their places', async () => {
+  const [head, row] = (await agent.ask('jobs rep')).out.split('\n')
+  expect(head).toBe('JOB\tMEMBER\tENDED\tERRORS\tRUNNING\tLAST SUCCESS\tLAST RUN\tLAST FAILURE')
+  expect(row).toMatch(/^schedule report\tshop\t-\t-\t-\t[\d-]+T[\d:]+Z\tsucceeded \S+ ago\t-$/)
+})
+
+test('the API and the JSON of jobs have the runs, without the text of an error', async () => {
+  const answered = await (await fetch(`${agent.url}/v1/activity`)).text()
+  for (const text of [answered, (await agent.ask('jobs -o json')).out]) {
+    const last = { member: 'shop', plannedMs, result: 'failed', errorType: 'E_LOGIN' }
+    expect(JSON.parse(text).schedules).toMatchObject([
+      { name: HOSTILE, isFailing: true, last, lastFailure: last },
+      { name: 'backup', isFailing: false },
+      { name: 'report', isFailing: false, lastSuccess: { member: 'shop' } },
+    ])
+    expect(text).not.toContain('tulip')
+  }
+})
+
+test('doctor names the failing job, in a note, which changes no exit code', async () => {
+  const { findings } = JSON.parse((await agent.ask('doctor -o json')).out)
+  const message = expect.stringContaining('run of bill\\u{1b}[2J failed with E_LOGIN on shop')
+  expect(findings).toContainEqual(expect.objectContaining({ severity: 'note', message }))
+})
