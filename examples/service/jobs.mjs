@@ -2,8 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 
-export const SCHEMA_VERSION = 1 // raise it with each new migration
-
+/** Runs at each start, in one process at a time. */
 export async function migrate() {
   console.log('migration begins')
   await sleep(1000) // your migration tool, which skips the steps that the database has

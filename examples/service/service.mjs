@@ -7,7 +7,7 @@ import { createNode } from 'hearsay'
 import { serveAgent } from 'hearsay/agent'
 import { liveness, metrics, readiness } from 'hearsay/health'
 import { runOnce } from 'hearsay/once'
-import { makeReport, migrate, SCHEMA_VERSION } from './jobs.mjs'
+import { makeReport, migrate } from './jobs.mjs'
 
 const { HEARSAY_KEY = '', HEARSAY_JOIN = 'localhost', HEARSAY_TOKEN } = process.env
 const { HOST = 'localhost', PORT = '3000', REPORT_AT = '0 3 * * *' } = process.env
@@ -26,7 +26,8 @@ export async function serve(signal) {
     await serveAgent(node, { server, token: HEARSAY_TOKEN, tokenForReads: true })
     // The limit outlasts a DNS cache, and a start with little CPU time.
     await node.state.ready({ required: true, timeoutMs: 150_000, signal })
-    await node.once(`migrate ${SCHEMA_VERSION}`, migrate, { wait: true, leaseMs: 60_000, signal })
+    // Each process runs the tool, since only the database knows which steps it has.
+    await node.lock('migrate', migrate, { timeoutMs: 3_600_000, leaseMs: 60_000, signal })
 
     const report = runOnce(node, 'report', makeReport, { takeOver: true, withSignal: true })
     schedule = new Cron(REPORT_AT, { timezone: 'UTC', catch: console.error }, report)

@@ -19,7 +19,6 @@ export const newKey = () => randomBytes(32).toString('base64')
 
 export class Cluster {
   readonly runs: Run[] = []
-  readonly coldStartsMs: number[] = []
   readonly problems: string[] = []
   pods: readonly Pod[] = []
   secret = newKey()
@@ -75,7 +74,6 @@ export class Cluster {
 
   /** Starts the applications before the agents, which is the order that can lose values. */
   async startAll(): Promise<void> {
-    this.coldStartsMs.push(Date.now())
     const shops = await this.createShops()
     await Promise.all([this.ready(...shops), sleep(AGENTS_LATE_MS).then(() => this.startAgents())])
   }

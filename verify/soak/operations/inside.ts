@@ -19,7 +19,7 @@ try {
 } catch (error) {
   cluster.problems.push(`the run has stopped: ${error}`)
 }
-const verdict = judge(cluster.runs, cluster.coldStartsMs)
+const verdict = judge(cluster.runs)
 const problems = [...cluster.problems, ...verdict.problems]
 console.log(`result: ${problems.length} problems; ${verdict.figures}`)
 for (const problem of problems) console.log(`  PROBLEM ${problem}`)

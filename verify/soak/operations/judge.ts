@@ -3,6 +3,8 @@
 export const REPORT_EVERY_S = 2
 /** A report must be done if a process has served from its time until this much later. */
 export const TAKE_OVER_MS = 10_000
+/** The lines of two processes can be read out of order by this much. A migration takes a second. */
+const READ_LATE_MS = 200
 
 /** One process in a pod. */
 export interface Run {
@@ -14,17 +16,17 @@ export interface Run {
   status?: number | string
 }
 
-export function judge(runs: readonly Run[], coldStartsMs: readonly number[]) {
+export function judge(runs: readonly Run[]) {
   const due = new Set(runs.flatMap(dueReports))
   const problems = [
     ...runs.flatMap(exitProblems),
     ...linesOf(runs, /unfinished work|starts alone/).map(({ run, text }) => `${run.name}: ${text}`),
-    ...migrationProblems(runs, coldStartsMs),
+    ...migrationProblems(runs),
     ...reportProblems(runs, due),
   ]
   const leaves = runs.filter(({ ended }) => ended?.signal === 'SIGTERM').length
   const longestMs = Math.max(...runs.map(({ startMs, readyMs = startMs }) => readyMs - startMs))
-  const figures = `${runs.length} starts, the longest ${Math.round(longestMs / 1000)} s; ${leaves} leaves; ${coldStartsMs.length} cold starts; ${due.size} reports due`
+  const figures = `${runs.length} starts, the longest ${Math.round(longestMs / 1000)} s; ${leaves} leaves; ${due.size} reports due`
   return { problems, figures }
 }
 
@@ -41,17 +43,20 @@ function exitProblems({ name, ended, status }: Run): string[] {
   return status === 0 ? [] : [`${name} ended with ${status} after SIGTERM`]
 }
 
-/** The key of a job lasts for an hour, and ends with the last member. */
-function migrationProblems(runs: readonly Run[], coldStartsMs: readonly number[]): string[] {
-  const begun = linesOf(runs, /^migration begins/).map(({ atMs }) => atMs)
-  return coldStartsMs.flatMap((fromMs, index) => {
-    const untilMs = Math.min(
-      fromMs + 3_600_000,
-      coldStartsMs[index + 1] ?? Number.POSITIVE_INFINITY,
-    )
-    const count = begun.filter((atMs) => atMs >= fromMs && atMs < untilMs).length
-    return count === 1 ? [] : `the migration ran ${count} times after cold start ${index + 1}`
+/** Each process migrates before it serves, and no two migrate at once. */
+function migrationProblems(runs: readonly Run[]): string[] {
+  const doneMs = (run: Run) => linesOf([run], /^migration is done/)[0]?.atMs
+  const skipped = linesOf(runs, / serves port /)
+    .filter(({ run, atMs }) => (doneMs(run) ?? Number.POSITIVE_INFINITY) > atMs)
+    .map(({ run }) => `${run.name} served without its migration`)
+  const begun = linesOf(runs, /^migration begins/)
+  const overlaps = begun.flatMap(({ run, atMs }, index) => {
+    const last = begun[index - 1]?.run
+    if (last === undefined) return []
+    const endMs = doneMs(last) ?? last.ended?.atMs ?? Number.POSITIVE_INFINITY
+    return atMs + READ_LATE_MS < endMs ? `${run.name} migrated beside ${last.name}` : []
   })
+  return [...skipped, ...overlaps]
 }
 
 function dueReports(run: Run): string[] {

@@ -105,7 +105,6 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => Promise<v
     await cluster.end(cluster.pods, 'SIGTERM')
     writeFileSync(file, backup)
     for (const { dataDir } of others) rmSync(dataDir, { recursive: true })
-    cluster.coldStartsMs.push(Date.now())
     await cluster.startAgents()
     await cluster.ready(...(await cluster.createShops()))
   },
