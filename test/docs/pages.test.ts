@@ -53,6 +53,15 @@ describe('commands in the pages', () => {
     expect(wrong).toEqual([])
   })
 
+  test('use npx for hearsay only after they have installed it, since npx would ask the registry', () => {
+    const others = [...exampleReadmes(), ...files('deploy')]
+    const early = [...all, ...others.map(page)].filter(({ text }) => {
+      const [first] = /npx hearsay |npm ci\b|npm install \S*hearsay-/.exec(text) ?? []
+      return first === 'npx hearsay '
+    })
+    expect(early.map(({ path }) => path)).toEqual([])
+  })
+
   test('are existing benchmarks and checks', () => {
     const named = pages().flatMap(({ text }) => [
       ...text.matchAll(/npm run (bench|verify) ([a-z][\w-]*)/g),

@@ -1,17 +1,19 @@
 // The example of a chat: people at different Socket.IO servers read each other.
 
-import { beforeAll, expect, test } from 'vitest'
-import { Example, install } from './support/example.ts'
+import { expect, test } from 'vitest'
+import { Copy } from './support/copy.ts'
 
-beforeAll(() => install('chat'))
+const copy = new Copy('chat')
 
 test('messages, joins and leaves at one server reach the others', async () => {
-  await using servers = new Example('chat', 'npm start', { PORTS: '0,0,0' })
-  const urls = await servers.prints(/(http:\S+)/, 3)
+  const [start, clients = ''] = copy.steps
+  const [asAnn, asBob] = clients.split('\n')
+  await using servers = copy.start(start)
+  await servers.prints(/http:/, 3)
 
-  await using ann = new Example('chat', `node client.mjs ${urls[0]} ann`)
+  await using ann = copy.start(asAnn)
   await ann.prints(/here: ann/)
-  await using bob = new Example('chat', `node client.mjs ${urls[2]} bob`)
+  await using bob = copy.start(asBob)
   await bob.prints(/here: ann, bob|ann joins/)
   await ann.prints(/bob joins/)
 

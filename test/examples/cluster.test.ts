@@ -4,10 +4,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { Example } from './support/example.ts'
+import { Copy } from './support/copy.ts'
+
+const copy = new Copy('cluster')
 
 test('a reload loses no request and no visit, and no worker is called failed', async () => {
-  await using visits = new Example('cluster', 'node main.mjs', { PORT: '0', WORKERS: '3' })
+  await using visits = copy.start(copy.steps[0])
   const [url = ''] = await visits.prints(/(http:\S+)/, 3)
   let sent = 0
   /** Sends a request; resolves with how many of all visits the worker does not know of yet. */
@@ -34,10 +36,18 @@ test('with data folders, the count survives a reload and then a stop of all work
   const env = { PORT: '0', WORKERS: '1', DATA: mkdtempSync(join(tmpdir(), 'hearsay-visits-')) }
   onTestFinished(() => rmSync(env.DATA, { recursive: true }))
   for (const count of [1, 2]) {
-    await using visits = new Example('cluster', 'node main.mjs', env)
+    await using visits = copy.start('node main.mjs', env)
     const [url = ''] = await visits.prints(/(http:\S+)/)
     visits.signal('SIGUSR2', 'first')
     await visits.prints(/reloaded/)
     expect(await (await fetch(url)).text()).toContain(`visit ${count},`)
   }
+})
+
+test('PM2 starts and reloads the workers', async () => {
+  // In its discrete mode, PM2 does not ask its makers for a newer version.
+  const env = { PM2_HOME: join(copy.folder, '.pm2'), PM2_DISCRETE_MODE: 'true' }
+  onTestFinished(async () => void (await copy.run('node_modules/.bin/pm2 kill', env)))
+  await copy.run(copy.steps[2], env)
+  await copy.ask('curl localhost:3000   # visit 1,')
 })

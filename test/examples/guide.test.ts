@@ -1,18 +1,18 @@
 // The service of the guide, started and used with the commands that the guide prints.
 
-import { beforeAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { page } from '../docs/pages.ts'
-import { Example, install } from './support/example.ts'
+import { Copy } from './support/copy.ts'
 
-beforeAll(() => install('service'))
+const copy = new Copy('service')
 
-test('three processes migrate once, share a flag, and leave', async () => {
-  const scripts = page('docs/guide.md')
+test('three processes migrate in turn, share a flag, and leave', async () => {
+  const scripts = page('docs/production/complete-service.md')
     .blocks.filter(({ language }) => language === 'sh')
     .map(({ code }) => code)
   const [start = '', use = ''] = scripts.slice(scripts.findIndex((one) => one.includes('main.mjs')))
 
-  await using shell = new Example('service', 'bash')
+  await using shell = copy.start('bash')
   shell.type(start)
   await shell.prints(/serves port 300\d$/, 3)
   const lines = use.trimEnd().split('\n')
@@ -24,5 +24,6 @@ test('three processes migrate once, share a flag, and leave', async () => {
   await shell.prints(/all have left/)
 
   expect(await shell.prints(/^sale: (.*)$/, 3)).toEqual(['false', 'true', 'true'])
-  expect(await shell.prints(/^migration (.*)$/)).toEqual(['begins', 'is done'])
+  const inTurn = [1, 2, 3].flatMap(() => ['begins', 'is done'])
+  expect(await shell.prints(/^migration (.*)$/)).toEqual(inTurn)
 })

@@ -1,12 +1,19 @@
 // The example of a shared rate limit: it holds over three servers, also for requests at once.
 
-import { beforeAll, expect, test } from 'vitest'
-import { Example, install } from './support/example.ts'
+import { expect, test } from 'vitest'
+import { Copy } from './support/copy.ts'
 
-beforeAll(() => install('limits'))
+const copy = new Copy('limits')
+
+test('the commands of its page count 30 requests that pass, and 30 that do not', async () => {
+  const [start, requests] = copy.steps
+  await using servers = copy.start(start)
+  await servers.prints(/http:/, 3)
+  expect(await copy.run(requests)).toMatch(/^ *30 200\n *30 429$/)
+})
 
 test('exactly 30 of 120 requests at once pass three servers', async () => {
-  await using servers = new Example('limits', 'npm start', { PORTS: '0,0,0' })
+  await using servers = copy.start('npm start', { PORTS: '0,0,0' })
   const urls = await servers.prints(/(http:\S+)/, 3)
   const requests = Array.from({ length: 40 }, () => urls).flat()
   const statuses = await Promise.all(requests.map(async (url) => (await fetch(url)).status))

@@ -3,14 +3,27 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { beforeAll, expect, test } from 'vitest'
-import { Example, install } from './support/example.ts'
+import { expect, test } from 'vitest'
+import { Copy } from './support/copy.ts'
 
+const copy = new Copy('service')
 const [KEY = '', OTHER_KEY = ''] = [0, 1].map(() => randomBytes(32).toString('base64'))
 const start = (env: Record<string, string> = {}) =>
-  new Example('service', 'node main.mjs', { HEARSAY_KEY: KEY, PORT: '3001', ...env })
+  copy.start('node main.mjs', { HEARSAY_KEY: KEY, PORT: '3001', ...env })
 
-beforeAll(() => install('service'))
+test('it starts by the commands of its page', async () => {
+  await using service = copy.start(copy.steps[0])
+  await service.prints(/serves port 3000/)
+  await copy.ask('curl localhost:3000/sale   # sale: false')
+})
+
+test('the files that its Dockerfile copies are enough to install and load it', async () => {
+  const steps = [...copy.read('Dockerfile').matchAll(/^(COPY|RUN) (.*)$/gm)].map(
+    ([, kind, rest]) =>
+      kind === 'RUN' ? rest : `(cd ../hearsay-service && cp ${rest?.replace(/\.\/$/, '../image')})`,
+  )
+  await copy.run(['mkdir ../image', 'cd ../image', ...steps, 'node service.mjs'].join('\n'))
+})
 
 test('processes that encrypt with different keys of one secret are one cluster', async () => {
   await using first = start({ HEARSAY_KEY: `${KEY}\r\n${OTHER_KEY}\n` })

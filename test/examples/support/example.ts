@@ -1,9 +1,8 @@
-// Runs an example as a reader does: `npm install` in its folder, one command, and Ctrl-C at the
-// end. Tests wait for what it prints.
+// Runs an example as a reader does: one command, and Ctrl-C at the end. Tests wait for what it prints.
 
 import { execFile, spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import { root } from '../../docs/pages.ts'
@@ -11,7 +10,7 @@ import { root } from '../../docs/pages.ts'
 const INSTALL = ['ci', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund']
 const WAIT_MS = 120_000
 
-/** Installs the packages of an example, as its lock file lists them. */
+/** Installs the packages of an example inside the repository, as its lock file lists them. */
 export async function install(name: string): Promise<void> {
   await promisify(execFile)('npm', INSTALL, { cwd: join(root, 'examples', name) })
 }
@@ -24,11 +23,10 @@ export class Example implements AsyncDisposable {
   readonly #ended: Promise<unknown>
   #hasEnded = false
 
-  /** Starts a command in the folder `examples/NAME`. */
-  constructor(name: string, command: string, env: Readonly<Record<string, string>> = {}) {
-    const [program = '', ...words] = command.split(' ')
-    this.#child = spawn(program, words, {
-      cwd: join(root, 'examples', name),
+  /** Starts shell commands in a folder. A relative path begins in `examples`. */
+  constructor(folder: string, commands: string, env: Readonly<Record<string, string>> = {}) {
+    this.#child = spawn('bash', ['-ec', commands], {
+      cwd: resolve(root, 'examples', folder),
       env: { ...process.env, ...env },
       stdio: 'pipe',
       // A process group of its own, as a shell gives to each command.
@@ -40,12 +38,14 @@ export class Example implements AsyncDisposable {
         this.#changes.emit('change')
       })
     }
+    const kill = () => this.signal('SIGKILL')
+    process.once('exit', kill)
     // `close` comes when all processes of the example have closed their output.
     this.#ended = once(this.#child, 'close').then(() => {
       this.#hasEnded = true
+      process.off('exit', kill)
       this.#changes.emit('change')
     })
-    process.once('exit', () => this.signal('SIGKILL'))
   }
 
   get output(): string {
