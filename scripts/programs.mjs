@@ -28,7 +28,10 @@ export const programs = {
     },
     state: { does: 'the speed and cost of replicated state', node: GC },
     memory: { does: 'the heap that each table takes at its limit' },
-    tracing: { does: 'the processor time of a traced call beside spans by hand; needs a registry' },
+    tracing: {
+      does: 'the processor time of a traced call beside spans by hand; needs a registry',
+      node: ['--no-allocation-site-pretenuring'],
+    },
     typed: { does: 'the processor time of typed messages beside JSON.parse by hand' },
     web: { does: 'the pages in a browser; needs Chromium', file: 'web.mjs', needsPages: true },
   },

@@ -7,7 +7,7 @@ import type { Tracer } from '../../host/activity/tracing.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { OnceResult } from '../../host/api/once-api.ts'
 import { end, endAfter, markFailed, within } from './outcome.ts'
-import { type NameOf, type Spans, subjectOf } from './spans.ts'
+import { type NameOf, type Spans, subjectOf, withPeer } from './spans.ts'
 
 type Calls = Pick<Node, 'once' | 'singleton'>
 
@@ -68,5 +68,5 @@ function beginner(spans: Spans, nameOf: NameOf, key: unknown) {
 
 function noteRunner(span: Span, { ran, by }: OnceResult<unknown>): void {
   span.setAttribute('hearsay.ran', ran)
-  if (by !== undefined) span.setAttribute('hearsay.peer', by)
+  withPeer(span, by)
 }

@@ -6,7 +6,7 @@ import type { Delivery, MessageOptions, TypedMessage } from '../../host/api/mess
 import type { Node } from '../../host/api/node-api.ts'
 import { contextOf, isTraced, withContext } from './options.ts'
 import { endAfter, markFailed, within } from './outcome.ts'
-import { type NameOf, type Spans, subjectOf } from './spans.ts'
+import { type NameOf, type Spans, subjectOf, withPeer } from './spans.ts'
 
 type Calls = Pick<Node, 'channel' | 'topic'>
 type Options = MessageOptions | undefined
@@ -83,15 +83,14 @@ class Destination {
   #begin(verb: string, parent: Context, peer: unknown): Span {
     this.#template ??= this.#nameOf(this.#name)
     const isReceived = verb === 'process'
-    const attributes: Record<string, string> = {
+    const attributes = {
       'messaging.system': 'hearsay',
       'messaging.operation.name': verb,
       'messaging.operation.type': isReceived ? 'process' : 'send',
       'messaging.destination.name': this.#name,
     }
-    if (typeof peer === 'string') attributes['hearsay.peer'] = subjectOf(peer)
     const kind = isReceived ? SpanKind.CONSUMER : SpanKind.PRODUCER
-    return this.#spans.begin(`${verb} ${this.#template}`, kind, attributes, parent)
+    return withPeer(this.#spans.begin(`${verb} ${this.#template}`, kind, attributes, parent), peer)
   }
 }
 

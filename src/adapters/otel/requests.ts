@@ -5,7 +5,7 @@ import type { Message, QueryResult } from '../../host/api/messages-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import { contextOf, isTraced, withContext } from './options.ts'
 import { end, endAfter, fail, within } from './outcome.ts'
-import { type Spans, subjectOf } from './spans.ts'
+import { type Spans, subjectOf, withPeer } from './spans.ts'
 
 type Calls = Pick<Node, 'request' | 'query' | 'onRequest'>
 
@@ -14,12 +14,8 @@ export function tracedRequests({ request, query, onRequest }: Calls, spans: Span
   const begin = (verb: string, name: string, parent: Context, peer?: unknown) => {
     const method = nameOf(subjectOf(name))
     const kind = verb === 'answer' ? SpanKind.SERVER : SpanKind.CLIENT
-    const attributes: Record<string, string> = {
-      'rpc.system.name': 'hearsay',
-      'rpc.method': method,
-    }
-    if (typeof peer === 'string') attributes['hearsay.peer'] = subjectOf(peer)
-    return spans.begin(`${verb} ${method}`, kind, attributes, parent)
+    const attributes = { 'rpc.system.name': 'hearsay', 'rpc.method': method }
+    return withPeer(spans.begin(`${verb} ${method}`, kind, attributes, parent), peer)
   }
 
   return {
@@ -62,7 +58,7 @@ export function tracedRequests({ request, query, onRequest }: Calls, spans: Span
 }
 
 function notePeer(span: Span, { from }: Message): void {
-  span.setAttribute('hearsay.peer', from)
+  withPeer(span, from)
 }
 
 /** Members that fail are part of the result, as those without the handler are. */

@@ -55,11 +55,15 @@ export class Spans {
     return false
   }
 
-  /** Never throws: a sampler or a span processor of the application must not fail the call. */
+  /**
+   * Never throws: a sampler or a span processor of the application must not fail the call. The SDK copies the
+   * attributes of the start three times, so those are only the ones that samplers need.
+   */
   begin(name: string, kind: SpanKind, attributes: Attributes, parent: Context): Span {
-    attributes['hearsay.member'] = this.#member
     try {
-      return this.#currentTracer().startSpan(name, { kind, attributes }, parent)
+      const span = this.#currentTracer().startSpan(name, { kind, attributes }, parent)
+      span.setAttribute('hearsay.member', this.#member)
+      return span
     } catch {
       return trace.wrapSpanContext(trace.getSpanContext(parent) ?? INVALID_SPAN_CONTEXT)
     }
@@ -83,6 +87,12 @@ export class Spans {
       warnOnce(this.#host.logger, { apiOfSdk: registry.version }, OLDER_API)
     return provider
   }
+}
+
+/** Names the other member of a call, if it has one. */
+export function withPeer(span: Span, peer: unknown): Span {
+  if (typeof peer === 'string') span.setAttribute('hearsay.peer', subjectOf(peer))
+  return span
 }
 
 /** The start of a key or name. The call itself refuses one that is no string. */

@@ -57,7 +57,7 @@ export const SUBJECTS: readonly Subject[] = [
   {
     name: 'adapters',
     title: 'Adapters',
-    summary: 'Schedulers, Socket.IO, rate limiters, GraphQL, MQTT and Next.js.',
+    summary: 'Schedulers, Socket.IO, rate limiters, GraphQL, MQTT, Next.js and OpenTelemetry.',
     files: /^adapters\//,
   },
   {
