@@ -11,8 +11,7 @@ export interface ParsedJson {
 }
 
 const DEPTH_MAX = 32
-const BLANK = /[\s\ufeff]+|\/\/[^\n]*|\/\*[\s\S]*?\*\//.source
-const SPACE = new RegExp(`(?:${BLANK})*`, 'y')
+const SPACE = /(?:[\s\ufeff]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y
 const STRING = /"(?:[^"\\\p{Cc}]|\\(?:["\\/bfnrt]|u[0-9A-Fa-f]{4}))*"/uy
 const SCALAR = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y
 
@@ -24,9 +23,10 @@ export function parseJson(text: string): ParsedJson {
 /** The same text as strict JSON, without comments, white space and last commas. Numbers keep all their digits. */
 export function strictJson(text: string): string {
   parseJson(text)
-  const without = (from: string, pattern: string) =>
-    from.replace(new RegExp(`(${STRING.source})|${pattern}`, 'gu'), '$1')
-  return without(without(text, BLANK), String.raw`,(?=[\]\}])`)
+  // Each pattern matches strings first, so that they stay as they are.
+  return text
+    .replace(/("(?:[^"\\]|\\.)*")|\s+|\/\/[^\n]*|\/\*[\s\S]*?\*\//g, '$1')
+    .replace(/("(?:[^"\\]|\\.)*")|,(?=[\]}])/g, '$1')
 }
 
 class Parser {
