@@ -34,6 +34,7 @@ const RARE_REQUESTS = {
   'hearsay:once-trustee': { put: [RUN], free: [RUN] },
   'hearsay:once-connected': 'hearsay:departed run',
   'hearsay:once-holder': 'lock',
+  'hearsay:once-holder-json': '"lock"',
   'hearsay:remove': 'gone',
   'hearsay:readable': 'map\0{}',
   'hearsay:schedule-runs': [
