@@ -45,10 +45,6 @@ function Reports({ survey }: { readonly survey: Survey }) {
   const queues = survey.members
     .flatMap(({ member, queues }) => queues.map((queue) => ({ member, ...queue })))
     .sort((a, b) => b.waitMs - a.waitMs)
-  const jobs = jobsOf(survey).map(({ name, member, running, count, errors }) => {
-    const runs = running.map(({ key, forMs }) => `${key} for ${spanText(forMs)}`)
-    return [name, member, namesText(runs), count, errors]
-  })
   const headlines = [failingHeadline(survey), linkHeadline(survey, queues[0])]
   const [headline = 'No receiver is behind.', problem] = headlines.filter(
     (one) => one !== undefined,
@@ -70,12 +66,7 @@ function Reports({ survey }: { readonly survey: Survey }) {
       <Schedules survey={survey} />
       <h2>Rates</h2>
       <RateCharts survey={survey} />
-      <Table
-        title="Jobs"
-        columns={['job', 'member', 'running', 'ended', 'errors']}
-        rows={jobs}
-        hasMore={survey.members.some((one) => one.moreRunning)}
-      />
+      <Jobs survey={survey} />
       <Locks survey={survey} />
       <Table
         title="Requests"
@@ -124,6 +115,20 @@ function SlowMembers({ survey }: { readonly survey: Survey }) {
       The event loop blocks again and again on {namesText(slow)}. A slow member delays{' '}
       {SLOWED_CALLS}. Next: {SLOW_FIX}.
     </p>
+  )
+}
+
+function Jobs({ survey }: { readonly survey: Survey }) {
+  return (
+    <Table
+      title="Jobs"
+      columns={['job', 'member', 'running', 'ended', 'errors']}
+      rows={jobsOf(survey).map(({ name, member, running, count, errors }) => {
+        const runs = running.map(({ key, forMs }) => `${key} for ${spanText(forMs)}`)
+        return [name, member, namesText(runs), count, errors]
+      })}
+      hasMore={survey.members.some((one) => one.moreRunning)}
+    />
   )
 }
 

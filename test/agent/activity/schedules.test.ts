@@ -8,13 +8,13 @@ import { type RunningAgent, startAgent } from '../support/running-agent.ts'
 
 const HOSTILE = 'bill\u001b[2J'
 const LOGIN = Object.assign(new Error('wrong password tulip-42'), { code: 'E_LOGIN' })
+const PLANNED_MS = Date.UTC(2200, 0)
 const kept: unknown[] = []
 let agent: RunningAgent
 let bob: Node
-let plannedMs: number
 
 async function run(node: Node, name: string, job: () => unknown): Promise<void> {
-  const date = new Date(plannedMs)
+  const date = new Date(PLANNED_MS)
   await runOnce(node, name, job)({ date, triggeredAt: date }).catch(String)
 }
 
@@ -26,7 +26,6 @@ beforeAll(async () => {
   const ann = await createNode({ name: 'ann', join: bob.address, ...options })
   await Promise.all([ann, shop].map((node) => node.ready({ atLeast: 3 })))
   agent = await startAgent([], Object.assign(new FakeWorld(), { createNode: async () => ann }))
-  plannedMs = Math.floor(Date.now() / 1000) * 1000
   await run(shop, 'report', () => {})
   await run(shop, HOSTILE, () => Promise.reject(LOGIN))
   kept.push(runOnce(ann, 'backup', () => {}))
@@ -54,7 +53,7 @@ test('in a pipe, the columns of jobs keep their places', async () => {
 test('the API and the JSON of jobs have the runs, without the text of an error', async () => {
   const answered = await (await fetch(`${agent.url}/v1/activity`)).text()
   for (const text of [answered, (await agent.ask('jobs -o json')).out]) {
-    const last = { member: 'shop', plannedMs, result: 'failed', errorType: 'E_LOGIN' }
+    const last = { member: 'shop', plannedMs: PLANNED_MS, result: 'failed', errorType: 'E_LOGIN' }
     expect(JSON.parse(text).schedules).toMatchObject([
       { name: HOSTILE, isFailing: true, last, lastFailure: last },
       { name: 'backup', isFailing: false },
