@@ -4,6 +4,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import {
   type CronRegistry,
+  jobHistory,
   runCoordinator,
   runCronJobsOnce,
   runOnce,
@@ -263,7 +264,7 @@ test.each([true, false])(
   async (waitForCompletion) => {
     await using cluster = await settledCluster()
     const fail = () => {
-      throw new Error('no such column')
+      throw new RangeError('no such column')
     }
     class Jobs {
       early() {
@@ -294,6 +295,10 @@ test.each([true, false])(
     expect((await metricsText(node)).match(/^hearsay_job_last_success.*/gm)).toEqual([
       expect.stringContaining('good'),
     ])
+    for (const name of ['early', 'late', 'added']) {
+      const history = await cluster.complete(jobHistory(node, name))
+      expect(history?.last).toMatchObject({ result: 'failed', errorType: 'RangeError' })
+    }
   },
 )
 

@@ -28,7 +28,7 @@ export function textByName(activity: Activity): string {
       counter(subject, 'errors', rows.list()),
     ]),
     family('job_last_success_timestamp_seconds', 'gauge', successes),
-    scheduleFamilies(jobs.histories?.list() ?? []),
+    scheduleFamilies(jobs.histories?.series() ?? []),
     family('slow_member_block_seconds', 'gauge', blocks),
     lockFamilies(activity),
     family(

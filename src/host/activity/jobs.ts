@@ -31,7 +31,8 @@ export type NamedHistory = JobHistory & { readonly name: string }
 
 /** The histories of the scheduled jobs that this member keeps. */
 export interface HistoryReads {
-  list(): readonly NamedHistory[]
+  /** Those that the metrics show. */
+  series(): readonly NamedHistory[]
   /** The records of the jobs whose names begin with the prefix, for another member. Undefined if there are none. */
   report(prefix: string): { readonly records: unknown[]; readonly hasMore: boolean } | undefined
   collect(): Collection

@@ -7,7 +7,7 @@
 import { releaseAt } from '../../core/base/releases.ts'
 import { hearsayVersion, type MemberView, type Millis } from '../../core/index.ts'
 import { type HistoryReads, isFailing, type NamedHistory } from '../activity/jobs.ts'
-import { NAMES_MAX } from '../activity/rows.ts'
+import { NAMES_MAX, patternOf } from '../activity/rows.ts'
 import type { JobHistory } from '../api/history-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { wait } from '../async/waiting.ts'
@@ -161,14 +161,18 @@ export class Histories implements HistoryReads {
           isJoined = true
           return this.#askKeepers(job)
         }
-        ready({ signal: ended.signal }).then(ask).then(resolve, reject)
+        const fail = (error: unknown) => reject(namedError(error, 'jobHistory', job))
+        ready({ signal: ended.signal }).then(ask).then(resolve, fail)
         return () => ended.abort()
       },
     })
   }
 
-  list(): readonly NamedHistory[] {
-    return this.#historiesOf(this.records.list(this.#host.clock.now()))
+  /** Each of countless one-time jobs would cost Prometheus new series. Among many, a numbered job must recur first. */
+  series(): readonly NamedHistory[] {
+    const records = this.records.list(this.#host.clock.now())
+    const lasting = records.filter(({ job, isRecurring }) => isRecurring || patternOf(job) === job)
+    return this.#historiesOf(records.length - lasting.length > NAMES_MAX ? lasting : records)
   }
 
   /** A long report has the failing jobs first, and then those that have recurred. */
@@ -236,7 +240,7 @@ export class Histories implements HistoryReads {
       return listOf(JSON.parse(text), 1).map((one) => readRecord(one, clock.now()))
     } catch (error) {
       this.#handOver.passOver(keeper)
-      throw namedError(error, 'jobHistory', job)
+      throw error
     }
   }
 

@@ -23,6 +23,7 @@ The [metrics by name](#requests-topics-and-jobs-by-name) have the label \`name\`
 100 names, and \`(other)\` for the rest. In the key of a job, numbers, times and UUIDs become \`*\`, so \`report 2026-03-01\` counts as
 \`report *\`. The same applies to all names beyond the first 50. In a full table, names that are no longer used give way.
 In the name of a lock, e-mail addresses and long random ids become \`*\` too. Beyond the first 50 names, only its first word stays.
+The gauges of scheduled jobs have the exact name of up to 1,000 jobs. Among more than 100 numbered jobs that have not recurred, they omit those.
 
 Start with the [shipped alerts](../deploy/README.md#prometheus). Set your own on the totals, which exist before the first error. Two gauges mislead:
 

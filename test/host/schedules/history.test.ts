@@ -5,12 +5,13 @@ import { jobHistory, runOnce, type ScheduledRun } from '../../../src/adapters/on
 import { metricsText } from '../../../src/agent/health.ts'
 import { activityOf } from '../../../src/host/activity/activity.ts'
 import type { Node } from '../../../src/host/index.ts'
+import { openRunsOf } from '../../../src/host/schedules/open-runs.ts'
 import { loggerTo, messagesOf } from '../once/rig.ts'
 import { historyRig, MINUTE_MS, plannedMsOf, scheduledRig, tickOf } from './rig.ts'
 
 const LOGIN = Object.assign(new Error('wrong password tulip-42'), { code: 'E_LOGIN' })
 const TAKE_OVER = { takeOver: true }
-const keptBy = (node: Node) => activityOf(node)?.jobs.histories?.list() ?? []
+const keptBy = (node: Node) => openRunsOf(node)?.histories.records.list(0) ?? []
 
 test.each([
   [5, 'leave'],
@@ -208,7 +209,7 @@ test('a read rejects if no keeper answers', async () => {
   await expect(read(asker)).rejects.toThrow(/^jobHistory report: /)
 })
 
-test('three thousand one-time jobs fill each table, displace no recurring job, and come to rest', async () => {
+test('three thousand one-time jobs fill each table, displace no recurring job, add no series, and come to rest', async () => {
   const lines: string[] = []
   const options = { logger: loggerTo(lines) }
   const { cluster, read, tick } = await scheduledRig({ nodes: 3, options })
@@ -218,6 +219,9 @@ test('three thousand one-time jobs fill each table, displace no recurring job, a
   await cluster.run(2 * MINUTE_MS)
   expect(cluster.nodes.map((node) => keptBy(node).length)).toEqual([1000, 1000, 1000])
   expect((await read())?.last?.plannedMs).toBe(plannedMsOf(2))
+  expect((await metricsText(cluster.node('n1'))).match(/^hearsay_schedule_since.*/gm)).toEqual([
+    expect.stringContaining('{name="report"}'),
+  ])
   expect(lines.filter((line) => line.includes('forgets the oldest'))).toHaveLength(3)
   const before = messagesOf(cluster)
   await cluster.run(10_000)
