@@ -25,6 +25,7 @@ export interface JobHistory {
   readonly sinceMs: number
   /** The run that began last. Missing if the job has never run. */
   readonly last?: JobRun
+  /** The last run that returned without an error. */
   readonly lastSuccess?: JobRun
   /** The last run that failed, was interrupted or was lost. */
   readonly lastFailure?: JobRun
