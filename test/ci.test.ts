@@ -103,6 +103,10 @@ describe.runIf(IS_LINUX)('.ci/run', () => {
     expect(stdout).toMatch(/part rounds: passed.* 1 failed\n$/s)
   })
 
+  test('runs the test command of the README, and then the slow tests', () => {
+    expect(runList([]).calls).toMatch(/^test -- .*^run test:slow -- /ms)
+  })
+
   test('passes the short list unless a step fails', () => {
     expect([runList([]).status, runList([], 'votes').status]).toEqual([0, 1])
   })

@@ -158,7 +158,7 @@ export const layers: readonly Layer[] = [
   {
     folder: 'verify',
     may: ['bench/support', 'verify/faults/support'],
-    npm: ['hearsay', 'rolldown', 'valibot', 'vitest'],
+    npm: ['hearsay', 'rolldown', 'valibot', 'vitest', 'zod'],
     node: true,
   },
   // Bundled with the sources, to reach the decoders that the package does not export.
