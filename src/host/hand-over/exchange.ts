@@ -17,6 +17,8 @@ export interface Status {
   readonly isSending?: boolean
   /** It expects rows, which it may have to pass on. */
   readonly isReceiving?: boolean
+  /** It leaves, and reports its progress without a further question. */
+  readonly willReport?: boolean
 }
 
 interface Transfer {
@@ -98,10 +100,11 @@ async function exchangeOnce<Row extends Placed>(
 }
 
 export function readStatus(value: unknown): Status {
-  const { processId, isLeaving, isSending, isReceiving } = fieldsOf(value)
+  const { processId, isLeaving, isSending, isReceiving, willReport } = fieldsOf(value)
   return {
     keeper: { state: isLeaving === true ? 'leaving' : 'keeps', processId: textOf(processId) },
     isSending: isSending === true,
     isReceiving: isReceiving === true,
+    willReport: willReport === true,
   }
 }

@@ -8,6 +8,7 @@ import { Condition } from '../async/condition.ts'
 import { SteppedWait } from '../async/stepped-wait.ts'
 import type { Clock } from '../base/clock.ts'
 import { NEVER } from '../base/deadline.ts'
+import type { Status } from './exchange.ts'
 import { GOSSIP_MS } from './times.ts'
 
 const STEP_MS = 50
@@ -63,9 +64,17 @@ export class Filling {
     return this.#isSourceByName.has(name)
   }
 
-  expect(name: string, isSource = true): void {
+  expect(name: string): void {
     if (!this.isOn && !this.#isClosed) this.#wait.begin(WAIT_MS_MAX)
-    this.#isSourceByName.set(name, isSource)
+    this.#isSourceByName.set(name, true)
+  }
+
+  /** Notes whether an expected member has further rows; undefined if it is gone. */
+  noteProgress(name: string, status: Status | undefined): void {
+    if (!this.expects(name)) return
+    if (status?.isSending || status?.isReceiving)
+      this.#isSourceByName.set(name, status.isSending === true)
+    else this.forget(name)
   }
 
   forget(name: string): void {
