@@ -3,6 +3,7 @@
 
 import type { Change, Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
+import { partOf } from '../base/copies.ts'
 import type { Links } from '../links/links.ts'
 import { protocolsOf } from '../links/path-log.ts'
 import type { SessionEnd } from '../links/session.ts'
@@ -152,5 +153,5 @@ function firstOf<T>(all: Iterable<T>, isWanted: (item: T) => boolean) {
 
 /** Undefined for an object that only imitates a node. */
 export function activityOf(node: object): Activity | undefined {
-  return (node as { readonly [ACTIVITY]?: Activity })[ACTIVITY]
+  return partOf(node, ACTIVITY)
 }
