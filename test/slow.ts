@@ -34,6 +34,7 @@ export const SLOW: readonly string[] = [
   'test/host/budget.test.ts',
   'test/host/contract/callbacks.test.ts',
   'test/host/contract/calls.test.ts',
+  'test/host/copies/copies.test.ts',
   'test/host/events/event-repair.test.ts',
   'test/host/events/event-streams.test.ts',
   'test/host/events/events.test.ts',

@@ -1,0 +1,112 @@
+// Two copies of the package, a hot reload and a proxy around the node all behave as one copy does.
+
+import { readFileSync } from 'node:fs'
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
+import { ofNode, VALUES } from '../../../src/host/base/copies.ts'
+import { openRunsOf } from '../../../src/host/schedules/open-runs.ts'
+import type { Node } from '../../../src/index.ts'
+import { isFreed } from '../../v8.ts'
+import { adapters, deepProxy, newCopy } from './load.ts'
+import { SCENES, socketIoOn } from './scenes.ts'
+
+const one = await newCopy()
+const second = await newCopy()
+const same = (node: Node) => node
+const spyLogger = () => ({ debug() {}, info() {}, warn: vi.fn(), error() {} })
+
+afterEach(() => void vi.unstubAllEnvs())
+
+test('each entry point has a scene', () => {
+  const manifest = JSON.parse(
+    readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
+  )
+  expect([...Object.keys(SCENES), './package.json'].sort()).toEqual(
+    Object.keys(manifest.exports).sort(),
+  )
+})
+
+describe.each([
+  ['one copy', one, same],
+  ['two copies', second, same],
+  ['a proxy around the node', one, deepProxy<Node>],
+  ['two copies and a shallow clone of the node', second, (node: Node) => Object.create(node)],
+])('with %s', (_, other, seen) => {
+  test.each(Object.entries(SCENES))('%s behaves the same', async (_, scene) => {
+    await using cluster = await one.testing.simCluster({ nodes: 3 })
+    const wait = <T>(promise: Promise<T>) => cluster.complete(promise)
+    await scene({ one, other, seen, cluster, wait, node: cluster.node('n1') })
+  })
+})
+
+test('after a hot reload, the node keeps no copy but the first and the present one', async () => {
+  await using cluster = await one.testing.simCluster({ nodes: 2 })
+  const node = cluster.node('n1')
+  const reload = async () => {
+    vi.resetModules()
+    const copy = await adapters()
+    const { SharedCounts } = await import('../../../src/adapters/limits/shared-counts.ts')
+    const hit = await cluster.complete(copy.limits.expressStore(node, 'login').increment('ann'))
+    copy.once.runOnce(node, 'report', () => {})
+    socketIoOn(copy, node, '/').close()
+    copy.mqemitter.mqEmitter(node).close(() => {})
+    await cluster.run(1000)
+    return {
+      hits: hit.totalHits,
+      parts: [SharedCounts, ...Object.values(copy).flatMap(Object.values)].map(
+        (part) => new WeakRef(part),
+      ),
+    }
+  }
+  const loads = [await reload(), await reload(), await reload()]
+  expect(loads.map(({ hits }) => hits)).toEqual([1, 2, 3])
+  for (const part of loads[1]?.parts ?? [])
+    expect(await isFreed(part), part.deref()?.name).toBe(true)
+})
+
+test('a node warns once of the rate limits of an earlier release, and both go on counting', async () => {
+  const logger = spyLogger()
+  await using cluster = await one.testing.simCluster({ nodes: 1, options: { logger } })
+  const node = cluster.node('n1')
+  // Each copy before 0.9.0 makes a table of its own.
+  const tables = [SharedCounts.of(node), new SharedCounts(node), new SharedCounts(node)]
+  const hit = { key: 'ann', how: 'add', hits: 1, windowMs: 1000 } as const
+  for (const counts of tables) expect((await counts.apply(hit)).hits).toBe(1)
+  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(
+    expect.anything(),
+    expect.stringContaining('older than 0.9.0'),
+  )
+})
+
+test('a rate limit warns on a node of an earlier release, and counts', async () => {
+  const logger = spyLogger()
+  await using cluster = await one.testing.simCluster({ nodes: 1, options: { logger } })
+  const node = Object.assign(cluster.node('n1'), { [VALUES]: undefined })
+  for (const [at, { limits }] of [one, second].entries())
+    expect((await limits.expressStore(node, 'api').increment('ann')).totalHits).toBe(at + 1)
+  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(
+    expect.anything(),
+    expect.stringContaining('before 0.9.0'),
+  )
+})
+
+test('a node warns of a job that a copy of an earlier release has too', async () => {
+  const logger = spyLogger()
+  await using cluster = await one.testing.simCluster({ nodes: 1, options: { logger } })
+  const node = cluster.node('n1')
+  const jobs = [one, second].map(({ once }) => once.runOnce(node, 'report', () => {}))
+  expect([jobs.length, logger.warn.mock.calls]).toEqual([2, []])
+  openRunsOf(node)?.follow('report', { found() {} })
+  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(
+    expect.objectContaining({ job: 'report' }),
+    expect.stringContaining('older than 0.9.0'),
+  )
+})
+
+test('a node of an earlier release has the same values behind a proxy, also if it is frozen', () => {
+  const nodeOf = () => Object.freeze({ closed: Promise.resolve() })
+  const node = nodeOf()
+  const valueOn = (given: object) => ofNode(given, 'value', () => ({}))
+  expect(valueOn(new Proxy(node, {}))).toBe(valueOn(node))
+  expect(valueOn(nodeOf())).not.toBe(valueOn(node))
+})

@@ -1,0 +1,46 @@
+// Loads further copies of the package from its sources, and wraps nodes as frameworks do.
+
+import { vi } from 'vitest'
+
+/** Evaluates all modules anew, as a second bundle or a hot reload does. */
+export async function newCopy() {
+  vi.resetModules()
+  return {
+    main: await import('../../../src/index.ts'),
+    core: await import('../../../src/core/index.ts'),
+    wire: await import('../../../src/core/wire/index.ts'),
+    sim: await import('../../../src/sim/index.ts'),
+    state: await import('../../../src/state/index.ts'),
+    node: await import('../../../src/node/index.ts'),
+    agent: await import('../../../src/agent/index.ts'),
+    health: await import('../../../src/agent/health.ts'),
+    testing: await import('../../../src/testing/index.ts'),
+    otel: await import('../../../src/adapters/otel.ts'),
+    next: await import('../../../src/adapters/next.ts'),
+    ...(await adapters()),
+  }
+}
+
+export async function adapters() {
+  return {
+    once: await import('../../../src/adapters/once.ts'),
+    socketio: await import('../../../src/adapters/socketio.ts'),
+    limits: await import('../../../src/adapters/limits.ts'),
+    flexible: await import('../../../src/adapters/limits/flexible.ts'),
+    graphql: await import('../../../src/adapters/graphql.ts'),
+    mqemitter: await import('../../../src/adapters/mqemitter.ts'),
+  }
+}
+
+export type Copy = Awaited<ReturnType<typeof newCopy>>
+
+/** Like the reactive objects of Vue: it also wraps each object that it returns, except promises and frozen ones. */
+export function deepProxy<T extends object>(target: T): T {
+  return new Proxy(target, {
+    get(_, key, receiver) {
+      const value: unknown = Reflect.get(target, key, receiver)
+      const isPlain = typeof value === 'object' && value !== null && !(value instanceof Promise)
+      return isPlain && !Object.isFrozen(value) ? deepProxy(value) : value
+    },
+  })
+}
