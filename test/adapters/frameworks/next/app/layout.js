@@ -1,0 +1,5 @@
+// The frame of the pages.
+
+import { createElement } from 'react'
+
+export default ({ children }) => createElement('html', null, createElement('body', null, children))

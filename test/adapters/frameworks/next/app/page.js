@@ -1,0 +1,3 @@
+// A page that the build prerenders.
+
+export default () => 'shop'

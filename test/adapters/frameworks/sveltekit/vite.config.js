@@ -1,0 +1,5 @@
+// The usual settings of SvelteKit.
+
+import { sveltekit } from '@sveltejs/kit/vite'
+
+export default { plugins: [sveltekit()] }
