@@ -21,7 +21,7 @@ const VIRTUAL = testsIn(
   'verify',
   'state',
   'testing',
-  'host/{events,keys,links,messages,once,presence,topics}',
+  'host/{events,keys,links,messages,once,presence,schedules,topics}',
 )
 /** These tests replace modules or depend on the state of the process, so each gets its own. */
 const ISOLATED = [

@@ -68,6 +68,8 @@ export const SLOW: readonly string[] = [
   'test/host/once/outdated-voters.test.ts',
   'test/host/once/progress.test.ts',
   'test/host/once/turns.test.ts',
+  'test/host/schedules/history-cost.test.ts',
+  'test/host/schedules/history-storm.test.ts',
   'test/host/presence/freed.test.ts',
   'test/host/state/busy-members.test.ts',
   'test/host/state/leaving-writers.test.ts',
