@@ -38,7 +38,7 @@ test('the error of a handler shows on both sides', async () => {
 
 test('a query counts its answers, and members without the handler do not fail it', async () => {
   await using rig = await traced()
-  rig.worker.onRequest('load', nothing)
+  rig.worker.onRequest('load', () => '')
   rig.cluster.freeze('n3', 2000)
   await rig.checkout(() => rig.web.query('load', '', { timeoutMs: 500 }))
   expect(rig.sdk.tree()).toEqual(['checkout > query load', 'query load > answer load'])
@@ -96,7 +96,7 @@ test('a member without tracing receives the header, and passes it on by hand', a
   plain.onRequest('price', ({ headers }) =>
     plain.request('n2', 'tax', '', { headers }).then(nothing),
   )
-  rig.worker.onRequest('tax', nothing)
+  rig.worker.onRequest('tax', () => '')
   await rig.cluster.run(3000)
   await rig.checkout(() => rig.web.request('n4', 'price'))
   expect(rig.sdk.tree()).toEqual(['checkout > request price', 'request price > answer tax'])
@@ -148,7 +148,7 @@ test('no span has a payload, even where an error of hearsay quotes it', async ()
   const { web, worker } = rig
   const schema = v.number()
   worker.onRequest('parse', ({ value }) => value)
-  worker.onRequest('typed', nothing, { schema })
+  worker.onRequest('typed', () => '', { schema })
   worker.onRequest('echo', ({ text }) => JSON.stringify(text))
   const calls = () => [
     web.request('n2', 'parse', 'secret'),

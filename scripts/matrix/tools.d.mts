@@ -1,0 +1,3 @@
+// The types of tools.mjs that tests need.
+
+export function fetchProgram(name: string, version: string, path: string): string | undefined
