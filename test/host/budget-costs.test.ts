@@ -94,7 +94,7 @@ test.each([{}, { takeOver: true, noOverlap: true }])(
     await using cluster = await simCluster({ nodes: 1, options: { logger: false } })
     await cluster.run(3000)
     const ends: (() => void)[] = []
-    const hang = () => new Promise<void>((end) => ends.push(end))
+    const hang = (_: object) => new Promise<void>((end) => ends.push(end))
     const tick = { date: new Date(0), triggeredAt: new Date(0) }
     const before = { heap: heapBytes(), counted: budget.bytes }
     const calls = Array.from({ length: ENTRIES }, (_, at) =>

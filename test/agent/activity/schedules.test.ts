@@ -13,7 +13,7 @@ const kept: unknown[] = []
 let agent: RunningAgent
 let bob: Node
 
-async function run(node: Node, name: string, job: () => unknown): Promise<void> {
+async function run(node: Node, name: string, job: (tick: object) => unknown): Promise<void> {
   const date = new Date(PLANNED_MS)
   await runOnce(node, name, job)({ date, triggeredAt: date }).catch(String)
 }

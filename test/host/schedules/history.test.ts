@@ -194,7 +194,7 @@ test.each([
   ['begins with a byte order mark', '\ufeffreport'],
 ])('a job whose name %s has its history under that name', async (_, name) => {
   const { cluster, read } = await historyRig({ nodes: 4 })
-  await cluster.complete(runOnce(cluster.node('n2'), name, () => {})(tickOf(1)))
+  await cluster.complete(runOnce(cluster.node('n2'), name, (_: object) => {})(tickOf(1)))
   await cluster.run(1000)
   for (const node of cluster.nodes) expect((await read(node, name))?.last?.member).toBe('n2')
 })

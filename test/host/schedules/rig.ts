@@ -36,7 +36,7 @@ export async function historyRig(plan: SimClusterOptions, options: ScheduleOptio
   onTestFinished(() => cluster.close().then(() => warnings.mockRestore()))
   const runs: RealRun[] = []
   const workByPlannedMs = new Map<number, Work>()
-  const tickByNode = new Map<Node, (tick: object) => Promise<void>>()
+  const tickByNode = new Map<Node, (tick: { date: Date }) => Promise<void>>()
   const killed = new Set<Node>()
 
   const kill = (node: Node) => {
