@@ -51,8 +51,9 @@ export class Receiver implements Disposable {
     // The SDK takes each start from a clock in whole milliseconds, so the order of siblings would vary.
     const children = this.spans
       .filter((one) => one.traceId === span.traceId && one.parentSpanId === span.spanId)
-      .sort((one, other) => one.name.localeCompare(other.name))
-    const below = children.flatMap((child) => this.#linesOf(child)).map((line) => `  ${line}`)
+      .map((child) => this.#linesOf(child))
+      .sort((one, other) => String(one).localeCompare(String(other)))
+    const below = children.flat().map((line) => `  ${line}`)
     return [member === undefined ? span.name : `${span.name} [${member}]`, ...below]
   }
 
