@@ -96,6 +96,7 @@ export class Core implements Machine, Reads {
     return watchedMembers(this.#parts).map(({ name }) => name)
   }
 
+  /** Unlike a probe, the host gets no patience for one pause, so that it still avoids a broken path in time. */
   patienceMs(): Millis {
     const { awareness, members, now } = this.#parts
     return awareness.isBusy ? awareness.patienceMs(now, members.size) : 0

@@ -4,6 +4,7 @@
 // The node is sending, only receiving rows that it will pass on, or done. Each change is reported, not only
 // the last: two leavers that expect rows from each other would otherwise both wait for the other's end.
 
+import { pauseMs } from '../../core/base/waits.ts'
 import { Condition } from '../async/condition.ts'
 import type { Status } from './exchange.ts'
 import type { TableHost } from './table.ts'
@@ -40,7 +41,7 @@ export class LeaveReports {
     const { clock, paths } = this.#host
     const wait = new Condition(clock, () => isDone() || !this.#waitByName.has(name))
     this.#waitByName.set(name, wait)
-    await wait.until(clock.now() + paths.pauseMs(PAUSE_MS_MAX))
+    await wait.until(clock.now() + pauseMs(paths, PAUSE_MS_MAX))
     this.#waitByName.delete(name)
   }
 

@@ -1,6 +1,7 @@
 // Asks members for their status again where nothing else would show a change: all that were silent, and
 // in turn those whose restart the member table does not show. Has a timer only while there are such members.
 
+import { pauseMs } from '../../core/base/waits.ts'
 import type { Alarm } from '../base/clock.ts'
 import type { Keepers } from './keepers.ts'
 import type { TableHost } from './table.ts'
@@ -28,7 +29,7 @@ export class StatusPoll {
     const { clock, paths } = this.#parts
     if (this.#state !== 'idle') return
     this.#state = 'planned'
-    this.#alarm.set(clock.now() + paths.pauseMs(PAUSE_MS_MAX))
+    this.#alarm.set(clock.now() + pauseMs(paths, PAUSE_MS_MAX))
   }
 
   close(): void {

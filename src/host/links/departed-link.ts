@@ -40,7 +40,7 @@ export class DepartedLink {
     this.#parts = parts
     this.#queue = new Outgoing(name, MESSAGE_LIMITS)
     this.#handshake = new Handshake({
-      paths: { silenceMs: (usualMs) => usualMs, connectMs: (usualMs) => usualMs },
+      paths: { patienceMs: 0, graceMs: 0 },
       ...{ transport: dialler, session: () => session, hangUp: () => this.close() },
       ...{ releaseOf: () => OTHER_PROGRAM, remembersMs: () => 0 },
       ...parts,

@@ -7,6 +7,7 @@
 // prevails. A dial that has not connected gives way, since it may never connect.
 
 import type { ViewedRelease } from '../../core/base/releases.ts'
+import { connectMs, type OwnLag, silenceMs } from '../../core/base/waits.ts'
 import { type Address, concat, equalBytes, type Millis, type StreamId } from '../../core/index.ts'
 import {
   decodeGreeting,
@@ -21,7 +22,6 @@ import {
 import type { Clock } from '../base/clock.ts'
 import type { Dialler } from '../base/transport.ts'
 import { Connection } from './connection.ts'
-import type { Paths } from './paths.ts'
 import { sendTimeOf } from './peer-clock.ts'
 import type { Session } from './session.ts'
 
@@ -30,7 +30,7 @@ export interface HandshakeParts {
   /** The other member. */
   readonly name: string
   readonly clock: Clock
-  readonly paths: Pick<Paths, 'silenceMs' | 'connectMs'>
+  readonly paths: OwnLag
   readonly transport: Dialler
   readonly releaseOf: (name: string) => ViewedRelease
   readonly wire: WireSettings
@@ -111,7 +111,7 @@ export class Handshake {
     const isOursFirst =
       selfName < name &&
       this.#dial?.isOpen === true &&
-      clock.now() - this.#dial.sinceMs < paths.silenceMs(PRECEDENCE_MS)
+      clock.now() - this.#dial.sinceMs < silenceMs(paths, PRECEDENCE_MS)
     if (isOursFirst) return false
     this.stop()
     const nonce = wire.nonce()
@@ -151,15 +151,15 @@ export class Handshake {
     const { clock, paths } = this.#parts
     const nowMs = clock.now()
     if (this.#dial !== undefined) {
-      const { connectMs, isOpen, sinceMs } = this.#dial
+      const { connectMs: usualMs, isOpen, sinceMs } = this.#dial
       const limitMs = isOpen
-        ? paths.silenceMs(timeoutMs)
-        : paths.connectMs(Math.min(connectMs, timeoutMs))
+        ? silenceMs(paths, timeoutMs)
+        : connectMs(paths, Math.min(usualMs, timeoutMs))
       if (nowMs - sinceMs >= limitMs) this.#dropDial()
     }
     if (
       this.#offer !== undefined &&
-      nowMs - this.#offer.connection.heardMs >= paths.silenceMs(timeoutMs)
+      nowMs - this.#offer.connection.heardMs >= silenceMs(paths, timeoutMs)
     ) {
       this.#dropOffer()
     }

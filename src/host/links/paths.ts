@@ -6,6 +6,7 @@
 // connections at once. A member that restarts refuses them, which delays nobody and so raises no doubt.
 // Such a member is merely late, which `lateness.ts` judges.
 
+import { answerWaitMs, type OwnLag, pauseMs } from '../../core/base/waits.ts'
 import type { Address, Millis, StreamId } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
@@ -72,7 +73,7 @@ const PING_EVERY_MS = 2000
 /** An answered ping counts for this time, since single ones get lost. */
 const ANSWER_KEPT_MS = 15_000
 
-export class Paths {
+export class Paths implements OwnLag {
   readonly lateness: Lateness
   readonly #parts: PathsParts
   readonly #alarm: Deadline
@@ -106,21 +107,6 @@ export class Paths {
   /** The silence that this node's own lag explains; 0 unless it is behind. */
   get graceMs(): Millis {
     return this.#parts.graceMs()
-  }
-
-  /** How long a member may be silent before a repair, where a calm node allows `usualMs`. */
-  silenceMs(usualMs: Millis): Millis {
-    return this.pauseMs(usualMs + this.patienceMs)
-  }
-
-  /** The same for a dial to connect. The member's system answers that, so only one of the three lags of a grace counts. */
-  connectMs(usualMs: Millis): Millis {
-    return Math.max(usualMs + this.patienceMs, this.graceMs / 3)
-  }
-
-  /** The pause before a failed repair is repeated. The news that its member has gone may wait in this node's own input. */
-  pauseMs(usualMs: Millis): Millis {
-    return Math.max(usualMs, this.graceMs)
   }
 
   /** Undefined unless the path to the member is broken. */
@@ -233,9 +219,9 @@ export class Paths {
     const nowMs = this.#parts.clock.now()
     const ageMs = nowMs - row.sinceMs
     row.reason = reason
-    row.retryAtMs = nowMs + this.pauseMs(Math.min(Math.max(RETRY_MS_MIN, ageMs / 4), RETRY_MS_MAX))
+    row.retryAtMs = nowMs + pauseMs(this, Math.min(Math.max(RETRY_MS_MIN, ageMs / 4), RETRY_MS_MAX))
     this.#alarm.by(row.retryAtMs)
-    if (row.state === 'broken' || ageMs >= this.pauseMs(BROKEN_AFTER_MS))
+    if (row.state === 'broken' || ageMs >= pauseMs(this, BROKEN_AFTER_MS))
       this.#noteBroken(name, row)
     else if (reason === REASON_TEXT.timeout) row.state = 'doubted'
     if (row.state !== 'refused') this.#soon(() => this.#endWaits(name))
@@ -328,7 +314,7 @@ export class Paths {
   #look(rangMs: Millis): void {
     const nowMs = this.#parts.clock.now()
     for (const [stream, { name, sinceMs, lateMs }] of this.#dialByStream) {
-      const dueMs = lateMs + this.patienceMs
+      const dueMs = answerWaitMs(this, lateMs)
       if (rangMs < dueMs) this.#alarm.by(Math.min(dueMs, nowMs + RETRY_MS_MAX))
       else if (this.endDial(stream)) this.failed(name, REASON_TEXT.timeout, sinceMs)
     }

@@ -2,6 +2,7 @@
 // connections, and so its neighbours notice a crash without waiting for a probe.
 
 import { BACK_OFF_MS_MAX, backOffMs } from '../../core/base/back-off.ts'
+import { answerWaitMs, followMs } from '../../core/base/waits.ts'
 import type { Millis, Reads } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
@@ -19,11 +20,6 @@ export interface WatchParts {
 const FOLLOW_MS_PER_MEMBER = 10
 /** The watch also follows when no member has changed for this long. */
 const QUIET_MS = 1000
-/**
- * A busy node adds its patience to the quiet time, and this multiple to the longest wait. Its batches of
- * joins are seconds apart, and each brings other neighbours, which refuse a member that they lack.
- */
-const PATIENCES_MAX = 4
 
 export class Watch {
   readonly #parts: WatchParts
@@ -56,9 +52,9 @@ export class Watch {
     if (this.#changes === undefined) return 0
     const { clock, machine } = this.#parts
     const { firstMs, lastMs } = this.#changes
-    const patienceMs = machine.patienceMs?.() ?? 0
-    const latestMs = firstMs + machine.size * FOLLOW_MS_PER_MEMBER + PATIENCES_MAX * patienceMs
-    return Math.min(latestMs, lastMs + QUIET_MS + patienceMs) - clock.now()
+    const lag = { patienceMs: machine.patienceMs?.() ?? 0 }
+    const latestMs = followMs(lag, firstMs + machine.size * FOLLOW_MS_PER_MEMBER)
+    return Math.min(latestMs, answerWaitMs(lag, lastMs + QUIET_MS)) - clock.now()
   }
 
   connectionLost(name: string): void {

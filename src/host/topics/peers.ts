@@ -5,6 +5,7 @@
 // A member that begins to want them meanwhile holds its messages until our list has arrived. Sessions
 // outlive idle connections: whichever side loses one begins the next, and a restart shows in the marks.
 
+import { pauseMs } from '../../core/base/waits.ts'
 import type { Change, MemberView, Millis } from '../../core/index.ts'
 import { Deadline, NEVER } from '../base/deadline.ts'
 import type { Links } from '../links/links.ts'
@@ -157,7 +158,7 @@ export class Peers {
     if (this.#isEarlier(peer)) this.#earlierEnded(end, peer)
     // The greeting of the next session shows whether the publisher is still the same run.
     if (reason === 'restarted' && peer.getsOurList && !this.#isClosed) this.of(name)
-    this.#connectAfter(reason === 'restarted' ? 0 : this.#parts.links.paths.pauseMs(RECONNECT_MS))
+    this.#connectAfter(reason === 'restarted' ? 0 : pauseMs(this.#parts.links.paths, RECONNECT_MS))
     return peer
   }
 

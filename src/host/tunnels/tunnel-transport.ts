@@ -2,6 +2,7 @@
 // streams through tunnels where the network does not carry them (decision 22).
 
 import { isOfLink, streamIds } from '../../core/base/stream-ids.ts'
+import { pauseMs } from '../../core/base/waits.ts'
 import {
   type Address,
   type Command,
@@ -83,7 +84,8 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
       ...parts,
       peers: this.#peers,
       isTcpOnly: () => config.tcpOnly || this.#outbound.isOn,
-      silenceMs: () => Math.max(config.probeTimeoutMs, machine.graceMs?.(parts.clock.now()) ?? 0),
+      silenceMs: () =>
+        pauseMs({ graceMs: machine.graceMs?.(parts.clock.now()) ?? 0 }, config.probeTimeoutMs),
       hasBacklog: () => backlog.exists,
       tickMs: Math.max(TICK_MS_MIN, 2 * config.probeTimeoutMs),
       ownAddress: () => machine.memberView(config.name)?.address ?? config.advertise,

@@ -1,6 +1,7 @@
 // The events of one process run of a member, numbered from 1: which of them we have received, which
 // we lack, and those that are still held for other members.
 
+import { askAgainMs } from '../../base/waits.ts'
 import { type NumberRange, NumberSet } from './number-set.ts'
 
 /** An event that is held for members that missed it, and for questions about its spread. */
@@ -22,8 +23,6 @@ export interface HeldEvent {
 const RANGES_ASKED_MAX = 64
 /** How long a member has to answer a request. */
 const ASK_AGAIN_MS = 250
-/** A node that is behind waits for this share of its grace, which leaves time for several requests before an event is given up. */
-const ASK_AGAIN_SHARE = 1 / 3
 const ASK_ANEW_MS = 25
 const STALLED_ASKS = 3
 
@@ -155,7 +154,7 @@ export class EventFeed {
 
   /** Whether enough time has passed since the last request. */
   mayAsk(nowMs: number, graceMs = 0): boolean {
-    return nowMs - this.#askedMs >= Math.max(ASK_AGAIN_MS, graceMs * ASK_AGAIN_SHARE)
+    return nowMs - this.#askedMs >= askAgainMs({ graceMs }, ASK_AGAIN_MS)
   }
 
   /**

@@ -6,6 +6,7 @@
 // budget. A busy member answers late, and further streams would make it busier. So a comparison also
 // waits for the end of a running exchange with its partner.
 
+import { silenceMs } from '../../base/waits.ts'
 import type { ViewReply } from '../../wire/own-messages.ts'
 import type { Parts } from '../port/parts.ts'
 import { COMPARING, sendOwn } from '../port/questions.ts'
@@ -43,8 +44,7 @@ export function compareWith(parts: Parts, member: Member): void {
   const checksum = parts.viewChecksum.value
   sendOwn(parts, member, { kind: 'viewRequest', id: COMPARING, checksum })
   const { awareness, config, members, now } = parts
-  const usualMs = config.probeTimeoutMs + awareness.patienceMs(now, members.size)
-  const at = now + Math.max(usualMs, awareness.graceMs(now))
+  const at = now + silenceMs(awareness.lag(now, members.size), config.probeTimeoutMs)
   parts.timers.set(`compare:${member.name}`, at, { kind: 'compare', name: member.name })
 }
 

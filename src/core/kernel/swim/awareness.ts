@@ -2,6 +2,8 @@
 // (healthy) up. A higher score stretches the probe interval, so that a slow node accuses others
 // later. Also keeps the lag of this node, and the further time that it gives others for that reason.
 
+import type { OwnLag } from '../../base/waits.ts'
+
 /** After this many similar pauses in a row, they count as the usual pace of the process. */
 const SUDDEN_PAUSES = 2
 /** A late tick is remembered for this time. */
@@ -105,6 +107,11 @@ export class Awareness {
    */
   patienceMs(nowMs: number, members: number): number {
     return this.recentLagMs(nowMs) * Math.min(LAGS_MAX, Math.floor(members / MEMBERS_PER_LAG))
+  }
+
+  /** Both measures, for the formulas in `base/waits.ts`. */
+  lag(nowMs: number, members: number): OwnLag {
+    return { patienceMs: this.patienceMs(nowMs, members), graceMs: this.graceMs(nowMs) }
   }
 
   /** Returns `durationMs`, stretched in proportion to the score. */

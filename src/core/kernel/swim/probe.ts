@@ -14,6 +14,7 @@
 // It goes on pinging for the longest suspicion, and accuses all members for the last part of that time.
 // If it returns earlier, they answer, and it has raised no suspicion that could outlast the outage.
 
+import { pauseMs } from '../../base/waits.ts'
 import type { Member } from './member.ts'
 import type { SuspicionRules } from './suspicion.ts'
 
@@ -138,7 +139,8 @@ export class Sweep {
       return Math.max(probeTimeoutMs, (this.health + 1) * probeIntervalMs - probeTimeoutMs)
     }
     const doubledMs = Math.min(nowMs - this.startMs, this.#accuseAtMs - nowMs)
-    return Math.max(probeTimeoutMs * FIRST_WAIT_SHARE, doubledMs, this.startMs + graceMs - nowMs)
+    const restOfGrace = { graceMs: this.startMs + graceMs - nowMs }
+    return pauseMs(restOfGrace, Math.max(probeTimeoutMs * FIRST_WAIT_SHARE, doubledMs))
   }
 
   /** Ends a wait for answers. */

@@ -9,6 +9,7 @@
 // begun. Otherwise two runs could each leave the job to the other.
 
 import { backOffMs } from '../../../core/base/back-off.ts'
+import { answerWaitMs } from '../../../core/base/waits.ts'
 import type { Millis, Random } from '../../../core/index.ts'
 import { ENDED } from '../../async/on-abort.ts'
 import type { TableHost } from '../../hand-over/table.ts'
@@ -133,7 +134,7 @@ export class Attempt {
     let doublings = 0
     let firstTookMs: Millis | undefined
     for (let retries = 0; ; retries++) {
-      const timeoutMs = ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX) + paths.patienceMs
+      const timeoutMs = answerWaitMs(paths, ASK_MS * 2 ** Math.min(doublings, DOUBLINGS_MAX))
       let verdict = await this.#ask(run.claim('asked', LEASE_MS), {
         timeoutMs,
         isOrdered: true,

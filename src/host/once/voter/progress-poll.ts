@@ -7,6 +7,7 @@
 // to ask. `maySettle` judges the answers, and only those to questions from after the last change.
 
 import { backOffMs } from '../../../core/base/back-off.ts'
+import { pauseMs } from '../../../core/base/waits.ts'
 import type { Millis } from '../../../core/index.ts'
 import { Condition } from '../../async/condition.ts'
 import { ENDED } from '../../async/on-abort.ts'
@@ -75,8 +76,8 @@ export class ProgressPoll {
   }
 
   #plan(): void {
-    const pauseMs = backOffMs(this.#rounds, PROGRESS_MS, this.#host.paths.pauseMs(PAUSE_MS_MAX))
-    this.#alarm.set(this.#host.clock.now() + pauseMs)
+    const restMs = backOffMs(this.#rounds, PROGRESS_MS, pauseMs(this.#host.paths, PAUSE_MS_MAX))
+    this.#alarm.set(this.#host.clock.now() + restMs)
   }
 
   #runRound(): void {
