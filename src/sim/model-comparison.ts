@@ -3,7 +3,7 @@
 // rows too. For actions that the core takes by itself (probes, timers, leaves) it checks only that
 // they are allowed. It supports only tables small enough to be merged in one step.
 
-import { releaseOf } from '../core/base/releases.ts'
+import { announcedRelease } from '../core/contract/meta.ts'
 import {
   addressKey,
   assert,
@@ -166,7 +166,8 @@ class SecondOpinion {
 
   /** Whether the message counts as the report of a crash. The model reads no versions from tags. */
   #hearOfCrash({ node: name, incarnation, from, witness }: Dead): boolean {
-    if (witness === undefined || !releaseOf(this.#core.memberView(name)).witnessesCrashes)
+    const meta = this.#core.memberView(name)?.meta
+    if (witness === undefined || meta === undefined || !announcedRelease(meta).witnessesCrashes)
       return false
     return this.#model.startsCheck({ name, incarnation, from })
   }

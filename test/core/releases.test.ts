@@ -1,10 +1,12 @@
 // The release of a member follows from its tag, and is the same inside and outside the core.
 
 import { expect, test } from 'vitest'
-import { OTHER_PROGRAM, releaseAt, releaseOf } from '../../src/core/base/releases.ts'
+import { OTHER_PROGRAM, releaseAt } from '../../src/core/base/releases.ts'
 import { ipv4 } from '../../src/core/index.ts'
 import { viewOf } from '../../src/core/kernel/port/views.ts'
 import { Member } from '../../src/core/kernel/swim/member.ts'
+import { releaseOf } from '../../src/host/base/member-release.ts'
+import { hearsayMeta } from './hearsay-meta.ts'
 
 test.each([
   [0, []],
@@ -15,6 +17,7 @@ test.each([
 ])('the view of a member of version %i states its release by %j', (version, fields) => {
   const member = new Member('a', ipv4(127, 0, 0, 1, 7946), 0)
   member.release = releaseAt(version)
+  if (version > 0) member.meta = hearsayMeta(String(version))
   const view = viewOf(member)
   const stated = Object.entries(view).flatMap(([name, value]) => (value === true ? name : []))
   expect(stated.sort()).toEqual(fields)

@@ -2,12 +2,12 @@
 // each count that they receive, so none may be sent to them twice. They may send one twice themselves,
 // since they keep it until the answer, and a join starts two transfers.
 
-import { releaseAt } from '../../core/base/releases.ts'
-import { hearsayVersion, type Millis } from '../../core/index.ts'
+import type { Millis } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { Waiting } from '../../host/api/waiting-api.ts'
 import { isTimeout } from '../../host/async/waiting.ts'
+import { releaseOf } from '../../host/base/member-release.ts'
 import { AS_INTERNAL } from '../../host/base/reserved-names.ts'
 import type { HandOver } from '../../host/hand-over/hand-over.ts'
 import { tablesOf } from '../../host/hand-over/tables.ts'
@@ -66,7 +66,7 @@ function newHits({ from, change, atMs }: Arrival, last: Arrival | undefined): nu
 /** Calls `begin` once. Without such a member, the topic would connect all members for nothing. */
 function whenLegacyMemberLives(node: Node, begin: () => void): void {
   const isLegacy = ({ meta }: Member) => {
-    const { keepsLinks, handsOverTables } = releaseAt(hearsayVersion(meta))
+    const { keepsLinks, handsOverTables } = releaseOf({ meta })
     return keepsLinks && !handsOverTables
   }
   const hasEarlier = tablesOf(node).host.roster.earlierReleases.size > 0

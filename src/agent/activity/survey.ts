@@ -2,12 +2,11 @@
 // histories of scheduled jobs in them.
 
 import * as v from 'valibot'
-import { releaseAt } from '../../core/base/releases.ts'
-import { hearsayVersion } from '../../core/index.ts'
 import { activityOf, REPORT_REQUEST } from '../../host/activity/activity.ts'
 import { isFailing } from '../../host/activity/jobs.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { Waiting } from '../../host/api/waiting-api.ts'
+import { releaseOf } from '../../host/base/member-release.ts'
 import { type Survey, sentReport } from '../http/activity-shapes.ts'
 
 /** Each question needs a connection. */
@@ -27,8 +26,9 @@ export async function surveyOf(node: Node, prefix: string, waiting: Waiting): Pr
   if (activity !== undefined) add(node.name, activity.report(prefix))
   const asked: string[] = []
   const others = node.members({ status: ['alive', 'suspect'] }).filter(({ self }) => !self)
-  for (const { name, meta } of others.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    if (!releaseAt(hearsayVersion(meta)).reportsActivity) survey.cannotSay.push(name)
+  for (const member of others.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    const { name } = member
+    if (!releaseOf(member).reportsActivity) survey.cannotSay.push(name)
     else if (asked.length < ASKED_MAX) asked.push(name)
     else survey.notAsked.push(name)
   }

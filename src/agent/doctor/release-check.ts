@@ -1,8 +1,8 @@
 // Finds earlier releases: those of members beside the agent, and that of the agent beside the command.
 
 import { releaseAt, VERSION } from '../../core/base/releases.ts'
-import { hearsayVersion } from '../../core/index.ts'
 import type { Member } from '../../host/api/event-api.ts'
+import { releaseOf } from '../../host/base/member-release.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, visible } from '../terminal/text.ts'
 import { note } from './findings.ts'
@@ -74,10 +74,10 @@ export function checkMemberReleases({
   readonly self: Member
   readonly members: readonly Member[]
 }): readonly Finding[] {
-  const current = hearsayVersion(self.meta)
+  const current = releaseOf(self).version
   const earlier = members
     .filter(({ status }) => status !== 'left' && status !== 'failed')
-    .map(({ name, meta }) => ({ name: visible(name), version: hearsayVersion(meta) }))
+    .map((member) => ({ name: visible(member.name), version: releaseOf(member).version }))
     .filter(({ version }) => version > 0 && version < current)
   if (earlier.length === 0) return []
   const versions = [...new Set(earlier.map(({ version }) => version))].sort((a, b) => a - b)

@@ -123,13 +123,6 @@ type Since = typeof SINCE
 /** One release with its capabilities. All members of a release share one such object. */
 export type Release = { readonly [Name in keyof Since]: boolean } & { readonly version: number }
 
-/** The capabilities that a `MemberView` shows. Its fields do not tell later releases from 0.4. */
-export type ViewedRelease = {
-  readonly [Name in keyof Since as Since[Name] extends '0.5' | '0.6' | '0.7' | '0.9'
-    ? never
-    : Name]: boolean
-}
-
 function makeRelease(version: number): Release {
   const entries = Object.entries(SINCE).map(([name, since]) => [name, version >= VERSION[since]])
   return { version, ...Object.fromEntries(entries) }
@@ -149,21 +142,4 @@ export const OTHER_PROGRAM = releaseAt(0)
 /** The earlier of two releases, and so the capabilities that both have. */
 export function earlierOf(one: Release, other: Release): Release {
   return other.version < one.version ? other : one
-}
-
-/** The public fields by which a `MemberView` states its release. */
-interface ReleaseFields {
-  readonly hearsay: boolean
-  readonly linkable?: boolean
-  readonly speaksV8?: boolean
-  readonly speaksV9?: boolean
-}
-
-/** The release of a member outside the core. An unknown member has no capabilities. */
-export function releaseOf(view: ReleaseFields | undefined): ViewedRelease {
-  if (view === undefined) return OTHER_PROGRAM
-  if (view.speaksV9) return releaseAt(VERSION['0.4'])
-  if (view.speaksV8) return releaseAt(VERSION['0.3'])
-  if (view.linkable) return releaseAt(VERSION['0.2'])
-  return view.hearsay ? releaseAt(VERSION['0.1']) : OTHER_PROGRAM
 }

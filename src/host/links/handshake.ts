@@ -6,7 +6,7 @@
 // session. If both sides say hello at once, each would drop its stream for the other's. The earlier name
 // prevails. A dial that has not connected gives way, since it may never connect.
 
-import type { ViewedRelease } from '../../core/base/releases.ts'
+import type { Release } from '../../core/base/releases.ts'
 import { connectMs, type OwnLag, silenceMs } from '../../core/base/waits.ts'
 import { type Address, concat, equalBytes, type Millis, type StreamId } from '../../core/index.ts'
 import {
@@ -32,7 +32,7 @@ export interface HandshakeParts {
   readonly clock: Clock
   readonly paths: OwnLag
   readonly transport: Dialler
-  readonly releaseOf: (name: string) => ViewedRelease
+  readonly releaseOf: (name: string) => Release
   readonly wire: WireSettings
   readonly session: () => Session
   /** For how long this process has run without forgetting a session. */

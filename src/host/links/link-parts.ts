@@ -1,6 +1,6 @@
 // What a link needs from its node, and what the node gets from it.
 
-import type { ViewedRelease } from '../../core/base/releases.ts'
+import type { Release } from '../../core/base/releases.ts'
 import type { Address, Millis, StreamId } from '../../core/index.ts'
 import type { WireSettings } from '../../core/wire/index.ts'
 import type { Clock } from '../base/clock.ts'
@@ -32,7 +32,7 @@ export interface LinkParts extends Omit<LinkUser, 'pathChanged' | 'waitedFor'> {
   readonly selfName: string
   readonly clock: Clock
   readonly transport: Transport
-  readonly releaseOf: (name: string) => ViewedRelease
+  readonly releaseOf: (name: string) => Release
   readonly wire: WireSettings
   readonly limits: MessageLimits
   /** How long messages wait for a connection. */

@@ -2,12 +2,12 @@
 // does not show that the addresses that members advertise lead anywhere.
 
 import { backOffMs } from '../../core/base/back-off.ts'
-import { releaseOf } from '../../core/base/releases.ts'
 import type { Config, MemberView, Reads } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Commands } from '../async/commands.ts'
 import { adviceBetween } from '../base/address-families.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import { releaseOf } from '../base/member-release.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 
 interface FirstContactParts {

@@ -22,6 +22,7 @@ import type { Waiting } from '../api/waiting-api.ts'
 import type { Commands } from '../async/commands.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
+import { releaseOf } from '../base/member-release.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { reasonOf } from '../links/errors.ts'
 import type { ResolveSeeds } from './resolver.ts'
@@ -153,7 +154,7 @@ export class Founding implements Part {
     const members = machine
       .memberViews()
       .filter(({ name, status }) => status === 'alive' && name !== config.name)
-    if (members.some(({ linkable }) => !linkable)) return this.#end()
+    if (members.some((member) => !releaseOf(member).keepsLinks)) return this.#end()
     new Random(clock.seed()).shuffle(members)
     for (const { name } of members.slice(0, ASKED_MEMBERS))
       requests.ask(name, REQUEST, EMPTY, { timeoutMs: PAUSE_MS_MAX }).then(

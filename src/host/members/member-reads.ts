@@ -9,6 +9,7 @@ import {
 } from '../../core/index.ts'
 import type { Member, MemberFilter, Why } from '../api/event-api.ts'
 import type { Clock } from '../base/clock.ts'
+import { releaseOf } from '../base/member-release.ts'
 import type { Links } from '../links/links.ts'
 import { mergedEvidence } from './merged-evidence.ts'
 import type { OwnView } from './reports.ts'
@@ -109,7 +110,7 @@ export class Reader {
   withoutLinks(): readonly string[] {
     return this.#reads
       .memberViews()
-      .filter(({ status, hearsay, linkable }) => status === 'alive' && hearsay && linkable !== true)
+      .filter((one) => one.status === 'alive' && one.hearsay && !releaseOf(one).keepsLinks)
       .map(({ name }) => name)
   }
 

@@ -6,6 +6,7 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { type Settle, settleWithin } from '../async/waiting.ts'
 import type { Budget } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
+import { releaseOf } from '../base/member-release.ts'
 import { notTaken } from '../links/errors.ts'
 import { type MessageLimits, tableBudget } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
@@ -114,7 +115,7 @@ export class Sender {
     const living: MemberFilter = { status: ['alive', 'suspect'], ...filter }
     return this.#parts
       .members()
-      .filter((view) => view.linkable === true && passes(view, living))
+      .filter((view) => releaseOf(view).keepsLinks && passes(view, living))
       .map(({ name }) => name)
   }
 

@@ -4,13 +4,13 @@
 // Earlier releases keep those notes, and drop the record. Beside them, the row therefore also goes to the
 // three nearest members that keep records.
 
-import { releaseAt } from '../../core/base/releases.ts'
-import { hearsayVersion, type MemberView, type Millis } from '../../core/index.ts'
+import type { MemberView, Millis } from '../../core/index.ts'
 import { type HistoryReads, isFailing, type NamedHistory } from '../activity/jobs.ts'
 import { NAMES_MAX, patternOf } from '../activity/rows.ts'
 import type { JobHistory } from '../api/history-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { wait } from '../async/waiting.ts'
+import { releaseOf } from '../base/member-release.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkOptions } from '../base/option-names.ts'
 import { warnOnce } from '../base/warning-limit.ts'
@@ -121,7 +121,7 @@ export class Histories implements HistoryReads {
   // ---- keepers ----------------------------------------------------------------------------
 
   memberChanged(member: MemberView): void {
-    const isEarlier = mayKeep(member) && !releaseAt(hearsayVersion(member.meta)).keepsJobHistory
+    const isEarlier = mayKeep(member) && !releaseOf(member).keepsJobHistory
     if (isEarlier === this.#earlier.has(member.name)) return
     if (isEarlier) this.#earlier.add(member.name)
     else this.#earlier.delete(member.name)

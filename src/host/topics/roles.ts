@@ -5,9 +5,9 @@
 // Invariant: a run of a process only adds marks. So a member that has lost one has restarted, even if
 // it was back too quickly to count as failed. See docs/internals/topics.md.
 
-import { releaseOf } from '../../core/base/releases.ts'
 import { MARK, type MemberView } from '../../core/index.ts'
 import type { Commands } from '../async/commands.ts'
+import { releaseOf } from '../base/member-release.ts'
 
 type Role = keyof typeof MARK
 
@@ -65,7 +65,7 @@ function isEarlierRelease(view: MemberView): boolean {
 
 /** An earlier release has no marks, so it may publish at any time if it has links. */
 function wantsLists(view: MemberView): boolean {
-  if (isEarlierRelease(view)) return view.linkable === true
+  if (isEarlierRelease(view)) return releaseOf(view).keepsLinks
   return view.marks?.includes(MARK.wantsLists) === true
 }
 

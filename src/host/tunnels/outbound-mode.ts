@@ -4,12 +4,12 @@
 // seconds. So any missed ping leads to a ping in every tunnel, and silence to a spare tunnel. The spare
 // replaces the old one only if it opens and answers a ping first, since a paused member serves both at once.
 
-import { releaseOf } from '../../core/base/releases.ts'
 import type { Address, Command, Config, MemberView, Millis, Reads } from '../../core/index.ts'
 import { META_BYTES_MAX } from '../../core/wire/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import { differInFamily, FAMILY_ADVICE } from '../base/address-families.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import { releaseOf } from '../base/member-release.ts'
 import { payloadBytes } from '../base/payload.ts'
 import { warnOnce } from '../base/warning-limit.ts'
 import type { Tunnel } from './tunnel.ts'

@@ -8,10 +8,10 @@
 // A node with a busy event loop may read fewer datagrams than arrive (backlog.ts), while one read of a tunnel takes
 // hundreds of packets. It sends a packet through a tunnel to a sender, who then uses that tunnel until it ends.
 
-import { releaseOf } from '../../core/base/releases.ts'
 import type { Address, Config, MemberView, Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Clock } from '../base/clock.ts'
+import { releaseOf } from '../base/member-release.ts'
 import type { Transport } from '../base/transport.ts'
 import type { Backlog } from './backlog.ts'
 import { TcpRoutes } from './tcp-routes.ts'

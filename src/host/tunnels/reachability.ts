@@ -8,7 +8,6 @@
 
 import { isLoopbackHost } from '../../core/base/address.ts'
 import { BoundedMap } from '../../core/base/bounded-map.ts'
-import { releaseOf } from '../../core/base/releases.ts'
 import { isDialled } from '../../core/base/stream-ids.ts'
 import {
   type Address,
@@ -20,6 +19,7 @@ import {
   type StreamId,
 } from '../../core/index.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import { releaseOf } from '../base/member-release.ts'
 import { payloadBytes } from '../base/payload.ts'
 import type { StreamInput } from '../base/transport.ts'
 import type { Tunnel } from './tunnel.ts'

@@ -1,8 +1,8 @@
 // Knows which addresses accept tunnels. It reads the member table only when it is asked after a change,
 // so it costs nothing while UDP works.
 
-import { releaseOf } from '../../core/base/releases.ts'
 import type { Address, AddressKey, MemberView, Reads } from '../../core/index.ts'
+import { releaseOf } from '../base/member-release.ts'
 
 export class TunnelPeers {
   readonly #machine: Reads

@@ -5,6 +5,7 @@ import { ipv4, type JoinTarget, type Outcome } from '../../../src/core/index.ts'
 import type { Resolved } from '../../../src/host/members/resolver.ts'
 import { Joining } from '../../../src/host/members/seed-joiner.ts'
 import { ManualClock } from '../../../src/testing/manual-clock.ts'
+import { hearsayMeta } from '../../core/hearsay-meta.ts'
 import { answering, FakeMachine, row } from '../fake-machine.ts'
 import { joined, loggerInto, settled, start, telling, there } from '../fake-node.ts'
 
@@ -126,7 +127,7 @@ describe('seeds', () => {
     const machine = answering(({ kind }) =>
       kind === 'seeds' ? { kind: 'joined', reached: [], failures } : undefined,
     )
-    machine.rows.push({ ...row('a'), address: there, linkable: true })
+    machine.rows.push({ ...row('a'), address: there, meta: hearsayMeta('7') })
     const { node, clock } = seeded(machine)
     let count = 0
     void node.once('job', () => count++)

@@ -5,6 +5,7 @@ import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { MemberView, Millis } from '../../../core/index.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
 import type { Clock } from '../../base/clock.ts'
+import { releaseOf } from '../../base/member-release.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
 import type { Paths } from '../../links/paths.ts'
 import { passes } from '../../members/snapshots.ts'
@@ -155,8 +156,9 @@ export class Providers {
 /** Most members have the same filter, so the test reads each filter once. */
 function testFor(name: string): (view: MemberView) => boolean {
   const verdictByFilter = new Map<string, boolean>()
-  return ({ linkable, offers }) => {
-    if (offers === undefined || isInternal(name)) return linkable === true
+  return (view) => {
+    const { offers } = view
+    if (offers === undefined || isInternal(name)) return releaseOf(view).keepsLinks
     if (!verdictByFilter.has(offers)) verdictByFilter.set(offers, mayContain(offers, name))
     return verdictByFilter.get(offers) === true
   }
