@@ -77,11 +77,11 @@ async function firstOf(
   bySystem: Promise<readonly string[]>,
   systemTimeoutMs: number,
 ): Promise<readonly string[]> {
-  const patient = byDns.catch(async () => {
+  const withFallback = byDns.catch(async () => {
     const found = await Promise.race([bySystem.catch(() => []), emptyAfter(systemTimeoutMs)])
     return found.length > 0 ? found : await byDns
   })
-  return await Promise.race([patient, bySystem.catch(() => patient)])
+  return await Promise.race([withFallback, bySystem.catch(() => withFallback)])
 }
 
 function emptyAfter(ms: number): Promise<readonly string[]> {

@@ -36,8 +36,8 @@ export function transportContract(make: () => Promise<TransportPair>): readonly 
     name,
     run: async () => {
       const pair = await make()
-      const a = new Inbox(pair.a)
-      const b = new Inbox(pair.b)
+      const a = new ReportedInputs(pair.a)
+      const b = new ReportedInputs(pair.b)
       try {
         await run({ a, b, nobody: pair.nobody })
       } finally {
@@ -48,8 +48,8 @@ export function transportContract(make: () => Promise<TransportPair>): readonly 
 }
 
 interface Bench {
-  readonly a: Inbox
-  readonly b: Inbox
+  readonly a: ReportedInputs
+  readonly b: ReportedInputs
   readonly nobody: Address
 }
 
@@ -57,7 +57,7 @@ type Kind = TransportInput['kind']
 type InputOf<K extends Kind> = Extract<Input, { kind: K }>
 
 /** A transport with all its inputs so far, and ways to wait for more. */
-class Inbox {
+class ReportedInputs {
   readonly transport: Transport
   readonly inputs: TransportInput[] = []
   /** True while a test is inside a method of the transport. */

@@ -1,7 +1,7 @@
 // An overloaded handler whose caller runs release 0.5.0.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { Overload } from '../../src/host/messages/requests/overload.ts'
+import { LoadShedder } from '../../src/host/messages/requests/load-shedder.ts'
 import { createNode } from '../../src/index.ts'
 import { distOf } from './support/builds.ts'
 import { ReleaseMember } from './support/earlier-release.ts'
@@ -11,7 +11,7 @@ import { until } from './support/waiting.ts'
 const FAMILY = 171
 
 test('an earlier release gets a timeout from an overloaded handler, and no failure', async () => {
-  using _ = vi.spyOn(Overload.prototype, 'refuses').mockReturnValue(true)
+  using _ = vi.spyOn(LoadShedder.prototype, 'refuses').mockReturnValue(true)
   const [join, bind] = [`${loopback(FAMILY, 1)}:7946`, `${loopback(FAMILY, 2)}:7946`]
   await using node = await createNode({ name: 'new', label: 'load', bind: join, logger: false })
   node.onRequest('work', () => 'done')

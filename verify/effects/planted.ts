@@ -31,7 +31,7 @@ const PLANTS: readonly Plant[] = [
   {
     name: 'earlier-shedding',
     scene: 'shed-request',
-    file: 'host/messages/requests/overload.ts',
+    file: 'host/messages/requests/load-shedder.ts',
     find: 'const FILL_SHARE = 0.8',
     replace: 'const FILL_SHARE = 0.6',
   },

@@ -207,7 +207,7 @@ const rows: readonly Row[] = [
     },
     defect: 'does not report messages from before a session',
     aim: 'delivery',
-    file: 'host/topics/inbox.ts',
+    file: 'host/topics/sequencer.ts',
     find: 'gaps.report([topic], atMs)',
     replace: '',
   },

@@ -69,13 +69,13 @@ export class Suspects {
   }
 
   /** The first check is short, since questions wait for it if the host is lost. */
-  async #accepts(name: string, isPatient: boolean): Promise<boolean> {
+  async #accepts(name: string, hasNoLimit: boolean): Promise<boolean> {
     const { clock, paths } = this.#host
     let hasOpened = false
     const checking = new Promise<boolean>((resolve) => paths.check(name, resolve)).then(
       (accepts) => (hasOpened = accepts),
     )
-    await waitAtMost(clock, isPatient ? {} : { timeoutMs: paths.lateAfterMs(name) }, checking)
+    await waitAtMost(clock, hasNoLimit ? {} : { timeoutMs: paths.lateAfterMs(name) }, checking)
     // After a block of this process, the timer rings before the answer is read.
     await nextIteration(clock)
     return hasOpened

@@ -2,7 +2,7 @@
 // among the receivers of events, since Serf agents and release 0.1 get events by gossip alone.
 
 import { earlierOf, OTHER_PROGRAM, type Release } from '../base/releases.ts'
-import { type BacklogLimits, GOSSIP_LIMITS } from '../kernel/tables/backlog.ts'
+import { type BacklogLimits, GOSSIP_LIMITS } from '../kernel/tables/own-broadcasts.ts'
 import type { EventParts } from './event-parts.ts'
 
 /** The limits of gossip if digests bring events to every member, which costs less in a burst. */

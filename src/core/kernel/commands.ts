@@ -28,7 +28,7 @@ import { aliveMessage, pingMessage, viewOf } from './port/views.ts'
 import { askCase } from './queries/evidence-queries.ts'
 import { askKeys } from './queries/key-queries.ts'
 import { askViews } from './queries/view-queries.ts'
-import { OWN_WAITING_MAX } from './tables/backlog.ts'
+import { OWN_WAITING_MAX } from './tables/own-broadcasts.ts'
 import { gossipRaw } from './user-messages.ts'
 
 const FULL: Outcome = { kind: 'full', maxWaiting: OWN_WAITING_MAX }

@@ -29,7 +29,7 @@ import { interruptPull } from './tasks.ts'
 
 type Uses = Exclude<Group, 'ring'>
 
-const PATIENCE = 3
+const USUAL_TIMES_MAX = 3
 
 /** Fetches what this node lacks in some sixteenths of the space. False if it cannot begin now. */
 export function startPull(
@@ -68,7 +68,7 @@ function askForChunk(parts: PullParts<Uses>, name: string): void {
   const resume = pulls.resume(name, parts.now)
   const payload = encodePull({ name: parts.config.name, mask: pull.mask, records, resume })
   parts.counters.add('state_pulls_total')
-  const [startMs, withinMs] = [parts.now, patienceMs(parts)]
+  const [startMs, withinMs] = [parts.now, pullLimitMs(parts)]
   const ended = (answer: StreamMessage | undefined) => {
     pulls.slowestMs.note(parts.now - startMs, parts.now)
     if (answer !== undefined) return receiveChunk(parts, name, answer)
@@ -80,9 +80,9 @@ function askForChunk(parts: PullParts<Uses>, name: string): void {
 }
 
 /** A pull from a lost host is one of only two that may run. So it ends soon, unless recent ones were slow too. */
-function patienceMs({ config, state, now }: StateFacts<'pull'>): number {
+function pullLimitMs({ config, state, now }: StateFacts<'pull'>): number {
   const usualMs = Math.max(config.probeTimeoutMs, state.pulls.slowestMs.at(now))
-  return Math.min(config.tcpTimeoutMs, PATIENCE * usualMs)
+  return Math.min(config.tcpTimeoutMs, USUAL_TIMES_MAX * usualMs)
 }
 
 /** Whether a full sync is going to fetch the rest anyway, or another one has finished first. */

@@ -43,7 +43,7 @@ export function noteVersions(parts: LocalParts<Uses>, hash: FeedHash, theirs: He
   const ours = heldAt(parts, hash, theirs.generation)
   if ((theirs.ranges.at(-1)?.upTo ?? theirs.base) <= ours.base) return
   state.missing.note(hash, ours, theirs, now, name)
-  expectTask(parts, 'want', now + state.missing.patienceMs(now))
+  expectTask(parts, 'want', now + state.missing.holeWaitMs(now))
 }
 
 /** Notes a gap below a received delta, and how late it is. Returns the members known to hold it. */

@@ -10,7 +10,7 @@ import { compareHashes } from './feed-hash.ts'
 import { type Held, holds } from './rumor-pool.ts'
 
 /** The shortest wait for a late write, and the longest lateness that counts. */
-const PATIENCE_MIN_MS = 3
+const HOLE_WAIT_MS_MIN = 3
 const LATE_MAX_MS = 1000
 /** The highest lateness fades with time, and with each later write: one in a thousand must not delay all requests. */
 const LATE_HALF_LIFE_MS = 5000
@@ -69,8 +69,8 @@ export class MissingWrites {
   }
 
   /** How long a new hole waits. While writes get lost, a needless request is the smaller harm. */
-  patienceMs(nowMs: number): number {
-    return PATIENCE_MIN_MS + (this.isLossy(nowMs) ? 0.5 : 1.5) * this.#lateMs(nowMs)
+  holeWaitMs(nowMs: number): number {
+    return HOLE_WAIT_MS_MIN + (this.isLossy(nowMs) ? 0.5 : 1.5) * this.#lateMs(nowMs)
   }
 
   /** Records that a feed has the versions of `theirs`. `name` is the member that holds them, if known. */
@@ -132,14 +132,14 @@ export class MissingWrites {
     backlogMs = 0,
     graceMs = 0,
   ): number {
-    const patienceMs = this.patienceMs(nowMs)
+    const holeWaitMs = this.holeWaitMs(nowMs)
     let nextMs = Number.POSITIVE_INFINITY
     for (const [key, lack] of this.#lackByHash) {
       const ours = heldAt(lack.hash, lack.generation)
       lack.holes = lack.holes.filter((hole) => {
         const ranges = lackingIn(ours, hole)
         const isOpen = ranges.length > 0 && hole.tries < TRIES_MAX
-        const dueMs = () => (hole.dueMs ?? hole.sinceMs + patienceMs) + backlogMs
+        const dueMs = () => (hole.dueMs ?? hole.sinceMs + holeWaitMs) + backlogMs
         if (isOpen && dueMs() <= nowMs) askFor(lack, hole, ranges, ask, nowMs)
         const untilMs = isOpen ? dueMs() : this.#close(hole, nowMs, graceMs)
         if (untilMs > nowMs) nextMs = Math.min(nextMs, untilMs)
@@ -183,7 +183,7 @@ function askFor(lack: Lack, hole: Hole, ranges: readonly VersionRange[], ask: As
   hole.lacking = lacking
   const holders = holdersIn(lack, { above: hole.upTo - 1, upTo: hole.upTo })
   const rttMs = ask({ hash, generation, ranges }, holders, hole.tries)
-  hole.dueMs = nowMs + 1.5 * rttMs + PATIENCE_MIN_MS * 2 ** hole.tries++
+  hole.dueMs = nowMs + 1.5 * rttMs + HOLE_WAIT_MS_MIN * 2 ** hole.tries++
 }
 
 function holdersIn(lack: Lack | undefined, range: VersionRange): readonly string[] {

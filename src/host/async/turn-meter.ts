@@ -6,12 +6,12 @@
 //   turn         the time between two slices, in which the application runs
 //   rest         the pause: queues with a backlog get no slices, so that open listeners can end
 //   quiet turn   a turn without open listeners or other slices, which is therefore the application's own
-//   patience     how long a rest waits for quiet turns, unless the open listeners are about to end
+//   quiet limit  how long a rest waits for quiet turns, unless the open listeners are about to end
 //
 // Example: the application's turns take 30 ms. A slice of 50 ms begins listeners that work for 150 ms after an
 // `await`, so the next turn seems to take 180 ms. The queues rest, the listeners end, and three quiet turns take
 // 30 ms each. So slice.ts shares 4 × 30 = 120 ms between a slice and its listeners, instead of allowing a slice of
-// 500 ms. If one listener stays open, no turn is quiet. The rest then ends with its patience, which is 6 × 180 ms but at
+// 500 ms. If one listener stays open, no turn is quiet. The rest then ends at its quiet limit, which is 6 × 180 ms but at
 // most 1000 ms, and its last turn counts.
 
 import type { Millis } from '../../core/index.ts'
@@ -19,8 +19,8 @@ import type { Clock } from '../base/clock.ts'
 
 const REST_MS_MAX = 3000
 /** Some listeners wait for long. So a rest ends after so many turns, unless as many more would see all of them end. */
-const PATIENT_TURNS = 6
-const PATIENT_MS_MAX = 1000
+const QUIET_LIMIT_TURNS = 6
+const QUIET_LIMIT_MS_MAX = 1000
 /** Beside async listeners. The first may still read the burst, and the longer of the others counts. */
 const QUIET_TURNS = 3
 /** A measurement ends this long, plus some turns, after the backlog has ended or turns took twice as long. */
@@ -44,7 +44,7 @@ interface Rest {
   /** The slice that measures. */
   readonly leader: object
   readonly sinceMs: Millis
-  readonly patienceMs: Millis
+  readonly quietLimitMs: Millis
   readonly turnsNeeded: number
   readonly quietTurnsMs: Millis[]
   /** The open calls before the present turn. */
@@ -92,11 +92,11 @@ export class TurnMeter {
       if (!this.#isDoubted) this.#confirm(endMs)
     } else if (rest === undefined) {
       const turnsNeeded = turn.goesOn ? QUIET_TURNS : 1
-      const patienceMs = Math.min(PATIENT_TURNS * usualMs, PATIENT_MS_MAX)
+      const quietLimitMs = Math.min(QUIET_LIMIT_TURNS * usualMs, QUIET_LIMIT_MS_MAX)
       this.#rest = {
         leader: slice,
         sinceMs: endMs,
-        patienceMs,
+        quietLimitMs,
         turnsNeeded,
         quietTurnsMs: [],
         ...present,
@@ -122,8 +122,8 @@ export class TurnMeter {
     const { calls, quietTurnsMs, sinceMs, turnsNeeded } = rest
     if (rest.isQuiet) quietTurnsMs.push(tookMs)
     const { count } = this.#calls
-    const endSoon = count < PATIENT_TURNS * (calls - count)
-    const limitMs = endSoon ? REST_MS_MAX : rest.patienceMs
+    const endSoon = count < QUIET_LIMIT_TURNS * (calls - count)
+    const limitMs = endSoon ? REST_MS_MAX : rest.quietLimitMs
     if (quietTurnsMs.length >= turnsNeeded || endMs - sinceMs >= limitMs)
       this.endRest(endMs, Math.max(tookMs, ...quietTurnsMs.slice(1)))
   }

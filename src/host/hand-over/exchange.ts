@@ -31,7 +31,7 @@ interface Transfer {
 
 /** A timeout that ends later than this shows that this process was busy itself. */
 const LATE_MS = 100
-const PATIENCE = 5
+const BUSY_TIMEOUTS = 5
 
 /**
  * Returns the status of the member; undefined if it is gone. Among many members, a busy process waits
@@ -56,9 +56,12 @@ export async function exchange<Row extends Placed>(
     // Rows must not arrive long after this node has sent them elsewhere, so they get a second request.
     const status = await exchangeOnce(host, table, transfer)
     if (status?.keeper.state !== 'silent' || !wasBusy()) return status
-    return await exchangeOnce(host, table, { ...transfer, timeoutMs: PATIENCE * timeoutMs })
+    return await exchangeOnce(host, table, { ...transfer, timeoutMs: BUSY_TIMEOUTS * timeoutMs })
   }
-  const asking = exchangeOnce(host, table, { ...transfer, timeoutMs: (PATIENCE + 1) * timeoutMs })
+  const asking = exchangeOnce(host, table, {
+    ...transfer,
+    timeoutMs: (BUSY_TIMEOUTS + 1) * timeoutMs,
+  })
   const hasEnded = await waitAtMost(
     clock,
     { timeoutMs },

@@ -105,7 +105,7 @@ export class Sender {
 
   /** An earlier release would refuse a message with headers, so it gets the message alone. */
   #readableBy(member: string, message: Outbound): Outbound {
-    if (!hasHeaders(message.head) || !this.#parts.links.isEarlierRelease(member)) return message
+    if (!hasHeaders(message.head) || !this.#parts.links.lacksHeaders(member)) return message
     this.#parts.warnings.warn('headers', { member })
     return { ...message, head: withoutHeaders(message.head) }
   }

@@ -35,7 +35,7 @@ const CONFIRM_MS = 50
 /** After `busy`, the winner gets this time to end its vote. */
 const UNDECIDED_MS = 2000
 /** Meanwhile, each search waits this long for late members, beyond their usual time. */
-const PATIENCE_MS = 500
+const LATE_VOTERS_MS = 500
 
 interface Finding {
   readonly holder?: string
@@ -106,13 +106,13 @@ export class Holders {
     return found.holder
   }
 
-  /** During its patience, a key counts as free only when all voters have answered, and their word only if most have, and agree. */
+  /** While it waits for late voters, a key counts as free only when all voters have answered, and their word only if most have, and agree. */
   #find(call: Call, latestMs: Millis, settle: Settle<Finding>): () => void {
     const { clock, paths } = this.#leases.host
     const groups = keysOf(call.name).flatMap((key) => this.#panelsOf(key))
     const usualMs = Math.max(0, ...groups.flat().map((member) => paths.lateAfterMs(member)))
     // A signal may be a time limit that `latestMs` does not cover.
-    const untilMs = Math.min(latestMs, clock.now() + (call.signal ? 0 : usualMs) + PATIENCE_MS)
+    const untilMs = Math.min(latestMs, clock.now() + (call.signal ? 0 : usualMs) + LATE_VOTERS_MS)
     const [asked, answers] = [new Set<string>(), new Map<string, Answer>()]
     let [open, dueMs, isOver] = [0, Number.POSITIVE_INFINITY, false]
     const isHeard = (voters: readonly string[]) =>

@@ -95,12 +95,12 @@ function searchOf(
   { left, onCompare }: Pick<SearchTerms, 'left' | 'onCompare'>,
   isRequired: boolean,
 ): Search {
-  const patienceMs = isRequired ? Math.min(SOUGHT_MS, (left().timeoutMs ?? 0) / 2) : 0
+  const soughtMs = isRequired ? Math.min(SOUGHT_MS, (left().timeoutMs ?? 0) / 2) : 0
   return new Search(parts, {
     left,
     onCompare,
     peers: () => reachablePeers(parts),
-    patientUntilMs: parts.clock.now() + patienceMs,
+    soughtUntilMs: parts.clock.now() + soughtMs,
     whyEnded: parts.whyEnded,
   })
 }

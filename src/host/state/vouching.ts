@@ -34,7 +34,7 @@ export interface SearchTerms {
   /** The rest of the caller's time, and its signal. */
   readonly left: () => Waiting
   /** Until then, the search waits for a cluster that may be about to find a new seed. */
-  readonly patientUntilMs: Millis
+  readonly soughtUntilMs: Millis
   /** Called after the start of each comparison. */
   readonly onCompare: () => void
   /** Why this node has ended; undefined while it runs. */
@@ -186,7 +186,7 @@ export class Search {
     this.#random.shuffle(idle)
     idle.sort(([, one], [, other]) => one.round - other.round)
     const isWidening = this.#rounds < HURRIED_ROUNDS && idle[0]?.[1].round === 0
-    const mayWait = this.#parts.clock.now() < this.#terms.patientUntilMs && this.#isSought()
+    const mayWait = this.#parts.clock.now() < this.#terms.soughtUntilMs && this.#isSought()
     if (!isWidening && !mayWait && compared === 0) void this.#compareWithAll()
     // An answer of `sought` holds the search up, so it must not grow old.
     const seeds = isWidening ? [] : idle.filter(([, { answer }]) => answer === 'sought')

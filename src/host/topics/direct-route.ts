@@ -133,8 +133,7 @@ export class DirectRoute {
   isHinted(name: string, topic: string): boolean {
     const { isClusterSmall, memberView, peers, roles } = this.#parts
     // In a large cluster, a subscription without receipts has no hint.
-    if (roles.onEarlierRelease.has(name) || (peers.lapsed.has(name) && !isClusterSmall()))
-      return true
+    if (roles.withoutRoles.has(name) || (peers.lapsed.has(name) && !isClusterSmall())) return true
     // Without a filter, the tags of the member leave no room for one.
     const filter = filterOfTopics(memberView(name))
     return filter === undefined || hintsAt(filter, topic)

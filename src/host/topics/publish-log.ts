@@ -5,8 +5,8 @@ import type { Clock } from '../base/clock.ts'
 import type { Outbound } from '../messages/backlogs.ts'
 import type { BodyCopy } from './body-copy.ts'
 import type { Linked } from './chain.ts'
-import { MISSING_MS } from './inbox.ts'
 import type { Sequence } from './sequence.ts'
+import { MISSING_MS } from './sequencer.ts'
 import type { Position } from './update.ts'
 
 /** The last message of a topic on each route. Serial 0 stands for none. */

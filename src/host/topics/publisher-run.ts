@@ -1,4 +1,4 @@
-// One run of a publishing process, as a subscriber sees it. A later message reveals a lost one (inbox.ts),
+// One run of a publishing process, as a subscriber sees it. A later message reveals a lost one (sequencer.ts),
 // but nothing reveals the loss of the last ones. This file decides when those may be lost, and reports a gap.
 //
 //   open         It may send more on some route: from the first contact until its flag `last` on that route.
@@ -14,12 +14,12 @@ import { NEVER } from '../base/deadline.ts'
 import type { Links } from '../links/links.ts'
 import type { EndReason } from '../links/session.ts'
 import type { Verdict } from '../links/verdict.ts'
-import { type Arrival, Inbox, type InboxParts } from './inbox.ts'
+import { type Arrival, Sequencer, type SequencerParts } from './sequencer.ts'
 import type { Update } from './update.ts'
 
 const INTERRUPTED_MS = 30_000
 
-export interface PublisherRunParts extends InboxParts {
+export interface PublisherRunParts extends SequencerParts {
   readonly selfName: string
   readonly links: Links
 }
@@ -35,7 +35,7 @@ interface Interruption {
 
 export class PublisherRun {
   readonly id: number
-  readonly inbox: Inbox
+  readonly sequencer: Sequencer
   /** A member may want lists without ever publishing. Its end is no gap. */
   hasPublished = false
   /** Direct messages have arrived since this was last cleared. */
@@ -53,7 +53,7 @@ export class PublisherRun {
     this.#parts = parts
     this.#member = member
     this.id = id
-    this.inbox = new Inbox(parts)
+    this.sequencer = new Sequencer(parts)
   }
 
   get hasIntactSession(): boolean {
@@ -71,8 +71,8 @@ export class PublisherRun {
     }
     // Two leaves cannot connect, so the direct predecessor will never come. Release 0.4 does not report that loss.
     if (sequence.isSwitch && byTree && !this.#parts.links.canReach(this.#member))
-      this.inbox.reportIfMissing([topic, sequence.previous, 0, false])
-    return this.inbox.receive(arrival)
+      this.sequencer.reportIfMissing([topic, sequence.previous, 0, false])
+    return this.sequencer.receive(arrival)
   }
 
   batchArrived(isLast: boolean): void {
@@ -91,7 +91,7 @@ export class PublisherRun {
     if (last && !this.#owesPositions) this.#openRoutes.delete('direct')
     for (const position of positions) {
       this.hasPublished = true
-      if (this.#parts.channels.hasListener(position[0])) this.inbox.reportIfMissing(position)
+      if (this.#parts.channels.hasListener(position[0])) this.sequencer.reportIfMissing(position)
     }
   }
 
@@ -106,12 +106,12 @@ export class PublisherRun {
     for (const [topic, serial, sentAgeMs, byTree] of positions) {
       if (!channels.hasListener(topic)) continue
       const position = [topic, serial, sentAgeMs + ageMs, byTree] as const
-      if (lacksDirectMessages && !byTree) this.inbox.reportIfMissing(position)
-      else this.inbox.skipIfBeforeSubscription(position)
+      if (lacksDirectMessages && !byTree) this.sequencer.reportIfMissing(position)
+      else this.sequencer.skipIfBeforeSubscription(position)
     }
   }
 
-  /** The run has answered our whole list, so the inbox has reported each direct message that it lacks. */
+  /** The run has answered our whole list, so the sequencer has reported each direct message that it lacks. */
   positionsStated(hasSentLast: boolean): void {
     this.#owesPositions = false
     this.takesDetour = false
@@ -126,7 +126,7 @@ export class PublisherRun {
     this.#owesPositions = true
     this.#interrupt()
     // After `restarted` there is a new session already, which will bring either positions or another run.
-    if (reason !== 'restarted') this.#reportGap(this.inbox.topics())
+    if (reason !== 'restarted') this.#reportGap(this.sequencer.topics())
   }
 
   memberChanged(change: Change, hasCrashed: boolean): void {
@@ -138,14 +138,14 @@ export class PublisherRun {
     if (change !== 'failed') return
     // A crashed run cannot come back. One that is only silent may go on publishing behind a partition.
     this.#interrupt().publishedUntilMs = hasCrashed ? clock.now() : NEVER
-    this.#reportGap(this.inbox.topics())
+    this.#reportGap(this.sequencer.topics())
     if (hasCrashed && this.hasPublished) this.#reportGap(channels.names())
   }
 
   /** Ends the waits that are over by this time: for missing messages, and for the run to come back. */
   expire(nowMs: Millis): void {
     const interruption = this.#interruption
-    this.inbox.expire(nowMs)
+    this.sequencer.expire(nowMs)
     if (interruption === undefined) return
     if (interruption.untilMs > nowMs) return this.#parts.deadline.by(interruption.untilMs)
     // No connection works, but the member may still publish.
@@ -156,7 +156,7 @@ export class PublisherRun {
   end(): void {
     if (this.#openRoutes.size > 0 && this.hasPublished) {
       const { publishedUntilMs } = this.#interrupt()
-      this.#reportGap(this.inbox.topics())
+      this.#reportGap(this.sequencer.topics())
       this.#reportGap(this.#parts.channels.names(), publishedUntilMs)
     }
     this.#openRoutes.clear()

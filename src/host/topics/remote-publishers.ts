@@ -98,7 +98,8 @@ export class RemotePublishers {
 
   /** The subscription has ended. */
   drop(topic: string): void {
-    for (const runs of this.#runsByName.values()) for (const { inbox } of runs) inbox.drop(topic)
+    for (const runs of this.#runsByName.values())
+      for (const { sequencer } of runs) sequencer.drop(topic)
   }
 
   close(): void {
@@ -115,7 +116,7 @@ export class RemotePublishers {
     const run = new PublisherRun(this.#parts, name, id)
     // After a restart, the mark may still be that of the earlier run.
     run.hasPublished = runs.length === 0 && this.#parts.roles.has(name, 'publishes')
-    if (runs.unshift(run) > RUNS_MAX) runs.pop()?.inbox.deliverAllWaiting()
+    if (runs.unshift(run) > RUNS_MAX) runs.pop()?.sequencer.deliverAllWaiting()
     const [oldest = name] = this.#runsByName.set(name, runs).keys()
     if (this.#runsByName.size > MEMBERS_MAX) this.#forget(oldest)
     return run
@@ -124,7 +125,7 @@ export class RemotePublishers {
   #forget(name: string): void {
     for (const run of this.#runsOf(name)) {
       run.end()
-      run.inbox.deliverAllWaiting()
+      run.sequencer.deliverAllWaiting()
     }
     this.#runsByName.delete(name)
     this.#lostMarkMsByName.delete(name)

@@ -10,8 +10,8 @@ import type { Links } from '../links/links.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import { decodeBatch, FORM } from './batch.ts'
 import type { Gaps } from './gaps.ts'
-import { MISSING_MS } from './inbox.ts'
 import type { RemotePublishers } from './remote-publishers.ts'
+import { MISSING_MS } from './sequencer.ts'
 
 /** By this time, the attempt to fetch a payload has shown whether the path to its author is broken. */
 const STALLED_MS = 15_000

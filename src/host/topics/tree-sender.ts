@@ -68,7 +68,7 @@ export class TreeSender {
 
   /** Releases before 0.4 take no messages from the tree. */
   get reachesAll(): boolean {
-    return this.#parts.hasTree && this.#parts.roles.onEarlierRelease.size === 0
+    return this.#parts.hasTree && this.#parts.roles.withoutRoles.size === 0
   }
 
   get isOpen(): boolean {

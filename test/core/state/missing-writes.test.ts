@@ -40,14 +40,14 @@ test('gives up after eight requests without progress', () => {
   expect([requests.flat().length, missing.isEmpty]).toEqual([8, true])
 })
 
-test('a write that comes after its copy makes a node more patient, and is no loss', () => {
+test('a write that comes after its copy makes a node wait longer, and is no loss', () => {
   const missing = new MissingWrites()
   missing.note(HASH, held(2), held(3), 0, 'b')
   missing.noteArrival(HASH, delta('a', 2, 3), false, 10)
   asked(missing, held(3), 20)
   missing.noteArrival(HASH, delta('a', 2, 3), true, 100)
   asked(missing, held(3), 1000)
-  expect(missing.patienceMs(1000)).toBeGreaterThan(100)
+  expect(missing.holeWaitMs(1000)).toBeGreaterThan(100)
   expect(missing.isLossy(1000)).toBe(false)
 })
 

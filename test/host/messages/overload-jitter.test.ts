@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../../src/core/base/random.ts'
-import { type Arrival, Overload } from '../../../src/host/messages/requests/overload.ts'
+import { type Arrival, LoadShedder } from '../../../src/host/messages/requests/load-shedder.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const range = (length: number) => Array.from({ length }, (_, at) => at)
@@ -137,7 +137,7 @@ test.each([
 
 /** Plays 40 requests a second to a handler that slows to 1.1 s. Returns for how many seconds it refuses. */
 function refusedSeconds(seed: number): number {
-  const [random, overload] = [new Random(seed), new Overload()]
+  const [random, overload] = [new Random(seed), new LoadShedder()]
   let open: { arrival: Arrival; endMs: number }[] = []
   let [ends, refusals] = [0, 0]
   for (const at of range(800)) {

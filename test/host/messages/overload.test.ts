@@ -2,7 +2,7 @@
 
 import { describe, expect, test, vi } from 'vitest'
 import { PeerClock } from '../../../src/host/links/peer-clock.ts'
-import { Overload } from '../../../src/host/messages/requests/overload.ts'
+import { LoadShedder } from '../../../src/host/messages/requests/load-shedder.ts'
 import { simCluster } from '../../../src/testing/index.ts'
 
 const range = (length: number) => Array.from({ length }, (_, at) => at)
@@ -33,7 +33,7 @@ const countOf = (all: readonly string[], wanted: string) =>
 describe('a handler that computes for 10 ms', () => {
   /** Virtual processes compute in no time, so this plays the event loop. Each request has 2 s. */
   function play(sentMs: readonly number[], awaitsMs: number) {
-    const overload = new Overload()
+    const overload = new LoadShedder()
     const ends: { atMs: number; note: () => void }[] = []
     let atMs = 0
     let ended = 0

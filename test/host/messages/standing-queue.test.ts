@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { Random } from '../../../src/core/base/random.ts'
-import { type Arrival, Overload } from '../../../src/host/messages/requests/overload.ts'
+import { type Arrival, LoadShedder } from '../../../src/host/messages/requests/load-shedder.ts'
 
 interface Request {
   readonly sentMs: number
@@ -20,7 +20,7 @@ interface Request {
 
 /** Plays the event loop of one handler. */
 function play(requests: readonly Request[]) {
-  const overload = new Overload()
+  const overload = new LoadShedder()
   const open: { arrival: Arrival; endMs: number }[] = []
   let [atMs, poolFreeMs, ends] = [0, 0, 0]
   return requests.map((request) => {
@@ -178,7 +178,7 @@ test('an overloaded event loop keeps its capacity, although refusals empty its q
 
 /** Whether a pool still refuses after its queue has made runs miss, and further runs took these times. */
 function refusesAfter(laterMs: readonly number[]): boolean {
-  const overload = new Overload()
+  const overload = new LoadShedder()
   const limits = { timeoutMs: 1000, leftMs: 1000, waitedMs: 0, ends: 0 }
   let runs = 0
   for (const tookMs of [...Array.from({ length: 40 }, (_, at) => 50 * (at + 1)), ...laterMs]) {
@@ -193,7 +193,7 @@ test('a queue ends when its late runs vanish at once, but not in a quick spell',
 })
 
 test('a handler that computes after an await is overloaded, although it reads its queue at once', () => {
-  const overload = new Overload()
+  const overload = new LoadShedder()
   const sentMs = steady(70, 20, () => ({})).map((request) => request.sentMs)
   let [nowMs, ends, answers] = [0, 0, 0]
   while (sentMs[0] !== undefined) {

@@ -28,8 +28,8 @@ export function leave(parts: Parts, timeoutMs: Millis, id: CommandId): void {
   const run = () => {
     const waitedMs = parts.now - startMs
     const seedsMs = awaitedSeeds(parts).length > 0 ? probeTimeoutMs : 0
-    const patienceMs = isNameInDoubt(parts) ? 3 * probeTimeoutMs : seedsMs
-    if (waitedMs < Math.min(patienceMs, timeoutMs / 2))
+    const joinWaitMs = isNameInDoubt(parts) ? 3 * probeTimeoutMs : seedsMs
+    if (waitedMs < Math.min(joinWaitMs, timeoutMs / 2))
       parts.timers.set(`leave-join:${id}`, parts.now + JOIN_POLL_MS, { kind: 'service', run })
     else runPhases(parts, Math.max(timeoutMs / 2, timeoutMs - waitedMs), id)
   }

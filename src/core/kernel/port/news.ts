@@ -3,8 +3,8 @@
 import type { CommandId, Millis } from '../../contract/io.ts'
 import type { Change } from '../../contract/member-view.ts'
 import type { Member } from '../swim/member.ts'
-import type { BacklogLimits } from '../tables/backlog.ts'
 import type { Merge } from '../tables/open-streams.ts'
+import type { BacklogLimits } from '../tables/own-broadcasts.ts'
 /** What the kernel tells every service. */
 export type News =
   /** Before and after this node enters its own table. */

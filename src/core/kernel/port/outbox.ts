@@ -10,7 +10,7 @@ import { areSame, CRC_BYTES, type PacketCodec } from '../../wire/packet.ts'
 import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
 import type { Rules } from '../swim/rules.ts'
-import { Backlog } from '../tables/backlog.ts'
+import { OwnBroadcasts } from '../tables/own-broadcasts.ts'
 import {
   type Rumor,
   type RumorOptions,
@@ -73,7 +73,7 @@ export class Outbox {
   readonly membership = new TransmitQueue(QUEUE_MAX, ({ message }) => this.#news.push(message))
   readonly user = new TransmitQueue(QUEUE_MAX, ({ message }) => this.#news.push(message))
   /** Our own user messages that wait for room in the user queue. */
-  readonly backlog = new Backlog(this.user)
+  readonly backlog = new OwnBroadcasts(this.user)
   readonly #members: Members
   readonly #codec: PacketCodec
   readonly #rules: Rules

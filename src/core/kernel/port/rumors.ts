@@ -11,7 +11,7 @@
 import { encodeMessage } from '../../wire/messages.ts'
 import type { Member } from '../swim/member.ts'
 import type { Members } from '../swim/members.ts'
-import type { OwnOptions } from '../tables/backlog.ts'
+import type { OwnOptions } from '../tables/own-broadcasts.ts'
 import type { Rumor } from '../tables/transmit-queue.ts'
 import { drop, factOf, type Port } from './parts.ts'
 

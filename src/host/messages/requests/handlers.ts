@@ -1,6 +1,6 @@
 // The handlers of a node, and their runs. An answer travels only in the session that brought its
 // request. A request that arrives after its deadline is refused, so its caller knows that it did not run.
-// Under overload, so is one that can no longer end in time (overload.ts).
+// Under overload, so is one that can no longer end in time (load-shedder.ts).
 
 import { HearsayError } from '../../../core/index.ts'
 import type { Activity } from '../../activity/activity.ts'
@@ -21,7 +21,7 @@ import type { ReceivedMessage } from '../message.ts'
 import type { Format } from '../schemas/format.ts'
 import type { ReturnPath, Sender } from '../sender.ts'
 import type { MessageWarnings } from '../warnings.ts'
-import { type Arrival, Overload } from './overload.ts'
+import { type Arrival, LoadShedder } from './load-shedder.ts'
 import { RunSignal } from './run-signal.ts'
 import { isUrgent } from './urgent.ts'
 
@@ -59,7 +59,7 @@ interface Asked {
 
 interface Registered {
   readonly serve: (request: Asked) => void
-  readonly overload: Overload
+  readonly shedder: LoadShedder
   runs: number
   ends: number
 }
@@ -99,7 +99,7 @@ export class Handlers {
   register(name: string, handler: Handler): () => void {
     const run = (request: Asked) => void this.#answer(handler, request, registered)
     const serve = this.#parts.bindContext?.(run) ?? run
-    const registered: Registered = { serve, overload: new Overload(), runs: 0, ends: 0 }
+    const registered: Registered = { serve, shedder: new LoadShedder(), runs: 0, ends: 0 }
     this.#registeredByName.set(name, registered)
     this.#onChange(name)
     return () => {
@@ -134,7 +134,7 @@ export class Handlers {
     const run = new RunSignal(clock, isTimed ? nowMs + timeoutMs : undefined)
     const back = number === NO_ANSWER ? NOWHERE : sender.returnPath(from)
     const request = { name, number, message, run, back, arrival }
-    if (arrival && registered.overload.refuses(arrival)) this.#refuse(request, arrival)
+    if (arrival && registered.shedder.refuses(arrival)) this.#refuse(request, arrival)
     else registered.serve(request)
     return true
   }
@@ -228,7 +228,7 @@ export class Handlers {
     const nowMs = this.#parts.clock.now()
     // A run that its caller cancels early says nothing about the queue.
     if (run.isAborted && nowMs - arrival.atMs <= arrival.leftMs) return
-    registered.overload.ended(arrival, nowMs, registered.ends)
+    registered.shedder.ended(arrival, nowMs, registered.ends)
   }
 
   /** A member whose release is not known yet gets both forms. It takes the first one that it can read. */
@@ -241,7 +241,7 @@ export class Handlers {
         'control',
       )
     if (failure.code === undefined && !failure.invalid) return send(KIND.failure, failure.message)
-    if (links.isEarlierRelease(from)) warnings.warn('code', { member: from })
+    if (links.lacksHeaders(from)) warnings.warn('code', { member: from })
     else send(KIND.error, failure)
     if (!links.releaseOf(from).readsHeadersAndCodes) send(KIND.failure, failure.message)
   }

@@ -1,9 +1,18 @@
 // Renews the key of a running job, and aborts the job's signal when the key is lost. That
 // is before the voters let the key expire. Where two runs have begun, one aborts when a voter reports the other.
 //
-// A lease is held, then perhaps lost or passed to the lifeline, then ended; it is never held again. Invariant: it counts
-// from the moment at which a renewal was sent, and each voter from a later one. After a pause, the job
-// may continue before any timer runs, so each read of the signal checks the time.
+//   state      begins when                                           renewed by     ttlMs runs   signal         next
+//   held       the vote is won                                       this lease     yes          may abort      any other
+//   departed   the node has left while the run goes on               the lifeline   yes          may abort      lost, ended
+//   lost       the lease or ttlMs is over, or a rival has the key    nobody         until over   has aborted    ended
+//   ended      the run finishes or releases, or the node closes      nobody         no           stays as is    none
+//
+// While it is held, two flags say what has happened since the last confirmed renewal. `#isDue`: another has fallen due,
+// so the expiry alarm is set. `#hasFailed`: the last one got too few votes. With `endsInBlock`, time alone loses the
+// lease. Otherwise that takes both flags, or the alarm. `#loss` has the reason of a loss, and outlasts the end.
+//
+// A lease is never held again. Invariant: it counts from the moment at which a renewal was sent, and each voter
+// from a later one. After a pause, the job may continue before any timer runs, so each read of the signal checks the time.
 
 import { HearsayError, type Millis } from '../../../core/index.ts'
 import { type Deferred, deferred } from '../../async/waiting.ts'

@@ -28,6 +28,7 @@ export interface ClaimRequest {
 /** The sender waits for this key, and wants a turn if it stays free for this time (deputy.ts). */
 export interface KeyWait extends QueueState {
   readonly key: string
+  /** The idle limit, under its name on the wire. */
   readonly patienceMs: Millis
 }
 

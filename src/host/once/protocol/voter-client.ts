@@ -80,16 +80,15 @@ export class VoterClient {
     this.#batches.send(member, { free: { key, run }, put: [], hasWon: true }).catch(() => {})
   }
 
-  /** Names this node to the deputy of a key. Each turn that won nothing doubles the patience. */
+  /** Names this node to the deputy of a key. Each turn that won nothing doubles its idle limit. */
   awaitKey(key: string, { lostTurns, ownTurnMs, hasBacklog, isFailing }: Waiter): void {
     const { paths, roster } = this.#host
     const [root, deputy, third] = roster.nearest(key, NEAREST)
     if (!root || !deputy || !third || paths.isDoubted(deputy)) return
     const firstMs = Math.max(2 * paths.lateAfterMs(root), ownTurnMs)
-    const patienceMs = backOffMs(lostTurns, firstMs, LEASE_MS)
     const awaits = {
       key,
-      patienceMs,
+      patienceMs: backOffMs(lostTurns, firstMs, LEASE_MS),
       hasBacklog: hasBacklog || undefined,
       isFailing: isFailing || undefined,
     }

@@ -109,22 +109,22 @@ export class ProgressPoll {
     const [asked, { progressByName }] = [this.#asked[question], this]
     if (name === selfName || asked.has(name)) return
     asked.add(name)
-    let isEarlierRelease: boolean
+    let cannotCollect: boolean
     try {
       const limits = { timeoutMs: ASK_MS, signal: this.#closed.signal }
       const { text } = await request(name, REQUEST, question, limits)
       const fields = fieldsOf(JSON.parse(text))
       progressByName.set(name, readProgress(fields))
-      isEarlierRelease = fields.collects !== true
+      cannotCollect = fields.collects !== true
     } catch (error) {
       // A release before 0.6 reports no progress. It gets the time that its own runs allow.
-      isEarlierRelease = reasonOf(error) === 'no-listener'
-      if (isEarlierRelease && clock.now() >= this.#change.changedMs() + SETTLE_MS)
+      cannotCollect = reasonOf(error) === 'no-listener'
+      if (cannotCollect && clock.now() >= this.#change.changedMs() + SETTLE_MS)
         progressByName.set(name, { ...this.#change.progress(), stage: 'placed' })
     }
     asked.delete(name)
     if (this.#change.isOver()) this.#over.check()
-    else if (question === 'collect' && isEarlierRelease) this.#collect()
+    else if (question === 'collect' && cannotCollect) this.#collect()
   }
 
   async #answerWhenOver(): Promise<object> {

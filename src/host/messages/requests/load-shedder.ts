@@ -67,7 +67,7 @@ const RISE_SHARE = 0.2
 /** A run that took less than this share of its time, and of the time that others missed, has met no full queue. */
 const QUICK_SHARE = 0.25
 
-export class Overload {
+export class LoadShedder {
   readonly #before = new QueueBefore()
   readonly #inside = new QueueInside()
   #lastEndMs: Millis = 0
@@ -141,7 +141,7 @@ class QueueBefore {
 const hasQueued = ({ waitedMs, timeoutMs }: Arrival) => waitedMs > QUEUED_SHARE * timeoutMs
 
 /** A queue inside the handler that has made runs miss. */
-interface Backlog {
+interface InnerQueue {
   /** The run that showed it. */
   readonly onset: Arrival
   readonly onsetTookMs: Millis
@@ -168,23 +168,23 @@ class QueueInside {
   #misses = 0
   /** The misses that a queue explains, less the answers between them. */
   #queuedMisses = 0
-  /** Becomes the backlog after enough misses in a row. */
-  #suspected: Backlog | undefined
-  #backlog: Backlog | undefined
+  /** Becomes the queue after enough misses in a row. */
+  #suspected: InnerQueue | undefined
+  #queue: InnerQueue | undefined
 
   refuses({ atMs, runs, leftMs }: Arrival, isStalled: boolean): boolean {
-    if (this.#backlog?.isInDoubt ? isStalled : runs === 1) this.#forget()
-    const backlog = this.#backlog
-    if (backlog === undefined || isStalled) return false
+    if (this.#queue?.isInDoubt ? isStalled : runs === 1) this.#forget()
+    const queue = this.#queue
+    if (queue === undefined || isStalled) return false
     if (runs === 1) {
-      backlog.isInDoubt = false
-      backlog.fewRuns /= 2
+      queue.isInDoubt = false
+      queue.fewRuns /= 2
       return false
     }
     // A request with ample time for the slow runs ends in time if there is no queue.
-    const isDoubted = backlog.isInDoubt && FILL_SHARE * leftMs < backlog.onsetTookMs
-    if (!isDoubted && runs <= FILL_SHARE * backlog.runsPerMs * leftMs) return false
-    backlog.troubleMs = atMs
+    const isDoubted = queue.isInDoubt && FILL_SHARE * leftMs < queue.onsetTookMs
+    if (!isDoubted && runs <= FILL_SHARE * queue.runsPerMs * leftMs) return false
+    queue.troubleMs = atMs
     return true
   }
 
@@ -196,8 +196,8 @@ class QueueInside {
       // The next request may need no queue either, as with a cache.
       this.#bypassMs = Math.max(this.#bypassMs, atMs)
       this.#forget()
-    } else if (this.#backlog === undefined) this.#detect(arrival, tookMs, overtaken)
-    else this.#adjust(this.#backlog, arrival, tookMs)
+    } else if (this.#queue === undefined) this.#detect(arrival, tookMs, overtaken)
+    else this.#adjust(this.#queue, arrival, tookMs)
     this.#lastMissMs = tookMs > leftMs ? atMs + tookMs : Number.NEGATIVE_INFINITY
   }
 
@@ -213,10 +213,10 @@ class QueueInside {
     this.#misses++
     const isInTurn = Math.abs(overtaken) <= DISORDER_SHARE * runs
     if (isInTurn && this.#growsWithRuns(runs, tookMs) && ++this.#queuedMisses >= MISSES_MIN)
-      this.#suspected ??= backlogOf(arrival, tookMs)
+      this.#suspected ??= innerQueueOf(arrival, tookMs)
     if (this.#suspected === undefined) return
     if (this.#misses >= MISSES_MIN + MISSES_SHARE * this.#suspected.onset.runs)
-      this.#backlog = { ...this.#suspected, troubleMs: atMs + tookMs }
+      this.#queue = { ...this.#suspected, troubleMs: atMs + tookMs }
   }
 
   /** In a queue, both shares are near a half. A slow handler shows 1, and a stall nearly 0. */
@@ -230,33 +230,33 @@ class QueueInside {
     )
   }
 
-  #adjust(backlog: Backlog, { atMs, runs, leftMs }: Arrival, tookMs: Millis): void {
-    const { onset, onsetTookMs } = backlog
+  #adjust(queue: InnerQueue, { atMs, runs, leftMs }: Arrival, tookMs: Millis): void {
+    const { onset, onsetTookMs } = queue
     const hasMissed = tookMs > leftMs
-    if (hasMissed) backlog.troubleMs = atMs + tookMs
-    if (atMs + tookMs - backlog.troubleMs > onset.timeoutMs) return this.#forget()
+    if (hasMissed) queue.troubleMs = atMs + tookMs
+    if (atMs + tookMs - queue.troubleMs > onset.timeoutMs) return this.#forget()
     if (runs === 1 && tookMs > onsetTookMs / 2) return this.#forget()
     // Late runs that stop at their signal delay nobody, however many they are.
     const wasBehindMisses = runs >= onset.runs && atMs < this.#lastMissMs
     const isQuick = tookMs < QUICK_SHARE * Math.min(leftMs, onset.leftMs)
     if (wasBehindMisses && isQuick) return this.#forget()
-    if (runs <= backlog.fewRuns && tookMs > onsetTookMs) backlog.isInDoubt = true
+    if (runs <= queue.fewRuns && tookMs > onsetTookMs) queue.isInDoubt = true
     // Stopped runs and quick spells make the queue seem fast. So the rate rises slowly, and never on a miss.
-    const error = runs / Math.max(1, tookMs) - backlog.runsPerMs
-    const step = error / Math.max(runs, FILL_SHARE * backlog.runsPerMs * leftMs)
-    if (step < 0) backlog.runsPerMs += step
-    else if (!hasMissed) backlog.runsPerMs += RISE_SHARE * step
+    const error = runs / Math.max(1, tookMs) - queue.runsPerMs
+    const step = error / Math.max(runs, FILL_SHARE * queue.runsPerMs * leftMs)
+    if (step < 0) queue.runsPerMs += step
+    else if (!hasMissed) queue.runsPerMs += RISE_SHARE * step
   }
 
   #forget(): void {
     this.#suspected = undefined
-    this.#backlog = undefined
+    this.#queue = undefined
     this.#queuedMisses = 0
     this.#misses = 0
   }
 }
 
-function backlogOf(onset: Arrival, onsetTookMs: Millis): Backlog {
+function innerQueueOf(onset: Arrival, onsetTookMs: Millis): InnerQueue {
   const runsPerMs = onset.runs / onsetTookMs
   const fewRuns = FEW_SHARE * onset.runs
   return { onset, onsetTookMs, runsPerMs, fewRuns, troubleMs: onset.atMs, isInDoubt: false }

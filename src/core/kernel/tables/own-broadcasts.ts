@@ -37,7 +37,7 @@ export interface OwnOptions extends RumorOptions {
   readonly begun?: (() => void) | undefined
 }
 
-export class Backlog {
+export class OwnBroadcasts {
   readonly #queue: TransmitQueue
   #waiting: Waiting[] = []
   #from = 0

@@ -27,7 +27,7 @@ export interface Arrival {
   readonly sinceMs: Millis | undefined
 }
 
-export interface InboxParts {
+export interface SequencerParts {
   readonly channels: Channels
   readonly clock: Clock
   readonly gaps: Gaps
@@ -54,14 +54,14 @@ interface EarlyArrivals {
   untilMs: Millis
 }
 
-export class Inbox {
-  readonly #parts: InboxParts
+export class Sequencer {
+  readonly #parts: SequencerParts
   readonly #cursors = new Map<string, Cursor>()
   readonly #waiting = new Map<string, EarlyArrivals>()
   /** For each topic, the last stated message that the tree has yet to bring. */
   readonly #expected = new Map<string, { readonly serial: number; readonly atMs: Millis }>()
 
-  constructor(parts: InboxParts) {
+  constructor(parts: SequencerParts) {
     this.#parts = parts
   }
 
