@@ -32,7 +32,7 @@ test.each([[['n6']], [['n5', 'n6']]])(
     await using cluster = await counting()
     const before = cluster.sentBy('n1')
     cluster.freeze('n2', 900)
-    const leaves = []
+    const leaves: Promise<unknown>[] = []
     for (const name of leavers) {
       leaves.push(cluster.node(name).leave())
       await cluster.run(30)
