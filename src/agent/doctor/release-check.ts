@@ -89,7 +89,7 @@ export function checkMemberReleases({
     (version) =>
       `${releaseName(version)} on ${namesOf(earlier.filter((one) => one.version === version))}`,
   )
-  return [note('release', message, `normal during an upgrade; complete it: ${groups.join('; ')}`)]
+  return [note('release', message, `normal during an upgrade or a rollback: ${groups.join('; ')}`)]
 }
 
 /** Members do not show which of two releases with one version they run. */
