@@ -29,8 +29,9 @@ export class Filling {
 
   constructor(clock: Clock) {
     this.#clock = clock
-    this.#wait = new SteppedWait(clock, STEP_MS, () => this.check())
-    this.#announcing = new SteppedWait(clock, STEP_MS, () => this.check())
+    const steps = { stepMs: STEP_MS, onStep: () => this.check() }
+    this.#wait = new SteppedWait(clock, steps)
+    this.#announcing = new SteppedWait(clock, steps)
   }
 
   get isOn(): boolean {
@@ -85,6 +86,8 @@ export class Filling {
   ended(withinMs: Millis): Promise<void> | undefined {
     const isOver = () => !this.isOn || !this.#wait.isRunning || this.#wait.usedMs >= withinMs
     if (isOver()) return undefined
+    // On a busy member, this caller would otherwise wait for several turns.
+    this.#wait.hurry()
     const end = this.#endByLimit.get(withinMs) ?? new Condition(this.#clock, isOver)
     this.#endByLimit.set(withinMs, end)
     return end.until(NEVER)

@@ -60,7 +60,8 @@ const BESIDE_OTHERS =
 
 /** For this long, a running cluster may still find a seed that has just started. seed-search.ts is the other side. */
 const SOUGHT_MS = 2000
-const SOUGHT_STEP_MS = 250
+/** A busy seed also needs several turns to be found, so no step counts for more than its time. */
+const SOUGHT_STEPS = { stepMs: 250, blocksMax: Number.POSITIVE_INFINITY }
 
 export class Joining implements Part {
   readonly #parts: JoiningParts
@@ -85,7 +86,7 @@ export class Joining implements Part {
 
   constructor(parts: JoiningParts) {
     this.#parts = parts
-    this.#seedWait = new SteppedWait(parts.clock, SOUGHT_STEP_MS)
+    this.#seedWait = new SteppedWait(parts.clock, SOUGHT_STEPS)
     this.#retry = parts.clock.alarm(() => this.run())
     this.#aloneAlarm = parts.clock.alarm(() => {
       this.#mayStartAlone = true

@@ -3,6 +3,8 @@
 //
 // The gate is closed, and then open for good. Invariant: it releases all held calls synchronously
 // when it opens, so a later call cannot overtake them.
+//
+// A load prolongs the wait, but must not make a call miss its time limit. The gate then opens before that limit.
 
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
@@ -10,12 +12,14 @@ import { LimitedWait } from '../async/limited-wait.ts'
 import { SteppedWait } from '../async/stepped-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
-import type { Clock } from '../base/clock.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 
 /** The first member of a cluster may never find a seed, and must work too. */
 const JOIN_MS = 5000
 const STEP_MS = 250
+/** A prolonged wait leaves a call this much of its time limit, or half of a short one. */
+const CALL_MS = 1000
 /** The first seed to answer may have just started itself, and know nobody. The others get this much longer. */
 const OTHER_SEEDS_MS = 250
 const NOT_READY = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
@@ -45,9 +49,16 @@ export class JoinGate {
   constructor(parts: JoinGateParts) {
     this.#parts = parts
     this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
-    this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
-    this.#wait = new SteppedWait(parts.clock, STEP_MS, () => {
-      if (!this.#wait.isRunning) this.#expire()
+    this.#heldParts = {
+      ...{ held: this.#held, size: this.waiting, ...parts },
+      prolongedFromMs: parts.clock.now() + JOIN_MS,
+      expire: () => this.#expire(),
+    }
+    this.#wait = new SteppedWait(parts.clock, {
+      stepMs: STEP_MS,
+      onStep: () => {
+        if (!this.#wait.isRunning) this.#expire()
+      },
     })
     this.#wait.begin(JOIN_MS)
   }
@@ -122,6 +133,9 @@ export class JoinGate {
 interface HeldParts extends JoinGateParts {
   readonly held: Set<unknown>
   readonly size: QueueSize
+  /** Without a load, the gate is open by this time. */
+  readonly prolongedFromMs: number
+  readonly expire: () => void
 }
 
 interface Call<T> {
@@ -130,9 +144,24 @@ interface Call<T> {
   readonly call: (waiting: Waiting) => Promise<T>
 }
 
+/** Opens the gate in time for a call whose limit ends in the prolonged part of the wait. */
+function planLastChance(parts: HeldParts, { timeoutMs }: Waiting): Alarm | undefined {
+  const { clock, expire, prolongedFromMs } = parts
+  if (!timeoutMs) return undefined
+  const endMs = clock.now() + timeoutMs
+  if (endMs <= prolongedFromMs) return undefined
+  const alarm = clock.alarm(() => {
+    // If a block has outlasted the limit, the call is lost, and the others still wait for the join.
+    if (clock.now() < endMs) expire()
+  })
+  alarm.set(Math.max(prolongedFromMs, endMs - Math.min(CALL_MS, timeoutMs / 2)))
+  return alarm
+}
+
 class HeldCall<T> extends LimitedWait<Promise<T>> {
   readonly #parts: HeldParts
   readonly #sinceMs: number
+  readonly #lastChance: Alarm | undefined
   #call: Call<T> | undefined
 
   constructor(parts: HeldParts, call: Call<T>, settle: Settle<Promise<T>>) {
@@ -140,6 +169,7 @@ class HeldCall<T> extends LimitedWait<Promise<T>> {
     this.#parts = parts
     this.#call = call
     this.#sinceMs = parts.clock.now()
+    this.#lastChance = planLastChance(parts, call.waiting)
   }
 
   release(): void {
@@ -155,6 +185,7 @@ class HeldCall<T> extends LimitedWait<Promise<T>> {
   }
 
   protected undo(): void {
+    this.#lastChance?.clear()
     this.#parts.held.delete(this)
     this.#parts.size.remove(this.#call?.sizeBytes ?? 0)
     this.#call = undefined

@@ -1,0 +1,90 @@
+// The waits at the start leave out a few loads. They do not grow on a member whose turns are all long.
+
+import { expect, test, vi } from 'vitest'
+import { expressStore } from '../../../src/adapters/limits.ts'
+import type { Node } from '../../../src/index.ts'
+import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
+
+const QUIET = { logger: false } as const
+
+function storeOn(node: Node) {
+  const store = expressStore(node, 'login')
+  store.init({ windowMs: 3_600_000, limit: 1 })
+  return store
+}
+
+function besideSilentSeed(cluster: SimCluster): Node {
+  cluster.freeze('n1', 1_000_000)
+  return cluster.start('new')
+}
+
+async function durationOf(cluster: SimCluster, call: Promise<unknown>): Promise<number> {
+  const startMs = cluster.nowMs
+  return await cluster.complete(call.then(() => Math.round(cluster.nowMs - startMs)))
+}
+
+test('with turns of 500 ms, the first hit beside a silent seed takes two turns', async () => {
+  await using cluster = await simCluster({ nodes: 1, options: QUIET })
+  const store = storeOn(besideSilentSeed(cluster))
+  cluster.busy('new', 500)
+  expect(await durationOf(cluster, store.increment('client'))).toBeLessThanOrEqual(1000)
+})
+
+test.each([100, 200, 400, 600])(
+  'with turns of %i ms, a message beside a silent seed goes out in the first turn after 5 s',
+  async (turnMs) => {
+    await using cluster = await simCluster({ nodes: 1, options: QUIET })
+    const topic = besideSilentSeed(cluster).topic('news')
+    cluster.busy('new', turnMs)
+    expect(await durationOf(cluster, topic.publish('started'))).toBeLessThanOrEqual(5000 + turnMs)
+  },
+)
+
+test.each([
+  [0, 7000],
+  [5500, 200],
+])(
+  'after a load beside a silent seed, a message from %i ms on meets its limit of %i ms',
+  async (atMs, timeoutMs) => {
+    await using cluster = await simCluster({ nodes: 1, options: QUIET })
+    const topic = besideSilentSeed(cluster).topic('news')
+    cluster.freeze('new', 3000)
+    await cluster.run(atMs)
+    const publishing = topic.publish('started', { timeoutMs })
+    expect(await durationOf(cluster, publishing)).toBeLessThan(timeoutMs)
+  },
+)
+
+test('a call whose limit ends during a load does not end the wait of the others', async () => {
+  await using cluster = await simCluster({ nodes: 2, options: QUIET })
+  const heard = vi.fn()
+  await cluster.complete(cluster.node('n2').topic('news').subscribe(heard))
+  const node = cluster.start('new')
+  node.request('n1', 'price', '', { timeoutMs: 5500 }).catch(() => {})
+  void node.topic('news').publish('started')
+  cluster.freeze('new', 6000)
+  await cluster.run(8000)
+  expect(heard).toHaveBeenCalledOnce()
+})
+
+test('three loads in a row lose no count and no message', async () => {
+  await using cluster = await simCluster({ nodes: 3, options: QUIET })
+  const heard = vi.fn()
+  await cluster.complete(cluster.node('n2').topic('news').subscribe(heard))
+  const clients = Array.from({ length: 60 }, (_, at) => `client ${at}`)
+  const hitAll = (store: ReturnType<typeof storeOn>) =>
+    cluster.complete(Promise.all(clients.map((client) => store.increment(client))))
+  for (const node of cluster.nodes) storeOn(node)
+  await cluster.run(3000)
+  await hitAll(storeOn(cluster.node('n1')))
+  const node = cluster.start('new')
+  const store = storeOn(node)
+  void node.topic('news').publish('started')
+  for (const loadMs of [2000, 3000, 2000]) {
+    cluster.freeze('new', loadMs)
+    await cluster.run(loadMs + 0.1)
+  }
+  expect((await hitAll(store)).filter(({ totalHits }) => totalHits === 1)).toEqual([])
+  await cluster.run(1000)
+  expect(heard).toHaveBeenCalledOnce()
+})
