@@ -47,6 +47,11 @@ function delayed(job: (self: unknown) => unknown, ms: number) {
   return (self: unknown) => void cluster.after(ms, () => job(self))
 }
 
+/** Lets time pass without timers, as a blocked event loop does. */
+function block(ms: number): void {
+  vi.setSystemTime(Number(vi.getMockedSystemTime()) + ms)
+}
+
 describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
   const { Cron } = load(name)
 
@@ -92,11 +97,33 @@ describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
     expect(runs).toEqual([6, 7, 8, 9])
   })
 
+  test('trigger() runs in a job that was paused during the last tick', async () => {
+    new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n1'))
+    const paused = new Cron(EACH_SECOND, { ...EVERY_6_S, paused: true }, jobOn('n2'))
+    await advance(8000)
+    paused.resume()
+    const triggered = paused.trigger()
+    paused.nextRun()
+    await cluster.complete(triggered)
+    expect(runs).toEqual([6, 8])
+  })
+
+  test.each([
+    ['a tick', {}],
+    ['the last tick', { stopAt: new Date(THREE + 10_000) }],
+  ])('%s of a blocked process runs once for its planned time', async (_, end) => {
+    for (const member of ['n1', 'n2'])
+      new Cron(EACH_SECOND, { ...EVERY_6_S, ...end }, jobOn(member))
+    await advance(5000)
+    block(1700)
+    await advance(2000)
+    expect(runs).toEqual([6])
+  })
+
   test('a tick that is five minutes late causes a warning, unlike a call by hand', async () => {
-    const job = jobOn('n1')
-    const hourly = new Cron(EACH_SECOND, { startAt: new Date(THREE), interval: 3600 }, job)
-    vi.setSystemTime(THREE + 3_900_000)
-    await cluster.complete(job(hourly))
+    const hourly = new Cron(EACH_SECOND, { startAt: new Date(THREE), interval: 3600 }, jobOn('n1'))
+    block(3_900_000)
+    await advance(31_000)
     vi.setSystemTime(THREE + 4_000_000)
     await cluster.complete(hourly.trigger())
     expect(runs).toEqual([3600, 4000])
@@ -108,15 +135,21 @@ describe.each(['croner-9.1', 'croner', 'croner-11.2'])('%s', (name) => {
   })
 })
 
-test('with croner 11.2, trigger() runs in a job that was paused during the last tick', async () => {
-  const { Cron } = load('croner-11.2')
-  new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n1'))
-  const paused = new Cron(EACH_SECOND, { ...EVERY_6_S, paused: true }, jobOn('n2'))
-  await advance(8000)
-  paused.resume()
-  await cluster.complete(paused.trigger())
-  expect(runs).toEqual([6, 8])
-})
+test.each(['croner-9.1', 'croner'])(
+  'with %s, runOnce adds no count since startAt to those of croner, and leaves the job unchanged',
+  async (name) => {
+    const { Cron } = load(name)
+    const count = vi.spyOn(Cron.prototype, '_calculatePreviousRun')
+    const plain = new Cron(EACH_SECOND, { ...EVERY_6_S }, () => {})
+    const shared = new Cron(EACH_SECOND, { ...EVERY_6_S }, jobOn('n1'))
+    await advance(13_000)
+    const countsOf = (job: unknown) => count.mock.contexts.filter((one) => one === job).length
+    expect(runs).toEqual([6, 12])
+    expect(countsOf(shared)).toBe(countsOf(plain))
+    expect(Object.keys(shared)).toEqual(Object.keys(plain))
+    count.mockRestore()
+  },
+)
 
 test('croner 9.0 still runs the job, and a warning names the version that aligns the processes', async () => {
   const { Cron } = load('croner-9.0')

@@ -107,8 +107,9 @@ export class ScheduledJob implements Follower {
   /** Errors of the job reach the scheduler, and those of the cluster go to `onSkip`. */
   async run(fromScheduler: readonly unknown[], start: Start): Promise<void> {
     const nowMs = wallMs()
-    const schedule = scheduleOf(fromScheduler, { nowMs, sinceMs: this.#calledMs })
+    let schedule = scheduleOf(fromScheduler, { nowMs, sinceMs: this.#calledMs })
     this.#calledMs = nowMs
+    if (schedule.pendingAtMs) schedule = { ...schedule, atMs: await schedule.pendingAtMs }
     this.#warnOfExtraRuns(schedule, nowMs)
     const { noOverlap = schedule.noOverlap === true, takeOver } = this.#options
     const atMs = this.#timeOf(schedule, nowMs)

@@ -20,6 +20,8 @@ export interface Schedule extends Times {
   readonly intervalMs?: number
   /** The scheduler ignores `startAt` when it counts an interval, so each process has other ticks. */
   readonly isUnaligned?: boolean
+  /** The planned time of an interval's tick, which is known only after the scheduler's call has returned. */
+  readonly pendingAtMs?: Promise<number | undefined>
   /** Each process ends the job after so many of its own calls. */
   readonly runsMax?: number | undefined
 }
@@ -45,7 +47,7 @@ interface CronerJob extends IntervalJob {
     readonly startAt?: unknown
   }
   /** Only versions from 10 on have a method for the single date. */
-  readonly _states?: IntervalJob['_states'] & { readonly once?: { readonly getDate: () => Date } }
+  readonly _states?: { readonly once?: { readonly getDate: () => Date } }
   readonly getPattern: () => string
   readonly nextRun: (after: Date) => Date | null
 }
@@ -100,8 +102,10 @@ function ofCroner(job: CronerJob, call: Call): Schedule {
 /** A late tick gets the time that its pattern gives to a punctual one, as members of 0.8 compute it. */
 function ofInterval(job: CronerJob, next: Next, { nowMs, sinceMs }: Call): Schedule {
   if (!countsFromStartAt(job, nowMs)) return { isUnaligned: true }
-  const tickMs = tickOf(job, nowMs, sinceMs)
-  return tickMs === undefined ? {} : { atMs: plannedMs({ next }, tickMs) }
+  const tick = tickOf(job, nowMs, sinceMs)
+  return {
+    pendingAtMs: tick.then((ms) => (ms === undefined ? undefined : plannedMs({ next }, ms))),
+  }
 }
 
 function ofNodeCron({ date, task }: NodeCronContext): Schedule {
