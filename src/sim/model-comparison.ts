@@ -3,7 +3,7 @@
 // rows too. For actions that the core takes by itself (probes, timers, leaves) it checks only that
 // they are allowed. It supports only tables small enough to be merged in one step.
 
-import { announcedRelease } from '../core/contract/meta.ts'
+import { releaseAt } from '../core/base/releases.ts'
 import {
   addressKey,
   assert,
@@ -11,6 +11,7 @@ import {
   type Config,
   checkContext,
   type Effect,
+  hearsayVersion,
   type Input,
   type Machine,
   type MemberView,
@@ -167,8 +168,8 @@ class SecondOpinion {
   /** Whether the message counts as the report of a crash. The model reads no versions from tags. */
   #hearOfCrash({ node: name, incarnation, from, witness }: Dead): boolean {
     const meta = this.#core.memberView(name)?.meta
-    if (witness === undefined || meta === undefined || !announcedRelease(meta).witnessesCrashes)
-      return false
+    const release = releaseAt(meta === undefined ? 0 : hearsayVersion(meta))
+    if (witness === undefined || !release.witnessesCrashes) return false
     return this.#model.startsCheck({ name, incarnation, from })
   }
 
