@@ -13,14 +13,12 @@ const ASK_MS = 1500
 type Cells = readonly (string | number)[]
 
 /** Further fields of the answer, their rows in the same columns, and notes below the table. */
-export interface Extra {
+interface Extra {
   readonly body: object
   readonly rows: readonly Cells[]
   readonly notes: readonly string[]
-  /** Columns after the usual ones, which only these rows fill. */
-  readonly columns?: readonly string[]
   /** A table of its own, above the usual one. */
-  readonly above?: Table
+  readonly above?: Table | undefined
 }
 
 interface Listing<Row> {
@@ -52,11 +50,9 @@ export async function list<Row extends { readonly name: string }>(
     names: [...new Set(rows.map(({ name }) => name))],
     text: () => {
       const cells = [...rows.map(cellsOf), ...(extra?.rows ?? [])]
-      const all = [...columns, ...(extra?.columns ?? [])]
-      const filled = cells.map((row) => all.map((_, at) => String(row[at] ?? '-')))
       if (extra?.above) print.figures(extra.above)
       if (extra?.above && cells.length > 0) print.line('')
-      if (cells.length > 0) print.table({ columns: all, rows: filled })
+      if (cells.length > 0) print.table({ columns, rows: cells.map((row) => row.map(String)) })
       else if (!extra?.above) print.talk(`no ${field} found`)
       for (const note of extra?.notes ?? []) print.talk(note)
     },

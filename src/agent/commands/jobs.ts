@@ -1,12 +1,13 @@
 // `hearsay jobs [PREFIX]`: lists the history of each scheduled job, the jobs of each member with their present
 // and past runs, and the locks that are held or awaited.
 
-import { type Extra, list } from '../activity/listing.ts'
+import { list } from '../activity/listing.ts'
 import { waitersText } from '../activity/lock-text.ts'
-import { endOf, SCHEDULE_COLUMNS, scheduleTexts } from '../activity/schedule-text.ts'
+import { SCHEDULE_COLUMNS, scheduleTexts } from '../activity/schedule-text.ts'
 import { jobsOf, type LockRow, locksOf } from '../activity/summary.ts'
 import type { RunCommand } from '../command.ts'
 import type { Survey } from '../http/activity-shapes.ts'
+import type { Table } from '../terminal/table.ts'
 import { listed } from '../terminal/text.ts'
 import { ageText } from '../terminal/time.ts'
 
@@ -27,20 +28,21 @@ export const jobs: RunCommand = (context) =>
       const locks = locksOf(survey)
       const moreLocks = survey.members.some((one) => one.moreLocks)
       const { atMs, schedules = [], moreSchedules = false } = survey
-      const shown = context.io.out.isTerminal ? schedulesAbove(survey) : schedulesBelow(survey)
+      // Scripts count the rows and columns in a pipe, so the history is not among them.
+      const above = context.io.out.isTerminal ? schedulesTable(survey) : undefined
       const notes = [
-        ...(moreSchedules
+        ...(above && moreSchedules
           ? ['not all scheduled jobs are listed; give a prefix to see others']
           : []),
         ...(rows.some(({ name }) => name.includes('*')) ? [LEGEND] : []),
         ...(moreLocks ? ['only the oldest locks are listed; give a prefix to see others'] : []),
       ]
       const body = { locks, moreLocks, atMs, schedules, moreSchedules }
-      return { ...shown, body, rows: [...locks.flatMap(lockCells), ...(shown.rows ?? [])], notes }
+      return { above, body, rows: locks.flatMap(lockCells), notes }
     },
   })
 
-function schedulesAbove(survey: Survey): Partial<Extra> {
+function schedulesTable(survey: Survey): Table | undefined {
   const { cells } = scheduleTexts(survey, ageText)
   const rows = (survey.schedules ?? []).map((job) => {
     const [name, text, ...rest] = cells(job)
@@ -48,18 +50,7 @@ function schedulesAbove(survey: Survey): Partial<Extra> {
     return [name, last, ...rest.map((cell) => cell ?? '-')]
   })
   const columns = SCHEDULE_COLUMNS.map((column) => column.toUpperCase())
-  return rows.length === 0 ? {} : { above: { columns, rows } }
-}
-
-/** Scripts read one table from a pipe, so each of its columns keeps its meaning. */
-function schedulesBelow(survey: Survey): Partial<Extra> {
-  const { cells } = scheduleTexts(survey, ageText)
-  const rows = (survey.schedules ?? []).map((job) => {
-    const [name, last, member = '-', , , failure = '-'] = cells(job)
-    const success = timeText(job.lastSuccess && endOf(job.lastSuccess))
-    return [`schedule ${name}`, member, '-', '-', '-', success, last, failure]
-  })
-  return rows.length === 0 ? {} : { columns: ['LAST RUN', 'LAST FAILURE'], rows }
+  return rows.length === 0 ? undefined : { columns, rows }
 }
 
 function lockCells(lock: LockRow): readonly string[][] {

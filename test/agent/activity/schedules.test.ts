@@ -44,10 +44,8 @@ test('on a terminal, jobs has a table of scheduled jobs, with the failing one fi
   )
 })
 
-test('in a pipe, the columns of jobs keep their places', async () => {
-  const [head, row] = (await agent.ask('jobs rep')).out.split('\n')
-  expect(head).toBe('JOB\tMEMBER\tENDED\tERRORS\tRUNNING\tLAST SUCCESS\tLAST RUN\tLAST FAILURE')
-  expect(row).toMatch(/^schedule report\tshop\t-\t-\t-\t[\d-]+T[\d:]+Z\tsucceeded \S+ ago\t-$/)
+test.each(['jobs', 'jobs -o wide'])('in a pipe, %s has no row for a history', async (command) => {
+  expect(await agent.ask(command)).toMatchObject({ exit: 0, out: '', err: 'no jobs found\n' })
 })
 
 test('the API and the JSON of jobs have the runs, without the text of an error', async () => {
