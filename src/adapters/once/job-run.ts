@@ -37,8 +37,9 @@ export interface DueRun extends PlannedRun {
 /** Leaves room for the time in a key. */
 const NAME_LENGTH_MAX = KEY_LENGTH_MAX - ' 2000-01-01T00:00:00.000Z'.length
 
-/** The name of a job in its keys, notes and history. */
-export const storedName = (name: string) => (name.length > NAME_LENGTH_MAX ? shortName(name) : name)
+/** The name of a job in its keys, notes and history. `runOnce` only warns of a name that is no string. */
+export const storedName = (name: string) =>
+  name.length > NAME_LENGTH_MAX ? shortName(name) : String(name)
 export const timeOf = ({ plannedMs }: PlannedRun) => new Date(plannedMs).toISOString()
 const keyOf = (run: PlannedRun) => `${run.job} ${timeOf(run)}`
 export const fieldsOf = (run: PlannedRun) => ({ job: run.job, plannedFor: timeOf(run) })

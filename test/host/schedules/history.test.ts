@@ -199,6 +199,15 @@ test.each([
   for (const node of cluster.nodes) expect((await read(node, name))?.last?.member).toBe('n2')
 })
 
+test('a number as a name counts as its text, and harms neither metrics nor leave()', async () => {
+  const { cluster, read } = await historyRig({ nodes: 2 })
+  const node = cluster.node('n1')
+  await cluster.complete(runOnce(node, 42 as never, (_: object) => {})(tickOf(1)))
+  expect(await metricsText(node)).toContain('{name="42"}')
+  expect(await cluster.complete(node.leave())).toBeUndefined()
+  expect((await read(cluster.node('n2'), '42'))?.last?.member).toBe('n1')
+})
+
 test('a read rejects if no keeper answers', async () => {
   const { cluster, read, tick } = await scheduledRig({ nodes: 4 })
   await tick(1)
