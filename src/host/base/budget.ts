@@ -27,8 +27,8 @@ export const COST_BYTES = {
   keyCall: 10_240,
   queuedLock: 3072,
   lease: 5632,
-  /** A scheduled run, or the wait for it, beside its call of `once`: its notes, its record, and the state of its job. */
-  scheduledRun: 8192,
+  /** A scheduled run, or the wait for it, beside its call of `once`. More would refuse runs that a small heap holds. */
+  scheduledRun: 4608,
   /** A key that a voter remembers. */
   takenKey: 640,
 } as const
