@@ -98,7 +98,7 @@ export class Mover<Row extends Placed> {
     const { clock, onProgress, table } = this.#parts
     if (this.#isBusy) return
     this.#isBusy = true
-    await nextIteration(clock)
+    if (!table.sendsAtOnce?.()) await nextIteration(clock)
     while (this.#needsScan || this.#changed.size > 0) {
       const keys = this.#needsScan ? table.keys() : [...this.#changed]
       this.#isInScan = this.#needsScan || this.#continuesScan

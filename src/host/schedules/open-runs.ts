@@ -114,6 +114,8 @@ export class OpenRuns implements Part {
       onLeave: () => {
         for (const hold of this.#holds) hold.leave()
       },
+      // Records then share the round trip that announces the leave. Another one costs a busy member seconds.
+      sendsAtOnce: () => this.#handOver.isLeaving && rows.keys(clock.now()).length === 0,
       // No earlier release has this table, and its refusal says so.
       sendLegacy: (to, _, waiting) => request(to, TABLE, {}, waiting),
     }

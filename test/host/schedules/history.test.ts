@@ -1,10 +1,11 @@
 // Any member answers with the last run, success and failure of a scheduled job.
 
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { jobHistory, runOnce, type ScheduledRun } from '../../../src/adapters/once.ts'
 import { metricsText } from '../../../src/agent/health.ts'
 import { activityOf } from '../../../src/host/activity/activity.ts'
 import type { Node } from '../../../src/host/index.ts'
+import { Histories } from '../../../src/host/schedules/histories.ts'
 import { openRunsOf } from '../../../src/host/schedules/open-runs.ts'
 import { loggerTo, messagesOf } from '../once/rig.ts'
 import { historyRig, MINUTE_MS, plannedMsOf, scheduledRig, tickOf } from './rig.ts'
@@ -38,6 +39,34 @@ test.each([
   const history = { sinceMs: near(before?.sinceMs), last, lastSuccess, lastFailure: last }
   for (const node of cluster.nodes) expect(await read(node)).toStrictEqual(history)
   expect(cluster.nodes.flatMap(keptBy)).toHaveLength(Math.min(nodes, 3))
+})
+
+test('the history outlasts its three keepers leaving at once', async () => {
+  const { cluster, read, tick } = await scheduledRig({ nodes: 6 })
+  await tick(1)
+  await cluster.run(5 * MINUTE_MS)
+  const keepers = cluster.nodes.filter((node) => keptBy(node).length > 0)
+  const left = await cluster.complete(Promise.all(keepers.map((node) => node.leave())))
+  expect(left).toEqual([undefined, undefined, undefined])
+  await cluster.run(3000)
+  expect((await read())?.last?.plannedMs).toBe(plannedMsOf(1))
+  expect(cluster.nodes.flatMap(keptBy)).toHaveLength(3)
+})
+
+test('records do not delay the leave of a busy member', async () => {
+  const leaveMs = async () => {
+    const { cluster } = await scheduledRig({ nodes: 3 })
+    await cluster.run(8000)
+    cluster.busy('n1', 500)
+    await cluster.run(300)
+    const startMs = cluster.nowMs
+    const leaving = cluster.node('n1').leave()
+    return await cluster.complete(leaving.then(() => cluster.nowMs - startMs))
+  }
+  const recordedMs = await leaveMs()
+  const schedule = vi.spyOn(Histories.prototype, 'schedule').mockReturnValue()
+  onTestFinished(() => schedule.mockRestore())
+  expect(recordedMs).toBeCloseTo(await leaveMs(), -2)
 })
 
 test('a job that has not run has only its first time, and an unknown one has no history', async () => {
