@@ -1,6 +1,7 @@
 // Describes the history of a scheduled job for `hearsay jobs`, `hearsay doctor` and the dashboard.
 
 import type { Schedule, Survey } from '../http/activity-shapes.ts'
+import { listed, visible } from '../terminal/text.ts'
 
 type Run = NonNullable<Schedule['last']>
 
@@ -46,6 +47,13 @@ export const endOf = ({ startMs, durationMs = 0 }: Run): number => startMs + dur
 export function resultText({ result, errorType }: Run): string {
   if (result === 'lost' || result === 'interrupted') return `was ${result}`
   return errorType === undefined ? result : `${result} with ${errorType}`
+}
+
+/** Says which members are missing from the history; undefined if none is. */
+export function unrecordedText({ unrecorded = [] }: Survey): string | undefined {
+  if (unrecorded.length === 0) return undefined
+  const names = listed(unrecorded.map((name) => visible(name)))
+  return `runs on ${names} are not recorded (a release before 0.9.0), so a job may have run there since`
 }
 
 /** The jobs whose last run has failed, was interrupted or was lost. */

@@ -25,10 +25,13 @@ export async function surveyOf(node: Node, prefix: string, waiting: Waiting): Pr
   // The own report comes first, so that its queues do not show the questions.
   if (activity !== undefined) add(node.name, activity.report(prefix))
   const asked: string[] = []
+  const unrecorded: string[] = []
   const others = node.members({ status: ['alive', 'suspect'] }).filter(({ self }) => !self)
   for (const member of others.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const { name } = member
-    if (!releaseOf(member).reportsActivity) survey.cannotSay.push(name)
+    const release = releaseOf(member)
+    if (release.version > 0 && !release.keepsJobHistory) unrecorded.push(name)
+    if (!release.reportsActivity) survey.cannotSay.push(name)
     else if (asked.length < ASKED_MAX) asked.push(name)
     else survey.notAsked.push(name)
   }
@@ -47,5 +50,5 @@ export async function surveyOf(node: Node, prefix: string, waiting: Waiting): Pr
   const schedules = list
     .map((job) => ({ isFailing: isFailing(job), ...job }))
     .sort((a, b) => Number(b.isFailing) - Number(a.isFailing) || a.name.localeCompare(b.name, 'en'))
-  return { ...survey, atMs, schedules, moreSchedules }
+  return { ...survey, atMs, schedules, moreSchedules, unrecorded }
 }

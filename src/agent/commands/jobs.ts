@@ -3,7 +3,7 @@
 
 import { list } from '../activity/listing.ts'
 import { waitersText } from '../activity/lock-text.ts'
-import { SCHEDULE_COLUMNS, scheduleTexts } from '../activity/schedule-text.ts'
+import { SCHEDULE_COLUMNS, scheduleTexts, unrecordedText } from '../activity/schedule-text.ts'
 import { jobsOf, type LockRow, locksOf } from '../activity/summary.ts'
 import type { RunCommand } from '../command.ts'
 import type { Survey } from '../http/activity-shapes.ts'
@@ -27,17 +27,19 @@ export const jobs: RunCommand = (context) =>
     extraOf: (survey, rows) => {
       const locks = locksOf(survey)
       const moreLocks = survey.members.some((one) => one.moreLocks)
-      const { atMs, schedules = [], moreSchedules = false } = survey
+      const { atMs, schedules = [], moreSchedules = false, unrecorded = [] } = survey
       // Scripts count the rows and columns in a pipe, so the history is not among them.
       const above = context.io.out.isTerminal ? schedulesTable(survey) : undefined
+      const gap = above && unrecordedText(survey)
       const notes = [
+        ...(gap ? [gap] : []),
         ...(above && moreSchedules
           ? ['not all scheduled jobs are listed; give a prefix to see others']
           : []),
         ...(rows.some(({ name }) => name.includes('*')) ? [LEGEND] : []),
         ...(moreLocks ? ['only the oldest locks are listed; give a prefix to see others'] : []),
       ]
-      const body = { locks, moreLocks, atMs, schedules, moreSchedules }
+      const body = { locks, moreLocks, atMs, schedules, moreSchedules, unrecorded }
       return { above, body, rows: locks.flatMap(lockCells), notes }
     },
   })

@@ -67,5 +67,6 @@ export const survey = v.object({
   atMs: v.optional(number),
   schedules: v.optional(v.array(schedule)),
   moreSchedules: v.optional(v.boolean()),
+  unrecorded: v.optional(names),
 })
 export type Survey = v.InferOutput<typeof survey>
