@@ -4,7 +4,7 @@
 // Our dial waits for the welcome; the member's offer waits for its first frame. Invariant: a stream
 // replaces the connection only after an answer to our fresh nonce, so a replayed hello ends no
 // session. If both sides say hello at once, each would drop its stream for the other's. The earlier name
-// prevails. A dial that has not connected gives way, since it may never connect.
+// prevails. A dial that has not connected gets no grace for that, since it may never connect.
 
 import type { Release } from '../../core/base/releases.ts'
 import { connectMs, type OwnLag, silenceMs } from '../../core/base/waits.ts'
@@ -60,7 +60,7 @@ interface Dial {
   isOpen: boolean
 }
 
-/** For so long our own connected dial comes before one of a member with a later name. */
+/** For so long our own dial comes before one of a member with a later name. */
 const PRECEDENCE_MS = 1000
 /**
  * The time for the first dial to connect. Each further one gets as much more. Where packets are lost,
@@ -107,12 +107,10 @@ export class Handshake {
   /** Answers the hello of the member. False if the stream is not wanted. */
   accept(stream: StreamId, hello: Greeting): boolean {
     const { clock, name, paths, selfName, wire } = this.#parts
-    // The member can only choose our stream once that has connected, and carried our hello.
-    const isOursFirst =
-      selfName < name &&
-      this.#dial?.isOpen === true &&
-      clock.now() - this.#dial.sinceMs < silenceMs(paths, PRECEDENCE_MS)
-    if (isOursFirst) return false
+    const dial = this.#dial
+    const precedenceMs = dial?.isOpen === true ? silenceMs(paths, PRECEDENCE_MS) : PRECEDENCE_MS
+    if (dial !== undefined && selfName < name && clock.now() - dial.sinceMs < precedenceMs)
+      return false
     this.stop()
     const nonce = wire.nonce()
     const connection = this.#connectionOn(stream, hello, concat(hello.nonce, nonce), false)
