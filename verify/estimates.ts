@@ -19,8 +19,8 @@ const FIRST = '0.6.0'
 const TAKES_TURNS: Edit = { file: 'shared/host.js', from: ' && isPrompt(one)', to: '' }
 const REFUSES_NOTHING: Edit = {
   file: 'shared/host.js',
-  from: 'registered.overload.refuses(arrival)',
-  to: 'false',
+  from: '.refuses(arrival)) this.#refuse(',
+  to: ' && false) this.#refuse(',
 }
 const ESTIMATES = {
   'both estimates': [],

@@ -36,7 +36,8 @@ import { appendFileSync } from 'node:fs'
 import own from './vitest.config.ts'
 const onUnhandledError = ({ VITEST_TEST_PATH: path, message, stack }) =>
   appendFileSync('unhandled.ndjson', JSON.stringify({ path, message, stack }) + '\\n')
-export default mergeConfig(own, {
+// From 0.8.0 on, the configuration is a function of the mode.
+export default (env) => mergeConfig(typeof own === 'function' ? own(env) : own, {
   test: { maxWorkers: ${workers}, onUnhandledError, server: { deps: { external: [/\\/dist\\//] } } },
 })
 `
