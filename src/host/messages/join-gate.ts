@@ -12,7 +12,8 @@ import { LimitedWait } from '../async/limited-wait.ts'
 import { SteppedWait } from '../async/stepped-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
-import type { Alarm, Clock } from '../base/clock.ts'
+import type { Clock } from '../base/clock.ts'
+import { Deadline, NEVER } from '../base/deadline.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 
 /** The first member of a cluster may never find a seed, and must work too. */
@@ -38,8 +39,9 @@ export class JoinGate {
   readonly waiting: QueueSize
   readonly #parts: JoinGateParts
   readonly #wait: SteppedWait
-  readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject'>>()
+  readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject' | 'lastChance'>>()
   readonly #heldParts: HeldParts
+  readonly #lastChance: Deadline
   readonly #opened = deferred()
   #isReady = false
   #hasTriedAllSeeds = false
@@ -52,8 +54,8 @@ export class JoinGate {
     this.#heldParts = {
       ...{ held: this.#held, size: this.waiting, ...parts },
       prolongedFromMs: parts.clock.now() + JOIN_MS,
-      expire: () => this.#expire(),
     }
+    this.#lastChance = new Deadline(parts.clock, () => this.#takeLastChance())
     this.#wait = new SteppedWait(parts.clock, {
       stepMs: STEP_MS,
       onStep: () => {
@@ -93,6 +95,7 @@ export class JoinGate {
     return new Promise((resolve, reject) => {
       const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
       this.#held.add(held)
+      this.#lastChance.by(held.lastChance()?.fromMs ?? NEVER)
       held.limit(this.#parts.clock, waiting)
     })
   }
@@ -112,6 +115,7 @@ export class JoinGate {
   open(): void {
     this.isOpen = true
     this.#wait.stop()
+    this.#lastChance.stop()
     this.#opened.resolve()
     for (const held of this.#held) held.release()
   }
@@ -121,6 +125,19 @@ export class JoinGate {
     this.#owesWarning = false
     for (const held of this.#held) held.reject(error)
     this.open()
+  }
+
+  /** If a block has outlasted the limit of a call, that call is lost, and the others still wait for the join. */
+  #takeLastChance(): void {
+    const nowMs = this.#parts.clock.now()
+    let nextMs = NEVER
+    for (const held of this.#held) {
+      const chance = held.lastChance()
+      if (chance === undefined || nowMs >= chance.untilMs) continue
+      if (nowMs >= chance.fromMs) return this.#expire()
+      nextMs = Math.min(nextMs, chance.fromMs)
+    }
+    this.#lastChance.by(nextMs)
   }
 
   #expire(): void {
@@ -135,7 +152,6 @@ interface HeldParts extends JoinGateParts {
   readonly size: QueueSize
   /** Without a load, the gate is open by this time. */
   readonly prolongedFromMs: number
-  readonly expire: () => void
 }
 
 interface Call<T> {
@@ -144,24 +160,9 @@ interface Call<T> {
   readonly call: (waiting: Waiting) => Promise<T>
 }
 
-/** Opens the gate in time for a call whose limit ends in the prolonged part of the wait. */
-function planLastChance(parts: HeldParts, { timeoutMs }: Waiting): Alarm | undefined {
-  const { clock, expire, prolongedFromMs } = parts
-  if (!timeoutMs) return undefined
-  const endMs = clock.now() + timeoutMs
-  if (endMs <= prolongedFromMs) return undefined
-  const alarm = clock.alarm(() => {
-    // If a block has outlasted the limit, the call is lost, and the others still wait for the join.
-    if (clock.now() < endMs) expire()
-  })
-  alarm.set(Math.max(prolongedFromMs, endMs - Math.min(CALL_MS, timeoutMs / 2)))
-  return alarm
-}
-
 class HeldCall<T> extends LimitedWait<Promise<T>> {
   readonly #parts: HeldParts
   readonly #sinceMs: number
-  readonly #lastChance: Alarm | undefined
   #call: Call<T> | undefined
 
   constructor(parts: HeldParts, call: Call<T>, settle: Settle<Promise<T>>) {
@@ -169,7 +170,16 @@ class HeldCall<T> extends LimitedWait<Promise<T>> {
     this.#parts = parts
     this.#call = call
     this.#sinceMs = parts.clock.now()
-    this.#lastChance = planLastChance(parts, call.waiting)
+  }
+
+  /** When the gate must open for this call; undefined unless its limit ends in the prolonged part of the wait. */
+  lastChance() {
+    const timeoutMs = this.#call?.waiting.timeoutMs
+    const { prolongedFromMs } = this.#parts
+    if (!timeoutMs || this.#sinceMs + timeoutMs <= prolongedFromMs) return undefined
+    const untilMs = this.#sinceMs + timeoutMs
+    const fromMs = Math.max(prolongedFromMs, untilMs - Math.min(CALL_MS, timeoutMs / 2))
+    return { fromMs, untilMs }
   }
 
   release(): void {
@@ -185,7 +195,6 @@ class HeldCall<T> extends LimitedWait<Promise<T>> {
   }
 
   protected undo(): void {
-    this.#lastChance?.clear()
     this.#parts.held.delete(this)
     this.#parts.size.remove(this.#call?.sizeBytes ?? 0)
     this.#call = undefined
