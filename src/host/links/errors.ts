@@ -1,6 +1,7 @@
 // The errors of messages that a member did not take, or that are too large to send.
 
 import { type CloseReason, HearsayError } from '../../core/index.ts'
+import { FAMILY_ADVICE } from '../base/address-families.ts'
 import { PAYLOAD_BYTES_MAX, type Parcel } from './parcel.ts'
 
 /** Stable reasons, as `reason` of the error. */
@@ -14,13 +15,15 @@ export type NotTakenReason =
   | 'invalid'
   | 'expired'
 
+const unreachableText = (name: string, detail: string, advice: string) =>
+  `${name} could not be reached over TCP (${detail}); unless it has just ended, ${advice}`
+
 const TEXT: Readonly<Record<NotTakenReason, (name: string, detail: string) => string>> = {
   'no-listener': (name) => `${name} has no listener for this message; register one there first`,
   gone: (name, detail) => `${name} ${detail}; it may have received the last messages`,
   release: (name) =>
     `${name} runs another program or an earlier release, which takes no such messages; update it`,
-  unreachable: (name, detail) =>
-    `${name} could not be reached over TCP (${detail}); unless it has just ended, check the firewall for its port`,
+  unreachable: (name, detail) => unreachableText(name, detail, 'check the firewall for its port'),
   restarted: (name) =>
     `${name} restarted or gave up the connection, and may have received the message; send it again if needed`,
   invalid: (name, detail) =>
@@ -46,6 +49,12 @@ export function notTaken(
   cause?: Error,
 ): HearsayError {
   return new HearsayError('HEARSAY_NOT_TAKEN', TEXT[reason](name, detail), { reason, cause })
+}
+
+/** The reason `unreachable` for a member whose address has another family than ours. */
+export function acrossFamilies(name: string, detail = ''): HearsayError {
+  const text = unreachableText(name, detail, `note that ${FAMILY_ADVICE}`)
+  return new HearsayError('HEARSAY_NOT_TAKEN', text, { reason: 'unreachable' })
 }
 
 /** Why a stream has closed, as the detail of an error. */

@@ -11,7 +11,7 @@ import type { Address, Millis, StreamId } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { Dialler, StreamInput } from '../base/transport.ts'
-import { notTaken, REASON_TEXT } from './errors.ts'
+import { acrossFamilies, notTaken, REASON_TEXT } from './errors.ts'
 import { Lateness } from './lateness.ts'
 
 export interface PathsParts {
@@ -20,6 +20,8 @@ export interface PathsParts {
   readonly nextStream: () => StreamId
   /** The address of a living member, if a link to it is possible. */
   readonly addressOf: (name: string) => Address | undefined
+  /** Whether one of this node and the member advertises IPv4, and the other IPv6. */
+  readonly hasOtherFamily?: (name: string) => boolean
   /** Dials a member unless its link is connected or dials already. Returns whether it is connected. */
   readonly connect: (name: string) => boolean
   /** Resolves with whether the member answers a ping. */
@@ -130,6 +132,12 @@ export class Paths implements OwnLag {
     return (this.#rowByName.get(name)?.state ?? 'refused') !== 'refused'
   }
 
+  /** The error of a call to a member to which no dial succeeds. */
+  errorFor(name: string, detail = this.#rowByName.get(name)?.reason): Error {
+    if (this.#parts.hasOtherFamily?.(name)) return acrossFamilies(name, detail)
+    return notTaken('unreachable', name, detail)
+  }
+
   /** How long the member's answer to a request of hearsay's own may take. */
   lateAfterMs(name: string): Millis {
     return this.lateness.afterMs(name)
@@ -164,7 +172,7 @@ export class Paths implements OwnLag {
   unlessDoubted<T>(name: string, asking: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const waiter = { name, reject }
-      if (this.isDoubted(name)) reject(this.#errorFor(name))
+      if (this.isDoubted(name)) reject(this.errorFor(name))
       else this.#waiters.add(waiter)
       void asking.then(resolve, reject).then(() => this.#waiters.delete(waiter))
     })
@@ -281,15 +289,11 @@ export class Paths implements OwnLag {
 
   #endWaits(name: string): void {
     if (!this.isDoubted(name)) return
-    const error = this.#errorFor(name)
+    const error = this.errorFor(name)
     for (const waiter of this.#waiters)
       if (waiter.name === name && this.#waiters.delete(waiter)) waiter.reject(error)
     this.#parts.onDoubt(name, error)
     this.#announceLate(name)
-  }
-
-  #errorFor(name: string): Error {
-    return notTaken('unreachable', name, this.#rowByName.get(name)?.reason)
   }
 
   // ---- time -------------------------------------------------------------------------------
