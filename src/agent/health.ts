@@ -1,7 +1,7 @@
 // Liveness, readiness and the Prometheus page of a node, for the HTTP server of its application.
 
 import type { Node } from '../host/api/node-api.ts'
-import { ofNode } from '../host/base/copies.ts'
+import { ofProcess } from '../host/base/copies.ts'
 import { isLeaving } from '../host/base/is-leaving.ts'
 import { checkNode } from '../host/base/texts.ts'
 import { lazyModule } from './http/lazy-module.ts'
@@ -95,13 +95,14 @@ interface Watched {
   readonly lag: ReturnType<typeof measureLoopLag>
 }
 
+/** By the given object, not by the node behind it: a wrapper or a fake may have its own `ready` or `closed`. */
+const watchedByNode = ofProcess('health of nodes', () => new WeakMap<Node, Watched>())
+
 /** Starts to watch a node at the first call for it. */
 function watch(node: Node): Watched {
   checkNode(node, 'ready')
-  return ofNode(node, 'health', () => beginToWatch(node))
-}
-
-function beginToWatch(node: Node): Watched {
+  const known = watchedByNode.get(node)
+  if (known !== undefined) return known
   const joined = node.ready().then(
     () => {
       watched.hasJoined = true
@@ -110,6 +111,7 @@ function beginToWatch(node: Node): Watched {
   )
   const begun = Promise.race([joined, new Promise((resolve) => setImmediate(resolve))])
   const watched: Watched = { hasJoined: false, isClosed: false, begun, lag: measureLoopLag() }
+  watchedByNode.set(node, watched)
   node.closed.then(() => {
     watched.isClosed = true
     watched.lag.close()

@@ -81,3 +81,20 @@ test('a scrape has every counter, also those at zero', async () => {
   expect(text).toContain('hearsay_members{state="alive"} 1\n')
   expect(await healthOf(node)).toEqual({ live: true, ready: true, reason: 'ok' })
 })
+
+test('a wrapper with its own ready() has its own readiness', async () => {
+  await using cluster = await simCluster({ nodes: 1 })
+  const node = cluster.node('n1')
+  await cluster.run(1)
+  expect((await healthOf(node)).ready).toBe(true)
+  const warming = { ...node, ready: () => new Promise<never>(() => {}) }
+  expect((await healthOf(warming)).ready).toBe(false)
+})
+
+test('two fakes that share the promise closed each have their own health', async () => {
+  const never = new Promise<never>(() => {})
+  const base = { closed: never, self: () => ({ status: 'alive' }), members: () => [] }
+  const fakeOf = (ready: () => Promise<void>) => ({ ...base, ready }) as unknown as Node
+  expect((await healthOf(fakeOf(async () => {}))).ready).toBe(true)
+  expect((await healthOf(fakeOf(() => never))).ready).toBe(false)
+})

@@ -20,7 +20,9 @@ export function partOf<T>(node: object, key: symbol): T | undefined {
 
 /** The value of this name that belongs to a node. It is freed with the node. */
 export function ofNode<T>(node: object, name: string, make: () => T): T {
-  return kept(partOf<Values>(node, VALUES) ?? valuesBeside(node), name, make)
+  // An automatic mock has a function for every property, but none that returns a node.
+  const values: Values | undefined = Object(node)[ITSELF]?.()?.[VALUES]
+  return kept(values ?? valuesBeside(node), name, make)
 }
 
 /** The value of this name that belongs to the thread. */

@@ -110,3 +110,10 @@ test('a node of an earlier release has the same values behind a proxy, also if i
   expect(valueOn(new Proxy(node, {}))).toBe(valueOn(node))
   expect(valueOn(nodeOf())).not.toBe(valueOn(node))
 })
+
+test('an automatic mock, which has a function for every property, keeps its values', () => {
+  const ignore = () => {}
+  const mock = new Proxy({}, { get: () => ignore })
+  const valueOn = () => ofNode(mock, 'value', () => ({}))
+  expect(valueOn()).toBe(valueOn())
+})
