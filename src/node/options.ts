@@ -47,7 +47,7 @@ export interface Plan {
   readonly leaveTimeoutMs: number
   readonly signal: AbortSignal | undefined
   readonly state: StatePlan | undefined
-  readonly tracing: NodeOptions['tracing']
+  readonly tracing?: NodeOptions['tracing']
   /** All options of the core except name and address. */
   readonly core: Omit<CoreOptions, 'name' | 'advertise'>
 }
