@@ -34,6 +34,7 @@ test('the page shows rates, the slowest receiver, running and failed jobs and he
     let asked = 0
     const slowMembers: object[] = []
     const schedules: object[] = []
+    const unrecorded: string[] = []
     await page.route('**/v1/activity', (route) =>
       route.fulfill({
         json: {
@@ -43,6 +44,7 @@ test('the page shows rates, the slowest receiver, running and failed jobs and he
           notAsked: [],
           atMs: 8 * HOUR_MS,
           schedules,
+          unrecorded,
         },
       }),
     )
@@ -69,5 +71,11 @@ test('the page shows rates, the slowest receiver, running and failed jobs and he
       .getByRole('row', { name: `${HOSTILE} failed with E_LOGIN 7 hours ago ann` })
       .waitFor()
     await page.getByText('web-1 is slow').waitFor()
+    expect(await page.getByText('not recorded').count()).toBe(0)
+    unrecorded.push(HOSTILE)
+    await page.getByText(`on ${HOSTILE} are not recorded`).waitFor()
     expect(await violations(page)).toEqual([])
+    await page.setViewportSize({ width: 360, height: 740 })
+    const result = await page.locator('td', { hasText: 'failed with E_LOGIN' }).boundingBox()
+    expect(result?.width).toBeGreaterThan(300)
   }))

@@ -5,6 +5,7 @@ import {
   resultText,
   SCHEDULE_COLUMNS,
   scheduleTexts,
+  unrecordedText,
 } from '../../agent/activity/schedule-text.ts'
 import type { Survey } from '../../agent/http/activity-shapes.ts'
 import { listText, spanText } from '../case/case-summary.ts'
@@ -32,6 +33,7 @@ export function Schedules({ survey }: { readonly survey: Survey }) {
     return [name, job.isFailing ? <b class="bad">{last}</b> : last, ...rest]
   })
   const results = new Set(failingOf(survey).map(({ last }) => last.result))
+  const gap = unrecordedText(survey)
   return (
     <>
       <Table
@@ -39,7 +41,9 @@ export function Schedules({ survey }: { readonly survey: Survey }) {
         columns={SCHEDULE_COLUMNS}
         rows={rows}
         hasMore={moreSchedules}
+        isStacked
       />
+      {gap !== undefined && <p>The {gap}. Check the logs there before you repeat a run.</p>}
       {results.delete('failed') && <p>The log of the member has the error of a failed run.</p>}
       {results.size > 0 && (
         <p>

@@ -11,16 +11,18 @@ interface TableProps {
   /** The first two cells tell the rows apart. */
   readonly rows: readonly (readonly ComponentChild[])[]
   readonly hasMore?: boolean | undefined
+  /** A narrow screen shows each cell on its own line. */
+  readonly isStacked?: boolean
 }
 
-export function Table({ title, columns, rows, hasMore = false }: TableProps) {
+export function Table({ title, columns, rows, hasMore = false, isStacked = false }: TableProps) {
   return (
     <>
       <h2>{title}</h2>
       {rows.length === 0 ? (
         <p class="faint">There are none.</p>
       ) : (
-        <table class="receipts held">
+        <table class={isStacked ? 'receipts held stacked' : 'receipts held'}>
           <thead>
             <tr>
               {columns.map((column) => (
@@ -32,7 +34,9 @@ export function Table({ title, columns, rows, hasMore = false }: TableProps) {
             {rows.slice(0, ROWS_MAX).map((row) => (
               <tr key={`${row[0]} ${row[1]}`}>
                 {row.map((cell, at) => (
-                  <td key={columns[at]}>{typeof cell === 'number' ? numberText(cell) : cell}</td>
+                  <td key={columns[at]} data-column={columns[at]}>
+                    {typeof cell === 'number' ? numberText(cell) : cell}
+                  </td>
                 ))}
               </tr>
             ))}

@@ -90,7 +90,7 @@ function decoded(text: string): string {
 /** Says which agent's view this is, and how old it is. */
 function lineText(): string {
   const ageMs = nowMs.value - (readAtMs.value ?? nowMs.value)
-  if (line.value === 'locked') return 'this member needs its token'
+  if (line.value === 'locked') return 'not connected yet'
   if (line.value === 'connecting') return 'asking the agent …'
   if (line.value === 'lost')
     return `no word from this member; what you see is from ${agoText(ageMs)}`
