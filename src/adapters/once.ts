@@ -110,7 +110,7 @@ export function runOnce<This, Args extends unknown[], WithSignal extends boolean
     const permitted = takePermit(node, name)
     if (permitted !== undefined) return void (await call(permitted, this, args))
     // croner and node-cron describe the job in the first argument, cron in `this`.
-    await scheduled.run([args[0], this], (run) => call(run, this, args))
+    return scheduled.run([args[0], this], (run) => call(run, this, args))
   }
 }
 

@@ -113,7 +113,7 @@ test.each([{}, { takeOver: true, noOverlap: true }])(
   },
 )
 
-test('the budget of a heap of 128 MiB has room for 5,000 scheduled runs, as in release 0.8.0', async () => {
+test('the budget of a heap of 128 MiB has room for 7,000 scheduled runs, as in release 0.8.0', async () => {
   const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(ignore)
   onTestFinished(() => warnings.mockRestore())
   // The budget is half of the heap.
@@ -123,7 +123,7 @@ test('the budget of a heap of 128 MiB has room for 5,000 scheduled runs, as in r
   const onSkip = vi.fn()
   const job = (_: object) => new Promise<void>((end) => cluster.after(1500, end))
   const tick = { date: new Date(0), triggeredAt: new Date(0) }
-  const calls = Array.from({ length: 5000 }, (_, at) =>
+  const calls = Array.from({ length: 7000 }, (_, at) =>
     runOnce(cluster.node('n1'), `tenant ${at}`, job, { onSkip })(tick),
   )
   await cluster.complete(Promise.all(calls))

@@ -2,6 +2,8 @@
 // the planned time, and then applies the rules that the scheduler can only apply to one process.
 // The others wait for the end of its run, so that one of them notices if the run is cut off.
 // A member that starts later finds the run in the notes of `host/schedules`, and waits for it too.
+//
+// Each async function that awaits the job keeps about 500 bytes of heap for the whole run, so there are few of them.
 
 import { HearsayError } from '../../core/index.ts'
 import { activityOf } from '../../host/activity/activity.ts'
@@ -110,33 +112,43 @@ export class ScheduledJob implements Follower {
     let schedule = scheduleOf(fromScheduler, { nowMs, sinceMs: this.#calledMs })
     this.#calledMs = nowMs
     if (schedule.pendingAtMs) schedule = { ...schedule, atMs: await schedule.pendingAtMs }
+    const due = this.#dueRun(schedule, nowMs, start)
+    const { takeOver } = this.#options
+    const end = this.#attend(due.plannedMs)
+    let watching: Promise<void> | undefined
+    try {
+      if (!(await this.#try(due, schedule))) watching = this.#watch(due, 'waits').finally(end)
+      if (takeOver) await watching
+      else watching?.catch(warnOfUnwatched)
+    } catch (error) {
+      if (!(error instanceof HearsayError)) throw error
+      beginSpan(this.#node, due)?.end('skipped', error)
+      this.#skip(error)
+    } finally {
+      if (watching === undefined) end()
+    }
+    if (due.errors.length > 0) throw due.errors[0]
+  }
+
+  #dueRun(schedule: Schedule, nowMs: number, start: Start): DueRun {
     this.#warnOfExtraRuns(schedule, nowMs)
-    const { noOverlap = schedule.noOverlap === true, takeOver } = this.#options
+    const { noOverlap = schedule.noOverlap === true } = this.#options
     const atMs = this.#timeOf(schedule, nowMs)
     const dueMs = this.#now() - delayMs(atMs, wallMs())
-    const due: DueRun = { job: this.#name, plannedMs: atMs, dueMs, noOverlap, start, errors: [] }
+    return { job: this.#name, plannedMs: atMs, dueMs, noOverlap, start, errors: [] }
+  }
+
+  /** Notes a tick, and counts its run in the budget. Returns the function that ends both. */
+  #attend(atMs: number): () => void {
     this.#latestTickMs = Math.max(this.#latestTickMs, atMs)
     // A clock that is behind starts a run that this member has found already.
     this.#abortByPlannedMs.get(atMs)?.abort()
     this.#abortByPlannedMs.set(atMs, undefined)
     const uncount = this.#openRuns?.count?.()
-    const attending = this.#try(due, schedule)
-    const watching = attending
-      .then((isOver) => (isOver ? undefined : this.#watch(due, 'waits')), ignore)
-      .finally(() => {
-        uncount?.()
-        this.#abortByPlannedMs.delete(atMs)
-      })
-    try {
-      if (!takeOver) watching.catch(warnOfUnwatched)
-      await attending
-      if (takeOver) await watching
-    } catch (error) {
-      if (!(error instanceof HearsayError)) throw error
-      beginSpan(this.#node, due)?.end('skipped', error)
-      this.#skip(error)
+    return () => {
+      uncount?.()
+      this.#abortByPlannedMs.delete(atMs)
     }
-    if (due.errors.length > 0) throw due.errors[0]
   }
 
   /** No scheduler waits for this run, so only the log has its error. */
@@ -192,9 +204,10 @@ export class ScheduledJob implements Follower {
   }
 
   /** Asks once for the key. Resolves with whether the run has come to its end here. */
-  async #try(due: DueRun, schedule: Schedule): Promise<boolean> {
+  #try(due: DueRun, schedule: Schedule): Promise<boolean> {
+    const intervalMs = (schedule.intervalMs ?? 0) - INTERVAL_SLACK_MS
     let isOver = false
-    const outcome = await this.#once(timeOf(due), async (lease, held) => {
+    const trying = this.#once(timeOf(due), async (lease, held) => {
       const hold = this.#hold(due, 'runs')
       let isCutOff = false
       try {
@@ -207,7 +220,10 @@ export class ScheduledJob implements Follower {
         const isTooLate = this.#options.withSignal ? held?.signal.aborted : held?.loss !== undefined
         // Reading the signal makes `once` count the run as cut off.
         isCutOff = isTooLate === true && lease.signal.aborted
-        isCutOff ||= (await this.#applyRules(due, schedule, lease)) === 'interrupted'
+        if (isCutOff || (intervalMs > 0 && !(await this.#claimInterval(intervalMs)))) return
+        const result = await this.#startAlone(due, lease, false)
+        isCutOff = result === 'interrupted'
+        if (result === undefined) await schedule.onOverlap?.()
       } catch (error) {
         // The job has not begun, because a leaving node gets no second key.
         if (this.#options.takeOver) isCutOff = lease.signal.aborted
@@ -217,19 +233,16 @@ export class ScheduledJob implements Follower {
         hold?.end(isOver)
       }
     })
-    // A stand-in for a node in a test may resolve with nothing.
-    due.runner = outcome?.by
-    return isOver
+    return trying.then((outcome) => {
+      // A stand-in for a node in a test may resolve with nothing.
+      due.runner = outcome?.by
+      return isOver
+    })
   }
 
-  /** Undefined if the run is left out. */
-  async #applyRules(due: DueRun, schedule: Schedule, lease: OnceRun): Promise<Result | undefined> {
-    const { quorum } = this.#options
-    const ttlMs = (schedule.intervalMs ?? 0) - INTERVAL_SLACK_MS
-    if (ttlMs > 0 && !(await this.#node.claim(`${this.#name} interval`, { quorum, ttlMs }))) return
-    const result = await this.#startAlone(due, lease, false)
-    if (result === undefined) await schedule.onOverlap?.()
-    return result
+  /** False if another run has begun within this time. */
+  #claimInterval(ttlMs: number): Promise<boolean> {
+    return this.#node.claim(`${this.#name} interval`, { quorum: this.#options.quorum, ttlMs })
   }
 
   /**
@@ -316,11 +329,7 @@ export class ScheduledJob implements Follower {
     loggerOf(this.#node).warn(fieldsOf(due), text)
   }
 
-  async #once(
-    what: string,
-    job: (lease: OnceRun, held?: Lease) => unknown,
-    terms: OnceOptions = {},
-  ) {
+  #once(what: string, job: (lease: OnceRun, held?: Lease) => unknown, terms: OnceOptions = {}) {
     const { quorum, leaseMs } = this.#options
     let held: Lease | undefined
     const keep = (lease: Lease) => {
@@ -334,7 +343,9 @@ export class ScheduledJob implements Follower {
       ...terms,
       [UNCOUNTED]: true,
     }
-    return await this.#node.once(`${this.#name} ${what}`, (lease) => job(lease, held), options)
+    const key = `${this.#name} ${what}`
+    // A stand-in for a node in a test may return no promise.
+    return Promise.resolve(this.#node.once(key, (lease) => job(lease, held), options))
   }
 
   #skip(error: Error): void {
@@ -362,4 +373,3 @@ function hasPassed(turn: Promise<unknown>): Promise<boolean> {
 }
 
 const warnOfUnwatched = (error: unknown) => warn('a lost run of a job may go unreported', error)
-const ignore = () => {}

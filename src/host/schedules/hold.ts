@@ -2,7 +2,8 @@
 // also counts starts and leaves in the note, and adds its start or the loss of the run to the job's history.
 
 import type { Millis } from '../../core/index.ts'
-import type { Alarm, Clock } from '../base/clock.ts'
+import { Deadlines, type Expiring } from '../async/deadlines.ts'
+import type { Clock } from '../base/clock.ts'
 import type { Histories } from './histories.ts'
 import type { EndRun } from './own-runs.ts'
 import { type History, joined, NOTE_MS, type Note, type PlannedRun, RENEW_MS } from './run-notes.ts'
@@ -24,9 +25,10 @@ export interface HoldParts {
 
 const OPEN = { starts: 0, leaves: 0, isOver: false, isLost: false, untilMs: 0 }
 
-export class Hold {
+export class Hold implements Expiring {
+  heapIndex = 0
   readonly #parts: HoldParts
-  readonly #renewal: Alarm
+  readonly #deadlines: Deadlines
   #note: Note
   #renewedMs: Millis
   #isRunning = false
@@ -41,10 +43,15 @@ export class Hold {
     this.#note = { job, plannedMs, noOverlap, dueMs, runner, ...OPEN }
     this.#reportsEnd = role !== 'waits'
     this.#renewedMs = parts.clock.now()
-    this.#renewal = parts.clock.alarm(() => this.#renew())
-    this.#renewal.set(this.#renewedMs + RENEW_MS)
+    this.#deadlines = Deadlines.of(parts.clock)
+    this.#deadlines.add(this)
     parts.holds.add(this)
     if (role === 'runs') this.#write({})
+  }
+
+  /** When the note needs its next renewal. */
+  get deadlineMs(): Millis {
+    return this.#renewedMs + RENEW_MS
   }
 
   /** False if this process was paused for so long that the members may have forgotten the end of the run. */
@@ -88,16 +95,17 @@ export class Hold {
 
   /** With `isOver`, the run needs no further attention from any member. */
   end(isOver: boolean): void {
-    this.#renewal.clear()
+    this.#deadlines.remove(this)
     if (isOver && this.#reportsEnd) this.#write({ isOver })
     this.#parts.holds.delete(this)
   }
 
-  #renew(): void {
-    if (!this.isCurrent()) return
+  /** Renews the note. */
+  expire(): void {
+    if (!this.#parts.holds.has(this) || !this.isCurrent()) return
     this.#renewedMs = this.#parts.clock.now()
+    this.#deadlines.add(this)
     this.#write({})
-    this.#renewal.set(this.#renewedMs + RENEW_MS)
   }
 
   #write(change: Partial<Note>): void {
