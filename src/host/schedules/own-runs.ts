@@ -76,8 +76,13 @@ export class OwnRuns {
 /** The code of an error, or else its name. Any other text may hold a secret. */
 function typeOf(error: unknown): string | undefined {
   if (!isObject(error)) return undefined
-  const { code, name } = error as { readonly code?: unknown; readonly name?: unknown }
-  // The name of another object may be that of a customer.
-  const types = isError(error) ? [code, name] : [code]
-  return types.find((type): type is string => typeof type === 'string' && ERROR_TYPE.test(type))
+  try {
+    const { code, name } = error as { readonly code?: unknown; readonly name?: unknown }
+    // The name of another object may be that of a customer.
+    const types = isError(error) ? [code, name] : [code]
+    return types.find((type): type is string => typeof type === 'string' && ERROR_TYPE.test(type))
+  } catch {
+    // The scheduler must get the job's own error, not that of a getter.
+    return undefined
+  }
 }

@@ -273,3 +273,16 @@ test('a cluster without scheduled jobs sends and reports nothing for their histo
   expect(messagesOf(cluster)).toBe(before)
   expect(activityOf(cluster.node('n1'))?.report('')).not.toHaveProperty('history')
 })
+
+test('an error whose code cannot be read is recorded without a type', async () => {
+  const { cluster, read, tick } = await scheduledRig({ nodes: 3 })
+  const error = Object.defineProperty(new Error('no report'), 'code', {
+    get() {
+      throw new TypeError('the response is missing')
+    },
+  })
+  await tick(1, { error })
+  await cluster.run(MINUTE_MS)
+  const last = (await read())?.last
+  expect([last?.result, last?.errorType]).toEqual(['failed', undefined])
+})
