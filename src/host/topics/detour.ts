@@ -12,7 +12,6 @@
 import type { Millis } from '../../core/index.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline, NEVER } from '../base/deadline.ts'
-import { notTaken } from '../links/errors.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
 import type { Links } from '../links/links.ts'
 import { sizeOf } from '../links/parcel.ts'
@@ -84,11 +83,8 @@ export class Detour {
   }
 
   errorFor(name: string): Error {
-    return notTaken(
-      'unreachable',
-      name,
-      this.#parts.links.paths.faultOf(name)?.reason ?? TWO_WORKERS,
-    )
+    const { paths } = this.#parts.links
+    return paths.errorFor(name, paths.faultOf(name)?.reason ?? TWO_WORKERS)
   }
 
   // ---- messages without receipts ----------------------------------------------------------
