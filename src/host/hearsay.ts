@@ -34,6 +34,7 @@ import { plainConfig } from './config-view.ts'
 import { INTERNAL_EVENTS } from './events/broadcasting.ts'
 import { TABLES, type Tables } from './hand-over/tables.ts'
 import { keysOf } from './keys/keys.ts'
+import { MESSAGE_LIMITS, tableBudget } from './links/limits.ts'
 import { joinOnce } from './members/join-call.ts'
 import { questionsOf } from './members/queries.ts'
 import { Removal } from './members/removal.ts'
@@ -48,7 +49,11 @@ export type { NodeParts }
 export function startNode(parts: NodeParts): Node {
   const runtime = new Runtime(parts)
   const node = new Hearsay(parts, runtime)
-  if (parts.tracing) attachTracing(parts.tracing, node, runtime)
+  if (parts.tracing) {
+    const { clock, logger } = runtime
+    const budget = tableBudget({ ...MESSAGE_LIMITS, ...parts.limits })
+    attachTracing(parts.tracing, node, { clock, logger, budget })
+  }
   runtime.start()
   return node
 }

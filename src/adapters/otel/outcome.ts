@@ -3,11 +3,17 @@
 
 import { type Context, context, type Span, SpanStatusCode, trace } from '@opentelemetry/api'
 import { isThenable } from '../../host/async/listeners.ts'
+import type { Budget } from '../../host/base/budget.ts'
 import { codeOf, isError } from '../../host/base/thrown.ts'
 
 const TEXT_LENGTH_MAX = 1000
 const STACK_LENGTH_MAX = 8000
 const TYPE_LENGTH_MAX = 255
+/** The heap that an open span of OpenTelemetry's SDK adds to its call, with its context and headers. */
+const SPAN_BYTES = 2048
+
+/** The copy of this file that begins a span also ends it. */
+const budgetBySpan = new WeakMap<Span, Budget>()
 
 /** Adds the result of a call to its span. */
 export type Note<T> = (span: Span, result: T) => void
@@ -42,7 +48,17 @@ export function within<T>(span: Span, parent: Context, callback: () => T): T {
   return context.with(trace.setSpan(parent, span), callback)
 }
 
+/** A span takes about as much heap as its call, so the tables of waiting calls must leave room for it. */
+export function countUntilEnd(span: Span, budget: Budget): void {
+  // A mock of the SDK may return one span for all calls.
+  if (budgetBySpan.has(span)) return
+  budgetBySpan.set(span, budget)
+  budget.add(SPAN_BYTES)
+}
+
 export function end(span: Span): void {
+  budgetBySpan.get(span)?.remove(SPAN_BYTES)
+  budgetBySpan.delete(span)
   try {
     span.end()
   } catch {

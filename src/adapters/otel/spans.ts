@@ -5,7 +5,7 @@ import {
   type Context,
   INVALID_SPAN_CONTEXT,
   type Span,
-  type SpanKind,
+  SpanKind,
   type Tracer,
   type TracerProvider,
   trace,
@@ -14,6 +14,7 @@ import { seriesNames } from '../../host/activity/locks.ts'
 import { NAMES_MAX } from '../../host/activity/rows.ts'
 import type { TracingHost } from '../../host/activity/tracing.ts'
 import { warnOnce } from '../../host/base/warning-limit.ts'
+import { countUntilEnd } from './outcome.ts'
 
 const SUBJECT_LENGTH_MAX = 255
 /** All copies of the API's version 1 find the SDK here. A copy ignores one that an older minor version has registered. */
@@ -63,6 +64,9 @@ export class Spans {
     try {
       const span = this.#currentTracer().startSpan(name, { kind, attributes }, parent)
       span.setAttribute('hearsay.member', this.#member)
+      // A handler that never answers would count for ever, although its span is freed.
+      const isOfHandler = kind === SpanKind.SERVER || kind === SpanKind.CONSUMER
+      if (!isOfHandler && span.isRecording()) countUntilEnd(span, this.#host.budget)
       return span
     } catch {
       return trace.wrapSpanContext(trace.getSpanContext(parent) ?? INVALID_SPAN_CONTEXT)

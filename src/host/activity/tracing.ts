@@ -3,6 +3,7 @@
 
 import type { Logger, Node } from '../api/node-api.ts'
 import type { Tracing } from '../api/tracing-api.ts'
+import type { Budget } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import { partOf } from '../base/copies.ts'
 import { isObject, show } from '../base/texts.ts'
@@ -21,6 +22,8 @@ export type OnHold = () => (loss: Error | undefined) => void
 export interface TracingHost {
   readonly clock: Clock
   readonly logger: Logger
+  /** Counts the heap of open spans. */
+  readonly budget: Budget
 }
 
 export interface AttachableTracing extends Tracing {
