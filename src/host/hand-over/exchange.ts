@@ -48,8 +48,10 @@ export async function exchange<Row extends Placed>(
   const wasBusy = () => clock.now() > dueMs + LATE_MS
   if (host.roster.isFew) {
     const status = await exchangeOnce(host, table, transfer)
-    // A process that has loaded code meanwhile may not even have sent its question.
-    const mayRepeat = status?.keeper.state === 'silent' && transfer.keys.length === 0 && wasBusy()
+    // A process that has loaded code meanwhile may not even have sent its question. One that is behind
+    // misses many answers, and would only add to its load.
+    const hasLoaded = wasBusy() && host.paths.graceMs === 0
+    const mayRepeat = status?.keeper.state === 'silent' && transfer.keys.length === 0 && hasLoaded
     return mayRepeat ? await exchangeOnce(host, table, transfer) : status
   }
   if (transfer.keys.length > 0) {
