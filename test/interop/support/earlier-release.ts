@@ -23,16 +23,17 @@ export class ReleaseMember {
   constructor(
     dist: string,
     options: { readonly name: string } & Readonly<Record<string, unknown>>,
+    program = MEMBER,
   ) {
     this.name = options.name
     this.#program = new Program(options.name, process.execPath, [
-      MEMBER,
+      program,
       dist,
       JSON.stringify(options),
     ])
   }
 
-  /** Calls a function of member.mjs there and waits for its answer. */
+  /** Calls a function of its program and waits for its answer. */
   async ask(call: string, ...given: readonly unknown[]): Promise<unknown> {
     const id = ++this.#calls
     this.#program.tell(JSON.stringify({ id, call, given }))
