@@ -6,7 +6,7 @@ import type { Millis } from '../../core/index.ts'
 export const WINDOW_MS = 60_000
 /** The most lines in one window. */
 export const LINES_MAX = 30
-/** The most lines of one message and one stack in one window; they differ in their fields. */
+/** The most lines of one message, subject and stack in one window; they differ in their fields. */
 export const LINES_OF_ONE_MAX = 5
 
 export class LineLimit {
@@ -16,10 +16,10 @@ export class LineLimit {
   readonly #leftOutByMessage = new Map<string, number>()
 
   /** Whether a line may be written; `text` is the whole line, including its stack. */
-  take(now: Millis, message: string, text: string): boolean {
+  take(now: Millis, message: string, text: string, subject = ''): boolean {
     if (now >= this.#endMs) this.#begin(now)
     const [, ...stack] = text.split('\n')
-    const kind = [message, ...stack].join('\n')
+    const kind = [message, subject, ...stack].join('\n')
     const lines = this.#linesByKind.get(kind) ?? 0
     if (this.#texts.has(text) || this.#texts.size >= LINES_MAX || lines >= LINES_OF_ONE_MAX) {
       this.#leaveOut(message)

@@ -45,7 +45,8 @@ export class LimitedLog {
   #write(entry: LogEntry): void {
     const now = this.#clock.now()
     const same = logText({ ...entry, fields: { ...entry.fields, ...withoutChance(entry.fields) } })
-    if (this.#limit.take(now, entry.message, same)) this.#output.write(`${logText(entry)}\n`)
+    if (this.#limit.take(now, entry.message, same, failedJob(entry.fields)))
+      this.#output.write(`${logText(entry)}\n`)
     else if (this.#forgetExit === undefined) this.#reportLater(now)
   }
 
@@ -72,6 +73,11 @@ export class LimitedLog {
 function withoutChance({ from }: { readonly from?: unknown }): object {
   const host = typeof from === 'string' ? { from: from.replace(/:\d+$/, '') } : {}
   return { ...host, heldBack: undefined }
+}
+
+/** The history of a job lacks the text of its error, so the lines of other jobs must not displace that. */
+function failedJob({ job, err }: { readonly job?: unknown; readonly err?: unknown }): string {
+  return typeof job === 'string' && err !== undefined ? job : ''
 }
 
 export const SILENT: Logger = {

@@ -41,6 +41,13 @@ describe('the default log', () => {
     expect(lines).toEqual(['hearsay a: warn: x (from: b)\n'])
   })
 
+  test('has the error of each job, even if many fail at the same place', () => {
+    const { lines, logger } = rig()
+    const err = new Error('the database is down')
+    for (let job = 0; job < 8; job++) logger.error({ job: `report ${job}`, err }, 'x')
+    expect(lines).toHaveLength(8)
+  })
+
   test('is limited for each message and for all nodes of a process together', () => {
     const { lines, log } = rig()
     const other = log.loggerOf(() => 'b')
