@@ -95,8 +95,10 @@ export class JoinGate {
     return new Promise((resolve, reject) => {
       const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
       this.#held.add(held)
-      this.#lastChance.by(held.lastChance()?.fromMs ?? NEVER)
       held.limit(this.#parts.clock, waiting)
+      const fromMs = held.lastChance()?.fromMs ?? NEVER
+      if (fromMs <= this.#parts.clock.now()) this.#expire()
+      else this.#lastChance.by(fromMs)
     })
   }
 
@@ -127,7 +129,7 @@ export class JoinGate {
     this.open()
   }
 
-  /** If a block has outlasted the limit of a call, that call is lost, and the others still wait for the join. */
+  /** If a load has outlasted the limit of an early call, that call is lost, and the others still wait for the join. */
   #takeLastChance(): void {
     const nowMs = this.#parts.clock.now()
     let nextMs = NEVER
@@ -176,10 +178,11 @@ class HeldCall<T> extends LimitedWait<Promise<T>> {
   lastChance() {
     const timeoutMs = this.#call?.waiting.timeoutMs
     const { prolongedFromMs } = this.#parts
-    if (!timeoutMs || this.#sinceMs + timeoutMs <= prolongedFromMs) return undefined
-    const untilMs = this.#sinceMs + timeoutMs
-    const fromMs = Math.max(prolongedFromMs, untilMs - Math.min(CALL_MS, timeoutMs / 2))
-    return { fromMs, untilMs }
+    if (timeoutMs === undefined || this.#sinceMs + timeoutMs <= prolongedFromMs) return undefined
+    const endMs = this.#sinceMs + timeoutMs
+    const fromMs = Math.max(prolongedFromMs, endMs - Math.min(CALL_MS, timeoutMs / 2))
+    // Only the prolonged wait holds a call from after that time, so the gate must never fail it.
+    return { fromMs, untilMs: this.#sinceMs >= prolongedFromMs ? NEVER : endMs }
   }
 
   release(): void {

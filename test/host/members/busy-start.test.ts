@@ -55,6 +55,25 @@ test.each([
   },
 )
 
+test.each([
+  [0, 0],
+  [1000, 1500],
+])(
+  'after a load of 6 s, a message with a limit of %i ms goes out, also if a block of %i ms follows',
+  async (timeoutMs, blockMs) => {
+    await using cluster = await simCluster({ nodes: 1, options: QUIET })
+    const topic = besideSilentSeed(cluster).topic('news')
+    const heard = vi.fn()
+    void topic.subscribe(heard)
+    cluster.freeze('new', 6000)
+    await cluster.run(6010)
+    const publishing = topic.publish('started', { timeoutMs })
+    if (blockMs > 0) cluster.freeze('new', blockMs)
+    await cluster.complete(publishing)
+    expect(heard).toHaveBeenCalledOnce()
+  },
+)
+
 test('a call whose limit ends during a load does not end the wait of the others', async () => {
   await using cluster = await simCluster({ nodes: 2, options: QUIET })
   const heard = vi.fn()
