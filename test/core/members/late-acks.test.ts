@@ -1,42 +1,69 @@
-// A busy node accuses no member that only answers late: one that sends packets, and whose host accepts streams.
+// A busy node accuses a member less often if its acks come late. It finds members that never ack as soon as before.
 
 import { expect, test } from 'vitest'
+import { EMPTY } from '../../../src/core/base/bytes.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
-/** The time until the first probe fails, for a member that never acks. `Infinity` if none fails within 10 s. */
-function firstFailureMs(scene: { lagMs: number; sends: boolean; accepts: boolean }): number {
-  const rig = new Rig({ pushPullIntervalMs: 0 })
-  const peer = peerAddress(2)
+interface Scene {
+  readonly lagMs: number
+  /** The member sends packets all the time. */
+  readonly sends: boolean
+  /** Its host accepts streams. */
+  readonly accepts: boolean
+  /** So many of its first probes get their ack when the next one has begun. The others get none. */
+  readonly lateAcks: number
+}
+
+const SLOW: Scene = { lagMs: 100, sends: true, accepts: true, lateAcks: 4 }
+const PEER = peerAddress(2)
+
+/** Whether each of the first four probes fails, and the pings that were sent meanwhile. */
+function play({ lagMs, sends, accepts, lateAcks }: Scene) {
+  const rig = new Rig({ pushPullIntervalMs: 0, suspicionMult: 64 })
   const tick = () => {
-    rig.now = Math.max(rig.now, rig.core.deadline) + scene.lagMs
+    rig.now = Math.max(rig.now, rig.core.deadline) + lagMs
     return rig.step({ kind: 'tick' })
   }
   for (let count = 0; count < 5; count++) tick()
-  rig.packet(peer, aliveOf('n2', peer))
-  const startMs = rig.now
-  while (rig.now < startMs + 10_000) {
-    for (const effect of tick()) {
-      if (scene.accepts && effect.kind === 'open')
-        rig.step({ kind: 'opened', stream: effect.stream, peer })
+  rig.packet(PEER, aliveOf('n2', PEER))
+  const pings: number[] = []
+  const failures: number[] = []
+  let probe: number | undefined
+  while (failures.length < 5) {
+    const effects = tick()
+    for (const { message } of rig.sent(effects))
+      if (message.kind === 'ping') pings.push(message.seqNo)
+    for (const effect of effects)
+      if (accepts && effect.kind === 'open')
+        rig.step({ kind: 'opened', stream: effect.stream, peer: PEER })
+    if (rig.count('probes_total') > failures.length) {
+      if (probe !== undefined && failures.length <= lateAcks)
+        rig.packet(PEER, { kind: 'ack', seqNo: probe, payload: EMPTY })
+      probe = pings.at(-1)
+      failures.push(rig.count('probes_failed_total'))
     }
-    if (rig.count('probes_failed_total') > 0) return rig.now - startMs
-    if (scene.sends) rig.packet(peer, aliveOf('n2', peer))
+    if (sends) rig.packet(PEER, aliveOf('n2', PEER))
   }
-  return Number.POSITIVE_INFINITY
+  const fails = failures.slice(1).map((count, at) => count > (failures[at] ?? 0))
+  return { fails, pings: pings.length }
 }
 
-test('a busy node fails no probe of a member that sends packets and accepts the stream', () => {
-  expect(firstFailureMs({ lagMs: 100, sends: true, accepts: true })).toBe(Number.POSITIVE_INFINITY)
+test('a busy node fails only the first probe of a member whose acks are late, and starts no sweep', () => {
+  expect(play(SLOW)).toEqual({ fails: [true, false, false, false], pings: 5 })
+})
+
+test('each late ack excuses one probe', () => {
+  expect(play({ ...SLOW, lateAcks: 1 }).fails).toEqual([true, false, true, true])
 })
 
 test.each([
-  { kind: 'frozen', lagMs: 100, sends: false, accepts: true },
-  { kind: 'unreachable', lagMs: 100, sends: true, accepts: false },
-  { kind: 'lost', lagMs: 100, sends: false, accepts: false },
-])('a busy node fails the first probe of a member that is $kind', (scene) => {
-  expect(firstFailureMs(scene)).toBeLessThan(3000)
+  ['receives nothing behind a proxy', { lateAcks: 0 }],
+  ['is frozen', { sends: false, lateAcks: 0 }],
+  ['accepts no stream', { accepts: false }],
+])('a busy node fails each probe of a member that %s', (_, scene) => {
+  expect(play({ ...SLOW, ...scene }).fails).toEqual([true, true, true, true])
 })
 
-test('a node with time to spare fails the first probe without an ack', () => {
-  expect(firstFailureMs({ lagMs: 0, sends: true, accepts: true })).toBeLessThan(3000)
+test('a node with time to spare fails each probe whose ack is late', () => {
+  expect(play({ ...SLOW, lagMs: 0 }).fails).toEqual([true, true, true, true])
 })

@@ -35,7 +35,7 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
   const waiting = parts.pendingPings.take(ack.seqNo)
   switch (waiting?.kind) {
     case undefined:
-      noteLateAck(parts, from)
+      noteLateAck(parts, ack, from)
       return drop(parts, 'unknown_ack')
     case 'probe':
       return probeAcked(parts, from)
@@ -60,7 +60,8 @@ export function receiveAck(parts: Parts, ack: Ack, from: Address): void {
   }
 }
 
-function noteLateAck(parts: Parts, from: Address): void {
+function noteLateAck(parts: Parts, { seqNo }: Ack, from: Address): void {
+  parts.awareness.noteLateAck(seqNo)
   const member = parts.members.findByAddress(from.key)
   if (member !== undefined && limitsNews(parts)) parts.members.detours.ackedLate(member, parts.now)
 }

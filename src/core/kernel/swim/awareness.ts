@@ -30,6 +30,7 @@ export class Awareness {
   #lastInputLagMs = 0
   #behindUntilMs = 0
   #grace = { atMs: 0, lengthMs: 0 }
+  #missed: { readonly seqNo: number; isAcked: boolean } | undefined
 
   /** `multiplierMax` as in `awarenessMaxMultiplier`; the score stays below it. */
   constructor(multiplierMax: number) {
@@ -90,6 +91,17 @@ export class Awareness {
 
   get isBusy(): boolean {
     return this.#usualLagMs > BUSY_LAG_MS
+  }
+
+  /** Records a probe that has ended without an ack. Returns whether the ack of the last such probe came late. */
+  noteMissedAck(seqNo: number): boolean {
+    const wasLate = this.#missed?.isAcked === true
+    this.#missed = { seqNo, isAcked: false }
+    return wasLate
+  }
+
+  noteLateAck(seqNo: number): void {
+    if (this.#missed?.seqNo === seqNo) this.#missed.isAcked = true
   }
 
   noteLag(nowMs: number, lengthMs: number): void {
