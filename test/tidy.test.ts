@@ -177,7 +177,13 @@ describe('style', () => {
   })
 
   test('no module keeps state by the identity of a node', () => {
-    const found = calls(/\bWeak(?:Map|Set)<Node\b/g, [], 'use ofNode of src/host/base/copies.ts')
+    // Health belongs to the given object, since a wrapper may have its own `ready`.
+    const allowed = ['src/agent/health.ts']
+    const found = calls(
+      /\bWeak(?:Map|Set)<Node\b/g,
+      allowed,
+      'use ofNode of src/host/base/copies.ts',
+    )
     expect(found.filter((line) => line.startsWith('src/'))).toEqual([])
   })
 
