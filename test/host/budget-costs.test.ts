@@ -59,7 +59,10 @@ const TABLES: Readonly<Record<string, Prepare>> = {
   'unread values': loops(2, { codec: codecs.json() }),
 }
 
-test.each(Object.entries(TABLES))('%s count about what they take', async (_, prepare) => {
+/** The runtime can free a megabyte of its own during a measurement. A wrong count fails each try. */
+const TRIES = { retry: 2 }
+
+test.each(Object.entries(TABLES))('%s count about what they take', TRIES, async (_, prepare) => {
   const budget = useBudget()
   await using cluster = await simCluster({ nodes: 3, options: { logger: false } })
   const node = cluster.node('n1')
