@@ -5,6 +5,7 @@
 // when it opens, so a later call cannot overtake them.
 //
 // A load prolongs the wait, but must not make a call miss its time limit. The gate then opens before that limit.
+// A signal does not show its limit, so it leaves only a short wait after the load.
 
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
@@ -21,8 +22,8 @@ const JOIN_MS = 5000
 const STEP_MS = 250
 /** A prolonged wait leaves a call this much of its time limit, or half of a short one. */
 const CALL_MS = 1000
-/** The first seed to answer may have just started itself, and know nobody. The others get this much longer. */
-const OTHER_SEEDS_MS = 250
+/** Seeds that are well answer within this time. */
+const SHORT_MS = 250
 const NOT_READY = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
 
 export interface JoinGateParts {
@@ -42,7 +43,9 @@ export class JoinGate {
   readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject' | 'lastChance'>>()
   readonly #heldParts: HeldParts
   readonly #lastChance: Deadline
+  readonly #shortWait: Deadline
   readonly #opened = deferred()
+  #isShort = false
   #isReady = false
   #hasTriedAllSeeds = false
   /** The gate has opened without a join, and no message has passed since. */
@@ -56,6 +59,7 @@ export class JoinGate {
       prolongedFromMs: parts.clock.now() + JOIN_MS,
     }
     this.#lastChance = new Deadline(parts.clock, () => this.#takeLastChance())
+    this.#shortWait = new Deadline(parts.clock, () => this.#shorten())
     this.#wait = new SteppedWait(parts.clock, {
       stepMs: STEP_MS,
       onStep: () => {
@@ -85,6 +89,11 @@ export class JoinGate {
     if (isJoining()) logger.warn({ calls, why: lateText() }, NOT_READY)
   }
 
+  /** Tells the gate that a call waits for it, which this signal can end at any time. */
+  noteSignal(signal: Waiting['signal']): void {
+    if (signal !== undefined) this.#shortWait.by(this.#heldParts.prolongedFromMs - SHORT_MS)
+  }
+
   #hold<T>(
     sizeBytes: number,
     waiting: Waiting,
@@ -96,6 +105,7 @@ export class JoinGate {
       const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
       this.#held.add(held)
       held.limit(this.#parts.clock, waiting)
+      this.noteSignal(waiting.signal)
       const fromMs = held.lastChance()?.fromMs ?? NEVER
       if (fromMs <= this.#parts.clock.now()) this.#expire()
       else this.#lastChance.by(fromMs)
@@ -105,8 +115,9 @@ export class JoinGate {
   nodeReady(): void {
     if (this.#isReady || this.isOpen) return
     this.#isReady = true
+    // The first seed to answer may have just started itself, and know nobody.
     if (this.#hasTriedAllSeeds) this.open()
-    else this.#wait.begin(Math.min(OTHER_SEEDS_MS, JOIN_MS - this.#wait.usedMs))
+    else this.#shorten()
   }
 
   allSeedsTried(): void {
@@ -118,6 +129,7 @@ export class JoinGate {
     this.isOpen = true
     this.#wait.stop()
     this.#lastChance.stop()
+    this.#shortWait.stop()
     this.#opened.resolve()
     for (const held of this.#held) held.release()
   }
@@ -127,6 +139,12 @@ export class JoinGate {
     this.#owesWarning = false
     for (const held of this.#held) held.reject(error)
     this.open()
+  }
+
+  #shorten(): void {
+    if (this.#isShort) return
+    this.#isShort = true
+    this.#wait.begin(Math.min(SHORT_MS, JOIN_MS - this.#wait.usedMs))
   }
 
   /** If a load has outlasted the limit of an early call, that call is lost, and the others still wait for the join. */

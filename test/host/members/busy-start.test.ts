@@ -18,6 +18,11 @@ function besideSilentSeed(cluster: SimCluster): Node {
   return cluster.start('new')
 }
 
+const publishWith = (node: Node, signal: AbortSignal) =>
+  node.topic('news').publish('started', { signal })
+const subscribersWith = (node: Node, signal: AbortSignal) =>
+  node.topic('news').subscribers({ signal })
+
 async function durationOf(cluster: SimCluster, call: Promise<unknown>): Promise<number> {
   const startMs = cluster.nowMs
   return await cluster.complete(call.then(() => Math.round(cluster.nowMs - startMs)))
@@ -70,6 +75,41 @@ test.each([
     const publishing = topic.publish('started', { timeoutMs })
     if (blockMs > 0) cluster.freeze('new', blockMs)
     await cluster.complete(publishing)
+    expect(heard).toHaveBeenCalledOnce()
+  },
+)
+
+test.each([
+  [6000, 6010, 500],
+  [3000, 0, 5100],
+  [6000, 0, 6500],
+])(
+  'after a load of %i ms beside a silent seed, calls from %i ms on end before their signal aborts %i ms later',
+  async (loadMs, atMs, abortMs) => {
+    for (const call of [publishWith, subscribersWith]) {
+      await using cluster = await simCluster({ nodes: 1, options: QUIET })
+      const node = besideSilentSeed(cluster)
+      cluster.freeze('new', loadMs)
+      await cluster.run(atMs)
+      const controller = new AbortController()
+      cluster.after(abortMs, () => controller.abort())
+      expect(await durationOf(cluster, call(node, controller.signal))).toBeLessThan(abortMs)
+    }
+  },
+)
+
+test.each([0, 6000.2])(
+  'a message with a signal, sent at %d ms, reaches the others after a load of 6 s',
+  async (atMs) => {
+    await using cluster = await simCluster({ nodes: 2, options: QUIET })
+    const heard = vi.fn()
+    await cluster.complete(cluster.node('n2').topic('news').subscribe(heard))
+    const node = cluster.start('new')
+    const publish = () => void publishWith(node, new AbortController().signal)
+    if (atMs === 0) publish()
+    else cluster.after(atMs, publish)
+    cluster.freeze('new', 6000)
+    await cluster.run(8000)
     expect(heard).toHaveBeenCalledOnce()
   },
 )
