@@ -359,6 +359,7 @@ export class Runtime {
   }
 
   async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
+    this.gate.noteLimits({ timeoutMs })
     const parts: LeavingParts = {
       ...this,
       config: this.#platform.config,

@@ -4,8 +4,7 @@
 // The gate is closed, and then open for good. Invariant: it releases all held calls synchronously
 // when it opens, so a later call cannot overtake them.
 //
-// A load prolongs the wait, but must not make a call miss its time limit. The gate then opens before that limit.
-// A signal does not show its limit, so it leaves only a short wait after the load.
+// A load prolongs the wait. Calls with a time limit cut that part short.
 
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
@@ -14,16 +13,14 @@ import { SteppedWait } from '../async/stepped-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
-import { Deadline, NEVER } from '../base/deadline.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
+import { ProlongedWait } from './prolonged-wait.ts'
 
 /** The first member of a cluster may never find a seed, and must work too. */
 const JOIN_MS = 5000
 const STEP_MS = 250
-/** A prolonged wait leaves a call this much of its time limit, or half of a short one. */
-const CALL_MS = 1000
-/** Seeds that are well answer within this time. */
-const SHORT_MS = 250
+/** The first seed to answer may have just started itself, and know nobody. The others get this much longer. */
+const OTHER_SEEDS_MS = 250
 const NOT_READY = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
 
 export interface JoinGateParts {
@@ -40,12 +37,10 @@ export class JoinGate {
   readonly waiting: QueueSize
   readonly #parts: JoinGateParts
   readonly #wait: SteppedWait
-  readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject' | 'lastChance'>>()
+  readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject'>>()
   readonly #heldParts: HeldParts
-  readonly #lastChance: Deadline
-  readonly #shortWait: Deadline
+  readonly #prolonged: ProlongedWait
   readonly #opened = deferred()
-  #isShort = false
   #isReady = false
   #hasTriedAllSeeds = false
   /** The gate has opened without a join, and no message has passed since. */
@@ -54,12 +49,8 @@ export class JoinGate {
   constructor(parts: JoinGateParts) {
     this.#parts = parts
     this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
-    this.#heldParts = {
-      ...{ held: this.#held, size: this.waiting, ...parts },
-      prolongedFromMs: parts.clock.now() + JOIN_MS,
-    }
-    this.#lastChance = new Deadline(parts.clock, () => this.#takeLastChance())
-    this.#shortWait = new Deadline(parts.clock, () => this.#shorten())
+    this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
+    this.#prolonged = new ProlongedWait(parts.clock, JOIN_MS, () => this.#expire())
     this.#wait = new SteppedWait(parts.clock, {
       stepMs: STEP_MS,
       onStep: () => {
@@ -89,9 +80,9 @@ export class JoinGate {
     if (isJoining()) logger.warn({ calls, why: lateText() }, NOT_READY)
   }
 
-  /** Tells the gate that a call waits for it, which this signal can end at any time. */
-  noteSignal(signal: Waiting['signal']): void {
-    if (signal !== undefined) this.#shortWait.by(this.#heldParts.prolongedFromMs - SHORT_MS)
+  /** Notes the limits of a call that waits for this gate. */
+  noteLimits(waiting: Waiting): void {
+    if (!this.isOpen && this.#prolonged.add(waiting)) this.#expire()
   }
 
   #hold<T>(
@@ -105,19 +96,16 @@ export class JoinGate {
       const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
       this.#held.add(held)
       held.limit(this.#parts.clock, waiting)
-      this.noteSignal(waiting.signal)
-      const fromMs = held.lastChance()?.fromMs ?? NEVER
-      if (fromMs <= this.#parts.clock.now()) this.#expire()
-      else this.#lastChance.by(fromMs)
+      this.noteLimits(waiting)
     })
   }
 
   nodeReady(): void {
     if (this.#isReady || this.isOpen) return
     this.#isReady = true
-    // The first seed to answer may have just started itself, and know nobody.
+    this.#prolonged.noteAnswer()
     if (this.#hasTriedAllSeeds) this.open()
-    else this.#shorten()
+    else this.#wait.begin(Math.min(OTHER_SEEDS_MS, JOIN_MS - this.#wait.usedMs))
   }
 
   allSeedsTried(): void {
@@ -128,8 +116,7 @@ export class JoinGate {
   open(): void {
     this.isOpen = true
     this.#wait.stop()
-    this.#lastChance.stop()
-    this.#shortWait.stop()
+    this.#prolonged.stop()
     this.#opened.resolve()
     for (const held of this.#held) held.release()
   }
@@ -139,25 +126,6 @@ export class JoinGate {
     this.#owesWarning = false
     for (const held of this.#held) held.reject(error)
     this.open()
-  }
-
-  #shorten(): void {
-    if (this.#isShort) return
-    this.#isShort = true
-    this.#wait.begin(Math.min(SHORT_MS, JOIN_MS - this.#wait.usedMs))
-  }
-
-  /** If a load has outlasted the limit of an early call, that call is lost, and the others still wait for the join. */
-  #takeLastChance(): void {
-    const nowMs = this.#parts.clock.now()
-    let nextMs = NEVER
-    for (const held of this.#held) {
-      const chance = held.lastChance()
-      if (chance === undefined || nowMs >= chance.untilMs) continue
-      if (nowMs >= chance.fromMs) return this.#expire()
-      nextMs = Math.min(nextMs, chance.fromMs)
-    }
-    this.#lastChance.by(nextMs)
   }
 
   #expire(): void {
@@ -170,8 +138,6 @@ export class JoinGate {
 interface HeldParts extends JoinGateParts {
   readonly held: Set<unknown>
   readonly size: QueueSize
-  /** Without a load, the gate is open by this time. */
-  readonly prolongedFromMs: number
 }
 
 interface Call<T> {
@@ -190,17 +156,6 @@ class HeldCall<T> extends LimitedWait<Promise<T>> {
     this.#parts = parts
     this.#call = call
     this.#sinceMs = parts.clock.now()
-  }
-
-  /** When the gate must open for this call; undefined unless its limit ends in the prolonged part of the wait. */
-  lastChance() {
-    const timeoutMs = this.#call?.waiting.timeoutMs
-    const { prolongedFromMs } = this.#parts
-    if (timeoutMs === undefined || this.#sinceMs + timeoutMs <= prolongedFromMs) return undefined
-    const endMs = this.#sinceMs + timeoutMs
-    const fromMs = Math.max(prolongedFromMs, endMs - Math.min(CALL_MS, timeoutMs / 2))
-    // Only the prolonged wait holds a call from after that time, so the gate must never fail it.
-    return { fromMs, untilMs: this.#sinceMs >= prolongedFromMs ? NEVER : endMs }
   }
 
   release(): void {

@@ -18,6 +18,15 @@ function besideSilentSeed(cluster: SimCluster): Node {
   return cluster.start('new')
 }
 
+async function loadingBesideOneDeadSeed(cluster: SimCluster) {
+  const news = cluster.node('n2').topic('news')
+  await cluster.complete(news.subscribe(() => {}))
+  const topic = cluster.start('new').topic('news')
+  cluster.crash('n3')
+  cluster.freeze('new', 6000)
+  return topic
+}
+
 const publishWith = (node: Node, signal: AbortSignal) =>
   node.topic('news').publish('started', { signal })
 const subscribersWith = (node: Node, signal: AbortSignal) =>
@@ -113,6 +122,47 @@ test.each([0, 6000.2])(
     expect(heard).toHaveBeenCalledOnce()
   },
 )
+
+test.each([2000, 5000])(
+  'after a load beside a silent seed, a request of 1.5 s meets its limit of %i ms',
+  async (timeoutMs) => {
+    await using cluster = await simCluster({ nodes: 1, options: QUIET })
+    const node = besideSilentSeed(cluster)
+    node.onRequest('price', () => new Promise((done) => cluster.after(1500, () => done('7'))))
+    cluster.freeze('new', 6000)
+    await cluster.run(6020)
+    const answer = await cluster.complete(node.request({}, 'price', '', { timeoutMs }))
+    expect(answer.text).toBe('7')
+  },
+)
+
+test.each([
+  ['a limit', () => ({ timeoutMs: 100 })],
+  ['a signal', () => ({ signal: new AbortController().signal })],
+])('after a load, a call with %s does not wait for a seed that is dead', async (_, limits) => {
+  await using cluster = await simCluster({ nodes: 3, options: QUIET })
+  const topic = await loadingBesideOneDeadSeed(cluster)
+  await cluster.run(6050)
+  const publishing = topic.publish('started', limits())
+  expect(await durationOf(cluster, publishing)).toBeLessThan(10)
+})
+
+test('after a load, `subscribers` with a short limit finds those that are alive', async () => {
+  await using cluster = await simCluster({ nodes: 3, options: QUIET })
+  const topic = await loadingBesideOneDeadSeed(cluster)
+  await cluster.run(6020)
+  expect(await cluster.complete(topic.subscribers({ timeoutMs: 150 }))).toEqual(['n2'])
+})
+
+test('after a load beside a silent seed, a leave lets a waiting message go in time', async () => {
+  await using cluster = await simCluster({ nodes: 1, options: QUIET })
+  const node = besideSilentSeed(cluster)
+  cluster.freeze('new', 6000)
+  await cluster.run(6020)
+  const publishing = node.topic('news').publish('started')
+  void node.leave({ timeoutMs: 1000 })
+  expect(await durationOf(cluster, publishing)).toBeLessThanOrEqual(100)
+})
 
 test('a call whose limit ends during a load does not end the wait of the others', async () => {
   await using cluster = await simCluster({ nodes: 2, options: QUIET })
