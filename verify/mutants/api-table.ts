@@ -79,8 +79,8 @@ const rows: readonly Row[] = [
     defect: 'sends calls as soon as one seed has answered, which may have just started itself',
     aim: 'recovers',
     file: 'host/messages/join-gate.ts',
-    find: 'OTHER_SEEDS_MS = 250',
-    replace: 'OTHER_SEEDS_MS = 0',
+    find: 'if (this.#hasTriedAllSeeds) this.open()',
+    replace: 'if (this.#isReady) this.open()',
   },
   {
     name: 'presence-outlives-process',
