@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { checkAgent } from '../../src/agent/doctor/agent-checks.ts'
+import { checkDisks } from '../../src/agent/doctor/disk-check.ts'
+import type { Survey } from '../../src/agent/http/activity-shapes.ts'
 import { createNode } from '../../src/index.ts'
 import { loggerInto } from '../host/fake-node.ts'
 import { CAN_DELETE_OPEN_FILES } from '../systems.ts'
@@ -39,6 +41,14 @@ test.skipIf(!CAN_DELETE_OPEN_FILES)(
     await expect.poll(disks).toMatch(/^ok: .* on store/)
   },
 )
+
+test('doctor names the disk of the asked member, also among many data folders', () => {
+  const names = [...Array.from({ length: 8 }, (_, at) => `api-${at}`), 'store']
+  const survey = { members: names.map((member) => ({ member, disk: {} })) } as unknown as Survey
+  expect(checkDisks(survey, { name: 'store', isFailing: false })).toMatchObject([
+    { severity: 'ok', message: expect.stringMatching(/on store, api-0, .* and 1 more$/) },
+  ])
+})
 
 test('a lone member that is its own seed has no problem, unless another seed refuses', async () => {
   const options = { bind: '127.0.0.1:0', logger: false } as const
