@@ -30,6 +30,10 @@ const DYNAMIC_PORTS = { first: 49_152, count: 16_384 }
 const ANY_HOST = '0.0.0.0'
 /** The ports that nodes of this process have ever bound. A development server may also reload this module. */
 const USED_PORTS = Symbol.for('hearsay.used-ports')
+/** Outside Windows, Deno's TCP server on `::` also takes IPv4, so the two families cannot share a port. */
+const IGNORES_IPV6_ONLY = 'deno' in process.versions && process.platform !== 'win32'
+const ONLY_IPV6 =
+  'bind: under Deno, this address serves only IPv6; bind 0.0.0.0 if other members advertise IPv4'
 const RELOAD_ADVICE =
   '. An earlier node of this process may be the cause: hot reload, as in Vite or next dev, leaves one running at each save; keep the node on globalThis, and await its leave() first'
 
@@ -138,13 +142,15 @@ async function bindSockets(
   for (const ip of ips) {
     const pair = await bindPair(new Address(ip, 0).host, pairs[0]?.port ?? port).catch(
       async (error: unknown) => {
-        if (pairs.length > 0 && !isBusy(error)) return undefined
+        if (pairs.length > 0 && (!isBusy(error) || IGNORES_IPV6_ONLY)) return undefined
         await Promise.all(pairs.map(closePair))
         throw error
       },
     )
     if (pair !== undefined) pairs.push(pair)
   }
+  if (IGNORES_IPV6_ONLY && options.host !== undefined && pairs.length < ips.length)
+    options.logger?.warn({ bind: options.host }, ONLY_IPV6)
   const bound = new Address(ips[0] ?? ANY_IPV4, pairs[0]?.port ?? port)
   return new NodeTransport(bound, pairs, options)
 }
