@@ -50,7 +50,12 @@ export class JoinGate {
     this.#parts = parts
     this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
     this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
-    this.#prolonged = new ProlongedWait(parts.clock, JOIN_MS, () => this.#expire())
+    this.#prolonged = new ProlongedWait({
+      clock: parts.clock,
+      plainMs: JOIN_MS,
+      usedMs: () => this.#wait.usedMs,
+      end: () => this.#expire(),
+    })
     this.#wait = new SteppedWait(parts.clock, {
       stepMs: STEP_MS,
       onStep: () => {
@@ -95,7 +100,8 @@ export class JoinGate {
     return new Promise((resolve, reject) => {
       const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
       this.#held.add(held)
-      held.limit(this.#parts.clock, waiting)
+      const { signal } = waiting
+      held.limit(this.#parts.clock, this.#prolonged.outlasts(waiting) ? { signal } : waiting)
       this.noteLimits(waiting)
     })
   }

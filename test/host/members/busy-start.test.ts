@@ -91,6 +91,8 @@ test.each([
 test.each([
   [6000, 6010, 500],
   [3000, 0, 5100],
+  [3000, 5300, 20],
+  [6000, 7000, 20],
   [6000, 0, 6500],
 ])(
   'after a load of %i ms beside a silent seed, calls from %i ms on end before their signal aborts %i ms later',
@@ -175,6 +177,40 @@ test('a call whose limit ends during a load does not end the wait of the others'
   await cluster.run(8000)
   expect(heard).toHaveBeenCalledOnce()
 })
+
+test.each([
+  ['a silent seed', besideSilentSeed],
+  ['a seed that is well', (cluster: SimCluster) => cluster.start('new')],
+])('beside %s, a message whose limit ends late in a load still goes out', async (_, start) => {
+  await using cluster = await simCluster({ nodes: 1, options: QUIET })
+  const topic = start(cluster).topic('news')
+  const heard = vi.fn()
+  void topic.subscribe(heard)
+  const publishing = topic.publish('started', { timeoutMs: 5000 })
+  cluster.freeze('new', 6000)
+  expect(await durationOf(cluster, publishing)).toBeLessThanOrEqual(6250)
+  expect(heard).toHaveBeenCalledOnce()
+})
+
+test('a call whose limit ends within the plain 5 s times out, also during a load', async () => {
+  await using cluster = await simCluster({ nodes: 1, options: QUIET })
+  const publishing = besideSilentSeed(cluster).topic('news').publish('started', { timeoutMs: 4000 })
+  cluster.freeze('new', 6000)
+  await expect(cluster.complete(publishing)).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
+})
+
+test.each([{ timeoutMs: 2000 }, {}])(
+  'after a load beside a silent seed, a handler may publish for a request of its own node with %o',
+  async (limits) => {
+    await using cluster = await simCluster({ nodes: 1, options: QUIET })
+    const node = besideSilentSeed(cluster)
+    node.onRequest('order', async () => void (await node.topic('orders').publish('tea')))
+    cluster.freeze('new', 6000)
+    await cluster.run(6020)
+    const asking = node.request(node.name, 'order', '', limits)
+    expect(await durationOf(cluster, asking)).toBeLessThanOrEqual(1000)
+  },
+)
 
 test('three loads in a row lose no count and no message', async () => {
   await using cluster = await simCluster({ nodes: 3, options: QUIET })

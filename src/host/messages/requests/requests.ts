@@ -33,7 +33,7 @@ import type { JoinGate } from '../join-gate.ts'
 import type { ReceivedMessage } from '../message.ts'
 import { checkType, type Format, formatOf } from '../schemas/format.ts'
 import type { MessageWarnings } from '../warnings.ts'
-import { Asker, type AskerParts } from './asker.ts'
+import { ANSWER_WITHIN_MS, Asker, type AskerParts } from './asker.ts'
 import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
 import { Offers, type OffersParts } from './offers.ts'
 import { bytesOf, type Content } from './open-request.ts'
@@ -140,6 +140,9 @@ export class Requests {
     const { activity, gate, sender } = this.#parts
     const { name, answerFormat } = question
     const end = name.startsWith(OWN_PREFIX) ? undefined : activity.requests.begin(name)
+    // The application's handler may wait at the gate, within the limit of this request.
+    if (!gate.isOpen && to === sender.selfName && end !== undefined)
+      gate.noteLimits({ signal: waiting.signal, timeoutMs: waiting.timeoutMs ?? ANSWER_WITHIN_MS })
     const asking =
       gate.isOpen || to === sender.selfName
         ? this.#asker.ask(to, question, waiting)
