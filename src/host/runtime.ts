@@ -240,6 +240,7 @@ export class Runtime {
       memberView: (name) => machine.memberView(name),
       onGap: (topics) =>
         this.hub.emit({ kind: 'gap', atMs: this.reader.unixMs(), missed: 0, topics }),
+      onSessionLost: (name) => this.coordination.sessionLost(name),
       members: () => machine.memberViews(),
       announceOffers: (offers) => this.commands.tell({ kind: 'set-offers', offers }),
       onRaw: (payload, member) =>

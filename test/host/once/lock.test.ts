@@ -90,6 +90,22 @@ test.each(['n2', 'n3', 'n4'])(
   },
 )
 
+test.each(['n2', 'n3'])(
+  'a lock is free at once after %s has missed its release while it counted as failed',
+  async (paused) => {
+    await using cluster = await settled({ nodes: 3, options: { logger: false } })
+    const n1 = cluster.node('n1')
+    const failed = new Promise((done) => n1.on('member-failed', done))
+    const section = n1.lock('k', () => failed)
+    await cluster.run(10_100)
+    cluster.freeze(paused, 9000)
+    await cluster.complete(section)
+    await cluster.run(5000)
+    expect(n1.members().filter(({ status }) => status === 'alive')).toHaveLength(3)
+    expect(await cluster.complete(n1.lock('k', () => 'in', { timeoutMs: 500 }))).toBe('in')
+  },
+)
+
 test('a call that has first asked the voters names its whole time limit', async () => {
   await using cluster = await settled({ nodes: 2, delayMs: 10 })
   const running = cluster.node('n1').once('k', recordedJob(cluster, [], 'n1', 2000))

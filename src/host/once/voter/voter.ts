@@ -125,13 +125,17 @@ export class Voter {
 
   /** Checks the runs of a member that has left, or may be another process now. */
   memberChanged(name: string, hasRestarted: boolean): void {
-    const { clock, roster, selfName } = this.#host
+    const { roster, selfName } = this.#host
     const status = name === selfName ? undefined : roster.view(name)?.status
     this.lines.memberChanged(name)
     if (roster.isGone(name)) this.deputy.memberGone(name)
     if (status === 'dead') this.#unknown.memberFailed(name)
-    if (!this.#unknown.meet(name) && !hasRestarted && status !== 'left') return
-    const nowMs = clock.now()
+    if (this.#unknown.meet(name) || hasRestarted || status === 'left') this.verifyRunsOf(name)
+  }
+
+  /** Asks a member about each of its runs that has a key here. */
+  verifyRunsOf(name: string): void {
+    const nowMs = this.#host.clock.now()
     for (const claim of this.#claims.filter(({ holder }) => holder === name, nowMs))
       if (!this.#claims.hasEnded(claim, nowMs)) void this.#verify(claim)
   }
