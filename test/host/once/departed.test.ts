@@ -196,3 +196,26 @@ test('a singleton moves at once if its connections are refused from the moment o
   await cluster.complete(cluster.node('n1').leave())
   await cluster.until(() => task.mock.calls.length === 2, { withinMs: 1500 })
 })
+
+test.each([1, 2, 3, 4])(
+  'a voter that has missed a leave does not take the successor for the end of a job (seed %i)',
+  async (seed) => {
+    await using cluster = await settled({
+      nodes: 5,
+      seed,
+      options: { logger: false, livesOn: true },
+    })
+    void cluster.node('n1').once('report', forEver)
+    await cluster.run(2000)
+    cluster.partition(['n3'], { healMs: 10_000 })
+    await cluster.complete(cluster.node('n1').leave())
+    cluster.start('n1', undefined, { newAddress: true })
+    await cluster.run(11_000)
+    const second = vi.fn()
+    for (let tries = 0; tries < 12; tries++) {
+      void cluster.node('n2').once('report', second)
+      await cluster.run(1000)
+    }
+    expect(second).not.toHaveBeenCalled()
+  },
+)

@@ -27,7 +27,7 @@ export interface OpenRun {
   claim: Claim | undefined
 }
 
-type News = Claim | 'over' | 'open'
+export type News = Claim | 'over' | 'open'
 
 export class RunNews {
   readonly #host: TableHost
@@ -87,6 +87,15 @@ export class RunNews {
     } finally {
       this.#asked.delete(run)
     }
+  }
+
+  /** The same, but a successor under the holder's name ends no run: this node may have missed that the holder has left. */
+  async askProcess({ holder, run }: Claim): Promise<News | undefined> {
+    const { request, roster } = this.#host
+    if (!roster.releaseOf(holder).reportsRuns) return undefined
+    return await request(holder, REQUEST, run)
+      .then(({ text }) => this.#read(text))
+      .catch(() => undefined)
   }
 
   async #askHolder(claim: Claim, timeoutMs?: Millis): Promise<News> {

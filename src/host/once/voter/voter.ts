@@ -36,7 +36,7 @@ import {
   NO_HOLDER,
 } from '../protocol/claims.ts'
 import { ALL, HORIZON, NEAREST, PANEL_SIZE } from '../protocol/rule.ts'
-import { RunNews } from '../protocol/run-news.ts'
+import { type News, RunNews } from '../protocol/run-news.ts'
 import { BlockingRuns } from './blocking-runs.ts'
 import { type NodeStart, Panels } from './panels.ts'
 import { UnknownHolders } from './unknown-holders.ts'
@@ -130,14 +130,21 @@ export class Voter {
     this.lines.memberChanged(name)
     if (roster.isGone(name)) this.deputy.memberGone(name)
     if (status === 'dead') this.#unknown.memberFailed(name)
-    if (this.#unknown.meet(name) || hasRestarted || status === 'left') this.verifyRunsOf(name)
+    if (this.#unknown.meet(name) || hasRestarted || status === 'left')
+      for (const claim of this.#openClaimsOf(name)) void this.#verify(claim)
   }
 
-  /** Asks a member about each of its runs that has a key here. */
-  verifyRunsOf(name: string): void {
+  /** Checks the runs of a member whose messages may be lost, as when it has declared this node failed. */
+  sessionLost(name: string): void {
+    for (const claim of this.#openClaimsOf(name))
+      void this.runs.askProcess(claim).then((news) => this.#takeNews(claim, news))
+  }
+
+  #openClaimsOf(name: string): readonly Claim[] {
     const nowMs = this.#host.clock.now()
-    for (const claim of this.#claims.filter(({ holder }) => holder === name, nowMs))
-      if (!this.#claims.hasEnded(claim, nowMs)) void this.#verify(claim)
+    return this.#claims
+      .filter(({ holder }) => holder === name, nowMs)
+      .filter((claim) => !isFinished(claim) && !this.#claims.hasEnded(claim, nowMs))
   }
 
   /** The run that has a key, as far as this member knows. */
@@ -238,7 +245,10 @@ export class Voter {
   /** Asks the holder about a run whose end this node may have missed, or would miss. False without an answer. */
   async #verify(claim: Claim): Promise<boolean> {
     if (isFinished(claim)) return true
-    const news = await this.runs.ask(claim)
+    return this.#takeNews(claim, await this.runs.ask(claim))
+  }
+
+  #takeNews(claim: Claim, news: News | undefined): boolean {
     if (news === 'over') this.#free(claim, true)
     else if (typeof news === 'object') this.#put(news, { put: [], hasWon: true })
     return news !== undefined
