@@ -43,6 +43,8 @@ import { TunnelTransport } from './tunnels/tunnel-transport.ts'
  */
 const GRID_PART = 10
 const GRID_MS_MAX = 20
+/** The part of its limit that a leave gives to an overdue join, so that held messages still reach others. */
+const JOIN_SHARE_OF_LEAVE = 0.1
 
 export class Runtime {
   readonly parts: readonly Part[]
@@ -355,12 +357,13 @@ export class Runtime {
   }
 
   close(): Promise<void> {
+    this.gate.openWithin(0)
     this.broadcasting.flush()
     return this.#end(undefined)
   }
 
   async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
-    this.gate.noteLimits({ timeoutMs })
+    this.gate.openWithin(timeoutMs * JOIN_SHARE_OF_LEAVE)
     const parts: LeavingParts = {
       ...this,
       config: this.#platform.config,

@@ -4,23 +4,18 @@
 // The gate is closed, and then open for good. Invariant: it releases all held calls synchronously
 // when it opens, so a later call cannot overtake them.
 //
-// A load prolongs the wait. Calls with a time limit cut that part short.
+// A load can prolong the wait for a moment. No call may fail because of that, so its limits shorten it.
 
+import type { Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { LimitedWait } from '../async/limited-wait.ts'
-import { SteppedWait } from '../async/stepped-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
 import type { Clock } from '../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../links/limits.ts'
-import { ProlongedWait } from './prolonged-wait.ts'
+import { JOIN_MS, JoinWait } from './join-wait.ts'
 
-/** The first member of a cluster may never find a seed, and must work too. */
-const JOIN_MS = 5000
-const STEP_MS = 250
-/** The first seed to answer may have just started itself, and know nobody. The others get this much longer. */
-const OTHER_SEEDS_MS = 250
 const NOT_READY = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
 
 export interface JoinGateParts {
@@ -36,10 +31,9 @@ export class JoinGate {
   isOpen = false
   readonly waiting: QueueSize
   readonly #parts: JoinGateParts
-  readonly #wait: SteppedWait
+  readonly #wait: JoinWait
   readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject'>>()
   readonly #heldParts: HeldParts
-  readonly #prolonged: ProlongedWait
   readonly #opened = deferred()
   #isReady = false
   #hasTriedAllSeeds = false
@@ -50,19 +44,7 @@ export class JoinGate {
     this.#parts = parts
     this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
     this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
-    this.#prolonged = new ProlongedWait({
-      clock: parts.clock,
-      plainMs: JOIN_MS,
-      usedMs: () => this.#wait.usedMs,
-      end: () => this.#expire(),
-    })
-    this.#wait = new SteppedWait(parts.clock, {
-      stepMs: STEP_MS,
-      onStep: () => {
-        if (!this.#wait.isRunning) this.#expire()
-      },
-    })
-    this.#wait.begin(JOIN_MS)
+    this.#wait = new JoinWait(parts.clock, () => this.#expire())
   }
 
   /** Resolves when calls are no longer held. */
@@ -85,9 +67,25 @@ export class JoinGate {
     if (isJoining()) logger.warn({ calls, why: lateText() }, NOT_READY)
   }
 
-  /** Notes the limits of a call that waits for this gate. */
-  noteLimits(waiting: Waiting): void {
-    if (!this.isOpen && this.#prolonged.add(waiting)) this.#expire()
+  /** Opens the gate within this time, but not before the 5 s have passed. */
+  openWithin(ms: Millis): void {
+    if (!this.isOpen) this.#wait.endWithin(ms)
+  }
+
+  /** Opens the gate in time for a call that waits for it. A signal may abort at any moment. */
+  openFor({ signal, timeoutMs }: Waiting): void {
+    const canReachOthers = this.#wait.isOverdue && !this.#parts.isJoining()
+    if (signal !== undefined || canReachOthers) this.openWithin(0)
+    else if (this.#outlastsWait(timeoutMs)) this.openWithin(timeoutMs)
+  }
+
+  /** The same for a call that runs a handler or listener of this node, which may need the whole limit. */
+  openForOwnWork({ signal, timeoutMs }: Waiting): void {
+    if (signal !== undefined || this.#outlastsWait(timeoutMs)) this.openWithin(0)
+  }
+
+  #outlastsWait(timeoutMs: Millis | undefined): timeoutMs is Millis {
+    return timeoutMs !== undefined && this.#wait.isDueWithin(timeoutMs)
   }
 
   #hold<T>(
@@ -96,22 +94,25 @@ export class JoinGate {
     call: (waiting: Waiting) => Promise<T>,
   ): Promise<T> {
     const refusal = this.waiting.add(sizeBytes)
-    if (refusal !== undefined) return Promise.reject(refusal)
+    if (refusal !== undefined) {
+      if (!this.#wait.isOverdue) return Promise.reject(refusal)
+      this.#expire()
+      return this.pass(sizeBytes, waiting, call)
+    }
     return new Promise((resolve, reject) => {
       const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
       this.#held.add(held)
-      const { signal } = waiting
-      held.limit(this.#parts.clock, this.#prolonged.outlasts(waiting) ? { signal } : waiting)
-      this.noteLimits(waiting)
+      const { signal, timeoutMs } = waiting
+      held.limit(this.#parts.clock, this.#outlastsWait(timeoutMs) ? { signal } : waiting)
+      if (!held.hasEnded) this.openFor(waiting)
     })
   }
 
   nodeReady(): void {
     if (this.#isReady || this.isOpen) return
     this.#isReady = true
-    this.#prolonged.noteAnswer()
     if (this.#hasTriedAllSeeds) this.open()
-    else this.#wait.begin(Math.min(OTHER_SEEDS_MS, JOIN_MS - this.#wait.usedMs))
+    else this.#wait.noteAnswer()
   }
 
   allSeedsTried(): void {
@@ -122,7 +123,6 @@ export class JoinGate {
   open(): void {
     this.isOpen = true
     this.#wait.stop()
-    this.#prolonged.stop()
     this.#opened.resolve()
     for (const held of this.#held) held.release()
   }

@@ -251,7 +251,7 @@ export class Topics {
     this.#parts.warnings.unknownOptions('subscribers', options)
     const { channels, clock, gate, selfName } = this.#parts
     const rest = remaining(clock, { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS })
-    gate.noteLimits(rest())
+    gate.openFor(rest())
     if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)
     const peers = this.peers.living()
     const answers = await Promise.all(peers.map((peer) => this.#subscribes(peer, topic, rest)))

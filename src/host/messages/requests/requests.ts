@@ -33,7 +33,7 @@ import type { JoinGate } from '../join-gate.ts'
 import type { ReceivedMessage } from '../message.ts'
 import { checkType, type Format, formatOf } from '../schemas/format.ts'
 import type { MessageWarnings } from '../warnings.ts'
-import { ANSWER_WITHIN_MS, Asker, type AskerParts } from './asker.ts'
+import { Asker, type AskerParts } from './asker.ts'
 import { type Handler, Handlers, type HandlersParts } from './handlers.ts'
 import { Offers, type OffersParts } from './offers.ts'
 import { bytesOf, type Content } from './open-request.ts'
@@ -105,7 +105,10 @@ export class Requests {
     try {
       const target = readTarget(to)
       checkWaiting(options)
-      return this.#put(target, this.question(name, payload, options, 'request'), options)
+      const question = this.question(name, payload, options, 'request')
+      if (typeof target !== 'string' || target === this.#parts.sender.selfName)
+        this.openGateFor(question, options)
+      return this.#put(target, question, options)
     } catch (error) {
       return Promise.reject(error)
     }
@@ -125,6 +128,12 @@ export class Requests {
     return { name, payload, answerFormat, encodedHeaders, isQuery: call === 'query' }
   }
 
+  /** Leaves a handler of the application on this node the whole limit of a call that may run it. */
+  openGateFor({ name }: Question, waiting: Waiting): void {
+    const { gate } = this.#parts
+    if (!gate.isOpen && this.#handlers.has(name) && !isInternal(name)) gate.openForOwnWork(waiting)
+  }
+
   /** Asks one member of a query. Members without the handler, such as agents, are no errors. */
   put(to: string, question: Question, waiting: Waiting): Promise<TypedMessage<unknown>> {
     return this.#put(to, question, waiting, (error) => reasonOf(error) !== 'no-listener')
@@ -140,9 +149,6 @@ export class Requests {
     const { activity, gate, sender } = this.#parts
     const { name, answerFormat } = question
     const end = name.startsWith(OWN_PREFIX) ? undefined : activity.requests.begin(name)
-    // The application's handler may wait at the gate, within the limit of this request.
-    if (!gate.isOpen && to === sender.selfName && end !== undefined)
-      gate.noteLimits({ signal: waiting.signal, timeoutMs: waiting.timeoutMs ?? ANSWER_WITHIN_MS })
     const asking =
       gate.isOpen || to === sender.selfName
         ? this.#asker.ask(to, question, waiting)
