@@ -233,10 +233,12 @@ class Hearsay implements Node {
     warnOfNames('node.send', options, this.#runtime.logger)
     const bytes = copyBytes('payload', payload)
     const { commands, gate, links, messenger } = this.#runtime
-    await gate.pass<unknown>(bytes.length, {}, () => {
+    const send = (): Promise<unknown> => {
       if (reliable && links.isLivingPeer(name)) return messenger.sendRaw(name, bytes)
       return commands.ask({ kind: 'send', to: name, payload: bytes, reliable }, 'ok')
-    })
+    }
+    if (name === this.name) await gate.pass(bytes.length, {}, send)
+    else await gate.passToOthers(bytes.length, {}, send)
   }
 
   readonly setMeta: Node['setMeta'] = async (meta) => {

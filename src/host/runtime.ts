@@ -43,8 +43,6 @@ import { TunnelTransport } from './tunnels/tunnel-transport.ts'
  */
 const GRID_PART = 10
 const GRID_MS_MAX = 20
-/** The part of its limit that a leave gives to an overdue join, so that held messages still reach others. */
-const JOIN_SHARE_OF_LEAVE = 0.1
 
 export class Runtime {
   readonly parts: readonly Part[]
@@ -212,7 +210,9 @@ export class Runtime {
   #makeGate(limits: MessageLimits): JoinGate {
     const lateText = () => this.#lateText(undefined)
     const isJoining = () => this.readiness.isJoining
-    return new JoinGate({ clock: this.clock, logger: this.logger, limits, lateText, isJoining })
+    const joinAgain = () => this.joining.run()
+    const { clock, logger } = this
+    return new JoinGate({ clock, logger, limits, lateText, isJoining, joinAgain })
   }
 
   #makeBroadcasting(limits: MessageLimits): Broadcasting {
@@ -306,7 +306,7 @@ export class Runtime {
       ...IGNORED,
       resolve: () => this.gate.nodeReady(),
     })
-    void this.gate.opened.then(stop)
+    void Promise.all([this.gate.opened, this.gate.late.ended]).then(stop)
   }
 
   /** Waits until the node has joined, or `atLeast` members are alive. */
@@ -357,13 +357,13 @@ export class Runtime {
   }
 
   close(): Promise<void> {
-    this.gate.openWithin(0)
+    this.gate.late.end()
     this.broadcasting.flush()
     return this.#end(undefined)
   }
 
   async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
-    this.gate.openWithin(timeoutMs * JOIN_SHARE_OF_LEAVE)
+    this.gate.late.leave(timeoutMs)
     const parts: LeavingParts = {
       ...this,
       config: this.#platform.config,
@@ -386,7 +386,7 @@ export class Runtime {
     if (this.#join.contact.problem !== undefined && machine.counters().user_copies_sent_total)
       return true
     if (this.gate.isOpen && !this.readiness.isJoining) return false
-    if (this.gate.waiting.messages > 0 || this.broadcasting.isBusy) return true
+    if (this.gate.waitingCount > 0 || this.broadcasting.isBusy) return true
     return machine.state.stats().shared !== undefined || machine.queued().user > 0
   }
 

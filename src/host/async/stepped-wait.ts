@@ -63,11 +63,6 @@ export class SteppedWait {
     this.#planStep()
   }
 
-  /** Leaves at most this time after the steps that have ended. */
-  shorten(restMs: Millis): void {
-    this.#totalMs = Math.min(this.#totalMs, this.#usedMs + restMs)
-  }
-
   /** Takes at most one further block for a load. */
   hurry(): void {
     const blocks = this.#longestMs.filter((ms) => ms > 2 * this.#stepMs).length

@@ -2,54 +2,64 @@
 // member. They go on in their order when the node is ready, or after a few seconds without a join.
 //
 // The gate is closed, and then open for good. Invariant: it releases all held calls synchronously
-// when it opens, so a later call cannot overtake them.
-//
-// A load can prolong the wait for a moment. No call may fail because of that, so its limits shorten it.
+// when it opens, so a later call cannot overtake them. After a load, late-join.ts then holds their part for
+// other members.
 
-import type { Millis } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { LimitedWait } from '../async/limited-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
-import type { Clock } from '../base/clock.ts'
-import { type MessageLimits, QueueSize } from '../links/limits.ts'
-import { JOIN_MS, JoinWait } from './join-wait.ts'
+import type { Alarm } from '../base/clock.ts'
+import { QueueSize } from '../links/limits.ts'
+import { JOIN_MS, LateJoin, type LateJoinParts } from './late-join.ts'
 
+/** The first seed to answer may have just started itself, and know nobody. The others get this much longer. */
+const OTHER_SEEDS_MS = 250
 const NOT_READY = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
+const AFTER_LOAD = '; its event loop was blocked, so await node.ready() after loading code'
 
-export interface JoinGateParts {
-  readonly clock: Clock
+export interface JoinGateParts extends LateJoinParts {
   readonly logger: Logger
-  readonly limits: MessageLimits
-  readonly isJoining: () => boolean
+  readonly joinAgain: () => void
   /** Why the node has not joined yet. */
   readonly lateText: () => string
 }
 
 export class JoinGate {
   isOpen = false
-  readonly waiting: QueueSize
+  readonly late: LateJoin
+  readonly #waiting: QueueSize
   readonly #parts: JoinGateParts
-  readonly #wait: JoinWait
+  readonly #alarm: Alarm
   readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject'>>()
   readonly #heldParts: HeldParts
   readonly #opened = deferred()
+  readonly #untilMs: number
   #isReady = false
   #hasTriedAllSeeds = false
-  /** The gate has opened without a join, and no message has passed since. */
+  #hasJoinedAgain = false
+  /** The gate has opened without a join, and the log does not say so yet. */
   #owesWarning = false
+  #callsWithoutJoin = 0
 
   constructor(parts: JoinGateParts) {
     this.#parts = parts
-    this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
-    this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
-    this.#wait = new JoinWait(parts.clock, () => this.#expire())
+    this.late = new LateJoin(parts, () => this.#warn())
+    this.#waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
+    this.#heldParts = { held: this.#held, size: this.#waiting, ...parts }
+    this.#alarm = parts.clock.alarm(() => this.#expire())
+    this.#untilMs = parts.clock.now() + JOIN_MS
+    this.#alarm.set(this.#untilMs)
   }
 
   /** Resolves when calls are no longer held. */
   get opened(): Promise<void> {
     return this.#opened.promise
+  }
+
+  get waitingCount(): number {
+    return this.#waiting.messages + this.late.waiting.messages
   }
 
   /** Makes a call now, or after the join with the rest of its time. */
@@ -59,33 +69,25 @@ export class JoinGate {
     return call(waiting)
   }
 
-  /** Warns of the first calls that go out without a join. They seem to succeed, although they reach nobody. */
+  /** The same for a call that has no effect on this node, and so may wait for a late join. */
+  passToOthers<T>(
+    sizeBytes: number,
+    waiting: Waiting,
+    call: (waiting: Waiting) => Promise<T>,
+  ): Promise<T> {
+    return this.pass(sizeBytes, waiting, (rest) => this.late.pass(sizeBytes, rest, call))
+  }
+
+  /** Whether a call to another member needs neither a wait nor a warning. */
+  get isIdle(): boolean {
+    return this.isOpen && !this.#owesWarning && !this.late.holds()
+  }
+
+  /** Counts calls for the warning. Without a join they seem to succeed, although they reach nobody. */
   notePassed(calls = 1): void {
     if (!this.#owesWarning) return
-    const { isJoining, lateText, logger } = this.#parts
-    this.#owesWarning = false
-    if (isJoining()) logger.warn({ calls, why: lateText() }, NOT_READY)
-  }
-
-  /** Opens the gate within this time, but not before the 5 s have passed. */
-  openWithin(ms: Millis): void {
-    if (!this.isOpen) this.#wait.endWithin(ms)
-  }
-
-  /** Opens the gate in time for a call that waits for it. A signal may abort at any moment. */
-  openFor({ signal, timeoutMs }: Waiting): void {
-    const canReachOthers = this.#wait.isOverdue && !this.#parts.isJoining()
-    if (signal !== undefined || canReachOthers) this.openWithin(0)
-    else if (this.#outlastsWait(timeoutMs)) this.openWithin(timeoutMs)
-  }
-
-  /** The same for a call that runs a handler or listener of this node, which may need the whole limit. */
-  openForOwnWork({ signal, timeoutMs }: Waiting): void {
-    if (signal !== undefined || this.#outlastsWait(timeoutMs)) this.openWithin(0)
-  }
-
-  #outlastsWait(timeoutMs: Millis | undefined): timeoutMs is Millis {
-    return timeoutMs !== undefined && this.#wait.isDueWithin(timeoutMs)
+    this.#callsWithoutJoin += calls
+    if (!this.late.holds()) this.#warn()
   }
 
   #hold<T>(
@@ -93,36 +95,41 @@ export class JoinGate {
     waiting: Waiting,
     call: (waiting: Waiting) => Promise<T>,
   ): Promise<T> {
-    const refusal = this.waiting.add(sizeBytes)
-    if (refusal !== undefined) {
-      if (!this.#wait.isOverdue) return Promise.reject(refusal)
-      this.#expire()
-      return this.pass(sizeBytes, waiting, call)
-    }
+    const refusal = this.#waiting.add(sizeBytes)
+    if (refusal !== undefined) return Promise.reject(refusal)
     return new Promise((resolve, reject) => {
       const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
       this.#held.add(held)
-      const { signal, timeoutMs } = waiting
-      held.limit(this.#parts.clock, this.#outlastsWait(timeoutMs) ? { signal } : waiting)
-      if (!held.hasEnded) this.openFor(waiting)
+      held.limit(this.#parts.clock, waiting)
     })
   }
 
   nodeReady(): void {
+    if (this.isOpen) this.late.end()
     if (this.#isReady || this.isOpen) return
     this.#isReady = true
     if (this.#hasTriedAllSeeds) this.open()
-    else this.#wait.noteAnswer()
+    else this.#alarm.set(Math.min(this.#untilMs, this.#parts.clock.now() + OTHER_SEEDS_MS))
   }
 
   allSeedsTried(): void {
     this.#hasTriedAllSeeds = true
     if (this.#isReady) this.open()
+    else if (this.late.holds() && !this.#hasJoinedAgain) {
+      // A seed closes a connection that a load has left unused. The regular retry would come too late.
+      this.#hasJoinedAgain = true
+      this.#parts.joinAgain()
+    }
   }
 
   open(): void {
+    this.late.end()
+    this.#release()
+  }
+
+  #release(): void {
     this.isOpen = true
-    this.#wait.stop()
+    this.#alarm.clear()
     this.#opened.resolve()
     for (const held of this.#held) held.release()
   }
@@ -135,9 +142,19 @@ export class JoinGate {
   }
 
   #expire(): void {
-    this.#owesWarning = !this.#isReady
-    if (this.#held.size > 0) this.notePassed(this.#held.size)
-    this.open()
+    if (this.#isReady) return this.open()
+    this.#owesWarning = true
+    this.late.begin()
+    this.notePassed(this.#held.size)
+    this.#release()
+  }
+
+  #warn(): void {
+    if (!this.#owesWarning || this.#callsWithoutJoin === 0) return
+    const { isJoining, lateText, logger } = this.#parts
+    this.#owesWarning = false
+    const text = this.late.hasBegun ? NOT_READY + AFTER_LOAD : NOT_READY
+    if (isJoining()) logger.warn({ calls: this.#callsWithoutJoin, why: lateText() }, text)
   }
 }
 

@@ -251,8 +251,8 @@ export class Topics {
     this.#parts.warnings.unknownOptions('subscribers', options)
     const { channels, clock, gate, selfName } = this.#parts
     const rest = remaining(clock, { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS })
-    gate.openFor(rest())
     if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)
+    if (gate.late.holds()) await gate.late.pass(0, rest(), async () => {})
     const peers = this.peers.living()
     const answers = await Promise.all(peers.map((peer) => this.#subscribes(peer, topic, rest)))
     throwIfAborted(options.signal)

@@ -25,16 +25,6 @@ test('a block of any length uses up one step', () => {
   expect([wait.isRunning, wait.usedMs]).toEqual([true, 100])
 })
 
-test('a shortened wait ends after the rest, which a later call does not renew', () => {
-  const { clock, wait } = begun(60_000)
-  wait.shorten(200)
-  clock.run(100)
-  wait.shorten(200)
-  expect(wait.isRunning).toBe(true)
-  clock.run(100)
-  expect(wait.isRunning).toBe(false)
-})
-
 function usedAfter(blocksMs: readonly number[], { clock, wait } = begun(60_000)): number {
   for (const ms of blocksMs) clock.jump(ms)
   return wait.usedMs

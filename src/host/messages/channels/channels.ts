@@ -139,10 +139,10 @@ export class Channels {
     // parameters, V8 would keep it in spite of this assignment.
     message = undefined
     try {
-      if (this.#gate.isOpen || to === this.#sender.selfName)
+      if (this.#gate.isIdle || to === this.#sender.selfName)
         await this.#sender.send(to, bytes, options)
       else
-        await this.#gate.pass(sizeOf(bytes), options, (waiting) =>
+        await this.#gate.passToOthers(sizeOf(bytes), options, (waiting) =>
           this.#sender.send(to, bytes, waiting),
         )
     } catch (error) {
@@ -177,7 +177,7 @@ export class Channels {
     const bytes = this.encode(opened, message, options)
     message = undefined
     try {
-      const delivery = await this.#gate.pass(sizeOf(bytes), options, (waiting) => {
+      const delivery = await this.#gate.passToOthers(sizeOf(bytes), options, (waiting) => {
         const outbound = this.#large.spread(bytes)
         return deliver(
           this.#sender.others(),

@@ -105,10 +105,7 @@ export class Requests {
     try {
       const target = readTarget(to)
       checkWaiting(options)
-      const question = this.question(name, payload, options, 'request')
-      if (typeof target !== 'string' || target === this.#parts.sender.selfName)
-        this.openGateFor(question, options)
-      return this.#put(target, question, options)
+      return this.#put(target, this.question(name, payload, options, 'request'), options)
     } catch (error) {
       return Promise.reject(error)
     }
@@ -128,12 +125,6 @@ export class Requests {
     return { name, payload, answerFormat, encodedHeaders, isQuery: call === 'query' }
   }
 
-  /** Leaves a handler of the application on this node the whole limit of a call that may run it. */
-  openGateFor({ name }: Question, waiting: Waiting): void {
-    const { gate } = this.#parts
-    if (!gate.isOpen && this.#handlers.has(name) && !isInternal(name)) gate.openForOwnWork(waiting)
-  }
-
   /** Asks one member of a query. Members without the handler, such as agents, are no errors. */
   put(to: string, question: Question, waiting: Waiting): Promise<TypedMessage<unknown>> {
     return this.#put(to, question, waiting, (error) => reasonOf(error) !== 'no-listener')
@@ -146,15 +137,30 @@ export class Requests {
     waiting: Waiting,
     isError?: (error: unknown) => boolean,
   ): Promise<TypedMessage<unknown>> {
-    const { activity, gate, sender } = this.#parts
+    const { activity, gate } = this.#parts
     const { name, answerFormat } = question
     const end = name.startsWith(OWN_PREFIX) ? undefined : activity.requests.begin(name)
-    const asking =
-      gate.isOpen || to === sender.selfName
-        ? this.#asker.ask(to, question, waiting)
-        : gate.pass(bytesOf(question), waiting, (rest) => this.#asker.ask(to, question, rest))
+    const asking = gate.isIdle
+      ? this.#asker.ask(to, question, waiting)
+      : this.#askDuringJoin(to, question, waiting)
     const answer = answerFormat ? decoded(asking, answerFormat) : asking
     return end ? counted(answer, { name, signal: waiting.signal }, end, isError) : answer
+  }
+
+  /** A request for any member may run on this node, and waits for a handler elsewhere by itself. */
+  #askDuringJoin(to: string | RequestTarget, question: Question, waiting: Waiting) {
+    const { gate, sender } = this.#parts
+    const { name } = question
+    const ask = (rest: Waiting) => this.#asker.ask(to, question, rest)
+    if (typeof to === 'string' && to !== sender.selfName)
+      return gate.passToOthers(bytesOf(question), waiting, ask)
+    const askHere = (rest: Waiting) => {
+      if (this.#handlers.has(name) && !isInternal(name)) gate.late.noteLimits(rest)
+      return ask(rest)
+    }
+    return to === sender.selfName
+      ? askHere(waiting)
+      : gate.pass(bytesOf(question), waiting, askHere)
   }
 
   /** Sends a request with checked arguments, without waiting for the join. */

@@ -1,8 +1,11 @@
-// After a load, the seeds still get a moment to answer. No call fails because of that moment.
+// After a load, calls to other members still wait for the join. On the own node, each has its effect at once.
 
 import { expect, test, vi } from 'vitest'
+import { MESSAGE_LIMITS } from '../../../src/host/links/limits.ts'
+import { JoinGate } from '../../../src/host/messages/join-gate.ts'
 import type { Node } from '../../../src/index.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
+import { ManualClock } from '../../../src/testing/manual-clock.ts'
 import { besideSilentSeed, durationOf, QUIET } from './starts.ts'
 
 const SECOND = { timeoutMs: 1000 }
@@ -31,7 +34,7 @@ const subscribersWith = (node: Node, signal: AbortSignal) =>
 test.each([4900, 6000, 12_000, 40_000])(
   'after a load of %i ms, messages without a limit and with a limit reach the others',
   async (loadMs) => {
-    for (const limits of [{}, { timeoutMs: 100 }]) {
+    for (const limits of [{}, SECOND]) {
       await using cluster = await simCluster({ nodes: 2, options: QUIET })
       const heard = vi.fn()
       await cluster.complete(cluster.node('n2').topic('news').subscribe(heard))
@@ -77,18 +80,132 @@ test.each([
   ['any member', async (node: Node) => (await node.request({}, 'price', '', SECOND)).text],
   ['this node', async (node: Node) => (await node.request(node.name, 'price', '', SECOND)).text],
   ['all members', async (node: Node) => (await node.query('price', '', SECOND)).answers[0]?.text],
-])('after a load, a handler of this node has the whole limit of a call to %s', async (_, ask) => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const node = await loadedBesideSilentSeed(cluster)
-  node.onRequest('price', () => node.topic('asked').publish('').then(slowly(cluster, 990)))
-  expect(await cluster.complete(ask(node))).toBe('7')
+])('after a load, a handler of this node has the limit of a call to %s', async (_, ask) => {
+  const publishing = (cluster: SimCluster, node: Node) => () =>
+    node.topic('asked').publish('').then(slowly(cluster, 890))
+  for (const handlerOf of [(cluster: SimCluster) => slowly(cluster, 990), publishing]) {
+    await using cluster = await simCluster({ nodes: 1, options: QUIET })
+    const node = await loadedBesideSilentSeed(cluster)
+    node.onRequest('price', handlerOf(cluster, node))
+    expect(await cluster.complete(ask(node))).toBe('7')
+  }
 })
 
-test('after a load, a message with receipts and a limit does not wait if this node subscribes', async () => {
+test('after a load, a handler that publishes answers before the signal of its request aborts', async () => {
   await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const topic = (await loadedBesideSilentSeed(cluster)).topic('news', { receipts: true })
-  void topic.subscribe(() => {})
-  expect(await durationOf(cluster, topic.publish('started', SECOND))).toBe(0)
+  const node = await loadedBesideSilentSeed(cluster)
+  node.onRequest('order', async () => void (await node.topic('orders').publish('tea')))
+  const { signal } = new AbortController()
+  expect(await durationOf(cluster, node.request({}, 'order', '', { signal }))).toBe(0)
+})
+
+test.each([true, false])(
+  'after a load, the own subscriber receives a message at once and only once, with receipts: %s',
+  async (receipts) => {
+    await using cluster = await simCluster({ nodes: 1, options: QUIET })
+    const topic = (await loadedBesideSilentSeed(cluster)).topic('news', { receipts })
+    const heard = vi.fn()
+    expect(await durationOf(cluster, topic.subscribe(heard))).toBe(0)
+    void topic.publish('started')
+    await cluster.run(1)
+    expect(heard).toHaveBeenCalledOnce()
+    await cluster.run(10_000)
+    expect(heard).toHaveBeenCalledOnce()
+  },
+)
+
+/** Makes calls right after a load of 6 s, beside two members that are well. */
+async function afterLoad<T>(cluster: SimCluster, calls: (node: Node) => Promise<T>): Promise<T> {
+  const node = cluster.start('new')
+  const result = new Promise<T>((resolve) => cluster.after(6000.2, () => resolve(calls(node))))
+  cluster.freeze('new', 6000)
+  return await cluster.complete(result)
+}
+
+test('after a load, calls with a limit reach this node and the others, each once', async () => {
+  await using cluster = await simCluster({ nodes: 2, options: QUIET })
+  const serve = (node: Node) => {
+    node.onRequest('name', () => node.name)
+    node.channel('orders').on(() => {})
+    return node.topic('news').subscribe(() => {})
+  }
+  await cluster.complete(Promise.all(cluster.nodes.map(serve)))
+  const [delivery, { answers }, subscribers, sent, answer] = await afterLoad(cluster, (node) => {
+    void serve(node)
+    return Promise.all([
+      node.topic('news').publish('started', SECOND),
+      node.query('name', '', SECOND),
+      node.topic('news').subscribers(SECOND),
+      node.channel('orders').sendAll('tea', SECOND),
+      node.request('n1', 'name', '', SECOND),
+      node.channel('orders').send('n2', 'tea', SECOND),
+    ])
+  })
+  const all = ['n1', 'n2', 'new']
+  expect(delivery.taken.toSorted()).toEqual(all)
+  expect(answers.map(({ text }) => text).toSorted()).toEqual(all)
+  expect(subscribers.toSorted()).toEqual(all)
+  expect(sent.taken.toSorted()).toEqual(['n1', 'n2'])
+  expect(answer.text).toBe('n1')
+})
+
+test('a join that fails right after a load is tried again at once, but only once', () => {
+  const clock = new ManualClock()
+  const joinAgain = vi.fn()
+  const logger = { debug() {}, info() {}, warn() {}, error() {} }
+  const parts = { clock, logger, joinAgain, limits: MESSAGE_LIMITS }
+  const gate = new JoinGate({ ...parts, isJoining: () => true, lateText: () => '' })
+  gate.allSeedsTried()
+  expect(joinAgain).not.toHaveBeenCalled()
+  clock.jump(6000)
+  gate.allSeedsTried()
+  gate.allSeedsTried()
+  expect(joinAgain).toHaveBeenCalledOnce()
+})
+
+test('after a load, messages reach the others in their order, also before a leave', async () => {
+  await using cluster = await simCluster({ nodes: 2, options: QUIET })
+  const heard: string[] = []
+  await cluster.complete(
+    cluster
+      .node('n2')
+      .topic('news')
+      .subscribe(({ text }) => heard.push(text)),
+  )
+  await afterLoad(cluster, async (node) => {
+    const plain = node.topic('news', { receipts: false })
+    await plain.publish('1', { signal: new AbortController().signal })
+    void node.topic('news').publish('2')
+    await plain.publish('3')
+    await node.leave()
+  })
+  expect(heard).toEqual(['1', '2', '3'])
+})
+
+test('after a load, a message without receipts waits for a seed that answers seconds later', async () => {
+  await using cluster = await simCluster({ nodes: 1, options: QUIET })
+  const heard = vi.fn()
+  await cluster.complete(cluster.node('n1').topic('news').subscribe(heard))
+  cluster.freeze('n1', 9000)
+  const topic = cluster.start('new').topic('news', { receipts: false })
+  cluster.freeze('new', 6000)
+  await cluster.run(6010)
+  expect(await durationOf(cluster, topic.publish('started'))).toBe(0)
+  await cluster.run(5000)
+  expect(heard).toHaveBeenCalledOnce()
+})
+
+test('after a load beside a silent seed, a message without receipts warns when the wait ends', async () => {
+  const warn = vi.fn()
+  const logger = { debug() {}, info() {}, warn, error() {} }
+  const warnings = () => warn.mock.calls.filter(([, text]) => /await node.ready/.test(text))
+  await using cluster = await simCluster({ nodes: 1, options: { logger } })
+  const node = await loadedBesideSilentSeed(cluster)
+  await node.topic('news', { receipts: false }).publish('started')
+  await cluster.run(4000)
+  expect(warnings()).toEqual([])
+  await cluster.run(1000)
+  expect(warnings()).toMatchObject([[{ calls: 1 }, expect.any(String)]])
 })
 
 test('after a load, `close` lets the messages go that nobody has awaited', async () => {
@@ -210,11 +327,11 @@ test.each([
   expect(heard).toHaveBeenCalledOnce()
 })
 
-test('a call whose limit ends within the plain 5 s times out, also during a load', async () => {
+test('a message whose limit ends early in a load still goes out', async () => {
   await using cluster = await simCluster({ nodes: 1, options: QUIET })
   const publishing = besideSilentSeed(cluster).topic('news').publish('started', { timeoutMs: 4000 })
   cluster.freeze('new', 6000)
-  await expect(cluster.complete(publishing)).rejects.toMatchObject({ code: 'HEARSAY_TIMEOUT' })
+  expect(await durationOf(cluster, publishing)).toBe(6000)
 })
 
 test.each([{ timeoutMs: 2000 }, {}])(
