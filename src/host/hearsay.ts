@@ -274,6 +274,7 @@ class Hearsay implements Node {
     checkOptions('leave', waiting, this.#runtime.logger)
     const { signal, timeoutMs, onUnfinished } = waiting
     if (onUnfinished !== undefined) checkFunction('onUnfinished', onUnfinished)
+    if (signal !== undefined) this.#runtime.gate.late.end()
     const leaving = this.#runtime.leave(timeoutMs).then((unfinished) => {
       const report = (error: unknown) => this[REPORT_ERROR](error, 'onUnfinished')
       if (unfinished !== undefined) catchRejection(onUnfinished?.(unfinished), report)

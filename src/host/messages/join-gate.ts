@@ -115,11 +115,14 @@ export class JoinGate {
   allSeedsTried(): void {
     this.#hasTriedAllSeeds = true
     if (this.#isReady) this.open()
-    else if (this.late.holds() && !this.#hasJoinedAgain) {
-      // A seed closes a connection that a load has left unused. The regular retry would come too late.
-      this.#hasJoinedAgain = true
-      this.#parts.joinAgain()
-    }
+    else if (this.late.holds()) this.#lateJoinFailed()
+  }
+
+  /** A seed closes a connection that a load has left unused, and the regular retry would come too late. */
+  #lateJoinFailed(): void {
+    if (this.#hasJoinedAgain) return this.late.endMoment()
+    this.#hasJoinedAgain = true
+    this.#parts.joinAgain()
   }
 
   open(): void {

@@ -58,7 +58,7 @@ export class LateJoin {
     this.#parts = parts
     this.#onRelease = onRelease
     this.waiting = new QueueSize(limits, 'the join', COST_BYTES.call)
-    this.#moment = new Deadline(clock, () => this.#endMoment())
+    this.#moment = new Deadline(clock, () => this.endMoment())
     this.#momentFromMs = clock.now() + JOIN_MS - MOMENT_MS
     this.#wait = new SteppedWait(clock, { stepMs: STEP_MS, onStep: () => this.#step() })
     this.#wait.begin(JOIN_MS)
@@ -107,14 +107,22 @@ export class LateJoin {
   noteLimits({ signal, timeoutMs = NEVER }: Waiting): void {
     if (this.#parts.clock.now() < this.#momentFromMs) return
     if (signal === undefined) this.#shortenMoment(timeoutMs)
-    else this.#endMoment()
+    else this.endMoment()
   }
 
   /** Ends with the moment, so that a leave beside silent seeds stays quick. */
   leave(timeoutMs: Millis): void {
     this.#isLeaving = true
-    if (this.#isMomentOver) this.end()
+    if (this.#isMomentOver || timeoutMs === 0) this.end()
     else this.#shortenMoment(timeoutMs)
+  }
+
+  /** Lets the awaited calls go on. */
+  endMoment(): void {
+    this.#isMomentOver = true
+    if (this.#isLeaving) return this.end()
+    const awaited = this.holds() ? [...this.#held].filter(({ isAwaited }) => isAwaited) : []
+    if (awaited.length > 0) this.#release(awaited)
   }
 
   end(): void {
@@ -140,14 +148,7 @@ export class LateJoin {
     if (this.#parts.clock.now() >= this.#momentFromMs)
       this.#momentEndMs = Math.min(this.#momentEndMs, usedMs + MOMENT_MS)
     if (!isRunning) this.end()
-    else if (usedMs >= this.#momentEndMs && !this.#isMomentOver) this.#endMoment()
-  }
-
-  #endMoment(): void {
-    this.#isMomentOver = true
-    if (this.#isLeaving) return this.end()
-    const awaited = this.holds() ? [...this.#held].filter(({ isAwaited }) => isAwaited) : []
-    if (awaited.length > 0) this.#release(awaited)
+    else if (usedMs >= this.#momentEndMs && !this.#isMomentOver) this.endMoment()
   }
 
   #release(calls: readonly Held[]): void {

@@ -149,18 +149,22 @@ test('after a load, calls with a limit reach this node and the others, each once
   expect(answer.text).toBe('n1')
 })
 
-test('a join that fails right after a load is tried again at once, but only once', () => {
+test('a join that fails right after a load is tried again at once, and a second failure ends the moment', () => {
   const clock = new ManualClock()
   const joinAgain = vi.fn()
-  const logger = { debug() {}, info() {}, warn() {}, error() {} }
+  const logger = { trace() {}, debug() {}, info() {}, warn() {}, error() {} }
   const parts = { clock, logger, joinAgain, limits: MESSAGE_LIMITS }
   const gate = new JoinGate({ ...parts, isJoining: () => true, lateText: () => '' })
   gate.allSeedsTried()
   expect(joinAgain).not.toHaveBeenCalled()
   clock.jump(6000)
+  const call = vi.fn(async () => {})
+  void gate.passToOthers(0, {}, call)
   gate.allSeedsTried()
+  expect(call).not.toHaveBeenCalled()
   gate.allSeedsTried()
   expect(joinAgain).toHaveBeenCalledOnce()
+  expect(call).toHaveBeenCalledOnce()
 })
 
 test('after a load, messages reach the others in their order, also before a leave', async () => {
@@ -220,6 +224,20 @@ test('after a load, `close` lets the messages go that nobody has awaited', async
   await cluster.run(50)
   await cluster.complete(Promise.all([publishing, node.close()]))
   expect(heard).toHaveBeenCalledOnce()
+})
+
+test.each([
+  ['a signal', { signal: new AbortController().signal }],
+  ['no time', { timeoutMs: 0 }],
+])('after a load, a leave with %s lets a held message go at once', async (_, limits) => {
+  await using cluster = await simCluster({ nodes: 1, options: QUIET })
+  const node = await loadedBesideSilentSeed(cluster)
+  const publishing = node.topic('news').publish('started')
+  const onUnfinished = vi.fn()
+  const leaving = node.leave({ ...limits, onUnfinished })
+  expect(await durationOf(cluster, publishing)).toBe(0)
+  await cluster.complete(leaving)
+  expect(onUnfinished).not.toHaveBeenCalled()
 })
 
 test('after a load, a full queue opens the gate and refuses nothing', async () => {
