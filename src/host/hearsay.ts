@@ -233,12 +233,10 @@ class Hearsay implements Node {
     warnOfNames('node.send', options, this.#runtime.logger)
     const bytes = copyBytes('payload', payload)
     const { commands, gate, links, messenger } = this.#runtime
-    const send = (): Promise<unknown> => {
+    await gate.pass<unknown>(bytes.length, {}, () => {
       if (reliable && links.isLivingPeer(name)) return messenger.sendRaw(name, bytes)
       return commands.ask({ kind: 'send', to: name, payload: bytes, reliable }, 'ok')
-    }
-    if (name === this.name) await gate.pass(bytes.length, {}, send)
-    else await gate.passToOthers(bytes.length, {}, send)
+    })
   }
 
   readonly setMeta: Node['setMeta'] = async (meta) => {
@@ -274,7 +272,6 @@ class Hearsay implements Node {
     checkOptions('leave', waiting, this.#runtime.logger)
     const { signal, timeoutMs, onUnfinished } = waiting
     if (onUnfinished !== undefined) checkFunction('onUnfinished', onUnfinished)
-    if (signal !== undefined) this.#runtime.gate.late.end()
     const leaving = this.#runtime.leave(timeoutMs).then((unfinished) => {
       const report = (error: unknown) => this[REPORT_ERROR](error, 'onUnfinished')
       if (unfinished !== undefined) catchRejection(onUnfinished?.(unfinished), report)

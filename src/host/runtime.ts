@@ -363,7 +363,7 @@ export class Runtime {
   }
 
   async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
-    this.gate.late.leave(timeoutMs)
+    this.gate.late.end()
     const parts: LeavingParts = {
       ...this,
       config: this.#platform.config,
@@ -386,7 +386,7 @@ export class Runtime {
     if (this.#join.contact.problem !== undefined && machine.counters().user_copies_sent_total)
       return true
     if (this.gate.isOpen && !this.readiness.isJoining) return false
-    if (this.gate.waitingCount > 0 || this.broadcasting.isBusy) return true
+    if (this.gate.waiting.messages > 0 || this.broadcasting.isBusy) return true
     return machine.state.stats().shared !== undefined || machine.queued().user > 0
   }
 

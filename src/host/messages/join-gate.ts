@@ -2,8 +2,7 @@
 // member. They go on in their order when the node is ready, or after a few seconds without a join.
 //
 // The gate is closed, and then open for good. Invariant: it releases all held calls synchronously
-// when it opens, so a later call cannot overtake them. After a load, late-join.ts then holds their part for
-// other members.
+// when it opens, so a later call cannot overtake them. After a load, late-join.ts holds some publishes longer.
 
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
@@ -29,7 +28,7 @@ export interface JoinGateParts extends LateJoinParts {
 export class JoinGate {
   isOpen = false
   readonly late: LateJoin
-  readonly #waiting: QueueSize
+  readonly waiting: QueueSize
   readonly #parts: JoinGateParts
   readonly #alarm: Alarm
   readonly #held = new Set<Pick<HeldCall<unknown>, 'release' | 'reject'>>()
@@ -41,13 +40,12 @@ export class JoinGate {
   #hasJoinedAgain = false
   /** The gate has opened without a join, and the log does not say so yet. */
   #owesWarning = false
-  #callsWithoutJoin = 0
 
   constructor(parts: JoinGateParts) {
     this.#parts = parts
-    this.late = new LateJoin(parts, () => this.#warn())
-    this.#waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
-    this.#heldParts = { held: this.#held, size: this.#waiting, ...parts }
+    this.late = new LateJoin(parts, (messages) => this.notePassed(messages))
+    this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
+    this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
     this.#alarm = parts.clock.alarm(() => this.#expire())
     this.#untilMs = parts.clock.now() + JOIN_MS
     this.#alarm.set(this.#untilMs)
@@ -58,36 +56,26 @@ export class JoinGate {
     return this.#opened.promise
   }
 
-  get waitingCount(): number {
-    return this.#waiting.messages + this.late.waiting.messages
-  }
-
   /** Makes a call now, or after the join with the rest of its time. */
   pass<T>(sizeBytes: number, waiting: Waiting, call: (waiting: Waiting) => Promise<T>): Promise<T> {
     if (!this.isOpen) return this.#hold(sizeBytes, waiting, call)
+    this.late.update()
     this.notePassed()
     return call(waiting)
   }
 
-  /** The same for a call that has no effect on this node, and so may wait for a late join. */
-  passToOthers<T>(
-    sizeBytes: number,
-    waiting: Waiting,
-    call: (waiting: Waiting) => Promise<T>,
-  ): Promise<T> {
-    return this.pass(sizeBytes, waiting, (rest) => this.late.pass(sizeBytes, rest, call))
-  }
-
-  /** Whether a call to another member needs neither a wait nor a warning. */
+  /** Whether a call needs no wait and no warning, and can overtake no held message. */
   get isIdle(): boolean {
-    return this.isOpen && !this.#owesWarning && !this.late.holds()
+    return this.isOpen && !this.#owesWarning && this.late.heldCount === 0
   }
 
-  /** Counts calls for the warning. Without a join they seem to succeed, although they reach nobody. */
+  /** Warns of the first calls without a join. They seem to succeed, although they reach nobody. */
   notePassed(calls = 1): void {
-    if (!this.#owesWarning) return
-    this.#callsWithoutJoin += calls
-    if (!this.late.holds()) this.#warn()
+    if (!this.#owesWarning || calls <= 0) return
+    const { isJoining, lateText, logger } = this.#parts
+    this.#owesWarning = false
+    const text = this.late.hasBegun ? NOT_READY + AFTER_LOAD : NOT_READY
+    if (isJoining()) logger.warn({ calls, why: lateText() }, text)
   }
 
   #hold<T>(
@@ -95,7 +83,7 @@ export class JoinGate {
     waiting: Waiting,
     call: (waiting: Waiting) => Promise<T>,
   ): Promise<T> {
-    const refusal = this.#waiting.add(sizeBytes)
+    const refusal = this.waiting.add(sizeBytes)
     if (refusal !== undefined) return Promise.reject(refusal)
     return new Promise((resolve, reject) => {
       const held = new HeldCall(this.#heldParts, { sizeBytes, waiting, call }, { resolve, reject })
@@ -115,12 +103,12 @@ export class JoinGate {
   allSeedsTried(): void {
     this.#hasTriedAllSeeds = true
     if (this.#isReady) this.open()
-    else if (this.late.holds()) this.#lateJoinFailed()
+    else if (this.late.update()) this.#joinAgainOnce()
   }
 
   /** A seed closes a connection that a load has left unused, and the regular retry would come too late. */
-  #lateJoinFailed(): void {
-    if (this.#hasJoinedAgain) return this.late.endMoment()
+  #joinAgainOnce(): void {
+    if (this.#hasJoinedAgain) return
     this.#hasJoinedAgain = true
     this.#parts.joinAgain()
   }
@@ -148,16 +136,9 @@ export class JoinGate {
     if (this.#isReady) return this.open()
     this.#owesWarning = true
     this.late.begin()
-    this.notePassed(this.#held.size)
+    const calls = this.#held.size
     this.#release()
-  }
-
-  #warn(): void {
-    if (!this.#owesWarning || this.#callsWithoutJoin === 0) return
-    const { isJoining, lateText, logger } = this.#parts
-    this.#owesWarning = false
-    const text = this.late.hasBegun ? NOT_READY + AFTER_LOAD : NOT_READY
-    if (isJoining()) logger.warn({ calls: this.#callsWithoutJoin, why: lateText() }, text)
+    this.notePassed(calls - this.late.heldCount)
   }
 }
 

@@ -252,7 +252,7 @@ export class Topics {
     const { channels, clock, gate, selfName } = this.#parts
     const rest = remaining(clock, { ...options, timeoutMs: options.timeoutMs ?? ANSWER_WITHIN_MS })
     if (!gate.isOpen) await waitAtMost(clock, rest(), gate.opened)
-    if (gate.late.holds()) await gate.late.pass(0, rest(), async () => {})
+    gate.notePassed()
     const peers = this.peers.living()
     const answers = await Promise.all(peers.map((peer) => this.#subscribes(peer, topic, rest)))
     throwIfAborted(options.signal)

@@ -41,7 +41,7 @@ test('three loads in a row lose no count and no message', async () => {
   await hitAll(storeOn(cluster.node('n1')))
   const node = cluster.start('new')
   const store = storeOn(node)
-  void node.topic('news').publish('started')
+  void node.topic('news', { receipts: false }).publish('started')
   for (const loadMs of [2000, 3000, 2000]) {
     cluster.freeze('new', loadMs)
     await cluster.run(loadMs + 0.1)

@@ -1,4 +1,4 @@
-// After a load, calls to other members still wait for the join. On the own node, each has its effect at once.
+// After a load, a publish without receipts still waits for the join. No caller waits longer than the plain 5 s.
 
 import { expect, test, vi } from 'vitest'
 import { MESSAGE_LIMITS } from '../../../src/host/links/limits.ts'
@@ -9,6 +9,7 @@ import { ManualClock } from '../../../src/testing/manual-clock.ts'
 import { besideSilentSeed, durationOf, QUIET } from './starts.ts'
 
 const SECOND = { timeoutMs: 1000 }
+const PLAIN = { receipts: false } as const
 
 async function loadedBesideSilentSeed(cluster: SimCluster): Promise<Node> {
   const node = besideSilentSeed(cluster)
@@ -32,13 +33,13 @@ const subscribersWith = (node: Node, signal: AbortSignal) =>
   node.topic('news').subscribers({ signal })
 
 test.each([4900, 6000, 12_000, 40_000])(
-  'after a load of %i ms, messages without a limit and with a limit reach the others',
+  'after a load of %i ms, a message without receipts reaches the others, whatever its limits',
   async (loadMs) => {
-    for (const limits of [{}, SECOND]) {
+    for (const limits of [{}, SECOND, { signal: new AbortController().signal }]) {
       await using cluster = await simCluster({ nodes: 2, options: QUIET })
       const heard = vi.fn()
       await cluster.complete(cluster.node('n2').topic('news').subscribe(heard))
-      const topic = cluster.start('new').topic('news')
+      const topic = cluster.start('new').topic('news', PLAIN)
       cluster.after(loadMs + 0.2, () => void topic.publish('started', limits))
       cluster.freeze('new', loadMs)
       await cluster.run(loadMs + 1000)
@@ -48,30 +49,41 @@ test.each([4900, 6000, 12_000, 40_000])(
 )
 
 test.each([
-  [1000, 5050],
-  [4000, 5050],
-  [4900, 5150],
-  [6000, 6250],
-])(
-  'beside a silent seed, a load of %i ms holds a message until %i ms at most',
-  async (loadMs, untilMs) => {
-    await using cluster = await simCluster({ nodes: 1, options: QUIET })
-    const publishing = besideSilentSeed(cluster).topic('news').publish('started')
-    cluster.freeze('new', loadMs)
-    const tookMs = await durationOf(cluster, publishing)
-    expect(tookMs).toBeGreaterThanOrEqual(5000)
-    expect(tookMs).toBeLessThanOrEqual(untilMs)
+  [1000, 5000],
+  [4000, 5000],
+  [4900, 5000],
+  [6000, 6000],
+])('beside a silent seed, a load of %i ms holds a caller until %i ms', async (loadMs, untilMs) => {
+  await using cluster = await simCluster({ nodes: 1, options: QUIET })
+  const publishing = besideSilentSeed(cluster).topic('news').publish('started')
+  cluster.freeze('new', loadMs)
+  expect(await durationOf(cluster, publishing)).toBe(untilMs)
+})
+
+const CALLS = {
+  publish: (node: Node) => node.topic('news').publish('started'),
+  query: async (node: Node) => await node.query('price', ''),
+  sendAll: (node: Node) => node.channel('orders').sendAll('tea'),
+  subscribers: (node: Node) => node.topic('news').subscribers(),
+  request: (node: Node) => node.request('n1', 'price', '').catch(() => {}),
+  send: (node: Node) =>
+    node
+      .channel('orders')
+      .send('n1', 'tea')
+      .catch(() => {}),
+}
+
+test.each(Object.entries(CALLS))(
+  'after a load, `%s` uses up no deadline of its caller, and warns that there was no join',
+  async (_, call) => {
+    const warn = vi.fn()
+    const logger = { debug() {}, info() {}, warn, error() {} }
+    await using cluster = await simCluster({ nodes: 1, options: { logger } })
+    const node = await loadedBesideSilentSeed(cluster)
+    expect(await durationOf(cluster, call(node))).toBe(0)
+    expect(warn.mock.calls.filter(([, text]) => /await node.ready/.test(text))).toHaveLength(1)
   },
 )
-
-test('after a load, a message with a signal goes out at once, and warns that there was no join', async () => {
-  const warn = vi.fn()
-  const logger = { debug() {}, info() {}, warn, error() {} }
-  await using cluster = await simCluster({ nodes: 1, options: { logger } })
-  const node = await loadedBesideSilentSeed(cluster)
-  expect(await durationOf(cluster, publishWith(node, new AbortController().signal))).toBe(0)
-  expect(warn.mock.calls.filter(([, text]) => /not ready after/.test(text))).toHaveLength(1)
-})
 
 const slowly = (cluster: SimCluster, ms: number) => () =>
   new Promise<string>((done) => cluster.after(ms, () => done('7')))
@@ -82,7 +94,7 @@ test.each([
   ['all members', async (node: Node) => (await node.query('price', '', SECOND)).answers[0]?.text],
 ])('after a load, a handler of this node has the limit of a call to %s', async (_, ask) => {
   const publishing = (cluster: SimCluster, node: Node) => () =>
-    node.topic('asked').publish('').then(slowly(cluster, 890))
+    node.topic('asked').publish('').then(slowly(cluster, 990))
   for (const handlerOf of [(cluster: SimCluster) => slowly(cluster, 990), publishing]) {
     await using cluster = await simCluster({ nodes: 1, options: QUIET })
     const node = await loadedBesideSilentSeed(cluster)
@@ -122,7 +134,7 @@ async function afterLoad<T>(cluster: SimCluster, calls: (node: Node) => Promise<
   return await cluster.complete(result)
 }
 
-test('after a load, calls with a limit reach this node and the others, each once', async () => {
+test('after a load and `ready`, calls reach this node and the others, each once', async () => {
   await using cluster = await simCluster({ nodes: 2, options: QUIET })
   const serve = (node: Node) => {
     node.onRequest('name', () => node.name)
@@ -130,17 +142,21 @@ test('after a load, calls with a limit reach this node and the others, each once
     return node.topic('news').subscribe(() => {})
   }
   await cluster.complete(Promise.all(cluster.nodes.map(serve)))
-  const [delivery, { answers }, subscribers, sent, answer] = await afterLoad(cluster, (node) => {
-    void serve(node)
-    return Promise.all([
-      node.topic('news').publish('started', SECOND),
-      node.query('name', '', SECOND),
-      node.topic('news').subscribers(SECOND),
-      node.channel('orders').sendAll('tea', SECOND),
-      node.request('n1', 'name', '', SECOND),
-      node.channel('orders').send('n2', 'tea', SECOND),
-    ])
-  })
+  const [delivery, { answers }, subscribers, sent, answer] = await afterLoad(
+    cluster,
+    async (node) => {
+      await node.ready()
+      await serve(node)
+      return Promise.all([
+        node.topic('news').publish('started', SECOND),
+        node.query('name', '', SECOND),
+        node.topic('news').subscribers(SECOND),
+        node.channel('orders').sendAll('tea', SECOND),
+        node.request('n1', 'name', '', SECOND),
+        node.channel('orders').send('n2', 'tea', SECOND),
+      ])
+    },
+  )
   const all = ['n1', 'n2', 'new']
   expect(delivery.taken.toSorted()).toEqual(all)
   expect(answers.map(({ text }) => text).toSorted()).toEqual(all)
@@ -149,7 +165,7 @@ test('after a load, calls with a limit reach this node and the others, each once
   expect(answer.text).toBe('n1')
 })
 
-test('a join that fails right after a load is tried again at once, and a second failure ends the moment', () => {
+test('a join that fails right after a load is tried again at once, and only once', () => {
   const clock = new ManualClock()
   const joinAgain = vi.fn()
   const logger = { trace() {}, debug() {}, info() {}, warn() {}, error() {} }
@@ -158,16 +174,12 @@ test('a join that fails right after a load is tried again at once, and a second 
   gate.allSeedsTried()
   expect(joinAgain).not.toHaveBeenCalled()
   clock.jump(6000)
-  const call = vi.fn(async () => {})
-  void gate.passToOthers(0, {}, call)
   gate.allSeedsTried()
-  expect(call).not.toHaveBeenCalled()
   gate.allSeedsTried()
   expect(joinAgain).toHaveBeenCalledOnce()
-  expect(call).toHaveBeenCalledOnce()
 })
 
-test('after a load, messages reach the others in their order, also before a leave', async () => {
+test('after a load, messages reach the others in their order', async () => {
   await using cluster = await simCluster({ nodes: 2, options: QUIET })
   const heard: string[] = []
   await cluster.complete(
@@ -177,13 +189,26 @@ test('after a load, messages reach the others in their order, also before a leav
       .subscribe(({ text }) => heard.push(text)),
   )
   await afterLoad(cluster, async (node) => {
-    const plain = node.topic('news', { receipts: false })
-    await plain.publish('1', { signal: new AbortController().signal })
-    void node.topic('news').publish('2')
-    await plain.publish('3')
-    await node.leave()
+    await node.topic('news', PLAIN).publish('1')
+    await node.topic('news', PLAIN).publish('2')
+    await node.ready()
+    await node.topic('news').publish('3')
   })
   expect(heard).toEqual(['1', '2', '3'])
+})
+
+test('after a load, no message arrives when a later one has missed the join', async () => {
+  await using cluster = await simCluster({ nodes: 2, options: QUIET })
+  const heard: string[] = []
+  const news = cluster.node('n2').topic('news')
+  await cluster.complete(news.subscribe(({ text }) => heard.push(text)))
+  await afterLoad(cluster, async (node) => {
+    await node.topic('news', PLAIN).publish('old price')
+    await node.topic('news').publish('new price')
+    await node.ready()
+    await node.topic('news').publish('joined')
+  })
+  expect(heard).toEqual(['joined'])
 })
 
 test('after a load, a message without receipts waits for a seed that answers seconds later', async () => {
@@ -191,7 +216,7 @@ test('after a load, a message without receipts waits for a seed that answers sec
   const heard = vi.fn()
   await cluster.complete(cluster.node('n1').topic('news').subscribe(heard))
   cluster.freeze('n1', 9000)
-  const topic = cluster.start('new').topic('news', { receipts: false })
+  const topic = cluster.start('new').topic('news', PLAIN)
   cluster.freeze('new', 6000)
   await cluster.run(6010)
   expect(await durationOf(cluster, topic.publish('started'))).toBe(0)
@@ -205,47 +230,42 @@ test('after a load beside a silent seed, a message without receipts warns when t
   const warnings = () => warn.mock.calls.filter(([, text]) => /await node.ready/.test(text))
   await using cluster = await simCluster({ nodes: 1, options: { logger } })
   const node = await loadedBesideSilentSeed(cluster)
-  await node.topic('news', { receipts: false }).publish('started')
+  await node.topic('news', PLAIN).publish('started')
   await cluster.run(4000)
   expect(warnings()).toEqual([])
   await cluster.run(1000)
   expect(warnings()).toMatchObject([[{ calls: 1 }, expect.any(String)]])
 })
 
-test('after a load, `close` lets the messages go that nobody has awaited', async () => {
+test('after a load, a loop of publishes ends before an early `close`', async () => {
   await using cluster = await simCluster({ nodes: 1, options: QUIET })
   const node = await loadedBesideSilentSeed(cluster)
   const heard = vi.fn()
-  node
-    .topic('news')
-    .subscribe(heard)
-    .catch(() => {})
-  const publishing = node.topic('news').publish('started')
-  await cluster.run(50)
-  await cluster.complete(Promise.all([publishing, node.close()]))
-  expect(heard).toHaveBeenCalledOnce()
+  await cluster.complete(node.topic('news').subscribe(heard))
+  cluster.after(100, () => void node.close())
+  for (const text of 'abcde') await cluster.complete(node.topic('news').publish(text))
+  expect(heard).toHaveBeenCalledTimes(5)
 })
 
-test.each([
-  ['a signal', { signal: new AbortController().signal }],
-  ['no time', { timeoutMs: 0 }],
-])('after a load, a leave with %s lets a held message go at once', async (_, limits) => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const node = await loadedBesideSilentSeed(cluster)
-  const publishing = node.topic('news').publish('started')
-  const onUnfinished = vi.fn()
-  const leaving = node.leave({ ...limits, onUnfinished })
-  expect(await durationOf(cluster, publishing)).toBe(0)
-  await cluster.complete(leaving)
-  expect(onUnfinished).not.toHaveBeenCalled()
+test('after a load beside a silent seed, a held message delays no leave', async () => {
+  const leaveAfter = async (messages: number) => {
+    await using cluster = await simCluster({ nodes: 1, options: QUIET })
+    const node = await loadedBesideSilentSeed(cluster)
+    for (let count = 0; count < messages; count++) await node.topic('news', PLAIN).publish('')
+    return await durationOf(cluster, node.leave())
+  }
+  expect(await leaveAfter(1)).toBe(await leaveAfter(0))
 })
 
-test('after a load, a full queue opens the gate and refuses nothing', async () => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const topic = (await loadedBesideSilentSeed(cluster)).topic('news')
+test('after a load, a full queue refuses nothing, and warns', async () => {
+  const warn = vi.fn()
+  const logger = { debug() {}, info() {}, warn, error() {} }
+  await using cluster = await simCluster({ nodes: 1, options: { logger } })
+  const topic = (await loadedBesideSilentSeed(cluster)).topic('news', PLAIN)
   const megabyte = new Uint8Array(2 ** 20)
   const publishes = Array.from({ length: 100 }, () => topic.publish(megabyte))
   expect(await durationOf(cluster, Promise.all(publishes))).toBeLessThan(10)
+  expect(warn.mock.calls.filter(([, text]) => /not ready after/.test(text))).toHaveLength(1)
 })
 
 test.each([
@@ -321,16 +341,6 @@ test('after a load, `subscribers` with a short limit finds those that are alive'
   expect(await cluster.complete(topic.subscribers({ timeoutMs: 150 }))).toEqual(['n2'])
 })
 
-test('after a load beside a silent seed, a leave lets a waiting message go in time', async () => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const node = besideSilentSeed(cluster)
-  cluster.freeze('new', 6000)
-  await cluster.run(6020)
-  const publishing = node.topic('news').publish('started')
-  void node.leave({ timeoutMs: 1000 })
-  expect(await durationOf(cluster, publishing)).toBeLessThanOrEqual(100)
-})
-
 test.each([
   ['a silent seed', besideSilentSeed],
   ['a seed that is well', (cluster: SimCluster) => cluster.start('new')],
@@ -351,16 +361,3 @@ test('a message whose limit ends early in a load still goes out', async () => {
   cluster.freeze('new', 6000)
   expect(await durationOf(cluster, publishing)).toBe(6000)
 })
-
-test.each([{ timeoutMs: 2000 }, {}])(
-  'after a load beside a silent seed, a handler may publish for a request of its own node with %o',
-  async (limits) => {
-    await using cluster = await simCluster({ nodes: 1, options: QUIET })
-    const node = besideSilentSeed(cluster)
-    node.onRequest('order', async () => void (await node.topic('orders').publish('tea')))
-    cluster.freeze('new', 6000)
-    await cluster.run(6020)
-    const asking = node.request(node.name, 'order', '', limits)
-    expect(await durationOf(cluster, asking)).toBeLessThanOrEqual(1000)
-  },
-)

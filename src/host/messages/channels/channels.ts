@@ -142,7 +142,7 @@ export class Channels {
       if (this.#gate.isIdle || to === this.#sender.selfName)
         await this.#sender.send(to, bytes, options)
       else
-        await this.#gate.passToOthers(sizeOf(bytes), options, (waiting) =>
+        await this.#gate.pass(sizeOf(bytes), options, (waiting) =>
           this.#sender.send(to, bytes, waiting),
         )
     } catch (error) {
@@ -177,7 +177,7 @@ export class Channels {
     const bytes = this.encode(opened, message, options)
     message = undefined
     try {
-      const delivery = await this.#gate.passToOthers(sizeOf(bytes), options, (waiting) => {
+      const delivery = await this.#gate.pass(sizeOf(bytes), options, (waiting) => {
         const outbound = this.#large.spread(bytes)
         return deliver(
           this.#sender.others(),

@@ -137,30 +137,15 @@ export class Requests {
     waiting: Waiting,
     isError?: (error: unknown) => boolean,
   ): Promise<TypedMessage<unknown>> {
-    const { activity, gate } = this.#parts
+    const { activity, gate, sender } = this.#parts
     const { name, answerFormat } = question
     const end = name.startsWith(OWN_PREFIX) ? undefined : activity.requests.begin(name)
-    const asking = gate.isIdle
-      ? this.#asker.ask(to, question, waiting)
-      : this.#askDuringJoin(to, question, waiting)
+    const asking =
+      gate.isIdle || to === sender.selfName
+        ? this.#asker.ask(to, question, waiting)
+        : gate.pass(bytesOf(question), waiting, (rest) => this.#asker.ask(to, question, rest))
     const answer = answerFormat ? decoded(asking, answerFormat) : asking
     return end ? counted(answer, { name, signal: waiting.signal }, end, isError) : answer
-  }
-
-  /** A request for any member may run on this node, and waits for a handler elsewhere by itself. */
-  #askDuringJoin(to: string | RequestTarget, question: Question, waiting: Waiting) {
-    const { gate, sender } = this.#parts
-    const { name } = question
-    const ask = (rest: Waiting) => this.#asker.ask(to, question, rest)
-    if (typeof to === 'string' && to !== sender.selfName)
-      return gate.passToOthers(bytesOf(question), waiting, ask)
-    const askHere = (rest: Waiting) => {
-      if (this.#handlers.has(name) && !isInternal(name)) gate.late.noteLimits(rest)
-      return ask(rest)
-    }
-    return to === sender.selfName
-      ? askHere(waiting)
-      : gate.pass(bytesOf(question), waiting, askHere)
   }
 
   /** Sends a request with checked arguments, without waiting for the join. */
