@@ -12,12 +12,12 @@ export function checkDisks(
   own: { readonly name: string; readonly isFailing: boolean },
 ): readonly Finding[] {
   // A node of an earlier release in this process has only the metric.
-  const all = survey.members.map(({ member, disk }) => ({
+  const members = survey.members.map(({ member, disk }) => ({
     member,
     disk: disk ?? (member === own.name && own.isFailing ? { failure: 'error' } : undefined),
   }))
   // A long list is cut, and the commands of a backup look for the asked member in it.
-  const members = all.sort((a, b) => Number(b.member === own.name) - Number(a.member === own.name))
+  members.sort((a, b) => Number(b.member === own.name) - Number(a.member === own.name))
   const namesWith = (failure: string | undefined) =>
     listed(
       members
