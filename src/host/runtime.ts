@@ -210,9 +210,7 @@ export class Runtime {
   #makeGate(limits: MessageLimits): JoinGate {
     const lateText = () => this.#lateText(undefined)
     const isJoining = () => this.readiness.isJoining
-    const joinAgain = () => this.joining.run()
-    const { clock, logger } = this
-    return new JoinGate({ clock, logger, limits, lateText, isJoining, joinAgain })
+    return new JoinGate({ clock: this.clock, logger: this.logger, limits, lateText, isJoining })
   }
 
   #makeBroadcasting(limits: MessageLimits): Broadcasting {
@@ -306,7 +304,7 @@ export class Runtime {
       ...IGNORED,
       resolve: () => this.gate.nodeReady(),
     })
-    void Promise.all([this.gate.opened, this.gate.late.ended]).then(stop)
+    void this.gate.opened.then(stop)
   }
 
   /** Waits until the node has joined, or `atLeast` members are alive. */
@@ -357,13 +355,11 @@ export class Runtime {
   }
 
   close(): Promise<void> {
-    this.gate.late.end()
     this.broadcasting.flush()
     return this.#end(undefined)
   }
 
   async #leaveAndClose(timeoutMs: Millis): Promise<Unfinished | undefined> {
-    this.gate.late.end()
     const parts: LeavingParts = {
       ...this,
       config: this.#platform.config,

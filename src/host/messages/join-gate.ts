@@ -2,32 +2,36 @@
 // member. They go on in their order when the node is ready, or after a few seconds without a join.
 //
 // The gate is closed, and then open for good. Invariant: it releases all held calls synchronously
-// when it opens, so a later call cannot overtake them. After a load, late-join.ts holds some publishes longer.
+// when it opens, so a later call cannot overtake them.
+//
+// The time of a load counts here, unlike in stepped-wait.ts. A longer wait beside silent seeds would use up
+// deadlines that a call does not show. A message sent after its call has resolved could overwrite a newer one.
 
 import type { Logger } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
 import { LimitedWait } from '../async/limited-wait.ts'
 import { deferred, type Settle } from '../async/waiting.ts'
 import { COST_BYTES } from '../base/budget.ts'
-import type { Alarm } from '../base/clock.ts'
-import { QueueSize } from '../links/limits.ts'
-import { JOIN_MS, LateJoin, type LateJoinParts } from './late-join.ts'
+import type { Alarm, Clock } from '../base/clock.ts'
+import { type MessageLimits, QueueSize } from '../links/limits.ts'
 
+/** The first member of a cluster may never find a seed, and must work too. */
+const JOIN_MS = 5000
 /** The first seed to answer may have just started itself, and know nobody. The others get this much longer. */
 const OTHER_SEEDS_MS = 250
-const NOT_READY = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join`
-const AFTER_LOAD = '; its event loop was blocked, so await node.ready() after loading code'
+const NOT_READY = `this node is not ready after ${JOIN_MS} ms, so its messages reach only the members that it knows; check the option join, and await node.ready() after loading slow code`
 
-export interface JoinGateParts extends LateJoinParts {
+export interface JoinGateParts {
+  readonly clock: Clock
   readonly logger: Logger
-  readonly joinAgain: () => void
+  readonly limits: MessageLimits
+  readonly isJoining: () => boolean
   /** Why the node has not joined yet. */
   readonly lateText: () => string
 }
 
 export class JoinGate {
   isOpen = false
-  readonly late: LateJoin
   readonly waiting: QueueSize
   readonly #parts: JoinGateParts
   readonly #alarm: Alarm
@@ -37,13 +41,11 @@ export class JoinGate {
   readonly #untilMs: number
   #isReady = false
   #hasTriedAllSeeds = false
-  #hasJoinedAgain = false
   /** The gate has opened without a join, and the log does not say so yet. */
   #owesWarning = false
 
   constructor(parts: JoinGateParts) {
     this.#parts = parts
-    this.late = new LateJoin(parts, (messages) => this.notePassed(messages))
     this.waiting = new QueueSize(parts.limits, 'the join', COST_BYTES.call)
     this.#heldParts = { held: this.#held, size: this.waiting, ...parts }
     this.#alarm = parts.clock.alarm(() => this.#expire())
@@ -59,23 +61,20 @@ export class JoinGate {
   /** Makes a call now, or after the join with the rest of its time. */
   pass<T>(sizeBytes: number, waiting: Waiting, call: (waiting: Waiting) => Promise<T>): Promise<T> {
     if (!this.isOpen) return this.#hold(sizeBytes, waiting, call)
-    this.late.update()
     this.notePassed()
     return call(waiting)
   }
 
-  /** Whether a call needs no wait and no warning, and can overtake no held message. */
+  /** Whether a call needs neither a wait nor a warning. */
   get isIdle(): boolean {
-    return this.isOpen && !this.#owesWarning && this.late.heldCount === 0
+    return this.isOpen && !this.#owesWarning
   }
 
-  /** Warns of the first calls without a join. They seem to succeed, although they reach nobody. */
-  notePassed(calls = 1): void {
-    if (!this.#owesWarning || calls <= 0) return
-    const { isJoining, lateText, logger } = this.#parts
+  /** Warns of the first call without a join. It may seem to succeed, although it reaches no other member. */
+  notePassed(): void {
+    if (!this.#owesWarning) return
     this.#owesWarning = false
-    const text = this.late.hasBegun ? NOT_READY + AFTER_LOAD : NOT_READY
-    if (isJoining()) logger.warn({ calls, why: lateText() }, text)
+    if (this.#parts.isJoining()) this.#warn(1)
   }
 
   #hold<T>(
@@ -93,7 +92,6 @@ export class JoinGate {
   }
 
   nodeReady(): void {
-    if (this.isOpen) this.late.end()
     if (this.#isReady || this.isOpen) return
     this.#isReady = true
     if (this.#hasTriedAllSeeds) this.open()
@@ -103,22 +101,9 @@ export class JoinGate {
   allSeedsTried(): void {
     this.#hasTriedAllSeeds = true
     if (this.#isReady) this.open()
-    else if (this.late.update()) this.#joinAgainOnce()
-  }
-
-  /** A seed closes a connection that a load has left unused, and the regular retry would come too late. */
-  #joinAgainOnce(): void {
-    if (this.#hasJoinedAgain) return
-    this.#hasJoinedAgain = true
-    this.#parts.joinAgain()
   }
 
   open(): void {
-    this.late.end()
-    this.#release()
-  }
-
-  #release(): void {
     this.isOpen = true
     this.#alarm.clear()
     this.#opened.resolve()
@@ -133,12 +118,15 @@ export class JoinGate {
   }
 
   #expire(): void {
-    if (this.#isReady) return this.open()
-    this.#owesWarning = true
-    this.late.begin()
     const calls = this.#held.size
-    this.#release()
-    this.notePassed(calls - this.late.heldCount)
+    if (!this.#isReady && calls > 0) this.#warn(calls)
+    this.#owesWarning = !this.#isReady && calls === 0
+    this.open()
+  }
+
+  #warn(calls: number): void {
+    const { lateText, logger } = this.#parts
+    logger.warn({ calls, why: lateText() }, NOT_READY)
   }
 }
 

@@ -1,6 +1,6 @@
 // The waits at the start leave out a few loads. They do not grow on a member whose turns are all long.
 
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { expressStore } from '../../../src/adapters/limits.ts'
 import type { Node } from '../../../src/index.ts'
 import { simCluster } from '../../../src/testing/index.ts'
@@ -29,24 +29,18 @@ test.each([100, 200, 400, 600])(
   },
 )
 
-test('three loads in a row lose no count and no message', async () => {
+test('three loads in a row lose no count', async () => {
   await using cluster = await simCluster({ nodes: 3, options: QUIET })
-  const heard = vi.fn()
-  await cluster.complete(cluster.node('n2').topic('news').subscribe(heard))
   const clients = Array.from({ length: 60 }, (_, at) => `client ${at}`)
   const hitAll = (store: ReturnType<typeof storeOn>) =>
     cluster.complete(Promise.all(clients.map((client) => store.increment(client))))
   for (const node of cluster.nodes) storeOn(node)
   await cluster.run(3000)
   await hitAll(storeOn(cluster.node('n1')))
-  const node = cluster.start('new')
-  const store = storeOn(node)
-  void node.topic('news', { receipts: false }).publish('started')
+  const store = storeOn(cluster.start('new'))
   for (const loadMs of [2000, 3000, 2000]) {
     cluster.freeze('new', loadMs)
     await cluster.run(loadMs + 0.1)
   }
   expect((await hitAll(store)).filter(({ totalHits }) => totalHits === 1)).toEqual([])
-  await cluster.run(1000)
-  expect(heard).toHaveBeenCalledOnce()
 })

@@ -1,11 +1,8 @@
-// After a load, a publish without receipts still waits for the join. No caller waits longer than the plain 5 s.
+// After a load, no call waits for the join longer than the plain 5 s. The first one without a join warns.
 
 import { expect, test, vi } from 'vitest'
-import { MESSAGE_LIMITS } from '../../../src/host/links/limits.ts'
-import { JoinGate } from '../../../src/host/messages/join-gate.ts'
 import type { Node } from '../../../src/index.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
-import { ManualClock } from '../../../src/testing/manual-clock.ts'
 import { besideSilentSeed, durationOf, QUIET } from './starts.ts'
 
 const SECOND = { timeoutMs: 1000 }
@@ -32,22 +29,6 @@ const publishWith = (node: Node, signal: AbortSignal) =>
 const subscribersWith = (node: Node, signal: AbortSignal) =>
   node.topic('news').subscribers({ signal })
 
-test.each([4900, 6000, 12_000, 40_000])(
-  'after a load of %i ms, a message without receipts reaches the others, whatever its limits',
-  async (loadMs) => {
-    for (const limits of [{}, SECOND, { signal: new AbortController().signal }]) {
-      await using cluster = await simCluster({ nodes: 2, options: QUIET })
-      const heard = vi.fn()
-      await cluster.complete(cluster.node('n2').topic('news').subscribe(heard))
-      const topic = cluster.start('new').topic('news', PLAIN)
-      cluster.after(loadMs + 0.2, () => void topic.publish('started', limits))
-      cluster.freeze('new', loadMs)
-      await cluster.run(loadMs + 1000)
-      expect(heard).toHaveBeenCalledOnce()
-    }
-  },
-)
-
 test.each([
   [1000, 5000],
   [4000, 5000],
@@ -62,6 +43,7 @@ test.each([
 
 const CALLS = {
   publish: (node: Node) => node.topic('news').publish('started'),
+  'publish without receipts': (node: Node) => node.topic('news', PLAIN).publish('started'),
   query: async (node: Node) => await node.query('price', ''),
   sendAll: (node: Node) => node.channel('orders').sendAll('tea'),
   subscribers: (node: Node) => node.topic('news').subscribers(),
@@ -74,13 +56,13 @@ const CALLS = {
 }
 
 test.each(Object.entries(CALLS))(
-  'after a load, `%s` uses up no deadline of its caller, and warns that there was no join',
+  'after a load, %s uses up no deadline of its caller, and warns once that there was no join',
   async (_, call) => {
     const warn = vi.fn()
     const logger = { debug() {}, info() {}, warn, error() {} }
     await using cluster = await simCluster({ nodes: 1, options: { logger } })
     const node = await loadedBesideSilentSeed(cluster)
-    expect(await durationOf(cluster, call(node))).toBe(0)
+    expect(await durationOf(cluster, Promise.all([call(node), call(node)]))).toBe(0)
     expect(warn.mock.calls.filter(([, text]) => /await node.ready/.test(text))).toHaveLength(1)
   },
 )
@@ -165,76 +147,31 @@ test('after a load and `ready`, calls reach this node and the others, each once'
   expect(answer.text).toBe('n1')
 })
 
-test('a join that fails right after a load is tried again at once, and only once', () => {
-  const clock = new ManualClock()
-  const joinAgain = vi.fn()
-  const logger = { trace() {}, debug() {}, info() {}, warn() {}, error() {} }
-  const parts = { clock, logger, joinAgain, limits: MESSAGE_LIMITS }
-  const gate = new JoinGate({ ...parts, isJoining: () => true, lateText: () => '' })
-  gate.allSeedsTried()
-  expect(joinAgain).not.toHaveBeenCalled()
-  clock.jump(6000)
-  gate.allSeedsTried()
-  gate.allSeedsTried()
-  expect(joinAgain).toHaveBeenCalledOnce()
-})
+test.each([true, false])(
+  'a message that misses the join leaves a gap, and overwrites no newer one, with receipts: %s',
+  async (receipts) => {
+    await using cluster = await simCluster({ nodes: 2, options: QUIET })
+    const heard: string[] = []
+    const onGap = vi.fn()
+    const news = cluster.node('n2').topic('news')
+    cluster.node('n2').on('gap', onGap)
+    await cluster.complete(news.subscribe(({ text }) => heard.push(text)))
+    await afterLoad(cluster, async (node) => {
+      await node.topic('news', { receipts }).publish('old price')
+      await news.publish('new price')
+    })
+    await cluster.run(10_000)
+    expect(heard).toEqual(['new price'])
+    expect(onGap).toHaveBeenCalled()
+  },
+)
 
-test('after a load, messages reach the others in their order', async () => {
-  await using cluster = await simCluster({ nodes: 2, options: QUIET })
-  const heard: string[] = []
-  await cluster.complete(
-    cluster
-      .node('n2')
-      .topic('news')
-      .subscribe(({ text }) => heard.push(text)),
-  )
-  await afterLoad(cluster, async (node) => {
-    await node.topic('news', PLAIN).publish('1')
-    await node.topic('news', PLAIN).publish('2')
-    await node.ready()
-    await node.topic('news').publish('3')
-  })
-  expect(heard).toEqual(['1', '2', '3'])
-})
-
-test('after a load, no message arrives when a later one has missed the join', async () => {
-  await using cluster = await simCluster({ nodes: 2, options: QUIET })
-  const heard: string[] = []
-  const news = cluster.node('n2').topic('news')
-  await cluster.complete(news.subscribe(({ text }) => heard.push(text)))
-  await afterLoad(cluster, async (node) => {
-    await node.topic('news', PLAIN).publish('old price')
-    await node.topic('news').publish('new price')
-    await node.ready()
-    await node.topic('news').publish('joined')
-  })
-  expect(heard).toEqual(['joined'])
-})
-
-test('after a load, a message without receipts waits for a seed that answers seconds later', async () => {
-  await using cluster = await simCluster({ nodes: 1, options: QUIET })
-  const heard = vi.fn()
-  await cluster.complete(cluster.node('n1').topic('news').subscribe(heard))
-  cluster.freeze('n1', 9000)
-  const topic = cluster.start('new').topic('news', PLAIN)
-  cluster.freeze('new', 6000)
-  await cluster.run(6010)
-  expect(await durationOf(cluster, topic.publish('started'))).toBe(0)
-  await cluster.run(5000)
-  expect(heard).toHaveBeenCalledOnce()
-})
-
-test('after a load beside a silent seed, a message without receipts warns when the wait ends', async () => {
+test('after a load and `ready`, a message causes no warning', async () => {
   const warn = vi.fn()
   const logger = { debug() {}, info() {}, warn, error() {} }
-  const warnings = () => warn.mock.calls.filter(([, text]) => /await node.ready/.test(text))
-  await using cluster = await simCluster({ nodes: 1, options: { logger } })
-  const node = await loadedBesideSilentSeed(cluster)
-  await node.topic('news', PLAIN).publish('started')
-  await cluster.run(4000)
-  expect(warnings()).toEqual([])
-  await cluster.run(1000)
-  expect(warnings()).toMatchObject([[{ calls: 1 }, expect.any(String)]])
+  await using cluster = await simCluster({ nodes: 2, options: { logger } })
+  await afterLoad(cluster, (node) => node.ready().then(() => CALLS.publish(node)))
+  expect(warn.mock.calls.filter(([, text]) => /not ready after/.test(text))).toEqual([])
 })
 
 test('after a load, a loop of publishes ends before an early `close`', async () => {
@@ -247,7 +184,7 @@ test('after a load, a loop of publishes ends before an early `close`', async () 
   expect(heard).toHaveBeenCalledTimes(5)
 })
 
-test('after a load beside a silent seed, a held message delays no leave', async () => {
+test('after a load beside a silent seed, a message delays no leave', async () => {
   const leaveAfter = async (messages: number) => {
     await using cluster = await simCluster({ nodes: 1, options: QUIET })
     const node = await loadedBesideSilentSeed(cluster)
@@ -255,17 +192,6 @@ test('after a load beside a silent seed, a held message delays no leave', async 
     return await durationOf(cluster, node.leave())
   }
   expect(await leaveAfter(1)).toBe(await leaveAfter(0))
-})
-
-test('after a load, a full queue refuses nothing, and warns', async () => {
-  const warn = vi.fn()
-  const logger = { debug() {}, info() {}, warn, error() {} }
-  await using cluster = await simCluster({ nodes: 1, options: { logger } })
-  const topic = (await loadedBesideSilentSeed(cluster)).topic('news', PLAIN)
-  const megabyte = new Uint8Array(2 ** 20)
-  const publishes = Array.from({ length: 100 }, () => topic.publish(megabyte))
-  expect(await durationOf(cluster, Promise.all(publishes))).toBeLessThan(10)
-  expect(warn.mock.calls.filter(([, text]) => /not ready after/.test(text))).toHaveLength(1)
 })
 
 test.each([
