@@ -1,4 +1,5 @@
-// A process that loads code after `createNode` blocks its event loop. That uses up no wait for other members.
+// A process that loads code after `createNode` blocks its event loop. That uses up no wait for counts.
+// slow-start.test.ts covers the messages after a load of over 5 s.
 
 import { describe, expect, test, vi } from 'vitest'
 import { expressStore } from '../../../src/adapters/limits.ts'
@@ -55,7 +56,7 @@ test('beside silent seeds, only the hits of the first half second wait', async (
 })
 
 test.each(['before', 'after'])(
-  'a message that is published %s a load of 6 s waits for the join',
+  'a message that is published %s a load of 4 s waits for the join',
   async (when) => {
     await using cluster = await simCluster({ nodes: 2 })
     const heard = vi.fn()
@@ -63,8 +64,8 @@ test.each(['before', 'after'])(
     const node = cluster.start('new')
     const publish = () => void node.topic('news').publish('started')
     if (when === 'before') publish()
-    else cluster.after(6000.1, publish)
-    cluster.freeze('new', 6000)
+    else cluster.after(4000.1, publish)
+    cluster.freeze('new', 4000)
     await cluster.run(8000)
     expect(heard).toHaveBeenCalledOnce()
   },
