@@ -208,7 +208,9 @@ test('each subscriber of the wide topic gets each message once and in order', ()
       ...lacking(one, owed).map((from) => `${name} lacks the last messages of ${from}`),
       ...Object.entries(one).flatMap(([from, series]) => {
         const firstOwed = (owed[0].get(from) ?? 0) + 1
-        const isWhole = series.length === 1 && at(series, 0)[0] <= firstOwed
+        // Of the messages from before its subscription, a subscriber may get only some.
+        const isInOrder = series.slice(1).every(([first], index) => first > at(series, index)[1])
+        const isWhole = isInOrder && at(series, series.length - 1)[0] <= firstOwed
         return isWhole ? [] : `${name}, owed ${firstOwed} on from ${from}: ${series.join(' ')}`
       }),
     ]),
