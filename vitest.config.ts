@@ -21,14 +21,14 @@ const VIRTUAL = testsIn(
   'verify',
   'state',
   'testing',
-  'host/{events,keys,links,messages,once,presence,schedules,topics}',
+  'host/{coordination,members/keys,messaging,network/links,state/presence}',
 )
 /** These tests replace modules or depend on the state of the process, so each gets its own. */
 const ISOLATED = [
   'test/agent/{doctor-release,serve-agent,state-folder}.test.ts',
   'test/docs/{api-examples,examples,programs}.test.ts',
   'test/host/copies/copies.test.ts',
-  'test/host/log/{logging,standard-error}.test.ts',
+  'test/host/reports/log/{logging,standard-error}.test.ts',
   'test/node/{async-context,disk-systems,system-errors}.test.ts',
 ]
 /** The tests of adapters whose result depends on the versions of the packages. */

@@ -7,7 +7,7 @@ import { dirname } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { packageOf, readFiles, resolveImport, type TidyFile } from './tidy/files.ts'
-import { layerOf, liesIn } from './tidy/layers.ts'
+import { HOST_FOLDERS, layerOf, liesIn } from './tidy/layers.ts'
 import { type Import, lineAt } from './tidy/source.ts'
 
 const FILE_LINES_MAX = 500
@@ -53,6 +53,19 @@ describe('the layers', () => {
       expect(findCycles(paths.map(dirname), importedBy)).toEqual([])
     },
   )
+
+  test('a folder of the host imports only from those below it', () => {
+    const floorOf = (path: string) => HOST_FOLDERS.indexOf(path.split('/')[2] ?? '')
+    const inFolders = [...fileByPath.keys()].filter((path) => /^src\/host\/.*\//.test(path))
+    expect(inFolders.filter((path) => floorOf(path) < 0)).toEqual([])
+    const upwards = inFolders.flatMap((path) =>
+      neighbours(path, false)
+        .filter((target) => liesIn(target, ['src/host']))
+        .filter((target) => floorOf(target) < 0 || floorOf(target) > floorOf(path))
+        .map((target) => `${path} → ${target}: move what both need one folder down`),
+    )
+    expect(upwards).toEqual([])
+  })
 
   test('failure detection loads at most 51 files', () => {
     expect(loadedBy('src/core/kernel/members/probing.ts').size).toBeLessThanOrEqual(51)

@@ -20,7 +20,7 @@ const flags = readFlags(
   `  --only     programs: the examples and the manual; tests: those that use only entry points, from ${TESTS_FROM} on;
              planted: changes that these tests must catch;
              behaviour: seeded applications and faults beside the last release, or one from ${BEHAVIOUR_FROM} on
-  --files    only the tests with one of these texts in their path, such as host/topics
+  --files    only the tests with one of these texts in their path, such as host/messaging/topics
   --offline  leaves out the examples and the tests of adapters, which need a registry
   --seed     compares the behaviour for this seed alone, or for --seeds from it on
   --later    compares the behaviour of this release instead of today's package`,

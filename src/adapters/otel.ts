@@ -1,8 +1,8 @@
 // The entry point `hearsay/otel`: spans for OpenTelemetry. It wraps the public calls of a node, which
 // the host's own requests do not pass.
 
-import { ATTACH, type AttachableTracing, TRACER } from '../host/activity/tracing.ts'
 import type { Tracing } from '../host/api/tracing-api.ts'
+import { ATTACH, type AttachableTracing, TRACER } from '../host/reports/activity/tracing.ts'
 import { tracedJobs, tracerFor } from './otel/jobs.ts'
 import { tracedLocks } from './otel/locks.ts'
 import { tracedMessages } from './otel/messages.ts'

@@ -3,7 +3,7 @@
 import { HearsayError } from '../core/index.ts'
 import type { Topic } from '../host/api/messages-api.ts'
 import type { Payload } from '../host/api/state-api.ts'
-import { PAYLOAD_BYTES_MAX } from '../host/links/parcel.ts'
+import { PAYLOAD_BYTES_MAX } from '../host/network/links/parcel.ts'
 import { warn } from './warn.ts'
 
 /** A topic whose `publish` waits for no subscriber. */

@@ -1,7 +1,7 @@
 // Reports problems of adapters that have no caller to return to, as warnings of the process.
 
 import type { Node } from '../host/api/node-api.ts'
-import { REPORT_ERROR } from '../host/async/listeners.ts'
+import { REPORT_ERROR } from '../host/base/async/listeners.ts'
 import { realClock } from '../host/base/clock.ts'
 import { partOf } from '../host/base/copies.ts'
 import { messageOf } from '../host/base/thrown.ts'

@@ -1,7 +1,7 @@
 // Keeps the timers of a node apart from the application around it. Their errors end the node instead
 // of the process, and they never run in the async context of the call that happened to set them.
 
-import type { BindContext } from './async/listeners.ts'
+import type { BindContext } from './base/async/listeners.ts'
 import type { Clock } from './base/clock.ts'
 
 export function guardedClock(

@@ -1,15 +1,11 @@
 // Implements the node that applications use: checks arguments, and turns calls into commands of the
 // core. Makes no decisions about the protocol. `runtime.ts` connects the parts behind it.
 
-import { ACTIVITY, type Activity } from './activity/activity.ts'
-import { attachTracing } from './activity/tracing.ts'
 import type { Member, MemberFilter, NodeEvent, NodeEventKind } from './api/event-api.ts'
 import type { NodeKeys } from './api/keys-api.ts'
 import type { Node } from './api/node-api.ts'
 import type { NodeState } from './api/state-api.ts'
 import type { LeaveOptions } from './api/waiting-api.ts'
-import { catchRejection, REPORT_ERROR } from './async/listeners.ts'
-import { type Settle, wait } from './async/waiting.ts'
 import {
   checkAtLeast,
   checkEventOptions,
@@ -23,25 +19,28 @@ import {
   readSeeds,
   readTags,
 } from './base/arguments.ts'
+import { catchRejection, REPORT_ERROR } from './base/async/listeners.ts'
+import { type Settle, wait } from './base/async/waiting.ts'
 import { HANDLE, ITSELF, itselfOf, VALUES, type Values } from './base/copies.ts'
 import { IS_LEAVING } from './base/is-leaving.ts'
 import { trimList } from './base/lists.ts'
 import { namedError } from './base/named-error.ts'
 import { checkOptions, warnOfNames } from './base/option-names.ts'
 import { payloadBytes } from './base/payload.ts'
-import { warnOfReserved } from './base/reserved-names.ts'
+import { isInternal, warnOfReserved } from './base/reserved-names.ts'
 import { plainConfig } from './config-view.ts'
-import { INTERNAL_EVENTS } from './events/broadcasting.ts'
-import { TABLES, type Tables } from './hand-over/tables.ts'
-import { keysOf } from './keys/keys.ts'
-import { MESSAGE_LIMITS, tableBudget } from './links/limits.ts'
+import { TABLES, type Tables } from './coordination/hand-over/tables.ts'
+import { OPEN_RUNS, type OpenRuns } from './coordination/schedules/open-runs.ts'
 import { joinOnce } from './members/join-call.ts'
+import { keysOf } from './members/keys/keys.ts'
 import { questionsOf } from './members/queries.ts'
 import { Removal } from './members/removal.ts'
-import { isInternal } from './messages/checks.ts'
+import { INTERNAL_EVENTS } from './messaging/events/broadcasting.ts'
+import { MESSAGE_LIMITS, tableBudget } from './network/links/limits.ts'
 import type { NodeParts } from './node-parts.ts'
+import { ACTIVITY, type Activity } from './reports/activity/activity.ts'
+import { attachTracing } from './reports/activity/tracing.ts'
 import { Runtime } from './runtime.ts'
-import { OPEN_RUNS, type OpenRuns } from './schedules/open-runs.ts'
 
 export type { NodeParts }
 

@@ -1,14 +1,14 @@
 // Connects the parts that take a node from its seeds to being ready.
 
 import type { Logger } from './api/node-api.ts'
-import type { Commands } from './async/commands.ts'
+import type { Commands } from './base/async/commands.ts'
 import { FirstContact } from './members/first-contact.ts'
 import { Founding } from './members/founding.ts'
 import { MissingKey } from './members/missing-key.ts'
 import { Readiness } from './members/readiness.ts'
 import { Joining } from './members/seed-joiner.ts'
 import { SeedSearch } from './members/seed-search.ts'
-import type { Requests } from './messages/requests/requests.ts'
+import type { Requests } from './messaging/requests/requests.ts'
 import type { NodeParts } from './node-parts.ts'
 
 interface JoinHost extends NodeParts {

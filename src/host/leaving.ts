@@ -16,13 +16,13 @@
 import type { Config, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
 import type { Unfinished } from './api/waiting-api.ts'
-import type { Commands } from './async/commands.ts'
-import { nextIteration, pause, waitAtMost } from './async/waiting.ts'
+import type { Commands } from './base/async/commands.ts'
+import { nextIteration, pause, waitAtMost } from './base/async/waiting.ts'
 import type { Clock } from './base/clock.ts'
-import type { Coordination } from './coordination.ts'
-import type { Broadcasting } from './events/broadcasting.ts'
-import type { Messenger } from './messenger.ts'
-import type { LeaveLimits } from './once/caller/held-leases.ts'
+import type { Coordination } from './coordination/coordination.ts'
+import type { LeaveLimits } from './coordination/leases/caller/held-leases.ts'
+import type { Broadcasting } from './messaging/events/broadcasting.ts'
+import type { Messenger } from './messaging/messenger.ts'
 
 /** Default of `leaveTimeoutMs`. */
 export const LEAVE_TIMEOUT_MS = 5_000

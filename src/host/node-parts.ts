@@ -4,13 +4,13 @@
 import type { Address, Config, Input, Machine, Millis, Reads } from '../core/index.ts'
 import type { Logger } from './api/node-api.ts'
 import type { Tracing } from './api/tracing-api.ts'
-import type { BindContext } from './async/listeners.ts'
+import type { BindContext } from './base/async/listeners.ts'
 import type { Clock } from './base/clock.ts'
 import type { Transport } from './base/transport.ts'
-import type { ReadKey } from './keys/keys.ts'
-import type { NodeLimits } from './links/limits.ts'
+import type { Remains } from './coordination/leases/trustees/lifeline.ts'
+import type { ReadKey } from './members/keys/keys.ts'
 import type { ResolveSeeds } from './members/resolver.ts'
-import type { Remains } from './once/trustees/lifeline.ts'
+import type { NodeLimits } from './network/links/limits.ts'
 import type { OpenedDisk } from './state/disk.ts'
 
 /** The address that a node advertises. It may change while the node runs. */

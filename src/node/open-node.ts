@@ -13,7 +13,7 @@ import {
   type Reads,
 } from '../core/index.ts'
 import type { Cipher } from '../core/wire/index.ts'
-import { bindContext } from '../host/async/context.ts'
+import { bindContext } from '../host/base/async/context.ts'
 import { ofProcess } from '../host/base/copies.ts'
 import { throwIfAborted } from '../host/base/signals.ts'
 import {

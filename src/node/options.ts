@@ -14,7 +14,6 @@ import {
   optionTable,
 } from '../core/index.ts'
 import { KEYS_MAX, Keyring, LABEL_BYTES_MAX } from '../core/wire/index.ts'
-import { tracingProblems } from '../host/activity/tracing.ts'
 import { trimKeyring, trimList } from '../host/base/lists.ts'
 import { isSignal } from '../host/base/signals.ts'
 import {
@@ -28,6 +27,7 @@ import {
   unknownOption,
 } from '../host/index.ts'
 import { LEAVE_TIMEOUT_MS } from '../host/leaving.ts'
+import { tracingProblems } from '../host/reports/activity/tracing.ts'
 import { type Endpoint, parseEndpoint, parseNetwork } from './address-text.ts'
 import { type KeyReading, readKeyText, withoutKeys } from './key-text.ts'
 import { seedProblem } from './resolve.ts'

@@ -13,7 +13,7 @@ import { warn } from '../../src/adapters/warn.ts'
 import { metricsText } from '../../src/agent/health.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
 import { type SimCluster, simCluster } from '../../src/testing/index.ts'
-import { loggerTo } from '../host/once/rig.ts'
+import { loggerTo } from '../host/coordination/rig.ts'
 import { IS_OLDEST, load } from './support/project.ts'
 
 vi.mock('../../src/adapters/warn.ts')

@@ -1,8 +1,8 @@
 // Short-lived and numbered names do not crowd lasting ones out of the metrics.
 
 import { expect, test } from 'vitest'
-import { NAMES_MAX, patternOf, Rows } from '../../src/host/activity/rows.ts'
 import type { Clock } from '../../src/host/base/clock.ts'
+import { NAMES_MAX, patternOf, Rows } from '../../src/host/reports/activity/rows.ts'
 
 function table() {
   const time = { ms: 0 }

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { expressStore } from '../../src/adapters/limits.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
-import { messageText } from '../../src/host/log/log-text.ts'
+import { messageText } from '../../src/host/reports/log/log-text.ts'
 import { simCluster } from '../../src/testing/index.ts'
 
 async function three() {

@@ -1,9 +1,9 @@
 // A process that runs for months does not collect the rows of numbered names.
 
 import { expect, test } from 'vitest'
-import { Jobs } from '../../src/host/activity/jobs.ts'
 import type { Clock } from '../../src/host/base/clock.ts'
-import { Faults } from '../../src/host/faults/faults.ts'
+import { Jobs } from '../../src/host/reports/activity/jobs.ts'
+import { Faults } from '../../src/host/reports/faults/faults.ts'
 
 test('a numbered singleton replaces the rows of those that ended a day ago, and the total stays', () => {
   let nowMs = 0

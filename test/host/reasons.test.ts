@@ -5,7 +5,7 @@ import { packValue } from '../../src/adapters/values.ts'
 import type { Node } from '../../src/host/api/node-api.ts'
 import { codecs } from '../../src/host/base/codecs.ts'
 import { messageOf } from '../../src/host/base/thrown.ts'
-import { messageText } from '../../src/host/log/log-text.ts'
+import { messageText } from '../../src/host/reports/log/log-text.ts'
 import { callSeedFunction } from '../../src/node/seed-function.ts'
 import { simCluster } from '../../src/testing/index.ts'
 

@@ -1,7 +1,7 @@
 // Plays each row of the table of faults for a quarter of an hour, and a healthy day, and asks promtool which alerts fire.
 
 import { test } from 'vitest'
-import { type Fault, faultTable, LASTING } from '../../src/host/faults/fault-table.ts'
+import { type Fault, faultTable, LASTING } from '../../src/host/reports/faults/fault-table.ts'
 import { healthyDay } from '../agent/faults/healthy-day.ts'
 import { SCENES } from '../agent/faults/scenes.ts'
 import { type Play, runSteps, type Stage, stageOf } from '../agent/faults/stage.ts'

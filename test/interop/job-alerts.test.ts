@@ -7,7 +7,7 @@ import { expect, test } from 'vitest'
 import { surveyOf } from '../../src/agent/activity/survey.ts'
 import { metricsText } from '../../src/agent/health.ts'
 import type { Node } from '../../src/index.ts'
-import { historyRig } from '../host/schedules/rig.ts'
+import { historyRig } from '../host/coordination/schedules/rig.ts'
 import { describeWith } from './support/missing.ts'
 import { run, temporaryFolder } from './support/program.ts'
 

@@ -1,7 +1,7 @@
 // An overloaded handler whose caller runs release 0.5.0.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { LoadShedder } from '../../src/host/messages/requests/load-shedder.ts'
+import { LoadShedder } from '../../src/host/messaging/requests/load-shedder.ts'
 import { createNode } from '../../src/index.ts'
 import { distOf } from './support/builds.ts'
 import { ReleaseMember } from './support/earlier-release.ts'

@@ -193,6 +193,18 @@ export const layers: readonly Layer[] = [
   { folder: 'test/adapters/types', may: [], npm: TYPED, node: false },
 ]
 
+/** The folders of `src/host`, the lowest first. The files beside them build a node from all of these. */
+export const HOST_FOLDERS: readonly string[] = [
+  'api',
+  'base',
+  'reports',
+  'network',
+  'members',
+  'messaging',
+  'state',
+  'coordination',
+]
+
 /** The layer of a file, by its path from the root of the repository. */
 export function layerOf(path: string): Layer | undefined {
   const holding = layers.filter((layer) => path.startsWith(`${layer.folder}/`))

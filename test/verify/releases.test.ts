@@ -8,7 +8,7 @@ import { linkTests } from '../../verify/releases/entry-points.ts'
 import { judge } from '../../verify/releases/verdict.ts'
 
 const PUBLIC = "import { createNode } from '../../src/index.ts'\n"
-const INTERNAL = "import {\n  Links,\n} from '../../src/host/links/links.ts'\n"
+const INTERNAL = "import {\n  Links,\n} from '../../src/host/network/links/links.ts'\n"
 
 function releaseWith(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-release-'))
@@ -27,7 +27,7 @@ test('a test is taken if it and its helpers import only entry points and public 
     'test/host/types.test.ts': "import type { Node } from '../../src/host/api/node-api.ts'\n",
     'test/host/values.test.ts': "import { startNode } from '../../src/host/index.ts'\n",
     'test/host/internal.test.ts': PUBLIC + INTERNAL,
-    'test/host/mock.test.ts': `${PUBLIC}vi.mock('../../src/host/links/links.ts')\n`,
+    'test/host/mock.test.ts': `${PUBLIC}vi.mock('../../src/host/network/links/links.ts')\n`,
     'test/host/rig.ts': INTERNAL,
     'test/host/by-helper.test.ts': "import { rig } from './rig.ts'\n",
   })

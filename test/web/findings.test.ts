@@ -1,7 +1,7 @@
 // The findings of `doctor` on the pages of the dashboard, with real nodes whose application has faults.
 
 import { expect, test, vi } from 'vitest'
-import { faultTable } from '../../src/host/faults/fault-table.ts'
+import { faultTable } from '../../src/host/reports/faults/fault-table.ts'
 import { createNode } from '../../src/index.ts'
 import { inFolder } from '../agent/support/terminal.ts'
 import { headline, startBrowser, violations } from './support/browser.ts'

@@ -5,9 +5,9 @@ import { encodeRequest, encodeSummary } from '../../src/core/wire/event-messages
 import { encodeRelay } from '../../src/core/wire/serf-queries.ts'
 import { encodeTableMessage } from '../../src/core/wire/table-messages.ts'
 import { encodeWitnessMessage } from '../../src/core/wire/witness-messages.ts'
-import { encodeReferral } from '../../src/host/large-events/payload-requests.ts'
-import { encodeEnvelope, KIND } from '../../src/host/messages/envelope.ts'
-import { decodeTunnelMessage } from '../../src/host/tunnels/tunnel-messages.ts'
+import { encodeReferral } from '../../src/host/messaging/large-events/payload-requests.ts'
+import { encodeEnvelope, KIND } from '../../src/host/messaging/messages/envelope.ts'
+import { decodeTunnelMessage } from '../../src/host/network/tunnels/tunnel-messages.ts'
 import { kindOfUserMessage } from './taps.ts'
 
 type Sample = readonly [kind: string, bytes: Uint8Array]

@@ -11,10 +11,10 @@ import {
   StreamReader,
   withoutAuthor,
 } from 'hearsay/wire'
-import { Connection } from '../../src/host/links/connection.ts'
-import { Incoming } from '../../src/host/links/incoming.ts'
-import { decodeEnvelope, KIND } from '../../src/host/messages/envelope.ts'
-import { decodeSequence, SEQUENCE_BYTES } from '../../src/host/topics/sequence.ts'
+import { decodeEnvelope, KIND } from '../../src/host/messaging/messages/envelope.ts'
+import { decodeSequence, SEQUENCE_BYTES } from '../../src/host/messaging/topics/sequence.ts'
+import { Connection } from '../../src/host/network/links/connection.ts'
+import { Incoming } from '../../src/host/network/links/incoming.ts'
 import { damage, damageOwn } from './damage.ts'
 
 /** Returns the bytes that the node gets in place of the message. */

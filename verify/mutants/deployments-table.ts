@@ -26,7 +26,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'time',
     patches: [
       {
-        file: 'host/once/caller/settling.ts',
+        file: 'host/coordination/leases/caller/settling.ts',
         find: 'return this.#size !== undefined &&',
         replace: 'return false &&',
       },
@@ -39,7 +39,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'leave',
     patches: [
       {
-        file: 'host/once/caller/leases.ts',
+        file: 'host/coordination/leases/caller/leases.ts',
         find: 'enterFinishing(limits: LeaveLimits): void {',
         replace: 'enterFinishing(limits: LeaveLimits): void { this.#lockPauses.end(leaving())',
       },
@@ -52,7 +52,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'host/once/trustees/trustee.ts',
+        file: 'host/coordination/leases/trustees/trustee.ts',
         find: 'this.#put(claim, process)',
         replace: 'this.#free(claim)',
       },
@@ -65,7 +65,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'time',
     patches: [
       {
-        file: 'host/once/trustees/trustee.ts',
+        file: 'host/coordination/leases/trustees/trustee.ts',
         find: 'if (isConnected(process)) return',
         replace: 'return',
       },
@@ -91,7 +91,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'time',
     patches: [
       {
-        file: 'host/once/lock.ts',
+        file: 'host/coordination/lock.ts',
         find: 'clock.now() + ttlMs',
         replace: 'clock.now() + 2 * ttlMs',
       },
@@ -104,7 +104,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'delivery',
     patches: [
       {
-        file: 'host/once/holder.ts',
+        file: 'host/coordination/holder.ts',
         find: 'return found.holder',
         replace: 'return undefined',
       },
@@ -117,7 +117,7 @@ export const deploymentMutants: readonly Mutant[] = [
     aim: 'order',
     patches: [
       {
-        file: 'host/once/lock.ts',
+        file: 'host/coordination/lock.ts',
         find: 'if (firstOf(queue) !== queued)',
         replace: 'if (false)',
       },

@@ -30,11 +30,15 @@ const rows: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'host/once/protocol/claims.ts',
+        file: 'host/coordination/leases/protocol/claims.ts',
         find: "'done' || isQuorumLease(claim)",
         replace: "'done'",
       },
-      { file: 'host/once/protocol/claims.ts', find: ' && !claim.isFirm', replace: '' },
+      {
+        file: 'host/coordination/leases/protocol/claims.ts',
+        find: ' && !claim.isFirm',
+        replace: '',
+      },
     ],
   },
   {
@@ -44,7 +48,7 @@ const rows: readonly Mutant[] = [
     aim: 'partition',
     patches: [
       {
-        file: 'host/once/caller/ballot.ts',
+        file: 'host/coordination/leases/caller/ballot.ts',
         find: 'majorityOf(this.#size)',
         replace: 'Math.ceil(this.#size / 2)',
       },
@@ -55,7 +59,13 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['singletons'], faults: [['partition', 5000, 70_000]] },
     defect: 'aborts the signal after the lease has ended',
     aim: 'duplicates',
-    patches: [{ file: 'host/once/caller/lease.ts', find: '(1 - MARGIN_SHARE)', replace: '2' }],
+    patches: [
+      {
+        file: 'host/coordination/leases/caller/lease.ts',
+        find: '(1 - MARGIN_SHARE)',
+        replace: '2',
+      },
+    ],
   },
   {
     name: 'aborted-run-finishes',
@@ -69,7 +79,11 @@ const rows: readonly Mutant[] = [
     defect: 'records an aborted run as finished',
     aim: 'order',
     patches: [
-      { file: 'host/once/once.ts', find: '!hasSignal || !lease.wasAborted', replace: 'true' },
+      {
+        file: 'host/coordination/once.ts',
+        find: '!hasSignal || !lease.wasAborted',
+        replace: 'true',
+      },
     ],
   },
   {
@@ -79,13 +93,13 @@ const rows: readonly Mutant[] = [
     aim: 'recovers',
     patches: [
       {
-        file: 'host/once/caller/lease.ts',
+        file: 'host/coordination/leases/caller/lease.ts',
         find: '!mustYield(this.#parts.claim, rival)',
         replace: 'true',
       },
       // Otherwise one lease still ends for lack of votes.
       {
-        file: 'host/once/caller/ballot.ts',
+        file: 'host/coordination/leases/caller/ballot.ts',
         find: 'vote.claim.run === claim.run)',
         replace: 'vote.claim.run === claim.run || (isRenewal && !claim.hasQuorum))',
       },
@@ -98,7 +112,7 @@ const rows: readonly Mutant[] = [
     aim: 'delivery',
     patches: [
       {
-        file: 'host/once/caller/attempt.ts',
+        file: 'host/coordination/leases/caller/attempt.ts',
         find: 'hasBegun(rival) && !mayBeVote',
         replace: '!mayBeVote',
       },
@@ -109,14 +123,22 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['jobs'], faults: [['redeploy', 8000, 0]] },
     defect: 'lets a waiting call resolve after a run that threw',
     aim: 'order',
-    patches: [{ file: 'host/once/once.ts', find: 'wait && taken.hasFailed', replace: 'false' }],
+    patches: [
+      { file: 'host/coordination/once.ts', find: 'wait && taken.hasFailed', replace: 'false' },
+    ],
   },
   {
     name: 'release-wakes-no-call',
     situation: { workloads: ['locks'], faults: [['redeploy', 8000, 0]] },
     defect: 'leaves waiting calls asleep after a release',
     aim: 'time',
-    patches: [{ file: 'host/once/voter/voter.ts', find: 'if (wasHeld)', replace: 'if (false)' }],
+    patches: [
+      {
+        file: 'host/coordination/leases/voter/voter.ts',
+        find: 'if (wasHeld)',
+        replace: 'if (false)',
+      },
+    ],
   },
   {
     name: 'lock-ignores-rivals',
@@ -125,7 +147,7 @@ const rows: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'host/once/caller/attempt.ts',
+        file: 'host/coordination/leases/caller/attempt.ts',
         find: "if (!asksAgain) return { kind: 'lost', claim: verdict.to }",
         replace: 'if (!asksAgain) return won(claim)',
       },
@@ -144,7 +166,7 @@ const rows: readonly Mutant[] = [
     aim: 'duplicates',
     patches: [
       {
-        file: 'host/once/voter/voter.ts',
+        file: 'host/coordination/leases/voter/voter.ts',
         find: 'get: (key) => this.#won(key)',
         replace: 'get: () => undefined',
       },
@@ -155,7 +177,9 @@ const rows: readonly Mutant[] = [
     situation: { workloads: ['limits'], faults: [['scale-down', 5000, 0]] },
     defect: 'leaves without handing counts over',
     aim: 'delivery',
-    patches: [{ file: 'host/coordination.ts', find: 'this.tables.leave()', replace: '' }],
+    patches: [
+      { file: 'host/coordination/coordination.ts', find: 'this.tables.leave()', replace: '' },
+    ],
   },
   {
     name: 'transfer-adds-twice',
@@ -184,7 +208,7 @@ const rows: readonly Mutant[] = [
     aim: 'recovers',
     patches: [
       {
-        file: 'host/ownership/ownership.ts',
+        file: 'host/coordination/ownership/ownership.ts',
         find: 'this.#rendezvousByFilter.clear()',
         replace: '',
       },

@@ -22,14 +22,14 @@ export const EXCUSES: readonly Excuse[] = [
   },
   {
     until: '0.5.0',
-    file: 'test/host/topics/schema-after-json.test.ts',
+    file: 'test/host/messaging/topics/schema-after-json.test.ts',
     failures: ['that JSON changes'],
     reason:
       'Releases differ: 0.5.0 refuses the value, and 0.4.0 delivers it to subscribers with other schemas.',
   },
   {
     until: '0.4.0',
-    file: 'test/host/topics/bystanders.test.ts',
+    file: 'test/host/messaging/topics/bystanders.test.ts',
     failures: ['the first publish reaches a member that froze before it could announce its topic'],
     reason: 'Wrong result: that subscriber was in neither `taken` nor `failed`. It is in `taken`.',
   },
@@ -42,38 +42,38 @@ export const EXCUSES: readonly Excuse[] = [
   },
   {
     until: '0.3.0',
-    file: 'test/host/once/leases.test.ts',
+    file: 'test/host/coordination/leases.test.ts',
     failures: ['with a sixth member on the small side of five, quorum 4 runs on 0 sides'],
     reason: 'Wrong result: without a quorum, `claim` was false although nobody had the key.',
   },
   {
     until: '0.3.0',
-    file: 'test/host/once/singleton.test.ts',
+    file: 'test/host/coordination/singleton.test.ts',
     failures: ['a task that ignores its signal stays on its member until that leaves'],
     reason: 'Wrong result: a second run began while the first went on. It waits for the lease.',
   },
   {
     until: '0.3.0',
-    file: 'test/host/ownership/ownership.test.ts',
+    file: 'test/host/coordination/ownership/ownership.test.ts',
     failures: ['wrong arguments are refused with their name'],
     reason: 'Releases differ: the same error names the filter `handler` too, which 0.4.0 accepts.',
   },
   {
     until: '0.3.0',
-    file: 'test/host/messages/message-limits.test.ts',
+    file: 'test/host/messaging/messages/message-limits.test.ts',
     failures: ['a name has up to 255 bytes'],
     reason: 'Releases differ: 0.3.0 refuses a longer name, and 0.4.0 delivers its messages.',
   },
   {
     until: '0.3.0',
-    file: 'test/host/presence/presence.test.ts',
+    file: 'test/host/state/presence/presence.test.ts',
     failures: ['with full state, a connection waits with a warning, and further ones are refused'],
     reason:
       'Releases differ: 0.3.0 refuses connections while other maps are full, and 0.4.0 tracks them.',
   },
   {
     until: '0.3.0',
-    file: 'test/host/messages/topics.test.ts',
+    file: 'test/host/messaging/messages/topics.test.ts',
     failures: ['waits no longer than asked for a member that does not say whether it subscribes'],
     reason:
       'Releases differ: 0.3.0 waits for a silent member without subscriptions, and lists it in `failed`.',

@@ -17,7 +17,7 @@ interface Plant {
 }
 
 /** It holds without a plant, and notices each of them. */
-const WITNESS = 'test/host/messages/messages.test.ts'
+const WITNESS = 'test/host/messaging/messages/messages.test.ts'
 
 const PLANTS: readonly Plant[] = [
   {

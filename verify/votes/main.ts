@@ -1,4 +1,4 @@
-// Plays the rule of the vote (src/host/once/protocol/rule.ts) through all small worlds, and requires that the same
+// Plays the rule of the vote (src/host/coordination/leases/protocol/rule.ts) through all small worlds, and requires that the same
 // search rejects each unsafe rule. Does the same for a voter's table of claims.
 
 import { readFlags } from '../../bench/support/flags.ts'

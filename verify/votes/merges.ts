@@ -1,11 +1,11 @@
-// The rule assumes that a voter keeps its claims. This plays the production table (src/host/once/protocol/claims.ts) through
+// The rule assumes that a voter keeps its claims. This plays the production table (src/host/coordination/leases/protocol/claims.ts) through
 // all orders of the messages of several runs, beside a ledger that follows each run by itself.
 //
 // After each order, the voter must have exactly the runs that may use the key by the ledger, and refuse all others.
 // A voter that receives the key from it must have the same runs.
 
-import { readRow, writeRow } from '../../src/host/once/protocol/claim-messages.ts'
-import { type Claim, Claims } from '../../src/host/once/protocol/claims.ts'
+import { readRow, writeRow } from '../../src/host/coordination/leases/protocol/claim-messages.ts'
+import { type Claim, Claims } from '../../src/host/coordination/leases/protocol/claims.ts'
 
 const KEY = 'key'
 /** In ticks. A late copy has one tick left. */

@@ -7,7 +7,7 @@ import {
   nextVoters,
   type Progress,
   takes,
-} from '../../src/host/once/protocol/rule.ts'
+} from '../../src/host/coordination/leases/protocol/rule.ts'
 import { PRODUCTION, takesBefore, withViews } from './rules.ts'
 import { knowledgeIn, membersOf, subsetsOf, talliesOf, textOf, type World } from './world.ts'
 

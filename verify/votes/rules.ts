@@ -7,7 +7,7 @@ import {
   type Tally,
   takes,
   type View,
-} from '../../src/host/once/protocol/rule.ts'
+} from '../../src/host/coordination/leases/protocol/rule.ts'
 import { CALLER } from './world.ts'
 
 export interface Rule {

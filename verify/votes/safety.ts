@@ -1,7 +1,7 @@
 // Searches a world for two holders: a run that has taken or renewed the key, and a later one that takes it without
 // meeting any copy. Each may reach any subset of the members, which covers all late members and broken paths.
 
-import { NEAREST } from '../../src/host/once/protocol/rule.ts'
+import { NEAREST } from '../../src/host/coordination/leases/protocol/rule.ts'
 import type { Rule } from './rules.ts'
 import {
   type Change,

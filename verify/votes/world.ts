@@ -6,7 +6,7 @@ import {
   panelsOf,
   type Tally,
   type View,
-} from '../../src/host/once/protocol/rule.ts'
+} from '../../src/host/coordination/leases/protocol/rule.ts'
 
 export interface Change {
   readonly name: string

@@ -1,9 +1,9 @@
 // Collects the changes of one iteration of the event loop, so that each owner receives them in one request.
 // Each HTTP request brings one change in a callback of its own, so batches that leave in a microtask, as those
-// of claims do (host/once/protocol/claim-batches.ts), would hold one change each.
+// of claims do (host/coordination/leases/protocol/claim-batches.ts), would hold one change each.
 
 import type { Clock } from '../../host/base/clock.ts'
-import { listOf } from '../../host/hand-over/fields.ts'
+import { listOf } from '../../host/base/fields.ts'
 import { type Change, type Count, readCount } from './count-table.ts'
 
 export const BATCH_CHANGES_MAX = 1000

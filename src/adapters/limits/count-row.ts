@@ -2,8 +2,8 @@
 // the share that each member added to it, as a CRDT counter does. So merging it twice changes nothing.
 
 import type { Millis } from '../../core/index.ts'
-import { fieldsOf, listOf, numberOf, textOf } from '../../host/hand-over/fields.ts'
-import type { Placed } from '../../host/hand-over/placement.ts'
+import { fieldsOf, listOf, numberOf, textOf } from '../../host/base/fields.ts'
+import type { Placed } from '../../host/coordination/hand-over/placement.ts'
 
 /** The hits that were added while the count was on one member. A reset adds a negative number. */
 type Share = readonly [id: string, version: number, hits: number]

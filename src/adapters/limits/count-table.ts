@@ -1,8 +1,8 @@
 // Counts in windows of time: the rows that one member keeps for all. Their number is bounded.
 
 import type { Millis } from '../../core/index.ts'
-import { ExpiringRows } from '../../host/hand-over/expiring-rows.ts'
-import { fieldsOf, numberOf } from '../../host/hand-over/fields.ts'
+import { fieldsOf, numberOf } from '../../host/base/fields.ts'
+import { ExpiringRows } from '../../host/coordination/hand-over/expiring-rows.ts'
 import { type CountRow, emptyRow, leftMsOf, mergeRow } from './count-row.ts'
 
 /** A change of a count. */

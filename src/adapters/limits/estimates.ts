@@ -4,9 +4,9 @@
 // counted. A process learns the count with each answer, and estimates nothing above three quarters of
 // the limit. So at most a quarter more than the limit passes in a window.
 
-import { waitAtMost } from '../../host/async/waiting.ts'
+import { waitAtMost } from '../../host/base/async/waiting.ts'
 import { configError, show } from '../../host/base/texts.ts'
-import type { TableHost } from '../../host/hand-over/table.ts'
+import type { TableHost } from '../../host/coordination/hand-over/table.ts'
 import type { Change, Count } from './count-table.ts'
 import type { KnownCounts } from './known-counts.ts'
 

@@ -2,7 +2,7 @@
 // member counts from zero. Its answers are raised to these counts, so a stall gives no client a new allowance.
 
 import type { Millis } from '../../core/index.ts'
-import { ExpiringRows } from '../../host/hand-over/expiring-rows.ts'
+import { ExpiringRows } from '../../host/coordination/hand-over/expiring-rows.ts'
 import { leftMsOf } from './count-row.ts'
 import type { Change, Count } from './count-table.ts'
 

@@ -3,7 +3,7 @@
 
 import type { Node } from '../../host/api/node-api.ts'
 import type { Clock } from '../../host/base/clock.ts'
-import { tablesOf } from '../../host/hand-over/tables.ts'
+import { tablesOf } from '../../host/coordination/hand-over/tables.ts'
 import { checkAppVersion } from '../versions.ts'
 import { warn } from '../warn.ts'
 import { type Limit, limitOf } from './estimates.ts'

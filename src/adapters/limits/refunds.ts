@@ -2,7 +2,7 @@
 // gets a copy. In a stall, a process subtracts the rise of this sum from the count that it last saw.
 
 import type { Millis } from '../../core/index.ts'
-import { ExpiringRows } from '../../host/hand-over/expiring-rows.ts'
+import { ExpiringRows } from '../../host/coordination/hand-over/expiring-rows.ts'
 import type { Change, Count } from './count-table.ts'
 
 interface Row {

@@ -2,9 +2,9 @@
 // stand in for the owner. Some applications refund each hit, so the refunds of an iteration share one message.
 
 import type { Node } from '../../host/api/node-api.ts'
+import { fieldsOf, listOf, textOf } from '../../host/base/fields.ts'
 import { AS_INTERNAL } from '../../host/base/reserved-names.ts'
-import { fieldsOf, listOf, textOf } from '../../host/hand-over/fields.ts'
-import type { TableHost } from '../../host/hand-over/table.ts'
+import type { TableHost } from '../../host/coordination/hand-over/table.ts'
 import { shortName } from '../short-name.ts'
 import { type Count, readCount } from './count-table.ts'
 

@@ -2,8 +2,8 @@
 // removes listeners by identity, so this table keeps the function that stands for each registration.
 
 import type { Listener } from 'mqemitter'
-import { bindContext } from '../../host/async/context.ts'
-import { catchRejection } from '../../host/async/listeners.ts'
+import { bindContext } from '../../host/base/async/context.ts'
+import { catchRejection } from '../../host/base/async/listeners.ts'
 
 const DEPTH_MAX = 200
 

@@ -3,7 +3,7 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Node } from '../../host/api/node-api.ts'
-import { reasonOf } from '../../host/links/errors.ts'
+import { reasonOf } from '../../host/network/links/errors.ts'
 import { warn } from '../warn.ts'
 import type { Revalidation, TagTable } from './tag-table.ts'
 

@@ -1,12 +1,12 @@
 // Runs a scheduled job on the member that has its key, and reports the result: to the metrics, to the
 // history of the job, to its span, and for an error to the log.
 
-import type { EndJob } from '../../host/activity/jobs.ts'
-import { type TracedRun, tracerOf } from '../../host/activity/tracing.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { OnceRun } from '../../host/api/once-api.ts'
-import { KEY_LENGTH_MAX } from '../../host/once/protocol/claim-messages.ts'
-import type { PlannedRun } from '../../host/schedules/run-notes.ts'
+import { KEY_LENGTH_MAX } from '../../host/coordination/leases/protocol/claim-messages.ts'
+import type { PlannedRun } from '../../host/coordination/schedules/run-notes.ts'
+import type { EndJob } from '../../host/reports/activity/jobs.ts'
+import { type TracedRun, tracerOf } from '../../host/reports/activity/tracing.ts'
 import { shortName } from '../short-name.ts'
 import { type JobNode, loggerOf, type RunHold } from './job-node.ts'
 import type { ScheduledRun } from './options.ts'

@@ -8,7 +8,7 @@
 // It uses callbacks, since each async function that awaits the job would keep about 500 bytes of heap for the whole run.
 
 import type { OnceOptions } from '../../host/api/once-api.ts'
-import type { Role } from '../../host/schedules/hold.ts'
+import type { Role } from '../../host/coordination/schedules/hold.ts'
 import { type Failure, type HeldKey, type JobNode, loggerOf, type RunHold } from './job-node.ts'
 import { beginSpan, type DueRun, fieldsOf, keyOf, runJob } from './job-run.ts'
 import type { ScheduleOptions } from './options.ts'

@@ -7,8 +7,8 @@
 
 import type { Millis } from '../../core/index.ts'
 import { codeOf } from '../../host/base/thrown.ts'
-import type { Role } from '../../host/schedules/hold.ts'
-import type { RunCounts } from '../../host/schedules/run-notes.ts'
+import type { Role } from '../../host/coordination/schedules/hold.ts'
+import type { RunCounts } from '../../host/coordination/schedules/run-notes.ts'
 import type { Failure } from './job-node.ts'
 
 export type Step =

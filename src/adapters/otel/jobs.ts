@@ -2,10 +2,10 @@
 // argument, since `once` would then count an aborted run as unfinished.
 
 import { type Context, context, ROOT_CONTEXT, type Span, SpanKind, trace } from '@opentelemetry/api'
-import { UNCOUNTED } from '../../host/activity/jobs.ts'
-import type { Tracer } from '../../host/activity/tracing.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { OnceResult } from '../../host/api/once-api.ts'
+import { UNCOUNTED } from '../../host/reports/activity/jobs.ts'
+import type { Tracer } from '../../host/reports/activity/tracing.ts'
 import { newContext } from './options.ts'
 import { end, endAfter, markFailed, within } from './outcome.ts'
 import { type NameOf, type Spans, subjectOf, withPeer } from './spans.ts'

@@ -2,9 +2,9 @@
 // Nothing here reads the signal of a lock, since `leave()` treats a section that has taken it differently.
 
 import { type Context, context, type Span, SpanKind } from '@opentelemetry/api'
-import { ON_HOLD, type OnHold } from '../../host/activity/tracing.ts'
 import type { Node } from '../../host/api/node-api.ts'
 import type { LockOptions } from '../../host/api/once-api.ts'
+import { ON_HOLD, type OnHold } from '../../host/reports/activity/tracing.ts'
 import { withOption } from './options.ts'
 import { end, fail, within } from './outcome.ts'
 import { type NameOf, type Spans, subjectOf } from './spans.ts'

@@ -12,9 +12,9 @@ import {
 } from '@opentelemetry/api'
 import type { MessageHeaders, MessageOptions } from '../../host/api/messages-api.ts'
 import { payloadBytes } from '../../host/base/payload.ts'
+import { isInternal } from '../../host/base/reserved-names.ts'
 import { isObject } from '../../host/base/texts.ts'
-import { HEADERS_BYTES_MAX } from '../../host/links/parcel.ts'
-import { isInternal } from '../../host/messages/checks.ts'
+import { HEADERS_BYTES_MAX } from '../../host/network/links/parcel.ts'
 
 /** The names that `hearsay/next` and `hearsay/graphql` use for themselves. They lack the prefix of the others. */
 const OF_ADAPTERS: readonly unknown[] = ['next:digest', 'next:table', 'graphql*']

@@ -2,7 +2,7 @@
 // unhandled rejection that it would have without the span, even if the SDK throws.
 
 import { type Context, context, type Span, SpanStatusCode, trace } from '@opentelemetry/api'
-import { isThenable } from '../../host/async/listeners.ts'
+import { isThenable } from '../../host/base/async/listeners.ts'
 import type { Budget } from '../../host/base/budget.ts'
 import { codeOf, isError } from '../../host/base/thrown.ts'
 

@@ -10,10 +10,10 @@ import {
   type TracerProvider,
   trace,
 } from '@opentelemetry/api'
-import { seriesNames } from '../../host/activity/locks.ts'
-import { NAMES_MAX } from '../../host/activity/rows.ts'
-import type { TracingHost } from '../../host/activity/tracing.ts'
 import { warnOnce } from '../../host/base/warning-limit.ts'
+import { seriesNames } from '../../host/reports/activity/locks.ts'
+import { NAMES_MAX } from '../../host/reports/activity/rows.ts'
+import type { TracingHost } from '../../host/reports/activity/tracing.ts'
 import { countUntilEnd } from './outcome.ts'
 
 const SUBJECT_LENGTH_MAX = 255

@@ -2,10 +2,10 @@
 // system of a blocked process still accepts connections. All namespaces of a node share these checks.
 
 import type { Node } from '../../host/api/node-api.ts'
-import { nextIteration, pause, waitAtMost } from '../../host/async/waiting.ts'
+import { nextIteration, pause, waitAtMost } from '../../host/base/async/waiting.ts'
 import { ofNode } from '../../host/base/copies.ts'
-import type { TableHost } from '../../host/hand-over/table.ts'
-import { tablesOf } from '../../host/hand-over/tables.ts'
+import type { TableHost } from '../../host/coordination/hand-over/table.ts'
+import { tablesOf } from '../../host/coordination/hand-over/tables.ts'
 
 /** Each check takes a place in the blocked server's queue of connections, so they are rare. */
 const CHECK_EVERY_MS = 1000

@@ -2,7 +2,7 @@
 
 import { STATE_BYTES_HELD_MAX, STATE_KEYS_HELD_MAX } from '../../core/wire/state-limits.ts'
 import type { Member } from '../../host/api/event-api.ts'
-import { countedFaults } from '../../host/faults/fault-table.ts'
+import { countedFaults } from '../../host/reports/faults/fault-table.ts'
 import { metricOf } from '../http/agent-side.ts'
 import type { Finding } from '../http/shapes.ts'
 import { listed, pasted, plural, visible } from '../terminal/text.ts'

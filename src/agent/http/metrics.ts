@@ -3,8 +3,8 @@
 // other members.
 
 import { Counter, Gauge, Registry } from 'prom-client'
-import { activityOf } from '../../host/activity/activity.ts'
 import type { Node } from '../../host/api/node-api.ts'
+import { activityOf } from '../../host/reports/activity/activity.ts'
 import {
   type Exposure,
   encryptionOf,

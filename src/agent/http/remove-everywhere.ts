@@ -1,8 +1,8 @@
 // Removes a failed or left member at this node and at every living member that runs hearsay.
 
 import type { Node } from '../../host/api/node-api.ts'
-import { isUnsupported } from '../../host/links/errors.ts'
 import { answerOf, REMOVE_REQUEST } from '../../host/members/removal.ts'
+import { isUnsupported } from '../../host/network/links/errors.ts'
 import type { RemovedAt } from './shapes.ts'
 
 const ANSWER_WITHIN_MS = 3000

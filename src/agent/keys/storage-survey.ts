@@ -3,7 +3,7 @@
 import * as v from 'valibot'
 import type { Node } from '../../host/api/node-api.ts'
 import type { Waiting } from '../../host/api/waiting-api.ts'
-import { KEY_STORAGE_REQUEST } from '../../host/keys/key-storage.ts'
+import { KEY_STORAGE_REQUEST } from '../../host/members/keys/key-storage.ts'
 import { type MemberStorage, memberStorage } from '../http/key-routes.ts'
 
 /** Each question needs a connection. */

@@ -4,7 +4,7 @@
 import { accessSync, constants, realpathSync, statSync } from 'node:fs'
 import type { Node } from '../../host/api/node-api.ts'
 import { AS_INTERNAL } from '../../host/base/reserved-names.ts'
-import { KEY_STORAGE_REQUEST, type KeyStorage } from '../../host/keys/key-storage.ts'
+import { KEY_STORAGE_REQUEST, type KeyStorage } from '../../host/members/keys/key-storage.ts'
 import { reasonOf } from '../contract.ts'
 import { warning } from '../doctor/findings.ts'
 import type { Finding } from '../http/shapes.ts'

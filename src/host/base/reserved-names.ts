@@ -1,7 +1,11 @@
-// Warns of an application's name that collides with an internal one. The call still goes ahead.
+// Tells the library's own names from those of the application, and warns of a name that collides
+// with an internal one. The call still goes ahead.
 
 import type { Logger } from '../api/node-api.ts'
 import { warnOnce } from './warning-limit.ts'
+
+/** The library's own requests never wait for a relay: fetches would block each other, and leases could expire. */
+export const OWN_PREFIX = 'hearsay:'
 
 const INTERNAL_USE = Symbol.for('hearsay.internal-use')
 
@@ -23,4 +27,9 @@ export function warnOfReserved(
   options?: unknown,
 ): void {
   if (!(INTERNAL_USE in Object(options))) warnOnce(logger, { [kind]: name }, TEXT[kind], name)
+}
+
+/** Handlers of the library are not announced, and run late too: a late release or hit still counts. */
+export function isInternal(name: string): boolean {
+  return name.startsWith(OWN_PREFIX) || name.startsWith('hearsay limits')
 }

@@ -4,8 +4,8 @@
 import { HearsayError, type JoinFailure, type JoinTarget } from '../../core/index.ts'
 import type { JoinResult } from '../api/node-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import type { Commands, OutcomeOf } from '../async/commands.ts'
-import { remaining, wait } from '../async/waiting.ts'
+import type { Commands, OutcomeOf } from '../base/async/commands.ts'
+import { remaining, wait } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
 

@@ -3,7 +3,7 @@
 
 import type { Address, AddressKey, Config, JoinFailure } from '../../core/index.ts'
 import type { Logger } from '../api/node-api.ts'
-import type { Commands } from '../async/commands.ts'
+import type { Commands } from '../base/async/commands.ts'
 import { warnOnce } from '../base/warning-limit.ts'
 
 interface MissingKeyParts {

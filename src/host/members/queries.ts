@@ -3,9 +3,9 @@
 
 import type { Millis } from '../../core/index.ts'
 import type { Logger, Node } from '../api/node-api.ts'
-import type { Commands } from '../async/commands.ts'
-import { pause } from '../async/waiting.ts'
 import { checkName } from '../base/arguments.ts'
+import type { Commands } from '../base/async/commands.ts'
+import { pause } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { checkOptions } from '../base/option-names.ts'
 import { parseEventId } from '../base/payload.ts'

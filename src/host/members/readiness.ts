@@ -5,8 +5,8 @@
 
 import type { HearsayError, Millis, Obstacle } from '../../core/index.ts'
 import type { Ready } from '../api/node-api.ts'
-import type { Settle } from '../async/waiting.ts'
 import { show } from '../base/arguments.ts'
+import type { Settle } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Part } from '../base/part.ts'
 import type { FirstContact } from './first-contact.ts'

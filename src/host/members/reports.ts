@@ -4,7 +4,7 @@
 
 import type { Receipt, Status, ViewAnswer } from '../../core/index.ts'
 import type { CoverageReport, ViewReport } from '../api/node-api.ts'
-import type { OutcomeOf } from '../async/commands.ts'
+import type { OutcomeOf } from '../base/async/commands.ts'
 import { statusText } from './snapshots.ts'
 
 export interface OwnView {

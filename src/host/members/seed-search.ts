@@ -24,7 +24,7 @@ import {
   Random,
   type Reads,
 } from '../../core/index.ts'
-import type { Commands } from '../async/commands.ts'
+import type { Commands } from '../base/async/commands.ts'
 import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { MemberChange, Part } from '../base/part.ts'

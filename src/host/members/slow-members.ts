@@ -10,20 +10,15 @@ import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
-import { reasonOf } from '../links/errors.ts'
-import type { Links } from '../links/links.ts'
+import { reasonOf } from '../network/links/errors.ts'
+import type { Links } from '../network/links/links.ts'
+import type { SlowMember } from '../reports/activity/sources.ts'
 import { BlockMeter } from './block-meter.ts'
 
 export interface SlowMembersParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
   readonly logger: Logger
   readonly links: Links
-}
-
-export interface SlowMember {
-  readonly name: string
-  /** The usual length of its blocks. */
-  readonly blockMs: Millis
 }
 
 interface Row {

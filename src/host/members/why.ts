@@ -5,8 +5,8 @@
 import type { Evidence, Millis } from '../../core/index.ts'
 import type { Member, Why } from '../api/event-api.ts'
 import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
-import { protocolsOf } from '../links/path-log.ts'
-import type { PathFault } from '../links/paths.ts'
+import { protocolsOf } from '../network/links/path-log.ts'
+import type { PathFault } from '../network/links/paths.ts'
 
 /** What the node `from` knows about its path to the member. */
 export interface Path {

@@ -2,6 +2,7 @@
 // `node/` implements the interface.
 
 import type { DiskJob, Durability, FileContents, Kept } from '../../core/index.ts'
+import type { DiskDamage } from '../reports/activity/sources.ts'
 
 export interface Disk {
   /**
@@ -25,22 +26,10 @@ export interface OpenedDisk {
   readonly damage?: DiskDamage | undefined
 }
 
-/** The unreadable part of a state file, and its whole size. */
-export interface DiskDamage {
-  readonly lostBytes: number
-  readonly fileBytes: number
-}
-
 /** Says how much of a state file cannot be read. */
 export function damageText({ lostBytes, fileBytes }: DiskDamage): string {
   const percent = Math.floor((100 * lostBytes) / fileBytes) || 'under 1'
   return `${lostBytes} of its ${fileBytes} bytes (${percent}%) cannot be read`
-}
-
-/** Other members may read this, so it has no path. `failure` is the code of the error. */
-export interface DiskReport {
-  readonly failure?: string
-  readonly damage?: DiskDamage
 }
 
 /** The failure of a disk that does not answer. */

@@ -24,7 +24,7 @@ import {
 import type { Clock } from '../base/clock.ts'
 import { checkNames } from '../base/option-names.ts'
 import { payloadText, valueBytes } from '../base/payload.ts'
-import type { Faults } from '../faults/faults.ts'
+import type { Faults } from '../reports/faults/faults.ts'
 import type { StateAsker } from './state-commands.ts'
 import { Watchers } from './watchers.ts'
 

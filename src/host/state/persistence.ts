@@ -18,7 +18,8 @@ import {
 import type { Logger } from '../api/node-api.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
 import { codeOf, messageOf } from '../base/thrown.ts'
-import { type DiskReport, diskAdvice, HANGING, type OpenedDisk } from './disk.ts'
+import type { DiskReport } from '../reports/activity/sources.ts'
+import { diskAdvice, HANGING, type OpenedDisk } from './disk.ts'
 
 export interface Persistence {
   /** Gives the core the state of its earlier runs. Called before its start. */

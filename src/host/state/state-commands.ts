@@ -5,15 +5,15 @@ import { type Command, HearsayError } from '../../core/index.ts'
 import type { Synced, SyncOptions } from '../api/shared-api.ts'
 import type { WriteOptions, Written } from '../api/shared-kinds-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import type { Commands } from '../async/commands.ts'
-import { isTimeout } from '../async/waiting.ts'
 import { checkCount, checkWaiting } from '../base/arguments.ts'
+import type { Commands } from '../base/async/commands.ts'
+import { isTimeout } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { namedError } from '../base/named-error.ts'
 import { checkNames } from '../base/option-names.ts'
 import { show } from '../base/texts.ts'
 import { codeOf } from '../base/thrown.ts'
-import type { Faults } from '../faults/faults.ts'
+import type { Faults } from '../reports/faults/faults.ts'
 
 /** A command that writes. Its quorum comes from the options. */
 export type StateWrite = Extract<Command, { kind: 'state-set' | 'state-delete' | 'state-put' }> & {

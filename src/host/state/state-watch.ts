@@ -2,8 +2,8 @@
 // reader needs limited memory. Beyond the limit, all stored changes are dropped, and the next read
 // returns a `gap`.
 
-import { DONE, Reading, type ReadingOptions } from '../async/iterator-end.ts'
-import { LatestQueue } from '../async/latest-queue.ts'
+import { DONE, Reading, type ReadingOptions } from '../base/async/iterator-end.ts'
+import { LatestQueue } from '../base/async/latest-queue.ts'
 
 export const WATCHED_KEYS_MAX = 10_000
 

@@ -8,12 +8,12 @@
 import { HearsayError, type MemberView, type Millis, Random } from '../../core/index.ts'
 import type { NodeMessages } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import { Condition } from '../async/condition.ts'
-import { ENDED } from '../async/on-abort.ts'
-import { waitAtMost } from '../async/waiting.ts'
+import { Condition } from '../base/async/condition.ts'
+import { ENDED } from '../base/async/on-abort.ts'
+import { waitAtMost } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { throwIfAborted } from '../base/signals.ts'
-import { isUnsupported } from '../links/errors.ts'
+import { isUnsupported } from '../network/links/errors.ts'
 
 export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock

@@ -2,7 +2,7 @@
 // the caller chooses, for example for one map.
 
 import type { Clock } from '../base/clock.ts'
-import type { Faults } from '../faults/faults.ts'
+import type { Faults } from '../reports/faults/faults.ts'
 import { PrefixIndex } from './prefix-index.ts'
 import { StateWatch, type StateWatchParts } from './state-watch.ts'
 

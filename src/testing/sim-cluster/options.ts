@@ -8,7 +8,6 @@ import {
   makeConfig,
   type Tunables,
 } from '../../core/index.ts'
-import { tracingProblems } from '../../host/activity/tracing.ts'
 import { parseNetwork } from '../../host/base/ip-text.ts'
 import { readKeyText } from '../../host/base/key-text.ts'
 import { trimKeyring, trimList } from '../../host/base/lists.ts'
@@ -23,6 +22,7 @@ import {
   show,
   tagProblem,
 } from '../../host/index.ts'
+import { tracingProblems } from '../../host/reports/activity/tracing.ts'
 
 /** Options of one virtual node: those of `createNode` that need no sockets. */
 export interface SimNodeOptions

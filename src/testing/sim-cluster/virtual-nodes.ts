@@ -8,7 +8,7 @@ import {
   type Millis,
   Random,
 } from '../../core/index.ts'
-import { bindContext } from '../../host/async/context.ts'
+import { bindContext } from '../../host/base/async/context.ts'
 import { readKeyText } from '../../host/base/key-text.ts'
 import { throwIfAborted } from '../../host/base/signals.ts'
 import {

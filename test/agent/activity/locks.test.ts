@@ -6,7 +6,7 @@ import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkJobs } from '../../../src/agent/doctor/job-check.ts'
 import { metricsText } from '../../../src/agent/health.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
-import { recordedJob, settled } from '../../host/once/rig.ts'
+import { recordedJob, settled } from '../../host/coordination/rig.ts'
 
 async function findingsOf(cluster: SimCluster): Promise<readonly string[]> {
   const survey = await cluster.complete(surveyOf(cluster.node('n1'), '', {}))

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkLinks } from '../../../src/agent/doctor/link-check.ts'
 import { metricsText } from '../../../src/agent/health.ts'
-import { tablesOf } from '../../../src/host/hand-over/tables.ts'
+import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
 
 const ignore = () => {}

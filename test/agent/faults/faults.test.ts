@@ -2,8 +2,12 @@
 
 import { expect, test } from 'vitest'
 import { isHealthy } from '../../../src/agent/doctor/findings.ts'
-import { countedFaults, type Fault, faultTable } from '../../../src/host/faults/fault-table.ts'
-import { RECENT_MS } from '../../../src/host/faults/faults.ts'
+import {
+  countedFaults,
+  type Fault,
+  faultTable,
+} from '../../../src/host/reports/faults/fault-table.ts'
+import { RECENT_MS } from '../../../src/host/reports/faults/faults.ts'
 import { healthyDay } from './healthy-day.ts'
 import { SCENES } from './scenes.ts'
 import { doctorOn, runSteps, stageOf } from './stage.ts'

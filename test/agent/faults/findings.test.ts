@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { surveyOf } from '../../../src/agent/activity/survey.ts'
 import { checkFaults } from '../../../src/agent/doctor/fault-check.ts'
 import type { Survey } from '../../../src/agent/http/activity-shapes.ts'
-import { countedFaults } from '../../../src/host/faults/fault-table.ts'
-import { RECENT_MS } from '../../../src/host/faults/faults.ts'
+import { countedFaults } from '../../../src/host/reports/faults/fault-table.ts'
+import { RECENT_MS } from '../../../src/host/reports/faults/faults.ts'
 import { doctorOn, ignore, type Stage, stageOf } from './stage.ts'
 
 const fail = () => Promise.reject(new Error('down'))

@@ -6,7 +6,7 @@ import { runOnce } from '../../../src/adapters/once.ts'
 import { FileContents } from '../../../src/core/index.ts'
 import { Store } from '../../../src/core/state/store.ts'
 import { encodeMessage } from '../../../src/core/wire/index.ts'
-import type { Fault } from '../../../src/host/faults/fault-table.ts'
+import type { Fault } from '../../../src/host/reports/faults/fault-table.ts'
 import { ignore, type Scene } from './stage.ts'
 
 const fail = () => {

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { metricWords } from '../../../src/agent/metrics/table.ts'
-import { faultTable } from '../../../src/host/faults/fault-table.ts'
+import { faultTable } from '../../../src/host/reports/faults/fault-table.ts'
 
 const drops = (reasons: string) => reasons.split(' ').map((reason) => `rx_drop_${reason}_total`)
 

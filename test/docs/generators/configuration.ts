@@ -7,7 +7,7 @@ import { expectation } from '../../../src/agent/settings/values.ts'
 import { durationText } from '../../../src/agent/terminal/time.ts'
 import { defaultOf, LIST_ITEMS_MAX, optionTable } from '../../../src/core/index.ts'
 import { KEYS_MAX, META_BYTES_MAX } from '../../../src/core/wire/index.ts'
-import { LINES_MAX, LINES_OF_ONE_MAX } from '../../../src/host/log/line-limit.ts'
+import { LINES_MAX, LINES_OF_ONE_MAX } from '../../../src/host/reports/log/line-limit.ts'
 
 /** The whole page. */
 export function configurationPage(): string {

@@ -1,6 +1,10 @@
 // Generates docs/troubleshooting/faults.md from the table of faults.
 
-import { conditions, countedFaults, type faultTable } from '../../../src/host/faults/fault-table.ts'
+import {
+  conditions,
+  countedFaults,
+  type faultTable,
+} from '../../../src/host/reports/faults/fault-table.ts'
 
 type Row = (typeof faultTable)[keyof typeof faultTable]
 

@@ -5,7 +5,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate as realTurn } from 'node:timers/promises'
 import { afterAll, describe, expect, test } from 'vitest'
 import { openTelemetry } from '../../../src/adapters/otel.ts'
-import { inSpan, Recorder } from '../tracing/recorder.ts'
+import { inSpan, Recorder } from '../reports/tracing/recorder.ts'
 import { CALLBACKS, CALLS, callOf, NAME, pair, SPANS, serve } from './table.ts'
 
 type Rig = Awaited<ReturnType<typeof pair>>

@@ -12,7 +12,7 @@ import { realClock } from '../../../src/host/index.ts'
 import type { Node } from '../../../src/index.ts'
 import type { SimCluster } from '../../../src/testing/index.ts'
 import { stateIn } from '../../systems.ts'
-import { inSpan, Recorder } from '../tracing/recorder.ts'
+import { inSpan, Recorder } from '../reports/tracing/recorder.ts'
 import type { Copy } from './load.ts'
 
 export interface Stage {

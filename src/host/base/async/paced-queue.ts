@@ -1,0 +1,76 @@
+// Runs calls of the application in order, and gives the event loop back during a long burst. Otherwise
+// the node would answer no ping meanwhile, and count as failed.
+// Each batch is a callback of its own. Promises settle between callbacks, so the time of async
+// listeners counts too.
+
+import type { Millis } from '../../../core/index.ts'
+import type { Clock } from '../clock.ts'
+import { Slice } from './slice.ts'
+import { TurnMeter } from './turn-meter.ts'
+
+export const BATCH_CALLS = 64
+const BATCHES_MAX = 256
+
+/** The number of queues with waiting calls, by the clock of their node. */
+const busyByClock = new WeakMap<Clock, number>()
+
+export class PacedQueue {
+  readonly #clock: Clock
+  readonly #onIterationEnd: (() => void) | undefined
+  readonly #slice: Slice
+  #added: (() => void)[] = []
+  /** Older calls, the next one last. */
+  #due: (() => void)[] = []
+  #batchesLeft = 0
+  #untilMs: Millis | undefined
+
+  constructor(clock: Clock, onIterationEnd?: () => void) {
+    this.#clock = clock
+    this.#slice = new Slice(TurnMeter.of(clock))
+    this.#onIterationEnd = onIterationEnd
+  }
+
+  get size(): number {
+    return this.#due.length + this.#added.length
+  }
+
+  /** Makes the call in the next iteration, or in a later one if earlier calls take long. */
+  add(call: () => void): void {
+    this.#added.push(call)
+    if (this.#batchesLeft === 0) this.#countBusy(1)
+    if (this.#untilMs === undefined) this.#plan()
+  }
+
+  #plan(): void {
+    const batches = Math.min(Math.ceil(this.size / BATCH_CALLS), BATCHES_MAX)
+    for (; this.#batchesLeft < batches; this.#batchesLeft++) this.#clock.soon(this.#runBatch)
+  }
+
+  readonly #runBatch = (): void => {
+    const clock = this.#clock
+    if (this.#untilMs === undefined) {
+      this.#due = this.#added.reverse().concat(this.#due)
+      this.#added = []
+      const nowMs = clock.now()
+      const sliceMs = this.#slice.begin(nowMs, this.#countBusy(0))
+      this.#untilMs = sliceMs > 0 ? nowMs + sliceMs : Number.NEGATIVE_INFINITY
+    }
+    for (let left = Math.min(this.#due.length, BATCH_CALLS); left > 0; left--) {
+      if (clock.now() > this.#untilMs) break
+      this.#due.pop()?.()
+    }
+    if (--this.#batchesLeft > 0) return
+    this.#untilMs = undefined
+    this.#slice.end(clock.now(), this.#due.length > 0)
+    if (this.size === 0) this.#countBusy(-1)
+    this.#plan()
+    this.#onIterationEnd?.()
+  }
+
+  #countBusy(change: number): number {
+    const count = (busyByClock.get(this.#clock) ?? 0) + change
+    if (count === 0) busyByClock.delete(this.#clock)
+    else busyByClock.set(this.#clock, count)
+    return count
+  }
+}

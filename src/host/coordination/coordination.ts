@@ -1,0 +1,218 @@
+// Connects the parts that divide work among the members: owners of keys, the tables that live at those
+// owners, and jobs that run on one member.
+
+import { departedName } from '../../core/base/departed-name.ts'
+import type { Config, MemberView, Notice, Reads } from '../../core/index.ts'
+import type { Unfinished } from '../api/waiting-api.ts'
+import type { Commands } from '../base/async/commands.ts'
+import type { MemberChange, Part } from '../base/part.ts'
+import type { Reader } from '../members/member-reads.ts'
+import type { Hub } from '../messaging/events/hub.ts'
+import type { Messenger } from '../messaging/messenger.ts'
+import type { NodeLimits } from '../network/links/limits.ts'
+import type { Links } from '../network/links/links.ts'
+import type { Faults } from '../reports/faults/faults.ts'
+import { Roster } from './hand-over/roster.ts'
+import type { TableHost } from './hand-over/table.ts'
+import { Tables } from './hand-over/tables.ts'
+import { Holders } from './holder.ts'
+import type { LeaveLimits } from './leases/caller/held-leases.ts'
+import { Leases } from './leases/caller/leases.ts'
+import { announceReleased, readReleased } from './leases/protocol/released-runs.ts'
+import { Lifeline, type Remains } from './leases/trustees/lifeline.ts'
+import { candidatesOf, Trustee } from './leases/trustees/trustee.ts'
+import { Locks } from './lock.ts'
+import { Once } from './once.ts'
+import { Ownership } from './ownership/ownership.ts'
+import { OpenRuns } from './schedules/open-runs.ts'
+import { Singletons } from './singleton.ts'
+
+export interface CoordinationParts extends Pick<TableHost, 'clock' | 'logger' | 'ready'> {
+  readonly commands: Commands
+  readonly config: Config
+  readonly faults: Faults
+  readonly hub: Hub
+  readonly limits: NodeLimits
+  readonly links: Links
+  readonly machine: Reads
+  readonly mayBeSought: () => boolean
+  readonly messenger: Messenger
+  readonly reader: Reader
+  readonly remains?: (() => Remains) | undefined
+}
+
+export class Coordination implements Part {
+  readonly ownership: Ownership
+  readonly tables: Tables
+  readonly once: Once
+  readonly locks: Locks
+  readonly holders: Holders
+  readonly singletons: Singletons
+  readonly leases: Leases
+  readonly openRuns: OpenRuns
+  readonly #parts: CoordinationParts
+  readonly #trustee: Trustee
+  #lifeline: Lifeline | undefined
+
+  constructor(parts: CoordinationParts) {
+    const { clock, commands, config, hub, logger, machine, messenger, reader, ready } = parts
+    const selfName = config.name
+    const { activity, request, onRequest } = messenger
+    const { paths } = parts.links
+    const memberViews = () => machine.memberViews()
+    const memberView = (name: string) => machine.memberView(name)
+    this.ownership = new Ownership({
+      clock,
+      hub,
+      selfName,
+      memberViews,
+      memberView,
+      providers: messenger.requests.providers,
+      onChange: (members) => {
+        hub.emit({ kind: 'owners-change', atMs: reader.unixMs(), members })
+        this.leases.ownersChanged()
+      },
+    })
+    const announce = (marks: string) => commands.tell({ kind: 'add-marks', marks })
+    this.tables = new Tables({
+      clock,
+      logger,
+      paths,
+      selfName,
+      ready,
+      request,
+      onRequest,
+      tell: messenger.requests.tell,
+      processId: clock.seed().toString(36),
+      roster: new Roster({ clock, machine, selfName, announce }),
+    })
+    const leases = new Leases(this.tables, { followOwners: () => this.ownership.begin(), ...parts })
+    paths.onChange((name) => leases.memberChanged(name, false))
+    activity.jobs.stalls = () => leases.stalls.list()
+    const locks = new Locks(leases)
+    activity.locks = locks
+    this.locks = locks
+    this.holders = new Holders(
+      leases,
+      (name) => locks.holds(name) || this.singletons.runs(name),
+      (name) => locks.lastBusyMs(name),
+    )
+    this.leases = leases
+    this.#parts = parts
+    this.openRuns = new OpenRuns(this.tables, leases.budget)
+    const { histories } = this.openRuns
+    activity.jobs.histories = histories.reports
+    this.#trustee = new Trustee({
+      config,
+      host: this.tables.host,
+      voter: leases.voter,
+      client: leases.client,
+      isConnected: (name) => Number.isFinite(parts.links.silentMs(name)),
+      isLeaving: () => leases.pauses.ended !== undefined,
+      onRecords: (records) => histories.receiveDeparted(records),
+    })
+    this.once = new Once(leases, activity)
+    this.singletons = new Singletons({
+      activity,
+      leases,
+      tag: (key) => memberView(selfName)?.tags.get(key),
+    })
+  }
+
+  start(): void {
+    this.leases.settling.start()
+  }
+
+  /** Notes a change of a member. */
+  memberChanged({ change, member }: MemberChange): void {
+    const { clock, roster, selfName } = this.tables.host
+    this.ownership.memberChanged(member)
+    this.#follow(member, roster.memberChanged(member, change))
+    if (member.name === selfName) clock.soon(() => this.singletons.tagsChanged())
+  }
+
+  /** Other marks may mean that the member has restarted. */
+  marksChanged(member: MemberView): void {
+    if (this.tables.host.roster.memberChanged(member, 'update')) this.#follow(member, true)
+  }
+
+  /** A parent in a line may have restarted. Among few members, its boot id shows that. */
+  connectionLost(name: string): void {
+    this.#trustee.connectionLost(name)
+    if (!this.tables.host.roster.isFew) this.leases.memberChanged(name, false)
+  }
+
+  sessionLost(name: string): void {
+    this.#parts.clock.soon(() => this.leases.voter.sessionLost(name))
+  }
+
+  hear({ event, payload }: Extract<Notice, { kind: 'event' }>): void {
+    const runs = readReleased(event.name, payload)
+    if (runs !== undefined) this.#parts.clock.soon(() => this.leases.voter.freeRuns(runs))
+  }
+
+  #follow(member: MemberView, hasRestarted: boolean): void {
+    this.tables.memberChanged(member, hasRestarted)
+    this.leases.memberChanged(member.name, hasRestarted)
+  }
+
+  /** Begins no further job, and begins to hand the rows of this node over. */
+  enterFinishing(limits: LeaveLimits): void {
+    this.leases.enterFinishing(limits)
+    this.tables.leave()
+  }
+
+  /** Connects to trustees, if a run may outlast the leave. */
+  openLifeline(): void {
+    const { links, remains } = this.#parts
+    if (this.#lifeline !== undefined || remains === undefined || this.leases.size === 0) return
+    const members = this.#trusteeCandidates()
+    if (members.size === 0) return
+    const { processId } = this.tables.host
+    const records = (keys?: readonly string[]) => this.openRuns.histories.writeDeparted(keys)
+    this.#lifeline = new Lifeline({ ...remains(), members, processId, records, wire: links.wire })
+  }
+
+  #trusteeCandidates() {
+    const { host } = this.tables
+    const members = candidatesOf(host, departedName(host.processId))
+    members.delete(host.selfName)
+    return members
+  }
+
+  /** Lets other members free the keys of the runs that have ended, and keep those of the others. */
+  enterAnnouncing(): void {
+    const { commands, links, messenger } = this.#parts
+    if (messenger.drain().messages > 0 || links.paths.hasFaults)
+      announceReleased(commands, this.leases.held.released)
+    this.openLifeline()
+    if (this.#lifeline === undefined) return
+    const members = this.#trusteeCandidates()
+    if (this.leases.size === 0 || members.size === 0) return this.#lifeline.cancel()
+    this.leases.enterAnnouncing(this.#lifeline)
+    this.#lifeline.begin(members)
+  }
+
+  get isIdle(): boolean {
+    return this.leases.size === 0 && this.#trustee.isIdle
+  }
+
+  /** The work that is not finished; undefined if there is none. */
+  unfinished(): Pick<Unfinished, 'jobs' | 'tables'> | undefined {
+    const [jobs, tables] = [this.leases.size, this.tables.unconfirmed]
+    return jobs + tables > 0 ? { jobs, tables } : undefined
+  }
+
+  close(error: Error): void {
+    if (this.leases.size > 0 && this.#lifeline?.lacksTrustee === true)
+      this.#parts.logger.warn(
+        { jobs: this.leases.size },
+        'no member follows the jobs and locks that outlast leave(), so their keys may be freed only when their leases end, also if they still run; update members before release 0.5.0, and check the network',
+      )
+    this.#lifeline?.cancel()
+    this.#trustee.close()
+    this.ownership.close()
+    this.tables.close()
+    this.leases.close(error)
+  }
+}

@@ -1,0 +1,93 @@
+// A bounded table of rows that expire. It removes rows in batches, so the average cost of an
+// operation does not depend on how full the table is.
+
+import type { Millis } from '../../../core/index.ts'
+import { type Budget, COST_BYTES } from '../../base/budget.ts'
+
+/** A table is searched for expired rows when it has doubled to at least this size, or after this time. */
+const PURGE_SIZE_MIN = 1024
+const PURGE_AFTER_MS = 600_000
+/** A full table is searched for expired rows at most this often. */
+const PURGE_EVERY_MS = 1000
+const EVICTED_SHARE = 0.01
+
+export class ExpiringRows<Row extends { readonly untilMs: Millis }> {
+  readonly #rowsMax: number
+  readonly #budget: Budget | undefined
+  readonly #rowByKey = new Map<string, Row>()
+  #purgeSize = PURGE_SIZE_MIN
+  #purgedMs = Number.NEGATIVE_INFINITY
+
+  /** Each row counts in `budget` as a taken key. */
+  constructor(rowsMax: number, budget?: Budget) {
+    this.#budget = budget
+    this.#rowsMax = rowsMax
+  }
+
+  /** Includes expired rows that have not been removed yet. */
+  get size(): number {
+    return this.#rowByKey.size
+  }
+
+  keys(now: Millis): readonly string[] {
+    this.#purge(now)
+    return [...this.#rowByKey.keys()]
+  }
+
+  filter(matches: (row: Row) => boolean, now: Millis): readonly Row[] {
+    return [...this.#rowByKey.values()].filter((row) => row.untilMs > now && matches(row))
+  }
+
+  get(key: string, now: Millis): Row | undefined {
+    const row = this.#rowByKey.get(key)
+    return row !== undefined && row.untilMs > now ? row : undefined
+  }
+
+  /** Stores a row as the newest one. Returns false if the key is new and the table is full. */
+  set(key: string, row: Row, now: Millis): boolean {
+    this.delete(key)
+    const pauseMs = this.size >= this.#rowsMax ? PURGE_EVERY_MS : PURGE_AFTER_MS
+    if (now >= this.#purgedMs + pauseMs || this.size >= this.#purgeSize) this.#purge(now)
+    if (this.size >= this.#rowsMax) return false
+    this.#add(key, row)
+    return true
+  }
+
+  /** Whether the budget has no room for another row, even without the expired ones. */
+  lacksHeap(now: Millis): boolean {
+    if (this.#budget?.isFull && now >= this.#purgedMs + PURGE_EVERY_MS) this.#purge(now)
+    return this.#budget?.isFull === true
+  }
+
+  /** Stores a row, if necessary instead of the oldest ones. Returns how many of those had not expired. */
+  setEvicting(key: string, row: Row, now: Millis): number {
+    if (this.set(key, row, now)) return 0
+    let lost = 0
+    for (const [oldest, { untilMs }] of this.#rowByKey) {
+      if (this.size <= this.#rowsMax * (1 - EVICTED_SHARE)) break
+      this.delete(oldest)
+      if (untilMs > now) lost++
+    }
+    this.#add(key, row)
+    return lost
+  }
+
+  delete(key: string): void {
+    if (this.#rowByKey.delete(key)) this.#budget?.remove(costOf(key))
+  }
+
+  #add(key: string, row: Row): void {
+    this.#rowByKey.set(key, row)
+    this.#budget?.add(costOf(key))
+  }
+
+  #purge(now: Millis): void {
+    for (const [key, { untilMs }] of this.#rowByKey) {
+      if (untilMs <= now) this.delete(key)
+    }
+    this.#purgedMs = now
+    this.#purgeSize = Math.max(PURGE_SIZE_MIN, 2 * this.size)
+  }
+}
+
+const costOf = (key: string): number => COST_BYTES.takenKey + key.length

@@ -1,0 +1,259 @@
+// Keeps the rows of one table at the owners of their keys, while members join, leave and restart. It has three jobs:
+//
+// - Membership: which members keep this table (membership.ts).
+// - Placement: which of those keepers own a row (placement.ts).
+// - Rebalancing: sending rows to new owners (rebalancer.ts), and waiting for the rows of others (arrivals.ts).
+//
+// This file connects them, answers the messages of exchange.ts, and has the phases: unused, joining, open, closed.
+// Invariant: a node that leaves takes no rows and says so, so their sender keeps them. Otherwise two leaving
+// members could hand a row to each other.
+//
+// The table of `once` is special, since its rows are votes. Every member has it, and each vote goes straight to the five
+// nearest members, so some changed row is always under way. `hasVotes` marks where that matters.
+
+import type { Millis } from '../../../core/index.ts'
+import type { Message } from '../../api/messages-api.ts'
+import { Condition } from '../../base/async/condition.ts'
+import { Arrivals } from './arrivals.ts'
+import { exchange, readRequest, type Status, writeStatus } from './exchange.ts'
+import { Keepers } from './keepers.ts'
+import { LeaveReports } from './leave-reports.ts'
+import { Membership } from './membership.ts'
+import { hasVotes, type Placed, type Placement } from './placement.ts'
+import { Rebalancer } from './rebalancer.ts'
+import { FEW } from './roster.ts'
+import type { Table, TableHost } from './table.ts'
+import { ASK_MS, SETTLE_MS } from './times.ts'
+
+/** No row goes to a silent member. With three of those, a majority of a key's five voters could lack its row. */
+const SILENT_MAX = 2
+
+/** The part of a hand-over that its table may use. */
+export interface TableHandOver
+  extends Pick<HandOver, 'open' | 'isLeaving' | 'isAtRest' | 'handedOver'> {
+  readonly membership: Pick<Membership, 'keeperOf' | 'confirmedOwner' | 'askPresumed' | 'passOver'>
+  readonly placement: Pick<Placement, 'owners'>
+  readonly rebalancer: Pick<Rebalancer, 'replicate' | 'sendNow' | 'markPlaced'>
+  readonly arrivals: Pick<Arrivals, 'wait'>
+}
+
+export class HandOver {
+  readonly name: string
+  readonly keepers: Keepers
+  readonly membership: Membership
+  readonly rebalancer: Rebalancer
+  readonly arrivals: Arrivals
+  readonly #host: TableHost
+  readonly #table: Table<Placed>
+  /** Members that asked for this table before the node had it. They have kept the rows that now belong here. */
+  readonly #askers: string[]
+  readonly #reports: LeaveReports
+  /** The open calls of `handedOver`. */
+  readonly #waits = new Set<Condition>()
+  #phase: 'unused' | 'joining' | 'open' | 'closed' = 'unused'
+  isLeaving = false
+  isLeaf = false
+
+  constructor(host: TableHost, table: Table<Placed>, askers: string[]) {
+    this.name = table.name
+    this.#host = host
+    this.#table = table
+    this.#askers = askers
+    const keepers = new Keepers(host.selfName, () => this.rebalancer.scan())
+    const status = () => this.#status()
+    const onProgress = () => this.#onProgress()
+    const parts = { host, table, keepers, onProgress, send: this.#send.bind(this) }
+    this.keepers = keepers
+    this.rebalancer = new Rebalancer(parts)
+    this.arrivals = new Arrivals(host.clock, onProgress)
+    this.#reports = new LeaveReports(host, table.name, status)
+    this.membership = new Membership({ self: this, reports: this.#reports, status, ...parts })
+    host.onRequest(table.name, (message) => this.#answer(message))
+  }
+
+  get placement(): Placement {
+    return this.keepers.placement
+  }
+
+  // ---- joining ----------------------------------------------------------------------------
+
+  /** Begins to collect the rows of this node. Until then the table sends nothing and has no timer. */
+  open(): void {
+    if (this.#phase !== 'unused') return
+    const { ready, roster } = this.#host
+    this.#phase = 'joining'
+    this.arrivals.beginJoin()
+    this.selfChanged()
+    // Otherwise the first votes would be placed on this node alone, and move as soon as the others have answered.
+    if (hasVotes(this.#table)) this.membership.presumeAll()
+    const collect = () => this.#collectRows(roster.metMs)
+    ready({}).then(collect, collect)
+  }
+
+  get isOpen(): boolean {
+    return this.#phase === 'joining' || this.#phase === 'open'
+  }
+
+  /** A node gives its rows away when it becomes a leaf, and collects them when it accepts connections again. */
+  selfChanged(): void {
+    const { clock, roster, selfName } = this.#host
+    const isLeaf = roster.leaves.has(selfName)
+    if (this.isLeaving || isLeaf === this.isLeaf) return
+    this.isLeaf = isLeaf
+    this.keepers.set(selfName, isLeaf ? undefined : { state: 'keeps' })
+    if (this.#phase === 'open') this.#collectRows(clock.now())
+  }
+
+  /** Among few members, this node asks each for its rows. Among many, it waits: they send rows when they learn of its join. */
+  #collectRows(joinedMs: Millis): void {
+    const { clock, roster } = this.#host
+    if (!this.isOpen) return
+    this.#phase = 'open'
+    const waitMs = roster.isFew ? 0 : joinedMs + SETTLE_MS - clock.now()
+    this.arrivals.waitForUnasked(waitMs)
+    // Among few members, `meet` asks for a status. Among many, it only presumes one.
+    for (const name of roster.names) this.membership.meet(name)
+    for (const name of this.#askers.splice(0)) this.membership.askStatus(name)
+    this.arrivals.endJoin()
+  }
+
+  /**
+   * Whether the rows have followed each change of the roster: none must move, and each member is known and stays.
+   * Until that holds on all members, a vote must also ask the voters from before the change.
+   */
+  get isAtRest(): boolean {
+    if (this.#phase !== 'open' || this.rebalancer.isScanning) return false
+    const states = [...this.#host.roster.names].map((name) => this.keepers.get(name)?.state)
+    if (states.includes(undefined) || states.includes('leaving')) return false
+    return this.keepers.silent().length <= SILENT_MAX
+  }
+
+  // ---- leaving ----------------------------------------------------------------------------
+  //
+  // `leave()` waits until `isDone`, or until its time limit. Each row then has one of three outcomes:
+  // - At least one owner has it, and passes it on to the others. All is well.
+  // - Its owners have not answered. `isUnconfirmed` holds, and `leave()` reports unfinished work.
+  // - No member that stays has this table. The row is lost, and the table's `onUntaken` reports that.
+
+  /** Begins to send all rows to members that stay. */
+  leave(): void {
+    this.#table.onLeave?.()
+    this.isLeaving = true
+    this.keepers.set(this.#host.selfName, undefined)
+    this.membership.announceLeave()
+  }
+
+  /** Whether all rows are at their owners, or no member is left to take them. */
+  get isDone(): boolean {
+    if (!this.isOpen) return true
+    if (this.rebalancer.isBusy) return false
+    if (this.placement.size > 0) return true
+    // No keeper is left. Rows wait only while an answer may still bring one.
+    return !this.membership.awaitsAnswers || this.#table.keys().length === 0
+  }
+
+  /** Whether a row that must still move has reached no member. */
+  get isUnconfirmed(): boolean {
+    const isOwed = (key: string) => !this.rebalancer.isTaken(key) && !this.#table.isOptional?.(key)
+    return !this.isDone && this.#table.keys().some(isOwed)
+  }
+
+  /** Resolves when the rows of these keys have left this node, when `isDone` holds, or at this time. */
+  async handedOver(keys: readonly string[], untilMs: Millis): Promise<void> {
+    const haveLeft = () => keys.every((key) => this.rebalancer.isHandedOver(key))
+    const wait = new Condition(this.#host.clock, () => this.isDone || haveLeft())
+    this.#waits.add(wait)
+    await wait.until(untilMs)
+    this.#waits.delete(wait)
+  }
+
+  close(): void {
+    if (this.isLeaving && this.isOpen) this.#reportUntaken()
+    this.#phase = 'closed'
+    this.#reports.close()
+    this.membership.close()
+    this.rebalancer.close()
+    this.arrivals.close()
+  }
+
+  /** Reports the rows that are lost because all other members are leaves or lack the table. The last member reports none. */
+  #reportUntaken(): void {
+    const { roster, selfName } = this.#host
+    if (!this.isDone || this.placement.size > 0) return
+    const lacking = [...roster.names].filter((name) => this.keepers.get(name)?.state === 'absent')
+    const members = lacking.length + [...roster.leaves].filter((name) => name !== selfName).length
+    const rows = members > 0 ? this.#table.keys().length : 0
+    if (rows > 0) this.#table.onUntaken?.(rows, members)
+  }
+
+  /** Each part reports its own progress here, since that may end a wait for a leave. */
+  #onProgress(): void {
+    this.#reports.update()
+    for (const wait of this.#waits) wait.check()
+  }
+
+  // ---- messages ---------------------------------------------------------------------------
+
+  /** Sends rows with the own status, and resolves with whether the member has taken them. */
+  async #send(to: string, keys: readonly string[], timeoutMs = ASK_MS): Promise<boolean> {
+    // If this member turns out to lack the table, the rows need their next owner quickly.
+    if (keys.length > 0) this.membership.searchOwnersAhead(to, keys)
+    const hasChangedSince = this.keepers.watch(to)
+    const lacksStatus = this.keepers.lacksStatus(to)
+    const transfer = { to, keys, timeoutMs, lacksStatus, ownStatus: this.#status() }
+    // The member answers that it keeps the table, leaves, or lacks the table. Or it is silent, or gone (undefined).
+    const status = await exchange(this.#host, this.#table, transfer)
+    const isTaken = status?.keeper.state === 'keeps'
+    // If the member has changed meanwhile, an earlier process may have answered, so its status is ignored.
+    // A scan then sends the refused rows again; it skips all that are placed.
+    if (!hasChangedSince()) this.membership.update(to, status?.keeper)
+    else if (!isTaken) this.rebalancer.scan()
+    return isTaken
+  }
+
+  /**
+   * Each request has the status of its sender, and perhaps rows. When L leaves, its status makes S expect rows, and
+   * S delays its callers until all have arrived. Instead of polling L, S asks for a report (`awaitsReport`), which
+   * L sends (`isReport`) once it has no rows left.
+   */
+  #answer({ from, text }: Message): object {
+    const { status, isReport, awaitsReport, rows } = readRequest(text)
+    if (isReport) {
+      this.#onReport(from, status)
+      return {}
+    }
+    this.#onRows(from, status, this.isLeaving || this.isLeaf ? [] : rows)
+    return this.isLeaving && awaitsReport ? this.#reports.answer(from) : this.#status()
+  }
+
+  #onReport(from: string, status: Status): void {
+    const isKnownProcess = this.keepers.get(from)?.processId === status.keeper.processId
+    if (isKnownProcess) this.arrivals.noteProgress(from, status)
+  }
+
+  #onRows(from: string, status: Status, rows: readonly unknown[]): void {
+    if (rows.length > 0) this.open()
+    if (this.isOpen) this.membership.update(from, status.keeper)
+    for (const row of rows) this.#receive(row)
+    // The sender is rebalancing. Some of its rows must go on to a newcomer, which should wait for those too.
+    if (rows.length > 0 && status.isSending) this.rebalancer.countAsScan()
+  }
+
+  /** Merges a row, and sends a change on to its owners. Not if it has many owners, or they would all connect to each other. */
+  #receive(written: unknown): void {
+    const key = this.#table.merge(written)
+    if (key === undefined) return
+    const row = this.#table.get(key)
+    const isCommon = row && this.#table.replicas(row) > FEW && !this.#host.roster.isFew
+    if (isCommon) this.rebalancer.markPlaced(key)
+    else this.rebalancer.replicate(key)
+  }
+
+  #status() {
+    const { isBusy, isScanning } = this.rebalancer
+    // Others wait while this node is sending. Votes never stop, so only the rows of a scan count there.
+    const isSending = hasVotes(this.#table) ? isScanning : isBusy
+    const isReceiving = this.arrivals.hasSources
+    return writeStatus(this.#host.processId, this, { isSending, isReceiving })
+  }
+}

@@ -1,0 +1,54 @@
+// Finds the first owner of a key among many members, where keepers are only presumed. It asks the nearest one
+// whether it has the table. If not, that member leaves the placement, and the search goes on with the next.
+//
+// Usually all members have the table, so one question is enough. But three of forty may have a rate limiter, and asking
+// the others in turn would take a dozen round trips. So each member that lacks the table or is silent widens the next
+// round by `FEW`: it asks 1 member, then 16, then all.
+
+import type { Millis } from '../../../core/index.ts'
+import type { Keepers } from './keepers.ts'
+import { FEW } from './roster.ts'
+import type { TableHost } from './table.ts'
+import { STATUS_MS } from './times.ts'
+
+export class OwnerSearch {
+  readonly #host: TableHost
+  readonly #keepers: Keepers
+  readonly #ask: (name: string) => Promise<unknown>
+  readonly #askingByName = new Map<string, Promise<unknown>>()
+
+  /** `ask` resolves once `keepers` has the answer of that member, or its silence. */
+  constructor(host: TableHost, keepers: Keepers, ask: (name: string) => Promise<unknown>) {
+    this.#host = host
+    this.#keepers = keepers
+    this.#ask = ask
+  }
+
+  /** Each round calls this again, with the time at which the first one began. */
+  find(key: string, sinceMs?: Millis): string | Promise<string> {
+    const keepers = this.#keepers
+    const { ranking } = keepers.placement
+    const owner = ranking.first(key) ?? this.#host.selfName
+    if (!keepers.get(owner)?.isPresumed) return owner
+    const nowMs = this.#host.clock.now()
+    const absent = keepers.countAbsent()
+    // Only silence has prolonged this search. Nothing speaks against the presumption, so the caller waits no longer.
+    if (absent === 0 && sinceMs !== undefined && nowMs >= sinceMs + STATUS_MS) return owner
+    const width = absent === 0 ? 1 : FEW * (absent + keepers.silent().length)
+    // The search for another key may be asking this owner, but none of the members behind it.
+    const isRoundWide = this.#askingByName.has(owner) && this.#askingByName.size > FEW
+    for (const name of isRoundWide ? [] : ranking.nearest(key, width)) {
+      // Members behind a confirmed keeper cannot be the first owner.
+      if (!keepers.get(name)?.isPresumed) break
+      void this.#askOnce(name)
+    }
+    return this.#askOnce(owner).then(() => this.find(key, sinceMs ?? nowMs))
+  }
+
+  #askOnce(name: string): Promise<unknown> {
+    const asking =
+      this.#askingByName.get(name) ?? this.#ask(name).then(() => this.#askingByName.delete(name))
+    this.#askingByName.set(name, asking)
+    return asking
+  }
+}

@@ -1,0 +1,184 @@
+// The members that may vote and keep rows: all that take requests, except leaves, which are the outbound-only
+// members. It reads the member table, and so needs no connection to any of them.
+//
+// A process that restarts quickly looks unchanged in that table, although it has lost its rows. So
+// a process adds a random boot id to its entry once others depend on its memory. Its successor lacks that boot id.
+
+import type { Release } from '../../../core/base/releases.ts'
+import {
+  type Change,
+  type MemberView,
+  type Millis,
+  Random,
+  type Reads,
+} from '../../../core/index.ts'
+import type { Clock } from '../../base/clock.ts'
+import { releaseOf } from '../../base/member-release.ts'
+import { Rendezvous } from '../../base/rendezvous.ts'
+import { dropsClaims, lacksBootId, takesRequests } from './earlier-members.ts'
+import { VoterCount } from './voter-count.ts'
+
+/** Up to so many members may all connect to each other. */
+export const FEW = 16
+const BOOT_ID_LENGTH = 6
+/** A longer meta may have no room for a boot id. */
+const META_WITH_ROOM_BYTES_MAX = 500
+
+export interface RosterParts {
+  readonly clock: Clock
+  readonly machine: Reads
+  readonly selfName: string
+  readonly announce: (marks: string) => void
+}
+
+export class Roster {
+  /** When this node met its first other member. */
+  metMs: Millis = Number.NEGATIVE_INFINITY
+  /** Since when any member may have rows: the first time that one showed a boot id, or was unable to show one. */
+  usedMs: Millis = Number.POSITIVE_INFINITY
+  onChange: ((name: string, change: 'added' | 'removed' | 'restarted') => void) | undefined
+  /** The living members of release 0.6, which may drop a confirmed claim too early. A vote warns of them. */
+  readonly droppingClaims = new Set<string>()
+  /** The living members of releases before 0.4, which show no boot id. Other copies of the package read this name. */
+  readonly earlierReleases = new Set<string>()
+  readonly #parts: RosterParts
+  readonly #leaves = new Set<string>()
+  /** The members whose meta has no room for a boot id. */
+  readonly #lackingRoom = new Set<string>()
+  readonly #joinedMsByName = new Map<string, Millis>()
+  readonly #bootIdByName = new Map<string, string>()
+  readonly #names: Set<string>
+  readonly #voterCount: VoterCount
+  #rendezvous: Rendezvous | undefined
+  #hasBootId = false
+
+  constructor(parts: RosterParts) {
+    this.#parts = parts
+    const members = parts.machine.memberViews().filter(mayKeep)
+    this.#names = new Set(members.map(({ name }) => name))
+    this.#voterCount = new VoterCount(parts.machine, this.#names, this.#leaves)
+  }
+
+  get names(): ReadonlySet<string> {
+    return this.#names
+  }
+
+  /** The living members that only dial out. */
+  get leaves(): ReadonlySet<string> {
+    return this.#leaves
+  }
+
+  /** Whether the members that accept connections, those of other programs included, may all connect to each other. */
+  get isFew(): boolean {
+    return this.#parts.machine.size - this.#leaves.size <= FEW
+  }
+
+  /** Such a node has no vote. A leaf that is the whole cluster decides for itself. */
+  get isLeafAmongOthers(): boolean {
+    return this.#leaves.has(this.#parts.selfName) && this.#voterCount.clusterSize > 1
+  }
+
+  /** The number of voters from which a majority is counted. Unlike `names`, it includes those that have failed. */
+  get size(): number {
+    return this.#voterCount.value
+  }
+
+  nearest(key: string, count: number): readonly string[] {
+    this.#rendezvous ??= new Rendezvous(this.names)
+    return this.#rendezvous.nearest(key, count)
+  }
+
+  /** The nearest members. If the roster is empty, as for a leaf that is the whole cluster, this node votes by itself. */
+  voters(key: string, count: number): readonly string[] {
+    return this.#names.size > 0 || this.isLeafAmongOthers
+      ? this.nearest(key, count)
+      : [this.#parts.selfName]
+  }
+
+  /** Whether this node has known a member for less than this time. */
+  hasJoinedWithin(name: string, ms: Millis): boolean {
+    const joinedMs = this.#joinedMsByName.get(name)
+    return joinedMs !== undefined && this.#parts.clock.now() < joinedMs + ms
+  }
+
+  view(name: string): MemberView | undefined {
+    return this.#parts.machine.memberView(name)
+  }
+
+  /** False for a member that has connected before its join is known here. */
+  isGone(name: string): boolean {
+    return isGone(this.view(name))
+  }
+
+  releaseOf(name: string): Release {
+    return releaseOf(this.view(name))
+  }
+
+  /** Makes a restart of this process visible to all members. */
+  announceBootId(): void {
+    if (this.#hasBootId) return
+    this.#hasBootId = true
+    this.usedMs = Math.min(this.usedMs, this.#parts.clock.now())
+    const random = new Random(this.#parts.clock.seed())
+    const letters = Array.from({ length: BOOT_ID_LENGTH }, () =>
+      (10 + random.below(26)).toString(36),
+    )
+    this.#parts.announce(letters.join(''))
+  }
+
+  /** If not, only a request shows that the member has restarted. */
+  showsRestarts(name: string): boolean {
+    return this.names.has(name) && !this.earlierReleases.has(name) && !this.#lackingRoom.has(name)
+  }
+
+  /** Follows a change of the member table. Returns whether a new process has replaced one with a boot id. */
+  memberChanged(member: MemberView, change: Change): boolean {
+    const { name } = member
+    const { clock, selfName } = this.#parts
+    if (name !== selfName && !Number.isFinite(this.metMs)) this.metMs = clock.now()
+    if (change === 'join' && name !== selfName) this.#joinedMsByName.set(name, clock.now())
+    else if (isGone(member)) this.#joinedMsByName.delete(name)
+    this.#voterCount.memberChanged(member, change)
+    this.#classify(member)
+    const hasChanged = include(this.#names, name, mayKeep(member))
+    if (hasChanged) this.#rendezvous = undefined
+    const hasRestarted = this.#readBootId(member, change)
+    if (hasChanged) this.onChange?.(name, mayKeep(member) ? 'added' : 'removed')
+    else if (hasRestarted && mayKeep(member)) this.onChange?.(name, 'restarted')
+    return hasRestarted
+  }
+
+  #classify(member: MemberView): void {
+    const { name, isLeaf = false, meta } = member
+    include(this.#leaves, name, isLeaf && !isGone(member))
+    include(this.droppingClaims, name, dropsClaims(member) && !isGone(member))
+    include(this.earlierReleases, name, lacksBootId(member) && mayKeep(member))
+    include(this.#lackingRoom, name, meta.length > META_WITH_ROOM_BYTES_MAX && mayKeep(member))
+  }
+
+  /** Returns whether the member had another boot id before. */
+  #readBootId(member: MemberView, change: Change): boolean {
+    const { name } = member
+    // The marks of a member are a short text in its meta. Their small letters are the boot id.
+    const bootId = member.marks?.match(/[a-z]+/)?.[0]
+    const mayHaveRows = bootId !== undefined || (mayKeep(member) && !this.showsRestarts(name))
+    if (mayHaveRows) this.usedMs = Math.min(this.usedMs, this.#parts.clock.now())
+    const before = this.#bootIdByName.get(name)
+    if (bootId === undefined || change === 'forget') this.#bootIdByName.delete(name)
+    else this.#bootIdByName.set(name, bootId)
+    return before !== undefined && before !== bootId
+  }
+}
+
+/** Returns whether the set has changed. */
+function include(names: Set<string>, name: string, isIncluded: boolean): boolean {
+  return isIncluded ? names.size < names.add(name).size : names.delete(name)
+}
+
+function isGone(view: MemberView | undefined): boolean {
+  return view?.status === 'dead' || view?.status === 'left'
+}
+
+export function mayKeep(view: MemberView): boolean {
+  return takesRequests(view) && view.isLeaf !== true && !isGone(view)
+}

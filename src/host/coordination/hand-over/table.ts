@@ -1,0 +1,63 @@
+// What the hand-over needs from a table, and from the node that the table belongs to.
+
+import type { NodeMessages } from '../../api/messages-api.ts'
+import type { Logger } from '../../api/node-api.ts'
+import type { Waiting } from '../../api/waiting-api.ts'
+import type { Clock } from '../../base/clock.ts'
+import type { Paths } from '../../network/links/paths.ts'
+import type { Placed, Replicas } from './placement.ts'
+import type { Roster } from './roster.ts'
+
+/** A table whose rows live at the owners of their keys. Other copies of the package use the names in single-owner.ts. */
+export interface Table<Row extends Placed> extends Replicas<Row> {
+  /** The name of its requests. */
+  readonly name: string
+  readonly keys: () => readonly string[]
+  /** Undefined if the key has nothing to hand over. */
+  readonly get: (key: string) => Row | undefined
+  /** The row as JSON. */
+  write(key: string, row: Row): unknown
+  /** Merges what `write` made; repeating that must change nothing. Returns the key if the row may have to move on. */
+  readonly merge: (written: unknown) => string | undefined
+  /** Removes a row that its owners have confirmed. Without it, rows stay until they expire. */
+  readonly drop?: (key: string) => void
+  /** Whether to poll the members without a boot id. Not needed if each process opens the table by itself. */
+  readonly looksForRestarts?: () => boolean
+  /** Called when `leave()` begins. Rows that it writes are handed over too. */
+  readonly onLeave?: () => void
+  /** Whether a leave that loses this row has still finished its work. */
+  readonly isOptional?: (key: string) => boolean
+  /** Whether to send rows without first collecting the changes of this iteration of the event loop. */
+  readonly sendsAtOnce?: () => boolean
+  /** Called at the end of a leave, if rows are lost because no member that stays can keep them. */
+  readonly onUntaken?: (rows: number, members: number) => void
+  /** Sends rows to a member of release 0.2. Also without keys, it rejects if the member has no such table. */
+  readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>
+  /** Receives the id of each process that has the table. */
+  readonly onProcess?: (name: string, id: string) => void
+}
+
+export interface TableHost extends Pick<NodeMessages, 'request' | 'onRequest'> {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly paths: Pick<
+    Paths,
+    | 'check'
+    | 'faultOf'
+    | 'isDoubted'
+    | 'unlessDoubted'
+    | 'isLate'
+    | 'lateAfterMs'
+    | 'patienceMs'
+    | 'graceMs'
+    | 'whenLate'
+  >
+  readonly selfName: string
+  /** Identifies this run of the process. */
+  readonly processId: string
+  readonly roster: Roster
+  /** Sends a request that wants no answer. */
+  readonly tell: (to: string, name: string, text: string) => void
+  /** Resolves once this node has joined, or is alone by design. */
+  readonly ready: (waiting: Waiting) => Promise<unknown>
+}

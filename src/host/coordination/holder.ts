@@ -1,0 +1,221 @@
+// `holder`: names the member that has a lock or runs a singleton. It only reads.
+//
+// The voters of the key name a member, and that member has the last word: a voter may still have a claim
+// that was released, or that never won. Some voters lack the claim, so a key counts as free only when
+// most members of each panel (rule.ts) have answered. So no single late member delays the call.
+//
+// A try can lose at one voter before the winner has its other votes. So just after `busy`, a search that finds no
+// holder awaits all voters, and is repeated while a run that it saw at first still asks for the key.
+
+import { backOffMs } from '../../core/base/back-off.ts'
+import { HearsayError, type Millis, majorityOf } from '../../core/index.ts'
+import type { NodeOnce } from '../api/once-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
+import { isTimeout, type Settle, wait } from '../base/async/waiting.ts'
+import { fieldsOf, listOf, textOf } from '../base/fields.ts'
+import { namedError } from '../base/named-error.ts'
+import { reasonOf } from '../network/links/errors.ts'
+import { checkHolder } from './checks.ts'
+import { FEW } from './hand-over/roster.ts'
+import { PAUSE_MS_MIN } from './hand-over/times.ts'
+import { type Call, keyOf } from './leases/caller/call.ts'
+import { JOIN_MS, type Leases } from './leases/caller/leases.ts'
+import { UNANSWERED, withReason } from './leases/caller/misses.ts'
+import { readClaim, readReply, writeClaim } from './leases/protocol/claim-messages.ts'
+import { type Claim, DEPARTED, hasBegun } from './leases/protocol/claims.ts'
+import { GONE, PANEL_SIZE, type Panel } from './leases/protocol/rule.ts'
+
+const REQUEST = 'hearsay:once-holder'
+/** The same with the name as JSON. Members before 0.9 lack it, and so get no name that they would misread. */
+const JSON_REQUEST = 'hearsay:once-holder-json'
+/** A text loses a byte order mark at its start, and half of a surrogate pair. */
+const CHANGED_AS_TEXT = /^\uFEFF|\p{Cs}/u
+/** The word of the voters counts if the named member takes longer to answer. */
+const CONFIRM_MS = 50
+/** After `busy`, the winner gets this time to end its vote. */
+const UNDECIDED_MS = 2000
+/** Meanwhile, each search waits this long for late members, beyond their usual time. */
+const LATE_VOTERS_MS = 500
+
+interface Finding {
+  readonly holder?: string
+  /** The runs that have a vote, but not the key. */
+  readonly asking: readonly string[]
+}
+
+interface Answer {
+  /** Whether the member holds the key itself. Earlier releases do not say. */
+  readonly isHolder?: boolean
+  readonly claims: readonly (Claim | null)[]
+}
+
+export class Holders {
+  readonly #leases: Leases
+  readonly #holds: (name: string) => boolean
+  readonly #busyMsOf: (name: string) => Millis
+
+  constructor(
+    leases: Leases,
+    holds: (name: string) => boolean,
+    busyMsOf: (name: string) => Millis,
+  ) {
+    const { host, voter } = leases
+    this.#leases = leases
+    this.#holds = holds
+    this.#busyMsOf = busyMsOf
+    const answer = (name: string) => {
+      const claims = keysOf(name).flatMap((key) => voter.claimOf(key) ?? [])
+      const nowMs = host.clock.now()
+      return { isHolder: holds(name), claims: claims.map((one) => writeClaim(one, nowMs)) }
+    }
+    host.onRequest(REQUEST, ({ text }) => answer(text))
+    host.onRequest(JSON_REQUEST, ({ text }) => answer(textOf(JSON.parse(text))))
+  }
+
+  readonly holder: NodeOnce['holder'] = async (name, options = {}) => {
+    checkHolder(name, options)
+    return await this.#holder(name, options).catch((error) =>
+      Promise.reject(namedError(error, 'holder', name, options)),
+    )
+  }
+
+  async #holder(name: string, options: Waiting): Promise<string | undefined> {
+    const { clock, selfName } = this.#leases.host
+    const { signal, timeoutMs = JOIN_MS } = options
+    const call: Call = { kind: 'lock', name, key: keyOf('lock', name), signal, timeoutMs }
+    const rest = await this.#leases.joined(call)
+    if (this.#holds(name)) return selfName
+    const halfMs = (rest().timeoutMs ?? timeoutMs) / 2
+    const untilMs = Math.min(this.#busyMsOf(name) + UNDECIDED_MS, clock.now() + halfMs)
+    const search = () =>
+      wait<Finding>({
+        clock,
+        waiting: rest(),
+        what: `holder ${name}`,
+        late: () => UNANSWERED.text,
+        begin: (settle) => this.#find(call, untilMs, settle),
+      })
+    let found = await search().catch((error) => Promise.reject(withReason(error, call, UNANSWERED)))
+    const first = new Set(found.asking)
+    for (let retries = 0; found.asking.some((run) => first.has(run)); retries++) {
+      const pauseMs = backOffMs(retries, PAUSE_MS_MIN, CONFIRM_MS)
+      if (clock.now() + pauseMs >= untilMs) break
+      await this.#leases.pausesOf(call).pause(pauseMs, { signal })
+      // Without a further answer, the first one stands.
+      found = await search().catch((error) =>
+        isTimeout(error) && !signal?.aborted ? { asking: [] } : Promise.reject(error),
+      )
+    }
+    return found.holder
+  }
+
+  /** While it waits for late voters, a key counts as free only when all voters have answered, and their word only if most have, and agree. */
+  #find(call: Call, latestMs: Millis, settle: Settle<Finding>): () => void {
+    const { clock, paths } = this.#leases.host
+    const groups = keysOf(call.name).flatMap((key) => this.#panelsOf(key))
+    const usualMs = Math.max(0, ...groups.flat().map((member) => paths.lateAfterMs(member)))
+    // A signal may be a time limit that `latestMs` does not cover.
+    const untilMs = Math.min(latestMs, clock.now() + (call.signal ? 0 : usualMs) + LATE_VOTERS_MS)
+    const [asked, answers] = [new Set<string>(), new Map<string, Answer>()]
+    let [open, dueMs, isOver] = [0, Number.POSITIVE_INFINITY, false]
+    const isHeard = (voters: readonly string[]) =>
+      voters.filter((one) => answers.has(one)).length >= neededOf(voters.length)
+    const judge = () => {
+      const named = namedBy(answers)
+      if (named !== undefined) {
+        ask(named)
+        dueMs = Math.min(dueMs, clock.now() + CONFIRM_MS)
+        const isClear = (open === 1 || groups.every(isHeard)) && !hasRival(named, answers)
+        const endMs = isClear ? dueMs : Math.max(dueMs, untilMs)
+        if (answers.get(named)?.isHolder || clock.now() >= endMs || open === 0)
+          settle.resolve({ holder: named, asking: [] })
+        else alarm.set(endMs)
+      } else if (groups.every(isHeard)) {
+        if (open > 0 && clock.now() < untilMs) alarm.set(untilMs)
+        else settle.resolve({ asking: askingIn(answers) })
+      } else if (open === 0) settle.reject(this.#leases.pausesOf(call).ended ?? unanswered(call))
+    }
+    const alarm = clock.alarm(judge)
+    const ask = (member: string): void => {
+      if (asked.has(member)) return
+      asked.add(member)
+      open++
+      const note = (answer?: Answer) => {
+        open--
+        if (answer !== undefined) answers.set(member, answer)
+        if (!isOver) judge()
+      }
+      this.#ask(member, call).then(note, () => note())
+    }
+    for (const member of groups.flat()) ask(member)
+    if (open === 0) judge()
+    return () => {
+      isOver = true
+      alarm.clear()
+    }
+  }
+
+  /** A newcomer lacks the earlier panels, and asks more members instead. */
+  #panelsOf(key: string): readonly Panel[] {
+    const { host, voter } = this.#leases
+    const { isNew, panels } = voter.panels.viewOf(key)
+    const remaining = panels.map((panel) => panel.filter((name) => name !== GONE))
+    return isNew ? [host.roster.voters(key, FEW)] : remaining.filter(({ length }) => length > 0)
+  }
+
+  async #ask(member: string, { name, timeoutMs }: Call): Promise<Answer> {
+    const { clock, request } = this.#leases.host
+    try {
+      const { text } = await (CHANGED_AS_TEXT.test(name)
+        ? request(member, JSON_REQUEST, JSON.stringify(name), { timeoutMs })
+        : request(member, REQUEST, name, { timeoutMs }))
+      const { isHolder, claims } = fieldsOf(JSON.parse(text))
+      const read = listOf(claims, 2).map((one) => readClaim(one, clock.now()))
+      return { isHolder: isHolder === true, claims: read }
+    } catch (error) {
+      if (reasonOf(error) !== 'no-listener') throw error
+      return await this.#askEarlierRelease(member, name, timeoutMs)
+    }
+  }
+
+  /** It answers a vote with the run that has the key. A vote that has expired on arrival takes nothing. */
+  async #askEarlierRelease(member: string, name: string, timeoutMs?: Millis): Promise<Answer> {
+    const { clock, request, selfName } = this.#leases.host
+    const vote = { run: REQUEST, holder: selfName, isAsked: true, ttlMs: 0 }
+    const put = keysOf(name).map((key) => ({ key, ...vote }))
+    const { text } = await request(member, 'hearsay:once', { put }, { timeoutMs })
+    const { claims } = readReply(JSON.parse(text), clock.now())
+    return { claims: claims.filter((claim) => claim?.run !== REQUEST) }
+  }
+}
+
+const keysOf = (name: string) => [keyOf('lock', name), keyOf('singleton', name)]
+const unanswered = ({ name }: Call) =>
+  new HearsayError('HEARSAY_TIMEOUT', `holder ${name}: ${UNANSWERED.text}`)
+const neededOf = (voters: number) => (voters > PANEL_SIZE ? voters - 2 : majorityOf(voters))
+
+function hasRival(member: string, answers: ReadonlyMap<string, Answer>): boolean {
+  return [...answers.values()].some(({ claims }) =>
+    claims.some((one) => one && one.holder !== member),
+  )
+}
+
+function askingIn(answers: ReadonlyMap<string, Answer>): readonly string[] {
+  const claims = [...answers.values()].flatMap((answer) => answer.claims)
+  return claims.flatMap((claim) => (claim && !hasBegun(claim) ? claim.run : []))
+}
+
+/** The member that says so itself, or else the one that most voters name and that has not denied it. */
+function namedBy(answers: ReadonlyMap<string, Answer>): string | undefined {
+  const votesByName = new Map<string, number>()
+  for (const [member, { claims, isHolder }] of answers) {
+    if (isHolder) return member
+    for (const claim of claims) {
+      if (claim?.stage !== 'running') continue
+      // A successor may answer under the name of a departed process.
+      const isDenied = answers.get(claim.holder)?.isHolder === false && claim.address !== DEPARTED
+      if (!isDenied) votesByName.set(claim.holder, (votesByName.get(claim.holder) ?? 0) + 1)
+    }
+  }
+  return [...votesByName].sort(([, one], [, other]) => other - one)[0]?.[0]
+}

@@ -1,0 +1,104 @@
+// The wait of one call for its key: behind other calls, in a line, and during a vote.
+//
+// Invariant: after the join, each of these steps goes through `until`, and so ends at the call's time limit and
+// at its signal. The step then undoes what it has begun. Nothing here ends a job or section that has its key.
+
+import type { Millis } from '../../../../core/index.ts'
+import type { Limits } from '../../../base/async/limited-wait.ts'
+import { isTimeout, remaining, type WaitParts, wait } from '../../../base/async/waiting.ts'
+import type { Clock } from '../../../base/clock.ts'
+import type { Call } from './call.ts'
+import { AWAITED, type DelayCause, timedOut, UNANSWERED } from './misses.ts'
+
+/** A key that was busy counts as unanswered once the members have been asked for this time. */
+const SILENT_MS = 500
+/** It also takes this share of the call's wait, up to a limit. Among busy members, the last vote of a long wait may just be slow. */
+const SILENT_SHARE = 0.2
+const SILENT_MS_MAX = 3000
+/** A turn allows for three round trips (lines.ts). A waiting call needs two: one to get its turn, and one to vote. */
+const NEEDED_TURN_SHARE = 2 / 3
+/** A failing queue needs this many times the limit. Callers that retry can still work off a shorter one. */
+const FAILING_QUEUE_LIMITS = 2
+/** It also has at least this many calls. With a short limit, a few calls that retry would otherwise lose their turns. */
+const FAILING_CALLS_MIN = 7
+
+/** The calls of this process for one lock share this, since only the first of them asks. */
+export interface Delay {
+  /** The last reason why the key was not granted. */
+  cause?: DelayCause
+  /** Since when the members have been asked without a result. */
+  askedMs?: Millis | undefined
+  /** The calls that wait, including the first. */
+  readonly calls?: ReadonlySet<unknown>
+}
+
+export class CallWait {
+  readonly call: Call
+  readonly sinceMs: Millis
+  /** Gives the rest of the call's limits. */
+  rest: () => Limits
+  /** This call has waited behind others of this process, and a call for its lock has timed out lately (deputy.ts). */
+  hasBacklog = false
+  readonly #clock: Clock
+  readonly #delay: Delay
+
+  constructor(clock: Clock, call: Call, delay: Delay = {}) {
+    this.call = call
+    this.sinceMs = clock.now()
+    this.rest = remaining(clock, call)
+    this.#clock = clock
+    this.#delay = delay
+  }
+
+  /**
+   * With `timeoutMs: 0`, a call still awaits one vote. So does a job that is repeated after its limit,
+   * for as long as that limit.
+   */
+  get voteLimits(): Limits {
+    const { signal, timeoutMs, wholeMs } = this.call
+    return timeoutMs === 0 ? { signal, timeoutMs: wholeMs || undefined } : this.rest()
+  }
+
+  /** Awaits one step. The function that `begin` returns is called at its end. */
+  until<T>(begin: WaitParts<T>['begin'], waiting = this.rest(), cause?: DelayCause): Promise<T> {
+    return wait({ clock: this.#clock, waiting, what: this.call.kind, begin }).catch((error) => {
+      if (!this.isLimit(error)) throw error
+      throw timedOut(this.call, cause ?? this.#cause, waiting.wholeMs ?? waiting.timeoutMs)
+    })
+  }
+
+  /** Whether the time limit has caused this error. The reason of a signal can be a timeout too. */
+  isLimit(error: unknown): boolean {
+    return isTimeout(error) && error !== this.call.signal?.reason
+  }
+
+  /** Whether this call is about to time out, and its queue needs far more turns than fit into its limit. */
+  isFailing(turnMs: Millis): boolean {
+    const { timeoutMs = Number.POSITIVE_INFINITY } = this.call
+    const calls = this.#delay.calls?.size ?? 0
+    if (calls < FAILING_CALLS_MIN) return false
+    const queueMs = calls * turnMs
+    const restMs = this.rest().timeoutMs ?? timeoutMs
+    return queueMs > FAILING_QUEUE_LIMITS * timeoutMs && restMs < NEEDED_TURN_SHARE * turnMs
+  }
+
+  noteAsking(): void {
+    this.#delay.askedMs ??= this.#clock.now()
+  }
+
+  noteDelay(cause: DelayCause): void {
+    const delay = this.#delay
+    // That other calls wait says less than what they have learned.
+    if (cause === AWAITED && (delay.cause !== undefined || delay.askedMs !== undefined)) return
+    delay.cause = cause
+    delay.askedMs = undefined
+  }
+
+  get #cause(): DelayCause {
+    const { askedMs = Number.POSITIVE_INFINITY, cause = UNANSWERED } = this.#delay
+    const nowMs = this.#clock.now()
+    const shareMs = Math.min(SILENT_MS_MAX, SILENT_SHARE * (nowMs - this.sinceMs))
+    const isSilent = nowMs >= askedMs + Math.max(SILENT_MS, shareMs)
+    return isSilent && cause.reason === 'busy' ? UNANSWERED : cause
+  }
+}

@@ -1,0 +1,308 @@
+// Renews the key of a running job, and aborts the job's signal when the key is lost. That
+// is before the voters let the key expire. Where two runs have begun, one aborts when a voter reports the other.
+//
+//   state      begins when                                           renewed by     ttlMs runs   signal         next
+//   held       the vote is won                                       this lease     yes          may abort      any other
+//   departed   the node has left while the run goes on               the lifeline   yes          may abort      lost, ended
+//   lost       the lease or ttlMs is over, or a rival has the key    nobody         until over   has aborted    ended
+//   ended      the run finishes or releases, or the node closes      nobody         no           stays as is    none
+//
+// While it is held, two flags say what has happened since the last confirmed renewal. `#isDue`: another has fallen due,
+// so the expiry alarm is set. `#hasFailed`: the last one got too few votes. With `endsInBlock`, time alone loses the
+// lease. Otherwise that takes both flags, or the alarm. `#loss` has the reason of a loss, and outlasts the end.
+//
+// A lease is never held again. Invariant: it counts from the moment at which a renewal was sent, and each voter
+// from a later one. After a pause, the job may continue before any timer runs, so each read of the signal checks the time.
+
+import { HearsayError, type Millis } from '../../../../core/index.ts'
+import { type Deferred, deferred } from '../../../base/async/waiting.ts'
+import type { Alarm, Clock } from '../../../base/clock.ts'
+import { type Claim, mustYield, RENEW_SHARE } from '../protocol/claims.ts'
+import type { Lifeline } from '../trustees/lifeline.ts'
+import { titleOf } from './call.ts'
+import { withTitle } from './misses.ts'
+import type { Run } from './run.ts'
+
+/** A failed renewal is repeated after this share of the lease time. */
+const RETRY_SHARE = 1 / 30
+/** The signal aborts this share before the lease ends: time to stop, and room for clocks of different speed. */
+const MARGIN_SHARE = 0.1
+/** With this share left, a lease counts as new. A loop of long extensions so does not ask the voters each time. */
+const FRESH_SHARE = 1 - MARGIN_SHARE - RETRY_SHARE
+
+export interface LeaseParts {
+  readonly clock: Clock
+  readonly run: Run
+  /** What the voters have confirmed. */
+  readonly claim: Claim
+  readonly leaseMs: Millis
+  /** If not, a block of the process alone does not end the lease: the job goes on if its next renewal succeeds. */
+  readonly endsInBlock: boolean
+  readonly onLost: (reason: Error) => void
+  readonly onEnd: (releasedRun?: string) => void
+}
+
+export class Lease {
+  /** Runs once, when the lease is released or lost, or ends with its node. */
+  onOver: ((loss: Error | undefined) => void) | undefined
+  /** Set by a scheduled job that leaves its run to another member: `once` then releases the key, and returns. */
+  isDeclined = false
+  readonly #parts: LeaseParts
+  readonly #renewal: Alarm
+  readonly #expiry: Alarm
+  readonly #abort = new AbortController()
+  /** The lease that renewals ask for, and the last one that the voters have confirmed. */
+  #leaseMs: Millis
+  #confirmedMs: Millis = 0
+  /** Resolves at the next confirmation, or when the renewals stop. */
+  #change: Deferred | undefined
+  #safeUntilMs = Number.NEGATIVE_INFINITY
+  #wallOffsetMs: Millis = 0
+  #state: 'held' | 'lost' | 'departed' | 'ended' = 'held'
+  #lifeline: Lifeline | undefined
+  #abortedMs: Millis | undefined
+  /** Since the last confirmed renewal, another has fallen due, or has failed. */
+  #isDue = false
+  #hasFailed = false
+  #loss: Error | undefined
+  #signal: AbortSignal | undefined
+  #ttl: { readonly endMs: Millis; readonly onOver: () => Error; readonly alarm: Alarm } | undefined
+
+  constructor(parts: LeaseParts) {
+    const { clock, leaseMs, claim } = parts
+    this.#parts = parts
+    this.#leaseMs = leaseMs
+    this.#renewal = clock.alarm(() => this.#renewWhenDue())
+    // After a block, the answers to the last renewal are read first.
+    this.#expiry = clock.alarm(
+      () => this.#checkTime() && clock.soon(() => this.#isDue && this.#expire()),
+    )
+    this.#extend(claim.untilMs - leaseMs, leaseMs, clock.wallOffset())
+  }
+
+  get ageMs(): Millis {
+    const { claim, clock, leaseMs } = this.#parts
+    return clock.now() - (claim.untilMs - leaseMs)
+  }
+
+  /** Aborts when the job must stop. */
+  get signal(): AbortSignal {
+    this.#signal ??= checkedSignal(this.#abort.signal, () => this.#checkTime())
+    return this.#signal
+  }
+
+  /** Whether the signal has aborted so far. Unlike the signal, it does not read the clock. */
+  get wasAborted(): boolean {
+    return this.#abortedMs !== undefined
+  }
+
+  /** How long the run has gone on since its abort; undefined if it never took its signal. */
+  get overrunMs(): Millis | undefined {
+    const nowMs = this.#parts.clock.now()
+    return this.#signal && nowMs - (this.#abortedMs ?? nowMs)
+  }
+
+  /** Why another run may have the key by now; undefined while it is held. */
+  get loss(): Error | undefined {
+    this.#checkTime()
+    return this.#loss
+  }
+
+  /** Asks the job to stop. The key stays taken until it has. */
+  abort(reason: unknown): void {
+    if (this.#state === 'ended') return
+    this.#abortedMs ??= this.#parts.clock.now()
+    this.#abort.abort(reason)
+  }
+
+  /** The same for an error of the whole node, which gets the name of the call. */
+  abortWithNode(error: Error): void {
+    if (!this.wasAborted) this.abort(withTitle(error, this.#parts.run.call))
+  }
+
+  /** Aborts with the error of `onOver` at this time, and frees the key. False if the key is not held any more. */
+  endAt(endMs: Millis, onOver: () => Error): boolean {
+    const isHeld = this.#checkTime() || this.#state === 'departed'
+    if (!isHeld) return false
+    const { clock } = this.#lifeline ?? this.#parts
+    this.#ttl?.alarm.clear()
+    this.#ttl = { endMs, onOver, alarm: clock.alarm(() => this.#endTtl()) }
+    this.#ttl.alarm.set(endMs)
+    return true
+  }
+
+  /**
+   * Lets the key outlast a block of `ms`, as far as a lease of `leaseMs` allows that. Returns the wait for the voters;
+   * undefined if the confirmed lease is long enough, or the node has left.
+   */
+  cover(ms: Millis, leaseMs: Millis): Promise<void> | undefined {
+    const untilMs = this.#parts.clock.now() + Math.min(ms, leaseMs * FRESH_SHARE)
+    if (untilMs <= this.#safeUntilMs - this.#suspendedMs) return undefined
+    this.#leaseMs = Math.max(this.#leaseMs, leaseMs)
+    this.#lifeline?.add(this.#parts.claim, this.#leaseMs)
+    return this.#state === 'held' ? this.#renewUntil(untilMs) : undefined
+  }
+
+  /** Resolves also at a release or the end of the node, since the holder may not await its last extension. */
+  async #renewUntil(untilMs: Millis): Promise<void> {
+    this.#renewWhenDue()
+    while (this.#checkTime() && untilMs > this.#safeUntilMs - this.#suspendedMs) {
+      this.#change ??= deferred()
+      await this.#change.promise
+    }
+    if (this.#loss !== undefined) throw this.#loss
+  }
+
+  #endTtl(): void {
+    const reason = this.#ttl?.onOver()
+    this.#clearTtl()
+    this.#loss ??= reason
+    this.#stop('lost')
+    this.abort(reason)
+    this.release()
+  }
+
+  #clearTtl(): void {
+    this.#ttl?.alarm.clear()
+    this.#ttl = undefined
+  }
+
+  /** Notes that the job has finished: its key stays taken for this time. */
+  async finish(ttlMs: Millis, hasFailed: boolean): Promise<void> {
+    this.#stop('ended')
+    this.#reportEnd(ttlMs, { stage: 'done', hasFailed: hasFailed || undefined })
+    await this.#parts.run.finish(ttlMs, hasFailed)
+    this.#parts.onEnd()
+  }
+
+  /** Frees the key for another run. */
+  release(): void {
+    if (this.#state === 'ended') return
+    this.#stop('ended')
+    this.#reportEnd(this.#leaseMs)
+    this.#parts.run.release()
+    this.#parts.onEnd(this.#parts.claim.run)
+  }
+
+  /** Stops renewing. The lifeline keeps the key from here on. */
+  passTo(lifeline: Lifeline): void {
+    if (!this.#checkTime()) return
+    this.#stop('departed')
+    this.#lifeline = lifeline
+    lifeline.add(this.#parts.claim, this.#leaseMs)
+    if (this.#ttl) this.endAt(this.#ttl.endMs, this.#ttl.onOver)
+  }
+
+  /** Stops renewing, and leaves the key to expire unless the lifeline has it. */
+  abandon(): void {
+    if (this.#state !== 'departed') this.#stop('ended')
+    this.#parts.onEnd()
+  }
+
+  #reportEnd(forMs: Millis, changes?: Partial<Claim>): void {
+    const { claim, clock } = this.#parts
+    this.#lifeline?.end({ ...claim, ...changes, untilMs: clock.now() + forMs })
+  }
+
+  async renew(): Promise<void> {
+    const { run, clock } = this.#parts
+    if (!this.#checkTime()) return
+    const [startMs, leaseMs, wallOffsetMs] = [clock.now(), this.#leaseMs, clock.wallOffset()]
+    const isEnough = await run.renew(leaseMs, (rival) => this.#meet(rival))
+    if (!this.#checkTime()) return
+    this.#hasFailed = !isEnough
+    if (isEnough) this.#extend(startMs, leaseMs, wallOffsetMs)
+    else this.#renewal.set(clock.now() + this.#confirmedMs * RETRY_SHARE)
+  }
+
+  #renewWhenDue(): void {
+    const { clock } = this.#parts
+    const leaseMs = this.#confirmedMs
+    this.#renewal.set(clock.now() + leaseMs * RENEW_SHARE)
+    void this.renew()
+    if (this.#isDue || this.#state !== 'held') return
+    this.#isDue = true
+    if (clock.now() >= this.#safeUntilMs) this.#safeUntilMs = clock.now() + leaseMs * RENEW_SHARE
+    this.#expiry.set(this.#safeUntilMs)
+  }
+
+  #meet(rival: Claim): void {
+    if (!mustYield(this.#parts.claim, rival)) return
+    this.#lose(
+      `${rival.holder} has taken the key too; a quorum above half of all members prevents that`,
+    )
+  }
+
+  /** Counts from the time of the request, since each voter counts from a later moment. */
+  #extend(askedMs: Millis, leaseMs: Millis, wallOffsetMs: Millis): void {
+    const safeUntilMs = askedMs + leaseMs * (1 - MARGIN_SHARE)
+    if (safeUntilMs <= this.#safeUntilMs) return
+    this.#safeUntilMs = safeUntilMs
+    this.#wallOffsetMs = wallOffsetMs
+    this.#renewal.set(askedMs + leaseMs * RENEW_SHARE)
+    this.#confirmedMs = leaseMs
+    this.#isDue = false
+    this.#expiry.clear()
+    this.#noteChange()
+  }
+
+  #noteChange(): void {
+    this.#change?.resolve()
+    this.#change = undefined
+  }
+
+  /** The monotonic clock may stop while a machine is suspended; the wall clock shows that time. */
+  get #suspendedMs(): Millis {
+    return Math.max(0, this.#parts.clock.wallOffset() - this.#wallOffsetMs)
+  }
+
+  /** Aborts the signal if the time is over. Returns whether the key is still held. */
+  #checkTime(): boolean {
+    const { clock, endsInBlock } = this.#parts
+    if (this.#ttl && clock.now() >= this.#ttl.endMs) this.#endTtl()
+    const expires = endsInBlock || (this.#isDue && this.#hasFailed)
+    if (expires && clock.now() + this.#suspendedMs >= this.#safeUntilMs) this.#expire()
+    return this.#state === 'held'
+  }
+
+  #expire(): void {
+    this.#lose(
+      `too few members renewed the lease of ${this.#confirmedMs} ms in time; check the network, or raise leaseMs to twice the longest block of this process`,
+    )
+  }
+
+  #lose(why: string): void {
+    if (this.#state !== 'held') return
+    const early = this.#ttl ? 'it was lost before its ttlMs was over, because ' : ''
+    const text = `${titleOf(this.#parts.run.call)}: ${early}${why}`
+    const reason = new HearsayError('HEARSAY_TIMEOUT', text, { reason: 'lost' })
+    this.#loss = reason
+    this.#stop('lost')
+    this.#parts.onLost(reason)
+    this.abort(reason)
+  }
+
+  #stop(state: 'lost' | 'departed' | 'ended'): void {
+    this.#state = state
+    this.#renewal.clear()
+    this.#expiry.clear()
+    this.#noteChange()
+    if (state === 'ended') this.#clearTtl()
+    if (state === 'departed') return
+    const { onOver } = this
+    this.onOver = undefined
+    onOver?.(this.#loss)
+  }
+}
+
+/** Calls `check` whenever the signal is read. After a pause, a job may continue before any timer has run. */
+function checkedSignal(signal: AbortSignal, check: () => void): AbortSignal {
+  for (const name of ['aborted', 'reason', 'throwIfAborted']) {
+    const get = () => {
+      check()
+      return Reflect.get(AbortSignal.prototype, name, signal)
+    }
+    Object.defineProperty(signal, name, { get })
+  }
+  return signal
+}

@@ -1,0 +1,381 @@
+// Takes keys for `once`, `claim`, `singleton` and `lock`, at once or after waiting in line. Keeps the
+// leases of this node until their jobs or the node have ended.
+//
+// A call waits for the join and makes an attempt (attempt.ts). It then holds a lease (lease.ts), gives
+// up, or waits in line. Invariant: a call gets a key only before its claim has expired. The process
+// may pause after the vote, and another node may have the key by then. So the call reads the clock
+// again after its last wait.
+
+import { HearsayError, type Millis, Random } from '../../../../core/index.ts'
+import type { Limits } from '../../../base/async/limited-wait.ts'
+import { nextIteration, remaining } from '../../../base/async/waiting.ts'
+import { type Budget, COST_BYTES } from '../../../base/budget.ts'
+import { throwIfAborted } from '../../../base/signals.ts'
+import { warnOnce } from '../../../base/warning-limit.ts'
+import { type NodeLimits, tableBudget, whyFull } from '../../../network/links/limits.ts'
+import type { Faults } from '../../../reports/faults/faults.ts'
+import type { TableHost } from '../../hand-over/table.ts'
+import type { Tables } from '../../hand-over/tables.ts'
+import { type Claim, isFinished, LEASE_MS } from '../protocol/claims.ts'
+import { VoterClient } from '../protocol/voter-client.ts'
+import type { Lifeline } from '../trustees/lifeline.ts'
+import { Voter } from '../voter/voter.ts'
+import { Attempt, type AttemptOptions, type AttemptParts } from './attempt.ts'
+import { type Call, titleOf } from './call.ts'
+import { CallWait } from './call-wait.ts'
+import { HeldLeases, type LeaveLimits, leaving } from './held-leases.ts'
+import { Lease } from './lease.ts'
+import {
+  AWAITED,
+  delayOf,
+  errorOf,
+  type Miss,
+  timedOut,
+  UNANSWERED,
+  withReason,
+  withTitle,
+} from './misses.ts'
+import { Pauses } from './pauses.ts'
+import { Run, type RunParts } from './run.ts'
+import { Settling } from './settling.ts'
+import { Stalls } from './stalls.ts'
+import { VoteQueue } from './vote-queue.ts'
+
+/** How long `once` and `claim` wait by default until this node has joined. */
+export const JOIN_MS = 10_000
+/** Locks rely on a check of the join for this time, since it costs an iteration of the event loop. */
+const READY_MS = 100
+/** How long a vote may stay undecided by default. */
+const DECIDE_MS = 60_000
+/** Unless its call ends, a vote gets at least this time, in which silent members usually answer or fail. */
+const DECIDE_MS_MIN = 15_000
+const WAITING_CALLS_MAX = 100_000
+
+interface LeasesParts {
+  readonly faults: Faults
+  readonly limits: NodeLimits
+  /** Whether a running cluster may be searching for this node. */
+  readonly mayBeSought: () => boolean
+  /** Starts the calls of `ownersChanged`. */
+  readonly followOwners: () => void
+}
+
+export class Leases implements AttemptParts, RunParts {
+  /** Counts the calls of this node, until they give up or release their key. */
+  readonly budget: Budget
+  /** The waits of jobs. Those of locks end later, since work that has begun may need a lock. */
+  readonly pauses: Pauses
+  readonly settling: Settling
+  readonly stalls: Stalls
+  readonly voter: Voter
+  readonly client: VoterClient
+  readonly host: TableHost
+  readonly faults: Faults
+  readonly random: Random
+  readonly #lockPauses: Pauses
+  readonly held: HeldLeases
+  lostCount = 0
+  readonly #followOwners: () => void
+  #waitingCalls = 0
+  #readyUntilMs = 0
+  readonly #votes: VoteQueue
+
+  constructor(tables: Tables, { faults, followOwners, limits, mayBeSought }: LeasesParts) {
+    const { host } = tables
+    this.host = host
+    this.faults = faults
+    this.#followOwners = followOwners
+    this.random = new Random(host.clock.seed())
+    this.budget = tableBudget(limits)
+    this.pauses = new Pauses(host.clock)
+    this.#votes = new VoteQueue(this.budget, this.pauses)
+    this.settling = new Settling({ host, mayBeSought })
+    this.voter = new Voter(tables, tableBudget(limits), this.settling)
+    this.client = new VoterClient(host, this.voter.batches)
+    this.stalls = new Stalls(host)
+    this.#lockPauses = new Pauses(host.clock)
+    this.held = new HeldLeases(host.clock, this.budget)
+  }
+
+  pausesOf({ kind }: Call): Pauses {
+    return kind === 'lock' ? this.#lockPauses : this.pauses
+  }
+
+  // ---- taking keys ------------------------------------------------------------------------
+
+  /** Takes a key for a fixed time. False if another run has it. */
+  claim(call: Call, ttlMs: Millis): Promise<boolean> {
+    return this.#vote(call, ttlMs, (wait) => this.#claim(wait, ttlMs))
+  }
+
+  async #vote<T>(call: Call, ttlMs: Millis, vote: (wait: CallWait) => Promise<T>): Promise<T> {
+    this.#checkBudget(call)
+    const wait = new CallWait(this.host.clock, call)
+    try {
+      return await this.#votes.run(wait, decideMs(call, ttlMs), this.awaitJoin(wait), () =>
+        vote(wait),
+      )
+    } catch (error) {
+      throw withTitle(error, call)
+    }
+  }
+
+  async #claim(wait: CallWait, ttlMs: Millis): Promise<boolean> {
+    const { clock } = this.host
+    const { call } = wait
+    const run = new Run(this, call)
+    const withinMs = decideMs(call, ttlMs)
+    const options = { stage: 'done', claimMs: ttlMs, withinMs, line: 'none' } as const
+    const outcome = await new Attempt(this, run, options).decide(wait)
+    this.stalls.note(call, outcome)
+    if (outcome.kind === 'lost') return false
+    if (outcome.kind !== 'won') throw errorOf(call, outcome)
+    void run.finish(outcome.claim.untilMs - clock.now())
+    // The report must leave the process before the caller can block it.
+    await nextIteration(clock)
+    // If this process was paused in between, another node may have the key now.
+    if (clock.now() < outcome.claim.untilMs) return true
+    const text = `${titleOf(call)}: its ttlMs of ${ttlMs} was over before the members had answered; use a longer one`
+    throw new HearsayError('HEARSAY_TIMEOUT', text)
+  }
+
+  /** Resolves with the lease, or with the run that has begun instead. */
+  async acquire(call: Call, ttlMs: Millis): Promise<Lease | Claim> {
+    const attempt = (wait: CallWait) => this.#attempt(wait, 'none', decideMs(call, ttlMs))
+    const taken = await this.#vote(call, ttlMs, attempt)
+    if (taken instanceof Lease) return taken
+    if (taken.kind === 'lost') return taken.claim
+    throw errorOf(call, taken)
+  }
+
+  /** Waits for the lease, or until another run has finished. */
+  async awaitEnd(call: Call, wait = new CallWait(this.host.clock, call)): Promise<Lease | Claim> {
+    if (call.kind === 'once') this.checkRoom(call)
+    this.#waitingCalls++
+    this.budget.add(COST_BYTES.keyCall)
+    try {
+      return await this.#waitInLine(wait)
+    } catch (error) {
+      throw withTitle(error, call)
+    } finally {
+      this.budget.remove(COST_BYTES.keyCall)
+      this.#waitingCalls--
+    }
+  }
+
+  /** Throws if too many calls wait. `queuedCalls` are those that wait outside this class. */
+  checkRoom(call: Call, queuedCalls = 0): void {
+    const calls = this.#waitingCalls + queuedCalls
+    if (calls >= WAITING_CALLS_MAX) throw this.#tooMany(call, `${calls} calls wait for keys`, true)
+    this.#checkBudget(call)
+  }
+
+  #checkBudget(call: Call): void {
+    const { entries, isFull } = this.budget
+    if (isFull) throw this.#tooMany(call, `${entries} calls hold keys or wait for them`, false)
+  }
+
+  #tooMany(call: Call, calls: string, isAtLimit: boolean): HearsayError {
+    this.faults.count('queue', 'calls for locks and jobs')
+    const text = `${titleOf(call)}: ${calls}, ${whyFull(isAtLimit)}; await earlier ones before you call again`
+    return new HearsayError('HEARSAY_QUEUE_FULL', text)
+  }
+
+  async #waitInLine(wait: CallWait): Promise<Lease | Claim> {
+    const { call } = wait
+    await this.awaitJoin(wait)
+    let delay = this.#waitsBeforeAsking(call) ? AWAITED : undefined
+    for (let turns = 0; ; ) {
+      if (delay !== undefined) {
+        // A try takes no place, which would keep the next try from a free lock.
+        if (call.isTry) throw timedOut(call, delay)
+        wait.noteDelay(delay)
+        if (delay.reason === 'busy' && !this.#isCrowded(call))
+          this.client.awaitKey(call.key, {
+            lostTurns: turns++,
+            ownTurnMs: this.voter.lines.ownTurnMs,
+            hasBacklog: wait.hasBacklog,
+            isFailing: wait.isFailing(this.voter.lines.ownTurnMs),
+          })
+        await this.#awaitTurn(wait)
+      }
+      const taken = await this.#attempt(wait, delay ? 'turn' : 'arriving', DECIDE_MS_MIN)
+      if (taken instanceof Lease) return taken
+      if (taken.kind === 'lost' && isFinished(taken.claim)) return taken.claim
+      // The next turn may come at once, before the timer of its wait.
+      const { timeoutMs, wholeMs } = wait.rest()
+      if (delay !== undefined && timeoutMs === 0) throw timedOut(call, delayOf(taken), wholeMs)
+      delay = delayOf(taken)
+    }
+  }
+
+  /** Waits for the lease of a lock or singleton. Their keys are released after each run, so a finished one is an error. */
+  async awaitLease(call: Call, wait?: CallWait): Promise<Lease> {
+    const taken = await this.awaitEnd(call, wait)
+    if (taken instanceof Lease) return taken
+    const text = `${titleOf(call)}: ${taken.holder} has used the key '${call.key}' for a job; rename that job`
+    throw new HearsayError('HEARSAY_CONFIG', text)
+  }
+
+  /** All members of a large cluster may offer a singleton. They must not all connect to its first voter. */
+  #isCrowded({ kind }: Call): boolean {
+    return kind === 'singleton' && !this.host.roster.isFew
+  }
+
+  #waitsBeforeAsking(call: Call): boolean {
+    if (call.kind !== 'lock') return this.#isCrowded(call)
+    return !call.isTry && this.voter.lines.isAwaited(call.key)
+  }
+
+  #awaitTurn(wait: CallWait): Promise<void> {
+    const { call } = wait
+    return wait.until(
+      this.pausesOf(call).ending(({ resolve }) => this.voter.lines.enter(call.key, resolve)),
+    )
+  }
+
+  async awaitJoin(wait: CallWait): Promise<void> {
+    wait.rest = await this.joined(wait.call, wait.rest)
+  }
+
+  /**
+   * Waits until this node has joined and may ask for keys. Returns a function that gives the rest of the
+   * call's limits. Only the join counts against them, since no caller can shorten the wait after it.
+   */
+  async joined(call: Call, earlier?: () => Limits): Promise<() => Limits> {
+    const { clock, ready, roster } = this.host
+    const { kind, signal } = call
+    const pauses = this.pausesOf(call)
+    let rest = earlier ?? remaining(clock, call)
+    throwIfAborted(signal)
+    pauses.throwIfEnded()
+    if (kind === 'lock' && clock.now() < this.#readyUntilMs) return rest
+    const isDefault = call.timeoutMs === undefined || (kind === 'lock' && call.timeoutMs === 0)
+    try {
+      await ready(isDefault && kind !== 'singleton' ? { signal, timeoutMs: JOIN_MS } : rest())
+    } catch (error) {
+      throw withReason(error, call, UNANSWERED)
+    }
+    const settling = this.settling.wait(call, pauses)
+    if (settling !== undefined) {
+      const limits = rest()
+      await settling
+      rest = remaining(clock, limits)
+    }
+    pauses.throwIfEnded()
+    if (!this.settling.isStarting && Number.isFinite(roster.metMs))
+      this.#readyUntilMs = clock.now() + READY_MS
+    if (roster.earlierReleases.size > 0) this.#reportEarlierRelease()
+    return rest
+  }
+
+  #reportEarlierRelease(): void {
+    const [member] = this.host.roster.earlierReleases
+    warnOnce(
+      this.host.logger,
+      { member },
+      'this member runs an earlier release, so a job that threw may count as finished, and only a quorum keeps the key of a silent holder; update it',
+    )
+  }
+
+  async #attempt(
+    wait: CallWait,
+    line: AttemptOptions['line'],
+    withinMs: Millis,
+  ): Promise<Lease | Miss> {
+    const { call } = wait
+    const { leaseMs = LEASE_MS } = call
+    const pauses = this.pausesOf(call)
+    const run = new Run(this, call)
+    const options = { stage: 'running', claimMs: leaseMs, withinMs, line } as const
+    const startMs = this.host.clock.now()
+    const outcome = await new Attempt(this, run, options).decide(wait)
+    if (line !== 'none') this.voter.lines.noteVote(this.host.clock.now() - startMs)
+    this.stalls.note(call, outcome)
+    if (outcome.kind !== 'won') return outcome
+    const lease = this.#hold(call, run, outcome.claim)
+    const mayBegin = () => lease.loss === undefined && this.host.clock.now() < outcome.claim.untilMs
+    if (mayBegin() && pauses.ended === undefined) {
+      // No call gives up because of a lock, so its voters need not know that it begins.
+      if (call.kind === 'lock') return lease
+      // Rivals give up at this report, so the job has begun, and the call's limits no longer apply.
+      void lease.renew()
+      // The report must leave the process before the job can block it.
+      await nextIteration(this.host.clock)
+      if (mayBegin()) return lease
+    }
+    lease.release()
+    pauses.throwIfEnded()
+    return { kind: 'undecided' }
+  }
+
+  #hold(call: Call, run: Run, claim: Claim): Lease {
+    const { kind, leaseMs = LEASE_MS } = call
+    const { clock, logger, roster } = this.host
+    const lease: Lease = new Lease({
+      run,
+      clock,
+      leaseMs,
+      claim,
+      onLost: ({ message }) => {
+        this.lostCount++
+        this.faults.count('lease', titleOf(call))
+        logger.warn({ why: message }, 'a job has lost its lease, and its signal aborts')
+      },
+      endsInBlock: claim.hasQuorum || kind === 'lock',
+      onEnd: (releasedRun) => this.held.delete(lease, releasedRun),
+    })
+    this.held.add(lease, call)
+    roster.announceBootId()
+    this.#followOwners()
+    return lease
+  }
+
+  // ---- following the node -----------------------------------------------------------------
+
+  memberChanged(name: string, hasRestarted: boolean): void {
+    this.voter.memberChanged(name, hasRestarted)
+  }
+
+  /** Renews all leases at their new voters, which may know of a second run. */
+  ownersChanged(): void {
+    for (const lease of this.held) void lease.renew()
+  }
+
+  /** The number of jobs that have not ended. */
+  get size(): number {
+    return this.held.size
+  }
+
+  // ---- the states of leave(), in their order (leaving.ts) -----------------------------------
+
+  /** 1. Ends all calls but those of locks, and asks running jobs to stop. */
+  enterFinishing(limits: LeaveLimits): void {
+    this.pauses.end(leaving())
+    this.held.leave(limits)
+  }
+
+  /** 2. Ends the calls of locks. */
+  enterDraining(): void {
+    this.#lockPauses.end(leaving())
+  }
+
+  /** 3. Passes the leases of runs that go on to the lifeline. */
+  enterAnnouncing(lifeline: Lifeline): void {
+    for (const lease of this.held) lease.passTo(lifeline)
+  }
+
+  /** 4. Stops all timers, also without `leave()`. Jobs may go on, so the voters keep their keys. */
+  close(error: Error): void {
+    this.pauses.end(error)
+    this.#lockPauses.end(error)
+    for (const lease of this.held) lease.abortWithNode(error)
+    this.voter.close()
+    for (const lease of this.held) lease.abandon()
+  }
+}
+
+/** A vote that outlasts `ttlMs` could win a key whose job has run meanwhile. */
+function decideMs({ timeoutMs = DECIDE_MS }: Call, ttlMs: Millis): Millis {
+  return Math.max(DECIDE_MS_MIN, Math.min(timeoutMs, ttlMs / 2))
+}

@@ -1,0 +1,84 @@
+// The errors of calls that did not get their key. `reason` tells a key that was taken from members that
+// did not decide; in both cases the job or section has not run.
+
+import { HearsayError } from '../../../../core/index.ts'
+import { isTimeout } from '../../../base/async/waiting.ts'
+import { namedError } from '../../../base/named-error.ts'
+import type { Claim } from '../protocol/claims.ts'
+import type { Shortfall } from './ballot.ts'
+import { type Call, titleOf } from './call.ts'
+
+/** The outcome of an attempt that has not won. */
+export type Miss =
+  /** `claim` is that of the rival. For a job that uses no line, the rival has begun. */
+  | { readonly kind: 'lost'; readonly claim: Claim }
+  | ({ readonly kind: 'too-few' } & Shortfall)
+  | { readonly kind: 'undecided' }
+
+/** Why a call still waits. */
+export interface DelayCause {
+  readonly reason: 'busy' | 'silent'
+  readonly text: string
+}
+
+export const AWAITED = busy('other calls waited for the key')
+export const BEHIND = busy('an earlier call of this process asked for the key')
+export const CROWDED: DelayCause = {
+  reason: 'silent',
+  text: 'earlier calls still waited for their votes; make fewer calls at once',
+}
+export const UNANSWERED: DelayCause = {
+  reason: 'silent',
+  text: 'the members have not answered; check them with `hearsay doctor`',
+}
+const UNDECIDED: DelayCause = {
+  reason: 'silent',
+  text: 'the members did not decide in time who runs it; try again, and check their load with `hearsay doctor`',
+}
+
+function busy(why: string): DelayCause {
+  return { reason: 'busy', text: `${why}; try again later, or raise timeoutMs` }
+}
+
+export function heldBy(holder: string): DelayCause {
+  return busy(`${holder || 'another member'} had the key`)
+}
+
+export function noQuorumText({ reached, needed }: Shortfall): string {
+  return `too few members answered (${reached} of ${needed}); start members that accept connections, or remove failed ones with \`hearsay remove\``
+}
+
+export function delayOf(miss: Miss): DelayCause {
+  if (miss.kind === 'too-few') return { reason: 'silent', text: noQuorumText(miss) }
+  return miss.kind === 'lost' ? heldBy(miss.claim.holder) : UNDECIDED
+}
+
+export function errorOf(call: Call, miss: Miss): HearsayError {
+  const code = miss.kind === 'too-few' ? 'HEARSAY_NO_QUORUM' : 'HEARSAY_TIMEOUT'
+  const { reason, text } = delayOf(miss)
+  return new HearsayError(code, `${titleOf(call)}: ${text}`, { reason })
+}
+
+export function noRoom(call: Call): HearsayError {
+  const text = `${titleOf(call)}: the members remember too many keys; use a shorter ttlMs`
+  return new HearsayError('HEARSAY_NO_ROOM', text)
+}
+
+/** The error of a try, or of a call whose time has ended. */
+export function timedOut(call: Call, { reason, text }: DelayCause, withinMs = 0): HearsayError {
+  const when = withinMs === 0 ? ' at once' : `, at least not within ${Math.round(withinMs)} ms`
+  const message = `${titleOf(call)}: could not begin${when}, because ${text}`
+  return new HearsayError('HEARSAY_TIMEOUT', message, { reason })
+}
+
+/** Names the call in an error of the whole node, such as its leave. The reason of the caller's signal stays as it is. */
+export function withTitle(error: unknown, call: Pick<Call, 'kind' | 'name' | 'signal'>): unknown {
+  return namedError(error, call.kind, call.name, call)
+}
+
+/** Adds the reason to the error of a time limit. The reason of the caller's signal stays as it is. */
+export function withReason(error: unknown, { signal }: Call, { reason }: DelayCause): unknown {
+  const lacksReason = error instanceof HearsayError && error.reason === undefined
+  if (!lacksReason || !isTimeout(error) || error === signal?.reason) return error
+  return new HearsayError(error.code, error.message, { reason })
+}

@@ -1,0 +1,59 @@
+// Reports the jobs that cannot run because too few members vote: in the log, and to `hearsay doctor`.
+
+import { MINUTE_MS } from '../../../../core/base/log-gate.ts'
+import type { Millis } from '../../../../core/index.ts'
+import { warnEachMinute } from '../../../base/warning-limit.ts'
+import { jobNameOf, type Stall } from '../../../reports/activity/jobs.ts'
+import { NAMES_MAX } from '../../../reports/activity/rows.ts'
+import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
+import type { TableHost } from '../../hand-over/table.ts'
+import type { Outcome } from './attempt.ts'
+import type { Shortfall } from './ballot.ts'
+import type { Call } from './call.ts'
+import { noQuorumText } from './misses.ts'
+
+/** A nightly job is still reported on the next day, unless the members have changed. */
+const KEPT_MS = 86_400_000
+
+interface StallRow {
+  readonly stall: Stall
+  readonly untilMs: Millis
+  /** The cluster as it was then. */
+  readonly living: number
+  readonly size: number
+}
+
+export class Stalls {
+  readonly #host: TableHost
+  readonly #rows = new ExpiringRows<StallRow>(NAMES_MAX)
+
+  constructor(host: TableHost) {
+    this.#host = host
+  }
+
+  note(call: Call, outcome: Outcome): void {
+    if (outcome.kind === 'too-few') this.#add(jobNameOf(call.kind, call.name), outcome)
+    else if (outcome.kind === 'won' && this.#rows.size > 0)
+      this.#rows.delete(jobNameOf(call.kind, call.name))
+  }
+
+  list(): readonly Stall[] {
+    const { clock, roster } = this.#host
+    const nowMs = clock.now()
+    const lasts = ({ living, size, stall }: StallRow) =>
+      roster.size >= size && (roster.names.size <= living || roster.names.size < stall.needed)
+    const rows = this.#rows.keys(nowMs).flatMap((name) => this.#rows.get(name, nowMs) ?? [])
+    return rows.filter(lasts).map(({ stall }) => stall)
+  }
+
+  #add(name: string, { reached, needed }: Shortfall): void {
+    const { clock, roster } = this.#host
+    const nowMs = clock.now()
+    const stall = { name, reached, needed }
+    const living = roster.names.size
+    const fields = { job: name, why: noQuorumText(stall) }
+    warnEachMinute(this.#host, fields, 'a job lacks its quorum, and does not run', name)
+    const untilMs = nowMs + (living < needed ? KEPT_MS : MINUTE_MS)
+    this.#rows.setEvicting(name, { stall, untilMs, living, size: roster.size }, nowMs)
+  }
+}

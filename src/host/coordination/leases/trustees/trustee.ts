@@ -1,0 +1,141 @@
+// Acts for processes that have left the cluster while their runs go on (lifeline.ts). Passes their
+// renewals and ends on to the present voters, and frees their keys when they exit.
+//
+// Invariant: an exit frees the same keys as a crash does, and no others. The evidence is a connection that
+// the other side has closed, and has not opened again to any member. A reset alone proves nothing: the process
+// may be blocked, or reach only its other trustee. A firewall can cause all of that, so a key with a quorum
+// still waits for its lease.
+
+import { isDepartedName } from '../../../../core/base/departed-name.ts'
+import type { Address, Config, Millis } from '../../../../core/index.ts'
+import type { Alarm } from '../../../base/clock.ts'
+import { ExpiringRows } from '../../hand-over/expiring-rows.ts'
+import type { TableHost } from '../../hand-over/table.ts'
+import { CLAIMS_MAX, type Claim } from '../protocol/claims.ts'
+import { AROUND } from '../protocol/run-news.ts'
+import type { VoterClient } from '../protocol/voter-client.ts'
+import type { Voter } from '../voter/voter.ts'
+import { CANDIDATES_MAX, readReport, TRUSTEE_REQUEST, writeAnswer } from './trustee-messages.ts'
+
+const CONNECTED_REQUEST = 'hearsay:once-connected'
+/** The time to connect again. It covers a short block and a lost SYN. */
+const RECONNECT_MS = 1900
+/** The same in probe timeouts, where a closed connection counts only as silence. */
+const SILENCE_TIMEOUTS = 8
+
+export interface TrusteeParts {
+  readonly host: TableHost
+  readonly voter: Voter
+  readonly client: VoterClient
+  readonly config: Config
+  readonly isConnected: (name: string) => boolean
+  readonly isLeaving: () => boolean
+  readonly onRecords: (records: unknown) => void
+}
+
+export class Trustee {
+  readonly #parts: TrusteeParts
+  readonly #runs = new ExpiringRows<Claim & { readonly process: string }>(CLAIMS_MAX)
+  readonly #alarmByProcess = new Map<string, Alarm>()
+
+  constructor(parts: TrusteeParts) {
+    this.#parts = parts
+    parts.host.onRequest(TRUSTEE_REQUEST, ({ from, text }) => this.#answer(from, text))
+    parts.host.onRequest(CONNECTED_REQUEST, ({ text }) => `${parts.isConnected(text)}`)
+  }
+
+  /** Whether no exit waits for its verdict. */
+  get isIdle(): boolean {
+    return this.#alarmByProcess.size === 0 || !meansExit(this.#parts.config)
+  }
+
+  connectionLost(process: string): void {
+    if (!isDepartedName(process) || this.#freedByExit(process).length === 0) return
+    const { clock } = this.#parts.host
+    const alarm: Alarm = clock.alarm(() => void this.#judge(process, alarm))
+    this.#alarmByProcess.get(process)?.clear()
+    this.#alarmByProcess.set(process, alarm)
+    alarm.set(clock.now() + reconnectMs(this.#parts.config))
+  }
+
+  close(): void {
+    for (const alarm of this.#alarmByProcess.values()) alarm.clear()
+    this.#alarmByProcess.clear()
+  }
+
+  #answer(process: string, text: string): string {
+    const { host, isLeaving, onRecords } = this.#parts
+    const { put, free, records } = readReport(text, host.clock.now())
+    for (const claim of put) this.#put(claim, process)
+    for (const claim of free) this.#free(claim)
+    onRecords(records)
+    return writeAnswer({ members: candidatesOf(host, process), isLeaving: isLeaving() })
+  }
+
+  #put(claim: Claim, process: string): void {
+    const { client, host, voter } = this.#parts
+    for (const member of this.#votersOf(claim))
+      client.ask(member, claim, { hasWon: true }).catch(() => {})
+    if (claim.stage !== 'done') this.#runs.set(claim.run, { process, ...claim }, host.clock.now())
+    else {
+      this.#runs.delete(claim.run)
+      voter.spread(claim)
+    }
+  }
+
+  #free(claim: Claim): void {
+    this.#runs.delete(claim.run)
+    for (const member of this.#votersOf(claim)) this.#parts.client.release(member, claim)
+  }
+
+  async #judge(process: string, alarm: Alarm): Promise<void> {
+    const { isConnected } = this.#parts
+    const isAlive = isConnected(process) || (await this.#isConnectedElsewhere(process))
+    if (this.#alarmByProcess.get(process) !== alarm) return
+    this.#alarmByProcess.delete(process)
+    if (isConnected(process)) return
+    if (isAlive) this.connectionLost(process)
+    else for (const claim of this.#freedByExit(process)) this.#free(claim)
+  }
+
+  async #isConnectedElsewhere(process: string): Promise<boolean> {
+    const { config, host } = this.#parts
+    const waiting = { timeoutMs: config.probeTimeoutMs }
+    const answers = await Promise.allSettled(
+      [...candidatesOf(host, process).keys()].map((member) =>
+        host.request(member, CONNECTED_REQUEST, process, waiting),
+      ),
+    )
+    return answers.some((one) => one.status === 'fulfilled' && one.value.text === 'true')
+  }
+
+  #freedByExit(process: string): readonly Claim[] {
+    const { config, host } = this.#parts
+    const nowMs = host.clock.now()
+    return this.#runs.keys(nowMs).flatMap((run) => {
+      const claim = this.#runs.get(run, nowMs)
+      if (claim?.process !== process || claim.hasQuorum) return []
+      return meansExit(config) || !claim.isFirm ? claim : []
+    })
+  }
+
+  #votersOf({ hasQuorum, key }: Claim): Iterable<string> {
+    const { roster } = this.#parts.host
+    return hasQuorum ? roster.names : roster.nearest(key, AROUND)
+  }
+}
+
+/** The members that can be trustees of a process. Each process begins with others. */
+export function candidatesOf({ roster }: TableHost, process: string): Map<string, Address> {
+  const views = roster.nearest(process, CANDIDATES_MAX).flatMap((name) => roster.view(name) ?? [])
+  return new Map(views.map(({ name, address }) => [name, address]))
+}
+
+/** Without crash detection, or behind the proxies of `tcpOnly`, a closed connection counts only as silence. */
+function meansExit({ fastCrashDetection, tcpOnly }: Config): boolean {
+  return fastCrashDetection && !tcpOnly
+}
+
+function reconnectMs(config: Config): Millis {
+  return Math.max(RECONNECT_MS, meansExit(config) ? 0 : config.probeTimeoutMs * SILENCE_TIMEOUTS)
+}

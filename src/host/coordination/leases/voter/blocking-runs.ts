@@ -1,0 +1,61 @@
+// Asks about runs that keep other calls from a key. A voter misses the end of a run if it was paused or cut
+// off at that moment. The key would then stay taken there, and so for all, until the lease ends.
+//
+// Invariant: only news from the holder frees a key. A run is checked when news of it is overdue, so a run
+// that renews a lease of up to 30 s costs no message.
+
+import type { Millis } from '../../../../core/index.ts'
+import type { Alarm, Clock } from '../../../base/clock.ts'
+import { type Claim, DEPARTED, hasBegun, isFinished, LEASE_MS } from '../protocol/claims.ts'
+
+/** A run that has not reported its begin is checked after this time. Locks report only with their first renewal. */
+const CHECK_MS = 500
+
+export interface BlockingRunsParts {
+  readonly clock: Clock
+  /** Returns the same object until this voter has news of the key. */
+  readonly claimOf: (key: string) => Claim | undefined
+  /** Resolves with whether the holder has answered. It then reports the end of the run to this voter. */
+  readonly verify: (claim: Claim) => Promise<boolean>
+}
+
+export class BlockingRuns {
+  readonly #parts: BlockingRunsParts
+  readonly #checkByKey = new Map<string, { readonly claim: Claim; readonly alarm: Alarm }>()
+  #isClosed = false
+
+  constructor(parts: BlockingRunsParts) {
+    this.#parts = parts
+  }
+
+  /** Notes that a call waits for this run, or was refused because of it. */
+  add(claim: Claim): void {
+    const { clock } = this.#parts
+    const before = this.#checkByKey.get(claim.key)
+    if (this.#isClosed || before?.claim === claim || isFinished(claim)) return
+    const alarm = before?.alarm ?? clock.alarm(() => void this.#check(claim.key))
+    this.#checkByKey.set(claim.key, { claim, alarm })
+    alarm.set(clock.now() + overdueMs(claim, clock.now()))
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const { alarm } of this.#checkByKey.values()) alarm.clear()
+    this.#checkByKey.clear()
+  }
+
+  async #check(key: string): Promise<void> {
+    const { claimOf, verify } = this.#parts
+    const claim = this.#checkByKey.get(key)?.claim
+    this.#checkByKey.delete(key)
+    if (claim === undefined || claimOf(key) !== claim) return
+    if (!(await verify(claim)) && claimOf(key) === claim) this.add(claim)
+  }
+}
+
+/** A run renews its lease after a third of it. A departed holder does not know who has its key. */
+function overdueMs(claim: Claim, nowMs: Millis): Millis {
+  return hasBegun(claim) && claim.address !== DEPARTED
+    ? Math.max(CHECK_MS, Math.min(LEASE_MS, claim.untilMs - nowMs) / 2)
+    : CHECK_MS
+}

@@ -1,0 +1,62 @@
+// The scheduled jobs of this process that look for open runs. It refers to them weakly, so a job that the
+// application has dropped is freed. New jobs are kept for a while: a scheduler drops a job whose only date
+// has passed, and its run may still need a repeat.
+
+import { BoundedMap } from '../../../core/base/bounded-map.ts'
+import type { Millis } from '../../../core/index.ts'
+import { JOBS_MAX, type PlannedRun } from './run-notes.ts'
+
+export interface Follower {
+  /** Its copy of the package shares its state with other copies, as all from 0.9.0 on do. */
+  readonly sharesState?: boolean
+  /** Receives each open run of its job, again and again. */
+  found(run: PlannedRun): void
+}
+
+const NEW_MS = 10_000
+const NEW_MAX = 256
+/** A further follower of one job replaces the newest. */
+const PER_JOB_MAX = 16
+
+export class Followers {
+  readonly #refsByJob = new BoundedMap<string, readonly WeakRef<Follower>[]>(JOBS_MAX)
+  readonly #newByJob = new BoundedMap<string, { follower: Follower; sinceMs: Millis }>(NEW_MAX)
+  readonly #freed = new FinalizationRegistry<string>((job) => {
+    if (this.of(job) === undefined) this.#refsByJob.delete(job)
+  })
+
+  /** Returns whether the job had no follower. */
+  add(job: string, follower: Follower, nowMs: Millis): boolean {
+    const earlier = this.#livingOf(job).slice(0, PER_JOB_MAX - 1)
+    this.#refsByJob.setNewest(job, [...earlier, new WeakRef(follower)])
+    this.#newByJob.setNewest(job, { follower, sinceMs: nowMs })
+    this.#freed.register(follower, job)
+    return earlier.length === 0
+  }
+
+  /** Whether the job has a follower of another copy of the package, and one of the two shares no state. */
+  conflictsWith(job: string, follower: Follower): boolean {
+    const other = this.of(job)
+    if (other === undefined || other.constructor === follower.constructor) return false
+    return !other.sharesState || !follower.sharesState
+  }
+
+  /** The newest follower that the application has not dropped. */
+  of(job: string): Follower | undefined {
+    return this.#livingOf(job).at(-1)?.deref()
+  }
+
+  jobs(): readonly string[] {
+    return [...this.#refsByJob.keys()]
+  }
+
+  /** Stops keeping new followers alive, once they have received the runs that were open at this time. */
+  weakenNew(atMs: Millis): void {
+    for (const [job, { sinceMs }] of this.#newByJob)
+      if (atMs >= sinceMs + NEW_MS) this.#newByJob.delete(job)
+  }
+
+  #livingOf(job: string): readonly WeakRef<Follower>[] {
+    return this.#refsByJob.get(job)?.filter((ref) => ref.deref() !== undefined) ?? []
+  }
+}

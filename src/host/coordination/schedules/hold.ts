@@ -1,0 +1,134 @@
+// Keeps the note of one run open, by renewing it while this member runs it or waits for it. The holder of the run's
+// key also counts starts and leaves in the note, and adds the start, skip or loss of the run to the job's history.
+// `hearsay/once` of other copies of the package calls these methods too, so they keep their names.
+
+import type { Millis } from '../../../core/index.ts'
+import { Deadlines, type Expiring } from '../../base/async/deadlines.ts'
+import type { Clock } from '../../base/clock.ts'
+import type { Histories } from './histories.ts'
+import type { EndRun } from './own-runs.ts'
+import {
+  joined,
+  NOTE_MS,
+  type Note,
+  type PlannedRun,
+  RENEW_MS,
+  type RunCounts,
+} from './run-notes.ts'
+
+/** `runs`: the run begins here. `waits`: this node saw it begin elsewhere. `found`: it has only the note. */
+export type Role = 'runs' | 'waits' | 'found'
+
+export interface HoldParts {
+  readonly clock: Clock
+  readonly selfName: string
+  readonly histories: Histories
+  /** The holds that have not ended. */
+  readonly holds: Set<Hold>
+  readonly isLeaving: () => boolean
+  readonly write: (note: Note) => void
+  /** Resolves when most replicas have the note, with their notes of the same run. */
+  readonly exchange: (note: Note) => Promise<readonly Note[]>
+}
+
+const OPEN = { starts: 0, leaves: 0, isOver: false, isLost: false, untilMs: 0 }
+
+export class Hold implements Expiring {
+  heapIndex = 0
+  readonly #parts: HoldParts
+  readonly #deadlines: Deadlines
+  #note: Note
+  #renewedMs: Millis
+  #isRunning = false
+  /** A waiting member reports the end only if it has written the note. Most runs end before that, which saves its messages. */
+  #reportsEnd: boolean
+
+  constructor(parts: HoldParts, run: PlannedRun, role: Role) {
+    const { job, plannedMs, noOverlap, dueMs, runner: other } = run
+    // The note names a runner so that its loss can be recorded. One that records no runs could never correct that.
+    const isRecorded = other !== undefined && parts.histories.recordsRuns(other)
+    const runner = role === 'runs' ? parts.selfName : isRecorded ? other : undefined
+    this.#parts = parts
+    this.#note = { job, plannedMs, noOverlap, dueMs, runner, ...OPEN }
+    this.#reportsEnd = role !== 'waits'
+    this.#renewedMs = parts.clock.now()
+    this.#deadlines = Deadlines.of(parts.clock)
+    this.#deadlines.add(this)
+    parts.holds.add(this)
+    if (role === 'runs') this.#write({})
+  }
+
+  /** When the note needs its next renewal. */
+  get deadlineMs(): Millis {
+    return this.#renewedMs + RENEW_MS
+  }
+
+  /** False if this process was paused for so long that the members may have forgotten the end of the run. */
+  isCurrent(): boolean {
+    return this.#parts.clock.now() < this.#renewedMs + NOTE_MS
+  }
+
+  /** Asks the replicas what has happened to the run. */
+  async history(): Promise<RunCounts> {
+    const notes = await this.#parts.exchange(this.#renewed())
+    this.#note = notes.reduce(joined, this.#note)
+    return this.#note
+  }
+
+  /** Resolves when most replicas have counted a start here. The job may end this process with its first statement. */
+  async countStart(): Promise<void> {
+    const { histories, selfName } = this.#parts
+    if (this.#note.starts > 0) histories.recordLoss(this.#note)
+    this.#isRunning = true
+    this.#write({ starts: this.#note.starts + 1, runner: selfName })
+    if (this.#parts.isLeaving()) this.leave()
+    await this.history()
+  }
+
+  /** This node begins to leave, so the end of its process will be no crash. */
+  leave(): void {
+    if (this.#isRunning) this.#write({ leaves: this.#note.leaves + 1 })
+    this.#isRunning = false
+  }
+
+  /** Adds a start on this member to the history of the job. */
+  record(): EndRun {
+    const { job, plannedMs, starts } = this.#note
+    return this.#parts.histories.ownRuns.begin(job, plannedMs, starts)
+  }
+
+  /** Adds to the history that `noOverlap` has skipped this run. */
+  markSkipped(): void {
+    this.#parts.histories.recordSkip(this.#note)
+  }
+
+  markLost(): void {
+    this.#parts.histories.recordLoss(this.#note)
+    this.#write({ isOver: true, isLost: true })
+  }
+
+  /** With `isOver`, the run needs no further attention from any member. */
+  end(isOver: boolean): void {
+    this.#deadlines.remove(this)
+    if (isOver && this.#reportsEnd) this.#write({ isOver })
+    this.#parts.holds.delete(this)
+  }
+
+  /** Renews the note. */
+  expire(): void {
+    if (!this.#parts.holds.has(this) || !this.isCurrent()) return
+    this.#renewedMs = this.#parts.clock.now()
+    this.#deadlines.add(this)
+    this.#write({})
+  }
+
+  #write(change: Partial<Note>): void {
+    this.#note = { ...this.#note, ...change }
+    if (this.#parts.holds.has(this)) this.#parts.write(this.#renewed())
+  }
+
+  #renewed(): Note {
+    this.#reportsEnd = true
+    return { ...this.#note, untilMs: this.#parts.clock.now() + NOTE_MS }
+  }
+}

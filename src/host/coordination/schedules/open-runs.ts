@@ -1,0 +1,225 @@
+// Remembers which runs of scheduled jobs have begun and not ended, for members that did not see them begin.
+// A run has a note in the row of its job (schedule-table.ts). A member that schedules the job asks the owners
+// for the open notes: at once, and then at growing intervals. Other copies of the package call this class too.
+//
+// A note is only a hint to wait for the key of the run; that key decides whether the run is repeated.
+// Invariant: a note expires before the key of a finished run does. Only members that run the job or wait
+// for its key renew the note. So a note whose end was lost cannot repeat a finished run.
+
+import { backOffMs } from '../../../core/base/back-off.ts'
+import type { Millis } from '../../../core/index.ts'
+import type { Node } from '../../api/node-api.ts'
+import { ENDED } from '../../base/async/on-abort.ts'
+import { pause } from '../../base/async/waiting.ts'
+import { type Budget, COST_BYTES } from '../../base/budget.ts'
+import { partOf } from '../../base/copies.ts'
+import { Deadline } from '../../base/deadline.ts'
+import type { MemberChange, Part } from '../../base/part.ts'
+import { warnOnce } from '../../base/warning-limit.ts'
+import type { TableHost } from '../hand-over/table.ts'
+import type { Tables } from '../hand-over/tables.ts'
+import { ASK_MS } from '../hand-over/times.ts'
+import { type Follower, Followers } from './followers.ts'
+import { Histories } from './histories.ts'
+import { Hold, type HoldParts, type Role } from './hold.ts'
+import { notesOfRun } from './mixed-releases.ts'
+import { type Note, type PlannedRun, REPLICAS, readNotes, writeNotes } from './run-notes.ts'
+import { ScheduleTable } from './schedule-table.ts'
+
+/** The property of a node with its open runs. A bundler may give an adapter another copy of this file. */
+export const OPEN_RUNS: unique symbol = Symbol.for('hearsay.open-runs')
+
+/** With a note, it asks an owner to merge that note and return the result. With no text, it asks for all open notes. */
+const REQUEST = 'hearsay:schedule-runs'
+/** The pause between two questions doubles between these times. */
+const PAUSE_MS_MIN = 100
+const PAUSE_MS_MAX = 60_000
+const UNSHARED =
+  'two copies of hearsay have this scheduled job, and one is older than 0.9.0, so the job never runs if one wraps the other; update each copy that npm ls hearsay lists'
+const ABANDONED =
+  'a scheduled run is unfinished, and no member stays to repeat or report it; run it by hand, unless it still ends in a stopping process'
+
+export class OpenRuns implements Part {
+  readonly table: ScheduleTable
+  readonly histories: Histories
+  readonly #host: TableHost
+  readonly #budget: Budget
+  readonly #holdParts: HoldParts
+  readonly #followers = new Followers()
+  readonly #holds = new Set<Hold>()
+  readonly #stopped = new AbortController()
+  readonly #nextQuestion: Deadline
+  #questions = 0
+  #isAsking = false
+
+  /** `calls` is the budget that refuses further calls of `once`. */
+  constructor(tables: Tables, calls: Budget) {
+    const { clock, onRequest, selfName } = tables.host
+    this.#host = tables.host
+    this.#budget = calls.part()
+    this.#nextQuestion = new Deadline(clock, () => void this.#askOwners())
+    const onLeave = () => {
+      for (const hold of this.#holds) hold.leave()
+    }
+    this.table = new ScheduleTable(tables, onLeave)
+    this.histories = new Histories(tables.host, this.table)
+    this.#holdParts = {
+      clock,
+      selfName,
+      histories: this.histories,
+      holds: this.#holds,
+      isLeaving: () => this.table.handOver.isLeaving,
+      write: (note) => this.table.writeNote(note),
+      exchange: (note) => this.#exchange(note),
+    }
+    onRequest(REQUEST, async ({ text }) => {
+      const [note] = text === '' ? [] : readNotes(JSON.parse(text), clock.now())
+      return writeNotes(await (note ? this.#mergeHere(note) : this.#openHere()), clock.now())
+    })
+  }
+
+  /** The time on the steady clock of this node. */
+  now(): Millis {
+    return this.#host.clock.now()
+  }
+
+  /** Resolves after this time, or when the node stops. */
+  pause(ms: Millis): Promise<unknown> {
+    return pause(this.#host.clock, ms, this.#stopped.signal)
+  }
+
+  /** Passes the open runs of a job to its `ScheduledJob`. The reference is weak, so a job that its scheduler drops is forgotten. */
+  follow(job: string, follower: Follower): void {
+    if (this.#followers.conflictsWith(job, follower))
+      warnOnce(this.#host.logger, { job }, UNSHARED, job)
+    if (!this.#followers.add(job, follower, this.now())) return
+    this.histories.schedule(job)
+    this.#questions = 0
+    this.#planQuestion()
+  }
+
+  /** Keeps the note of a run open while this member runs it or waits for it. Undefined after the node has stopped. */
+  hold(run: PlannedRun, role: Role): Hold | undefined {
+    return this.#stopped.signal.aborted ? undefined : new Hold(this.#holdParts, run, role)
+  }
+
+  /** Adds one run, or the wait for it, to the node's memory budget. Returns the function that removes it again. */
+  count(): () => void {
+    this.#budget.add(COST_BYTES.scheduledRun)
+    return () => this.#budget.remove(COST_BYTES.scheduledRun)
+  }
+
+  memberChanged({ member }: MemberChange): void {
+    this.table.recordKeepers.memberChanged(member)
+  }
+
+  /** A deployment may end the process that counted a loss before the next scrape. The note outlasts it. */
+  counters(): Readonly<Record<string, number>> {
+    return {
+      jobs_recently_lost: this.table.notes.lostCount(this.now()),
+      jobs_skipped_total: this.histories.skippedCount,
+    }
+  }
+
+  stop(): void {
+    this.#logAbandoned()
+    this.#stopped.abort(ENDED)
+    this.#nextQuestion.stop()
+    this.histories.ownRuns.stop()
+    for (const hold of this.#holds) hold.end(false)
+  }
+
+  /** Another member usually repeats or reports an open run. If none stays, the last trace of it is this node's log. */
+  #logAbandoned(): void {
+    const { logger, roster, selfName } = this.#host
+    const { handOver, notes } = this.table
+    // A living runner may still finish, and otherwise logs its run itself.
+    const isElsewhere = ({ runner = selfName }: Note) =>
+      runner !== selfName && (roster.names.has(runner) || roster.leaves.has(runner))
+    const noted = notes.open(this.now()).filter((note) => !isElsewhere(note))
+    // Nest without `waitForCompletion` closes the note of a run that is still at work.
+    const unfinished = [...noted, ...this.histories.ownRuns.open()]
+    for (const { job, plannedMs } of unfinished) {
+      if (handOver.placement.owners(job, REPLICAS).some((name) => name !== selfName)) continue
+      const plannedFor = new Date(plannedMs).toISOString()
+      warnOnce(logger, { job, plannedFor }, ABANDONED, `${job} ${plannedFor}`)
+    }
+  }
+
+  // ---- questions to the owners ------------------------------------------------------------
+
+  /** Sends a note to its owners, and returns theirs. It waits for a majority, since any two of those overlap, or until all have answered or failed. */
+  async #exchange(note: Note): Promise<readonly Note[]> {
+    const notes = [...(await this.#mergeHere(note))]
+    const owners = this.table.handOver.placement.owners(note.job, REPLICAS)
+    const text = JSON.stringify(writeNotes([note], this.now()))
+    let answers = 0
+    await new Promise((resolve) => {
+      const asking = owners.map(async (owner) => {
+        const answer = owner === this.#host.selfName ? [] : await this.#ask(owner, text)
+        notes.push(...(answer ?? []))
+        if (answer !== undefined && ++answers > owners.length / 2) resolve(undefined)
+      })
+      void Promise.all(asking).then(resolve)
+    })
+    return notesOfRun(notes, note)
+  }
+
+  async #mergeHere(note: Note): Promise<readonly Note[]> {
+    this.table.writeNote(note)
+    await this.table.arrived()
+    return [this.table.notes.find(note, this.now()) ?? note]
+  }
+
+  async #openHere(): Promise<readonly Note[]> {
+    await this.table.arrived()
+    return this.table.notes.open(this.#host.clock.now())
+  }
+
+  #planQuestion(): void {
+    const pauseMs: Millis = backOffMs(this.#questions, PAUSE_MS_MIN, PAUSE_MS_MAX)
+    if (!this.#isAsking) this.#nextQuestion.by(this.#host.clock.now() + pauseMs)
+  }
+
+  /** Asks the first owner of each followed job for its open notes, and plans the next round. */
+  async #askOwners(): Promise<void> {
+    this.#isAsking = true
+    // Only the end of the node rejects the wait.
+    await this.#host.ready({}).catch(() => {})
+    this.#questions++
+    const askedMs = this.now()
+    const own = await this.#openHere()
+    const jobs = this.#followers.jobs()
+    this.histories.confirmWhenDue(jobs)
+    const { membership } = this.table.handOver
+    const owners = new Set(await Promise.all(jobs.map((job) => membership.confirmedOwner(job))))
+    owners.delete(this.#host.selfName)
+    this.#notify(own)
+    await Promise.all([...owners].map(async (owner) => this.#notify(await this.#ask(owner))))
+    // A new job has now received its open runs, so the garbage collector may take it if its scheduler has dropped it.
+    this.#followers.weakenNew(askedMs)
+    this.#isAsking = false
+    this.#planQuestion()
+  }
+
+  async #ask(owner: string, question = ''): Promise<readonly Note[] | undefined> {
+    const { clock, request } = this.#host
+    try {
+      const { text } = await request(owner, REQUEST, question, { timeoutMs: ASK_MS })
+      return readNotes(JSON.parse(text), clock.now())
+    } catch {
+      this.table.handOver.membership.passOver(owner)
+      return undefined
+    }
+  }
+
+  #notify(notes: readonly Note[] = []): void {
+    if (this.#stopped.signal.aborted) return
+    for (const note of notes) this.#followers.of(note.job)?.found(note)
+  }
+}
+
+/** Undefined for an object that only wraps a node. */
+export function openRunsOf(node: Node): OpenRuns | undefined {
+  return partOf(node, OPEN_RUNS)
+}

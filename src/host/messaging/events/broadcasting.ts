@@ -1,0 +1,150 @@
+// Sends events to all members, and passes received ones on to the application. Events that fit no
+// packet are announced by a small one, and fetched.
+
+import type { Notice } from '../../../core/index.ts'
+import { TOPIC_EVENT } from '../../../core/index.ts'
+import type { Logger } from '../../api/node-api.ts'
+import { type Commands, errorFor, type OutcomeOf } from '../../base/async/commands.ts'
+import type { Part } from '../../base/part.ts'
+import { eventIdText } from '../../base/payload.ts'
+import type { Reader } from '../../members/member-reads.ts'
+import type { NodeLimits } from '../../network/links/limits.ts'
+import { PAYLOAD_BYTES_MAX } from '../../network/links/parcel.ts'
+import { LARGE_EVENT, LargeEvents, type LargeEventsParts } from '../large-events/large-events.ts'
+import type { Hub } from './hub.ts'
+import { TRACE_EVENT, userEvent } from './node-events.ts'
+
+/** Listeners receive no event with one of these names. */
+export const INTERNAL_EVENTS: readonly string[] = [LARGE_EVENT, TOPIC_EVENT, TRACE_EVENT]
+
+type Heard = Extract<Notice, { kind: 'event' }>
+
+export interface BroadcastingParts extends Omit<LargeEventsParts, 'onMissed'> {
+  readonly commands: Commands
+  readonly hub: Hub
+  readonly limits: NodeLimits
+  readonly reader: Reader
+  readonly logger: Logger
+  /** Beside Serf agents there are only small events: they could not fetch a large one. */
+  readonly isBesideSerf: boolean
+  /** The wait for the subscriptions that are under way. */
+  readonly headStart: () => Promise<unknown> | undefined
+}
+
+export interface Told {
+  readonly name: string
+  readonly payload: Uint8Array
+  readonly coalesce: boolean
+}
+
+export class Broadcasting implements Part {
+  readonly large: LargeEvents
+  readonly #parts: BroadcastingParts
+  /** Each sends an event that waits for subscriptions. */
+  readonly #delayed = new Set<() => void>()
+  /** Events without a payload that are not reported yet. */
+  #missed = 0
+  /** Calls that have not given their event to the core yet. */
+  #calls = 0
+
+  constructor(parts: BroadcastingParts) {
+    this.#parts = parts
+    this.large = new LargeEvents({ ...parts, onMissed: (count) => this.#noteMissed(count) })
+  }
+
+  /** Resolves when the event is on its way. */
+  async broadcast(event: Told): Promise<{ readonly id: string }> {
+    this.#calls++
+    try {
+      const headStart = this.#parts.headStart()
+      return await (headStart === undefined ? this.#send(event) : this.#sendAfter(headStart, event))
+    } finally {
+      this.#calls--
+    }
+  }
+
+  /** Ends the wait for subscriptions, so that the close of the node rejects no earlier call. */
+  flush(): void {
+    for (const send of this.#delayed) send()
+  }
+
+  get isBusy(): boolean {
+    return this.#calls > 0
+  }
+
+  /** Drives the hand-over of a leaving node on. Returns how many events still depend on this node. */
+  drain(): { readonly events: number } {
+    return { events: this.#calls + this.large.drain() }
+  }
+
+  close(why: Error): void {
+    this.large.close(why)
+  }
+
+  #sendAfter(headStart: Promise<unknown>, event: Told): Promise<{ readonly id: string }> {
+    return new Promise((resolve) => {
+      const send = () => {
+        if (this.#delayed.delete(send)) resolve(this.#send(event))
+      }
+      this.#delayed.add(send)
+      void headStart.then(send)
+    })
+  }
+
+  async #send(event: Told): Promise<{ readonly id: string }> {
+    const command = { kind: 'broadcast', ...event } as const
+    const outcome = await this.#parts.commands.outcome(command)
+    if (outcome.kind === 'event') return { id: eventIdText(outcome.event) }
+    if (outcome.kind === 'full') this.#parts.limits.faults?.count('queue', 'events')
+    if (outcome.kind !== 'too-large' || this.#parts.isBesideSerf) throw errorFor(outcome, command)
+    const sizeBytes = event.payload.length
+    if (sizeBytes <= PAYLOAD_BYTES_MAX) return await this.#announce(event)
+    throw errorFor({ kind: 'too-large', sizeBytes, maxBytes: PAYLOAD_BYTES_MAX }, command)
+  }
+
+  async #announce(event: Told): Promise<{ readonly id: string }> {
+    const { commands, logger, reader } = this.#parts
+    const deaf = reader.withoutLinks()
+    if (deaf.length > 0) {
+      const text =
+        'these members run an earlier release, which cannot fetch large events; update them'
+      logger.warn({ members: deaf.slice(0, 8).join(', '), bytes: event.payload.length }, text)
+    }
+    const payload = await this.large.announce(event)
+    const command = { kind: 'broadcast', name: LARGE_EVENT, payload, coalesce: false } as const
+    const told: OutcomeOf<'event'> = await commands.ask(command, 'event')
+    return { id: eventIdText(told.event) }
+  }
+
+  /** Passes an event on to the application. */
+  hear(notice: Heard): void {
+    const { hub, reader } = this.#parts
+    if (notice.event.name === TRACE_EVENT) return
+    if (notice.event.name === LARGE_EVENT) this.#fetch(notice)
+    else hub.emit(userEvent(notice, reader.unixMs()))
+  }
+
+  #fetch(notice: Heard): void {
+    const { hub, reader } = this.#parts
+    const from = [notice.from, notice.author ?? ''].filter((name) => name !== '')
+    this.large.receive(notice.payload, [...new Set(from)], (event) => {
+      hub.emit(userEvent({ ...notice, ...event }, reader.unixMs()))
+    })
+  }
+
+  /** Reports the missed events of one event loop iteration together. */
+  #noteMissed(count: number): void {
+    const { clock, hub, logger, reader } = this.#parts
+    this.#missed += count
+    if (this.#missed > count) return
+    clock.soon(() => {
+      const missed = this.#missed
+      this.#missed = 0
+      logger.warn(
+        { missed },
+        'missed large events: no member has sent their payloads; check TCP between members',
+      )
+      hub.emit({ kind: 'gap', atMs: reader.unixMs(), missed })
+    })
+  }
+}

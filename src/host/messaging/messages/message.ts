@@ -1,0 +1,83 @@
+// A received message. Its text is decoded only when it is read, and so is its value if it has no codec.
+
+import type { Message, MessageHeaders, TypedMessage } from '../../api/messages-api.ts'
+import { payloadText } from '../../base/payload.ts'
+import { configError, show } from '../../base/texts.ts'
+
+/** `console.log` shows so much of a payload. */
+const SHOWN_LENGTH = 200
+
+class RawMessage implements Message {
+  readonly from: string
+  readonly payload: Uint8Array
+  readonly #headers: MessageHeaders
+  #text: string | undefined
+  #run: { readonly signal: AbortSignal } | undefined
+
+  constructor(from: string, payload: Uint8Array, headers: MessageHeaders) {
+    this.from = from
+    this.payload = payload
+    this.#headers = headers
+  }
+
+  get headers(): MessageHeaders {
+    return this.#headers
+  }
+
+  /** Only requests have one. */
+  get signal(): AbortSignal | undefined {
+    return this.#run?.signal
+  }
+
+  withSignalOf(run: { readonly signal: AbortSignal }): this {
+    this.#run = run
+    return this
+  }
+
+  get text(): string {
+    this.#text ??= payloadText(this.payload)
+    return this.#text
+  }
+
+  /** The form for `console.log`, which shows no getters. */
+  [Symbol.for('nodejs.util.inspect.custom')](): object {
+    const { from, headers, payload, text } = this
+    const shown = text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}…` : text
+    return {
+      from,
+      ...(text === '' && payload.length > 0 ? { payload } : { text: shown }),
+      ...(this instanceof DecodedMessage && shown === text && { value: this.value }),
+      ...(Object.keys(headers).length > 0 && { headers: { ...headers } }),
+    }
+  }
+}
+
+export class ReceivedMessage extends RawMessage implements TypedMessage<unknown> {
+  #value: unknown
+
+  get value(): unknown {
+    if (this.payload.length === 0) return undefined
+    try {
+      this.#value ??= JSON.parse(this.text)
+    } catch {
+      throw configError(`value: ${this.from} sent ${whyNotJson(this)}`)
+    }
+    return this.#value
+  }
+}
+
+function whyNotJson({ payload, text }: Message): string {
+  return text === ''
+    ? `${payload.length} bytes that are not UTF-8, such as UTF-16 or binary data; send UTF-8, or read payload`
+    : `${show(text)}, which is not JSON; read text or payload, or use a codec such as codecs.text()`
+}
+
+/** A message that has passed a codec or a schema. */
+export class DecodedMessage extends RawMessage implements TypedMessage<unknown> {
+  readonly value: unknown
+
+  constructor({ from, payload, headers }: RawMessage, value: unknown) {
+    super(from, payload, headers)
+    this.value = value
+  }
+}

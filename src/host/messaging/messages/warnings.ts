@@ -1,0 +1,71 @@
+// Counts invalid messages, and logs problems with messages: each kind once a minute for each subject.
+
+import type { Message } from '../../api/messages-api.ts'
+import type { Logger } from '../../api/node-api.ts'
+import type { Clock } from '../../base/clock.ts'
+import { warnOfNames } from '../../base/option-names.ts'
+import { warnEachMinute, warnOnce } from '../../base/warning-limit.ts'
+import type { Faults } from '../../reports/faults/faults.ts'
+
+const TEXT = {
+  invalid: 'refused a message that does not fit its type; compare the types on both members',
+  headers: 'this member runs an earlier release, so it gets messages without headers; update it',
+  code: 'this member runs an earlier release, so it gets errors without their code; update it',
+  deadline:
+    'this member runs an earlier release, so it gets requests without their deadline, and may run them late; update it',
+  overload:
+    'a handler is overloaded, and refuses the requests that can no longer end in time; add members, or send fewer requests',
+  overflow: 'a subscription dropped unread messages; read faster, or raise its bufferSize',
+  behind:
+    'the queue for this member is full, so it misses published messages and gets a gap; publish more slowly, or with receipts',
+  tree: 'this member runs an earlier release, so publishers connect to every subscriber; update it',
+  unsent: 'published messages fit no packet, and are lost; raise packetBytesMax',
+  unfetched:
+    'missed published messages: no member has sent their payloads; check TCP between members',
+} as const
+
+const AFTER_JSON =
+  'published a value that fails its schema after JSON, so subscribers with the same schema refuse it'
+
+export interface MessageWarningsParts {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly faults: Faults
+}
+
+export class MessageWarnings {
+  invalidCount = 0
+  readonly #parts: MessageWarningsParts
+  /** A message counts once, however many listeners refuse it. */
+  readonly #counted = new WeakSet<Message>()
+
+  constructor(parts: MessageWarningsParts) {
+    this.#parts = parts
+  }
+
+  get logger(): Logger {
+    return this.#parts.logger
+  }
+
+  invalid(message: Message, subject: string, problem: string): void {
+    if (this.#counted.has(message)) return
+    this.#counted.add(message)
+    this.invalidCount++
+    this.#parts.faults.count('schema', subject)
+    this.warn('invalid', { member: message.from, subject, problem })
+  }
+
+  /** Warns once for each topic. */
+  failsAfterJson(subject: string, problem: string): void {
+    warnOnce(this.#parts.logger, { subject, problem }, AFTER_JSON, subject)
+  }
+
+  unknownOptions(call: Parameters<typeof warnOfNames>[0], options: object): void {
+    warnOfNames(call, options, this.#parts.logger)
+  }
+
+  warn(kind: keyof typeof TEXT, fields: Readonly<Record<string, string>>): void {
+    const { subject, handler, member, topic } = fields
+    warnEachMinute(this.#parts, fields, TEXT[kind], subject ?? handler ?? member ?? topic)
+  }
+}

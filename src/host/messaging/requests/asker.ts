@@ -1,0 +1,285 @@
+// Sends requests, and matches their answers.
+//
+// A request is unrouted while no member is known to have its handler. Otherwise it has one attempt,
+// which is sent, then taken, then over. Invariant: another attempt begins only if the last one
+// provably ran no handler, because it was refused or never written. So a member that crashes between
+// running the handler and sending its receipt causes an error, and no second run.
+
+import { HearsayError } from '../../../core/index.ts'
+import type { RequestTarget } from '../../api/messages-api.ts'
+import type { Waiting } from '../../api/waiting-api.ts'
+import { IGNORED } from '../../base/async/waiting.ts'
+import type { Budget } from '../../base/budget.ts'
+import { isInternal, OWN_PREFIX } from '../../base/reserved-names.ts'
+import { reasonOf } from '../../network/links/errors.ts'
+import { MESSAGE_LIMITS, tableBudget, whyFull } from '../../network/links/limits.ts'
+import type { Links } from '../../network/links/links.ts'
+import { NO_BYTES } from '../../network/links/parcel.ts'
+import { sendTimeOf } from '../../network/links/peer-clock.ts'
+import type { Activity } from '../../reports/activity/activity.ts'
+import { type Envelope, encodeEnvelope, KIND, MOVABLE } from '../messages/envelope.ts'
+import { readFailure, remoteError } from '../messages/failure.ts'
+import { withHeaders } from '../messages/headers.ts'
+import type { ReceivedMessage } from '../messages/message.ts'
+import type { Sender } from '../messages/sender.ts'
+import type { MessageWarnings } from '../messages/warnings.ts'
+import { MARGIN_MS } from './handlers.ts'
+import { Attempt, type Content, OpenRequest, type RequestEvents } from './open-request.ts'
+import type { Providers } from './providers.ts'
+import { UnroutedRequests, type UnroutedRequestsParts } from './unrouted-requests.ts'
+
+export const ANSWER_WITHIN_MS = 10_000
+
+export interface AskerParts extends UnroutedRequestsParts {
+  readonly activity: Activity
+  readonly sender: Sender
+  readonly links: Links
+  readonly warnings: MessageWarnings
+}
+
+/** The open requests at one member. */
+interface Attempts {
+  readonly byNumber: Map<number, Attempt>
+  readonly budget: Budget
+}
+
+export class Asker implements RequestEvents {
+  readonly unrouted: UnroutedRequests
+  readonly #parts: AskerParts
+  readonly #providers: Providers
+  readonly #attemptsByMember = new Map<string, Attempts>()
+  /** Starts at random, because earlier releases send us the answers for our predecessor. */
+  #lastNumber: number
+  #closed: Error | undefined
+
+  constructor(parts: AskerParts, providers: Providers) {
+    this.#parts = parts
+    this.#providers = providers
+    this.#lastNumber = parts.clock.seed() % MOVABLE
+    this.unrouted = new UnroutedRequests(parts, (request) => this.#route(request))
+  }
+
+  ask(to: string | RequestTarget, content: Content, waiting: Waiting): Promise<ReceivedMessage> {
+    const { clock } = this.#parts
+    const { signal, timeoutMs = ANSWER_WITHIN_MS } = waiting
+    return new Promise((resolve, reject) => {
+      const request = new OpenRequest(this, to, content, { resolve, reject })
+      request.limit(clock, { signal, timeoutMs })
+      if (!request.hasEnded) this.#route(request)
+    })
+  }
+
+  /** Handles an answer, or the reason why there is none. Late ones are ignored. */
+  answered(envelope: Required<Envelope>, message: ReceivedMessage): void {
+    const attempt = this.#attemptsByMember.get(message.from)?.byNumber.get(envelope.number)
+    if (attempt === undefined) return
+    attempt.state = 'over'
+    const nowMs = this.#parts.clock.now()
+    if (envelope.kind === KIND.answer) {
+      attempt.tookMs = nowMs - attempt.sentMs
+      return attempt.request.resolve(message)
+    }
+    const failure = readFailure(envelope)
+    if (failure.refusedAfterMs !== undefined) {
+      attempt.tookMs = Number.POSITIVE_INFINITY
+      // The request cannot have waited for so long, so the member misjudges our clock.
+      if (failure.refusedAfterMs > 2 * (nowMs - attempt.sentMs) + MARGIN_MS)
+        this.#tell(attempt.to, KIND.clock, sendTimeOf(nowMs))
+    }
+    attempt.request.reject(remoteError(failure, message.from))
+  }
+
+  awaitsUrgent(member: string, number: number): boolean {
+    return this.#attemptsByMember.get(member)?.byNumber.get(number)?.isUrgent === true
+  }
+
+  awaits(member: string): boolean {
+    return this.#attemptsByMember.has(member)
+  }
+
+  /** The number of requests without an answer. */
+  get open(): number {
+    return [...this.#attemptsByMember.values()].reduce(
+      (sum, { byNumber }) => sum + byNumber.size,
+      this.unrouted.size,
+    )
+  }
+
+  get urgentOpen(): number {
+    return [...this.#attemptsByMember.values()]
+      .flatMap(({ byNumber }) => [...byNumber.values()])
+      .filter(({ isUrgent }) => isUrgent).length
+  }
+
+  /** Until the member has taken a request, the link decides what the end of a session means for it. */
+  sessionEnded(member: string, error: Error): void {
+    for (const attempt of this.#attemptsByMember.get(member)?.byNumber.values() ?? []) {
+      if (attempt.state !== 'taken') continue
+      attempt.state = 'over'
+      attempt.request.reject(error)
+    }
+  }
+
+  close(error: Error): void {
+    this.#closed = error
+    this.unrouted.close(error)
+  }
+
+  taken(attempt: Attempt): void {
+    this.#parts.links.paths.lateness.settled(attempt.to, attempt, true)
+    attempt.request.times?.delivered(attempt.to, this.#parts.clock.now() - attempt.sentMs)
+    if (attempt.state !== 'sent') return
+    attempt.state = 'taken'
+    const { request, isTimed, to } = attempt
+    request.content = undefined
+    if (typeof request.target !== 'string' && !isTimed)
+      this.#parts.warnings.warn('deadline', { member: to })
+    if (request.hasEnded) this.#cancel(attempt)
+  }
+
+  refused(attempt: Attempt, error: unknown): void {
+    const { request, to } = attempt
+    this.#parts.links.paths.lateness.settled(to, attempt, false)
+    request.times?.delivered(to, undefined)
+    if (request.hasEnded) return
+    const reason = reasonOf(error)
+    if (attempt.state === 'uncertain') return request.reject(error)
+    if (reason === 'expired') return this.#repeatIfEarly(attempt)
+    // A process of an earlier release has replaced the member, and cannot read a deadline.
+    if (reason === 'no-listener' && attempt.isTimed && !this.#readsDeadlines(to))
+      return this.#send(request, to)
+    if (!movesOn(request.target, reason)) return request.reject(error)
+    this.#forgetAttempt(request)
+    if (attempt.state !== 'recalled') request.tried = (request.tried ?? new Set()).add(to)
+    if (reason !== 'no-listener') request.lastError = error
+    this.#route(request)
+  }
+
+  ended(request: OpenRequest): void {
+    const { attempt } = request
+    if (attempt === undefined) return this.unrouted.delete(request)
+    this.#forgetAttempt(request)
+    if (attempt.state !== 'taken') return
+    this.#cancel(attempt)
+    // Only adds the member to the finding. `Requests` counts the error.
+    if (this.#parts.clock.now() >= request.deadlineMs && !isInternal(request.name))
+      this.#parts.activity.faults.count('request', `no answer from ${attempt.to}`, 0)
+  }
+
+  #route(request: OpenRequest): void {
+    const { lastError, name, target, tried } = request
+    if (typeof target === 'string') return this.#send(request, target)
+    if (this.#closed !== undefined) return request.reject(this.#closed)
+    const choice = this.#providers.choose(name, target, tried, request.deadlineMs)
+    if (choice !== undefined) {
+      this.unrouted.delete(request)
+      request.hasNext = choice.hasNext
+      request.times = choice.times
+      this.#send(request, choice.member)
+    } else if (reasonOf(lastError) === 'HEARSAY_QUEUE_FULL') request.reject(lastError)
+    else this.unrouted.add(request)
+  }
+
+  #send(request: OpenRequest, to: string): void {
+    if (request.content === undefined) return
+    const { name, payload, encodedHeaders, isControl } = request.content
+    const { sender } = this.#parts
+    this.#forgetAttempt(request)
+    const isOwn = name.startsWith(OWN_PREFIX)
+    const refusal = isOwn ? undefined : this.#refusalFor(to)
+    const attempt = this.#beginAttempt(request, to)
+    if (refusal !== undefined) return attempt.reject(refusal)
+    attempt.isTimed = !isInternal(name) && this.#readsDeadlines(to)
+    const nowMs = attempt.sentMs
+    const envelope = encodeEnvelope({
+      kind: attempt.isTimed ? KIND.timedRequest : KIND.request,
+      number: attempt.number,
+      sendTime: sendTimeOf(nowMs),
+      timeoutMs: Math.max(0, Math.ceil(request.deadlineMs - nowMs)),
+      name,
+      payload,
+    })
+    const message = withHeaders(encodedHeaders, envelope)
+    if (attempt.isUrgent && to !== sender.selfName)
+      this.#parts.links.paths.lateness.asked(to, attempt)
+    if (isOwn || attempt.isUrgent)
+      sender.passAhead(to, message, attempt, isControl ? 'control' : 'member')
+    else sender.pass(to, message, attempt)
+  }
+
+  /** The queue of a link does not count the requests that its member has taken. */
+  #refusalFor(to: string): HearsayError | undefined {
+    const { byNumber, budget } = this.#attemptsAt(to)
+    const earlier = byNumber.size
+    const isAtLimit = earlier >= MESSAGE_LIMITS.waitingMessages
+    if (!isAtLimit && !budget.isFull) return undefined
+    const text = `request: ${earlier} requests wait for ${to}, ${whyFull(isAtLimit)}; await earlier ones before you send more`
+    return new HearsayError('HEARSAY_QUEUE_FULL', text)
+  }
+
+  #readsDeadlines(member: string): boolean {
+    return (
+      member === this.#parts.sender.selfName || this.#parts.links.releaseOf(member).readsDeadlines
+    )
+  }
+
+  #attemptsAt(to: string): Attempts {
+    const known = this.#attemptsByMember.get(to)
+    if (known !== undefined) return known
+    const attempts = { byNumber: new Map(), budget: tableBudget(this.#parts.limits) }
+    this.#attemptsByMember.set(to, attempts)
+    return attempts
+  }
+
+  #beginAttempt(request: OpenRequest, to: string): Attempt {
+    const { byNumber, budget } = this.#attemptsAt(to)
+    const offset = request.hasNext && !isInternal(request.name) ? MOVABLE : 0
+    do this.#lastNumber = (this.#lastNumber + 1) % MOVABLE
+    while (byNumber.has(offset + this.#lastNumber))
+    request.attempt = new Attempt(request, to, offset + this.#lastNumber, this.#parts.clock.now())
+    const { roundTrips } = this.#parts.links.paths.lateness
+    request.times?.asked(to, request.attempt.sentMs, roundTrips.shortestMs(to), request.deadlineMs)
+    byNumber.set(request.attempt.number, request.attempt)
+    budget.add(request.costBytes)
+    return request.attempt
+  }
+
+  #forgetAttempt(request: OpenRequest): void {
+    if (request.attempt === undefined) return
+    const { to, number, tookMs } = request.attempt
+    request.times?.ended(
+      to,
+      this.#parts.clock.now() >= request.deadlineMs ? Number.POSITIVE_INFINITY : tookMs,
+    )
+    const { byNumber, budget } = this.#attemptsAt(to)
+    request.attempt = undefined
+    byNumber.delete(number)
+    budget.remove(request.costBytes)
+    if (byNumber.size === 0) this.#attemptsByMember.delete(to)
+  }
+
+  /** If time is left, the member misjudges our clock. Otherwise the request is about to time out. */
+  #repeatIfEarly({ request, to }: Attempt): void {
+    const nowMs = this.#parts.clock.now()
+    if (request.deadlineMs - nowMs <= MARGIN_MS + 1) return
+    this.#tell(to, KIND.clock, sendTimeOf(nowMs))
+    this.#send(request, to)
+  }
+
+  #cancel({ isTimed, to, number, request }: Attempt): void {
+    if (isTimed) this.#tell(to, KIND.cancel, number)
+    else if (!isInternal(request.name)) this.#parts.warnings.warn('deadline', { member: to })
+  }
+
+  /** At most one of these follows each request that the member has received. */
+  #tell(to: string, kind: Envelope['kind'], number: number): void {
+    const message = encodeEnvelope({ kind, number, payload: NO_BYTES })
+    this.#parts.sender.returnPath(to).send(message, IGNORED, 'control')
+  }
+}
+
+/** Whether a request that did not arrive goes to another member. Overload does not move a key. */
+function movesOn(target: string | RequestTarget, reason: string | undefined): boolean {
+  if (typeof target === 'string' || reason === 'HEARSAY_TOO_LARGE') return false
+  return reason !== 'HEARSAY_QUEUE_FULL' || target.key === undefined
+}

@@ -1,0 +1,200 @@
+// Chooses among the members that have a handler. Prefers those that answer, and sends nothing. The
+// member table may name a member too many; that one refuses the request, which then asks here again.
+
+import { BoundedMap } from '../../../core/base/bounded-map.ts'
+import type { MemberView, Millis } from '../../../core/index.ts'
+import type { RequestTarget } from '../../api/messages-api.ts'
+import type { Clock } from '../../base/clock.ts'
+import { releaseOf } from '../../base/member-release.ts'
+import { Rendezvous } from '../../base/rendezvous.ts'
+import { isInternal } from '../../base/reserved-names.ts'
+import { passes } from '../../members/snapshots.ts'
+import type { Paths } from '../../network/links/paths.ts'
+import { AnswerTimes } from './answer-times.ts'
+import { mayContain } from './name-filter.ts'
+
+/** Pairs of a name and tags whose members are remembered. Beyond that, the oldest goes. */
+const GROUPS_MAX = 256
+const NONE: ReadonlySet<string> = new Set()
+
+export interface ProvidersParts {
+  readonly selfName: string
+  readonly clock: Clock
+  readonly paths: Pick<Paths, 'isLate' | 'lateAfterMs'>
+  readonly members: () => readonly MemberView[]
+  readonly hasHandler: (name: string) => boolean
+  readonly isOffering: () => boolean
+  /** The members to which no connection works. They are asked only if no other is left. */
+  readonly avoided: (hasKey: boolean) => readonly string[]
+  /** Callers begin their rounds at different members. */
+  readonly firstCursor: number
+}
+
+export interface Choice {
+  readonly member: string
+  /** Whether a further member is left to ask after this one. */
+  readonly hasNext: boolean
+  /** Takes the time of the answer, if any member may give it. */
+  readonly times?: AnswerTimes | undefined
+}
+
+interface Group {
+  readonly revision: number
+  readonly rendezvous: Rendezvous
+  readonly views: readonly MemberView[]
+  /** The names of the views, except other workers on a worker, since they cannot reach each other. */
+  readonly reachable: ReadonlySet<string>
+  /** Where the round robin over `views` continues. */
+  cursor: number
+  readonly times: AnswerTimes
+}
+
+export class Providers {
+  /** Set once the application has asked for owners among them. */
+  onChange: ((member: string) => void) | undefined
+  readonly #parts: ProvidersParts
+  readonly #groupByKey = new BoundedMap<string, Group>(GROUPS_MAX)
+  #revision = 0
+  #groupsMade = 0
+
+  constructor(parts: ProvidersParts) {
+    this.#parts = parts
+  }
+
+  /** A member or a handler of this node has changed. */
+  changed(member: string): void {
+    this.#revision++
+    this.onChange?.(member)
+  }
+
+  /** The answer times of a process say nothing about its successor. */
+  sessionEnded(member: string): void {
+    for (const { times } of this.#groupByKey.values()) times.forget(member)
+  }
+
+  rendezvous(name: string, tags: RequestTarget['tags']): Rendezvous {
+    return this.#groupOf(name, tags).rendezvous
+  }
+
+  /** The next member to ask; undefined if there is none besides those that were tried. */
+  choose(
+    name: string,
+    { key, tags }: RequestTarget,
+    tried: Iterable<string> = NONE,
+    deadlineMs?: Millis,
+  ): Choice | undefined {
+    const group = this.#groupOf(name, tags)
+    const avoided = this.#parts.avoided(key !== undefined)
+    const { clock, paths } = this.#parts
+    const isPrompt = (member: string) =>
+      !paths.isLate(member) &&
+      !group.times.isSlow(
+        member,
+        group.reachable,
+        paths.lateAfterMs(member),
+        clock.now(),
+        deadlineMs,
+      )
+    const skipped = avoided.length === 0 ? tried : [...tried, ...avoided]
+    const choice = chooseIn(group, key, skipped, isPrompt)
+    if (choice !== undefined) return choice
+    const member =
+      this.#lastResort(name, tags, tried) ?? chooseIn(group, key, tried, isPrompt)?.member
+    return member === undefined ? undefined : { member, hasNext: false }
+  }
+
+  /** A node that leaves offers no handler, but its own work may need one that no other member has. */
+  #lastResort(
+    name: string,
+    tags: RequestTarget['tags'] = {},
+    tried: Iterable<string>,
+  ): string | undefined {
+    const { hasHandler, members, selfName } = this.#parts
+    if (!hasHandler(name) || [...tried].includes(selfName)) return undefined
+    return members().find((view) => view.name === selfName && passes(view, { tags }))?.name
+  }
+
+  #groupOf(name: string, tags: RequestTarget['tags']): Group {
+    const key = `${JSON.stringify(tags) ?? ''}\n${name}`
+    const known = this.#groupByKey.get(key)
+    if (known?.revision === this.#revision) return known
+    const group = this.#gather(
+      name,
+      tags,
+      known?.cursor ?? this.#parts.firstCursor + this.#groupsMade++,
+      known?.times ?? new AnswerTimes(),
+    )
+    this.#groupByKey.set(key, group)
+    return group
+  }
+
+  #gather(
+    name: string,
+    tags: RequestTarget['tags'] = {},
+    cursor: number,
+    times: AnswerTimes,
+  ): Group {
+    const { hasHandler, isOffering, members, selfName } = this.#parts
+    const all = members()
+    const mayOffer = testFor(name)
+    const views = all
+      .filter((view) =>
+        view.name === selfName ? isOffering() && hasHandler(name) : mayOffer(view),
+      )
+      .filter((view) => passes(view, { status: ['alive', 'suspect'], tags }))
+      .sort((one, other) => (one.name < other.name ? -1 : 1))
+    const isLeaf = all.some((view) => view.name === selfName && view.isLeaf)
+    const reachable = views.filter((view) => !isLeaf || !view.isLeaf || view.name === selfName)
+    return {
+      views,
+      cursor,
+      times,
+      revision: this.#revision,
+      rendezvous: new Rendezvous(views.map((view) => view.name)),
+      reachable: new Set(reachable.map((view) => view.name)),
+    }
+  }
+}
+
+/** Most members have the same filter, so the test reads each filter once. */
+function testFor(name: string): (view: MemberView) => boolean {
+  const verdictByFilter = new Map<string, boolean>()
+  return (view) => {
+    const { offers } = view
+    if (offers === undefined || isInternal(name)) return releaseOf(view).keepsLinks
+    if (!verdictByFilter.has(offers)) verdictByFilter.set(offers, mayContain(offers, name))
+    return verdictByFilter.get(offers) === true
+  }
+}
+
+function chooseIn(
+  group: Group,
+  key: string | undefined,
+  skipped: Iterable<string>,
+  isPrompt: (member: string) => boolean,
+): Choice | undefined {
+  const { reachable, rendezvous, views } = group
+  const closed = skipped === NONE ? NONE : new Set([...skipped].filter((one) => reachable.has(one)))
+  const openCount = reachable.size - closed.size
+  const isOpen = (member: string) => reachable.has(member) && !closed.has(member)
+  const member =
+    key === undefined
+      ? (nextRoundRobin(group, 'alive', (one) => isOpen(one) && isPrompt(one)) ??
+        nextRoundRobin(group, 'alive', isOpen) ??
+        nextRoundRobin(group, 'suspect', isOpen))
+      : rendezvous.nearest(key, 1 + views.length - openCount).find(isOpen)
+  const times = key === undefined ? group.times : undefined
+  return member === undefined ? undefined : { member, hasNext: openCount > 1, times }
+}
+
+function nextRoundRobin(
+  group: Group,
+  status: MemberView['status'],
+  isOpen: (member: string) => boolean,
+): string | undefined {
+  for (let left = group.views.length; left > 0; left--) {
+    const view = group.views[group.cursor++ % group.views.length]
+    if (view?.status === status && isOpen(view.name)) return view.name
+  }
+  return undefined
+}

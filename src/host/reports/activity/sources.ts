@@ -1,0 +1,29 @@
+// The facts that a member's report takes from other parts: its links, slow members and disk.
+
+import type { Millis } from '../../../core/index.ts'
+
+export interface LinkReads {
+  /** The links on which something waits. */
+  queues(): { to: string; messages: number; bytes: number; waitMs: Millis }[]
+  brokenPaths(): { to: string; protocol: string; reason: string }[]
+  isLivingPeer(name: string): boolean
+  silentMs(name: string): Millis
+}
+
+export interface SlowMember {
+  readonly name: string
+  /** The usual length of its blocks. */
+  readonly blockMs: Millis
+}
+
+/** The unreadable part of a state file, and its whole size. */
+export interface DiskDamage {
+  readonly lostBytes: number
+  readonly fileBytes: number
+}
+
+/** Other members may read this, so it has no path. `failure` is the code of the error. */
+export interface DiskReport {
+  readonly failure?: string
+  readonly damage?: DiskDamage
+}

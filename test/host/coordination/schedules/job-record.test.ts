@@ -1,0 +1,123 @@
+// The records of scheduled jobs expire, and their copies merge in any order.
+
+import { expect, test } from 'vitest'
+import {
+  historyOf,
+  type JobRecord,
+  merged,
+  RECORD_MS,
+  type Run,
+  recordOf,
+} from '../../../../src/host/coordination/schedules/job-record.ts'
+import { JobRecords } from '../../../../src/host/coordination/schedules/job-records.ts'
+import {
+  readRecord,
+  writeRecord,
+} from '../../../../src/host/coordination/schedules/record-format.ts'
+
+const NOW_MS = 100_000
+const VIEW = { nowMs: NOW_MS, wallOffsetMs: 0, hasFailed: () => false }
+
+function recordWith(startMs: number, result: Run['result'], more: Partial<Run> = {}): JobRecord {
+  const run = { member: 'ann', plannedMs: startMs, attempt: 0, startMs, forMs: 0, result }
+  return recordOf('report', NOW_MS, { ...run, ...more })
+}
+
+function ordersOf<T>(items: readonly T[]): T[][] {
+  if (items.length === 0) return [[]]
+  return items.flatMap((item, at) =>
+    ordersOf(items.toSpliced(at, 1)).map((rest) => [item, ...rest]),
+  )
+}
+
+test('late and repeated copies give the same history in each order', () => {
+  const copies = [
+    recordWith(10_000, 'started'),
+    recordWith(10_000, 'failed', { forMs: 50, errorType: 'E_LOGIN' }),
+    recordWith(20_000, 'started'),
+    recordWith(20_000, 'lost', { forMs: undefined }),
+    recordWith(20_000, 'succeeded', { forMs: 70 }),
+    recordWith(30_000, 'started'),
+  ]
+  for (const order of ordersOf(copies)) {
+    const record = order.reduce((known, copy) => merged(known, copy, NOW_MS))
+    expect(historyOf(record, VIEW)).toMatchObject({
+      sinceMs: 10_000,
+      last: { startMs: 30_000, result: 'started' },
+      lastSuccess: { startMs: 20_000, durationMs: 70 },
+      lastFailure: { startMs: 10_000, errorType: 'E_LOGIN' },
+    })
+  }
+})
+
+/** Merges copies as they arrive from other members. */
+function historyAfter(copies: readonly JobRecord[]) {
+  const sent = (record: JobRecord) => readRecord(writeRecord(record, NOW_MS), NOW_MS)
+  return historyOf(
+    copies.reduce((known, copy) => sent(merged(known, copy, NOW_MS))),
+    VIEW,
+  )
+}
+
+test('the end of a run refutes a late report of its loss, also after nine later runs', () => {
+  const later = Array.from({ length: 9 }, (_, at) => recordWith(20_000 + 5000 * at, 'succeeded'))
+  const loss = recordWith(10_000, 'lost', { forMs: undefined })
+  const history = historyAfter([recordWith(10_000, 'succeeded'), ...later, loss])
+  expect(history.lastFailure).toBeUndefined()
+})
+
+test('a false loss does not make the record forget a true one', () => {
+  const losses = [recordWith(10_000, 'lost'), recordWith(20_000, 'lost')]
+  const history = historyAfter([...losses, recordWith(20_000, 'succeeded')])
+  expect(history.lastFailure).toMatchObject({ plannedMs: 10_000, result: 'lost' })
+})
+
+test('a run of release 0.9 that a later one has overlapped never counts as lost by its silence', () => {
+  const record = merged(recordWith(10_000, 'started'), recordWith(20_000, 'succeeded'), NOW_MS)
+  expect(historyOf(record, { ...VIEW, nowMs: 10 * NOW_MS }).lastFailure).toBeUndefined()
+})
+
+test('a delayed copy of an older run does not become the last run', () => {
+  const runs = [recordWith(10_000, 'succeeded'), recordWith(20_000, 'succeeded')]
+  const delayed = recordWith(60_000, 'succeeded', { plannedMs: 10_000 })
+  for (const order of ordersOf([...runs, delayed]))
+    expect(historyAfter(order).last?.plannedMs).toBe(20_000)
+})
+
+test('of two repeats on both sides of a partition, the one that began later is the last run', () => {
+  const early = recordWith(10_000, 'failed', { plannedMs: 0, attempt: 3 })
+  const late = recordWith(60_000, 'succeeded', { plannedMs: 0, attempt: 2, member: 'bob' })
+  for (const order of ordersOf([early, late])) expect(historyAfter(order).last?.member).toBe('bob')
+})
+
+test('a record stays small, and has at most the four runs that release 0.9 reads', () => {
+  const results = ['lost', 'failed', ...Array(50).fill('succeeded'), 'started'] as Run['result'][]
+  const copies = results.map((result, at) => recordWith(1000 * at, result))
+  const record = copies.reduce((known, copy) => merged(known, copy, NOW_MS))
+  expect(writeRecord(record, NOW_MS)).toMatchObject({ runs: { length: 4 }, earlier: { length: 9 } })
+})
+
+test('a record expires 35 days after its last change', () => {
+  const records = new JobRecords()
+  records.merge(recordOf('report', 0), 0)
+  records.merge(recordOf('report', 1000), 1000)
+  expect(records.get('report', RECORD_MS + 999)?.sinceMs).toBe(0)
+  expect(records.list(RECORD_MS + 1000)).toEqual([])
+})
+
+test('a record from another member brings no free text in as the type of an error', () => {
+  const written = writeRecord(recordWith(0, 'failed', { errorType: '<b>tulip</b>' }), NOW_MS)
+  expect(readRecord(written, NOW_MS).runs[0]?.errorType).toBeUndefined()
+})
+
+test('three runs that began close to each other give the same last run in each order', () => {
+  const copies = [
+    recordWith(27_800, 'failed', { plannedMs: 27_000, member: 'cid' }),
+    recordWith(29_400, 'failed', { plannedMs: 27_000, member: 'bob' }),
+    recordWith(30_000, 'succeeded', { plannedMs: 15_000, member: 'bob' }),
+  ]
+  for (const order of ordersOf(copies)) {
+    const record = order.reduce((known, copy) => merged(known, copy, NOW_MS))
+    expect(historyOf(record, VIEW).last).toMatchObject({ startMs: 29_400 })
+  }
+})
