@@ -79,9 +79,8 @@ export const programs = {
       node: SIMULATION,
     },
     releases: {
-      does: 'the programs, tests and behaviour of earlier releases against this one',
+      does: 'the same applications and faults on the last release and on this one',
       node: SIMULATION,
-      needsPages: true,
     },
     soak: {
       does: 'three real processes for two hours, with deployments and kills',

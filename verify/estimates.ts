@@ -1,21 +1,18 @@
 // `npm run verify estimates`: compares the estimates for requests with the plain rules that they replace,
 // which are to take turns and to refuse nothing. It fails if an application loses over 2% of its good answers.
 //
-// The judge excuses a loss of any size in three cases, if the result is at most 2% below that of 0.6.0:
+// The judge excuses a loss of any size in three cases, if the result is at most 2% below that of the last release:
 //   - Pools are overloaded: the plain rules answer under 80% of the orders. So this check does not show that refusing pays.
 //   - Most workers answer with quick errors.
 //   - Workers have pools, callers retry, and refusing is the only estimate in use.
-// It prints these as known conflicts. With `--against`, it excuses nothing.
+// It prints these as known conflicts.
 
 import { readFlags } from '../bench/support/flags.ts'
 import { type Application, drawApplication } from './estimates/application.ts'
 import { conflictOf, findLoss, type Rounds } from './estimates/judge.ts'
 import { goodAnswers } from './estimates/play.ts'
 import { type Edit, type Library, loadLibrary } from './releases/library.ts'
-import { versionsFrom } from './releases/list.ts'
 
-/** The first release with estimates. */
-const FIRST = '0.6.0'
 const TAKES_TURNS: Edit = { file: 'shared/host.js', from: ' && isPrompt(one)', to: '' }
 const REFUSES_NOTHING: Edit = {
   file: 'shared/host.js',
@@ -29,23 +26,17 @@ const ESTIMATES = {
 }
 
 const flags = readFlags(
-  'npm run verify estimates -- [--seeds 90] [--seed N] [--release VERSION] [--against VERSION]',
-  `  --seed     plays this seed alone, or --seeds from it on
-  --release  checks this release instead of today's package
-  --against  compares with this release instead of the plain rules`,
+  'npm run verify estimates -- [--seeds 90] [--seed N]',
+  '  --seed  plays this seed alone, or --seeds from it on',
 )
 const firstSeed = flags.integer('seed', 1)
 const seeds = flags.integer('seeds', flags.has('seed') ? 1 : 90)
-const release = flags.choice('release', versionsFrom(FIRST))
-const against = flags.choice('against', versionsFrom('0.5.0'))
 
-const baseline = await (against
-  ? loadLibrary(against)
-  : loadLibrary(release, [TAKES_TURNS, REFUSES_NOTHING]))
+const baseline = await loadLibrary('today', [TAKES_TURNS, REFUSES_NOTHING])
 const variants = await Promise.all(
-  Object.entries(against ? { 'both estimates': [] } : ESTIMATES).map(async ([name, edits]) => ({
+  Object.entries(ESTIMATES).map(async ([name, edits]) => ({
     ...{ name, edits },
-    library: await loadLibrary(release, edits),
+    library: await loadLibrary('today', edits),
   })),
 )
 const [harmed, inConflict] = [new Set<number>(), new Set<number>()]
@@ -60,10 +51,10 @@ async function check(application: Application): Promise<void> {
     const tested = roundsOf(library, application)
     const loss = await findLoss(expected, tested)
     if (loss === undefined) continue
-    const conflict = against ? undefined : conflictOf(application, loss, name)
+    const conflict = conflictOf(application, loss, name)
     const isKnown =
       conflict !== undefined &&
-      !(await findLoss(roundsOf(await loadLibrary(FIRST, edits), application), tested))
+      !(await findLoss(roundsOf(await loadLibrary('last release', edits), application), tested))
     const list = isKnown ? inConflict : harmed
     list.add(application.seed)
     const figures = `${loss.got} good answers with ${name}, against ${loss.expected}`

@@ -12,15 +12,14 @@ import { RealService } from './recovery/real-service.ts'
 import { play, type Scenario, TRIGGERS, type Verdict } from './recovery/scenario.ts'
 import { countPublish, countStep } from './recovery/traffic.ts'
 import { VirtualService } from './recovery/virtual-service.ts'
-import { buildRelease } from './releases/build.ts'
+import { LAST_RELEASE } from './releases/last-release.ts'
 import type { Library } from './releases/library.ts'
-import { RELEASES, VERSIONS, versionsFrom } from './releases/list.ts'
 
 const PARTS = { overloads, steps, topics, deployments, real, calibration }
 const USUAL_PARTS = ['overloads', 'steps', 'topics']
 
 const flags = readFlags(
-  'npm run verify recovery -- [--only PART] [--members N] [--trigger NAME] [--seed 1] [--seeds 5] [--headroom 2] [--quota 54] [--load 1] [--surge N] [--after 30] [--release VERSION]',
+  'npm run verify recovery -- [--only PART] [--members N] [--trigger NAME] [--seed 1] [--seeds 5] [--headroom 2] [--quota 54] [--load 1] [--surge N] [--after 30]',
   `  --only      ${USUAL_PARTS.join(', ')}; only on request deployments, and real and calibration, which need an idle machine
   --trigger   ${Object.keys(TRIGGERS).join(', ')}
   --seeds     the number of seeds that the part deployments plays on each release; at least ${SEEDS_MIN}
@@ -28,12 +27,10 @@ const flags = readFlags(
   --quota     the CPU quota of the part deployments, in millicores
   --load      a multiple of the usual 4.5 calls a second on each member; ${USUAL_DEPLOYMENT.load} in the part deployments
   --surge     the members that a deployment replaces at once; by default a quarter
-  --after     the seconds from the end of the trigger to the verdict
-  --release   checks this release instead of today's package; the part real runs both`,
+  --after     the seconds from the end of the trigger to the verdict`,
 )
 const only = flags.choice('only', Object.keys(PARTS))
 const trigger = flags.choice('trigger', Object.keys(TRIGGERS))
-const version = flags.choice('release', versionsFrom('0.7.0'))
 const seed = flags.integer('seed', 1)
 const settings = {
   headroom: flags.number('headroom', 2),
@@ -48,7 +45,7 @@ const deployment = {
   millicores: flags.integer('quota', USUAL_DEPLOYMENT.millicores, 1),
   surge: settings.surge,
 }
-const library = await loadWithProcesses(version)
+const library = await loadWithProcesses('today')
 const counts = { passed: 0, failed: 0 }
 for (const name of only ? [only] : USUAL_PARTS) await PARTS[name as keyof typeof PARTS]()
 if (only !== 'calibration')
@@ -73,10 +70,9 @@ async function topics(): Promise<void> {
 }
 
 async function deployments(): Promise<void> {
-  const last = VERSIONS.at(-1)
-  const before = await playSeeds(await loadWithProcesses(last))
+  const before = await playSeeds(await loadWithProcesses('last release'))
   const now = await playSeeds(library)
-  const title = `${deployment.members} members replaced at ${deployment.millicores}m, against ${last}`
+  const title = `${deployment.members} members replaced at ${deployment.millicores}m, against ${LAST_RELEASE.version}`
   const compare = (name: keyof Damage) =>
     compareCounts(
       before.map((run) => run[name]),
@@ -94,13 +90,8 @@ async function playSeeds(played: Library): Promise<readonly Damage[]> {
 }
 
 async function real(): Promise<void> {
-  const release = RELEASES.find((one) => one.version === version)
-  for (const scenario of scenarios([12], ['throttling'])) {
+  for (const scenario of scenarios([12], ['throttling']))
     report(titleOf(scenario), await play(new RealService(resolve('dist')), scenario))
-    if (release === undefined) continue
-    const { text } = await play(new RealService(buildRelease(release)), scenario)
-    console.log(`     release ${version}: ${text}`)
-  }
 }
 
 function calibration(): Promise<void> {

@@ -1,10 +1,10 @@
-// Each adapter beside the Redis package that it replaces, and beside earlier releases. The programs
+// Each adapter beside the Redis package that it replaces, and beside the last release. The programs
 // have their own tests, since they import hearsay and the packages as the project of a user does.
 
 import { spawnSync } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { distOf } from '../interop/support/builds.ts'
+import { LAST } from '../interop/support/builds.ts'
 import { IS_OLDEST, PROJECT } from './support/project.ts'
 
 function expectToPass(name: string, ...words: readonly string[]): void {
@@ -31,15 +31,10 @@ test("Verrou's tests of stores pass on a driver with acquire and holder", () => 
   expectToPass('verrou')
 })
 
-// Those releases need newer packages.
-test.skipIf(IS_OLDEST).each(['0.2.0', '0.4.0'] as const)(
-  'the adapters exchange messages with those of release %s',
-  (release) => {
-    const dist = distOf(release)
-    rmSync(`${PROJECT}/node_modules/released`, { recursive: true, force: true })
-    for (const name of ['package.json', 'dist']) {
-      cpSync(`${dist}/../${name}`, `${PROJECT}/node_modules/released/${name}`, { recursive: true })
-    }
-    expectToPass('upgrade', release === '0.2.0' ? 'dates-as-text' : 'dates')
-  },
-)
+test('the adapters exchange messages with those of the last release', () => {
+  rmSync(`${PROJECT}/node_modules/released`, { recursive: true, force: true })
+  for (const name of ['package.json', 'dist']) {
+    cpSync(`${LAST}/../${name}`, `${PROJECT}/node_modules/released/${name}`, { recursive: true })
+  }
+  expectToPass('upgrade')
+})

@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { RELEASES } from '../../verify/releases/list.ts'
+import { LAST_RELEASE } from '../../verify/releases/last-release.ts'
 import { page, programOf, root, writeScratch } from '../docs/pages.ts'
 import { Kubernetes } from './support/kubernetes.ts'
 import { Machine } from './support/machine.ts'
@@ -74,9 +74,8 @@ describe.skipIf(isImpossible(...PROGRAMS))('cron pods', () => {
     machine = await Machine.start()
     kubernetes = new Kubernetes(machine)
     await kubernetes.startControllers()
-    const commit = RELEASES.find(({ version }) => version === '0.8.0')?.commit
     for (const path of MANIFESTS) {
-      const text = execFileSync('git', ['show', `${commit}:${path}`], { cwd: root })
+      const text = execFileSync('git', ['show', `${LAST_RELEASE.commit}:${path}`], { cwd: root })
       writeFileSync(join(machine.folder, 'released.yaml'), text)
       await apply('released.yaml')
     }
@@ -87,16 +86,11 @@ describe.skipIf(isImpossible(...PROGRAMS))('cron pods', () => {
   })
   afterAll(() => machine?.[Symbol.asyncDispose]())
 
-  test('under the budget of 0.8.0, a finished one blocks the eviction of a server', async () => {
-    await expectEviction(server, 201)
-    await startJob('finished', FINISHED)
-    await expectEviction(server, 429)
-  })
-
-  test('the present budget frees the same servers, without new labels', async () => {
+  test('a finished one does not block the eviction of a server', async () => {
     await apply(join(root, 'deploy/kubernetes/gossip.yaml'))
     await expectEviction(server, 201)
-    expect(await podsOf('app=shop')).toEqual(servers)
+    await startJob('finished', FINISHED)
+    await expectEviction(server, 201)
   })
 
   test('beside a running one, a drain evicts it, one agent, and only one server', async () => {
@@ -107,7 +101,7 @@ describe.skipIf(isImpossible(...PROGRAMS))('cron pods', () => {
     await expectEviction(running, 201)
   })
 
-  test('all present manifests apply over those of 0.8.0', async () => {
+  test('all present manifests apply over those of the last release', async () => {
     for (const path of MANIFESTS) expect(await apply(join(root, path))).not.toContain('created')
   })
 

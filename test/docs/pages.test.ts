@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { programs } from '../../scripts/programs.mjs'
 import { commonFlags, fullCommandRows, rowOf } from '../../src/agent/catalog.ts'
-import { anchors, brokenLinks, codeSpans, files, type Page, page, pages, root } from './pages.ts'
+import { brokenLinks, codeSpans, files, type Page, page, pages, root } from './pages.ts'
 
 interface Manifest {
   readonly version: string
@@ -27,12 +27,6 @@ describe('links', () => {
   for (const { path, prose } of [...all, ...inFolders]) {
     test(`of ${path} have a target`, () => expect(brokenLinks(path, prose)).toEqual([]))
   }
-})
-
-test('the four anchors that the declarations of 0.8.0 name still exist', () => {
-  expect(anchors(page('docs/guarantees.md'))).toEqual(
-    expect.arrayContaining(['jobs', 'locks', 'owners', 'what-a-quorum-promises']),
-  )
 })
 
 function exampleReadmes(): readonly string[] {

@@ -104,7 +104,7 @@ export function codeSpans({ prose }: Page): readonly string[] {
 }
 
 /** The targets of links: headings, as GitHub names them, and each `<a id>`. */
-export function anchors({ prose }: Page): readonly string[] {
+function anchors({ prose }: Page): readonly string[] {
   const ids = [...prose.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id)
   const headings = [...prose.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
     heading

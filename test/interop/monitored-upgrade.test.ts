@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { JobHistory } from '../../src/adapters/once.ts'
 import { install } from '../adapters/support/install.ts'
 import { NEWEST } from '../adapters/support/project.ts'
-import { TODAY } from './support/builds.ts'
-import { Deployment, LAST, PLACES, testThatNothingIsLost, WAIT_MS } from './support/deployment.ts'
+import { LAST, TODAY } from './support/builds.ts'
+import { Deployment, PLACES, testThatNothingIsLost, WAIT_MS } from './support/deployment.ts'
 import { describeWith } from './support/missing.ts'
 import { loopback } from './support/place.ts'
 import { run } from './support/program.ts'
@@ -121,8 +121,6 @@ function testJobsAndLock(): void {
   })
 }
 
-const UNREPORTED = 'this member runs an earlier release, so reports lack its faults'
-
 function testTracesDoctorAndLog(): void {
   test('traces of requests and messages cross the releases in both directions', () => {
     const spans = lives.flatMap(({ dist, spans }) => spans.map((span) => ({ ...span, dist })))
@@ -143,20 +141,9 @@ function testTracesDoctorAndLog(): void {
     }
   })
 
-  test('doctor on an updated member names the others, and what they do not report', () => {
-    for (const { dists, doctors } of steps) {
-      const earlier = PLACES.flatMap((place) => (dists[place] === LAST ? `shop-${place}-0` : []))
-      for (const text of doctors.filter((_, place) => dists[place] === TODAY)) {
-        const named = /an earlier release runs on (.*), so those members/.exec(text)?.[1]
-        expect(named?.match(/shop-\d-0/g)?.sort() ?? [], text).toEqual(earlier)
-        if (earlier.length > 0) expect(text).toMatch(/the jobs and skipped ticks of .* are unknown/)
-      }
-    }
-  })
-
-  test('a member that makes such a report also says that in its log, once', () => {
-    const counts = lives.map(({ log }) => log.filter((line) => line.includes(UNREPORTED)).length)
-    expect(Math.max(...counts)).toBe(1)
+  test('doctor of either release finds no member that it cannot ask', () => {
+    for (const text of steps.flatMap(({ doctors }) => doctors))
+      expect(text).not.toMatch(/earlier release|are unknown/)
   })
 
   test('each run that threw is logged once, and no line reports another error or a loss', () => {
@@ -168,7 +155,6 @@ function testTracesDoctorAndLog(): void {
     const lines = lives
       .flatMap(({ log }) => log)
       .filter((line) => /: error: |: warn: .*(earlier release|invalid|unfinished|lost)/.test(line))
-      .filter((line) => !line.includes(UNREPORTED))
     const thrown = expect.stringContaining('error: a scheduled job has thrown (job: invoices')
     expect(lines).toEqual([thrown, thrown])
   })

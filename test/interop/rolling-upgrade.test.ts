@@ -2,8 +2,7 @@
 // members set and delete keys. Nothing may be lost, and no deleted key may return.
 
 import { describe, test } from 'vitest'
-import { VERSIONS } from '../../verify/releases/list.ts'
-import { distOf, TODAY } from './support/builds.ts'
+import { LAST, TODAY } from './support/builds.ts'
 import { ReleaseMember } from './support/earlier-release.ts'
 import { loopback } from './support/place.ts'
 import { temporaryFolder } from './support/program.ts'
@@ -76,45 +75,38 @@ class Upgrade {
 }
 
 describe('an upgrade, one process after the other', () => {
-  // Each upgrade has addresses of its own, and mostly waits.
-  test.concurrent.each(VERSIONS)(
-    'from %s loses no write and brings back no deleted key',
-    async (release) => {
-      const earlier = distOf(release)
-      await using upgrade = new Upgrade(78 + VERSIONS.indexOf(release))
-      for (const name of NAMES) upgrade.start(earlier, name)
-      for (const name of NAMES) {
-        for (let at = 0; at < 20; at++) await upgrade.set(name, `${name}-${at}`, `by ${name}`)
-      }
+  test.concurrent('loses no write and brings back no deleted key', async () => {
+    await using upgrade = new Upgrade(78)
+    for (const name of NAMES) upgrade.start(LAST, name)
+    for (const name of NAMES) {
+      for (let at = 0; at < 20; at++) await upgrade.set(name, `${name}-${at}`, `by ${name}`)
+    }
+    await upgrade.agree()
+    for (const [at, name] of NAMES.entries()) {
+      const other = NAMES[(at + 1) % NAMES.length] ?? name
+      await upgrade.delete(other, `${name}-0`)
       await upgrade.agree()
-      for (const [at, name] of NAMES.entries()) {
-        const other = NAMES[(at + 1) % NAMES.length] ?? name
-        await upgrade.delete(other, `${name}-0`)
-        await upgrade.agree()
-        await upgrade.end(name, at === 1 ? 'kill' : 'leave')
-        // The member that is away must learn of these when it returns.
-        await upgrade.delete(other, `${name}-1`)
-        await upgrade.set(other, `${name}-2`, `by ${other}`)
-        await upgrade.set(other, `new-${at}`, `by ${other}`)
-        upgrade.start(TODAY, name)
-        await upgrade.agree()
-        await upgrade.delete(name, `${other}-3`)
-        await upgrade.set(name, `${other}-4`, `by ${name}`)
-        await upgrade.agree()
-      }
-      // All run today's release: from now on deletions are forgotten.
-      await sleep(5000)
+      await upgrade.end(name, at === 1 ? 'kill' : 'leave')
+      // The member that is away must learn of these when it returns.
+      await upgrade.delete(other, `${name}-1`)
+      await upgrade.set(other, `${name}-2`, `by ${other}`)
+      await upgrade.set(other, `new-${at}`, `by ${other}`)
+      upgrade.start(TODAY, name)
       await upgrade.agree()
-      for (const name of NAMES) await upgrade.end(name, 'kill')
-      for (const name of NAMES) upgrade.start(TODAY, name)
+      await upgrade.delete(name, `${other}-3`)
+      await upgrade.set(name, `${other}-4`, `by ${name}`)
       await upgrade.agree()
-    },
-  )
+    }
+    // All run today's release: from now on deletions are forgotten.
+    await sleep(5000)
+    await upgrade.agree()
+    for (const name of NAMES) await upgrade.end(name, 'kill')
+    for (const name of NAMES) upgrade.start(TODAY, name)
+    await upgrade.agree()
+  })
 })
 
 describe('a rollback to the last release, by the steps of the manual', () => {
-  const last = distOf(VERSIONS.at(-1) ?? '')
-
   test.concurrent('with data folders keeps what was written today, also after a full stop', async () => {
     await using rollback = new Upgrade(230)
     for (const name of NAMES) rollback.start(TODAY, name)
@@ -124,11 +116,11 @@ describe('a rollback to the last release, by the steps of the manual', () => {
       await rollback.set(name, `${name}-1`, 'today')
       await rollback.delete(name, `${name}-0`)
       await rollback.end(name, 'leave')
-      rollback.start(last, name)
+      rollback.start(LAST, name)
     }
     await rollback.agree()
     for (const name of NAMES) await rollback.end(name, 'leave')
-    for (const name of NAMES) rollback.start(last, name)
+    for (const name of NAMES) rollback.start(LAST, name)
     await rollback.agree()
   })
 
@@ -143,7 +135,7 @@ describe('a rollback to the last release, by the steps of the manual', () => {
     for (const [name] of pairs) await rollback.set(name, `${name}-0`, `by ${name}`)
     await rollback.agree()
     for (const [name, successor] of pairs) {
-      rollback.start(last, successor)
+      rollback.start(LAST, successor)
       await rollback.stateReady(successor)
       await rollback.set(name, `${name}-1`, 'today')
       await rollback.delete(name, `${name}-0`)

@@ -2,8 +2,8 @@
 // Today's build replaces each of its processes, and then the last release does.
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { TODAY } from './support/builds.ts'
-import { Deployment, LAST, PLACES, testThatNothingIsLost } from './support/deployment.ts'
+import { LAST, TODAY } from './support/builds.ts'
+import { Deployment, PLACES, testThatNothingIsLost } from './support/deployment.ts'
 
 /** A topic is wide with more than 16 subscribers, so each replacement changes its route twice. */
 const deployment = new Deployment({ family: 233, nodesEach: 6 })

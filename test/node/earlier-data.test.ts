@@ -1,4 +1,4 @@
-// Tests that data folders of earlier releases can be read. test/fixtures has one folder per format,
+// Tests that data folders of each stored format open whole. test/fixtures has one folder per format,
 // written by a real node with a value of every type.
 
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -8,8 +8,6 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, expect, test } from 'vitest'
 import { codecs, createNode, type Node } from '../../src/index.ts'
-
-const FORMAT_1 = fileURLToPath(new URL('../fixtures/format-1', import.meta.url))
 
 const open: Node[] = []
 const folders: string[] = []
@@ -27,7 +25,8 @@ async function reopen(dataDir: string): Promise<Node> {
   return node
 }
 
-async function copyOf(folder: string): Promise<string> {
+async function copyOf(format: number): Promise<string> {
+  const folder = fileURLToPath(new URL(`../fixtures/format-${format}`, import.meta.url))
   const copy = mkdtempSync(join(tmpdir(), 'hearsay-earlier-'))
   folders.push(copy)
   // `cpSync` of Node.js 22 for Windows can end the process if a path is not ASCII.
@@ -35,8 +34,8 @@ async function copyOf(folder: string): Promise<string> {
   return copy
 }
 
-test('a folder of format 1 is read with every value, and accepts new ones', async () => {
-  const folder = await copyOf(FORMAT_1)
+test.each([1, 2])('format %i is read with every value, and accepts new ones', async (format) => {
+  const folder = await copyOf(format)
   const { state } = await reopen(folder)
   const own = state.of('keeper')
   expect(own.entries().map(({ key }) => key)).toEqual(['bytes', 'load', 'role'])
@@ -45,6 +44,7 @@ test('a folder of format 1 is read with every value, and accepts new ones', asyn
   const config = state.map<unknown>('config')
   expect(config.entries().map(({ key, value }) => [key, value])).toEqual([
     ['größe', 'groß ✓'],
+    ...(format === 2 ? [['has-guest', true]] : []),
     ['limit', 20],
   ])
   expect(state.map('notes', { codec: codecs.text() }).get('a')).toBe('plain text')
@@ -62,4 +62,10 @@ test('a folder of format 1 is read with every value, and accepts new ones', asyn
   const again = await reopen(folder)
   expect(again.state.map('config').get('limit')).toBe(30)
   expect(again.state.map('many').entries().length).toBe(500)
+})
+
+test('format 2 also keeps what a former member wrote and deleted', async () => {
+  const { state } = await reopen(await copyOf(2))
+  expect(state.map('guests').entries()).toMatchObject([{ key: 'kept', value: 'yes' }])
+  expect(state.counter('guest-visits').value).toBe(3)
 })

@@ -30,8 +30,8 @@ export async function findLoss(baseline: Rounds, tested: Rounds): Promise<Loss |
 }
 
 /**
- * Names the reason if this application looks like another one that depends on the estimate since 0.6.0.
- * No rule can then serve both, so it only must not fare worse than in that release.
+ * Names the reason if this application looks like another one that depends on the estimate.
+ * No rule can then serve both, so it only must not fare worse than in the last release.
  */
 export function conflictOf(
   { pool, tries, trouble, troubled, workers }: Application,

@@ -1,7 +1,7 @@
-// Gives a check access to the virtual processes of any release, before their nodes start.
+// Gives a check access to the virtual processes of a build, before their nodes start.
 
 import type { ManualClock, SimNodeOptions, TransportPair } from 'hearsay/testing'
-import { type Edit, type Library, loadLibrary } from '../releases/library.ts'
+import { type Build, type Edit, type Library, loadLibrary } from '../releases/library.ts'
 
 type Clock = Pick<ManualClock, 'alarm' | 'now' | 'soon' | 'wallOffset'>
 type Transport = TransportPair['a']
@@ -31,8 +31,8 @@ const QUICK_TURNS: Edit = {
   to: 'process.nextTick(resolve)',
 }
 
-export function loadWithProcesses(version: string | undefined): Promise<Library> {
-  return loadLibrary(version, [HOOK, QUICK_TURNS])
+export function loadWithProcesses(build: Build): Promise<Library> {
+  return loadLibrary(build, [HOOK, QUICK_TURNS])
 }
 
 /** Options for nodes whose clocks are unrelated, as those of real hosts can be. */

@@ -6,8 +6,9 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { expressStore } from 'hearsay/limits'
 import type { SimCluster, SimClusterOptions } from 'hearsay/testing'
-import { buildRelease } from './build.ts'
-import { RELEASES } from './list.ts'
+import { buildLastRelease } from './last-release.ts'
+
+export type Build = 'today' | 'last release'
 
 export interface Edit {
   /** A path in `dist`. */
@@ -35,10 +36,8 @@ const ZONES: Edit = {
   #keyOf(name) {`,
 }
 
-/** Loads today's package if `version` is undefined. */
-export async function loadLibrary(version?: string, edits: readonly Edit[] = []): Promise<Library> {
-  const release = RELEASES.find((one) => one.version === version)
-  const dist = release === undefined ? 'dist' : buildRelease(release)
+export async function loadLibrary(build: Build, edits: readonly Edit[] = []): Promise<Library> {
+  const dist = build === 'today' ? 'dist' : buildLastRelease()
   const copy = mkdtempSync(resolve('build/library-'))
   const load = (file: string) => import(pathToFileURL(join(copy, file)).href)
   try {

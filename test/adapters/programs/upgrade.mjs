@@ -1,4 +1,4 @@
-// A member of an earlier release and one of today, each with the adapters of its release.
+// A member of the last release and one of today, each with the adapters of its release.
 
 import assert from 'node:assert/strict'
 import { EventEmitter, once } from 'node:events'
@@ -61,8 +61,7 @@ test('MQEmitter', async () => {
           () => one.emit(SENT),
         ),
       ),
-      // MQEmitter keeps dates from release 0.3 on.
-      process.argv[2] === 'dates' ? SENT : ARRIVED,
+      SENT,
     )
   }
 })

@@ -3,10 +3,9 @@
 
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { VERSIONS } from '../../../verify/releases/list.ts'
 import { install } from '../../adapters/support/install.ts'
 import { NEWEST } from '../../adapters/support/project.ts'
-import { distOf, TODAY } from './builds.ts'
+import { LAST } from './builds.ts'
 import { ReleaseMember } from './earlier-release.ts'
 import { loopback } from './place.ts'
 import { temporaryFolder } from './program.ts'
@@ -14,7 +13,6 @@ import { excuseFrom, type Stalls } from './stalls.ts'
 import { at, until } from './waiting.ts'
 
 const APPLICATION = fileURLToPath(new URL('./application.mjs', import.meta.url))
-export const LAST = distOf(VERSIONS.at(-1) ?? '')
 export const PLACES = [0, 1, 2]
 const CLIENTS = Array.from({ length: 12 }, (_, index) => `client ${index}`)
 const LIMIT = 3
@@ -238,9 +236,8 @@ function testRateLimit(deployment: Deployment): void {
     await expect.poll(wrongCounts).toEqual([])
   })
 
-  test("no client that has used up its limit passes at a process of today's build", () => {
-    // Up to release 0.9.0, a new process gave up its search for the owner among members without a limiter.
-    const hits = lives.flatMap((life) => (life.dist === TODAY ? life.hits : []))
+  test('no client that has used up its limit passes', () => {
+    const hits = lives.flatMap((life) => life.hits)
     const isExcused = excuseFrom(lives.map(({ stalls }) => stalls))
     const passed = hits.filter(({ totalHits }) => totalHits <= LIMIT)
     expect(passed.filter((hit) => !isExcused(`api:${hit.client}`, hit))).toEqual([])
