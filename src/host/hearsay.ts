@@ -151,12 +151,6 @@ class Hearsay implements Node {
     this.presence = runtime.presence
   }
 
-  /**
-   * Does nothing, because every node starts by itself. Kept for programs written for earlier
-   * releases.
-   */
-  start(): void {}
-
   // In a getter, `this` may be a proxy, which has no private fields.
   get address(): string {
     return (itselfOf(this) ?? this).#runtime.address

@@ -29,12 +29,11 @@ describe('the API reference', () => {
     expect(bare).toEqual([])
   })
 
-  test('prints @deprecated with its text for a declaration, a former name and a field', () => {
+  test('prints @deprecated with its text for a declaration and a former name', () => {
     const text = Object.values(apiPages(exports)).join('\n')
     const row = (name: string) => text.split('\n').find((line) => line.startsWith(`| \`${name}\``))
     expect(row('ClusterSize')).toContain('. **Deprecated.** Read `clusterSize`')
     expect(row('Segment')).toContain('**Deprecated.** The name of `Delta`')
-    expect(row('unheard')).toContain('**Deprecated.** The name of `behind`')
     expect(row('Delta')).not.toContain('Deprecated')
   })
 

@@ -38,7 +38,7 @@ test.each(Object.entries(TABLES))('%s count about what they take', async (name, 
   else expect(keptBytes).toBe(0)
 })
 
-test('the budget of a heap of 128 MiB has room for 7,000 scheduled runs, as in release 0.8.0', async () => {
+test('the budget of a heap of 128 MiB has room for 7,000 scheduled runs', async () => {
   const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(ignore)
   onTestFinished(() => warnings.mockRestore())
   // The budget is half of the heap.

@@ -10,7 +10,6 @@ import type { Clock } from '../base/clock.ts'
 import { Deadline } from '../base/deadline.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { SLOW_FIX, SLOWED_CALLS } from '../base/slow-texts.ts'
-import { reasonOf } from '../network/links/errors.ts'
 import type { Links } from '../network/links/links.ts'
 import type { SlowMember } from '../reports/activity/sources.ts'
 import { BlockMeter } from './block-meter.ts'
@@ -25,8 +24,7 @@ interface Row {
   readonly firstWaitMs: Millis
   lastWaitMs: Millis
   askedMs: Millis
-  /** `unable`: it runs an earlier release. */
-  state: 'idle' | 'asked' | 'unable'
+  isAsked: boolean
   blockMs: Millis
 }
 
@@ -74,7 +72,7 @@ export class SlowMembers implements Part {
         firstWaitMs: nowMs,
         lastWaitMs: nowMs,
         askedMs: 0,
-        state: 'idle',
+        isAsked: false,
         blockMs: 0,
       })
     this.#alarm.by(nowMs + ASK_EVERY_MS)
@@ -113,7 +111,7 @@ export class SlowMembers implements Part {
     const { clock, links } = this.#parts
     const due: [string, Row][] = []
     for (const [name, row] of this.#rowByName) {
-      const isDue = row.state === 'idle' && row.lastWaitMs - row.firstWaitMs >= APART_MS
+      const isDue = !row.isAsked && row.lastWaitMs - row.firstWaitMs >= APART_MS
       if (row.blockMs === 0 && clock.now() - row.lastWaitMs >= KEPT_MS) this.#rowByName.delete(name)
       else if (isDue && !links.paths.isDoubted(name)) due.push([name, row])
     }
@@ -125,17 +123,15 @@ export class SlowMembers implements Part {
   }
 
   async #ask(name: string, row: Row): Promise<void> {
-    row.state = 'asked'
+    row.isAsked = true
     row.askedMs = this.#parts.clock.now()
     try {
       const blockMs = Number((await this.#parts.request(name, REQUEST)).text)
-      row.state = 'idle'
       if (Number.isSafeInteger(blockMs) && blockMs >= 0) this.#note(name, row, blockMs)
-    } catch (error) {
+    } catch {
       // Other parts report a member that does not answer at all.
-      row.state = reasonOf(error) === 'no-listener' ? 'unable' : 'idle'
-      if (row.state === 'unable') this.#note(name, row, 0)
     }
+    row.isAsked = false
   }
 
   #note(member: string, row: Row, blockMs: Millis): void {

@@ -102,17 +102,8 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     activity.slowMembers = () => this.slowMembers.list()
   }
 
-  /** Passes a received message on. An earlier release knows only one kind of refusal. */
+  /** Passes a received message on. */
   readonly deliver = (bytes: Uint8Array, from: string): Verdict => {
-    const verdict = this.#route(bytes, from)
-    return verdict === 'invalid' && this.#parts.links.lacksHeaders(from) ? false : verdict
-  }
-
-  isUrgent(bytes: Uint8Array, from: string): boolean {
-    return this.requests.isUrgent(bytes, from)
-  }
-
-  #route(bytes: Uint8Array, from: string): Verdict {
     const published = this.topics.receive(bytes, from)
     if (published !== undefined) return published
     const headers = decodeHeaders(bytes)
@@ -131,11 +122,15 @@ export class Messenger implements NodeMessages, LinkUser, Part {
         return this.topics.peers.receive(envelope.payload, from)
       case KIND.prefetched: {
         const whole = this.#large.restore(envelope, from)
-        return whole !== undefined && this.#route(whole, from)
+        return whole !== undefined && this.deliver(whole, from)
       }
       default:
         return this.requests.receive(envelope, message)
     }
+  }
+
+  isUrgent(bytes: Uint8Array, from: string): boolean {
+    return this.requests.isUrgent(bytes, from)
   }
 
   /** Sends bytes for `onMessage`. */

@@ -13,7 +13,6 @@ import { ENDED } from '../base/async/on-abort.ts'
 import { waitAtMost } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { throwIfAborted } from '../base/signals.ts'
-import { isUnsupported } from '../network/links/errors.ts'
 
 export interface VouchingParts extends Pick<NodeMessages, 'request' | 'onRequest'> {
   readonly clock: Clock
@@ -218,9 +217,8 @@ export class Search {
     try {
       const { text } = await this.#parts.request(name, REQUEST, '', this.#waiting())
       return text === 'yes' || text === 'sought' ? text : 'no'
-    } catch (error) {
-      // Earlier releases cannot say, and count as they do among themselves.
-      return isUnsupported(error) ? 'yes' : undefined
+    } catch {
+      return undefined
     }
   }
 

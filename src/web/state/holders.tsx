@@ -56,7 +56,6 @@ function linesOf({ seenBy, same, behind, ahead, unknown }: ComparisonJson): read
     ['An older version', behind],
     [`Writes that ${seenBy} lacks`, ahead],
     ['No answer', all('silent')],
-    ['An earlier release, which cannot answer', all('unsupported')],
     ['Failed', all('absent')],
   ] as const
   const others = groups.filter(([, names]) => names.length > 0)

@@ -3,7 +3,6 @@
 
 import { expect, test } from 'vitest'
 import { type SimCluster, simCluster } from '../../../src/testing/index.ts'
-import { loggerOf } from '../fake-node.ts'
 
 const withoutRepair = (seed: number) =>
   simCluster({ nodes: 4, seed, options: { stateSyncIntervalMs: 0 } })
@@ -50,26 +49,20 @@ test('a member with a concurrent write is both behind and ahead', async () => {
 })
 
 test('members that give no answer are listed with the reason', async () => {
-  const warned: unknown[] = []
-  const logger = loggerOf((level) => (fields) => void (level === 'warn' && warned.push(fields)))
-  await using cluster = await simCluster({ nodes: 4, seed: 4, options: { logger } })
+  await using cluster = await simCluster({ nodes: 4, seed: 4 })
   const { state } = cluster.node('n1')
   await state.map('m').set('k', 1)
   cluster.crash('n4')
   await cluster.run(60_000)
-  // A node of an earlier release has no function for this request.
-  cluster.node('n2').onRequest('hearsay:compare', () => null)()
   cluster.partition(['n3'])
   const { same, unknown } = await cluster.complete(
     state.compare('m', 'k', 'map', { timeoutMs: 500 }),
   )
-  expect(same).toEqual([])
+  expect(same).toEqual(['n2'])
   expect(unknown).toEqual([
     { name: 'n3', reason: 'silent' },
-    { name: 'n2', reason: 'unsupported' },
     { name: 'n4', reason: 'absent' },
   ])
-  expect(warned).toContainEqual(expect.objectContaining({ members: 'n2' }))
 })
 
 test('an invalid answer counts as none, and an invalid question gets an error', async () => {

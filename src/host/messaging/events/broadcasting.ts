@@ -103,13 +103,7 @@ export class Broadcasting implements Part {
   }
 
   async #announce(event: Told): Promise<{ readonly id: string }> {
-    const { commands, logger, reader } = this.#parts
-    const deaf = reader.withoutLinks()
-    if (deaf.length > 0) {
-      const text =
-        'these members run an earlier release, which cannot fetch large events; update them'
-      logger.warn({ members: deaf.slice(0, 8).join(', '), bytes: event.payload.length }, text)
-    }
+    const { commands } = this.#parts
     const payload = await this.large.announce(event)
     const command = { kind: 'broadcast', name: LARGE_EVENT, payload, coalesce: false } as const
     const told: OutcomeOf<'event'> = await commands.ask(command, 'event')

@@ -18,7 +18,7 @@ import { decodeIds, encodeIds, HOLDS, ID_LENGTH, idSource, KEEP } from './payloa
 import { PayloadStore } from './payload-store.ts'
 import { AWAITED_SILENT_MS } from './silence.ts'
 
-/** The name of the small event. Earlier releases pass it to applications as it is. */
+/** The name of the small event. */
 export const LARGE_EVENT = 'hearsay:large'
 /** A leaving node hands over the payloads that it got within this time. */
 const RECENT_MS = 60_000

@@ -25,8 +25,6 @@ const RELAYED_MS = 30_000
 /** A full queue needs minutes on a slow network. The end of a session reveals faults much sooner. */
 const FETCH_MS = 300_000
 const PREFETCH_MS = 2 * FETCH_MS
-const EARLIER_RELEASE =
-  'this member runs an earlier release, so it needs its own copy of each large message; update it'
 const NO_RELAY =
   'this member got a large message from no relay, so it needs its own copy; check TCP between members'
 
@@ -72,17 +70,14 @@ export class LargeMessages {
 
   /** Lets members relay the payload of a message, if it is large and has many receivers. */
   spread(message: Parcel, isReceiver: (member: string) => boolean = () => true): Outbound {
-    const { limits, links, others } = this.#parts
+    const { limits, others } = this.#parts
     const { head, body } = message
     if (body.length < limits.relayedBytes || body.length > PAYLOAD_BYTES_MAX) return message
     if (others().filter(isReceiver).length <= limits.payloadCopies) return message
     // Copies are counted by array, and the application may send the same one again.
     const offer = { id: this.#nextId(), payload: body.subarray(), fetching: 0 }
     const short = encodeEnvelope({ kind: KIND.prefetched, name: offer.id, payload: head })
-    const shorten = (to: string) =>
-      links.releaseOf(to).relaysPayloads
-        ? this.#offer(to, offer, short)
-        : this.#warn(to, EARLIER_RELEASE)
+    const shorten = (to: string) => this.#offer(to, offer, short)
     return { head, body, shorten }
   }
 
@@ -106,13 +101,13 @@ export class LargeMessages {
     offer.fetching++
     const answer = await this.#parts.requests
       .ask(to, PREFETCH, payloadBytes(offer.id), options)
-      .catch((error) => (reasonOf(error) === 'failed' ? this.#warn(to, NO_RELAY) : undefined))
+      .catch((error) => (reasonOf(error) === 'failed' ? this.#warnOfNoRelay(to) : undefined))
     if (--offer.fetching === 0) this.#offerById.delete(offer.id)
     return answer && short
   }
 
-  #warn(member: string, text: string): undefined {
-    warnEachMinute(this.#parts, { member }, text)
+  #warnOfNoRelay(member: string): undefined {
+    warnEachMinute(this.#parts, { member }, NO_RELAY)
   }
 
   async #prefetch({ from, text: id }: Message): Promise<Uint8Array> {

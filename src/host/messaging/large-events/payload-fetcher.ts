@@ -165,7 +165,7 @@ export class PayloadFetcher implements Part {
   }
 
   async #ask(id: string, missing: Missing, name: string): Promise<void> {
-    const { links, onFetched, requests } = this.#parts
+    const { onFetched, requests } = this.#parts
     const isMissing = () => this.#missingById.get(id) === missing
     const keep = (payload: Uint8Array) => {
       if (!isMissing()) return
@@ -173,9 +173,7 @@ export class PayloadFetcher implements Part {
       onFetched(id, payload)
       missing.deliver?.(payload)
     }
-    const needsCopy =
-      !links.releaseOf(name).relaysPayloads ||
-      (await this.#exchange.fetch(id, name, keep, missing.silentMs)) === 'referred'
+    const needsCopy = (await this.#exchange.fetch(id, name, keep, missing.silentMs)) === 'referred'
     if (needsCopy && isMissing()) {
       const answer = await requests
         .ask(name, FETCH, encodeIds([id]), { timeoutMs: FETCH_MS })

@@ -2,11 +2,10 @@
 // fetch them.
 //
 // Each asked member keeps the payloads, leaves too, or fails. Invariant: only a member that keeps them
-// ends the search early. Two members that leave together could otherwise hand them to each other. An
-// earlier release cannot answer, so it counts as keeping them after a pause.
+// ends the search early. Two members that leave together could otherwise hand them to each other.
 
 import { ENDED } from '../../base/async/on-abort.ts'
-import { pause, waitAtMost } from '../../base/async/waiting.ts'
+import { waitAtMost } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { reasonOf } from '../../network/links/errors.ts'
 import type { Links } from '../../network/links/links.ts'
@@ -15,8 +14,6 @@ import { encodeIds, KEEP } from './payload-requests.ts'
 
 /** If a member takes longer, the next one is asked as well. */
 const NEXT_MS = 250
-/** Earlier releases fetch a payload only on its announcement, and get this time for it. */
-const EARLIER_RELEASE_MS = 500
 
 export interface PayloadHandOverParts {
   readonly clock: Clock
@@ -51,7 +48,7 @@ export async function handOver(
 }
 
 async function askToKeep(
-  { clock, requests }: PayloadHandOverParts,
+  { requests }: PayloadHandOverParts,
   name: string,
   { ids, signal }: { readonly ids: readonly string[]; readonly signal: AbortSignal },
 ): Promise<'kept' | 'leaves' | 'failed'> {
@@ -59,9 +56,6 @@ async function askToKeep(
     const { text } = await requests.ask(name, KEEP, encodeIds(ids), { signal })
     return text === 'true' ? 'kept' : 'leaves'
   } catch (error) {
-    if (reasonOf(error) === 'gone') return 'leaves'
-    if (reasonOf(error) !== 'no-listener') return 'failed'
-    await pause(clock, EARLIER_RELEASE_MS)
-    return 'kept'
+    return reasonOf(error) === 'gone' ? 'leaves' : 'failed'
   }
 }

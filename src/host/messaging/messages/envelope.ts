@@ -19,7 +19,7 @@ export const KIND = {
   timedRequest: 14,
   cancel: 15,
   clock: 16,
-  /** Earlier releases ignore it, and time out. They would take an `error` for one that the handler threw. */
+  /** Not an `error`, which stands for one that the handler threw. */
   overloaded: 17,
 } as const
 type Kind = (typeof KIND)[keyof typeof KIND]
@@ -29,7 +29,7 @@ export const HEADERS_KIND = 8
 export const SEQUENCE_KIND = 10
 /** Added to the number of a request whose caller can ask another member instead. */
 export const MOVABLE = 2 ** 30
-/** The number of a request that wants no answer. Earlier releases send one, which matches no open request. */
+/** The number of a request that wants no answer. */
 export const NO_ANSWER = 2 ** 31
 
 const NUMBER_BYTES = 4

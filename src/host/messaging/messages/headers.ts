@@ -1,5 +1,4 @@
-// The headers of a message. They stand before its envelope, so a message without them costs nothing
-// more, and they can be cut off for a member of an earlier release.
+// The headers of a message. They stand before its envelope, so a message without them costs nothing more.
 
 import { concat, HearsayError } from '../../../core/index.ts'
 import type { MessageHeaders } from '../../api/messages-api.ts'
@@ -40,7 +39,7 @@ export function withHeaders(headers: Uint8Array | undefined, message: Parcel): P
   return { head: concat(headers, message.head), body: message.body }
 }
 
-export function hasHeaders(bytes: Uint8Array, from = 0): boolean {
+function hasHeaders(bytes: Uint8Array, from = 0): boolean {
   return bytes[from] === HEADERS_KIND
 }
 

@@ -6,7 +6,6 @@ import type { Waiting } from '../../api/waiting-api.ts'
 import { type Settle, settleWithin } from '../../base/async/waiting.ts'
 import type { Budget } from '../../base/budget.ts'
 import type { Clock } from '../../base/clock.ts'
-import { releaseOf } from '../../base/member-release.ts'
 import { passes } from '../../members/snapshots.ts'
 import { notTaken } from '../../network/links/errors.ts'
 import { type MessageLimits, tableBudget } from '../../network/links/limits.ts'
@@ -17,7 +16,6 @@ import type { Session } from '../../network/links/session.ts'
 import type { Verdict } from '../../network/links/verdict.ts'
 import { Backlogs, type Outbound } from './backlogs.ts'
 import { callBytes } from './delivery.ts'
-import { hasHeaders, withoutHeaders } from './headers.ts'
 import type { MessageWarnings } from './warnings.ts'
 
 export type ReturnPath = Pick<Session, 'send'>
@@ -91,7 +89,7 @@ export class Sender {
     this.beforeSend(to)
     const hold = this.holds.get(to)
     if (hold !== undefined) return hold(message, settle)
-    if (to !== selfName) return this.backlogs.send(to, this.#readableBy(to, message), settle)
+    if (to !== selfName) return this.backlogs.send(to, message, settle)
     const verdict = deliver(concat(message.head, message.body), selfName)
     if (verdict === true) settle.resolve()
     else settle.reject(notTaken(verdict || 'no-listener', selfName))
@@ -100,14 +98,7 @@ export class Sender {
   /** The same, ahead of the messages that wait while the member fetches a payload. */
   passAhead(to: string, message: Parcel, settle: Settle<void>, scope: Scope): void {
     if (to === this.selfName) this.pass(to, message, settle)
-    else this.#parts.links.send(to, this.#readableBy(to, message), settle, scope)
-  }
-
-  /** An earlier release would refuse a message with headers, so it gets the message alone. */
-  #readableBy(member: string, message: Outbound): Outbound {
-    if (!hasHeaders(message.head) || !this.#parts.links.lacksHeaders(member)) return message
-    this.#parts.warnings.warn('headers', { member })
-    return { ...message, head: withoutHeaders(message.head) }
+    else this.#parts.links.send(to, message, settle, scope)
   }
 
   /** The living members that take messages, this node included. */
@@ -115,7 +106,7 @@ export class Sender {
     const living: MemberFilter = { status: ['alive', 'suspect'], ...filter }
     return this.#parts
       .members()
-      .filter((view) => releaseOf(view).keepsLinks && passes(view, living))
+      .filter((view) => view.hearsay && passes(view, living))
       .map(({ name }) => name)
   }
 

@@ -9,16 +9,11 @@ import type { Faults } from '../../reports/faults/faults.ts'
 
 const TEXT = {
   invalid: 'refused a message that does not fit its type; compare the types on both members',
-  headers: 'this member runs an earlier release, so it gets messages without headers; update it',
-  code: 'this member runs an earlier release, so it gets errors without their code; update it',
-  deadline:
-    'this member runs an earlier release, so it gets requests without their deadline, and may run them late; update it',
   overload:
     'a handler is overloaded, and refuses the requests that can no longer end in time; add members, or send fewer requests',
   overflow: 'a subscription dropped unread messages; read faster, or raise its bufferSize',
   behind:
     'the queue for this member is full, so it misses published messages and gets a gap; publish more slowly, or with receipts',
-  tree: 'this member runs an earlier release, so publishers connect to every subscriber; update it',
   unsent: 'published messages fit no packet, and are lost; raise packetBytesMax',
   unfetched:
     'missed published messages: no member has sent their payloads; check TCP between members',

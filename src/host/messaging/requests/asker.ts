@@ -22,7 +22,6 @@ import { readFailure, remoteError } from '../messages/failure.ts'
 import { withHeaders } from '../messages/headers.ts'
 import type { ReceivedMessage } from '../messages/message.ts'
 import type { Sender } from '../messages/sender.ts'
-import type { MessageWarnings } from '../messages/warnings.ts'
 import { MARGIN_MS } from './handlers.ts'
 import { Attempt, type Content, OpenRequest, type RequestEvents } from './open-request.ts'
 import type { Providers } from './providers.ts'
@@ -34,7 +33,6 @@ export interface AskerParts extends UnroutedRequestsParts {
   readonly activity: Activity
   readonly sender: Sender
   readonly links: Links
-  readonly warnings: MessageWarnings
 }
 
 /** The open requests at one member. */
@@ -48,7 +46,7 @@ export class Asker implements RequestEvents {
   readonly #parts: AskerParts
   readonly #providers: Providers
   readonly #attemptsByMember = new Map<string, Attempts>()
-  /** Starts at random, because earlier releases send us the answers for our predecessor. */
+  /** Starts at random, so that an answer for an earlier process of this name matches no request. */
   #lastNumber: number
   #closed: Error | undefined
 
@@ -130,10 +128,8 @@ export class Asker implements RequestEvents {
     attempt.request.times?.delivered(attempt.to, this.#parts.clock.now() - attempt.sentMs)
     if (attempt.state !== 'sent') return
     attempt.state = 'taken'
-    const { request, isTimed, to } = attempt
+    const { request } = attempt
     request.content = undefined
-    if (typeof request.target !== 'string' && !isTimed)
-      this.#parts.warnings.warn('deadline', { member: to })
     if (request.hasEnded) this.#cancel(attempt)
   }
 
@@ -145,9 +141,6 @@ export class Asker implements RequestEvents {
     const reason = reasonOf(error)
     if (attempt.state === 'uncertain') return request.reject(error)
     if (reason === 'expired') return this.#repeatIfEarly(attempt)
-    // A process of an earlier release has replaced the member, and cannot read a deadline.
-    if (reason === 'no-listener' && attempt.isTimed && !this.#readsDeadlines(to))
-      return this.#send(request, to)
     if (!movesOn(request.target, reason)) return request.reject(error)
     this.#forgetAttempt(request)
     if (attempt.state !== 'recalled') request.tried = (request.tried ?? new Set()).add(to)
@@ -189,7 +182,7 @@ export class Asker implements RequestEvents {
     const refusal = isOwn ? undefined : this.#refusalFor(to)
     const attempt = this.#beginAttempt(request, to)
     if (refusal !== undefined) return attempt.reject(refusal)
-    attempt.isTimed = !isInternal(name) && this.#readsDeadlines(to)
+    attempt.isTimed = !isInternal(name)
     const nowMs = attempt.sentMs
     const envelope = encodeEnvelope({
       kind: attempt.isTimed ? KIND.timedRequest : KIND.request,
@@ -215,12 +208,6 @@ export class Asker implements RequestEvents {
     if (!isAtLimit && !budget.isFull) return undefined
     const text = `request: ${earlier} requests wait for ${to}, ${whyFull(isAtLimit)}; await earlier ones before you send more`
     return new HearsayError('HEARSAY_QUEUE_FULL', text)
-  }
-
-  #readsDeadlines(member: string): boolean {
-    return (
-      member === this.#parts.sender.selfName || this.#parts.links.releaseOf(member).readsDeadlines
-    )
   }
 
   #attemptsAt(to: string): Attempts {
@@ -266,9 +253,8 @@ export class Asker implements RequestEvents {
     this.#send(request, to)
   }
 
-  #cancel({ isTimed, to, number, request }: Attempt): void {
+  #cancel({ isTimed, to, number }: Attempt): void {
     if (isTimed) this.#tell(to, KIND.cancel, number)
-    else if (!isInternal(request.name)) this.#parts.warnings.warn('deadline', { member: to })
   }
 
   /** At most one of these follows each request that the member has received. */

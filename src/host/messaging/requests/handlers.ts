@@ -232,9 +232,7 @@ export class Handlers {
     registered.shedder.ended(arrival, nowMs, registered.ends)
   }
 
-  /** A member whose release is not known yet gets both forms. It takes the first one that it can read. */
-  #fail({ name, number, message: { from }, back }: Asked, failure: Failure): void {
-    const { links, warnings } = this.#parts
+  #fail({ name, number, back }: Asked, failure: Failure): void {
     const send = (kind: Envelope['kind'], content: Payload) =>
       back.send(
         encodeEnvelope({ kind, number, payload: payloadBytes(content) }),
@@ -242,9 +240,7 @@ export class Handlers {
         'control',
       )
     if (failure.code === undefined && !failure.invalid) return send(KIND.failure, failure.message)
-    if (links.lacksHeaders(from)) warnings.warn('code', { member: from })
-    else send(KIND.error, failure)
-    if (!links.releaseOf(from).readsHeadersAndCodes) send(KIND.failure, failure.message)
+    send(KIND.error, failure)
   }
 }
 

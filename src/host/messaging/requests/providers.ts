@@ -5,7 +5,6 @@ import { BoundedMap } from '../../../core/base/bounded-map.ts'
 import type { MemberView, Millis } from '../../../core/index.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
 import type { Clock } from '../../base/clock.ts'
-import { releaseOf } from '../../base/member-release.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
 import { isInternal } from '../../base/reserved-names.ts'
 import { passes } from '../../members/snapshots.ts'
@@ -161,7 +160,7 @@ function testFor(name: string): (view: MemberView) => boolean {
   const verdictByFilter = new Map<string, boolean>()
   return (view) => {
     const { offers } = view
-    if (offers === undefined || isInternal(name)) return releaseOf(view).keepsLinks
+    if (offers === undefined || isInternal(name)) return view.hearsay
     if (!verdictByFilter.has(offers)) verdictByFilter.set(offers, mayContain(offers, name))
     return verdictByFilter.get(offers) === true
   }

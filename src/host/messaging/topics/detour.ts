@@ -77,7 +77,7 @@ export class Detour {
   unreachable(): readonly string[] {
     const { links, peers, roles, tree } = this.#parts
     const workers = this.#hasOtherWorkers ? [...roles.leaves] : []
-    if (this.#cutOff.size === 0 || !tree.reachesAll) return workers
+    if (this.#cutOff.size === 0 || !tree.exists) return workers
     const isGivenUp = (name: string) => peers.lapsed.has(name) && !links.canConnect(name)
     return [...new Set([...workers, ...[...this.#cutOff].filter(isGivenUp)])]
   }

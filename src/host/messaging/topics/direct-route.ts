@@ -2,7 +2,7 @@
 // is held. Its caller then waits only if that member is likely to subscribe.
 //
 // A member whose meta names the topic is awaited. One that joins after this node began to want lists sends
-// its own before its `subscribe` resolves, so it costs nothing else. The meta of an older member may still
+// its own before its `subscribe` resolves, so it costs nothing else. The meta of any other member may still
 // be on its way, although `subscribe` has resolved. So these get a few round trips to answer, and then their
 // witnesses decide. Otherwise a script that publishes and exits would lose its message, without a gap.
 
@@ -22,7 +22,6 @@ import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Publication } from './publish-log.ts'
 import type { MemberRoles } from './roles.ts'
-import { withoutSequence } from './sequence.ts'
 import { filterOfTopics, hintsAt } from './topic-hints.ts'
 import type { Witnesses } from './witnesses.ts'
 
@@ -70,7 +69,7 @@ export class DirectRoute {
   send(peer: Peer, publication: Publication, settle: Settle<boolean>): void {
     if (!peer.isListKnown) return this.#hold(peer, publication, settle)
     if (!peer.maySubscribe(publication.topic)) return settle.resolve(false)
-    const message = peer.run === undefined ? this.#plain(publication) : publication.message
+    const { message } = publication
     if (message.shorten !== undefined) peer.announce(publication.topic)
     publication.copy?.retain()
     publication.holders++
@@ -131,9 +130,9 @@ export class DirectRoute {
 
   /** Whether a member without a list counts as a subscriber by its meta. */
   isHinted(name: string, topic: string): boolean {
-    const { isClusterSmall, memberView, peers, roles } = this.#parts
+    const { isClusterSmall, memberView, peers } = this.#parts
     // In a large cluster, a subscription without receipts has no hint.
-    if (roles.withoutRoles.has(name) || (peers.lapsed.has(name) && !isClusterSmall())) return true
+    if (peers.lapsed.has(name) && !isClusterSmall()) return true
     // Without a filter, the tags of the member leave no room for one.
     const filter = filterOfTopics(memberView(name))
     return filter === undefined || hintsAt(filter, topic)
@@ -194,12 +193,6 @@ export class DirectRoute {
     if (!this.#awaited.has(peer) && clock.now() < peers.wantedMs + SPREAD_MS) this.#listWait.start()
     this.#awaited.add(peer)
     return this.#listWait.isRunning
-  }
-
-  #plain(publication: Publication): Outbound {
-    const { topic, message } = publication
-    publication.plain ??= this.spread(topic, withoutSequence(message))
-    return publication.plain
   }
 }
 

@@ -32,26 +32,19 @@ export interface PeerParts {
   readonly channels: Channels
   readonly log: PublishLog
   readonly wantsLists: () => boolean
-  /** Sends one change to a member of release 0.2, which takes no updates. */
-  readonly tell: (topic: string) => Promise<unknown>
   /** Called once, when messages no longer need to wait for the member's list. */
   readonly onListKnown: () => void
-  /** Called once, when the member has our whole list. */
-  readonly onOurListConfirmed: () => void
-  /** Called when the member has confirmed topics that were not in our first list. */
-  readonly onAdded: (topics: readonly string[]) => void
+  /** Called once, when the member has our whole list. `run` is that of the member. */
+  readonly onOurListConfirmed: (run: number) => void
 }
 
 export class Peer {
   readonly name: string
-  /** Undefined if the member sends no list, or too long a one. It then receives every topic, and refuses unwanted ones. */
+  /** Undefined if the member has too long a list. It then receives every topic, and refuses unwanted ones. */
   topics: Set<string> | undefined = new Set()
-  /** The run of the member. Undefined before its first update, and for earlier releases. */
-  run: number | undefined
   isListKnown = false
   /** The member gets our list. */
   getsOurList = false
-  takesUpdates = true
   hasSubscribed = false
   /** The member leaves, and all that it has published has arrived. */
   hasFinished = false
@@ -65,13 +58,15 @@ export class Peer {
   /** Counts `topics`. */
   readonly #budget: Budget
   readonly #listKnown = deferred()
-  /** Resolves with the first update of the member, which shows its release. */
+  /** The run of the member. Undefined before its first update, which resolves `#greeted`. */
+  #run: number | undefined
   readonly #greeted = deferred()
   /** The topics that have changed here, and whether the updates so far have listed them. */
   readonly #changed = new Map<string, boolean>()
   /** The last message of each topic that the full queue has refused; 0 only names the topic. */
   readonly #lost = new Map<string, number>()
-  readonly #flags = { missed: false, last: false }
+  /** This node publishes nothing more. */
+  #isFinishing = false
   /** Resolve when the member has the update that is under way, and the one after it. */
   #sending: Deferred | undefined
   #next: Deferred | undefined
@@ -91,7 +86,6 @@ export class Peer {
     this.held = new MessagesAwaitingList(parts.waiting)
     this.sinceMs = parts.clock.now()
     this.#sentMs = this.sinceMs
-    this.#flags.missed = parts.log.hasPublished
     this.planUpdate()
   }
 
@@ -116,15 +110,15 @@ export class Peer {
   }
 
   receive({ add, remove, more, last, run, wants, answers }: Update): void {
-    this.run = run
+    this.#run = run
     this.hasFinished ||= last
     this.#greeted.resolve()
-    if (wants || run === undefined) this.sendOurList()
+    if (wants) this.sendOurList()
     if (answers) return this.#answered.resolve()
     for (const topic of remove) if (this.topics?.delete(topic)) this.#budget.remove(costOf(topic))
     for (const topic of add) this.#addTopic(topic)
     this.hasSubscribed ||= add.length > 0
-    if (add.length > 0 && run !== undefined) this.#answer(add)
+    if (add.length > 0) this.#answer(add)
     if (!more) this.#noteListKnown()
   }
 
@@ -153,7 +147,7 @@ export class Peer {
   /** Sends the new subscriptions now. The planned update follows them, and so confirms them too. */
   sendAhead(): void {
     const { channels } = this.#parts
-    if (this.#added.size === 0 || !this.takesUpdates) return
+    if (this.#added.size === 0) return
     if (this.#aheadCount >= channels.size + UPDATE_TOPICS_MAX) return
     const topics = [...this.#added]
     this.#added.clear()
@@ -163,22 +157,22 @@ export class Peer {
 
   /** Reports a message that found no room. Before the member's list, the answer to it does that. */
   lose(topic: string, serial: number): void {
-    this.#flags.missed = true
-    if (this.isListKnown && this.run !== undefined) this.#lost.set(topic, serial)
+    if (!this.isListKnown) return
+    this.#lost.set(topic, serial)
     this.planUpdate()
   }
 
   /** Names the topic of a message that takes long, so that a crash of this node meanwhile is a gap in it. */
   announce(topic: string): void {
-    if (this.run === undefined || this.#lost.has(topic)) return
+    if (this.#lost.has(topic)) return
     this.#lost.set(topic, 0)
     this.planUpdate()
   }
 
   /** Reports that this node publishes nothing more. */
   finish(): void {
-    this.#flags.last = true
-    if (this.hasSubscribed || this.run === undefined) this.planUpdate()
+    this.#isFinishing = true
+    if (this.hasSubscribed || this.#run === undefined) this.planUpdate()
   }
 
   /** An update without changes still opens the connection, and reveals a restart. */
@@ -214,7 +208,7 @@ export class Peer {
     const positions = topics.flatMap((topic) =>
       log.positions(topic, this.held.progressBefore(topic)),
     )
-    const last = this.#flags.last && this.#lost.size === 0
+    const last = this.#isFinishing && this.#lost.size === 0
     const answer = { answers: true, run: log.run, wants: wantsLists(), last, positions }
     session.send(encodeUpdate(answer), IGNORED, 'control')
   }
@@ -227,10 +221,9 @@ export class Peer {
   }
 
   #sendAdded(add: readonly string[]): void {
-    const { log, onAdded, session, wantsLists } = this.#parts
+    const { log, session, wantsLists } = this.#parts
     const resolve = () => {
       this.#aheadCount -= add.length
-      onAdded(add)
     }
     const reject = () => {
       this.#aheadCount -= add.length
@@ -244,7 +237,7 @@ export class Peer {
   }
 
   async #sendUpdates(): Promise<void> {
-    const { clock, onAdded, onOurListConfirmed, session } = this.#parts
+    const { clock, onOurListConfirmed, session } = this.#parts
     while (this.#next !== undefined) {
       const update = this.#takeUpdate()
       const isPartial = this.#changed.size + this.#lost.size > 0
@@ -253,8 +246,8 @@ export class Peer {
       this.#sentMs = clock.now()
       await this.#send(update)
       if (session.end !== undefined) return
-      if (this.#hasOurList) onAdded(update.add)
-      else if (!update.more) onOurListConfirmed()
+      if (!this.#hasOurList && !update.more && this.#run !== undefined)
+        onOurListConfirmed(this.#run)
       this.#hasOurList ||= !update.more
       this.#sending.resolve()
     }
@@ -269,21 +262,19 @@ export class Peer {
       remove: changed.filter((topic) => !channels.hasListener(topic)),
       positions: takeSome(this.#lost).map(([topic, serial]): Position => [topic, serial, 0, false]),
       more: this.#changed.size > 0 || !this.getsOurList,
-      missed: this.#flags.missed,
-      last: this.#flags.last && this.#lost.size === 0,
+      last: this.#isFinishing && this.#lost.size === 0,
       run: log.run,
       wants: wantsLists(),
       answers: false,
     }
-    this.#flags.missed = false
     this.#isOurListSent ||= !update.more
     for (const topic of update.add) this.#added.delete(topic)
     return update
   }
 
   async #send(update: Update): Promise<void> {
-    const { channels, session, tell } = this.#parts
-    while (this.takesUpdates && session.end === undefined) {
+    const { channels, session } = this.#parts
+    while (session.end === undefined) {
       try {
         this.#answered = deferred()
         // Before a second try, a new subscription to a removed topic may have gone ahead.
@@ -292,17 +283,13 @@ export class Peer {
           session.send(encodeUpdate({ ...update, remove }), { resolve, reject }, 'control'),
         )
         await this.#greeted.promise
-        if (this.run !== undefined && update.add.length > 0) await this.#answered.promise
+        if (update.add.length > 0) await this.#answered.promise
         return
       } catch (error) {
-        // Any other error leaves the update's fate open. Sending it twice does no harm.
-        this.takesUpdates = reasonOf(error) !== 'no-listener'
+        // A refusal is final. Any other error leaves the update's fate open, and sending it twice does no harm.
+        if (reasonOf(error) === 'no-listener') return
       }
     }
-    if (session.end !== undefined) return
-    this.#dropList()
-    this.#noteListKnown()
-    await Promise.allSettled([...update.add, ...update.remove].map(tell))
   }
 }
 

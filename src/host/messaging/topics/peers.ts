@@ -12,7 +12,6 @@ import type { Links } from '../../network/links/links.ts'
 import type { SessionEnd } from '../../network/links/session.ts'
 import type { Sender } from '../messages/sender.ts'
 import { PING_AWAITED_MS } from '../requests/requests.ts'
-import type { Gaps } from './gaps.ts'
 import { Peer, type PeerParts } from './peer.ts'
 import type { RemotePublishers } from './remote-publishers.ts'
 import type { MemberRoles } from './roles.ts'
@@ -28,12 +27,9 @@ const ACTIVE_MS = 1.5 * PING_SUBSCRIBED_MS
 export interface PeersParts extends Pick<PeerParts, 'clock' | 'limits' | 'channels' | 'log'> {
   readonly links: Links
   readonly sender: Sender
-  readonly gaps: Gaps
   readonly roles: MemberRoles
   readonly publishers: RemotePublishers
   readonly memberView: (name: string) => MemberView | undefined
-  /** Sends one change to a member of release 0.2. */
-  readonly tell: (member: string, topic: string) => Promise<unknown>
   readonly onListKnown: (peer: Peer) => void
 }
 
@@ -44,8 +40,6 @@ export class Peers {
   readonly lapsed = new Set<string>()
   readonly #parts: PeersParts
   readonly #peerByName = new Map<string, Peer>()
-  /** Members of earlier releases whose last session broke, until the next one works. */
-  readonly #interrupted = new Set<string>()
   readonly #deadline: Deadline
   /** Kept from one message to the next. */
   #living: readonly Peer[] | undefined
@@ -111,10 +105,9 @@ export class Peers {
 
   /** Handles an update of a member; false if it is invalid. */
   receive(payload: Uint8Array, from: string): boolean {
-    const { gaps, publishers } = this.#parts
+    const { publishers } = this.#parts
     const update = decodeUpdate(payload)
     if (update === undefined) return false
-    if (update.missed && update.run === undefined) gaps.reportAll()
     publishers.receiveUpdate(from, update)
     this.of(from).receive(update)
     return true
@@ -127,7 +120,7 @@ export class Peers {
     if (peer.updated !== undefined || (this.wantsLists && !peer.isListKnown)) return PING_AWAITED_MS
     if (publishers.takeActivity(name))
       peer.lastMessageMs = clock.now() - Math.min(links.silentMs(name), PING_SUBSCRIBED_MS)
-    const isActive = peer.run === undefined || clock.now() < peer.lastMessageMs + ACTIVE_MS
+    const isActive = clock.now() < peer.lastMessageMs + ACTIVE_MS
     return isActive && channels.size > 0 ? PING_SUBSCRIBED_MS : NEVER
   }
 
@@ -141,7 +134,6 @@ export class Peers {
       this.#peerByName.get(name)?.planUpdate()
     }
     publishers.memberChanged(name, change, view)
-    if (change === 'forget') this.#interrupted.delete(name)
     if (change === 'failed' || change === 'leave' || change === 'forget') this.lapsed.delete(name)
     this.#connectAfter(0)
   }
@@ -155,7 +147,6 @@ export class Peers {
     peer.end()
     if (this.wantsLists && this.#parts.links.isLivingPeer(name)) this.lapsed.add(name)
     this.#parts.publishers.sessionEnded(end)
-    if (this.#isEarlier(peer)) this.#earlierEnded(end, peer)
     // The greeting of the next session shows whether the publisher is still the same run.
     if (reason === 'restarted' && peer.getsOurList && !this.#isClosed) this.of(name)
     this.#connectAfter(reason === 'restarted' ? 0 : pauseMs(this.#parts.links.paths, RECONNECT_MS))
@@ -189,8 +180,8 @@ export class Peers {
   }
 
   #begin(name: string): Peer {
-    const { channels, clock, gaps, limits, links, log, memberView } = this.#parts
-    const { onListKnown, roles, publishers, tell } = this.#parts
+    const { channels, clock, limits, links, log, memberView } = this.#parts
+    const { onListKnown, roles, publishers } = this.#parts
     const peer: Peer = new Peer({
       name,
       channels,
@@ -200,17 +191,11 @@ export class Peers {
       session: links.sessionWith(name),
       waiting: links.waitingFor(name),
       wantsLists: () => this.wantsLists,
-      tell: (topic) => tell(name, topic),
       onListKnown: () => {
         this.lapsed.delete(name)
         onListKnown(peer)
       },
-      onAdded: (topics) => peer.run === undefined && gaps.report(topics),
-      onOurListConfirmed: () => {
-        if (this.#interrupted.delete(name)) gaps.reportAll()
-        if (peer.run !== undefined)
-          publishers.runOf(name, peer.run).positionsStated(peer.hasFinished)
-      },
+      onOurListConfirmed: (run) => publishers.runOf(name, run).positionsStated(peer.hasFinished),
     })
     peer.filter = filterOfTopics(memberView(name))
     if (roles.wantingLists.has(name)) peer.sendOurList()
@@ -218,22 +203,6 @@ export class Peers {
     this.#peerByName.set(name, peer)
     this.#living = undefined
     return peer
-  }
-
-  #isEarlier({ name, run, isListKnown }: Peer): boolean {
-    return (
-      run === undefined && (isListKnown || !this.#parts.links.releaseOf(name).announcesTopicRoles)
-    )
-  }
-
-  /** An earlier release states no positions, so any broken session is a gap in all topics. */
-  #earlierEnded({ name, reason }: SessionEnd, peer: Peer): void {
-    // A short script may leave before the lists are exchanged. It waits for them if it has published.
-    const isOrderly =
-      peer.hasFinished || (reason === 'left' && !(peer.isListKnown && peer.takesUpdates))
-    if (isOrderly || reason === 'closed' || this.#interrupted.has(name)) return
-    this.#interrupted.add(name)
-    this.#parts.gaps.reportAll()
   }
 
   /** This node may have begun or ceased to accept connections. */

@@ -27,8 +27,6 @@ export interface Publication extends Linked<Publication> {
   readonly message: Outbound
   /** The memory of its body, if that can be used again. */
   readonly copy: BodyCopy | undefined
-  /** The message without its sequence header, once an earlier release has needed that. */
-  plain: Outbound | undefined
   /** Counts the members that may still need it from the detour. */
   holders: number
 }

@@ -69,7 +69,7 @@ export class PublisherRun {
       this.isActive = true
       this.#openRoutes.add('direct')
     }
-    // Two leaves cannot connect, so the direct predecessor will never come. Release 0.4 does not report that loss.
+    // Two leaves cannot connect, so the direct predecessor will never come. The publisher reports that only to the leaves that it knows.
     if (sequence.isSwitch && byTree && !this.#parts.links.canReach(this.#member))
       this.sequencer.reportIfMissing([topic, sequence.previous, 0, false])
     return this.sequencer.receive(arrival)

@@ -22,7 +22,6 @@ import type { Channels, Opened } from '../channels/channels.ts'
 import { deliver, type Ended, withNamedErrors } from '../messages/delivery.ts'
 import type { JoinGate } from '../messages/join-gate.ts'
 import type { Sender } from '../messages/sender.ts'
-import type { MessageWarnings } from '../messages/warnings.ts'
 import { BodyCopy } from './body-copy.ts'
 import type { Detour } from './detour.ts'
 import type { DirectRoute } from './direct-route.ts'
@@ -59,7 +58,6 @@ export interface PublisherParts {
   readonly roles: MemberRoles
   readonly sender: Sender
   readonly tree: TreeSender
-  readonly warnings: MessageWarnings
   /** Asks a member whether it subscribes. Undefined without an answer. */
   readonly ask: (member: string, topic: string) => Promise<boolean | undefined>
 }
@@ -220,7 +218,6 @@ export class Publisher {
       message,
       copy,
       before,
-      plain: undefined,
       holders: 1,
       earlier: undefined,
       later: undefined,
@@ -228,13 +225,10 @@ export class Publisher {
   }
 
   #takesTree(topic: string): boolean {
-    const { detour, hasTree, peers, roles, tree, warnings } = this.#parts
+    const { detour, hasTree, peers, tree } = this.#parts
     if (!hasTree) return false
     const mustGoDirectly = tree.isFinished && peers.wantsLists
-    if (!detour.isNeeded && (mustGoDirectly || !this.#mayBeWide(topic))) return false
-    const [member] = roles.withoutRoles
-    if (member !== undefined) warnings.warn('tree', { member })
-    return member === undefined
+    return detour.isNeeded || (!mustGoDirectly && this.#mayBeWide(topic))
   }
 
   /** Whether a topic may have more subscribers than one member should serve. */

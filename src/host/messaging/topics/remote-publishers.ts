@@ -53,7 +53,7 @@ export class RemotePublishers {
   /** Mere subscribers send updates too, and need no entry here. */
   receiveUpdate(name: string, update: Update): void {
     const mayPublish = update.wants || this.#runsByName.has(name)
-    if (update.run !== undefined && mayPublish) this.runOf(name, update.run).receiveUpdate(update)
+    if (mayPublish) this.runOf(name, update.run).receiveUpdate(update)
   }
 
   /** Whether a member has sent direct messages since the last call. */
@@ -143,7 +143,7 @@ export class RemotePublishers {
       gaps.reportAll(this.#joinedMs - JOIN_SLACK_MS)
   }
 
-  /** Release 0.4 takes no detour, and may never have reached this node. So a lasting fault is a gap in all topics. */
+  /** A publisher without a tree takes no detour, and may never have reached this node. So a lasting fault is a gap in all topics. */
   #reportBrokenPath(name: string): void {
     const { clock, gaps, links, roles } = this.#parts
     const fault = links.paths.faultOf(name)

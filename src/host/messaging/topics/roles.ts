@@ -7,15 +7,12 @@
 
 import { MARK, type MemberView } from '../../../core/index.ts'
 import type { Commands } from '../../base/async/commands.ts'
-import { releaseOf } from '../../base/member-release.ts'
 
 type Role = keyof typeof MARK
 
 export class MemberRoles {
   /** The living members that publish on the direct route, and so need our subscription list. */
   readonly wantingLists = new Set<string>()
-  /** The living members that run a release before 0.4, which has neither marks nor the tree route. */
-  readonly withoutRoles = new Set<string>()
   /** The living members that accept no connections. Two of them have no direct route. */
   readonly leaves = new Set<string>()
   readonly #commands: Commands
@@ -54,19 +51,8 @@ export class MemberRoles {
     else this.#marksByName.delete(name)
     const isLiving = view?.status === 'alive' || view?.status === 'suspect'
     include(this.leaves, name, isLiving && view.isLeaf === true)
-    include(this.withoutRoles, name, isLiving && lacksTopicRoles(view))
-    include(this.wantingLists, name, isLiving && wantsLists(view))
+    include(this.wantingLists, name, isLiving && view.marks?.includes(MARK.wantsLists) === true)
   }
-}
-
-function lacksTopicRoles(view: MemberView): boolean {
-  return view.hearsay && !releaseOf(view).announcesTopicRoles
-}
-
-/** An earlier release has no marks, so it may publish at any time if it has links. */
-function wantsLists(view: MemberView): boolean {
-  if (lacksTopicRoles(view)) return releaseOf(view).keepsLinks
-  return view.marks?.includes(MARK.wantsLists) === true
 }
 
 function include(names: Set<string>, name: string, isIncluded: boolean): void {

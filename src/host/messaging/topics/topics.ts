@@ -43,9 +43,8 @@ import { TreeSender, type TreeSenderParts } from './tree-sender.ts'
 import { decodeUpdate } from './update.ts'
 import { Witnesses } from './witnesses.ts'
 
-/** Release 0.2 exchanges no lists. It asks about each topic, and expects to receive its changes. */
+/** Asks about one topic, for a sample or in place of a list that is too long. */
 const ASK = 'hearsay:subscribes'
-const TELL = 'hearsay:subscribed'
 const NO_OPTIONS = {}
 
 /** What topics need from outside the messenger. */
@@ -89,8 +88,6 @@ export class Topics {
       ...base,
       publishers: this.#remotePublishers,
       onListKnown: (peer) => this.#direct.listArrived(peer),
-      tell: (member, topic) =>
-        requests.ask(member, TELL, payloadBytes({ topic, isOn: channels.hasListener(topic) }), {}),
     })
     const isClusterSmall = () => this.#publisher.isClusterSmall
     this.#treeSender = new TreeSender({ headStart: this.headStart, ...base })
@@ -127,8 +124,6 @@ export class Topics {
       }),
     })
     requests.onRequest(ASK, ({ payload }) => channels.hasListener(nameText(payload)))
-    // Without an answer, release 0.2 repeats this request every second.
-    requests.onRequest(TELL, () => '')
   }
 
   readonly topic = (
@@ -237,7 +232,7 @@ export class Topics {
   #receiveTreeUpdate(bytes: Uint8Array, from: string, sentMs: Millis): void {
     const envelope = decodeEnvelope(bytes)
     const update = envelope?.kind === KIND.subscriptions && decodeUpdate(envelope.payload)
-    if (!update || update.run === undefined) return
+    if (!update) return
     const ageMs = this.#parts.clock.now() - sentMs
     this.#remotePublishers.runOf(from, update.run).receiveTreeUpdate(update, ageMs)
   }

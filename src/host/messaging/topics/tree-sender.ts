@@ -20,7 +20,6 @@ import type { LargeEvents } from '../large-events/large-events.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import { countWithin, encodeBatch, FORM } from './batch.ts'
 import type { PublishLog } from './publish-log.ts'
-import type { MemberRoles } from './roles.ts'
 
 /** A batch takes further messages up to this size. */
 const BATCH_BYTES = 1_048_576
@@ -41,7 +40,6 @@ export interface TreeSenderParts {
   readonly limits: MessageLimits
   readonly links: Links
   readonly log: PublishLog
-  readonly roles: MemberRoles
   readonly warnings: MessageWarnings
   readonly largeEvents: () => LargeEvents
   /** The wait for the subscriptions that are under way. */
@@ -66,13 +64,12 @@ export class TreeSender {
     this.waiting = new QueueSize(parts.limits, 'the tree', COST_BYTES.relayedMessage)
   }
 
-  /** Releases before 0.4 take no messages from the tree. */
-  get reachesAll(): boolean {
-    return this.#parts.hasTree && this.#parts.roles.withoutRoles.size === 0
+  get exists(): boolean {
+    return this.#parts.hasTree
   }
 
   get isOpen(): boolean {
-    return this.reachesAll && !this.isFinished
+    return this.exists && !this.isFinished
   }
 
   /** Counts a message of the detour and sends it; false if there is no room. */

@@ -18,12 +18,10 @@ export interface Update {
   readonly remove: readonly string[]
   /** The sender's list is not complete yet. */
   readonly more: boolean
-  /** For release 0.3: the sender has published messages that the receiver may have missed. */
-  readonly missed: boolean
   /** The sender leaves, and publishes nothing more. */
   readonly last: boolean
-  /** The process run of the sender. Release 0.3 sends neither this field nor the following ones. */
-  readonly run: number | undefined
+  /** The process run of the sender. */
+  readonly run: number
   /** The sender wants the receiver's list. */
   readonly wants: boolean
   /** Answers an update that has added topics. */
@@ -34,7 +32,7 @@ export interface Update {
   readonly lacking?: readonly string[]
 }
 
-export function encodeUpdate(update: Partial<Update>): Parcel {
+export function encodeUpdate(update: Partial<Update> & Pick<Update, 'run'>): Parcel {
   const payload = payloadBytes(JSON.stringify({ add: [], remove: [], ...update }))
   return encodeEnvelope({ kind: KIND.subscriptions, payload })
 }
@@ -47,7 +45,7 @@ export function decodeUpdate(payload: Uint8Array): Update | undefined {
     const isValid =
       [add, remove, cutOff, lacking].every((names) => names.every(isName)) &&
       positions.every(isPosition)
-    if (!isValid || (run !== undefined && !isCount(run))) return undefined
+    if (!isValid || !isCount(run)) return undefined
     const has = (flag: keyof Update) => fields[flag] === true
     return {
       add,
@@ -57,7 +55,6 @@ export function decodeUpdate(payload: Uint8Array): Update | undefined {
       cutOff,
       lacking,
       more: has('more'),
-      missed: has('missed'),
       last: has('last'),
       wants: has('wants'),
       answers: has('answers'),

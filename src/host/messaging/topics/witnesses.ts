@@ -10,7 +10,6 @@ import type { MemberView } from '../../../core/index.ts'
 import type { Commands } from '../../base/async/commands.ts'
 import { payloadBytes } from '../../base/payload.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
-import { reasonOf } from '../../network/links/errors.ts'
 import type { Links } from '../../network/links/links.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { Requests } from '../requests/requests.ts'
@@ -101,8 +100,7 @@ export class Witnesses {
       .ask(witness, ASK, payloadBytes(name), { timeoutMs: ANSWER_MS })
       .then(
         ({ text }) => inquiry.filters.push(text) > 0,
-        // An earlier release has no such handler, but has passed the meta on by gossip.
-        (error) => reasonOf(error) === 'no-listener',
+        () => false,
       )
       .then((hasAnswered) => {
         inquiry.hasWitness ||= hasAnswered

@@ -9,12 +9,7 @@
 // a receipt may be late, and an empty one without the flag asks for it.
 
 import type { Millis, StreamId } from '../../../core/index.ts'
-import {
-  type Greeting,
-  LINK_LENGTH_BYTES,
-  LINK_PLAIN_BYTES_MAX,
-  LinkFrames,
-} from '../../../core/wire/index.ts'
+import { LINK_LENGTH_BYTES, LINK_PLAIN_BYTES_MAX, LinkFrames } from '../../../core/wire/index.ts'
 import { Incoming } from './incoming.ts'
 import { MESSAGE_LENGTH_BYTES, type Outgoing } from './outgoing.ts'
 import { borrowBytes, cutBytes } from './slab.ts'
@@ -46,8 +41,6 @@ export interface ConnectionParts {
   readonly frames: LinkFrames
   /** Messages of the other side that were taken before this stream began. */
   readonly taken: number
-  /** That of the other side. */
-  readonly greeting: Greeting
   readonly nowMs: Millis
 }
 
@@ -72,9 +65,8 @@ export class Connection {
   /** Messages of the other side that were taken before this stream began. */
   readonly takenBefore: number
   readonly #frames: LinkFrames
-  readonly #readsFlags: boolean
-  /** Those that are still unsent. Undefined if the other side reads none. */
-  readonly #earlyReceipts: number[] | undefined
+  /** Those that are still unsent. */
+  readonly #earlyReceipts: number[] = []
   /** The next piece to read. */
   #piece: ReturnType<LinkFrames['next']>
   readonly #incoming = new Incoming()
@@ -100,12 +92,10 @@ export class Connection {
   /** Whether the other side may be waiting for a receipt. */
   isAwaited = true
 
-  constructor({ stream, frames, taken, greeting, nowMs }: ConnectionParts) {
+  constructor({ stream, frames, taken, nowMs }: ConnectionParts) {
     this.stream = stream
     this.takenBefore = taken
     this.#frames = frames
-    this.#readsFlags = greeting.readsMarks === true
-    this.#earlyReceipts = greeting.readsEarlyReceipts ? [] : undefined
     this.#number = taken
     this.#toldNumber = taken
     this.toldMs = nowMs
@@ -124,7 +114,7 @@ export class Connection {
 
   /** Confirms or refuses that message ahead of those that wait. */
   noteTakenEarly(verdict: Verdict): void {
-    this.#earlyReceipts?.push(earlyReceiptOf(this.lastNumber, verdict))
+    this.#earlyReceipts.push(earlyReceiptOf(this.lastNumber, verdict))
   }
 
   /** Counts the oldest message of `read` as taken, and returns its number. */
@@ -136,7 +126,7 @@ export class Connection {
 
   /** Whether a confirmation is due: whole messages have arrived, or much of one. */
   get owesReceipt(): boolean {
-    if (this.#earlyReceipts?.length) return true
+    if (this.#earlyReceipts.length > 0) return true
     const untoldBytes = this.#receivedBytes - this.#toldBytes
     if (this.#number > this.#toldNumber || untoldBytes >= RECEIPT_BYTES) return true
     return untoldBytes > 0 && this.heardMs - this.toldMs >= RECEIPT_MS
@@ -163,7 +153,7 @@ export class Connection {
 
   /** Whether the next frames may be shared ones. A receipt that is due needs a frame of this stream alone. */
   get mayShare(): boolean {
-    if (!this.#readsFlags || !this.#frames.isSealing || this.#roomBytes < WRITE_BYTES) return false
+    if (!this.#frames.isSealing || this.#roomBytes < WRITE_BYTES) return false
     return !(this.owesReceipt && (this.isAwaited || this.owesMuch))
   }
 
@@ -215,7 +205,7 @@ export class Connection {
     const { taken, refused, nowMs, always } = head
     const room = this.#roomBytesFor(queue)
     const early = this.#earlyReceipts
-    const listed = Math.min(refused.length + (early?.length ?? 0), REFUSALS_PER_FRAME)
+    const listed = Math.min(refused.length + early.length, REFUSALS_PER_FRAME)
     const headBytes = HEAD_BYTES + NUMBER_BYTES * listed
     const most = Math.min(room, this.#frames.bytesMax - headBytes)
     // Much of one message is written without a copy, unless it is encrypted.
@@ -227,13 +217,13 @@ export class Connection {
     const isNews = this.owesReceipt || refused.length > 0 || always
     if (copiedBytes === 0 && !isLarge && !isNews) return undefined
     const told = refused.splice(0, REFUSALS_PER_FRAME)
-    if (early?.length) told.push(...early.splice(0, listed - told.length))
+    if (early.length > 0) told.push(...early.splice(0, listed - told.length))
     const allocate = isSealing ? borrowBytes : cutBytes
     const frame = allocate(LINK_LENGTH_BYTES + headBytes + copiedBytes)
     // Messages behind the last refusal that fits are confirmed by the next frame.
     const confirmed = refused.length > 0 ? refusedNumber(told.at(-1) ?? taken) : taken
     let at = writeNumber(frame, LINK_LENGTH_BYTES, confirmed)
-    const flag = this.#readsFlags && !queue.isAwaited ? UNAWAITED : 0
+    const flag = queue.isAwaited ? 0 : UNAWAITED
     at = writeNumber(frame, at, this.#receivedBytes + flag)
     frame[at++] = told.length
     for (const number of told) at = writeNumber(frame, at, number)

@@ -2,7 +2,6 @@
 // and has no timers. Unlike `link.ts`, it never closes a stream because the member is slow: the member
 // would take that for the exit of the process.
 
-import { OTHER_PROGRAM } from '../../../core/base/releases.ts'
 import type { Address, StreamId } from '../../../core/index.ts'
 import type { WireSettings } from '../../../core/wire/index.ts'
 import { IGNORED } from '../../base/async/waiting.ts'
@@ -44,7 +43,6 @@ export class DepartedLink {
       transport: dialler,
       session: () => session,
       hangUp: () => this.close(),
-      releaseOf: () => OTHER_PROGRAM,
       remembersMs: () => 0,
       ...parts,
     })

@@ -22,7 +22,7 @@ const TEXT: Readonly<Record<NotTakenReason, (name: string, detail: string) => st
   'no-listener': (name) => `${name} has no listener for this message; register one there first`,
   gone: (name, detail) => `${name} ${detail}; it may have received the last messages`,
   release: (name) =>
-    `${name} runs another program or an earlier release, which takes no such messages; update it`,
+    `${name} runs another program, which takes no such messages; send them only to members that run hearsay`,
   unreachable: (name, detail) => unreachableText(name, detail, 'check the firewall for its port'),
   restarted: (name) =>
     `${name} restarted or gave up the connection, and may have received the message; send it again if needed`,
@@ -37,7 +37,7 @@ export function reasonOf(error: unknown): string | undefined {
   return error instanceof HearsayError ? (error.reason ?? error.code) : undefined
 }
 
-/** Whether the member does not know a request of the library, since it runs an earlier release or another program. */
+/** Whether the member has no listener for a message, or runs another program. */
 export function isUnsupported(error: unknown): boolean {
   return reasonOf(error) === 'no-listener' || reasonOf(error) === 'release'
 }

@@ -6,7 +6,6 @@
 // session. If both sides say hello at once, each would drop its stream for the other's. The earlier name
 // prevails. A dial that has not connected gets no grace for that, since it may never connect.
 
-import type { Release } from '../../../core/base/releases.ts'
 import { connectMs, type OwnLag, silenceMs } from '../../../core/base/waits.ts'
 import {
   type Address,
@@ -38,7 +37,6 @@ export interface HandshakeParts {
   readonly clock: Clock
   readonly paths: OwnLag
   readonly transport: Dialler
-  readonly releaseOf: (name: string) => Release
   readonly wire: WireSettings
   readonly session: () => Session
   /** For how long this process has run without forgetting a session. */
@@ -106,8 +104,7 @@ export class Handshake {
   opened(stream: StreamId): void {
     if (this.#dial?.stream !== stream) return
     this.#dial.isOpen = true
-    const { name, releaseOf } = this.#parts
-    this.#write(stream, this.#greeting('hello', this.#dial.nonce, releaseOf(name).readsDeadlines))
+    this.#write(stream, this.#greeting('hello', this.#dial.nonce))
   }
 
   /** Answers the hello of the member. False if the stream is not wanted. */
@@ -121,7 +118,7 @@ export class Handshake {
     const nonce = wire.nonce()
     const connection = this.#connectionOn(stream, hello, concat(hello.nonce, nonce), false)
     this.#offer = { connection, greeting: hello, isDialled: false }
-    const welcome = this.#greeting('welcome', nonce, hello.stamp !== undefined)
+    const welcome = this.#greeting('welcome', nonce)
     this.#write(stream, { ...welcome, answers: hello.nonce })
     return true
   }
@@ -206,14 +203,13 @@ export class Handshake {
     nonces: Uint8Array,
     dialled: boolean,
   ): Connection {
-    const { clock, name, session, releaseOf, wire } = this.#parts
+    const { clock, session, wire } = this.#parts
     const taken = session().isContinuedBy(greeting) ? session().taken : 0
-    const { readsLongFrames } = releaseOf(name)
-    const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: readsLongFrames })
-    return new Connection({ stream, frames, taken, greeting, nowMs: clock.now() })
+    const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: true })
+    return new Connection({ stream, frames, taken, nowMs: clock.now() })
   }
 
-  #greeting(kind: Greeting['kind'], nonce: Uint8Array, hasSendTime: boolean): Greeting {
+  #greeting(kind: Greeting['kind'], nonce: Uint8Array): Greeting {
     const { clock, name, remembersMs, selfName, session } = this.#parts
     const { ourId, theirId, taken, refused } = session()
     const progress = {
@@ -221,7 +217,7 @@ export class Handshake {
       of: theirId,
       taken: theirId === 0 ? remembersMs() : taken,
       refused,
-      stamp: hasSendTime ? sendTimeOf(clock.now()) : undefined,
+      stamp: sendTimeOf(clock.now()),
       readsMarks: true,
       readsEarlyReceipts: true,
     }

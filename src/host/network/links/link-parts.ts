@@ -1,6 +1,5 @@
 // What a link needs from its node, and what the node gets from it.
 
-import type { Release } from '../../../core/base/releases.ts'
 import type { Address, Millis, StreamId } from '../../../core/index.ts'
 import type { WireSettings } from '../../../core/wire/index.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -32,7 +31,6 @@ export interface LinkParts extends Omit<LinkUser, 'pathChanged' | 'waitedFor'> {
   readonly selfName: string
   readonly clock: Clock
   readonly transport: Transport
-  readonly releaseOf: (name: string) => Release
   readonly wire: WireSettings
   readonly limits: MessageLimits
   /** How long messages wait for a connection. */

@@ -2,7 +2,6 @@
 // They begin with their first use and end with the member.
 
 import { isDepartedName } from '../../../core/base/departed-name.ts'
-import type { Release } from '../../../core/base/releases.ts'
 import { streamIds } from '../../../core/base/stream-ids.ts'
 import { answerWaitMs } from '../../../core/base/waits.ts'
 import {
@@ -20,7 +19,6 @@ import type { WireSettings } from '../../../core/wire/index.ts'
 import { differInFamily } from '../../base/address-families.ts'
 import type { Settle } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
-import { releaseOf } from '../../base/member-release.ts'
 import type { Transport, TransportInput } from '../../base/transport.ts'
 import { notTaken } from './errors.ts'
 import type { MessageLimits, QueueSize } from './limits.ts'
@@ -103,7 +101,6 @@ export class Links {
       watch: new Watch({ ...parts, connect: (name) => this.#connect(name, 1) }),
       timeoutMs: config.tcpTimeoutMs,
       addressOf: (name) => machine.memberView(name)?.address,
-      releaseOf: (name) => this.releaseOf(name),
       claim: (name) => this.#claim(name),
       takeSessionId: () => ++this.#lastSession,
       remembersMs: () => Math.floor(clock.now() - this.#forgotMs),
@@ -139,7 +136,7 @@ export class Links {
   /** Whether a member lives, and takes messages over a link. */
   isLivingPeer(name: string): boolean {
     const member = this.#parts.machine.memberView(name)
-    return member !== undefined && releaseOf(member).keepsLinks && !isGone(member)
+    return member?.hearsay === true && !isGone(member)
   }
 
   /**
@@ -201,10 +198,6 @@ export class Links {
     return this.#parts.clock.now() - heardMs
   }
 
-  releaseOf(name: string): Release {
-    return releaseOf(this.#parts.machine.memberView(name))
-  }
-
   isLeaf(name: string): boolean {
     return this.#parts.machine.memberView(name)?.isLeaf === true
   }
@@ -217,12 +210,6 @@ export class Links {
   /** False if both this node and the member only dial out. */
   canReach(name: string): boolean {
     return !this.isLeaf(this.#parts.config.name) || !this.isLeaf(name)
-  }
-
-  /** Whether a member has links, but reads no headers or codes. False for one that has connected before its join is known here. */
-  lacksHeaders(name: string): boolean {
-    const { keepsLinks, readsHeadersAndCodes } = this.releaseOf(name)
-    return keepsLinks && !readsHeadersAndCodes
   }
 
   /** The present session with a member that is alive, or whose message is being delivered. */
@@ -350,5 +337,5 @@ function problemWith(to: string, member: MemberView | undefined): HearsayError |
   if (isGone(member)) {
     return notTaken('gone', to, member.status === 'left' ? 'has left' : 'has failed')
   }
-  return releaseOf(member).keepsLinks ? undefined : notTaken('release', to)
+  return member.hearsay ? undefined : notTaken('release', to)
 }

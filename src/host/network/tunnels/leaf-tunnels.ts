@@ -29,7 +29,6 @@ interface LeafTunnelsParts {
 
 interface Leaf {
   readonly name: string
-  /** 0 for an earlier release. */
   readonly processId: number
   /** The process of the same name whose tunnel this leaf has replaced. */
   replacedId?: number
@@ -46,11 +45,7 @@ const SILENT_TICKS = 7
 /** The share of the probe timeout in which a leaf must answer to keep its name. */
 export const CONTEST_SHARE = 0.3
 export const NAME_READ_BYTES_MAX = 1024
-const SHARED =
-  'two workers advertise the same address, so members reach only one; give each its own advertise, such as another port'
 const MOVED = 'two workers advertise the same address, so the later one takes another port'
-const EARLIER_RELEASE =
-  'this worker runs an earlier release, so members take it for a relay and voter; update it'
 
 export class LeafTunnels {
   /** Streams to leaves without a tunnel. Their owners close them at their own time limits. */
@@ -72,8 +67,7 @@ export class LeafTunnels {
     if (kind === 'outbound-only')
       this.#add(tunnel, { name: name(), processId: number, closedTicks: 0 })
     else if (kind === 'pong') this.#checkAddress(tunnel)
-    else if (kind === 'address-shared')
-      this.#warn(number === 1 ? MOVED : SHARED, ownAddress(), [config.name, name()])
+    else if (kind === 'address-shared') this.#warn(MOVED, ownAddress(), [config.name, name()])
   }
 
   retryWaiting(): void {
@@ -92,7 +86,6 @@ export class LeafTunnels {
     const { clock, config } = this.#parts
     tunnel.isPinned = true
     this.retryWaiting()
-    if (leaf.name === '') return this.#warn(EARLIER_RELEASE, tunnel.address)
     if (this.#leaves.size === 0) this.#tickLater()
     const rivals = this.#rivalsOf(tunnel)
     this.#leaves.set(tunnel, leaf)
@@ -152,13 +145,12 @@ export class LeafTunnels {
     this.#resolve([tunnel, holder], [newest, later])
   }
 
-  /** Leaves the address to its holder. A later leaf of an earlier release cannot move, and only gets a warning. */
+  /** Leaves the address to its holder. */
   #resolve([kept, holder]: Entry, [tunnel, later]: Entry): void {
-    const moves = later.processId > 0
-    this.#warn(moves ? MOVED : SHARED, tunnel.address, [holder.name, later.name])
-    kept.send('address-shared', payloadBytes(later.name), Number(moves))
-    tunnel.send(moves ? 'address-taken' : 'address-shared', payloadBytes(holder.name))
-    if (moves && this.#leaves.delete(tunnel)) tunnel.close()
+    this.#warn(MOVED, tunnel.address, [holder.name, later.name])
+    kept.send('address-shared', payloadBytes(later.name), 1)
+    tunnel.send('address-taken', payloadBytes(holder.name))
+    if (this.#leaves.delete(tunnel)) tunnel.close()
   }
 
   #tick(): void {

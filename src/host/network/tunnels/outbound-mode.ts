@@ -9,7 +9,6 @@ import { META_BYTES_MAX } from '../../../core/wire/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import { differInFamily, FAMILY_ADVICE } from '../../base/address-families.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
-import { releaseOf } from '../../base/member-release.ts'
 import { payloadBytes } from '../../base/payload.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
 import type { Tunnel } from './tunnel.ts'
@@ -33,8 +32,6 @@ interface OutboundModeParts {
 
 const UNREACHABLE = 'members cannot connect to this node, so it keeps a TCP connection to each'
 const CHECK_ADDRESS = 'check advertise and the firewall, or set outboundOnly'
-const EARLIER_RELEASE =
-  'this member runs an earlier release, and takes this worker for a relay and voter; update it'
 const NO_MARK =
   'tags fill all 512 bytes, so members take this worker for a relay and voter; shorten them by one byte'
 
@@ -42,7 +39,7 @@ export class OutboundMode {
   isOn: boolean
   readonly #parts: OutboundModeParts
   readonly #alarm: Alarm
-  /** Random, and never 0, which earlier releases send. */
+  /** Random, and never 0, which a member of 0.10.0 takes for a leaf that cannot move. */
   readonly #processId: number
   /** The silent tunnel that each spare may replace. */
   readonly #spares = new Map<Tunnel, Tunnel>()
@@ -154,19 +151,16 @@ export class OutboundMode {
   }
 
   #keepTunnel(member: MemberView): void {
-    const { address, isLeaf, name } = member
-    const release = releaseOf(member)
+    const { address, hearsay, isLeaf } = member
     const { pool } = this.#parts
-    if (!release.acceptsTunnels || isLeaf) return
-    if (!release.servesLeaves) warnOnce(this.#parts.logger, { name }, EARLIER_RELEASE)
+    if (!hearsay || isLeaf) return
     // Members open their streams only in a tunnel that this node has dialled.
     const present = pool.find(address)
     if (present?.isDialled === false && !present.isPinned) present.end()
     const tunnel = pool.reach(address)
     if (tunnel?.isDialled !== true || this.#spares.has(tunnel)) return
     this.#pin(tunnel)
-    // Earlier releases are also silent while they receive a large message.
-    if (release.answersDuringTransfers) this.#dialSpareIfSilent(tunnel)
+    this.#dialSpareIfSilent(tunnel)
   }
 
   #pin(tunnel: Tunnel): void {

@@ -11,7 +11,6 @@
 import type { Address, Config, MemberView, Millis } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import type { Clock } from '../../base/clock.ts'
-import { releaseOf } from '../../base/member-release.ts'
 import type { Transport } from '../../base/transport.ts'
 import type { Backlog } from './backlog.ts'
 import { TcpRoutes } from './tcp-routes.ts'
@@ -139,7 +138,7 @@ export class PacketRouter {
 
   onMessage(tunnel: Tunnel, { kind, number }: TunnelMessage): void {
     if (kind === 'pong') this.#checks.pongReceived(tunnel, number === 1)
-    // Earlier releases take the backlog of this node for a firewall.
+    // To the member, a lasting backlog of this node can look like a firewall.
     else if (kind === 'udp-blocked' && !this.#parts.backlog.isLasting)
       this.#fallBack(tunnel.address)
     else if (kind === 'udp-works') this.#routes.useUdp(tunnel.address)
@@ -156,7 +155,7 @@ export class PacketRouter {
 
   #mayTunnel(member: MemberView): boolean {
     const { config } = this.#parts
-    return releaseOf(member).acceptsTunnels && config.tcpPings && !config.strict
+    return member.hearsay && config.tcpPings && !config.strict
   }
 
   #seekRelief(from: Address): void {

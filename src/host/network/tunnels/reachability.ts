@@ -19,7 +19,6 @@ import {
   type StreamId,
 } from '../../../core/index.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
-import { releaseOf } from '../../base/member-release.ts'
 import { payloadBytes } from '../../base/payload.ts'
 import type { StreamInput } from '../../base/transport.ts'
 import type { Tunnel } from './tunnel.ts'
@@ -183,7 +182,7 @@ export class Reachability {
   }
 
   #mayTry(member: MemberView): boolean {
-    if (!releaseOf(member).acceptsTunnels || member.isLeaf) return false
+    if (!member.hearsay || member.isLeaf) return false
     return this.#known !== 'reached from this host' || !this.#isLocal(member.address)
   }
 

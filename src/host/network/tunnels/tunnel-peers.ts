@@ -2,7 +2,6 @@
 // so it costs nothing while UDP works.
 
 import type { Address, AddressKey, MemberView, Reads } from '../../../core/index.ts'
-import { releaseOf } from '../../base/member-release.ts'
 
 export class TunnelPeers {
   readonly #machine: Reads
@@ -53,7 +52,7 @@ export class TunnelPeers {
   takesTunnels(address: Address): boolean {
     const member = this.at(address)
     const candidates = member === undefined ? this.living() : [member]
-    return candidates.every((one) => releaseOf(one).acceptsTunnels)
+    return candidates.every((one) => one.hearsay)
   }
 }
 

@@ -1,10 +1,8 @@
 // Members relay large payloads, so that none sends many copies. Order, receipts and limits stay as they are.
 
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { releaseAt, VERSION } from '../../../../src/core/base/releases.ts'
 import type { MessageLimits, Node } from '../../../../src/host/index.ts'
 import { decodeReferral } from '../../../../src/host/messaging/large-events/payload-requests.ts'
-import { Links } from '../../../../src/host/network/links/links.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
 
 const SIZE = 100_000
@@ -129,17 +127,6 @@ test('members that reach only the source get their copies from it, with a warnin
   await cluster.run(4500)
   expect(cluster.heardBy()).toEqual(['1'])
   expect(cluster.warnings.filter((text) => text.includes('from no relay'))).toHaveLength(1)
-})
-
-test('members of an earlier release get their copies from the source, with a warning', async () => {
-  await using cluster = await start()
-  vi.spyOn(Links.prototype, 'releaseOf').mockImplementation((name) =>
-    releaseAt(VERSION[name < 'n7' ? '0.5' : '0.2']),
-  )
-  await cluster.complete(SEND.publish(cluster.source, large(1)))
-  expect(cluster.heardBy()).toEqual(['1'])
-  expect(copiesOf(cluster.source)).toBe(2 + 3)
-  expect(cluster.warnings.filter((text) => text.includes('earlier release'))).toHaveLength(1)
 })
 
 test('subscribers get a gap if the source crashes while they fetch', async () => {

@@ -2,9 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { releaseAt, VERSION } from '../../../../src/core/base/releases.ts'
-import { LINK_FRAME_BYTES_MAX, LinkFrames } from '../../../../src/core/wire/index.ts'
-import { Links } from '../../../../src/host/network/links/links.ts'
+import { LinkFrames } from '../../../../src/core/wire/index.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
 
 const SIZES = [100, 100, 20_000, 20_000, 65_536, 65_536, 100, 131_072, 200_000, 100]
@@ -34,9 +32,4 @@ async function exchange(): Promise<number> {
 
 test('a listener may transfer each payload, also one that had a frame to itself', async () => {
   expect(await exchange()).toBeGreaterThan(131_072)
-})
-
-test('a member of an earlier release gets no longer frames than it reads', async () => {
-  vi.spyOn(Links.prototype, 'releaseOf').mockReturnValue(releaseAt(VERSION['0.2']))
-  expect(await exchange()).toBe(LINK_FRAME_BYTES_MAX)
 })
