@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest'
 import { isHealthy, worstFirst } from '../../src/agent/doctor/findings.ts'
 import { interfaces, receiveBuffers, runtime } from '../../src/agent/doctor/host-checks.ts'
 import { type AgentFacts, checkFacts } from '../../src/agent/doctor/member-checks.ts'
+import { hearsayVersion, metaOfTags } from '../../src/core/contract/meta.ts'
 import type { Member } from '../../src/host/api/event-api.ts'
-import { hearsayMeta } from '../core/hearsay-meta.ts'
 import { FakeWorld } from './support/fake-world.ts'
 
 const world = new FakeWorld()
@@ -68,13 +68,6 @@ describe('doctor finds', () => {
     ['note room', { metrics: { state_bytes: 60_000_000, state_keys: 10 } }],
     ['warning loop', { lag: { p99Ms: 250, maxMs: 900 } }],
     ['warning tags', { self: member('ann', { meta: new Uint8Array(500) }) }],
-    [
-      'note release',
-      {
-        self: member('ann', { meta: hearsayMeta('8') }),
-        members: [...trio, member('bob', { meta: hearsayMeta('7') })],
-      },
-    ],
     [
       'note version',
       { members: [...trio.slice(1), member('ann', { versions: [1, 5, 1, 0, 0, 0] })] },
@@ -149,33 +142,12 @@ test('an old Node is an error', () => {
   expect(runtime('24.1.0').severity).toBe('ok')
 })
 
-test.each([
-  ['1', 'cannot free all memory'],
-  ['1', 'cannot delete those of others'],
-  ['1', 'hearsay kv compare cannot ask'],
-  ['7', 'those members end shared keys by their own clock'],
-])('doctor says what a member of version %s prevents', (version, effect) => {
-  const self = member('ann', { meta: hearsayMeta('8') })
-  const members = [self, member('bob', { meta: hearsayMeta(version) })]
-  const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
-  expect(finding?.message).toContain(effect)
-})
-
-test.each([
-  ['10', /runs on bob, so locks and jobs wait for late members[^;]*(;[^;]*){2}$/],
-  ['11', /runs on bob, so a lock can have two holders[^;]*; a quick restart[^;]*$/],
-])('doctor names a member of version %s, and only the limits of its release', (version, limits) => {
-  const self = member('ann', { meta: hearsayMeta('12') })
-  const members = [self, member('bob', { meta: hearsayMeta(version) })]
-  const finding = checkFacts(facts({ self, members })).find(({ check }) => check === 'release')
-  expect(finding?.message).toMatch(limits)
-})
-
-test('doctor says which earlier release each member runs', () => {
-  const running = (name: string, version: string) => member(name, { meta: hearsayMeta(version) })
-  const members = [running('ann', '13'), running('bob', '12'), running('cat', '11')]
-  const findings = checkFacts(facts({ self: running('ann', '13'), members }))
-  expect(findings.find(({ check }) => check === 'release')?.fix).toMatch(
-    /: 0.6 on cat; 0.7 or 0.8 on bob$/,
-  )
+test('a member whose full tags shorten its version is not called outdated', () => {
+  const running = (name: string, tag: string) =>
+    member(name, { meta: metaOfTags(new Map([['a', tag]])) as Uint8Array })
+  const self = running('ann', '')
+  const beside = (bob: Member) => checkFacts(facts({ self, members: [self, bob] }))
+  const full = running('bob', 'x'.repeat(497))
+  expect(hearsayVersion(full.meta)).toBe(9)
+  expect(beside(full)).toEqual(beside(running('bob', '')))
 })

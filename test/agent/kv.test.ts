@@ -427,7 +427,7 @@ describe('kv explain', () => {
       type: 'counter',
       name: 'visits',
       key: '',
-      slots: [{ node: 'ann', version: 7, self: true, unheard: ['cat'] }],
+      slots: [{ node: 'ann', version: 7, self: true, behind: ['cat'] }],
     })
     expect((await agent.ask('kv explain x --type set --map blocked')).exit).toBe(0)
   })

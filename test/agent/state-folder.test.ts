@@ -185,7 +185,11 @@ test('entries of other containers and machines are kept and ignored', async () =
     }
     // Containers give the same numbers again.
     const { token: _, ...theirs } = entry('bob', 11, 2000, 7981)
-    writeFileSync(join(folder, 'agents', '11-2.json'), JSON.stringify(theirs), { mode: 0o600 })
+    writeFileSync(
+      join(folder, 'agents', '11-2.json'),
+      JSON.stringify({ ...elsewhere, ...theirs }),
+      { mode: 0o600 },
+    )
     runningAgents(folder, platform, () => false)
     expect(existsSync(join(folder, 'agents', '11-2.json'))).toBe(true)
   })
@@ -228,7 +232,6 @@ test.each([
     enterAgent(folder, entry('ann', 11, 1000, 7980))
     const file = join(folder, 'agents', '11.json')
     const written = JSON.parse(readFileSync(file, 'utf8'))
-    // The commands of earlier releases compare only this field.
     expect(written.table).toBe(processTable())
     writeFileSync(file, JSON.stringify({ ...written, table: 'mac.local mac.local' }))
     vi.mocked(uptime).mockReturnValue(upSeconds)

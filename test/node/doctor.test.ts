@@ -61,7 +61,7 @@ test('doctor on another member notes a start from a damaged file, and does not c
 test('doctor names the disk of the asked member, also among many data folders', () => {
   const names = [...Array.from({ length: 8 }, (_, at) => `api-${at}`), 'store']
   const survey = { members: names.map((member) => ({ member, disk: {} })) } as unknown as Survey
-  expect(checkDisks(survey, { name: 'store', isFailing: false })).toMatchObject([
+  expect(checkDisks(survey, 'store')).toMatchObject([
     { severity: 'ok', message: expect.stringMatching(/on store, api-0, .* and 1 more$/) },
   ])
 })

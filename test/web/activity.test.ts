@@ -19,6 +19,9 @@ const reportOf = (count: number) => ({
   locks: [{ name: 'certificate', heldMs: 95_000, waiting: 3, waitMs: 41_000, timedOut: 2 }],
   queues: [300, 4000].map((waitMs, at) => ({ to: `web-${at}`, messages: 1, bytes: 9, waitMs })),
   unreachable: [],
+  stalls: [],
+  brokenPaths: [],
+  faults: [],
 })
 
 test('the page shows rates, the slowest receiver, running and failed jobs and held locks, with names as text', ({
@@ -34,17 +37,17 @@ test('the page shows rates, the slowest receiver, running and failed jobs and he
     let asked = 0
     const slowMembers: object[] = []
     const schedules: object[] = []
-    const unrecorded: string[] = []
     await page.route('**/v1/activity', (route) =>
       route.fulfill({
         json: {
           members: [{ slowMembers, ...reportOf(300 * asked++) }],
           silent: [],
-          cannotSay: ['old'],
+          cannotSay: ['serf'],
           notAsked: [],
           atMs: 8 * HOUR_MS,
           schedules,
-          unrecorded,
+          moreSchedules: false,
+          unlisted: [],
         },
       }),
     )
@@ -52,7 +55,7 @@ test('the page shows rates, the slowest receiver, running and failed jobs and he
     await page.getByRole('heading', { name: 'web-1 is the slowest receiver' }).waitFor()
     await page.getByRole('row', { name: `${HOSTILE} ann mailer for 5` }).waitFor()
     await page.getByRole('row', { name: /^certificate ann for .* 41.* 3 2$/ }).waitFor()
-    await page.getByText('old: cannot answer').waitFor()
+    await page.getByText('serf: cannot answer').waitFor()
     await page.locator('.requests dd', { hasText: /^250$/ }).waitFor()
     slowMembers.push({ name: 'web-1', blockMs: 300 })
     await page.getByRole('heading', { name: 'web-1 is slow' }).waitFor()
@@ -71,9 +74,6 @@ test('the page shows rates, the slowest receiver, running and failed jobs and he
       .getByRole('row', { name: `${HOSTILE} failed with E_LOGIN 7 hours ago ann` })
       .waitFor()
     await page.getByText('web-1 is slow').waitFor()
-    expect(await page.getByText('not recorded').count()).toBe(0)
-    unrecorded.push(HOSTILE)
-    await page.getByText(`on ${HOSTILE} are not recorded`).waitFor()
     expect(await violations(page)).toEqual([])
     await page.setViewportSize({ width: 360, height: 740 })
     const result = await page.locator('td', { hasText: 'failed with E_LOGIN' }).boundingBox()

@@ -18,7 +18,7 @@ export function topicsOf({ members }: Survey) {
     for (const name of subscriptions) rowOf(name).subscribers.push(member)
     for (const topic of topics) {
       for (const field of ['published', 'received', 'errors', 'invalid', 'listenerErrors'] as const)
-        rowOf(topic.name)[field] += topic[field] ?? 0
+        rowOf(topic.name)[field] += topic[field]
     }
   }
   return sorted()
@@ -60,7 +60,7 @@ export function locksOf({ members }: Survey) {
     timedOut: 0,
     refused: undefined as number | undefined,
   }))
-  for (const { member, locks = [] } of members) {
+  for (const { member, locks } of members) {
     for (const { name, heldMs, waiting, waitMs, timedOut, refused } of locks) {
       const row = rowOf(name)
       if (heldMs !== undefined) row.holders.push({ member, forMs: heldMs })
@@ -79,16 +79,11 @@ export function locksOf({ members }: Survey) {
 
 export type LockRow = ReturnType<typeof locksOf>[number]
 
-/** The members of releases that report no faults. */
-export function uncountedOf({ members }: Survey): readonly string[] {
-  return members.flatMap(({ member, faults }) => (faults ? [] : member))
-}
-
 /** The members without a report, by reason. */
 export function gapsOf({ silent, cannotSay, notAsked }: Survey) {
   return [
     { names: silent, reason: 'no answer' },
-    { names: cannotSay, reason: 'cannot answer (a release before 0.3, or another program)' },
+    { names: cannotSay, reason: 'cannot answer (another program)' },
     { names: notAsked, reason: 'not asked, because the cluster is too large' },
   ].filter(({ names }) => names.length > 0)
 }
@@ -106,7 +101,7 @@ function table<Row extends { name: string }>(create: (name: string) => Row) {
 /** The members that any report calls slow, the slowest first. */
 export function slowMembersOf({ members }: Survey) {
   const all = members
-    .flatMap(({ slowMembers = [] }) => slowMembers)
+    .flatMap(({ slowMembers }) => slowMembers)
     .sort((a, b) => b.blockMs - a.blockMs)
   const seen = new Set<string>()
   return all.filter(({ name }) => !seen.has(name) && seen.add(name))

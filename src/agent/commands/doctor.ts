@@ -5,13 +5,11 @@ import type { CommandContext, RunCommand } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import { isHealthy, note, worstFirst } from '../doctor/findings.ts'
 import { checkHost } from '../doctor/host-checks.ts'
-import { checkAgentRelease } from '../doctor/release-check.ts'
 import type { Finding } from '../http/shapes.ts'
 import { stateFolder } from '../settings/state-folder.ts'
 import type { Printer } from '../terminal/printer.ts'
 import type { Shade } from '../terminal/style.ts'
 import { listed, plural, visible } from '../terminal/text.ts'
-import { packageVersion } from '../version.ts'
 
 /** Checks this host and, through its agent, the cluster. */
 export const doctor: RunCommand = async (context) => {
@@ -39,12 +37,7 @@ async function askAgent(
   context: CommandContext,
 ): Promise<{ readonly name: string | undefined; readonly findings: readonly Finding[] }> {
   try {
-    const agent = context.agent()
-    const { name, findings } = await agent.ask('checks')
-    // A proxy may allow only the route of the checks.
-    const info = await agent.ask('info').catch(() => undefined)
-    const notes = info === undefined ? [] : checkAgentRelease(info, packageVersion())
-    return { name, findings: [...findings, ...notes] }
+    return await context.agent().ask('checks')
   } catch (error) {
     if (!(error instanceof CommandError) || error.exit !== exits.noAgent) throw error
     const wasAsked = context.flags.addr !== undefined

@@ -55,7 +55,7 @@ function printInfo(report: InfoJson, print: Printer): void {
 }
 
 /** Names the interfaces of the agent that outsiders can reach, if any. */
-function openRow({ exposed = [] }: InfoJson): readonly (readonly [string, string])[] {
+function openRow({ exposed }: InfoJson): readonly (readonly [string, string])[] {
   return exposed.length === 0 ? [] : [['open', `${exposed.join(', ')}; see hearsay doctor`]]
 }
 

@@ -11,7 +11,7 @@ import { CommandError, codeOf, type Exit, exits } from '../contract.ts'
 import { acksQuery, ackText, answerMs, exitOfAcks } from '../kv/acks.ts'
 import { type JsonFile, readJsonFile } from '../kv/json-file.ts'
 import { type KeyScope, writtenScopeOf } from '../kv/key-scope.ts'
-import { judgeValue } from '../kv/readable.ts'
+import { unreadableNote } from '../kv/readable.ts'
 import { readSmallBytes } from '../settings/bounded-file.ts'
 import { noteEncoding } from '../terminal/encoding-note.ts'
 import { pasted, plural, visible } from '../terminal/text.ts'
@@ -102,10 +102,10 @@ async function write(
   const acks = acksQuery(context)
   const client = context.agent()
   const isJudged = scope.kind === 'map' && type !== 'text' && type !== 'bytes'
-  const verdict = isJudged
-    ? await judgeValue(client, { map: scope.map, key, value: body }, advice)
+  const note = isJudged
+    ? await unreadableNote(client, { map: scope.map, key, value: body }, advice)
     : undefined
-  const query = { ...life, ...acks, ...(verdict?.isCheckedByAgent ? { check: 'true' } : {}) }
+  const query = { ...life, ...acks, ...(isJudged ? { check: 'true' } : {}) }
   const question = { key, query, body, timeoutMs: answerMs(context) }
   const done =
     scope.kind === 'own'
@@ -113,7 +113,7 @@ async function write(
       : await client.ask('setSharedKey', { param: scope.map, ...question })
   const text = () => print.talk(`set ${visible(key)}${ackText(done)}`)
   print.answer({ kind: done.kind, body: done, names: [key], text })
-  if (verdict?.note !== undefined) print.talk(verdict.note)
+  if (note !== undefined) print.talk(note)
   return exitOfAcks(done)
 }
 

@@ -7,17 +7,11 @@ import { listed, visible } from '../terminal/text.ts'
 import { broken, good, note } from './findings.ts'
 
 /** Returns one finding for each kind of failure, and one for the disks that work. A backup checks that one. */
-export function checkDisks(
-  survey: Survey,
-  own: { readonly name: string; readonly isFailing: boolean },
-): readonly Finding[] {
-  // A node of an earlier release in this process has only the metric.
-  const members = survey.members.map(({ member, disk }) => ({
-    member,
-    disk: disk ?? (member === own.name && own.isFailing ? { failure: 'error' } : undefined),
-  }))
+export function checkDisks(survey: Survey, selfName: string): readonly Finding[] {
   // A long list is cut, and the commands of a backup look for the asked member in it.
-  members.sort((a, b) => Number(b.member === own.name) - Number(a.member === own.name))
+  const members = survey.members.toSorted(
+    (a, b) => Number(b.member === selfName) - Number(a.member === selfName),
+  )
   const damaged = members.flatMap(({ member, disk }) =>
     disk?.damage === undefined ? [] : [`${visible(member)}, where ${damageText(disk.damage)}`],
   )

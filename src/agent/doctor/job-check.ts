@@ -40,7 +40,7 @@ function lockText(lock: LockRow): string {
 
 function checkQuorums({ members }: Survey): readonly Finding[] {
   const textByJob = new Map<string, string>()
-  for (const { member, stalls = [] } of members) {
+  for (const { member, stalls } of members) {
     for (const { name, reached, needed } of stalls)
       textByJob.set(name, `${visible(name)} (${reached} of ${needed} votes on ${visible(member)})`)
   }

@@ -28,14 +28,14 @@ function slowFindings(survey: Survey): readonly Finding[] {
 }
 
 function pathFindings({ members }: Survey): readonly Symptom[] {
-  const broken = members.flatMap(({ member, brokenPaths = [] }) =>
+  const broken = members.flatMap(({ member, brokenPaths }) =>
     brokenPaths.map(({ to, protocol, reason }) =>
       visible(`from ${member} to ${to} over ${protocol} (${reason})`, 400),
     ),
   )
   if (broken.length === 0) return []
   const fix = 'open the gossip port between these members, and check their routes and proxies'
-  const paths = members.flatMap(({ member, brokenPaths = [] }) =>
+  const paths = members.flatMap(({ member, brokenPaths }) =>
     brokenPaths.map(({ to }) => ({ from: member, to })),
   )
   return [{ paths, ...warning('paths', `no connection ${listed(broken, 5)}`, fix) }]

@@ -14,7 +14,6 @@ import { type Symptom, seenFrom } from './causes.ts'
 import { withPage } from './fault-check.ts'
 import { broken, good, note, warning } from './findings.ts'
 import { checkKeyUse } from './key-check.ts'
-import { checkMemberReleases } from './release-check.ts'
 import { checkState } from './state-checks.ts'
 
 /** A snapshot of the agent. */
@@ -52,7 +51,6 @@ const checks: readonly Check[] = [
   encryption,
   checkKeyUse,
   versions,
-  checkMemberReleases,
   tagSize,
   health,
   loopLag,

@@ -73,7 +73,7 @@ export const activityRoutes = {
     path: '/v1/activity',
     scope: 'read',
     asksMembers: true,
-    does: 'Asks up to 256 members for their requests, topics, jobs, locks and queues. `cannotSay` names those of earlier releases and other programs. `schedules` has the history of each scheduled job, as `jobHistory` gives it, with the failing jobs first. Its times and `atMs`, the time of the answer, are from the clock of the agent. `unrecorded` names the members of earlier releases, whose runs it lacks. `findings` are those of `doctor` that follow from these reports: the [faults](troubleshooting/faults.md), with the worst first.',
+    does: 'Asks up to 256 members for their requests, topics, jobs, locks and queues. `cannotSay` names those that run other programs. `schedules` has the history of each scheduled job, as `jobHistory` gives it, with the failing jobs first. Its times and `atMs`, the time of the answer, are from the clock of the agent. `findings` are those of `doctor` that follow from these reports: the [faults](troubleshooting/faults.md), with the worst first.',
     query: v.object({
       prefix: v.optional(described('only topics, jobs and locks whose names begin with this')),
       ...waitQuery.entries,

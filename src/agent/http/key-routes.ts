@@ -12,7 +12,7 @@ const id = v.pipe(v.string(), v.description('16 hexadecimal digits'))
 const gaps = {
   /** Living members that did not answer. */
   silent: names,
-  /** Living members that cannot answer: earlier releases, and other memberlist programs. */
+  /** Living members that cannot answer: other memberlist programs. */
   cannotSay: names,
   refused: v.array(v.object({ name: v.string(), reason: v.string() })),
   /** Failed members, which would come back with their old keys. */
@@ -90,7 +90,7 @@ export const keyRoutes = {
     path: '/v1/keys/storage',
     scope: 'read',
     asksMembers: true,
-    does: 'Asks up to 256 members what has stored the last change of their keys: a key file, a listener of the application, or nobody. Silent members and earlier releases are missing.',
+    does: 'Asks up to 256 members what has stored the last change of their keys: a key file, a listener of the application, or nobody. Silent members and other programs are missing.',
     query: waitQuery,
     body: undefined,
     answer: { kind: 'json', shape: keyStorage },

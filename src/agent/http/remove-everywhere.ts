@@ -2,7 +2,6 @@
 
 import type { Node } from '../../host/api/node-api.ts'
 import { answerOf, REMOVE_REQUEST } from '../../host/members/removal.ts'
-import { isUnsupported } from '../../host/network/links/errors.ts'
 import type { RemovedAt } from './shapes.ts'
 
 const ANSWER_WITHIN_MS = 3000
@@ -22,13 +21,13 @@ export async function removeEverywhere(node: Node, name: string): Promise<Remove
   const all = (answer: string) => others.filter((_, at) => answers[at] === answer)
   const removed = unknownHere === undefined ? [node.name, ...all('removed')] : all('removed')
   if (removed.length === 0) throw unknownHere
-  return { removed, alive: all('alive'), silent: all('silent'), unsupported: all('unsupported') }
+  return { removed, alive: all('alive'), silent: all('silent') }
 }
 
 async function ask(node: Node, member: string, name: string): Promise<string> {
   try {
     return (await node.request(member, REMOVE_REQUEST, name, { timeoutMs: ANSWER_WITHIN_MS })).text
-  } catch (error) {
-    return isUnsupported(error) ? 'unsupported' : 'silent'
+  } catch {
+    return 'silent'
   }
 }

@@ -91,7 +91,7 @@ export const health = v.object({
   /** All gossip is encrypted, in both directions. */
   encrypted: v.boolean(),
   /** The ways in which the agent is open to outsiders; `hearsay doctor` explains them. */
-  exposed: v.optional(v.array(text)),
+  exposed: v.array(text),
   /** Lifeguard's own-health score; 0 is healthy. */
   healthScore: v.number(),
   members: v.object({ alive: count, suspect: count, failed: count, left: count }),
@@ -114,7 +114,7 @@ export const info = v.object({
   /** All gossip is encrypted, in both directions. */
   encrypted: v.boolean(),
   /** The ways in which the agent is open to outsiders; `hearsay doctor` explains them. */
-  exposed: v.optional(v.array(text)),
+  exposed: v.array(text),
   label: text,
   profile: text,
   application: text,
@@ -167,8 +167,6 @@ const removedAt = v.object({
   /** They take it for alive or suspect, and keep it. */
   alive: v.array(text),
   silent: v.array(text),
-  /** They run a release before 0.5.0. */
-  unsupported: v.array(text),
 })
 export type RemovedAt = v.InferOutput<typeof removedAt>
 

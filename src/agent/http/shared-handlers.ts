@@ -120,13 +120,7 @@ export const sharedHandlers: Handlers<SharedRouteId> = {
     const { kind, slots, waitingFor, behind, ...rest } = agent.node.state.explain(name, key, type)
     const seenBy = agent.node.name
     const copies = slots.map(({ coveredBy, behind, hidden = null, ...slot }) => {
-      return {
-        ...slot,
-        hidden,
-        coveredBy: [...coveredBy],
-        behind: [...behind],
-        unheard: [...behind],
-      }
+      return { ...slot, hidden, coveredBy: [...coveredBy], behind: [...behind] }
     })
     return {
       apiVersion,

@@ -44,7 +44,7 @@ async function ask(
     })
     return { ...(answer.value as Readability), member }
   } catch {
-    // An earlier release cannot say, and a silent member must not prevent the write.
+    // A silent member must not prevent the write.
     return { isOpened: false, member }
   }
 }

@@ -40,9 +40,7 @@ export function printGaps({ silent, cannotSay, refused, away }: Gaps, print: Pri
   for (const { name, reason } of refused) warn(`${visible(name)} ${visible(reason, 200)}`)
   if (silent.length > 0) warn(`no answer from ${names(silent)}`)
   if (cannotSay.length > 0) {
-    warn(
-      `${names(cannotSay)} need a restart to change keys: they do not run hearsay, or an earlier release`,
-    )
+    warn(`${names(cannotSay)} need a restart to change keys: they do not run hearsay`)
   }
   if (away.length > 0) print.talk(`failed members, which may return with old keys: ${names(away)}`)
 }

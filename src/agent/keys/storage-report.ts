@@ -33,7 +33,7 @@ function adviceFor(storage: MemberStorage | undefined): string | undefined {
   return `cannot store the key; update ${source} before the next start`
 }
 
-/** A failure must not fail the finished rotation. An agent of an earlier release lacks this route. */
+/** A failure must not fail the finished rotation. */
 async function askAgent(context: CommandContext): Promise<Map<string, MemberStorage>> {
   const asking = context.agent().ask('keyStorage', waitOf({ ...context, hasTimeout: false }))
   const answer = await asking.catch(() => undefined)

@@ -9,7 +9,7 @@ import { type MemberStorage, memberStorage } from '../http/key-routes.ts'
 /** Each question needs a connection. */
 const ASKED_MAX = 256
 
-/** Leaves out members that are silent, or run an earlier release or another program. */
+/** Leaves out members that are silent, or run another program. */
 export async function surveyStorage(node: Node, waiting: Waiting): Promise<MemberStorage[]> {
   const names = node.members({ status: ['alive', 'suspect'] }).map(({ name }) => name)
   const ask = async (name: string) => {

@@ -1,6 +1,6 @@
 // Keeps `kv set` from writing a value that an application takes for missing, since maps read JSON
 // by default. The agent has the value tried with the codec and schema of the map. The members that read
-// the map may be down or of an earlier release, so a value that is not JSON also gets a note.
+// the map may be down, so a value that is not JSON also gets a note.
 
 import { isUtf8 } from 'node:buffer'
 import type { AgentClient } from '../client.ts'
@@ -10,26 +10,18 @@ import { pasted } from '../terminal/text.ts'
 /** The preview of a long value is cut, and then no valid JSON. */
 const JSON_START = /^["{[]/
 
-export interface Verdict {
-  /** The agent can try the value, and must be asked to. */
-  readonly isCheckedByAgent: boolean
-  readonly note?: string
-}
-
 /** Only a reader can refuse a value: text such as `[db]` or `false` looks like JSON by chance. */
-export async function judgeValue(
+export async function unreadableNote(
   client: AgentClient,
   { map, key, value }: { readonly map: string; readonly key: string; readonly value: Uint8Array },
   advice = adviceFor(value),
-): Promise<Verdict> {
+): Promise<string | undefined> {
+  if (isJson(value)) return undefined
   const query = { prefix: key, limit: '1' }
   const { keys, opened } = await client.ask('sharedKeys', { param: map, query })
-  const isCheckedByAgent = opened !== undefined
-  if (opened === true || isJson(value)) return { isCheckedByAgent }
   const present = keys.find((one) => one.key === key)
-  if (present !== undefined && isPlainText(present)) return { isCheckedByAgent }
-  const note = `note: the value is not JSON, so a map with the default codec cannot read it; ${advice}`
-  return { isCheckedByAgent, note }
+  if (opened || (present !== undefined && isPlainText(present))) return undefined
+  return `note: the value is not JSON, so a map with the default codec cannot read it; ${advice}`
 }
 
 function adviceFor(value: Uint8Array): string {

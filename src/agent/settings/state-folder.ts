@@ -18,7 +18,7 @@ const entrySchema = v.object({
   pid: v.pipe(v.number(), v.integer(), v.minValue(1)),
   startedMs: v.number(),
   /** The process table that `pid` belongs to. */
-  table: v.optional(v.string()),
+  table: v.string(),
   /** Identifies a Mac whose `table` has changed with its host name. */
   bootMs: v.optional(v.number()),
 })
@@ -131,7 +131,7 @@ export function runningAgents(
     const text = id === undefined ? undefined : textOf(entryPath(agents, id), platform)
     if (id === undefined || text === undefined) continue
     const entry = parseEntry(text, id)
-    if (entry !== undefined && (entry.table ?? here) !== here && !isSameBoot(entry.bootMs)) continue
+    if (entry !== undefined && entry.table !== here && !isSameBoot(entry.bootMs)) continue
     if (entry !== undefined && isRunning(Number(pid))) {
       entries.push({ ...entry, tokenFile: tokenPath(agents, id) })
     } else if (entry === undefined || entry.table === here) removeFilesOf(agents, id)

@@ -195,7 +195,7 @@ function faultsHeadline(faults: readonly Finding[]): string | undefined {
 
 /** Counts what the page lists. It denies faults only if all members were checked. */
 function calmHeadline(survey: Survey, isChecked: boolean): string {
-  const scheduled = survey.schedules?.length ?? 0
+  const scheduled = survey.schedules.length
   const counts = Object.entries({
     'scheduled job': scheduled,
     // The table of jobs has the scheduled ones too, under other names.

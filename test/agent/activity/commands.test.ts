@@ -44,7 +44,6 @@ test('topics notes what failed at the subscribers, and the activity has its find
   expect(err).toContain('bills: listeners threw 2 times and a schema or codec refused 1 message')
   expect(JSON.parse((await agent.ask('topics bills -o json')).out)).toMatchObject({
     topics: [{ listenerErrors: 2, invalid: 1 }],
-    uncounted: [],
   })
   // Scripts compare the last line.
   expect((await agent.ask('doctor')).err).toMatch(

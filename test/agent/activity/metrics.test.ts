@@ -99,7 +99,7 @@ test('members that cannot answer are named, and those of other programs are not 
   await using cluster = await simCluster({ nodes: 3 })
   const node = cluster.node('n1')
   const members = () =>
-    node.members().map((one) => (one.name === 'n2' ? { ...one, meta: new Uint8Array() } : one))
+    node.members().map((one) => (one.name === 'n2' ? { ...one, hearsay: false } : one))
   cluster.freeze('n3', 1000)
   const survey = await cluster.complete(surveyOf({ ...node, members }, '', { timeoutMs: 500 }))
   expect(survey).toMatchObject({ members: [{ member: 'n1' }], cannotSay: ['n2'], silent: ['n3'] })

@@ -1,10 +1,7 @@
 // The history of scheduled jobs in `hearsay jobs`, the HTTP API and doctor, with an agent and an application on real sockets.
 
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runOnce } from '../../../src/adapters/once.ts'
-import { VERSION } from '../../../src/core/base/releases.ts'
-import { HEARSAY_TAG } from '../../../src/core/contract/meta.ts'
-import { encodeTags } from '../../../src/core/wire/index.ts'
 import { createNode, type Node } from '../../../src/index.ts'
 import { FakeWorld } from '../support/fake-world.ts'
 import { type RunningAgent, startAgent } from '../support/running-agent.ts'
@@ -90,23 +87,4 @@ test('doctor names the failing job, in a note, which changes no exit code', asyn
   const { findings } = JSON.parse((await agent.ask('doctor -o json')).out)
   const message = expect.stringContaining('run of bill\\u{1b}[2J failed with E_LOGIN on shop')
   expect(findings).toContainEqual(expect.objectContaining({ severity: 'note', message }))
-})
-
-test('beside a member of release 0.8.0, jobs and doctor say that its runs are not recorded', async () => {
-  const meta = encodeTags(new Map([[HEARSAY_TAG, String(VERSION['0.7'])]])) as Uint8Array
-  const members = ann.members().map((one) => (one.name === 'bob' ? { ...one, meta } : one))
-  const gap = 'runs on bob are not recorded'
-  expect((await agent.ask('jobs', { isTerminal: true })).err).not.toContain(gap)
-  const spy = vi
-    .spyOn(ann, 'members')
-    .mockReturnValue(members.filter(({ name }) => name !== 'shop'))
-  onTestFinished(() => spy.mockRestore())
-  expect((await agent.ask('jobs', { isTerminal: true })).err).toContain(gap)
-  expect(JSON.parse((await agent.ask('jobs -o json')).out).unrecorded).toEqual(['bob'])
-  const { findings } = JSON.parse((await agent.ask('doctor -o json')).out)
-  const finding = {
-    message: expect.stringContaining(gap),
-    fix: expect.not.stringContaining('takeOver'),
-  }
-  expect(findings).toContainEqual(expect.objectContaining(finding))
 })

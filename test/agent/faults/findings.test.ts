@@ -11,14 +11,13 @@ import { doctorOn, ignore, type Stage, stageOf } from './stage.ts'
 const fail = () => Promise.reject(new Error('down'))
 const episode = (fault: string) => ({ fault, count: 1, firstAgoMs: 0, lastAgoMs: 0, subjects: [] })
 
-/** A member without a list runs an earlier release. */
-function linesOf(faultsByMember: Record<string, string[] | undefined>, metrics = {}, silent = []) {
+function linesOf(faultsByMember: Record<string, string[]>, silent: string[] = []) {
   const members = Object.entries(faultsByMember).map(([member, faults]) => ({
     member,
-    faults: faults?.map(episode),
+    faults: faults.map(episode),
   }))
   const survey = { members, silent, cannotSay: [], notAsked: [] } as unknown as Survey
-  return checkFaults(survey, 'ann', metrics).map(
+  return checkFaults(survey, 'ann').map(
     ({ severity, check, message }) => `${severity} ${check}: ${message}`,
   )
 }
@@ -40,11 +39,10 @@ test('only the faults of the cluster that the asked member has itself change the
   expect(warned('bob')).toEqual([])
 })
 
-test('a member that reports no faults is called unknown, not fine', () => {
+test('a silent member is called unknown, not fine', () => {
   const unknown = 'note faults: the recent faults of bob are unknown'
   const coverage = (lines: readonly string[]) => lines.filter((line) => line.includes(' faults:'))
-  expect(coverage(linesOf({ ann: [], bob: undefined }))).toEqual([unknown])
-  expect(coverage(linesOf({ ann: [] }, {}, ['bob' as never]))).toEqual([unknown])
+  expect(coverage(linesOf({ ann: [] }, ['bob']))).toEqual([unknown])
   expect(coverage(linesOf({ ann: [], bob: [] }))).toEqual([
     expect.stringMatching(/^ok .* 2 members/),
   ])
@@ -56,15 +54,9 @@ test('the order of the findings does not depend on which fault came last', () =>
   expect(names(['gap', 'schema']).slice(0, 2)).toEqual(['note schema', 'note gap'])
 })
 
-test('without a fault, `doctor | grep error` finds nothing, also beside an earlier release', () => {
-  for (const bob of [[], undefined])
-    expect(linesOf({ ann: [], bob }).join('\n')).not.toMatch(/error|warning/i)
-})
-
-test('an earlier node in the process of the agent is judged by its totals', () => {
-  expect(linesOf({ ann: undefined }, { rx_drop_label_total: 3 })).toContain(
-    'warning label: packets or streams with another label were dropped: 3 times on ann',
-  )
+test('without a fault, `doctor | grep error` finds nothing, also beside a silent member', () => {
+  for (const silent of [[], ['bob']])
+    expect(linesOf({ ann: [] }, silent).join('\n')).not.toMatch(/error|warning/i)
 })
 
 test('a fault of a later release is a note, and its name stays text', () => {

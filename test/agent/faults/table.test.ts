@@ -41,8 +41,7 @@ const WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     'state_ignored_members_total',
     ...drops('state_skew state_reclaim'),
   ],
-  'Only a later release causes it, whose own doctor names this member in the finding `release`.':
-    drops('state_channel'),
+  'Only a member of a later release causes it.': drops('state_channel'),
   'It concerns the log or the HTTP API of one agent, not the cluster. Its doctor has the finding `log`.':
     ['log_lines_lost_total', 'http_dropped_total'],
   'It is always 0.': ['state_adoptions_failed_total', 'rx_drop_state_closed_total'],
