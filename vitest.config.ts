@@ -5,11 +5,11 @@ import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { defaultExclude, defineConfig } from 'vitest/config'
 import type { ProjectConfig } from 'vitest/node'
-import manifest from './package.json' with { type: 'json' }
 import { IS_OLDEST } from './test/adapters/support/project.ts'
 import { bindImports } from './test/bind-imports.ts'
 import { LONG } from './test/long.ts'
 import { leftOutIn } from './test/slow.ts'
+import base from './tsconfig.base.json' with { type: 'json' }
 
 const testsIn = (...folders: string[]) => folders.map((folder) => `test/${folder}/**/*.test.ts`)
 
@@ -55,12 +55,10 @@ const onPackage: Record<string, ProjectConfig> = {
 }
 
 /** Points the entry points at their sources, so that a test needs no build. */
-const alias = Object.entries(manifest.exports).flatMap(([path, target]) => {
-  if (typeof target === 'string') return []
-  const source = target.default.replace(/dist(.*)\.js$/, 'src$1.ts')
-  const find = new RegExp(`^hearsay${path.slice(1)}$`)
-  return { find, replacement: fileURLToPath(new URL(source, import.meta.url)) }
-})
+const alias = Object.entries(base.compilerOptions.paths).map(([name, [source]]) => ({
+  find: new RegExp(`^${name}$`),
+  replacement: fileURLToPath(new URL(`${source}`, import.meta.url)),
+}))
 
 const onSource: Record<string, ProjectConfig> = {
   virtual: { alias, include: VIRTUAL, exclude: [...LONG], isolate: false },

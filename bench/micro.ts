@@ -6,8 +6,8 @@
 
 import { randomBytes } from 'node:crypto'
 import { Core, type Input, ipv4, makeConfig, Random } from 'hearsay/core'
-import { bindNodeTransport, NodeCipher, nonceSource } from 'hearsay/node'
-import { decodeMessage, deflate, encodeMessage, Inflater, PacketCodec } from 'hearsay/wire'
+import { bindNodeTransport, NodeCipher, nonceSource } from '#internal/node'
+import { decodeMessage, deflate, encodeMessage, Inflater, PacketCodec } from '#internal/wire'
 import { emit, rssKib } from './support/lines.ts'
 import { isWanted, sample, sampleAsync } from './support/sample.ts'
 import { aliveBytes, largePacket, nameOf, ping, tenAlive } from './support/specimens.ts'

@@ -5,7 +5,7 @@
 //
 //   npm run bench rounds -- [--max 10000000]
 
-import { Draws, Runner, type RunResult, type SpreadScenario, sampleMany } from 'hearsay/sim'
+import { Draws, Runner, type RunResult, type SpreadScenario, sampleMany } from '#internal/sim'
 import { readFlags } from './support/flags.ts'
 import { collectGarbage, cpuMs, progress, rssKib } from './support/lines.ts'
 

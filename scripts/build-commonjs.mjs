@@ -13,7 +13,7 @@ const dist = fileURLToPath(new URL('../dist', import.meta.url))
 const { output } = await build({
   cwd: dist,
   platform: 'node',
-  input: Object.fromEntries(entries.map((path) => [path, `./${path}.js`])),
+  input: Object.fromEntries(entries.map(([path]) => [path, `./${path}.js`])),
   external: (id) => !id.startsWith('.') && !isAbsolute(id),
   write: false,
   output: {

@@ -9,7 +9,7 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { withLinksFrom } from './declaration-links.mjs'
-import { entries, manifest } from './entries.mjs'
+import { entries, internals, manifest } from './entries.mjs'
 import { writeOutput } from './output.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -19,6 +19,7 @@ const out = join(root, 'dist')
 const installed = { ...manifest.dependencies, ...manifest.peerDependencies }
 /** Files that run as processes or threads of their own. */
 const programs = ['agent/main', 'agent/demo/large/worker', 'agent/sim/worker']
+const inputs = [...entries, ...internals, ...programs.map((path) => [path, path])]
 /** What `import 'hearsay'`, adapters and the command line load without the core. */
 const isBase = below(
   'src/core/base/limits.ts',
@@ -60,7 +61,7 @@ writeOutput(
       file.fileName,
       file.code ? withEagerImports(withBuiltins(file.code)) : file.source,
     ]),
-    ...entries.map((entry) => [`${entry}.cjs`, requireScript(entry)]),
+    ...entries.map(([entry]) => [`${entry}.cjs`, requireScript(entry)]),
     ...types(),
     ['third-party.txt', notices(scripts)],
   ],
@@ -75,7 +76,7 @@ async function bundle() {
   const build = await rolldown({
     cwd: root,
     platform: 'node',
-    input: Object.fromEntries([...entries, ...programs].map((path) => [path, `src/${path}.ts`])),
+    input: Object.fromEntries(inputs.map(([path, source]) => [path, `src/${source}.ts`])),
     plugins: [
       embedFiles(),
       requireBuiltins(),
@@ -269,9 +270,9 @@ function types() {
       )
     }
   }
-  for (const entry of entries) {
-    follow(`${entry}.d.ts`)
-    found.set(`${entry}.d.ts`, `export * from '${distFrom(entry)}types/${entry}.js';\n`)
+  for (const [entry, source] of entries) {
+    follow(`${source}.d.ts`)
+    found.set(`${entry}.d.ts`, `export * from '${distFrom(entry)}types/${source}.js';\n`)
   }
   return found
 }

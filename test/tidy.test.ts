@@ -8,6 +8,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { packageOf, readFiles, resolveImport, type TidyFile } from './tidy/files.ts'
 import { HOST_FOLDERS, layerOf, liesIn } from './tidy/layers.ts'
+import { unusedByProduct } from './tidy/product.ts'
 import { type Import, lineAt } from './tidy/source.ts'
 
 const FILE_LINES_MAX = 500
@@ -65,6 +66,10 @@ describe('the layers', () => {
         .map((target) => `${path} → ${target}: move what both need one folder down`),
     )
     expect(upwards).toEqual([])
+  })
+
+  test('the product uses every file of src', () => {
+    expect(unusedByProduct(fileByPath), 'Move these files to verify or test.').toEqual([])
   })
 
   test('failure detection loads at most 51 files', () => {

@@ -5,9 +5,10 @@
 //   npm run verify prove -- [--runs 1000] [--from 1]
 //   npm run verify prove -- --seed S
 
-import { FLAWS, proveSchedule } from 'hearsay/sim'
 import { readFlags } from '../bench/support/flags.ts'
 import { Progress } from '../bench/support/progress.ts'
+import { FLAWS } from './sim/proof/flaw.ts'
+import { proveSchedule } from './sim/proof/proof.ts'
 
 /** Number of errors printed in full; the others are only counted. */
 const TOLD_MAX = 10

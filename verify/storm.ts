@@ -4,8 +4,10 @@
 
 import { mkdirSync, readFileSync } from 'node:fs'
 import { type ParseArgsConfig, parseArgs } from 'node:util'
-import { type DrawOptions, drawPlan, runPlan, type StormOutcome, type StormPlan } from 'hearsay/sim'
 import { Progress } from '../bench/support/progress.ts'
+import { type DrawOptions, drawPlan } from './sim/storm/draw.ts'
+import type { StormPlan } from './sim/storm/plan.ts'
+import { runPlan, type StormOutcome } from './sim/storm/run.ts'
 import { planOf } from './storm/plan-file.ts'
 import { runSeeds } from './storm/pool.ts'
 import {

@@ -9,7 +9,7 @@ import {
   type Machine,
   metaOfTags,
   type StreamId,
-} from 'hearsay/core'
+} from '#internal/core'
 import {
   decodeOwnMessage,
   encodeMessage,
@@ -19,7 +19,7 @@ import {
   PacketCodec,
   packStream,
   withoutAuthor,
-} from 'hearsay/wire'
+} from '#internal/wire'
 
 const VERSIONS = Uint8Array.of(1, 5, 2, 0, 0, 0)
 const NOTHING = new Uint8Array(0)

@@ -1,8 +1,8 @@
 // A member's whole life with many others: a real core in virtual time, among pretended members that
 // join, change, are suspected, leave, fail and are forgotten.
 
-import { Core, type Effect, type Input, ipv4, makeConfig, metaOfTags, Random } from 'hearsay/core'
 import type { Message } from 'hearsay/wire'
+import { Core, type Effect, type Input, ipv4, makeConfig, metaOfTags, Random } from '#internal/core'
 import { cpuMs, type Fields, round } from '../support/lines.ts'
 import { addressOf, Crowd, nameOf } from './fake-members.ts'
 import type { Figures, Subject } from './measure.ts'

@@ -1,17 +1,17 @@
 // Measures a single core with prepared inputs: the cost of a delta, a comparison and a part of a
 // transfer, and the memory for stored data.
 
-import { Core, type Effect, type Input, ipv4, makeConfig, metaOfTags, Random } from 'hearsay/core'
+import { Core, type Effect, type Input, ipv4, makeConfig, metaOfTags, Random } from '#internal/core'
 import {
+  type Delta,
   decodeStateMessage,
+  encodeDelta,
   encodeMessage,
   encodePull,
   encodeRumor,
-  encodeSegment,
-  type Segment,
-  type StreamRecord,
+  type FeedRecord,
   withoutAuthor,
-} from 'hearsay/wire'
+} from '#internal/wire'
 import { cpuMs, median, progress, round, usedBytes } from '../support/lines.ts'
 import { report } from './report.ts'
 
@@ -71,18 +71,18 @@ function packet(step: (input: Input) => unknown, peer: number, bytes: Uint8Array
 /** A packet with one write of another member: 100 bytes under one of `keys` keys. */
 function writeOf(peer: number, version: number, keys = 20): Uint8Array {
   const key = `service/${version % keys}`
-  const segment: Segment = {
+  const delta: Delta = {
     name: `peer-${peer}`,
     generation,
     channel: 0,
-    gcFloor: 0,
+    gcVersion: 0,
     whole: false,
     above: version - 1,
     upTo: version,
-    islands: [],
+    aboveGaps: [],
     entries: [{ key, version, kind: 'set', value: HUNDRED, ttlMs: undefined }],
   }
-  return encodeMessage({ kind: 'user', payload: encodeRumor([encodeSegment(segment)], []) })
+  return encodeMessage({ kind: 'user', payload: encodeRumor([encodeDelta(delta)], []) })
 }
 
 /** Packets with one delta each, from a thousand owners: decoded, applied and reported. */
@@ -174,7 +174,7 @@ export function measurePieces(rounds: number): void {
   report('delta_of_10000_keys', { cpu_ms: round(median(costs), 1), pieces })
 }
 
-function ownRecord(opening: Uint8Array): StreamRecord {
+function ownRecord(opening: Uint8Array): FeedRecord {
   const message = decodeStateMessage(opening.subarray(1))
   if (typeof message !== 'string' && message.kind === 'sync') {
     for (const item of message.items) {
@@ -185,7 +185,7 @@ function ownRecord(opening: Uint8Array): StreamRecord {
   throw new Error('few streams are compared by their records')
 }
 
-function pullAbove(record: StreamRecord, base: number): Uint8Array {
+function pullAbove(record: FeedRecord, base: number): Uint8Array {
   const records = [{ ...record, base }]
   const payload = encodePull({ name: 'peer-0', mask: 0xffff, records, resume: undefined })
   return encodeMessage({ kind: 'userStream', payload })

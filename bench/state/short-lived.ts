@@ -1,8 +1,8 @@
 // What a thousand short-lived names leave behind in three members that live on: idle traffic and
 // memory, a day after the last name.
 
-import { Core, type CustomRules } from 'hearsay/core'
 import { Cluster } from 'hearsay/sim'
+import { Core, type CustomRules } from '#internal/core'
 import { progress, usedBytes } from '../support/lines.ts'
 import { report } from './report.ts'
 

@@ -1,7 +1,7 @@
 // The packets for the micro-benchmarks: those of a cluster on loopback, with the same names,
 // addresses and sizes as in the Go program.
 
-import { encodeMessage, type Ping } from 'hearsay/wire'
+import { encodeMessage, type Ping } from '#internal/wire'
 
 const HOST = Uint8Array.of(127, 0, 0, 1)
 const FIRST_PORT = 20_000

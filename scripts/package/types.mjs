@@ -10,12 +10,11 @@ const PROGRAM = `import { createNode, HearsayError, type HearsayEvent, type Hear
 import { makeConfig } from 'hearsay/core'
 import * as wire from 'hearsay/wire'
 import * as sim from 'hearsay/sim'
-import * as node from 'hearsay/node'
 import { codecs, type Codec } from 'hearsay/state'
 import * as testing from 'hearsay/testing'
 
 export const codec: Codec<string> = codecs.text()
-export const entryPoints = [makeConfig, wire, sim, node, testing]
+export const entryPoints = [makeConfig, wire, sim, testing]
 export function isOurs(error: unknown): boolean {
   return error instanceof HearsayError && error.code === 'HEARSAY_CONFIG'
 }

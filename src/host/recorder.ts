@@ -1,7 +1,5 @@
-// Keeps the last inputs of a core with their times for a replay: the same configuration, seed and
-// inputs give the same effects. Limited in number and bytes; the oldest are dropped first. Each
-// input is a line of JSON. Types that JSON lacks are wrapped: `{"$bytes":"0aff"}`, `{"$big":"1"}`,
-// `{"$map":[…]}`, `{"$address":["7f000001",7946]}`.
+// Writes the inputs of a core as lines of JSON, for a recording. Types that JSON lacks are wrapped:
+// `{"$bytes":"0aff"}`, `{"$big":"1"}`, `{"$map":[…]}`, `{"$address":["7f000001",7946]}`.
 
 import { isAddress } from '../core/base/address.ts'
 import { Address, type Input, type Millis } from '../core/index.ts'
@@ -10,74 +8,6 @@ import { KEY_ID_BYTES } from '../core/wire/index.ts'
 export interface Recorded {
   readonly now: Millis
   readonly input: Input
-}
-
-export interface RecorderOptions {
-  /** Inputs kept. Default 100 000. */
-  readonly inputsMax?: number | undefined
-  /** Bytes of packets, streams, payloads and values kept. Default 64 MiB. */
-  readonly bytesMax?: number | undefined
-}
-
-export class Recorder {
-  readonly #inputsMax: number
-  readonly #bytesMax: number
-  /** The entries before `#from` are empty. */
-  #kept: (Recorded | undefined)[] = []
-  #from = 0
-  #bytes = 0
-  #dropped = 0
-
-  constructor({ inputsMax = 100_000, bytesMax = 64 * 1024 * 1024 }: RecorderOptions = {}) {
-    this.#inputsMax = inputsMax
-    this.#bytesMax = bytesMax
-  }
-
-  /** Inputs that were dropped; a replay is exact only from 0. */
-  get dropped(): number {
-    return this.#dropped
-  }
-
-  /** May be called detached: it is a driver's `record`. */
-  readonly record = (now: Millis, input: Input): void => {
-    this.#kept.push({ now, input })
-    this.#bytes += sizeOf(input)
-    while (this.#count() > this.#inputsMax || this.#bytes > this.#bytesMax) this.#dropOldest()
-    if (this.#from > this.#count()) this.#compact()
-  }
-
-  /** The stored inputs, oldest first. */
-  recorded(): readonly Recorded[] {
-    return this.#kept.filter((one) => one !== undefined)
-  }
-
-  /** The same as lines of JSON, without line ends. */
-  *lines(): Generator<string> {
-    for (const one of this.recorded()) yield recordedLine(one)
-  }
-
-  #count(): number {
-    return this.#kept.length - this.#from
-  }
-
-  #dropOldest(): void {
-    const oldest = this.#kept[this.#from]
-    this.#kept[this.#from++] = undefined
-    if (oldest !== undefined) this.#bytes -= sizeOf(oldest.input)
-    this.#dropped++
-  }
-
-  #compact(): void {
-    this.#kept = this.#kept.slice(this.#from)
-    this.#from = 0
-  }
-}
-
-function sizeOf(input: Input): number {
-  if (input.kind !== 'command') return 'bytes' in input ? input.bytes.length : 0
-  const { command } = input
-  const fields = Object.values(command.kind === 'state-put' ? command.op : command)
-  return fields.reduce<number>((sum, one) => sum + (one instanceof Uint8Array ? one.length : 0), 0)
 }
 
 /** One input as a line of JSON, without any encryption key. */
@@ -93,11 +23,6 @@ function withoutKey(input: Input): Input {
   if (input.kind !== 'command' || input.command.kind !== 'ask-keys') return input
   if (input.command.key.length <= KEY_ID_BYTES) return input
   return { ...input, command: { ...input.command, action: 'look', key: new Uint8Array(0) } }
-}
-
-/** Parses a line of a recording; throws if it is invalid. Only for our own recordings. */
-export function parseRecorded(line: string): Recorded {
-  return JSON.parse(line, (_key, value) => unwrap(value))
 }
 
 /** A value of the core's contract as one line of JSON. */

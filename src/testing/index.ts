@@ -1,9 +1,7 @@
-// Entry point `hearsay/testing`: virtual clusters for the tests of applications, test cases for
-// custom transports, and a fake clock.
+// Entry point `hearsay/testing`: virtual clusters for the tests of applications, and a fake clock.
 
 export type { MessageLimits } from '../host/index.ts'
 export { ManualClock } from './manual-clock.ts'
 export type { SimClusterOptions, SimNodeOptions } from './sim-cluster/options.ts'
 export type { SimCluster } from './sim-cluster/sim-cluster.ts'
 export { simCluster } from './sim-cluster/start.ts'
-export { type ContractCase, type TransportPair, transportContract } from './transport-contract.ts'

@@ -86,10 +86,9 @@ test('examples have the types they claim', () => {
       typeRoots: [join(root, 'node_modules', '@types')],
       paths: {
         hearsay: source('index.ts'),
-        'hearsay/core': source('core/index.ts'),
-        'hearsay/wire': source('core/wire/index.ts'),
-        'hearsay/sim': source('sim/index.ts'),
-        'hearsay/node': source('node/index.ts'),
+        'hearsay/core': source('core/public.ts'),
+        'hearsay/wire': source('core/wire/public.ts'),
+        'hearsay/sim': source('sim/public.ts'),
         'hearsay/state': source('state/index.ts'),
         'hearsay/agent': source('agent/index.ts'),
         'hearsay/health': source('agent/health.ts'),

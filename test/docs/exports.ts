@@ -49,11 +49,19 @@ export interface Member {
 export function readExports<Path extends string>(
   paths: readonly Path[],
 ): Readonly<Record<Path, readonly Export[]>> {
-  return withProject(join(root, 'src/tsconfig.json'), (project) => {
-    const entries = paths.map((path) => [path, exportsOf(project, path)])
-    return Object.fromEntries(entries)
-  })
+  const entries = [...new Set(paths.map(configOf))].flatMap((config) =>
+    withProject(config, (project) =>
+      paths
+        .filter((path) => configOf(path) === config)
+        .map((path) => [path, exportsOf(project, path)]),
+    ),
+  )
+  return Object.fromEntries(entries)
 }
+
+/** The core and the simulator are projects of their own. */
+const configOf = (path: string) =>
+  join(root, 'src', /^(core|sim)\//.exec(path)?.[0] ?? '', 'tsconfig.json')
 
 const ALIAS = 1 << 21
 
@@ -65,12 +73,8 @@ function exportsOf({ program, checker, ...rest }: Project, path: string): readon
   return checker
     .getExportsOfModule(module)
     .map((one) => {
-      if ((one.flags & ALIAS) === 0) return exportOf(project, one)
-      const found = exportOf(project, checker.getAliasedSymbol(one))
-      const name = String(one.name)
-      // A former name has its tag in the export list, not at the declaration.
-      const deprecation = name === found.name ? '' : deprecationOf(checker, one)
-      return { ...found, name, description: deprecation || found.description }
+      const declared = (one.flags & ALIAS) === 0 ? one : checker.getAliasedSymbol(one)
+      return { ...exportOf(project, declared), name: String(one.name) }
     })
     .toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }

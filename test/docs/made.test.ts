@@ -29,14 +29,6 @@ describe('the API reference', () => {
     expect(bare).toEqual([])
   })
 
-  test('prints @deprecated with its text for a declaration and a former name', () => {
-    const text = Object.values(apiPages(exports)).join('\n')
-    const row = (name: string) => text.split('\n').find((line) => line.startsWith(`| \`${name}\``))
-    expect(row('ClusterSize')).toContain('. **Deprecated.** Read `clusterSize`')
-    expect(row('Segment')).toContain('**Deprecated.** The name of `Delta`')
-    expect(row('Delta')).not.toContain('Deprecated')
-  })
-
   test('describes every field of the types that it shows', () => {
     const bare = (['hearsay', 'hearsay/testing'] as const).flatMap((entry) => {
       const types = exports[entry].filter(

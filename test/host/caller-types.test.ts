@@ -13,7 +13,6 @@ import type {
   Topic,
   TopicOptions,
 } from '../../src/index.ts'
-import type { Plan } from '../../src/node/index.ts'
 
 interface Order {
   readonly id: number
@@ -106,8 +105,4 @@ test('runOnce takes type arguments beside shared options', () => {
   compiles(
     () => (options: ScheduleOptions) => runOnce<void, [number]>(node, 'a', (id) => id, options)(1),
   )
-})
-
-test('a plan of hearsay/node needs no field tracing', () => {
-  expectTypeOf<Omit<Plan, 'tracing'>>().toExtend<Plan>()
 })

@@ -4,9 +4,9 @@
 import { expect, test } from 'vitest'
 import { type Effect, type Input, ipv4, type Notice } from '../../src/core/index.ts'
 import { Driver } from '../../src/host/driver.ts'
-import { MemoryNetwork } from '../../src/host/memory-transport.ts'
 import { ManualClock } from '../../src/testing/manual-clock.ts'
 import { FakeMachine } from './fake-machine.ts'
+import { MemoryNetwork } from './memory-transport.ts'
 
 const here = ipv4(127, 0, 0, 1, 1)
 const packet: Input = { kind: 'packet', from: here, bytes: new Uint8Array(1) }

@@ -10,9 +10,9 @@ import {
 } from '../../src/core/index.ts'
 import type { Logger } from '../../src/host/api/node-api.ts'
 import { type NodeParts, startNode } from '../../src/host/hearsay.ts'
-import { MemoryNetwork } from '../../src/host/memory-transport.ts'
 import { ManualClock } from '../../src/testing/manual-clock.ts'
 import { answering, FakeMachine, row } from './fake-machine.ts'
+import { MemoryNetwork } from './memory-transport.ts'
 
 export const here = ipv4(127, 0, 0, 1, 7946)
 export const there = ipv4(127, 0, 0, 2, 7946)

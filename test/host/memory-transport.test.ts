@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest'
 import { type Address, ipv4 } from '../../src/core/index.ts'
 import type { TransportInput } from '../../src/host/base/transport.ts'
-import { MemoryNetwork } from '../../src/host/memory-transport.ts'
-import { transportContract } from '../../src/testing/transport-contract.ts'
+import { MemoryNetwork } from './memory-transport.ts'
+import { transportContract } from './transport-contract.ts'
 
 const at = (port: number) => ipv4(127, 0, 0, 1, port)
 

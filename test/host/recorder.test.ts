@@ -1,9 +1,8 @@
-// Tests recordings: inputs are unchanged after writing and reading, and the size is limited.
+// Tests recordings: inputs are unchanged after writing and reading, and hold no encryption key.
 
 import { expect, test } from 'vitest'
 import { type Command, type Input, ipv4 } from '../../src/core/index.ts'
-import { parseRecorded, Recorder, recordedLine } from '../../src/host/recorder.ts'
-import { isFreed } from '../v8.ts'
+import { parseJson, type Recorded, recordedLine } from '../../src/host/recorder.ts'
 
 const here = ipv4(127, 0, 0, 1, 7946)
 
@@ -25,26 +24,15 @@ test.each<Input>([
     command: { kind: 'join', targets: [{ address: here, seed: 'localhost' }] },
   },
 ])('an input is unchanged after writing and reading: %o', (input) => {
-  const back = parseRecorded(recordedLine({ now: 1.5, input }))
+  const back = parseJson(recordedLine({ now: 1.5, input }))
   expect(back).toEqual({ now: 1.5, input })
 })
 
 test('an address is still an address after reading', () => {
-  const { input } = parseRecorded(
+  const { input } = parseJson(
     recordedLine({ now: 1, input: { kind: 'sendFailed', to: here, reason: '' } }),
-  )
+  ) as Recorded
   expect(input.kind === 'sendFailed' && input.to.equals(here)).toBe(true)
-})
-
-test('the oldest entries are deleted first, by number and by bytes', () => {
-  const few = new Recorder({ inputsMax: 3 })
-  for (let now = 1; now <= 10; now++) few.record(now, { kind: 'tick' })
-  expect(few.recorded().map(({ now }) => now)).toEqual([8, 9, 10])
-  expect(few.dropped).toBe(7)
-  const small = new Recorder({ bytesMax: 10 })
-  for (let now = 1; now <= 4; now++)
-    small.record(now, { kind: 'packet', from: here, bytes: new Uint8Array(4) })
-  expect([...small.lines()]).toHaveLength(2)
 })
 
 test('the recording has ids of encryption keys, but no keys', () => {
@@ -55,26 +43,4 @@ test('the recording has ids of encryption keys, but no keys', () => {
   expect(lineOf({ ...ask, action: 'install', key })).not.toContain('abab')
   expect(lineOf({ ...ask, action: 'look', key })).not.toContain('abab')
   expect(lineOf({ ...ask, action: 'use', key: key.subarray(0, 8) })).toContain('abab')
-})
-
-test('an input beyond the limit of bytes is freed at once', async () => {
-  const recorder = new Recorder({ bytesMax: 10 })
-  const record = (bytes = new Uint8Array(4)) => {
-    recorder.record(1, { kind: 'packet', from: here, bytes })
-    return new WeakRef(bytes)
-  }
-  const [first] = [record(), record(), record()]
-  expect([await isFreed(first), recorder.dropped]).toEqual([true, 1])
-})
-
-const value = new Uint8Array(4)
-
-test.each<Command>([
-  { kind: 'gossip', payload: value },
-  { kind: 'state-set', key: 'k', value },
-  { kind: 'state-put', map: 'm', key: 'k', op: { lattice: 'register', kind: 'set', value } },
-])('the bytes of the command $kind count for the limit', (command) => {
-  const recorder = new Recorder({ bytesMax: 10 })
-  for (let id = 1; id <= 3; id++) recorder.record(1, { kind: 'command', id, command })
-  expect(recorder.dropped).toBe(1)
 })

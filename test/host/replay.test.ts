@@ -4,10 +4,10 @@
 import { expect, test } from 'vitest'
 import { Core, type Effect, ipv4, makeConfig, Random } from '../../src/core/index.ts'
 import { startNode } from '../../src/host/hearsay.ts'
-import { MemoryNetwork } from '../../src/host/memory-transport.ts'
-import { parseRecorded, Recorder } from '../../src/host/recorder.ts'
+import { parseJson, type Recorded, recordedLine } from '../../src/host/recorder.ts'
 import { ManualClock } from '../../src/testing/manual-clock.ts'
 import { settled } from './fake-node.ts'
+import { MemoryNetwork } from './memory-transport.ts'
 
 const at = (last: number) => ipv4(127, 0, 0, last, 7946)
 
@@ -27,7 +27,7 @@ function listening(name: string, last: number) {
 function cluster() {
   const clock = new ManualClock()
   const network = new MemoryNetwork({ later: (run) => clock.soon(run) })
-  const start = (name: string, last: number, record?: Recorder['record']) => {
+  const start = (name: string, last: number, lines?: string[]) => {
     const { core, effects } = listening(name, last)
     const node = startNode({
       machine: core,
@@ -40,7 +40,7 @@ function cluster() {
       }),
       seeds: last === 1 ? [] : ['a'],
       leaveTimeoutMs: 5_000,
-      record,
+      record: (now, input) => lines?.push(recordedLine({ now, input })),
     })
     return { node, effects }
   }
@@ -49,8 +49,8 @@ function cluster() {
 
 test('the replay of a recording has the same effects', async () => {
   const { clock, start } = cluster()
-  const recorder = new Recorder()
-  const a = start('a', 1, recorder.record)
+  const lines: string[] = []
+  const a = start('a', 1, lines)
   const b = start('b', 2)
   await settled()
   clock.run(1_000)
@@ -62,8 +62,8 @@ test('the replay of a recording has the same effects', async () => {
   expect(a.node.members().map(({ status }) => status)).toEqual(['alive', 'failed'])
 
   const again = listening('a', 1)
-  for (const line of recorder.lines()) {
-    const { now, input } = parseRecorded(line)
+  for (const line of lines) {
+    const { now, input } = parseJson(line) as Recorded
     again.core.step(now, input)
   }
   expect(again.effects).toEqual(a.effects)
@@ -72,8 +72,8 @@ test('the replay of a recording has the same effects', async () => {
 
 test('writes of shared values are recorded and replayed; merges of the application are not', async () => {
   const { clock, start } = cluster()
-  const recorder = new Recorder()
-  const a = start('a', 1, recorder.record)
+  const lines: string[] = []
+  const a = start('a', 1, lines)
   const b = start('b', 2)
   await settled()
   clock.run(1_000)
@@ -86,8 +86,8 @@ test('writes of shared values are recorded and replayed; merges of the applicati
   clock.run(3_000)
 
   const again = listening('a', 1)
-  for (const line of recorder.lines()) {
-    const { now, input } = parseRecorded(line)
+  for (const line of lines) {
+    const { now, input } = parseJson(line) as Recorded
     again.core.step(now, input)
   }
   expect(again.effects.flat().filter(isSend)).toEqual(a.effects.flat().filter(isSend))

@@ -9,7 +9,7 @@ import { Address, HearsayError, ipv4 } from '../../src/core/index.ts'
 import { realClock, type Transport, type TransportInput } from '../../src/host/index.ts'
 import { parseAddress } from '../../src/node/address-text.ts'
 import { bindNodeTransport } from '../../src/node/transport.ts'
-import { transportContract } from '../../src/testing/transport-contract.ts'
+import { transportContract } from '../host/transport-contract.ts'
 
 const { now } = realClock()
 const open: (() => unknown)[] = []

@@ -13,8 +13,8 @@ import {
   type Observation,
   toyCipher,
   type VirtualMember,
-  withSecondOpinion,
 } from '../../src/sim/index.ts'
+import { withSecondOpinion } from '../../verify/sim/model-comparison.ts'
 
 export interface Setup {
   /** Number of members (a, b, c…, above 26 m1, m2…), or their ids. */

@@ -14,7 +14,9 @@ import {
   withStep,
 } from '../../src/core/index.ts'
 import { encodeMessage, type Message } from '../../src/core/wire/index.ts'
-import { Cluster, Disagreement, runStorm, withSecondOpinion } from '../../src/sim/index.ts'
+import { Cluster } from '../../src/sim/index.ts'
+import { Disagreement, withSecondOpinion } from '../../verify/sim/model-comparison.ts'
+import { runStorm } from '../../verify/sim/storm/run.ts'
 
 const addresses = [2, 3, 4].map((last) => ipv4(10, 0, 0, last, 7946))
 const names = ['me', 'b', 'c', 'd']

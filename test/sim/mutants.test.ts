@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { allCheckers, FLAWS } from '../../src/sim/index.ts'
+import { allCheckers } from '../../src/sim/index.ts'
 import { apiMutants } from '../../verify/mutants/api-table.ts'
 import { deploymentMutants } from '../../verify/mutants/deployments-table.ts'
 import { historyMutants } from '../../verify/mutants/histories-table.ts'
@@ -11,6 +11,7 @@ import { jobMutants } from '../../verify/mutants/jobs-table.ts'
 import { stateMutants } from '../../verify/mutants/state-table.ts'
 import { testedStateMutants } from '../../verify/mutants/state-tests-table.ts'
 import { mutants } from '../../verify/mutants/table.ts'
+import { FLAWS } from '../../verify/sim/proof/flaw.ts'
 
 const src = new URL('../../src/', import.meta.url)
 

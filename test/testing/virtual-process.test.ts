@@ -4,8 +4,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { ipv4, Random } from '../../src/core/index.ts'
 import { Agenda, Network } from '../../src/sim/index.ts'
-import { transportContract } from '../../src/testing/index.ts'
 import { EPOCH_MS, VirtualProcess } from '../../src/testing/sim-cluster/virtual-process.ts'
+import { transportContract } from '../host/transport-contract.ts'
 
 const at = (last: number) => ipv4(10, 0, 0, last, 7946)
 

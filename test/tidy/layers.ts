@@ -13,7 +13,7 @@ export interface Layer {
 }
 
 const CORE_ENTRIES = ['src/core/index.ts', 'src/core/wire/index.ts']
-/** The small helpers are imported by their paths, since all that the entries export is public. */
+/** The small helpers are imported by their paths. */
 const CORE_WITH_BASE = [...CORE_ENTRIES, 'src/core/base']
 const PART = {
   may: ['src/core/base', 'src/core/wire/limits.ts', 'src/core/wire/state-limits.ts'],
@@ -150,15 +150,23 @@ export const layers: readonly Layer[] = [
   { folder: 'src', may: [...CORE_ENTRIES, 'src/host', 'src/node'], npm: [], node: false },
   {
     folder: 'bench',
-    // Benchmarks are compiled, and use the built package by its own name, as its users do.
+    // Benchmarks are compiled, and use the built package: by its own name, or by `#internal/core` and its like.
     may: [],
-    npm: ['@opentelemetry/api', 'hearsay', 'ioredis', 'rate-limiter-flexible', 'valibot', 'zod'],
+    npm: [
+      '#internal',
+      '@opentelemetry/api',
+      'hearsay',
+      'ioredis',
+      'rate-limiter-flexible',
+      'valibot',
+      'zod',
+    ],
     node: true,
   },
   {
     folder: 'verify',
     may: ['bench/support', 'verify/faults/support'],
-    npm: ['hearsay', 'rolldown', 'valibot', 'vitest', 'zod'],
+    npm: ['#internal', 'hearsay', 'rolldown', 'valibot', 'vitest', 'zod'],
     node: true,
   },
   // Bundled with the sources, to reach the decoders that the package does not export.

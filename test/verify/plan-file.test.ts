@@ -3,7 +3,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { drawPlan } from '../../src/sim/index.ts'
+import { drawPlan } from '../../verify/sim/storm/draw.ts'
 import { planOf } from '../../verify/storm/plan-file.ts'
 
 test('writing and reading a plan does not change it', () => {

@@ -1,7 +1,10 @@
 // Tests plans of storms: one seed gives one plan, text preserves it, and a run never throws.
 
 import { expect, test } from 'vitest'
-import { drawPlan, faultNames, runPlan, type StormPlan } from '../../src/sim/index.ts'
+import { drawPlan } from '../../verify/sim/storm/draw.ts'
+import { faultNames } from '../../verify/sim/storm/faults.ts'
+import type { StormPlan } from '../../verify/sim/storm/plan.ts'
+import { runPlan } from '../../verify/sim/storm/run.ts'
 
 test('one seed gives one plan', () => {
   expect(drawPlan(33)).toEqual(drawPlan(33))

@@ -2,7 +2,7 @@
 // that fails, run `npm run verify prove -- --seed S`.
 
 import { expect, test } from 'vitest'
-import { proveSchedule } from '../../src/sim/index.ts'
+import { proveSchedule } from '../../verify/sim/proof/proof.ts'
 
 const SLICES = 6
 const SLICE = 50

@@ -4,7 +4,8 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { runPlan, type StormPlan } from '../../src/sim/index.ts'
+import type { StormPlan } from '../../verify/sim/storm/plan.ts'
+import { runPlan } from '../../verify/sim/storm/run.ts'
 
 const folder = new URL('./regressions/', import.meta.url)
 

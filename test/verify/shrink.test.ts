@@ -1,7 +1,9 @@
 // Tests that a failing plan is shortened to the parts that its failure needs.
 
 import { describe, expect, test } from 'vitest'
-import { drawPlan, type StormPlan, shrinkPlan } from '../../src/sim/index.ts'
+import { drawPlan } from '../../verify/sim/storm/draw.ts'
+import type { StormPlan } from '../../verify/sim/storm/plan.ts'
+import { shrinkPlan } from '../../verify/sim/storm/shrink.ts'
 
 const plan = drawPlan(19, { membersMax: 12 })
 const needs =

@@ -2,7 +2,9 @@
 // keys. `npm run verify storm -- --state` runs any number.
 
 import { expect, test } from 'vitest'
-import { addCounts, runStorm, type StormCounts, stateFaultNames } from '../../src/sim/index.ts'
+import { addCounts, type Counts as StormCounts } from '../../verify/sim/storm/event-counts.ts'
+import { stateFaultNames } from '../../verify/sim/storm/faults.ts'
+import { runStorm } from '../../verify/sim/storm/run.ts'
 
 const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1)
 const MEMBERS_MAX = 8

@@ -3,14 +3,10 @@
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Core } from '../../src/core/index.ts'
-import {
-  addCounts,
-  drawPlan,
-  faultNames,
-  runPlan,
-  runStorm,
-  type StormCounts,
-} from '../../src/sim/index.ts'
+import { drawPlan } from '../../verify/sim/storm/draw.ts'
+import { addCounts, type Counts as StormCounts } from '../../verify/sim/storm/event-counts.ts'
+import { faultNames } from '../../verify/sim/storm/faults.ts'
+import { runPlan, runStorm } from '../../verify/sim/storm/run.ts'
 
 const SEEDS = 40
 const TRANSITIONS_SHOWN = 60

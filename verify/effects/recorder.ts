@@ -4,7 +4,7 @@
 import { inspect } from 'node:util'
 import type { Logger } from 'hearsay'
 import { Core } from 'hearsay/core'
-import { Network, Streams } from 'hearsay/sim'
+import { Network, Streams } from '#internal/sim'
 import { type Call, World } from '../api-storm/world.ts'
 import { hashOf, mix } from './hash.ts'
 

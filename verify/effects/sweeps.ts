@@ -1,9 +1,10 @@
 // Plays one seed of a sweep, with all its checkers, while a recorder hashes the effects.
 
-import { proveSchedule, runStorm, type StormOptions } from 'hearsay/sim'
 import { simCluster } from 'hearsay/testing'
 import { runPlan } from '../api-storm/run.ts'
 import { groupsOf, planOf } from '../api-storm/workloads/all.ts'
+import { proveSchedule } from '../sim/proof/proof.ts'
+import { runStorm, type StormOptions } from '../sim/storm/run.ts'
 import { Recorder, type Trace } from './recorder.ts'
 import { sceneOf } from './scenes.ts'
 

@@ -12,7 +12,7 @@ import {
   type NodeState,
   packStream,
   type StreamMessage,
-} from 'hearsay/wire'
+} from '../../src/core/wire/index.ts'
 import { PLAIN } from './mutations.ts'
 
 const HEX = /^(?:[0-9a-f]{2})+$/

@@ -2,7 +2,7 @@
 // repair the checksum of hearsay's own messages, and change JSON value by value.
 
 import type { Random } from 'hearsay/core'
-import { authorIn, crc32, nameAuthor, OWN_TAG, withoutAuthor } from 'hearsay/wire'
+import { authorIn, crc32, nameAuthor, OWN_TAG, withoutAuthor } from '../../src/core/wire/index.ts'
 import { joined, mutate } from './mutations.ts'
 
 const CRC_BYTES = 4

@@ -2,10 +2,17 @@
 // many times faster than a cluster, so it tries far more inputs.
 
 import { Random } from 'hearsay/core'
-import * as wire from 'hearsay/wire'
+import { withoutAuthor } from '../../src/core/wire/authors.ts'
+import { decodeCaseMessage } from '../../src/core/wire/case-messages.ts'
+import { decodeEventMessage } from '../../src/core/wire/event-messages.ts'
+import { decodeKeyMessage } from '../../src/core/wire/key-messages.ts'
+import { decodeGreeting } from '../../src/core/wire/link-messages.ts'
+import { decodeOwnMessage } from '../../src/core/wire/own-messages.ts'
+import { decodeSerfMessage } from '../../src/core/wire/serf-messages.ts'
 import { decodeFilter, decodeKeyRequest, decodeRelay } from '../../src/core/wire/serf-queries.ts'
 import { decodeStateMessage } from '../../src/core/wire/state-messages.ts'
 import { decodeTableMessage } from '../../src/core/wire/table-messages.ts'
+import { decodeTags } from '../../src/core/wire/tags.ts'
 import { decodeTunnelHello } from '../../src/core/wire/tunnel-hello.ts'
 import { decodeWitnessMessage } from '../../src/core/wire/witness-messages.ts'
 import { payloadText } from '../../src/host/base/payload.ts'
@@ -30,20 +37,20 @@ type Decode = (bytes: Uint8Array) => object | string | undefined
 
 /** Each decoder by its name in the source, with the first words of the kinds that it gets. */
 const DECODERS: Readonly<Record<string, readonly [kinds: string, decode: Decode]>> = {
-  decodeOwnMessage: ['own', wire.decodeOwnMessage],
-  decodeEventMessage: ['own', wire.decodeEventMessage],
-  decodeCaseMessage: ['own', wire.decodeCaseMessage],
-  decodeKeyMessage: ['own', wire.decodeKeyMessage],
-  decodeGreeting: ['own', wire.decodeGreeting],
+  decodeOwnMessage: ['own', decodeOwnMessage],
+  decodeEventMessage: ['own', decodeEventMessage],
+  decodeCaseMessage: ['own', decodeCaseMessage],
+  decodeKeyMessage: ['own', decodeKeyMessage],
+  decodeGreeting: ['own', decodeGreeting],
   decodeStateMessage: ['own', decodeStateMessage],
   decodeTableMessage: ['own', decodeTableMessage],
   decodeTunnelHello: ['own', decodeTunnelHello],
   decodeWitnessMessage: ['own', decodeWitnessMessage],
-  decodeSerfMessage: ['user', wire.decodeSerfMessage],
+  decodeSerfMessage: ['user', decodeSerfMessage],
   decodeRelay: ['user 9', decodeRelay],
   decodeFilter: ['serf filter', decodeFilter],
   decodeKeyRequest: ['serf key', decodeKeyRequest],
-  decodeTags: ['meta', wire.decodeTags],
+  decodeTags: ['meta', decodeTags],
   decodeTunnelMessage: ['tunnel', decodeTunnelMessage],
   decodeEnvelope: ['link', decodeEnvelope],
   decodeUpdate: ['link 6', (bytes) => decodeUpdate(bytes.subarray(1))],
@@ -69,7 +76,7 @@ export function fuzzDecoders(seed: number, samples: Samples, inputs: number): De
   for (const [kind, messages] of kinds) {
     const decoders = decodersOf(kind)
     for (let count = 0; count < inputs / kinds.length; count++) {
-      let bytes = wire.withoutAuthor(pick(random, messages))
+      let bytes = withoutAuthor(pick(random, messages))
       do bytes = damageAs(kind, bytes, random)
       while (random.chance(0.5))
       for (const [name, [, decode]] of decoders) {

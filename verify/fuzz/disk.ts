@@ -8,7 +8,7 @@ import {
   type KeptRecord,
   type Random,
   recover,
-} from 'hearsay/core'
+} from '../../src/core/index.ts'
 
 type Mutate = (bytes: Uint8Array) => Uint8Array
 

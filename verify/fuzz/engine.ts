@@ -23,7 +23,7 @@ import {
   type StreamRead,
   StreamReader,
   type WireSettings,
-} from 'hearsay/wire'
+} from '../../src/core/wire/index.ts'
 import { bentFile, recoveryProblem } from './disk.ts'
 import { framed, labelled, mutate, PLAIN, prefixed, sealed, wrap } from './mutations.ts'
 

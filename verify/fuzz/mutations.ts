@@ -3,7 +3,12 @@
 // layers.
 
 import type { Random } from 'hearsay/core'
-import { encodeMessage, PacketCodec, packStream, type WireSettings } from 'hearsay/wire'
+import {
+  encodeMessage,
+  PacketCodec,
+  packStream,
+  type WireSettings,
+} from '../../src/core/wire/index.ts'
 
 type Pick = () => Uint8Array
 

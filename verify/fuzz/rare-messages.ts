@@ -1,7 +1,7 @@
 // Samples of the messages that the small cluster of `cluster.ts` does not send in every run.
 
-import { encodeMissing, type NodeState } from 'hearsay/wire'
 import { encodeRequest, encodeSummary } from '../../src/core/wire/event-messages.ts'
+import { encodeMissing, type NodeState } from '../../src/core/wire/index.ts'
 import { encodeRelay } from '../../src/core/wire/serf-queries.ts'
 import { encodeTableMessage } from '../../src/core/wire/table-messages.ts'
 import { encodeWitnessMessage } from '../../src/core/wire/witness-messages.ts'

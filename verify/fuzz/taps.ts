@@ -10,7 +10,7 @@ import {
   type StreamMessage,
   StreamReader,
   withoutAuthor,
-} from 'hearsay/wire'
+} from '../../src/core/wire/index.ts'
 import { decodeEnvelope, KIND } from '../../src/host/messaging/messages/envelope.ts'
 import { decodeSequence, SEQUENCE_BYTES } from '../../src/host/messaging/topics/sequence.ts'
 import { Connection } from '../../src/host/network/links/connection.ts'

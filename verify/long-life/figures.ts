@@ -1,7 +1,7 @@
 // Measures the tables, the state file and the idle traffic of members, and judges their growth.
 
-import { Core, FileContents } from 'hearsay/core'
 import type { SimCluster } from 'hearsay/testing'
+import { Core, FileContents } from '#internal/core'
 
 /** For each name, the highest value of any member. */
 export type Figures = ReadonlyMap<string, number>

@@ -1,7 +1,7 @@
 // Bundles a copy of the code for each defect, with its patches applied, into `build/mutants`.
 
 import { readFileSync, rmSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, type Plugin } from 'rolldown'
 import type { Mutant, Patch } from './mutant.ts'
@@ -17,10 +17,12 @@ export const SOUND: Mutant = {
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const place = join(root, 'build', 'mutants')
+/** Its paths lead from names such as `hearsay/testing` to the sources. */
+const tsconfig = join(root, 'tsconfig.base.json')
 
 /** The code that plays the storms, and the folder to which the paths of patches are relative. */
 const TARGETS = {
-  core: { input: 'src/sim/index.ts', folder: 'src/core' },
+  core: { input: 'verify/mutants/simulator.ts', folder: 'src/core' },
   api: { input: 'verify/api-storm/run.ts', folder: 'src' },
   effects: { input: 'verify/effects/sweeps.ts', folder: 'src' },
 } as const
@@ -36,6 +38,7 @@ export async function bundleMutants(
     await build({
       input: join(root, input),
       platform: 'node',
+      tsconfig,
       plugins: [withDefect(mutant, folder)],
       output: { file: moduleOf(mutant), codeSplitting: false },
     })
@@ -48,6 +51,7 @@ export async function bundleTest(mutant: Mutant, file: string): Promise<string> 
   await build({
     input: join(root, 'test', `${file}.test.ts`),
     platform: 'node',
+    tsconfig,
     external: ['vitest', 'fast-check'],
     plugins: [withDefect(mutant, 'src/core')],
     output: { file: path, codeSplitting: false },
@@ -62,14 +66,7 @@ function withDefect({ name, patches }: Mutant, folder: string): Plugin {
     const path = join(root, folder, patch.file)
     textByPath.set(path, patched(textByPath.get(path) ?? readFileSync(path, 'utf8'), patch, name))
   }
-  return { name: 'mutant', resolveId: sourceOf, load: (path) => textByPath.get(path) }
-}
-
-/** The source file of an entry point such as `hearsay/testing`. */
-function sourceOf(specifier: string): string | undefined {
-  if (specifier.split('/')[0] !== 'hearsay') return undefined
-  const built = relative(join(root, 'dist'), fileURLToPath(import.meta.resolve(specifier)))
-  return join(root, 'src', built.replace(/\.js$/, '.ts'))
+  return { name: 'mutant', load: (path) => textByPath.get(path) }
 }
 
 /** The module that exports `runStorm`, `runPlan` or `play` for a defect. */

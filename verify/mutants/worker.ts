@@ -2,10 +2,10 @@
 // given seeds until the intended invariant breaks.
 
 import { parentPort, workerData } from 'node:worker_threads'
-import type { proveSchedule, runStorm } from 'hearsay/sim'
 import type { Plan } from '../api-storm/plan.ts'
 import type { runPlan } from '../api-storm/run.ts'
 import type { Hunters } from './mutant.ts'
+import type { proveSchedule, runStorm } from './simulator.ts'
 
 /** The task of a worker. */
 export interface Hunt {

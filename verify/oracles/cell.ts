@@ -2,15 +2,15 @@
 // sample depends on the cost of a run, so that no check takes much longer than another.
 
 import {
-  hasExactReach,
   hasExactSpread,
   type Sample,
   type SpreadScenario,
   type Summary,
   sampleMany,
   summarise,
-} from 'hearsay/sim'
+} from '#internal/sim'
 import type { Check } from './checks.ts'
+import { hasExactReach } from './exact-reach.ts'
 
 export interface Cell {
   /** Its place in the file, e.g. `dissemination[17]`. */

@@ -3,7 +3,7 @@
 // differ as far as the counts on both sides allow, and by one round more where the reference's own
 // rule does.
 
-import type { Counts, RoundsLaw } from 'hearsay/sim'
+import type { Counts, RoundsLaw } from '#internal/sim'
 
 export interface Check {
   readonly what: string

@@ -15,10 +15,9 @@ import {
   oneMemberDelayMax,
   type ProbeScenario,
   probeFailure,
-  serfLogistic,
   timeoutsOf,
   undetectedBy,
-} from 'hearsay/sim'
+} from '#internal/sim'
 import type { Cell, Effort } from './cell.ts'
 import {
   type Check,
@@ -32,6 +31,7 @@ import {
 import { checkQuantiles } from './dissemination.ts'
 import type { Fields } from './fields.ts'
 import { estimateOf } from './limited.ts'
+import { serfLogistic } from './serf-page.ts'
 
 const RUNS = 4000
 /** Number of draws in the sample of one value at factor 1. */

@@ -8,7 +8,7 @@ import {
   hasExactSpread,
   type RoundsLaw,
   type SpreadScenario,
-} from 'hearsay/sim'
+} from '#internal/sim'
 import { type Cell, type Effort, takeSample } from './cell.ts'
 import {
   type Check,

@@ -4,14 +4,11 @@
 import {
   type Counts,
   distributionOf,
-  type ExactReach,
-  exactReach,
-  hasExactReach,
   meanHeardAt,
   Runner,
   type SpreadScenario,
   seedOfRun,
-} from 'hearsay/sim'
+} from '#internal/sim'
 import { type Cell, type Effort, type Taken, takeSample } from './cell.ts'
 import {
   type Check,
@@ -24,6 +21,7 @@ import {
   shareAgrees,
 } from './checks.ts'
 import { checkCrashed, checkQuantiles, crashOf, labelOf } from './dissemination.ts'
+import { type ExactReach, exactReach, hasExactReach } from './exact-reach.ts'
 import type { Fields } from './fields.ts'
 
 export function infectCell(fields: Fields): Cell {

@@ -2,7 +2,7 @@
 // runs and other seeds. Among thousands of checks at four standard errors a correct model fails one
 // now and then, but not twice.
 
-import { HearsayError } from 'hearsay/core'
+import { HearsayError } from '#internal/core'
 import type { Cell, Effort } from './cell.ts'
 import type { Check } from './checks.ts'
 import { BadFile } from './fields.ts'

@@ -1,10 +1,10 @@
 // Gives a check access to the virtual processes of a build, before their nodes start.
 
-import type { ManualClock, SimNodeOptions, TransportPair } from 'hearsay/testing'
+import type { ManualClock, SimNodeOptions } from 'hearsay/testing'
+import type { Transport } from '#internal/node'
 import { type Build, type Edit, type Library, loadLibrary } from '../releases/library.ts'
 
 type Clock = Pick<ManualClock, 'alarm' | 'now' | 'soon' | 'wallOffset'>
-type Transport = TransportPair['a']
 export type TransportInput = Parameters<Parameters<Transport['listen']>[0]>[0]
 
 export interface VirtualProcess {

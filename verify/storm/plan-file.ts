@@ -2,8 +2,8 @@
 // invalid value with its place in the file. `plan-params.ts` has the rules for the parameters of
 // faults.
 
-import type { StormPlan } from 'hearsay/sim'
 import * as v from 'valibot'
+import type { StormPlan } from '../sim/storm/plan.ts'
 import {
   faultFields,
   flag,

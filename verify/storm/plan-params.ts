@@ -2,8 +2,9 @@
 // invalid values, which would have no effect or fail in the middle of a run. The compiler checks
 // that no fault is missing here; `plan-file.ts` applies the schemas.
 
-import type { FaultName, TrialName } from 'hearsay/sim'
 import * as v from 'valibot'
+import type { FaultName } from '../sim/storm/faults.ts'
+import type { TrialName } from '../sim/storm/trials.ts'
 
 const DAY_MS = 86_400_000
 /** Limits above which a storm would take too long. */

@@ -1,6 +1,6 @@
 // Distributes seeds over worker threads.
 
-import type { DrawOptions } from 'hearsay/sim'
+import type { DrawOptions } from '../sim/storm/draw.ts'
 import { spreadOver } from '../support/pool.ts'
 import type { Result, Task } from './result.ts'
 

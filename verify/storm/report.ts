@@ -2,7 +2,9 @@
 // summary in one line.
 
 import { writeFileSync } from 'node:fs'
-import { runPlan, type StormOutcome, type StormPlan, shrinkPlan } from 'hearsay/sim'
+import type { StormPlan } from '../sim/storm/plan.ts'
+import { runPlan, type StormOutcome } from '../sim/storm/run.ts'
+import { shrinkPlan } from '../sim/storm/shrink.ts'
 import type { Sweep } from './sweep.ts'
 
 /** The result of a sweep, for the last line. */

@@ -1,6 +1,9 @@
 // The messages between a sweep and its worker threads.
 
-import type { DrawOptions, Measured, StormCounts, StormFailure, StormOutcome } from 'hearsay/sim'
+import type { DrawOptions } from '../sim/storm/draw.ts'
+import type { Counts as StormCounts } from '../sim/storm/event-counts.ts'
+import type { Measured } from '../sim/storm/liveness.ts'
+import type { StormFailure, StormOutcome } from '../sim/storm/run.ts'
 
 export interface Task {
   readonly seed: number

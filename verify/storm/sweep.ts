@@ -1,7 +1,8 @@
 // Adds up the storms of a sweep: failures, faults, covered events, and how close the measured times
 // came to their bounds.
 
-import { addCounts, mustOccur, neverWithState, type StormCounts } from 'hearsay/sim'
+import { mustOccur, neverWithState } from '../sim/storm/coverage.ts'
+import { addCounts, type Counts as StormCounts } from '../sim/storm/event-counts.ts'
 import type { Result } from './result.ts'
 
 /** The results of one liveness invariant. */

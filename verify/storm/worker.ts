@@ -2,7 +2,7 @@
 // which the seed determines.
 
 import { parentPort } from 'node:worker_threads'
-import { runStorm } from 'hearsay/sim'
+import { runStorm } from '../sim/storm/run.ts'
 import { type Result, resultOf, type Task } from './result.ts'
 
 const port = parentPort

@@ -1,6 +1,5 @@
 // Carries bytes between cores: effects go out, inputs come in. The driver uses nothing else of the
-// network. `hearsay/testing` has the test suite that every transport must pass
-// (`transportContract`).
+// network. Every transport must pass the cases in `test/host/transport-contract.ts`.
 
 import type { Address, Input, StreamId } from '../../core/index.ts'
 

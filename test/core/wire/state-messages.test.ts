@@ -1,5 +1,5 @@
 // Tests the messages of replicated state: their fixed bytes, encoding and decoding, and the
-// rejection of invalid ones. It uses the codecs of `hearsay/wire`, with their public field names.
+// rejection of invalid ones.
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -16,8 +16,8 @@ import {
   encodeDelta,
   encodeItem,
   encodeMissing,
+  encodeMissingQuestion,
   encodePull,
-  encodeRollQuestion,
   encodeRumor,
   encodeSync,
   type FeedRecord,
@@ -32,11 +32,11 @@ const delta: Delta = {
   name: 'a',
   generation: 300,
   channel: 0,
-  gcFloor: 2,
+  gcVersion: 2,
   whole: false,
   above: 5,
   upTo: 9,
-  islands: [{ above: 12, upTo: 14 }],
+  aboveGaps: [{ above: 12, upTo: 14 }],
   entries: [
     { key: 'k', version: 8, kind: 'set', value, ttlMs: 128 },
     { key: 'gone', version: 9, kind: 'deleted', value: new Uint8Array(), ttlMs: undefined },
@@ -44,12 +44,12 @@ const delta: Delta = {
 }
 const DELTA = '0161ac020000020504010302020304016b80010201020101' + '04676f6e65'
 const record: FeedRecord = {
-  place: { high: 1, low: 0xffffffff },
+  hash: { high: 1, low: 0xffffffff },
   generation: 300,
   base: 9,
-  gcFloor: 2,
-  fringe: 7,
-  isFull: true,
+  gcVersion: 2,
+  gapChecksum: 7,
+  isDeclined: true,
 }
 const RECORD = '00000001ffffffffac0209070300000007'
 const acknowledged = {
@@ -81,7 +81,7 @@ describe('bytes', () => {
   test('of a rumor', () => {
     const rumor = encodeRumor([encodeDelta(delta)], [record])
     expect(plain(rumor)).toBe(`e7110001${DELTA}01${RECORD}`)
-    const decoded = { kind: 'rumor', segments: [delta], haves: [record] }
+    const decoded = { kind: 'rumor', deltas: [delta], haves: [record] }
     expect(decodeStateMessage(rumor)).toEqual({ ...decoded, toAll: false })
     const toAll = encodeRumor([encodeDelta(delta)], [record], true)
     expect(plain(toAll)).toBe(`e7110101${DELTA}01${RECORD}`)
@@ -106,9 +106,9 @@ describe('bytes', () => {
   })
 
   test('of missing members, as many as fit', () => {
-    expect(plain(encodeRollQuestion())).toBe('e71401')
-    const question = { kind: 'roll', asks: true, isCut: false, missing: [] }
-    expect(decodeStateMessage(encodeRollQuestion())).toEqual(question)
+    expect(plain(encodeMissingQuestion())).toBe('e71401')
+    const question = { kind: 'missing', asks: true, isCut: false, missing: [] }
+    expect(decodeStateMessage(encodeMissingQuestion())).toEqual(question)
     expect(plain(encodeDeployed())).toBe('e71404')
     expect(decodeStateMessage(encodeDeployed())).toEqual({
       ...question,
@@ -116,7 +116,7 @@ describe('bytes', () => {
       isDeployed: true,
     })
     const missing = ['a', 'é']
-    const all = { kind: 'roll', asks: false, isCut: false, missing }
+    const all = { kind: 'missing', asks: false, isCut: false, missing }
     expect(plain(encodeMissing(missing, 100))).toBe('e71400016102c3a9')
     expect(decodeStateMessage(encodeMissing(missing, 14))).toEqual(all)
     const some = { ...all, isCut: true, missing: ['a'] }
@@ -127,7 +127,7 @@ describe('bytes', () => {
     const parts = Array.from({ length: 16 }, (_, at) =>
       at === 3 ? { count: 2, high: 0xabcdef01, low: 0x1234 } : undefined,
     )
-    const items: readonly Exclude<SyncItem, { kind: 'segment' }>[] = [
+    const items: readonly Exclude<SyncItem, { kind: 'delta' }>[] = [
       { kind: 'fingerprints', range: { depth: 0, prefix: 0 }, parts },
       { kind: 'records', range, records: [record] },
       { kind: 'ask', range },
@@ -141,28 +141,28 @@ describe('bytes', () => {
       `e71202deadbeef40008001cafe0001ac02040205010605ac0203${AHEAD}${'0100000802abcdef011234'}${`0201a000000001${RECORD}`}` +
         `${'0301a0000000'}${`0401${RECORD}`}06ac02abcdef01123405${DELTA}`,
     )
-    const all = [...items, { kind: 'segment', segment: delta }]
+    const all = [...items, { kind: 'delta', delta }]
     expect(decodeStateMessage(sync)).toEqual({ kind: 'sync', ...head, items: all })
   })
 
   test('of a delta that says since when its feed is empty', () => {
-    const empty = { ...delta, islands: [], entries: [], emptyDay: 20_000 }
+    const empty = { ...delta, aboveGaps: [], entries: [], emptyDay: 20_000 }
     expect(hexOf(encodeDelta(empty))).toBe('0161ac020002a09c010205040000')
     const read = (one: Delta) => decodeStateMessage(encodeRumor([encodeDelta(one)], [], false))
-    expect(read(empty)).toMatchObject({ segments: [empty] })
+    expect(read(empty)).toMatchObject({ deltas: [empty] })
     expect(read({ ...delta, emptyDay: 20_000 })).toBe('msgpack')
   })
 
   test('of a pull and its answer', () => {
-    const { place } = record
-    const resume = { place, generation: 300, gcFloor: 2, above: 5, after: 8 }
+    const { hash } = record
+    const resume = { hash, generation: 300, gcVersion: 2, above: 5, after: 8 }
     const pull = { name: 'b', mask: 0xffff, records: [record], resume }
     expect(plain(encodePull(pull))).toBe(`e7160162ffff01${RECORD}0100000001ffffffffac02020508`)
     expect(decodeStateMessage(encodePull(pull))).toEqual({ kind: 'pull', ...pull })
     const head = { acknowledged, more: true, isCut: false, goesOn: true }
     const chunk = encodeChunk(head, [encodeDelta(delta)])
     expect(plain(chunk)).toBe(`e71705cafe0001ac02040205010605ac0203${AHEAD}01${DELTA}`)
-    expect(decodeStateMessage(chunk)).toEqual({ kind: 'chunk', ...head, segments: [delta] })
+    expect(decodeStateMessage(chunk)).toEqual({ kind: 'chunk', ...head, deltas: [delta] })
   })
 
   test('of the optional parts of an acknowledgement', () => {
@@ -182,7 +182,7 @@ describe('bytes', () => {
     expect(bytes({ over })).toBe(`${START}1050600`)
     expect(bytes({ ahead })).toBe(`${START}207080000`)
     for (const parts of [{}, { over }, { ahead }, { over, sharedAhead }, { ahead, sharedAhead }]) {
-      const chunk = { kind: 'chunk', ...of(parts), segments: [] }
+      const chunk = { kind: 'chunk', ...of(parts), deltas: [] }
       expect(decodeStateMessage(encodeChunk(of(parts), []))).toEqual(chunk)
     }
     const longest = { ...most, shared: most, written: most, over: most, ahead: sharedAhead }
@@ -214,16 +214,18 @@ describe('an invalid message', () => {
   })
 
   test.each([
-    ['a GC version above the start of the range', { gcFloor: 6 }],
+    ['a GC version above the start of the range', { gcVersion: 6 }],
     ['a whole feed that does not begin at 0', { whole: true }],
     [
-      'more than 64 islands',
-      { islands: Array.from({ length: 65 }, (_, i) => ({ above: 10 + 2 * i, upTo: 11 + 2 * i })) },
+      'more than 64 ranges above gaps',
+      {
+        aboveGaps: Array.from({ length: 65 }, (_, i) => ({ above: 10 + 2 * i, upTo: 11 + 2 * i })),
+      },
     ],
-    ['a span above 2³²', { upTo: 5 + 2 ** 32 + 1, islands: [] }],
+    ['a span above 2³²', { upTo: 5 + 2 ** 32 + 1, aboveGaps: [] }],
     [
       'a version beyond 2⁵³−1',
-      { above: Number.MAX_SAFE_INTEGER, upTo: Number.MAX_SAFE_INTEGER + 1, islands: [] },
+      { above: Number.MAX_SAFE_INTEGER, upTo: Number.MAX_SAFE_INTEGER + 1, aboveGaps: [] },
     ],
     ['a key of 257 bytes', { entries: [entry({ key: 'k'.repeat(257) })] }],
     ['an empty key', { entries: [entry({ key: '' })] }],
@@ -234,7 +236,7 @@ describe('an invalid message', () => {
       'more than 1 000 entries',
       {
         above: 0,
-        gcFloor: 0,
+        gcVersion: 0,
         entries: Array.from({ length: 1001 }, (_, i) => entry({ version: i + 1 })),
       },
     ],

@@ -69,8 +69,8 @@ export const SUBJECTS: readonly Subject[] = [
   {
     name: 'internals',
     title: 'Internals',
-    summary: 'The protocol core, its codecs, the simulator and the sockets.',
-    files: /^(core|core\/wire|sim|node)\/index/,
+    summary: 'The protocol core, its messages and the simulator.',
+    files: /^(core|core\/wire|sim)\/public/,
   },
 ]
 
@@ -126,10 +126,9 @@ export const ENTRIES = {
     'state/index.ts',
     'Types and codecs of shared values, for code that does not run a node.',
   ],
-  'hearsay/core': ['core/index.ts', 'The protocol as a state machine without clock and sockets.'],
-  'hearsay/wire': ['core/wire/index.ts', 'Encoders and decoders for the wire protocol.'],
-  'hearsay/sim': ['sim/index.ts', 'The simulator: the protocol under faults, in virtual time.'],
-  'hearsay/node': ['node/index.ts', 'Sockets, cipher, names and addresses of Node.js.'],
+  'hearsay/core': ['core/public.ts', 'The protocol as a state machine without clock and sockets.'],
+  'hearsay/wire': ['core/wire/public.ts', 'Encoders and decoders for the wire protocol.'],
+  'hearsay/sim': ['sim/public.ts', 'The simulator: the protocol under faults, in virtual time.'],
 } as const satisfies Readonly<Record<string, readonly [string, string]>>
 
 export type Entry = keyof typeof ENTRIES

@@ -23,9 +23,8 @@ test('each entry point has a scene', () => {
   const manifest = JSON.parse(
     readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
   )
-  expect([...Object.keys(SCENES), './package.json'].sort()).toEqual(
-    Object.keys(manifest.exports).sort(),
-  )
+  const entries = Object.keys(SCENES).filter((name) => name.startsWith('.'))
+  expect([...entries, './package.json'].sort()).toEqual(Object.keys(manifest.exports).sort())
 })
 
 describe.each([

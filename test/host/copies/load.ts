@@ -7,9 +7,9 @@ export async function newCopy() {
   vi.resetModules()
   return {
     main: await import('../../../src/index.ts'),
-    core: await import('../../../src/core/index.ts'),
-    wire: await import('../../../src/core/wire/index.ts'),
-    sim: await import('../../../src/sim/index.ts'),
+    core: await import('../../../src/core/public.ts'),
+    wire: await import('../../../src/core/wire/public.ts'),
+    sim: await import('../../../src/sim/public.ts'),
     state: await import('../../../src/state/index.ts'),
     node: await import('../../../src/node/index.ts'),
     agent: await import('../../../src/agent/index.ts'),

@@ -115,7 +115,7 @@ export const SCENES: Record<string, (stage: Stage) => Promise<void> | void> = {
     expect(seen(node).state.custom('best', rulesOf(other)).get('score')).toBe(7)
   },
 
-  async './node'({ one, other }) {
+  async 'two nodes with sockets'({ one, other }) {
     const options = { bind: '127.0.0.1:0', join: [], logger: false } as const
     const open = ({ node }: Copy) =>
       node.openNode(options, (config, parts) => new one.core.Core(config, parts))

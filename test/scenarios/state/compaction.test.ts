@@ -187,7 +187,7 @@ scenario('nothing is merged while a member of an earlier release is here', ({ st
 
 scenario('slots above a gap are not merged, since no member could forget them', ({ start }) => {
   const cluster = start({ members: 2, seed: 591 })
-  const range = { channel: 1, gcFloor: 0, whole: false, above: 1, upTo: 2, islands: [] }
+  const range = { channel: 1, gcVersion: 0, whole: false, above: 1, upTo: 2, aboveGaps: [] }
   const key = slotKey({ lattice: 'counter', map: 'jobs', key: '' })
   const deltas = Array.from({ length: 16 }, (_, at) => {
     const run = { name: `w${at}`, generation: 1 }

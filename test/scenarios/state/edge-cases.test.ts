@@ -5,12 +5,12 @@ import { expect } from 'vitest'
 import type { Address } from '../../../src/core/index.ts'
 import { crc32 } from '../../../src/core/wire/crc32.ts'
 import {
+  type Delta,
+  encodeDelta,
   encodeItem,
   encodeMessage,
   encodeRumor,
-  encodeSegment,
   encodeSync,
-  type Segment,
 } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
 import { wordTo } from '../../core/acknowledgements.ts'
@@ -102,20 +102,20 @@ scenario('forged state changes nothing', ({ start }) => {
 function forge(
   cluster: Cluster,
   from: Address,
-  about: Pick<Segment, 'name' | 'generation'> & { readonly channel?: number },
+  about: Pick<Delta, 'name' | 'generation'> & { readonly channel?: number },
 ): void {
   const value = Uint8Array.of(1)
-  const segment: Segment = {
+  const delta: Delta = {
     channel: 0,
     ...about,
     above: 0,
     upTo: 99,
-    gcFloor: 0,
+    gcVersion: 0,
     whole: false,
-    islands: [],
+    aboveGaps: [],
     entries: [{ key: 'k', version: 99, kind: 'set', value, ttlMs: undefined }],
   }
-  const payload = encodeRumor([encodeSegment(segment)], [])
+  const payload = encodeRumor([encodeDelta(delta)], [])
   const bytes = encodeMessage({ kind: 'user', payload })
   cluster.network.deliver({ from, to: cluster.address('b'), bytes })
 }

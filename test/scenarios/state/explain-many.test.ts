@@ -13,7 +13,7 @@ const place = { lattice: 'counter', map: 'visits', key: '' } as const
 function packetOf(name: string, writers: readonly string[]): Uint8Array {
   const value = encodeTable(writers.map((one) => ({ name: one, generation: 1, up: 1, down: 0 })))
   const entry = { key: slotKey(place), version: 1, kind: 'set', value, ttlMs: undefined } as const
-  const range = { above: 0, upTo: 1, gcFloor: 0, whole: false, islands: [] }
+  const range = { above: 0, upTo: 1, gcVersion: 0, whole: false, aboveGaps: [] }
   const delta = encodeDelta({ name, generation: 1, channel: 1, ...range, entries: [entry] })
   return encodeMessage({ kind: 'user', payload: encodeRumor([delta], [], false) })
 }

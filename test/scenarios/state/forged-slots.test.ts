@@ -3,11 +3,11 @@
 
 import { expect } from 'vitest'
 import {
+  type Delta,
+  encodeDelta,
   encodeMessage,
   encodeRumor,
-  encodeSegment,
   encodeSync,
-  type Segment,
   type StateEntry,
 } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
@@ -22,11 +22,11 @@ function forge(cluster: Cluster, ...changes: readonly Partial<StateEntry>[]): vo
     const entry = { ...GOOD, version: at + 1, kind: 'set', ttlMs: undefined } as const
     return { ...entry, ...change }
   })
-  const segment: Segment = {
-    ...{ name: 'c', generation: cluster.wallMs, channel: 1, gcFloor: 0, whole: false },
-    ...{ above: 0, upTo: entries.length, islands: [], entries },
+  const delta: Delta = {
+    ...{ name: 'c', generation: cluster.wallMs, channel: 1, gcVersion: 0, whole: false },
+    ...{ above: 0, upTo: entries.length, aboveGaps: [], entries },
   }
-  const payload = encodeRumor([encodeSegment(segment)], [], false)
+  const payload = encodeRumor([encodeDelta(delta)], [], false)
   const bytes = encodeMessage({ kind: 'user', payload })
   cluster.network.deliver({ from: cluster.address('c'), to: cluster.address('b'), bytes })
 }

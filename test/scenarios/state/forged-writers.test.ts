@@ -2,18 +2,18 @@
 // nothing waits for them.
 
 import { expect } from 'vitest'
-import { encodeMessage, encodeRumor, encodeSegment } from '../../../src/core/wire/index.ts'
+import { encodeDelta, encodeMessage, encodeRumor } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
 import { minutes, scenario, seconds } from '../scenario.ts'
 
 /** Sends b what an author with this name might have added to shared maps. */
 function forge(cluster: Cluster, name: string): void {
   const entry = { key: 'fup\u0000', value: Uint8Array.of(1), version: 1, kind: 'set' } as const
-  const segment = {
-    ...{ name, generation: cluster.wallMs, channel: 1, gcFloor: 0, whole: false },
-    ...{ above: 0, upTo: 1, islands: [], entries: [{ ...entry, ttlMs: undefined }] },
+  const delta = {
+    ...{ name, generation: cluster.wallMs, channel: 1, gcVersion: 0, whole: false },
+    ...{ above: 0, upTo: 1, aboveGaps: [], entries: [{ ...entry, ttlMs: undefined }] },
   }
-  const payload = encodeRumor([encodeSegment(segment)], [], false)
+  const payload = encodeRumor([encodeDelta(delta)], [], false)
   const bytes = encodeMessage({ kind: 'user', payload })
   cluster.network.deliver({ from: cluster.address('c'), to: cluster.address('b'), bytes })
 }

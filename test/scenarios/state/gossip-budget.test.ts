@@ -1,7 +1,7 @@
 // A member offers news from outside the tree to others at once, but not without a limit.
 
 import { expect, test } from 'vitest'
-import { encodeMessage, encodeRumor, encodeSegment } from '../../../src/core/wire/index.ts'
+import { encodeDelta, encodeMessage, encodeRumor } from '../../../src/core/wire/index.ts'
 import { started } from '../mass-start.ts'
 
 const WRITES = 5000
@@ -10,12 +10,18 @@ test('a flood of gossiped writes causes fewer messages than it has, and still re
   const { cluster, joiners, joinEvery } = started(7)
   joinEvery(0)
   cluster.settle()
-  const feed = { name: 'writer', generation: cluster.wallMs, channel: 1, gcFloor: 0, whole: false }
+  const feed = {
+    name: 'writer',
+    generation: cluster.wallMs,
+    channel: 1,
+    gcVersion: 0,
+    whole: false,
+  }
   for (let version = 1; version <= WRITES; version++) {
     const key = version === WRITES ? 'flast\u0000' : 'fearlier\u0000'
     const entry = { key, value: Uint8Array.of(1), version, kind: 'set', ttlMs: undefined } as const
-    const delta = { ...feed, above: version - 1, upTo: version, islands: [], entries: [entry] }
-    const bytes = encodeMessage({ kind: 'user', payload: encodeRumor([encodeSegment(delta)], []) })
+    const delta = { ...feed, above: version - 1, upTo: version, aboveGaps: [], entries: [entry] }
+    const bytes = encodeMessage({ kind: 'user', payload: encodeRumor([encodeDelta(delta)], []) })
     cluster.network.deliver({ from: cluster.address('b'), to: cluster.address('a'), bytes })
   }
   expect(cluster.counter('a', 'state_segments_taken_total')).toBe(WRITES)

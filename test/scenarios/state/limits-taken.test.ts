@@ -3,10 +3,10 @@
 
 import { expect } from 'vitest'
 import {
+  type Delta,
+  encodeDelta,
   encodeMessage,
   encodeRumor,
-  encodeSegment,
-  type Segment,
 } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
 import { scenario, seconds } from '../scenario.ts'
@@ -14,15 +14,15 @@ import { scenario, seconds } from '../scenario.ts'
 const DAY_MS = 24 * 3_600_000
 
 /** Sends b a delta from c; by default with a key of c's own. */
-function tell(cluster: Cluster, changes: Partial<Segment>): void {
+function tell(cluster: Cluster, changes: Partial<Delta>): void {
   const value = Uint8Array.of(1)
-  const segment: Segment = {
-    ...{ name: 'c', generation: 1, channel: 0, gcFloor: 0, whole: false },
-    ...{ above: 0, upTo: 1, islands: [] },
+  const delta: Delta = {
+    ...{ name: 'c', generation: 1, channel: 0, gcVersion: 0, whole: false },
+    ...{ above: 0, upTo: 1, aboveGaps: [] },
     entries: [{ key: 'k', version: 1, kind: 'set', value, ttlMs: undefined }],
     ...changes,
   }
-  const payload = encodeRumor([encodeSegment(segment)], [])
+  const payload = encodeRumor([encodeDelta(delta)], [])
   const bytes = encodeMessage({ kind: 'user', payload })
   cluster.network.deliver({ from: cluster.address('c'), to: cluster.address('b'), bytes })
 }

@@ -80,7 +80,7 @@ scenario('an operator can remove a name of which only a packed feed is left', ({
 
 /** Sends a member the feeds of former members, each with a flag. */
 function sendFlags(cluster: Cluster, to: string, from: number, count: number): void {
-  const range = { channel: 1, gcFloor: 0, whole: false, above: 0, upTo: 1, islands: [] }
+  const range = { channel: 1, gcVersion: 0, whole: false, above: 0, upTo: 1, aboveGaps: [] }
   const deltas = Array.from({ length: count }, (_, at) => {
     const key = `f${from + at}\0`
     const entry = {

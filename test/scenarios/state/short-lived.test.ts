@@ -119,11 +119,11 @@ function sendEmptyFeeds(cluster: Cluster, daysAgo: number): void {
   const emptyDay = Math.floor(cluster.wallMs / DAY_MS) - daysAgo
   const empty = {
     channel: 1,
-    gcFloor: 0,
+    gcVersion: 0,
     whole: false,
     above: 0,
     upTo: 1,
-    islands: [],
+    aboveGaps: [],
     entries: [],
   }
   for (let packet = 0; packet < 25; packet++) {

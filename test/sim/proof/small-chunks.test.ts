@@ -11,7 +11,7 @@ test('replicas hold what was written when fetches have many parts', async () => 
   // Test files share modules, so this one loads its own copies and drops them afterwards.
   vi.resetModules().doMock(LIMITS, load)
   onTestFinished(() => void vi.resetModules().doUnmock(LIMITS))
-  const { proveSchedule } = await import('../../../src/sim/index.ts')
+  const { proveSchedule } = await import('../../../verify/sim/proof/proof.ts')
   expect(load).toHaveBeenCalled()
   for (let seed = 1; seed <= 100; seed++) {
     expect(proveSchedule(seed).flaw, `seed ${seed}`).toBeUndefined()

@@ -28,10 +28,6 @@ function nextShare({ protocol, fanout, loss, alive, nodes }: Plan, share: number
   return share + (1 - share) * (1 - missed)
 }
 
-/** The formula of the estimated rounds as text. */
-export const thumbRoundsFormula =
-  'log(alive) / log(1 + k′) + ln(alive) / k′, where k′ = k·(1−loss)·(1−crash)'
-
 /** Estimated rounds of push without a limit until all living nodes know; about one too few. */
 export function thumbRounds({ fanout, loss, alive, nodes }: Plan): number {
   const reach = (fanout * (1 - loss) * alive) / nodes

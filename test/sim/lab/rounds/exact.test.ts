@@ -5,9 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { HearsayError } from '../../../../src/core/index.ts'
 import {
   type ExactSpread,
-  exactReach,
   exactSpread,
-  hasExactReach,
   hasExactSpread,
   meanHeardAt,
   runScenario,
@@ -15,6 +13,7 @@ import {
   sampleMany,
   summarise,
 } from '../../../../src/sim/index.ts'
+import { exactReach, hasExactReach } from '../../../../verify/oracles/exact-reach.ts'
 
 const push3: SpreadScenario = { protocol: 'push', nodes: 3, fanout: 1 }
 

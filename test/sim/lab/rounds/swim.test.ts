@@ -14,10 +14,10 @@ import {
   oneMemberDelay,
   oneMemberDelayMax,
   probeFailure,
-  serfLogistic,
   timeoutsOf,
   undetectedBy,
 } from '../../../../src/sim/index.ts'
+import { serfLogistic } from '../../../../verify/oracles/serf-page.ts'
 
 const RUNS = 5000
 
