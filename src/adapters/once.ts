@@ -7,7 +7,7 @@ import type { Waiting } from '../host/api/waiting-api.ts'
 import { checkCount, checkFunction, checkText, readFlag } from '../host/base/arguments.ts'
 import { ofProcess } from '../host/base/copies.ts'
 import { warnOfNames } from '../host/base/option-names.ts'
-import { checkNode, configError } from '../host/base/texts.ts'
+import { checkNode } from '../host/base/texts.ts'
 import { checkLease } from '../host/coordination/checks.ts'
 import { openRunsOf } from '../host/coordination/schedules/open-runs.ts'
 import { checkTask } from './once/coordinated-tasks.ts'
@@ -192,11 +192,7 @@ export async function jobHistory(
 ): Promise<JobHistory | undefined> {
   checkNode(node, 'once')
   checkText('name', name)
-  const histories = openRunsOf(node)?.histories
-  if (histories !== undefined) return await histories.read(storedName(name), options)
-  throw configError(
-    'node: it keeps no history of jobs; pass the result of await createNode() of hearsay 0.9.0 or later',
-  )
+  return await openRunsOf(node).histories.read(storedName(name), options)
 }
 
 function checkSchedule(node: Node, options: ScheduleOptions): void {

@@ -1,5 +1,5 @@
 // Packs a value into the payload of a message: JSON with null instead of bytes, then those
-// bytes, then a list of the types that JSON has lost. Members of earlier releases ignore that list.
+// bytes, then a list of the types that JSON has lost.
 
 import { types } from 'node:util'
 import { LOST_MESSAGE, losesMessage } from '../host/base/json.ts'

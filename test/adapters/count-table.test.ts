@@ -60,7 +60,6 @@ test('a count can be set, without an end, and deleted', () => {
 })
 
 test.each([
-  ['first', [1000, 900, 5000, 4900, 4800]],
   ['every', [1000, 900, 5000, 5000, 5000]],
   ['doubled', [1000, 900, 5000, 10_000, 20_000]],
 ] as const)('over its limit a window begins anew: %s', (at, left) => {

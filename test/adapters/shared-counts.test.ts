@@ -84,28 +84,6 @@ test('counts move to a member that begins to count later than it joined', async 
   expect(await hitAll()).toEqual(new Set([2]))
 })
 
-test.each([
-  ['a repeat adds nothing', 'n2', 0, { hits: 5, windowMs: 40_000 }, 5],
-  ['a repeat adds the hits between', 'n2', 100, { hits: 7, windowMs: 39_900 }, 7],
-  ['a count that began later is added', 'n2', 100, { hits: 5, windowMs: 59_950 }, 10],
-  ['a smaller count is added', 'n2', 0, { hits: 2, windowMs: 40_000 }, 7],
-  ['the count of another member is added', 'n3', 0, { hits: 5, windowMs: 40_000 }, 10],
-  ['a count that ends later is added', 'n2', 3000, { hits: 5, windowMs: 39_000 }, 10],
-  ['a late repeat adds nothing', 'n2', 6000, { hits: 5, windowMs: 34_000 }, 5],
-])('after release 0.2 has moved a count, %s', async (_, from, afterMs, second, hits) => {
-  await using cluster = await simCluster({ nodes: 3 })
-  const counts = new SharedCounts(cluster.node('n1'))
-  const read = { ...HIT, key: 'client', hits: 0 }
-  const move = (name: string, count: object) =>
-    cluster.complete(
-      cluster.node(name).request('n1', 'hearsay limits moved', [{ ...read, ...count }]),
-    )
-  await move('n2', { hits: 5, windowMs: 40_000 })
-  await cluster.run(afterMs)
-  await move(from, second)
-  expect(await cluster.complete(counts.apply(read))).toMatchObject({ hits })
-})
-
 test.each([1, 2, 3, 4])(
   'each hit gets the exact count while several members join and leave, with seed %i',
   async (seed) => {

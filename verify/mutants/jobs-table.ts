@@ -113,8 +113,8 @@ const rows: readonly Mutant[] = [
     patches: [
       {
         file: 'host/coordination/leases/caller/attempt.ts',
-        find: 'hasBegun(rival) && !mayBeVote',
-        replace: '!mayBeVote',
+        find: 'return true\n    return hasBegun(rival)',
+        replace: 'return true\n    return true',
       },
     ],
   },

@@ -25,15 +25,15 @@ export interface Change {
 export interface OverLimit {
   readonly limit: number
   readonly windowMs: Millis
-  /** At the first hit over the limit, at every one, or at every one with twice the length. Only release 0.2 sends `first`. */
-  readonly at: 'first' | 'every' | 'doubled'
+  /** At every hit over the limit, or at every one with twice the length. */
+  readonly at: 'every' | 'doubled'
 }
 
 export interface Count {
   readonly hits: number
   /** Until the window ends. -1: it has no end. */
   readonly leftMs: Millis
-  /** The sum of refunds.ts. Missing if it is 0, and before release 0.7. */
+  /** The sum of refunds.ts. Missing if it is 0. */
   readonly refunded?: number
 }
 
@@ -93,7 +93,7 @@ export class CountTable {
       row.state = how === 'set' ? 'set' : 'counting'
       this.#put(key, row, now)
     }
-    if (over !== undefined) lengthen(row, before, over, now)
+    if (over !== undefined) lengthen(row, over, now)
     return countOf(row, now)
   }
 
@@ -112,13 +112,8 @@ export class CountTable {
   }
 }
 
-function lengthen(
-  row: CountRow,
-  before: number,
-  { limit, windowMs, at }: OverLimit,
-  now: Millis,
-): void {
-  if (row.hits <= limit || (at === 'first' && before > limit)) return
+function lengthen(row: CountRow, { limit, windowMs, at }: OverLimit, now: Millis): void {
+  if (row.hits <= limit) return
   const factor = at === 'doubled' ? 2 ** (row.hits - limit - 1) : 1
   row.untilMs = endOf(Math.min(windowMs * factor, Number.MAX_SAFE_INTEGER), now)
   row.state = 'set'

@@ -44,7 +44,7 @@ export class KnownCounts {
     const known = this.#rows.get(key, this.#now())
     if (known === undefined) return count
     const { refunded = 0 } = count
-    // The sum includes this change, unless it comes from an earlier release.
+    // The sum includes this change.
     const least = known.hits + Math.max(0, hits) - Math.max(0, -hits, refunded - known.refunded)
     const isLow = count.hits < least
     const raised = isLow ? { ...count, hits: least, leftMs: leftMsOf(known, this.#now()) } : count

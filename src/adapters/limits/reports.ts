@@ -13,7 +13,6 @@ export interface Report extends Count {
   readonly owner: string
 }
 
-/** Release 0.6 reads only the last report of a message, and earlier ones ignore it. */
 const REQUEST = 'hearsay:limit-spent'
 const REPORTS_MAX = 100
 

@@ -63,8 +63,7 @@ export class Revalidations {
     const { build, clock } = this.#parts
     node.on('user', async ({ name, text, author }) => {
       if (name !== EVENT || author === node.name) return
-      // Members of earlier releases send no version.
-      const { tags, durations, version = this.#nextVersion(tags) } = JSON.parse(text)
+      const { tags, durations, version } = JSON.parse(text)
       await this.#apply([{ tags, durations, version }])
     })
     const apply = (missed: readonly Revalidation[]) => this.#apply(missed)

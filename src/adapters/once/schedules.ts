@@ -99,7 +99,7 @@ function ofCroner(job: CronerJob, call: Call): Schedule {
   }
 }
 
-/** A late tick gets the time that its pattern gives to a punctual one, as members of 0.8 compute it. */
+/** A late tick gets the time that its pattern gives to a punctual one. */
 function ofInterval(job: CronerJob, next: Next, { nowMs, sinceMs }: Call): Schedule {
   if (!countsFromStartAt(job, nowMs)) return { isUnaligned: true }
   const tick = tickOf(job, nowMs, sinceMs)

@@ -50,7 +50,7 @@ export function withContext<T extends MessageOptions>(
 ): T | undefined {
   const given = options?.headers
   if (given !== undefined && !mayExtend(given)) return options
-  // The caller's own context wins. A member of 0.9.0 reads it only under a name in lower case.
+  // The caller's own context wins. It travels under the standard name, in lower case.
   const traceparent = given && headerOf(given, 'traceparent')
   const headers = traceparent === undefined ? headersOf(span, parent) : { traceparent }
   if (headers === undefined) return options

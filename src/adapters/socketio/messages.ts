@@ -1,5 +1,5 @@
 // The messages between Socket.IO servers. They have the numbers and fields of Socket.IO's
-// `ClusterAdapter`, which members of earlier releases use.
+// `ClusterAdapter`.
 
 import type { BroadcastFlags, BroadcastOptions } from 'socket.io-adapter'
 import { packValue } from '../values.ts'

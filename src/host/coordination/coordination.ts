@@ -207,7 +207,7 @@ export class Coordination implements Part {
     if (this.leases.size > 0 && this.#lifeline?.lacksTrustee === true)
       this.#parts.logger.warn(
         { jobs: this.leases.size },
-        'no member follows the jobs and locks that outlast leave(), so their keys may be freed only when their leases end, also if they still run; update members before release 0.5.0, and check the network',
+        'no member follows the jobs and locks that outlast leave(), so their keys may be freed only when their leases end, also if they still run; check the network',
       )
     this.#lifeline?.cancel()
     this.#trustee.close()

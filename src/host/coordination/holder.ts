@@ -14,19 +14,18 @@ import type { Waiting } from '../api/waiting-api.ts'
 import { isTimeout, type Settle, wait } from '../base/async/waiting.ts'
 import { fieldsOf, listOf, textOf } from '../base/fields.ts'
 import { namedError } from '../base/named-error.ts'
-import { reasonOf } from '../network/links/errors.ts'
 import { checkHolder } from './checks.ts'
 import { FEW } from './hand-over/roster.ts'
 import { PAUSE_MS_MIN } from './hand-over/times.ts'
 import { type Call, keyOf } from './leases/caller/call.ts'
 import { JOIN_MS, type Leases } from './leases/caller/leases.ts'
 import { UNANSWERED, withReason } from './leases/caller/misses.ts'
-import { readClaim, readReply, writeClaim } from './leases/protocol/claim-messages.ts'
+import { readClaim, writeClaim } from './leases/protocol/claim-messages.ts'
 import { type Claim, DEPARTED, hasBegun } from './leases/protocol/claims.ts'
 import { GONE, PANEL_SIZE, type Panel } from './leases/protocol/rule.ts'
 
 const REQUEST = 'hearsay:once-holder'
-/** The same with the name as JSON. Members before 0.9 lack it, and so get no name that they would misread. */
+/** The same with the name as JSON, for the names that a text would change. */
 const JSON_REQUEST = 'hearsay:once-holder-json'
 /** A text loses a byte order mark at its start, and half of a surrogate pair. */
 const CHANGED_AS_TEXT = /^\uFEFF|\p{Cs}/u
@@ -44,7 +43,7 @@ interface Finding {
 }
 
 interface Answer {
-  /** Whether the member holds the key itself. Earlier releases do not say. */
+  /** Whether the member holds the key itself. */
   readonly isHolder?: boolean
   readonly claims: readonly (Claim | null)[]
 }
@@ -165,27 +164,12 @@ export class Holders {
 
   async #ask(member: string, { name, timeoutMs }: Call): Promise<Answer> {
     const { clock, request } = this.#leases.host
-    try {
-      const { text } = await (CHANGED_AS_TEXT.test(name)
-        ? request(member, JSON_REQUEST, JSON.stringify(name), { timeoutMs })
-        : request(member, REQUEST, name, { timeoutMs }))
-      const { isHolder, claims } = fieldsOf(JSON.parse(text))
-      const read = listOf(claims, 2).map((one) => readClaim(one, clock.now()))
-      return { isHolder: isHolder === true, claims: read }
-    } catch (error) {
-      if (reasonOf(error) !== 'no-listener') throw error
-      return await this.#askEarlierRelease(member, name, timeoutMs)
-    }
-  }
-
-  /** It answers a vote with the run that has the key. A vote that has expired on arrival takes nothing. */
-  async #askEarlierRelease(member: string, name: string, timeoutMs?: Millis): Promise<Answer> {
-    const { clock, request, selfName } = this.#leases.host
-    const vote = { run: REQUEST, holder: selfName, isAsked: true, ttlMs: 0 }
-    const put = keysOf(name).map((key) => ({ key, ...vote }))
-    const { text } = await request(member, 'hearsay:once', { put }, { timeoutMs })
-    const { claims } = readReply(JSON.parse(text), clock.now())
-    return { claims: claims.filter((claim) => claim?.run !== REQUEST) }
+    const { text } = await (CHANGED_AS_TEXT.test(name)
+      ? request(member, JSON_REQUEST, JSON.stringify(name), { timeoutMs })
+      : request(member, REQUEST, name, { timeoutMs }))
+    const { isHolder, claims } = fieldsOf(JSON.parse(text))
+    const read = listOf(claims, 2).map((one) => readClaim(one, clock.now()))
+    return { isHolder: isHolder === true, claims: read }
   }
 }
 

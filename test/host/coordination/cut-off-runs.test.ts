@@ -322,10 +322,9 @@ test('a newcomer passes its turn also if its node is of a release that cannot de
   expect([rig.finished, rig.lost(), calls.mock.calls.length]).toEqual([['late'], 0, 2])
 })
 
-test('with a test double for the node, the job begins in the call, and its error reaches the scheduler', async () => {
+test('an imitation of a node is refused when the job is set up', () => {
   const once = (_: string, job: () => unknown) => job()
-  const job = vi.fn((_: object) => Promise.reject(new RangeError()))
-  const call = runOnce({ once } as unknown as Node, 'billing', job)(TICK)
-  expect(job).toHaveBeenCalledOnce()
-  await expect(call).rejects.toThrow(RangeError)
+  expect(() => runOnce({ once } as unknown as Node, 'billing', () => {})).toThrow(
+    'pass the result of await createNode()',
+  )
 })

@@ -74,7 +74,7 @@ test('1000 waiting members form one tree, with at most 40 at one parent', () => 
   const names = new Set(Array.from({ length: 1000 }, (_, i) => `n${i}`))
   const ranked = new Rendezvous(names).nearest('hearsay:singleton poller', names.size)
   const nearest = (_: string, count: number) => ranked.slice(0, count)
-  const roster = { names, nearest, leaves: new Set(), releaseOf: () => ({ keepsLines: true }) }
+  const roster = { names, nearest, leaves: new Set() }
   const parents = ranked.map(
     (selfName) => parentsOf({ roster, selfName } as unknown as TableHost, '')[0],
   )

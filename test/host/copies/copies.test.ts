@@ -2,11 +2,8 @@
 
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { SharedCounts } from '../../../src/adapters/limits/shared-counts.ts'
 import { reportError } from '../../../src/adapters/warn.ts'
 import { HANDLE, ofNode, VALUES } from '../../../src/host/base/copies.ts'
-import { tablesOf } from '../../../src/host/coordination/hand-over/tables.ts'
-import { openRunsOf } from '../../../src/host/coordination/schedules/open-runs.ts'
 import type { Node } from '../../../src/index.ts'
 import { isFreed } from '../../v8.ts'
 import { adapters, deepProxy, groupProxy, namingProxy, newCopy } from './load.ts'
@@ -65,55 +62,6 @@ test('after a hot reload, the node keeps no copy but the first and the present o
   expect(loads.map(({ hits }) => hits)).toEqual([1, 2, 3])
   for (const part of loads[1]?.parts ?? [])
     expect(await isFreed(part), part.deref()?.name).toBe(true)
-})
-
-test('a node warns once of the rate limits of an earlier release, and both go on counting', async () => {
-  const logger = spyLogger()
-  await using cluster = await one.testing.simCluster({ nodes: 1, options: { logger } })
-  const node = cluster.node('n1')
-  // Each copy before 0.9.0 makes a table of its own.
-  const tables = [SharedCounts.of(node), new SharedCounts(node), new SharedCounts(node)]
-  const hit = { key: 'ann', how: 'add', hits: 1, windowMs: 1000 } as const
-  for (const counts of tables) expect((await counts.apply(hit)).hits).toBe(1)
-  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(
-    expect.anything(),
-    expect.stringContaining('older than 0.9.0'),
-  )
-})
-
-test('a node offers the table of a rate limit all that earlier copies call', async () => {
-  await using cluster = await one.testing.simCluster({ nodes: 1 })
-  const unused = () => undefined as never
-  const table = { keys: () => [], get: unused, write: unused, merge: unused, sendLegacy: unused }
-  const handOver = tablesOf(cluster.node('n1')).add({ name: 'rows', copies: () => 1, ...table })
-  const called = `open owner confirmedOwner nextOwner passOver isPassedOver meet lacksKeepers
-    filled changed spread isLegacy legacyLeaves`
-  expect(Object.keys(handOver).sort()).toEqual(called.split(/\s+/).sort())
-})
-
-test('a rate limit warns on a node of an earlier release, and counts', async () => {
-  const logger = spyLogger()
-  await using cluster = await one.testing.simCluster({ nodes: 1, options: { logger } })
-  const node = Object.assign(cluster.node('n1'), { [VALUES]: undefined })
-  for (const [at, { limits }] of [one, second].entries())
-    expect((await limits.expressStore(node, 'api').increment('ann')).totalHits).toBe(at + 1)
-  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(
-    expect.anything(),
-    expect.stringContaining('before 0.9.0'),
-  )
-})
-
-test('a node warns of a job that a copy of an earlier release has too', async () => {
-  const logger = spyLogger()
-  await using cluster = await one.testing.simCluster({ nodes: 1, options: { logger } })
-  const node = cluster.node('n1')
-  const jobs = [one, second].map(({ once }) => once.runOnce(node, 'report', () => {}))
-  expect([jobs.length, logger.warn.mock.calls]).toEqual([2, []])
-  openRunsOf(node)?.follow('report', { found() {} })
-  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(
-    expect.objectContaining({ job: 'report' }),
-    expect.stringContaining('older than 0.9.0'),
-  )
 })
 
 test('a node of an earlier release has the same values behind a proxy, also if it is frozen', () => {

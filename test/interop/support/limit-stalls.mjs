@@ -36,7 +36,9 @@ export function measureStalls(node, limit) {
   }
 
   // The rate limit sends its hits through the node, and its counts through the node's tables.
-  for (const sender of [node, node[Symbol.for('hearsay.tables')].host]) {
+  // The second name is that of release 0.10.0.
+  const tables = node[Symbol.for('hearsay.tables.2')] ?? node[Symbol.for('hearsay.tables')]
+  for (const sender of [node, tables.host]) {
     const request = sender.request.bind(sender)
     sender.request = (to, name, payload, options) => {
       const [fromMs, answer] = [Date.now(), request(to, name, payload, options)]

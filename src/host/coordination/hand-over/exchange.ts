@@ -1,5 +1,5 @@
 // The message of the hand-over: rows and the status of their sender, answered with the status of the
-// receiver. Turns each failure into a status as well, and talks to the releases that lack this message.
+// receiver. Turns each failure into a status as well.
 
 import type { Millis } from '../../../core/index.ts'
 import { waitAtMost } from '../../base/async/waiting.ts'
@@ -30,7 +30,7 @@ interface Transfer {
   readonly keys: readonly string[]
   readonly timeoutMs: Millis
   readonly ownStatus: object
-  /** The member has been asked before, and may lack the table or run release 0.2. */
+  /** The member has been asked before, and may lack the table. */
   readonly lacksStatus?: boolean
 }
 
@@ -95,12 +95,8 @@ async function exchangeOnce(
     return readStatus(JSON.parse(text))
   }
   const sendWithoutTable = async (): Promise<Status> => {
-    if (roster.releaseOf(to).awaitsTables) {
-      const { text } = await request(to, AWAIT_REQUEST, table.name, { timeoutMs })
-      return text === 'true' ? await send() : { keeper: { state: 'absent' } }
-    }
-    await table.sendLegacy(to, keys, { timeoutMs })
-    return { keeper: { state: 'keeps' } }
+    const { text } = await request(to, AWAIT_REQUEST, table.name, { timeoutMs })
+    return text === 'true' ? await send() : { keeper: { state: 'absent' } }
   }
   for (const way of lacksStatus ? [sendWithoutTable] : [send, sendWithoutTable]) {
     try {
@@ -120,7 +116,7 @@ export function readRequest(text: string) {
   return { status: readStatus(fields), isReport, awaitsReport: fields.awaitsReport === true, rows }
 }
 
-/** Release 0.3 knows no leaves. To it, a leaf is another process that is leaving. */
+/** A leaf keeps no rows, so it shows as another process that is leaving. */
 export function writeStatus(
   id: string,
   { isLeaf, isLeaving }: { readonly isLeaf: boolean; readonly isLeaving: boolean },

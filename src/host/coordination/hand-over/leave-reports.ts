@@ -1,5 +1,4 @@
 // Reports the progress of a leaving node to the members that wait for its rows, so that they need not poll it.
-// Earlier releases neither ask for reports nor promise them, so polls go on with those.
 //
 // The node is sending, only receiving rows that it will pass on, or done. Each change is reported, not only
 // the last: two leavers that expect rows from each other would otherwise both wait for the other's end.

@@ -4,7 +4,6 @@
 // A process that restarts quickly looks unchanged in that table, although it has lost its rows. So
 // a process adds a random boot id to its entry once others depend on its memory. Its successor lacks that boot id.
 
-import type { Release } from '../../../core/base/releases.ts'
 import {
   type Change,
   type MemberView,
@@ -13,9 +12,7 @@ import {
   type Reads,
 } from '../../../core/index.ts'
 import type { Clock } from '../../base/clock.ts'
-import { releaseOf } from '../../base/member-release.ts'
 import { Rendezvous } from '../../base/rendezvous.ts'
-import { dropsClaims, lacksBootId, takesRequests } from './earlier-members.ts'
 import { VoterCount } from './voter-count.ts'
 
 /** Up to so many members may all connect to each other. */
@@ -37,10 +34,6 @@ export class Roster {
   /** Since when any member may have rows: the first time that one showed a boot id, or was unable to show one. */
   usedMs: Millis = Number.POSITIVE_INFINITY
   onChange: ((name: string, change: 'added' | 'removed' | 'restarted') => void) | undefined
-  /** The living members of release 0.6, which may drop a confirmed claim too early. A vote warns of them. */
-  readonly droppingClaims = new Set<string>()
-  /** The living members of releases before 0.4, which show no boot id. Other copies of the package read this name. */
-  readonly earlierReleases = new Set<string>()
   readonly #parts: RosterParts
   readonly #leaves = new Set<string>()
   /** The members whose meta has no room for a boot id. */
@@ -110,10 +103,6 @@ export class Roster {
     return isGone(this.view(name))
   }
 
-  releaseOf(name: string): Release {
-    return releaseOf(this.view(name))
-  }
-
   /** Makes a restart of this process visible to all members. */
   announceBootId(): void {
     if (this.#hasBootId) return
@@ -128,7 +117,7 @@ export class Roster {
 
   /** If not, only a request shows that the member has restarted. */
   showsRestarts(name: string): boolean {
-    return this.names.has(name) && !this.earlierReleases.has(name) && !this.#lackingRoom.has(name)
+    return this.names.has(name) && !this.#lackingRoom.has(name)
   }
 
   /** Follows a change of the member table. Returns whether a new process has replaced one with a boot id. */
@@ -151,8 +140,6 @@ export class Roster {
   #classify(member: MemberView): void {
     const { name, isLeaf = false, meta } = member
     include(this.#leaves, name, isLeaf && !isGone(member))
-    include(this.droppingClaims, name, dropsClaims(member) && !isGone(member))
-    include(this.earlierReleases, name, lacksBootId(member) && mayKeep(member))
     include(this.#lackingRoom, name, meta.length > META_WITH_ROOM_BYTES_MAX && mayKeep(member))
   }
 
@@ -180,5 +167,5 @@ function isGone(view: MemberView | undefined): boolean {
 }
 
 export function mayKeep(view: MemberView): boolean {
-  return takesRequests(view) && view.isLeaf !== true && !isGone(view)
+  return view.hearsay && view.isLeaf !== true && !isGone(view)
 }

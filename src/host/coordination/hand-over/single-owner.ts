@@ -1,16 +1,13 @@
 // The hand-over of a table whose rows have one owner each, as the counts of rate limits do.
-//
-// Such a table may come from another copy of this package, earlier or later, and that copy may also have made the
-// node. So both sides use only what this file names, and these names never change.
 
 import type { Millis } from '../../../core/index.ts'
 import type { HandOver } from './hand-over.ts'
 import type { Placed } from './placement.ts'
 import type { Table } from './table.ts'
 
-export type SingleOwnerTable<Row extends Placed> = { readonly copies: () => 1 } & Pick<
+export type SingleOwnerTable<Row extends Placed> = Pick<
   Table<Row>,
-  'name' | 'keys' | 'get' | 'write' | 'merge' | 'drop' | 'onUntaken' | 'sendLegacy'
+  'name' | 'keys' | 'get' | 'write' | 'merge' | 'drop' | 'onUntaken'
 >
 
 export type SingleOwner = ReturnType<typeof singleOwner>
@@ -34,11 +31,7 @@ export function singleOwner(handOver: HandOver, selfName: string) {
     /** Waits for the rows that are on their way here. */
     filled: (withinMs: Millis) => arrivals.wait(withinMs),
     /** Sends a changed row to its owner, unless that is this node. */
-    changed: (key: string, _copies: 1) =>
+    changed: (key: string) =>
       owner(key) === selfName ? rebalancer.markPlaced(key) : rebalancer.replicate(key),
-    // Only for members of release 0.2, which send no status.
-    isLegacy: (name: string) => keepers.lacksStatus(name),
-    legacyLeaves: (name: string) => void keepers.set(name, { state: 'leaving' }),
-    spread: (key: string) => rebalancer.replicate(key),
   }
 }

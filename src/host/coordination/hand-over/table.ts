@@ -8,7 +8,7 @@ import type { Paths } from '../../network/links/paths.ts'
 import type { Placed, Replicas } from './placement.ts'
 import type { Roster } from './roster.ts'
 
-/** A table whose rows live at the owners of their keys. Other copies of the package use the names in single-owner.ts. */
+/** A table whose rows live at the owners of their keys. */
 export interface Table<Row extends Placed> extends Replicas<Row> {
   /** The name of its requests. */
   readonly name: string
@@ -31,8 +31,6 @@ export interface Table<Row extends Placed> extends Replicas<Row> {
   readonly sendsAtOnce?: () => boolean
   /** Called at the end of a leave, if rows are lost because no member that stays can keep them. */
   readonly onUntaken?: (rows: number, members: number) => void
-  /** Sends rows to a member of release 0.2. Also without keys, it rejects if the member has no such table. */
-  readonly sendLegacy: (to: string, keys: readonly string[], waiting: Waiting) => Promise<unknown>
   /** Receives the id of each process that has the table. */
   readonly onProcess?: (name: string, id: string) => void
 }

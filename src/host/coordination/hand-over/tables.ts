@@ -6,7 +6,7 @@ import type { Node } from '../../api/node-api.ts'
 import type { Alarm } from '../../base/clock.ts'
 import { partOf } from '../../base/copies.ts'
 import { textOf } from '../../base/fields.ts'
-import { warnEachMinute, warnOnce } from '../../base/warning-limit.ts'
+import { warnEachMinute } from '../../base/warning-limit.ts'
 import { AWAIT_REQUEST } from './exchange.ts'
 import { HandOver, type TableHandOver } from './hand-over.ts'
 import type { Placed } from './placement.ts'
@@ -15,14 +15,11 @@ import { type SingleOwner, type SingleOwnerTable, singleOwner } from './single-o
 import type { Table, TableHost } from './table.ts'
 
 /** The property of a node with its tables. A bundler may give an adapter another copy of this file. */
-export const TABLES: unique symbol = Symbol.for('hearsay.tables')
+export const TABLES: unique symbol = Symbol.for('hearsay.tables.2')
 
 const AWAITED_TABLES_MAX = 16
 /** A boot id is a rumor to all. Many members that open a table at about the same time need none. */
 const OPENING_MS = 10_000
-/** Only rate limits add a table from outside, and copies before 0.9.0 each add their own. */
-const UNSHARED =
-  'two copies of hearsay have rate limits on this node, and one is older than 0.9.0, so they count apart and let too many hits pass; update each copy that npm ls hearsay lists'
 
 export class Tables {
   readonly host: TableHost
@@ -43,7 +40,6 @@ export class Tables {
 
   /** Adds a table whose rows have one owner each. Other copies of the package call this too. */
   add<Row extends Placed>(table: SingleOwnerTable<Row>): SingleOwner {
-    if (this.#has(table.name)) warnOnce(this.host.logger, { table: table.name }, UNSHARED)
     return singleOwner(this.#handOverFor({ replicas: () => 1, ...table }), this.host.selfName)
   }
 
@@ -124,8 +120,13 @@ export class Tables {
 }
 
 export function tablesOf(node: Node): Tables {
-  const tables = partOf<Tables>(node, TABLES)
-  if (tables !== undefined) return tables
+  return requiredPart(node, TABLES)
+}
+
+/** Throws for an imitation, and for the node of a release whose parts have another shape. */
+export function requiredPart<T>(node: Node, key: symbol): T {
+  const part = partOf<T>(node, key)
+  if (part !== undefined) return part
   const text = 'node: not a node of this release of hearsay; pass the result of await createNode()'
   throw new HearsayError('HEARSAY_CONFIG', text)
 }

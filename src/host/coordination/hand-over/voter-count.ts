@@ -4,7 +4,6 @@
 // with three voters and ten leaves, one of each fails. The cluster size stays 13, and this count stays 3.
 
 import type { Change, MemberView, Reads } from '../../../core/index.ts'
-import { takesRequests } from './earlier-members.ts'
 
 export class VoterCount {
   readonly #machine: Reads
@@ -33,7 +32,7 @@ export class VoterCount {
     // A new failure must not bring back those that the core has stopped counting.
     if (change === 'failed' && this.#hasMetLeaves) this.#failedCount = this.#stillMissing()
     this.#hasMetLeaves ||= member.isLeaf === true
-    if (member.isLeaf || !takesRequests(member)) return
+    if (member.isLeaf || !member.hearsay) return
     if (change === 'failed') this.#failedCount++
     else if (change === 'join' && this.#failedCount > 0) this.#failedCount--
   }

@@ -7,8 +7,6 @@ import type { Millis } from '../../../core/index.ts'
 import { JOBS_MAX, type PlannedRun } from './run-notes.ts'
 
 export interface Follower {
-  /** Its copy of the package shares its state with other copies, as all from 0.9.0 on do. */
-  readonly sharesState?: boolean
   /** Receives each open run of its job, again and again. */
   found(run: PlannedRun): void
 }
@@ -32,13 +30,6 @@ export class Followers {
     this.#newByJob.setNewest(job, { follower, sinceMs: nowMs })
     this.#freed.register(follower, job)
     return earlier.length === 0
-  }
-
-  /** Whether the job has a follower of another copy of the package, and one of the two shares no state. */
-  conflictsWith(job: string, follower: Follower): boolean {
-    const other = this.of(job)
-    if (other === undefined || other.constructor === follower.constructor) return false
-    return !other.sharesState || !follower.sharesState
   }
 
   /** The newest follower that the application has not dropped. */

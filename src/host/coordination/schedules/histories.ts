@@ -61,7 +61,7 @@ export class Histories {
   recordLoss({ job, plannedMs, dueMs, runner, starts }: Note): void {
     if (runner === undefined) return
     const nowMs = this.#host.clock.now()
-    const run = { member: runner, plannedMs, attempt: starts, startMs: dueMs ?? nowMs }
+    const run = { member: runner, plannedMs, attempt: starts, startMs: dueMs }
     this.#table.writeRecord(recordOf(job, nowMs, { forMs: undefined, result: 'lost', ...run }))
   }
 
@@ -69,11 +69,6 @@ export class Histories {
     this.skippedCount++
     const record = recordOf(job, this.#host.clock.now())
     this.#table.writeRecord({ ...record, skips: { ticks: [plannedMs] } })
-  }
-
-  /** False for a member of a release before 0.9. */
-  recordsRuns(member: string): boolean {
-    return this.#table.recordKeepers.has(member)
   }
 
   /** The runs of this process, for its trustees after it has left: all, or those that have these keys. */

@@ -72,13 +72,10 @@ export class HistoryQuery {
     return history
   }
 
-  /**
-   * The members to ask. The placement would leave out silent members, and include earlier releases that keep no
-   * records. So this looks at the nearest members that keep records; `FEW` of them are enough to find three.
-   */
+  /** The members to ask. The placement would leave out silent ones, so this looks at the `FEW` nearest. */
   #ownersOf(job: string, own: JobRecord | undefined): readonly string[] {
-    const { handOver, recordKeepers } = this.#table
-    const nearest = recordKeepers.nearest(job, FEW, this.#host.roster)
+    const { handOver } = this.#table
+    const nearest = this.#host.roster.nearest(job, FEW)
     const stateOf = (name: string) => handOver.membership.keeperOf(name)?.state ?? 'silent'
     const owners = nearest.filter((name) => stateOf(name) === 'keeps')
     // A new member may have no status from the others yet. If it asked none, it would say that the job has never run.

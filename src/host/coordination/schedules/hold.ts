@@ -45,9 +45,8 @@ export class Hold implements Expiring {
 
   constructor(parts: HoldParts, run: PlannedRun, role: Role) {
     const { job, plannedMs, noOverlap, dueMs, runner: other } = run
-    // The note names a runner so that its loss can be recorded. One that records no runs could never correct that.
-    const isRecorded = other !== undefined && parts.histories.recordsRuns(other)
-    const runner = role === 'runs' ? parts.selfName : isRecorded ? other : undefined
+    // The note names a runner so that its loss can be recorded.
+    const runner = role === 'runs' ? parts.selfName : other
     this.#parts = parts
     this.#note = { job, plannedMs, noOverlap, dueMs, runner, ...OPEN }
     this.#reportsEnd = role !== 'waits'

@@ -21,8 +21,6 @@ export interface Run extends Pick<JobRun, 'member' | 'plannedMs' | 'result'> {
   /** Until its end or its last sign of life. Undefined if only its loss was reported: `startMs` is an estimate then. */
   readonly forMs: Millis | undefined
   readonly errorType?: string | undefined
-  /** A runner sets this at the start: it will send the end, even if a later run has begun. Release 0.9 may not. */
-  readonly reportsEnd?: true | undefined
 }
 
 export interface JobRecord {
@@ -77,12 +75,9 @@ function unionOf(known: readonly Run[], news: readonly Run[]): readonly Run[] {
   return all
 }
 
-/**
- * Keeps the runs that a history shows, and the latest others. If run 2 begins while run 1 is at work, run 1 is one of
- * those others. Without `reportsEnd` its end may never arrive, so it is dropped before it would look lost.
- */
+/** Keeps the runs that a history shows, and the latest others, such as one that was still at work when the next began. */
 function pruned(runs: readonly Run[]): readonly Run[] {
-  const latest = runs.filter((run) => run.result !== 'started' || run.reportsEnd).sort(byPlan)
+  const latest = runs.toSorted(byPlan)
   const kept = [...shownOf(runs), ...latest.slice(-RECENT_MAX)]
   return runs.filter((run) => kept.includes(run))
 }

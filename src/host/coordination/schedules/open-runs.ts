@@ -12,17 +12,15 @@ import type { Node } from '../../api/node-api.ts'
 import { ENDED } from '../../base/async/on-abort.ts'
 import { pause } from '../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../base/budget.ts'
-import { partOf } from '../../base/copies.ts'
 import { Deadline } from '../../base/deadline.ts'
-import type { MemberChange, Part } from '../../base/part.ts'
+import type { Part } from '../../base/part.ts'
 import { warnOnce } from '../../base/warning-limit.ts'
 import type { TableHost } from '../hand-over/table.ts'
-import type { Tables } from '../hand-over/tables.ts'
+import { requiredPart, type Tables } from '../hand-over/tables.ts'
 import { ASK_MS } from '../hand-over/times.ts'
 import { type Follower, Followers } from './followers.ts'
 import { Histories } from './histories.ts'
 import { Hold, type HoldParts, type Role } from './hold.ts'
-import { notesOfRun } from './mixed-releases.ts'
 import { type Note, type PlannedRun, REPLICAS, readNotes, writeNotes } from './run-notes.ts'
 import { ScheduleTable } from './schedule-table.ts'
 
@@ -34,8 +32,6 @@ const REQUEST = 'hearsay:schedule-runs'
 /** The pause between two questions doubles between these times. */
 const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 60_000
-const UNSHARED =
-  'two copies of hearsay have this scheduled job, and one is older than 0.9.0, so the job never runs if one wraps the other; update each copy that npm ls hearsay lists'
 const ABANDONED =
   'a scheduled run is unfinished, and no member stays to repeat or report it; run it by hand, unless it still ends in a stopping process'
 
@@ -90,8 +86,6 @@ export class OpenRuns implements Part {
 
   /** Passes the open runs of a job to its `ScheduledJob`. The reference is weak, so a job that its scheduler drops is forgotten. */
   follow(job: string, follower: Follower): void {
-    if (this.#followers.conflictsWith(job, follower))
-      warnOnce(this.#host.logger, { job }, UNSHARED, job)
     if (!this.#followers.add(job, follower, this.now())) return
     this.histories.schedule(job)
     this.#questions = 0
@@ -107,10 +101,6 @@ export class OpenRuns implements Part {
   count(): () => void {
     this.#budget.add(COST_BYTES.scheduledRun)
     return () => this.#budget.remove(COST_BYTES.scheduledRun)
-  }
-
-  memberChanged({ member }: MemberChange): void {
-    this.table.recordKeepers.memberChanged(member)
   }
 
   /** A deployment may end the process that counted a loss before the next scrape. The note outlasts it. */
@@ -162,7 +152,7 @@ export class OpenRuns implements Part {
       })
       void Promise.all(asking).then(resolve)
     })
-    return notesOfRun(notes, note)
+    return notes
   }
 
   async #mergeHere(note: Note): Promise<readonly Note[]> {
@@ -219,7 +209,6 @@ export class OpenRuns implements Part {
   }
 }
 
-/** Undefined for an object that only wraps a node. */
-export function openRunsOf(node: Node): OpenRuns | undefined {
-  return partOf(node, OPEN_RUNS)
+export function openRunsOf(node: Node): OpenRuns {
+  return requiredPart(node, OPEN_RUNS)
 }

@@ -39,7 +39,7 @@ export class OwnRuns {
     const startMs = clock.now()
     const own: OwnRun = {
       job,
-      run: { member, plannedMs, attempt, startMs, forMs: 0, result: 'started', reportsEnd: true },
+      run: { member, plannedMs, attempt, startMs, forMs: 0, result: 'started' },
     }
     this.#runs.add(own)
     this.#renewal.by(startMs + RENEW_MS)

@@ -1,7 +1,7 @@
 // Writes and reads the record of a job as JSON, with durations in place of times.
 //
-// Release 0.9 reads only `runs`, and at most the four that a history shows. So the others travel in `earlier`.
-// Its runners may also drop the end of a run that a later one has overtaken, so their runs lack `reportsEnd`.
+// The field `runs` has the four runs that a history shows, and `earlier` has the others.
+// A member of 0.10.0 keeps a started run that another has overtaken only if it has the flag `reportsEnd`.
 
 import { DATE_MS_MAX } from '../../../core/base/limits.ts'
 import type { Millis } from '../../../core/index.ts'
@@ -22,7 +22,11 @@ import { readSkips } from './skips.ts'
 export function writeRecord(record: JobRecord, nowMs: Millis): object {
   const { job, sinceMs, untilMs, isRecurring, skips } = record
   const ageOf = (ms: Millis) => Math.max(0, Math.floor(nowMs - ms))
-  const write = ({ startMs, ...run }: Run) => ({ ageMs: ageOf(startMs), ...run })
+  const write = ({ startMs, ...run }: Run) => ({
+    ageMs: ageOf(startMs),
+    ...run,
+    reportsEnd: run.result === 'started' || undefined,
+  })
   const shown = shownOf(record.runs)
   const earlier = record.runs
     .filter((run) => !shown.includes(run))
@@ -48,8 +52,7 @@ export function readRecord(value: unknown, nowMs: Millis): JobRecord {
 
 /** Undefined for a result that only a later release knows. */
 function readRun(value: unknown, nowMs: Millis): Run | undefined {
-  const { member, plannedMs, attempt, ageMs, forMs, result, errorType, reportsEnd } =
-    fieldsOf(value)
+  const { member, plannedMs, attempt, ageMs, forMs, result, errorType } = fieldsOf(value)
   if (!Object.hasOwn(STATE_BY_RESULT, textOf(result))) return undefined
   return {
     member: textOf(member),
@@ -59,6 +62,5 @@ function readRun(value: unknown, nowMs: Millis): Run | undefined {
     forMs: forMs === undefined ? undefined : numberOf(forMs, 0, DATE_MS_MAX),
     result: result as Run['result'],
     errorType: typeof errorType === 'string' && ERROR_TYPE.test(errorType) ? errorType : undefined,
-    reportsEnd: reportsEnd === true || undefined,
   }
 }

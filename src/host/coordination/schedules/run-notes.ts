@@ -17,9 +17,9 @@ export interface PlannedRun {
   readonly plannedMs: Millis
   /** A repeat must wait until no other run of the job is at work. */
   readonly noOverlap: boolean
-  /** The planned time on the steady clock of this node. Release 0.5.0 does not send it. */
-  readonly dueMs: Millis | undefined
-  /** The member of its latest start. Releases before 0.9.0 do not send it. */
+  /** The planned time on the steady clock of this node. */
+  readonly dueMs: Millis
+  /** The member of its latest start. */
   readonly runner?: string | undefined
 }
 
@@ -107,7 +107,7 @@ export function joined(known: Note, note: Note): Note {
   return {
     ...note,
     runner: latest.find(({ runner }) => runner !== undefined)?.runner,
-    dueMs: known.dueMs ?? note.dueMs,
+    dueMs: known.dueMs,
     starts: Math.max(known.starts, note.starts),
     leaves: Math.max(known.leaves, note.leaves),
     isOver: known.isOver || note.isOver,
@@ -129,7 +129,7 @@ function latestOf(notes: readonly Note[]): readonly Note[] {
 export function writeNotes(notes: readonly Note[], nowMs: Millis): object[] {
   return notes.map(({ dueMs, untilMs, ...rest }) => {
     const ttlMs = Math.min(Math.max(0, Math.floor(untilMs - nowMs)), NOTE_MS)
-    const ageMs = dueMs === undefined ? undefined : Math.max(0, Math.floor(nowMs - dueMs))
+    const ageMs = Math.max(0, Math.floor(nowMs - dueMs))
     return { ttlMs, ageMs, ...rest }
   })
 }
@@ -138,12 +138,12 @@ export function writeNotes(notes: readonly Note[], nowMs: Millis): object[] {
 export function readNotes(value: unknown, nowMs: Millis): readonly Note[] {
   return listOf(value, NOTES_MAX).map((note) => {
     const { job, plannedMs, noOverlap, isOver, ttlMs } = fieldsOf(note)
-    const { ageMs, isLost, runner, starts = 0, leaves = 0 } = fieldsOf(note)
+    const { ageMs = 0, isLost, runner, starts = 0, leaves = 0 } = fieldsOf(note)
     return {
       job: textOf(job, KEY_LENGTH_MAX),
       plannedMs: numberOf(plannedMs, -DATE_MS_MAX, DATE_MS_MAX),
       noOverlap: noOverlap === true,
-      dueMs: ageMs === undefined ? undefined : nowMs - numberOf(ageMs, 0, DATE_MS_MAX),
+      dueMs: nowMs - numberOf(ageMs, 0, DATE_MS_MAX),
       runner: runner === undefined ? undefined : textOf(runner),
       starts: numberOf(starts, 0, Number.MAX_SAFE_INTEGER),
       leaves: numberOf(leaves, 0, Number.MAX_SAFE_INTEGER),

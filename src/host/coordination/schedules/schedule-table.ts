@@ -10,7 +10,7 @@ import type { TableHost } from '../hand-over/table.ts'
 import type { Tables } from '../hand-over/tables.ts'
 import type { JobRecord } from './job-record.ts'
 import { JobRecords, RECORDS_MAX } from './job-records.ts'
-import { RecordKeepers, readRow, writeRow } from './mixed-releases.ts'
+import { readRow, writeRow } from './row-format.ts'
 import { JOBS_MAX, type Note, REPLICAS, RunNotes } from './run-notes.ts'
 
 const TABLE = 'hearsay:schedule-rows'
@@ -22,13 +22,12 @@ const RECORDS_FULL = `this node keeps the history of ${RECORDS_MAX} scheduled jo
 export class ScheduleTable {
   readonly notes = new RunNotes()
   readonly records = new JobRecords()
-  readonly recordKeepers = new RecordKeepers(() => this.#replicateRecords())
   readonly handOver: TableHandOver
   readonly #host: TableHost
   readonly #onEvicted: (jobs: number) => void
 
   constructor(tables: Tables, onLeave: () => void) {
-    const { clock, request } = tables.host
+    const { clock } = tables.host
     const notesOf = (job: string) => this.notes.rows.get(job, clock.now())
     const recordOf = (job: string) => this.records.get(job, clock.now())
     const noted = () => this.notes.rows.keys(clock.now())
@@ -41,8 +40,6 @@ export class ScheduleTable {
       // The hand-over notes on this object where the row is. A record outlasts the notes.
       get: (job) => recordOf(job) ?? notesOf(job),
       replicas: () => REPLICAS,
-      extraReplicas: (job, _, ranking) =>
-        recordOf(job) ? this.recordKeepers.beyondOwners(job, ranking) : [],
       write: (job) =>
         writeRow({ notes: notesOf(job)?.notes ?? [], record: recordOf(job) }, clock.now()),
       merge: (written) => this.#merge(written),
@@ -55,8 +52,6 @@ export class ScheduleTable {
       isOptional: (job) => notesOf(job) === undefined,
       // Records then share the round trip that announces the leave. Another one costs a busy member seconds.
       sendsAtOnce: () => this.handOver.isLeaving && noted().length === 0,
-      // No member without a status has this table, and its refusal says so.
-      sendLegacy: (to, _, waiting) => request(to, TABLE, {}, waiting),
     })
   }
 
@@ -79,11 +74,6 @@ export class ScheduleTable {
     if (record.runs.some(({ result }) => result === 'failed'))
       this.handOver.rebalancer.sendNow(record.job)
     this.handOver.rebalancer.replicate(record.job)
-  }
-
-  #replicateRecords(): void {
-    for (const { job } of this.records.list(this.#host.clock.now()))
-      this.handOver.rebalancer.replicate(job)
   }
 
   /** Returns the job if the other owners may lack this news. */

@@ -12,7 +12,7 @@ import { historyRig, MINUTE_MS, plannedMsOf, scheduledRig, tickOf } from './rig.
 
 const LOGIN = Object.assign(new Error('wrong password tulip-42'), { code: 'E_LOGIN' })
 const TAKE_OVER = { takeOver: true }
-const keptBy = (node: Node) => openRunsOf(node)?.table.records.list(0) ?? []
+const keptBy = (node: Node) => openRunsOf(node).table.records.list(0)
 
 test.each([
   [5, 'leave'],

@@ -72,11 +72,6 @@ test('a false loss does not make the record forget a true one', () => {
   expect(history.lastFailure).toMatchObject({ plannedMs: 10_000, result: 'lost' })
 })
 
-test('a run of release 0.9 that a later one has overlapped never counts as lost by its silence', () => {
-  const record = merged(recordWith(10_000, 'started'), recordWith(20_000, 'succeeded'), NOW_MS)
-  expect(historyOf(record, { ...VIEW, nowMs: 10 * NOW_MS }).lastFailure).toBeUndefined()
-})
-
 test('a delayed copy of an older run does not become the last run', () => {
   const runs = [recordWith(10_000, 'succeeded'), recordWith(20_000, 'succeeded')]
   const delayed = recordWith(60_000, 'succeeded', { plannedMs: 10_000 })
@@ -90,11 +85,11 @@ test('of two repeats on both sides of a partition, the one that began later is t
   for (const order of ordersOf([early, late])) expect(historyAfter(order).last?.member).toBe('bob')
 })
 
-test('a record stays small, and has at most the four runs that release 0.9 reads', () => {
+test('a record stays small, and has at most the four runs that a history shows in `runs`', () => {
   const results = ['lost', 'failed', ...Array(50).fill('succeeded'), 'started'] as Run['result'][]
   const copies = results.map((result, at) => recordWith(1000 * at, result))
   const record = copies.reduce((known, copy) => merged(known, copy, NOW_MS))
-  expect(writeRecord(record, NOW_MS)).toMatchObject({ runs: { length: 4 }, earlier: { length: 9 } })
+  expect(writeRecord(record, NOW_MS)).toMatchObject({ runs: { length: 4 }, earlier: { length: 8 } })
 })
 
 test('a record expires 35 days after its last change', () => {

@@ -179,9 +179,7 @@ export class Attempt {
     if (this.#run.call.isTry) return hasBegun(rival) || !this.#mayTryStillWin(verdict, progress)
     // If the rival withdraws, the line gives the next turn.
     if (this.#options.line !== 'none') return true
-    // Release 0.2 sends votes like leases, both without an address. Only a vote is withdrawn soon.
-    const mayBeVote = rival.stage === 'running' && rival.address === '' && progress.tookMs < ASK_MS
-    return hasBegun(rival) && !mayBeVote
+    return hasBegun(rival)
   }
 
   /**

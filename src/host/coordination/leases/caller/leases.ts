@@ -11,7 +11,6 @@ import type { Limits } from '../../../base/async/limited-wait.ts'
 import { nextIteration, remaining } from '../../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import { throwIfAborted } from '../../../base/signals.ts'
-import { warnOnce } from '../../../base/warning-limit.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../../network/links/limits.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import type { TableHost } from '../../hand-over/table.ts'
@@ -265,17 +264,7 @@ export class Leases implements AttemptParts, RunParts {
     pauses.throwIfEnded()
     if (!this.settling.isStarting && Number.isFinite(roster.metMs))
       this.#readyUntilMs = clock.now() + READY_MS
-    if (roster.earlierReleases.size > 0) this.#reportEarlierRelease()
     return rest
-  }
-
-  #reportEarlierRelease(): void {
-    const [member] = this.host.roster.earlierReleases
-    warnOnce(
-      this.host.logger,
-      { member },
-      'this member runs an earlier release, so a job that threw may count as finished, and only a quorum keeps the key of a silent holder; update it',
-    )
   }
 
   async #attempt(

@@ -170,7 +170,7 @@ export class Run {
 
   /** Reports that the job has ended: its key stays taken for this time. */
   async finish(ttlMs: Millis, hasFailed = false): Promise<void> {
-    const { client, host, voter } = this.#parts
+    const { host, voter } = this.#parts
     const claim = { ...this.claim('done', ttlMs), hasFailed: hasFailed || undefined }
     const asked = new Set(host.roster.voters(claim.key, claim.hasQuorum ? ALL : NEAREST))
     this.#hasEnded = true
@@ -182,7 +182,6 @@ export class Run {
     })
     for (const member of new Set([...this.#recipientsOfEnd(), ...voter.onOtherHost(claim)])) {
       if (!asked.has(member)) void this.#askMember(member, claim, { hasWon: true, panel: [] })
-      if (ttlMs < SHORT_TTL_MS && ignoresExpiredEnds(host, member)) client.release(member, claim)
     }
     if ((await confirming).kind !== 'won' || claim.hasQuorum) voter.spread(claim)
   }
@@ -205,10 +204,4 @@ export class Run {
       recipients.add(member)
     return recipients
   }
-}
-
-/** Release 0.3 keeps the lease of a finished run if its `ttlMs` is over on arrival. */
-function ignoresExpiredEnds({ roster }: TableHost, member: string): boolean {
-  const { handsOverTables, acceptsExpiredEnds } = roster.releaseOf(member)
-  return handsOverTables && !acceptsExpiredEnds
 }

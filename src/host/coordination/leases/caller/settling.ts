@@ -114,10 +114,10 @@ export class Settling {
   #askMembers(nowMs: Millis): void {
     const { roster, selfName } = this.#parts.host
     const members = roster.nearest(selfName, roster.isFew ? FEW : NEAREST + 1)
-    const others = members.filter((name) => name !== selfName && roster.releaseOf(name).namesVoters)
+    const others = members.filter((name) => name !== selfName)
     if (others.length === 0) return
     this.#nextQuestionMs = nowMs + backOffMs(this.#questions++, 5 * PROGRESS_MS, SETTLE_MS)
-    // A member that is still starting names no voters, and earlier releases refuse the question.
+    // A member that is still starting names no voters.
     for (const member of others) this.#ask(member).catch(() => {})
   }
 

@@ -14,9 +14,7 @@ const FAN_OUT = 8
  */
 export function parentsOf({ roster, selfName }: TableHost, key: string): readonly string[] {
   const innerCount = Math.ceil((roster.names.size + roster.leaves.size) / FEW)
-  const ranked = roster
-    .nearest(key, innerCount + NEAREST - 1)
-    .filter((name) => roster.releaseOf(name).keepsLines)
+  const ranked = roster.nearest(key, innerCount + NEAREST - 1)
   const rank = ranked.indexOf(selfName)
   // A busy member accepts connections slowly, so those near the root serve only other inner members.
   const lowest = ranked.slice(Math.floor(innerCount / FAN_OUT), innerCount)

@@ -223,7 +223,7 @@ export class Lines {
   #serve(line: Line, nowMs: Millis): Millis {
     const { roster, selfName } = this.#host
     if (nowMs < line.nextTurnMs) return line.nextTurnMs
-    // Beside earlier releases, or without a reachable parent, the root may be no voter. It then tries each second.
+    // Without a reachable parent, the root may be no voter. It then tries each second.
     const isVoter = roster.nearest(line.key, NEAREST).includes(selfName)
     const claim = isVoter ? this.#claimOf(line.key) : undefined
     if (claim === undefined) {

@@ -12,15 +12,13 @@ import { ASK_MS } from '../../hand-over/times.ts'
 import {
   type ClaimReply,
   type ClaimRequest,
-  REQUEST_CLAIMS_MAX,
   readReply,
   readRequest,
   writeReply,
   writeRequest,
 } from './claim-messages.ts'
-import type { Claim } from './claims.ts'
 
-/** Its payload is one request or, from version 9 on, a list of them. Applications see none of them. */
+/** Its payload is a list of requests. Applications see none of them. */
 const REQUEST = 'hearsay:once'
 const REQUESTS_MAX = 100
 const NO_REPLY: ClaimReply = { size: 0, claims: [] }
@@ -29,7 +27,7 @@ type Answer = (request: ClaimRequest, from: string) => Promise<ClaimReply>
 
 interface Batch {
   readonly timeoutMs: Millis
-  /** A new voter delays votes with a quorum, and all votes before release 0.6. Other requests must not wait for those. */
+  /** A new voter delays votes with a quorum. Other requests must not wait for those. */
   readonly kind: 'renewal' | 'quorum' | 'other'
   readonly entries: (Settle<ClaimReply> & { readonly request: ClaimRequest })[]
 }
@@ -44,14 +42,13 @@ export class ClaimBatches {
     this.#host = host
     this.#answer = answer
     onRequest(REQUEST, async ({ from, text }) => {
-      const value: unknown = JSON.parse(text)
-      const list = Array.isArray(value) ? listOf(value, REQUESTS_MAX) : undefined
+      const list = listOf(JSON.parse(text), REQUESTS_MAX)
       const readMs = clock.now()
-      const requests = (list ?? [value]).map((one) => readRequest(one, readMs))
+      const requests = list.map((one) => readRequest(one, readMs))
       const replies = await Promise.all(requests.map((request) => answer(request, from)))
       const nowMs = clock.now()
-      const written = replies.map((reply, at) => writeReply(reply, nowMs, list && requests[at]))
-      return JSON.stringify(list ? written : written[0])
+      const written = replies.map((reply, at) => writeReply(reply, nowMs, requests[at]))
+      return JSON.stringify(written)
     })
   }
 
@@ -62,7 +59,7 @@ export class ClaimBatches {
     let batch = this.#batchByMember.get(member)
     const fits = batch?.timeoutMs === timeoutMs && batch.kind === kind
     if (batch === undefined || !fits || batch.entries.length === REQUESTS_MAX) {
-      if (batch !== undefined) this.#flush(member, batch)
+      if (batch !== undefined) void this.#request(member, batch)
       if (this.#batchByMember.size === 0) void Promise.resolve().then(() => this.#flushAll())
       batch = { timeoutMs, kind, entries: [] }
       this.#batchByMember.set(member, batch)
@@ -71,29 +68,16 @@ export class ClaimBatches {
     return new Promise((resolve, reject) => entries.push({ request, resolve, reject }))
   }
 
-  /** Release 0.2 takes no rows, so it receives them as confirmed claims. Without claims, this sends one empty request. */
-  async sendLegacy(to: string, claims: Claim[], timeoutMs: Millis | undefined): Promise<void> {
-    do await this.send(to, { put: claims.splice(0, REQUEST_CLAIMS_MAX), hasWon: true }, timeoutMs)
-    while (claims.length > 0)
-  }
-
   #flushAll(): void {
-    for (const [member, batch] of this.#batchByMember) this.#flush(member, batch)
+    for (const [member, batch] of this.#batchByMember) void this.#request(member, batch)
     this.#batchByMember.clear()
   }
 
-  #flush(member: string, batch: Batch): void {
-    if (!this.#host.roster.earlierReleases.has(member))
-      return void this.#request(member, batch, true)
-    for (const entry of batch.entries)
-      void this.#request(member, { ...batch, entries: [entry] }, false)
-  }
-
-  async #request(member: string, { entries, timeoutMs }: Batch, isList: boolean): Promise<void> {
+  async #request(member: string, { entries, timeoutMs }: Batch): Promise<void> {
     const { clock } = this.#host
     const sentMs = clock.now()
     const written = entries.map(({ request }) => writeRequest(request, sentMs))
-    const payload = JSON.stringify(isList ? written : written[0])
+    const payload = JSON.stringify(written)
     if (entries.every(({ request }) => isNotice(request))) {
       this.#host.tell(member, REQUEST, payload)
       for (const { resolve } of entries) resolve(NO_REPLY)
@@ -101,7 +85,7 @@ export class ClaimBatches {
     }
     try {
       const { text } = await this.#host.request(member, REQUEST, payload, { timeoutMs })
-      const replies = isList ? listOf(JSON.parse(text), REQUESTS_MAX) : [JSON.parse(text)]
+      const replies = listOf(JSON.parse(text), REQUESTS_MAX)
       const nowMs = clock.now()
       for (const [at, { request, resolve }] of entries.entries())
         resolve(readReply(replies[at], nowMs, request))

@@ -1,6 +1,5 @@
 // The messages between members about taken keys, as JSON. They contain the time that is left, because
-// the clocks of members differ. Earlier releases ignore the fields that they do not know, and send none
-// of them.
+// the clocks of members differ.
 
 import type { Millis } from '../../../../core/index.ts'
 import { fieldsOf, listOf, numberOf, textOf } from '../../../base/fields.ts'
@@ -66,8 +65,8 @@ export function hashOfPanel(panel: Panel): number {
 export const NO_PANEL = 0
 
 /**
- * Whether the sender asks the voters of earlier panels itself (rule.ts). Runs with a quorum, trustees and releases
- * before 0.6 do not, so the voter must await and pass on the keys for them.
+ * Whether the sender asks the voters of earlier panels itself (rule.ts). Runs with a quorum and trustees
+ * do not, so the voter must await and pass on the keys for them.
  */
 export function followsPanels({ view }: ClaimRequest): boolean {
   return view !== undefined
@@ -110,7 +109,7 @@ export function writeClaim(claim: Claim, now: Millis): object {
   return { key, run, holder, hasQuorum, ttlMs, address, sinceMs, isAsked, isFirm, isTentative }
 }
 
-/** A row of the hand-over has all claims of a key. Releases before 0.7 read only the first. */
+/** A row of the hand-over has all claims of a key. */
 export function writeRow(first: Claim, all: readonly Claim[], now: Millis): object {
   const rivals = all.filter(({ run }) => run !== first.run).map((claim) => writeClaim(claim, now))
   return rivals.length === 0 ? writeClaim(first, now) : { rivals, ...writeClaim(first, now) }

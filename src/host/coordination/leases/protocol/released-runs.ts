@@ -12,7 +12,7 @@ const RUNS_PER_EVENT = 16
 export function announceReleased(commands: Commands, runs: readonly string[]): void {
   for (let at = 0; at < runs.length; at += RUNS_PER_EVENT) {
     const payload = payloadBytes(PREFIX + runs.slice(at, at + RUNS_PER_EVENT).join(' '))
-    // Earlier releases hide only the events with this name from their applications.
+    // Members hide the events with this name from their applications.
     commands.tell({ kind: 'broadcast', name: TRACE_EVENT, payload, coalesce: false })
   }
 }

@@ -71,7 +71,7 @@ export class RunNews {
   async ask(claim: Claim): Promise<News | undefined> {
     const { clock, roster } = this.#host
     const { holder, run } = claim
-    const isAskable = roster.releaseOf(holder).reportsRuns || claim.address === DEPARTED
+    const isAskable = roster.view(holder)?.hearsay || claim.address === DEPARTED
     if (this.#asked.has(run) || !isAskable) return undefined
     this.#asked.add(run)
     try {
@@ -92,7 +92,7 @@ export class RunNews {
   /** The same, but a successor under the holder's name ends no run: this node may have missed that the holder has left. */
   async askProcess({ holder, run }: Claim): Promise<News | undefined> {
     const { request, roster } = this.#host
-    if (!roster.releaseOf(holder).reportsRuns) return undefined
+    if (!roster.view(holder)?.hearsay) return undefined
     return await request(holder, REQUEST, run)
       .then(({ text }) => this.#read(text))
       .catch(() => undefined)
@@ -108,7 +108,7 @@ export class RunNews {
   /** Rejects unless a member knows of the end of the run. The holder would not report a later end to this node. */
   #askAround(claim: Claim, name: string, payload: string | object): Promise<News> {
     const { request, roster, selfName } = this.#host
-    const isOther = (member: string) => member !== selfName && roster.releaseOf(member).reportsRuns
+    const isOther = (member: string) => member !== selfName
     return Promise.any(
       roster
         .nearest(claim.key, AROUND)

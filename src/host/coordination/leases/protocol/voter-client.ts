@@ -3,7 +3,6 @@
 
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import type { Millis } from '../../../../core/index.ts'
-import { warnOnce } from '../../../base/warning-limit.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import type { ClaimBatches } from './claim-batches.ts'
 import {
@@ -57,8 +56,6 @@ export class VoterClient {
       processes,
     } = await this.#batches.send(member, request, timeoutMs)
     const [held] = claims
-    if (held !== undefined && panel !== undefined)
-      this.#reportEarlierVoter(member, panels !== undefined)
     if (held === undefined) throw new Error(`${member} did not answer for the key`)
     return {
       size,
@@ -93,14 +90,5 @@ export class VoterClient {
       isFailing: isFailing || undefined,
     }
     this.#batches.send(deputy, { awaits, put: [], hasWon: true }).catch(() => {})
-  }
-
-  #reportEarlierVoter(member: string, hasPanels: boolean): void {
-    const { logger, roster } = this.#host
-    if (hasPanels && !roster.droppingClaims.has(member)) return
-    const text = hasPanels
-      ? 'this voter runs release 0.6.0, so a lock can have two holders after the loss of a host; complete the upgrade'
-      : 'this voter runs a release before 0.6.0, so locks and jobs wait for late members, and can have two holders after a block or a broken path; complete the upgrade'
-    warnOnce(logger, { member }, text)
   }
 }

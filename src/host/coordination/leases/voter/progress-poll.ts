@@ -13,9 +13,8 @@ import { Condition } from '../../../base/async/condition.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
 import type { Alarm } from '../../../base/clock.ts'
 import { fieldsOf, listOf, textOf } from '../../../base/fields.ts'
-import { reasonOf } from '../../../network/links/errors.ts'
 import type { TableHost } from '../../hand-over/table.ts'
-import { ASK_MS, PAUSE_MS_MAX, PROGRESS_MS, SETTLE_MS } from '../../hand-over/times.ts'
+import { ASK_MS, PAUSE_MS_MAX, PROGRESS_MS } from '../../hand-over/times.ts'
 import { HORIZON, type Progress, stageOf } from '../protocol/rule.ts'
 
 const REQUEST = 'hearsay:once-progress'
@@ -25,7 +24,7 @@ const REQUEST = 'hearsay:once-progress'
  */
 const DIRECT_MEMBERS_MAX = 8
 
-/** The payload of a request. Releases before 0.8 ignore it, and always answer at once. */
+/** The payload of a request. */
 type Question = 'report' | 'collect'
 
 /** The change of members, as panels.ts keeps it. */
@@ -105,26 +104,19 @@ export class ProgressPoll {
   }
 
   async #ask(name: string, question: Question): Promise<void> {
-    const { clock, request, selfName } = this.#host
+    const { request, selfName } = this.#host
     const [asked, { progressByName }] = [this.#asked[question], this]
     if (name === selfName || asked.has(name)) return
     asked.add(name)
-    let cannotCollect: boolean
     try {
       const limits = { timeoutMs: ASK_MS, signal: this.#closed.signal }
       const { text } = await request(name, REQUEST, question, limits)
-      const fields = fieldsOf(JSON.parse(text))
-      progressByName.set(name, readProgress(fields))
-      cannotCollect = fields.collects !== true
-    } catch (error) {
-      // A release before 0.6 reports no progress. It gets the time that its own runs allow.
-      cannotCollect = reasonOf(error) === 'no-listener'
-      if (cannotCollect && clock.now() >= this.#change.changedMs() + SETTLE_MS)
-        progressByName.set(name, { ...this.#change.progress(), stage: 'placed' })
+      progressByName.set(name, readProgress(fieldsOf(JSON.parse(text))))
+    } catch {
+      // The next poll asks again.
     }
     asked.delete(name)
     if (this.#change.isOver()) this.#over.check()
-    else if (question === 'collect' && cannotCollect) this.#collect()
   }
 
   async #answerWhenOver(): Promise<object> {
@@ -139,6 +131,7 @@ export class ProgressPoll {
 
   #answer(): object {
     const { processByName, stage } = this.#change.progress()
+    // A member of 0.10.0 reads `collects`.
     return { stage, processes: [...processByName], collects: true }
   }
 }

@@ -3,7 +3,7 @@
 //
 // claims.ts has the states of a key. Invariant: only claims that have won are handed over, never
 // votes. A new voter may lack a taken key that is still on its way. It says so with its vote, and the
-// caller asks the earlier voters too (rule.ts). Runs with a quorum, and those of earlier releases, do not
+// caller asks the earlier voters too (rule.ts). Runs with a quorum do not
 // follow that rule. For them a new voter waits for the hand-over, and among many members it first abstains.
 
 import type { Budget } from '../../../base/budget.ts'
@@ -61,7 +61,6 @@ export class Voter {
     this.#host = tables.host
     this.#claims = new Claims({ budget, fateOf: (member) => this.#fateOf(member) })
     const claimOf = (key: string) => this.#claims.get(key, clock.now())
-    const wonOf = (keys: readonly string[]) => keys.flatMap((key) => this.#won(key) ?? [])
     this.#blocking = new BlockingRuns({ clock, claimOf, verify: (claim) => this.#verify(claim) })
     this.lines = new Lines(tables.host, claimOf, (claim) => this.#blocking.add(claim))
     this.deputy = new Deputy({ clock, claimOf, giveTurn: this.lines.giveTurn })
@@ -88,7 +87,6 @@ export class Voter {
       write: (key, claim) => writeRow(claim, this.#claims.all(key, clock.now()), clock.now()),
       merge: (row) => readRow(row, clock.now()).filter((claim) => this.#receive(claim))[0]?.key,
       looksForRestarts: () => this.#claims.lastUntilMs > clock.now(),
-      sendLegacy: (to, keys, { timeoutMs }) => this.batches.sendLegacy(to, wonOf(keys), timeoutMs),
     })
     this.batches = new ClaimBatches(tables.host, (request, from) => this.#answer(request, from))
     this.panels = new Panels(tables.host, this.#handOver, start)
@@ -176,7 +174,7 @@ export class Voter {
     const { clock, roster } = this.#host
     const handOver = this.#handOver
     const key = put[0]?.key
-    // Earlier releases ask leaves too. They go on to the next member after an answer without a vote.
+    // A caller may not know yet that this node is a leaf. It goes on to the next member after an answer without a vote.
     if (!hasWon && key !== undefined && roster.isLeafAmongOthers)
       return { size: roster.size, claims: [] }
     if (key !== undefined) this.panels.open()
