@@ -274,10 +274,7 @@ class Hearsay implements Node {
       clock: this.#parts.clock,
       waiting: { signal },
       what: 'leave',
-      begin: (settle: Settle<void>) => {
-        leaving.then(settle.resolve, settle.reject)
-        return () => {}
-      },
+      begin: (settle: Settle<void>) => void leaving.then(settle.resolve, settle.reject),
     })
   }
 

@@ -1,18 +1,21 @@
-// An alarm that rings at the earliest of the times that it was given.
+// The timers behind all waits: an alarm for the earliest of several times, and a heap of waits behind one such alarm.
 
+import { type HeapEntry, TimerHeap } from '../../core/base/timer-heap.ts'
 import type { Millis } from '../../core/index.ts'
 import type { Alarm, Clock } from './clock.ts'
 
 export const NEVER = Number.POSITIVE_INFINITY
 
+/** Rings at the earliest of the times that it was given. */
 export class Deadline {
   readonly #alarm: Alarm
   #atMs = NEVER
 
-  constructor(clock: Clock, ring: () => void) {
+  constructor(clock: Clock, ring: (atMs: Millis) => void) {
     this.#alarm = clock.alarm(() => {
+      const atMs = this.#atMs
       this.#atMs = NEVER
-      ring()
+      ring(atMs)
     })
   }
 
@@ -22,9 +25,63 @@ export class Deadline {
     this.#alarm.set(atMs)
   }
 
+  clear(): void {
+    if (this.#atMs > -NEVER) this.#atMs = NEVER
+    this.#alarm.clear()
+  }
+
   /** It never rings again. */
   stop(): void {
     this.#atMs = -NEVER
     this.#alarm.clear()
+  }
+}
+
+export interface Expiring extends HeapEntry {
+  readonly deadlineMs: Millis
+  expire(): void
+}
+
+const deadlinesByClock = new WeakMap<Clock, Deadlines>()
+
+/** The deadlines of all waits on one clock. */
+export class Deadlines {
+  readonly #clock: Clock
+  readonly #alarm: Deadline
+  readonly #heap = new TimerHeap<Expiring>()
+
+  private constructor(clock: Clock) {
+    this.#clock = clock
+    this.#alarm = new Deadline(clock, (atMs) => this.#ring(Math.max(atMs, clock.now())))
+    deadlinesByClock.set(clock, this)
+  }
+
+  static of(clock: Clock): Deadlines {
+    return deadlinesByClock.get(clock) ?? new Deadlines(clock)
+  }
+
+  /** For a node that has ended. A weak map does not shrink when the garbage collector removes its keys. */
+  static release(clock: Clock): void {
+    const deadlines = deadlinesByClock.get(clock)
+    if (deadlines !== undefined && deadlines.#heap.size === 0) deadlinesByClock.delete(clock)
+  }
+
+  add(entry: Expiring): void {
+    this.#heap.add(entry, entry.deadlineMs)
+    this.#alarm.by(entry.deadlineMs)
+  }
+
+  remove(entry: Expiring): void {
+    // Without waits, no alarm keeps the process from ending.
+    if (this.#heap.remove(entry) && this.#heap.size === 0) this.#alarm.clear()
+  }
+
+  #ring(nowMs: Millis): void {
+    for (;;) {
+      const due = this.#heap.takeDue(nowMs)
+      if (due === undefined) return this.#alarm.by(this.#heap.nextMs)
+      // If this process stood still, what it waits for may have arrived already.
+      this.#clock.soon(() => due.expire())
+    }
   }
 }

@@ -49,11 +49,8 @@ function resolveWithin(
     waiting,
     what: 'join',
     late: () => 'the name server has not answered; check it, or allow more time',
-    begin: (settle) => {
-      resolve(seeds).then(settle.resolve, settle.reject)
-      // The look-ups run to their own time limit: cancelling would also end those of other joins.
-      return () => {}
-    },
+    // The look-ups run to their own time limit: cancelling would also end those of other joins.
+    begin: (settle) => void resolve(seeds).then(settle.resolve, settle.reject),
   })
 }
 

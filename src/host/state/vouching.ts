@@ -8,9 +8,8 @@
 import { HearsayError, type MemberView, type Millis, Random } from '../../core/index.ts'
 import type { NodeMessages } from '../api/messages-api.ts'
 import type { Waiting } from '../api/waiting-api.ts'
-import { Condition } from '../base/async/condition.ts'
 import { ENDED } from '../base/async/on-abort.ts'
-import { waitAtMost } from '../base/async/waiting.ts'
+import { WaitGroup } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import { throwIfAborted } from '../base/signals.ts'
 
@@ -101,7 +100,7 @@ export class Search {
   /** Also has the members that have gone since the search began. */
   readonly #peerByName = new Map<string, Peer>()
   readonly #ended = new AbortController()
-  readonly #progress: Condition
+  readonly #progress: WaitGroup
   readonly #random: Random
   #rounds = 0
   /** The next round begins as soon as all answers of this one have arrived. */
@@ -113,7 +112,7 @@ export class Search {
     this.#parts = parts
     this.#terms = terms
     this.#random = new Random(parts.clock.seed())
-    this.#progress = new Condition(parts.clock, () => this.#isOver || this.#mayHurry)
+    this.#progress = new WaitGroup(parts.clock, () => this.#isOver || this.#mayHurry)
     this.#living()
   }
 
@@ -129,8 +128,8 @@ export class Search {
         if (timeoutMs === 0)
           throw new HearsayError('HEARSAY_TIMEOUT', 'no member could vouch for them')
         this.#nextRound()
-        const progress = this.#progress.until(clock.now() + Math.min(ROUND_MS, timeoutMs))
-        if (progress !== undefined) await waitAtMost(clock, { signal }, progress)
+        const progress = this.#progress.until(clock.now() + Math.min(ROUND_MS, timeoutMs), signal)
+        if (progress !== undefined) await progress
         throwIfAborted(signal)
       }
       return this.#isVouchedFor || !this.#isSought()

@@ -4,8 +4,8 @@
 // some member says that it has more. These waits count in steps, so a process that loads code does not use them up.
 
 import type { Millis } from '../../../core/index.ts'
-import { Condition } from '../../base/async/condition.ts'
 import { SteppedWait } from '../../base/async/stepped-wait.ts'
+import { WaitGroup } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { NEVER } from '../../base/deadline.ts'
 import type { Status } from './exchange.ts'
@@ -25,7 +25,7 @@ export class Arrivals {
   /** The members from which rows are expected; false if one only passes on those of others. */
   readonly #isSourceByName = new Map<string, boolean>()
   /** Each table has one or two limits for its callers. */
-  readonly #endByLimit = new Map<Millis, Condition>()
+  readonly #endByLimit = new Map<Millis, WaitGroup>()
   #isJoining = false
   #isClosed = false
   #newUntilMs = NEVER
@@ -96,7 +96,7 @@ export class Arrivals {
     if (isOver()) return undefined
     // On a busy member, this caller would otherwise wait for several turns.
     this.#wait.hurry()
-    const end = this.#endByLimit.get(withinMs) ?? new Condition(this.#clock, isOver)
+    const end = this.#endByLimit.get(withinMs) ?? new WaitGroup(this.#clock, isOver)
     this.#endByLimit.set(withinMs, end)
     return end.until(NEVER)
   }

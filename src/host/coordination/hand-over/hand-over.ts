@@ -13,7 +13,7 @@
 
 import type { Millis } from '../../../core/index.ts'
 import type { Message } from '../../api/messages-api.ts'
-import { Condition } from '../../base/async/condition.ts'
+import { WaitGroup } from '../../base/async/waiting.ts'
 import { Arrivals } from './arrivals.ts'
 import { exchange, readRequest, type Status, writeStatus } from './exchange.ts'
 import { Keepers } from './keepers.ts'
@@ -49,7 +49,7 @@ export class HandOver {
   readonly #askers: string[]
   readonly #reports: LeaveReports
   /** The open calls of `handedOver`. */
-  readonly #waits = new Set<Condition>()
+  readonly #waits = new Set<WaitGroup>()
   #phase: 'unused' | 'joining' | 'open' | 'closed' = 'unused'
   isLeaving = false
   isLeaf = false
@@ -161,7 +161,7 @@ export class HandOver {
   /** Resolves when the rows of these keys have left this node, when `isDone` holds, or at this time. */
   async handedOver(keys: readonly string[], untilMs: Millis): Promise<void> {
     const haveLeft = () => keys.every((key) => this.rebalancer.isHandedOver(key))
-    const wait = new Condition(this.#host.clock, () => this.isDone || haveLeft())
+    const wait = new WaitGroup(this.#host.clock, () => this.isDone || haveLeft())
     this.#waits.add(wait)
     await wait.until(untilMs)
     this.#waits.delete(wait)

@@ -4,7 +4,7 @@
 // the last: two leavers that expect rows from each other would otherwise both wait for the other's end.
 
 import { pauseMs } from '../../../core/base/waits.ts'
-import { Condition } from '../../base/async/condition.ts'
+import { WaitGroup } from '../../base/async/waiting.ts'
 import type { Status } from './exchange.ts'
 import type { TableHost } from './table.ts'
 import { PAUSE_MS_MAX } from './times.ts'
@@ -20,7 +20,7 @@ export class LeaveReports {
   /** The members that wait, each with the last stage that was sent to it. */
   readonly #stageByName = new Map<string, Stage>()
   /** The leavers for which this node waits. */
-  readonly #waitByName = new Map<string, Condition>()
+  readonly #waitByName = new Map<string, WaitGroup>()
 
   constructor(host: Host, request: string, status: () => Progress) {
     this.#host = host
@@ -38,7 +38,7 @@ export class LeaveReports {
   /** Waits until a leaver is done or forgotten. One that has crashed sends no report, so the wait is limited. */
   async wait(name: string, isDone: () => boolean): Promise<void> {
     const { clock, paths } = this.#host
-    const wait = new Condition(clock, () => isDone() || !this.#waitByName.has(name))
+    const wait = new WaitGroup(clock, () => isDone() || !this.#waitByName.has(name))
     this.#waitByName.set(name, wait)
     await wait.until(clock.now() + pauseMs(paths, PAUSE_MS_MAX))
     this.#waitByName.delete(name)

@@ -3,8 +3,8 @@
 // `hearsay/once` of other copies of the package calls these methods too, so they keep their names.
 
 import type { Millis } from '../../../core/index.ts'
-import { Deadlines, type Expiring } from '../../base/async/deadlines.ts'
 import type { Clock } from '../../base/clock.ts'
+import { Deadlines, type Expiring } from '../../base/deadline.ts'
 import type { Histories } from './histories.ts'
 import type { EndRun } from './own-runs.ts'
 import {

@@ -9,8 +9,7 @@
 
 import type { Logger } from '../../api/node-api.ts'
 import type { Waiting } from '../../api/waiting-api.ts'
-import { LimitedWait } from '../../base/async/limited-wait.ts'
-import { deferred, type Settle } from '../../base/async/waiting.ts'
+import { deferred, type Settle, Wait } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
 import type { Alarm, Clock } from '../../base/clock.ts'
 import { type MessageLimits, QueueSize } from '../../network/links/limits.ts'
@@ -141,7 +140,7 @@ interface Call<T> {
   readonly call: (waiting: Waiting) => Promise<T>
 }
 
-class HeldCall<T> extends LimitedWait<Promise<T>> {
+class HeldCall<T> extends Wait<Promise<T>> {
   readonly #parts: HeldParts
   readonly #sinceMs: number
   #call: Call<T> | undefined

@@ -66,8 +66,8 @@ export class Sender {
     if (waiting.signal === undefined && waiting.timeoutMs === undefined) {
       return this.pass(to, message, settle)
     }
-    const begin = (ended: Settle<void>) => this.pass(to, message, ended)
-    settleWithin({ clock: this.#parts.clock, waiting, what: `send to ${to}` }, begin, settle)
+    const begin = (ended: Settle<void>) => void this.pass(to, message, ended)
+    settleWithin({ clock: this.#parts.clock, waiting, what: `send to ${to}`, begin }, settle)
   }
 
   /** The way back to the process whose message is being delivered. */

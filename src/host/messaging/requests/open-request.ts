@@ -2,7 +2,7 @@
 
 import type { Millis } from '../../../core/index.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
-import { LimitedWait, type Settle } from '../../base/async/limited-wait.ts'
+import { type Settle, Wait } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
 import { isInternal } from '../../base/reserved-names.ts'
 import type { Receipt } from '../../network/links/outgoing.ts'
@@ -29,7 +29,7 @@ export interface RequestEvents {
   ended(request: OpenRequest): void
 }
 
-export class OpenRequest extends LimitedWait<ReceivedMessage> {
+export class OpenRequest extends Wait<ReceivedMessage> {
   readonly events: RequestEvents
   readonly target: string | RequestTarget
   readonly name: string

@@ -180,8 +180,8 @@ export class Publisher {
       if (to === selfName) return sender.begin(to, withoutSequence(message), settle, waiting)
       if (unreachable.includes(to)) return settle.reject(detour.errorFor(to))
       if (!isLimited) return direct.send(peers.of(to), publication, settle)
-      const begin = (ended: Settle<boolean>) => direct.send(peers.of(to), publication, ended)
-      settleWithin<boolean>({ clock, waiting, what: `send to ${to}` }, begin, settle)
+      const begin = (ended: Settle<boolean>) => void direct.send(peers.of(to), publication, ended)
+      settleWithin<boolean>({ clock, waiting, what: `send to ${to}`, begin }, settle)
     })
   }
 

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Deadlines } from '../../../../src/host/base/async/deadlines.ts'
+import { Deadlines } from '../../../../src/host/base/deadline.ts'
 import { ManualClock } from '../../../../src/testing/manual-clock.ts'
 
 test('entries expire on time and in order, unless they were removed', () => {

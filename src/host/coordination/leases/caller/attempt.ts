@@ -12,6 +12,7 @@ import { backOffMs } from '../../../../core/base/back-off.ts'
 import { answerWaitMs } from '../../../../core/base/waits.ts'
 import type { Millis, Random } from '../../../../core/index.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
+import type { WaitGroup } from '../../../base/async/waiting.ts'
 import type { Faults } from '../../../reports/faults/faults.ts'
 import type { TableHost } from '../../hand-over/table.ts'
 import { ASK_MS, PAUSE_MS_MAX, PAUSE_MS_MIN } from '../../hand-over/times.ts'
@@ -27,7 +28,6 @@ import type { LostVote, Verdict } from './ballot.ts'
 import type { Call } from './call.ts'
 import type { CallWait } from './call-wait.ts'
 import { type Miss, noRoom } from './misses.ts'
-import type { Pauses } from './pauses.ts'
 import type { Run } from './run.ts'
 
 /** The time for an answer doubles so often after undecided votes, since members may only be busy. */
@@ -41,7 +41,7 @@ export interface AttemptParts {
   readonly faults: Faults
   readonly host: TableHost
   readonly random: Pick<Random, 'below'>
-  pausesOf(call: Call): Pauses
+  pausesOf(call: Call): WaitGroup
 }
 
 export interface AttemptOptions {
@@ -85,12 +85,15 @@ export class Attempt {
     let outcome: Outcome | undefined
     wait.noteAsking()
     try {
-      outcome = await wait.until<Outcome>(({ resolve, reject }) => {
-        this.#takePath().then(resolve, reject)
-        return () => {
-          this.#isOver = true
-        }
-      }, wait.voteLimits)
+      outcome = await wait.until<Outcome>(
+        ({ resolve, reject }) => {
+          this.#takePath().then(resolve, reject)
+          return () => {
+            this.#isOver = true
+          }
+        },
+        { waiting: wait.voteLimits },
+      )
       return outcome
     } catch (error) {
       if (this.#lastMiss === undefined || !wait.isLimit(error)) throw error

@@ -4,8 +4,14 @@
 // at its signal. The step then undoes what it has begun. Nothing here ends a job or section that has its key.
 
 import type { Millis } from '../../../../core/index.ts'
-import type { Limits } from '../../../base/async/limited-wait.ts'
-import { isTimeout, remaining, type WaitParts, wait } from '../../../base/async/waiting.ts'
+import {
+  type Begin,
+  isTimeout,
+  type Limits,
+  remaining,
+  type WaitGroup,
+  wait,
+} from '../../../base/async/waiting.ts'
 import type { Clock } from '../../../base/clock.ts'
 import type { Call } from './call.ts'
 import { AWAITED, type DelayCause, timedOut, UNANSWERED } from './misses.ts'
@@ -30,6 +36,13 @@ export interface Delay {
   askedMs?: Millis | undefined
   /** The calls that wait, including the first. */
   readonly calls?: ReadonlySet<unknown>
+}
+
+interface Step {
+  readonly waiting?: Limits
+  readonly group?: WaitGroup
+  /** The cause that a timeout names, in place of the last one noted. */
+  readonly cause?: DelayCause
 }
 
 export class CallWait {
@@ -60,11 +73,13 @@ export class CallWait {
   }
 
   /** Awaits one step. The function that `begin` returns is called at its end. */
-  until<T>(begin: WaitParts<T>['begin'], waiting = this.rest(), cause?: DelayCause): Promise<T> {
-    return wait({ clock: this.#clock, waiting, what: this.call.kind, begin }).catch((error) => {
-      if (!this.isLimit(error)) throw error
-      throw timedOut(this.call, cause ?? this.#cause, waiting.wholeMs ?? waiting.timeoutMs)
-    })
+  until<T>(begin: Begin<T>, { waiting = this.rest(), group, cause }: Step = {}): Promise<T> {
+    return wait({ clock: this.#clock, waiting, what: this.call.kind, group, begin }).catch(
+      (error) => {
+        if (!this.isLimit(error)) throw error
+        throw timedOut(this.call, cause ?? this.#cause, waiting.wholeMs ?? waiting.timeoutMs)
+      },
+    )
   }
 
   /** Whether the time limit has caused this error. The reason of a signal can be a timeout too. */

@@ -2,7 +2,7 @@
 
 import type { Millis } from '../../../../core/index.ts'
 import type { ClaimOptions } from '../../../api/once-api.ts'
-import type { Limits } from '../../../base/async/limited-wait.ts'
+import type { Limits } from '../../../base/async/waiting.ts'
 
 export interface Call extends Omit<ClaimOptions, 'ttlMs'>, Limits {
   readonly kind: 'once' | 'claim' | 'singleton' | 'lock'

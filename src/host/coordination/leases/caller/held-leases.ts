@@ -8,7 +8,7 @@
 // The end of the node would cut the next one off, so `lock` rejects with `HEARSAY_LEFT`. Other code still gets locks.
 
 import { HearsayError, type Millis } from '../../../../core/index.ts'
-import { Condition } from '../../../base/async/condition.ts'
+import { WaitGroup } from '../../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import type { Alarm, Clock } from '../../../base/clock.ts'
 import type { Call } from './call.ts'
@@ -29,7 +29,7 @@ export class HeldLeases {
   /** The ids of the last runs that have freed their keys. */
   readonly released: string[] = []
   /** Met when the leases of the last `abortAll` have ended. */
-  readonly ended: Condition
+  readonly ended: WaitGroup
   readonly #callByLease = new Map<Lease, Call>()
   readonly #graceByLease = new Map<Lease, Alarm>()
   /** Of the sections that have ended during the leave. */
@@ -43,7 +43,7 @@ export class HeldLeases {
   constructor(clock: Clock, budget: Budget) {
     this.#budget = budget
     this.#clock = clock
-    this.ended = new Condition(clock, () => this.#awaited.size === 0)
+    this.ended = new WaitGroup(clock, () => this.#awaited.size === 0)
   }
 
   get size(): number {

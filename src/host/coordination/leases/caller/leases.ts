@@ -7,8 +7,7 @@
 // again after its last wait.
 
 import { HearsayError, type Millis, Random } from '../../../../core/index.ts'
-import type { Limits } from '../../../base/async/limited-wait.ts'
-import { nextIteration, remaining } from '../../../base/async/waiting.ts'
+import { type Limits, nextIteration, remaining, WaitGroup } from '../../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import { throwIfAborted } from '../../../base/signals.ts'
 import { type NodeLimits, tableBudget, whyFull } from '../../../network/links/limits.ts'
@@ -34,7 +33,6 @@ import {
   withReason,
   withTitle,
 } from './misses.ts'
-import { Pauses } from './pauses.ts'
 import { Run, type RunParts } from './run.ts'
 import { Settling } from './settling.ts'
 import { Stalls } from './stalls.ts'
@@ -63,7 +61,7 @@ export class Leases implements AttemptParts, RunParts {
   /** Counts the calls of this node, until they give up or release their key. */
   readonly budget: Budget
   /** The waits of jobs. Those of locks end later, since work that has begun may need a lock. */
-  readonly pauses: Pauses
+  readonly pauses: WaitGroup
   readonly settling: Settling
   readonly stalls: Stalls
   readonly voter: Voter
@@ -71,7 +69,7 @@ export class Leases implements AttemptParts, RunParts {
   readonly host: TableHost
   readonly faults: Faults
   readonly random: Random
-  readonly #lockPauses: Pauses
+  readonly #lockPauses: WaitGroup
   readonly held: HeldLeases
   lostCount = 0
   readonly #followOwners: () => void
@@ -86,17 +84,17 @@ export class Leases implements AttemptParts, RunParts {
     this.#followOwners = followOwners
     this.random = new Random(host.clock.seed())
     this.budget = tableBudget(limits)
-    this.pauses = new Pauses(host.clock)
+    this.pauses = new WaitGroup(host.clock)
     this.#votes = new VoteQueue(this.budget, this.pauses)
     this.settling = new Settling({ host, mayBeSought })
     this.voter = new Voter(tables, tableBudget(limits), this.settling)
     this.client = new VoterClient(host, this.voter.batches)
     this.stalls = new Stalls(host)
-    this.#lockPauses = new Pauses(host.clock)
+    this.#lockPauses = new WaitGroup(host.clock)
     this.held = new HeldLeases(host.clock, this.budget)
   }
 
-  pausesOf({ kind }: Call): Pauses {
+  pausesOf({ kind }: Call): WaitGroup {
     return kind === 'lock' ? this.#lockPauses : this.pauses
   }
 
@@ -228,9 +226,8 @@ export class Leases implements AttemptParts, RunParts {
 
   #awaitTurn(wait: CallWait): Promise<void> {
     const { call } = wait
-    return wait.until(
-      this.pausesOf(call).ending(({ resolve }) => this.voter.lines.enter(call.key, resolve)),
-    )
+    const group = this.pausesOf(call)
+    return wait.until(({ resolve }) => this.voter.lines.enter(call.key, resolve), { group })
   }
 
   async awaitJoin(wait: CallWait): Promise<void> {

@@ -8,7 +8,7 @@
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import type { Millis } from '../../../../core/index.ts'
 import type { Waiting } from '../../../api/waiting-api.ts'
-import type { Settle } from '../../../base/async/waiting.ts'
+import { type Settle, type WaitGroup, wait } from '../../../base/async/waiting.ts'
 import type { Alarm } from '../../../base/clock.ts'
 import { listOf, textOf } from '../../../base/fields.ts'
 import { FEW } from '../../hand-over/roster.ts'
@@ -17,7 +17,6 @@ import { PROGRESS_MS, SETTLE_MS } from '../../hand-over/times.ts'
 import { HOLD_MS } from '../../ownership/ownership.ts'
 import { SIZE_MAX } from '../protocol/claim-messages.ts'
 import { NEAREST } from '../protocol/rule.ts'
-import type { Pauses } from './pauses.ts'
 
 const REQUEST = 'hearsay:once-voters'
 
@@ -56,7 +55,7 @@ export class Settling {
   }
 
   /** Resolves when this node may ask for keys; undefined if it may already. Call it once the node is ready. */
-  wait({ signal }: Waiting, pauses: Pauses): Promise<void> | undefined {
+  wait({ signal }: Waiting, pauses: WaitGroup): Promise<void> | undefined {
     if (this.#admit()) return undefined
     const begin = (settle: Settle<void>) => {
       if (this.#waiters.add(settle).size === 1) this.#check()
@@ -65,7 +64,7 @@ export class Settling {
         if (this.#waiters.size === 0) this.#alarm.clear()
       }
     }
-    return pauses.until({ begin, waiting: { signal }, what: 'start' })
+    return wait({ clock: this.#parts.host.clock, waiting: { signal }, group: pauses, begin })
   }
 
   /** Whether this node may not know all members yet, or they may not know it. */

@@ -2,11 +2,10 @@
 // waits, so a batch that would use up the budget votes in portions, in the order of its calls.
 
 import type { Millis } from '../../../../core/index.ts'
-import type { Settle } from '../../../base/async/waiting.ts'
+import type { Settle, WaitGroup } from '../../../base/async/waiting.ts'
 import { type Budget, COST_BYTES } from '../../../base/budget.ts'
 import type { CallWait } from './call-wait.ts'
 import { CROWDED } from './misses.ts'
-import type { Pauses } from './pauses.ts'
 
 /** Votes may take this share of what is still free. */
 const FREE_SHARE = 0.25
@@ -14,10 +13,10 @@ const FREE_SHARE = 0.25
 export class VoteQueue {
   readonly #calls: Budget
   readonly #votes: Budget
-  readonly #pauses: Pauses
+  readonly #pauses: WaitGroup
   readonly #waiting = new Set<Settle<void>>()
 
-  constructor(calls: Budget, pauses: Pauses) {
+  constructor(calls: Budget, pauses: WaitGroup) {
     this.#calls = calls
     this.#votes = calls.part()
     this.#pauses = pauses
@@ -52,16 +51,13 @@ export class VoteQueue {
   }
 
   #awaitRoom(wait: CallWait, withinMs: Millis): Promise<void> {
-    const begin = this.#pauses.ending((settle) => {
+    const begin = (settle: Settle<void>) => {
       this.#waiting.add(settle)
       return () => this.#waiting.delete(settle)
-    })
+    }
     const limits = wait.voteLimits
     const { signal, timeoutMs = withinMs } = limits
-    return wait.until(
-      begin,
-      timeoutMs < withinMs ? limits : { signal, timeoutMs: withinMs },
-      CROWDED,
-    )
+    const waiting = timeoutMs < withinMs ? limits : { signal, timeoutMs: withinMs }
+    return wait.until(begin, { waiting, group: this.#pauses, cause: CROWDED })
   }
 }

@@ -9,8 +9,8 @@
 import { backOffMs } from '../../../../core/base/back-off.ts'
 import { pauseMs } from '../../../../core/base/waits.ts'
 import type { Millis } from '../../../../core/index.ts'
-import { Condition } from '../../../base/async/condition.ts'
 import { ENDED } from '../../../base/async/on-abort.ts'
+import { WaitGroup } from '../../../base/async/waiting.ts'
 import type { Alarm } from '../../../base/clock.ts'
 import { fieldsOf, listOf, textOf } from '../../../base/fields.ts'
 import type { TableHost } from '../../hand-over/table.ts'
@@ -43,7 +43,7 @@ export class ProgressPoll {
   readonly #host: TableHost
   readonly #change: Change
   readonly #alarm: Alarm
-  readonly #over: Condition
+  readonly #over: WaitGroup
   readonly #asked = { report: new Set<string>(), collect: new Set<string>() }
   readonly #closed = new AbortController()
   /** The members that wait for this collector. */
@@ -54,7 +54,7 @@ export class ProgressPoll {
     this.#host = host
     this.#change = change
     this.#alarm = host.clock.alarm(() => this.#runRound())
-    this.#over = new Condition(host.clock, () => change.isOver())
+    this.#over = new WaitGroup(host.clock, () => change.isOver())
     host.onRequest(REQUEST, ({ text }) => {
       change.prepare()
       return text === 'collect' ? this.#answerWhenOver() : this.#answer()
