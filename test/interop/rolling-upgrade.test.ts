@@ -1,146 +1,252 @@
-// Tests a rolling upgrade of a cluster with shared values, and its rollback: process by process, while
-// members set and delete keys. Nothing may be lost, and no deleted key may return.
+// The rolling upgrade from the last release and its rollback, with real processes under steady calls: members, events,
+// topics, requests, shared values, data folders and rate limits. rolling-upgrade-jobs.test.ts adds locks and jobs.
+// Times only excuse what the guarantees allow, so a slow machine fails nothing.
 
-import { describe, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { install } from '../adapters/support/install.ts'
+import { NEWEST } from '../adapters/support/project.ts'
 import { LAST, TODAY } from './support/builds.ts'
-import { ReleaseMember } from './support/earlier-release.ts'
-import { loopback } from './support/place.ts'
-import { temporaryFolder } from './support/program.ts'
-import { sleep, until } from './support/waiting.ts'
+import { Deployment, type Life, nameOf, PLACES } from './support/upgrade/deployment.ts'
+import { WAIT_MS } from './support/upgrade/process.ts'
+import { excuseFrom, type Stalls } from './support/upgrade/stalls.ts'
+import { at, until } from './support/waiting.ts'
 
-const NAMES = ['a', 'b', 'c'] as const
-/** Only the members in `NAMES` have data folders. */
-const WITHOUT_FOLDERS = ['d', 'e', 'f', 'g', 'h', 'i'] as const
-const ALL = [...NAMES, ...WITHOUT_FOLDERS]
-type Name = (typeof ALL)[number]
+const CLIENTS = Array.from({ length: 12 }, (_, index) => `client ${index}`)
+const LIMIT = 3
+/** After this wait for the owner, a hit may count three times. */
+const STALL_MS = 1000
+/** A topic is wide with more than 16 subscribers, so each replacement changes its route twice. */
+const NODES_EACH = 6
+const WORKER = 5
+/** Beside so long a tag, a member announces a version of one digit. */
+const TAG_BYTES = [0, 496, 0]
+const AUTHORS = PLACES.map((place) => nameOf(place))
+const POLL = { timeout: WAIT_MS, interval: 300 }
 
-class Upgrade {
-  readonly #members = new Map<Name, ReleaseMember>()
-  readonly #folders = new Map<Name, string>(NAMES.map((name) => [name, temporaryFolder()]))
-  readonly #expected = new Map<string, string>()
-  readonly #family: number
+interface Journal {
+  readonly published: number
+  readonly hits: readonly { client: string; totalHits: number; fromMs: number; toMs: number }[]
+  readonly confirmed: readonly string[]
+  readonly spans: readonly { name: string; id: string; parent?: string }[]
+  readonly failed: readonly string[]
+  readonly left: readonly string[]
+}
 
-  constructor(family: number) {
-    this.#family = family
-  }
+/** By publisher, the first and last number of each unbroken series of messages at one subscriber. */
+type Heard = Readonly<Record<string, readonly (readonly [number, number])[]>>
+type CountByPublisher = ReadonlyMap<string, number>
+/** A process was subscribed to the messages after the first count, up to the second. */
+type Owed = readonly [CountByPublisher, CountByPublisher]
 
-  start(dist: string, name: Name): void {
-    const place = (at: number) => `${loopback(this.#family, at + 1)}:7946`
-    const dataDir = this.#folders.get(name)
-    const state = dataDir === undefined ? undefined : { dataDir, durability: 'fsync' }
-    const join = ALL.flatMap((one, at) =>
-      this.#folders.has(one) === this.#folders.has(name) ? place(at) : [],
-    )
-    const options = { name, bind: place(ALL.indexOf(name)), label: 'upgrade', join, state }
-    this.#members.set(name, new ReleaseMember(dist, options))
-  }
+const deployment = new Deployment<Journal>({
+  family: 233,
+  workload: 'traffic',
+  terms: { clients: CLIENTS, limit: LIMIT },
+  nodesAt: (place) =>
+    Array.from({ length: NODES_EACH }, (_, node) => ({
+      outboundOnly: node === WORKER,
+      tags: node === 0 ? { note: 'x'.repeat(at(TAG_BYTES, place)) } : {},
+    })),
+})
+const lives: (Life & Journal & { heard: Heard[]; owed: Owed; stalls: Stalls })[] = []
+const publishedAtStart = new Map<number, CountByPublisher>()
+let rounds = 0
 
-  async stateReady(name: Name): Promise<void> {
-    await this.#members.get(name)?.ask('stateReady')
-  }
+async function published(): Promise<CountByPublisher> {
+  const counts = new Map(lives.map((life) => [life.name, life.published]))
+  for (const one of deployment.running) counts.set(one.name, await one.ask('published'))
+  return counts
+}
 
-  async end(name: Name, how: 'leave' | 'kill'): Promise<void> {
-    const member = this.#members.get(name)
-    this.#members.delete(name)
-    if (how === 'leave') await member?.ask('leave')
-    else await member?.kill()
-  }
+/** The publishers of which a subscriber lacks the last message that it is owed. */
+function lacking(heard: Heard, [before, after]: Owed): string[] {
+  const lacks = (name: string, count: number) =>
+    count > (before.get(name) ?? 0) && !heard[name]?.some(([, last]) => last >= count)
+  return [...after].flatMap(([name, count]) => (lacks(name, count) ? name : []))
+}
 
-  async set(name: Name, key: string, value: string): Promise<void> {
-    await this.#members.get(name)?.ask('setShared', key, value)
-    this.#expected.set(key, value)
-  }
+/** The messages that were published before this call must arrive. The other processes go on publishing. */
+async function end(place: number, how: 'leave' | 'stay'): Promise<void> {
+  const one = deployment.at(place)
+  const owed: Owed = [publishedAtStart.get(place) ?? new Map(), await published()]
+  const lacked = async () =>
+    (await one.ask<Heard[]>('heard')).flatMap((each) => lacking(each, owed))
+  await vi.waitFor(async () => expect(await lacked()).toEqual([]), POLL)
+  const life = await deployment.end(place, how)
+  lives.push({ ...life, owed, heard: await one.ask('heard'), stalls: await one.ask('stalls') })
+}
 
-  async delete(name: Name, key: string): Promise<void> {
-    await this.#members.get(name)?.ask('deleteShared', key)
-    this.#expected.delete(key)
-  }
+async function replace(place: number, dist: string): Promise<void> {
+  await end(place, 'leave')
+  await deployment.kill([place])
+  // The data folder still has these keys, and must not bring them back.
+  await deployment.at((place + 1) % PLACES.length).ask('clearConfig')
+  const one = deployment.launch(dist, place)
+  const written = lives.flatMap((life) => (life.place === place ? life.confirmed : []))
+  expect(await one.ask('fromFolder')).toEqual(expect.arrayContaining(written))
+  publishedAtStart.set(place, await published())
+  await one.ask('serve')
+  await deployment.untilAllMeet()
+  await deployment.untilAtWork()
+}
 
-  /** Waits until all running members read exactly what was written and not deleted. */
-  async agree(): Promise<void> {
-    for (const [name, member] of this.#members) {
-      const isRight = async () => this.#isRight(await member.ask('allShared'))
-      await until(`${name} reads ${this.#expected.size} keys`, isRight, 20_000)
-    }
-  }
-
-  #isRight(read: unknown): boolean {
-    const expected = [...this.#expected].map(([key, value]) => `${key}=${value}`).sort()
-    return JSON.stringify(read) === JSON.stringify(expected)
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const name of [...this.#members.keys()]) await this.end(name, 'kill')
+/** Each author sends and writes one of each kind. Each node must get all of them, once. */
+async function expectToShare(): Promise<void> {
+  const round = `round ${++rounds}`
+  await deployment.askAll('tell', round)
+  const viewOf = (name: string) => ({
+    name,
+    received: AUTHORS.flatMap((from) => [
+      `event of ${from}: ${round} (large)`,
+      ...['event', 'topic', ...(from === name ? [] : ['channel', 'bytes'])].map(
+        (kind) => `${kind} of ${from}: ${round}`,
+      ),
+    ]).sort(),
+    config: AUTHORS.map((author) => `${round} of ${author}`),
+    rounds: rounds * AUTHORS.length,
+    own: AUTHORS.map(() => round),
+    tagBytes: TAG_BYTES,
+  })
+  for (const place of PLACES) {
+    const views = Array.from({ length: NODES_EACH }, (_, node) => viewOf(nameOf(place, node)))
+    await expect.poll(() => deployment.at(place).ask('views', round, AUTHORS), POLL).toEqual(views)
   }
 }
 
-describe('an upgrade, one process after the other', () => {
-  test.concurrent('loses no write and brings back no deleted key', async () => {
-    await using upgrade = new Upgrade(78)
-    for (const name of NAMES) upgrade.start(LAST, name)
-    for (const name of NAMES) {
-      for (let at = 0; at < 20; at++) await upgrade.set(name, `${name}-${at}`, `by ${name}`)
-    }
-    await upgrade.agree()
-    for (const [at, name] of NAMES.entries()) {
-      const other = NAMES[(at + 1) % NAMES.length] ?? name
-      await upgrade.delete(other, `${name}-0`)
-      await upgrade.agree()
-      await upgrade.end(name, at === 1 ? 'kill' : 'leave')
-      // The member that is away must learn of these when it returns.
-      await upgrade.delete(other, `${name}-1`)
-      await upgrade.set(other, `${name}-2`, `by ${other}`)
-      await upgrade.set(other, `new-${at}`, `by ${other}`)
-      upgrade.start(TODAY, name)
-      await upgrade.agree()
-      await upgrade.delete(name, `${other}-3`)
-      await upgrade.set(name, `${other}-4`, `by ${name}`)
-      await upgrade.agree()
-    }
-    // All run today's release: from now on deletions are forgotten.
-    await sleep(5000)
-    await upgrade.agree()
-    for (const name of NAMES) await upgrade.end(name, 'kill')
-    for (const name of NAMES) upgrade.start(TODAY, name)
-    await upgrade.agree()
+/** Servers and workers call each other, with a large payload, headers and the code of an error. */
+async function expectToAnswer(place: number): Promise<void> {
+  const pairs = [
+    [0, 0],
+    [0, WORKER],
+    [WORKER, 0],
+  ] as const
+  for (const other of PLACES.filter((one) => one !== place))
+    for (const [from, to] of pairs)
+      expect(await deployment.at(place).ask('ask', from, nameOf(other, to))).toEqual({
+        answer: `acme ${nameOf(place, from)} (large)`,
+        failure: 'failed SOLD_OUT',
+        unheard: 'no-listener',
+      })
+  expect(await deployment.at(place).ask('query')).toBe(PLACES.length * NODES_EACH)
+}
+
+beforeAll(async () => {
+  install(`${NEWEST}/otel`)
+  for (const place of PLACES) deployment.launch(LAST, place)
+  await deployment.untilAllMeet()
+  await deployment.at(0).ask('useUpLimits')
+  await deployment.askAll('serve')
+  await deployment.untilAtWork()
+})
+
+afterAll(() => deployment.kill())
+
+test('members of the last release exchange messages and values', expectToShare)
+
+describe.each([
+  { title: 'the upgrade', dist: TODAY },
+  { title: 'the rollback', dist: LAST },
+])('$title', ({ dist }) => {
+  test.each(PLACES)('replaces process %i, and all exchange messages and values', async (place) => {
+    await replace(place, dist)
+    await expectToShare()
+    await Promise.all(PLACES.map(expectToAnswer))
   })
 })
 
-describe('a rollback to the last release, by the steps of the manual', () => {
-  test.concurrent('with data folders keeps what was written today, also after a full stop', async () => {
-    await using rollback = new Upgrade(230)
-    for (const name of NAMES) rollback.start(TODAY, name)
-    for (const name of NAMES) await rollback.set(name, `${name}-0`, `by ${name}`)
-    for (const name of NAMES) {
-      await rollback.agree()
-      await rollback.set(name, `${name}-1`, 'today')
-      await rollback.delete(name, `${name}-0`)
-      await rollback.end(name, 'leave')
-      rollback.start(LAST, name)
-    }
-    await rollback.agree()
-    for (const name of NAMES) await rollback.end(name, 'leave')
-    for (const name of NAMES) rollback.start(LAST, name)
-    await rollback.agree()
+describe('during all replacements', () => {
+  beforeAll(async () => {
+    await deployment.askAll('stopServing')
+    for (const place of PLACES) await end(place, 'stay')
   })
 
-  test.concurrent('without data folders hands all values to the new processes', async () => {
-    await using rollback = new Upgrade(231)
-    const pairs = [
-      ['d', 'g'],
-      ['e', 'h'],
-      ['f', 'i'],
-    ] as const
-    for (const [name] of pairs) rollback.start(TODAY, name)
-    for (const [name] of pairs) await rollback.set(name, `${name}-0`, `by ${name}`)
-    await rollback.agree()
-    for (const [name, successor] of pairs) {
-      rollback.start(LAST, successor)
-      await rollback.stateReady(successor)
-      await rollback.set(name, `${name}-1`, 'today')
-      await rollback.delete(name, `${name}-0`)
-      await rollback.end(name, 'leave')
+  test('no call fails', () => {
+    expect(lives.flatMap(({ errors }) => errors)).toEqual([])
+  })
+
+  test('members see leaves, and no failure', () => {
+    expect(lives.flatMap(({ failed }) => failed)).toEqual([])
+    for (const { place, left } of lives.slice(2, -2))
+      expect(left).toEqual(expect.arrayContaining(AUTHORS.toSpliced(place, 1)))
+  })
+
+  test('each hit of the rate limit counts once', async () => {
+    const hits = lives.flatMap((life) => life.hits)
+    const wrongCounts = async () => {
+      const counts = await deployment.at(0).ask<number[]>('counts')
+      return CLIENTS.flatMap((client, index) => {
+        const own = hits.filter((hit) => hit.client === client)
+        const extra = at(counts, index) - LIMIT - own.length
+        const stalled = own.filter(({ fromMs, toMs }) => toMs - fromMs >= STALL_MS).length
+        return extra < 0 || extra > 2 * stalled ? { client, extra, stalled } : []
+      })
     }
-    await rollback.agree()
+    await expect.poll(wrongCounts).toEqual([])
+  })
+
+  test('no client that has used up its limit passes', () => {
+    const isExcused = excuseFrom(lives.map(({ stalls }) => stalls))
+    const passed = lives.flatMap(({ hits }) => hits).filter(({ totalHits }) => totalHits <= LIMIT)
+    expect(passed.filter((hit) => !isExcused(`api:${hit.client}`, hit))).toEqual([])
+  })
+
+  test('each subscriber of a wide topic gets each message once and in order', () => {
+    for (const { metrics } of lives) expect(metrics.user_copies_sent_total).toBeGreaterThan(0)
+    const faults = lives.flatMap(({ name, heard, owed }) =>
+      heard.flatMap((one) => [
+        ...lacking(one, owed).map((from) => `${name} lacks the last messages of ${from}`),
+        ...Object.entries(one).flatMap(([from, series]) => {
+          const firstOwed = (owed[0].get(from) ?? 0) + 1
+          // Of the messages from before its subscription, a subscriber may get only some.
+          const isInOrder = series.slice(1).every(([first], index) => first > at(series, index)[1])
+          const isWhole = isInOrder && at(series, series.length - 1)[0] <= firstOwed
+          return isWhole ? [] : `${name}, owed ${firstOwed} on from ${from}: ${series.join(' ')}`
+        }),
+      ]),
+    )
+    expect(faults).toEqual([])
+  })
+
+  test('traces of requests and messages cross the releases in both directions', () => {
+    const spans = lives.flatMap(({ dist, spans }) => spans.map((span) => ({ ...span, dist })))
+    const named = (name: string) => spans.filter((span) => span.name === `${name} order`)
+    const idsOf = (name: string, field: 'id' | 'parent') =>
+      named(name)
+        .map((span) => span[field])
+        .sort()
+    expect(idsOf('answer', 'parent')).toEqual(idsOf('request', 'id'))
+    for (const [sent, received] of [
+      ['request', 'answer'],
+      ['publish', 'process'],
+    ] as const) {
+      const distById = new Map(named(sent).map(({ id, dist }) => [id, dist]))
+      const ways = named(received).map(({ parent = '', dist }) => `${distById.get(parent)} ${dist}`)
+      const all = [TODAY, LAST].flatMap((from) => [TODAY, LAST].map((to) => `${from} ${to}`))
+      expect(new Set(ways)).toEqual(new Set(all))
+    }
+  })
+})
+
+describe('after a kill', () => {
+  test('of all processes, both releases find all confirmed values in their folders', async () => {
+    await deployment.kill()
+    for (const [place, dist] of [TODAY, LAST, TODAY].entries()) deployment.launch(dist, place)
+    await deployment.untilAllMeet()
+    const confirmed = lives.flatMap((life) => life.confirmed)
+    const missing = async () =>
+      (await deployment.askAll<string[]>('keys')).flatMap((keys) =>
+        confirmed.filter((key) => !keys.includes(key)),
+      )
+    await expect.poll(missing, POLL).toEqual([])
+  })
+
+  // A suspicion lasts over 30 s here, so only the quick check of crashes is in time.
+  test.each([2, 1])('of process %i, the other release reports the crash', async (place) => {
+    await deployment.kill([place])
+    const allKnow = async () =>
+      (await deployment.askAll<Journal>('journal')).every(({ failed }) =>
+        failed.includes(nameOf(place)),
+      )
+    await until(`all know that ${nameOf(place)} has failed`, allKnow, 10_000)
   })
 })
