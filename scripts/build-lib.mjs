@@ -38,6 +38,7 @@ const isParser = below(
   'src/host/base/ip-text.ts',
   'src/host/base/key-text.ts',
   'src/host/base/lists.ts',
+  'src/host/base/suggest.ts',
 )
 /** What the command line loads before it has read the command. */
 const START = importedBy('src/agent/run.ts', 'src/agent/demo/children.ts')
@@ -77,6 +78,8 @@ async function bundle() {
     cwd: root,
     platform: 'node',
     input: Object.fromEntries(inputs.map(([path, source]) => [path, `src/${source}.ts`])),
+    // The `main` of jsonc-parser is in UMD, whose imports no bundler can follow.
+    resolve: { mainFields: ['module', 'main'] },
     plugins: [
       embedFiles(),
       requireBuiltins(),

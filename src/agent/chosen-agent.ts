@@ -1,12 +1,12 @@
 // Gives a command its client for the agent that it asks: finds the agent at the first use, and notes
 // which one it is where that could be unclear. Loaded only by commands that ask an agent.
 
+import { nearest } from '../host/base/suggest.ts'
 import { AgentClient, type ClientOptions } from './client.ts'
 import type { CommandContext } from './command.ts'
 import type { Io } from './contract.ts'
 import { type FoundAgent, findAgent, type Search } from './find-agent.ts'
 import { isLoopback } from './http/loopback.ts'
-import { nearest } from './settings/suggest.ts'
 import type { Printer } from './terminal/printer.ts'
 
 type Context = Pick<CommandContext, 'io' | 'print' | 'signal' | 'timeoutMs'>

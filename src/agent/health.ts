@@ -78,8 +78,8 @@ export async function healthOf(node: Node): Promise<NodeHealth> {
 /** The text of the Prometheus page; its media type is `text/plain; version=0.0.4`. */
 export async function metricsText(node: Node): Promise<string> {
   const { lag } = watch(node)
-  const { pageOf, registryOf } = await loadMetrics()
-  return await pageOf(node, registryOf(node, lag.read()))
+  const { pageOf } = await loadMetrics()
+  return pageOf(node, lag.read())
 }
 
 function answer(response: HealthResponse, isGood: boolean, text: string): void {

@@ -1,9 +1,9 @@
 // Requests about one member. If the name is unknown, the error suggests the nearest known name.
 
+import { nearest } from '../host/base/suggest.ts'
 import type { AgentClient } from './client.ts'
 import { CommandError, exits } from './contract.ts'
 import type { AnswerOf } from './http/routes.ts'
-import { nearest } from './settings/suggest.ts'
 import { visible } from './terminal/text.ts'
 
 /** Asks the agent; throws exit 6 for an unknown name, with the nearest known one if any is near. */

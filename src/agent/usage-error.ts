@@ -1,10 +1,10 @@
 // Explains a command line that the parser refused: the nearest valid word and an example. Loaded
 // only then.
 
+import { nearest } from '../host/base/suggest.ts'
 import { commandRows, commonFlags, commonFlagsOf, rowOf, subcommandsOf } from './catalog.ts'
 import { type CommandRow, type FlagRow, ownWordOf, withLoadedFlags } from './command.ts'
 import { CommandError, exits } from './contract.ts'
-import { nearest } from './settings/suggest.ts'
 import { visible } from './terminal/text.ts'
 
 /** An error as commander throws it. */

@@ -76,7 +76,7 @@ export function readOptions(options: NodeOptions): Plan {
   const problems: string[] = []
   const report = (problem: string) => void problems.push(problem)
   for (const key of Object.keys(options))
-    if (!KNOWN.includes(key)) report(`${unknownOption(key, KNOWN)}${meantBy(key)}`)
+    if (!KNOWN.includes(key)) report(unknownOption(key, KNOWN, MEANT.get(key)))
   const plan: Plan = {
     name: nameOf(options.name, report),
     bind: partialEndpointOf('bind', options.bind, report),
@@ -111,11 +111,6 @@ const MEANT = new Map([
   ...['key', 'secret', 'encryptKey'].map((name) => [name, 'keyring'] as const),
   ['dataDir', 'state.dataDir'],
 ])
-
-function meantBy(key: string): string {
-  const meant = MEANT.get(key)
-  return meant === undefined ? '' : `; did you mean ${meant}?`
-}
 
 type Report = (problem: string) => void
 

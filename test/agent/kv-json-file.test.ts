@@ -9,7 +9,7 @@ import { startAgent } from './support/running-agent.ts'
 import { inFolder } from './support/terminal.ts'
 
 const LOOSE = '// limits\n{ "url": "http://a/* ,]", /* large */ "ids": [9007199254740993, 1,], }\n'
-const STRICT = '{"url":"http://a/* ,]","ids":[9007199254740993,1]}'
+const STRICT = '\n{ "url": "http://a/* ,]",  "ids": [9007199254740993, 1] }\n'
 
 /** The application reads the map `json` as JSON, and `text` as text. */
 async function set(content: string | Uint8Array, map: string, ...flags: string[]) {
@@ -47,6 +47,11 @@ test('strict JSON, and a file for a text codec, keep their bytes', async () => {
   expect((await set('{ "a": 1 }\n', 'json', '--as', 'json')).stored).toBe('{ "a": 1 }\n')
   expect(await set(LOOSE, 'text')).toEqual({ exit: 0, err: 'set k\n', stored: LOOSE })
   expect(await set('', 'text')).toMatchObject({ exit: 0, stored: '' })
+})
+
+test('with --as json, a repeated key is refused in strict JSON too', async () => {
+  const err = expect.stringContaining('"a" is given twice')
+  expect(await set('{"a":1,"a":2}', 'json', '--as', 'json')).toMatchObject({ exit: 2, err })
 })
 
 test('without a reader, the file keeps its bytes, and a note names --as json', async () => {

@@ -10,8 +10,8 @@ import {
   readSettings,
   type SettingsSource,
 } from '../../src/agent/settings/settings.ts'
-import { nearest } from '../../src/agent/settings/suggest.ts'
 import { checkTunables, optionTable } from '../../src/core/index.ts'
+import { nearest } from '../../src/host/base/suggest.ts'
 import { HAS_FILE_MODES } from '../systems.ts'
 import { FakeWorld } from './support/fake-world.ts'
 import { inFolder, runWords } from './support/terminal.ts'

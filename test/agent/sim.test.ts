@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { checkWritable } from '../../src/agent/sim/files.ts'
 import { flagByOption, protocolWords } from '../../src/agent/sim/flags.ts'
-import { paintedWidth } from '../../src/agent/terminal/fit.ts'
+import { widthOf } from '../../src/agent/terminal/text.ts'
 import { protocols, spreadOptions } from '../../src/sim/index.ts'
 import { shapesOf } from '../sim/lab/charts/pictures.ts'
 import { HAS_DEV_ZERO, HAS_SYMLINKS, HAS_UNIX_SHELL } from '../systems.ts'
@@ -371,14 +371,14 @@ test.each([30, 40, 79])('on a terminal of %i columns has no line that wraps', as
   const options = { isTerminal: true, size: [columns, 50], env: { NO_COLOR: '1' } } as const
   const words = 'sim --nodes 1000 --runs 3 --protocol memberlist --loss 0.1 --crash 0.2'
   const { out, err } = await runWords(words, new FakeWorld(), options)
-  for (const line of out.split('\n')) expect(paintedWidth(line)).toBeLessThanOrEqual(columns)
+  for (const line of out.split('\n')) expect(widthOf(line)).toBeLessThanOrEqual(columns)
   // The output has all figures, and one command to repeat the simulation.
   expect(out).toMatch(/messages of the busiest node\s+(MEAN )?[\d.]+/)
   expect(out).toContain('P99')
   const again = err.slice(err.lastIndexOf('again:'))
   // Only a Unix shell continues a command after a backslash.
   const folded = HAS_UNIX_SHELL ? again.split('\n') : []
-  for (const line of folded) expect(paintedWidth(line)).toBeLessThanOrEqual(columns)
+  for (const line of folded) expect(widthOf(line)).toBeLessThanOrEqual(columns)
   const command = again.replace('again: ', '').replaceAll(' \\\n', ' ').trim()
   expect(command).toMatch(/^hearsay sim --\S+ .* --runs 3 --seed 1$/)
 })

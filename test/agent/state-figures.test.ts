@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
-import { registryOf } from '../../src/agent/http/metrics.ts'
+import { pageOf } from '../../src/agent/http/metrics.ts'
 import { figureRows } from '../../src/core/contract/state-figures.ts'
 import { simCluster } from '../../src/testing/index.ts'
 import { startAgent } from './support/running-agent.ts'
@@ -20,7 +20,7 @@ beforeAll(async () => {
   const cluster = await simCluster({ nodes: 1, seed: 1 })
   const node = cluster.node('n1')
   stats = node.state.stats()
-  metrics = await registryOf(node, { p99Ms: 0, maxMs: 0 }).metrics()
+  metrics = pageOf(node, { p99Ms: 0, maxMs: 0 })
   await cluster.close()
   await using agent = await startAgent()
   json = JSON.parse((await agent.ask('kv stats --json')).out)

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { fitted, paintedWidth } from '../../src/agent/terminal/fit.ts'
+import { fitted } from '../../src/agent/terminal/fit.ts'
 import { alignedLines, tabbedLines } from '../../src/agent/terminal/table.ts'
 import { asTyped, jsonText, listed, visible, widthOf } from '../../src/agent/terminal/text.ts'
 import { ageText, durationMs, durationText, measuredText } from '../../src/agent/terminal/time.ts'
@@ -45,11 +45,12 @@ test('columns are aligned by width, not by length', () => {
   expect(alignedLines(table, (_, text) => text)).toEqual(['NAME  X', '漢字  1', 'abc   2'])
   expect(tabbedLines(table)).toEqual(['NAME\tX', '漢字\t1', 'abc\t2'])
   expect(widthOf('漢a')).toBe(3)
+  expect(['✅', '👩‍💻', 'e\u0301'].map(widthOf)).toEqual([2, 2, 1])
 })
 
 test('a coloured line is cut by its visible width, and its colour still ends', () => {
   const line = '\u001b[36m漢字\u001b[39m abc'
-  expect(paintedWidth(line)).toBe(8)
+  expect(widthOf(line)).toBe(8)
   expect(fitted(line, 8)).toBe(line)
   expect(fitted(line, 7)).toBe('\u001b[36m漢字\u001b[39m a…')
   expect(fitted(line, 4)).toBe('\u001b[36m漢…\u001b[39m')

@@ -17,11 +17,23 @@ describe('text', () => {
     expect(decodeText(bytes)).toBe(text)
   })
 
+  test('in UTF-8 may contain the replacement character', () => {
+    expect(decodeText(Buffer.from('a\ufffd'))).toBe('a\ufffd')
+  })
+
   test.each([
-    ['a legacy code page', Buffer.from('a\nb\nschl\xfcssel\n', 'latin1'), 'line 3 is not UTF-8'],
-    ['UTF-16 without a mark', Buffer.from('a\nb', 'utf16le'), 'line 1 has a NUL character'],
-    ['half a character of UTF-16', wide.subarray(0, -1), 'line 2 is not UTF-16'],
-    ['half a pair of UTF-16', Buffer.from('\ufeffa\n\ud83d', 'utf16le'), 'line 2 is not UTF-16'],
+    [
+      'a legacy code page',
+      Buffer.from('a\nb\nschl\xfcssel\n', 'latin1'),
+      /line 3 is not UTF-8.*Latin-1/,
+    ],
+    ['UTF-16 without a mark', Buffer.from('a\nb', 'utf16le'), /line 1 .* UTF-16 without a byte/],
+    ['half a character of UTF-16', wide.subarray(0, -1), 'line 2 is not UTF-8, nor UTF-16'],
+    [
+      'half a pair of UTF-16',
+      Buffer.from('\ufeffa\n\ud83d', 'utf16le'),
+      'line 2 is not UTF-8, nor UTF-16',
+    ],
     [
       'UTF-16 behind UTF-8, as >> of PowerShell writes it',
       Buffer.concat([Buffer.from('a\n'), Buffer.from('b\n', 'utf16le')]),
@@ -53,16 +65,16 @@ describe('JSON', () => {
   test.each([
     ['', 'line 1, column 1: the file is empty'],
     ['{"a": 1', 'line 1, column 8: a comma or } expected'],
-    ['{"a": 1\n"b": 2}', 'line 2, column 1: a comma or } expected'],
+    ['{"a": 1\n"b": 2}', 'line 2, column 1: a comma expected'],
     ['{"a": 1,\n "a": 2}', 'line 2, column 2: "a" is given twice'],
-    ["{'a': 1}", 'line 1, column 2: a name in double quotes'],
-    ['{a: 1}', 'line 1, column 2: a name in double quotes'],
-    [`{"a": 'x'}`, 'line 1, column 7: double quotes expected'],
-    [String.raw`{"a": "C:\hearsay"}`, 'line 1, column 7: this text does not end, or has a \\'],
-    ['{"a": 01}', 'line 1, column 7: a value expected'],
+    ["{'a': 1}", 'line 1, column 2: invalid JSON; names and texts need'],
+    ['{a: 1}', 'line 1, column 2: invalid JSON; names and texts need'],
+    [`{"a": 'x'}`, 'line 1, column 7: invalid JSON; names and texts need'],
+    [String.raw`{"a": "C:\hearsay"}`, 'line 1, column 7: this text has a \\'],
+    ['{"a": 01}', 'line 1, column 8: a comma expected'],
     ['{} {}', 'line 1, column 4: the end of the file expected'],
-    ['label: shop', 'line 1, column 1: a value expected'],
-    ['['.repeat(100_000), 'more than 32 levels'],
+    ['label: shop', 'line 1, column 1: invalid JSON'],
+    ['['.repeat(100_000), 'more than 256 levels'],
   ])('%j is rejected: %s', (text, problem) => {
     expect(() => parseJson(text)).toThrow(problem)
   })

@@ -1,9 +1,9 @@
 // `hearsay completion SHELL`: prints a completion script made from the catalog. The script asks
 // the agent for member names where a command takes one.
 
+import { nearest } from '../../host/base/suggest.ts'
 import type { RunCommand } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
-import { nearest } from '../settings/suggest.ts'
 import { visible } from '../terminal/text.ts'
 
 /** Prints the script for one shell. */

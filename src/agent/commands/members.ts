@@ -3,6 +3,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { trimList } from '../../host/base/lists.ts'
+import { nearest } from '../../host/base/suggest.ts'
 import { statuses } from '../choices.ts'
 import type { AgentClient } from '../client.ts'
 import { type CommandContext, listFlag, type RunCommand, textFlag } from '../command.ts'
@@ -10,7 +11,6 @@ import { CommandError, type Exit, exits } from '../contract.ts'
 import type { AnswerOf } from '../http/routes.ts'
 import type { MemberJson, ViewsJson } from '../http/shapes.ts'
 import { anchoredPattern } from '../patterns.ts'
-import { nearest } from '../settings/suggest.ts'
 import { membersFooter, membersTable } from '../terminal/members-table.ts'
 import { listed, pasted, visible } from '../terminal/text.ts'
 

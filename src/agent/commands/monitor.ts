@@ -2,12 +2,12 @@
 // one JSON object a line in a pipe.
 
 import { trimList } from '../../host/base/lists.ts'
+import { nearest } from '../../host/base/suggest.ts'
 import { eventKinds } from '../choices.ts'
 import { type RunCommand, textFlag } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
 import { countOf, endOfStream, paced } from '../follow.ts'
 import { loosePattern } from '../patterns.ts'
-import { nearest } from '../settings/suggest.ts'
 import { eventLine } from '../terminal/event-line.ts'
 import { jsonText, visible } from '../terminal/text.ts'
 

@@ -144,7 +144,7 @@ export const handlers: Handlers = {
   ...stateHandlers,
   ...sharedHandlers,
 
-  metrics: async ({ agent }) => await (await loadMetrics()).prometheusText(agent),
+  metrics: async ({ agent }) => (await loadMetrics()).prometheusText(agent),
 }
 
 function probeOk({ node }: AgentSide): AnswerOf<'live'> {

@@ -1,9 +1,9 @@
 // Reads the argument and the flags that name a shared value, for `kv explain` and `kv compare`.
 
+import { nearest } from '../../host/base/suggest.ts'
 import { sharedKinds, singleKinds } from '../choices.ts'
 import { type CommandContext, textFlag } from '../command.ts'
 import { CommandError, exits } from '../contract.ts'
-import { nearest } from '../settings/suggest.ts'
 import { listed, visible } from '../terminal/text.ts'
 import { MAP } from './key-scope.ts'
 

@@ -2,13 +2,13 @@
 // Comments, and a comma after the last entry, are allowed. All wrong keys and values are reported
 // at once, each with its line and the nearest valid name.
 
+import { nearest } from '../../host/base/suggest.ts'
 import { CommandError, exits, reasonOf } from '../contract.ts'
 import { visible } from '../terminal/text.ts'
 import { readSmallFile } from './bounded-file.ts'
 import type { Mistakes } from './config-errors.ts'
 import { type ParsedJson, parseJson } from './json-text.ts'
 import { optionRows } from './rows.ts'
-import { nearest } from './suggest.ts'
 import { type OptionValue, readJson } from './values.ts'
 
 /** The largest configuration file. */
@@ -71,9 +71,9 @@ function unknownKey(key: string, known: readonly string[]): string {
 }
 
 function parseFile(path: string): ParsedJson & { readonly value: object } {
-  const { value, lineByKey } = parseText(path, readText(path))
+  const { value, ...rest } = parseText(path, readText(path))
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-    return { value, lineByKey }
+    return { value, ...rest }
   }
   throw new CommandError(exits.usage, `${visible(path)}: an object { … } expected`, EXAMPLE)
 }

@@ -1,136 +1,84 @@
 // Parses JSON as people write it: with comments, and a comma after the last entry. Refuses a
 // repeated key, since one of its values would be lost. Errors name line and column, and never quote
-// the text, which may be a secret in the wrong place.
+// a value, which may be a secret in the wrong place.
 
-import { lineAt } from './decode-text.ts'
+import { type JSONVisitor, printParseErrorCode, visit } from 'jsonc-parser'
 
-/** A parsed value, and the line on which each entry of the outermost object begins. */
 export interface ParsedJson {
   readonly value: unknown
+  /** The line on which each entry of the outermost object begins. */
   readonly lineByKey: ReadonlyMap<string, number>
+  /** The text without comments and last commas. Numbers keep all their digits. */
+  readonly strict: string
 }
 
-const DEPTH_MAX = 32
-const SPACE = /(?:[\s\ufeff]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y
-const STRING = /"(?:[^"\\\p{Cc}]|\\(?:["\\/bfnrt]|u[0-9A-Fa-f]{4}))*"/uy
-const SCALAR = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y
+/** The parser is recursive. */
+const DEPTH_MAX = 256
+
+const PROBLEMS: Readonly<Record<ReturnType<typeof printParseErrorCode>, string>> = {
+  InvalidSymbol: 'invalid JSON; names and texts need straight double quotes',
+  InvalidNumberFormat: 'a number expected',
+  PropertyNameExpected: 'a name in double quotes expected',
+  ValueExpected: 'a value expected',
+  ColonExpected: 'a colon expected',
+  CommaExpected: 'a comma expected',
+  CloseBraceExpected: 'a comma or } expected',
+  CloseBracketExpected: 'a comma or ] expected',
+  EndOfFileExpected: 'the end of the file expected',
+  InvalidCommentToken: 'a comment is not allowed here',
+  UnexpectedEndOfComment: 'this comment does not end',
+  UnexpectedEndOfString: 'this text does not end on its line',
+  UnexpectedEndOfNumber: 'this number lacks its last digits',
+  InvalidUnicode: String.raw`this text has a \ that must be written \\, or a \u without four digits`,
+  InvalidEscapeCharacter: String.raw`this text has a \ that must be written \\`,
+  InvalidCharacter: String.raw`this text has a tab or another control character; write a tab as \t`,
+  '<unknown ParseErrorCode>': 'JSON expected',
+}
 
 /** Parses the whole text. Throws an `Error` that names line and column. */
 export function parseJson(text: string): ParsedJson {
-  return new Parser(text).whole()
+  if (text.trim() === '') refuse(0, 0, 'the file is empty')
+  const lineByKey = new Map<string, number>()
+  /** The keys of each open object or list, the outermost first. */
+  const open: Map<string, number>[] = []
+  const characters = text.split('')
+  let lastComma: number | undefined
+
+  const begin: JSONVisitor['onObjectBegin'] = (_at, _length, line, column) => {
+    if (open.length === DEPTH_MAX) refuse(line, column, `more than ${DEPTH_MAX} levels`)
+    open.push(open.length === 0 ? lineByKey : new Map())
+    lastComma = undefined
+  }
+  const end = () => {
+    open.pop()
+    if (lastComma !== undefined) characters[lastComma] = ''
+    lastComma = undefined
+  }
+  const visitor: JSONVisitor = {
+    onObjectBegin: begin,
+    onArrayBegin: begin,
+    onObjectEnd: end,
+    onArrayEnd: end,
+    onObjectProperty: (key, _at, _length, line, column) => {
+      if (open.at(-1)?.has(key)) refuse(line, column, `${JSON.stringify(key)} is given twice`)
+      open.at(-1)?.set(key, line + 1)
+    },
+    onSeparator: (separator, at) => {
+      lastComma = separator === ',' ? at : undefined
+    },
+    onLiteralValue: () => {
+      lastComma = undefined
+    },
+    onComment: (at, length) => void characters.fill('', at, at + length),
+    onError: (code, _at, _length, line, column) =>
+      refuse(line, column, PROBLEMS[printParseErrorCode(code)]),
+  }
+  visit(text, visitor, { allowTrailingComma: true })
+  const strict = characters.join('')
+  return { value: JSON.parse(strict), lineByKey, strict }
 }
 
-/** The same text as strict JSON, without comments, white space and last commas. Numbers keep all their digits. */
-export function strictJson(text: string): string {
-  parseJson(text)
-  // Each pattern matches strings first, so that they stay as they are.
-  return text
-    .replace(/("(?:[^"\\]|\\.)*")|\s+|\/\/[^\n]*|\/\*[\s\S]*?\*\//g, '$1')
-    .replace(/("(?:[^"\\]|\\.)*")|,(?=[\]}])/g, '$1')
-}
-
-class Parser {
-  readonly #text: string
-  readonly #lineByKey = new Map<string, number>()
-  #at = 0
-  #depth = 0
-  #line = 1
-  #lineFrom = 0
-
-  constructor(text: string) {
-    this.#text = text
-  }
-
-  whole(): ParsedJson {
-    const value = this.#value()
-    if (this.#next() !== '') throw this.#syntaxError('the end of the file expected')
-    return { value, lineByKey: this.#lineByKey }
-  }
-
-  #value(): unknown {
-    const next = this.#next()
-    if (next === '{') return this.#nested(() => this.#object())
-    if (next === '[') return this.#nested(() => this.#list())
-    if (next === '"') return this.#string()
-    const scalar = this.#take(SCALAR)
-    if (scalar === undefined) throw this.#syntaxError(missing(next))
-    return JSON.parse(scalar)
-  }
-
-  #nested<T>(read: () => T): T {
-    this.#depth += 1
-    if (this.#depth > DEPTH_MAX) throw this.#syntaxError(`more than ${DEPTH_MAX} levels`)
-    this.#at += 1
-    const value = read()
-    this.#at += 1
-    this.#depth -= 1
-    return value
-  }
-
-  #object(): object {
-    const entries = new Map<string, unknown>()
-    while (this.#next() !== '}') {
-      if (this.#next() !== '"') throw this.#syntaxError('a name in double quotes, or } expected')
-      const at = this.#at
-      const key = this.#string()
-      if (entries.has(key)) throw this.#syntaxError(`${JSON.stringify(key)} is given twice`, at)
-      if (this.#depth === 1) this.#lineByKey.set(key, this.#lineOfNext(at))
-      if (this.#next() !== ':') throw this.#syntaxError('a colon expected')
-      this.#at += 1
-      entries.set(key, this.#value())
-      this.#comma('}')
-    }
-    return Object.fromEntries(entries)
-  }
-
-  #list(): readonly unknown[] {
-    const items: unknown[] = []
-    while (this.#next() !== ']') {
-      items.push(this.#value())
-      this.#comma(']')
-    }
-    return items
-  }
-
-  #comma(end: string): void {
-    const next = this.#next()
-    if (next === ',') this.#at += 1
-    else if (next !== end) throw this.#syntaxError(`a comma or ${end} expected`)
-  }
-
-  #string(): string {
-    const raw = this.#take(STRING)
-    if (raw !== undefined) return JSON.parse(raw)
-    throw this.#syntaxError(String.raw`this text does not end, or has a \ that must be written \\`)
-  }
-
-  /** Returns the line of an entry. Counts from the entry before, since a file may have many. */
-  #lineOfNext(at: number): number {
-    this.#line += lineAt(this.#text.slice(this.#lineFrom, at), at) - 1
-    this.#lineFrom = at
-    return this.#line
-  }
-
-  /** Returns the next character that is neither white space nor comment; empty at the end. */
-  #next(): string {
-    this.#take(SPACE)
-    return this.#text[this.#at] ?? ''
-  }
-
-  #take(pattern: RegExp): string | undefined {
-    pattern.lastIndex = this.#at
-    const [found] = pattern.exec(this.#text) ?? []
-    this.#at += found?.length ?? 0
-    return found
-  }
-
-  #syntaxError(what: string, at = this.#at): Error {
-    const column = at - this.#text.lastIndexOf('\n', at - 1)
-    return new Error(`line ${lineAt(this.#text, at)}, column ${column}: ${what}`)
-  }
-}
-
-function missing(next: string): string {
-  if (next === '') return 'the file is empty, or ends too early'
-  return next === "'" ? 'double quotes expected, not single ones' : 'a value expected'
+/** The parser counts lines and columns from 0. */
+function refuse(line: number, column: number, problem: string): never {
+  throw new Error(`line ${line + 1}, column ${column + 1}: ${problem}`)
 }

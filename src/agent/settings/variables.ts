@@ -1,11 +1,11 @@
 // Finds environment variables that look like settings of hearsay but are none, and suggests the
 // right ones. Ignores those that Kubernetes and Docker set for a service called hearsay.
 
+import { nearest } from '../../host/base/suggest.ts'
 import { readKeyText } from '../../node/key-text.ts'
 import type { Environment } from '../contract.ts'
 import { visible } from '../terminal/text.ts'
 import { optionRows } from './rows.ts'
-import { nearest } from './suggest.ts'
 
 const PREFIX = 'HEARSAY_'
 /** Variables beside those of the options. */

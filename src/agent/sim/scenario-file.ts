@@ -1,11 +1,11 @@
 // Reads a scenario from a JSON file: an object of options, or an answer of `hearsay sim -o json`,
 // of which it uses scenario, runs and seed. Errors name the file.
 
+import { nearest } from '../../host/base/suggest.ts'
 import { spreadOptions } from '../../sim/index.ts'
 import { apiVersion, CommandError, exits, reasonOf } from '../contract.ts'
 import { readSmallFile } from '../settings/bounded-file.ts'
 import { parseJson } from '../settings/json-text.ts'
-import { nearest } from '../settings/suggest.ts'
 import { visible } from '../terminal/text.ts'
 
 const SIZE_BYTES_MAX = 1_048_576

@@ -7,14 +7,9 @@ import { widthOf } from './text.ts'
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape that paint begins with.
 const PAINT = /(\u001b\[[0-9;]*m)/
 
-/** Returns the number of columns that a coloured line takes. */
-export function paintedWidth(line: string): number {
-  return widthOf(line.split(PAINT).filter(isText).join(''))
-}
-
 /** Cuts a line to so many columns. A cut line ends with `…` and keeps all colour codes. */
 export function fitted(line: string, columns: number): string {
-  if (paintedWidth(line) <= columns) return line
+  if (widthOf(line) <= columns) return line
   let room = Math.max(0, columns - 1)
   let isCut = false
   const parts = line.split(PAINT).map((part, at) => {
@@ -60,7 +55,7 @@ function isText(_part: string, at: number): boolean {
 function cutText(text: string, room: number): string {
   let kept = ''
   let width = 0
-  for (const character of text) {
+  for (const { segment: character } of new Intl.Segmenter().segment(text)) {
     width += widthOf(character)
     if (width > room) break
     kept += character

@@ -4,7 +4,7 @@
 
 import { apiVersion, type Io } from '../contract.ts'
 import { csvText } from './csv.ts'
-import { fitted, foldedCommand, paintedWidth, wrapped } from './fit.ts'
+import { fitted, foldedCommand, wrapped } from './fit.ts'
 import { type ColorChoice, type Paint, paintFor, type Shade } from './style.ts'
 import { alignedLines, stackedLines, type Table, tabbedLines } from './table.ts'
 import { jsonText, visible, widthOf } from './text.ts'
@@ -102,7 +102,7 @@ export class Printer {
   /** Prints a table of figures: like `table`, but stacked if the terminal is too narrow for it. */
   figures(table: Table): void {
     const { isTerminal, columns } = this.#io.out
-    const widest = Math.max(...alignedLines(table, this.paint).map(paintedWidth))
+    const widest = Math.max(...alignedLines(table, this.paint).map(widthOf))
     if (!isTerminal || widest <= columns) return this.table(table)
     for (const line of stackedLines(table, columns, this.paint)) this.line(line)
   }
@@ -148,7 +148,7 @@ export class Printer {
     // Leave the last column free: a few terminals wrap as soon as it is used.
     const shown = lines.slice(lines.length > rows ? -1 : 0).map((one) => fitted(one, columns - 1))
     const back = this.#erasing()
-    this.#shownWidths = shown.map(paintedWidth)
+    this.#shownWidths = shown.map(widthOf)
     this.#io.err.write(`${back}${shown.join('\n')}`)
   }
 

@@ -1,6 +1,7 @@
 // Colours output only on a terminal and without NO_COLOR, or as `--color` says. Colour never
 // carries meaning alone; the word is always there too.
 
+import { styleText } from 'node:util'
 import type { Environment, Sink } from '../contract.ts'
 
 export type ColorChoice = 'auto' | 'always' | 'never'
@@ -8,15 +9,6 @@ export type Shade = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'cyan'
 
 /** Colours a text, or returns it unchanged. */
 export type Paint = (shade: Shade, text: string) => string
-
-const CODES: Readonly<Record<Shade, readonly [number, number]>> = {
-  bold: [1, 22],
-  dim: [2, 22],
-  red: [31, 39],
-  green: [32, 39],
-  yellow: [33, 39],
-  cyan: [36, 39],
-}
 
 /** Tells whether an output gets colour. */
 export function hasColor(sink: Sink, choice: ColorChoice, env: Environment): boolean {
@@ -28,10 +20,7 @@ export function hasColor(sink: Sink, choice: ColorChoice, env: Environment): boo
 /** Returns the function that colours text for an output. */
 export function paintFor(sink: Sink, choice: ColorChoice, env: Environment): Paint {
   if (!hasColor(sink, choice, env)) return (_, text) => text
-  return (shade, text) => {
-    const [on, off] = CODES[shade]
-    return text === '' ? text : `\u001b[${on}m${text}\u001b[${off}m`
-  }
+  return (shade, text) => (text === '' ? text : styleText(shade, text, { validateStream: false }))
 }
 
 /** Returns the colour of a member's status. */

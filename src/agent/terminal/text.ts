@@ -2,6 +2,7 @@
 // \u{…}, measures the width of text, and shortens lists. Names, tags and payloads of other members
 // must be escaped here before they reach a terminal.
 
+import stringWidth from 'fast-string-width'
 import { HOSTILE, visible } from '../../host/base/visible.ts'
 
 export { visible }
@@ -21,18 +22,9 @@ function escapeUnits(character: string): string {
   return escaped
 }
 
-const WIDE =
-  /[\u1100-\u115f\u2e80-\u303e\u3041-\u33ff\u3400-\u4dbf\u4e00-\u9fff\ua000-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe4f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1faff}\u{20000}-\u{3fffd}]/u
-const MARK = /\p{M}/u
-
-/** Returns the columns that `text` takes on a terminal; it must contain no escape sequences. */
+/** Returns the columns that a text takes on a terminal. Colour codes take none. */
 export function widthOf(text: string): number {
-  let width = 0
-  for (const character of text) {
-    if (MARK.test(character)) continue
-    width += WIDE.test(character) ? 2 : 1
-  }
-  return width
+  return stringWidth(text)
 }
 
 /** Quotes a name so that it can be pasted into a command line; a plain name stays as it is. */

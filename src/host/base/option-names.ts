@@ -3,6 +3,7 @@
 
 import type { Logger } from '../api/node-api.ts'
 import { checkWaiting, configError, isObject } from './arguments.ts'
+import { nearest } from './suggest.ts'
 import { mayWarn, ONCE } from './warning-limit.ts'
 
 const WRITE = ['acks', 'timeoutMs'] as const
@@ -88,14 +89,11 @@ export function checkOptions(call: keyof typeof NAMES, options: unknown, logger:
 }
 
 /** The text about an unknown option, with the one that may be meant. */
-export function unknownOption(key: string, known: readonly string[]): string {
-  const wanted = key.toLowerCase()
-  const near = known.find((one) => {
-    const name = one.toLowerCase()
-    const letters = (text: string) => [...text].sort().join('')
-    if (letters(name) === letters(wanted)) return true
-    return [wanted, `${wanted}ms`, `${wanted}s`, wanted.replace(/s$/, '')].includes(name)
-  })
+export function unknownOption(
+  key: string,
+  known: readonly string[],
+  near = nearest(key, known),
+): string {
   return near === undefined
     ? `${key}: unknown option`
     : `${key}: unknown option; did you mean ${near}?`
