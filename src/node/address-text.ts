@@ -1,6 +1,7 @@
 // Parses addresses as people write them: `10.0.0.1`, `db-1:7946`, `[2001:db8::1]:7946`,
 // `10.0.0.0/8`. `Address.toString` writes them.
 
+import ipaddr from 'ipaddr.js'
 import { PORT_MAX } from '../core/base/limits.ts'
 import { Address, isMappedIpv4 } from '../core/index.ts'
 import { parseIp } from '../host/base/ip-text.ts'
@@ -56,32 +57,20 @@ const isHost = (text: string) =>
 /** The kind of an IP address; `unspecified` is 0.0.0.0 or ::. */
 export type IpKind = 'unspecified' | 'loopback' | 'link-local' | 'private' | 'multicast' | 'public'
 
+/** The ranges of ipaddr.js that are not public. Providers use `carrierGradeNat` to share one address among customers. */
+const KIND_BY_RANGE: Readonly<Record<string, IpKind>> = {
+  unspecified: 'unspecified',
+  loopback: 'loopback',
+  linkLocal: 'link-local',
+  private: 'private',
+  uniqueLocal: 'private',
+  carrierGradeNat: 'private',
+  multicast: 'multicast',
+  broadcast: 'multicast',
+}
+
 /** Returns the kind of an address of 4 or 16 bytes; mapped IPv4 counts as IPv4. */
 export function ipKind(ip: Uint8Array): IpKind {
-  if (isMappedIpv4(ip)) return ipv4Kind(ip.subarray(12))
-  return ip.length === 4 ? ipv4Kind(ip) : ipv6Kind(ip)
-}
-
-function ipv4Kind([a = 0, b = 0, c = 0, d = 0]: Uint8Array): IpKind {
-  if (a === 0) return 'unspecified'
-  if (a === 127) return 'loopback'
-  if (a === 169 && b === 254) return 'link-local'
-  if (a >> 4 === 14 || (a & b & c & d) === 255) return 'multicast'
-  // The last is the range of providers that share one address among customers.
-  const isPrivate =
-    a === 10 ||
-    (a === 172 && b >> 4 === 1) ||
-    (a === 192 && b === 168) ||
-    (a === 100 && b >> 6 === 1)
-  return isPrivate ? 'private' : 'public'
-}
-
-function ipv6Kind(ip: Uint8Array): IpKind {
-  const [a = 0, b = 0] = ip
-  if (ip.subarray(0, 15).every((byte) => byte === 0) && (ip[15] ?? 0) <= 1) {
-    return ip[15] === 0 ? 'unspecified' : 'loopback'
-  }
-  if (a === 0xfe && b >> 6 === 2) return 'link-local'
-  if (a >> 1 === 0x7e) return 'private'
-  return a === 0xff ? 'multicast' : 'public'
+  const bytes = isMappedIpv4(ip) ? ip.subarray(12) : ip
+  return KIND_BY_RANGE[ipaddr.fromByteArray([...bytes]).range()] ?? 'public'
 }

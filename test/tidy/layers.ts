@@ -77,7 +77,12 @@ export const layers: readonly Layer[] = [
   { folder: 'src/core', may: ['src/core'], npm: [], node: false },
   { folder: 'src/sim/network', may: CORE_ENTRIES, npm: [], node: false },
   { folder: 'src/sim', may: [...CORE_WITH_BASE, 'src/sim'], npm: [], node: false },
-  { folder: 'src/host', may: CORE_WITH_BASE, npm: ['damerau-levenshtein'], node: false },
+  {
+    folder: 'src/host',
+    may: CORE_WITH_BASE,
+    npm: ['@noble/hashes', 'ipaddr.js', 'damerau-levenshtein'],
+    node: false,
+  },
   {
     folder: 'src/testing',
     may: [...CORE_ENTRIES, 'src/host', 'src/sim/network/index.ts'],
@@ -85,7 +90,7 @@ export const layers: readonly Layer[] = [
     node: false,
   },
   { folder: 'src/state', may: [...CORE_ENTRIES, 'src/host'], npm: [], node: false },
-  { folder: 'src/node', may: [...CORE_WITH_BASE, 'src/host'], npm: [], node: true },
+  { folder: 'src/node', may: [...CORE_WITH_BASE, 'src/host'], npm: ['ipaddr.js'], node: true },
   {
     folder: 'src/agent',
     may: [

@@ -1,41 +1,32 @@
-// Parses IP addresses and CIDR blocks. Short and octal IPv4 forms (`127.1`, `010.0.0.1`) are refused,
-// because programs disagree about their meaning.
+// Parses IP addresses and CIDR blocks in their strict forms. Short and octal IPv4 forms (`127.1`,
+// `010.0.0.1`) are refused, because programs disagree about their meaning.
 
+import ipaddr from 'ipaddr.js'
 import type { Network } from '../../core/index.ts'
 
-const IPV4 = /^(?:(?:0|[1-9]\d{0,2})\.){3}(?:0|[1-9]\d{0,2})$/
-const GROUP = /^[\da-f]{1,4}$/i
+/** ipaddr.js also takes zones, and groups of more than four digits. */
+const NOT_STRICT = /%|[\da-f]{5}/i
+/** The last 4 bytes of an IPv6 address may be written as an IPv4 address. */
+const DOTTED_END = /^(.*:)([^:]*\.[^:]*)$/
 
 /** Parses an IP address to its 4 or 16 bytes, or undefined. Zones (`%eth0`) are refused. */
 export function parseIp(text: string): Uint8Array | undefined {
-  if (IPV4.test(text)) {
-    const bytes = text.split('.').map(Number)
-    return bytes.every((byte) => byte <= 255) ? Uint8Array.from(bytes) : undefined
-  }
-  return parseIpv6(text)
+  if (!text.includes(':')) return parseIpv4(text)
+  const [, groups, dotted] = DOTTED_END.exec(text) ?? []
+  if (dotted === undefined) return parseIpv6(text)
+  // ipaddr.js would take octal numbers there, and read `::1.2.3.4` as `::ffff:1.2.3.4`.
+  const [start, end] = [parseIpv6(`${groups}0:0`), parseIpv4(dotted)]
+  return start && end && Uint8Array.of(...start.subarray(0, 12), ...end)
+}
+
+function parseIpv4(text: string): Uint8Array | undefined {
+  if (!ipaddr.IPv4.isValidFourPartDecimal(text)) return undefined
+  return Uint8Array.from(ipaddr.IPv4.parse(text).toByteArray())
 }
 
 function parseIpv6(text: string): Uint8Array | undefined {
-  const [head = '', tail, ...others] = text.split('::')
-  if (others.length > 0 || !text.includes(':')) return undefined
-  const start = ipv6Groups(head, tail === undefined)
-  const end = ipv6Groups(tail ?? '', true)
-  const missing = 16 - (start?.length ?? 0) - (end?.length ?? 0)
-  // `::` stands for one group of zeros or more.
-  if (!start || !end || (tail === undefined ? missing !== 0 : missing < 2)) return undefined
-  return Uint8Array.from([...start, ...new Array<number>(missing).fill(0), ...end])
-}
-
-/** The bytes of groups such as `2001:db8`; the last group of an address may be an IPv4 address. */
-function ipv6Groups(text: string, isLast: boolean): readonly number[] | undefined {
-  if (text === '') return []
-  const groups = text.split(':')
-  const ipv4 = isLast && text.includes('.') ? parseIp(groups.pop() ?? '') : Uint8Array.of()
-  if (ipv4 === undefined || !groups.every((group) => GROUP.test(group))) return undefined
-  return [
-    ...groups.map((group) => Number.parseInt(group, 16)).flatMap((one) => [one >> 8, one & 0xff]),
-    ...ipv4,
-  ]
+  if (NOT_STRICT.test(text) || !ipaddr.IPv6.isValid(text)) return undefined
+  return Uint8Array.from(ipaddr.IPv6.parse(text).toByteArray())
 }
 
 /** Parses a CIDR block, or an address as a block of one; undefined if it is neither. */

@@ -1,5 +1,7 @@
 // Checks the names of channels, topics and requests, and gives them a form that fits the wire.
 
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex } from '@noble/hashes/utils.js'
 import { MESSAGE_NAME_BYTES_MAX } from '../../../core/base/limits.ts'
 import type { RequestTarget } from '../../api/messages-api.ts'
 import {
@@ -10,7 +12,6 @@ import {
   isObject,
   show,
 } from '../../base/arguments.ts'
-import { sha256 } from './sha256.ts'
 
 /** So much of a hashed name stays readable in metrics and logs. */
 const READABLE_LENGTH = 40
@@ -34,7 +35,7 @@ export function wireName(name: string): string {
   if (fits && !/\p{Cs}/u.test(name)) return name
   const start = name.slice(0, READABLE_LENGTH).replace(/\p{Cs}/gu, '')
   // JSON keeps halves of surrogate pairs apart, which UTF-8 alone would not.
-  return `${start}#${sha256(encoder.encode(JSON.stringify(name)))}`
+  return `${start}#${bytesToHex(sha256(encoder.encode(JSON.stringify(name))))}`
 }
 
 /** Checks and copies the first argument of `request`. A missing key must not mean any member by mistake. */

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { sha256 } from '../../../../src/host/messaging/messages/sha256.ts'
+import { wireName } from '../../../../src/host/messaging/messages/checks.ts'
 import { simCluster } from '../../../../src/testing/index.ts'
 
 const MEBIBYTE = 1_048_576
@@ -62,9 +62,8 @@ test('names of any length stay apart, and only an empty one is refused', async (
   expect(() => a.topic('')).toThrow(/name: a string that is not empty expected/)
 })
 
-test('the hash of a name is SHA-256 at every length of its last block', () => {
-  for (let length = 0; length < 200; length++) {
-    const bytes = Uint8Array.from({ length }, (_, at) => at * 37)
-    expect(sha256(bytes)).toBe(createHash('sha256').update(bytes).digest('hex'))
-  }
+test('a long name ends with the SHA-256 of its JSON, so that all members compute the same', () => {
+  const name = 'ä'.repeat(200)
+  const digest = createHash('sha256').update(JSON.stringify(name)).digest('hex')
+  expect(wireName(name).split('#')[1]).toBe(digest)
 })
