@@ -2,7 +2,7 @@
 // and continues behind the last message that arrived. A link that gives up ends for good; the next
 // message creates another one.
 //
-// A link is without a stream, in a handshake, connected or ended. Invariant: each message is delivered at
+// `link-state.ts` has its states, and the steps between them. Invariant: each message is delivered at
 // most once, and only urgent ones overtake. A member may take one and restart before its receipt is sent. So
 // a new session gets only those messages that provably reached no process; the others fail.
 
@@ -18,6 +18,7 @@ import { Flusher } from './flusher.ts'
 import { type Agreed, Handshake } from './handshake.ts'
 import { Inbox } from './inbox.ts'
 import type { LinkParts } from './link-parts.ts'
+import { afterDemand, afterGreetings, afterLoss, afterProgress, ENDED, IDLE } from './link-state.ts'
 import { Outgoing, type Scope } from './outgoing.ts'
 import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
 import { type EndReason, Session } from './session.ts'
@@ -48,18 +49,15 @@ export class Link {
   readonly #handshake: Handshake
   readonly #flusher: Flusher
   readonly #inbox: Inbox
+  #state = IDLE
   /** Refused messages that were not reported on this stream. */
   #refusalsToTell: number[] = []
-  #connection: Connection | undefined
   /** The member's address and the offset of the wall clock when the last stream began. */
   #address: Address | undefined
   #wallOffsetMs: Millis = 0
-  #dials = 0
   #redialAtMs = 0
   #nextCheckMs = 0
   #lastReason = 'no answer'
-  /** Since when messages wait without a working connection. */
-  #waitingSinceMs: Millis | undefined
   #alarmAtMs = NEVER
 
   constructor(name: string, parts: LinkParts) {
@@ -71,7 +69,7 @@ export class Link {
     this.#alarm = clock.alarm(() => this.#look())
     this.#flusher = new Flusher({
       clock,
-      connection: () => this.#connection,
+      connection: () => this.#state.connection,
       flush: () => this.#flush(),
       write: (connection, bytes) => this.#write(connection, bytes),
       queue: this.#queue,
@@ -99,24 +97,24 @@ export class Link {
 
   /** For how long the oldest message has waited for its receipt, or for a connection. */
   get waitMs(): Millis {
-    const sinceMs = this.#queue.oldestWrittenMs ?? this.#waitingSinceMs
+    const sinceMs = this.#queue.oldestWrittenMs ?? this.#state.outage?.sinceMs
     return sinceMs === undefined ? 0 : this.#parts.clock.now() - sinceMs
   }
 
   /** When bytes last arrived on the present stream. */
   get heardMs(): Millis | undefined {
-    return this.#connection?.heardMs
+    return this.#state.connection?.heardMs
   }
 
   get isConnected(): boolean {
-    return this.#connection !== undefined
+    return this.#state.connection !== undefined
   }
 
   /** Sends a message; `settle` resolves when the member has it, and rejects when it does not take it. */
   send(message: Parcel, settle: Settle<void>, scope: Scope): void {
     if (!this.#queue.add(message, settle, scope)) return
     if (message !== EMPTY_PARCEL) this.#parts.countSent()
-    if (this.#connection !== undefined) return this.#flusher.plan()
+    if (this.isConnected) return this.#flusher.plan()
     this.#connect(this.#parts.clock.now())
   }
 
@@ -136,20 +134,21 @@ export class Link {
   /** Ends the link and its session. The member sees the stream close, and another id in the next greeting. */
   end(reason: EndReason, error: Error): void {
     const end = { name: this.name, reason, error }
-    if (this.#connection?.owesReceipt) this.#flush()
+    if (this.#state.connection?.owesReceipt) this.#flush()
     this.session.end = end
     this.#parts.remove(this.name)
     this.#alarm.clear()
     this.#flusher.stop()
     this.#handshake.stop()
     this.#dropConnection()
+    this.#state = ENDED
     this.#queue.fail(error)
     this.#parts.sessionEnded(end)
   }
 
   /** Ends the link because no stream can carry it any more. Messages of a member that has left are delivered first. */
   giveUp(): void {
-    if (this.hasMemberLeft && !this.#inbox.isEmpty) return
+    if (this.#state === ENDED || (this.hasMemberLeft && !this.#inbox.isEmpty)) return
     if (this.hasMemberLeft) this.end('left', notTaken('gone', this.name, 'has left'))
     else this.end('unreachable', this.#parts.paths.errorFor(this.name, this.#lastReason))
   }
@@ -188,16 +187,13 @@ export class Link {
 
   /** Dials once, although no message waits. A failure leaves the session as it is. */
   open(attempt: number): void {
-    if (this.#connection !== undefined || this.#handshake.isRunning || this.#queue.size > 0) return
-    const { addressOf, claim, clock } = this.#parts
-    const address = addressOf(this.name)
-    if (address !== undefined) this.#handshake.dial(claim(this.name), address, attempt)
-    this.#lookBy(clock.now() + LOOK_MS)
+    if (!this.isConnected && !this.#handshake.isRunning && this.#queue.size === 0)
+      this.#dial(attempt)
   }
 
   /** Closes the stream if the member has another address now. */
   checkAddress(): void {
-    if (this.#connection === undefined || !this.#hasMoved) return
+    if (!this.isConnected || !this.#hasMoved) return
     this.#dropConnection()
     this.#look()
   }
@@ -215,9 +211,9 @@ export class Link {
   }
 
   received(stream: StreamId, bytes: Uint8Array): void {
-    if (this.#connection?.stream === stream) {
-      this.#connection.push(bytes)
-      return this.#read(this.#connection)
+    if (this.#state.connection?.stream === stream) {
+      this.#state.connection.push(bytes)
+      return this.#read(this.#state.connection)
     }
     const agreed = this.#handshake.received(stream, bytes)
     if (agreed === false) this.#noteFailedDial(UNEXPECTED_TEXT)
@@ -227,11 +223,11 @@ export class Link {
   closed(stream: StreamId, reason: CloseReason): void {
     this.#parts.release(stream)
     if (this.#handshake.closed(stream)) this.#noteFailedDial(REASON_TEXT[reason])
-    if (this.#connection?.stream === stream) {
-      this.#connection = undefined
+    if (this.#state.connection?.stream === stream) {
+      this.#state = afterLoss(this.#state)
       this.#parts.watch.connectionLost(this.name)
     }
-    if (this.#connection !== undefined) return
+    if (this.isConnected) return
     // A running member always listens, so a refusal means that its process has ended.
     const isRefused = reason === 'refused' && this.#queue.size > 0
     if (isRefused && !this.#handshake.isRunning) return this.giveUp()
@@ -240,11 +236,12 @@ export class Link {
 
   #noteFailedDial(reason: string): void {
     this.#lastReason = reason
-    if (this.#connection === undefined) this.#parts.paths.failed(this.name, reason)
+    if (!this.isConnected) this.#parts.paths.failed(this.name, reason)
   }
 
   #redialLater(): void {
-    const delayMs = REDIAL_MS[Math.max(0, this.#dials - 1)] ?? LOOK_MS
+    const dials = this.#state.outage?.dials ?? 0
+    const delayMs = REDIAL_MS[Math.max(0, dials - 1)] ?? LOOK_MS
     this.#redialAtMs = this.#parts.clock.now() + delayMs
     this.#look()
   }
@@ -253,7 +250,7 @@ export class Link {
     const { connection, greeting } = agreed
     const { addressOf, clock, transport } = this.#parts
     this.#dropConnection()
-    this.#connection = connection
+    this.#state = afterGreetings(this.#state, connection)
     transport.lend?.(connection.stream)
     if (this.session.isContinuedBy(greeting)) this.#queue.resume(greeting)
     else if (this.session.isUnopenedAt(greeting)) this.#queue.resume({ ...greeting, taken: 0 })
@@ -270,7 +267,7 @@ export class Link {
     this.#lookBy(clock.now() + LOOK_MS)
     if (agreed.isDialled) this.#flush({ always: true })
     else this.#read(connection)
-    if (this.#queue.size === 0) this.#noteProgress()
+    if (this.#queue.size === 0) this.#state = afterProgress(this.#state)
     this.#parts.paths.clear(this.name)
   }
 
@@ -278,31 +275,25 @@ export class Link {
     this.#parts.noteWait(this.name, connection.noteHeard(this.#parts.clock.now()))
     const isGood = this.#inbox.read(connection, this.#queue, this.session)
     // A listener may have closed the node.
-    if (this.#connection !== connection) return
+    if (this.#state.connection !== connection) return
     if (!isGood) {
       this.#lastReason = 'it sent what could not be read'
       this.#dropConnection()
       return this.#redialLater()
     }
-    if (connection.hasProgressed || this.#queue.size === 0) this.#noteProgress()
+    if (connection.hasProgressed || this.#queue.size === 0) this.#state = afterProgress(this.#state)
     if (connection.owesReceipt) this.#flusher.planReceipt(connection)
     if (this.#queue.isUnwritten) this.#flusher.plan()
     this.#parts.paths.clear(this.name)
   }
 
-  /** A handshake alone is no progress: some networks pass greetings, and drop full-sized segments. */
-  #noteProgress(): void {
-    this.#dials = 0
-    this.#waitingSinceMs = undefined
-  }
-
   #confirmDelivered(): void {
-    if (this.#connection !== undefined) this.#flusher.delivered(this.#connection)
-    else if (this.hasMemberLeft && this.session.end === undefined) this.giveUp()
+    if (this.#state.connection !== undefined) this.#flusher.delivered(this.#state.connection)
+    else if (this.hasMemberLeft) this.giveUp()
   }
 
   #flush({ always = false }: { readonly always?: boolean } = {}): void {
-    const connection = this.#connection
+    const connection = this.#state.connection
     if (connection === undefined) return
     const nowMs = this.#parts.clock.now()
     const head = { taken: this.session.taken, refused: this.#refusalsToTell, nowMs, always }
@@ -330,20 +321,21 @@ export class Link {
 
   /** Opens, checks, replaces or closes the stream, whatever is due. */
   #look(): void {
+    if (this.#state === ENDED) return
     const { clock, paths, timeoutMs } = this.#parts
     const nowMs = clock.now()
     this.#alarmAtMs = NEVER
     const wasDialling = this.#handshake.isRunning
     this.#handshake.expire(timeoutMs)
     if (wasDialling && !this.#handshake.isRunning) this.#noteFailedDial(REASON_TEXT.timeout)
-    if (this.#connection !== undefined) this.#lookAtConnection(this.#connection, nowMs)
+    if (this.#state.connection !== undefined) this.#lookAtConnection(this.#state.connection, nowMs)
     // The grace delays the last dial, so the messages wait as much longer.
-    const dueAtMs = giveUpMs(paths, (this.#waitingSinceMs ?? NEVER) + timeoutMs)
+    const dueAtMs = giveUpMs(paths, (this.#state.outage?.sinceMs ?? NEVER) + timeoutMs)
     const isOverdue = nowMs >= dueAtMs
-    if (this.#connection === undefined && (isOverdue || this.hasMemberLeft)) return this.giveUp()
+    if (!this.isConnected && (isOverdue || this.hasMemberLeft)) return this.giveUp()
     if (!isOverdue) this.#lookBy(dueAtMs)
     if (this.#queue.size === 0) this.#pingIfDue(nowMs)
-    else if (this.#connection === undefined) this.#connect(nowMs)
+    else if (!this.isConnected) this.#connect(nowMs)
     if (this.#queue.size > 0 || this.#handshake.isRunning) this.#lookBy(nowMs + LOOK_MS)
   }
 
@@ -370,24 +362,33 @@ export class Link {
   #pingIfDue(nowMs: Millis): void {
     const afterMs = silenceMs(this.#parts.paths, this.#parts.pingAfterMs(this.name))
     if (afterMs === NEVER) return
-    const atMs = this.#connection === undefined ? nowMs : this.#connection.heardMs + afterMs
+    const atMs =
+      this.#state.connection === undefined ? nowMs : this.#state.connection.heardMs + afterMs
     if (nowMs >= atMs) this.send(EMPTY_PARCEL, IGNORED, 'control')
     else this.#lookBy(atMs)
   }
 
   #connect(nowMs: Millis): void {
-    this.#waitingSinceMs ??= nowMs
-    if (this.#handshake.isRunning) return
-    if (nowMs < this.#redialAtMs) return this.#lookBy(this.#redialAtMs)
-    const address = this.#parts.addressOf(this.name)
-    if (address !== undefined)
-      this.#handshake.dial(this.#parts.claim(this.name), address, ++this.#dials)
-    this.#lookBy(nowMs + LOOK_MS)
+    this.#state = afterDemand(this.#state, nowMs)
+    const { name, outage } = this.#state
+    if (name !== 'connecting' || this.#handshake.isRunning) return
+    if (nowMs < this.#redialAtMs) this.#lookBy(this.#redialAtMs)
+    else if (this.#dial(outage.dials + 1)) outage.dials++
+  }
+
+  /** False if the member has no address at present. */
+  #dial(attempt: number): boolean {
+    const { addressOf, claim, clock } = this.#parts
+    const address = addressOf(this.name)
+    if (address !== undefined) this.#handshake.dial(claim(this.name), address, attempt)
+    this.#lookBy(clock.now() + LOOK_MS)
+    return address !== undefined
   }
 
   #dropConnection(): void {
-    if (this.#connection !== undefined) this.#hangUp(this.#connection.stream)
-    this.#connection = undefined
+    const { connection } = this.#state
+    if (connection !== undefined) this.#hangUp(connection.stream)
+    this.#state = afterLoss(this.#state)
   }
 
   #hangUp(stream: StreamId): void {
