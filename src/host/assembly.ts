@@ -1,58 +1,247 @@
-// Connects the parts that take a node from its seeds to being ready.
+// Builds the parts of a node in five layers. Each layer receives those before it, and nothing else:
+//
+//   base        the clock, the log, the driver of the core, the disk, and the events of the application
+//   joining     the search for seeds, and what waits for it
+//   network     tunnels, and the links on them
+//   messaging   messages, events, and the checks of a join that need them
+//   sharing     shared state, locks, jobs and presence
+//
+// Invariant: a part refers only to parts that exist when it is built. If it has news for a later part,
+// that part listens to it. Nothing runs before `runtime.ts` starts the driver.
 
-import type { Logger } from './api/node-api.ts'
-import type { Commands } from './base/async/commands.ts'
+import type { Config, Millis } from '../core/index.ts'
+import type { Waiting } from './api/waiting-api.ts'
+import { Commands } from './base/async/commands.ts'
+import { Emitter } from './base/emitter.ts'
+import type { Part } from './base/part.ts'
+import { Coordination } from './coordination/coordination.ts'
+import { Driver } from './driver.ts'
+import { guardedClock } from './guarded-clock.ts'
 import { FirstContact } from './members/first-contact.ts'
 import { Founding } from './members/founding.ts'
+import { MemberLog } from './members/member-log.ts'
+import { aliveCount, Reader } from './members/member-reads.ts'
 import { MissingKey } from './members/missing-key.ts'
 import { Readiness } from './members/readiness.ts'
 import { Joining } from './members/seed-joiner.ts'
 import { SeedSearch } from './members/seed-search.ts'
-import type { Requests } from './messaging/requests/requests.ts'
+import { Broadcasting } from './messaging/events/broadcasting.ts'
+import { Hub } from './messaging/events/hub.ts'
+import { JoinGate } from './messaging/messages/join-gate.ts'
+import { Messenger } from './messaging/messenger.ts'
+import { MESSAGE_LIMITS } from './network/links/limits.ts'
+import { Links } from './network/links/links.ts'
+import { PathLog } from './network/links/path-log.ts'
+import { TunnelTransport } from './network/tunnels/tunnel-transport.ts'
 import type { NodeParts } from './node-parts.ts'
+import { Faults } from './reports/faults/faults.ts'
+import { guardedLogger } from './reports/log/logging.ts'
+import { StateOfNode } from './state/node-state.ts'
+import { persistenceOf } from './state/persistence.ts'
+import { presenceOf } from './state/presence/presence.ts'
+import { StateCommands } from './state/state-commands.ts'
 
-interface JoinHost extends NodeParts {
-  readonly commands: Commands
-  readonly logger: Logger
-  readonly requests: Requests
-  readonly alive: () => number
-  readonly onPingMissed: (name: string) => void
-  readonly onAllTried: () => void
+/**
+ * Alarms may come late by this part of the shortest interval, and at most by `GRID_MS_MAX`. A
+ * process of 100 idle nodes then needs a quarter less processor time than with 10 ms.
+ */
+const GRID_PART = 10
+const GRID_MS_MAX = 20
+
+/** The parts of a node by name, beside what the platform has given. */
+export type Assembly = ReturnType<typeof assemble>
+
+export function assemble(given: NodeParts) {
+  const parts = addSharing(addMessaging(addNetwork(addJoining(addBase(given)))))
+  return { ...parts, inOrder: inOrder(parts) }
 }
 
-export function makeJoinParts(host: JoinHost) {
-  const { alive, clock, config, seeds } = host
-  const contact: FirstContact = new FirstContact({
-    ...host,
-    onContact: () => readiness.memberChanged(),
-  })
-  const founding: Founding = new Founding({ ...host, onEnd: () => readiness.memberChanged() })
-  const hasSeeds = seeds.length > 0
-  const living = () => host.machine.size
-  const readiness = new Readiness({
-    alive,
-    living,
+function addBase(given: NodeParts) {
+  const { bindContext, config, machine, opened, record, transport } = given
+  const selfName = config.name
+  /** Reports an internal error, which ends the node. */
+  const failed = new Emitter<[error: unknown]>()
+  const clock = guardedClock(given.clock, failed.emit, bindContext)
+  const logger = guardedLogger(given.logger, selfName)
+  const faults = new Faults(clock, () => ({ ...machine.counters(), ...transport.counters() }))
+  const limits = { ...MESSAGE_LIMITS, ...given.limits, faults }
+  const gridMs = gridOf(config)
+  const driver = new Driver({ machine, clock, gridMs, record, onFailure: failed.emit })
+  const commands = new Commands({
     clock,
-    contact,
-    founding,
-    hasSeeds,
-    selfName: config.name,
+    feed: (id, command) => driver.feed({ kind: 'command', id, command }),
   })
-  const search = new SeedSearch(host)
-  const missingKey = new MissingKey(host)
+  const persistence = persistenceOf({ opened, clock, logger, tell: commands.tell })
+  const memberLog = new MemberLog({ clock, logger, selfName })
+  const isLogged = given.logsMembers ?? given.logger !== undefined
+  const hub = new Hub({ clock, logger, faults, memberLog, isLogged, bindContext })
+  const services = { clock, logger, faults, limits, failed }
+  return { ...given, ...services, selfName, driver, commands, persistence, memberLog, hub }
+}
+
+function addJoining(parts: ReturnType<typeof addBase>) {
+  const { clock, config, limits, logger, machine, seeds, selfName } = parts
+  const alive = () => aliveCount(machine)
+  const search = new SeedSearch(parts)
+  const missingKey = new MissingKey(parts)
   const joining = new Joining({
-    ...host,
+    ...parts,
     hasOthers: () => alive() > 1,
-    dialled: () => host.machine.dialled?.() ?? [],
+    dialled: () => machine.dialled?.() ?? [],
     isSeed: () => search.isSelfSeed,
     hasKey: config.keyring.length > 0,
     onIgnored: (failures) => missingKey.rejectedBy(failures),
-    onTargets: (targets) => founding.seedsResolved(targets, { isWhole: false }),
-    onResolved: (targets) => {
-      search.seedsResolved(targets)
-      founding.seedsResolved(targets, { isWhole: true })
-    },
-    onRound: (result) => readiness.roundEnded(result),
   })
-  return { contact, founding, readiness, joining, search }
+  joining.resolved.on((targets, { isWhole }) => isWhole && search.seedsResolved(targets))
+  const readiness = new Readiness({
+    selfName,
+    clock,
+    alive,
+    living: () => machine.size,
+    hasSeeds: seeds.length > 0,
+    seedsText: () => joining.lateText,
+  })
+  joining.roundEnded.on((result) => readiness.roundEnded(result))
+  const gate = new JoinGate({
+    clock,
+    logger,
+    limits,
+    isJoining: () => readiness.isJoining,
+    lateText: () => readiness.lateText(undefined),
+  })
+  joining.allTried.on(() => gate.allSeedsTried())
+  return { ...parts, search, joining, readiness, gate }
+}
+
+function addNetwork(parts: ReturnType<typeof addJoining>) {
+  const { commands, failed, readiness, search } = parts
+  const tunnels = new TunnelTransport({
+    ...parts,
+    onProblem: (problem) => readiness.problemChanged(problem),
+    hasObstacle: () => readiness.obstacleText !== undefined,
+    onFailure: failed.emit,
+  })
+  const links = new Links({ ...parts, transport: tunnels })
+  links.lost.on((name, isWatched) => {
+    if (!isWatched) return
+    commands.tell({ kind: 'link-lost', name })
+    search.connectionLost(name)
+  })
+  // From here on, all traffic passes the tunnels.
+  return { ...parts, transport: tunnels, tunnels, links }
+}
+
+function addMessaging(parts: ReturnType<typeof addNetwork>) {
+  const { clock, commands, config, driver, hub, joining, limits, links, logger, machine } = parts
+  const { bindContext, faults, gate, persistence, readiness, selfName, tunnels } = parts
+  const steady = { now: () => clock.now(), wallOffset: () => driver.wallOffsetMs }
+  const isBesideSerf = config.application === 'serf'
+  const messenger = new Messenger({
+    ...{ bindContext, clock, commands, faults, gate, limits, links, logger, selfName },
+    hasTree: !isBesideSerf && !config.strict,
+    members: () => machine.memberViews(),
+    memberView: (name) => machine.memberView(name),
+    disk: () => persistence.report(),
+    announceOffers: (offers) => commands.tell({ kind: 'set-offers', offers }),
+    onRaw: (payload, member) =>
+      hub.emitMessage(payload, machine.memberView(member)?.address.toString() ?? '', member),
+    onError: (error, subject) => hub.logError(error, subject),
+  })
+  links.listen(messenger)
+  const reader = new Reader(machine, steady, selfName, links, messenger.slowMembers)
+  messenger.gap.on((topics) => hub.emit({ kind: 'gap', atMs: reader.unixMs(), missed: 0, topics }))
+  const broadcasting = new Broadcasting({
+    ...parts,
+    reader,
+    isBesideSerf,
+    large: messenger.largeEvents,
+    headStart: messenger.topics.headStart,
+  })
+  const contact = new FirstContact({
+    ...parts,
+    onPingMissed: (name) => tunnels.pingMissed(name),
+    onContact: () => readiness.memberChanged(),
+  })
+  const founding = new Founding({
+    ...parts,
+    requests: messenger.requests,
+    onEnd: () => readiness.memberChanged(),
+  })
+  joining.resolved.on((targets, extent) => founding.seedsResolved(targets, extent))
+  readiness.require(contact, founding)
+  return { ...parts, messenger, reader, broadcasting, contact, founding }
+}
+
+function addSharing(parts: ReturnType<typeof addMessaging>) {
+  const { joining, links, messenger, readiness } = parts
+  const state = stateOf(parts)
+  const coordination = new Coordination({
+    ...parts,
+    ready: (waiting) => readiness.wait(waiting, 'joining the cluster'),
+    mayBeSought: () => joining.mayBeSought,
+  })
+  links.lost.on((name) => coordination.connectionLost(name))
+  messenger.sessionLost.on((name) => coordination.sessionLost(name))
+  const presence = presenceOf({ ...parts, state })
+  return { ...parts, state, coordination, presence }
+}
+
+function stateOf(parts: ReturnType<typeof addMessaging>): StateOfNode {
+  const { aloneAfterMs, clock, commands, driver, faults, joining, logger, machine } = parts
+  const { messenger, persistence, reader, readiness, selfName } = parts
+  const peerNames = () => reader.peerNames()
+  const settled = () => persistence.settled()
+  const isJoining = () => readiness.isJoining
+  // Only `sync()` passes this timeout on to the application.
+  const joined = (waiting: Waiting) => readiness.wait(waiting, 'sync: joining the cluster')
+  return new StateOfNode({
+    ...new StateCommands({ commands, clock, faults, settled, peerNames, isJoining, joined }),
+    ...{ aloneAfterMs, clock, faults, joined, logger, peerNames, selfName },
+    reads: machine.state,
+    request: messenger.request,
+    onRequest: messenger.onRequest,
+    memberView: (name) => machine.memberView(name),
+    joinedMs: () => readiness.joinedMs,
+    mayBeSought: () => joining.mayBeSought,
+    wallOffsetMs: () => driver.wallOffsetMs,
+    unixMs: () => reader.unixMs(),
+    isDevelopment: parts.isDevelopment === true,
+  })
+}
+
+/** The order of each step of the life cycle. A part reads what earlier ones have noted about a member. */
+function inOrder(parts: ReturnType<typeof addSharing>): readonly Part[] {
+  const { coordination, links, messenger, tunnels } = parts
+  return [
+    // A transport closes single streams. It shuts down last, after the disk.
+    {
+      memberChanged: (notice) => tunnels.memberChanged(notice),
+      counters: () => tunnels.counters(),
+    },
+    parts.driver,
+    parts.commands,
+    parts.broadcasting,
+    messenger,
+    messenger.slowMembers,
+    parts.contact,
+    parts.founding,
+    parts.joining,
+    parts.search,
+    messenger.largeEvents.fetcher,
+    parts.readiness,
+    coordination,
+    coordination.openRuns,
+    parts.hub,
+    parts.state,
+    parts.memberLog,
+    new PathLog(parts, links.paths),
+  ]
+}
+
+/** The grid to which alarms are delayed. */
+function gridOf(config: Config): Millis {
+  const { gossipIntervalMs, probeTimeoutMs, probeIntervalMs } = config
+  const intervals = [gossipIntervalMs, probeTimeoutMs, probeIntervalMs].filter((one) => one > 0)
+  const shortest = Math.min(...intervals, GRID_PART * GRID_MS_MAX)
+  return Math.max(1, Math.floor(shortest / GRID_PART))
 }

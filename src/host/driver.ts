@@ -3,17 +3,33 @@
 // the core is never re-entered. When the alarm rings, packets that have already arrived are read
 // before the core may judge a timeout: a late event loop must never accuse a healthy member.
 
-import type { Effect, Input, KeptRecord, Machine, Millis, Notice } from '../core/index.ts'
+import {
+  assert,
+  type Effect,
+  type Input,
+  type KeptRecord,
+  type Machine,
+  type Millis,
+  type Notice,
+} from '../core/index.ts'
 import type { Alarm, Clock } from './base/clock.ts'
 import type { Part } from './base/part.ts'
 import type { Transport, TransportInput } from './base/transport.ts'
 
 export interface DriverParts {
   readonly machine: Machine
-  readonly transport: Transport
   readonly clock: Clock
   /** Alarms are delayed to a multiple of this, so that nodes in one process wake up together. */
   readonly gridMs: Millis
+  /** Called after an internal error of the core or of `take`, when the driver has stopped. */
+  readonly onFailure: (error: unknown) => void
+  /** Receives every input with the time at which it is applied. */
+  readonly record?: ((now: Millis, input: Input) => void) | undefined
+}
+
+/** Where the effects of the core go. These parts give commands, so they are built after the driver. */
+export interface DriverOutputs {
+  readonly transport: Transport
   /** Datagrams that still wait at a tick add to its lag. */
   readonly backlog?: { readonly readingMs: Millis } | undefined
   /** Receives every notice, inside the loop: it must not throw and should be quick. */
@@ -23,10 +39,6 @@ export interface DriverParts {
   readonly keep?: ((records: readonly KeptRecord[]) => void) | undefined
   /** Takes the inputs of streams that the host keeps; false for those of the core. */
   readonly take?: ((input: TransportInput) => boolean) | undefined
-  /** Called after an internal error of the core or of `take`, when the driver has stopped. */
-  readonly onFailure: (error: unknown) => void
-  /** Receives every input with the time at which it is applied. */
-  readonly record?: ((now: Millis, input: Input) => void) | undefined
 }
 
 /** After a longer delay, more packets may wait than one event loop iteration reads. */
@@ -43,6 +55,7 @@ export class Driver implements Part {
   readonly #parts: DriverParts
   readonly #alarm: Alarm
   readonly #onIteration: () => void
+  #outputs: DriverOutputs | undefined
   #waiting: Input[] = []
   #busy = false
   #stopped = false
@@ -79,9 +92,10 @@ export class Driver implements Part {
   }
 
   /** Starts: gives the core the offset of the wall clock, and listens to the transport. */
-  start(): void {
+  start(outputs: DriverOutputs): void {
+    this.#outputs = outputs
     this.#checkWall(this.#parts.clock.now())
-    const { take, transport } = this.#parts
+    const { take, transport } = outputs
     transport.listen((input) => {
       try {
         if (this.#stopped || take?.(input) !== true) this.feed(input)
@@ -140,7 +154,8 @@ export class Driver implements Part {
   }
 
   #carryOut(effect: Effect): void {
-    const { transport } = this.#parts
+    assert(this.#outputs !== undefined, 'no part gives a command before the start')
+    const { keep, onNotice, transport } = this.#outputs
     switch (effect.kind) {
       case 'send':
         transport.send(effect.to, effect.bytes)
@@ -155,10 +170,10 @@ export class Driver implements Part {
         transport.close(effect.stream)
         break
       case 'notify':
-        this.#parts.onNotice(effect.notice)
+        onNotice(effect.notice)
         break
       case 'keep':
-        this.#parts.keep?.(effect.records)
+        keep?.(effect.records)
     }
   }
 
@@ -220,8 +235,8 @@ export class Driver implements Part {
     this.#lateIterationsLeft = 0
     this.#ticks++
     this.#checkWall(now)
-    this.#parts.onTick?.(now)
-    const backlogMs = this.#parts.backlog?.readingMs
+    this.#outputs?.onTick?.(now)
+    const backlogMs = this.#outputs?.backlog?.readingMs
     this.feed(backlogMs ? { kind: 'tick', backlogMs } : TICK)
   }
 

@@ -6,6 +6,7 @@ import type { NodeKeys } from './api/keys-api.ts'
 import type { Node } from './api/node-api.ts'
 import type { NodeState } from './api/state-api.ts'
 import type { LeaveOptions } from './api/waiting-api.ts'
+import { type Assembly, assemble } from './assembly.ts'
 import {
   checkAtLeast,
   checkEventOptions,
@@ -45,13 +46,14 @@ import { Runtime } from './runtime.ts'
 export type { NodeParts }
 
 /** Starts a core on its transport. Returns at once; seeds are joined in the background. */
-export function startNode(parts: NodeParts): Node {
+export function startNode(given: NodeParts): Node {
+  const parts = assemble(given)
   const runtime = new Runtime(parts)
-  const node = new Hearsay(parts, runtime)
-  if (parts.tracing) {
-    const { clock, logger } = runtime
-    const budget = tableBudget({ ...MESSAGE_LIMITS, ...parts.limits })
-    attachTracing(parts.tracing, node, { clock, logger, budget })
+  const node = new Hearsay(given, parts, runtime)
+  if (given.tracing) {
+    const { clock, logger } = parts
+    const budget = tableBudget({ ...MESSAGE_LIMITS, ...given.limits })
+    attachTracing(given.tracing, node, { clock, logger, budget })
   }
   runtime.start()
   return node
@@ -90,20 +92,20 @@ class Hearsay implements Node {
   readonly query: Node['query']
   readonly onRequest: Node['onRequest']
   readonly remove: Node['remove']
-  readonly #parts: NodeParts
+  readonly #given: NodeParts
+  readonly #parts: Assembly
   readonly #runtime: Runtime
 
-  constructor(parts: NodeParts, runtime: Runtime) {
-    const { config, transport } = parts
-    const { clock, commands, logger, reader } = runtime
+  constructor(given: NodeParts, parts: Assembly, runtime: Runtime) {
+    const { clock, commands, config, hub, logger, messenger, reader, transport } = parts
     const { probeTimeoutMs } = config
+    this.#given = given
     this.#parts = parts
     this.#runtime = runtime
     this.name = config.name
     this.bound = transport.bound.toString()
-    this.state = runtime.state.state
+    this.state = parts.state.state
     this.closed = runtime.closed
-    const { hub, messenger } = runtime
     this.channel = messenger.channel
     this.topic = messenger.topic
     this.request = messenger.request
@@ -127,14 +129,14 @@ class Hearsay implements Node {
       roundMs: probeTimeoutMs,
       readKey: parts.readKey,
     })
-    const protocolTo = (name: string) => runtime.tunnels.protocolTo(name)
+    const protocolTo = (name: string) => parts.tunnels.protocolTo(name)
     const asking = questionsOf({ commands, protocolTo, reader, clock, logger, probeTimeoutMs })
     const { investigate, ping, views, coverage } = asking
     this.investigate = investigate
     this.ping = ping
     this.views = views
     this.coverage = coverage
-    const { holders, ownership, locks, once, singletons, tables } = runtime.coordination
+    const { holders, ownership, locks, once, singletons, tables } = parts.coordination
     this.owner = ownership.owner
     this.owners = ownership.owners
     this.onOwner = ownership.onOwner
@@ -146,56 +148,56 @@ class Hearsay implements Node {
     this.holder = holders.holder
     this[REPORT_ERROR] = (error, subject) => hub.countError(error, subject)
     this[TABLES] = tables
-    this[OPEN_RUNS] = runtime.openRuns
+    this[OPEN_RUNS] = parts.coordination.openRuns
     this[ACTIVITY] = messenger.activity
-    this.presence = runtime.presence
+    this.presence = parts.presence
   }
 
   // In a getter, `this` may be a proxy, which has no private fields.
   get address(): string {
-    return (itselfOf(this) ?? this).#runtime.address
+    return (itselfOf(this) ?? this).#parts.tunnels.advertised
   }
 
   // ---- reading ------------------------------------------------------------------------
 
   readonly members = (filter: MemberFilter = {}): readonly Member[] => {
     checkFilter(filter)
-    return this.#runtime.reader.members(filter)
+    return this.#parts.reader.members(filter)
   }
 
-  readonly self = (): Member => this.#runtime.reader.self()
+  readonly self = (): Member => this.#parts.reader.self()
 
   readonly why: Node['why'] = (name) => {
     checkText('name', name)
-    return this.#runtime.reader.why(name)
+    return this.#parts.reader.why(name)
   }
 
   readonly metrics = (): Readonly<Record<string, number>> => this.#runtime.counters()
 
-  readonly config = (): Readonly<Record<string, unknown>> => plainConfig(this.#parts, this.address)
+  readonly config = (): Readonly<Record<string, unknown>> => plainConfig(this.#given, this.address)
 
   // ---- listening ----------------------------------------------------------------------
 
   readonly on: Node['on'] = (kind, listener) => {
     checkKind(kind)
     checkFunction('listener', listener)
-    if (kind === 'owners-change') this.#runtime.coordination.ownership.begin()
-    return this.#runtime.hub.on(kind, listener)
+    if (kind === 'owners-change') this.#parts.coordination.ownership.begin()
+    return this.#parts.hub.on(kind, listener)
   }
 
   readonly onMessage: Node['onMessage'] = (listener) => {
     checkFunction('listener', listener)
-    return this.#runtime.hub.onMessage(listener)
+    return this.#parts.hub.onMessage(listener)
   }
 
   readonly events = (
     options: { readonly kinds?: readonly NodeEventKind[]; readonly signal?: AbortSignal } = {},
   ): AsyncIterableIterator<NodeEvent> => {
     checkEventOptions(options)
-    warnOfNames('events', options, this.#runtime.logger)
+    warnOfNames('events', options, this.#parts.logger)
     const kinds = options.kinds && trimList(options.kinds)
-    if (kinds?.includes('owners-change')) this.#runtime.coordination.ownership.begin()
-    return this.#runtime.hub.events({ kinds, signal: options.signal })
+    if (kinds?.includes('owners-change')) this.#parts.coordination.ownership.begin()
+    return this.#parts.hub.events({ kinds, signal: options.signal })
   }
 
   // ---- acting -------------------------------------------------------------------------
@@ -203,12 +205,12 @@ class Hearsay implements Node {
   readonly broadcast: Node['broadcast'] = async (name, payload, options = {}) => {
     checkName('name', name)
     const coalesce = readFlag('coalesce', options)
-    warnOfNames('broadcast', options, this.#runtime.logger)
-    if (INTERNAL_EVENTS.includes(name)) warnOfReserved(this.#runtime.logger, 'event', name, options)
+    warnOfNames('broadcast', options, this.#parts.logger)
+    if (INTERNAL_EVENTS.includes(name)) warnOfReserved(this.#parts.logger, 'event', name, options)
     try {
-      return await this.#runtime.broadcasting.broadcast({
+      return await this.#parts.broadcasting.broadcast({
         name,
-        payload: payloadBytes(payload, this.#runtime.logger),
+        payload: payloadBytes(payload, this.#parts.logger),
         coalesce,
       })
     } catch (error) {
@@ -218,15 +220,15 @@ class Hearsay implements Node {
 
   readonly gossip: Node['gossip'] = async (payload) => {
     const command = { kind: 'gossip', payload: copyBytes('payload', payload) } as const
-    await this.#runtime.commands.ask(command, 'ok')
+    await this.#parts.commands.ask(command, 'ok')
   }
 
   readonly send: Node['send'] = async (name, payload, options = {}) => {
     checkName('name', name)
     const reliable = readFlag('reliable', options)
-    warnOfNames('node.send', options, this.#runtime.logger)
+    warnOfNames('node.send', options, this.#parts.logger)
     const bytes = copyBytes('payload', payload)
-    const { commands, gate, links, messenger } = this.#runtime
+    const { commands, gate, links, messenger } = this.#parts
     await gate.pass<unknown>(bytes.length, {}, () => {
       if (reliable && links.isLivingPeer(name)) return messenger.sendRaw(name, bytes)
       return commands.ask({ kind: 'send', to: name, payload: bytes, reliable }, 'ok')
@@ -235,25 +237,22 @@ class Hearsay implements Node {
 
   readonly setMeta: Node['setMeta'] = async (meta) => {
     const command = { kind: 'set-meta', meta: copyBytes('meta', meta) } as const
-    await this.#runtime.commands.ask(command, 'ok')
+    await this.#parts.commands.ask(command, 'ok')
   }
 
   readonly setTags: Node['setTags'] = async (tags) => {
-    await this.#runtime.commands.ask({ kind: 'set-tags', tags: readTags(tags) }, 'ok')
+    await this.#parts.commands.ask({ kind: 'set-tags', tags: readTags(tags) }, 'ok')
   }
 
   readonly join: Node['join'] = async (seeds, waiting = {}) => {
-    checkOptions('join', waiting, this.#runtime.logger)
-    const { clock, commands } = this.#runtime
-    const { portAdvice, resolve } = this.#parts
-    const parts = { clock, commands, portAdvice, resolve }
-    return await joinOnce(parts, readSeeds(seeds), waiting)
+    checkOptions('join', waiting, this.#parts.logger)
+    return await joinOnce(this.#parts, readSeeds(seeds), waiting)
   }
 
   readonly ready: Node['ready'] = async (options = {}) => {
-    checkOptions('node.ready', options, this.#runtime.logger)
+    checkOptions('node.ready', options, this.#parts.logger)
     checkAtLeast(options.atLeast)
-    return await this.#runtime.ready(options)
+    return await this.#parts.readiness.wait(options, 'ready')
   }
 
   // ---- ending -------------------------------------------------------------------------
@@ -263,7 +262,7 @@ class Hearsay implements Node {
     const waiting = (
       typeof given === 'string' && /^SIG[A-Z\d]+$/.test(given) ? {} : given
     ) as LeaveOptions
-    checkOptions('leave', waiting, this.#runtime.logger)
+    checkOptions('leave', waiting, this.#parts.logger)
     const { signal, timeoutMs, onUnfinished } = waiting
     if (onUnfinished !== undefined) checkFunction('onUnfinished', onUnfinished)
     const leaving = this.#runtime.leave(timeoutMs).then((unfinished) => {
@@ -271,7 +270,7 @@ class Hearsay implements Node {
       if (unfinished !== undefined) catchRejection(onUnfinished?.(unfinished), report)
     })
     await wait({
-      clock: this.#parts.clock,
+      clock: this.#given.clock,
       waiting: { signal },
       what: 'leave',
       begin: (settle: Settle<void>) => void leaving.then(settle.resolve, settle.reject),

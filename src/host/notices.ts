@@ -1,45 +1,16 @@
 // Passes each notice of the core to the parts of the node that it concerns.
 
 import type { Notice } from '../core/index.ts'
-import type { Logger } from './api/node-api.ts'
-import type { Commands } from './base/async/commands.ts'
-import type { MemberChange, Part } from './base/part.ts'
-import type { Coordination } from './coordination/coordination.ts'
-import type { MemberLog } from './members/member-log.ts'
-import type { Reader } from './members/member-reads.ts'
-import type { Readiness } from './members/readiness.ts'
-import type { Joining } from './members/seed-joiner.ts'
-import type { Broadcasting } from './messaging/events/broadcasting.ts'
-import type { Hub } from './messaging/events/hub.ts'
+import type { Assembly } from './assembly.ts'
+import type { MemberChange } from './base/part.ts'
 import { memberEvent } from './messaging/events/node-events.ts'
-import type { Messenger } from './messaging/messenger.ts'
-import type { Links } from './network/links/links.ts'
-import type { TunnelTransport } from './network/tunnels/tunnel-transport.ts'
-import type { StateOfNode } from './state/node-state.ts'
 
-interface Receivers {
-  readonly parts: readonly Part[]
-  readonly broadcasting: Broadcasting
-  readonly commands: Commands
-  readonly coordination: Coordination
-  readonly hub: Hub
-  readonly joining: Joining
-  readonly links: Links
-  readonly logger: Logger
-  readonly memberLog: MemberLog
-  readonly messenger: Messenger
-  readonly reader: Reader
-  readonly readiness: Readiness
-  readonly state: StateOfNode
-  readonly tunnels: TunnelTransport
-}
-
-export function passNotice(to: Receivers, notice: Notice): void {
+export function passNotice(to: Assembly, notice: Notice): void {
   switch (notice.kind) {
     case 'done':
       return to.commands.done(notice.id, notice.outcome)
     case 'member':
-      for (const part of to.parts) part.memberChanged?.(notice)
+      for (const part of to.inOrder) part.memberChanged?.(notice)
       emitMemberEvents(to, notice)
       break
     case 'marks':
@@ -87,7 +58,7 @@ export function passNotice(to: Receivers, notice: Notice): void {
   }
 }
 
-function emitMemberEvents({ hub, reader }: Receivers, notice: MemberChange): void {
+function emitMemberEvents({ hub, reader }: Assembly, notice: MemberChange): void {
   const atMs = reader.unixMs()
   const why = () => reader.explain(notice.member, notice.evidence)
   if (hub.wants(`member-${notice.change}`)) {

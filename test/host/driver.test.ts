@@ -21,16 +21,9 @@ function start(machine: FakeMachine, gridMs = 1, take?: () => boolean) {
   const notices: Notice[] = []
   const failures: unknown[] = []
   const onNotice = { hear: (notice: Notice) => void notices.push(notice) }
-  const driver = new Driver({
-    machine,
-    clock,
-    gridMs,
-    take,
-    transport: network.bind(here),
-    onNotice: (notice) => onNotice.hear(notice),
-    onFailure: (error) => void failures.push(error),
-  })
-  driver.start()
+  const onFailure = (error: unknown) => void failures.push(error)
+  const driver = new Driver({ machine, clock, gridMs, onFailure })
+  driver.start({ take, transport: network.bind(here), onNotice: (notice) => onNotice.hear(notice) })
   return { clock, network, driver, notices, failures, onNotice }
 }
 

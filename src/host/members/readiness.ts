@@ -5,23 +5,29 @@
 
 import type { HearsayError, Millis, Obstacle } from '../../core/index.ts'
 import type { Ready } from '../api/node-api.ts'
+import type { Waiting } from '../api/waiting-api.ts'
 import { show } from '../base/arguments.ts'
-import type { Settle } from '../base/async/waiting.ts'
+import { type Settle, wait } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Part } from '../base/part.ts'
-import type { FirstContact } from './first-contact.ts'
-import type { Founding } from './founding.ts'
 
 export interface ReadinessParts {
   readonly selfName: string
   readonly clock: Clock
   readonly hasSeeds: boolean
-  readonly contact: Pick<FirstContact, 'problem' | 'stop'>
-  readonly founding?: Pick<Founding, 'problem' | 'stop'>
+  /** Why no other member, or not all of them, could be joined. */
+  readonly seedsText: () => string
   /** Members alive now, including ourselves. */
   readonly alive: () => number
   /** The same with suspects. It costs much less, because it copies no rows. */
   readonly living: () => number
+}
+
+/** A check of the members that this node has joined. */
+interface JoinCheck {
+  /** Why this node is not ready, and the next step. */
+  readonly problem: string | undefined
+  stop(): void
 }
 
 interface Waiter {
@@ -34,6 +40,7 @@ export class Readiness implements Part {
   joinedMs: Millis = Number.POSITIVE_INFINITY
   readonly #parts: ReadinessParts
   readonly #waiters = new Set<Waiter>()
+  readonly #joinChecks: JoinCheck[] = []
   readonly #check: () => void
   #settled: boolean
   #hasMetOthers = false
@@ -45,7 +52,6 @@ export class Readiness implements Part {
   constructor(parts: ReadinessParts) {
     this.#parts = parts
     this.#settled = !parts.hasSeeds
-    if (!parts.hasSeeds) parts.contact.stop()
     this.#noteJoin()
     this.#check = () => this.#settle()
   }
@@ -53,6 +59,33 @@ export class Readiness implements Part {
   /** Whether this node has seeds, and has neither met another member nor learned that there is none. */
   get isJoining(): boolean {
     return !this.#settled && !this.#hasMetOthers
+  }
+
+  /** This node is not ready while one of these has a problem. Without seeds, there is no join to check. */
+  require(...checks: readonly JoinCheck[]): void {
+    if (this.#parts.hasSeeds) this.#joinChecks.push(...checks)
+    else for (const check of checks) check.stop()
+  }
+
+  /** Waits until the node has joined, or `atLeast` members are alive. `what` names the call in its error. */
+  wait(
+    { atLeast, ...waiting }: Waiting & { readonly atLeast?: number },
+    what: string,
+  ): Promise<Ready> {
+    return wait({
+      clock: this.#parts.clock,
+      waiting,
+      what,
+      late: () => this.lateText(atLeast),
+      begin: (settle) => this.await(atLeast, settle),
+    })
+  }
+
+  /** Why a wait has not ended yet. */
+  lateText(atLeast: number | undefined): string {
+    const alive = this.#parts.alive()
+    const count = atLeast === undefined ? `${alive} alive` : `${alive} of ${atLeast} alive`
+    return `${count}; ${this.obstacleText ?? this.#parts.seedsText()}`
   }
 
   /** Settles now or later. Returns a function that ends the wait. */
@@ -70,10 +103,8 @@ export class Readiness implements Part {
   roundEnded({ joined, alone }: { readonly joined: boolean; readonly alone: boolean }): void {
     if (joined || alone) this.#settled = true
     // The first member stays ready, whoever joins it later.
-    if (alone && !joined && this.#parts.alive() === 1) {
-      this.#parts.contact.stop()
-      this.#parts.founding?.stop()
-    }
+    if (alone && !joined && this.#parts.alive() === 1)
+      for (const check of this.#joinChecks) check.stop()
     this.memberChanged()
   }
 
@@ -93,7 +124,7 @@ export class Readiness implements Part {
   get obstacleText(): string | undefined {
     const obstacle = this.#obstacle
     if (obstacle === undefined)
-      return this.#problem ?? this.#parts.contact.problem ?? this.#parts.founding?.problem
+      return this.#problem ?? this.#joinChecks.find(({ problem }) => problem !== undefined)?.problem
     if (obstacle.kind === 'event-clock') return 'no member has answered since this node joined'
     const name = show(this.#parts.selfName)
     return `the node at ${obstacle.holder} has the same name ${name}; give one of them another name`

@@ -10,6 +10,7 @@ import type { Commands } from '../base/async/commands.ts'
 import { ENDED } from '../base/async/on-abort.ts'
 import { SteppedWait } from '../base/async/stepped-wait.ts'
 import type { Alarm, Clock } from '../base/clock.ts'
+import { Emitter } from '../base/emitter.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { withAdvice } from './join-call.ts'
 import type { Resolved, ResolveSeeds, UnresolvedSeed } from './resolver.ts'
@@ -37,15 +38,8 @@ export interface JoiningParts {
   readonly portAdvice?: string | undefined
   /** Receives the rejections of a round that may come from other projects, and so do not keep this node from starting. */
   readonly onIgnored?: (failures: readonly JoinFailure[]) => void
-  /** Receives addresses while other seeds are still being resolved. */
-  readonly onTargets?: (targets: readonly JoinTarget[]) => void
-  readonly onResolved?: (targets: readonly JoinTarget[]) => void
   /** Whether the resolved seeds name this node. */
   readonly isSeed?: () => boolean
-  /** Called after each round; `alone` if no other node was there to be joined. */
-  readonly onRound: (result: { readonly joined: boolean; readonly alone: boolean }) => void
-  /** Called when every seed of a round has answered or failed. */
-  readonly onAllTried: () => void
 }
 
 const REJECTIONS_MAX = 1024
@@ -64,6 +58,12 @@ const SOUGHT_MS = 2000
 const SOUGHT_STEPS = { stepMs: 250, blocksMax: Number.POSITIVE_INFINITY }
 
 export class Joining implements Part {
+  /** The addresses of seeds: some while others are still being resolved, and then all. */
+  readonly resolved = new Emitter<[targets: readonly JoinTarget[], { readonly isWhole: boolean }]>()
+  /** `alone` if no other node was there to be joined. */
+  readonly roundEnded = new Emitter<[{ readonly joined: boolean; readonly alone: boolean }]>()
+  /** Every seed of a round has answered or failed. */
+  readonly allTried = new Emitter()
   readonly #parts: JoiningParts
   readonly #retry: Alarm
   readonly #stop = new AbortController()
@@ -150,13 +150,13 @@ export class Joining implements Part {
     const dials: Promise<Dialled>[] = []
     const onTargets = (targets: readonly JoinTarget[]) => {
       for (const target of targets) early.add(target)
-      this.#parts.onTargets?.(targets)
+      this.resolved.emit(targets, { isWhole: false })
       dials.push(this.#dialEarly(targets))
     }
     const resolved = await resolve(seeds, { onTargets, signal: this.#stop.signal })
     if (this.#stop.signal.aborted) return
     this.#logUnresolved(resolved.failures)
-    this.#parts.onResolved?.(resolved.targets)
+    this.resolved.emit(resolved.targets, { isWhole: true })
     // A name may list this node only once it is healthy, long after it has joined.
     const isNew = this.#last === undefined || !this.#parts.hasOthers()
     if (isNew && this.#parts.isSeed?.()) this.#beginSeedWait()
@@ -176,11 +176,11 @@ export class Joining implements Part {
 
   /** Joins seeds while others are still being resolved. The first answer makes the node ready. */
   async #dialEarly(seeds: readonly JoinTarget[]): Promise<Dialled> {
-    const { commands, onRound } = this.#parts
+    const { commands } = this.#parts
     const command = { kind: 'seeds', seeds, more: true } as const
     const outcome = commands.outcome(command, { signal: this.#stop.signal })
     const dialled = await outcome.then(dialledBy, () => NOBODY)
-    if (dialled.reached.length > 0) onRound({ joined: true, alone: false })
+    if (dialled.reached.length > 0) this.roundEnded.emit({ joined: true, alone: false })
     return dialled
   }
 
@@ -200,8 +200,8 @@ export class Joining implements Part {
     const alone = resolved.failures.length === 0 && failures.every(isNobody)
     // The ports of `localhost` name every member, so none can be missing.
     if (failures.some(isUnusedLocalPort)) this.#endSeedWait()
-    this.#parts.onRound({ joined, alone })
-    this.#parts.onAllTried()
+    this.roundEnded.emit({ joined, alone })
+    this.allTried.emit()
     this.#hasBegun ||= joined
     if (alone) this.#beginAlone()
     else if (!this.#hasBegun && !failures.every(isNobody))
@@ -213,7 +213,7 @@ export class Joining implements Part {
   }
 
   #startAloneIfVacant(): void {
-    const { aloneAfterMs, hasOthers, logger, onAllTried, onRound } = this.#parts
+    const { aloneAfterMs, hasOthers, logger } = this.#parts
     if (!this.#mayStartAlone || this.#last === undefined || !isVacant(this.#last) || hasOthers())
       return
     this.#mayStartAlone = false
@@ -222,8 +222,8 @@ export class Joining implements Part {
       'no member was found, so this node starts alone and keeps searching',
     )
     this.#beginAlone()
-    onRound({ joined: false, alone: true })
-    onAllTried()
+    this.roundEnded.emit({ joined: false, alone: true })
+    this.allTried.emit()
   }
 
   #beginAlone(): void {

@@ -9,17 +9,20 @@ import { checkFilter, checkWaiting } from '../base/arguments.ts'
 import { type BindContext, Listeners } from '../base/async/listeners.ts'
 import { isTimeout } from '../base/async/waiting.ts'
 import type { Clock } from '../base/clock.ts'
+import { Emitter } from '../base/emitter.ts'
 import { namedError } from '../base/named-error.ts'
 import type { MemberChange, Part } from '../base/part.ts'
 import { SlowMembers } from '../members/slow-members.ts'
-import type { MessageLimits } from '../network/links/limits.ts'
+import type { NodeLimits } from '../network/links/limits.ts'
 import type { LinkUser } from '../network/links/link-parts.ts'
 import type { Links } from '../network/links/links.ts'
 import type { SessionEnd } from '../network/links/session.ts'
 import type { Verdict } from '../network/links/verdict.ts'
 import { Activity, REPORT_REQUEST } from '../reports/activity/activity.ts'
+import type { DiskReport } from '../reports/activity/sources.ts'
 import type { Faults } from '../reports/faults/faults.ts'
 import { Channels } from './channels/channels.ts'
+import { LargeEvents } from './large-events/large-events.ts'
 import { LargeMessages } from './large-events/large-messages.ts'
 import { decodeEnvelope, encodeEnvelope, KIND } from './messages/envelope.ts'
 import { decodeHeaders, withoutHeaders } from './messages/headers.ts'
@@ -37,17 +40,15 @@ import {
 } from './requests/requests.ts'
 import { Topics, type TopicsHost } from './topics/topics.ts'
 
-export interface MessengerParts extends TopicsHost {
+export interface MessengerParts extends Omit<TopicsHost, 'largeEvents'> {
   readonly selfName: string
   readonly clock: Clock
   readonly logger: Logger
   readonly faults: Faults
   readonly links: Links
   readonly gate: JoinGate
-  readonly limits: MessageLimits
-  readonly onGap: (topics: readonly string[]) => void
-  /** The member has dropped its session with this node, and with it the messages that it still had to send. */
-  readonly onSessionLost: (name: string) => void
+  readonly limits: NodeLimits
+  readonly disk: () => DiskReport | undefined
   readonly members: () => readonly MemberView[]
   readonly announceOffers: (filter: string) => void
   readonly onRaw: (payload: Uint8Array, from: string) => void
@@ -60,6 +61,11 @@ export class Messenger implements NodeMessages, LinkUser, Part {
   readonly channel: NodeMessages['channel']
   readonly topic: NodeMessages['topic']
   readonly topics: Topics
+  readonly largeEvents: LargeEvents
+  /** This node may have missed messages of these topics. */
+  readonly gap = new Emitter<[topics: readonly string[]]>()
+  /** The member has dropped its session with this node, and with it the messages that it still had to send. */
+  readonly sessionLost = new Emitter<[name: string]>()
   readonly activity: Activity
   readonly slowMembers: SlowMembers
   readonly sender: Sender
@@ -85,12 +91,20 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     const requests = new Requests({ ...parts, activity, sender, warnings })
     requests.onRequest(REPORT_REQUEST, ({ text }) => activity.report(text))
     this.requests = requests
-    const large = new LargeMessages({ ...parts, requests, others: () => sender.others() })
+    const fetching = { ...parts, requests, others: () => sender.others() }
+    const large = new LargeMessages(fetching)
     this.#large = large
+    const largeEvents = new LargeEvents(fetching)
+    this.largeEvents = largeEvents
     const shared = { ...parts, activity, large, listeners, requests, sender, warnings }
     this.#channels = new Channels({ ...shared, kind: KIND.channel })
     this.#topicChannels = new Channels({ ...shared, kind: KIND.topic })
-    this.topics = new Topics({ ...shared, channels: this.#topicChannels })
+    this.topics = new Topics({
+      ...shared,
+      channels: this.#topicChannels,
+      largeEvents,
+      onGap: this.gap.emit,
+    })
     // The types of values exist only for the application's compiler.
     this.topic = this.topics.topic as NodeMessages['topic']
     this.channel = this.#channels.channel as NodeMessages['channel']
@@ -178,7 +192,7 @@ export class Messenger implements NodeMessages, LinkUser, Part {
     this.requests.sessionEnded(end)
     this.sender.backlogs.sessionEnded(end)
     this.topics.sessionEnded(end)
-    if (end.reason === 'restarted') this.#parts.onSessionLost(end.name)
+    if (end.reason === 'restarted') this.sessionLost.emit(end.name)
   }
 
   pathChanged(name: string): void {

@@ -24,9 +24,8 @@ function newReadiness(alive: number): Readiness {
     seed: () => 1,
   }
   const count = () => alive
-  const contact = { problem: undefined, stop: () => {} }
   return new Readiness({
-    contact,
+    seedsText: () => '',
     selfName: 'db-0',
     clock,
     hasSeeds: true,

@@ -83,7 +83,7 @@ describe('seeds', () => {
       ...{ seeds: ['s'], clock: new ManualClock(), logger: loggerInto(lines) },
       resolve: async () => ({ targets: [{ seed: 's', address: there }], failures: [] }),
       commands: { outcome: async () => round(reason) } as never,
-      ...{ hasOthers: () => true, onRound() {}, onAllTried() {} },
+      hasOthers: () => true,
     })
     for (const _ of [1, 2, 3]) {
       joining.run()

@@ -5,12 +5,13 @@ import type { Notice } from '../../../core/index.ts'
 import { TOPIC_EVENT } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import { type Commands, errorFor, type OutcomeOf } from '../../base/async/commands.ts'
+import type { Clock } from '../../base/clock.ts'
 import type { Part } from '../../base/part.ts'
 import { eventIdText } from '../../base/payload.ts'
 import type { Reader } from '../../members/member-reads.ts'
 import type { NodeLimits } from '../../network/links/limits.ts'
 import { PAYLOAD_BYTES_MAX } from '../../network/links/parcel.ts'
-import { LARGE_EVENT, LargeEvents, type LargeEventsParts } from '../large-events/large-events.ts'
+import { LARGE_EVENT, type LargeEvents } from '../large-events/large-events.ts'
 import type { Hub } from './hub.ts'
 import { TRACE_EVENT, userEvent } from './node-events.ts'
 
@@ -19,7 +20,9 @@ export const INTERNAL_EVENTS: readonly string[] = [LARGE_EVENT, TOPIC_EVENT, TRA
 
 type Heard = Extract<Notice, { kind: 'event' }>
 
-export interface BroadcastingParts extends Omit<LargeEventsParts, 'onMissed'> {
+export interface BroadcastingParts {
+  readonly clock: Clock
+  readonly large: LargeEvents
   readonly commands: Commands
   readonly hub: Hub
   readonly limits: NodeLimits
@@ -38,7 +41,6 @@ export interface Told {
 }
 
 export class Broadcasting implements Part {
-  readonly large: LargeEvents
   readonly #parts: BroadcastingParts
   /** Each sends an event that waits for subscriptions. */
   readonly #delayed = new Set<() => void>()
@@ -49,7 +51,7 @@ export class Broadcasting implements Part {
 
   constructor(parts: BroadcastingParts) {
     this.#parts = parts
-    this.large = new LargeEvents({ ...parts, onMissed: (count) => this.#noteMissed(count) })
+    parts.large.missed.on((count) => this.#noteMissed(count))
   }
 
   /** Resolves when the event is on its way. */
@@ -74,11 +76,11 @@ export class Broadcasting implements Part {
 
   /** Drives the hand-over of a leaving node on. Returns how many events still depend on this node. */
   drain(): { readonly events: number } {
-    return { events: this.#calls + this.large.drain() }
+    return { events: this.#calls + this.#parts.large.drain() }
   }
 
   close(why: Error): void {
-    this.large.close(why)
+    this.#parts.large.close(why)
   }
 
   #sendAfter(headStart: Promise<unknown>, event: Told): Promise<{ readonly id: string }> {
@@ -104,7 +106,7 @@ export class Broadcasting implements Part {
 
   async #announce(event: Told): Promise<{ readonly id: string }> {
     const { commands } = this.#parts
-    const payload = await this.large.announce(event)
+    const payload = await this.#parts.large.announce(event)
     const command = { kind: 'broadcast', name: LARGE_EVENT, payload, coalesce: false } as const
     const told: OutcomeOf<'event'> = await commands.ask(command, 'event')
     return { id: eventIdText(told.event) }
@@ -121,7 +123,7 @@ export class Broadcasting implements Part {
   #fetch(notice: Heard): void {
     const { hub, reader } = this.#parts
     const from = [notice.from, notice.author ?? ''].filter((name) => name !== '')
-    this.large.receive(notice.payload, [...new Set(from)], (event) => {
+    this.#parts.large.receive(notice.payload, [...new Set(from)], (event) => {
       hub.emit(userEvent({ ...notice, ...event }, reader.unixMs()))
     })
   }

@@ -10,6 +10,7 @@ import type { Message } from '../../api/messages-api.ts'
 import type { Settle } from '../../base/async/waiting.ts'
 import { COST_BYTES } from '../../base/budget.ts'
 import type { Alarm } from '../../base/clock.ts'
+import { Emitter } from '../../base/emitter.ts'
 import { payloadBytes, payloadText } from '../../base/payload.ts'
 import { QueueSize } from '../../network/links/limits.ts'
 import { PayloadFetcher, type PayloadFetcherParts } from './payload-fetcher.ts'
@@ -28,10 +29,12 @@ export interface LargeEvent {
   readonly payload: Uint8Array
 }
 
-export type LargeEventsParts = Omit<PayloadFetcherParts, 'get' | 'onFetched'>
+export type LargeEventsParts = Omit<PayloadFetcherParts, 'get' | 'onFetched' | 'onMissed'>
 
 export class LargeEvents {
   readonly fetcher: PayloadFetcher
+  /** The payloads of so many announced events did not come. */
+  readonly missed = new Emitter<[count: number]>()
   readonly #parts: LargeEventsParts
   /** Two stores, so that the events of others never displace a payload that only this node has. */
   readonly #own: PayloadStore
@@ -54,6 +57,7 @@ export class LargeEvents {
     this.#fetched = new PayloadStore(clock, limits.payloadBytes)
     this.fetcher = new PayloadFetcher({
       ...parts,
+      onMissed: this.missed.emit,
       get: (id) => this.#get(id),
       onFetched: (id, payload) => {
         this.#fetched.add(id, payload)

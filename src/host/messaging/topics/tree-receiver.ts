@@ -23,7 +23,7 @@ export interface TreeReceiverParts {
   readonly links: Links
   readonly publishers: RemotePublishers
   readonly warnings: MessageWarnings
-  readonly largeEvents: () => LargeEvents
+  readonly largeEvents: LargeEvents
   readonly onMessage: (bytes: Uint8Array, from: string, times: BatchTimes) => void
 }
 
@@ -71,7 +71,7 @@ export class TreeReceiver {
     }
     if (payload[0] !== FORM.fetched) return found(payload)
     const holders = [...new Set([from, author])].filter((name) => name !== '')
-    entry.stopWaiting = largeEvents().await(payload.subarray(1), holders, found)
+    entry.stopWaiting = largeEvents.await(payload.subarray(1), holders, found)
     this.#release(author)
   }
 

@@ -41,7 +41,7 @@ export interface TreeSenderParts {
   readonly links: Links
   readonly log: PublishLog
   readonly warnings: MessageWarnings
-  readonly largeEvents: () => LargeEvents
+  readonly largeEvents: LargeEvents
   /** The wait for the subscriptions that are under way. */
   readonly headStart: () => Promise<unknown> | undefined
 }
@@ -143,7 +143,7 @@ export class TreeSender {
   async #store(payload: Uint8Array): Promise<Uint8Array> {
     for (;;) {
       try {
-        return await this.#parts.largeEvents().announce({ name: '', payload })
+        return await this.#parts.largeEvents.announce({ name: '', payload })
       } catch (error) {
         if (codeOf(error) !== 'HEARSAY_QUEUE_FULL') throw error
         await this.#pause()

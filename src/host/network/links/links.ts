@@ -5,6 +5,7 @@ import { isDepartedName } from '../../../core/base/departed-name.ts'
 import { streamIds } from '../../../core/base/stream-ids.ts'
 import { answerWaitMs } from '../../../core/base/waits.ts'
 import {
+  assert,
   type Change,
   type Config,
   HearsayError,
@@ -17,8 +18,10 @@ import {
 } from '../../../core/index.ts'
 import type { WireSettings } from '../../../core/wire/index.ts'
 import { differInFamily } from '../../base/address-families.ts'
+import type { Commands } from '../../base/async/commands.ts'
 import type { Settle } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
+import { Emitter } from '../../base/emitter.ts'
 import type { Transport, TransportInput } from '../../base/transport.ts'
 import { notTaken } from './errors.ts'
 import type { MessageLimits, QueueSize } from './limits.ts'
@@ -27,18 +30,18 @@ import type { LinkParts, LinkUser } from './link-parts.ts'
 import type { Receipt, Scope } from './outgoing.ts'
 import { EMPTY_PARCEL, type Parcel } from './parcel.ts'
 import { protocolsOf } from './path-log.ts'
-import { Paths, type PathsParts } from './paths.ts'
+import { Paths } from './paths.ts'
 import type { Session } from './session.ts'
 import { SharedFrames } from './shared-frames.ts'
-import { Watch, type WatchParts } from './watch.ts'
+import { Watch } from './watch.ts'
 
-export interface LinksParts extends Pick<WatchParts, 'onLinkLost'>, Pick<PathsParts, 'ping'> {
+export interface LinksParts {
+  readonly commands: Commands
   readonly clock: Clock
   readonly config: Config
   readonly machine: Reads
   readonly transport: Transport & { protocolTo?(name: string): 'udp' | 'tcp' }
   readonly limits: MessageLimits
-  readonly user: () => LinkUser
 }
 
 /** Processes that have left the cluster get a link only while there are so few more links than members. */
@@ -52,8 +55,13 @@ const LONG_WAIT_MS = 50
 
 export class Links {
   readonly paths: Paths
+  /** The other side, or the network, has closed the connection to a member. */
+  readonly lost = new Emitter<[name: string, isWatched: boolean]>()
   readonly #parts: LinksParts
-  readonly #linkParts: LinkParts
+  readonly #watch: Watch
+  readonly wire: WireSettings
+  /** What all links share. It includes their user, so it exists from `listen` on. */
+  #linkParts: LinkParts | undefined
   readonly #linkByName = new Map<string, Link>()
   readonly #linkByStream = new Map<StreamId, Link>()
   readonly #nextStream = streamIds('link')
@@ -67,14 +75,18 @@ export class Links {
   #received = 0
 
   constructor(parts: LinksParts) {
-    const { clock, config, machine, transport, limits, user } = parts
+    const { clock, commands, config, machine, transport } = parts
     this.#parts = parts
     this.#lastSession = Math.floor(clock.seed() / 2)
     this.#forgotMs = clock.now()
     this.paths = new Paths({
       clock,
       transport,
-      ping: parts.ping,
+      ping: (name) =>
+        commands.outcome({ kind: 'ping', name, timeoutMs: config.probeIntervalMs }).then(
+          ({ kind }) => kind === 'rtt',
+          () => false,
+        ),
       nextStream: this.#nextStream,
       addressOf: (name) =>
         this.isLivingPeer(name) && this.canReach(name)
@@ -89,7 +101,15 @@ export class Links {
       patienceMs: () => machine.patienceMs?.() ?? 0,
       onDoubt: (name, error) => this.#linkByName.get(name)?.recall(error),
     })
-    this.paths.onChange((name) => user().pathChanged(name))
+    this.wire = machine.wire ?? wireSettings(config, undefined, undefined)
+    const connect = (name: string) => this.#connect(name, 1)
+    this.#watch = new Watch({ ...parts, connect, onLinkLost: this.lost.emit })
+  }
+
+  /** Names the part that receives the messages. Call this once, before the node starts. */
+  listen(user: LinkUser): void {
+    const { clock, config, limits, machine, transport } = this.#parts
+    this.paths.onChange((name) => user.pathChanged(name))
     this.#linkParts = {
       paths: this.paths,
       selfName: config.name,
@@ -97,25 +117,25 @@ export class Links {
       transport,
       limits,
       shared: new SharedFrames(clock),
-      wire: machine.wire ?? wireSettings(config, undefined, undefined),
-      watch: new Watch({ ...parts, connect: (name) => this.#connect(name, 1) }),
+      wire: this.wire,
+      watch: this.#watch,
       timeoutMs: config.tcpTimeoutMs,
       addressOf: (name) => machine.memberView(name)?.address,
       claim: (name) => this.#claim(name),
       takeSessionId: () => ++this.#lastSession,
       remembersMs: () => Math.floor(clock.now() - this.#forgotMs),
       remove: (name) => void this.#linkByName.delete(name),
-      isUrgent: (message, from) => user().isUrgent(message, from),
-      pingAfterMs: (name) => user().pingAfterMs(name),
+      isUrgent: (message, from) => user.isUrgent(message, from),
+      pingAfterMs: (name) => user.pingAfterMs(name),
       sessionEnded: (end) => {
         this.#forgotMs = clock.now()
-        user().sessionEnded(end)
+        user.sessionEnded(end)
       },
       noteWait: (name, waitedMs) => {
         const restMs = waitedMs - LONG_WAIT_MS
         const { paths } = this
         if (restMs > 0 && restMs > answerWaitMs(paths, paths.lateness.roundTrips.usualMs(name)))
-          user().waitedFor(name)
+          user.waitedFor(name)
       },
       countSent: () => void this.#sent++,
       release: (stream) => {
@@ -124,13 +144,9 @@ export class Links {
       },
       deliver: (message, from) => {
         this.#received++
-        return user().deliver(message, from)
+        return user.deliver(message, from)
       },
     }
-  }
-
-  get wire(): WireSettings {
-    return this.#linkParts.wire
   }
 
   /** Whether a member lives, and takes messages over a link. */
@@ -178,7 +194,7 @@ export class Links {
    * its link would wait, so that a short outage does not give it a second owner.
    */
   avoided(hasKey: boolean): readonly string[] {
-    return this.paths.doubted(hasKey ? this.#linkParts.timeoutMs : 0)
+    return this.paths.doubted(hasKey ? this.#parts.config.tcpTimeoutMs : 0)
   }
 
   /** Whether packets to a member go by TCP. */
@@ -241,7 +257,7 @@ export class Links {
 
   /** Follows the member table. A member that leaves may still answer on its open stream. */
   memberChanged(name: string, change: Change): void {
-    if (change !== 'suspect' && change !== 'forget') this.#linkParts.watch.membersChanged()
+    if (change !== 'suspect' && change !== 'forget') this.#watch.membersChanged()
     this.paths.memberChanged(name)
     const link = this.#linkByName.get(name)
     if (link === undefined) return
@@ -286,7 +302,7 @@ export class Links {
 
   close(error: Error): void {
     this.#closed ??= error
-    this.#linkParts.watch.stop()
+    this.#watch.stop()
     this.paths.stop()
     for (const link of this.#linkByName.values()) link.end('closed', error)
   }
@@ -305,6 +321,7 @@ export class Links {
   #linkTo(name: string): Link {
     const known = this.#linkByName.get(name)
     if (known !== undefined) return known
+    assert(this.#linkParts !== undefined, 'links have their user before the first message')
     const link = new Link(name, this.#linkParts)
     if (this.#isHurried) link.hurry()
     this.#linkByName.set(name, link)

@@ -5,7 +5,6 @@ import { isOfLink, streamIds } from '../../../core/base/stream-ids.ts'
 import { pauseMs } from '../../../core/base/waits.ts'
 import {
   type Address,
-  type Command,
   type Config,
   type Millis,
   type Notice,
@@ -14,6 +13,7 @@ import {
   wireSettings,
 } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
+import type { Commands } from '../../base/async/commands.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { MemberChange } from '../../base/part.ts'
 import { payloadText } from '../../base/payload.ts'
@@ -38,10 +38,7 @@ interface TunnelTransportParts {
   readonly logger: Logger
   readonly machine: Reads
   readonly transport: Transport
-  /** Pings a member; true if the time passes without an answer. */
-  readonly isSilent: (name: string, timeoutMs: Millis) => Promise<boolean>
-  readonly tell: (command: Command) => void
-  readonly move: (address: Address) => void
+  readonly commands: Commands
   /** Gives the reason why this node is not ready, or withdraws it. */
   readonly onProblem: (problem: string | undefined) => void
   readonly hasObstacle: () => boolean
@@ -57,6 +54,8 @@ const TICK_MS_MIN = 1000
 
 export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>> {
   readonly bound: Address
+  /** The address that is announced to other members. */
+  advertised: string
   readonly backlog: Pick<Backlog, 'readingMs'>
   readonly #parts: TunnelTransportParts
   readonly #peers: TunnelPeers
@@ -74,8 +73,9 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
   #listener: TransportListener = () => {}
 
   constructor(parts: TunnelTransportParts) {
-    const { config, machine, transport } = parts
+    const { commands, config, machine, transport } = parts
     this.bound = transport.bound
+    this.advertised = config.advertise.toString()
     this.#parts = parts
     this.#peers = new TunnelPeers(machine, config.name)
     const backlog = new Backlog(parts)
@@ -83,6 +83,8 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
     const shared = {
       ...parts,
       peers: this.#peers,
+      tell: commands.tell,
+      isSilent: (name: string, timeoutMs: Millis) => this.#isSilent(name, timeoutMs),
       isTcpOnly: () => config.tcpOnly || this.#outbound.isOn,
       silenceMs: () =>
         pauseMs({ graceMs: machine.graceMs?.(parts.clock.now()) ?? 0 }, config.probeTimeoutMs),
@@ -108,7 +110,7 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
       },
     })
     this.#pool = pool
-    this.#shared = new SharedAddress({ ...shared, move: (address) => this.#move(address) })
+    this.#shared = new SharedAddress({ ...shared, move: (address) => this.#yieldAddress(address) })
     this.#trials = new TrialDials(shared)
     this.#redials = new Redials({ ...shared, pool })
     this.#outbound = new OutboundMode({
@@ -231,6 +233,13 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
     this.#outbound.memberChanged(member)
   }
 
+  /** Announces another address. Members know a tunnel by the former one. */
+  move(address: Address): void {
+    this.advertised = address.toString()
+    this.endTunnels()
+    this.#parts.commands.tell({ kind: 'move', address })
+  }
+
   /** Ends the present tunnels in good order. Returns a test of whether their packets have arrived. */
   endTunnels(): () => boolean {
     const tunnels = this.#pool.all.filter(({ address }) => this.#router.usesTcp(address))
@@ -243,8 +252,16 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
     return !this.#outbound.isOn && this.#peers.isLeaf(address)
   }
 
-  #move(address: Address): void {
-    this.#parts.move(address)
+  /** Pings a member; true if the time passes without an answer. */
+  #isSilent(name: string, timeoutMs: Millis): Promise<boolean> {
+    return this.#parts.commands.outcome({ kind: 'ping', name, timeoutMs }).then(
+      ({ kind }) => kind === 'timeout',
+      () => false,
+    )
+  }
+
+  #yieldAddress(address: Address): void {
+    this.move(address)
     if (this.#shared.lacksName) this.#resetDirect(isOfLink)
   }
 

@@ -23,6 +23,7 @@ interface ActivityParts {
   readonly clock: Clock
   readonly faults: Faults
   readonly links: LinkReads
+  readonly disk: () => DiskReport | undefined
 }
 
 const NO_MESSAGES = { published: 0, received: 0, errors: 0, invalid: 0, listenerErrors: 0 }
@@ -39,7 +40,7 @@ export class Activity {
   /** For locks that only have timeouts, which must not take the series of held ones. */
   readonly seriesOfTimeout: (name: string) => string
   slowMembers: () => readonly SlowMember[] = () => []
-  disk: () => DiskReport | undefined = () => undefined
+  readonly disk: ActivityParts['disk']
   readonly #clock: Clock
   readonly #startMs: Millis
   readonly #links: LinkReads
@@ -48,8 +49,9 @@ export class Activity {
   #linkFailures = 0
   #handlerRefusals = 0
 
-  constructor({ clock, faults, links }: ActivityParts, subscribed: () => Iterable<string>) {
+  constructor({ clock, disk, faults, links }: ActivityParts, subscribed: () => Iterable<string>) {
     this.faults = faults
+    this.disk = disk
     this.#clock = clock
     this.#startMs = clock.now()
     this.#links = links
