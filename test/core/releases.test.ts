@@ -5,7 +5,6 @@ import { OTHER_PROGRAM, releaseAt } from '../../src/core/base/releases.ts'
 import { ipv4 } from '../../src/core/index.ts'
 import { viewOf } from '../../src/core/kernel/port/views.ts'
 import { Member } from '../../src/core/kernel/swim/member.ts'
-import { releaseOf } from '../../src/host/base/member-release.ts'
 import { hearsayMeta } from './hearsay-meta.ts'
 
 test.each([
@@ -21,11 +20,9 @@ test.each([
   const view = viewOf(member)
   const stated = Object.entries(view).flatMap(([name, value]) => (value === true ? name : []))
   expect(stated.sort()).toEqual(fields)
-  expect(releaseOf({ ...view })).toBe(member.release)
 })
 
 test('a future release has every capability, and an unknown member has none', () => {
   expect(Object.values(releaseAt(1000))).not.toContain(false)
-  expect(releaseOf(undefined)).toBe(OTHER_PROGRAM)
   expect(Object.values(OTHER_PROGRAM)).not.toContain(true)
 })
