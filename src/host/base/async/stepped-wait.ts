@@ -1,4 +1,4 @@
-// A wait for other members, for a node that has just started or that takes over rows.
+// A wait for other members, for a node that has just started, takes over rows, or publishes for the first time.
 //
 // Applications often block while they load code, and a single deadline would then pass before this node
 // has read the waiting answers. So the time passes in steps, and each of the few longest steps counts only
@@ -20,7 +20,7 @@ export interface SteppedWaitOptions {
 
 export class SteppedWait {
   readonly #clock: Clock
-  readonly #stepMs: Millis
+  #stepMs: Millis
   readonly #alarm: Alarm
   #blocksMax: number
   /** The longest steps of this wait, the longest first. */
@@ -28,7 +28,7 @@ export class SteppedWait {
   /** The sum of the other steps. */
   #othersMs: Millis = 0
   /** The longest of the other steps, also of earlier waits. */
-  #ordinaryMs: Millis
+  #ordinaryMs: Millis = 0
   #step = { plannedMs: 0, dueMs: 0 }
   #usedMs: Millis = 0
   #totalMs: Millis = 0
@@ -36,7 +36,6 @@ export class SteppedWait {
   constructor(clock: Clock, { stepMs, blocksMax = BLOCKS_MAX, onStep }: SteppedWaitOptions) {
     this.#clock = clock
     this.#stepMs = stepMs
-    this.#ordinaryMs = stepMs
     this.#blocksMax = blocksMax
     this.#alarm = clock.alarm(() => {
       this.#countStep()
@@ -55,7 +54,8 @@ export class SteppedWait {
   }
 
   /** Begins anew, also while it runs. */
-  begin(totalMs: Millis): void {
+  begin(totalMs: Millis, stepMs = this.#stepMs): void {
+    this.#stepMs = stepMs
     this.#longestMs = []
     this.#othersMs = 0
     this.#usedMs = 0
@@ -81,7 +81,8 @@ export class SteppedWait {
       this.#othersMs += ms
       this.#ordinaryMs = Math.max(this.#ordinaryMs, ms)
     }
-    const blocksMs = this.#longestMs.reduce((sum, ms) => sum + Math.min(ms, this.#ordinaryMs), 0)
+    const blockMs = Math.max(this.#ordinaryMs, this.#stepMs)
+    const blocksMs = this.#longestMs.reduce((sum, ms) => sum + Math.min(ms, blockMs), 0)
     this.#usedMs = Math.min(this.#othersMs + blocksMs, this.#totalMs)
   }
 

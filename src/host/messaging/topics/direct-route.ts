@@ -6,7 +6,8 @@
 // be on its way, although `subscribe` has resolved. So these get a few round trips to answer, and then their
 // witnesses decide. Otherwise a script that publishes and exits would lose its message, without a gap.
 
-import type { MemberView } from '../../../core/index.ts'
+import type { MemberView, Millis } from '../../../core/index.ts'
+import { SteppedWait } from '../../base/async/stepped-wait.ts'
 import { IGNORED, type Settle } from '../../base/async/waiting.ts'
 import type { Clock } from '../../base/clock.ts'
 import { reasonOf } from '../../network/links/errors.ts'
@@ -17,7 +18,6 @@ import type { Outbound } from '../messages/backlogs.ts'
 import type { Sender } from '../messages/sender.ts'
 import type { MessageWarnings } from '../messages/warnings.ts'
 import type { Detour } from './detour.ts'
-import { ListWait } from './list-wait.ts'
 import type { Peer } from './peer.ts'
 import type { Peers } from './peers.ts'
 import type { Publication } from './publish-log.ts'
@@ -27,6 +27,11 @@ import type { Witnesses } from './witnesses.ts'
 
 /** After this time, a joining member learns from its seed that this node wants lists. */
 const SPREAD_MS = 400
+
+/** Healthy members send their lists within so many round trips. A connection, its greeting and the lists take about half as many. */
+const LIST_STEPS = 8
+const STEP_MS_MIN = 5
+const STEP_MS_MAX = 50
 
 export interface DirectRouteParts {
   readonly clock: Clock
@@ -43,18 +48,22 @@ export interface DirectRouteParts {
 
 export class DirectRoute {
   readonly #parts: DirectRouteParts
-  readonly #listWait: ListWait
+  /** Each step is one round trip, and takes an event loop iteration. So a slow network or a busy publisher does not cut it short. */
+  readonly #listWait: SteppedWait
+  #askedMs: Millis = 0
+  #roundTripMs: Millis | undefined
   /** Each member starts `#listWait` at most once. */
   readonly #awaited = new WeakSet<Peer>()
   #isReviewPlanned = false
 
   constructor(parts: DirectRouteParts) {
     this.#parts = parts
-    const { clock, memberView, peers } = parts
-    this.#listWait = new ListWait({
-      clock,
-      roundTripsMs: () => peers.all.flatMap(({ name }) => memberView(name)?.rttMs ?? []),
-      onEnd: () => this.#releaseCallers(),
+    this.#listWait = new SteppedWait(parts.clock, {
+      stepMs: STEP_MS_MAX,
+      blocksMax: Number.POSITIVE_INFINITY,
+      onStep: () => {
+        if (!this.#listWait.isRunning) this.#releaseCallers()
+      },
     })
   }
 
@@ -99,7 +108,11 @@ export class DirectRoute {
   }
 
   listArrived(peer: Peer): void {
-    if (this.#isEarly(peer)) this.#listWait.extend()
+    if (this.#isEarly(peer) && this.#listWait.isRunning) {
+      // Other lists may follow. A node that has just started learns the round trip from this one.
+      this.#roundTripMs ??= (this.#parts.clock.now() - this.#askedMs) / (LIST_STEPS / 2)
+      this.#awaitLists()
+    }
     this.#release(peer)
     // The member may be a witness of one that is still silent.
     if (this.#isEarly(peer)) this.review()
@@ -139,7 +152,7 @@ export class DirectRoute {
   }
 
   close(): void {
-    this.#listWait.close()
+    this.#listWait.stop()
   }
 
   #hold(peer: Peer, publication: Publication, settle: Settle<boolean>): void {
@@ -190,9 +203,21 @@ export class DirectRoute {
   #waitsForList(peer: Peer): boolean {
     const { clock, peers } = this.#parts
     if (!this.#isEarly(peer)) return false
-    if (!this.#awaited.has(peer) && clock.now() < peers.wantedMs + SPREAD_MS) this.#listWait.start()
+    if (!this.#awaited.has(peer) && clock.now() < peers.wantedMs + SPREAD_MS) this.#awaitLists()
     this.#awaited.add(peer)
     return this.#listWait.isRunning
+  }
+
+  #awaitLists(): void {
+    const { clock, memberView, peers } = this.#parts
+    if (!this.#listWait.isRunning) {
+      const roundTripsMs = peers.all.flatMap(({ name }) => memberView(name)?.rttMs ?? [])
+      this.#roundTripMs = roundTripsMs.sort((a, b) => a - b)[(roundTripsMs.length - 1) >> 1]
+      this.#askedMs = clock.now()
+    }
+    const roundTripMs = Math.ceil(this.#roundTripMs ?? STEP_MS_MAX)
+    const stepMs = Math.min(Math.max(roundTripMs, STEP_MS_MIN), STEP_MS_MAX)
+    this.#listWait.begin(LIST_STEPS * stepMs, stepMs)
   }
 }
 

@@ -47,6 +47,12 @@ test('a hurried wait takes only one further block for a load', () => {
   expect([usedAfter([500], hurried), usedAfter([500], hurried)]).toEqual([100, 1000])
 })
 
+test('a new beginning may change the length of the steps', () => {
+  const { clock, wait } = begun(800, Number.POSITIVE_INFINITY)
+  wait.begin(40, 5)
+  expect(usedAfter([500, 500], { clock, wait })).toBe(10)
+})
+
 test('a wait without time does not run, and a stopped one counts no further step', () => {
   expect(begun(-1).wait.isRunning).toBe(false)
   const { clock, wait } = begun(250)
