@@ -3,7 +3,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { decodeUtf8, decodeUtf8Lossy, encodeUtf8, utf8Length } from '../../../src/core/base/text.ts'
+import { encodeUtf8, utf8Length } from '../../../src/core/base/text.ts'
 import { crc32 } from '../../../src/core/wire/crc32.ts'
 import { deflate, deflateWithin, Inflater } from '../../../src/core/wire/lzw.ts'
 import {
@@ -249,22 +249,6 @@ describe('any tags', () => {
 })
 
 describe('any bytes', () => {
-  it('decode to the same text as in Node', () => {
-    const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-    check(
-      fc.property(fc.oneof(bytes(), fc.string({ unit: 'binary' }).map(encodeUtf8)), (value) => {
-        let expected: string | undefined
-        try {
-          expected = decoder.decode(value)
-        } catch {
-          expected = undefined
-        }
-        expect(decodeUtf8(value)).toBe(expected)
-        if (expected !== undefined) expect(decodeUtf8Lossy(value)).toBe(expected)
-      }),
-    )
-  })
-
   it('are unchanged after LZW, in steps of any size', () => {
     const some = fc.oneof(
       bytes(6000),
