@@ -119,7 +119,6 @@ export const SLOW: readonly string[] = [
   'test/scenarios/news-budget.test.ts',
   'test/scenarios/small-packets.test.ts',
   'test/scenarios/state/all-restart.test.ts',
-  'test/scenarios/state/earlier-release.test.ts',
   'test/scenarios/state/edge-cases.test.ts',
   'test/scenarios/state/figures.test.ts',
   'test/scenarios/state/forged-slots.test.ts',

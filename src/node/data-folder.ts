@@ -107,7 +107,7 @@ export async function summarizeBackup(
   return summaryOf({ path, bytes, ...found })
 }
 
-function summaryOf({ path, bytes, book, lostBytes, isDamaged = false }: ReadState): StateFile {
+function summaryOf({ path, bytes, book, lostBytes, isDamaged }: ReadState): StateFile {
   const values = book.countValues()
   return { path, owner: book.owner, values, fileBytes: bytes.length, lostBytes, isDamaged }
 }

@@ -12,7 +12,6 @@ export function wordTo(name: string, said: Partial<Acknowledgement> = {}): Ackno
     ...NOTHING,
     shared: NOTHING,
     written: NOTHING,
-    over: undefined,
     ahead: undefined,
     sharedAhead: undefined,
     ...said,

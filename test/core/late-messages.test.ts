@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { aliveOf, peerAddress, Rig } from './rig.ts'
 
-/** A core that knows n2 to n4, which run its own release. */
+/** A core that knows n2 to n4, which run hearsay. */
 function withPeers(): Rig {
   const rig = new Rig()
   const meta = rig.core.memberView('me')?.meta ?? new Uint8Array(0)

@@ -1,4 +1,4 @@
-// The version in the reserved tag must not take room from tags that earlier releases accepted.
+// The version in the reserved tag has one digit if the other tags leave no room for two.
 
 import { expect, test } from 'vitest'
 import { hearsayVersion, metaOfTags } from '../../src/core/contract/meta.ts'
@@ -9,7 +9,7 @@ test('a member announces version 14', () => {
   expect(hearsayVersion(metaWith(400) ?? new Uint8Array())).toBe(14)
 })
 
-test('tags that fill the last byte of release 0.4.0 still fit, and announce its version', () => {
+test('tags that fill the last byte still fit, and announce version 9', () => {
   const meta = metaWith(500) ?? new Uint8Array()
   expect([meta.length, hearsayVersion(meta)]).toEqual([512, 9])
   expect(metaWith(501)).toBeUndefined()

@@ -5,7 +5,6 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Address } from '../../src/core/base/address.ts'
 import { Random } from '../../src/core/base/random.ts'
-import { OTHER_PROGRAM } from '../../src/core/base/releases.ts'
 import { encodeUtf8 } from '../../src/core/base/text.ts'
 import { ViewChecksum } from '../../src/core/kernel/port/views.ts'
 import { Member } from '../../src/core/kernel/swim/member.ts'
@@ -68,7 +67,7 @@ function table(strict: boolean): { members: Members; membership: Membership } {
     probeIntervalMs: 1000,
     deadReclaimMs: 30_000,
     membersMax: 100,
-    announcedRelease: () => OTHER_PROGRAM,
+    hearsayVersion: () => 0,
     announcesLeaf: () => false,
     remembersGone: () => false,
   })

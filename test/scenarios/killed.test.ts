@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest'
 import { ipv4 } from '../../src/core/index.ts'
-import { encodeMessage, encodeTags } from '../../src/core/wire/index.ts'
+import { encodeMessage } from '../../src/core/wire/index.ts'
 import { kill } from '../../src/sim/watchers.ts'
 import { scenario, seconds } from './scenario.ts'
 
@@ -54,11 +54,11 @@ scenario('dead messages from one host leave the accused its time to refute', ({ 
   expect(cluster.transitions({ observer: 'a', to: 'dead' })).toEqual([])
 })
 
-scenario('a member of an earlier release is neither checked nor a witness', ({ start }) => {
-  for (const victim of ['old', 'b']) {
+scenario('another program is neither checked nor a witness', ({ start }) => {
+  for (const victim of ['other', 'b']) {
     const cluster = start({ members: 2, seed: 1 })
-    cluster.start('old', { meta: encodeTags(new Map([['hs', '7']])) })
-    cluster.join('old', 'a')
+    cluster.start('other', { meta: new Uint8Array() })
+    cluster.join('other', 'a')
     cluster.settle()
     cluster.crash(victim)
     cluster.command('a', { kind: 'link-lost', name: victim })

@@ -1,7 +1,6 @@
 // Many members start where joins cannot travel in batches, or so slowly that the start takes minutes.
 
 import { expect, test } from 'vitest'
-import { encodeTags } from '../../src/core/wire/tags.ts'
 import type { MemberOptions } from '../../src/sim/index.ts'
 import { started } from './mass-start.ts'
 import { seconds } from './scenario.ts'
@@ -23,7 +22,6 @@ test.each<[string, MemberOptions, MemberOptions]>([
   ['in strict mode', { strict: true }, {}],
   ['beside Serf', { application: 'serf' }, {}],
   ['beside memberlist', {}, { meta: new Uint8Array() }],
-  ['beside release 0.2', {}, { meta: encodeTags(new Map([['hs', '7']])) }],
 ])('%s all joins are gossiped', (_, all, seed) => {
   const { cluster, joinEvery, formsWithin, total } = started(140, all)
   cluster.restart('m1', seed)

@@ -84,14 +84,6 @@ export const compactionRows: readonly TestedRow[] = [
     replace: 'SPARE_FEEDS = 0',
   },
   {
-    name: 'compacted-when-mixed',
-    defect: 'compacts feeds beside an earlier release',
-    aim: 'scenarios/state/compaction',
-    file: 'replication/compacting.ts',
-    find: 'v1Members(parts).length > 0',
-    replace: 'v1Members(parts).length < 0',
-  },
-  {
     name: 'compacted-above-gap',
     defect: 'compacts slots that no member can forget',
     aim: 'scenarios/state/compaction',

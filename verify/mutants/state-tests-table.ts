@@ -57,20 +57,12 @@ const rows: readonly TestedRow[] = [
     replace: 'feed: 1,',
   },
   {
-    name: 'large-feed-for-all',
-    defect: 'exceeds the limits of earlier releases',
-    aim: 'scenarios/state/full',
-    file: 'replication/shared-writes.ts',
-    find: 'v1Members(parts).length > 0',
-    replace: 'v1Members(parts).length < 0',
-  },
-  {
     name: 'room-never-made',
     defect: 'keeps tombstones when a write needs their room',
     aim: 'scenarios/state/full',
     file: 'replication/tombstone-gc.ts',
-    find: 'if (v1Members(parts).length > 0) return',
-    replace: 'return',
+    find: 'export function makeRoom(parts: LocalParts<Uses>): void {',
+    replace: 'export function makeRoom(parts: LocalParts<Uses>): void {\n  return',
   },
   {
     name: 'pressure-ignored',
@@ -177,19 +169,11 @@ const rows: readonly TestedRow[] = [
     replace: 'return []',
   },
   {
-    name: 'releases-ignored',
-    defect: 'forgets tombstones beside an earlier release',
-    aim: 'scenarios/state/earlier-release',
-    file: 'replication/counted-members.ts',
-    find: '!isGone && !release.collectsTombstones',
-    replace: 'false',
-  },
-  {
     name: 'empty-day-unsent',
     defect: 'lets each newcomer count the 30 days anew',
     aim: 'scenarios/state/short-lived',
     file: 'replication/empty-feeds.ts',
-    find: '!to.release.readsEmptyDays',
+    find: 'delta.entries.length > 0',
     replace: 'true',
   },
   {
@@ -223,14 +207,6 @@ const rows: readonly TestedRow[] = [
     file: 'replication/differences.ts',
     find: 'digest.sameFingerprint(ours, fingerprint)',
     replace: 'true',
-  },
-  {
-    name: 'totals-for-all',
-    defect: 'sends totals to earlier releases',
-    aim: 'scenarios/state/totals',
-    file: 'replication/sync-schedule.ts',
-    find: 'QUIET_MS && member.release.readsShortDigests',
-    replace: 'QUIET_MS',
   },
   {
     name: 'clock-uncorrected',

@@ -108,7 +108,7 @@ export const optionTable = {
   tcpOnly: flag(
     false,
     'Send packets over TCP from the start, for networks without UDP.',
-    'Without it, a node changes to TCP a few seconds after UDP has failed. memberlist, Serf and hearsay before 0.3 still get UDP.',
+    'Without it, a node changes to TCP a few seconds after UDP has failed. memberlist and Serf still get UDP.',
   ),
   outboundOnly: flag(
     false,

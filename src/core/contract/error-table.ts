@@ -58,7 +58,7 @@ export const errorTable = {
         next: 'Check the name. Deploy a new handler before its callers.',
       },
       release: {
-        cause: 'The member runs another program, or too old a release.',
+        cause: 'The member runs another program, such as Serf.',
         retry: NOT_DELIVERED,
         next: '[Upgrade](upgrading.md) that member.',
       },

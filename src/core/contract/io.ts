@@ -370,7 +370,7 @@ export type Notice =
       readonly coalesce: boolean
       /** The member whose packet brought it; empty if it is our own. */
       readonly from: string
-      /** Its author; undefined if a Serf agent or an earlier release did not name it. */
+      /** Its author; undefined if a Serf agent did not name it. */
       readonly author?: string | undefined
     }
   | KeyNotice

@@ -16,7 +16,7 @@ export type Recovery =
       /** Bytes behind the last valid record. After a crash there may be some. */
       readonly lostBytes: number
       /** Those bytes are more than the torn end that a crash leaves. */
-      readonly isDamaged?: boolean
+      readonly isDamaged: boolean
     }
   /** The head cannot be read. */
   | { readonly kind: 'damaged' }

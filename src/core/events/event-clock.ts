@@ -1,5 +1,5 @@
 // Learns the Lamport time of events from the members that we have just joined. Without it, Serf agents
-// and earlier releases would take our first events for old ones, or for those of our last run.
+// would take our first events for old ones, or for those of our last run.
 //
 // A node that was alone asks the first member that it meets, and then random ones with growing pauses.
 // It stops at an answer, or after six tries. `ready()` waits until then, so that an event sent after

@@ -51,7 +51,7 @@ export function reactToDelta(
 ): void {
   const { disk, newlyCompacted } = parts.state
   if (isCompacted(change.feed.name) && change.keys.length > 0) newlyCompacted.add(change.feed)
-  // Earlier releases withdraw slots. Readers see no change if this node never held them.
+  // Feeds from files of format 1 may withdraw slots. Readers see no change if this node never held them.
   const isWithdrawn = ({ kind }: StateEntry) => kind !== 'set'
   if (channel === SHARED_CHANNEL) disk?.copies.note(change.feed, entries.filter(isWithdrawn))
   react(parts, change)

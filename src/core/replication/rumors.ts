@@ -147,7 +147,7 @@ function take(
 }
 
 /**
- * The tree has not brought this news, so other members may lack it as well. Earlier releases have no tree.
+ * The tree has not brought this news, so other members may lack it as well.
  * Each packet causes four more, so beyond a budget the news waits for the ring, which offers many deltas at once.
  */
 function gossip(

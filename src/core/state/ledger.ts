@@ -1,5 +1,5 @@
-// Reads the ledger entries of earlier releases. Their members wrote one when they had taken over
-// the feed of another member. Feeds and files may still contain them, but nothing depends on them.
+// Reads the ledger entries of stored format 1. Each says that a member took over the feed of another.
+// Opening a folder copies them, so files of format 2 and feeds may contain them too. Nothing depends on them.
 
 import { readVarint } from '../base/varint.ts'
 import { hashOfKey } from './feed-hash.ts'
@@ -8,7 +8,7 @@ import { readActor } from './lattices/actors.ts'
 import { readWhole } from './lattices/form.ts'
 import type { Actor } from './lattices/index.ts'
 
-/** A feed that an earlier release took over. */
+/** A feed that another member took over. */
 export interface LedgerEntry extends Actor {
   /** The version up to which it was taken over. */
   readonly upTo: number

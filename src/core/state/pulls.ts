@@ -150,8 +150,8 @@ export class Pulls {
     const cut = chunk.isCut ? deltas.pop() : undefined
     if (next !== undefined) {
       if (before === undefined) return undefined
-      // Earlier releases may send another delta after a cut one, so `isCut` may be about the first.
-      if (chunk.isCut && (cut === undefined || next.entries.length > 0)) {
+      // The delta that continues is also the last one, and is cut again.
+      if (chunk.isCut && cut === undefined) {
         this.#keep(name, extended(before, next, nowMs))
         return []
       }

@@ -1,7 +1,6 @@
 // Names the author of one of hearsay's own messages, in eight bytes behind its type. The source
 // address of a packet does not identify its author: a host may have several addresses, and members
-// behind a gateway share one. Sent only to members that announce version 7 or later in the tag
-// `hs`.
+// behind a gateway share one. Sent only to members that announce hearsay.
 
 import { ByteReader, borrowWriter, concat, copyBytes } from '../base/bytes.ts'
 import { OWN_TAG } from './own-messages.ts'

@@ -1,6 +1,5 @@
 // The messages by which a member asks another for its evidence about a third: a request with a
-// name, and a reply with observations. Sent only to members that announce version 7 or later in the
-// tag `hs`.
+// name, and a reply with observations. Sent only to members that announce hearsay.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
 import { readToEnd } from '../base/sized.ts'

@@ -1,7 +1,6 @@
 // The messages that repair events which gossip has missed: a digest of the events that the sender
 // has received, a request for missing ones, and the events themselves. Sent only to members that
-// announce version 7 or later in the tag `hs`. Batches of a stream need version 8, summaries and
-// requests for an answer by TCP version 9. docs/internals/own-messages.md has the bytes.
+// announce hearsay. docs/internals/own-messages.md has the bytes.
 
 import type { ByteReader, ByteWriter } from '../base/bytes.ts'
 import { readList, readToEnd } from '../base/sized.ts'

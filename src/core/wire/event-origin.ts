@@ -1,4 +1,4 @@
-// The author of a user event, as one more field of Serf's event message. Serf and earlier releases
+// The author of a user event, as one more field of Serf's event message. Serf agents
 // ignore unknown fields, and pass the message on with its original bytes.
 
 import { ByteReader, ByteWriter, EMPTY } from '../base/bytes.ts'

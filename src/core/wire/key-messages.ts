@@ -1,6 +1,6 @@
 // The messages by which members change each other's encryption keys: a request for one change of
 // the keyring, and a reply with the keyring after it. They are only sent encrypted, and only to
-// members that announce version 7 or later in the tag `hs`. Replies contain only the ids of keys.
+// members that announce hearsay. Replies contain only the ids of keys.
 
 import type { ByteReader } from '../base/bytes.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'

@@ -1,7 +1,6 @@
 // The two greetings with which a stream becomes a link: a kept connection that carries messages of
 // applications between two members. They are sent as memberlist user messages, so label and
-// encryption protect them like everything else, and only to members that announce version 7 or
-// later in the tag `hs`.
+// encryption protect them like everything else, and only to members that announce hearsay.
 
 import type { ByteReader } from '../base/bytes.ts'
 import { writeText } from '../base/sized.ts'
@@ -16,7 +15,7 @@ const TYPE = { hello: 12, welcome: 13 } as const
 
 /** The most refusals that a greeting repeats. */
 export const REFUSALS_MAX = 256
-/** Added to the send time for `readsMarks`. Release 0.4 refuses a longer greeting, but computes send times modulo this. */
+/** Added to the send time for `readsMarks`, and for `readsEarlyReceipts`. */
 const READS_FLAGS = 2 ** 32
 const READS_EARLY_RECEIPTS = 2 ** 33
 
@@ -41,11 +40,11 @@ export interface Greeting {
   readonly taken: number
   /** Numbers of the last messages among them that were refused, plus 2⁴⁷ for invalid ones, or 2⁴⁶ for expired ones. */
   readonly refused: readonly number[]
-  /** The sender's monotonic clock in milliseconds, modulo 2³². Only for members of version 9. */
+  /** The sender's monotonic clock in milliseconds, modulo 2³². A sender that lacks our meta may leave it out. */
   readonly stamp?: number | undefined
-  /** The sender reads the flags of release 0.5, for unawaited and for shared frames. It travels only with a send time. */
+  /** The sender reads the flags for unawaited and for shared frames. It travels only with a send time. */
   readonly readsMarks?: boolean | undefined
-  /** The sender reads receipts for messages that have overtaken others, as from release 0.6. It travels only with a send time. */
+  /** The sender reads receipts for messages that have overtaken others. It travels only with a send time. */
   readonly readsEarlyReceipts?: boolean | undefined
 }
 

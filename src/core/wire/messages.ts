@@ -78,7 +78,7 @@ const DEAD = struct({ kind: 'dead' }, [
   ['Incarnation', 'incarnation', u32],
   ['Node', 'node', str],
   ['From', 'from', str],
-  // hearsay's own field. memberlist and earlier releases skip unknown fields.
+  // hearsay's own field. memberlist skips unknown fields.
   ['Witness', 'witness', optionalStr, 'omitempty'],
 ])
 

@@ -11,7 +11,7 @@ const addrField = recurring(bytes)
 const metaField = recurring(bytesOrNil)
 const vsnField = recurring(bytesOrNil)
 
-/** hearsay's own field. memberlist and earlier releases skip it, and do not pass it on. */
+/** hearsay's own field. memberlist skips it, and does not pass it on. */
 export const RUN_ROW = ['Run', 'runId', optional(u16), 'omitempty'] as const
 
 const ROWS = [

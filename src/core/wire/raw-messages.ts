@@ -1,5 +1,5 @@
 // Escapes bytes of applications that begin like a message of hearsay or Serf, so that the receiver
-// does not take them for one. Sent only to members that announce version 7 or later in the tag `hs`.
+// does not take them for one. Sent only to members that announce hearsay.
 
 import { concat } from '../base/bytes.ts'
 import { OWN_TAG } from './own-messages.ts'

@@ -40,15 +40,15 @@ export * from './state-sync.ts'
 
 // ---- types ------------------------------------------------------------------------------
 
-/** What a rumor may have from wire version 9 on. Earlier releases ignore `level` and `asks`. */
+/** The optional parts of a rumor. */
 export interface RumorExtras {
   /** The level of the receiver in the writer's tree, up to `LAST_LEVEL`. */
   readonly level?: number | undefined
-  /** The writer waits for an acknowledgement. Without deltas, from version 10 on: the sender waits for receipts. */
+  /** The writer waits for an acknowledgement. Without deltas, the sender waits for receipts. */
   readonly asks?: boolean | undefined
   /** For each of `haves`: the ranges that the sender holds above a gap. */
   readonly ranges?: readonly (readonly VersionRange[])[] | undefined
-  /** From version 10 on: `haves` only name feeds, and the sender asks for their `ranges`. */
+  /** `haves` only name feeds, and the sender asks for their `ranges`. */
   readonly wants?: boolean | undefined
 }
 
@@ -141,7 +141,7 @@ export function encodeMissingQuestion(): Uint8Array {
   return encodeNames(ASKS, [])
 }
 
-/** Encodes that a deployment has replaced all missing members. Earlier releases read an empty list. */
+/** Encodes that a deployment has replaced all missing members. */
 export function encodeDeployed(): Uint8Array {
   return encodeNames(IS_DEPLOYED, [])
 }

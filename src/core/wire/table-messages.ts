@@ -1,5 +1,5 @@
-// hearsay's own messages in the user state of a push/pull. They are sent only to members of release
-// 0.3 or later.
+// hearsay's own messages in the user state of a push/pull. They are sent only to members that
+// announce hearsay.
 
 import type { ByteReader } from '../base/bytes.ts'
 import { PUSH_PULL_NODES_HARD_MAX } from './limits.ts'

@@ -1,5 +1,5 @@
 // The message with which a stream becomes a tunnel: a connection that carries packets where UDP does
-// not get through. It is sent as a memberlist user message, to members that announce version 8.
+// not get through. It is sent as a memberlist user message, to members that announce hearsay.
 
 import { Address } from '../base/address.ts'
 import type { ByteReader } from '../base/bytes.ts'

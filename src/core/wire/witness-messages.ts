@@ -1,5 +1,5 @@
 // The messages by which a member asks a witness whether the port of a third member refuses
-// connections. Sent only to members that announce version 8 or later in the tag `hs`.
+// connections. Sent only to members that announce hearsay.
 
 import type { ByteReader } from '../base/bytes.ts'
 import { readVarint, writeVarint } from '../base/varint.ts'

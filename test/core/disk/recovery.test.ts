@@ -1,12 +1,12 @@
 // Tests reading a state file after a crash. Wherever the file is cut or damaged, the result is
 // either the first records that were written, or a refusal.
 
-import { describe, expect, expectTypeOf, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { concat } from '../../../src/core/base/bytes.ts'
 import { FileContents } from '../../../src/core/disk/contents.ts'
 import { encodeFrame, FRAME_HEAD_BYTES } from '../../../src/core/disk/frames.ts'
 import { type DiskRecord, encodeRecord, type KeptRecord } from '../../../src/core/disk/records.ts'
-import { type Recovery, recover } from '../../../src/core/disk/recovery.ts'
+import { recover } from '../../../src/core/disk/recovery.ts'
 import { crc32c } from '../../../src/core/wire/crc32.ts'
 
 const US = { label: 'shop', name: 'web-1' }
@@ -162,11 +162,6 @@ describe('an unreadable end', () => {
   test.each([[FILE], [GROUPED]])('is no damage wherever the file is cut', (file) => {
     for (let size = headBytes; size <= file.length; size++)
       expect(isDamaged(file.slice(0, size))).toBe(false)
-  })
-
-  test('need not be judged by a result that a program of 0.9.0 makes itself', () => {
-    type Earlier = { kind: 'sound'; book: FileContents; records: number; lostBytes: number }
-    expectTypeOf<Earlier>().toExtend<Recovery>()
   })
 
   test('is no damage if a power failure left zeros behind a record, or from a sector on', () => {

@@ -31,12 +31,11 @@ function batchesIn(rig: Rig, effects: readonly Effect[]): number {
 }
 
 test.each([
-  ['this release', 2, ['8', '8'], {}],
-  ['plain memberlist', 1, ['8', ''], { application: 'memberlist' }],
-  ['release 0.2', 0, ['8', '7'], {}],
-  ['release 0.1', 0, ['8', '1'], {}],
-  ['Serf', 0, ['8', ''], { application: 'serf' }],
-  ['this release, with strict', 0, ['8', '8'], { strict: true }],
+  ['hearsay', 2, ['14', '14'], {}],
+  ['plain memberlist', 1, ['14', ''], { application: 'memberlist' }],
+  ['hearsay with full tags', 2, ['14', '9'], {}],
+  ['Serf', 0, ['14', ''], { application: 'serf' }],
+  ['hearsay, with strict', 0, ['14', '14'], { strict: true }],
 ] as const)(
   'beside %s, the fourth event in a row causes %i batches',
   (_, batches, versions, options) => {
@@ -48,7 +47,7 @@ test.each([
 )
 
 test('a batch is passed on once, to at most ten members, even if its event is known', () => {
-  const rig = beside(Array(30).fill('8'))
+  const rig = beside(Array(30).fill('14'))
   const origin = { author: 'm0', generation: 1, seq: 1 }
   const event = encodeSerfMessage({ kind: 'event', ltime: 1n, ...EVENT, origin })
   const payload = encodeBatch(2 ** 32 - 1, [event])

@@ -12,7 +12,6 @@ import {
 } from '../../../src/core/wire/key-messages.ts'
 import { keyId } from '../../../src/core/wire/sealing.ts'
 import { toyCipher } from '../../../src/sim/index.ts'
-import { hearsayMeta } from '../hearsay-meta.ts'
 import { aliveOf, peerAddress, Rig } from '../rig.ts'
 
 const [OLD, NEW] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)]
@@ -94,11 +93,10 @@ test('an invalid key and an action of a later release change nothing', () => {
   expect(replyIn(rig, ask(rig, bad))).toMatchObject({ problem: 'invalid', edition })
 })
 
-test('a member of an earlier release is not asked, because it would pass the message to its application', () => {
+test('another program is not asked, because it would pass the message to its application', () => {
   const rig = rigWith()
-  const old = { meta: hearsayMeta('1') }
-  rig.packet(peerAddress(3), aliveOf('old', peerAddress(3), old))
-  const asked = [{ name: 'old' }, { name: 'me' }]
+  rig.packet(peerAddress(3), aliveOf('other', peerAddress(3)))
+  const asked = [{ name: 'other' }, { name: 'me' }]
   const command = { kind: 'ask-keys', action: 'look', key: OLD, asked, timeoutMs: 500 } as const
   const outcome = rig.command(command)
   expect(outcome).toMatchObject({ kind: 'keys', answers: [{ name: 'me' }], silent: [] })

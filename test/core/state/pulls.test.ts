@@ -128,15 +128,13 @@ describe('a delta in parts', () => {
     expect([gcVersionAfter(2, 5), gcVersionAfter(5, 2), gcVersionAfter(2, 15)]).toEqual([5, 5, 9])
   })
 
-  test('is not complete when an earlier release sends another delta after a cut part', () => {
+  test('is complete when the cut part of another delta follows it', () => {
     const pulls = new Pulls()
     begin(pulls, 'b', part([entry('x', 1)]))
-    const other = part([entry('o', 1)], { name: 'other' })
-    const next = (entries: readonly StateEntry[]) =>
-      pulls.assemble('b', { deltas: [part(entries), other], goesOn: true, isCut: true }, 0)
-    expect(next([entry('y', 2)])).toEqual([])
-    expect(pulls.resume('b', 0)).toMatchObject({ after: 2 })
-    expect(next([])).toEqual([part([entry('x', 1), entry('y', 2)])])
+    const deltas = [part([entry('y', 2)]), part([entry('o', 1)], { name: 'other' })]
+    const whole = part([entry('x', 1), entry('y', 2)])
+    expect(pulls.assemble('b', { deltas, goesOn: true, isCut: true }, 0)).toEqual([whole])
+    expect(pulls.resume('b', 0)).toMatchObject({ after: 1 })
   })
 
   test('does not begin in the middle', () => {

@@ -58,7 +58,6 @@ const acknowledged = {
   base: 4,
   shared: { generation: 2, base: 5 },
   written: { generation: 1, base: 6 },
-  over: { generation: 300, base: 3 },
   ahead: undefined,
   sharedAhead: { generation: 300, base: 4, ms: 2 ** 47 },
 }
@@ -138,7 +137,7 @@ describe('bytes', () => {
     const encoded = [...items.map(encodeItem), deltaItem(encodeDelta(delta))]
     const sync = encodeSync(head, encoded)
     expect(plain(sync)).toBe(
-      `e71202deadbeef40008001cafe0001ac02040205010605ac0203${AHEAD}${'0100000802abcdef011234'}${`0201a000000001${RECORD}`}` +
+      `e71202deadbeef40008001cafe0001ac02040205010604${AHEAD}${'0100000802abcdef011234'}${`0201a000000001${RECORD}`}` +
         `${'0301a0000000'}${`0401${RECORD}`}06ac02abcdef01123405${DELTA}`,
     )
     const all = [...items, { kind: 'delta', delta }]
@@ -161,17 +160,16 @@ describe('bytes', () => {
     expect(decodeStateMessage(encodePull(pull))).toEqual({ kind: 'pull', ...pull })
     const head = { acknowledged, more: true, isCut: false, goesOn: true }
     const chunk = encodeChunk(head, [encodeDelta(delta)])
-    expect(plain(chunk)).toBe(`e71705cafe0001ac02040205010605ac0203${AHEAD}01${DELTA}`)
+    expect(plain(chunk)).toBe(`e71705cafe0001ac02040205010604${AHEAD}01${DELTA}`)
     expect(decodeStateMessage(chunk)).toEqual({ kind: 'chunk', ...head, deltas: [delta] })
   })
 
   test('of the optional parts of an acknowledgement', () => {
-    const over = { generation: 5, base: 6 }
     const ahead = { generation: 7, base: 8, ms: 0 }
     const most = { generation: Number.MAX_SAFE_INTEGER, base: Number.MAX_SAFE_INTEGER }
     const sharedAhead = { ...most, ms: Number.MAX_SAFE_INTEGER }
     const of = (parts: Partial<Acknowledgement>) => {
-      const none = { over: undefined, ahead: undefined, sharedAhead: undefined }
+      const none = { ahead: undefined, sharedAhead: undefined }
       const head = { more: false, isCut: false, goesOn: false }
       return { ...head, acknowledged: { ...acknowledged, ...none, ...parts } }
     }
@@ -179,13 +177,12 @@ describe('bytes', () => {
     const START = 'e71700cafe0001ac0204020501060'
     // Optional parts that are missing use no bytes.
     expect(bytes({})).toBe(`${START}000`)
-    expect(bytes({ over })).toBe(`${START}1050600`)
     expect(bytes({ ahead })).toBe(`${START}207080000`)
-    for (const parts of [{}, { over }, { ahead }, { over, sharedAhead }, { ahead, sharedAhead }]) {
+    for (const parts of [{}, { ahead }, { sharedAhead }, { ahead, sharedAhead }]) {
       const chunk = { kind: 'chunk', ...of(parts), deltas: [] }
       expect(decodeStateMessage(encodeChunk(of(parts), []))).toEqual(chunk)
     }
-    const longest = { ...most, shared: most, written: most, over: most, ahead: sharedAhead }
+    const longest = { ...most, shared: most, written: most, ahead: sharedAhead }
     const head = { hops: 0, salt: 0, equalMask: 0, pullMask: 0, ...of({ ...longest, sharedAhead }) }
     expect(encodeSync(head, [])).toHaveLength(SYNC_HEAD_BYTES)
   })
@@ -271,8 +268,8 @@ describe('an invalid message', () => {
     const body = encodeChunk(head, []).subarray(0, -4)
     // E7, type, flags, the receiver, then 300, 4, 2, 5, 1, 6.
     const at = 2 + 1 + 4 + 7
-    expect(body[at]).toBe(5)
-    for (const flags of [8, 0x85, 0xff]) {
+    expect(body[at]).toBe(4)
+    for (const flags of [5, 8, 0x84, 0xff]) {
       const other = Uint8Array.from(body)
       other[at] = flags
       expect(decodeStateMessage(withChecksum(other))).toBe('msgpack')

@@ -6,7 +6,6 @@ import { Random, slotKey } from '../../../src/core/index.ts'
 import { encodeTable } from '../../../src/core/state/lattices/tables.ts'
 import { encodeDelta, encodeMessage, encodeRumor } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
-import { hearsayMeta } from '../../core/hearsay-meta.ts'
 import { minutes, scenario, seconds } from '../scenario.ts'
 import { disturb } from './disturb.ts'
 import { compact, stateOf, visitAs } from './visitors.ts'
@@ -171,18 +170,6 @@ scenario('adds are not merged while a member may lack the latest one', ({ start 
   for (const id of workers) cluster.crash(id)
   compact(cluster)
   expect(elementSlots(cluster, 'a')).toHaveLength(17)
-})
-
-scenario('nothing is merged while a member of an earlier release is here', ({ start }) => {
-  const cluster = start({ members: 2, seed: 590 })
-  cluster.start('old', { meta: hearsayMeta('1') })
-  cluster.join('old', 'a')
-  visit(cluster, 'w', 16)
-  compact(cluster)
-  expect(compacted(cluster, 'a')).toEqual([])
-  cluster.leave('old')
-  cluster.run(minutes(6))
-  expect(slots(cluster, 'a')).toHaveLength(1)
 })
 
 scenario('slots above a gap are not merged, since no member could forget them', ({ start }) => {

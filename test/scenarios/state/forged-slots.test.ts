@@ -1,5 +1,5 @@
 // Forged deltas of shared maps: members reject a delta with an invalid slot as a whole, and count
-// it. A false message about a living member makes it start a new generation, without losing a write.
+// it. A living member that others have removed loses no write.
 
 import { expect } from 'vitest'
 import {
@@ -7,11 +7,9 @@ import {
   encodeDelta,
   encodeMessage,
   encodeRumor,
-  encodeSync,
   type StateEntry,
 } from '../../../src/core/wire/index.ts'
 import type { Cluster } from '../../../src/sim/index.ts'
-import { wordTo } from '../../core/acknowledgements.ts'
 import { minutes, scenario, seconds } from '../scenario.ts'
 
 const GOOD = { key: 'fup\u0000', value: Uint8Array.of(1) }
@@ -76,30 +74,3 @@ scenario('a living member removed by others loses no write', ({ start }) => {
   cluster.run(minutes(5))
   for (const id of cluster.living()) expect(cluster.shared(id, 'kv')).toEqual(['x=1', 'y=1', 'z=1'])
 })
-
-scenario(
-  'a false message that a generation has ended causes a new one, but loses no write',
-  ({ start }) => {
-    const cluster = start({ members: 4, seed: 583 })
-    for (const id of cluster.living()) cluster.share(id, 'kv', id, '1')
-    cluster.run(seconds(2))
-    for (let lies = 0; lies < 5; lies++) {
-      const { shared } = cluster.stats('b')
-      const over = {
-        generation: shared?.generation ?? 0,
-        base: lies === 0 ? 2 ** 40 : (shared?.version ?? 0),
-      }
-      const acknowledged = wordTo('b', { over })
-      const head = { hops: 3, salt: 1, equalMask: 0, pullMask: 0, acknowledged }
-      const bytes = encodeMessage({ kind: 'user', payload: encodeSync(head, []) })
-      cluster.network.deliver({ from: cluster.address('c'), to: cluster.address('b'), bytes })
-      cluster.run(seconds(1))
-    }
-    cluster.share('b', 'kv', 'after', '1')
-    cluster.run(minutes(4))
-    for (const id of cluster.living()) {
-      expect(cluster.shared(id, 'kv')).toEqual(['a=1', 'after=1', 'b=1', 'c=1', 'd=1'])
-    }
-    expect(cluster.notices('b', 'resync')).toEqual([])
-  },
-)

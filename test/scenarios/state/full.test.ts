@@ -2,7 +2,6 @@
 
 import { expect, test } from 'vitest'
 import type { Cluster } from '../../../src/sim/index.ts'
-import { hearsayMeta } from '../../core/hearsay-meta.ts'
 import { minutes, seconds } from '../scenario.ts'
 import { keys, read, start, write, writeAll } from './large-values.ts'
 
@@ -72,13 +71,4 @@ test('a member whose own feed is full deletes all keys of another one', () => {
   cluster.run(seconds(10))
   for (const id of cluster.living()) expect(read(cluster, id)).toEqual(keys('a', 10_000).toSorted())
   expect(write(cluster, 'b', 'more')).toBe('ok')
-})
-
-test('a feed stays within its limits while a member of an earlier release could refuse it', () => {
-  const cluster = withFullFeeds()
-  cluster.start('old', { meta: hearsayMeta('1') })
-  cluster.join('old', 'a')
-  cluster.run(seconds(1))
-  expect(cluster.unshare('a', 'kv', 'b-100').outcome?.kind).toBe('no-room')
-  expect(cluster.unshare('a', 'kv', 'a-100').outcome?.kind).toBe('ok')
 })

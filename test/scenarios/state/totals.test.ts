@@ -2,7 +2,6 @@
 
 import { expect } from 'vitest'
 import type { Cluster } from '../../../src/sim/index.ts'
-import { hearsayMeta } from '../../core/hearsay-meta.ts'
 import { minutes, scenario, seconds } from '../scenario.ts'
 
 /** The bytes that `a` sends in comparisons a second, after a quiet time. */
@@ -36,16 +35,6 @@ scenario('feeds of former members add no idle traffic', ({ start }) => {
   cluster.set('b', 'role', 'search')
   expect(addedByFeeds(cluster)).toBeLessThan(3)
 })
-
-scenario(
-  'a member of an earlier release gets the longer digest, which it can read',
-  ({ start }) => {
-    const cluster = start({ members: 1, seed: 692 })
-    cluster.start('old', { meta: hearsayMeta('1') })
-    cluster.join('old', 'a')
-    expect(addedByFeeds(cluster)).toBeGreaterThan(30)
-  },
-)
 
 scenario('quiet members find a write whose packets were all lost', ({ start }) => {
   const cluster = start({ members: 2, seed: 693, options: { probeIntervalMs: minutes(60) } })

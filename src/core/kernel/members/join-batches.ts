@@ -41,8 +41,7 @@ export function isBatched(
   if (!joinFlood.count(now, coming) || quiet === true || members.size + coming <= GOSSIP_ROWS_MAX)
     return false
   if (!joinFlood.needsGossip(members)) return joinFlood.held.length < config.membersMax
-  const text =
-    'many members join; their joins travel in batches only if all run hearsay 0.3 or later'
+  const text = 'many members join; their joins travel in batches only if all run hearsay'
   log(parts, 'info', 'join-flood', text)
   return false
 }

@@ -1,7 +1,7 @@
 // Finds out whether a seed has our label and another key. It answers no stranger, and a closed connection
 // alone shows nothing: other clusters, busy members and proxies close too.
 //
-// Every release refuses another label at once, but judges the key only after further bytes. So the check
+// A member refuses another label at once, but judges the key only after further bytes. So the check
 // sends the same ping on two streams, and holds back the end of the first. A seed has another key if it
 // closes the second stream, keeps the first open, and closes that one when its end arrives.
 //

@@ -112,7 +112,7 @@ function applyAlive(parts: Parts, verdict: Revived, origin: Origin): void {
   // The holder of a free name has returned, so the next claim needs a new check.
   const check = before === 'dead' || before === 'left' ? checkOf(parts, member) : undefined
   if (check?.isVacant === true) forgetCheck(parts, check.seqNo)
-  parts.joinFlood.noteVersion(member)
+  parts.joinFlood.noteProgram(member)
   if (before === 'unknown' && isBatched(parts, origin)) holdJoin(parts, member)
   else if (origin.quiet !== true) spreadAlive(parts, verdict)
   if (before !== 'unknown') parts.timers.clear(`suspicion:${member.name}`)

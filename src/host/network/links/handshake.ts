@@ -205,7 +205,7 @@ export class Handshake {
   ): Connection {
     const { clock, session, wire } = this.#parts
     const taken = session().isContinuedBy(greeting) ? session().taken : 0
-    const frames = new LinkFrames(wire, { nonces, dialled, speaksV8: true })
+    const frames = new LinkFrames(wire, { nonces, dialled })
     return new Connection({ stream, frames, taken, nowMs: clock.now() })
   }
 
