@@ -87,7 +87,7 @@ function addJoining(parts: ReturnType<typeof addBase>) {
   const joining = new Joining({
     ...parts,
     hasOthers: () => alive() > 1,
-    dialled: () => machine.dialled?.() ?? [],
+    dialled: () => machine.dialled(),
     isSeed: () => search.isSelfSeed,
     hasKey: config.keyring.length > 0,
     onIgnored: (failures) => missingKey.rejectedBy(failures),

@@ -204,11 +204,11 @@ function isNone(unfinished: Unfinished): boolean {
 
 function report(leaving: Leaving): Unfinished | undefined {
   const { machine, timeoutMs } = leaving
-  const writes = machine.unconfirmedWrites ?? 0
+  const writes = machine.unconfirmedWrites
   const unfinished = {
     ...leaving.messenger.unfinished(),
     ...leaving.coordination.unfinished(),
-    events: leaving.broadcasting.drain().events + (machine.unsent ?? 0),
+    events: leaving.broadcasting.drain().events + machine.unsent,
     ...(writes > 0 && { writes }),
   }
   if (isNone(unfinished)) return undefined

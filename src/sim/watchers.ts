@@ -9,7 +9,7 @@ export function closeLinks(cluster: Cluster, id: string): void {
   const { agenda, network, population } = cluster
   const { advertise: from, name } = population.member(id).config
   for (const { id: watcher, config, process } of population.members) {
-    if (process.machine.watched?.().includes(name) !== true) continue
+    if (!process.machine.watched().includes(name)) continue
     if (network.isBarred(from, config.advertise)) continue
     const delayMs = drawDelay(network.conditions(from, config.advertise), network.random)
     agenda.at(cluster.nowMs + delayMs, () => {

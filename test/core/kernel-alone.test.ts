@@ -27,6 +27,16 @@ const makeKernel: MakeMachine = (config, random) => {
     viewChecksum: () => parts.viewChecksum.value,
     queued: () => ({ membership: parts.outbox.membership.size, user: 0 }),
     counters: () => parts.counters.all(),
+    get clusterSize() {
+      return parts.members.livingCount
+    },
+    wire: parts.wire,
+    unsent: 0,
+    unconfirmedWrites: 0,
+    watched: () => [],
+    dialled: () => [],
+    patienceMs: () => 0,
+    graceMs: () => 0,
     // The checkers read state too. This core never takes a step.
     state: new Core(config, { random: new Random(1) }).state,
   }

@@ -14,23 +14,22 @@ import type {
   Reads,
 } from '../../src/core/index.ts'
 import { ipv4 } from '../../src/core/index.ts'
-import { noState } from './no-state.ts'
+import { IdleReads } from './idle-reads.ts'
 
 type Answer = (input: Input, now: Millis) => readonly Effect[]
 
-export class FakeMachine implements Machine, Reads {
+export class FakeMachine extends IdleReads implements Machine, Reads {
   deadline: Millis = Number.POSITIVE_INFINITY
   get size(): number {
     return Math.max(1, this.rows.length)
   }
-  readonly state = noState
-  readonly health = 0
   readonly seen: { readonly now: Millis; readonly input: Input }[] = []
   readonly rows: MemberView[] = []
   readonly cases = new Map<string, readonly Evidence[]>()
   readonly #answer: Answer
 
   constructor(answer: Answer = () => []) {
+    super()
     this.#answer = answer
   }
 

@@ -37,7 +37,6 @@ export const noState: StateReads = {
     sweepWaitsFor: 0,
     waitingFor: [],
     gone: 0,
-    adoptionsStuck: 0,
     stampsAheadMs: 0,
   }),
 }

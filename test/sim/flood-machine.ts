@@ -12,20 +12,19 @@ import {
   Address as NetworkAddress,
   type Reads,
 } from '../../src/core/index.ts'
-import { noState } from '../host/no-state.ts'
+import { IdleReads } from '../host/idle-reads.ts'
 
 const NO_BYTES = new Uint8Array()
 
-export class FloodMachine implements Machine, Reads {
+export class FloodMachine extends IdleReads implements Machine, Reads {
   readonly size = 1
-  readonly state = noState
-  readonly health = 0
   readonly inputs: { readonly nowMs: Millis; readonly input: Input }[] = []
   deadline: Millis = Number.POSITIVE_INFINITY
   #config: Config
   #rowByName = new Map<string, MemberView>()
 
   constructor(config: Config) {
+    super()
     this.#config = config
     this.#rowByName.set(config.name, row(config.name, config.advertise))
   }

@@ -27,12 +27,9 @@ const skew = v.object({ node: v.string(), aheadMs: v.number() })
 
 /** Why a generation of a member was evicted. */
 const REASONS = new Map<string, string>([
-  ['restarted', 'restarted'],
   ['left', 'left'],
   ['failed', 'failed for too long'],
   ['removed', 'removed at this agent'],
-  ['pressure', 'failed while tombstones used too much memory'],
-  ['told', 'evicted by another member'],
 ] satisfies readonly (readonly [EvictionReason, string])[])
 
 /** Builds the line: time, kind, member, and the most useful detail. */

@@ -264,9 +264,4 @@ export const errorTable = {
     retry: 'Safe: the refused step changed nothing.',
     next: 'Repair the members that `problems` names, and [rotate](production/key-rotation.md) again. Without a key, [turn encryption on](production/security.md#encrypt-a-running-cluster) first.',
   },
-  HEARSAY_TOO_MANY_DELETED: {
-    cause: 'No call throws this code. It remains for programs that test for it.',
-    retry: 'Safe after a pause.',
-    next: 'If you see it, [upgrade](upgrading.md) the copy of hearsay that threw it.',
-  },
 } satisfies Readonly<Record<string, ErrorRow>>

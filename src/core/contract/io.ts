@@ -99,33 +99,33 @@ export interface Reads {
   /** The evidence about a member, as it was recorded, at most 64 entries; empty if unknown. */
   evidence(name: string): readonly Evidence[]
   /** The ring neighbours to which the host should keep a connection; see the command `link-lost`. */
-  watched?(): readonly string[]
+  watched(): readonly string[]
   /** The further time that this node gives an answer while it is busy in a large cluster; otherwise 0. */
-  patienceMs?(): Millis
+  patienceMs(): Millis
   /** While this node is behind with its input, a shorter silence is no reason for a repair; otherwise 0. */
-  graceMs?(now: Millis): Millis
+  graceMs(now: Millis): Millis
   /** The addresses to join that have neither answered nor failed yet. */
-  dialled?(): readonly JoinTarget[]
+  dialled(): readonly JoinTarget[]
   /** Members that are alive or suspect, including ourselves. */
   readonly size: number
   /**
    * The members of which a majority is more than half: ourselves, the other living ones, and failed ones that no
-   * new member has replaced. Without it, `size` counts.
+   * new member has replaced.
    */
-  readonly clusterSize?: number | undefined
+  readonly clusterSize: number
   /** Our own health score (Lifeguard): 0 is healthy, at most awarenessMaxMultiplier − 1. */
   readonly health: number
   /** The checksum of our view, as in `ViewAnswer`. */
   viewChecksum(): number
   /** Our own user messages that have not entered the transmit queue. */
-  readonly unsent?: number | undefined
+  readonly unsent: number
   /** Our writes of shared keys that no living member has acknowledged. */
-  readonly unconfirmedWrites?: number | undefined
+  readonly unconfirmedWrites: number
   /** Messages that wait to be sent: about membership, and user messages. */
   queued(): { readonly membership: number; readonly user: number }
   readonly state: StateReads
-  /** Label, keys and cipher, for streams that the host keeps. Without them it keeps none. */
-  readonly wire?: WireSettings | undefined
+  /** Label, keys and cipher, for streams that the host keeps. */
+  readonly wire: WireSettings
   /** Every counter by its stable name, e.g. `packets_sent_total`, `rx_drop_label_total`. */
   counters(): Readonly<Record<string, number>>
 }
@@ -305,12 +305,6 @@ export type Outcome =
   | { readonly kind: 'full'; readonly maxWaiting?: number }
   /** Our state has reached a limit. */
   | { readonly kind: 'no-room'; readonly what: Shortage }
-  /** No longer occurs. It stays so that programs for release 0.1 compile. */
-  | {
-      readonly kind: 'too-many-deleted'
-      readonly deleted: number
-      readonly waitingFor: readonly string[]
-    }
   /** A shared key has too many writers, or the sum of a counter would exceed 2⁵³−1. */
   | { readonly kind: 'too-many' }
   /** Our clock, or that of a member whose writes we accepted, is ahead of the wall clock. */
@@ -483,6 +477,6 @@ export type Notice =
 
 /**
  * Why an absent member no longer counts. `left`: it had failed, and then its leave arrived. `failed`: a deployment
- * has ended, or `stateEvictAfterMs` is over. `removed`: an operator removed it here. The other values no longer occur.
+ * has ended, or `stateEvictAfterMs` is over. `removed`: an operator removed it here.
  */
-export type EvictionReason = 'restarted' | 'left' | 'failed' | 'removed' | 'pressure' | 'told'
+export type EvictionReason = 'left' | 'failed' | 'removed'

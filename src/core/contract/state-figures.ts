@@ -187,12 +187,6 @@ export const stateFigures = {
     unit: 'feed',
     label: 'shared',
   },
-  adoptionsStuck: {
-    help: 'Deprecated, always 0.',
-    unit: 'count',
-    metric: 'state_adoptions_stuck',
-    topic: 'deletion',
-  },
 } as const satisfies Readonly<Record<string, FigureRow>>
 
 /** The name of a figure. */

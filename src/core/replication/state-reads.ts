@@ -142,7 +142,6 @@ function statsOf(parts: StateFacts<Uses>): StateStats {
     sweepWaitsFor: agreementViewOf(parts)?.waitingFor.length ?? 0,
     waitingFor: removable.slice(0, NAMED_MAX),
     gone: missingCount,
-    adoptionsStuck: 0,
     stampsAheadMs: ahead.at(parts.now),
   }
 }

@@ -68,7 +68,7 @@ export class FakeSlots implements Pick<StateReads, 'slot' | 'slots' | 'map' | 'k
     const value = this.slot(lattice, map, key)?.value
     const { node, bytes } = held
     const fixed = { generation: 1, version: 7, isOurs: true, coveredBy: [] }
-    const lacking = { behind: ['cat'], unheard: ['cat'] }
+    const lacking = { behind: ['cat'] }
     return [{ node, ...fixed, ...lacking, sizeBytes: bytes.length, value, hidden: undefined }]
   }
 

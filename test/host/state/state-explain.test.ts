@@ -38,7 +38,7 @@ test('members that are not known to hold our part of it are named', async () => 
   const { state } = cluster.node('n1')
   await state.set('s').add('x')
   await cluster.run(10_000)
-  expect(state.explain('s', 'x', 'set').slots).toMatchObject([{ node: 'n1', unheard: ['n3'] }])
+  expect(state.explain('s', 'x', 'set').slots).toMatchObject([{ node: 'n1', behind: ['n3'] }])
   expect(state.explain('s', 'x', 'set').waitingFor).toEqual([])
   await state.set('s').remove('x')
   await cluster.run(60_000)

@@ -21,7 +21,7 @@ export class VoterCount {
   }
 
   get clusterSize(): number {
-    return this.#machine.clusterSize ?? this.#machine.size
+    return this.#machine.clusterSize
   }
 
   get value(): number {

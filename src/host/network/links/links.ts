@@ -14,7 +14,6 @@ import {
   type Notice,
   type Reads,
   type StreamId,
-  wireSettings,
 } from '../../../core/index.ts'
 import type { WireSettings } from '../../../core/wire/index.ts'
 import { differInFamily } from '../../base/address-families.ts'
@@ -97,11 +96,11 @@ export class Links {
         return ours !== undefined && theirs !== undefined && differInFamily(ours, theirs)
       },
       connect: (name) => this.#connect(name, TRIAL_ATTEMPT),
-      graceMs: () => machine.graceMs?.(clock.now()) ?? 0,
-      patienceMs: () => machine.patienceMs?.() ?? 0,
+      graceMs: () => machine.graceMs(clock.now()),
+      patienceMs: () => machine.patienceMs(),
       onDoubt: (name, error) => this.#linkByName.get(name)?.recall(error),
     })
-    this.wire = machine.wire ?? wireSettings(config, undefined, undefined)
+    this.wire = machine.wire
     const connect = (name: string) => this.#connect(name, 1)
     this.#watch = new Watch({ ...parts, connect, onLinkLost: this.lost.emit })
   }

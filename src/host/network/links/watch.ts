@@ -52,7 +52,7 @@ export class Watch {
     if (this.#changes === undefined) return 0
     const { clock, machine } = this.#parts
     const { firstMs, lastMs } = this.#changes
-    const lag = { patienceMs: machine.patienceMs?.() ?? 0 }
+    const lag = { patienceMs: machine.patienceMs() }
     const latestMs = followMs(lag, firstMs + machine.size * FOLLOW_MS_PER_MEMBER)
     return Math.min(latestMs, answerWaitMs(lag, lastMs + QUIET_MS)) - clock.now()
   }
@@ -76,7 +76,7 @@ export class Watch {
     const waitMs = this.#followsInMs()
     if (waitMs >= 1) return this.#updateWithin(waitMs)
     this.#changes = undefined
-    this.#names = machine.watched?.() ?? []
+    this.#names = machine.watched()
     if (this.#names.length === 0) return
     const isComplete = this.#names.map(connect).every(Boolean)
     const retryMs = Math.max(backOffMs(this.#retries), machine.size * FOLLOW_MS_PER_MEMBER)

@@ -3,15 +3,7 @@
 
 import { isOfLink, streamIds } from '../../../core/base/stream-ids.ts'
 import { pauseMs } from '../../../core/base/waits.ts'
-import {
-  type Address,
-  type Config,
-  type Millis,
-  type Notice,
-  type Reads,
-  type StreamId,
-  wireSettings,
-} from '../../../core/index.ts'
+import type { Address, Config, Millis, Notice, Reads, StreamId } from '../../../core/index.ts'
 import type { Logger } from '../../api/node-api.ts'
 import type { Commands } from '../../base/async/commands.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -87,7 +79,7 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
       isSilent: (name: string, timeoutMs: Millis) => this.#isSilent(name, timeoutMs),
       isTcpOnly: () => config.tcpOnly || this.#outbound.isOn,
       silenceMs: () =>
-        pauseMs({ graceMs: machine.graceMs?.(parts.clock.now()) ?? 0 }, config.probeTimeoutMs),
+        pauseMs({ graceMs: machine.graceMs(parts.clock.now()) }, config.probeTimeoutMs),
       hasBacklog: () => backlog.exists,
       tickMs: Math.max(TICK_MS_MIN, 2 * config.probeTimeoutMs),
       ownAddress: () => machine.memberView(config.name)?.address ?? config.advertise,
@@ -95,7 +87,7 @@ export class TunnelTransport implements Required<Omit<Transport, 'holdsPackets'>
     }
     const pool = new TunnelPool({
       ...shared,
-      wire: machine.wire ?? wireSettings(config, undefined, undefined),
+      wire: machine.wire,
       isAwaited: (address) => this.#isAwaited(address),
       onOpen: (tunnel) => {
         this.#reachability.authenticated(tunnel.stream)

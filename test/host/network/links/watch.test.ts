@@ -212,7 +212,7 @@ test.each([
 
 test('a large cluster is watched a second after its last change', () => {
   const clock = new ManualClock()
-  const machine = { size: 2, watched: () => ['b'] }
+  const machine = { size: 2, watched: () => ['b'], patienceMs: () => 0 }
   const watch = new Watch({ clock, machine, connect: () => true, onLinkLost() {} })
   watch.membersChanged()
   machine.size = 1000
