@@ -93,8 +93,8 @@ const rows: readonly TestedRow[] = [
     defect: 'applies a cut delta of an earlier release',
     aim: 'core/state/pulls',
     file: 'state/pulls.ts',
-    find: 'cut === undefined || next.entries.length > 0',
-    replace: 'cut === undefined',
+    find: 'chunk.isCut && cut === undefined',
+    replace: 'chunk.isCut && nowMs < 0',
   },
   {
     name: 'delta-from-the-middle',
@@ -189,7 +189,7 @@ const rows: readonly TestedRow[] = [
     defect: 'compares own keys of members that are long gone',
     aim: 'scenarios/state/short-lived',
     file: 'replication/sync-schedule.ts',
-    find: "isActive ? 'active' : 'all'",
+    find: "salt % 2 === 1 ? 'active' : 'all'",
     replace: "'all'",
   },
   {

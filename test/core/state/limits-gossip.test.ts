@@ -81,16 +81,15 @@ test('a member that keeps asking for writes gets copies within a budget, and the
   const delta = writesIn(rig, write(rig, 100))[0]?.delta
   if (delta === undefined) throw new Error('no write was sent')
   const record = { ...noRecord(hashOfKey(feedKeyOf(delta)), false), generation: delta.generation }
-  const ranges = [[{ above: 0, upTo: 20 }]]
-  const payload = encodeRumor([], [record], true, { wants: true, ranges })
-  const ask = () => bytesOf(writesIn(rig, rig.packet(peerAddress(2), { kind: 'user', payload })))
-  let [copiedBytes, rationed] = [0, 0]
-  for (let ms = 0; ms < 100; ms++) {
-    const before = rig.count('state_rumors_rationed_total')
-    copiedBytes += ask()
-    rationed += rig.count('state_rumors_rationed_total') - before
-    rig.run(1)
+  const askOften = (above: number) => {
+    const ranges = [[{ above, upTo: above + 20 }]]
+    const payload = encodeRumor([], [record], true, { wants: true, ranges })
+    const ask = () => rig.packet(peerAddress(2), { kind: 'user', payload })
+    return bytesOf(writesIn(rig, Array.from({ length: 100 }, ask).flat()))
   }
-  expect(copiedBytes / (ASKED_BYTES.burst + ASKED_BYTES.perSecond / 10)).toBeCloseTo(1, 1)
-  expect(rationed).toBeGreaterThan(0)
+  const rationed = rig.count('state_rumors_rationed_total')
+  expect(askOften(0) / ASKED_BYTES.burst).toBeCloseTo(1, 1)
+  expect(rig.count('state_rumors_rationed_total')).toBeGreaterThan(rationed)
+  rig.run(20)
+  expect(askOften(30) / (ASKED_BYTES.perSecond / 50)).toBeCloseTo(1, 1)
 })
