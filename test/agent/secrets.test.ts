@@ -77,6 +77,7 @@ describe('a key file can have', () => {
     ['names and quotes', `export HEARSAY_KEY="${key}"\nOLD=${other}\r\n`],
     ['two keys in one line', `${key}, ${other}`],
     ['a JSON list with a comma too many', `[\n "${key}",\n "${other}",\n]`],
+    ['a JSON list below a comment', `// shop\n["${key}", "${other}"]`],
     ['UTF-16, as > of PowerShell writes it', Buffer.from(`\ufeff${key}\r\n${other}`, 'utf16le')],
   ])('%s', async (_, text) => {
     expect((await checkFile('--keyring-file', text)).keys).toBe(2)

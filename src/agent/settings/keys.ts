@@ -61,7 +61,7 @@ function typedKeys(source: string, text: string): readonly string[] {
 /** Parses keys: on lines, between commas or white space, or in a JSON list. Throws exit 2. */
 export function keysIn(source: string, text: string): readonly string[] {
   if (isBlank(text)) throw noKey(source)
-  const parts = /^\s*[[{]/.test(text) ? inJson(source, text) : separated(text)
+  const parts = /^[ \t]*[[{]/m.test(text) ? inJson(source, text) : separated(text)
   if (parts.length === 0) throw noKey(source)
   return parts.map(({ text: part, line }, index) => {
     const reading = readKeyText(part)
