@@ -13,7 +13,6 @@ const WAIT_MS = 2000
 
 const UNKNOWN = {
   silent: 'no answer from',
-  unsupported: 'members of an earlier release cannot answer:',
   absent: 'failed members may have any version:',
 } as const
 

@@ -85,7 +85,6 @@ export const dropGroups: readonly MetricGroup[] = [
       state_generation: 'A delta of a generation that starts more than a day in the future.',
       state_beat: 'A heartbeat with a time more than a day in the future.',
       state_outdated: 'A delta of a generation that has ended.',
-      state_closed: 'Deprecated, always 0.',
       state_full: 'A delta beyond a size limit.',
       state_pulls: 'A pull beyond the rate limit.',
       state_pulls_busy: 'A pull while four others are in progress.',

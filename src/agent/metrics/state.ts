@@ -5,8 +5,6 @@ import type { MetricGroup } from './group.ts'
 
 const SPANS = ['10ms', '30ms', '100ms', '300ms', '1s', '3s', '10s', '30s']
 
-const OVER = 'Deprecated, always 0.'
-
 export const stateGroups: readonly MetricGroup[] = [
   {
     title: 'Replicated state: size',
@@ -82,8 +80,6 @@ export const stateGroups: readonly MetricGroup[] = [
         'Slots of shared keys that this member has forgotten: deleted, overwritten or compacted.',
       state_generations_total:
         'Generations of feeds that this member has started, the first included.',
-      state_adoptions_total: OVER,
-      state_adoptions_failed_total: OVER,
     },
   },
   {

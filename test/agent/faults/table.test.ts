@@ -44,7 +44,6 @@ const WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
   'Only a member of a later release causes it.': drops('state_channel'),
   'It concerns the log or the HTTP API of one agent, not the cluster. Its doctor has the finding `log`.':
     ['log_lines_lost_total', 'http_dropped_total'],
-  'It is always 0.': ['state_adoptions_failed_total', 'rx_drop_state_closed_total'],
   'It has a series for each of several rows.': ['faults_total'],
   'It counts work, and only its description names a fault.': [
     'events_repaired_total',
