@@ -25,7 +25,7 @@ export interface Export {
   /** The file in src that declares it. */
   readonly file: string
   readonly kind: 'function' | 'class' | 'interface' | 'type' | 'value'
-  /** The comment and `@deprecated` as one paragraph; an object with examples keeps its paragraphs. */
+  /** The comment as one paragraph; an object with examples keeps its paragraphs. */
   readonly description: string
   /** Code of the tag `@example`, empty if there is none. */
   readonly example: string
@@ -85,7 +85,7 @@ function exportOf(project: Project, symbol: TypeSymbol): Export {
   const shape = shapeOf(project, node)
   const words = wordsOf(project.checker, symbol)
   const hasSection = shape.members.some(({ example }) => example !== '')
-  const text = commentOf(project.checker, symbol)
+  const text = project.checker.getDocumentationCommentOfSymbol(symbol).trim()
   const description = hasSection
     ? text
         .split(/\n\s*\n/)
@@ -99,20 +99,9 @@ function exportOf(project: Project, symbol: TypeSymbol): Export {
 function wordsOf(checker: Checker, symbol: TypeSymbol): Pick<Export, 'description' | 'example'> {
   const tags = checker.getJsDocTagsOfSymbol(symbol)
   return {
-    description: paragraph(commentOf(checker, symbol)),
+    description: paragraph(checker.getDocumentationCommentOfSymbol(symbol)),
     example: tags.find(({ name }) => name === 'example')?.text ?? '',
   }
-}
-
-function commentOf(checker: Checker, symbol: TypeSymbol): string {
-  const comment = checker.getDocumentationCommentOfSymbol(symbol)
-  return `${comment}\n\n${deprecationOf(checker, symbol)}`.trim()
-}
-
-/** The tag `@deprecated` with its text, as Markdown; empty if there is none. */
-function deprecationOf(checker: Checker, symbol: TypeSymbol): string {
-  const tag = checker.getJsDocTagsOfSymbol(symbol).find(({ name }) => name === 'deprecated')
-  return tag === undefined ? '' : paragraph(`**Deprecated.** ${tag.text ?? ''}`)
 }
 
 function shapeOf(

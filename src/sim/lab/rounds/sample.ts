@@ -59,7 +59,7 @@ export interface SampleOptions {
   readonly signal?: { readonly aborted: boolean }
 }
 
-/** Executes the runs `first` to `first + runs − 1`; throws like `runScenario`. */
+/** Executes the runs `first` to `first + runs − 1`; throws `HEARSAY_CONFIG` for an invalid scenario. */
 export function sampleMany(scenario: SpreadScenario, options: SampleOptions): Sample {
   const { runs, seed, first = 0, onProgress, signal } = options
   const runner = new Runner(scenario)

@@ -78,7 +78,7 @@ function roundsOf(plan: Plan): number {
   return (Math.log(plan.alive) - Math.log(TAIL)) / -Math.log1p(-Math.min(rate, 0.99))
 }
 
-/** Computes the distribution; throws `HEARSAY_CONFIG` if `hasExactSpread` is false. */
+/** Computes the distribution; throws `HEARSAY_CONFIG` if the scenario has no exact result. */
 export function exactSpread(scenario: SpreadScenario, pushNodesMax?: number): ExactSpread {
   return toTheEnd(exactSpreadInSteps(scenario, pushNodesMax))
 }
